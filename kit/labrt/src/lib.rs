@@ -29,6 +29,7 @@
 #![warn(missing_docs)]
 
 mod at_end;
+mod brief_lock;
 pub mod channel;
 mod limits;
 pub mod panic;

@@ -15,7 +15,7 @@ pub use rand::seq;
 pub use rand::{Rng, RngExt, SeedableRng};
 
 pub use crate::seed::{entropy, mix};
-use crate::thread_info::ThreadInfo;
+use crate::thread_info::Current;
 
 /// A handle to the calling thread's generator, for functions that take an [`Rng`].
 #[derive(Debug, Clone, Copy)]
@@ -73,12 +73,12 @@ pub fn seeded(seed: u64) -> impl Rng + Send {
 /// the thread's other random numbers.
 #[must_use]
 pub fn hash_seed() -> u64 {
-    let info = ThreadInfo::current();
+    let info = Current::get();
     mix(!info.seed, info.hash_maps.fetch_add(1, Ordering::Relaxed))
 }
 
 fn with_generator<T>(draw: impl FnOnce(&mut ChaCha8Rng) -> T) -> T {
-    let info = ThreadInfo::current();
+    let info = Current::get();
     let mut generator = info.generator.lock();
     draw(generator.get_or_insert_with(|| Box::new(ChaCha8Rng::seed_from_u64(info.seed))))
 }

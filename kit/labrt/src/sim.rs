@@ -98,21 +98,22 @@ fn host_world<T: Send + 'static>(
             }
         }
     };
+    runtime::enter_world(engine);
     engine
         .spawn(Arc::new(world.first_thread()), Box::new(test))
         .expect("a new world has room for its first thread");
     runtime::with_alive(|worlds| worlds.insert(engine.id, engine.clone()));
-    runtime::enter_world(engine);
     let mut carrier = carrier_for(engine.clone(), backend);
     carrier.drive(engine.first());
     let (choices, followed) = engine.take_script();
     let leaked = take_down(engine, &mut *carrier);
     drop(carrier);
+    let ((points, policy, lateness, hash), threads) = (engine.figures(), engine.take_threads());
     runtime::leave_world();
     runtime::with_alive(|worlds| worlds.remove(&engine.id));
     engine.monitor.idle.store(true, Ordering::Relaxed);
     drop(entered);
-    let (points, policy, lateness, hash) = engine.finish();
+    drop(threads);
     let result = match (world.failure(), value.lock().take()) {
         (Some(failure), _) => Err(failure),
         (None, Some(value)) => Ok(value),

@@ -52,12 +52,12 @@ where
 }
 
 /// Starts `body` as the thread that `info` describes.
-pub(crate) fn start<T, F>(info: ThreadInfo, body: F, site: Site) -> io::Result<JoinHandle<T>>
+pub(crate) fn start<T, F>(info: Arc<ThreadInfo>, body: F, site: Site) -> io::Result<JoinHandle<T>>
 where
     F: FnOnce() -> T + Send + 'static,
     T: Send + 'static,
 {
-    let (binding, thread) = (WorldBinding::here(), Thread(Arc::new(info)));
+    let (binding, thread) = (WorldBinding::here(), Thread(info));
     let outcome = Arc::new(ThreadOutcome::default());
     let life = Life { body: Some(body), outcome: outcome.clone() };
     begin(thread.0.clone(), binding.number(), Box::new(move || life.live()), site)?;

@@ -6,10 +6,9 @@
 //! list. On the OS, the list is in this module. Under simulation, it is in the world's engine.
 
 use std::borrow::Cow;
-use std::cell::{Cell, RefCell};
+use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::fmt;
-use std::mem::ManuallyDrop;
 use std::sync::atomic::{AtomicU32, AtomicU64, AtomicUsize, Ordering};
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
@@ -17,6 +16,7 @@ use std::time::Duration;
 use parking_lot::Mutex;
 use rand::rngs::ChaCha8Rng;
 
+use crate::brief_lock::BriefLock;
 use crate::runtime::{current_sim, worlds};
 use crate::seed::{entropy, mix};
 use crate::sim::guard::host_thread;
@@ -24,9 +24,11 @@ use crate::time::Instant;
 use crate::wait::{Awaited, LastSite, Site, WaitSlot};
 use crate::world::{Failure, World};
 
+mod current;
 mod locals;
 mod name;
 
+pub(crate) use current::Current;
 pub use locals::AccessError;
 pub(crate) use locals::{LocalId, Locals, keeping_locals};
 pub(crate) use name::Name;
@@ -59,18 +61,18 @@ pub(crate) struct ThreadInfo {
     /// [`for_server`]. Only the thread itself sets it.
     ///
     /// [`for_server`]: crate::thread::for_server
-    pub(crate) on_behalf_of: Mutex<Option<Arc<str>>>,
+    pub(crate) on_behalf_of: BriefLock<Option<Arc<str>>>,
     /// The world that this thread belongs to; `None` outside `world::run`.
     pub(crate) world: Option<Arc<World>>,
     /// What this thread is currently waiting for.
-    pub(crate) waits: Mutex<WaitSlot>,
+    pub(crate) waits: BriefLock<WaitSlot>,
     /// Under simulation: the time until which this thread is late (nanoseconds since the world
     /// began).
     pub(crate) late_until: AtomicU64,
     /// Seeds this thread's generator.
     pub(crate) seed: u64,
     /// Created on the first draw. Only the thread itself draws, so the lock is never contended.
-    pub(crate) generator: Mutex<Option<Box<ChaCha8Rng>>>,
+    pub(crate) generator: BriefLock<Option<Box<ChaCha8Rng>>>,
     /// The number of hash maps that this thread has created.
     pub(crate) hash_maps: AtomicU64,
     /// The number of threads that this one has spawned. It determines the next child's seed, so the
@@ -107,12 +109,7 @@ static LISTED: Mutex<BTreeMap<ThreadNumber, Arc<ThreadInfo>>> = Mutex::new(BTree
 static NEXT: AtomicU64 = AtomicU64::new(1);
 
 thread_local! {
-    /// The `ThreadInfo` of the thread that runs here. Kept alive by `LISTING`, or by the carrier of
-    /// the simulated thread.
-    static CURRENT: Cell<*const ThreadInfo> = const { Cell::new(std::ptr::null()) };
     static LISTING: RefCell<Option<Listing>> = const { RefCell::new(None) };
-    // Separate from CURRENT, and cheaper to read, because locks need only the number.
-    static NUMBER: Cell<ThreadNumber> = const { Cell::new(0) };
 }
 
 /// Keeps a `ThreadInfo` in the list; dropped when its thread ends.
@@ -127,6 +124,7 @@ impl Drop for Listing {
 }
 
 impl ThreadInfo {
+    #[inline]
     pub(crate) fn new(
         name: Name,
         server: Option<Arc<str>>,
@@ -140,6 +138,7 @@ impl ThreadInfo {
     }
 
     /// The `ThreadInfo` of a thread that this one is about to spawn.
+    #[inline]
     pub(crate) fn child(
         &self,
         name: Option<Cow<'static, str>>,
@@ -163,42 +162,6 @@ impl ThreadInfo {
     /// Removes the calling thread, which has no more work, from the list.
     pub(crate) fn end() {
         LISTING.set(None);
-    }
-
-    /// Makes this the `ThreadInfo` of the calling OS thread. The caller keeps it alive until
-    /// [`rest`](ThreadInfo::rest), or until another takes its place.
-    #[inline]
-    pub(crate) fn run(info: &Arc<ThreadInfo>) {
-        NUMBER.set(info.number);
-        CURRENT.set(Arc::as_ptr(info));
-    }
-
-    /// Records that the calling OS thread is no longer running a thread of the lab.
-    pub(crate) fn rest() {
-        NUMBER.set(0);
-        CURRENT.set(std::ptr::null());
-    }
-
-    /// The `ThreadInfo` of the calling thread.
-    #[inline]
-    pub(crate) fn current() -> Arc<ThreadInfo> {
-        let current = CURRENT.get();
-        if current.is_null() {
-            return ThreadInfo::adopt();
-        }
-        // SAFETY: the pointer came from an `Arc`, which is still alive (see `run`). The `Arc` made
-        // from it here is never dropped, so the reference count stays correct.
-        let current = ManuallyDrop::new(unsafe { Arc::from_raw(current) });
-        Arc::clone(&current)
-    }
-
-    /// Like [`current`](ThreadInfo::current), but creates no `ThreadInfo` and changes no reference
-    /// count. The caller must not keep it: the `ThreadInfo` may end with its thread.
-    #[inline]
-    pub(crate) fn running_here() -> Option<&'static ThreadInfo> {
-        // SAFETY: the pointer is null, or came from an `Arc` that is alive as long as the thread
-        // (see `run`).
-        unsafe { CURRENT.get().as_ref() }
     }
 
     /// Records that the calling thread has taken a mutex on this source line. Ignores mutexes in
@@ -228,13 +191,13 @@ impl ThreadInfo {
         }
     }
 
-    /// The number of the calling thread.
+    /// Counts that this thread, which is the calling one, reads the clock or yields. Returns how
+    /// often it has done so since it last rested.
     #[inline]
-    pub(crate) fn current_number() -> ThreadNumber {
-        match NUMBER.get() {
-            0 => ThreadInfo::current().number,
-            number => number,
-        }
+    pub(crate) fn counts_look(&self) -> u32 {
+        let looks = self.looks.load(Ordering::Relaxed) + 1;
+        self.looks.store(looks, Ordering::Relaxed);
+        looks
     }
 
     /// The listed threads, oldest first.

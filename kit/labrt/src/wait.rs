@@ -14,7 +14,7 @@ use std::time::Duration;
 
 use crate::runtime::current_sim;
 use crate::sim::guard::bypass;
-use crate::thread_info::{ThreadInfo, ThreadNumber};
+use crate::thread_info::{Current, ThreadInfo, ThreadNumber};
 use crate::time::Instant;
 use crate::world::ServerThread;
 
@@ -131,7 +131,7 @@ pub(crate) fn waiting<T>(
 
 /// A wait that is recorded in the slot of this thread, until it is dropped. A simulated thread may
 /// unwind out of its wait, which must end before the awaited object is dropped.
-struct Recorded(Arc<ThreadInfo>);
+struct Recorded(Current);
 
 impl Drop for Recorded {
     fn drop(&mut self) {
@@ -142,16 +142,22 @@ impl Drop for Recorded {
 impl Recorded {
     /// Records that the calling thread is about to wait. Ends the test if the wait can never end.
     fn new(what: WaitKind, limit: Option<Duration>, site: Site) -> Recorded {
-        let info = ThreadInfo::current();
+        let info = Current::get();
         let rests = !matches!(what, WaitKind::Lock(_)) && limit != Some(Duration::ZERO);
         if rests {
             info.looks.store(0, Ordering::Relaxed);
         }
-        let for_thread = match &what {
-            WaitKind::Lock(_) | WaitKind::Scope(_) => true,
-            // In a simulation, the other thread is not running now: if it is not waiting, there is
-            // no ring.
-            WaitKind::End(of) => current_sim().is_none() || of.waits.lock().wait.is_some(),
+        // In a simulation, another thread is not running now: if it is not waiting, there is no
+        // ring.
+        let may_wait =
+            |other: &ThreadInfo| other.number == info.number || other.waits.lock().wait.is_some();
+        let for_thread = match (&what, current_sim()) {
+            (WaitKind::Lock(lock), Some(sim)) => {
+                let owner = lock.owner().and_then(|(owner, _)| sim.find(owner));
+                owner.is_none_or(|owner| may_wait(&owner))
+            }
+            (WaitKind::End(of), Some(_)) => may_wait(of),
+            (WaitKind::Lock(_) | WaitKind::Scope(_) | WaitKind::End(_), _) => true,
             _ => false,
         };
         {

@@ -19,7 +19,7 @@ use crate::runtime::current_sim;
 use crate::sim::engine::Engine;
 use crate::sim::options::Schedule;
 use crate::thread::start;
-use crate::thread_info::{Name, ThreadInfo};
+use crate::thread_info::{Current, Name, ThreadInfo};
 use crate::wait::{file_line, report, report_stuck, standing_ring};
 
 mod failure;
@@ -91,7 +91,7 @@ pub fn run<T: Send + 'static>(
     assert!(current_sim().is_none(), "cannot run a world inside a simulated one");
     let world = Arc::new(World::new(options, None));
     let value = Arc::new(Mutex::new(None));
-    let info = world.first_thread();
+    let info = Arc::new(world.first_thread());
     let body = {
         let (world, value) = (world.clone(), value.clone());
         move || {
@@ -136,7 +136,7 @@ impl World {
 
     /// The world of the calling thread.
     pub(crate) fn current() -> Option<Arc<World>> {
-        ThreadInfo::current().world.clone()
+        Current::get().world.clone()
     }
 
     /// The `ThreadInfo` of this world's first thread.
@@ -228,7 +228,7 @@ impl World {
         message: String,
         place: Option<String>,
     ) -> Failure {
-        let (info, proved) = (ThreadInfo::current(), self.end.lock().proved);
+        let (info, proved) = (Current::get(), self.end.lock().proved);
         let stuck = kind == FailureKind::Violation && !proved;
         let threads = match kind {
             FailureKind::Livelock => report(Some(self)),
@@ -287,7 +287,7 @@ impl World {
 #[track_caller]
 pub fn fail(message: impl Into<String>) {
     let message = message.into();
-    match &ThreadInfo::current().world {
+    match &Current::get().world {
         Some(world) => {
             world.fail_here(FailureKind::Violation, message, Some(file_line(Location::caller())));
         }
@@ -298,7 +298,7 @@ pub fn fail(message: impl Into<String>) {
 /// Call this before a violation that is proved by events that did happen. Its report then omits the
 /// list of threads, which could only explain why something did *not* happen.
 pub fn proved() {
-    if let Some(world) = &ThreadInfo::current().world {
+    if let Some(world) = &Current::get().world {
         world.end.lock().proved = true;
     }
 }
@@ -306,19 +306,19 @@ pub fn proved() {
 /// Has anything gone wrong in the current world?
 #[must_use]
 pub fn failed() -> bool {
-    ThreadInfo::current().world.as_ref().is_some_and(|world| world.end.lock().failure.is_some())
+    Current::get().world.as_ref().is_some_and(|world| world.end.lock().failure.is_some())
 }
 
 /// The first failure of the current world.
 #[must_use]
 pub fn failure() -> Option<Failure> {
-    ThreadInfo::current().world.as_ref().and_then(|world| world.failure())
+    Current::get().world.as_ref().and_then(|world| world.failure())
 }
 
 /// The time since the current world began; zero outside a world.
 #[must_use]
 pub fn elapsed() -> Duration {
-    ThreadInfo::current().world.as_ref().map_or(Duration::ZERO, |world| world.elapsed())
+    Current::get().world.as_ref().map_or(Duration::ZERO, |world| world.elapsed())
 }
 
 /// Is the calling thread in a simulated world?
@@ -330,7 +330,7 @@ pub fn simulated() -> bool {
 /// The current world's seed; outside a world, the calling thread's.
 #[must_use]
 pub fn seed() -> u64 {
-    let info = ThreadInfo::current();
+    let info = Current::get();
     info.world.as_ref().map_or(info.seed, |world| world.options.seed)
 }
 

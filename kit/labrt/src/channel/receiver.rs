@@ -132,7 +132,7 @@ impl<T> Receiver<T> {
         match &self.real {
             Source::Messages(receiver) => receiver.capacity(),
             Source::Time(receiver, _) => receiver.capacity(),
-            Source::Simulated(receiving) => receiving.0.capacity(),
+            Source::Simulated(receiving) => receiving.0.capacity,
         }
     }
 }

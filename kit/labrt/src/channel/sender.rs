@@ -122,7 +122,7 @@ impl<T> Sender<T> {
     pub fn capacity(&self) -> Option<usize> {
         match &self.real {
             Sink::Os(sender) => sender.capacity(),
-            Sink::Simulated(sending) => sending.0.capacity(),
+            Sink::Simulated(sending) => sending.0.capacity,
         }
     }
 }

@@ -13,9 +13,8 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 use std::time::Duration;
 
-use parking_lot::Mutex;
-
 use super::{RecvTimeoutError, SendTimeoutError, TryRecvError, TrySendError};
+use crate::brief_lock::BriefLock;
 use crate::runtime::{Sim, current_sim};
 use crate::sim::engine::{Key, Token, Woken};
 
@@ -24,11 +23,13 @@ mod side;
 pub(super) use side::Side;
 
 /// The state that both sides share. The lock is held only briefly, and never while waiting.
-pub(super) struct Channel<T>(Mutex<ChannelState<T>>);
+pub(super) struct Channel<T> {
+    /// `None` if the channel is unbounded.
+    pub(super) capacity: Option<usize>,
+    state: BriefLock<ChannelState<T>>,
+}
 
 struct ChannelState<T> {
-    /// `None` if the channel is unbounded.
-    capacity: Option<usize>,
     messages: VecDeque<T>,
     /// In a rendezvous: offered messages, whose senders are waiting.
     offered: VecDeque<(Token, T)>,
@@ -59,8 +60,7 @@ struct Alarm<T> {
 
 impl<T> Channel<T> {
     pub(super) fn new(capacity: Option<usize>) -> Arc<Channel<T>> {
-        Arc::new(Channel(Mutex::new(ChannelState {
-            capacity,
+        let state = ChannelState {
             messages: VecDeque::new(),
             offered: VecDeque::new(),
             handed: Vec::new(),
@@ -71,7 +71,8 @@ impl<T> Channel<T> {
             receivers: 0,
             alarm: None,
             watched: false,
-        })))
+        };
+        Arc::new(Channel { capacity, state: BriefLock::new(state) })
     }
 
     /// A channel that delivers a message at `deadline`, and perhaps more later.
@@ -81,15 +82,15 @@ impl<T> Channel<T> {
         tell: fn(Duration) -> T,
     ) -> Arc<Channel<T>> {
         let channel = Channel::new(Some(1));
-        channel.0.lock().senders = 1;
-        channel.0.lock().alarm = Some(Alarm { deadline, period, tell });
+        channel.state.lock().senders = 1;
+        channel.state.lock().alarm = Some(Alarm { deadline, period, tell });
         channel
     }
 
     /// A channel that never delivers anything and never disconnects.
     pub(super) fn never() -> Arc<Channel<T>> {
         let channel = Channel::new(Some(0));
-        channel.0.lock().senders = 1;
+        channel.state.lock().senders = 1;
         channel
     }
 
@@ -110,7 +111,7 @@ impl<T> Channel<T> {
 
     /// Returns the [`news`](Channel::news) key, and from now on wakes the threads that wait for it.
     fn watch(&self) -> Key {
-        self.0.lock().watched = true;
+        self.state.lock().watched = true;
         self.news()
     }
 
@@ -127,23 +128,23 @@ impl<T> Channel<T> {
     }
 
     pub(super) fn len(&self) -> usize {
-        let state = self.0.lock();
+        let state = self.state.lock();
         let due = |sim| is_over(sim, state.alarm.as_ref().map(|alarm| alarm.deadline));
         state.messages.len() + usize::from(current_sim().is_some_and(due))
     }
 
-    pub(super) fn capacity(&self) -> Option<usize> {
-        self.0.lock().capacity
+    fn is_rendezvous(&self) -> bool {
+        self.capacity == Some(0)
     }
 
     fn next_alarm(&self) -> Option<u64> {
-        self.0.lock().alarm.as_ref().map(|alarm| alarm.deadline)
+        self.state.lock().alarm.as_ref().map(|alarm| alarm.deadline)
     }
 
     /// The message reserved for this receiver, if any. Waits until the message is created.
     fn handed_to(&self, sim: Sim, receiver: Token) -> Option<T> {
         loop {
-            let mut state = self.0.lock();
+            let mut state = self.state.lock();
             let at = state.handed.iter().position(|(token, _)| *token == receiver)?;
             if state.handed[at].1.is_some() || sim.is_ending() {
                 return state.handed.swap_remove(at).1;
@@ -156,10 +157,10 @@ impl<T> Channel<T> {
     /// If a select is waiting to send in a rendezvous that has no offered message, makes the select
     /// promise a message to the calling thread. Returns the thread's claim on the message.
     fn ask_select(&self, sim: Sim) -> Option<Token> {
-        let mut state = self.0.lock();
-        if state.capacity != Some(0) || sim.is_ending() {
+        if !self.is_rendezvous() || sim.is_ending() {
             return None;
         }
+        let mut state = self.state.lock();
         let (select, receiver) = (sim.wake_one(self.departure())?, sim.token());
         state.asked.push((select, receiver));
         state.handed.push((receiver, None));
@@ -169,9 +170,8 @@ impl<T> Channel<T> {
     /// Called when a thread is about to wait in a rendezvous, so that other threads can pair up
     /// with it.
     fn announce(&self, sim: Sim) {
-        let state = self.0.lock();
-        if state.capacity == Some(0) {
-            self.tell(&state, sim);
+        if self.is_rendezvous() {
+            self.tell(&self.state.lock(), sim);
         }
     }
 }
@@ -184,17 +184,17 @@ pub(super) struct Receiving<T>(pub(super) Arc<Channel<T>>);
 
 impl<T> Sending<T> {
     pub(super) fn new(channel: Arc<Channel<T>>) -> Sending<T> {
-        channel.0.lock().senders += 1;
+        channel.state.lock().senders += 1;
         Sending(channel)
     }
 
     pub(super) fn try_send(&self, message: T) -> Result<(), TrySendError<T>> {
         let Some(sim) = current_sim() else { return Err(TrySendError::Full(message)) };
-        let mut state = self.0.0.lock();
+        let mut state = self.0.state.lock();
         if state.receivers == 0 {
             return Err(TrySendError::Disconnected(message));
         }
-        match state.capacity {
+        match self.0.capacity {
             Some(0) => match sim.wake_one(self.0.arrival()) {
                 Some(receiver) => state.handed.push((receiver, Some(message))),
                 None => return Err(TrySendError::Full(message)),
@@ -230,13 +230,13 @@ impl<T> Sending<T> {
                 Err(TrySendError::Full(it)) => it,
             };
             let keys = [self.0.departure()];
-            if self.0.capacity() != Some(0) {
+            if !self.0.is_rendezvous() {
                 woken = sim.wait(&keys, deadline);
                 continue;
             }
             let token = sim.token();
             {
-                let mut state = self.0.0.lock();
+                let mut state = self.0.state.lock();
                 state.offered.push_back((token, message));
                 self.0.tell(&state, sim);
             }
@@ -250,7 +250,7 @@ impl<T> Sending<T> {
 
     /// Withdraws the message that this wait offered, unless a receiver has taken it.
     fn take_back(&self, sender: Token) -> Option<T> {
-        let mut state = self.0.0.lock();
+        let mut state = self.0.state.lock();
         let at = state.offered.iter().position(|(token, _)| *token == sender)?;
         state.offered.remove(at).map(|(_, message)| message)
     }
@@ -258,7 +258,7 @@ impl<T> Sending<T> {
 
 impl<T> Receiving<T> {
     pub(super) fn new(channel: Arc<Channel<T>>) -> Receiving<T> {
-        channel.0.lock().receivers += 1;
+        channel.state.lock().receivers += 1;
         Receiving(channel)
     }
 
@@ -275,9 +275,9 @@ impl<T> Receiving<T> {
 
     /// Takes a message that is in the channel.
     fn take(&self, sim: Sim) -> Result<T, TryRecvError> {
-        let mut state = self.0.0.lock();
+        let mut state = self.0.state.lock();
         if let Some(message) = state.messages.pop_front() {
-            if state.capacity.is_some() {
+            if self.0.capacity.is_some() {
                 sim.wake_one(self.0.departure());
                 self.0.tell(&state, sim);
             }
@@ -340,7 +340,7 @@ impl<T> Clone for Receiving<T> {
 
 impl<T> Drop for Sending<T> {
     fn drop(&mut self) {
-        let mut state = self.0.0.lock();
+        let mut state = self.0.state.lock();
         state.senders -= 1;
         if let (0, Some(sim)) = (state.senders, current_sim()) {
             sim.wake_all(self.0.arrival());
@@ -351,7 +351,7 @@ impl<T> Drop for Sending<T> {
 
 impl<T> Drop for Receiving<T> {
     fn drop(&mut self) {
-        let mut state = self.0.0.lock();
+        let mut state = self.0.state.lock();
         state.receivers -= 1;
         if state.receivers > 0 {
             return;
@@ -360,7 +360,7 @@ impl<T> Drop for Receiving<T> {
         // until its senders are gone too, so a thread that waits for a reply to one of them keeps
         // waiting. The messages are dropped outside the lock, because their destructors may do
         // anything.
-        let messages = match state.capacity {
+        let messages = match self.0.capacity {
             None => std::mem::take(&mut state.messages),
             Some(_) => VecDeque::new(),
         };
@@ -369,7 +369,7 @@ impl<T> Drop for Receiving<T> {
         drop((messages, reserved));
         if let Some(sim) = current_sim() {
             sim.wake_all(self.0.departure());
-            self.0.tell(&self.0.0.lock(), sim);
+            self.0.tell(&self.0.state.lock(), sim);
         }
     }
 }

@@ -14,14 +14,14 @@
 //! A [`Token`] names one wait of one thread. A thread that waits for several things leaves its
 //! token with each of them; the first one to wake the thread makes the other tokens stale.
 //!
-//! The lock on the state is never contended by simulated threads, and never held across a switch.
-//! It exists so that reports can be made from outside the world.
+//! Only the world's own threads use its state, so the state has no lock, which would take a tenth
+//! of a seed's time. It is never borrowed across a switch. Reports from outside the world use the
+//! list of threads, which has a lock.
 
+use std::cell::{RefCell, RefMut};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU32, AtomicU64, Ordering};
 use std::time::Duration;
-
-use parking_lot::{Mutex, MutexGuard};
 
 use super::carrier::switch;
 use super::choices::Kind;
@@ -30,7 +30,10 @@ use super::lateness::Occasion;
 use super::options::{Backend, Reorder, Schedule};
 use super::schedule::Operation;
 use super::trace::{ObjectNumber, Op};
+use crate::brief_lock::BriefLock;
 use crate::limits::{MAX_COROUTINES, MAX_OS_THREADS};
+use crate::runtime::current_sim;
+use crate::thread_info::ThreadInfo;
 use crate::wait::Site;
 use crate::world::Options;
 
@@ -115,7 +118,7 @@ pub(super) enum Next {
     Driver,
 }
 
-type Locked<'a> = MutexGuard<'a, EngineState>;
+type Borrowed<'a> = RefMut<'a, EngineState>;
 
 pub(crate) type Body = Box<dyn FnOnce() + Send>;
 
@@ -140,8 +143,20 @@ pub(crate) struct Engine {
     late_at_relock: AtomicBool,
     /// The part of this world that the watchdog sees.
     pub(super) monitor: Arc<Monitor>,
-    state: Mutex<EngineState>,
+    /// The threads that have not ended, by their slots.
+    listed: BriefLock<Vec<Option<Listed>>>,
+    state: InTurns,
 }
+
+/// A thread, after its number in spawn order.
+type Listed = (u64, Arc<ThreadInfo>);
+
+/// The state of a world, which its threads use in turns.
+struct InTurns(RefCell<EngineState>);
+
+// SAFETY: only OS threads that carry this world look inside: `Engine::state` checks that in builds
+// with debug assertions. They run one at a time, and pass their turn on through a channel.
+unsafe impl Sync for InTurns {}
 
 impl Engine {
     pub(crate) fn new(options: &Options, schedule: Schedule) -> Engine {
@@ -164,8 +179,16 @@ impl Engine {
             late_at_points: state.late_threads.has(Occasion::Point),
             late_at_relock: AtomicBool::new(state.late_threads.has(Occasion::Relock)),
             monitor: Arc::new(Monitor::new(options.name.clone(), seed)),
-            state: Mutex::new(state),
+            listed: BriefLock::default(),
+            state: InTurns(RefCell::new(state)),
         }
+    }
+
+    #[inline(always)]
+    fn state(&self) -> Borrowed<'_> {
+        let is_here = || current_sim().is_some_and(|sim| std::ptr::eq(&*sim, self));
+        debug_assert!(is_here(), "only a world's own threads use its state");
+        self.state.0.borrow_mut()
     }
 
     /// Virtual time since the world began. Reading it takes no time, and is not a scheduling point.
@@ -208,7 +231,7 @@ impl Engine {
         let me = state.running;
         let EngineState { scheduler, standings, .. } = &mut *state;
         scheduler.step_back(&mut standings[me as usize]);
-        !self.charge(&mut state, site) || self.give_way(me, state)
+        !self.charge(state, site) || self.give_way(me, self.state())
     }
 
     /// Sleeps for the full time, even if the thread is woken earlier.
@@ -220,7 +243,7 @@ impl Engine {
 
     /// Lets another thread run, although the running one could go on. Returns true if the world is
     /// ending.
-    fn give_way(&self, me: TaskId, mut state: Locked<'_>) -> bool {
+    fn give_way(&self, me: TaskId, mut state: Borrowed<'_>) -> bool {
         state.let_run(me);
         let next = state.choose(Kind::Interrupts);
         if next == me {
@@ -234,7 +257,7 @@ impl Engine {
 
     /// Reads the clock, which takes some time and is a scheduling point.
     pub(crate) fn read_clock(&self, site: Site) -> Duration {
-        if !self.is_ending() && !self.charge(&mut self.state.lock(), site) {
+        if !self.is_ending() && !self.charge(self.state(), site) {
             self.stop_here();
         }
         self.scheduling_point(Op::Clock, 0, site);
@@ -243,18 +266,19 @@ impl Engine {
 
     /// Lets a little time pass for the running thread. Returns false if the world ends because of
     /// that.
-    fn charge(&self, state: &mut Locked<'_>, site: Site) -> bool {
+    fn charge(&self, mut state: Borrowed<'_>, site: Site) -> bool {
         let (least, spread) = CLOCK_COST;
         let later = state.now + least + state.jitter(spread) as u64;
         let in_time = state.advance(later);
         self.monitor.now.store(state.now, Ordering::Relaxed);
         let info = state.tasks[state.running as usize].info.as_ref();
-        let verdict = match info.map_or(0, |info| info.looks.fetch_add(1, Ordering::Relaxed) + 1) {
+        let verdict = match info.map_or(0, |info| info.counts_look()) {
             _ if !in_time => Verdict::TimeLimit,
             SPINS.. => Verdict::Spin(site),
             _ => return true,
         };
-        MutexGuard::unlocked(state, || self.judge(verdict));
+        drop(state);
+        self.judge(verdict);
         false
     }
 
@@ -276,13 +300,14 @@ impl Engine {
             self.pause();
             return Woken::Ending;
         }
-        let mut state = self.state.lock();
+        let mut state = self.state();
         let me = state.running;
         state.block(me, keys, deadline);
-        state = self.run_next(me, state);
+        self.run_next(me, state);
         if self.is_ending() {
             return Woken::Ending;
         }
+        let mut state = self.state();
         let woken = state.tasks[me as usize].woken;
         state.forget(me, keys, woken);
         woken
@@ -290,17 +315,16 @@ impl Engine {
 
     /// Runs other threads until the running one can go on, or until the world ends.
     #[inline]
-    fn run_next<'a>(&'a self, me: TaskId, state: Locked<'a>) -> Locked<'a> {
+    fn run_next(&self, me: TaskId, state: Borrowed<'_>) {
         let next = self.next(state);
         if next != Next::Task(me) {
             switch(next);
         }
-        self.state.lock()
     }
 
     /// Where control goes now that the running thread stops.
     #[inline]
-    fn next(&self, mut state: Locked<'_>) -> Next {
+    fn next(&self, mut state: Borrowed<'_>) -> Next {
         let next = state.next();
         self.monitor.now.store(state.now, Ordering::Relaxed);
         drop(state);
@@ -315,35 +339,35 @@ impl Engine {
 
     /// A token for the running thread's next wait. Other threads can use it to end that wait.
     pub(crate) fn token(&self) -> Token {
-        let state = self.state.lock();
+        let state = self.state();
         Token { task: state.running, epoch: state.tasks[state.running as usize].epoch }
     }
 
     /// Ends this wait, if it is not over yet.
     pub(crate) fn wake(&self, token: Token) -> bool {
-        self.state.lock().wake(token, Woken::Directly)
+        self.state().wake(token, Woken::Directly)
     }
 
     /// Ends the wait of one thread that is waiting for the key.
     #[inline]
     pub(crate) fn wake_one(&self, key: Key) -> Option<Token> {
-        self.state.lock().wake_one(key)
+        self.state().wake_one(key)
     }
 
     /// Wakes all threads that are waiting for the key, and returns their number.
     #[inline]
     pub(crate) fn wake_all(&self, key: Key) -> usize {
-        self.state.lock().wake_all(key)
+        self.state().wake_all(key)
     }
 
     /// Is any thread waiting for the key?
     pub(crate) fn is_awaited(&self, key: Key) -> bool {
-        self.state.lock().is_awaited(key)
+        self.state().is_awaited(key)
     }
 
     /// A number below `count`, chosen by the seed.
     pub(crate) fn any_of(&self, count: usize) -> usize {
-        self.state.lock().any_of(count)
+        self.state().any_of(count)
     }
 }
 

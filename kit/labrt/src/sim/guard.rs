@@ -217,9 +217,13 @@ impl Drop for Restores {
 /// How the running thread has bypassed the simulation since its last scheduling point.
 #[inline]
 pub(crate) fn take_misuse() -> Option<Box<Failure>> {
-    let misuse = MISUSE.replace(ptr::null_mut());
     // SAFETY: made by `Box::into_raw` in `std_linux`, and taken only here.
-    (!misuse.is_null()).then(|| unsafe { Box::from_raw(misuse) })
+    is_misused().then(|| unsafe { Box::from_raw(MISUSE.replace(ptr::null_mut())) })
+}
+
+#[inline(always)]
+pub(crate) fn is_misused() -> bool {
+    !MISUSE.get().is_null()
 }
 
 /// The id for signals to this OS thread. The guard sends them only on Linux.

@@ -142,8 +142,15 @@ impl Scheduler {
         if operation.is_private() { AT_ONCE } else { self.draw_priority() }
     }
 
-    /// Called when the running thread has reached this operation, on this source line.
-    #[inline]
+    /// Does the policy choose by the threads' next operations?
+    #[inline(always)]
+    pub(super) fn looks_ahead(&self) -> bool {
+        matches!(self.policy, Policy::Pos | Policy::Surw { .. })
+    }
+
+    /// Called when the running thread has reached this operation, on this source line, if the
+    /// policy [`looks_ahead`](Scheduler::looks_ahead).
+    #[inline(never)]
     pub(super) fn announce(&mut self, standing: &mut Standing, next: Operation, site: Site) {
         standing.next = next;
         match self.policy {
@@ -188,7 +195,7 @@ impl Scheduler {
     }
 
     /// May another thread run instead of the running one at this point?
-    #[inline]
+    #[inline(always)]
     pub(super) fn preempts(&mut self, point: u64, running: &mut Standing) -> bool {
         self.in_a_row += 1;
         let impatient = self.in_a_row > PATIENCE;

@@ -144,12 +144,11 @@ impl Condvar {
         site: Site,
     ) -> WaitTimeoutResult {
         // SAFETY: the thread has the lock, and has it again when its guard is next used.
-        let (mutex, mut real) = unsafe {
-            let mutex = MutexGuard::mutex(guard).raw();
-            (mutex, ManuallyDrop::new(mutex.real.make_guard_unchecked()))
-        };
+        let mutex = unsafe { MutexGuard::mutex(guard).raw() };
         let timed_out = match self.binding.enter() {
             None => {
+                // SAFETY: on the OS, the thread has the real lock. This guard is never dropped.
+                let mut real = ManuallyDrop::new(unsafe { mutex.real.make_guard_unchecked() });
                 mutex.owner.clear();
                 let what = WaitKind::Condvar(mutex.wanted());
                 waiting(what, limit, site, || match limit {
@@ -160,7 +159,7 @@ impl Condvar {
                     }
                 })
             }
-            Some(sim) => self.wait_simulated(sim, mutex, &mut real, limit, site),
+            Some(sim) => self.wait_simulated(sim, mutex, limit, site),
         };
         mutex.owner.set(site);
         if let Some(sim) = current_sim() {
@@ -176,7 +175,6 @@ impl Condvar {
         &self,
         sim: Sim,
         mutex: &RawMutex,
-        real: &mut parking_lot::MutexGuard<'_, ()>,
         limit: Option<Duration>,
         site: Site,
     ) -> bool {
@@ -189,20 +187,13 @@ impl Condvar {
         self.mutex.store(here, Ordering::Relaxed);
         mutex.owner.clear();
         let deadline = limit.map(|limit| sim.deadline(limit));
-        let (notified, unlocked) = ([self.binding.key()], [mutex.binding.key()]);
         sim.locks_after_wait(mutex.binding.number());
         let taken = mutex.taken.get();
-        let woken = parking_lot::MutexGuard::unlocked(real, || {
-            sim.wake_one(unlocked[0]);
-            let wait = || sim.wait_masked(&notified, deadline);
-            let what = WaitKind::Condvar(mutex.wanted());
-            let woken = waiting(what, limit, site, wait);
-            while mutex.real.is_locked() {
-                let what = WaitKind::Lock(mutex.wanted());
-                waiting(what, None, site, || sim.wait_masked(&unlocked, None));
-            }
-            woken
-        });
+        mutex.release_simulated();
+        sim.wake_one(mutex.binding.key());
+        let wait = || sim.wait_masked(&[self.binding.key()], deadline);
+        let woken = waiting(WaitKind::Condvar(mutex.wanted()), limit, site, wait);
+        mutex.take_simulated(site, |unlocked| sim.wait_masked(unlocked, None));
         mutex.taken.set(taken.unwrap_or(site));
         // In a world that is ending, time stands still, so a timed wait is over.
         woken == Woken::TimedOut || (woken == Woken::Ending && limit.is_some())

@@ -1,7 +1,7 @@
 //! The lock of a [`Mutex`](super::Mutex), without the data.
 
 use std::panic::Location;
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::Duration;
 
 use parking_lot::lock_api::{self, GuardNoSend};
@@ -15,8 +15,8 @@ use crate::wait::{LastSite, Lock, Owner, Site, WaitKind, waiting};
 
 /// A lock that knows its holder. It works with all features of `lock_api`'s guards.
 ///
-/// Under simulation one thread runs at a time, so no thread ever waits for the real lock: it only
-/// records which thread holds the simulated one.
+/// Under simulation one thread runs at a time, so a flag replaces the real lock, whose atomic
+/// operations would take much longer.
 pub struct RawMutex {
     pub(super) binding: WorldBinding,
     pub(super) owner: Owner,
@@ -28,6 +28,9 @@ pub struct RawMutex {
     given_back: AtomicU64,
     /// The type name of the data, for reports.
     data: fn() -> &'static str,
+    /// Is the lock held by a simulated thread? Only the lock's world uses the flag, and another
+    /// world can take over only after that one has ended.
+    is_held: AtomicBool,
     pub(super) real: parking_lot::Mutex<()>,
 }
 
@@ -40,6 +43,7 @@ impl RawMutex {
             given_back_by: AtomicU64::new(0),
             given_back: AtomicU64::new(0),
             data,
+            is_held: AtomicBool::new(false),
             real: parking_lot::Mutex::new(()),
         }
     }
@@ -51,8 +55,29 @@ impl RawMutex {
 
     #[inline]
     fn try_real(&self) -> bool {
-        // `unlock` releases it.
-        self.real.try_lock().map(std::mem::forget).is_some()
+        // `unlock` releases the real lock. If a world ended without releasing the simulated one,
+        // the real one takes its place, and stays locked.
+        self.real.try_lock().map(std::mem::forget).is_some() && !self.release_simulated()
+    }
+
+    #[inline]
+    fn try_simulated(&self) -> bool {
+        let is_free = !self.is_held.load(Ordering::Relaxed);
+        self.is_held.store(true, Ordering::Relaxed);
+        is_free
+    }
+
+    #[inline]
+    fn try_in(&self, sim: Option<Sim>) -> bool {
+        if sim.is_some() { self.try_simulated() } else { self.try_real() }
+    }
+
+    /// Returns false if no simulated thread held the lock.
+    #[inline]
+    pub(super) fn release_simulated(&self) -> bool {
+        let was_held = self.is_held.load(Ordering::Relaxed);
+        self.is_held.store(false, Ordering::Relaxed);
+        was_held
     }
 
     /// Waits for the lock and takes it. Unwinds if the world ends in the meantime.
@@ -79,8 +104,8 @@ impl RawMutex {
     }
 
     #[inline]
-    fn take_simulated(&self, site: Site, wait: impl Fn(&[Key]) -> Woken) {
-        while !self.try_real() {
+    pub(super) fn take_simulated(&self, site: Site, wait: impl Fn(&[Key]) -> Woken) {
+        while !self.try_simulated() {
             let unlocked = [self.binding.key()];
             waiting(WaitKind::Lock(self.wanted()), None, site, || wait(&unlocked));
         }
@@ -126,7 +151,7 @@ impl RawMutex {
     fn wait_simulated(&self, sim: Sim, deadline: u64) -> bool {
         loop {
             let woken = sim.wait(&[self.binding.key()], Some(deadline));
-            let taken = self.try_real();
+            let taken = self.try_simulated();
             if taken || woken == Woken::TimedOut {
                 return taken;
             }
@@ -157,7 +182,7 @@ impl RawMutex {
     /// Waits until another thread has the lock, or has had it.
     fn pass_on(&self, sim: Sim) {
         let mut pause = Duration::from_micros(1);
-        let is_free = || !self.real.is_locked() && self.given_back_here().is_some();
+        let is_free = || !self.is_held.load(Ordering::Relaxed) && self.given_back_here().is_some();
         while is_free() && !sim.is_ending() {
             sim.wait_masked(&[], Some(sim.deadline(pause)));
             pause *= 2;
@@ -175,7 +200,8 @@ fn site_of_guard(caller: Site) -> Site {
     }
 }
 
-// SAFETY: the real lock provides all guarantees.
+// SAFETY: on the OS, the real lock provides all guarantees. Under simulation, no other thread runs
+// between reading and setting the flag.
 unsafe impl lock_api::RawMutex for RawMutex {
     const INIT: RawMutex = RawMutex::new(|| "_");
     type GuardMarker = GuardNoSend;
@@ -192,7 +218,7 @@ unsafe impl lock_api::RawMutex for RawMutex {
     fn try_lock(&self) -> bool {
         let site = Location::caller();
         let sim = self.binding.pass(Op::TryLock, site);
-        let taken = self.try_real();
+        let taken = self.try_in(sim);
         if taken {
             self.is_taken_after_all(sim, site);
         }
@@ -202,9 +228,10 @@ unsafe impl lock_api::RawMutex for RawMutex {
     #[inline]
     unsafe fn unlock(&self) {
         self.owner.clear();
-        // SAFETY: the caller guarantees that the thread has the lock.
-        unsafe { self.real.force_unlock() };
-        if let Some(sim) = self.binding.sim() {
+        if !self.release_simulated() {
+            // SAFETY: the caller guarantees that the thread has the lock.
+            unsafe { self.real.force_unlock() };
+        } else if let Some(sim) = self.binding.sim() {
             self.is_given_back(sim);
         }
     }
@@ -212,7 +239,7 @@ unsafe impl lock_api::RawMutex for RawMutex {
     #[track_caller]
     fn is_locked(&self) -> bool {
         self.binding.pass(Op::TryLock, Location::caller());
-        self.real.is_locked()
+        self.is_held.load(Ordering::Relaxed) || self.real.is_locked()
     }
 }
 
@@ -220,9 +247,10 @@ unsafe impl lock_api::RawMutex for RawMutex {
 unsafe impl lock_api::RawMutexFair for RawMutex {
     unsafe fn unlock_fair(&self) {
         self.owner.clear();
-        // SAFETY: the caller guarantees that the thread has the lock.
-        unsafe { self.real.force_unlock_fair() };
-        if let Some(sim) = self.binding.sim()
+        if !self.release_simulated() {
+            // SAFETY: the caller guarantees that the thread has the lock.
+            unsafe { self.real.force_unlock_fair() };
+        } else if let Some(sim) = self.binding.sim()
             && self.is_given_back(sim)
         {
             self.pass_on(sim);
@@ -251,7 +279,7 @@ unsafe impl lock_api::RawMutexTimed for RawMutex {
             Some(sim) => self.wait_simulated(sim, sim.deadline(limit)),
         };
         let taken =
-            self.try_real() || waiting(WaitKind::Lock(self.wanted()), Some(limit), site, wait);
+            self.try_in(sim) || waiting(WaitKind::Lock(self.wanted()), Some(limit), site, wait);
         if taken {
             self.is_taken_after_all(sim, site);
         }

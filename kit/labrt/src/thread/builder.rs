@@ -6,7 +6,7 @@ use std::panic::Location;
 use std::sync::Arc;
 
 use super::{JoinHandle, start};
-use crate::thread_info::ThreadInfo;
+use crate::thread_info::{Current, ThreadInfo};
 use crate::wait::Site;
 
 /// Starts a thread with a given name.
@@ -67,10 +67,10 @@ impl Builder {
     }
 
     /// The `ThreadInfo` for the thread that the calling thread is about to spawn.
-    pub(super) fn describe(self, site: Site) -> ThreadInfo {
-        let mut child = ThreadInfo::current().child(self.name, self.server, site);
+    pub(super) fn describe(self, site: Site) -> Arc<ThreadInfo> {
+        let mut child = Current::get().child(self.name, self.server, site);
         child.observes = self.observes;
         child.stack_size = self.stack_size;
-        child
+        Arc::new(child)
     }
 }

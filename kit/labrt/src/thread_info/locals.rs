@@ -8,16 +8,15 @@ use std::error::Error;
 use std::fmt;
 use std::mem;
 
-use parking_lot::Mutex;
-
-use super::ThreadInfo;
+use super::Current;
+use crate::brief_lock::BriefLock;
 
 /// Identifies a thread-local: the address of its `LocalKey`.
 pub(crate) type LocalId = usize;
 
 /// A thread's own values. The lock is never contended: only the thread itself takes it.
 #[derive(Default)]
-pub(crate) struct Locals(Mutex<Values>);
+pub(crate) struct Locals(BriefLock<Values>);
 
 #[derive(Default)]
 struct Values {
@@ -82,18 +81,15 @@ impl Locals {
     /// first. Their destructors may use other locals, and even create new ones. Locals without a
     /// destructor are dropped last.
     pub(crate) fn end(&self) {
-        while let Some(value) = self.next_to_drop() {
-            drop(value);
-        }
-        *self.0.lock() = Values::default();
-    }
-
-    fn next_to_drop(&self) -> Option<Box<dyn Any>> {
         let mut state = self.0.lock();
-        let last = state.values.iter().rposition(|local| local.has_destructor)?;
-        let local = state.values.remove(last);
-        state.dropped.push(local.id);
-        Some(local.value)
+        while let Some(last) = state.values.iter().rposition(|local| local.has_destructor) {
+            let local = state.values.remove(last);
+            state.dropped.push(local.id);
+            drop(state);
+            drop(local);
+            state = self.0.lock();
+        }
+        *state = Values::default();
     }
 }
 
@@ -101,7 +97,7 @@ impl Drop for Locals {
     /// The remaining values belong to a thread that could not end, and only that thread may drop
     /// them.
     fn drop(&mut self) {
-        mem::forget(mem::take(&mut *self.0.lock()));
+        mem::forget(mem::take(self.0.get_mut()));
     }
 }
 
@@ -116,6 +112,6 @@ struct EndsLocals;
 
 impl Drop for EndsLocals {
     fn drop(&mut self) {
-        ThreadInfo::current().locals.end();
+        Current::get().locals.end();
     }
 }

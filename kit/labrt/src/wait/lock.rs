@@ -42,9 +42,9 @@ impl Lock {
     }
 
     pub(super) fn owner(&self) -> Option<Taken> {
-        // SAFETY: the owner is part of the real lock. A `Lock` is in a `WaitSlot` only while its
-        // thread borrows the real lock in `waiting`. It is read only while the slot's mutex is
-        // held, and the thread must take that mutex to end its wait. So the real lock and its owner
+        // SAFETY: the owner is part of the real lock. A `Lock` exists only while its thread borrows
+        // the real lock in `waiting`. Other threads read it only while they hold the lock of its
+        // `WaitSlot`, which the thread must take to end its wait. So the real lock and its owner
         // still exist.
         unsafe { self.owner.as_ref() }?.get()
     }

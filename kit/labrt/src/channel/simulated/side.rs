@@ -37,22 +37,22 @@ pub(in crate::channel) trait Side {
 
 impl<T> Side for Receiving<T> {
     fn is_ready(&self, sim: Sim) -> bool {
-        let state = self.0.0.lock();
+        let state = self.0.state.lock();
         !state.messages.is_empty()
             || !state.offered.is_empty()
             || state.senders == 0
-            || state.capacity == Some(0) && sim.is_awaited(self.0.departure())
+            || self.0.is_rendezvous() && sim.is_awaited(self.0.departure())
             || is_over(sim, state.alarm.as_ref().map(|alarm| alarm.deadline))
     }
 
     fn is_partner(&self, last: Token) -> bool {
-        self.0.0.lock().handed.iter().any(|(token, _)| *token == last)
+        self.0.state.lock().handed.iter().any(|(token, _)| *token == last)
     }
 
     fn claim(&self, sim: Sim, select: Token) -> Token {
         if !self.is_partner(select) {
             match self.take(sim) {
-                Ok(message) => self.0.0.lock().handed.push((select, Some(message))),
+                Ok(message) => self.0.state.lock().handed.push((select, Some(message))),
                 Err(TryRecvError::Empty) => drop(self.0.ask_select(sim)),
                 Err(TryRecvError::Disconnected) => {}
             }
@@ -61,7 +61,7 @@ impl<T> Side for Receiving<T> {
     }
 
     fn renounce(&self, _: Sim, claim: Token) {
-        let mut state = self.0.0.lock();
+        let mut state = self.0.state.lock();
         let at = state.handed.iter().position(|(token, _)| *token == claim);
         let message = at.and_then(|at| state.handed.swap_remove(at).1);
         state.lost.extend(message);
@@ -93,9 +93,9 @@ impl<T> Receiving<T> {
 
 impl<T> Side for Sending<T> {
     fn is_ready(&self, sim: Sim) -> bool {
-        let state = self.0.0.lock();
+        let state = self.0.state.lock();
         state.receivers == 0
-            || match state.capacity {
+            || match self.0.capacity {
                 Some(0) => sim.is_awaited(self.0.arrival()),
                 Some(capacity) => state.messages.len() + state.promised < capacity,
                 None => true,
@@ -103,15 +103,15 @@ impl<T> Side for Sending<T> {
     }
 
     fn is_partner(&self, last: Token) -> bool {
-        self.0.0.lock().asked.iter().any(|(select, _)| *select == last)
+        self.0.state.lock().asked.iter().any(|(select, _)| *select == last)
     }
 
     fn claim(&self, sim: Sim, select: Token) -> Token {
-        let mut state = self.0.0.lock();
+        let mut state = self.0.state.lock();
         if let Some(at) = state.asked.iter().position(|(asked, _)| *asked == select) {
             return state.asked.swap_remove(at).1;
         }
-        if state.capacity != Some(0) {
+        if !self.0.is_rendezvous() {
             state.promised += 1;
             return select;
         }
@@ -121,8 +121,8 @@ impl<T> Side for Sending<T> {
     }
 
     fn renounce(&self, sim: Sim, claim: Token) {
-        let mut state = self.0.0.lock();
-        if state.capacity != Some(0) {
+        let mut state = self.0.state.lock();
+        if !self.0.is_rendezvous() {
             state.promised -= 1;
             sim.wake_one(self.0.departure());
             return;
@@ -152,8 +152,8 @@ impl<T> Sending<T> {
         claim: Token,
         message: T,
     ) -> Result<(), TrySendError<T>> {
-        let mut state = self.0.0.lock();
-        if state.capacity != Some(0) {
+        let mut state = self.0.state.lock();
+        if !self.0.is_rendezvous() {
             state.promised -= 1;
             drop(state);
             return self.try_send(message);

@@ -98,8 +98,8 @@ fn carry(
     let next = live(&change, || engine.run_task(task, body));
     // SAFETY: no `ThreadInfo` is passed.
     unsafe { guard::running(None, 0..0) };
-    runtime::leave_world();
     drop(entered);
     batons.tasks.lock()[task as usize] = None;
     batons.pass(next);
+    runtime::leave_world();
 }

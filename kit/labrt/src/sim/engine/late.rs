@@ -92,7 +92,7 @@ impl Engine {
     /// from this range. `None` lets the seed decide.
     pub(crate) fn set_late_relocks(&self, lateness: Option<Range<Duration>>) {
         let lengths = lateness.map(|Range { start, end }| (nanos(start), nanos(end)));
-        let mut state = self.state.lock();
+        let mut state = self.state();
         state.late_threads.set_relocks(lengths);
         self.late_at_relock.store(state.late_threads.has(Occasion::Relock), Ordering::Relaxed);
     }
@@ -102,7 +102,7 @@ impl Engine {
         if self.is_ending() {
             return true;
         }
-        let mut state = self.state.lock();
+        let mut state = self.state();
         let me = state.running;
         let Some(length) = state.draw_lateness(me, occasion) else { return false };
         if panicking() && state.unwinds(me) {
@@ -110,7 +110,7 @@ impl Engine {
         }
         let until = state.now.saturating_add(length);
         state.be_late(me, until);
-        drop(self.run_next(me, state));
+        self.run_next(me, state);
         self.is_ending()
     }
 }

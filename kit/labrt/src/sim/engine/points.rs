@@ -4,8 +4,8 @@ use std::sync::atomic::Ordering;
 use std::thread::panicking;
 
 use super::state::{EngineState, Verdict};
-use super::{Engine, Key, LIVELOCK, Locked};
-use crate::sim::guard::take_misuse;
+use super::{Borrowed, Engine, Key, LIVELOCK};
+use crate::sim::guard::{is_misused, take_misuse};
 use crate::sim::schedule::Operation;
 use crate::sim::trace::{ObjectNumber, Op};
 use crate::wait::Site;
@@ -39,7 +39,7 @@ impl Engine {
 
     /// Passes a scheduling point, and perhaps switches to another thread. Returns true if the world
     /// is ending.
-    #[inline]
+    #[inline(never)]
     fn pass_scheduling_point(&self, operation: Operation, site: Site) -> bool {
         let Some(mut state) = self.begin_scheduling_point(operation, site) else { return true };
         if state.runnable.is_empty() {
@@ -57,16 +57,16 @@ impl Engine {
     }
 
     /// The common beginning of every scheduling point. Returns `None` if the world is ending.
-    #[inline]
+    #[inline(always)]
     pub(super) fn begin_scheduling_point(
         &self,
         operation: Operation,
         site: Site,
-    ) -> Option<Locked<'_>> {
-        if self.is_ending() || self.fails_by_misuse() {
+    ) -> Option<Borrowed<'_>> {
+        if self.is_ending() || is_misused() && self.fails_by_misuse() {
             return None;
         }
-        let mut state = self.state.lock();
+        let mut state = self.state();
         self.monitor.heartbeat.store(state.points, Ordering::Relaxed);
         state.pass(operation, site);
         if state.points_without_progress > LIVELOCK {
@@ -79,7 +79,7 @@ impl Engine {
 
     /// Fails the world if the running thread has bypassed the simulation, and returns whether it
     /// has.
-    #[inline]
+    #[cold]
     pub(in crate::sim) fn fails_by_misuse(&self) -> bool {
         let Some(misuse) = take_misuse() else { return false };
         self.world().fail(*misuse);
@@ -89,7 +89,7 @@ impl Engine {
     /// Called when the running thread is about to wait for a condvar. Its next operation is to lock
     /// this mutex.
     pub(crate) fn locks_after_wait(&self, mutex: ObjectNumber) {
-        let EngineState { scheduler, standings, running, .. } = &mut *self.state.lock();
+        let EngineState { scheduler, standings, running, .. } = &mut *self.state();
         scheduler.locks_after_wait(&mut standings[*running as usize], mutex);
     }
 }

@@ -16,13 +16,13 @@ impl EngineState {
     }
 
     /// May another thread run instead of the running one, which could go on?
-    #[inline]
+    #[inline(always)]
     pub(super) fn preempts(&mut self, point: u64) -> bool {
         let EngineState { script, scheduler, standings, running, now, .. } = self;
-        let mut by_policy = || scheduler.preempts(point, &mut standings[*running as usize]);
+        let standing = &mut standings[*running as usize];
         match script {
-            None => by_policy(),
-            Some(script) => script.preempts(*running, *now, by_policy),
+            None => scheduler.preempts(point, standing),
+            Some(script) => script.preempts(*running, *now, || scheduler.preempts(point, standing)),
         }
     }
 

@@ -5,6 +5,7 @@
 #![expect(clippy::disallowed_types, reason = "nothing walks the map of waiting threads")]
 
 use std::cmp::Reverse;
+use std::collections::hash_map::Entry;
 use std::collections::{BinaryHeap, HashMap};
 use std::hash::{BuildHasherDefault, Hasher};
 use std::sync::Arc;
@@ -105,12 +106,14 @@ impl EngineState {
         }
     }
 
-    #[inline]
+    #[inline(always)]
     pub(super) fn pass(&mut self, operation: Operation, site: Site) {
         self.points += 1;
         self.points_without_progress += 1;
         let running = self.running as usize;
-        self.scheduler.announce(&mut self.standings[running], operation, site);
+        if self.scheduler.looks_ahead() {
+            self.scheduler.announce(&mut self.standings[running], operation, site);
+        }
         let number = self.tasks[running].number;
         self.trace.event(self.now, number, operation.op, operation.object, Some(site));
         if let Some(script) = &mut self.script {
@@ -122,7 +125,7 @@ impl EngineState {
         }
     }
 
-    pub(super) fn spawn(&mut self, info: Arc<ThreadInfo>, body: Body) {
+    pub(super) fn spawn(&mut self, info: Arc<ThreadInfo>, body: Body) -> TaskId {
         self.spawned += 1;
         let (number, standing) = (self.spawned, self.scheduler.new_standing(&info));
         let (info, body) = (Some(info), Some(body));
@@ -145,6 +148,7 @@ impl EngineState {
             script.begins(task, info);
         }
         self.can_run(task, Occasion::Spawned, self.now);
+        task
     }
 
     pub(super) fn end(&mut self, task: TaskId) {
@@ -213,9 +217,11 @@ impl EngineState {
     #[inline]
     pub(super) fn forget(&mut self, me: TaskId, keys: &[Key], woken: Woken) {
         for key in keys.iter().filter(|key| woken != Woken::By(**key)) {
-            if let Some(tokens) = self.waiting.get_mut(key) {
-                tokens.retain(|token| token.task != me);
-                self.tidy(*key);
+            if let Entry::Occupied(mut queue) = self.waiting.entry(*key) {
+                queue.get_mut().retain(|token| token.task != me);
+                if queue.get().is_empty() {
+                    self.spare.push(queue.remove());
+                }
             }
         }
     }
@@ -254,8 +260,14 @@ impl EngineState {
         waits
     }
 
-    #[inline]
+    /// Most locks are released while no thread is waiting for them.
+    #[inline(always)]
     pub(super) fn wake_one(&mut self, key: Key) -> Option<Token> {
+        self.waiting.contains_key(&key).then(|| self.wake_one_of_queue(key))?
+    }
+
+    #[inline(never)]
+    fn wake_one_of_queue(&mut self, key: Key) -> Option<Token> {
         if self.script.is_some() {
             return self.wake_one_by_script(key);
         }

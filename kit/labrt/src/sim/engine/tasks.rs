@@ -1,10 +1,10 @@
 //! Simulated threads from spawn to end, and the list of live threads.
 
+use std::mem::take;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-use super::state::EngineState;
 use super::{Body, Engine, Next, TaskId};
 use crate::sim::choices::{Choices, Kind};
 use crate::sim::options::{LateKind, Policy};
@@ -16,16 +16,6 @@ use crate::world::report_panic;
 /// The number of simulated threads in all worlds. A thread that could not be ended keeps its stack,
 /// and still counts.
 static THREADS: AtomicUsize = AtomicUsize::new(0);
-
-impl EngineState {
-    /// The threads that have not ended, oldest first.
-    fn alive(&self) -> Vec<TaskId> {
-        let is_alive = |task: &TaskId| self.tasks[*task as usize].info.is_some();
-        let mut alive: Vec<_> = (0..self.tasks.len() as TaskId).filter(is_alive).collect();
-        alive.sort_by_key(|task| self.tasks[*task as usize].number);
-        alive
-    }
-}
 
 impl Engine {
     /// Adds a new thread, which can run from now on.
@@ -39,7 +29,10 @@ impl Engine {
             return Err(refusal(why, &self.thread_infos()));
         }
         THREADS.fetch_add(1, Ordering::Relaxed);
-        self.state.lock().spawn(info, body);
+        let (mut state, mut listed) = (self.state(), self.listed.lock());
+        let slot = state.spawn(info.clone(), body) as usize;
+        listed.resize_with(state.tasks.len(), || None);
+        listed[slot] = Some((state.tasks[slot].number, info));
         Ok(())
     }
 
@@ -48,7 +41,7 @@ impl Engine {
         let unbegun = self.is_ending();
         if unbegun {
             // The body is dropped as if the thread were unwinding.
-            self.state.lock().tasks[task as usize].unbegun = true;
+            self.state().tasks[task as usize].unbegun = true;
         }
         let run = move || if unbegun { drop(body) } else { body() };
         if let Err(payload) = catch_unwind(AssertUnwindSafe(run)) {
@@ -60,19 +53,20 @@ impl Engine {
         }
         self.fails_by_misuse();
         THREADS.fetch_sub(1, Ordering::Relaxed);
-        let mut state = self.state.lock();
+        self.listed.lock()[task as usize] = None;
+        let mut state = self.state();
         state.end(task);
         if self.is_ending() { Next::Driver } else { self.next(state) }
     }
 
     /// The first thread to run.
     pub(in crate::sim) fn first(&self) -> TaskId {
-        self.state.lock().choose(Kind::Next)
+        self.state().choose(Kind::Next)
     }
 
     /// Returns the `ThreadInfo` and the body of a thread that is about to start.
     pub(in crate::sim) fn begin(&self, task: TaskId) -> (Arc<ThreadInfo>, Body) {
-        let mut state = self.state.lock();
+        let mut state = self.state();
         let task = &mut state.tasks[task as usize];
         let info = task.info.clone().expect("a thread that starts has not ended");
         (info, task.body.take().expect("a thread starts once"))
@@ -80,49 +74,52 @@ impl Engine {
 
     /// The threads that have not ended, oldest first.
     pub(crate) fn thread_infos(&self) -> Vec<Arc<ThreadInfo>> {
-        let state = self.state.lock();
-        let info = |task: TaskId| state.tasks[task as usize].info.clone();
-        state.alive().into_iter().filter_map(info).collect()
+        let mut threads: Vec<_> = self.listed.lock().iter().flatten().cloned().collect();
+        threads.sort_by_key(|(number, _)| *number);
+        threads.into_iter().map(|(_, info)| info).collect()
     }
 
     /// The thread with this number, if it has not ended.
     pub(crate) fn find(&self, number: ThreadNumber) -> Option<Arc<ThreadInfo>> {
-        let state = self.state.lock();
-        let mut thread_infos = state.tasks.iter().filter_map(|task| task.info.as_ref());
-        thread_infos.find(|info| info.number == number).cloned()
+        let listed = self.listed.lock();
+        listed.iter().flatten().map(|(_, info)| info).find(|info| info.number == number).cloned()
     }
 
     /// Like [`thread_infos`](Engine::thread_infos), but returns their slots.
     pub(in crate::sim) fn alive(&self) -> Vec<TaskId> {
-        self.state.lock().alive()
+        let tasks = &self.state().tasks;
+        let is_alive = |task: &TaskId| tasks[*task as usize].info.is_some();
+        let mut alive: Vec<_> = (0..tasks.len() as TaskId).filter(is_alive).collect();
+        alive.sort_by_key(|task| tasks[*task as usize].number);
+        alive
     }
 
     /// Called when the driver is about to give control to this thread.
     pub(in crate::sim) fn set_running(&self, task: TaskId) {
         self.monitor.heartbeat.fetch_add(1, Ordering::Relaxed);
-        self.state.lock().running = task;
+        self.state().running = task;
     }
 
     /// The recorded choices of the world, and how far it followed earlier ones. No thread is late
     /// after this, because a run that follows the choices would make other threads late.
     pub(in crate::sim) fn take_script(&self) -> (Option<Choices>, Option<Followed>) {
-        let mut state = self.state.lock();
+        let mut state = self.state();
         state.late_threads.stop();
         let script = state.script.take();
         drop(state);
         script.map_or((None, None), |script| script.finish())
     }
 
-    /// The number of points, the policy, the kind of lateness and the hash. Forgets the threads
-    /// that could not be ended.
-    pub(in crate::sim) fn finish(&self) -> (u64, Policy, LateKind, u64) {
-        let mut state = self.state.lock();
-        let tasks = std::mem::take(&mut state.tasks);
+    /// The number of points, the policy, the kind of lateness and the hash.
+    pub(in crate::sim) fn figures(&self) -> (u64, Policy, LateKind, u64) {
+        let mut state = self.state();
         let (policy, lateness) = (state.scheduler.policy(), state.late_threads.kind());
-        let figures = (state.points, policy, lateness, state.trace.finish());
-        drop(state);
-        // Each `ThreadInfo` refers to the world, which refers to this engine.
-        drop(tasks);
-        figures
+        (state.points, policy, lateness, state.trace.finish())
+    }
+
+    /// Takes out the threads that could not be ended. Each of them refers to the world, which
+    /// refers to this engine, so they would keep each other alive.
+    pub(in crate::sim) fn take_threads(&self) -> impl Sized {
+        (take(&mut self.state().tasks), take(&mut *self.listed.lock()))
     }
 }

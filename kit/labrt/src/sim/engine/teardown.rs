@@ -39,7 +39,7 @@ impl Engine {
     /// Records that the running thread is panicking or otherwise unwinding, so it no longer
     /// switches of its own accord. Returns whether it was already unwinding.
     pub(crate) fn unwinds(&self) -> bool {
-        let mut state = self.state.lock();
+        let mut state = self.state();
         let me = state.running as usize;
         std::mem::replace(&mut state.tasks[me].unwinding, true)
     }
@@ -49,7 +49,7 @@ impl Engine {
     /// unwinding: see `stop_here`.)
     pub(crate) fn catches(&self, still_unwinds: bool) {
         if !self.is_ending() {
-            let mut state = self.state.lock();
+            let mut state = self.state();
             let me = state.running as usize;
             state.tasks[me].unwinding = still_unwinds;
         }
@@ -62,14 +62,14 @@ impl Engine {
         if !self.is_ending() && !panicking() {
             return false;
         }
-        let state = self.state.lock();
+        let state = self.state();
         state.unwinds(state.running)
     }
 
     /// Gives control back to the driver, in a world that is ending.
     pub(super) fn pause(&self) {
         {
-            let mut state = self.state.lock();
+            let mut state = self.state();
             let me = state.running;
             state.note_unwinding(me);
         }
@@ -87,7 +87,7 @@ impl Engine {
             self.unwind();
         }
         let turns = {
-            let mut state = self.state.lock();
+            let mut state = self.state();
             state.points_without_progress += 1;
             state.points_without_progress
         };

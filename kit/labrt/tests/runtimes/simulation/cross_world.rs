@@ -172,6 +172,18 @@ fn a_static_lock_belongs_to_the_world_that_uses_it_until_that_ends() {
 }
 
 #[test]
+fn a_lock_that_a_world_never_released_stays_locked_in_the_next_and_on_the_os() {
+    static LOCK: Mutex<()> = Mutex::new(());
+    let stays_locked = || {
+        assert!(LOCK.is_locked() && LOCK.try_lock().is_none());
+        assert!(LOCK.try_lock_for(Duration::from_millis(1)).is_none() && LOCK.is_locked());
+    };
+    clean(1, || std::mem::forget(LOCK.lock())).result.unwrap();
+    clean(2, stays_locked).result.unwrap();
+    stays_locked();
+}
+
+#[test]
 fn a_world_in_a_simulated_world_is_refused() {
     let simulated =
         failure(FailureKind::Panic, Backend::Coroutines, || clean(2, || ()).elapsed.is_zero());

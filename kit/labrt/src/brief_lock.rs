@@ -1,0 +1,67 @@
+//! A lock for data that is almost never contended.
+//!
+//! Releasing it is a plain store, so it costs half as much as parking_lot's mutex. A thread that
+//! finds it taken yields until it is free, so its holder must not block.
+
+use std::sync::atomic::{AtomicBool, Ordering};
+
+use parking_lot::lock_api::{self, GuardNoSend, RawMutex};
+
+use crate::sim::guard::bypass;
+
+pub(crate) type BriefLock<T> = lock_api::Mutex<IsTaken, T>;
+
+pub(crate) struct IsTaken(AtomicBool);
+
+impl IsTaken {
+    #[cold]
+    fn wait(&self) {
+        while !self.try_lock() {
+            bypass(std::thread::yield_now);
+        }
+    }
+}
+
+// SAFETY: only the thread that changes the flag from false to true has the lock, and it sees
+// everything that the previous holder wrote before it reset the flag.
+unsafe impl RawMutex for IsTaken {
+    const INIT: IsTaken = IsTaken(AtomicBool::new(false));
+    type GuardMarker = GuardNoSend;
+
+    #[inline]
+    fn lock(&self) {
+        if !self.try_lock() {
+            self.wait();
+        }
+    }
+
+    #[inline]
+    fn try_lock(&self) -> bool {
+        !self.0.swap(true, Ordering::Acquire)
+    }
+
+    #[inline]
+    unsafe fn unlock(&self) {
+        self.0.store(false, Ordering::Release);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::BriefLock;
+
+    #[test]
+    fn contending_threads_lose_no_update() {
+        let count = BriefLock::new(0);
+        let add = || {
+            for _ in 0..1000 {
+                let mut count = count.lock();
+                let before = *count;
+                std::thread::yield_now();
+                *count = before + 1;
+            }
+        };
+        std::thread::scope(|scope| (0..3).for_each(|_| drop(scope.spawn(add))));
+        assert_eq!(count.into_inner(), 3000);
+    }
+}

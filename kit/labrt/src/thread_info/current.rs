@@ -1,0 +1,98 @@
+//! Which thread is the calling one.
+
+use std::cell::Cell;
+use std::marker::PhantomData;
+use std::mem::ManuallyDrop;
+use std::ops::Deref;
+use std::sync::Arc;
+
+use super::{ThreadInfo, ThreadNumber};
+
+thread_local! {
+    /// The `ThreadInfo` of the thread that runs here. Kept alive by `LISTING`, or by the carrier of
+    /// the simulated thread.
+    static CURRENT: Cell<*const ThreadInfo> = const { Cell::new(std::ptr::null()) };
+    // Separate from CURRENT, and cheaper to read, because locks need only the number.
+    static NUMBER: Cell<ThreadNumber> = const { Cell::new(0) };
+}
+
+/// The `ThreadInfo` of the calling thread, borrowed without changing its reference count. It must
+/// not outlive the operation that asked for it: see [`ThreadInfo::current`] for that.
+pub(crate) struct Current {
+    info: ManuallyDrop<Arc<ThreadInfo>>,
+    /// The `ThreadInfo` was created for this value, which therefore counts as a reference.
+    is_counted: bool,
+    /// Not `Send`: the thread keeps its `ThreadInfo` alive.
+    thread: PhantomData<*const ()>,
+}
+
+impl Current {
+    #[inline]
+    pub(crate) fn get() -> Current {
+        let current = CURRENT.get();
+        let is_counted = current.is_null();
+        // SAFETY: the pointer came from an `Arc`, which lives as long as the thread (see `run`).
+        // The `Arc` made from it here is never dropped, so the reference count stays correct.
+        let info = if is_counted { ThreadInfo::adopt() } else { unsafe { Arc::from_raw(current) } };
+        Current { info: ManuallyDrop::new(info), is_counted, thread: PhantomData }
+    }
+}
+
+impl Deref for Current {
+    type Target = Arc<ThreadInfo>;
+
+    #[inline]
+    fn deref(&self) -> &Arc<ThreadInfo> {
+        &self.info
+    }
+}
+
+impl Drop for Current {
+    #[inline]
+    fn drop(&mut self) {
+        if self.is_counted {
+            // SAFETY: the field is not used again.
+            unsafe { ManuallyDrop::drop(&mut self.info) };
+        }
+    }
+}
+
+impl ThreadInfo {
+    /// Makes this the `ThreadInfo` of the calling OS thread. The caller keeps it alive until
+    /// [`rest`](ThreadInfo::rest), or until another takes its place.
+    #[inline]
+    pub(crate) fn run(info: &Arc<ThreadInfo>) {
+        NUMBER.set(info.number);
+        CURRENT.set(Arc::as_ptr(info));
+    }
+
+    /// Records that the calling OS thread is no longer running a thread of the lab.
+    pub(crate) fn rest() {
+        NUMBER.set(0);
+        CURRENT.set(std::ptr::null());
+    }
+
+    /// The `ThreadInfo` of the calling thread, to keep.
+    #[inline]
+    pub(crate) fn current() -> Arc<ThreadInfo> {
+        Arc::clone(&Current::get())
+    }
+
+    /// Like [`current`](ThreadInfo::current), but creates no `ThreadInfo` and changes no reference
+    /// count. The caller must not keep it: the `ThreadInfo` may end with its thread.
+    #[inline]
+    pub(crate) fn running_here() -> Option<&'static ThreadInfo> {
+        // SAFETY: the pointer is null, or came from an `Arc` that is alive as long as the thread
+        // (see `run`).
+        unsafe { CURRENT.get().as_ref() }
+    }
+
+    /// The number of the calling thread.
+    #[inline]
+    pub(crate) fn current_number() -> ThreadNumber {
+        match NUMBER.get() {
+            0 => ThreadInfo::current().number,
+            number => number,
+        }
+    }
+}
