@@ -12,6 +12,9 @@
 //! test ends with a report.
 
 mod refusal;
+mod spare;
+
+pub(super) use spare::keep_spare_blocks;
 
 use labrpc::CallsInFlight;
 use labrt::thread;

@@ -147,7 +147,10 @@ impl Child {
         let Test { name, limits, scenario, .. } = &self.test;
         let options = Options { name: name.clone(), seed, time_limit: limits.time };
         let (scenario, reorder) = (scenario.clone(), schedule.reorder);
-        let simulated = simulate(options, schedule, move || scenario());
+        let simulated = simulate(options, schedule, move || {
+            memory::keep_spare_blocks();
+            scenario()
+        });
         let figures = Simulated {
             virtual_seconds: Some(simulated.elapsed.as_secs_f64()),
             points: Some(simulated.points),

@@ -2,13 +2,14 @@
 //!
 //! Std would print the size and abort, without saying how much memory is in use. With
 //! `RUST_BACKTRACE`, std would look up source lines, which takes more memory. So the test binaries
-//! have an allocator that passes everything on to the system's allocator. If an allocation is
+//! have an allocator that passes everything on to [`Reusing`]. If an allocation is
 //! refused, this allocator writes one line, releases the reserve and tries again. The thread can
 //! then go on until the watching thread has ended the test. If the reserve is too small as well,
 //! std aborts the process after that line.
 
 use super::Usage;
-use std::alloc::{GlobalAlloc, Layout, System};
+use super::spare::Reusing;
+use std::alloc::{GlobalAlloc, Layout};
 use std::fmt;
 use std::fs::File;
 use std::io::Write;
@@ -66,31 +67,31 @@ impl fmt::Display for Refusal {
 
 struct Allocator;
 
-// SAFETY: every call is passed on unchanged to the system's allocator, once or twice. The second
+// SAFETY: every call is passed on unchanged to another allocator, once or twice. The second
 // call is made only if the first returned null, and so changed nothing.
 unsafe impl GlobalAlloc for Allocator {
     #[inline]
     unsafe fn alloc(&self, layout: Layout) -> *mut u8 {
         // SAFETY: the caller upholds the same contract.
-        twice(layout.size(), || unsafe { System.alloc(layout) })
+        twice(layout.size(), || unsafe { Reusing.alloc(layout) })
     }
 
     #[inline]
     unsafe fn alloc_zeroed(&self, layout: Layout) -> *mut u8 {
         // SAFETY: the caller upholds the same contract.
-        twice(layout.size(), || unsafe { System.alloc_zeroed(layout) })
+        twice(layout.size(), || unsafe { Reusing.alloc_zeroed(layout) })
     }
 
     #[inline]
     unsafe fn realloc(&self, pointer: *mut u8, layout: Layout, size: usize) -> *mut u8 {
         // SAFETY: the caller upholds the same contract.
-        twice(size, || unsafe { System.realloc(pointer, layout, size) })
+        twice(size, || unsafe { Reusing.realloc(pointer, layout, size) })
     }
 
     #[inline]
     unsafe fn dealloc(&self, pointer: *mut u8, layout: Layout) {
         // SAFETY: the caller upholds the same contract.
-        unsafe { System.dealloc(pointer, layout) }
+        unsafe { Reusing.dealloc(pointer, layout) }
     }
 }
 
