@@ -111,9 +111,10 @@ impl Member {
     }
 
     fn see(&mut self, event: &Event) -> Option<Violation> {
+        let Event { number, at, ref what, .. } = *event;
         let event = match self.numbers.start {
             0 => Cow::Borrowed(event),
-            first => Cow::Owned(Event { what: local(&event.what, first), ..event.clone() }),
+            first => Cow::Owned(Event { number, at, thread: None, what: local(what, first) }),
         };
         self.situations.see(&event);
         let mut violation = self.rules.see(&event)?;

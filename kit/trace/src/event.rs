@@ -79,6 +79,7 @@ pub enum Failure {
 impl What {
     /// Returns the call that this event belongs to, if any.
     #[must_use]
+    #[inline]
     pub fn call(&self) -> Option<&Call> {
         match self {
             What::Sent { call }
@@ -94,6 +95,7 @@ impl What {
     /// Returns the server that acts in this event, or that a message reaches. `None` for clients
     /// and the test, which also connects the servers.
     #[must_use]
+    #[inline]
     pub fn incarnation(&self) -> Option<Incarnation> {
         match self {
             What::Sent { call }
@@ -120,6 +122,7 @@ impl What {
 
     /// Returns the number of the server that this event is about.
     #[must_use]
+    #[inline]
     pub fn server(&self) -> Option<usize> {
         match self {
             What::Connected { server } | What::Disconnected { server } => Some(*server),
@@ -282,6 +285,7 @@ mod seconds {
 impl Call {
     /// Returns the sender if it is a server.
     #[must_use]
+    #[inline]
     pub fn sender(&self) -> Option<Incarnation> {
         match self.from {
             Some(Party::Server(incarnation)) => Some(incarnation),
@@ -291,6 +295,7 @@ impl Call {
 
     /// Whether a server sends this to itself.
     #[must_use]
+    #[inline]
     pub fn is_to_itself(&self) -> bool {
         self.sender().is_some_and(|sender| Some(sender.server) == self.to)
     }

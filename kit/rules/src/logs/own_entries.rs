@@ -92,9 +92,11 @@ impl OwnEntries {
     ) -> Option<Violation> {
         let (election, term) = (&self.election, commits.term(by)?);
         let won = election.won.filter(|_| (election.number, election.term) == (by.number, term))?;
+        if self.saves > won.saves || self.is_over {
+            return None;
+        }
         let by_others = commits.by_others();
-        let otherwise = known.told().max(won.committed).max(by_others);
-        if index <= otherwise || self.saves > won.saves || self.is_over {
+        if index <= known.told().max(won.committed).max(by_others) {
             return None;
         }
         let what = format!(
