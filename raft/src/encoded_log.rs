@@ -120,12 +120,12 @@ impl EncodedLog {
             return 0;
         }
         let new = Segment::encode(entries, log);
-        let mut length = new.bytes().len();
+        let mut length = new.len();
         let mut written = length;
         let mut kept = self.segments.len();
-        while kept > 0 && self.segments[kept - 1].bytes().len() < 2 * length {
+        while kept > 0 && self.segments[kept - 1].len() < 2 * length {
             kept -= 1;
-            length += self.segments[kept].bytes().len();
+            length += self.segments[kept].len();
         }
         self.segments.push(new);
         if kept + 1 < self.segments.len() {
@@ -159,7 +159,7 @@ impl Segment {
     fn join(segments: &[Segment]) -> Segment {
         let entries = segments[0].entries.start..segments[segments.len() - 1].entries.end;
         let mut bounds = vec![0];
-        let mut encoded = Vec::with_capacity(segments.iter().map(|s| s.bytes().len()).sum());
+        let mut encoded = Vec::with_capacity(segments.iter().map(Segment::len).sum());
         for segment in segments {
             let (start, moved_to) = (segment.bounds[0], encoded.len());
             bounds.extend(segment.bounds[1..].iter().map(|bound| bound - start + moved_to));
@@ -191,12 +191,17 @@ impl Segment {
         self.entries = start_left..end_left;
         self.bounds.truncate(end_left - start + 1);
         self.bounds.drain(..start_left - start);
-        let left = self.bytes().len();
+        let left = self.len();
         if 2 * left >= self.encoded.len() {
             return 0;
         }
         *self = Segment::join(slice::from_ref(self));
         left
+    }
+
+    /// The length of [`bytes`](Segment::bytes).
+    fn len(&self) -> usize {
+        self.bounds[self.bounds.len() - 1] - self.bounds[0]
     }
 
     /// The encoded entries that this segment still has.
