@@ -79,42 +79,64 @@ fn common_tick() {
     tickers.into_iter().for_each(|ticker| ticker.join().unwrap());
 }
 
-/// The percentage of seeds that show the bug. PCT is given the length of the world, measured in a
-/// run without preemption.
-fn found(bug: fn(), policy: Option<Policy>) -> f64 {
-    let world = |seed, policy, expected_points| {
+/// Whether a seed shows the bug. PCT is given the length of the world, measured in a run without
+/// preemption.
+fn shows(bug: fn(), policy: Option<Policy>) -> impl Fn(u64) -> bool {
+    let world = move |seed, policy, expected_points| {
         let options = Options { name: "bug".into(), seed, time_limit: LIMIT };
         simulate(options, Schedule { policy, expected_points, ..Schedule::default() }, bug)
     };
     let points = world(0, Some(Policy::Random { preemption: 0.0 }), 0).points;
-    let shows = |seed: &u64| world(*seed, policy, points).result.is_err();
-    (0..SEEDS).filter(shows).count() as f64 * 100.0 / SEEDS as f64
+    move |seed| world(seed, policy, points).result.is_err()
+}
+
+/// The percentage of seeds that show the bug.
+fn found(bug: fn(), policy: Option<Policy>) -> f64 {
+    (0..SEEDS).map(shows(bug, policy)).filter(|shown| *shown).count() as f64 * 100.0 / SEEDS as f64
+}
+
+/// `enough` is at most a third of the percentage that was measured for the seeds' own policies.
+fn is_found_only_by_preempting(bug: fn(), enough: f64) {
+    let [never, seldom, always] =
+        [0.0, 0.1, 1.0].map(|preemption| found(bug, Some(Policy::Random { preemption })));
+    assert_eq!(never, 0.0, "a plain run shows it");
+    assert!(always > seldom, "{always} % against {seldom} %");
+    for policy in [Policy::Pos, Policy::Surw { one_in: 1 }] {
+        assert!((0..SEEDS).any(shows(bug, Some(policy))), "{policy:?}");
+    }
+    let mixed = found(bug, None);
+    assert!(mixed > enough, "{mixed} %");
 }
 
 #[test]
-fn most_seeds_preempt_enough_to_find_what_no_plain_run_does() {
-    let bugs: [(&str, fn()); 4] = [
-        ("ABBA deadlock", abba),
-        ("lost update", lost_update),
-        ("depth three, among noise", depth_three),
-        ("check-then-act at a tick", common_tick),
-    ];
-    let random = [0.0, 0.02, 0.1, 0.3, 0.6, 1.0].map(|preemption| Policy::Random { preemption });
+fn preempting_finds_a_deadlock() {
+    is_found_only_by_preempting(abba, 5.0);
+}
+
+#[test]
+fn preempting_finds_a_lost_update() {
+    is_found_only_by_preempting(lost_update, 5.0);
+}
+
+#[test]
+fn preempting_finds_three_steps_in_one_order() {
+    is_found_only_by_preempting(depth_three, 0.8);
+}
+
+#[test]
+fn preempting_finds_a_race_at_a_tick() {
+    is_found_only_by_preempting(common_tick, 5.0);
+}
+
+#[test]
+#[ignore = "a measurement: it prints the table in docs/performance.md"]
+fn percentages() {
+    let random = [0.0, 0.1, 0.3, 0.6, 1.0].map(|preemption| Policy::Random { preemption });
     let pct = [1, 2, 3].map(|depth| Policy::Pct { depth });
-    let sampled = [Policy::Pos, Policy::Surw { one_in: 1 }, Policy::Surw { one_in: 4 }];
-    for (name, bug) in bugs {
-        let random = random.map(|policy| found(bug, Some(policy)));
-        let pct = pct.map(|policy| found(bug, Some(policy)));
-        let sampled = sampled.map(|policy| found(bug, Some(policy)));
-        let mixed = found(bug, None);
-        println!("{name}, in percent of {SEEDS} seeds: by preemption {random:.1?}, PCT {pct:.1?}");
-        println!("    POS, SURW, SURW of one in 4 {sampled:.1?}, the seed's own policy {mixed:.1}");
-        let [never, _, seldom, .., always] = random;
-        assert_eq!(never, 0.0, "{name}: a plain run shows it");
-        assert!(always > seldom, "{name}");
-        assert!(sampled[0] > 0.0 && sampled[1] > 0.0, "{name}: {sampled:?}");
-        // At most a third of the measured values.
-        let enough = if name.starts_with("depth three") { 0.8 } else { 5.0 };
-        assert!(mixed > enough, "{name}: {mixed}");
+    let policies = random.into_iter().chain(pct).chain([Policy::Pos, Policy::Surw { one_in: 1 }]);
+    println!("deadlock, lost update, three steps, race at a tick; None is the seed's own policy");
+    for policy in policies.map(Some).chain([None]) {
+        let bugs = [abba, lost_update, depth_three, common_tick];
+        println!("{:4.1?} {policy:?}", bugs.map(|bug| found(bug, policy)));
     }
 }
