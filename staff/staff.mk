@@ -11,6 +11,7 @@ STAFF = $(CARGO) run $(UNOPTIMIZED) $$(test -x '$(TARGET)/first/staff' && echo -
 	--package staff --
 
 .PHONY: bench check check-course check-seeds example exercise grade handout packages quick reached
+.PHONY: check-handouts check-kit check-reference check-sources
 .PHONY: selftest staff-help unit-tests zoo zoo-correct zoo-schedules
 
 help: staff-help
@@ -145,14 +146,6 @@ example:
 			*) exit 1;; \
 		esac
 
-# Runs chaos tests on a real cluster for a minute, next to a command that does not depend on time.
-WITH_CHAOS = with_chaos() { \
-		$(MAKE) --no-print-directory chaos FOR=1m >target/chaos.log 2>&1 & \
-		"$$@"; ended=$$?; \
-		wait $$! && tail -1 target/chaos.log || { cat target/chaos.log; exit 1; }; \
-		return $$ended; \
-	}; with_chaos
-
 # Tests with crashes and snapshots, for Raft and for a service.
 BETWEEN_PROCESSES = persist_1_2c snapshot_install_crash_2d one_partition_3a snapshot_rpc_3b
 
@@ -160,8 +153,30 @@ BETWEEN_PROCESSES = persist_1_2c snapshot_install_crash_2d one_partition_3a snap
 # take longer than it saves. A full check also runs tests with time limits.
 OPTIMIZED_LESS = $(if $(FULL_CHECK),,CARGO_PROFILE_DEV_OPT_LEVEL=1)
 
+MAKE_NEXT = $(MAKE) --no-print-directory
+
+# Makes the targets at the same time.
+SIDE_BY_SIDE = $(MAKE_NEXT) -j
+
+# Tests on real threads mostly wait, and many other steps use one core, so steps run side by side.
+# Cargo locks its folder while it compiles, so the reference's tests use a copy of the runner
+# instead of starting it through Cargo.
 check:
 	$(CARGO) fmt --all --check
+	@$(MAKE_NEXT) book
+	@$(LAB) --version && cp '$(TARGET)/first/lab' target/check-lab
+	@$(SIDE_BY_SIDE) idle-check-sources check-reference LAB=target/check-lab
+	@$(SIDE_BY_SIDE) idle-packages check-kit
+
+# Makes a target, and prints its output in one piece at the end.
+logged-%: force
+	@$(MAKE_NEXT) $* >target/$*.log 2>&1; ended=$$?; cat target/$*.log; exit $$ended
+
+# Makes a target in the time that other programs leave idle. It must not depend on time.
+idle-%: force
+	@nice -n 19 $(MAKE_NEXT) logged-$*
+
+check-sources:
 	$(CARGO) clippy $(UNOPTIMIZED) --workspace --all-targets --features staff/simulators -- \
 		-D warnings
 	RUSTDOCFLAGS='-D warnings' $(CARGO) doc $(UNOPTIMIZED) --no-deps --workspace
@@ -172,23 +187,36 @@ check:
 			echo "NOTICE: $$target cannot be added here, so labrt is not checked for it."; \
 		fi; \
 	done
-	@$(MAKE) --no-print-directory book
-	@$(MAKE) --no-print-directory unit-tests
-	@$(MAKE) --no-print-directory packages
-	@$(OPTIMIZED_LESS) $(STAFF) check-course $(or $(FULL_CHECK),--today)
+	$(CARGO) test $(UNOPTIMIZED) --workspace --lib --bins --test failing --no-run
+
+check-reference:
+	@$(SIDE_BY_SIDE) logged-chaos check-seeds FOR=1m
+	@$(call WITHOUT_SECOND_CHANCE,--json='$(JSON)' --mode=process $(BETWEEN_PROCESSES))
+	@$(call WITHOUT_SECOND_CHANCE,$(OPTIONS) 2 5)
+	@$(call WITHOUT_SECOND_CHANCE,$(OPTIONS) 3)
+	@$(call WITHOUT_SECOND_CHANCE,$(OPTIONS) 4)
+
+# The runner repeats a run that fails while other programs use the cores, as the compiler does here.
+# That would hide a rare failure.
+check-reference: JSON ?= target/check.json
+WITHOUT_SECOND_CHANCE = $(LAB) test $1 && \
+	if grep -q '"verdict": "busy"' '$(JSON)'; then \
+		echo "A test passed only when it ran again: see BUSY above." >&2; exit 1; \
+	fi
+
+# A full check of the handouts has tests on real threads, which run alone.
+check-kit:
+	@$(SIDE_BY_SIDE) $(if $(FULL_CHECK),-j1) logged-check-handouts unit-tests
 	@$(OPTIMIZED_LESS) $(STAFF) selftest --today
 	@$(STAFF) zoo check
 	@$(OPTIMIZED_LESS) $(STAFF) zoo correct --today --seeds=10
 	@$(OPTIMIZED_LESS) $(STAFF) zoo bugs --today
-	@$(WITH_CHAOS) $(CHECK_SEEDS)
-	@$(LAB) test --mode=process $(BETWEEN_PROCESSES)
-	@$(LAB) test $(OPTIONS) 2 5
-	@$(LAB) test $(OPTIONS) 3
-	@$(LAB) test $(OPTIONS) 4
+
+check-handouts:
+	@$(OPTIMIZED_LESS) $(STAFF) check-course $(or $(FULL_CHECK),--today)
 
 # The reference is simulated with few seeds, because they are the same each time. `make sim-2
 # SEEDS=1000` looks for rare failures.
-CHECK_SEEDS = $(MAKE) --no-print-directory check-seeds
 check-seeds:
 	@$(LAB) test --seeds=10 2 5 beyond-2
 	@$(LAB) test --seeds=5 3
