@@ -1,13 +1,11 @@
 //! A lock for data that is almost never contended.
 //!
 //! Releasing it is a plain store, so it costs half as much as parking_lot's mutex. A thread that
-//! finds it taken yields until it is free, so its holder must not block.
+//! finds it taken yields until it is free, so it must be held only briefly.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use parking_lot::lock_api::{self, GuardNoSend, RawMutex};
-
-use crate::sim::guard::bypass;
 
 pub(crate) type BriefLock<T> = lock_api::Mutex<IsTaken, T>;
 
@@ -17,7 +15,7 @@ impl IsTaken {
     #[cold]
     fn wait(&self) {
         while !self.try_lock() {
-            bypass(std::thread::yield_now);
+            std::thread::yield_now();
         }
     }
 }

@@ -149,14 +149,13 @@ impl Recorded {
         }
         // In a simulation, another thread is not running now: if it is not waiting, there is no
         // ring.
-        let may_wait =
-            |other: &ThreadInfo| other.number == info.number || other.waits.lock().wait.is_some();
+        let waits = |other: &ThreadInfo| other.waits.lock().wait.is_some();
         let for_thread = match (&what, current_sim()) {
             (WaitKind::Lock(lock), Some(sim)) => {
                 let owner = lock.owner().and_then(|(owner, _)| sim.find(owner));
-                owner.is_none_or(|owner| may_wait(&owner))
+                owner.is_none_or(|owner| owner.number == info.number || waits(&owner))
             }
-            (WaitKind::End(of), Some(_)) => may_wait(of),
+            (WaitKind::End(of), Some(_)) => waits(of),
             (WaitKind::Lock(_) | WaitKind::Scope(_) | WaitKind::End(_), _) => true,
             _ => false,
         };

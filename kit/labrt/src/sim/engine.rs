@@ -14,9 +14,9 @@
 //! A [`Token`] names one wait of one thread. A thread that waits for several things leaves its
 //! token with each of them; the first one to wake the thread makes the other tokens stale.
 //!
-//! Only the world's own threads use its state, so the state has no lock, which would take a tenth
-//! of a seed's time. It is never borrowed across a switch. Reports from outside the world use the
-//! list of threads, which has a lock.
+//! Only the world's own threads use its state, so the state needs no lock. (A lock would take a
+//! tenth of a seed's time.) The state is never borrowed across a switch. Reports from outside the
+//! world use the list of threads, which has a lock.
 
 use std::cell::{RefCell, RefMut};
 use std::sync::Arc;
@@ -148,7 +148,7 @@ pub(crate) struct Engine {
     state: InTurns,
 }
 
-/// A thread, after its number in spawn order.
+/// A thread's number in spawn order, and the thread.
 type Listed = (u64, Arc<ThreadInfo>);
 
 /// The state of a world, which its threads use in turns.

@@ -57,8 +57,8 @@ pub(crate) struct Monitor {
     /// The test's name.
     name: String,
     seed: u64,
-    /// Nanoseconds since the world began. Not part of the engine's locked state, because neither a
-    /// log line nor the watchdog may take locks.
+    /// Nanoseconds since the world began. Not part of the engine's state, because the watchdog
+    /// and reports read it from outside the world.
     pub(crate) now: AtomicU64,
     /// The number of the thread that runs, and the OS thread that carries it.
     thread: AtomicU64,

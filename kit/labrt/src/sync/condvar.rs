@@ -168,8 +168,8 @@ impl Condvar {
         WaitTimeoutResult(timed_out)
     }
 
-    /// Waits with the lock released. Always takes the lock again, even if the world ends and the
-    /// thread unwinds, because the guard will still be dropped.
+    /// Waits with the lock released. Nothing may unwind until the thread has the lock again, even
+    /// if the world ends, because the guard will still be dropped.
     #[track_caller]
     fn wait_simulated(
         &self,

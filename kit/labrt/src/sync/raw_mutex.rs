@@ -72,7 +72,7 @@ impl RawMutex {
         if sim.is_some() { self.try_simulated() } else { self.try_real() }
     }
 
-    /// Returns false if no simulated thread held the lock.
+    /// Releases the simulated lock. Returns false if no simulated thread held it.
     #[inline]
     pub(super) fn release_simulated(&self) -> bool {
         let was_held = self.is_held.load(Ordering::Relaxed);

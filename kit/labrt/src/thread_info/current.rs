@@ -17,7 +17,7 @@ thread_local! {
 }
 
 /// The `ThreadInfo` of the calling thread, borrowed without changing its reference count. It must
-/// not outlive the operation that asked for it: see [`ThreadInfo::current`] for that.
+/// not outlive the operation that asked for it. To keep it longer, use [`ThreadInfo::current`].
 pub(crate) struct Current {
     info: ManuallyDrop<Arc<ThreadInfo>>,
     /// The `ThreadInfo` was created for this value, which therefore counts as a reference.
@@ -72,7 +72,7 @@ impl ThreadInfo {
         CURRENT.set(std::ptr::null());
     }
 
-    /// The `ThreadInfo` of the calling thread, to keep.
+    /// A counted reference to the `ThreadInfo` of the calling thread.
     #[inline]
     pub(crate) fn current() -> Arc<ThreadInfo> {
         Arc::clone(&Current::get())

@@ -1,7 +1,7 @@
 //! Small blocks of memory that a simulation has freed, kept for its next allocations.
 //!
 //! A simulated call allocates about thirty blocks, and the system's allocator would take a tenth of
-//! a seed's time. All threads of a world share one OS thread, so its lists need no lock. (An
+//! a seed's time. A world's coroutines share one OS thread, so its lists need no lock. (An
 //! allocator such as mimalloc would have to be compiled before a student's first verdict.)
 
 use std::alloc::{GlobalAlloc, Layout, System};

@@ -263,7 +263,7 @@ impl EngineState {
     /// Most locks are released while no thread is waiting for them.
     #[inline(always)]
     pub(super) fn wake_one(&mut self, key: Key) -> Option<Token> {
-        self.waiting.contains_key(&key).then(|| self.wake_one_of_queue(key))?
+        if self.waiting.contains_key(&key) { self.wake_one_of_queue(key) } else { None }
     }
 
     #[inline(never)]
