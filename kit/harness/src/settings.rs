@@ -22,7 +22,7 @@ pub(crate) fn install(test: &str, request: &TestRequest) {
     let listed = course.test(test);
     let points = listed.map_or(0, |(_, test)| test.scheduling_points);
     let beyond = listed.is_some_and(|(part, _)| part.is_beyond());
-    let persistence = listed.is_none_or(|(part, _)| asks_for_persistence(part));
+    let persistence = asks_for_persistence(listed.map(|(part, _)| part));
     let test = test.to_owned();
     // A process runs one test. The harness's own tests run several, which need no settings.
     let _ = CURRENT.set(Current { test, request: request.clone(), persistence, points, beyond });
@@ -32,9 +32,9 @@ pub(crate) fn current() -> Option<&'static Current> {
     CURRENT.get()
 }
 
-/// Whether the part requires persistence. 2A, 2B and the parts beyond them do not.
-fn asks_for_persistence(part: &Part) -> bool {
-    !["2A", "2B"].contains(&part.in_course())
+/// Whether a test of this part requires persistence. 2A, 2B and the parts beyond them do not.
+fn asks_for_persistence(part: Option<&Part>) -> bool {
+    part.is_none_or(|part| !["2A", "2B"].contains(&part.in_course()))
 }
 
 /// The path of a file next to the log, if there is a log. If the run does not pass, the runner
@@ -52,8 +52,9 @@ fn sibling(log: &Path, name: &str) -> PathBuf {
 fn persistence_is_asked_for_from_2c_on_and_beyond_that() {
     for part in Course::load().parts {
         let before = ["2A", "2B", "beyond-2A", "beyond-2B"].contains(&part.name.as_str());
-        assert_eq!(asks_for_persistence(&part), !before, "{}", part.name);
+        assert_eq!(asks_for_persistence(Some(&part)), !before, "{}", part.name);
     }
+    assert!(asks_for_persistence(None), "a test that the course does not list");
 }
 
 #[test]
