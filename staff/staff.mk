@@ -11,7 +11,7 @@ STAFF = $(CARGO) run $(UNOPTIMIZED) $$(test -x '$(TARGET)/first/staff' && echo -
 	--package staff --
 
 .PHONY: bench check check-course check-seeds example exercise grade handout packages quick reached
-.PHONY: check-handouts check-kit check-reference check-sources
+.PHONY: check-handouts check-reference check-sources check-zoo
 .PHONY: selftest staff-help unit-tests zoo zoo-correct zoo-schedules
 
 help: staff-help
@@ -155,26 +155,29 @@ OPTIMIZED_LESS = $(if $(FULL_CHECK),,CARGO_PROFILE_DEV_OPT_LEVEL=1)
 
 MAKE_NEXT = $(MAKE) --no-print-directory
 
-# Makes the targets at the same time.
-SIDE_BY_SIDE = $(MAKE_NEXT) -j
+# Makes the targets at the same time, except in a full check: its handouts run on real threads.
+SIDE_BY_SIDE = $(MAKE_NEXT) $(if $(FULL_CHECK),-j1,-j)
 
 # Tests on real threads mostly wait, and many other steps use one core, so steps run side by side.
 # Cargo locks its folder while it compiles, so the reference's tests use a copy of the runner
-# instead of starting it through Cargo.
+# instead of starting it through Cargo. (The trees that `staff` makes cannot start from a copy of
+# this tree's build: their runner would still look for the guide and the sources here.)
 check:
 	$(CARGO) fmt --all --check
 	@$(MAKE_NEXT) book
-	@$(LAB) --version && cp '$(TARGET)/first/lab' target/check-lab
+	@$(LAB) --version && install '$(TARGET)/first/lab' target/check-lab
 	@$(SIDE_BY_SIDE) idle-check-sources check-reference LAB=target/check-lab
-	@$(SIDE_BY_SIDE) idle-packages check-kit
+	@$(SIDE_BY_SIDE) idle-check-handouts unit-tests
+	@$(SIDE_BY_SIDE) idle-packages check-zoo
 
 # Makes a target, and prints its output in one piece at the end.
 logged-%: force
 	@$(MAKE_NEXT) $* >target/$*.log 2>&1; ended=$$?; cat target/$*.log; exit $$ended
 
-# Makes a target in the time that other programs leave idle. It must not depend on time.
+# Makes a target in the time that other programs leave idle. It may have to wait for a core, so it
+# may only compile and simulate, with a patient watchdog.
 idle-%: force
-	@nice -n 19 $(MAKE_NEXT) logged-$*
+	@LAB_WATCHDOG=120 nice -n 19 $(MAKE_NEXT) logged-$*
 
 check-sources:
 	$(CARGO) clippy $(UNOPTIMIZED) --workspace --all-targets --features staff/simulators -- \
@@ -198,15 +201,11 @@ check-reference:
 
 # The runner repeats a run that fails while other programs use the cores, as the compiler does here.
 # That would hide a rare failure.
-check-reference: JSON ?= target/check.json
-WITHOUT_SECOND_CHANCE = $(LAB) test $1 && \
-	if grep -q '"verdict": "busy"' '$(JSON)'; then \
-		echo "A test passed only when it ran again: see BUSY above." >&2; exit 1; \
-	fi
+check-reference: override JSON := $(or $(JSON),target/check.json)
+WITHOUT_SECOND_CHANCE = $(LAB) test $1 && if [ "$$(grep -c '"busy"' '$(JSON)')" != 0 ]; then \
+	echo "A test passed only when it ran again: see BUSY above." >&2; exit 1; fi
 
-# A full check of the handouts has tests on real threads, which run alone.
-check-kit:
-	@$(SIDE_BY_SIDE) $(if $(FULL_CHECK),-j1) logged-check-handouts unit-tests
+check-zoo:
 	@$(OPTIMIZED_LESS) $(STAFF) selftest --today
 	@$(STAFF) zoo check
 	@$(OPTIMIZED_LESS) $(STAFF) zoo correct --today --seeds=10
