@@ -76,7 +76,9 @@ impl RawMutex {
     #[inline]
     pub(super) fn release_simulated(&self) -> bool {
         let was_held = self.is_held.load(Ordering::Relaxed);
-        self.is_held.store(false, Ordering::Relaxed);
+        if was_held {
+            self.is_held.store(false, Ordering::Relaxed);
+        }
         was_held
     }
 
