@@ -37,7 +37,7 @@ fn main() -> ExitCode {
 /// Returns what the command did. If a check found no problem, this begins with PASS.
 fn run_command_line() -> Result<String, Problem> {
     let arguments = cli::parse(env::args_os().skip(1)).map_err(Problem::Usage)?;
-    let course = Course::load();
+    let course = Course::try_load()?;
     let passed = match arguments.command {
         Command::Help => return Ok(cli::HELP.trim_end().to_owned()),
         Command::Handout => return handout::handout(&course, &arguments),

@@ -81,9 +81,9 @@ pub fn assert_tidy(findings: Vec<String>) {
     assert!(findings.is_empty(), "{} findings:\n{}", findings.len(), findings.join("\n"));
 }
 
-/// Returns the root of this tree: the workspace in which this was built. It contains the reference.
+/// Returns the root of this tree, which contains the reference.
 pub fn root() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("staff/ has a parent").to_path_buf()
+    course::root().to_owned()
 }
 
 /// Returns all text files of this tree, by path.

@@ -1,13 +1,12 @@
 //! Opens the solved crates in rust-analyzer, as a student's editor does. It must find no errors.
 //! For names from std, parking_lot and crossbeam-channel, it must show the lab's definitions.
 
+use course::root;
 use serde_json::{Value, json};
 use std::fs;
 use std::io::{BufRead, BufReader, Read, Write};
 use std::path::Path;
 use std::process::{Child, ChildStdin, ChildStdout, Command, Stdio};
-
-const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/..");
 
 /// A name in an import of a student's file, and the file that the name comes from.
 const NAMES: [(&str, &str, &str); 8] = [
@@ -59,8 +58,7 @@ fn is_installed() -> bool {
 }
 
 fn uri(file: &str) -> String {
-    let root = fs::canonicalize(ROOT).expect("the tree exists");
-    format!("file://{}", root.join(file).display())
+    format!("file://{}", root().join(file).display())
 }
 
 /// Returns the line and column of a name in the imports.
@@ -84,7 +82,7 @@ impl Editor {
     /// Starts rust-analyzer, and waits until it has read the workspace.
     fn start() -> Editor {
         let mut command = Command::new("rust-analyzer");
-        command.current_dir(ROOT).stdin(Stdio::piped()).stdout(Stdio::piped());
+        command.current_dir(root()).stdin(Stdio::piped()).stdout(Stdio::piped());
         let mut server = command.stderr(Stdio::null()).spawn().expect("cannot start rust-analyzer");
         let to = server.stdin.take().expect("piped");
         let from = BufReader::new(server.stdout.take().expect("piped"));
@@ -112,7 +110,7 @@ impl Editor {
     }
 
     fn open(&mut self, file: &str) -> String {
-        let text = fs::read_to_string(Path::new(ROOT).join(file)).expect("the source is readable");
+        let text = fs::read_to_string(root().join(file)).expect("the source is readable");
         let document =
             json!({ "uri": uri(file), "languageId": "rust", "version": 1, "text": text });
         self.tell("textDocument/didOpen", json!({ "textDocument": document }));

@@ -1,9 +1,7 @@
 //! The table of the course: its parts and tests, read from `course.toml`.
 
+use crate::root::{self, TABLE};
 use serde::Deserialize;
-
-/// The table itself, compiled in, so that no test process has to look for a file.
-const TABLE: &str = include_str!("../../../tests/course.toml");
 
 /// The line in the table with which a part begins.
 const PART: &str = "\n[[part]]\n";
@@ -81,19 +79,22 @@ pub struct Test {
 impl Course {
     /// Loads the course. Panics only if `course.toml` itself is wrong, which is the kit's fault.
     pub fn load() -> Course {
-        Course::read(TABLE)
+        Course::try_load().unwrap_or_else(|problem| panic!("{problem}"))
+    }
+
+    /// Loads the course. The error says what is wrong with `course.toml`.
+    pub fn try_load() -> Result<Course, String> {
+        toml::from_str(&root::read(TABLE)?).map_err(|error| format!("cannot read {TABLE}: {error}"))
     }
 
     /// Loads only the part with this test, if there is one. A test's process needs no other part,
     /// and would spend more time on them than on a simulated seed.
     pub fn with_test(name: &str) -> Course {
         let line = format!("\nname = \"{name}\"\n");
-        let part = TABLE.split(PART).find(|part| part.contains(&line));
-        part.map_or_else(Course::load, |part| Course::read(&format!("{PART}{part}")))
-    }
-
-    fn read(table: &str) -> Course {
-        toml::from_str(table).expect("cannot read course.toml")
+        let table = root::read(TABLE).unwrap_or_default();
+        let part = table.split(PART).find(|part| part.contains(&line));
+        let course = part.and_then(|part| toml::from_str(&format!("{PART}{part}")).ok());
+        course.unwrap_or_else(Course::load)
     }
 
     /// The parts that `name` refers to, in course order and regardless of case: one part ("2A",

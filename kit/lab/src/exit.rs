@@ -70,6 +70,12 @@ pub struct Refusal {
     pub message: String,
 }
 
+impl Refusal {
+    pub fn kit_fault(message: String) -> Refusal {
+        Refusal { exit: Exit::KitFault, message }
+    }
+}
+
 /// A message without an exit code reports a mistake on the command line.
 impl From<String> for Refusal {
     fn from(message: String) -> Refusal {
@@ -86,9 +92,9 @@ impl From<io::Error> for Refusal {
 
 #[test]
 fn each_exit_code_and_each_word_of_a_run_is_documented() {
-    let lines = include_str!("../../../docs/results.md").lines();
-    let cells = |line: &'static str| line.trim_matches('|').split('|').map(str::trim).collect();
-    let rows: Vec<Vec<&str>> = lines.filter(|line| line.starts_with('|')).map(cells).collect();
+    let page = std::fs::read_to_string(course::root().join("docs/results.md")).expect("readable");
+    let rows = page.lines().filter(|line| line.starts_with('|')).map(|row| row.trim_matches('|'));
+    let rows: Vec<Vec<&str>> = rows.map(|row| row.split('|').map(str::trim).collect()).collect();
     let exits = Exit::ALL.iter().map(|exit| {
         vec![exit.code().to_string(), format!("`{}`", exit.name()), exit.meaning().into()]
     });

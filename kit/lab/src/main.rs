@@ -74,7 +74,7 @@ fn run_command_line() -> Result<Exit, Refusal> {
     let command = cli::parse(env::args_os().skip(1));
     let help = "`make help` or `cargo lab help` lists the commands and options";
     let command = command.map_err(|wrong| format!("{wrong}\n{help}"))?;
-    let course = Course::load();
+    let course = Course::try_load().map_err(Refusal::kit_fault)?;
     let text = match command {
         Command::Help => cli::overview(),
         Command::HelpOf(command) => cli::page(command),

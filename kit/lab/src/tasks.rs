@@ -27,8 +27,7 @@ pub struct Task {
 
 /// Returns the folder that contains the student's crates.
 pub fn workspace() -> PathBuf {
-    let workspace = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
-    workspace.canonicalize().unwrap_or(workspace)
+    course::root().to_owned()
 }
 
 pub fn tasks(course: &Course, words: &[String]) -> Result<String, Refusal> {

@@ -17,7 +17,7 @@ fn keep(browser: &mut Browser, name: &str, selector: &str) {
     let name = format!("{name}.webp");
     browser.screenshot(selector, &pictures().join(&name));
     if env::var_os("GUIDE").is_some() {
-        let docs = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/pictures");
+        let docs = course::root().join("docs/pictures");
         std::fs::copy(pictures().join(&name), docs.join(&name)).expect("cannot write to docs/");
     }
 }
@@ -32,7 +32,7 @@ fn log(browser: &mut Browser, server: usize) -> String {
 
 #[test]
 fn the_guide_says_what_there_is_to_see() {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/picture/rejoin_2b");
+    let folder = course::root().join("staff/tests/picture/rejoin_2b");
     let picture = Picture::read(&folder).expect("a readable kept failure");
     let Some(mut browser) = shown("guide", &picture, SCREEN) else { return };
     let title = browser.text("document.querySelector('h1').textContent");
@@ -60,7 +60,7 @@ fn the_guide_says_what_there_is_to_see() {
 /// which links fail as the page says.
 #[test]
 fn two_majorities_for_the_guide() {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/picture/bug_of_2015");
+    let folder = course::root().join("staff/tests/picture/bug_of_2015");
     let picture = Picture::read(&folder).expect("a readable kept failure");
     let Some(mut browser) = shown("guide-members", &picture, LAPTOP) else { return };
     keep(&mut browser, "two-majorities", "body");

@@ -19,7 +19,7 @@ use viewer::{PAGE_BYTES, Picture};
 
 /// Returns the folder for screenshots and pages.
 fn pictures() -> PathBuf {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../target/pictures");
+    let folder = course::root().join("target/pictures");
     fs::create_dir_all(&folder).expect("cannot write to target/");
     fs::canonicalize(folder).expect("the directory was just created")
 }

@@ -2,11 +2,11 @@
 //! generates.
 
 use super::Situation;
+use crate::root;
 use serde::Deserialize;
 use std::collections::BTreeMap;
 
-/// The table itself, compiled in.
-const TABLE: &str = include_str!("../../../../tests/reached.toml");
+const TABLE: &str = "tests/reached.toml";
 
 /// How many of the reference's simulated runs reached each situation.
 #[derive(Debug, Clone, Deserialize)]
@@ -28,7 +28,7 @@ struct OfTest {
 impl Reference {
     /// Loads the table. Panics only if `reached.toml` itself is wrong, which is the kit's fault.
     pub fn load() -> Reference {
-        Reference::read(TABLE).expect("cannot read reached.toml")
+        root::read(TABLE).and_then(|table| Reference::read(&table)).expect(TABLE)
     }
 
     /// Parses such a table. The error says what is wrong with it.

@@ -3,7 +3,6 @@
 use super::*;
 use std::collections::BTreeSet;
 use std::fs;
-use std::path::Path;
 
 #[test]
 fn the_points_of_every_part_of_the_course_add_up_to_100() {
@@ -44,9 +43,7 @@ fn a_test_is_found_without_the_other_parts() {
 #[test]
 fn the_table_lists_every_test_and_each_is_graded() {
     let course = Course::load();
-    let folder_of = |package: &str| {
-        Path::new(env!("CARGO_MANIFEST_DIR")).join("../../tests").join(package).join("tests")
-    };
+    let folder_of = |package: &str| crate::root().join("tests").join(package).join("tests");
     for part in &course.parts {
         let folder = folder_of(&part.package);
         let in_a_file = fs::read_to_string(folder.join(format!("{}.rs", part.binary)));

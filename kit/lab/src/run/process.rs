@@ -98,7 +98,7 @@ fn words_are_quoted_for_a_shell_where_need_be() {
 fn a_process_that_neither_ends_nor_reports_is_killed() {
     use std::time::Instant;
     // This fake waits for the end of its input, but its input stays open.
-    let directory = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fake");
+    let directory = course::root().join("kit/lab/tests/fake");
     let executable = Executable { file: directory.join("hanging-binary"), directory };
     let request = TestRequest::default();
     let process = TestProcess { executable: &executable, test: "none", request };

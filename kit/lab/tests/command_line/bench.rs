@@ -30,7 +30,7 @@ impl Bench {
     pub fn program(&self, program: &str, arguments: &[&str], settings: &[(&str, &str)]) -> Command {
         let mut command = Command::new(program);
         command.args(arguments).current_dir(&self.directory);
-        command.env("CARGO", Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fake/cargo"));
+        command.env("CARGO", course::root().join("kit/lab/tests/fake/cargo"));
         command.env("FAKE_TARGET", &self.directory).env("FAKE_KIT", VERSION);
         // Wide enough for every line. Other tests check how lines are wrapped.
         command.env("COLUMNS", "500");

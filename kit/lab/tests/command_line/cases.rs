@@ -29,7 +29,7 @@ use course::VERSION;
 use serde_json::Value;
 use std::fs;
 use std::os::unix::fs::symlink;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::process::{Child, Command};
 use std::thread::sleep;
 use std::time::Duration;
@@ -179,7 +179,7 @@ fn holds_of(step: &str, ran: &Ran, bench: &Bench) -> bool {
             other.contains(old) && fs::write(new(), other.replace(old, instead)).is_ok()
         }
         "given" => {
-            symlink(Path::new(env!("CARGO_MANIFEST_DIR")).join("tests").join(rest), new()).is_ok()
+            symlink(course::root().join("kit/lab/tests").join(rest), new()).is_ok()
         }
         _ => panic!("unknown step: {step}"),
     }

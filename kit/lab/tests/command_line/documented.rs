@@ -6,7 +6,6 @@ use crate::bench::Bench;
 use course::{ChoicesFile, RunVerdict, SeedLog, VERSION};
 use serde_json::Value;
 use std::collections::BTreeSet;
-use std::path::Path;
 
 /// Collects the names of all fields in a document.
 fn fields(value: &Value, into: &mut BTreeSet<String>) {
@@ -27,7 +26,7 @@ fn fields(value: &Value, into: &mut BTreeSet<String>) {
 
 #[test]
 fn every_field_of_the_results_is_documented() {
-    let page = include_str!("../../../../docs/results.md");
+    let page = std::fs::read_to_string(course::root().join("docs/results.md")).expect("readable");
     let bench = Bench::new("documented");
     let mut known = BTreeSet::new();
     for (arguments, settings) in [
@@ -46,7 +45,7 @@ fn every_field_of_the_results_is_documented() {
 
 #[test]
 fn a_kept_run_is_read() {
-    let kept = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/kit-2026.2/kept-run");
+    let kept = course::root().join("kit/lab/tests/kit-2026.2/kept-run");
     let log = SeedLog::read(&kept.join("outcome.json")).expect("a valid record");
     let [outcome] = log.ended.as_slice() else { panic!("{log:?}") };
     assert_eq!((outcome.verdict, outcome.seed), (RunVerdict::Fail, 0));
