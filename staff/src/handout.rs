@@ -1,11 +1,14 @@
 //! `staff handout DIR`: the tree that a student receives, built from the reference.
 //!
 //! [`tree`](mod@tree) chooses the files, and removes the solutions according to their [`marks`].
+//! [`kit_tests`] removes the kit's own tests, and [`manifests`] adapts what Cargo reads.
 //! [`leak_check`] looks for lines of a solution that are left. [`build`](mod@build) writes the
 //! tree, after all files have been read without an error.
 
 pub mod build;
+mod kit_tests;
 pub mod leak_check;
+mod manifests;
 mod marks;
 pub mod through;
 pub mod tree;

@@ -64,8 +64,9 @@ fn a_tree_is_made_and_is_a_repository_if_asked_for() {
     assert_eq!(git(&tree, &["status", "--short"]), "");
     let election = fs::read_to_string(tree.join("raft/src/election.rs")).expect("readable");
     assert!(election.contains("\"2A: "), "{election}");
-    let script = Command::new(tree.join("kit/lab/tests/fake/test-binary")).output();
-    assert!(script.is_ok(), "the script cannot be run: {script:?}");
+    let help = Command::new("make").arg("help").current_dir(&tree).output().expect("make runs");
+    let help = String::from_utf8_lossy(&help.stdout);
+    assert!(help.contains("make next") && !help.contains("make handout"), "{help}");
     assert_eq!(bench.names(), ["my-raft"]);
 }
 

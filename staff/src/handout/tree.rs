@@ -1,13 +1,14 @@
 //! Chooses the files of a handout, and turns each into the file that the student receives.
 //!
-//! All files of the workspace are handed out, except the files for staff, the unit tests of
-//! solutions, and the pages about the reference. In the students' crates, marks say which code
+//! All files of the workspace are handed out, except the files for staff, all tests that are not
+//! graded, and the pages about the reference. In the students' crates, marks say which code
 //! belongs to a part that is still open ([`marks`](super::marks)). The lines that name left-out
 //! files (`mod` lines, members of the workspace, links in the summary) are removed as well. They
 //! need no marks, because the list of files determines them.
 
 use super::marks::{MarkedSource, first_mark, first_mark_elsewhere};
 use super::through::Through;
+use super::{kit_tests, manifests};
 use course::STUDENT_CRATES;
 use staff::tree::{about, files_below};
 use std::collections::{BTreeMap, BTreeSet};
@@ -15,18 +16,32 @@ use std::fs;
 use std::mem;
 use std::path::{Path, PathBuf};
 
-/// The paths that are not handed out. Marked code, the tests in the students' crates and hidden
-/// files are left out as well.
-const LEFT_OUT: [&str; 9] = [
+/// The paths that are not handed out. Marked code, tests that are not graded and hidden files are
+/// left out as well.
+const LEFT_OUT: [&str; 13] = [
     "CHANGELOG.md",
     "CONTRIBUTING.md",
     "docs/ARCHITECTURE.md",
+    "docs/any-threads.md",
     "docs/for-staff.md",
     "docs/performance.md",
     "docs/zoo",
     "docs/zoo.md",
     "fuzz",
+    "kit/plain/example",
+    "kit/plain/suite",
+    "kit/story",
     "staff",
+];
+
+/// The pages in `docs` and `docs/zh` that only keep old links working.
+const REDIRECTS: [&str; 6] = [
+    "find-the-bug.md",
+    "linearizability.md",
+    "reading-a-picture.md",
+    "stress.md",
+    "structure.md",
+    "trace.md",
 ];
 
 /// The hidden names in the workspace that are handed out. The others belong to Git, the staff or an
@@ -51,11 +66,11 @@ pub type Tree = BTreeMap<PathBuf, Vec<u8>>;
 
 /// Whether a path of the workspace is left out, with everything below it.
 fn is_left_out(path: &Path) -> bool {
-    let is_of_solutions = in_student_crate(path) && path.iter().nth(1) == Some("tests".as_ref());
     let name = path.file_name().unwrap_or_default();
     let is_hidden = name.to_string_lossy().starts_with('.');
     LEFT_OUT.iter().any(|left_out| path.starts_with(left_out))
-        || is_of_solutions
+        || kit_tests::is_test_program(path)
+        || (path.starts_with("docs") && REDIRECTS.iter().any(|redirect| name == *redirect))
         || (is_hidden && !HIDDEN.iter().any(|name| path == Path::new(name)))
         || path.ends_with("target")
         || (in_student_crate(path) && !is_source(path))
@@ -90,6 +105,7 @@ pub fn handed_out(workspace: &Path, files: Tree, through: &Through) -> Result<Tr
         let crates = STUDENT_CRATES.join(", ");
         return Err(format!("no task is marked in {crates}: is this a handout already?"));
     }
+    kit_tests::remove(&mut tree)?;
     tree.extend(filtered(&sources, through)?);
     for (path, text) in &mut tree {
         if let Ok(whole) = str::from_utf8(text) {
@@ -176,14 +192,14 @@ pub fn take_sources(tree: &mut Tree) -> BTreeMap<PathBuf, String> {
 }
 
 /// Returns the file of a module that a source declares.
-fn file_of_module(source: &Path, name: &str) -> PathBuf {
+pub fn file_of_module(source: &Path, name: &str) -> PathBuf {
     let is_root = ["lib.rs", "main.rs", "mod.rs"].iter().any(|root| source.ends_with(root));
     let folder = if is_root { source.with_file_name("") } else { source.with_extension("") };
     folder.join(format!("{name}.rs"))
 }
 
 /// Whether a source is the file of this module, or of a module inside it.
-fn belongs_to(source: &Path, module: &Path) -> bool {
+pub fn belongs_to(source: &Path, module: &Path) -> bool {
     source == module || source.starts_with(module.with_extension(""))
 }
 
@@ -191,10 +207,7 @@ fn belongs_to(source: &Path, module: &Path) -> bool {
 fn without_left_out(path: &Path, text: &str) -> String {
     let is_student = |file: &str| STUDENT_CRATES.iter().any(|it| path == Path::new(it).join(file));
     let named: fn(&str) -> Option<PathBuf> = match path.to_str() {
-        // `"staff",`
-        Some("Cargo.toml") => {
-            |line| Some(line.trim().strip_prefix('"')?.strip_suffix("\",")?.into())
-        }
+        Some("Cargo.toml") => return manifests::of_workspace(text, is_left_out),
         // `-include staff/staff.mk`
         Some("Makefile") => {
             |line| Some(line.trim().trim_start_matches('-').strip_prefix("include ")?.into())
@@ -203,7 +216,7 @@ fn without_left_out(path: &Path, text: &str) -> String {
         Some("docs/SUMMARY.md") => {
             |line| Some(Path::new("docs").join(line.split_once("](")?.1.split_once(')')?.0))
         }
-        _ if is_student("Cargo.toml") => return without_tests_dependencies(text),
+        _ if path.ends_with("Cargo.toml") => return manifests::of_package(path, text),
         _ if is_student("src/lib.rs") => return with_allow(&with_example_not_run(text)),
         _ => return text.to_owned(),
     };
@@ -211,20 +224,9 @@ fn without_left_out(path: &Path, text: &str) -> String {
     lines_where(text, |line| !is_left(line))
 }
 
-fn lines_where(text: &str, mut is_kept: impl FnMut(&str) -> bool) -> String {
+pub fn lines_where(text: &str, mut is_kept: impl FnMut(&str) -> bool) -> String {
     let kept: String = text.split_inclusive('\n').filter(|line| is_kept(line)).collect();
     format!("{}\n", kept.trim_end())
-}
-
-/// Removes the dependencies of the reference's tests, which a student's crate does not contain.
-fn without_tests_dependencies(text: &str) -> String {
-    let mut is_kept = true;
-    lines_where(text, |line| {
-        if line.starts_with('[') {
-            is_kept = line.trim() != "[dev-dependencies]";
-        }
-        is_kept
-    })
 }
 
 /// Keeps the example in the crate's documentation from being run. It compiles before the tasks are

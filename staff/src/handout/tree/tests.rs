@@ -55,8 +55,13 @@ fn what_is_for_the_reference_or_a_leftover_is_not_in_it() {
         ("raft/src/vote.rs~", false),
         ("raft/src/vote.rs.orig", false),
         ("kvraft/target/debug/deps/raft.d", false),
-        ("kit/labrt/src/sim/tests.rs", true),
-        ("kit/labrt/tests/world.rs", true),
+        ("kit/labrt/src/sim.rs", true),
+        ("kit/labrt/tests/world.rs", false),
+        ("labrpc/tests/network/main.rs", false),
+        ("kit/plain/suite/cases/mod.rs", false),
+        ("tests/raft-tests/tests/failing.rs", false),
+        ("tests/raft-tests/tests/part_2a.rs", true),
+        ("docs/zh/stress.md", false),
         ("docs/page.md", true),
         (".gitignore", true),
         ("LICENSE", true),
@@ -157,8 +162,8 @@ fn lines_that_name_what_is_left_out_go_and_no_others() {
     for (path, text, expected) in [
         (
             "Cargo.toml",
-            "[workspace]\nmembers = [\n    \"raft\",\n    \"staff\",\n    \"lab\",\n]\n",
-            "[workspace]\nmembers = [\n    \"raft\",\n    \"lab\",\n]\n",
+            "all = [\n    \"raft\",\n    \"staff\",\n]\nstory = { path = \"kit/story\" }\n",
+            "all = [\n    \"raft\",\n]\n",
         ),
         (
             "Makefile",
@@ -171,8 +176,7 @@ fn lines_that_name_what_is_left_out_go_and_no_others() {
             "- [Start](start-here.md)\nno link\n",
         ),
         ("raft/Cargo.toml", manifest, "[dependencies]\na = 1\n\n[features]\nc = []\n"),
-        // The kit keeps its tests.
-        ("kit/labrt/Cargo.toml", manifest, manifest),
+        ("kit/labrt/Cargo.toml", manifest, "[dependencies]\na = 1\n\n[features]\nc = []\n"),
         ("kit/labrt/src/lib.rs", "mod c;\n", "mod c;\n"),
     ] {
         assert_eq!(without(path, text), expected, "{path}");

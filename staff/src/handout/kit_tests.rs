@@ -1,0 +1,230 @@
+//! Removes the kit's own tests from a handout: test programs, test modules, `#[test]` functions,
+//! and the files that only they include. The graded tests stay.
+
+use super::tree::{Tree, belongs_to, file_of_module, in_student_crate};
+use proc_macro2::{Delimiter, TokenStream, TokenTree};
+use std::collections::BTreeSet;
+use std::ops::RangeInclusive;
+use std::path::{Component, Path, PathBuf};
+
+/// Whether a path is a test program of the kit, or a folder of them.
+pub fn is_test_program(path: &Path) -> bool {
+    let names: Vec<_> = path.iter().map(|name| name.to_string_lossy()).collect();
+    match names.iter().map(AsRef::as_ref).collect::<Vec<&str>>()[..] {
+        // The programs in these packages are graded, except the tests of their clusters.
+        ["tests", _, "tests", name, ..] => name.starts_with("failing"),
+        ["tests", ..] => false,
+        [_, "tests", ..] | ["kit", _, "tests", ..] => true,
+        _ => false,
+    }
+}
+
+pub fn remove(tree: &mut Tree) -> Result<(), String> {
+    let is_rust = |path: &Path| path.extension().is_some_and(|extension| extension == "rs");
+    let (mut modules, mut included) = (Vec::new(), Vec::new());
+    for (path, text) in tree.iter_mut().filter(|(path, _)| is_in_kit(path) && is_rust(path)) {
+        let source = String::from_utf8_lossy(text).into_owned();
+        let tokens = relevant_end(&source).parse().or_else(|_| source.parse());
+        let tokens = tokens.map_err(|error| format!("{}: {error}", path.display()))?;
+        let mut found = Found::default();
+        found.search(tokens);
+        modules.extend(found.modules.iter().map(|name| file_of_module(path, name)));
+        included.extend(found.included.iter().map(|file| (path.clone(), beside(path, file))));
+        *text = found.without_tests(&source).into_bytes();
+    }
+    let is_of_tests = |path: &Path| modules.iter().any(|module| belongs_to(path, module));
+    let included = included.into_iter().filter(|(source, _)| !is_of_tests(source));
+    let included: BTreeSet<PathBuf> = included.map(|(_, file)| file).collect();
+    let is_needed = |path: &Path| is_rust(path) || included.contains(path);
+    tree.retain(|path, _| !is_in_kit(path) || (is_needed(path) && !is_of_tests(path)));
+    Ok(())
+}
+
+/// Returns a source with empty lines in place of the items before the first one that may matter.
+/// Parsing all of the kit would take seconds.
+fn relevant_end(source: &str) -> String {
+    let words = ["test]", "(test", "include_"].into_iter().filter_map(|word| source.find(word));
+    let items = source[..words.min().unwrap_or(source.len())].rmatch_indices("\n\n");
+    let mut items = items.map(|(at, _)| at).filter(|at| !source[at + 2..].starts_with(' '));
+    let (start, end) = source.split_at(items.next().unwrap_or(0));
+    "\n".repeat(start.matches('\n').count()) + end
+}
+
+/// Whether a file is in the `src` folder of a crate that students do not write.
+fn is_in_kit(path: &Path) -> bool {
+    !in_student_crate(path) && path.iter().any(|name| name == "src")
+}
+
+/// Returns the path of a file that a source includes.
+fn beside(source: &Path, included: &str) -> PathBuf {
+    let mut path = source.with_file_name("");
+    for component in Path::new(included).components() {
+        match component {
+            Component::ParentDir => _ = path.pop(),
+            other => path.push(other),
+        }
+    }
+    path
+}
+
+/// What a source contains.
+#[derive(Default)]
+struct Found {
+    /// The lines of the items that only tests compile, from 1.
+    tests: Vec<RangeInclusive<usize>>,
+    /// The names of those items that are modules with their own files.
+    modules: Vec<String>,
+    /// The files that the other items include.
+    included: Vec<String>,
+}
+
+impl Found {
+    fn search(&mut self, tokens: TokenStream) {
+        let tokens: Vec<TokenTree> = tokens.into_iter().collect();
+        let mut rest = tokens.as_slice();
+        while let [first, after @ ..] = rest {
+            if attributes(rest).any(|attribute| is_for_tests(&attribute)) {
+                let item;
+                (item, rest) = rest.split_at(length_of_item(rest));
+                self.add_test(item);
+                continue;
+            }
+            match (first, after) {
+                (TokenTree::Group(group), _) => self.search(group.stream()),
+                (TokenTree::Ident(name), [_, TokenTree::Group(file), ..])
+                    if name == "include_str" || name == "include_bytes" =>
+                {
+                    self.included.push(file.stream().to_string().trim_matches('"').to_owned());
+                }
+                _ => {}
+            }
+            rest = after;
+        }
+    }
+
+    fn add_test(&mut self, item: &[TokenTree]) {
+        self.tests.push(item[0].span().start().line..=item[item.len() - 1].span().end().line);
+        if let [.., TokenTree::Ident(keyword), name, TokenTree::Punct(_)] = item
+            && keyword == "mod"
+        {
+            self.modules.push(name.to_string());
+        }
+    }
+
+    /// Removes the tests, and the blank lines that only separated them from other items.
+    fn without_tests(&self, source: &str) -> String {
+        let mut kept: Vec<&str> = Vec::new();
+        let mut is_after_test = false;
+        for (line, number) in source.lines().zip(1..) {
+            if self.tests.iter().any(|lines| lines.contains(&number)) {
+                is_after_test = true;
+                continue;
+            }
+            let last = kept.last().copied().unwrap_or_default();
+            if is_after_test && line.is_empty() && (last.is_empty() || last.ends_with('{')) {
+                continue;
+            }
+            if is_after_test && last.is_empty() && line.trim_start().starts_with('}') {
+                kept.pop();
+            }
+            is_after_test = false;
+            kept.push(line);
+        }
+        format!("{}\n", kept.join("\n").trim_end())
+    }
+}
+
+/// Returns the attributes at the start of these tokens, without spaces. Doc comments count.
+fn attributes(tokens: &[TokenTree]) -> impl Iterator<Item = String> {
+    tokens.chunks(2).map_while(|pair| match pair {
+        [TokenTree::Punct(hash), TokenTree::Group(group)] if hash.as_char() == '#' => {
+            Some(group.stream().to_string().replace(' ', ""))
+        }
+        _ => None,
+    })
+}
+
+fn is_for_tests(attribute: &str) -> bool {
+    ["test", "cfg(test)"].contains(&attribute) || attribute.starts_with("cfg(all(test,")
+}
+
+/// Returns the number of tokens in the first item, which ends with a semicolon or with braces.
+fn length_of_item(tokens: &[TokenTree]) -> usize {
+    let is_semicolon =
+        |token: &TokenTree| matches!(token, TokenTree::Punct(it) if it.as_char() == ';');
+    let is_end = |token: &TokenTree| {
+        is_semicolon(token)
+            || matches!(token, TokenTree::Group(it) if it.delimiter() == Delimiter::Brace)
+    };
+    let Some(end) = tokens.iter().position(is_end) else { return tokens.len() };
+    end + 1 + usize::from(tokens.get(end + 1).is_some_and(is_semicolon))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::handout::through::Through;
+    use crate::handout::tree::tree;
+    use course::{Course, root};
+
+    const SOURCE: &str = r##"//! A crate.
+
+#[cfg(test)]
+use a::{b, c};
+#[cfg(all(test, unix))]
+mod sample;
+
+const HELP: &str = include_str!("../src/help.txt");
+
+impl A {
+    fn a() -> &'static str {
+        "#[test]"
+    }
+
+    /// Only for tests.
+    #[cfg(test)]
+    fn b() {}
+}
+
+#[test]
+#[should_panic]
+fn c() {
+    include_str!("cases.txt");
+}
+"##;
+
+    #[test]
+    fn tests_go_with_their_modules_and_files() {
+        let files = [
+            ("lib.rs", SOURCE),
+            ("help.txt", ""),
+            ("cases.txt", ""),
+            ("sample.rs", "const A: &str = include_str!(\"a.txt\");"),
+            ("sample/more.rs", ""),
+            ("a.txt", ""),
+        ];
+        let in_crate = |name| Path::new("kit/a/src").join(name);
+        let mut tree: Tree = files.map(|(name, text)| (in_crate(name), text.into())).into();
+        remove(&mut tree).expect("the sources are valid");
+        assert_eq!(tree.keys().cloned().collect::<Vec<_>>(), ["help.txt", "lib.rs"].map(in_crate));
+        assert_eq!(
+            String::from_utf8_lossy(&tree[&in_crate("lib.rs")]),
+            "//! A crate.\n\nconst HELP: &str = include_str!(\"../src/help.txt\");\n\n\
+             impl A {\n    fn a() -> &'static str {\n        \"#[test]\"\n    }\n}\n"
+        );
+    }
+
+    #[test]
+    fn the_only_tests_in_a_handout_are_the_graded_ones() {
+        let course = Course::load();
+        let handout = tree(root(), &Through::nothing(&course)).expect("the handout can be made");
+        let mut tests = 0;
+        for (path, text) in handout.iter().filter(|(path, _)| !path.starts_with("docs")) {
+            let text = String::from_utf8_lossy(text);
+            tests += text.lines().filter(|line| line.trim() == "#[test]").count();
+            assert!(!text.contains("cfg(test)"), "{}", path.display());
+            assert!(!text.contains("[dev-dependencies]"), "{}", path.display());
+        }
+        assert_eq!(tests, course.tests().count());
+    }
+}
