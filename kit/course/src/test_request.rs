@@ -107,11 +107,17 @@ impl TestRequest {
         TestRequest::from_variables(|name| env::var_os(name))
     }
 
+    /// Like [`from_environment`](Self::from_environment), but a parent uses this mode if `MODE` is
+    /// not set.
+    pub fn from_environment_or(mode: Mode) -> Result<TestRequest, Unreadable> {
+        Reader { variable: |name: &str| env::var_os(name), problem: None }.request(mode)
+    }
+
     /// Reads the request from an environment. `variable` looks up a name in it.
     pub fn from_variables(
         variable: impl Fn(&str) -> Option<OsString>,
     ) -> Result<TestRequest, Unreadable> {
-        Reader { variable, problem: None }.request()
+        Reader { variable, problem: None }.request(Mode::default())
     }
 
     /// Puts this request into the environment of `command`. The request that the current process
@@ -195,12 +201,13 @@ struct Reader<V> {
 impl<V: Fn(&str) -> Option<OsString>> Reader<V> {
     /// Reads the request. Only a child reads the variables for a child. Any other process has
     /// inherited them from a child that started it, and ignores them.
-    fn request(mut self) -> Result<TestRequest, Unreadable> {
+    fn request(mut self, mode_of_parent: Mode) -> Result<TestRequest, Unreadable> {
         let count = |text: &str| text.parse().map_err(|_| "a whole number from 1 to 4294967295");
         let seed = |text: &str| text.parse().map_err(|_| "a whole number below 2^64");
         let required = |text: &str| if text == REQUIRED { Ok(()) } else { Err(REQUIRED) };
         let (is_child, hosts) = (self.raw(CHILD).is_some(), self.text(HOST));
-        let mode: Mode = self.value(MODE, str::parse).unwrap_or_default();
+        let unset = if is_child || hosts.is_some() { Mode::default() } else { mode_of_parent };
+        let mode = self.value(MODE, str::parse).unwrap_or(unset);
         let by_hand = TestRequest {
             mode,
             seeds: self.value(SEED, seed).map(Seeds::one),

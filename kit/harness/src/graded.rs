@@ -33,12 +33,13 @@ pub use course::{Figures, Work};
 pub use test::{Limits, ScenarioResult};
 
 use crate::process;
-use course::{Course, Mode, Role, Run, RunVerdict, Seeds, TestRequest, Titles, Unreadable};
+use course::{Course, Mode, Role, Run, RunVerdict, TestRequest, Titles, Unreadable};
 use std::sync::Arc;
 use test::{Scenario, Test};
 
 /// Runs a test of the course. This must be called on the test's own thread, which libtest names
-/// after the test: the course's table lists the test by that name.
+/// after the test: the course's table lists the test by that name. Under plain Cargo, the test is
+/// simulated unless `MODE` says otherwise.
 ///
 /// # Panics
 /// If the test does not pass. The panic message gives the reason in one line, and the whole report
@@ -59,13 +60,15 @@ fn grade(scenario: Scenario) {
              the #[test] function itself"
         );
     };
-    let run = run(part.titles(test), Limits::default(), scenario);
+    let request = TestRequest::from_environment_or(Mode::Sim);
+    let mode = request.as_ref().map_or_else(|it| it.rest.mode, |it| it.mode);
+    let run = run(request, part.titles(test), Limits::default(), scenario);
     if run.verdict != RunVerdict::Pass {
         let undecided = if run.verdict == RunVerdict::Undecided { "undecided: " } else { "" };
         panic!(
             "{name}: {undecided}{}\n  again    {}cargo test -p {} --test {} -- --exact {name}",
             run.what.as_deref().unwrap_or("no reason is known"),
-            settings_of(&run),
+            settings_of(mode, run.seed),
             part.package,
             part.binary,
         );
@@ -77,12 +80,8 @@ pub fn test_name() -> String {
 }
 
 /// The settings that run a test again, as typed into a shell: `MODE=sim LAB_SEED=417 `.
-fn settings_of(run: &Run) -> String {
-    let mode = if run.simulated.is_some() { Mode::Sim } else { Mode::Os };
-    let seeds = Some(Seeds::one(run.seed));
-    let request = TestRequest { mode, seeds, ..TestRequest::default() };
-    let settings = request.variables();
-    settings.map(|(name, value)| format!("{name}={} ", value.to_string_lossy())).collect()
+fn settings_of(mode: Mode, seed: u64) -> String {
+    format!("MODE={mode} LAB_SEED={seed} ")
 }
 
 /// Runs the calling `#[test]` function in its own process. The parent always returns. The child
@@ -92,11 +91,16 @@ pub fn outcome_of<H: Into<ScenarioResult>>(
     limits: Limits,
     scenario: impl Fn() -> H + Send + Sync + 'static,
 ) -> Run {
-    run(titles.into(), limits, Arc::new(move || scenario().into()))
+    run(TestRequest::from_environment(), titles.into(), limits, Arc::new(move || scenario().into()))
 }
 
-fn run(titles: Titles, limits: Limits, scenario: Scenario) -> Run {
-    let (request, settings) = match TestRequest::from_environment() {
+fn run(
+    request: Result<TestRequest, Unreadable>,
+    titles: Titles,
+    limits: Limits,
+    scenario: Scenario,
+) -> Run {
+    let (request, settings) = match request {
         Ok(request) => (request, Ok(())),
         Err(Unreadable { problem, rest }) => (*rest, Err(problem)),
     };

@@ -1,7 +1,7 @@
 //! Checks that a request is read back as it was written to an environment. `mistakes.txt` in
 //! kit/lab/tests/command_line/cases checks the error messages.
 
-use super::{Role, TestRequest, Unreadable};
+use super::{CHILD, HOST, MODE, Reader, Role, TestRequest, Unreadable};
 use crate::{Mode, SETTINGS, Seeds, Setting, Simulation};
 use std::collections::BTreeMap;
 use std::ffi::{OsStr, OsString};
@@ -143,4 +143,18 @@ fn a_path_need_not_be_text() {
     let path = PathBuf::from(OsString::from_vec(vec![b'/', 0xff]));
     let request = TestRequest { role: Role::Child, result: Some(path), ..TestRequest::default() };
     assert_eq!(read_back(&request), request);
+}
+
+#[test]
+fn only_a_parent_without_a_mode_takes_the_mode_of_its_test() {
+    for (name, value, expected) in [
+        (MODE, "", Mode::Sim),
+        (MODE, "os", Mode::Os),
+        (CHILD, "1", Mode::Os),
+        (HOST, "S0", Mode::Os),
+    ] {
+        let variable = |asked: &str| (asked == name).then(|| OsString::from(value));
+        let request = Reader { variable, problem: None }.request(Mode::Sim);
+        assert_eq!(request.map(|it| it.mode), Ok(expected), "{name}={value}");
+    }
 }

@@ -2,7 +2,7 @@
 
 use super::{graded, settings_of};
 use crate::{Figures, Work};
-use course::{Run, Simulated};
+use course::Mode;
 use labrt::time::Duration;
 
 #[test]
@@ -14,8 +14,6 @@ fn a_function_that_the_course_does_not_list_is_refused() {
 
 #[test]
 fn what_to_set_again_is_mode_and_seed() {
-    let on_the_os = Run { seed: 417, ..Run::default() };
-    assert_eq!(settings_of(&on_the_os), "LAB_SEED=417 ");
-    let simulated = Run { simulated: Some(Simulated::default()), ..on_the_os };
-    assert_eq!(settings_of(&simulated), "MODE=sim LAB_SEED=417 ");
+    assert_eq!(settings_of(Mode::Os, 417), "MODE=os LAB_SEED=417 ");
+    assert_eq!(settings_of(Mode::Sim, 417), "MODE=sim LAB_SEED=417 ");
 }
