@@ -18,7 +18,7 @@ env:
 
 jobs:
   check:
-    name: make check (Linux)
+    name: make check and check-all (Linux)
     runs-on: ubuntu-latest
     timeout-minutes: 60
     steps:
@@ -27,6 +27,7 @@ jobs:
       - run: rustup default stable
       - uses: Swatinem/rust-cache@v2
       - run: make check
+      - run: make check-all
       - name: Keep the logs of what failed
         if: failure()
         uses: actions/upload-artifact@v7
@@ -62,4 +63,4 @@ jobs:
       - run: rustup default ${{ matrix.rust }}
       - uses: Swatinem/rust-cache@v2
       # With the optimization that students get.
-      - run: make unit-tests UNOPTIMIZED=
+      - run: make unit-tests OPTIMIZED=1

@@ -27,8 +27,8 @@ use std::num::NonZeroU32;
 use std::time::Instant;
 use verdicts::Expected;
 
-/// How many trees are checked per day, besides the one with nothing filled in.
-const A_DAY: usize = 1;
+/// How many trees a sample has, besides the one with nothing filled in.
+const SAMPLE: usize = 1;
 
 /// Seeds for each test of Lab 2 or 5 that must pass.
 const SEEDS_OF_LAB_2: u32 = 20;
@@ -43,9 +43,9 @@ const SEEDS_TO_FAIL: u32 = 2;
 pub fn check_course(course: &Course, arguments: &Arguments) -> Result<String, Problem> {
     let began = Instant::now();
     let mut trees = subjects(course, arguments.through.as_deref())?;
-    if arguments.today {
+    if arguments.sample {
         let filled = trees.split_off(1);
-        trees.extend(turns::todays(filled, A_DAY));
+        trees.extend(turns::sample(filled, SAMPLE, |tree| tree.name.clone()));
     }
     let work_tree = WorkTree::in_folder(&target_directory().join("course"))?;
     for subject in &trees {
@@ -117,7 +117,24 @@ impl Check<'_> {
             self.step("has no dead links", || Problem::of(&dead_links(&self.work_tree.tree)))?;
         }
         self.test(&self.to_pass(), Expected::Passes)?;
+        self.step("works with plain Cargo", || self.plain_cargo())?;
         self.test(&self.to_fail(), Expected::FailsByName)
+    }
+
+    /// Checks that `cargo run` shows the next step, and that `cargo test NAME` runs a graded test.
+    fn plain_cargo(&self) -> Result<(), Problem> {
+        let (has_passed, said) = self.work_tree.cargo(&["run"])?;
+        if !has_passed || !said.contains("\nnext  ") {
+            return Err(Problem::Found(format!("cargo run does not show the next step:\n{said}")));
+        }
+        let name = &self.course.parts[0].tests[0].name;
+        let (has_passed, said) = self.work_tree.cargo(&["test", name])?;
+        let must_pass = !self.subject.through.filled().is_empty();
+        let line = format!("test {name} ... {}", if must_pass { "ok" } else { "FAILED" });
+        if has_passed != must_pass || !said.contains(&line) {
+            return Err(Problem::Found(format!("cargo test does not print {line:?}:\n{said}")));
+        }
+        Ok(())
     }
 
     /// Does what students do to move to a new handout: they keep their own crates, and run `make

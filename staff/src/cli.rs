@@ -1,5 +1,8 @@
 //! Reads the command line of `staff`.
 
+mod make;
+
+use course::Make;
 use lexopt::prelude::{Long, Short, Value, ValueExt};
 use lexopt::{Error, Parser};
 use std::ffi::OsString;
@@ -7,7 +10,21 @@ use std::num::{NonZeroU32, NonZeroUsize};
 use std::path::PathBuf;
 use std::str::FromStr;
 
-pub const HELP: &str = include_str!("cli/help.txt");
+/// The text that `make help` prints, and how to do without make.
+pub const HELP: &str = concat!(
+    include_str!("../help.txt"),
+    "
+Without make, a setting is an option or a word: `make zoo-correct SEEDS=9 NAMES=4`
+is `staff zoo correct --seeds 9 4`, `make zoo` is `staff zoo bugs`, and PARTS is
+--part. `staff zoo check` checks that every patch applies. With --sample,
+check-course, selftest and zoo check only the sample of this commit.
+
+Exit codes:
+  0    success: no check found a problem
+  1    a check found a problem
+  4    the kit or the machine is at fault
+  64   the command line is wrong"
+);
 
 #[derive(Debug, Clone, Copy, Default, PartialEq)]
 pub enum Command {
@@ -16,6 +33,11 @@ pub enum Command {
     Handout,
     Exercise,
     Grade,
+    /// Runs the project's tests.
+    Check,
+    /// Checks everything that `Check` does not.
+    CheckAll,
+    Bench,
     CheckCourse,
     Reached,
     /// Checks that the graded tests catch a selection of the bugs and cheats.
@@ -31,15 +53,20 @@ pub enum Command {
 
 /// The name of each command, the maximum number of words after it, and its options. The first word
 /// after `zoo` selects one of its commands.
-const COMMANDS: [(&str, Command, usize, &[&str]); 7] = [
+const COMMANDS: [(&str, Command, usize, &[&str]); 10] = [
     ("handout", Command::Handout, 1, &["git", "through"]),
     ("exercise", Command::Exercise, 1, &["bug"]),
     ("grade", Command::Grade, usize::MAX, &["jobs", "out", "part", "rules"]),
-    ("check-course", Command::CheckCourse, 0, &["full", "seeds", "through", "today"]),
-    ("selftest", Command::Selftest, 0, &["seeds", "today"]),
+    ("check", Command::Check, usize::MAX, OF_CHECKS),
+    ("check-all", Command::CheckAll, usize::MAX, OF_CHECKS),
+    ("bench", Command::Bench, 0, &["course", "histories"]),
+    ("check-course", Command::CheckCourse, 0, &["full", "sample", "seeds", "through", "today"]),
+    ("selftest", Command::Selftest, 0, &["sample", "seeds", "today"]),
     ("reached", Command::Reached, 0, &["seeds"]),
-    ("zoo", Command::ZooCheck, usize::MAX, &["kept", "seeds", "today"]),
+    ("zoo", Command::ZooCheck, usize::MAX, &["kept", "sample", "seeds", "today"]),
 ];
+
+const OF_CHECKS: &[&str] = &["full", "jobs", "json", "keep", "optimized", "runs", "seed"];
 
 /// A command with its arguments. Those that it does not have keep their defaults.
 #[derive(Debug, Default, PartialEq)]
@@ -49,16 +76,25 @@ pub struct Arguments {
     /// For `grade`, a folder or an archive for each submission, or a single one that contains them
     /// all.
     pub paths: Vec<PathBuf>,
-    /// The patches of the zoo to run. An empty list means all of them.
+    /// The patches of the zoo, or the steps of a check, to run. An empty list means all of them.
     pub names: Vec<String>,
-    /// Whether to run the tests on real threads as well.
+    /// Whether to check all handouts and patches, and to test handouts on real threads as well.
     pub full: bool,
     /// Whether to make the tree a Git repository with one commit.
     pub git: bool,
     /// Whether results from an earlier state of the kit count as well.
     pub kept: bool,
-    /// Whether to check only today's share. Over the days, everything has its turn.
-    pub today: bool,
+    /// Whether to check only the sample that the commit selects.
+    pub sample: bool,
+    /// Whether to run the unit tests in the optimized build.
+    pub optimized: bool,
+    /// The options that a check passes to the runner, for the tests on real threads.
+    pub for_runner: Vec<String>,
+    /// The file for the results of those tests.
+    pub json: Option<PathBuf>,
+    /// The folders with the course's Go kit and with histories, for the benchmarks.
+    pub go_kit: Option<PathBuf>,
+    pub histories: Option<PathBuf>,
     /// The number of the bug in an exercise.
     pub bug: Option<u32>,
     /// How many submissions are graded at a time. `None` means one.
@@ -74,6 +110,13 @@ pub struct Arguments {
     pub through: Option<String>,
 }
 
+/// Returns the words after `staff`. If the Makefile started this program, returns the words that
+/// its target and its settings stand for.
+pub fn words() -> Result<Vec<OsString>, String> {
+    let words: Vec<OsString> = std::env::args_os().skip(1).collect();
+    Ok(Make::forwarded(&words)?.map_or(words, make::line))
+}
+
 /// Reads a command line. The error says what is wrong with it.
 pub fn parse(words: impl IntoIterator<Item = OsString>) -> Result<Arguments, String> {
     arguments(&mut Parser::from_args(words))
@@ -83,8 +126,8 @@ pub fn parse(words: impl IntoIterator<Item = OsString>) -> Result<Arguments, Str
 fn arguments(parser: &mut Parser) -> Result<Arguments, Error> {
     let word = match parser.next()? {
         None => {
-            let all = "staff handout, exercise, grade, check-course, selftest, reached or zoo";
-            return Err(format!("no command given: use {all}").into());
+            let all = COMMANDS.map(|(name, ..)| name).join(", ");
+            return Err(format!("no command given: use one of {all}").into());
         }
         Some(Short('h') | Long("help")) => return Ok(Arguments::default()),
         Some(Value(word)) if word == "help" => return Ok(Arguments::default()),
@@ -112,6 +155,8 @@ fn arguments(parser: &mut Parser) -> Result<Arguments, Error> {
         let mut words = words.into_iter();
         given.command = zoo_command(words.next().unwrap_or_default())?;
         given.names = words.map(ValueExt::string).collect::<Result<_, _>>()?;
+    } else if matches!(command, Command::Check | Command::CheckAll) {
+        given.names = words.into_iter().map(ValueExt::string).collect::<Result<_, _>>()?;
     } else {
         given.paths = words.into_iter().map(PathBuf::from).collect();
     }
@@ -126,7 +171,15 @@ impl Arguments {
             "full" => self.full = true,
             "git" => self.git = true,
             "kept" => self.kept = true,
-            "today" => self.today = true,
+            "sample" | "today" => self.sample = true,
+            "optimized" => self.optimized = true,
+            "keep" => self.for_runner.push(String::from("--keep")),
+            "runs" | "seed" => {
+                self.for_runner.push(format!("--{option}={}", parser.value()?.string()?));
+            }
+            "json" => self.json = Some(parser.value()?.into()),
+            "course" => self.go_kit = Some(parser.value()?.into()),
+            "histories" => self.histories = Some(parser.value()?.into()),
             "bug" => self.bug = Some(number(option, parser, "the number of a bug")?),
             "jobs" => self.jobs = Some(number(option, parser, "at least 1")?),
             "out" => self.out = Some(parser.value()?.into()),

@@ -1,6 +1,6 @@
-//! Reads the files of a tree, and checks the links in its pages. This is a library because the
-//! `staff` program (`main.rs`) uses it on handouts, and tidy (`staff/tests/tidy`) uses it on this
-//! tree.
+//! Reads the files of a tree, checks the links in its pages, and finds optional tools. This is a
+//! library because both the `staff` program (`main.rs`) and the tests in `staff/tests` use it.
 
 pub mod links;
+pub mod tools;
 pub mod tree;

@@ -2,11 +2,13 @@
 //! `staff check-course` checks every such tree, `staff selftest` checks that the graded tests catch
 //! broken solutions, `staff reached` records which situations the reference reaches in them, `staff
 //! zoo` runs them on correct variations of the reference and on bugs planted in it, and `staff
-//! grade` grades what students hand in.
+//! grade` grades what students hand in. `staff check` and `staff check-all` check this tree.
 //!
 //! No handout contains this package, and no other package depends on it. `make help` lists the
 //! targets that call it; docs/for-staff.md explains them.
 
+mod bench;
+mod check;
 mod check_course;
 mod cli;
 mod exercise;
@@ -25,7 +27,6 @@ mod zoo;
 use cli::Command;
 use course::Course;
 use problem::{KIT_FAULT, Problem, say};
-use std::env;
 use std::panic::catch_unwind;
 use std::process::ExitCode;
 
@@ -36,13 +37,15 @@ fn main() -> ExitCode {
 
 /// Returns what the command did. If a check found no problem, this begins with PASS.
 fn run_command_line() -> Result<String, Problem> {
-    let arguments = cli::parse(env::args_os().skip(1)).map_err(Problem::Usage)?;
+    let arguments = cli::words().and_then(cli::parse).map_err(Problem::Usage)?;
     let course = Course::try_load()?;
     let passed = match arguments.command {
-        Command::Help => return Ok(cli::HELP.trim_end().to_owned()),
+        Command::Help => return Ok(cli::HELP.to_owned()),
         Command::Handout => return handout::handout(&course, &arguments),
         Command::Exercise => return exercise::exercise(&course, &arguments),
         Command::Grade => return grade::grade(&course, &arguments),
+        Command::Bench => return bench::bench(&arguments),
+        Command::Check | Command::CheckAll => check::check(&course, &arguments)?,
         Command::CheckCourse => check_course::check_course(&course, &arguments)?,
         Command::Reached => reached::reached(&course, arguments.seeds)?,
         _ => zoo::zoo(&course, &arguments)?,

@@ -22,6 +22,13 @@ impl Problem {
         self
     }
 
+    /// Adds text to the end of the message.
+    pub fn and(mut self, more: &str) -> Problem {
+        let (Problem::Found(what) | Problem::NotChecked(what) | Problem::Usage(what)) = &mut self;
+        what.push_str(more);
+        self
+    }
+
     /// Returns the findings of a check as an error, or `Ok` if there are none.
     pub fn of(found: &[String]) -> Result<(), Problem> {
         if found.is_empty() { Ok(()) } else { Err(Problem::Found(found.join("; "))) }

@@ -1,16 +1,15 @@
 //! `staff reached`: simulates the reference, and records in how many runs of each test it reached
 //! each situation (`tests/reached.toml`). The runner compares a student's seeds with these numbers.
 
-use crate::handout::build::cargo;
+use crate::check::programs::lab;
 use crate::problem::Problem;
 use crate::results::Results;
 use crate::work_tree::target_directory;
-use course::{Course, Situation, TestRequest};
+use course::{Course, Situation};
 use staff::tree::{about, root};
 use std::fmt::Write;
 use std::fs;
 use std::num::NonZeroU32;
-use std::process::Command;
 
 /// The default number of seeds per test.
 const SEEDS: u32 = 200;
@@ -71,10 +70,8 @@ fn simulate(parts: &[&str], seeds: u32) -> Result<Results, Problem> {
     let json = target_directory().join("reached.json");
     // The results of an earlier run must not count.
     let _ = fs::remove_file(&json);
-    let mut command = Command::new(cargo());
-    command.current_dir(root()).args(["run", "--quiet", "--package", "lab", "--", "test"]);
+    let mut command = lab(&["test"]);
     command.arg(format!("--seeds={seeds}")).arg(format!("--json={}", json.display())).args(parts);
-    TestRequest::default().apply_to(&mut command);
     command.status().map_err(|error| format!("cargo cannot be started: {error}"))?;
     let results = Results::read(&fs::read(&json).map_err(about(&json))?)?;
     match results.not_run() {

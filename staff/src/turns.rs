@@ -1,25 +1,33 @@
-//! Spreads a check over several days if checking everything would take too long. Everything gets
-//! its turn before anything gets a second one.
+//! Chooses a sample if checking everything would take too long. The commit decides, so the same
+//! commit always checks the same sample, and over many commits everything has its turn.
 
-use std::time::SystemTime;
+use staff::tree::root;
+use std::process::Command;
 
-/// Returns `a_day` items: those whose turn it is today.
-pub fn todays<T>(all: Vec<T>, a_day: usize) -> Vec<T> {
-    share(all, a_day, today())
+/// Returns `count` items, and prints their names.
+pub fn sample<T>(all: Vec<T>, count: usize, name: impl Fn(&T) -> String) -> Vec<T> {
+    let (of, turn) = (all.len(), turn());
+    let sample = share(all, count, turn.unwrap_or_default() as usize);
+    let why = turn.map_or("no commit found".to_owned(), |turn| format!("Git tree {turn:07x}"));
+    let names: Vec<String> = sample.iter().map(name).collect();
+    println!("sample of {} in {of} ({why}): {}", names.len(), names.join(", "));
+    sample
 }
 
-/// Returns the items whose turn it is on a given day.
-fn share<T>(mut all: Vec<T>, a_day: usize, day: usize) -> Vec<T> {
-    let count = all.len().max(1);
-    all.rotate_left(day % count * a_day % count);
-    all.truncate(a_day);
+/// Returns the items of a turn.
+fn share<T>(mut all: Vec<T>, count: usize, turn: usize) -> Vec<T> {
+    let of = all.len().max(1);
+    all.rotate_left(turn % of * count % of);
+    all.truncate(count);
     all
 }
 
-/// Returns the number of days since 1970.
-fn today() -> usize {
-    let since = SystemTime::now().duration_since(SystemTime::UNIX_EPOCH);
-    since.map_or(0, |since| (since.as_secs() / (24 * 60 * 60)) as usize)
+/// Returns the start of the hash of the last commit's files. A commit that is reworded or merged
+/// without a change keeps this hash.
+fn turn() -> Option<u32> {
+    let mut git = Command::new("git");
+    let output = git.args(["rev-parse", "HEAD^{tree}"]).current_dir(root()).output().ok()?;
+    u32::from_str_radix(str::from_utf8(output.stdout.get(..7)?).ok()?, 16).ok()
 }
 
 #[cfg(test)]
@@ -29,14 +37,14 @@ mod tests {
 
     #[test]
     fn everything_has_its_turn() {
-        for (count, a_day) in [(1, 1), (7, 1), (7, 3), (66, 3), (2, 3)] {
-            let all: Vec<usize> = (0..count).collect();
-            let days = count.div_ceil(a_day);
+        for (of, count) in [(1, 1), (7, 1), (7, 3), (66, 3), (2, 3)] {
+            let all: Vec<usize> = (0..of).collect();
             let begin = 20_000;
+            let turns = begin..begin + of.div_ceil(count);
             let seen: BTreeSet<usize> =
-                (begin..begin + days).flat_map(|day| share(all.clone(), a_day, day)).collect();
-            assert_eq!(seen.len(), count, "{count} items, {a_day} per day");
-            assert_eq!(share(all, a_day, begin).len(), a_day.min(count));
+                turns.flat_map(|turn| share(all.clone(), count, turn)).collect();
+            assert_eq!(seen.len(), of, "{of} items, {count} per turn");
+            assert_eq!(share(all, count, begin).len(), count.min(of));
         }
         assert!(share(Vec::<usize>::new(), 3, 20_000).is_empty());
     }

@@ -6,7 +6,8 @@ use crate::handout::tree::{self, Tree};
 use crate::isolation::Isolation;
 use crate::problem::Problem;
 use crate::results::Results;
-use course::{Part, TestRequest};
+use course::{Make, Part};
+use rustix::process::{Pid, Signal, kill_process_group};
 use serde_json::Value;
 use staff::tree::{about, files_below, root};
 use std::collections::BTreeSet;
@@ -37,24 +38,8 @@ pub struct CompileLimits {
     pub memory_mib: u32,
 }
 
-/// The settings of make. They are removed from the environment of programs that run in the tree,
-/// and a [`TestRequest`] removes the settings of the runner. make exports everything on its command
-/// line, and `make check-course SEEDS=3` must not change how a tree's own tests run.
-const SETTINGS: [&str; 13] = [
-    "CHECK",
-    "FIRST",
-    "JOBS",
-    "JSON",
-    "KEEP",
-    "MAKEFLAGS",
-    "MAKELEVEL",
-    "MAKEOVERRIDES",
-    "MFLAGS",
-    "RUNS",
-    "SEED",
-    "SEEDS",
-    "CHOICES",
-];
+/// Selects the build in which submissions are graded.
+const OPTIMIZED: &str = "--profile=optimized";
 
 /// Returns the target directory in which this program was built.
 pub fn target_directory() -> PathBuf {
@@ -86,7 +71,7 @@ impl WorkTree {
     /// Keeps the current build, without these packages, for [`build_anew`](WorkTree::build_anew).
     pub fn keep_build<'p>(&self, without: impl Iterator<Item = &'p str>) -> Result<(), String> {
         let packages = without.flat_map(|name| ["--package", name]);
-        succeed(self.command(cargo()).args(["clean", "--quiet"]).args(packages))?;
+        succeed(self.command(cargo()).args(["clean", "--quiet", OPTIMIZED]).args(packages))?;
         let kept = self.kept_build();
         remove(&kept)?;
         fs::rename(&self.build, &kept).map_err(about(&kept))
@@ -174,7 +159,7 @@ impl WorkTree {
         let limits = format!("ulimit -t {seconds}; ulimit -f 2097152; ulimit -v {kib} 2>/dev/null");
         let limited = format!("{limits}; exec \"$@\"");
         command.args(["-c", &limited, "sh"]).arg(cargo());
-        command.args(["test", "--quiet", "--no-run", "--package", &parts[0].package]);
+        command.args(["test", "--quiet", "--no-run", OPTIMIZED, "--package", &parts[0].package]);
         command.args(parts.iter().flat_map(|part| ["--test", &part.binary]));
         command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(said).process_group(0);
         let cannot = |error| format!("cargo cannot be started: {error}");
@@ -186,8 +171,7 @@ impl WorkTree {
             }
             if began.elapsed() > time {
                 // This also ends the compiler, which Cargo started.
-                let _ =
-                    Command::new("kill").args(["-9", "--", &format!("-{}", cargo.id())]).status();
+                let _ = kill_process_group(Pid::from_child(&cargo), Signal::KILL);
                 cargo.wait().map_err(cannot)?;
                 return Ok(Err(format!("error: it took longer than {} s", time.as_secs())));
             }
@@ -199,6 +183,12 @@ impl WorkTree {
         read.map_err(about(&file))?;
         let said = String::from_utf8_lossy(&said).into_owned();
         Ok(if status.success() { Ok(()) } else { Err(said) })
+    }
+
+    /// Runs Cargo with a fixed seed. Returns whether it succeeded, and its output.
+    pub fn cargo(&self, arguments: &[&str]) -> Result<(bool, String), String> {
+        let output = output(self.command(cargo()).args(arguments).env("LAB_SEED", "0"))?;
+        Ok((output.status.success(), said(&output)))
     }
 
     /// Compiles the runner that make starts.
@@ -213,7 +203,7 @@ impl WorkTree {
 
     /// Returns the files that the compiler read for a crate.
     pub fn read_for(&self, name: &str) -> Result<BTreeSet<PathBuf>, String> {
-        let folder = self.build.join("debug/deps");
+        let folder = self.build.join("optimized/deps");
         let is_other = |path: &Path| path.extension().is_none_or(|extension| extension != "d");
         let mut read = BTreeSet::new();
         // Submissions can write to this folder, so a link in it could lead anywhere.
@@ -257,10 +247,8 @@ impl WorkTree {
             Some(isolation) => isolation.command(program),
         };
         command.current_dir(&self.tree).env("CARGO_TARGET_DIR", &self.build);
-        TestRequest::default().apply_to(&mut command);
-        for name in SETTINGS {
-            command.env_remove(name);
-        }
+        // `make check-course SEEDS=3` must not change how a tree's own tests run.
+        Make::clear(&mut command);
         command
     }
 }
@@ -278,7 +266,8 @@ fn files_in(list: &str) -> impl Iterator<Item = PathBuf> {
     files.filter_map(|line| Some(PathBuf::from(line.strip_suffix(':')?.replace("\\ ", " "))))
 }
 
-fn remove(folder: &Path) -> Result<(), String> {
+/// Removes a folder, if it exists.
+pub fn remove(folder: &Path) -> Result<(), String> {
     match fs::remove_dir_all(folder) {
         Err(error) if error.kind() != ErrorKind::NotFound => Err(about(folder)(error)),
         _ => Ok(()),

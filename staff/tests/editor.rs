@@ -5,7 +5,6 @@ use course::root;
 use serde_json::{Value, json};
 use std::fs;
 use std::io::{BufRead, BufReader, Read, Write};
-use std::path::Path;
 use std::process::{Child, ChildStdin, ChildStdout, Command, Stdio};
 
 /// A name in an import of a student's file, and the file that the name comes from.
@@ -22,7 +21,7 @@ const NAMES: [(&str, &str, &str); 8] = [
 
 #[test]
 fn rust_analyzer_finds_no_error_and_the_right_definitions() {
-    if !is_installed() {
+    if !staff::tools::has_rust_analyzer() {
         println!(
             "NOTICE: rust-analyzer or rust-src is missing, so this does not test what editors show."
         );
@@ -44,17 +43,6 @@ fn rust_analyzer_finds_no_error_and_the_right_definitions() {
         let found = found.to_string();
         assert!(found.contains(home), "{name} in {file} should lead to {home}, not to {found}");
     }
-}
-
-/// Without std's sources, rust-analyzer knows none of the names in std.
-fn is_installed() -> bool {
-    let said = |program: &str, question: &[&str]| {
-        let output = Command::new(program).args(question).output().ok()?;
-        output.status.success().then(|| String::from_utf8_lossy(&output.stdout).trim().to_owned())
-    };
-    let sources = said("rustc", &["--print", "sysroot"])
-        .map(|root| Path::new(&root).join("lib/rustlib/src/rust/library"));
-    said("rust-analyzer", &["--version"]).is_some() && sources.is_some_and(|it| it.exists())
 }
 
 fn uri(file: &str) -> String {

@@ -10,12 +10,14 @@
 //! that it reached ([`Reached`]). A [`Collector`] reads the output of the process. The runner
 //! completes each [`Run`] for its results.
 
+mod cargo;
 mod choices_file;
 mod dependencies;
 mod failure_kind;
 mod lateness;
 mod limits;
 mod log_filter;
+mod make;
 mod outcome;
 mod output;
 mod reached;
@@ -30,12 +32,14 @@ mod table;
 mod test_request;
 mod version;
 
+pub use cargo::{cargo, full_disk};
 pub use choices_file::{ChoicesFile, ChoicesHeader};
 pub use dependencies::{added_dependencies, dependencies, real_dependencies};
 pub use failure_kind::{claim, failure_kind};
 pub use lateness::{LATE, Lateness};
 pub use limits::{MEMORY_MIB, TIME_LIMIT_SECONDS};
 pub use log_filter::LogFilter;
+pub use make::Make;
 pub use outcome::{FailedAt, Figures, How, PassedLine, Simulated, Work};
 pub use output::Collector;
 pub use reached::{Reached, Reference, Situation};

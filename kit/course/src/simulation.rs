@@ -45,7 +45,6 @@ pub struct Setting {
     pub name: String,
     pub example: String,
     values: String,
-    pub help: String,
 }
 
 impl Setting {

@@ -131,6 +131,11 @@ impl TestRequest {
         }
     }
 
+    /// The names of all variables.
+    pub(crate) fn names() -> Vec<&'static str> {
+        TestRequest::default().all_variables().map(|(name, _)| name).collect()
+    }
+
     /// The variables that are set, with their values.
     pub fn variables(&self) -> impl Iterator<Item = (&'static str, OsString)> {
         self.all_variables().filter_map(|(name, value)| Some((name, value?)))

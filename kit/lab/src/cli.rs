@@ -1,6 +1,7 @@
 //! Reads the command line of `lab` and the settings in the environment.
 
 pub use arguments::TestArguments;
+use course::Make;
 pub use files::{LogArguments, Viewer};
 use given::Given;
 pub use help::{overview, page};
@@ -13,6 +14,7 @@ mod arguments;
 mod files;
 mod given;
 mod help;
+mod make;
 mod stress;
 
 #[derive(Debug, PartialEq)]
@@ -34,6 +36,10 @@ pub enum Command {
     Hint(Vec<String>, u32),
     /// Checks recorded histories. The checker reads these arguments itself.
     Linear(Vec<OsString>),
+    /// Starts a real cluster. Its program reads these arguments itself.
+    Cluster(Vec<OsString>),
+    Book,
+    Upgrade,
     Events(PathBuf, Option<Viewer>),
     Log(LogArguments),
     Picture(Option<PathBuf>),
@@ -45,6 +51,13 @@ pub enum Command {
 /// Says in a sentence what is wrong with the command line.
 pub type Wrong = lexopt::Error;
 
+/// Returns the words after `lab`. If the Makefile started the runner, returns the words that its
+/// target and its settings stand for.
+pub fn words() -> Result<Vec<OsString>, String> {
+    let words: Vec<OsString> = std::env::args_os().skip(1).collect();
+    Make::forwarded(&words)?.map_or(Ok(words), make::line)
+}
+
 /// Reads the words after `lab`, and the settings in the environment.
 pub fn parse(words: impl IntoIterator<Item = OsString>) -> Result<Command, Wrong> {
     let words: Vec<OsString> = words.into_iter().collect();
@@ -53,7 +66,8 @@ pub fn parse(words: impl IntoIterator<Item = OsString>) -> Result<Command, Wrong
     }
     let mut parser = lexopt::Parser::from_args(words);
     let command = match parser.next()? {
-        None => return wrong("no command given"),
+        // `cargo run` shows the next step.
+        None => return Ok(Command::Next),
         Some(Short('V') | Long("version")) => {
             return Given::read(&mut parser, "")?.nothing().map(|()| Command::Version);
         }
@@ -83,6 +97,9 @@ pub fn parse(words: impl IntoIterator<Item = OsString>) -> Result<Command, Wrong
         }
         Some("list") => given("")?.nothing().map(|()| Command::List),
         Some("linear") => Ok(Command::Linear(parser.raw_args()?.collect())),
+        Some("cluster") => Ok(Command::Cluster(parser.raw_args()?.collect())),
+        Some("book") => given("")?.nothing().map(|()| Command::Book),
+        Some("upgrade") => given("")?.nothing().map(|()| Command::Upgrade),
         Some("events") => files::events(&given("as=")?),
         Some("log") => files::log(&given("servers= topics= from= to= follow")?),
         Some("picture") => Ok(Command::Picture(given("")?.file()?)),
@@ -104,8 +121,8 @@ fn help(words: &[OsString]) -> Option<Command> {
     if first == "help" || is_help(first) {
         return Some(others.first().and_then(page).unwrap_or(Command::Help));
     }
-    // The checker of histories prints its own help.
-    page(first).filter(|_| first != "linear" && others.iter().any(is_help))
+    // The checker of histories and the cluster print their own help.
+    page(first).filter(|_| first != "linear" && first != "cluster" && others.iter().any(is_help))
 }
 
 fn wrong<T>(what: &str) -> Result<T, Wrong> {

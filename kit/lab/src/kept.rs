@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 /// Returns the folder in which the runner keeps the files of runs.
 pub fn folder() -> Result<PathBuf, Refusal> {
     let interrupt = Interrupt::default();
-    let target = Cargo::from_environment(&interrupt).target_directory();
+    let target = Cargo::new(&interrupt).target_directory();
     Ok(target.map_err(|refusal| Refusal { exit: Exit::KitFault, ..refusal })?.join("lab"))
 }
 

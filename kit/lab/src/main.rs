@@ -2,7 +2,7 @@
 //! `lab merge`, `lab list`. `lab next`, `lab tasks` and `lab hint` tell students what to do next.
 //! `lab linear` starts the checker of recorded histories. `lab events` checks a recorded stream of
 //! events against the rules, `lab log` prints it in columns, and `lab picture` draws it for the
-//! browser.
+//! browser. The Makefile forwards its targets to these commands ([`cli::words`]).
 //!
 //! The runner builds the test binaries with Cargo, and starts each test in its own process, several
 //! at a time. It does not link the student's crates, so a solution cannot crash it.
@@ -22,6 +22,7 @@
 //!
 //! `report` uses `run`, but `run` does not use `report`.
 
+mod book;
 mod cli;
 mod dependencies;
 mod events;
@@ -29,12 +30,12 @@ mod exit;
 mod guide;
 mod hint;
 mod kept;
-mod linear;
 mod log;
 mod log_topics;
 mod merge;
 mod next;
 mod picture;
+mod programs;
 mod progress;
 mod replay;
 mod report;
@@ -47,13 +48,13 @@ mod stress;
 mod tasks;
 mod test;
 mod text;
+mod upgrade;
 mod watch;
 
 use cli::Command;
 use course::{Course, VERSION};
 use exit::{Exit, Refusal};
 use report::console::Console;
-use std::env;
 use std::panic::catch_unwind;
 use std::process::ExitCode;
 
@@ -71,7 +72,7 @@ fn main() -> ExitCode {
 }
 
 fn run_command_line() -> Result<Exit, Refusal> {
-    let command = cli::parse(env::args_os().skip(1));
+    let command = cli::parse(cli::words()?);
     let help = "`make help` or `cargo lab help` lists the commands and options";
     let command = command.map_err(|wrong| format!("{wrong}\n{help}"))?;
     let course = Course::try_load().map_err(Refusal::kit_fault)?;
@@ -82,12 +83,15 @@ fn run_command_line() -> Result<Exit, Refusal> {
         Command::List => tasks::list(&course),
         Command::Tasks(words) => tasks::tasks(&course, &words)?,
         Command::Next => next::next(&course),
+        Command::Book => book::book()?,
+        Command::Upgrade => upgrade::upgrade(course::root())?,
         Command::Hint(words, level) => hint::of(&course, &words, level)?,
         Command::Picture(path) => picture::picture(path)?,
         Command::Events(file, Some(viewer)) => events::export(&file, viewer)?,
         Command::Events(file, None) => return events::events(&file),
         Command::Watch(words, part) => return watch::watch(&course, &words, part.as_deref()),
-        Command::Linear(words) => return linear::linear(&words),
+        Command::Linear(words) => return programs::linear(&words),
+        Command::Cluster(words) => return programs::cluster(&words),
         Command::Log(arguments) => return log::log(&arguments),
         Command::Test(arguments) => return test::test(&course, &arguments),
         Command::Replay(arguments) => return replay::replay(&course, &arguments),

@@ -12,7 +12,7 @@ use crate::report::failure::Failure;
 use crate::report::json::Document;
 use crate::report::{one_run, terminal};
 use crate::run::artifacts::{CHOICES, OUTCOME, RunFiles, RunId};
-use crate::run::cargo::Profile;
+use crate::run::profile::Profile;
 use crate::run::results::Results;
 use crate::run::runner::Runner;
 use crate::run::simulate::Played;

@@ -6,6 +6,7 @@ pub mod cargo;
 pub mod interrupt;
 pub mod process;
 pub mod process_group;
+pub mod profile;
 pub mod ranges;
 pub mod results;
 pub mod runner;

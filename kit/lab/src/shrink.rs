@@ -9,7 +9,7 @@ use crate::report::console::Console;
 use crate::report::failure::{Failure, Lines};
 use crate::report::terminal;
 use crate::run::artifacts::{CHOICES, RunFiles, RunId};
-use crate::run::cargo::Profile;
+use crate::run::profile::Profile;
 use crate::run::runner::Runner;
 use crate::run::simulate::Played;
 use crate::select::{SelectedTest, select};
@@ -44,7 +44,7 @@ pub fn shrink(course: &Course, arguments: &TestArguments) -> Result<Exit, Refusa
     };
     let selected = *selected;
     let session = Session::begin(course, arguments, tests)?;
-    let built = session.build(Profile::Test)?;
+    let built = session.build(Profile::of_search(session.arguments))?;
     let search = Search { session: &session, built: &built, selected, seed };
     match search.run()? {
         Some(text) => Console::open().print(&text),

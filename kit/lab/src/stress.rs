@@ -11,8 +11,8 @@ use crate::cli::{StressArguments, TestArguments};
 use crate::exit::{Exit, Refusal};
 use crate::report::console::Console;
 use crate::report::stress as report;
-use crate::run::cargo::Profile;
 use crate::run::interrupt::Interrupt;
+use crate::run::profile::Profile;
 use crate::run::schedule::JobEvent;
 use crate::run::work::{End, Work};
 use crate::select::SelectedTest;
@@ -37,7 +37,7 @@ pub fn stress(course: &Course, arguments: &StressArguments) -> Result<Exit, Refu
         Session { course, arguments, tests, interrupt }
     };
     let sessions: Vec<Session> = in_modes.iter().map(session).collect();
-    let mut built = sessions[0].build(Profile::Test)?;
+    let mut built = sessions[0].build(Profile::of_search(&arguments.tests))?;
     // The student may rebuild the tests in the meantime, so the runs use copies of the binaries.
     built.executables = built.executables.copied_to(&built.artifacts.running)?;
     let _locked = locked(&built.artifacts.root, arguments.share)?;

@@ -6,7 +6,6 @@ use crate::exit::Refusal;
 use crate::report::terminal;
 use crate::text::{counted, short, wrapped};
 use course::{Course, Part, STUDENT_CRATES};
-use std::env;
 use std::fmt::Write;
 use std::fs;
 use std::path::{Path, PathBuf};

@@ -10,8 +10,9 @@ use crate::report::console::Console;
 use crate::report::json::{Document, JsonFile};
 use crate::report::{failures, reached, summary, table, terminal};
 use crate::run::artifacts::Artifacts;
-use crate::run::cargo::{Cargo, Executables, Profile};
+use crate::run::cargo::{Cargo, Executables};
 use crate::run::interrupt::Interrupt;
+use crate::run::profile::Profile;
 use crate::run::ranges::Ranges;
 use crate::run::results::Results;
 use crate::run::runner::{Runner, draw_seed};
@@ -113,12 +114,8 @@ impl<'s> Session<'s> {
         jobs.min(self.tests.len().saturating_mul(self.arguments.runs() as usize))
     }
 
-    /// A single run of Raft's tests hardly needs a processor, so it does not wait for the
-    /// optimizer.
     pub fn profile(&self) -> Profile {
-        let is_light = |selected: &SelectedTest<'_>| selected.part.package == "raft-tests";
-        let is_light = self.arguments.runs() == 1 && self.tests.iter().all(is_light);
-        if is_light { Profile::First } else { Profile::Test }
+        Profile::of(self.arguments, &self.tests)
     }
 
     /// Checks the topics in `LOG`, then builds the test binaries.
@@ -126,7 +123,7 @@ impl<'s> Session<'s> {
         if let Some(filter) = &self.arguments.request.log_filter {
             log_topics::check(filter, &workspace())?;
         }
-        let cargo = Cargo::from_environment(&self.interrupt);
+        let cargo = Cargo::new(&self.interrupt);
         let target = cargo.target_directory()?;
         let executables = cargo.build(&self.tests, profile, &target)?;
         let artifacts = Artifacts::open(&target).map_err(|error| Refusal {

@@ -16,9 +16,8 @@ pub fn confined(mut handout: Tree) -> Result<Tree, String> {
         edit(&mut handout, &Path::new(name).join("Cargo.toml"), manifest_of_crate)?;
     }
     // Nothing is compiled twice in the same place, so incremental compilation would not help.
-    edit(&mut handout, Path::new("Cargo.toml"), |line| match line {
-        "[profile.dev]" => Some(format!("{line}\nincremental = false")),
-        _ => None,
+    edit(&mut handout, Path::new("Cargo.toml"), |line| {
+        Some(line.replace("incremental = true", "incremental = false"))
     })?;
     let folders = STAND_INS.iter().map(|name| Path::new("grade").join(name));
     let files = folders.flat_map(|it| ["Cargo.toml", "src/lib.rs"].map(|file| it.join(file)));

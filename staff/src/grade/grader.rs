@@ -173,8 +173,8 @@ impl Grader<'_> {
         work_tree: &WorkTree,
     ) -> Result<BTreeMap<String, Found>, String> {
         work_tree.replace(&with_crates(self.handout, &submission.sources))?;
-        work_tree.upgrade()?;
         work_tree.build_anew()?;
+        work_tree.upgrade()?;
         let mut found = BTreeMap::new();
         for parts in self.packages() {
             let found_here = match self.refused(&parts, submission, work_tree)? {
@@ -235,7 +235,8 @@ impl Grader<'_> {
             if open.is_empty() {
                 break;
             }
-            let arguments: Vec<&str> = iter::once("test").chain(batch.split(' ')).collect();
+            let arguments: Vec<&str> =
+                ["test", "OPTIMIZED=1"].into_iter().chain(batch.split(' ')).collect();
             let (results, said) = work_tree.make_target(&arguments, &open, &variables)?;
             match results.ended.as_str() {
                 "passed" | "failed" | "undecided" => found.push(results),

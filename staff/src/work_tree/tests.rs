@@ -57,10 +57,10 @@ fn what_is_set_for_this_run_does_not_reach_the_trees() {
     let command = work_tree.command("make");
     let cleared: Vec<_> = command.get_envs().filter(|(_, value)| value.is_none()).collect();
     let is_cleared = |name: &str| cleared.iter().any(|(cleared, _)| *cleared == name);
-    let makefile = fs::read_to_string(root().join("Makefile")).expect("readable");
+    let help = fs::read_to_string(root().join("kit/lab/help.txt")).expect("readable");
     // `make help` describes each setting on a line of its own, which begins with the setting's
     // name.
-    let lines = makefile.lines().filter_map(|line| line.strip_prefix("\t@echo \"  "));
+    let lines = help.lines().filter_map(|line| line.strip_prefix("  "));
     let names = lines.filter_map(|line| Some(line.split_once('=')?.0));
     let settings: Vec<_> = names.filter(|name| !name.contains(' ')).collect();
     assert!(settings.contains(&"SEEDS") && settings.len() > 9, "{settings:?}");
@@ -100,8 +100,8 @@ fn the_files_of_a_crate_are_listed_in_the_compilers_folder_and_not_below_it() {
     let (folder, work_tree) = opened();
     let list =
         "/b/libraft.rlib: raft/src/lib.rs\n\nraft/src/lib.rs:\n/etc/a\\ b:\n# env-dep:A=b:\n";
-    folder.write("build/debug/deps/raft-1.d", list);
-    folder.write("build/debug/deps/below.d/raft-2.d", "elsewhere.rs:\n");
+    folder.write("build/optimized/deps/raft-1.d", list);
+    folder.write("build/optimized/deps/below.d/raft-2.d", "elsewhere.rs:\n");
     let files = ["raft/src/lib.rs", "/etc/a b"].map(PathBuf::from);
     assert_eq!(work_tree.read_for("raft"), Ok(files.into()));
 }

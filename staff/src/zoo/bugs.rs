@@ -20,8 +20,8 @@ use std::hash::{DefaultHasher, Hash, Hasher};
 use std::num::NonZeroU32;
 use std::path::{Path, PathBuf};
 
-/// How many bugs are checked per day. This takes up to two minutes on two cores.
-const A_DAY: usize = 4;
+/// How many bugs a sample has.
+const SAMPLE: usize = 4;
 
 /// The time limit of a test on real threads, in seconds. The tests report a stuck Lab 4 clerk
 /// earlier.
@@ -29,8 +29,8 @@ const REAL_LIMIT: &str = "90";
 
 /// Runs the tests on the selected bugs. If they include all bugs of a lab, its page is written.
 pub fn bugs(keeper: &Keeper, arguments: &Arguments) -> Result<String, Problem> {
-    if arguments.today {
-        return todays(keeper);
+    if arguments.sample || arguments.full {
+        return each_is_named(keeper, arguments.sample);
     }
     let specimens = keeper.chosen(Kind::Bug, &arguments.names)?;
     fs::create_dir_all(kept()).map_err(about(&kept()))?;
@@ -68,17 +68,20 @@ fn write_pages(keeper: &Keeper, rows: &[Row]) -> Result<(), Problem> {
     Ok(())
 }
 
-/// Runs today's share. Each bug must cause a failure that names it, within the seeds that the plan
-/// allows.
-fn todays(keeper: &Keeper) -> Result<String, Problem> {
+/// Runs all bugs or a sample. Each bug must cause a failure that names it, within the seeds that
+/// the plan allows.
+fn each_is_named(keeper: &Keeper, is_sample: bool) -> Result<String, Problem> {
     let mut specimens = keeper.chosen(Kind::Bug, &[])?;
     specimens.retain(|specimen| specimen.patch.survives.is_none());
-    let specimens = turns::todays(specimens, A_DAY);
+    if is_sample {
+        specimens = turns::sample(specimens, SAMPLE, Specimen::to_string);
+    }
     let all = specimens.len();
     let mut missed = Vec::new();
     for specimen in specimens {
         let plan = plan(&specimen);
         let record = Examined::bug(keeper, &specimen)
+            .map(|bug| Examined { is_measured: false, ..bug })
             .and_then(|bug| bug.record(None, |record| plan.next_until_named(record)));
         let record = record.map_err(|problem| problem.at(&specimen.to_string()))?;
         let row = Row { specimen, record, is_earlier: false };
@@ -88,7 +91,7 @@ fn todays(keeper: &Keeper) -> Result<String, Problem> {
         }
     }
     match missed.len() {
-        0 => Ok(format!("today's {all} planted bugs are caught, and named correctly")),
+        0 => Ok(format!("{all} planted bugs are caught, and named correctly")),
         _ => Err(Problem::Found(format!(
             "not caught, or not named correctly: {}",
             missed.join(", ")
@@ -135,7 +138,7 @@ fn reference(keeper: &Keeper, lab: &str) -> Result<Record, Problem> {
     let [few, ..] = numbers(lab);
     let steps = [(Suite::Graded, few), (Suite::Beyond, few), (Suite::RealThreads, 1)];
     let file = kept().join(format!("{REFERENCE}-{lab}.json"));
-    let reference = Examined { keeper, tree, lab, bug: None };
+    let reference = Examined { keeper, tree, lab, bug: None, is_measured: true };
     reference.record(Some(&file), |record| first_missing(record, steps))
 }
 
@@ -152,12 +155,15 @@ struct Examined<'k> {
     lab: &'k str,
     /// The bug that is planted in the tree. The reference has none.
     bug: Option<&'k Patch>,
+    /// Whether the CPU times are reported. They are comparable only within the same build.
+    is_measured: bool,
 }
 
 impl<'k> Examined<'k> {
     fn bug(keeper: &'k Keeper, specimen: &Specimen<'k>) -> Result<Examined<'k>, Problem> {
         let patch = specimen.patch;
-        Ok(Examined { keeper, tree: keeper.tree(specimen)?, lab: &patch.lab, bug: Some(patch) })
+        let tree = keeper.tree(specimen)?;
+        Ok(Examined { keeper, tree, lab: &patch.lab, bug: Some(patch), is_measured: true })
     }
 
     /// Runs one step after another. If there is a file, it stores the record, and steps that the
@@ -187,6 +193,7 @@ impl<'k> Examined<'k> {
     fn take(&self, work_tree: &WorkTree, step: &Step, record: &Record) -> Result<Stage, Problem> {
         let firings = Firings::in_file(work_tree.build.join("fired"));
         let mut variables: Vec<(&str, OsString)> = vec![firings.variable()];
+        variables.extend(self.is_measured.then(|| ("OPTIMIZED", "1".into())));
         let seeds = format!("SEEDS={}..{}", step.seeds.start, step.seeds.end);
         let beyond = format!("beyond-{}", self.lab);
         if step.suite == Suite::Beyond && self.keeper.course.parts_named(&beyond).is_empty() {

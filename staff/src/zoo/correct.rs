@@ -14,14 +14,14 @@ use std::time::Instant;
 /// get fewer.
 const SEEDS: u32 = 20;
 
-/// How many variations are checked per day.
-const A_DAY: usize = 1;
+/// How many variations a sample has.
+const SAMPLE: usize = 1;
 
 pub fn correct(keeper: &Keeper, arguments: &Arguments) -> Result<String, Problem> {
     let seeds = arguments.seeds.map_or(SEEDS, NonZeroU32::get);
     let mut specimens = keeper.chosen(Kind::Correct, &arguments.names)?;
-    if arguments.today {
-        specimens = turns::todays(specimens, A_DAY);
+    if arguments.sample {
+        specimens = turns::sample(specimens, SAMPLE, Specimen::to_string);
     }
     let mut accused = Vec::new();
     for specimen in &specimens {

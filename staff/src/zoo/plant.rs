@@ -76,12 +76,13 @@ impl Planter {
 pub fn switch_assertions_off(tree: &mut Tree) {
     let manifest = tree.get_mut(Path::new("Cargo.toml")).expect("the tree has no Cargo.toml");
     let mut text = String::from_utf8_lossy(manifest).into_owned();
-    for (name, profile) in STUDENT_CRATES.iter().flat_map(|name| [(name, "dev"), (name, "first")]) {
-        let table = format!("[profile.{profile}.package.{name}]\n");
-        if !text.contains(&table) {
-            text += &format!("\n{table}");
+    for name in STUDENT_CRATES {
+        // This is the crate's row in the dev profile, from which the others inherit.
+        let row = format!("\n{name} = {{ incremental = true");
+        if !text.contains(&row) {
+            text += &format!("\n[profile.dev.package.{name}]\ndebug-assertions = false\n");
         }
-        text = text.replace(&table, &format!("{table}debug-assertions = false\n"));
+        text = text.replace(&row, &format!("{row}, debug-assertions = false"));
     }
     *manifest = text.into_bytes();
 }

@@ -90,7 +90,8 @@ fn by_each_way(keeper: &Keeper, specimen: &Specimen, seeds: u32) -> Result<Vec<T
     for (_, settings) in WAYS {
         let set = settings.iter().map(|(name, value)| (*name, OsString::from(value)));
         let set: Vec<_> = set.collect();
-        let results = run(&work_tree, &["sim", &format!("SEEDS={seeds}")], &parts, &set)?;
+        let results =
+            run(&work_tree, &["sim", "OPTIMIZED=1", &format!("SEEDS={seeds}")], &parts, &set)?;
         let failed = results.all().filter(|(_, run)| run.verdict != "pass");
         let failed = failed.map(|(_, run)| run.seed).collect();
         found.push(Tried { failed, seeds, cpu_seconds: results.cpu_seconds });

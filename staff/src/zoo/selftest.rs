@@ -17,8 +17,13 @@ use std::time::Instant;
 
 const SEEDS: u32 = 10;
 
-/// How many patches are checked per day.
-const A_DAY: usize = 4;
+/// The most runs on real threads, where no seed decides what happens. One of them must name the
+/// bug. Each patch below is named by more than half of such runs (docs/zoo.md). Even if it were
+/// only 30 %, all runs would miss it with a chance of 0.7^40, which is below one in a million.
+const REAL_RUNS: usize = 40;
+
+/// How many patches a sample has.
+const SAMPLE: usize = 4;
 
 /// The selected patches, each with the test that must catch it.
 const CAUGHT: [(&str, &str); 16] = [
@@ -44,8 +49,8 @@ pub fn selftest(keeper: &Keeper, arguments: &Arguments) -> Result<String, Proble
     let seeds = arguments.seeds.map_or(SEEDS, NonZeroU32::get);
     let mut missed = Vec::new();
     let mut selected = CAUGHT.to_vec();
-    if arguments.today {
-        selected = turns::todays(selected, A_DAY);
+    if arguments.sample {
+        selected = turns::sample(selected, SAMPLE, |(name, _)| (*name).to_owned());
     }
     let all = selected.len();
     for (name, test) in selected {
@@ -76,25 +81,45 @@ fn patch<'z>(zoo: &'z Zoo, name: &str) -> Option<&'z Patch> {
 /// mode.
 fn catch(keeper: &Keeper, patch: &Patch, test: &str, seeds: u32) -> Result<String, Problem> {
     let work_tree = keeper.plant(&Specimen { patch, base: patch.bases[0].as_deref() })?;
-    let simulated = format!("SEEDS={seeds}");
-    let ways: &[&[&str]] = match (patch.kind, patch.lab.as_str()) {
-        (Kind::Cheat, _) => &[&["test", "MODE=process"]],
-        (_, "2" | "5") => &[&["sim", &simulated], &["test"]],
-        _ => &[&["sim", &simulated]],
+    let stage = |arguments: &[&str]| {
+        let results = run(&work_tree, arguments, &[test.to_owned()], &[])?;
+        Ok(Stage::of(Suite::Graded, 0..seeds, &results, 0))
     };
     let mut caught = Vec::new();
-    for way in ways {
-        let results = run(&work_tree, way, &[test.to_owned()], &[])?;
-        let stage = Stage::of(Suite::Graded, 0..seeds, &results, 0);
-        caught.push(format!("make {}: {}", way[0], judge(&stage, &patch.rules)?));
+    if patch.kind == Kind::Cheat {
+        let runs = first_named(|| stage(&["test", "MODE=process"]), &patch.rules)?;
+        return Ok(format!("between processes: {runs}"));
+    }
+    let simulated = stage(&["sim", &format!("SEEDS={seeds}")])?;
+    caught.push(format!("simulated: {}", judge(&simulated, &patch.rules)?));
+    if ["2", "5"].contains(&patch.lab.as_str()) {
+        let runs = first_named(|| stage(&["test"]), &patch.rules)?;
+        caught.push(format!("on real threads: {runs}"));
     }
     Ok(caught.join(", "))
 }
 
-/// Checks that at least half of the runs fail, and that each failure names the bug.
+/// Takes runs on real threads until one of them names the bug.
+fn first_named(
+    mut run: impl FnMut() -> Result<Stage, Problem>,
+    rules: &[String],
+) -> Result<String, Problem> {
+    for number in 1..=REAL_RUNS {
+        if run()?.failures.iter().any(|failure| is_named(&failure.claim, rules)) {
+            return Ok(format!("run {number}"));
+        }
+    }
+    let rules = rules.join(" or ");
+    Err(Problem::Found(format!("none of {REAL_RUNS} runs on real threads fails with {rules}")))
+}
+
+fn is_named(claim: &str, rules: &[String]) -> bool {
+    rules.iter().any(|rule| begins(claim, rule))
+}
+
+/// Checks that at least half of the simulated runs fail, and that each failure names the bug.
 fn judge(stage: &Stage, rules: &[String]) -> Result<String, Problem> {
-    let is_named = |claim: &str| rules.iter().any(|rule| begins(claim, rule));
-    if let Some(other) = stage.failures.iter().find(|failure| !is_named(&failure.claim)) {
+    if let Some(other) = stage.failures.iter().find(|failure| !is_named(&failure.claim, rules)) {
         let (seed, claim, rules) = (other.seed, &other.claim, rules.join(" or "));
         return Err(Problem::Found(format!("seed {seed} fails with {claim:?} instead of {rules}")));
     }
@@ -120,6 +145,21 @@ mod tests {
         for cheat in zoo.of(Kind::Cheat) {
             assert!(CAUGHT.iter().any(|(name, _)| *name == cheat.name), "{}", cheat.name);
         }
+    }
+
+    #[test]
+    fn one_run_on_real_threads_must_name_the_bug() {
+        let named_in = |wanted: usize| {
+            let mut number = 0;
+            let run = || {
+                number += 1;
+                let claim = if number == wanted { "one vote a term" } else { "deadlock" };
+                Ok(stage(Suite::Graded, 0..1, vec![failure("any_2a", 7, claim)]))
+            };
+            first_named(run, &["one vote a term".to_owned()])
+        };
+        assert_eq!(named_in(REAL_RUNS), Ok(format!("run {REAL_RUNS}")));
+        assert!(named_in(REAL_RUNS + 1).is_err());
     }
 
     #[test]

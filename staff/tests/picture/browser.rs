@@ -13,16 +13,6 @@ use std::sync::mpsc::{Receiver, channel};
 use std::thread;
 use std::time::Duration;
 
-/// The names of Chromium on Linux and macOS. Chrome comes first, because Ubuntu lets it use a
-/// sandbox, but not the Chromium on GitHub's runners.
-const NAMES: [&str; 5] = [
-    "google-chrome",
-    "google-chrome-stable",
-    "chromium",
-    "chromium-browser",
-    "/Applications/Google Chrome.app/Contents/MacOS/Google Chrome",
-];
-
 /// The time limit for an answer. Answers usually take milliseconds, but the machine may be busy.
 const LONGEST_ANSWER: Duration = Duration::from_secs(60);
 
@@ -52,11 +42,7 @@ pub const PHONE: Screen = Screen { width: 390, height: 800, is_dark: false, is_p
 impl Browser {
     /// Starts a browser. If none is installed, prints a notice and returns `None`.
     pub fn start(name: &str) -> Option<Browser> {
-        let found = NAMES.iter().find(|name| {
-            let version = Command::new(name).arg("--version").output();
-            version.is_ok_and(|output| output.status.success())
-        });
-        let Some(program) = found else {
+        let Some(program) = staff::tools::browser() else {
             // A test that passes hides the output of `eprintln!`.
             let notice = "NOTICE: found no Chromium, so the picture is not tested in a browser.";
             let _ = writeln!(io::stderr(), "{notice}");

@@ -11,8 +11,12 @@ const FEW: usize = 5;
 #[test]
 fn commands_exist_and_are_listed_once() {
     let sources = sources();
-    let makefiles = sources.iter().filter(|it| it.path.ends_with("Makefile") || it.is("mk"));
-    let targets: Vec<&str> = makefiles.flat_map(targets).collect();
+    // This prints all rules, with their variables expanded.
+    let mut make = Command::new("make");
+    course::Make::clear(make.args(["-npq", ".DEFAULT"]).current_dir(root()));
+    let rules = make.output().expect("cannot start make").stdout;
+    let rules = Source::new("Makefile", &String::from_utf8_lossy(&rules));
+    let targets: Vec<&str> = targets(&rules).collect();
     let pages: Vec<&Source> = sources.iter().filter(|source| source.is("md")).collect();
     let unknown = pages.iter().flat_map(|page| unknown_commands(page, &targets));
     assert_tidy(unknown.chain(pages.iter().flat_map(|page| second_lists(page))).collect());
@@ -88,21 +92,6 @@ fn blocks(page: &Source) -> Vec<Vec<(usize, &str)>> {
         run.iter().flat_map(|(number, line)| spans(line).map(|it| (*number, it))).collect()
     });
     code.chain(runs).collect()
-}
-
-/// make sets some variables itself, such as AS. They must not become options.
-#[test]
-fn an_option_that_nobody_gave_is_not_passed_on() {
-    for command in ["events", "log", "picture", "linear", "test", "replay", "shrink"] {
-        let mut make = Command::new("make");
-        make.args(["--dry-run", "--no-print-directory", command]).current_dir(root());
-        let names = ["AS", "MAKEFLAGS", "SEED", "SEEDS", "JOBS", "RUNS", "KEEP", "JSON", "CHECK"];
-        names.into_iter().for_each(|name| _ = make.env_remove(name));
-        let printed = make.output().expect("cannot start make").stdout;
-        let printed = String::from_utf8_lossy(&printed);
-        let (_, passed_on) = printed.split_once(" -- ").expect("the command starts the runner");
-        assert!(!passed_on.contains("--"), "{command}: {printed}");
-    }
 }
 
 #[test]

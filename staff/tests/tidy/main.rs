@@ -9,6 +9,7 @@
 mod commands;
 mod crate_table;
 mod english;
+mod features;
 mod leftovers;
 mod lengths;
 mod links;

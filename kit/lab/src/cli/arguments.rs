@@ -7,7 +7,7 @@ use std::num::NonZeroU32;
 use std::path::PathBuf;
 
 pub const OPTIONS: &str = "mode= seeds= check= runs= choices= seed= keep backend= part= first \
-    jobs= json= time-limit= memory=";
+    jobs= json= time-limit= memory= optimized=";
 
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct TestArguments {
@@ -32,6 +32,8 @@ pub struct TestArguments {
     pub first: bool,
     /// Whether to keep the files of runs that passed.
     pub keep: bool,
+    /// Whether to run the optimized build. By default, the amount of work decides.
+    pub optimized: Option<bool>,
 }
 
 /// Reads the words after `lab test`.
@@ -109,6 +111,10 @@ impl TestArguments {
         if let Some(backend) = given.read_with("backend", read)? {
             request.simulation = request.simulation.with("BACKEND", &backend);
         }
+        let optimized = given.read_with("optimized", |text| match text {
+            "0" | "1" => Ok(text == "1"),
+            _ => Err("0 or 1"),
+        })?;
         let jobs = given.count("jobs")?;
         request.time_limit_seconds = given.count("time-limit")?.or(request.time_limit_seconds);
         request.memory_mib = given.count("memory")?.or(request.memory_mib);
@@ -117,6 +123,7 @@ impl TestArguments {
             part: given.text("part"),
             first: given.has("first"),
             jobs,
+            optimized,
             json: given.path("json"),
             selectors: given.words()?,
             ..self

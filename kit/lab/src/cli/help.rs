@@ -1,16 +1,16 @@
-//! The help texts of `lab help` and `lab COMMAND --help`. `help.txt` has a page for each command,
-//! the most common ones first. The list of all commands is made from the pages. They fit a terminal
-//! of 80 columns.
+//! The help texts. `make help` and `lab help` print the same overview. `lab COMMAND --help` prints
+//! the command's page of `pages.txt`. All texts fit a terminal of 80 columns.
 
 use crate::exit::Exit;
-use course::Setting;
 
-/// Two pieces of text that several pages share, then the pages. In a page, `{RUNS}` stands for the
-/// first piece, and `{SETTINGS}` for the second, followed by the simulation settings.
-const TEXT: &str = include_str!("help.txt");
+const OVERVIEW: &str = include_str!("../../help.txt");
+
+/// The options that several commands share, then the pages. In a page, `{RUNS}` stands for these
+/// options.
+const PAGES: &str = include_str!("pages.txt");
 
 fn pieces() -> impl Iterator<Item = &'static str> {
-    TEXT.split("--\n")
+    PAGES.split("--\n")
 }
 
 pub fn pages() -> impl Iterator<Item = (&'static str, &'static str)> {
@@ -19,29 +19,18 @@ pub fn pages() -> impl Iterator<Item = (&'static str, &'static str)> {
 
 /// Returns the page of a command, as it is printed.
 pub fn page(name: &str) -> String {
-    let line = |Setting { name, example, help, .. }: &Setting| {
-        format!("  {:<20} {help}\n", format!("{name}={example}"))
-    };
-    let settings: String = course::SETTINGS.iter().map(line).collect();
-    let (runs, about) = (pieces().next(), pieces().nth(1));
     let page = pages().find(|(it, _)| *it == name).unwrap_or_default().1;
-    page.replace("{RUNS}\n", runs.unwrap_or_default())
-        .replace("{SETTINGS}\n", &(about.unwrap_or_default().to_owned() + &settings))
+    page.replace("{RUNS}\n", pieces().next().unwrap_or_default())
 }
 
-/// Lists all commands, one per line, and the exit codes.
+/// Lists all commands, the settings and the exit codes.
 pub fn overview() -> String {
-    let line = |(name, page): (&str, &str)| {
-        let does = page.lines().next().and_then(|first| first.split_once(": "));
-        format!("  {name:<9}{}\n", does.unwrap_or_default().1)
-    };
-    let commands: String = pages().map(line).collect();
     let exit = |exit: &Exit| format!("  {:<5}{}\n", exit.code(), exit.meaning());
     let exits: String = Exit::ALL.iter().map(exit).collect();
     format!(
-        "The runner behind make. `make help` lists the short commands. The commands\n\
-         below have more options, which `cargo lab COMMAND --help` explains:\n\n\
-         {commands}\n\
+        "{OVERVIEW}\n\
+         Without make, `make test-2A RUNS=5` is `cargo lab test 2A --runs 5`.\n\
+         `cargo lab COMMAND --help` lists all options of a command.\n\
          `cargo lab --version` prints the kit's version. Seeds depend on it.\n\n\
          Exit codes:\n{exits}"
     )

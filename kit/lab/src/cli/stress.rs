@@ -10,8 +10,8 @@ use std::ffi::OsString;
 use std::num::NonZeroU32;
 use std::time::Duration;
 
-pub const OPTIONS: &str =
-    "mode= for= runs= shard= resume backend= part= first jobs= json= time-limit= memory=";
+pub const OPTIONS: &str = "mode= for= runs= shard= resume backend= part= first jobs= json= \
+    time-limit= memory= optimized=";
 
 #[derive(Debug, PartialEq)]
 pub struct StressArguments {

@@ -17,6 +17,16 @@ fn help_is_where_one_looks_for_it() {
         assert_eq!(parsed(line), Ok(Command::HelpOf("test")), "{line}");
     }
     assert_eq!(parsed("list"), Ok(Command::List));
+    assert_eq!(parsed(""), Ok(Command::Next));
+}
+
+#[test]
+fn the_overview_has_each_command_and_each_simulation_setting() {
+    let commands = help::pages().map(|(name, _)| format!("\n  make {name}"));
+    let settings = course::SETTINGS.iter().map(|it| format!("\n  {}={} ", it.name, it.example));
+    for line in commands.chain(settings) {
+        assert!(help::overview().contains(&line), "kit/lab/help.txt lacks {line}");
+    }
 }
 
 #[test]

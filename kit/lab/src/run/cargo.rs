@@ -6,12 +6,11 @@
 use crate::exit::{Exit, Refusal};
 use crate::run::artifacts::cannot_write;
 use crate::run::interrupt::Interrupt;
+use crate::run::profile::Profile;
 use crate::select::SelectedTest;
 use serde::Deserialize;
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
-use std::env;
-use std::ffi::OsString;
 use std::fmt::Display;
 use std::fs;
 use std::io::{self, BufRead, BufReader, Read};
@@ -54,38 +53,14 @@ impl Executables {
     }
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Profile {
-    /// Compiles quickly, and runs fast.
-    Test,
-    /// Compiles twice as fast, and runs slowly. Used only until there is a build for `Test`.
-    First,
-    /// Keeps every variable, for a debugger.
-    Debugger,
-}
-
-impl Profile {
-    /// The name of the profile in Cargo.toml, and its folder in the target directory.
-    fn names(self) -> (&'static str, &'static str) {
-        match self {
-            Profile::Test => ("test", "debug"),
-            Profile::First => ("first", "first"),
-            Profile::Debugger => ("debugger", "debugger"),
-        }
-    }
-}
-
 #[derive(Debug)]
 pub struct Cargo<'c> {
-    program: OsString,
     interrupt: &'c Interrupt,
 }
 
 impl Cargo<'_> {
-    /// Uses the cargo that started this program, which sets `CARGO`, or else the one on the path.
-    pub fn from_environment(interrupt: &Interrupt) -> Cargo<'_> {
-        let program = env::var_os("CARGO").unwrap_or_else(|| OsString::from("cargo"));
-        Cargo { program, interrupt }
+    pub fn new(interrupt: &Interrupt) -> Cargo<'_> {
+        Cargo { interrupt }
     }
 
     /// Returns the target directory. Asks Cargo, because it can be configured in several places.
@@ -106,16 +81,12 @@ impl Cargo<'_> {
     ) -> Result<Executables, Refusal> {
         let mut executables = Executables::default();
         for (package, binaries) in needed(tests) {
-            let is_built = |profile: Profile| was_built(package, &target.join(profile.names().1));
-            let profile = match profile {
-                Profile::First if is_built(Profile::Test) => Profile::Test,
-                other => other,
-            };
-            if !is_built(profile) {
-                eprintln!("First build of {package}. This may take a few minutes.");
+            if !was_built(package, &target.join(profile.names().1)) {
+                let how = if profile == Profile::Optimized { "optimized " } else { "" };
+                eprintln!("First {how}build of {package}. This may take a few minutes.");
             }
-            let built =
-                executables_in(&self.output_of(self.build_command(package, &binaries, profile))?);
+            let messages = self.output_of(self.build_command(package, &binaries, profile));
+            let built = executables_in(&messages.map_err(|it| unless_disk_is_full(it, target))?);
             for binary in binaries {
                 let executable = built.get(binary).ok_or_else(|| not_built(package, binary))?;
                 executables.insert(package, binary, executable.clone());
@@ -133,17 +104,16 @@ impl Cargo<'_> {
     }
 
     fn command(&self) -> Command {
-        let mut command = Command::new(&self.program);
+        let mut command = course::cargo();
         command.stdin(Stdio::null()).stdout(Stdio::piped());
         command
     }
 
     fn output_of(&self, mut command: Command) -> Result<Vec<u8>, Refusal> {
         let process_groups = &self.interrupt.process_groups;
-        let started = process_groups.start(&mut command, None).map_err(|error| {
-            let program = Path::new(&self.program).display();
-            fault(format!("cannot start {program}: {error}; is Rust installed?"))
-        })?;
+        let started = process_groups
+            .start(&mut command, None)
+            .map_err(|error| cannot_start(&command, &error))?;
         let mut child = started.ok_or_else(|| self.stopped())?;
         let mut output = Vec::new();
         let read = child.stdout.take().map(|mut pipe| pipe.read_to_end(&mut output));
@@ -166,17 +136,25 @@ impl Cargo<'_> {
     }
 }
 
-fn fault(message: String) -> Refusal {
-    Refusal { exit: Exit::KitFault, message }
+/// Blames a failed build on the disk if it is full, because then even correct code fails to build.
+fn unless_disk_is_full(refusal: Refusal, target: &Path) -> Refusal {
+    let free = rustix::fs::statvfs(target).map(|disk| disk.f_bavail * disk.f_frsize);
+    let full = free.ok().and_then(|free| course::full_disk(target, free));
+    full.filter(|_| refusal.exit == Exit::NotBuilt).map_or(refusal, Refusal::kit_fault)
+}
+
+pub fn cannot_start(cargo: &Command, error: &io::Error) -> Refusal {
+    let program = cargo.get_program().display();
+    Refusal::kit_fault(format!("cannot start {program}: {error}; is Rust installed?"))
 }
 
 fn unreadable(error: impl Display) -> Refusal {
-    fault(format!("cannot read cargo's output: {error}"))
+    Refusal::kit_fault(format!("cannot read cargo's output: {error}"))
 }
 
 fn not_built(package: &str, binary: &str) -> Refusal {
     let binary = format!("test binary {binary} of package {package}");
-    fault(format!("course.toml names the {binary}, which cargo did not build"))
+    Refusal::kit_fault(format!("course.toml names the {binary}, which cargo did not build"))
 }
 
 /// Whether this folder contains any build of a package's library, even an old one. (`cargo check`

@@ -115,6 +115,11 @@ pub fn await_file(path: &Path) -> String {
 /// Waits until a process has ended. It may still have to be reaped.
 pub fn await_gone(id: &str) {
     let is_gone = || {
+        // A minimal Linux has no `ps`, and macOS has no /proc.
+        if cfg!(target_os = "linux") {
+            let state = fs::read_to_string(format!("/proc/{id}/stat")).unwrap_or_default();
+            return state.is_empty() || state.contains(") Z ");
+        }
         let output = Command::new("ps").args(["-o", "stat=", "-p", id]).output().expect("ps runs");
         let state = String::from_utf8_lossy(&output.stdout).trim().to_owned();
         state.is_empty() || state.starts_with('Z')
@@ -123,6 +128,6 @@ pub fn await_gone(id: &str) {
 }
 
 pub fn signal(child: &Child, name: &str) {
-    let status = Command::new("kill").args([name, &child.id().to_string()]).status();
+    let status = Command::new("sh").args(["-c", &format!("kill {name} {}", child.id())]).status();
     assert!(status.expect("kill runs").success());
 }

@@ -178,9 +178,7 @@ fn holds_of(step: &str, ran: &Ran, bench: &Bench) -> bool {
             let other = fs::read_to_string(bench.file(other)).unwrap_or_default();
             other.contains(old) && fs::write(new(), other.replace(old, instead)).is_ok()
         }
-        "given" => {
-            symlink(course::root().join("kit/lab/tests").join(rest), new()).is_ok()
-        }
+        "given" => symlink(course::root().join("kit/lab/tests").join(rest), new()).is_ok(),
         _ => panic!("unknown step: {step}"),
     }
 }

@@ -1,25 +1,27 @@
 //! Checks that a shell can complete targets such as `make test-2A`, and what the Makefile reports
 //! before cargo runs.
 
-use course::Course;
+use course::{Course, root};
 use std::fs;
 use std::os::unix::fs::{PermissionsExt, symlink};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
-
-const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../..");
+use std::slice;
 
 #[test]
 fn a_shell_can_complete_each_part() {
     // bash uses this command to complete targets, and fish and zsh use similar ones.
     let mut make = Command::new("make");
-    make.args(["-npq", ".DEFAULT"]).current_dir(ROOT);
+    make.args(["-npq", ".DEFAULT"]).current_dir(root());
     let printed = make.output().expect("make is installed").stdout;
     let rules = String::from_utf8_lossy(&printed).into_owned();
     for part in &Course::load().parts {
-        let beyond = part.name.starts_with("beyond-");
-        let target = if beyond { part.name.clone() } else { format!("test-{}", part.name) };
-        assert!(rules.lines().any(|line| line == format!("{target}: force")), "no {target}");
+        let of_course = [format!("test-{}", part.name), format!("sim-{}", part.lab())];
+        let targets = if part.is_beyond() { slice::from_ref(&part.name) } else { &of_course };
+        for target in targets {
+            let is_named = rules.lines().any(|line| line == format!("{target}: force"));
+            assert!(is_named, "name {target} at the end of the Makefile");
+        }
     }
 }
 
@@ -46,7 +48,7 @@ fn make(arguments: &[&str], cargo: &Path) -> Output {
     // Nothing is built in this folder. A make that another make calls would print extra lines.
     make.env("CARGO_TARGET_DIR", cargo.join("target")).env_remove("MAKEFLAGS");
     make.env_remove("MAKELEVEL");
-    make.current_dir(ROOT).output().expect("make is installed")
+    make.current_dir(root()).output().expect("make is installed")
 }
 
 fn errors(output: &Output) -> String {
@@ -69,10 +71,11 @@ fn an_old_rust_is_told_before_cargo_reads_the_manifest() {
 
 #[test]
 fn a_machine_without_a_linker_is_told_what_to_install() {
-    let programs = programs("no-linker", &["env", "grep", "sed", "uname"], "echo 'cargo 1.88.0'");
+    let programs =
+        programs("no-linker", &["dirname", "env", "grep", "sed", "uname"], "echo 'cargo 1.88.0'");
     let needs = |linker: &str| {
         let mut needs = Command::new("/bin/sh");
-        needs.arg("kit/lab/needs.sh").current_dir(ROOT).env_clear().env("PATH", &programs);
+        needs.arg("kit/lab/needs.sh").current_dir(root()).env_clear().env("PATH", &programs);
         errors(&needs.env("HOME", &programs).env("RUSTFLAGS", linker).output().expect("a shell"))
     };
     assert_eq!(
@@ -84,18 +87,35 @@ fn a_machine_without_a_linker_is_told_what_to_install() {
 }
 
 #[test]
-fn a_file_may_have_any_name() {
-    let cargo = programs("any-name", &[], r#"for word; do echo "<$word>"; done"#);
-    let name = cargo.join("it's run 3 (n1 down).edn");
-    fs::write(&name, "").expect("a file");
-    let file = |name: &str| format!("FILE={name}");
-    for target in ["linear", "log", "events", "picture"] {
-        let output = make(&[target, &file(&name.display().to_string())], &cargo);
-        let words = String::from_utf8_lossy(&output.stdout).into_owned();
-        assert!(words.ends_with(&format!("<{target}>\n<{}>\n", name.display())), "{words}");
+fn a_full_disk_is_reported_before_the_first_build() {
+    let tools = ["cc", "dirname", "env", "grep", "sed", "uname"];
+    let programs = programs("full-disk", &tools, "echo Filesystem; echo /dev/a 9 9 2048 99% /");
+    symlink("cargo", programs.join("df")).expect("a link");
+    let mut needs = Command::new("/bin/sh");
+    needs.arg("kit/lab/needs.sh").current_dir(root()).env_clear().env("PATH", &programs);
+    let output = needs.env("CARGO_TARGET_DIR", "/no/such/folder").output().expect("a shell");
+    assert_eq!(errors(&output), "error: the disk is full (2 MiB free in /): free at least 1 GiB\n");
+}
+
+#[test]
+fn a_target_is_forwarded_with_its_settings() {
+    let cargo = programs("forwarded", &[], r#"echo "$* <$FILE>""#);
+    for target in ["linear", "test-9Z", "beyond-2", "check"] {
+        let output = make(&[target, "FILE=it's (1).edn"], &cargo);
+        let said = String::from_utf8_lossy(&output.stdout);
+        let (_, words) = said.split_once(&format!(" -- make {target} ")).expect("it is forwarded");
+        let (names, value) = words.split_once(" <").expect("the fake prints the value");
+        assert!(["CARGO FILE", "FILE CARGO"].contains(&names), "{said}");
+        assert_eq!(value, "it's (1).edn>\n");
     }
-    // The shell separates several names at spaces, unless the whole text is the name of a file.
-    let words = |names| String::from_utf8(make(&["linear", &file(names)], &cargo).stdout);
-    assert!(words("a.edn b.edn").expect("text").ends_with("<a.edn>\n<b.edn>\n"));
-    assert!(words("a (1).edn").expect("text").ends_with("<a (1).edn>\n"));
+}
+
+#[test]
+fn help_and_an_unknown_target_need_no_build() {
+    let cargo = programs("no-build", &[], "echo cargo ran >&2");
+    let help = make(&["help"], &cargo);
+    assert!(String::from_utf8_lossy(&help.stdout).contains("\n  make next "));
+    assert_eq!(errors(&help), "");
+    let said = errors(&make(&["tset-2A"], &cargo));
+    assert!(said.starts_with("error: unknown target tset-2A; `make help` lists the"), "{said}");
 }

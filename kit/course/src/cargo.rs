@@ -1,0 +1,28 @@
+//! Starts Cargo from a program that Cargo itself may have started, and explains a full disk.
+
+use std::env;
+use std::path::Path;
+use std::process::Command;
+
+/// Returns a command for the cargo that started this program, or else for the one on the path.
+pub fn cargo() -> Command {
+    let mut command = Command::new(env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
+    // Cargo describes this program's package in these variables. Some build scripts run again
+    // whenever one of them changes, and then everything above them is compiled again.
+    for (name, _) in env::vars_os() {
+        let text = name.to_string_lossy();
+        if text.starts_with("CARGO_PKG_") || text.starts_with("CARGO_MANIFEST_") {
+            command.env_remove(name);
+        }
+    }
+    command
+}
+
+/// Returns the explanation of a failed build if the disk of the target directory is full. The
+/// compiler removes what it could not finish, so even a full disk has some free bytes afterwards.
+pub fn full_disk(target: &Path, free_bytes: u64) -> Option<String> {
+    let (target, mib) = (target.display(), free_bytes >> 20);
+    (mib < 64).then(|| {
+        format!("the disk is full ({mib} MiB free in {target}): free some space, or run make clean")
+    })
+}

@@ -1,0 +1,172 @@
+//! Turns a call of make into a command line. The makefiles forward each target to `lab` or `staff`,
+//! as `make TARGET NAME...`. The names are those of the settings on make's command line. The values
+//! of all settings are in the environment.
+
+use crate::TestRequest;
+use std::collections::BTreeMap;
+use std::env;
+use std::ffi::{OsStr, OsString};
+use std::os::unix::ffi::OsStrExt;
+use std::path::Path;
+use std::process::Command;
+
+/// The settings that become arguments of `lab` or `staff`.
+const FORWARDED: &str = "AS BUG CHECK CHOICES COURSE DIR DIRS FILE FILES FIRST FOLLOW FOR FRESH \
+    FROM FULL GIT HISTORIES JOBS JSON KEEP KEPT LEVEL N NAMES OPTIMIZED OUT PARTS RESUME RUNS SEED \
+    SEEDS SERVERS SHARD SPARE STEPS TEST THROUGH TO TOPICS UNOPTIMIZED";
+
+/// The variables in which make passes its own command line on.
+const OF_MAKE: [&str; 4] = ["MAKEFLAGS", "MAKELEVEL", "MAKEOVERRIDES", "MFLAGS"];
+
+/// The starts of the names of variables that other programs read.
+const OF_OTHERS: &str = "CARGO CC CLICOLOR COLUMNS LAB_ NO_COLOR PATH PROPTEST_ RUST TMPDIR";
+
+/// A target with its settings, and the command line that has been made of them so far.
+#[derive(Debug)]
+pub struct Make {
+    pub target: String,
+    /// The names of the settings on make's command line.
+    given: Vec<String>,
+    variables: BTreeMap<OsString, OsString>,
+    line: Vec<OsString>,
+}
+
+impl Make {
+    /// Returns the call of make if a program's arguments are one. Reports unknown settings.
+    pub fn forwarded(arguments: &[OsString]) -> Result<Option<Make>, String> {
+        let Some((_, words)) = arguments.split_first().filter(|(first, _)| *first == "make") else {
+            return Ok(None);
+        };
+        let make = Make::new(words, env::vars_os().collect());
+        make.check_names()?.iter().for_each(|notice| eprintln!("{notice}"));
+        Ok(Some(make))
+    }
+
+    /// Takes the words after `make`, and the variables of the environment.
+    pub fn new(words: &[OsString], variables: BTreeMap<OsString, OsString>) -> Make {
+        let mut words = words.iter().map(|word| word.to_string_lossy().into_owned());
+        let target = words.next().unwrap_or_default();
+        Make { target, given: words.collect(), variables, line: Vec::new() }
+    }
+
+    /// Removes all settings from the environment of a command, so that they do not change how it
+    /// runs tests.
+    pub fn clear(command: &mut Command) {
+        TestRequest::default().apply_to(command);
+        for name in FORWARDED.split(' ').chain(OF_MAKE) {
+            command.env_remove(name);
+        }
+    }
+
+    /// The names of all settings.
+    pub fn settings() -> impl Iterator<Item = &'static str> {
+        FORWARDED.split(' ').chain(TestRequest::names())
+    }
+
+    /// Refuses a setting that is a misspelling of a known one. Returns a notice for each other
+    /// unknown setting: make puts it into the environment, where a student's code may read it.
+    fn check_names(&self) -> Result<Vec<String>, String> {
+        let is_known = |name: &&String| {
+            Make::settings().any(|known| known == *name)
+                || OF_OTHERS.split(' ').any(|start| name.starts_with(start))
+        };
+        let judge = |name: &String| {
+            let upper = name.to_uppercase();
+            let distance = |known: &&str| strsim::osa_distance(&upper, known);
+            // A short name is one letter away from many others.
+            let is_close = |known: &&str| distance(known) <= usize::from(known.len() > 3);
+            match Make::settings().filter(is_close).min_by_key(distance) {
+                Some(known) => Err(format!("unknown setting {name}; did you mean {known}?")),
+                None => Ok(format!(
+                    "NOTICE: unknown setting {name}, which the kit ignores; `make help` lists the \
+                     settings"
+                )),
+            }
+        };
+        self.given.iter().filter(|name| !is_known(name)).map(judge).collect()
+    }
+
+    /// Whether make's command line has this setting, even without a value.
+    pub fn is_given(&self, name: &str) -> bool {
+        self.given.iter().any(|given| given == name)
+    }
+
+    /// The value of a setting. An empty setting counts as not set.
+    pub fn value(&self, name: &str) -> Option<&OsStr> {
+        debug_assert!(Make::settings().any(|known| known == name), "{name} is not listed");
+        let value = self.variables.get(OsStr::new(name));
+        value.map(OsString::as_os_str).filter(|value| !value.as_bytes().trim_ascii().is_empty())
+    }
+
+    /// Whether a setting is set, and not to 0.
+    pub fn is_on(&self, name: &str) -> bool {
+        self.value(name).is_some_and(|value| value != "0")
+    }
+
+    /// The words of a setting.
+    pub fn words(&self, name: &str) -> Vec<String> {
+        let value = self.value(name).unwrap_or_default().to_string_lossy();
+        value.split_whitespace().map(|word| word.trim_matches(['"', '\'']).to_owned()).collect()
+    }
+
+    pub fn add(&mut self, words: impl IntoIterator<Item = impl Into<OsString>>) -> &mut Make {
+        self.line.extend(words.into_iter().map(Into::into));
+        self
+    }
+
+    /// Adds an option for each of these settings that is set: `JOBS=2` becomes `--jobs=2`.
+    pub fn options(&mut self, names: &str) -> &mut Make {
+        for name in names.split(' ') {
+            self.option(name, &name.to_lowercase());
+        }
+        self
+    }
+
+    /// Adds a setting as an option of another name.
+    pub fn option(&mut self, name: &str, option: &str) -> &mut Make {
+        let start = OsString::from(format!("--{option}="));
+        self.add(self.value(name).map(|value| OsString::from_iter([&*start, value])))
+    }
+
+    /// Adds a flag for each of these settings that is on: `KEEP=1` becomes `--keep`.
+    pub fn flags(&mut self, names: &str) -> &mut Make {
+        let on: Vec<&str> = names.split(' ').filter(|name| self.is_on(name)).collect();
+        self.add(on.iter().map(|name| format!("--{}", name.to_lowercase())))
+    }
+
+    pub fn add_words(&mut self, name: &str) -> &mut Make {
+        self.add(self.words(name))
+    }
+
+    /// Adds a setting as one argument.
+    pub fn path(&mut self, name: &str) -> &mut Make {
+        self.add(self.value(name).map(OsStr::to_owned))
+    }
+
+    /// Adds the paths in a setting. If a file of this name exists, the setting is one path,
+    /// whatever characters it contains. Otherwise the shell expands it, so it may be several paths
+    /// or a pattern.
+    pub fn paths(&mut self, name: &str) -> &mut Make {
+        let several = self.value(name).filter(|value| !Path::new(value).exists());
+        match several.and_then(expanded) {
+            Some(paths) => self.add(paths),
+            None => self.path(name),
+        }
+    }
+
+    /// Takes the command line.
+    pub fn line(&mut self) -> Vec<OsString> {
+        std::mem::take(&mut self.line)
+    }
+}
+
+/// Returns the words that the shell makes of a text, or `None` if the shell cannot read it.
+fn expanded(text: &OsStr) -> Option<Vec<OsString>> {
+    let script = OsString::from_iter([OsStr::new("printf '%s\\0' "), text]);
+    let output = Command::new("sh").arg("-c").arg(script).output().ok()?;
+    let words = output.stdout.strip_suffix(b"\0").filter(|_| output.status.success())?;
+    Some(words.split(|byte| *byte == 0).map(|word| OsStr::from_bytes(word).to_owned()).collect())
+}
+
+#[cfg(test)]
+mod tests;

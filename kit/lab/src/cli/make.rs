@@ -1,0 +1,132 @@
+//! Turns a target of the Makefile and its settings into a command line of `lab`. `MODE`, `LOG` and
+//! the simulation settings need no option, because the runner reads them from the environment.
+
+use course::Make;
+use std::ffi::OsString;
+
+pub fn line(mut make: Make) -> Result<Vec<OsString>, String> {
+    let target = make.target.clone();
+    let (command, part) = target.split_once('-').unwrap_or((&target, ""));
+    let always_simulates = ["sim", "beyond", "replay", "shrink"].contains(&command);
+    let on_real_threads = make.value("MODE").filter(|mode| *mode == "os" || *mode == "process");
+    if let Some(mode) = on_real_threads.filter(|_| always_simulates) {
+        let mode = mode.display();
+        return Err(format!(
+            "make {command} always simulates: leave MODE={mode} out, or use make test"
+        ));
+    }
+    match command {
+        "test" | "replay" | "shrink" => tests(run_options(make.add([command])), part),
+        "sim" => tests(simulation(&mut make), part),
+        "beyond" if part.is_empty() => simulation(&mut make).add([&target]),
+        "beyond" => tests(simulation(&mut make), &target),
+        "stress" => {
+            // The options that only `lab test` has are passed on too, so that they are refused.
+            run_options(make.add([command])).option("N", "runs").options("FOR SHARD");
+            tests(make.flags("RESUME"), part)
+        }
+        "watch" => tests(make.add([command]), part),
+        "tasks" => make.add([command]).add((!part.is_empty()).then_some(part)),
+        "hint" => make.add([command]).options("LEVEL").add_words("TEST"),
+        "merge" => make.add([command]).options("JSON").paths("FILES"),
+        // The environment may name an assembler in AS.
+        "events" if make.is_given("AS") => make.add([command]).options("AS").paths("FILE"),
+        "events" | "linear" | "picture" => make.add([command]).paths("FILE"),
+        "log" => {
+            make.add([command]).options("SERVERS TOPICS FROM TO").flags("FOLLOW").paths("FILE")
+        }
+        "cluster" => make.add([command]).flags("FRESH").options("SPARE"),
+        "chaos" => {
+            let time = make.value("FOR").unwrap_or("1m".as_ref()).to_owned();
+            make.add(["cluster", "--data=target/chaos", "--fresh", "--chaos"]);
+            make.add([time]).options("SPARE")
+        }
+        _ => make.add([&target]),
+    };
+    Ok(make.line())
+}
+
+fn run_options(make: &mut Make) -> &mut Make {
+    make.options("JOBS RUNS SEED SEEDS CHECK JSON CHOICES OPTIMIZED").flags("KEEP FIRST")
+}
+
+fn simulation(make: &mut Make) -> &mut Make {
+    let has_seeds = make.value("SEED").or(make.value("SEEDS")).is_some();
+    run_options(make.add(["test", "--mode=sim"]).add((!has_seeds).then_some("--seeds=100")))
+}
+
+/// Adds a part, or the tests in `TEST`. If both are given, the tests must belong to the part.
+fn tests<'m>(make: &'m mut Make, part: &str) -> &'m mut Make {
+    match (part, make.value("TEST")) {
+        ("", _) => make.add_words("TEST"),
+        (_, None) => make.add([part]),
+        (_, Some(_)) => make.add([format!("--part={part}")]).add_words("TEST"),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Translates `TARGET NAME=value...`, on a machine whose environment names an assembler.
+    fn translated(call: &str) -> Result<String, String> {
+        let (target, settings) = call.split_once(' ').unwrap_or((call, ""));
+        let settings: Vec<_> = settings.split(' ').filter_map(|it| it.split_once('=')).collect();
+        let names = settings.iter().map(|(name, _)| *name);
+        let words: Vec<OsString> = [target].into_iter().chain(names).map(OsString::from).collect();
+        let variables = [("AS", "gas")].into_iter().chain(settings);
+        let variables =
+            variables.map(|(name, value)| (name.into(), value.replace('+', " ").into()));
+        let line = line(Make::new(&words, variables.collect()))?;
+        Ok(line.iter().map(|word| word.to_string_lossy()).collect::<Vec<_>>().join(" "))
+    }
+
+    #[test]
+    fn each_target_becomes_a_command_line() {
+        for (call, expected) in [
+            ("test-2A", "test 2A"),
+            ("test-", "test"),
+            ("test TEST=a+b JOBS=0 KEEP=0 FIRST=1 SEED=", "test --jobs=0 --first a b"),
+            ("test-3A TEST=speed_3a RUNS=2", "test --runs=2 --part=3A speed_3a"),
+            ("test-beyond-2A OPTIMIZED=0", "test --optimized=0 beyond-2A"),
+            ("sim-2", "test --mode=sim --seeds=100 2"),
+            (
+                "sim TEST=a SEED=4 CHECK=determinism",
+                "test --mode=sim --seed=4 --check=determinism a",
+            ),
+            ("beyond-2A SEEDS=3 JSON=a", "test --mode=sim --seeds=3 --json=a beyond-2A"),
+            ("beyond-2 TEST=a SEED=1", "test --mode=sim --seed=1 --part=beyond-2 a"),
+            ("beyond SEED=1", "test --mode=sim --seed=1 beyond"),
+            (
+                "stress-2C N=9 FOR=8h SHARD=2/4 RESUME=1",
+                "stress --runs=9 --for=8h --shard=2/4 --resume 2C",
+            ),
+            ("replay TEST=a CHOICES=c KEEP=1", "replay --choices=c --keep a"),
+            ("shrink TEST=a SEED=417", "shrink --seed=417 a"),
+            ("watch-2A", "watch 2A"),
+            ("tasks-2A", "tasks 2A"),
+            ("tasks", "tasks"),
+            ("hint TEST=a LEVEL=2", "hint --level=2 a"),
+            ("merge FILES=a+b JSON=c", "merge --json=c a b"),
+            ("events FILE=a", "events a"),
+            ("events FILE=a AS=shiviz", "events --as=shiviz a"),
+            ("log SERVERS=0,2 TOPICS=a FOLLOW=1", "log --servers=0,2 --topics=a --follow"),
+            ("log FROM=1 TO=2 FILE=a", "log --from=1 --to=2 a"),
+            ("linear FILE=a+b", "linear a b"),
+            ("picture", "picture"),
+            ("cluster FRESH=1 SPARE=2", "cluster --fresh --spare=2"),
+            ("chaos", "cluster --data=target/chaos --fresh --chaos 1m"),
+            ("next SEEDS=3", "next"),
+        ] {
+            assert_eq!(translated(call).as_deref(), Ok(expected), "{call}");
+        }
+    }
+
+    #[test]
+    fn a_simulation_on_real_threads_is_refused() {
+        let refused = "make sim always simulates: leave MODE=os out, or use make test";
+        assert_eq!(translated("sim-2A MODE=os"), Err(refused.to_owned()));
+        assert!(translated("replay MODE=process").is_err());
+        assert!(translated("stress-2A MODE=os").is_ok());
+    }
+}

@@ -1,0 +1,51 @@
+//! Chooses the build in which tests run. The request alone decides, so the same command always runs
+//! the same code, whatever was built before.
+
+use crate::cli::TestArguments;
+use crate::select::SelectedTest;
+use course::Mode;
+
+/// The most scheduling points that are simulated without optimization. They take up to half a
+/// minute of CPU time, a quarter of what the optimized build takes to compile.
+const FEW_POINTS: u64 = 8_000_000;
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Profile {
+    /// Compiles quickly. Plain `cargo test` uses this build, too.
+    Unoptimized,
+    /// Simulates ten to twenty times as fast.
+    Optimized,
+    /// Keeps every variable, for a debugger.
+    Debugger,
+}
+
+impl Profile {
+    pub fn of(arguments: &TestArguments, tests: &[SelectedTest]) -> Profile {
+        // The clients of a service keep the cores busy. On real threads, Raft's tests mostly sleep.
+        let has_service = tests.iter().any(|it| it.part.package != "raft-tests");
+        let points: u64 = tests.iter().map(|it| it.test.scheduling_points).sum();
+        let times = u64::from(arguments.runs()) * if arguments.check_determinism { 2 } else { 1 };
+        let is_long =
+            arguments.request.mode == Mode::Sim && points.saturating_mul(times) > FEW_POINTS;
+        let is_heavy = has_service || is_long;
+        Profile::optimized_if(arguments.optimized.unwrap_or(is_heavy))
+    }
+
+    /// The build for a search with an unknown number of runs, such as `stress` and `shrink`.
+    pub fn of_search(arguments: &TestArguments) -> Profile {
+        Profile::optimized_if(arguments.optimized.unwrap_or(true))
+    }
+
+    fn optimized_if(is_optimized: bool) -> Profile {
+        if is_optimized { Profile::Optimized } else { Profile::Unoptimized }
+    }
+
+    /// The name of the profile in Cargo.toml, and its folder in the target directory.
+    pub fn names(self) -> (&'static str, &'static str) {
+        match self {
+            Profile::Unoptimized => ("test", "debug"),
+            Profile::Optimized => ("optimized", "optimized"),
+            Profile::Debugger => ("debugger", "debugger"),
+        }
+    }
+}

@@ -1,0 +1,83 @@
+//! The steps that use the kit as another project would: as packages, and from its repository.
+
+use super::Check;
+use super::programs::{cannot_start, cargo, run};
+use crate::problem::Problem;
+use crate::work_tree::{remove, target_directory};
+use course::root;
+use staff::tools::answer;
+use staff::tree::about;
+use std::fs;
+use std::path::PathBuf;
+use std::process::Command;
+
+/// The packages that others may want to use, with all packages of the kit that they depend on.
+const PACKAGED: [&str; 6] = ["labdisk", "labgob", "labrpc", "labrt", "linear", "trace"];
+
+/// The packages with programs. raftlab is not packaged, because it depends on the students' crates.
+const INSTALLED: [&str; 2] = ["linear", "raftlab"];
+
+/// The exit code with which `threadpool.sh` says that it cannot fetch the crate.
+const NOT_FETCHED: i32 = 3;
+
+/// Builds each package from its own contents, and installs the programs of the last commit.
+pub fn packages(check: &Check) -> Result<(), Problem> {
+    // In a folder that is not new, Cargo would mistake a package for the previous one with the same
+    // version, and build the old files.
+    let folder = new_folder("elsewhere")?;
+    let build = folder.join("build");
+    let version = answer(&mut cargo(&["--version"])).unwrap_or_default();
+    if version.split('.').nth(1).and_then(|minor| minor.parse().ok()) < Some(90) {
+        check.skip("packaging", "packages that depend on each other need Cargo 1.90");
+    } else {
+        let mut package = cargo(&["package", "--quiet", "--allow-dirty", "--target-dir"]);
+        run(package.arg(&build).args(PACKAGED.map(|name| format!("--package={name}"))))?;
+    }
+    let mut install = cargo(&["install", "--quiet", "--locked", "--debug", "--root=."]);
+    install.args(["--git", &url(), "--rev", &commit()?, "--target-dir=build"]);
+    run(install.args(INSTALLED).current_dir(&folder))?;
+    remove(&build)?;
+    let programs = folder.join("bin");
+    for program in fs::read_dir(&programs).map_err(about(&programs))?.flatten() {
+        run(Command::new(program.path()).arg("--version"))?;
+    }
+    Ok(())
+}
+
+/// Tests the example of docs/any-threads.md in its own folder, with the kit of the last commit.
+pub fn example(check: &Check) -> Result<(), Problem> {
+    let (folder, commit) = (new_folder("example")?, commit()?);
+    let mut git = Command::new("git");
+    let archive = git.args(["archive", "HEAD:kit/plain/example"]).current_dir(root()).output();
+    let archive = archive.map_err(cannot_start(&git))?.stdout;
+    tar::Archive::new(archive.as_slice()).unpack(&folder).map_err(about(&folder))?;
+    let kit = format!("git = \"{}\", rev = \"{commit}\"", url());
+    let manifest = folder.join("Cargo.toml");
+    let text = fs::read_to_string(&manifest).map_err(about(&manifest))?;
+    let text = text.replace("path = \"../std\"", &kit).replace("path = \"../../labrt\"", &kit);
+    fs::write(&manifest, text).map_err(about(&manifest))?;
+    let mut fetch = Command::new("sh");
+    let status = fetch.args(["threadpool.sh", &kit]).current_dir(&folder).status();
+    match status.map_err(cannot_start(&fetch))?.code() {
+        Some(0) => return run(cargo(&["test", "--quiet"]).current_dir(&folder)),
+        Some(NOT_FETCHED) => check.skip("the example", "the crate threadpool cannot be fetched"),
+        _ => return Err(Problem::Found(String::from("threadpool.sh failed (see above)"))),
+    }
+    Ok(())
+}
+
+fn new_folder(name: &str) -> Result<PathBuf, String> {
+    let folder = target_directory().join("packages").join(name);
+    remove(&folder)?;
+    fs::create_dir_all(&folder).map_err(about(&folder))?;
+    Ok(folder)
+}
+
+fn url() -> String {
+    format!("file://{}", root().display())
+}
+
+fn commit() -> Result<String, String> {
+    let commit = answer(Command::new("git").args(["rev-parse", "HEAD"]).current_dir(root()));
+    commit.ok_or_else(|| String::from("this tree has no commit: run this step in a Git clone"))
+}

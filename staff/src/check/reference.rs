@@ -1,0 +1,85 @@
+//! The steps that run the graded tests on the reference solution.
+//!
+//! Simulated runs have fixed seeds. No seed decides a run on real threads, but the reference must
+//! pass every such run, so a failure there is a bug and not bad luck.
+
+use super::Check;
+use super::programs::{lab, run};
+use crate::problem::Problem;
+use crate::results::Results;
+use crate::work_tree::target_directory;
+use course::RunVerdict;
+use staff::tree::about;
+use std::fs;
+use std::path::Path;
+
+/// Tests that take a few seconds each, and do not measure speed. Each crate has at least one.
+const SHORT: &str = "2A basic_agree_2b persist_1_2c snapshot_basic_2d ask_servers_3r \
+    one_partition_3a snapshot_rpc_3b basic_4a join_leave_4b grow_and_shrink_5a";
+
+/// Tests with crashes and snapshots, for Raft and for a service.
+const BETWEEN_PROCESSES: &str =
+    "persist_1_2c snapshot_install_crash_2d one_partition_3a snapshot_rpc_3b";
+
+/// The seeds are few, because they are the same each time. `make sim-2 SEEDS=1000` looks for rare
+/// failures.
+const SEEDS: [&str; 6] = [
+    "--seeds=10 2 5 beyond-2",
+    "--seeds=5 3 beyond-3",
+    "--seeds=3 4 beyond-4",
+    "--seeds=5 --check=determinism 2 5",
+    "--seeds=2 --check=determinism 3",
+    "--seeds=1 --check=determinism 4",
+];
+
+/// Leaves the tests beyond Labs 3 and 4 to [`many_seeds`]. Without optimization, they would take
+/// as long as all others.
+pub fn each_test_once(check: &Check) -> Result<(), Problem> {
+    let parts = check.course.parts.iter().filter(|part| !part.is_beyond() || part.lab() == "2");
+    let parts: Vec<&str> = parts.map(|part| part.name.as_str()).collect();
+    simulate(check, &format!("--optimized=0 --seeds=1 {}", parts.join(" ")))
+}
+
+pub fn many_seeds(check: &Check) -> Result<(), Problem> {
+    SEEDS.iter().try_for_each(|seeds| simulate(check, &format!("--optimized=1 {seeds}")))
+}
+
+pub fn short_on_real_threads(check: &Check) -> Result<(), Problem> {
+    in_real_time(check, &format!("--optimized=0 --jobs=4 {SHORT}"))
+}
+
+pub fn on_real_threads(check: &Check) -> Result<(), Problem> {
+    ["2 5", "3", "4"].iter().try_for_each(|labs| in_real_time(check, labs))
+}
+
+pub fn between_processes(check: &Check) -> Result<(), Problem> {
+    in_real_time(check, &format!("--mode=process {BETWEEN_PROCESSES}"))
+}
+
+pub fn chaos(_: &Check) -> Result<(), Problem> {
+    run(&mut lab(&["make", "chaos"]))
+}
+
+fn simulate(check: &Check, arguments: &str) -> Result<(), Problem> {
+    test(check, arguments, &[], &target_directory().join("check.json"))
+}
+
+fn in_real_time(check: &Check, arguments: &str) -> Result<(), Problem> {
+    let given = check.arguments;
+    let jobs = given.jobs.map(|jobs| format!("--jobs={jobs}"));
+    let options: Vec<String> = given.for_runner.iter().cloned().chain(jobs).collect();
+    let json = given.json.clone().unwrap_or_else(|| target_directory().join("check.json"));
+    test(check, arguments, &options, &json)
+}
+
+fn test(check: &Check, arguments: &str, options: &[String], json: &Path) -> Result<(), Problem> {
+    let mut lab = lab(&["test", "--first"]);
+    run(lab.args(arguments.split(' ')).args(options).arg("--json").arg(json))?;
+    let results = Results::read(&fs::read(json).map_err(about(json))?)?;
+    // The runner repeats a run that fails on a busy machine. That would hide a rare failure.
+    if let Some((test, _)) = results.all().find(|(_, run)| run.verdict == RunVerdict::Busy) {
+        return Err(Problem::Found(format!("{test} passed only when it ran again (BUSY above)")));
+    }
+    check.count(results.all().count());
+    Ok(())
+}

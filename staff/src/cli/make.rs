@@ -1,0 +1,90 @@
+//! Turns a target of `staff.mk` and its settings into a command line of `staff`.
+
+use course::Make;
+use std::ffi::OsString;
+
+/// The targets that run some steps of the checks.
+const STEPS: [(&str, &str); 9] = [
+    ("quick", "format clippy quick-tests"),
+    ("unit-tests", "unit-tests doc-tests"),
+    ("packages", "packages example"),
+    ("example", "example"),
+    ("check-sources", "clippy rustdoc other-targets"),
+    ("check-seeds", "seeds"),
+    ("check-reference", "seeds chaos processes real-threads"),
+    ("check-handouts", "handouts"),
+    ("check-zoo", "patches selftest variations bugs"),
+];
+
+pub fn line(mut make: Make) -> Vec<OsString> {
+    let target = make.target.clone();
+    match target.as_str() {
+        "handout" => make.add(["handout"]).options("THROUGH").flags("GIT").path("DIR"),
+        "exercise" => make.add(["exercise"]).options("BUG").path("DIR"),
+        "grade" => {
+            let parts = make.words("PARTS").into_iter().map(|part| format!("--part={part}"));
+            make.add(["grade"]).add(parts).options("RULES OUT JOBS").paths("DIRS")
+        }
+        "check-course" => make.add(["check-course"]).options("THROUGH SEEDS").flags("FULL"),
+        "selftest" | "reached" => make.add([&target]).options("SEEDS"),
+        "zoo" => make.add(["zoo", "bugs"]).flags("KEPT").options("SEEDS").add_words("NAMES"),
+        "zoo-correct" | "zoo-schedules" => {
+            make.add(target.split('-')).options("SEEDS").add_words("NAMES")
+        }
+        "bench" => make.add(["bench"]).options("COURSE HISTORIES"),
+        "check" | "check-all" => check(&mut make, &target).add_words("STEPS"),
+        _ => match STEPS.iter().find(|(name, _)| *name == target) {
+            Some((_, steps)) => check(&mut make, "check").add(steps.split(' ')),
+            None => make.add([&target]),
+        },
+    };
+    make.line()
+}
+
+fn check<'m>(make: &'m mut Make, command: &str) -> &'m mut Make {
+    // `UNOPTIMIZED=`, without a value, is an earlier name of `OPTIMIZED=1`.
+    let is_optimized = make.is_given("UNOPTIMIZED") && make.value("UNOPTIMIZED").is_none();
+    make.add([command]).add(is_optimized.then_some("--optimized"));
+    make.flags("FULL KEEP OPTIMIZED").options("JOBS JSON RUNS SEED")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::check::steps_named;
+    use crate::cli::parse;
+
+    #[test]
+    fn each_target_becomes_a_valid_command_line() {
+        for (target, settings, expected) in [
+            ("handout", "DIR=a+b THROUGH=2B GIT=0", "handout|--through=2B|a b"),
+            ("exercise", "BUG=17 DIR=a", "exercise|--bug=17|a"),
+            ("grade", "DIRS=a+b PARTS=2A+3 JOBS=2", "grade|--part=2A|--part=3|--jobs=2|a|b"),
+            ("grade", "DIRS=a RULES=r OUT=o", "grade|--rules=r|--out=o|a"),
+            ("check-course", "FULL=1 SEEDS=3", "check-course|--seeds=3|--full"),
+            ("reached", "SEEDS=3", "reached|--seeds=3"),
+            ("zoo", "KEPT=1 NAMES=a+b", "zoo|bugs|--kept|a|b"),
+            ("zoo-correct", "SEEDS=3", "zoo|correct|--seeds=3"),
+            ("bench", "COURSE=a", "bench|--course=a"),
+            ("check-all", "FULL=1 STEPS=book+bugs", "check-all|--full|book|bugs"),
+            ("unit-tests", "UNOPTIMIZED=", "check|--optimized|unit-tests|doc-tests"),
+            ("example", "JOBS=1 RUNS=2", "check|--jobs=1|--runs=2|example"),
+        ] {
+            let settings = settings.split(' ').filter_map(|setting| setting.split_once('='));
+            let words = [target].into_iter().chain(settings.clone().map(|(name, _)| name));
+            let words: Vec<OsString> = words.map(OsString::from).collect();
+            let variables = settings.map(|(name, it)| (name.into(), it.replace('+', " ").into()));
+            let line = line(Make::new(&words, variables.collect()));
+            assert_eq!(line, expected.split('|').collect::<Vec<_>>());
+            assert!(parse(line).is_ok(), "{expected}");
+        }
+    }
+
+    #[test]
+    fn each_target_names_steps_that_exist() {
+        for (target, steps) in STEPS {
+            let names: Vec<String> = steps.split(' ').map(String::from).collect();
+            assert!(steps_named(&names).is_ok(), "{target}");
+        }
+    }
+}
