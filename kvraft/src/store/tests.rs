@@ -1,5 +1,6 @@
 use super::*;
 use proptest::prelude::*;
+use proptest::test_runner::RngSeed;
 
 fn write(client: u64, sequence: u64, action: Action, key: &str, value: &str) -> Command {
     let request = RequestId { client: ClientId(client), sequence: Sequence(sequence) };
@@ -39,6 +40,8 @@ fn commands() -> impl Strategy<Value = Vec<Command>> {
 }
 
 proptest! {
+    #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(1), ..Default::default() })]
+
     /// A server that starts from a snapshot ends up with the same store as a server that applied
     /// every command.
     #[test]

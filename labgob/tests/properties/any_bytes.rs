@@ -8,8 +8,10 @@ use bytes::Bytes;
 use labgob::{decode, encode};
 use proptest::prelude::*;
 use proptest::sample::Index;
+use proptest::test_runner::RngSeed;
 use serde::{Serialize, de::DeserializeOwned};
 use std::collections::{BTreeMap, HashMap, LinkedList, VecDeque};
+use std::hash::{BuildHasherDefault, DefaultHasher};
 
 /// The limit of all allocations together, per byte of input. It depends on how much memory the
 /// target type needs for an element that takes one byte in the input. The hash map needs the most:
@@ -89,15 +91,24 @@ fn short_lists() -> impl Strategy<Value = Vec<VecDeque<Vec<u64>>>> {
     prop::collection::vec(prop::collection::vec_deque(numbers, 0..6), 0..6)
 }
 
+/// A hash map that has the same order in every run, so that the same bytes are damaged.
+type FixedMap = HashMap<u16, Vec<u8>, BuildHasherDefault<DefaultHasher>>;
+
 macro_rules! properties {
     ($($test:ident: $type:ty = $strategy:expr;)*) => {
-        proptest! {$(
-            #[test]
-            fn $test(value in $strategy, damage in damage(), anything: Vec<u8>) {
-                check::<$type>(&anything)?;
-                check_damaged::<$type>(&value, &damage)?;
-            }
-        )*}
+        proptest! {
+            #![proptest_config(ProptestConfig {
+                rng_seed: RngSeed::Fixed(1),
+                ..Default::default()
+            })]
+            $(
+                #[test]
+                fn $test(value in $strategy, damage in damage(), anything: Vec<u8>) {
+                    check::<$type>(&anything)?;
+                    check_damaged::<$type>(&value, &damage)?;
+                }
+            )*
+        }
     };
 }
 
@@ -116,7 +127,7 @@ properties! {
     nested_options: Option<Option<Option<u32>>> = any::<Option<Option<Option<u32>>>>();
     tuple: (u8, [u16; 4], Option<String>) = any::<(u8, [u16; 4], Option<String>)>();
     sorted_map: BTreeMap<String, u64> = any::<BTreeMap<String, u64>>();
-    hash_map: HashMap<u16, Vec<u8>> = any::<HashMap<u16, Vec<u8>>>();
+    hash_map: FixedMap = any::<BTreeMap<u16, Vec<u8>>>().prop_map(FixedMap::from_iter);
     enumeration: Shape = shape();
     structure: Everything = everything();
 }

@@ -4,6 +4,7 @@ use crate::types::{Entry, Everything, Shape, bytes, everything, shape};
 use bytes::Bytes;
 use labgob::{DecodeError, Problem, decode, encode};
 use proptest::prelude::*;
+use proptest::test_runner::RngSeed;
 use std::any::type_name;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -51,12 +52,18 @@ fn check(written: &str, encoded: &[u8]) -> Result<(), TestCaseError> {
 
 macro_rules! properties {
     ($($test:ident: $type:ty = $strategy:expr;)*) => {
-        proptest! {$(
-            #[test]
-            fn $test(value in $strategy) {
-                check(type_name::<$type>(), &encode::<$type>(&value))?;
-            }
-        )*}
+        proptest! {
+            #![proptest_config(ProptestConfig {
+                rng_seed: RngSeed::Fixed(1),
+                ..Default::default()
+            })]
+            $(
+                #[test]
+                fn $test(value in $strategy) {
+                    check(type_name::<$type>(), &encode::<$type>(&value))?;
+                }
+            )*
+        }
     };
 }
 

@@ -7,9 +7,12 @@
 use crate::types::{Everything, everything};
 use labgob::{Decoder, Encoder, decode, encode};
 use proptest::prelude::*;
+use proptest::test_runner::RngSeed;
 use std::collections::BTreeMap;
 
 proptest! {
+    #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(1), ..Default::default() })]
+
     #[test]
     fn any_value_comes_back(value in everything()) {
         prop_assert_eq!(decode(&encode(&value)), Ok(value));

@@ -1,4 +1,5 @@
 use proptest::prelude::*;
+use proptest::test_runner::RngSeed;
 
 use super::*;
 use crate::testing::follower;
@@ -111,6 +112,8 @@ fn apply(change: &Change, log: &mut Log, term: u64) {
 }
 
 proptest! {
+    #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(1), ..Default::default() })]
+
     #[test]
     fn what_is_restored_equals_what_was_saved(rounds in changes()) {
         let mut server = follower(0, 3, 1, &[]);

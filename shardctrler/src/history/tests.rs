@@ -1,5 +1,6 @@
 use super::*;
 use proptest::prelude::*;
+use proptest::test_runner::RngSeed;
 
 /// A request from a client that makes no other.
 fn once(client: u64) -> RequestId {
@@ -121,6 +122,8 @@ fn commands() -> impl Strategy<Value = Vec<Command>> {
 }
 
 proptest! {
+    #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(1), ..Default::default() })]
+
     /// A server that starts from a snapshot ends up like a server that applied everything, and a
     /// repeated request changes nothing, no matter how late it arrives.
     #[test]

@@ -1,5 +1,6 @@
 use super::*;
 use proptest::prelude::*;
+use proptest::test_runner::RngSeed;
 
 fn groups(gids: impl IntoIterator<Item = u64>) -> BTreeMap<Gid, Vec<String>> {
     gids.into_iter().map(|gid| (Gid(gid), vec![format!("{gid}.0")])).collect()
@@ -34,7 +35,10 @@ fn history() -> impl Strategy<Value = Vec<Change>> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(2000))]
+    #![proptest_config(ProptestConfig {
+        rng_seed: RngSeed::Fixed(1),
+        ..ProptestConfig::with_cases(2000)
+    })]
 
     /// The sizes of any two groups differ by at most one shard, and as few shards as possible have
     /// moved: the group that had the most shards may keep the largest share, and so on down.

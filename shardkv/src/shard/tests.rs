@@ -2,6 +2,7 @@ use super::*;
 use crate::testing::{append, key};
 use proptest::collection::vec;
 use proptest::prelude::*;
+use proptest::test_runner::RngSeed;
 
 #[test]
 fn a_shard_is_known_by_the_first_byte() {
@@ -13,6 +14,8 @@ fn a_shard_is_known_by_the_first_byte() {
 }
 
 proptest! {
+    #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(1), ..Default::default() })]
+
     /// The order in which keys and clerks arrived must not matter.
     #[test]
     fn equal_contents_have_equal_digests(writes in vec((0u64..4, "[ab]"), 0..10)) {

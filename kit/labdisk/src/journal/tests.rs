@@ -7,6 +7,7 @@ use crate::RaftState;
 use bytes::Bytes;
 use labrt::rand::mix;
 use proptest::prelude::*;
+use proptest::test_runner::RngSeed;
 use std::path::Path;
 
 /// How a save differs from the one before. These are the changes that a Raft makes.
@@ -247,7 +248,10 @@ fn end() -> impl Strategy<Value = End> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(1000))]
+    #![proptest_config(ProptestConfig {
+        rng_seed: RngSeed::Fixed(1),
+        ..ProptestConfig::with_cases(1000)
+    })]
 
     /// Runs one process after another. Each continues with the disk that the previous one left.
     #[test]

@@ -5,6 +5,7 @@ use crate::model::Timed;
 use crate::register;
 use crate::report::Unit;
 use proptest::prelude::*;
+use proptest::test_runner::RngSeed;
 use std::collections::BTreeSet;
 use std::time::Duration;
 
@@ -71,6 +72,8 @@ const PIECES: &str = "\
     {\"process\":1,|\"type\":\"ok\",|\"f\":\"read\"|,\"value\":null}|]|,|\\|;";
 
 proptest! {
+    #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(1), ..Default::default() })]
+
     #[test]
     fn json_holds_any_history(records in records(".{0,9}", 20)) {
         let text = history(&records).write(Format::Json).unwrap();

@@ -1,8 +1,11 @@
 use super::IndexSet;
 use proptest::prelude::*;
+use proptest::test_runner::RngSeed;
 use std::collections::BTreeSet;
 
 proptest! {
+    #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(1), ..Default::default() })]
+
     #[test]
     fn does_what_a_tree_set_does(
         changes in prop::collection::vec((any::<bool>(), 0..9000_usize), 0..60),

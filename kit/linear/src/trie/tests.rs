@@ -1,5 +1,6 @@
 use super::{Position, Trie, common_prefix};
 use proptest::prelude::*;
+use proptest::test_runner::RngSeed;
 use std::collections::BTreeSet;
 
 fn text() -> impl Strategy<Value = Vec<u8>> {
@@ -13,6 +14,8 @@ fn trie_of(texts: &[Vec<u8>]) -> (Trie, Vec<Position>) {
 }
 
 proptest! {
+    #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(1), ..Default::default() })]
+
     #[test]
     fn overlaps_are_what_two_tries_have_in_common(
         values in prop::collection::vec(text(), 0..20),

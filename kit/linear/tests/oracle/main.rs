@@ -14,6 +14,7 @@ use histories::{Record, arbitrary_reads, executed, executed_with_distinct_texts}
 use linear::kv::{History, Plain, PlainAction};
 use linear::{Checked, Limits, Verdict, check};
 use proptest::prelude::*;
+use proptest::test_runner::RngSeed;
 
 fn checked(records: &[Record], limits: &Limits<'_>) -> Checked {
     let mut history = History::new();
@@ -71,7 +72,10 @@ fn assert_violation_holds(records: &[Record]) {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(ProptestConfig::default().cases * 4))]
+    #![proptest_config(ProptestConfig {
+        rng_seed: RngSeed::Fixed(1),
+        ..ProptestConfig::with_cases(ProptestConfig::default().cases * 4)
+    })]
 
     #[test]
     fn arbitrary_reads_are_judged_as_by_trying_every_order(records in arbitrary_reads(6)) {

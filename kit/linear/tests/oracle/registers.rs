@@ -4,6 +4,7 @@ use crate::every_order::{has_order, with_others_relaxed};
 use linear::register::{History, Operation};
 use linear::{Limits, Timed};
 use proptest::prelude::*;
+use proptest::test_runner::RngSeed;
 use std::time::Duration;
 
 fn operation() -> impl Strategy<Value = Operation> {
@@ -58,7 +59,10 @@ fn is_linearizable(operations: &[Timed<Operation>]) -> bool {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(ProptestConfig::default().cases * 8))]
+    #![proptest_config(ProptestConfig {
+        rng_seed: RngSeed::Fixed(1),
+        ..ProptestConfig::with_cases(ProptestConfig::default().cases * 8)
+    })]
 
     #[test]
     fn registers_are_judged_as_by_trying_every_order(

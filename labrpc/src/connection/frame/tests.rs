@@ -3,6 +3,7 @@
 use super::*;
 use proptest::collection::vec;
 use proptest::prelude::*;
+use proptest::test_runner::RngSeed;
 
 fn kinds() -> impl Strategy<Value = Kind> {
     prop::sample::select(vec![Kind::Call, Kind::Reply, Kind::NoReply, Kind::Note])
@@ -15,6 +16,8 @@ fn facts() -> impl Strategy<Value = Option<Fact>> {
 }
 
 proptest! {
+    #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(1), ..Default::default() })]
+
     #[test]
     fn a_frame_comes_back(
         (kind, number, to) in (kinds(), any::<u64>(), any::<u32>()),

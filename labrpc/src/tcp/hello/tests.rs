@@ -2,6 +2,7 @@
 
 use super::*;
 use proptest::prelude::*;
+use proptest::test_runner::RngSeed;
 
 #[test]
 fn the_words_come_back() {
@@ -30,6 +31,8 @@ fn other_protocols_are_named() {
 }
 
 proptest! {
+    #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(1), ..Default::default() })]
+
     #[test]
     fn any_bytes_are_words_or_a_refusal(bytes in prop::collection::vec(any::<u8>(), 0..60)) {
         let said = [MAGIC.as_slice(), &PROTOCOL.to_le_bytes(), &bytes].concat();

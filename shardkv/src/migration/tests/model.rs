@@ -13,6 +13,7 @@ use crate::message::PutAppend;
 use crate::shard::shard_of;
 use proptest::collection::vec;
 use proptest::prelude::*;
+use proptest::test_runner::RngSeed;
 
 const GROUPS: [Gid; 3] = [Gid(100), Gid(101), Gid(102)];
 const CLERKS: usize = 3;
@@ -259,7 +260,10 @@ impl World {
 
 proptest! {
     // Generating the steps takes proptest longer than running them.
-    #![proptest_config(ProptestConfig::with_cases(ProptestConfig::default().cases / 4))]
+    #![proptest_config(ProptestConfig {
+        rng_seed: RngSeed::Fixed(1),
+        ..ProptestConfig::with_cases(ProptestConfig::default().cases / 4)
+    })]
 
     #[test]
     fn whatever_happens_nothing_is_lost_or_done_twice(steps in vec(step(), 0..500)) {

@@ -9,6 +9,7 @@ use labrt::sync::{Condvar, Mutex, RwLock};
 use labrt::thread;
 use labrt::time::Duration;
 use proptest::prelude::*;
+use proptest::test_runner::RngSeed;
 
 use crate::schedules::world;
 
@@ -118,6 +119,7 @@ fn take(step: Step, me: u64, shared: &Shared, ends: &[(Sender<u64>, Receiver<u64
 proptest! {
     #![proptest_config(ProptestConfig {
         failure_persistence: None,
+        rng_seed: RngSeed::Fixed(1),
         ..ProptestConfig::with_cases(300)
     })]
 

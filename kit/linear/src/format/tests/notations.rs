@@ -4,6 +4,7 @@ use super::file;
 use crate::format::{AnyHistory, FailedCas, File, Format};
 use crate::limits::Limits;
 use proptest::prelude::*;
+use proptest::test_runner::RngSeed;
 use std::collections::BTreeMap;
 
 /// An event in EDN: its process, type, operation and value.
@@ -52,6 +53,8 @@ fn in_log(logger: &str, (process, outcome, verb, value): &Event) -> String {
 }
 
 proptest! {
+    #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(1), ..Default::default() })]
+
     #[test]
     fn events_are_the_same_in_every_notation(events in events()) {
         let all = |written: &dyn Fn(&Event) -> String| -> Vec<String> {
