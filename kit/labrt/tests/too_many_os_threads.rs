@@ -36,7 +36,10 @@ fn ten_thousand_threads_may_wait_and_too_many_are_refused() {
         idler.thread().unpark();
         idler.join().unwrap();
     }
-    // These threads have ended by now, or will soon, so as many can be started again.
+    // An OS thread ends shortly after it was joined. Then as many can be started again.
+    while std::fs::read_dir("/proc/self/task").unwrap().count() > 2_000 {
+        thread::yield_now();
+    }
     let again: Vec<_> = (0..10_000).map(|_| start_idler().unwrap()).collect();
     again.iter().for_each(|idler| idler.thread().unpark());
     again.into_iter().for_each(|idler| idler.join().unwrap());

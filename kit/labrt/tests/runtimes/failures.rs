@@ -9,7 +9,7 @@ use labrt::thread;
 use labrt::time::Duration;
 use labrt::world::{self, FailureKind};
 
-use crate::schedules::failures;
+use crate::schedules::{STUCK_AFTER, await_report, failures};
 
 /// Starts a thread that would keep any world running.
 pub fn tick() {
@@ -98,7 +98,8 @@ fn a_violation_is_told_with_the_threads_that_are_stuck() {
         let held = lock.lock();
         let waiting = lock.clone();
         drop(thread::Builder::new().name("stuck").spawn(move || drop(waiting.lock())));
-        thread::sleep(Duration::from_secs(1));
+        await_report("stuck waits for it");
+        thread::sleep(STUCK_AFTER);
         world::fail("nothing happened");
         drop(held);
     }) {
@@ -166,6 +167,9 @@ fn reads_twice() {
     let writer = thread::Builder::new().name("writer").server("S0");
     drop(writer.spawn(move || *writing.write() = 1));
     thread::sleep(Duration::from_millis(50));
+    while lock.try_read().is_some() {
+        thread::yield_now();
+    }
     drop(lock.read());
 }
 

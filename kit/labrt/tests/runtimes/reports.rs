@@ -1,6 +1,8 @@
 //! What a failure says about the threads, on the OS and in simulation: the thread that matters
 //! comes first, and threads that only rest are not blamed.
 
+mod rings;
+
 use std::sync::Arc;
 
 use labrt::channel::{bounded, select, unbounded};
@@ -10,22 +12,30 @@ use labrt::thread;
 use labrt::time::Duration;
 use labrt::world::{self, Failure, FailureKind, Options, run};
 
+use crate::schedules::{self, STUCK_AFTER, await_report};
+
 /// Longer than the time that a report considers long.
 const LIMIT: Duration = Duration::from_millis(1_500);
 
-/// The story's failures on the OS and in simulation.
+/// The results of a story on the OS and in simulation.
+fn results(time_limit: Duration, story: fn()) -> [Result<(), Failure>; 2] {
+    let options = Options { name: "a_test".into(), seed: 7, time_limit };
+    [run(options.clone(), story), simulate(options, Schedule::default(), story).result]
+}
+
+/// The failures of a story that runs into the time limit.
 fn failures(story: fn()) -> [Failure; 2] {
-    let options = Options { name: "a_test".into(), seed: 7, time_limit: LIMIT };
-    let on_the_os = run(options.clone(), story).expect_err("the story must fail on the OS");
-    let simulated = simulate(options, Schedule::default(), story);
-    [on_the_os, simulated.result.expect_err("the story must fail in simulation")]
+    results(LIMIT, story).map(|result| result.expect_err("the story must fail"))
+}
+
+/// The failures of a story that reports a violation itself.
+fn violations(story: fn()) -> [Failure; 2] {
+    results(schedules::LIMIT, story).map(|result| result.expect_err("the story must fail"))
 }
 
 /// Runs the story to its end, on the OS and in simulation.
 fn passes(story: fn()) {
-    let options = Options { name: "a_test".into(), seed: 7, time_limit: LIMIT };
-    run(options.clone(), story).unwrap();
-    simulate(options, Schedule::default(), story).result.unwrap();
+    results(schedules::LIMIT, story).into_iter().for_each(Result::unwrap);
 }
 
 fn spawn(server: usize, name: &'static str, body: impl FnOnce() + Send + 'static) {
@@ -33,9 +43,16 @@ fn spawn(server: usize, name: &'static str, body: impl FnOnce() + Send + 'static
     drop(thread.spawn(body).unwrap());
 }
 
-/// Sleeps long enough for other threads to start waiting.
-fn meanwhile() {
-    thread::sleep(Duration::from_millis(50));
+/// Waits until `count` threads of servers are waiting. In simulation, this takes 50 ms.
+fn await_waiting(count: usize) {
+    // Only the name of a waiting thread includes a source line.
+    let waiting = || world::server_threads().iter().filter(|it| it.name.contains(" in ")).count();
+    loop {
+        thread::sleep(Duration::from_millis(if world::simulated() { 50 } else { 1 }));
+        if waiting() >= count {
+            return;
+        }
+    }
 }
 
 /// Every kind of wait, with each lock's holder, the duration and the source line.
@@ -62,7 +79,7 @@ fn a_report_tells_what_each_thread_waits_for() {
                 5 => *read_only.write() = 1,
                 _ => select! { recv(receiver) -> _ => {}, send(full, ()) -> _ => {} },
             });
-            meanwhile();
+            await_waiting(role + 1);
         }
         let scope = || thread::scope(|scope| drop(scope.spawn(thread::park)));
         let joiner = thread::Builder::new().name("joiner").server("S0").spawn(scope);
@@ -114,7 +131,8 @@ fn a_thread_can_see_the_report_itself() {
                 _ => thread::sleep(Duration::from_secs(3600)),
             }));
         }
-        thread::sleep(LIMIT / 2);
+        await_report("3 threads wait for it");
+        await_report("sleeps up to");
         let report = world::threads_report();
         drop(held);
         let lines: Vec<_> = report.lines().collect();
@@ -131,7 +149,7 @@ fn a_thread_can_see_the_report_itself() {
 fn who_calls_with_the_lock_held_comes_first_and_is_no_one_that_waits_for_it() {
     for failure in failures(|| {
         let state = Arc::new(Mutex::new(0u8));
-        for _ in 0..3 {
+        for count in 1..=3 {
             let state = state.clone();
             spawn(1, "replicator", move || {
                 let _state = state.lock();
@@ -139,7 +157,7 @@ fn who_calls_with_the_lock_held_comes_first_and_is_no_one_that_waits_for_it() {
                 let (_sender, reply) = bounded::<()>(0);
                 assert!(reply.recv().is_err(), "no message is ever sent");
             });
-            meanwhile();
+            await_waiting(count);
         }
         thread::sleep(LIMIT * 2);
     }) {
@@ -153,99 +171,6 @@ fn who_calls_with_the_lock_held_comes_first_and_is_no_one_that_waits_for_it() {
         let waiting = lines.iter().find(|line| line.starts_with("  S1/replicator (x2) "));
         assert!(waiting.is_some_and(|line| line.contains(&took)), "{failure}");
     }
-}
-
-/// The applier holds the lock while it hands a message to the service, which wants the lock.
-fn ring_through_a_channel(services: usize) {
-    let state = Arc::new(Mutex::new(0u8));
-    let (apply, applied) = bounded::<usize>(0);
-    for _ in 0..services {
-        let (state, applied) = (state.clone(), applied.clone());
-        spawn(2, "service", move || {
-            applied.recv().unwrap();
-            meanwhile();
-            drop(state.lock());
-            let _ = applied.recv();
-        });
-    }
-    spawn(2, "applier", move || {
-        let _state = state.lock();
-        for index in 0.. {
-            apply.send(index).unwrap();
-        }
-    });
-    thread::sleep(LIMIT * 2);
-}
-
-#[test]
-fn a_ring_through_a_channel_is_the_headline() {
-    for failure in failures(|| ring_through_a_channel(1)) {
-        assert_eq!(failure.kind, FailureKind::Deadlock, "{failure}");
-        let ring = "deadlock: S2/applier and S2/service wait for each other; a_test took longer";
-        assert!(failure.message.starts_with(ring), "{failure}");
-        let lines: Vec<_> = failure.threads.lines().collect();
-        assert!(lines[0].contains("sends to S2/service, in kit/labrt/tests/"), "{failure}");
-    }
-}
-
-/// With two receiving threads, it is unknown which one would take the next message.
-#[test]
-fn a_channel_that_several_receive_from_closes_no_ring() {
-    for failure in failures(|| ring_through_a_channel(2)) {
-        assert_eq!(failure.kind, FailureKind::TimeLimit, "{failure}");
-        assert_eq!(failure.message, "a_test took longer than 1.5s");
-    }
-}
-
-#[test]
-fn what_did_not_happen_because_of_such_a_ring_is_told_with_it() {
-    for failure in failures(|| {
-        spawn(0, "story", || ring_through_a_channel(1));
-        thread::sleep(Duration::from_millis(1_300));
-        world::fail("no agreement on 7");
-    }) {
-        let what = "deadlock: S2/applier and S2/service wait for each other; no agreement on 7";
-        assert_eq!((failure.kind, failure.message.as_str()), (FailureKind::Deadlock, what));
-    }
-}
-
-/// A writer holds off new reads. Here, the second read is in another thread, which the first one
-/// waits for.
-#[test]
-fn a_reader_may_wait_for_a_writer_that_waits_for_another_reader() {
-    for failure in failures(|| {
-        let lock = Arc::new(RwLock::new(0u8));
-        let (writing, reading) = (lock.clone(), lock.clone());
-        let _first = lock.read();
-        spawn(0, "writer", move || *writing.write() = 1);
-        meanwhile();
-        thread::spawn(move || drop(reading.read())).join().unwrap();
-    }) {
-        assert_eq!(failure.kind, FailureKind::Deadlock, "{failure}");
-        let ring = "deadlock: 3 threads wait for each other";
-        assert!(failure.message.starts_with(ring), "{failure}");
-        let text = failure.to_string();
-        assert!(text.contains(" waits for the RwLock<u8> that S0/writer waits to write"), "{text}");
-        assert!(text.contains(" waits for the RwLock<u8> that test reads"), "{text}");
-    }
-}
-
-/// A thread may wait for the end of one that waits for a lock, if a third thread releases it.
-#[test]
-fn waiting_for_the_end_of_a_thread_that_gets_the_lock_is_legal() {
-    passes(|| {
-        let lock = Arc::new(Mutex::new(()));
-        let (held, waiting) = (lock.clone(), lock.clone());
-        spawn(0, "holder", move || {
-            let _held = held.lock();
-            meanwhile();
-        });
-        thread::sleep(Duration::from_millis(10));
-        thread::spawn(move || drop(waiting.lock())).join().unwrap();
-        thread::scope(|scope| {
-            scope.spawn(|| drop(lock.lock()));
-        });
-    });
 }
 
 /// Starts a server's thread that waits to be notified. On the leader, it has a deadline for the
@@ -283,9 +208,10 @@ fn threads_that_do_the_same_on_all_servers_are_one_line() {
 
 #[test]
 fn a_thread_that_rests_while_those_of_other_servers_do_not_is_worth_a_line() {
-    for failure in failures(|| {
+    for failure in violations(|| {
         (0..5).for_each(|server| pacemaker(server, server != 1));
-        thread::sleep(Duration::from_secs(1));
+        await_waiting(5);
+        thread::sleep(STUCK_AFTER);
         world::fail("no agreement on 7");
     }) {
         assert_eq!(failure.message, "no agreement on 7");
@@ -302,9 +228,10 @@ fn a_thread_that_rests_while_those_of_other_servers_do_not_is_worth_a_line() {
 /// Followers' pacemakers rest, and the leader's does not.
 #[test]
 fn threads_that_rest_as_most_do_are_no_news() {
-    for failure in failures(|| {
+    for failure in violations(|| {
         (0..5).for_each(|server| pacemaker(server, server == 1));
-        thread::sleep(Duration::from_secs(1));
+        await_waiting(5);
+        thread::sleep(STUCK_AFTER);
         world::fail("no agreement on 7");
     }) {
         assert_eq!(failure.threads, "", "{failure}");
@@ -318,9 +245,12 @@ fn a_timed_wait_that_is_over_is_told_as_one_for_the_lock() {
         let (state, changed) = (Arc::new(Mutex::new(0u8)), Condvar::new());
         let held = state.clone();
         spawn(1, "ticker", move || {
-            changed.wait_for(&mut state.lock(), Duration::from_millis(50));
+            let mut state = state.lock();
+            loop {
+                changed.wait_for(&mut state, Duration::from_millis(50));
+            }
         });
-        thread::sleep(Duration::from_millis(20));
+        await_waiting(1);
         spawn(1, "holder", move || {
             let _state = held.lock();
             thread::park();
@@ -339,12 +269,13 @@ fn a_timed_wait_that_is_over_is_told_as_one_for_the_lock() {
 /// which wait for a server, have names.
 #[test]
 fn threads_without_a_name_are_a_servers_and_the_tests_own_are_not() {
-    for failure in failures(|| {
+    for failure in violations(|| {
         for server in 0..3 {
             spawn(server, "test-applier", thread::park);
             thread::for_server(format!("S{server}"), || drop(thread::spawn(thread::park)));
         }
-        thread::sleep(Duration::from_secs(1));
+        await_waiting(3);
+        thread::sleep(STUCK_AFTER);
         let servers = world::server_threads();
         assert_eq!(servers.len(), 3, "{servers:?}");
         world::fail("no agreement on 7");
@@ -357,9 +288,10 @@ fn threads_without_a_name_are_a_servers_and_the_tests_own_are_not() {
 
 #[test]
 fn what_is_proved_needs_no_threads() {
-    for failure in failures(|| {
+    for failure in violations(|| {
         (0..3).for_each(|server| pacemaker(server, false));
-        thread::sleep(Duration::from_secs(1));
+        await_waiting(3);
+        thread::sleep(STUCK_AFTER);
         world::proved();
         world::fail("two leaders in term 4");
     }) {

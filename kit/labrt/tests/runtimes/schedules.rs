@@ -1,8 +1,9 @@
 //! Simulated worlds for tests: a body, a seed, and every kind of schedule.
 
 use labrt::sim::{Backend, LateKind, Lateness, Policy, Schedule, Simulated, simulate};
+use labrt::thread;
 use labrt::time::Duration;
-use labrt::world::{Failure, FailureKind, Options, run};
+use labrt::world::{Failure, FailureKind, Options, run, threads_report};
 
 /// One of each kind: preempting never, rarely, often or always, PCT with three depths, POS, and
 /// SURW with all objects of interest and with some.
@@ -86,6 +87,16 @@ pub fn failures(kind: FailureKind, body: impl FnOnce() + Copy + Send + 'static) 
         assert!(failure.elapsed < Duration::from_secs(10), "it must fail at once: {failure}");
     }
     failures
+}
+
+/// A report lists a thread as stuck once it has waited for half a second.
+pub const STUCK_AFTER: Duration = Duration::from_millis(600);
+
+/// Waits until the report of the current world's threads contains `text`.
+pub fn await_report(text: &str) {
+    while !threads_report().contains(text) {
+        thread::sleep(Duration::from_millis(1));
+    }
 }
 
 pub const LATE_KINDS: [LateKind; 5] =

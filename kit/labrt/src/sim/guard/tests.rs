@@ -134,18 +134,25 @@ fn a_thread_that_holds_stderr_ends_the_process() {
 }
 
 #[test]
-fn a_world_that_idles_or_reaches_points_is_left_alone() {
+fn a_world_that_idles_is_left_alone() {
     let output = in_child(WATCHDOG, || {
         let world = monitor(1);
-        let _entered = enter(world.clone());
-        for _ in 0..15 {
-            world.heartbeat.fetch_add(1, Ordering::Relaxed);
-            thread::sleep(Duration::from_millis(100));
-        }
         world.idle.store(true, Ordering::Relaxed);
+        let _entered = enter(world);
         thread::sleep(Duration::from_millis(1500));
     });
     assert!(output.status.success(), "{output:?}");
+}
+
+/// This test makes the watchdog's checks itself, four per second of the limit.
+#[test]
+fn a_world_that_reaches_points_is_left_alone() {
+    let (world, limit) = (monitor(1), Duration::from_secs(1));
+    for _ in 0..15 {
+        world.heartbeat.fetch_add(1, Ordering::Relaxed);
+        assert!((0..4).all(|_| !world.is_late(limit)));
+    }
+    assert!(world.is_late(limit), "the fourth check without a new point");
 }
 
 #[test]

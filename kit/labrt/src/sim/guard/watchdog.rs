@@ -75,7 +75,7 @@ fn keep_looking(limit: Duration) -> ! {
 
 impl Monitor {
     /// Has the heartbeat not changed for this long?
-    fn is_late(&self, limit: Duration) -> bool {
+    pub(super) fn is_late(&self, limit: Duration) -> bool {
         // Relaxed throughout: seeing a heartbeat one check late does no harm.
         let heartbeat = self.heartbeat.load(Ordering::Relaxed);
         if self.seen.swap(heartbeat, Ordering::Relaxed) != heartbeat

@@ -1,5 +1,6 @@
 //! Locks and condition variables that several threads use at the same time.
 
+use labrt::channel::unbounded;
 use labrt::sync::atomic::{AtomicBool, Ordering};
 use labrt::sync::{Condvar, Mutex, RwLock};
 use labrt::thread;
@@ -54,13 +55,17 @@ fn no_wake_up_is_lost() {
 fn the_lock_is_free_while_one_waits_and_held_again_after() {
     everywhere(|| {
         let (value, changed) = (Mutex::new(0), Condvar::new());
+        let (locked, is_locked) = unbounded();
         thread::scope(|scope| {
             let waiter = scope.spawn(|| {
                 let mut value = value.lock();
+                locked.send(()).unwrap();
                 changed.wait_while(&mut value, |value| *value == 0);
                 *value
             });
-            thread::sleep(SHORT);
+            is_locked.recv().unwrap();
+            // This returns once the waiter has begun to wait.
+            drop(value.lock());
             let mut held = value.try_lock().expect("the waiting thread has released the lock");
             *held = 1;
             changed.notify_one();

@@ -1,10 +1,12 @@
 //! `Select` and `select!`, where other threads want the same channels.
 
 use std::iter::from_fn;
+use std::sync::atomic::{AtomicUsize, Ordering};
 
-use labrt::channel::{after, bounded, never, select, unbounded};
+use labrt::channel::{Receiver, after, bounded, never, select, unbounded};
 use labrt::thread;
 use labrt::time::Instant;
+use labrt::world::simulated;
 
 use super::{SHORT, everywhere};
 
@@ -111,6 +113,18 @@ fn a_wake_up_is_passed_on() {
     });
 }
 
+/// Receives one more message, if any comes. On the OS, a sender may be late, so this waits until
+/// the number of `senders` that are still sending is 0.
+fn one_more(end: &Receiver<i32>, senders: &AtomicUsize) -> bool {
+    loop {
+        let is_last = simulated() || senders.load(Ordering::SeqCst) == 0;
+        let received = end.recv_timeout(SHORT * 5).is_ok();
+        if received || is_last {
+            return received;
+        }
+    }
+}
+
 /// A select must also pass on a wake-up for room in a channel, or for a waiting receiver in a
 /// rendezvous.
 #[test]
@@ -122,21 +136,23 @@ fn room_is_passed_on() {
             for sender in [&here, &there] {
                 (0..capacity).for_each(|_| sender.send(0).unwrap());
             }
+            let senders = &AtomicUsize::new(3);
+            let sent = |()| senders.fetch_sub(1, Ordering::SeqCst);
             thread::scope(|scope| {
                 scope.spawn(|| {
                     select! {
-                        send(here, 1) -> sent => sent.unwrap(),
-                        send(there, 1) -> sent => sent.unwrap(),
+                        send(here, 1) -> result => result.map(sent).unwrap(),
+                        send(there, 1) -> result => result.map(sent).unwrap(),
                     }
                 });
-                scope.spawn(|| here.send(2).unwrap());
-                scope.spawn(|| there.send(3).unwrap());
+                scope.spawn(|| here.send(2).map(sent).unwrap());
+                scope.spawn(|| there.send(3).map(sent).unwrap());
                 let takers = [&here_end, &there_end].map(|end| {
                     scope.spawn(move || {
                         thread::sleep(SHORT);
                         // The earlier messages, the plain sender's, and perhaps the select's.
                         (0..=capacity).for_each(|_| assert!(end.recv().is_ok()));
-                        capacity + 1 + usize::from(end.recv_timeout(SHORT * 5).is_ok())
+                        capacity + 1 + usize::from(one_more(end, senders))
                     })
                 });
                 let taken = takers.map(|taker| taker.join().unwrap());
@@ -158,6 +174,10 @@ fn several_selects_share_what_comes() {
                 if number % 2 == 0 { ones.send(number) } else { twos.send(number) }.unwrap();
             }
             thread::sleep(SHORT);
+            // A taker stops at a disconnected channel, even if the other one holds messages.
+            while !(simulated() || one.is_empty() && two.is_empty()) {
+                thread::sleep(SHORT);
+            }
             drop((ones, twos));
             let mut got = takers.map(|taker| taker.join().unwrap()).concat();
             got.sort_unstable();
