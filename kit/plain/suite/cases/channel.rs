@@ -109,11 +109,11 @@ cases! {
 
     fn a_message_comes_once_when_its_time_has_come() {
         let began = Instant::now();
-        let (late, soon) = (after(MOMENT * 20), after(MOMENT));
+        let (distant, late, soon) = (after(LONG), after(MOMENT * 20), after(MOMENT));
         let told = soon.recv().unwrap();
         assert!(told >= began + MOMENT && told <= Instant::now());
         assert_eq!(soon.recv_timeout(MOMENT), Err(RecvTimeoutError::Timeout));
-        assert_eq!(late.try_recv(), Err(TryRecvError::Empty));
+        assert_eq!(distant.try_recv(), Err(TryRecvError::Empty));
         let clone = late.clone();
         assert!(late.recv().unwrap() >= began + MOMENT * 20);
         assert!(clone.try_recv().is_err(), "clones share the one message");
@@ -121,17 +121,19 @@ cases! {
         assert_eq!(after(Duration::MAX).try_recv(), Err(TryRecvError::Empty));
     }
 
+    /// On the OS, this thread may be so late that the next tick is due.
     fn a_tick_comes_again_and_is_missed_if_it_comes_too_late() {
         let (began, ticks) = (Instant::now(), tick(MOMENT));
-        assert!(ticks.try_recv().is_err());
+        assert!(ticks.try_recv().is_err() || began.elapsed() >= MOMENT);
         let [first, second] = [(); 2].map(|()| ticks.recv().unwrap());
         assert!(first >= began + MOMENT && second >= first + MOMENT && second <= Instant::now());
         thread::sleep(MOMENT * 5);
         assert_eq!(ticks.len(), 1);
+        let taken = Instant::now();
         ticks.try_recv().unwrap();
-        assert!(ticks.is_empty(), "it holds at most one");
+        assert!(ticks.is_empty() || taken.elapsed() >= MOMENT, "it holds at most one");
         ticks.recv().unwrap();
-        assert!(ticks.recv_timeout(Duration::ZERO).is_err());
+        assert!(ticks.recv_timeout(Duration::ZERO).is_err() || taken.elapsed() >= MOMENT * 2);
     }
 
     fn nothing_ever_comes_from_never() {

@@ -62,6 +62,7 @@ cases! {
         assert_eq!(map.hasher().hash_one(7), Fixed::new().hash_one(7));
     }
 
+    /// The chance of a false alarm is 2^-64.
     fn each_state_hashes_in_a_way_of_its_own() {
         let (one, other) = (hash_map::RandomState::new(), RandomState::default());
         assert_eq!(one.hash_one("text"), one.clone().hash_one("text"));

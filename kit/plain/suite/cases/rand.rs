@@ -18,6 +18,8 @@ cases! {
         let _ = rand::random_range(3..3);
     }
 
+    /// By Hoeffding's inequality, the chance of a false alarm is below 2 exp(-2 * 200² / 1000),
+    /// which is less than 1e-34.
     fn a_probability_is_kept_to() {
         assert!(rand::random_bool(1.0) && !rand::random_bool(0.0));
         assert!(rand::random_ratio(3, 3) && !rand::random_ratio(0, 3));
@@ -25,12 +27,14 @@ cases! {
         assert!((300..700).contains(&heads));
     }
 
+    /// The chance of a false alarm is 2^-512.
     fn a_slice_is_filled() {
         let mut bytes = [0_u8; 64];
         rand::fill(&mut bytes);
         assert_ne!(bytes, [0; 64]);
     }
 
+    /// The chance of a false alarm is 2^-64 per comparison.
     fn each_generator_goes_its_own_way() {
         let mut first: StdRng = rand::make_rng();
         let mut second: SmallRng = rand::make_rng();

@@ -76,6 +76,7 @@ cases! {
         }
     }
 
+    /// The chance of a false alarm is 2 * 2^-100.
     fn of_several_that_are_ready_each_has_its_turn() {
         let ((one, ones), (two, twos)) = (unbounded(), unbounded());
         let mut turns = (0, 0);
