@@ -21,6 +21,10 @@ pub(crate) const SETTING: &str = "SLOW";
 /// Whether slowness is turned off in this process, whatever the seeds say.
 static NONE_SLOW: AtomicBool = AtomicBool::new(false);
 
+/// A unit test holds this lock while it sets or depends on [`NONE_SLOW`].
+#[cfg(test)]
+pub(crate) static ONE_TEST_AT_A_TIME: std::sync::Mutex<()> = std::sync::Mutex::new(());
+
 /// Turns slowness off from now on, or leaves it to the seeds.
 pub(crate) fn rule_out(none_slow: bool) {
     NONE_SLOW.store(none_slow, Ordering::Relaxed);
@@ -67,11 +71,14 @@ impl Slow {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::failing::lock;
     use crate::simulated;
     use labrt::time::Instant;
 
     #[test]
     fn each_is_slow_in_half_the_seeds_and_neither_on_the_os() {
+        let _alone = lock(&ONE_TEST_AT_A_TIME);
+        rule_out(false);
         assert_eq!(Slowness::of_world(), Slowness::default());
         let (mut services, mut disks, mut both) = (0, 0, 0);
         for seed in 0..400 {

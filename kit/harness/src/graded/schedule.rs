@@ -30,10 +30,12 @@ pub(super) fn in_words<T>(simulated: &Simulated<T>, reorder: Reorder) -> String 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::failing::lock;
     use course::SETTINGS;
 
     #[test]
     fn labrt_knows_each_setting_and_prints_it_as_it_is_set() {
+        let _alone = lock(&slowness::ONE_TEST_AT_A_TIME);
         let words =
             "off spawned woken relock points mixed messages links 0.3 3 1 threads coroutines";
         for setting in &*SETTINGS {
@@ -54,6 +56,7 @@ mod tests {
 
     #[test]
     fn the_seed_chooses_what_is_not_set() {
+        let _alone = lock(&slowness::ONE_TEST_AT_A_TIME);
         let drawn = schedule_of(&Simulation::default());
         assert_eq!(drawn.lateness, Some(Lateness { kind: None, severe: false }));
         assert_eq!((drawn.policy, drawn.reorder), (None, Reorder::Off));

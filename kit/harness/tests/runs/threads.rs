@@ -8,6 +8,7 @@ use labrt::sync::atomic::{AtomicBool, Ordering};
 use labrt::sync::{Condvar, Mutex};
 use labrt::thread;
 use labrt::time::{Duration, Instant};
+use labrt::world::server_threads;
 use std::hint::{black_box, spin_loop};
 use std::num::NonZeroU32;
 use std::sync::Arc;
@@ -31,6 +32,19 @@ fn outcome(scenario: fn()) -> Run {
 
 fn spawn(name: &'static str, body: impl FnOnce() + Send + 'static) {
     drop(thread::Builder::new().name(name).server("S1").spawn(body).unwrap());
+}
+
+/// Runs `body` in a thread that holds a lock, and waits for that lock.
+fn wait_for_lock_of(name: &'static str, body: fn()) {
+    let (state, (locked, is_locked)) = (Arc::new(Mutex::new(())), labrt::channel::bounded(1));
+    let held = state.clone();
+    spawn(name, move || {
+        let _state = held.lock();
+        locked.send(()).unwrap();
+        body();
+    });
+    is_locked.recv().unwrap();
+    drop(state.lock());
 }
 
 /// Keeps a core busy for `time`.
@@ -77,16 +91,11 @@ fn a_test_that_waits_long_for_a_deadline_is_not() {
 #[test]
 fn an_endless_loop_that_others_wait_for_is_told_with_its_line() {
     let outcome = outcome(|| {
-        let state = Arc::new(Mutex::new(()));
-        let held = state.clone();
-        spawn("ticker", move || {
-            let _state = held.lock();
+        wait_for_lock_of("ticker", || {
             loop {
                 spin_loop();
             }
         });
-        thread::sleep(Duration::from_millis(100));
-        drop(state.lock());
     });
     let what = outcome.what.unwrap();
     assert!(what.starts_with("S1/ticker has computed for "), "{what}");
@@ -101,17 +110,12 @@ fn an_endless_loop_that_others_wait_for_is_told_with_its_line() {
 #[test]
 fn a_thread_that_computes_and_shows_itself_is_no_endless_loop() {
     let outcome = outcome(|| {
-        let state = Arc::new(Mutex::new(()));
-        let held = state.clone();
-        spawn("decoder", move || {
-            let _state = held.lock();
+        wait_for_lock_of("decoder", || {
             for _ in 0..10 {
                 compute(Duration::from_millis(500));
                 black_box(Instant::now());
             }
         });
-        thread::sleep(Duration::from_millis(100));
-        drop(state.lock());
     });
     assert_eq!(outcome.verdict, RunVerdict::Pass, "{:?}", outcome.what);
     assert_eq!(outcome.notes, [""; 0]);
@@ -188,9 +192,12 @@ fn threads_that_ignore_that_their_server_was_killed_are_noted() {
         spawn("test-applier", thread::park);
         spawn("calling", || {
             let _call = thread::operation("call", "Raft.RequestVote");
-            thread::sleep(Duration::from_secs(3));
+            thread::sleep(Duration::from_secs(3600));
         });
-        thread::sleep(Duration::from_millis(200));
+        // Only the name of a waiting thread includes a source line.
+        while server_threads().iter().filter(|it| it.name.contains(" in ")).count() < 4 {
+            thread::sleep(Duration::from_millis(1));
+        }
         killed.store(true, Ordering::SeqCst);
         note_threads_left();
     });
