@@ -38,7 +38,13 @@ fn a_slow_disk_takes_its_time_with_some_saves_in_simulation_alone() {
         assert!((200..300).contains(&slow), "{slow}");
         assert!(saves.iter().all(|save| *save < Duration::from_millis(11)));
     });
-    assert!(saves().iter().sum::<Duration>() < Duration::from_millis(300));
+    // If these saves were slow on the OS, they would take about 1,000 hours each.
+    let disk = Persister::new().slow(1, Duration::from_secs(2000 * 3600));
+    let began = Instant::now();
+    for disk in [disk.copy(), disk] {
+        disk.save(vec![1], "one".into());
+    }
+    assert!(began.elapsed() < Duration::from_secs(60));
 }
 
 /// A reader during a slow save still sees the previous save.
