@@ -133,8 +133,9 @@ impl Shared {
         debug!("{name} is connected");
         let heard = Arc::new(Mutex::new(Instant::now()));
         let answers = Answers { shared: self.clone(), caller: name.clone(), heard: heard.clone() };
-        let connection = Connection::begin(stream, answers)?;
+        // Lock first, so that a caller that has received an answer is always listed.
         let mut callers = self.callers.lock();
+        let connection = Connection::begin(stream, answers)?;
         callers.retain(|_, caller| caller.connection.is_open());
         let previous = callers.insert(name, Caller { process, connection, heard });
         drop(callers);
