@@ -20,7 +20,9 @@
 //!
 //! let student = tcp::Identity::new("example", "student");
 //! let end = tcp::end(listening.address().to_string(), &student, "calculator");
-//! assert_eq!(end.call(&Double(21)), Some(42));
+//! // A call fails if the end has not connected yet.
+//! let reply = (0..300).find_map(|_| end.call(&Double(21)));
+//! assert_eq!(reply, Some(42));
 //! # Ok::<(), std::io::Error>(())
 //! ```
 

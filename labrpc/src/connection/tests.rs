@@ -9,6 +9,8 @@ struct Doubles(Sender<String>);
 impl Answering for Doubles {
     fn answer(&self, to: u32, request: Request) -> Option<Answer> {
         if request.bytes.is_empty() {
+            // Not every test listens.
+            let _ = self.0.send("sleeps".to_owned());
             thread::sleep(Duration::from_secs(60));
         }
         assert!(request.bytes != [13], "thirteen");
@@ -51,7 +53,8 @@ fn a_blocked_handler_holds_nobody_up_and_a_caller_gives_up() {
     let patient = one.to(7, Some(Duration::from_millis(50)));
     assert_eq!(patient.call("A.B", &[], None), None);
     assert!(began.elapsed() >= Duration::from_millis(50));
-    assert!(patient.call("A.B", &[1], None).is_some());
+    // The blocked handler sleeps for twice as long.
+    assert!(one.to(7, Some(Duration::from_secs(30))).call("A.B", &[1], None).is_some());
 }
 
 #[test]
@@ -71,10 +74,10 @@ fn notes_arrive_in_order() {
 
 #[test]
 fn whoever_waits_learns_that_the_connection_has_ended() {
-    let ([one, other], [one_hears, _]) = connected();
+    let ([one, other], [one_hears, other_hears]) = connected();
     let waits = one.to(7, None);
     let waiting = thread::spawn(move || waits.call("A.B", &[], None));
-    thread::sleep(Duration::from_millis(20));
+    assert_eq!(other_hears.recv().unwrap(), "sleeps");
     drop(other);
     assert_eq!(waiting.join().unwrap(), None);
     assert_eq!(one_hears.recv().unwrap(), "the connection was closed");

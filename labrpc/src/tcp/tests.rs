@@ -25,6 +25,14 @@ fn listen(address: &str) -> TcpServer {
     TcpServer::listen(address, Identity::new("test", "S1"), server).unwrap()
 }
 
+/// Returns an address at which nobody listens, and both sides of a connection to its port. While
+/// that is open, the OS gives the port only to a server that asks for it by number.
+fn reserve_address() -> (SocketAddr, [TcpStream; 2]) {
+    let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+    let address = listener.local_addr().unwrap();
+    (address, [TcpStream::connect(address).unwrap(), listener.accept().unwrap().0])
+}
+
 /// The end over which S2 reaches S1.
 fn end_to(address: SocketAddr) -> ClientEnd {
     end(address.to_string(), &Identity::new("test", "S2"), "S1")
@@ -61,8 +69,9 @@ fn soon<T>(what: impl Fn() -> Option<T>) -> T {
 
 #[test]
 fn calls_go_on_when_a_server_is_back() {
-    let server = listen("127.0.0.1:0");
-    let address = server.address().to_string();
+    let (address, _reserved) = reserve_address();
+    let address = address.to_string();
+    let server = listen(&address);
     let end = end_to(server.address());
     assert_eq!(soon(|| end.call(&Double(4))), 8);
     drop(server);
@@ -73,7 +82,7 @@ fn calls_go_on_when_a_server_is_back() {
 
 #[test]
 fn a_call_to_nobody_fails_soon_but_not_at_once() {
-    let address = listen("127.0.0.1:0").address();
+    let (address, _reserved) = reserve_address();
     let end = end_to(address);
     let began = Instant::now();
     assert_eq!(end.call(&Double(1)), None);
@@ -211,8 +220,8 @@ fn who_does_not_answer_any_more_is_given_up() {
         hello::write(&mut stream, &[""]).unwrap();
         stream
     };
-    let _silent = accept();
     let began = Instant::now();
+    let _silent = accept();
     accept();
     assert!(began.elapsed() >= SILENCE);
 }

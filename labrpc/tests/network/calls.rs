@@ -3,8 +3,8 @@
 use crate::setup::{Echo, Setup, Who, end, setup};
 use labrpc::{LinkFaults, Network, Server};
 use labrt::channel::bounded;
-use labrt::thread;
 use labrt::time::Duration;
+use labrt::{simulate, thread};
 
 #[test]
 fn a_caller_is_woken_when_its_server_is_deleted_or_replaced_or_its_end_disabled() {
@@ -120,11 +120,13 @@ fn a_caller_is_woken_while_its_request_is_still_on_its_way() {
 
 #[test]
 fn a_request_on_its_way_arrives_though_its_caller_has_given_up() {
-    let setup = setup();
-    abandoned_call(&setup, Duration::from_millis(20));
-    while setup.handled() == 0 {
-        thread::sleep(Duration::from_millis(1));
-    }
+    simulate(0..20, || {
+        let setup = setup();
+        abandoned_call(&setup, Duration::from_millis(20));
+        while setup.handled() == 0 {
+            thread::sleep(Duration::from_millis(1));
+        }
+    });
 }
 
 #[test]

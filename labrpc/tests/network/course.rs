@@ -3,8 +3,8 @@
 
 use crate::setup::{Echo, Length, Letters, Nested, end, setup};
 use labrpc::{ClientEnd, Network, Server};
-use labrt::thread;
 use labrt::time::{Duration, Instant};
+use labrt::{simulate, thread};
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 /// Returns a network with an end for requests of various types.
@@ -119,22 +119,24 @@ fn concurrent_one() {
 /// Calls over a disabled end must not delay calls made after the end is enabled.
 #[test]
 fn regression_1() {
-    let setup = setup();
-    let end = setup.end("end");
-    setup.network.enable("end", false);
-    thread::scope(|scope| {
-        for client in 0..20 {
-            let end = &end;
-            scope.spawn(move || is_echoed(end, 100 + client));
-        }
-        thread::sleep(Duration::from_millis(100));
-        let start = Instant::now();
-        setup.network.enable("end", true);
-        assert!(is_echoed(&end, 99));
-        let elapsed = start.elapsed();
-        assert!(elapsed < Duration::from_millis(30), "the call took {elapsed:?}");
+    simulate(0..20, || {
+        let setup = setup();
+        let end = setup.end("end");
+        setup.network.enable("end", false);
+        thread::scope(|scope| {
+            for client in 0..20 {
+                let end = &end;
+                scope.spawn(move || is_echoed(end, 100 + client));
+            }
+            thread::sleep(Duration::from_millis(100));
+            let start = Instant::now();
+            setup.network.enable("end", true);
+            assert!(is_echoed(&end, 99));
+            let elapsed = start.elapsed();
+            assert!(elapsed < Duration::from_millis(30), "the call took {elapsed:?}");
+        });
+        assert_eq!((setup.handled(), setup.network.count("S0")), (1, 1));
     });
-    assert_eq!((setup.handled(), setup.network.count("S0")), (1, 1));
 }
 
 /// This test has no time limit, like the course's benchmark. `cargo bench` measures the time.
