@@ -10,7 +10,7 @@ use std::env;
 use std::fmt::Write;
 use std::fs::{self, File, OpenOptions};
 use std::io;
-use std::net::TcpListener;
+use std::net::{SocketAddr, TcpListener, TcpStream};
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 
@@ -165,9 +165,19 @@ fn write_config(file: &Path, servers: usize, settings: &str) -> io::Result<()> {
     // Bind all ports at the same time. Otherwise two servers could get the same port.
     let listeners = (0..servers).map(|_| TcpListener::bind("127.0.0.1:0"));
     for (id, listener) in (0..).zip(listeners.collect::<io::Result<Vec<_>>>()?) {
-        let address = listener.local_addr()?;
+        let address = reserve(&listener)?;
         let _ = write!(text, "\n[[server]]\nid = {id}\naddress = \"{address}\"\n");
     }
     fs::create_dir_all(file.parent().unwrap_or(Path::new("")))?;
     fs::write(file, text)
+}
+
+/// Returns the listener's address, and keeps other programs from getting its port before the server
+/// starts. The side that closes a connection first stays in TIME-WAIT, for a minute on Linux.
+/// During that time, the OS gives the port only to a server that asks for it by number.
+fn reserve(listener: &TcpListener) -> io::Result<SocketAddr> {
+    let address = listener.local_addr()?;
+    let _caller = TcpStream::connect(address)?;
+    drop(listener.accept()?);
+    Ok(address)
 }
