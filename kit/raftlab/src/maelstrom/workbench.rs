@@ -28,6 +28,9 @@ use std::sync::Arc;
 /// request is unknown.
 const CLIENT_LIMIT: Duration = Duration::from_secs(1);
 
+/// The time limit for the answer to `init`. It includes the start of the node's process.
+const INIT_LIMIT: Duration = Duration::from_secs(20);
+
 /// The number of operations that a client performs on a register before it moves on to the next.
 const OPERATIONS_A_KEY: usize = 20;
 
@@ -125,7 +128,8 @@ pub fn run(test: &Test) -> io::Result<TestOutcome> {
     let node_ids: Vec<String> = (0..test.nodes).map(name).collect();
     for node in &node_ids {
         let node_ids = if test.each_alone { vec![node.clone()] } else { node_ids.clone() };
-        let answer = bench.ask("c0", node, Content::Init { node_id: node.clone(), node_ids });
+        let init = Content::Init { node_id: node.clone(), node_ids };
+        let answer = bench.ask("c0", node, init, INIT_LIMIT);
         if answer != Some(Content::InitOk) {
             let problem = format!("expected {node} to answer init with init_ok, got {answer:?}");
             return Err(io::Error::other(problem));
@@ -203,7 +207,7 @@ impl Bench {
             },
         };
         let call = self.began.elapsed();
-        let answer = self.ask(name, node, request.clone());
+        let answer = self.ask(name, node, request.clone(), CLIENT_LIMIT);
         let returned = Some(self.began.elapsed());
         let is_cas = matches!(request, Content::Cas { .. });
         let cas = |succeeded| Operation::CompareAndSet { from: Some(from), to, succeeded };
@@ -232,14 +236,14 @@ impl Bench {
         returned.is_some()
     }
 
-    fn ask(&self, client: &str, node: &str, content: Content) -> Option<Content> {
+    fn ask(&self, client: &str, node: &str, content: Content, limit: Duration) -> Option<Content> {
         let (sender, answer) = bounded(1);
         self.clients.lock().insert(client.to_owned(), sender);
         let body = Body { content, msg_id: Some(1), in_reply_to: None };
         let message = Message { src: client.to_owned(), dest: node.to_owned(), body };
         let line = serde_json::to_string(&message).expect("a message can be written");
         self.carry(&line).expect("the line was serialized from a message");
-        let answer = answer.recv_timeout(CLIENT_LIMIT).ok();
+        let answer = answer.recv_timeout(limit).ok();
         self.clients.lock().remove(client);
         answer
     }
