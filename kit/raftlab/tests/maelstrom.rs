@@ -1,15 +1,19 @@
 //! Runs nodes of the workload lin-kv over Maelstrom's protocol, through partitions.
 
 use labrt::time::Duration;
+use labrt::world::{self, Options};
 use linear::Verdict;
 use raftlab::maelstrom::workbench::{Test, TestOutcome, run};
 use std::io::{BufRead, BufReader, Write};
 use std::process::{Command, Stdio};
 
+/// Runs the workbench in a world, whose seed fixes the partitions and the clients' operations.
 fn outcome(seconds: u64, each_alone: bool) -> TestOutcome {
     let program = env!("CARGO_BIN_EXE_raftlab-maelstrom").into();
     let time = Duration::from_secs(seconds);
-    run(&Test { program, nodes: 3, time, rate: 300.0, each_alone }).expect("the nodes start")
+    let test = Test { program, nodes: 3, time, rate: 300.0, each_alone };
+    let options = Options { name: "workbench".into(), seed: 1, time_limit: Duration::MAX };
+    world::run(options, move || run(&test)).expect("no thread fails").expect("the nodes start")
 }
 
 #[test]

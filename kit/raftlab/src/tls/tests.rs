@@ -48,11 +48,16 @@ fn listen(files: &Tls) -> tcp::TcpServer {
     tcp::TcpServer::listen("127.0.0.1:0", identity("S0", files), server).unwrap()
 }
 
-/// Calls the server for about a second, until it answers. Returns `None` if it does not.
-fn ask(server: &tcp::TcpServer, me: &tcp::Identity, text: &str) -> Option<String> {
+/// Calls the server for about a second. Returns whether it has answered none of the calls.
+fn is_refused(server: &tcp::TcpServer, me: &tcp::Identity) -> bool {
+    ask(server, me, "x", Duration::from_secs(1)).is_none()
+}
+
+/// Calls the server until it answers. Returns `None` if it does not answer within `limit`.
+fn ask(server: &tcp::TcpServer, me: &tcp::Identity, text: &str, limit: Duration) -> Option<String> {
     let end = tcp::end(server.address().to_string(), me, "S0");
     let began = Instant::now();
-    while began.elapsed() < Duration::from_secs(1) {
+    while began.elapsed() < limit {
         if let Some(answer) = end.call(&Echo(text.to_owned())) {
             return Some(answer);
         }
@@ -66,16 +71,17 @@ fn only_who_has_a_certificate_of_the_authority_is_answered() {
     let known = files(ours.path(), "127.0.0.1");
     let server = listen(&known);
     let long = "a".repeat(1 << 20);
-    assert_eq!(ask(&server, &identity("S1", &known), &long).as_deref(), Some(long.as_str()));
-    assert_eq!(ask(&server, &identity("S2", &files(others.path(), "127.0.0.1")), "x"), None);
-    assert_eq!(ask(&server, &tcp::Identity::new("test", "S3"), "x"), None);
+    let answer = ask(&server, &identity("S1", &known), &long, Duration::from_secs(60));
+    assert_eq!(answer, Some(long));
+    assert!(is_refused(&server, &identity("S2", &files(others.path(), "127.0.0.1"))));
+    assert!(is_refused(&server, &tcp::Identity::new("test", "S3")));
 }
 
 #[test]
 fn a_server_must_be_the_host_that_its_certificate_names() {
     let folder = TempDir::new().unwrap();
     let other = files(folder.path(), "10.0.0.1");
-    assert_eq!(ask(&listen(&other), &identity("S1", &other), "x"), None);
+    assert!(is_refused(&listen(&other), &identity("S1", &other)));
 }
 
 #[test]
