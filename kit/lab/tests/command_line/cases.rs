@@ -5,7 +5,8 @@
 //! |-------------------------------|--------------------------------------------------------------|
 //! | `$ MODE=sim lab test 2A`      | run this command line, with these settings                   |
 //! | `& MODE=sim lab test 2A`      | start it in the background                                   |
-//! | `awaits PATH`                 | wait until this file or folder exists                        |
+//! | `awaits PATH`                 | wait until this folder exists, or this file has a whole line |
+//! | `prints X`                    | wait until the started command prints another line with X    |
 //! | `signals INT`                 | send this signal to the started command, and wait for it     |
 //! | `ended PATH`                  | wait until the process with the id in this file has ended    |
 //! | `exits 1`                     | check the exit code                                          |
@@ -28,11 +29,10 @@ use crate::bench::{Bench, Ran, await_file, await_gone, await_that, names_in, sig
 use course::VERSION;
 use serde_json::Value;
 use std::fs;
+use std::io::{BufRead, BufReader, Read};
 use std::os::unix::fs::symlink;
 use std::path::PathBuf;
-use std::process::{Child, Command};
-use std::thread::sleep;
-use std::time::Duration;
+use std::process::{Child, ChildStdout, Command};
 
 #[test]
 fn on_real_threads() {
@@ -100,14 +100,12 @@ fn check(cases: &str) {
             ran = run(&bench, line);
             true
         } else if let Some(line) = step.strip_prefix("& ") {
-            started = Some(command(&bench, line).spawn().expect("the runner starts"));
+            started = Some(Started::new(command(&bench, line)));
             true
+        } else if let Some(words) = step.strip_prefix("prints ") {
+            started.as_mut().expect("a command was started").prints(&text(words))
         } else if let Some(name) = step.strip_prefix("signals ") {
-            // Give the tests that do not hang time to finish.
-            sleep(Duration::from_millis(300));
-            let child: Child = started.take().expect("a command was started");
-            signal(&child, &format!("-{name}"));
-            ran = Ran::from(child.wait_with_output().expect("the runner ends"));
+            ran = started.take().expect("a command was started").end_by(name);
             true
         } else if let Some((line, complaint)) = step.split_once("=> ") {
             ran = run(&bench, line);
@@ -120,6 +118,41 @@ fn check(cases: &str) {
         }
     }
     assert!(wrong.is_empty(), "\n{wrong}");
+}
+
+/// A command that runs in the background.
+struct Started {
+    child: Child,
+    stdout: BufReader<ChildStdout>,
+    /// The part of the standard output that was read so far.
+    printed: String,
+}
+
+impl Started {
+    fn new(mut command: Command) -> Started {
+        let mut child = command.spawn().expect("the runner starts");
+        let stdout = BufReader::new(child.stdout.take().expect("standard output is piped"));
+        Started { child, stdout, printed: String::new() }
+    }
+
+    /// Reads up to the next line that contains `words`. Returns false if the output ends first.
+    fn prints(&mut self, words: &str) -> bool {
+        loop {
+            let start = self.printed.len();
+            let read = self.stdout.read_line(&mut self.printed).expect("the runner prints text");
+            if read == 0 || self.printed[start..].contains(words) {
+                return read > 0;
+            }
+        }
+    }
+
+    /// Sends the signal with this name, and waits for the end of the command.
+    fn end_by(mut self, name: &str) -> Ran {
+        signal(&self.child, &format!("-{name}"));
+        self.stdout.read_to_string(&mut self.printed).expect("the runner prints text");
+        let ended = Ran::from(self.child.wait_with_output().expect("the runner ends"));
+        Ran { stdout: self.printed, ..ended }
+    }
 }
 
 fn run(bench: &Bench, line: &str) -> Ran {
@@ -166,7 +199,7 @@ fn holds_of(step: &str, ran: &Ran, bench: &Bench) -> bool {
             (limits[0]..=limits[1]).contains(&file().lines().count())
         }
         "json" => has(&bench.json(first), &serde_json::from_str(rest).expect("a step has JSON")),
-        "awaits" => await_that(|| bench.file(first).exists()),
+        "awaits" => await_that(|| bench.file(first).is_dir() || file().ends_with('\n')),
         "ended" => {
             await_gone(&await_file(&bench.file(first)));
             true
