@@ -41,13 +41,17 @@ const VALUES: std::ops::Range<i64> = 0..5;
 /// The duration of each partition, and of the time between two partitions.
 const PARTITION: Duration = Duration::from_secs(2);
 
+/// The longest time that the clients continue after the last partition.
+const OVERTIME: Duration = Duration::from_secs(60);
+
 /// The options of a test.
 #[derive(Debug, Clone)]
 pub struct Test {
     /// The program that each node runs.
     pub program: PathBuf,
     pub nodes: usize,
-    /// How long the clients use the nodes.
+    /// How long the clients use the nodes. If less than a tenth of the planned requests is answered
+    /// by then, the clients continue without partitions, for up to a minute.
     pub time: Duration,
     /// The total number of requests per second.
     pub rate: f64,
@@ -170,8 +174,22 @@ impl Bench {
             thread::sleep(PARTITION);
             *self.sides.lock() = None;
         }
+        self.await_answers((test.rate * test.time.as_secs_f64() / 10.0) as usize);
         self.is_over.store(true, Ordering::Relaxed);
         clients.into_iter().for_each(|client| client.join().expect("a client does not panic"));
+    }
+
+    /// Waits until `wanted` operations are answered, so that a busy machine does not leave too
+    /// little to check. Does not wait for nodes that have answered nothing.
+    fn await_answers(&self, wanted: usize) {
+        let answered = || {
+            let history = self.history.lock();
+            history.operations.iter().filter(|timed| timed.returned.is_some()).count()
+        };
+        let began = Instant::now();
+        while (1..wanted).contains(&answered()) && began.elapsed() < OVERTIME {
+            thread::sleep(Duration::from_millis(100));
+        }
     }
 
     /// Runs a client. All clients work on one register at a time, and then move on to the next.
