@@ -15,5 +15,6 @@ mod lengths;
 mod links;
 mod nevers;
 mod orphans;
+mod seeds;
 mod translations;
 mod workspace;

@@ -99,7 +99,9 @@ fn a_process_that_neither_ends_nor_reports_is_killed() {
     use std::time::Instant;
     // This fake waits for the end of its input, but its input stays open.
     let directory = course::root().join("kit/lab/tests/fake");
-    let executable = Executable { file: directory.join("hanging-binary"), directory };
+    let tree = crate::sample::Directory::new("hanging");
+    let executable =
+        Executable { file: directory.join("hanging-binary"), directory: tree.join("") };
     let request = TestRequest::default();
     let process = TestProcess { executable: &executable, test: "none", request };
     let [time, grace] = [100, 200].map(Duration::from_millis);
@@ -108,7 +110,9 @@ fn a_process_that_neither_ends_nor_reports_is_killed() {
     let (ended, output) = std::thread::scope(|scope| {
         let running = scope.spawn(|| process.run(&process_groups, limits));
         while !running.is_finished() {
-            process_groups.kill_overdue(Instant::now());
+            if tree.join("has-printed").exists() {
+                process_groups.kill_overdue(Instant::now());
+            }
             std::thread::sleep(Duration::from_millis(10));
         }
         running.join().expect("no panic").expect("the fake starts").expect("nothing was stopped")

@@ -3,6 +3,7 @@
 use super::*;
 use crate::sample::{course, nothing, through};
 use proptest::prelude::*;
+use proptest::test_runner::RngSeed;
 
 fn filter(text: &str, through: &Through) -> Result<String, String> {
     MarkedSource::read(text, through).map(|source| source.handed_out(through, &BTreeSet::new()))
@@ -176,6 +177,8 @@ fn any_lines() -> impl Strategy<Value = String> {
 }
 
 proptest! {
+    #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(1), ..Default::default() })]
+
     #[test]
     fn any_text_is_filtered_or_refused(text in any_lines()) {
         for through in Through::all(&course()) {

@@ -6,6 +6,7 @@ use crate::sample;
 use crate::select::SelectedTest;
 use course::Mode;
 use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::{Barrier, Mutex, mpsc};
 use std::thread::sleep;
 use std::time::Duration;
 
@@ -75,8 +76,11 @@ fn the_most_demanding_part_sets_how_many_run_at_a_time() {
 #[test]
 fn as_many_run_at_a_time_as_there_are_workers() {
     let (running, most) = (AtomicUsize::new(0), AtomicUsize::new(0));
+    let three = Barrier::new(3);
     let work = |job: Job| {
         most.fetch_max(running.fetch_add(1, Ordering::SeqCst) + 1, Ordering::SeqCst);
+        three.wait();
+        // A fourth worker would have time to begin.
         sleep(Duration::from_millis(20));
         running.fetch_sub(1, Ordering::SeqCst);
         Some(job.test)
@@ -109,13 +113,16 @@ fn no_result_ends_the_worker() {
 
 #[test]
 fn the_listener_hears_time_go_by() {
-    let mut ticks = 0;
-    let work = |_| {
-        sleep(Duration::from_millis(500));
-        Some(())
-    };
-    work_off(jobs(1), 1, work, |event| ticks += usize::from(matches!(event, JobEvent::Tick)));
-    assert!(ticks >= 1);
+    let (ticks, heard) = mpsc::channel();
+    let heard = Mutex::new(heard);
+    let work = |_| Some(heard.lock().expect("no panic").recv_timeout(Duration::from_secs(60)));
+    let mut results = Vec::new();
+    work_off(jobs(1), 1, work, |event| match event {
+        JobEvent::Tick => ticks.send(()).expect("the receiver is alive"),
+        JobEvent::Done(_, result) => results.push(result),
+        JobEvent::Started(_) => {}
+    });
+    assert_eq!(results, [Ok(())]);
 }
 
 fn job(test: usize, first: u32, count: u32) -> Job {
