@@ -25,9 +25,8 @@ const CHECK: Option<Command> = Some(Command::Check);
 const CHECK_ALL: Option<Command> = Some(Command::CheckAll);
 
 /// All steps. Within a command, those that are quick and fail most often come first.
-const STEPS: [Step; 23] = [
+const STEPS: [Step; 22] = [
     ("unit-tests", CHECK, test_programs::all),
-    ("doc-tests", CHECK, test_programs::of_documentation),
     ("simulated", CHECK, reference::each_test_once),
     ("short-real-threads", CHECK, reference::short_on_real_threads),
     ("format", CHECK_ALL, sources::format),

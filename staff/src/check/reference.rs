@@ -32,10 +32,10 @@ const SEEDS: [&str; 6] = [
     "--seeds=1 --check=determinism 4",
 ];
 
-/// Leaves the tests beyond Labs 3 and 4 to [`many_seeds`]. Without optimization, they would take
-/// as long as all others.
+/// Leaves the tests beyond the course to [`many_seeds`]. Without optimization, they would take as
+/// long as all others.
 pub fn each_test_once(check: &Check) -> Result<(), Problem> {
-    let parts = check.course.parts.iter().filter(|part| !part.is_beyond() || part.lab() == "2");
+    let parts = check.course.parts.iter().filter(|part| !part.is_beyond());
     let parts: Vec<&str> = parts.map(|part| part.name.as_str()).collect();
     simulate(check, &format!("--optimized=0 --seeds=1 {}", parts.join(" ")))
 }
@@ -45,7 +45,7 @@ pub fn many_seeds(check: &Check) -> Result<(), Problem> {
 }
 
 pub fn short_on_real_threads(check: &Check) -> Result<(), Problem> {
-    in_real_time(check, &format!("--optimized=0 --jobs=4 {SHORT}"))
+    in_real_time(check, &format!("--optimized=0 --jobs=6 {SHORT}"))
 }
 
 pub fn on_real_threads(check: &Check) -> Result<(), Problem> {

@@ -9,7 +9,9 @@ use crate::problem::Problem;
 use course::Make;
 use serde::Deserialize;
 use staff::tools::{self, answer};
+use std::cmp::Reverse;
 use std::io::{self, Read};
+use std::iter;
 use std::path::PathBuf;
 use std::process::{Command, Stdio};
 use std::sync::{Mutex, PoisonError};
@@ -28,6 +30,7 @@ struct Program {
 #[derive(Deserialize)]
 struct Target {
     name: String,
+    kind: Vec<String>,
 }
 
 #[derive(Deserialize)]
@@ -39,18 +42,14 @@ pub fn all(check: &Check) -> Result<(), Problem> {
     // The tests of handouts and of the zoo use these tools.
     needs("rustfmt", "fmt")?;
     needs_git()?;
-    run_all(check, &["--tests"])
+    let examples = ("doc tests".to_owned(), cargo_test(check, &["--quiet", "--doc"]));
+    run_all(check, iter::once(examples).chain(build(check, &["--tests"])?).collect())
 }
 
 /// Leaves out most programs in `tests` folders, because they take longer.
 pub fn quick(check: &Check) -> Result<(), Problem> {
-    run_all(check, &["--lib", "--bin=lab", "--bin=staff", "--test=tidy"])?;
+    run_all(check, build(check, &["--lib", "--bin=lab", "--bin=staff", "--test=tidy"])?)?;
     reference::each_test_once(check)
-}
-
-pub fn of_documentation(check: &Check) -> Result<(), Problem> {
-    check.count(passed("documentation", cargo_test(check, &["--quiet", "--doc"]))?);
-    Ok(())
 }
 
 pub fn in_browser(check: &Check) -> Result<(), Problem> {
@@ -58,7 +57,7 @@ pub fn in_browser(check: &Check) -> Result<(), Problem> {
         check.skip("the picture in a browser", "install Chromium or Chrome");
     }
     // One of these tests needs no browser.
-    run_all(check, &["--test=picture"])
+    run_all(check, build(check, &["--test=picture"])?)
 }
 
 pub fn in_editor(check: &Check) -> Result<(), Problem> {
@@ -66,7 +65,7 @@ pub fn in_editor(check: &Check) -> Result<(), Problem> {
         check.skip("the editor", "run `rustup component add rust-analyzer rust-src`");
         return Ok(());
     }
-    run_all(check, &["--test=editor"])
+    run_all(check, build(check, &["--test=editor"])?)
 }
 
 fn cargo_test(check: &Check, what: &[&str]) -> Command {
@@ -75,17 +74,14 @@ fn cargo_test(check: &Check, what: &[&str]) -> Command {
     cargo
 }
 
-/// Builds test programs, and runs them. After a failure, no further program starts.
-fn run_all(check: &Check, what: &[&str]) -> Result<(), Problem> {
-    let mut programs = build(cargo_test(check, what))?;
-    programs.retain(|it| !check.course.parts.iter().any(|part| part.binary == it.target.name));
-    programs.sort_by_key(Program::name);
+/// Runs test programs. After a failure, no further program starts.
+fn run_all(check: &Check, programs: Vec<(String, Command)>) -> Result<(), Problem> {
     let left = Mutex::new(programs.into_iter());
     let left = || left.lock().unwrap_or_else(PoisonError::into_inner);
     let work = || {
         let mut sum = 0;
-        while let Some(program) = { left().next() } {
-            let count = passed(&program.name(), program.command());
+        while let Some((name, command)) = { left().next() } {
+            let count = passed(&name, command);
             sum += count.inspect_err(|_| left().by_ref().for_each(drop))?;
         }
         Ok(sum)
@@ -98,13 +94,20 @@ fn run_all(check: &Check, what: &[&str]) -> Result<(), Problem> {
     sums.into_iter().try_for_each(|sum| sum.map(|sum| check.count(sum)))
 }
 
-fn build(mut cargo: Command) -> Result<Vec<Program>, Problem> {
+/// Builds test programs. Returns the name and the command of each one that is not graded.
+fn build(check: &Check, what: &[&str]) -> Result<Vec<(String, Command)>, Problem> {
+    let mut cargo = cargo_test(check, what);
     cargo.args(["--no-run", "--message-format=json-render-diagnostics"]).stderr(Stdio::inherit());
     let Some(messages) = answer(&mut cargo) else {
         return Err(Problem::Found(String::from("the tests do not compile (see above)")));
     };
     let programs = messages.lines().filter_map(|line| serde_json::from_str::<Program>(line).ok());
-    Ok(programs.filter(|program| program.profile.test).collect())
+    let is_graded =
+        |it: &Program| check.course.parts.iter().any(|part| part.binary == it.target.name);
+    let mut programs: Vec<_> = programs.filter(|it| it.profile.test && !is_graded(it)).collect();
+    // Integration tests take longer. If they came last, the other cores would wait for them.
+    programs.sort_by_key(|it| Reverse((it.target.kind == ["test"], it.name())));
+    Ok(programs.iter().map(|program| (program.name(), program.command())).collect())
 }
 
 impl Program {

@@ -6,7 +6,7 @@ use std::ffi::OsString;
 /// The targets that run some steps of the checks.
 const STEPS: [(&str, &str); 9] = [
     ("quick", "format clippy quick-tests"),
-    ("unit-tests", "unit-tests doc-tests"),
+    ("unit-tests", "unit-tests"),
     ("packages", "packages example"),
     ("example", "example"),
     ("check-sources", "clippy rustdoc other-targets"),
@@ -67,7 +67,7 @@ mod tests {
             ("zoo-correct", "SEEDS=3", "zoo|correct|--seeds=3"),
             ("bench", "COURSE=a", "bench|--course=a"),
             ("check-all", "FULL=1 STEPS=book+bugs", "check-all|--full|book|bugs"),
-            ("unit-tests", "UNOPTIMIZED=", "check|--optimized|unit-tests|doc-tests"),
+            ("unit-tests", "UNOPTIMIZED=", "check|--optimized|unit-tests"),
             ("example", "JOBS=1 RUNS=2", "check|--jobs=1|--runs=2|example"),
         ] {
             let settings = settings.split(' ').filter_map(|setting| setting.split_once('='));
