@@ -5,9 +5,10 @@ CARGO ?= cargo
 
 # Starts a program of this tree. Until the program is built, a script checks what the machine lacks,
 # and cargo shows its progress.
-IS_BUILT = $(wildcard $(or $(CARGO_TARGET_DIR),$(CARGO_BUILD_TARGET_DIR),target)/debug/$1)
-NEEDS = CARGO='$(CARGO)' sh kit/lab/needs.sh &&
-RUN = $(if $(IS_BUILT),,$(NEEDS)) exec $(CARGO) run $(if $(IS_BUILT),--quiet) --package $1 --
+PROGRAM = $(or $(CARGO_TARGET_DIR),$(CARGO_BUILD_TARGET_DIR),target)/debug/$1
+IS_BUILT = $(and $(wildcard $(PROGRAM)),$(shell $(CARGO) --version 2>/dev/null))
+START = exec env $(CARGO) run --package $1
+RUN = $(if $(IS_BUILT),$(START) --quiet,CARGO='$(CARGO)' sh kit/lab/needs.sh && $(START)) --
 
 # Passes on the target, and the names of the settings on make's command line.
 GIVEN = $(foreach name,$(.VARIABLES),$(if $(findstring command,$(origin $(name))),'$(name)'))
@@ -17,7 +18,7 @@ COMMANDS = next hint list linear events log picture merge replay shrink cluster 
 # These commands take a part or a lab, as in `make test-2A`.
 OF_PARTS = test sim stress watch tasks
 
-.PHONY: help clean force $(COMMANDS) $(OF_PARTS)
+.PHONY: help clean force tests docs $(COMMANDS) $(OF_PARTS)
 
 help:
 	@cat kit/lab/help.txt
@@ -35,8 +36,11 @@ tasks-%: force ; @$(call FORWARD,lab)
 clean:
 	$(CARGO) clean
 
-.DEFAULT:
+.DEFAULT tests docs:
 	@echo 'error: unknown target $@; `make help` lists the targets' >&2; exit 64
+
+# `make -B` would report these files as unknown targets.
+Makefile staff/staff.mk: ;
 
 # Shells complete only the targets that are named, so these lines name those of tests/course.toml.
 NAMED = 2 2A 2B 2C 2D 3 3R 3A 3B 4 4A 4B 5 5A

@@ -34,7 +34,7 @@ has_linker || names_linker ||
 	fail "no C linker (cc): sudo apt install build-essential, or on macOS xcode-select --install"
 
 # The first build needs about 400 MB.
-folder=${CARGO_TARGET_DIR:-target}
+folder=${CARGO_TARGET_DIR:-${CARGO_BUILD_TARGET_DIR:-target}}
 while [ ! -d "$folder" ]; do folder=$(dirname "$folder"); done
 set -- $(df -Pk "$folder" 2>/dev/null | sed 1d)
 [ "${4:-400000}" -ge 400000 ] 2>/dev/null || [ $? = 2 ] ||

@@ -64,6 +64,9 @@ pub fn check(course: &Course, arguments: &Arguments) -> Result<String, Problem> 
     let mut steps = steps_named(&arguments.names)?;
     if steps.is_empty() {
         steps.extend(STEPS.iter().filter(|(_, of, _)| *of == Some(arguments.command)));
+        if arguments.full && arguments.command == Command::Check {
+            steps.extend(steps_named(&[String::from("handouts")])?);
+        }
     }
     let check = Check { course, arguments, passed: Cell::new(0), skipped: RefCell::default() };
     let began = Instant::now();
@@ -71,14 +74,14 @@ pub fn check(course: &Course, arguments: &Arguments) -> Result<String, Problem> 
         println!("\n[{}/{}] {name}, after {} s", done + 1, steps.len(), began.elapsed().as_secs());
         step(&check).map_err(|problem| {
             let command = if *of == CHECK_ALL { "check-all" } else { "check" };
-            let totals = check.totals(done, began);
-            unless_disk_is_full(problem).at(name).and(&format!(
-                "; `make {command} STEPS={name}` repeats this step; before it, {totals}"
-            ))
+            let totals = check.totals((done, steps.len()), began);
+            unless_disk_is_full(problem)
+                .at(name)
+                .and(&format!("; `make {command} STEPS={name}` repeats this step; {totals}"))
         })?;
     }
     println!();
-    Ok(check.totals(steps.len(), began))
+    Ok(check.totals((steps.len(), steps.len()), began))
 }
 
 /// Returns the steps with these names. The error lists all steps.
@@ -99,12 +102,12 @@ fn unless_disk_is_full(problem: Problem) -> Problem {
 }
 
 impl Check<'_> {
-    fn totals(&self, steps: usize, began: Instant) -> String {
+    fn totals(&self, (steps, of): (usize, usize), began: Instant) -> String {
         let (tests, seconds) = (self.passed.get(), began.elapsed().as_secs());
         let skipped = self.skipped.borrow().join(", ");
         let skipped =
             if skipped.is_empty() { skipped } else { format!("; not checked: {skipped}") };
-        format!("{steps} step(s) and {tests} tests passed in {seconds} s{skipped}")
+        format!("{tests} tests passed, {steps} of {of} steps done, in {seconds} s{skipped}")
     }
 
     fn count(&self, passed: usize) {

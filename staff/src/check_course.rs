@@ -127,6 +127,9 @@ impl Check<'_> {
         if !has_passed || !said.contains("\nnext  ") {
             return Err(Problem::Found(format!("cargo run does not show the next step:\n{said}")));
         }
+        if said.contains("warning") {
+            return Err(Problem::Found(format!("cargo run prints a warning:\n{said}")));
+        }
         let name = &self.course.parts[0].tests[0].name;
         let (has_passed, said) = self.work_tree.cargo(&["test", name])?;
         let must_pass = !self.subject.through.filled().is_empty();

@@ -112,9 +112,9 @@ pub struct Arguments {
 
 /// Returns the words after `staff`. If the Makefile started this program, returns the words that
 /// its target and its settings stand for.
-pub fn words() -> Result<Vec<OsString>, String> {
+pub fn words() -> Vec<OsString> {
     let words: Vec<OsString> = std::env::args_os().skip(1).collect();
-    Ok(Make::forwarded(&words)?.map_or(words, make::line))
+    Make::forwarded(&words).map_or(words, make::line)
 }
 
 /// Reads a command line. The error says what is wrong with it.

@@ -37,7 +37,7 @@ fn main() -> ExitCode {
 
 /// Returns what the command did. If a check found no problem, this begins with PASS.
 fn run_command_line() -> Result<String, Problem> {
-    let arguments = cli::words().and_then(cli::parse).map_err(Problem::Usage)?;
+    let arguments = cli::parse(cli::words()).map_err(Problem::Usage)?;
     let course = Course::try_load()?;
     let passed = match arguments.command {
         Command::Help => return Ok(cli::HELP.to_owned()),

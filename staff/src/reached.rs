@@ -5,7 +5,7 @@ use crate::check::programs::lab;
 use crate::problem::Problem;
 use crate::results::Results;
 use crate::work_tree::target_directory;
-use course::{Course, Situation};
+use course::{Course, Make, Situation};
 use staff::tree::{about, root};
 use std::fmt::Write;
 use std::fs;
@@ -71,6 +71,7 @@ fn simulate(parts: &[&str], seeds: u32) -> Result<Results, Problem> {
     // The results of an earlier run must not count.
     let _ = fs::remove_file(&json);
     let mut command = lab(&["test"]);
+    Make::clear(&mut command);
     command.arg(format!("--seeds={seeds}")).arg(format!("--json={}", json.display())).args(parts);
     command.status().map_err(|error| format!("cargo cannot be started: {error}"))?;
     let results = Results::read(&fs::read(&json).map_err(about(&json))?)?;

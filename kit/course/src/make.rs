@@ -19,7 +19,7 @@ const FORWARDED: &str = "AS BUG CHECK CHOICES COURSE DIR DIRS FILE FILES FIRST F
 const OF_MAKE: [&str; 4] = ["MAKEFLAGS", "MAKELEVEL", "MAKEOVERRIDES", "MFLAGS"];
 
 /// The starts of the names of variables that other programs read.
-const OF_OTHERS: &str = "CARGO CC CLICOLOR COLUMNS LAB_ NO_COLOR PATH PROPTEST_ RUST TMPDIR";
+const OF_OTHERS: &str = "CARGO CC CLICOLOR COLUMNS GUIDE LAB_ NO_COLOR PATH PROPTEST_ RUST TMPDIR";
 
 /// A target with its settings, and the command line that has been made of them so far.
 #[derive(Debug)]
@@ -33,13 +33,11 @@ pub struct Make {
 
 impl Make {
     /// Returns the call of make if a program's arguments are one. Reports unknown settings.
-    pub fn forwarded(arguments: &[OsString]) -> Result<Option<Make>, String> {
-        let Some((_, words)) = arguments.split_first().filter(|(first, _)| *first == "make") else {
-            return Ok(None);
-        };
+    pub fn forwarded(arguments: &[OsString]) -> Option<Make> {
+        let (_, words) = arguments.split_first().filter(|(first, _)| *first == "make")?;
         let make = Make::new(words, env::vars_os().collect());
-        make.check_names()?.iter().for_each(|notice| eprintln!("{notice}"));
-        Ok(Some(make))
+        make.given.iter().filter_map(|name| notice(name)).for_each(|notice| eprintln!("{notice}"));
+        Some(make)
     }
 
     /// Takes the words after `make`, and the variables of the environment.
@@ -61,29 +59,6 @@ impl Make {
     /// The names of all settings.
     pub fn settings() -> impl Iterator<Item = &'static str> {
         FORWARDED.split(' ').chain(TestRequest::names())
-    }
-
-    /// Refuses a setting that is a misspelling of a known one. Returns a notice for each other
-    /// unknown setting: make puts it into the environment, where a student's code may read it.
-    fn check_names(&self) -> Result<Vec<String>, String> {
-        let is_known = |name: &&String| {
-            Make::settings().any(|known| known == *name)
-                || OF_OTHERS.split(' ').any(|start| name.starts_with(start))
-        };
-        let judge = |name: &String| {
-            let upper = name.to_uppercase();
-            let distance = |known: &&str| strsim::osa_distance(&upper, known);
-            // A short name is one letter away from many others.
-            let is_close = |known: &&str| distance(known) <= usize::from(known.len() > 3);
-            match Make::settings().filter(is_close).min_by_key(distance) {
-                Some(known) => Err(format!("unknown setting {name}; did you mean {known}?")),
-                None => Ok(format!(
-                    "NOTICE: unknown setting {name}, which the kit ignores; `make help` lists the \
-                     settings"
-                )),
-            }
-        };
-        self.given.iter().filter(|name| !is_known(name)).map(judge).collect()
     }
 
     /// Whether make's command line has this setting, even without a value.
@@ -158,6 +133,23 @@ impl Make {
     pub fn line(&mut self) -> Vec<OsString> {
         std::mem::take(&mut self.line)
     }
+}
+
+/// Returns the notice about a setting, if it is unknown. That is not an error, because the setting
+/// may be meant for a student's own code or makefile.
+fn notice(name: &str) -> Option<String> {
+    let is_of_others = OF_OTHERS.split(' ').any(|start| name.starts_with(start));
+    if is_of_others || Make::settings().any(|known| known == name) {
+        return None;
+    }
+    let distance = |known: &&str| strsim::osa_distance(&name.to_uppercase(), known);
+    // A short name is one letter away from many others.
+    let is_close = |known: &&str| distance(known) <= usize::from(known.len() > 3);
+    let advice = match Make::settings().filter(is_close).min_by_key(distance) {
+        Some(known) => format!("did you mean {known}?"),
+        None => String::from("`make help` lists the settings"),
+    };
+    Some(format!("NOTICE: unknown setting {name} is ignored; {advice}"))
 }
 
 /// Returns the words that the shell makes of a text, or `None` if the shell cannot read it.

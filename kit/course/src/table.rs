@@ -1,7 +1,9 @@
 //! The table of the course: its parts and tests, read from `course.toml`.
 
-use crate::root::{self, TABLE};
+use crate::root;
 use serde::Deserialize;
+
+const TABLE: &str = "tests/course.toml";
 
 /// The line in the table with which a part begins.
 const PART: &str = "\n[[part]]\n";

@@ -55,7 +55,7 @@ pub type Wrong = lexopt::Error;
 /// target and its settings stand for.
 pub fn words() -> Result<Vec<OsString>, String> {
     let words: Vec<OsString> = std::env::args_os().skip(1).collect();
-    Make::forwarded(&words)?.map_or(Ok(words), make::line)
+    Make::forwarded(&words).map_or(Ok(words), make::line)
 }
 
 /// Reads the words after `lab`, and the settings in the environment.

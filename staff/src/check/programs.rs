@@ -1,15 +1,15 @@
 //! Starts Cargo, the runner and other programs in this tree. Their output goes to the screen.
 
 use crate::problem::Problem;
-use course::{Make, root};
+use course::root;
 use staff::tools::answer;
 use std::io;
 use std::process::Command;
 
-/// Returns a command for Cargo, without the settings that make was given.
+/// Returns a command for Cargo. Settings such as `LOG` and `PCT` stay in its environment.
 pub fn cargo(arguments: &[&str]) -> Command {
     let mut cargo = course::cargo();
-    Make::clear(cargo.args(arguments).current_dir(root()));
+    cargo.args(arguments).current_dir(root());
     cargo
 }
 

@@ -40,16 +40,21 @@ pub fn each_test_once(check: &Check) -> Result<(), Problem> {
     simulate(check, &format!("--optimized=0 --seeds=1 {}", parts.join(" ")))
 }
 
+pub fn few_seeds(check: &Check) -> Result<(), Problem> {
+    let seeds = ["--seeds=5 2 5 beyond-2", "--seeds=2 3", "--seeds=1 4"];
+    seeds.iter().try_for_each(|seeds| simulate(check, seeds))
+}
+
 pub fn many_seeds(check: &Check) -> Result<(), Problem> {
     SEEDS.iter().try_for_each(|seeds| simulate(check, &format!("--optimized=1 {seeds}")))
 }
 
 pub fn short_on_real_threads(check: &Check) -> Result<(), Problem> {
-    in_real_time(check, &format!("--optimized=0 --jobs=6 {SHORT}"))
+    in_real_time(check, &format!("--mode=os --optimized=0 --jobs=6 {SHORT}"))
 }
 
 pub fn on_real_threads(check: &Check) -> Result<(), Problem> {
-    ["2 5", "3", "4"].iter().try_for_each(|labs| in_real_time(check, labs))
+    ["2 5", "3", "4"].iter().try_for_each(|labs| in_real_time(check, &format!("--mode=os {labs}")))
 }
 
 pub fn between_processes(check: &Check) -> Result<(), Problem> {
@@ -57,7 +62,7 @@ pub fn between_processes(check: &Check) -> Result<(), Problem> {
 }
 
 pub fn chaos(_: &Check) -> Result<(), Problem> {
-    run(&mut lab(&["make", "chaos"]))
+    run(&mut lab(&["cluster", "--data=target/chaos", "--fresh", "--chaos=1m"]))
 }
 
 fn simulate(check: &Check, arguments: &str) -> Result<(), Problem> {

@@ -49,7 +49,7 @@ pub fn all(check: &Check) -> Result<(), Problem> {
 /// Leaves out most programs in `tests` folders, because they take longer.
 pub fn quick(check: &Check) -> Result<(), Problem> {
     run_all(check, build(check, &["--lib", "--bin=lab", "--bin=staff", "--test=tidy"])?)?;
-    reference::each_test_once(check)
+    reference::few_seeds(check)
 }
 
 pub fn in_browser(check: &Check) -> Result<(), Problem> {

@@ -7,10 +7,11 @@ use std::path::Path;
 
 /// Returns the manifest of the workspace. `is_left_out` says whether a folder is left out.
 pub fn of_workspace(text: &str, is_left_out: impl Fn(&Path) -> bool) -> String {
-    // `"staff",` or `story = { path = "kit/story" }`
+    // `"staff",`, `story = { path = "kit/story" }` or the row `staff = { .. }` of a profile
     let folder = |line: &'_ str| {
         let member = line.trim().strip_prefix('"').and_then(|rest| rest.strip_suffix("\","));
-        member.or_else(|| line.split_once("path = \"")?.1.split('"').next()).map(str::to_owned)
+        let path = || line.split_once("path = \"")?.1.split('"').next();
+        member.or_else(path).or_else(|| Some(line.split_once(" = {")?.0)).map(str::to_owned)
     };
     let text = lines_where(text, |line| !folder(line).is_some_and(|it| is_left_out(it.as_ref())));
     let names = STUDENT_CRATES.into_iter().chain(["tests/*", "kit/lab"]);

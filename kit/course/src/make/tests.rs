@@ -7,16 +7,20 @@ fn make(name: &str, value: &str) -> Make {
 }
 
 #[test]
-fn a_misspelled_setting_is_refused_and_another_unknown_one_gets_a_notice() {
-    let checked = |name| make(name, "1").check_names();
-    for (name, meant) in [("SEDS", "SEEDS"), ("seed", "SEED"), ("JBOS", "JOBS"), ("n", "N")] {
-        assert_eq!(checked(name), Err(format!("unknown setting {name}; did you mean {meant}?")));
-    }
-    for name in ["DEBUG", "V", "FOO"] {
-        assert_eq!(checked(name).map(|notices| notices.len()), Ok(1), "{name}");
+fn an_unknown_setting_gets_a_notice() {
+    for (name, advice) in [
+        ("SEDS", "did you mean SEEDS?"),
+        ("seed", "did you mean SEED?"),
+        ("JBOS", "did you mean JOBS?"),
+        ("n", "did you mean N?"),
+        ("DEBUG", "`make help` lists the settings"),
+        ("V", "`make help` lists the settings"),
+    ] {
+        let expected = format!("NOTICE: unknown setting {name} is ignored; {advice}");
+        assert_eq!(notice(name), Some(expected));
     }
     for name in Make::settings().chain(["RUST_BACKTRACE", "CARGO_TARGET_DIR", "LAB_WATCHDOG"]) {
-        assert_eq!(checked(name), Ok(Vec::new()), "{name}");
+        assert_eq!(notice(name), None);
     }
 }
 

@@ -113,9 +113,14 @@ fn a_target_is_forwarded_with_its_settings() {
 #[test]
 fn help_and_an_unknown_target_need_no_build() {
     let cargo = programs("no-build", &[], "echo cargo ran >&2");
-    let help = make(&["help"], &cargo);
+    let help = make(&["-B", "help"], &cargo);
     assert!(String::from_utf8_lossy(&help.stdout).contains("\n  make next "));
     assert_eq!(errors(&help), "");
-    let said = errors(&make(&["tset-2A"], &cargo));
-    assert!(said.starts_with("error: unknown target tset-2A; `make help` lists the"), "{said}");
+    for target in ["tset-2A", "tests"] {
+        let said = errors(&make(&[target], &cargo));
+        assert!(
+            said.starts_with(&format!("error: unknown target {target}; `make help`")),
+            "{said}"
+        );
+    }
 }

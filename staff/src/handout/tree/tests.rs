@@ -162,7 +162,8 @@ fn lines_that_name_what_is_left_out_go_and_no_others() {
     for (path, text, expected) in [
         (
             "Cargo.toml",
-            "all = [\n    \"raft\",\n    \"staff\",\n]\nstory = { path = \"kit/story\" }\n",
+            "all = [\n    \"raft\",\n    \"staff\",\n]\nstory = { path = \"kit/story\" }\n\
+             staff = { debug = false }\n",
             "all = [\n    \"raft\",\n]\n",
         ),
         (

@@ -114,8 +114,12 @@ fn parse_place(at: &str) -> Option<(PathBuf, &str)> {
         (Some(below), Ok(here)) => here.join(below),
         _ => PathBuf::from(file),
     };
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).ancestors().nth(2)?;
-    Some((file.strip_prefix(root).map(Path::to_path_buf).unwrap_or(file), line))
+    // In a tree that was copied with its build, some crates were compiled in the original.
+    let built_in = Path::new(env!("CARGO_MANIFEST_DIR")).ancestors().nth(2)?;
+    let here = env::current_dir().unwrap_or_default();
+    let root = here.ancestors().find(|folder| folder.join("kit/labrt").is_dir());
+    let within = root.into_iter().chain([built_in]).find_map(|root| file.strip_prefix(root).ok());
+    Some((within.unwrap_or(&file).to_path_buf(), line))
 }
 
 impl Frame<'_> {
