@@ -244,6 +244,8 @@ impl Watched {
 }
 
 fn log(number: usize, topic: &str, message: &str) {
-    let (logger, arguments) = (::log::logger(), format_args!("{message}"));
-    logger.log(&Record::builder().level(level(number)).target(topic).args(arguments).build());
+    // In Rust 1.88, the arguments live only until the end of their statement.
+    let (logger, level) = (::log::logger(), level(number));
+    logger
+        .log(&Record::builder().level(level).target(topic).args(format_args!("{message}")).build());
 }
