@@ -43,7 +43,7 @@ pub use make::Make;
 pub use outcome::{FailedAt, Figures, How, PassedLine, Simulated, Work};
 pub use output::Collector;
 pub use reached::{Reached, Reference, Situation};
-pub use reported::CANNOT_WRITE;
+pub use reported::{CANNOT_SET_UP, CANNOT_WRITE};
 pub use root::root;
 pub use run::{Run, RunVerdict};
 pub use seed_log::{SeedEvent, SeedLog};

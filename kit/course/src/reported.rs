@@ -7,6 +7,10 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 /// (`EX_IOERR` of sysexits.h). Its last output says what it could not write, and why.
 pub const CANNOT_WRITE: i32 = 74;
 
+/// The exit code of a test process that cannot set its test up, which is not the solution's fault
+/// (`EX_OSERR` of sysexits.h). Its last line says why.
+pub const CANNOT_SET_UP: i32 = 71;
+
 /// The version of the format. It increases when a field changes its name or its meaning. Files from
 /// kit 2026.2 have no version, or version 1.
 const VERSION: u64 = 2;

@@ -7,8 +7,8 @@ use super::{epilogue, memory};
 use crate::process as own_process;
 use crate::{events, failing, log, settings};
 use course::{
-    CANNOT_WRITE, Lateness, PassedLine, Run, RunVerdict, SeedEvent, Seeds, TestRequest, Titles,
-    seed_with_version,
+    CANNOT_SET_UP, CANNOT_WRITE, Lateness, PassedLine, Run, RunVerdict, SeedEvent, Seeds,
+    TestRequest, Titles, seed_with_version,
 };
 use labrt::thread;
 use labrt::time::Instant;
@@ -40,9 +40,8 @@ pub(super) fn run(test: Test, request: &TestRequest, settings: Result<(), String
     let seed = request.seeds.map_or_else(labrt::rand::entropy, Seeds::first);
     let result = request.result.clone();
     let begun = Arc::new(Begun { result, ..Begun::now(&name, titles, seed) });
-    let ready = settings.and_then(|()| begun.prepare(limits, request));
-    let watch = ready.and_then(|()| Watch::start());
-    let watch = watch.unwrap_or_else(|problem| begun.end(&begun.broke(&problem, &problem)));
+    settings.unwrap_or_else(|problem| begun.end(&begun.broke(&problem, &problem)));
+    let watch = set_up(begun.prepare(limits, request).and_then(|()| Watch::start()));
     println!("{}", PassedLine::heading(&begun.titles.test));
     let options = Options { name, seed, time_limit: limits.time };
     let ended = world::run(options, move || scenario());
@@ -181,6 +180,15 @@ pub(super) fn end_without_outcome(path: &Path, error: &io::Error) -> ! {
     eprintln!("cannot write {}: {error}", path.display());
     flush();
     process::exit(CANNOT_WRITE)
+}
+
+/// Ends this process if the machine has refused something that the test needs before it starts. The
+/// exit code says that the solution is not at fault.
+pub(super) fn set_up<T>(ready: Result<T, String>) -> T {
+    ready.unwrap_or_else(|problem| {
+        eprintln!("{problem}");
+        process::exit(CANNOT_SET_UP)
+    })
 }
 
 /// Ends this process when the pipe on its standard input closes. This happens when the process that

@@ -21,7 +21,7 @@ use labrt::thread;
 use labrt::time::Duration;
 use labrt::world;
 use std::fs::File;
-use std::io::Read;
+use std::io::{self, Read};
 
 /// How often the memory in use is read. A process that allocates at full speed can get a few
 /// hundred MiB in between.
@@ -44,7 +44,8 @@ pub(crate) fn cap(
     exceeded: impl FnOnce(&str, &str) + Send + 'static,
 ) -> Result<(), String> {
     refusal::set_cap(mebibytes);
-    limit_data(mebibytes.saturating_mul(1 << 20).saturating_add(stacks))?;
+    // macOS refuses this limit. The cap alone then ends a test that uses too much memory.
+    let _ = limit_data(mebibytes.saturating_mul(1 << 20).saturating_add(stacks));
     let watch = move || {
         let problem = loop {
             match problem(mebibytes) {
@@ -74,7 +75,7 @@ fn problem(cap: u64) -> Option<String> {
     Some(format!("the test uses {mebibytes} MiB of memory, and its limit is {cap} MiB"))
 }
 
-/// The memory and threads of this process, on systems that report them like Linux.
+/// The memory and threads of this process.
 #[derive(Default)]
 struct Usage {
     /// Resident memory, in MiB.
@@ -85,6 +86,24 @@ struct Usage {
 impl Usage {
     /// Reads the usage without allocating.
     fn now() -> Option<Usage> {
+        Usage::in_proc().or_else(Usage::at_peak)
+    }
+
+    /// Returns the most memory that was ever in use, for systems without /proc. They do not say how
+    /// many threads there are.
+    fn at_peak() -> Option<Usage> {
+        // SAFETY: all zeros are a valid `rusage`, and the call writes only to it.
+        let (status, usage) = unsafe {
+            let mut usage: libc::rusage = std::mem::zeroed();
+            (libc::getrusage(libc::RUSAGE_SELF, &mut usage), usage)
+        };
+        // macOS counts bytes, and other systems KiB.
+        let per_mebibyte = if cfg!(target_os = "macos") { 1 << 20 } else { 1 << 10 };
+        let peak = u64::try_from(usage.ru_maxrss).ok().filter(|_| status == 0)?;
+        Some(Usage { mebibytes: peak / per_mebibyte, threads: 0 })
+    }
+
+    fn in_proc() -> Option<Usage> {
         let mut bytes = [0; 4096];
         let length = File::open("/proc/self/status").ok()?.read(&mut bytes).ok()?;
         let status = str::from_utf8(&bytes[..length]).ok()?;
@@ -96,10 +115,17 @@ impl Usage {
     }
 }
 
-fn limit_data(bytes: u64) -> Result<(), String> {
-    let (_, highest) = rlimit::getrlimit(rlimit::Resource::DATA).map_err(|e| e.to_string())?;
+fn limit_data(bytes: u64) -> io::Result<()> {
+    let (_, highest) = rlimit::getrlimit(rlimit::Resource::DATA)?;
     let hard = bytes.saturating_add(RESERVE).min(highest);
     let soft = bytes.min(hard.saturating_sub(RESERVE));
     rlimit::setrlimit(rlimit::Resource::DATA, soft, hard)
-        .map_err(|error| format!("cannot limit the memory to {} MiB: {error}", bytes >> 20))
+}
+
+#[test]
+fn the_peak_counts_memory_that_was_used() {
+    drop(std::hint::black_box(vec![1_u8; 64 << 20]));
+    let peak = Usage::at_peak().expect("every system reports it").mebibytes;
+    // With the wrong unit, the peak would be 0 or at least 64 GiB.
+    assert!((64..64 << 10).contains(&peak), "{peak} MiB");
 }

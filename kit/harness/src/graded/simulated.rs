@@ -1,6 +1,8 @@
 //! The simulating child: runs one test with one seed after the other, each in its own world.
 
-use super::child::{Begun, FAILED, end_with_whoever_started_us, end_without_outcome, flush};
+use super::child::{
+    Begun, FAILED, end_with_whoever_started_us, end_without_outcome, flush, set_up,
+};
 use super::schedule::{in_words, schedule_of};
 use super::shrink::search;
 use super::test::Test;
@@ -100,13 +102,13 @@ impl Child {
             let cannot = |error| format!("cannot write the trace to {}: {error}", path.display());
             File::create(path).map_err(cannot)
         };
-        let trace = request.trace.as_ref().map(create).transpose()?;
+        let trace = request.trace.as_ref().map(create).map(set_up);
         let follow = request.follow.as_deref().map(read_choices).transpose()?;
         settings::install(&self.test.name, request);
-        log::install(request)?;
+        set_up(log::install(request));
         let child = self.clone();
         let exceeded = move |problem: &str, report: &str| child.end_over_memory(problem, report);
-        memory::cap(self.test.limits.memory_mib, sim::max_stack_bytes(), exceeded)?;
+        set_up(memory::cap(self.test.limits.memory_mib, sim::max_stack_bytes(), exceeded));
         let child = self.clone();
         sim::on_fatal(move |failure| child.end_fatally(failure));
         Ok((trace, follow))

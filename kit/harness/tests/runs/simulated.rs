@@ -67,6 +67,14 @@ fn a_result_that_cannot_be_written_is_no_failure() {
 }
 
 #[test]
+fn a_test_that_cannot_be_set_up_is_no_failure() {
+    let request = TestRequest { log_file: Some("/no/such/folder/log".into()), ..seeds_of("5..6") };
+    let left = simulate_as(&request, &[], || FIGURES);
+    assert_eq!(left.status.code(), Some(course::CANNOT_SET_UP), "{}", left.output);
+    assert!(left.output.contains("cannot write the log to /no/such/"), "{}", left.output);
+}
+
+#[test]
 fn one_seed_is_enough_and_nothing_of_it_is_printed_twice() {
     let left = simulate("5..6", || FIGURES);
     assert_eq!(left.seeds(RunVerdict::Pass), [5]);

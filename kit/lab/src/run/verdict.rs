@@ -3,7 +3,7 @@
 
 use crate::run::process_group::{Ended, Killed};
 use crate::text::is_frame;
-use course::{CANNOT_WRITE, Run, RunVerdict};
+use course::{CANNOT_SET_UP, CANNOT_WRITE, Run, RunVerdict};
 use signal_hook::consts::SIGABRT;
 use signal_hook::low_level::signal_name;
 use std::os::unix::process::ExitStatusExt;
@@ -156,6 +156,13 @@ fn ended_by_itself(status: ExitStatus, output: &str) -> Judgement {
         return (RunVerdict::Kit, what.to_owned());
     }
     let code = status.code().unwrap_or_default();
+    if code == CANNOT_SET_UP {
+        let why = output.lines().last().and_then(|line| line.rsplit(" ... ").next());
+        return (
+            RunVerdict::Kit,
+            format!("the test cannot be set up: {}", why.unwrap_or_default()),
+        );
+    }
     if code == CANNOT_WRITE {
         // The line may begin with libtest's "test rejoin_2b ... ".
         let words = output.rfind("cannot write ").and_then(|start| output[start..].lines().next());
