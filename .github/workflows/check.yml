@@ -24,6 +24,7 @@ jobs:
     steps:
       - uses: actions/checkout@v6
       - run: rustup toolchain install stable --profile minimal --component rustfmt,clippy
+      - run: rustup toolchain install 1.88 --profile minimal
       - run: rustup default stable
       - uses: Swatinem/rust-cache@v2
       - run: make check

@@ -4,8 +4,10 @@
 //! another, because a compiler would disturb the tests on real threads.
 
 mod packages;
+mod platforms;
 pub mod programs;
 mod reference;
+mod seed_hashes;
 mod sources;
 mod test_programs;
 
@@ -25,7 +27,7 @@ const CHECK: Option<Command> = Some(Command::Check);
 const CHECK_ALL: Option<Command> = Some(Command::CheckAll);
 
 /// All steps. Within a command, those that are quick and fail most often come first.
-const STEPS: [Step; 22] = [
+const STEPS: [Step; 24] = [
     ("unit-tests", CHECK, test_programs::all),
     ("simulated", CHECK, reference::each_test_once),
     ("short-real-threads", CHECK, reference::short_on_real_threads),
@@ -33,7 +35,9 @@ const STEPS: [Step; 22] = [
     ("patches", CHECK_ALL, |check| check.zoo(Command::ZooCheck, None)),
     ("clippy", CHECK_ALL, sources::clippy),
     ("rustdoc", CHECK_ALL, sources::rustdoc),
-    ("other-targets", CHECK_ALL, sources::other_targets),
+    ("other-targets", CHECK_ALL, platforms::other_targets),
+    ("no-data-limit", CHECK_ALL, platforms::without_data_limit),
+    ("oldest-rust", CHECK_ALL, platforms::oldest_rust),
     ("book", CHECK_ALL, |_| programs::run(&mut programs::lab(&["book"]))),
     ("browser", CHECK_ALL, test_programs::in_browser),
     ("editor", CHECK_ALL, test_programs::in_editor),

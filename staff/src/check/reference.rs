@@ -3,12 +3,12 @@
 //! Simulated runs have fixed seeds. No seed decides a run on real threads, but the reference must
 //! pass every such run, so a failure there is a bug and not bad luck.
 
-use super::Check;
 use super::programs::{lab, run};
+use super::{Check, seed_hashes};
 use crate::problem::Problem;
 use crate::results::Results;
 use crate::work_tree::target_directory;
-use course::RunVerdict;
+use course::{RunVerdict, TestRequest};
 use staff::tree::about;
 use std::fs;
 use std::path::Path;
@@ -66,7 +66,11 @@ pub fn chaos(_: &Check) -> Result<(), Problem> {
 }
 
 fn simulate(check: &Check, arguments: &str) -> Result<(), Problem> {
-    test(check, arguments, &[], &target_directory().join("check.json"))
+    let results = test(check, arguments, &[], &target_directory().join("check.json"))?;
+    // Settings such as PCT change what a seed does.
+    let request = TestRequest::from_environment();
+    let is_default = request.is_ok_and(|request| request.variables_of_a_seed().next().is_none());
+    if is_default { seed_hashes::compare(&results) } else { Ok(()) }
 }
 
 fn in_real_time(check: &Check, arguments: &str) -> Result<(), Problem> {
@@ -74,10 +78,15 @@ fn in_real_time(check: &Check, arguments: &str) -> Result<(), Problem> {
     let jobs = given.jobs.map(|jobs| format!("--jobs={jobs}"));
     let options: Vec<String> = given.for_runner.iter().cloned().chain(jobs).collect();
     let json = given.json.clone().unwrap_or_else(|| target_directory().join("check.json"));
-    test(check, arguments, &options, &json)
+    test(check, arguments, &options, &json).map(drop)
 }
 
-fn test(check: &Check, arguments: &str, options: &[String], json: &Path) -> Result<(), Problem> {
+fn test(
+    check: &Check,
+    arguments: &str,
+    options: &[String],
+    json: &Path,
+) -> Result<Results, Problem> {
     let mut lab = lab(&["test", "--first"]);
     run(lab.args(arguments.split(' ')).args(options).arg("--json").arg(json))?;
     let results = Results::read(&fs::read(json).map_err(about(json))?)?;
@@ -86,5 +95,5 @@ fn test(check: &Check, arguments: &str, options: &[String], json: &Path) -> Resu
         return Err(Problem::Found(format!("{test} passed only when it ran again (BUSY above)")));
     }
     check.count(results.all().count());
-    Ok(())
+    Ok(results)
 }

@@ -1,0 +1,84 @@
+//! The steps that check what the README says about platforms and versions of Rust.
+
+use super::Check;
+use super::programs::{lab, run};
+use super::sources::lint;
+use crate::problem::Problem;
+use crate::work_tree::target_directory;
+use course::{Make, root};
+use staff::tools::answer;
+use staff::tree::about;
+use std::env;
+use std::fs;
+use std::path::PathBuf;
+use std::process::Command;
+
+const OLDEST: &str = env!("CARGO_PKG_RUST_VERSION");
+
+/// Stands in for `setrlimit`, and refuses the limit on data as macOS does.
+const LIKE_MACOS: &str = "#include <errno.h>
+int setrlimit(int resource, const void *limit) { errno = EINVAL; return -1; }
+int setrlimit64(int resource, const void *limit) { errno = EINVAL; return -1; }
+";
+
+/// Checks the students' side of the tree for Apple Silicon, and labrt for Windows. (raftlab is left
+/// out, because its TLS needs Apple's C compiler.)
+pub fn other_targets(check: &Check) -> Result<(), Problem> {
+    let of_students = vec!["--package=lab", "--package=*-tests", "--lib", "--bins", "--test=part*"];
+    let targets = [
+        ("aarch64-apple-darwin", of_students),
+        ("x86_64-pc-windows-msvc", vec!["--package=labrt"]),
+    ];
+    for (target, what) in targets {
+        match answer(Command::new("rustup").args(["target", "add", target])) {
+            Some(_) => lint(&[&what[..], &["--target", target]].concat())?,
+            None => check.skip(target, "rustup cannot add this target here"),
+        }
+    }
+    Ok(())
+}
+
+/// Runs 2A on a system that refuses the outer limit on memory.
+pub fn without_data_limit(_: &Check) -> Result<(), Problem> {
+    if !cfg!(target_os = "linux") {
+        return Ok(());
+    }
+    let [source, library] = ["c", "so"].map(|it| target_directory().join(format!("refuse.{it}")));
+    fs::write(&source, LIKE_MACOS).map_err(about(&source))?;
+    run(Command::new("cc").args(["-shared", "-fPIC", "-o"]).args([&library, &source]))?;
+    for mode in ["--mode=os", "--seeds=2"] {
+        run(lab(&["test", "2A", mode]).env("LD_PRELOAD", &library))?;
+    }
+    Ok(())
+}
+
+/// Runs 2A with the oldest supported Rust, and checks that everything else compiles with it.
+pub fn oldest_rust(check: &Check) -> Result<(), Problem> {
+    let Some(programs) = oldest_programs() else {
+        let advice = format!("run `rustup toolchain install {OLDEST}`, or set RUST_OLDEST");
+        check.skip(&format!("Rust {OLDEST}"), &advice);
+        return Ok(());
+    };
+    let with_oldest = |program: &str, arguments: &[&str]| {
+        let mut command = Command::new(program);
+        command.args(arguments).current_dir(root());
+        command.env("CARGO", programs.join("cargo")).env("RUSTC", programs.join("rustc"));
+        Make::clear(command.env("CARGO_TARGET_DIR", target_directory().join("oldest")));
+        command
+    };
+    run(&mut with_oldest("make", &["test-2A"]))?;
+    let cargo = programs.join("cargo").display().to_string();
+    run(&mut with_oldest(&cargo, &["check", "--quiet", "--workspace", "--tests"]))
+}
+
+/// Returns the folder with the oldest `cargo` and `rustc`: `RUST_OLDEST`, or that of rustup.
+fn oldest_programs() -> Option<PathBuf> {
+    let of_rustup = || {
+        let mut rustup = Command::new("rustup");
+        rustup.args(["which", "--toolchain", OLDEST, "rustc"]).env("RUSTUP_AUTO_INSTALL", "0");
+        Some(PathBuf::from(answer(&mut rustup)?).with_file_name(""))
+    };
+    let folder = env::var_os("RUST_OLDEST").map(PathBuf::from).or_else(of_rustup)?;
+    let version = answer(Command::new(folder.join("rustc")).arg("--version"))?;
+    version.starts_with(&format!("rustc {OLDEST}.")).then_some(folder)
+}
