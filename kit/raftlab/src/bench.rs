@@ -5,6 +5,7 @@ mod etcd;
 
 use crate::client::Servers;
 use crate::local::Local;
+use crate::program::MAX_WRITE_BYTES;
 use labrt::channel::unbounded;
 use labrt::rand::random_range;
 use labrt::thread;
@@ -24,6 +25,29 @@ pub struct Load {
 }
 
 const KEYS: u32 = 10_000;
+
+/// The most clients of a measurement. Each has its own thread.
+const MAX_CLIENTS: usize = 10_000;
+
+impl Load {
+    /// Checks that this load can be measured.
+    ///
+    /// # Errors
+    /// The option that is out of range, and its limits.
+    pub fn check(&self) -> Result<(), String> {
+        let Load { clients, time, value_bytes } = *self;
+        let most = MAX_WRITE_BYTES - format!("key-{}", KEYS - 1).len();
+        if !(1..=MAX_CLIENTS).contains(&clients) {
+            Err(format!("--clients is {clients}: it must be from 1 to {MAX_CLIENTS}"))
+        } else if value_bytes > most {
+            Err(format!("--bytes is {value_bytes}: it must be at most {most}"))
+        } else if time.is_zero() {
+            Err("--seconds is 0: it must be at least 1".into())
+        } else {
+            Ok(())
+        }
+    }
+}
 
 /// Runs this load on the cluster. Returns the measured speed as text.
 ///

@@ -3,18 +3,15 @@
 use crate::admin::{Admin, Status, Statuses};
 use crate::around::around;
 use crate::config::Config;
-use kvraft::{Clerk, ServerId};
+use kvraft::Clerk;
 use labrpc::{ClientEnd, tcp};
 use labrt::sync::Mutex;
 use labrt::thread;
-use labrt::time::{Duration, Instant};
+use labrt::time::Duration;
 use std::sync::Arc;
 
 /// The time limit for a server's status.
 const ANSWERED_WITHIN: Duration = Duration::from_secs(1);
-
-/// The time limit for a change of the members, unless no majority answers.
-const CHANGED_WITHIN: Duration = Duration::from_secs(8);
 
 /// The connections to all servers of a cluster, in the order of the servers. Any number of clerks
 /// may share them.
@@ -95,41 +92,5 @@ impl Servers {
     #[must_use]
     pub fn cut(&self, place: usize, cut: bool) -> bool {
         self.ends[place].call(&Admin::Cut(cut)).is_some()
-    }
-
-    /// Makes server `id` a member, or removes it if `joins` is false. Waits until a majority of the
-    /// new members has agreed.
-    ///
-    /// # Errors
-    /// The reason why the change is impossible, or was not made in time.
-    pub fn change(&self, id: usize, joins: bool) -> Result<(), String> {
-        let (mut clerk, mut before, mut has_asked) = (self.clerk(), None, false);
-        let began = Instant::now();
-        while began.elapsed() < CHANGED_WITHIN {
-            thread::sleep(Duration::from_millis(50));
-            // A leader changes the members only after an entry of its own term is committed.
-            clerk.get("");
-            let now = self.leader().map(|(leader, status)| (leader, status.term, status.members));
-            // If nothing changed during the Get, these members are committed.
-            if let Some((leader, _, members)) = now.as_ref().filter(|_| now == before) {
-                let (server, mut wanted) = (ServerId(id), members.clone());
-                let differs = if joins { wanted.insert(server) } else { wanted.remove(&server) };
-                let problem = match differs {
-                    _ if members.is_empty() => "needs part 5A of your Raft: see docs/5a-members.md",
-                    true if wanted.is_empty() => "is the only member: add another server first",
-                    true => {
-                        let _ = self.ends[*leader].call(&Admin::ChangeMembers(wanted));
-                        has_asked = true;
-                        continue;
-                    }
-                    false if has_asked => return Ok(()),
-                    false if joins => "is already a member",
-                    false => "is not a member",
-                };
-                return Err(format!("S{id} {problem}"));
-            }
-            before = now;
-        }
-        Err(format!("not done in time: is S{id} up and connected?"))
     }
 }

@@ -13,6 +13,7 @@ mod admin;
 mod after_loss;
 mod around;
 pub mod bench;
+mod change;
 pub mod chaos;
 mod client;
 mod config;

@@ -7,7 +7,7 @@ use labrt::thread;
 use labrt::time::Duration;
 use lexopt::prelude::*;
 use raftlab::local::Local;
-use raftlab::program::{end_at, refuse, unexpected};
+use raftlab::program::{check_write, end_at, refuse, unexpected};
 use raftlab::screen::{self, Pinned};
 use raftlab::{Config, Servers, bench, chaos};
 use rustix::process::{Signal, kill_current_process_group};
@@ -196,6 +196,9 @@ fn perform(
         let id = id.map_err(|_| "give the server's number, such as 0".to_owned())?;
         config.server(id).map(|server| server.id)
     };
+    if let ["put" | "append", key, value] = words {
+        check_write(key, value)?;
+    }
     match words {
         ["put" | "append" | "get", ..] => println!("{}", answered(clients, words)?),
         ["kill", id] => cluster.lock().kill(server(id)?),
@@ -209,10 +212,7 @@ fn perform(
         ["join", id] => told(clients.cut(server(id)?, false))?,
         ["add" | "remove", id] => {
             config.check_changeable()?;
-            let (clients, id, joins) = (clients.clone(), server(id)?, words[0] == "add");
-            let (sender, changed) = bounded(1);
-            thread::spawn(move || sender.send(clients.change(id, joins)));
-            wait(&changed, 2 * ANSWERED_WITHIN)??;
+            clients.change(server(id)?, words[0] == "add")?;
             println!("done");
         }
         ["chaos", time] => {
