@@ -116,7 +116,8 @@ fn run(arguments: &Arguments) -> Result<bool, String> {
             .map_err(|error| format!("cannot remove {}: {error}", data.display()))?;
     }
     if arguments.bench {
-        return bench::run(data, *servers).map(|()| true);
+        // The measurement deletes its directory, which must not be that of a stored cluster.
+        return bench::run(&data.join("bench"), *servers).map(|()| true);
     }
     let founders = if *spare > 0 { format!("founders = {servers}\n") } else { String::new() };
     let mut cluster = Local::open(data, servers + spare, &founders)?;
