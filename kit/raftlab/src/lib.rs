@@ -23,6 +23,7 @@ mod members;
 mod part_5a;
 mod pre_vote;
 pub mod program;
+mod rejoin;
 pub mod screen;
 mod server;
 mod tls;

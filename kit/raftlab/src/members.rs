@@ -1,7 +1,7 @@
 //! A server's record of its cluster: the number of servers, and the data directories that it has
 //! seen. Two servers compare their records whenever one connects to the other, before any call.
 //!
-//! Without this check, two mistakes would silently lose acknowledged writes:
+//! Without this check, these mistakes would silently lose acknowledged writes:
 //!
 //! - Clusters of different sizes. A majority of three servers and a majority of five need not share
 //!   a server. So servers with different lists do not talk to each other, and a server does not use
@@ -11,18 +11,27 @@
 //!   rely on. So each data directory gets a random number when it is first used, and other servers
 //!   remember this number. If a server returns with a different number, it has lost its data, and
 //!   it ends.
+//! - An older copy of the data, which is a partial loss. The other servers notice a copy of the
+//!   whole directory ([`history`]). The server itself notices a journal that it has outgrown.
+//! - More servers for data from a kit that did not record their number. All servers of such a
+//!   cluster have data from that kit, so a server with new data does not belong to it.
 //!
 //! A server that is merely late or new is never refused. A number is on the disk before any other
 //! server learns it, so it is lost only with the directory. A server that no other server has seen
 //! counts as new.
 
+mod file;
+mod history;
+
+pub(crate) use file::{end_if_full, forget, is_recorded, is_replacement};
+use file::{read, write};
+use history::{History, Start};
 use labrpc::tcp::Membership;
 use labrt::rand::entropy;
 use labrt::sync::Mutex;
-use log::info;
+use log::{info, warn};
 use serde::{Deserialize, Serialize};
-use std::fs::{self, File};
-use std::io::{self, ErrorKind, Write};
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::process::exit;
 
@@ -30,6 +39,15 @@ use std::process::exit;
 const FILE: &str = "members.json";
 
 const VERSION: u32 = 1;
+
+const ADVICE: &str = "\"When a server has lost its data\" in docs/real-machines.md";
+
+/// The number of outgrown journals that a server remembers.
+const OUTGROWN: usize = 1000;
+
+/// The number of replaced directories that a server remembers per server. They must fit into its
+/// greeting.
+const REPLACED: usize = 20;
 
 pub(crate) struct Members {
     directory: PathBuf,
@@ -47,12 +65,48 @@ struct Known {
     /// The number of each server's data directory, by server ID. `None` if this server has not seen
     /// it.
     met: Vec<Option<String>>,
+    #[serde(flatten)]
+    past: Past,
 }
 
-/// The fields that all versions of the file have.
-#[derive(Deserialize)]
-struct Format {
-    version: u32,
+/// The part of the record that earlier kits did not write.
+#[derive(Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+struct Past {
+    origin: Origin,
+    starts: History,
+    /// The last start of each other server that this server has seen, by name.
+    seen: BTreeMap<String, Start>,
+    /// The numbers of each other server's data directories that have been replaced, by name.
+    replaced: BTreeMap<String, Vec<String>>,
+    /// The fingerprints of the journal at earlier starts, if the server saved more afterwards.
+    outgrown: Vec<u64>,
+    /// Whether another server has shown that this directory is an older copy.
+    is_outdated: bool,
+    /// The term in which this server's removal was confirmed, until the server has caught up.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    removed_in: Option<u64>,
+}
+
+/// The state of the journal when the record was created.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) enum Origin {
+    #[default]
+    Unknown,
+    Empty,
+    /// The journal contained state, from a cluster of unknown size.
+    Inherited,
+}
+
+/// The circumstances of a server's start.
+#[derive(Default)]
+pub(crate) struct Opening {
+    /// Whether the operator confirms that the old data is lost.
+    pub(crate) replaces: bool,
+    /// The term in which the cluster confirmed that it has removed this server.
+    pub(crate) removed_in: Option<u64>,
+    /// The fingerprint of the journal, or `None` if the journal is empty.
+    pub(crate) journal: Option<u64>,
 }
 
 /// The information that one server sends another when they connect.
@@ -63,28 +117,37 @@ struct Told {
     replaces: bool,
     /// The number of the receiver's data directory, if the sender has seen it.
     yours: Option<String>,
+    #[serde(default)]
+    origin: Origin,
+    #[serde(default)]
+    starts: History,
+    /// The last start of the receiver that the sender has seen.
+    your_start: Option<Start>,
+    /// The numbers of the receiver's last data directories that have been replaced.
+    #[serde(default)]
+    replaced: Vec<String>,
 }
 
 impl Members {
-    /// Reads the record of the server with this ID, or creates it. `replaces` confirms that the old
-    /// data is lost.
+    /// Reads the record of the server with this ID, or creates it, and adds this start.
     ///
     /// # Errors
-    /// If the data belongs to a cluster of a different size, or if the file cannot be used.
+    /// If the data belongs to a cluster of a different size, if it is an older copy, or if the file
+    /// cannot be used.
     pub(crate) fn open(
         directory: &Path,
         id: usize,
         servers: usize,
-        replaces: bool,
+        opening: &Opening,
     ) -> Result<Members, String> {
-        let found = read(directory)?;
-        let is_known = found.is_some();
-        let mut known = found.unwrap_or_else(|| Known {
-            version: VERSION,
-            data: format!("{:016x}", entropy()),
-            replaces,
-            met: vec![None; servers],
-        });
+        let mut known = read(directory)?.unwrap_or_else(|| Known::new(servers, opening));
+        // The size of an inherited cluster came from the cluster's file, so it may be corrected.
+        let are_unseen = |extra: &[Option<String>]| extra.iter().all(Option::is_none);
+        if known.past.origin == Origin::Inherited
+            && known.met.get(servers..).is_some_and(are_unseen)
+        {
+            known.met.truncate(servers);
+        }
         if known.met.len() != servers {
             return Err(format!(
                 "`{}` belongs to a cluster of {}, but the cluster's file lists {servers}: the \
@@ -94,12 +157,39 @@ impl Members {
                 count(known.met.len())
             ));
         }
-        if !is_known || replaces && !known.replaces {
-            known.replaces |= replaces;
-            write(directory, &known)?;
-            info!("recorded in {FILE} that the cluster has {}", count(servers));
+        let past = &mut known.past;
+        if past.is_outdated || opening.journal.is_some_and(|it| past.outgrown.contains(&it)) {
+            return Err(outdated(directory));
         }
+        past.starts.add_start();
+        past.removed_in = opening.removed_in.or(past.removed_in);
+        known.replaces |= opening.replaces;
+        write(directory, &known)?;
         Ok(Members { directory: directory.to_owned(), id, known: Mutex::new(known) })
+    }
+
+    /// Returns the term in which this server's removal was confirmed, until it has caught up.
+    pub(crate) fn removed_in(&self) -> Option<u64> {
+        self.known.lock().past.removed_in
+    }
+
+    /// Records that this server, which returned without its data, has the committed log.
+    pub(crate) fn note_caught_up(&self) {
+        self.update(|past| past.removed_in = None);
+    }
+
+    /// Records that the disk contains more than the journal with this fingerprint did.
+    pub(crate) fn note_outgrown(&self, journal: u64) {
+        self.update(|past| {
+            past.outgrown.push(journal);
+            past.outgrown.drain(..past.outgrown.len().saturating_sub(OUTGROWN));
+        });
+    }
+
+    fn update(&self, change: impl FnOnce(&mut Past)) {
+        let mut known = self.known.lock();
+        change(&mut known.past);
+        write(&self.directory, &known).unwrap_or_else(|problem| end(&problem));
     }
 
     /// Returns the reason to refuse the caller, if there is one. Returns an error if `told` shows
@@ -114,35 +204,106 @@ impl Members {
                 told.servers
             )));
         }
-        let is_other = |noted: &Option<String>, data: &str| {
-            noted.as_deref().is_some_and(|noted| noted != data)
-        };
-        if is_other(&told.yours, &known.data) && !known.replaces {
-            return Err(format!(
-                "S{} has lost its data: S{caller} remembers data that `{}` does not contain. \
-                 Restore the data. If it is gone, read \"When a server has lost its data\" in \
-                 docs/real-machines.md before you start this server with --data-is-lost",
-                self.id,
-                self.directory.display()
-            ));
-        }
-        let Some(noted) = known.met.get(caller) else {
-            return Ok(Some(format!("this cluster has no S{caller}")));
-        };
-        if is_other(noted, &told.data) && !told.replaces {
-            return Ok(Some(format!(
-                "S{caller} had other data before: it has lost its votes and entries \
-                 (docs/real-machines.md)"
-            )));
-        }
-        if noted.as_ref() != Some(&told.data) {
-            known.met[caller] = Some(told.data.clone());
+        self.check_own_data(&mut known, caller, told)?;
+        let refusal = known.refusal(caller, told);
+        if refusal.is_none() && known.note(caller, told) {
             // Write this before any call. Otherwise a crash could make this server forget the other
             // server's number.
             write(&self.directory, &known)?;
         }
-        Ok(None)
+        Ok(refusal)
     }
+
+    /// Returns an error if `told` shows that this server must not run on its data.
+    fn check_own_data(&self, known: &mut Known, caller: usize, told: &Told) -> Result<(), String> {
+        let (id, directory) = (self.id, self.directory.display());
+        match &told.yours {
+            _ if told.replaced.contains(&known.data) => Err(outdated(&self.directory)),
+            Some(yours) if *yours != known.data && !known.replaces => Err(format!(
+                "S{id} has lost its data: S{caller} remembers data that `{directory}` does not \
+                 contain. Read {ADVICE} before you start this server with --data-is-lost"
+            )),
+            Some(yours) if *yours == known.data && known.past.starts.lacks(told.your_start) => {
+                // Otherwise enough restarts would push the missing start out of the history.
+                known.past.is_outdated = true;
+                write(&self.directory, known)?;
+                Err(outdated(&self.directory))
+            }
+            None if is_stranger(known.past.origin, told.origin) && !known.replaces => Err(format!(
+                "S{id} has no data, but S{caller} has data from an earlier kit: list the same \
+                 servers as before the upgrade. If S{id} was one of them, read {ADVICE}"
+            )),
+            _ => Ok(()),
+        }
+    }
+}
+
+impl Known {
+    fn new(servers: usize, opening: &Opening) -> Known {
+        let origin = if opening.journal.is_some() { Origin::Inherited } else { Origin::Empty };
+        if origin == Origin::Inherited {
+            warn!("the data does not record its cluster's size: assuming {}", count(servers));
+        }
+        info!("recording in {FILE} that the cluster has {}", count(servers));
+        let (data, past) = (format!("{:016x}", entropy()), Past { origin, ..Past::default() });
+        Known { version: VERSION, data, replaces: false, met: vec![None; servers], past }
+    }
+
+    /// Returns the reason to refuse the caller's data, if there is one.
+    fn refusal(&self, caller: usize, told: &Told) -> Option<String> {
+        let name = format!("S{caller}");
+        let seen = self.past.seen.get(&name).copied();
+        let is_replaced = self.past.replaced.get(&name).is_some_and(|it| it.contains(&told.data));
+        let problem = match self.met.get(caller) {
+            None => return Some(format!("this cluster has no S{caller}")),
+            Some(_) if is_replaced => "uses data that was replaced",
+            Some(Some(noted)) if *noted != told.data && !told.replaces => {
+                "had other data before: it has lost its votes and entries"
+            }
+            Some(Some(noted)) if *noted == told.data && told.starts.lacks(seen) => {
+                "uses an older copy of its data: it has lost votes and entries"
+            }
+            Some(None) if is_stranger(told.origin, self.past.origin) && !told.replaces => {
+                "has no data from before the upgrade: list the same servers as before"
+            }
+            Some(_) => return None,
+        };
+        Some(format!("S{caller} {problem} (docs/real-machines.md)"))
+    }
+
+    /// Records the caller's data and its last start. Returns whether the record has changed.
+    fn note(&mut self, caller: usize, told: &Told) -> bool {
+        let before = self.met[caller].replace(told.data.clone());
+        let is_other = before.as_ref() != Some(&told.data);
+        let (name, start) = (format!("S{caller}"), told.starts.last());
+        if let Some(before) = before.filter(|_| is_other) {
+            let replaced = self.past.replaced.entry(name.clone()).or_default();
+            replaced.insert(0, before);
+            replaced.truncate(REPLACED);
+        }
+        let seen = self.past.seen.remove(&name);
+        self.past.seen.extend(start.map(|start| (name, start)));
+        is_other || seen != start
+    }
+}
+
+/// Whether a server began without data, although another one had data from an earlier kit.
+fn is_stranger(server: Origin, other: Origin) -> bool {
+    (server, other) == (Origin::Empty, Origin::Inherited)
+}
+
+fn outdated(directory: &Path) -> String {
+    format!(
+        "`{}` contains an older copy of this server's data, which may lack acknowledged writes: \
+         move the directory away, and read {ADVICE}",
+        directory.display()
+    )
+}
+
+/// Ends the process immediately, as after a disk failure, so that it sends no more messages.
+fn end(problem: &str) -> ! {
+    eprintln!("error: {problem}");
+    exit(2)
 }
 
 impl Membership for Members {
@@ -150,7 +311,11 @@ impl Membership for Members {
         let known = self.known.lock();
         let yours = id(to).and_then(|to| known.met.get(to).cloned().flatten());
         let (servers, data, replaces) = (known.met.len(), known.data.clone(), known.replaces);
-        serde_json::to_string(&Told { servers, data, replaces, yours }).expect("plain data")
+        let (origin, starts) = (known.past.origin, known.past.starts.clone());
+        let your_start = known.past.seen.get(to).copied();
+        let replaced = known.past.replaced.get(to).cloned().unwrap_or_default();
+        let told = Told { servers, data, replaces, yours, origin, starts, your_start, replaced };
+        serde_json::to_string(&told).expect("plain data")
     }
 
     fn doubt(&self, caller: &str, told: &str) -> Option<String> {
@@ -158,12 +323,7 @@ impl Membership for Members {
         let Some((caller, told)) = understood else {
             return Some("your greeting does not come from a server of this cluster".to_owned());
         };
-        self.judge(caller, &told).unwrap_or_else(|problem| {
-            // The process ends immediately, as after a disk failure, so that it sends no more
-            // messages.
-            eprintln!("error: {problem}");
-            exit(2)
-        })
+        self.judge(caller, &told).unwrap_or_else(|problem| end(&problem))
     }
 }
 
@@ -174,51 +334,6 @@ fn id(name: &str) -> Option<usize> {
 
 fn count(servers: usize) -> String {
     format!("{servers} server{}", if servers == 1 { "" } else { "s" })
-}
-
-/// Deletes the record of earlier data, because new data begins here. Call this before the journal
-/// exists. Otherwise a server that is killed in between would use the old number for its new data.
-pub(crate) fn forget(directory: &Path) -> Result<(), String> {
-    let file = directory.join(FILE);
-    let forgotten = match fs::remove_file(&file) {
-        Err(error) if error.kind() == ErrorKind::NotFound => Ok(()),
-        removed => removed.and_then(|()| File::open(directory)?.sync_all()),
-    };
-    forgotten.map_err(|error| format!("cannot remove `{}`: {error}", file.display()))
-}
-
-/// Reads the file. Returns `None` if it does not exist, because the data is new or comes from a
-/// version without this file.
-fn read(directory: &Path) -> Result<Option<Known>, String> {
-    let file = directory.join(FILE);
-    let text = match fs::read_to_string(&file) {
-        Err(error) if error.kind() == ErrorKind::NotFound => return Ok(None),
-        text => text.map_err(|error| format!("cannot read `{}`: {error}", file.display()))?,
-    };
-    let damaged = |error| format!("`{}` is damaged: {error}. Restore a copy", file.display());
-    let Format { version } = serde_json::from_str(&text).map_err(damaged)?;
-    if version > VERSION {
-        return Err(format!(
-            "`{}` has version {version}, but this program reads versions up to {VERSION}: use the \
-             kit that wrote it",
-            file.display()
-        ));
-    }
-    serde_json::from_str(&text).map(Some).map_err(damaged)
-}
-
-/// Replaces the file atomically, even if the machine crashes.
-fn write(directory: &Path, known: &Known) -> Result<(), String> {
-    let (file, next) = (directory.join(FILE), directory.join("members.json.next"));
-    let text = serde_json::to_string_pretty(known).expect("plain data") + "\n";
-    let write = || -> io::Result<()> {
-        let mut written = File::create(&next)?;
-        written.write_all(text.as_bytes())?;
-        written.sync_all()?;
-        fs::rename(&next, &file)?;
-        File::open(directory)?.sync_all()
-    };
-    write().map_err(|error| format!("cannot write `{}`: {error}", file.display()))
 }
 
 #[cfg(test)]

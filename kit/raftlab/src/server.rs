@@ -4,14 +4,18 @@ use crate::admin::{Admin, Status};
 use crate::after_loss::AfterLoss;
 use crate::around::around;
 use crate::config::Config;
-use crate::members::{self, Members};
+use crate::members::{self, Members, Opening};
 #[allow(unused_imports, reason = "a complete Raft does not need it")]
 use crate::part_5a::Without5a as _;
 use crate::pre_vote::Heard;
+use crate::rejoin::{self, Rejoining};
 use kvraft::{KvServer, Raft, ServerId};
-use labdisk::{Options, Persister, Sync};
+use labdisk::{OpenError, Options, Persister, Sync};
 use labrpc::{Answer, ClientEnd, Fact, Request, Rpc, Server, Transport, tcp};
+use labrt::thread;
+use labrt::time::Duration;
 use log::{info, warn};
+use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
@@ -27,46 +31,126 @@ const JOURNAL: &str = "journal";
 /// # Errors
 /// If the cluster has no such server, or if its disk or its address cannot be used.
 pub fn run(config: &Config, id: usize, after_loss: bool) -> Result<tcp::TcpServer, String> {
-    if after_loss && config.founders.is_some() {
-        // It would go by the first members, and two leaders could commit different commands.
-        return Err("the members may have changed since this server lost its data: add a spare \
-                    server and remove this one (docs/real-machines.md)"
-            .into());
-    }
     // The disk may come from an earlier release.
     labgob::read_renamed_types();
     let entry = config.server(id)?;
     let directory = config.data.join(format!("server-{id}"));
-    let options = Options {
-        owner: format!("server {id} of cluster {}", config.name),
-        sync: if config.sync { Sync::WhenAsked } else { Sync::Never },
-    };
-    if !directory.join(JOURNAL).exists() {
-        members::forget(&directory)?;
-    }
-    let disk = labdisk::open(&directory, &options).map_err(|error| error.to_string())?;
+    let disk = Arc::new(open_disk(config, id, &directory)?);
+    let members = Arc::new(open_members(config, id, &directory, &disk, after_loss)?);
+    let rejoins = members.removed_in().is_some();
     if let Some(founders) = config.founders.filter(|_| disk.state_size() == 0) {
         // A server that joins later begins without members.
-        let members = (0..founders).filter(|_| id < founders).map(ServerId);
-        Raft::bootstrap(&disk, members.collect());
+        let first = (0..founders).filter(|_| id < founders && !rejoins).map(ServerId);
+        Raft::bootstrap(&disk, first.collect());
         if disk.state_size() == 0 {
             return Err("founders is set, but your Raft lacks part 5A (docs/5a-members.md)".into());
         }
     }
-    let members = Members::open(&directory, id, config.servers.len(), after_loss)?;
-    let me = config.identity(entry.name())?.member(Arc::new(members));
+    // Without syncs, a power failure may take the journal back, and the operator has accepted that.
+    if config.sync {
+        watch_journal(disk.clone(), members.clone());
+    }
+    let me = config.identity(entry.name())?.member(members.clone());
+    let rejoining = |end| Rejoining { end, members: members.clone() };
     let ends = config.servers.iter().map(|to| match to.id == id {
         // A server does not send to itself.
         true => ClientEnd::over(Nobody),
+        false if rejoins => ClientEnd::over(rejoining(tcp::end(&to.address, &me, to.name()))),
         false => tcp::end(&to.address, &me, to.name()),
     });
-    let after_loss = after_loss.then(AfterLoss::default);
-    let server = assemble(ends.collect(), id, Arc::new(disk), config.max_log_bytes, after_loss);
+    let after_loss = (after_loss && config.founders.is_none()).then(AfterLoss::default);
+    let doorman = assemble(ends.collect(), id, disk, config.max_log_bytes, after_loss);
+    let server = match rejoins {
+        true => Server::elsewhere(rejoining(ClientEnd::over(doorman))),
+        false => Server::elsewhere(doorman),
+    };
     let address = entry.listen.as_ref().unwrap_or(&entry.address);
     let listening = tcp::TcpServer::listen(address, me, server)
         .map_err(|error| format!("cannot listen on {address}: {error}"))?;
     info!("{} of cluster {} is listening on {address}", entry.name(), config.name);
     Ok(listening)
+}
+
+fn open_disk(config: &Config, id: usize, directory: &Path) -> Result<Persister, String> {
+    let options = Options {
+        owner: format!("server {id} of cluster {}", config.name),
+        sync: if config.sync { Sync::WhenAsked } else { Sync::Never },
+    };
+    if !directory.join(JOURNAL).exists() {
+        members::forget(directory)?;
+    }
+    labdisk::open(directory, &options).map_err(|error| match &error {
+        OpenError::Failed(failure) => members::end_if_full(&failure.error, error.to_string()),
+        _ => error.to_string(),
+    })
+}
+
+/// Opens the server's record of its cluster, unless running on this disk could lose writes.
+fn open_members(
+    config: &Config,
+    id: usize,
+    directory: &Path,
+    disk: &Persister,
+    replaces: bool,
+) -> Result<Members, String> {
+    let (servers, journal, shown) = (config.servers.len(), fingerprint(disk), directory.display());
+    if let Some(founders) = config.founders.filter(|founders| *founders < servers)
+        && journal.is_some()
+        && !members::is_recorded(directory)
+        && counts_all_servers(disk, id, servers)
+    {
+        return Err(format!(
+            "`{shown}` comes from a cluster without spare servers, but the cluster's file lists \
+             {servers} servers with founders = {founders}: list the same servers as before the \
+             upgrade, and no spare ones"
+        ));
+    }
+    let removed_in = match (replaces && config.founders.is_some(), journal) {
+        (true, None) => Some(rejoin::confirm_removal(config, id)?),
+        (true, Some(_)) if !members::is_replacement(directory)? => {
+            return Err(format!(
+                "--data-is-lost needs an empty disk, but `{shown}` contains data: if the server \
+                 has lost its real data, move this directory away first"
+            ));
+        }
+        _ => None,
+    };
+    Members::open(directory, id, servers, &Opening { replaces, removed_in, journal })
+}
+
+/// Whether a Raft on this disk takes all listed servers for members. The disk stays unchanged.
+fn counts_all_servers(disk: &Persister, id: usize, servers: usize) -> bool {
+    let ends = (0..servers).map(|_| ClientEnd::over(Nobody)).collect();
+    let trial = KvServer::new(ends, ServerId(id), Arc::new(disk.copy()), None);
+    let members = trial.raft().members().len();
+    trial.kill();
+    members == servers
+}
+
+/// Returns a hash (FNV-1a) of the saved state, or `None` if nothing was saved. It covers only the
+/// sizes and both ends of the state and the snapshot, so that a long log does not delay the start.
+fn fingerprint(disk: &Persister) -> Option<u64> {
+    let (state, snapshot) = (disk.state(), disk.snapshot());
+    let sample = |bytes: &[u8]| {
+        let (size, end) = (bytes.len(), bytes.len().min(4096));
+        [&(size as u64).to_le_bytes(), &bytes[..end], &bytes[size - end..]].concat()
+    };
+    let bytes = sample(&state).into_iter().chain(sample(&snapshot));
+    let mix = |hash: u64, byte| (hash ^ u64::from(byte)).wrapping_mul(0x100_0000_01b3);
+    (!state.is_empty()).then(|| bytes.fold(0xcbf2_9ce4_8422_2325, mix))
+}
+
+/// Waits in a thread until the server has saved more than it started with. From then on, a copy of
+/// the journal from before this start is refused.
+fn watch_journal(disk: Arc<Persister>, members: Arc<Members>) {
+    let (Some(journal), sizes) = (fingerprint(&disk), disk.sizes()) else { return };
+    thread::spawn(move || {
+        while disk.sizes() == sizes {
+            thread::sleep(Duration::from_millis(20));
+        }
+        disk.sync();
+        members.note_outgrown(journal);
+    });
 }
 
 /// Builds the student's server with the additions for a real cluster. `ends` may belong to any
@@ -77,7 +161,7 @@ pub(crate) fn assemble(
     disk: Arc<Persister>,
     max_log_bytes: usize,
     after_loss: Option<AfterLoss>,
-) -> Server {
+) -> impl Transport + use<> {
     let cut = Arc::new(AtomicBool::new(false));
     let guarded = |end| {
         let (disk, cut) = (disk.clone(), cut.clone());
@@ -100,7 +184,7 @@ pub(crate) fn assemble(
     let students = Arc::new(students);
     heard.watch(ends.into_iter().enumerate().filter(|(to, _)| *to != id).collect(), &students);
     let admin = admin(service, disk.clone(), cut.clone());
-    Server::elsewhere(Doorman { after_loss, students, heard, admin, disk, cut })
+    Doorman { after_loss, students, heard, admin, disk, cut }
 }
 
 fn admin(service: KvServer, disk: Arc<Persister>, cut: Arc<AtomicBool>) -> Server {

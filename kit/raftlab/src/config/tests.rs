@@ -84,10 +84,9 @@ fn servers_of_one_machine_may_have_the_address_of_every_machine() {
 }
 
 #[test]
-fn a_server_without_its_data_does_not_return_if_members_change() {
+fn members_change_only_if_founders_is_set() {
     let server = "[[server]]\nid = 0\naddress = \"127.0.0.1:7001\"";
     let config = |more| Config::parse(&format!("name = \"play\"\n{more}{server}")).unwrap();
-    let refused = crate::server::run(&config("founders = 1\n"), 0, true).err();
-    assert!(refused.is_some_and(|why| why.contains("add a spare server")));
+    assert!(config("founders = 1\n").check_changeable().is_ok());
     assert!(config("").check_changeable().is_err());
 }

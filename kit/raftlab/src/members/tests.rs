@@ -1,6 +1,7 @@
 //! Servers that may connect to each other, and servers that must not.
 
 use super::*;
+use std::fs;
 use std::path::PathBuf;
 use tempfile::TempDir;
 
@@ -23,7 +24,7 @@ impl Directories {
         if is_new {
             forget(&directory).unwrap();
         }
-        Members::open(&directory, id, servers, false).unwrap()
+        Members::open(&directory, id, servers, &Opening::default()).unwrap()
     }
 }
 
@@ -68,7 +69,8 @@ fn a_server_that_lost_its_data_is_noticed_until_that_is_known() {
     let lost = connect(&one, &other).unwrap_err();
     assert!(lost.starts_with("S1 has lost its data: S0 remembers data"), "{lost}");
     // The operator confirms the loss once.
-    Members::open(&cluster.directory(1), 1, 2, true).unwrap();
+    Members::open(&cluster.directory(1), 1, 2, &Opening { replaces: true, ..Opening::default() })
+        .unwrap();
     let other = cluster.start(1, 2, false);
     assert_eq!((connect(&one, &other), connect(&other, &one)), (Ok(None), Ok(None)));
     // The next loss is detected again.
@@ -81,12 +83,71 @@ fn a_file_of_a_later_version_is_refused() {
     let cluster = Directories::new();
     let file = cluster.directory(0).join(FILE);
     fs::write(&file, r#"{"version": 2, "other": true}"#).unwrap();
-    let problem = Members::open(&cluster.directory(0), 0, 3, false).err().unwrap();
+    let problem = Members::open(&cluster.directory(0), 0, 3, &Opening::default()).err().unwrap();
     assert!(
         problem.contains("has version 2, but this program reads versions up to 1"),
         "{problem}"
     );
     fs::write(&file, "{").unwrap();
-    let problem = Members::open(&cluster.directory(0), 0, 3, false).err().unwrap();
+    let problem = Members::open(&cluster.directory(0), 0, 3, &Opening::default()).err().unwrap();
     assert!(problem.contains("is damaged"), "{problem}");
+}
+
+#[test]
+fn an_older_copy_of_a_directory_is_refused_at_every_start() {
+    let cluster = Directories::new();
+    let [one, _] = [0, 1].map(|id| cluster.start(id, 2, true));
+    let file = cluster.directory(1).join(FILE);
+    let copy = fs::read(&file).unwrap();
+    assert_eq!(connect(&cluster.start(1, 2, false), &one), Ok(None));
+    fs::write(&file, copy).unwrap();
+    // A start that no other server sees does not hide the copy.
+    cluster.start(1, 2, false);
+    let restored = cluster.start(1, 2, false);
+    assert!(connect(&restored, &one).unwrap().unwrap().starts_with("S1 uses an older copy"));
+    assert!(connect(&one, &restored).unwrap_err().contains("contains an older copy"));
+    let again = Members::open(&cluster.directory(1), 1, 2, &Opening::default());
+    assert!(again.err().unwrap().contains("contains an older copy"));
+}
+
+#[test]
+fn a_server_may_start_many_times_unseen() {
+    let cluster = Directories::new();
+    let [one, other] = [0, 1].map(|id| cluster.start(id, 2, true));
+    assert_eq!(connect(&other, &one), Ok(None));
+    other.update(|past| (0..1000).for_each(|_| past.starts.add_start()));
+    assert!(other.tell("S0").len() < 2000);
+    assert_eq!((connect(&one, &other), connect(&other, &one)), (Ok(None), Ok(None)));
+}
+
+#[test]
+fn inherited_data_refuses_additional_servers() {
+    let cluster = Directories::new();
+    let opening = Opening { journal: Some(1), ..Opening::default() };
+    let inherit = |id, servers| Members::open(&cluster.directory(id), id, servers, &opening);
+    let (one, other, added) =
+        (inherit(0, 5).unwrap(), inherit(2, 5).unwrap(), cluster.start(3, 5, true));
+    assert!(connect(&added, &one).unwrap().unwrap().starts_with("S3 has no data from before"));
+    assert!(connect(&one, &added).unwrap_err().contains("list the same servers"));
+    assert_eq!(connect(&other, &one), Ok(None));
+    // The operator can return to the right list, but cannot drop a server that was seen.
+    assert!(inherit(0, 2).is_err() && inherit(0, 3).is_ok());
+}
+
+#[test]
+fn replaced_data_does_not_return() {
+    let cluster = Directories::new();
+    let one = cluster.start(0, 2, true);
+    let [earlier, later] = [(); 2].map(|()| {
+        forget(&cluster.directory(1)).unwrap();
+        let opening = Opening { replaces: true, ..Opening::default() };
+        let replacement = Members::open(&cluster.directory(1), 1, 2, &opening).unwrap();
+        assert_eq!(connect(&replacement, &one), Ok(None));
+        replacement
+    });
+    assert!(
+        connect(&earlier, &one).unwrap().unwrap().starts_with("S1 uses data that was replaced")
+    );
+    assert!(connect(&one, &earlier).is_err());
+    assert_eq!(connect(&one, &later), Ok(None));
 }

@@ -45,6 +45,7 @@ impl SimulatedCluster {
             let way = |to| ClientEnd::over(Way { cluster: cluster.clone(), ends: [id, to] });
             let ends = (0..SERVERS).map(way).collect();
             let server = assemble(ends, id, Arc::new(Persister::new()), 1 << 20, None);
+            let server = Server::elsewhere(server);
             assert!(cluster.servers[id].set(server).is_ok());
         }
         cluster

@@ -1,0 +1,87 @@
+//! Lets a removed server return with an empty disk, in a cluster whose members can change.
+//!
+//! The current members no longer rely on such a server. But a server that missed the removal still
+//! counts it, and the two could form a majority of earlier members. So the returning server ignores
+//! leaders from before its removal. It also stays out of elections until it has the committed log.
+
+use crate::client::Servers;
+use crate::config::Config;
+use crate::members::Members;
+use crate::program::TIME_LIMIT;
+use kvraft::ServerId;
+use labrpc::{Answer, ClientEnd, Fact, Transport};
+use labrt::thread;
+use labrt::time::Duration;
+use std::sync::Arc;
+
+/// A leader forgets how far a removed server's log went once the server has been silent this long.
+const FORGOTTEN_AFTER: Duration = Duration::from_secs(2);
+
+/// Asks the cluster whether server `id` has been removed. Returns the term in which a leader
+/// confirmed that.
+pub(crate) fn confirm_removal(config: &Config, id: usize) -> Result<u64, String> {
+    let Some(now) = Servers::of(config)?.settled(TIME_LIMIT) else {
+        return Err(format!("no leader confirms that S{id} was removed: start the members first"));
+    };
+    if now.members.is_empty() || now.members.contains(&ServerId(id)) {
+        return Err(format!(
+            "S{id} is still a member: run `raftlab-client remove {id}`, start S{id} with \
+             --data-is-lost, and then run `raftlab-client add {id}`"
+        ));
+    }
+    thread::sleep(FORGOTTEN_AFTER);
+    Ok(now.term)
+}
+
+/// Filters the requests from or to a returning server.
+pub(crate) struct Rejoining {
+    pub(crate) end: ClientEnd,
+    pub(crate) members: Arc<Members>,
+}
+
+impl Rejoining {
+    fn filter(&self, sent: Option<&Fact>, call: impl FnOnce() -> Option<Answer>) -> Option<Answer> {
+        let sent = sent.filter(|sent| **sent != Fact::Other);
+        let Some((removed_in, sent)) = self.members.removed_in().zip(sent) else { return call() };
+        if sent.term() < removed_in || matches!(sent, Fact::RequestVote { .. }) {
+            return None;
+        }
+        let answer = call()?;
+        if answer.fact.as_ref().is_some_and(|reply| completes_log(sent, reply)) {
+            self.members.note_caught_up();
+        }
+        Some(answer)
+    }
+}
+
+/// Whether the receiver of `sent` has all entries that the leader knows to be committed.
+fn completes_log(sent: &Fact, reply: &Fact) -> bool {
+    let Fact::AppendEntries { previous_index, entry_terms, commit, .. } = sent else {
+        return false;
+    };
+    matches!(reply, Fact::Appended { matched: true, .. })
+        && previous_index.saturating_add(entry_terms.len()) >= *commit
+}
+
+impl Transport for Rejoining {
+    fn call(&self, rpc: &'static str, request: &[u8], fact: Option<&Fact>) -> Option<Answer> {
+        self.filter(fact, || Transport::call(&self.end, rpc, request, fact))
+    }
+
+    fn call_within(
+        &self,
+        limit: Duration,
+        rpc: &'static str,
+        request: &[u8],
+        fact: Option<&Fact>,
+    ) -> Option<Answer> {
+        self.filter(fact, || Transport::call_within(&self.end, limit, rpc, request, fact))
+    }
+
+    fn may_differ(&self) -> bool {
+        true
+    }
+}
+
+#[cfg(test)]
+mod tests;
