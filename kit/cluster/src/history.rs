@@ -4,9 +4,17 @@
 //! that a Get reads: nearly every value is a prefix of a later one, so it stores the text only
 //! once. The course keeps a copy of each value, which takes quadratic space if values keep growing.
 //!
-//! Operations are stamped with the world's time, which is virtual under simulation. There, an
-//! operation is often called at the exact moment at which another returns. Two such operations
-//! count as concurrent.
+//! Under simulation, an operation is often called at the virtual moment at which another returns.
+//! [`Stamps`] orders such calls and returns as they were recorded, so a stale read cannot pass as
+//! concurrent with the write before it.
+//!
+//! This order never fails a correct solution. A client records the call before its clerk sees the
+//! operation, and the return after the clerk has answered. So the recorded interval contains the
+//! real one, in every mode. With `MODE=process`, the clerk runs in another process, but the test's
+//! process still records both ends, before it sends the operation and after it has the answer.
+//!
+//! A stamp is not a scheduling point, draws no random number and does not advance the clock. Only
+//! the check reads the stamps, so they do not affect what a seed does.
 
 use crate::client::{Kind, Operation};
 use labrt::sync::Mutex;
@@ -14,7 +22,7 @@ use labrt::thread;
 use labrt::time::Duration;
 use labrt::world;
 use linear::kv::{self, Action};
-use linear::{Checked, Limits, Verdict, Violation};
+use linear::{Checked, Limits, Stamps, Verdict, Violation};
 use log::info;
 use std::collections::BTreeMap;
 use std::fs;
@@ -46,6 +54,7 @@ const MOST_KEPT_BYTES: u64 = 64 << 20;
 #[derive(Default)]
 pub(crate) struct History {
     state: Mutex<Recorded>,
+    stamps: Stamps,
 }
 
 #[derive(Default)]
@@ -63,6 +72,9 @@ struct Recorded {
 struct Pending {
     client: usize,
     operation: Operation,
+    /// The time of the call on the world's clock.
+    since: Duration,
+    /// The stamp of the call.
     call: Duration,
 }
 
@@ -71,8 +83,10 @@ impl History {
     /// call.
     #[must_use = "an operation that returns must be ended"]
     pub(crate) fn begin(&self, client: usize, operation: &Operation) -> u64 {
-        let pending = Pending { client, operation: operation.clone(), call: world::elapsed() };
+        let since = world::elapsed();
         let mut state = self.state.lock();
+        let call = self.stamps.next(since);
+        let pending = Pending { client, operation: operation.clone(), since, call };
         state.called += 1;
         let ticket = state.called;
         state.pending.insert(ticket, pending);
@@ -82,7 +96,7 @@ impl History {
     /// Records that the operation returns now. `read` is the value that a Get returned, and `event`
     /// is the number of the event. An operation that returns after the check does not count.
     pub(crate) fn end(&self, ticket: u64, read: &str, event: u64) {
-        let returned = world::elapsed();
+        let returned = self.stamps.next(world::elapsed());
         let mut state = self.state.lock();
         let Some(pending) = state.pending.remove(&ticket) else { return };
         state.returned.record(pending.ended(read, Some(returned)));
@@ -102,7 +116,7 @@ impl History {
     pub(crate) fn waiting(&self, long: Duration) -> Option<String> {
         let state = self.state.lock();
         let oldest = state.pending.values().next()?;
-        let waited = world::elapsed().saturating_sub(oldest.call);
+        let waited = world::elapsed().saturating_sub(oldest.since);
         (waited >= long).then(|| {
             let (client, Operation { kind, key, .. }) = (oldest.client, &oldest.operation);
             format!("client {client} has waited {waited:.0?} for its {kind} of key {key:?}")

@@ -79,6 +79,7 @@ mod search;
 mod search_state;
 mod shrink;
 mod sole_writers;
+mod stamps;
 mod timeline;
 mod trie;
 mod verdict;
@@ -88,6 +89,7 @@ pub use limits::Limits;
 pub use model::{Effect, Model, Timed};
 pub use model_state::check;
 pub use report::Unit;
+pub use stamps::Stamps;
 pub use verdict::{Checked, Verdict, Violation};
 #[cfg(feature = "files")]
 pub use view::view;

@@ -2,14 +2,14 @@
 //! operations are all recorded.
 
 use crate::configurations::{Configurations, list};
-use crate::history::{Operation, check_history};
+use crate::history::{Operation, check_history, stamped};
 use cluster::{ClientLinks, Cluster, Done, Service, Start};
 use harness::{Figures, NetworkMode, ScenarioResult, Violation, proved_wrong};
 use labrpc::Server;
 use labrt::rand::rng;
 use labrt::rand::seq::SliceRandom;
 use labrt::sync::Mutex;
-use linear::Timed;
+use linear::{Stamps, Timed};
 use shardctrler::{Clerk, Config, Gid, SHARDS, ServerId, ShardCtrler};
 use std::collections::BTreeMap;
 use std::ops::Deref;
@@ -30,6 +30,7 @@ struct Record {
     configs: Mutex<Configurations>,
     /// Each operation, with the event at which it returned.
     operations: Mutex<Vec<(Timed<Operation>, u64)>>,
+    stamps: Stamps,
 }
 
 struct Controller(ShardCtrler);
@@ -174,10 +175,21 @@ impl Client {
     }
 
     fn change(&mut self, change: Operation, work: impl FnOnce(&mut Clerk)) {
-        let work = || work(&mut self.clerk);
-        let done =
-            self.cluster.operation(self.number, change.to_string(), work, |()| String::new());
+        let done = self.perform(change.to_string(), work, |()| String::new());
         self.record(&done, change);
+    }
+
+    /// Like [`Cluster::operation`], but the times of the result are stamps for the history.
+    fn perform<T>(
+        &mut self,
+        what: String,
+        work: impl FnOnce(&mut Clerk) -> T,
+        in_words: impl FnOnce(&T) -> String,
+    ) -> Done<T> {
+        let work = || stamped(&self.record.stamps, || work(&mut self.clerk));
+        let done = self.cluster.operation(self.number, what, work, |(answer, _)| in_words(answer));
+        let (answer, [call, returned]) = done.answer;
+        Done { answer, call, returned, event: done.event }
     }
 
     /// Returns the configuration with this number, or the newest one if `number` is `None` or does
@@ -188,8 +200,7 @@ impl Client {
             None => "query the newest".to_owned(),
             Some(number) => format!("query {number}"),
         };
-        let work = || self.clerk.query(number);
-        let done = self.cluster.operation(self.number, what, work, |it| it.number.to_string());
+        let done = self.perform(what, |clerk| clerk.query(number), |it| it.number.to_string());
         if let Some(asked) = number
             && done.answer.number > asked
         {

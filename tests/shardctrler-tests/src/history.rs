@@ -9,7 +9,9 @@
 use crate::configurations::{in_words, list};
 use cluster::judge;
 use harness::Violation;
-use linear::{Limits, Model, Timed, check};
+use labrt::time::Duration;
+use labrt::world;
+use linear::{Limits, Model, Stamps, Timed, check};
 use shardctrler::{Config, Gid, SHARDS};
 use std::collections::BTreeMap;
 
@@ -26,6 +28,17 @@ pub(crate) enum Operation {
 /// fit at any point of the search.
 const LIMITS: Limits<'static> =
     Limits { steps: 1_000_000, dead_ends: 1 << 18, report_steps: 100_000, ..Limits::DEFAULT };
+
+/// Runs a clerk's operation. Returns its answer, and the stamps of its call and its return.
+///
+/// Virtual time often stands still between a return and the next call, so the clock alone would
+/// hide a stale query. The stamps enclose all of the clerk's work, so they never fail a correct
+/// solution ([`Stamps`] has the argument). They are not scheduling points.
+pub(crate) fn stamped<T>(stamps: &Stamps, work: impl FnOnce() -> T) -> (T, [Duration; 2]) {
+    let call = stamps.next(world::elapsed());
+    let answer = work();
+    (answer, [call, stamps.next(world::elapsed())])
+}
 
 /// Checks whether the operations can have made these configurations, which are complete from number
 /// 0 on. Each operation comes with the event at which it returned. If it would take too long to

@@ -2,9 +2,8 @@
 
 use super::*;
 use harness::simulated;
-use labrt::thread::sleep;
 
-/// The verdict on these operations, which run one after the other in a simulated world. An
+/// The verdict on these operations, which run one after the other at the same virtual moment. An
 /// operation that ends with `..` never returns.
 fn verdict(steps: u64, operations: &'static str) -> String {
     let ended = simulated(1, move || {
@@ -20,10 +19,8 @@ fn verdict(steps: u64, operations: &'static str) -> String {
                 "put" => (Kind::Put, value, ""),
                 _ => (Kind::Append, value, ""),
             };
-            sleep(Duration::from_millis(1));
             let (key, client) = ("k".to_owned(), if returns { 1 } else { 2 });
             let ticket = history.begin(client, &Operation { kind, key, value: written.into() });
-            sleep(Duration::from_millis(1));
             if returns {
                 history.end(ticket, read, 1);
             }
@@ -51,5 +48,22 @@ fn each_history_has_its_verdict() {
     ] {
         let verdict = verdict(steps, operations);
         assert!(verdict.starts_with(begin) && verdict.contains(part), "{operations}: {verdict}");
+    }
+}
+
+#[test]
+fn operations_that_overlap_at_one_moment_may_come_in_either_order() {
+    for read in ["", "a"] {
+        let ended = simulated(1, move || {
+            let history = History::default();
+            let begin = |client, kind, value: &str| {
+                history.begin(client, &Operation { kind, key: "k".into(), value: value.into() })
+            };
+            let (put, get) = (begin(1, Kind::Put, "a"), begin(2, Kind::Get, ""));
+            history.end(put, "", 1);
+            history.end(get, read, 2);
+            matches!(history.check(), Ok(None))
+        });
+        assert!(ended.result.expect("nothing else fails"), "{read:?}");
     }
 }

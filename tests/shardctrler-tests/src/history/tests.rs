@@ -1,5 +1,4 @@
 use super::*;
-use std::time::Duration;
 
 fn groups(gids: &[u64]) -> BTreeMap<Gid, Vec<String>> {
     gids.iter().map(|gid| (Gid(*gid), vec![format!("{gid}.0")])).collect()
@@ -81,4 +80,20 @@ fn what_changes_nothing_may_make_a_configuration_or_not() {
         (8, 9, Operation::Query(Some(7), 2)),
     ];
     assert_eq!(wrong(&configs(&[&[], &[1], &[1]]), &operations), None);
+}
+
+#[test]
+fn a_stale_query_is_found_although_virtual_time_stands_still() {
+    for (answer, is_legal) in [(0, false), (1, true)] {
+        let ended = harness::simulated(1, move || {
+            let stamps = Stamps::default();
+            let timed = |operation| {
+                let (operation, [call, returned]) = stamped(&stamps, || operation);
+                (Timed { client: 1, call, returned: Some(returned), operation }, 1)
+            };
+            let operations = [join(1), Operation::Query(None, answer)].map(timed);
+            check_history(&configs(&[&[], &[1]]), operations.into()).is_ok()
+        });
+        assert_eq!(ended.result.expect("nothing else fails"), is_legal, "{answer}");
+    }
 }
