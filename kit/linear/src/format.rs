@@ -75,7 +75,7 @@ fn read_file(bytes: &[u8], cas: FailedCas) -> Result<File, Malformed> {
         }
         Kind::Json => json::read(&text),
         Kind::Edn => maps::read(&text).and_then(|entries| log::history(&entries, cas)),
-        Kind::Jepsen => jepsen::read(&text).and_then(|entries| log::history(&entries, cas)),
+        Kind::Jepsen => jepsen::read(&text).and_then(|all| jepsen::history(&text, &all, cas)),
     };
     read.map_err(|malformed| malformed.within(&text, kind))
 }

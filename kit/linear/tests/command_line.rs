@@ -83,6 +83,28 @@ fn a_history_is_printed_in_another_format_and_read_back() {
 }
 
 #[test]
+fn a_conversion_keeps_the_verdict_without_any_option() {
+    let histories = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/histories");
+    let directory = directory("verdicts");
+    for (source, verdict) in [
+        ("read-null.json", 1),
+        ("read-nil.edn", 0),
+        ("--nil-read empty read-nil.edn", 1),
+        ("failed-cas.log", 0),
+        ("--failed-cas compared failed-cas.log", 1),
+    ] {
+        for format in ["json", "porcupine", "jepsen"] {
+            let (_, text, _) = run(&histories, &format!("--as {format} {source}"));
+            fs::write(directory.join("converted"), &text).unwrap();
+            for options in ["", "--nil-read empty --failed-cas compared"] {
+                let (code, ..) = run(&directory, &format!("{options} converted"));
+                assert_eq!(code, Some(verdict), "{source} as {format} {options}:\n{text}");
+            }
+        }
+    }
+}
+
+#[test]
 fn a_view_is_written_beside_the_verdict() {
     let directory = directory("view");
     let (code, printed, _) = run(&directory, "--view view.json bad");

@@ -27,8 +27,17 @@ impl File {
         self.recording.history.check_with(&self.values, limits)
     }
 
-    /// Writes the history in the given format.
+    /// Writes the history in the given format. The text has the same verdict as the history.
+    ///
+    /// # Errors
+    /// If the format cannot represent the history. No format can represent an initial value.
     pub fn write(&self, format: Format) -> Result<String, NotRepresentable> {
+        if let Some(initial) = self.initial() {
+            return Err(NotRepresentable(format!(
+                "no format can represent the initial value {initial}: write the history before \
+                 you set it"
+            )));
+        }
         self.recording.history.write_with(&self.values, format)
     }
 
@@ -47,6 +56,12 @@ impl File {
     pub fn silent_reads(&self) -> usize {
         let AnyHistory::Register(history) = &self.recording.history else { return 0 };
         history.operations.iter().filter(|timed| self.values.is_silent(timed)).count()
+    }
+
+    /// Makes a read of `nil` mean that the register was empty, as in Porcupine. By default, such a
+    /// read in a log of events did not report its value, as in Knossos.
+    pub fn treat_nil_as_empty(&mut self) {
+        self.values.none_is_unknown = false;
     }
 
     /// Sets the initial value of every register: an integer or a string. A number in quotes is a

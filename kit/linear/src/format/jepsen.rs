@@ -6,13 +6,35 @@
 
 use super::edn::{Reader, Value, escaped};
 use super::events::entries;
-use super::log::Entry;
-use super::{Malformed, lines};
+use super::log::{self, Entry};
+use super::{FailedCas, File, Malformed, lines};
+use crate::model::Timed;
 use crate::register::{History, Operation, Texts, Values};
+use std::collections::BTreeSet;
 use std::fmt::Write;
 
 /// The loggers of operations. Jepsen has used the second one since version 0.3.12.
 const LOGGERS: [&str; 2] = ["jepsen.util", "jepsen.print"];
+
+/// The lines with which a written log states what its events mean, if Jepsen's meanings would
+/// change the verdict. Other programs skip them, because they come from another logger.
+const NIL_IS_EMPTY: &str = "INFO  linear - a read of nil found the register empty";
+const CAS_COMPARED: &str = "INFO  linear - a failed cas did not find the expected value";
+
+/// Builds the history of a log's events, with the meanings that the log states.
+pub(super) fn history(
+    text: &str,
+    entries: &[Entry<'_>],
+    cas: FailedCas,
+) -> Result<File, Malformed> {
+    let states = |meaning| text.lines().any(|line| line.trim_end() == meaning);
+    let cas = if states(CAS_COMPARED) { FailedCas::Compared } else { cas };
+    let mut file = log::history(entries, cas)?;
+    if states(NIL_IS_EMPTY) {
+        file.treat_nil_as_empty();
+    }
+    Ok(file)
+}
 
 /// Whether a line belongs to a log, or contains an event.
 pub(super) fn is_line(line: &str) -> bool {
@@ -81,8 +103,13 @@ fn entry(event: &str, line: u64) -> Result<Entry<'_>, Malformed> {
 
 /// Writes a log with one line per event.
 pub(super) fn write(history: &History, values: &Values) -> String {
-    let times: Vec<_> =
-        history.operations.iter().map(|timed| (timed.client, timed.call, timed.returned)).collect();
+    // A read without a value is written as pending, because Porcupine takes nil for "empty".
+    let returned = |timed: &Timed<Operation>| timed.returned.filter(|_| !values.is_silent(timed));
+    let times: Vec<_> = history
+        .operations
+        .iter()
+        .map(|timed| (timed.client, timed.call, returned(timed)))
+        .collect();
     let mut text = String::new();
     for entry in entries(&times) {
         let process = entry.process;
@@ -90,7 +117,20 @@ pub(super) fn write(history: &History, values: &Values) -> String {
         let line = event(history.key(entry.operation), operation, entry.returns, &values.texts);
         let _ = writeln!(text, "INFO  {} - {process}\t{line}", LOGGERS[0]);
     }
+    // These lines come last, so that they do not shift the line numbers, which serve as times.
+    let answered = history.operations.iter().filter(|timed| returned(timed).is_some());
+    let meanings: BTreeSet<&str> = answered.filter_map(|timed| meaning(timed.operation)).collect();
+    text.extend(meanings.into_iter().flat_map(|meaning| [meaning, "\n"]));
     text
+}
+
+/// Returns the line that a log needs if the answer of this operation is to be checked.
+fn meaning(operation: Operation) -> Option<&'static str> {
+    match operation {
+        Operation::Read(None) => Some(NIL_IS_EMPTY),
+        Operation::CompareAndSet { succeeded: false, .. } => Some(CAS_COMPARED),
+        _ => None,
+    }
 }
 
 fn event(key: &str, operation: Operation, returns: bool, texts: &Texts) -> String {

@@ -222,3 +222,11 @@ fn overlapping_operations_of_the_last_client_get_processes_of_their_own() {
         records_of(&read(&log)).iter().map(|record| record.client).collect();
     assert_eq!(processes, BTreeSet::from([0, 1, u64::MAX]));
 }
+
+#[test]
+fn a_history_with_an_initial_value_is_not_written_without_it() {
+    let mut file = file("0 :invoke :read nil\n0 :ok :read 0\n", FailedCas::default());
+    file.begin_with("0").unwrap();
+    let refused = file.write(Format::Json).unwrap_err().to_string();
+    assert!(refused.starts_with("no format can represent the initial value 0"), "{refused}");
+}

@@ -22,6 +22,8 @@ pub struct Arguments {
     pub initial: Option<String>,
     /// The meaning of a failed compare-and-set.
     pub failed_cas: FailedCas,
+    /// Whether a read of `nil` found the register empty. Otherwise its value is unknown.
+    pub nil_is_empty: bool,
     /// Print the history in this format instead of checking it.
     pub format: Option<Format>,
     /// Write the history to this file, in the format of the viewer.
@@ -66,6 +68,7 @@ pub fn parse() -> Result<Arguments, lexopt::Error> {
                     }
                 };
             }
+            Long("nil-read") => arguments.nil_is_empty = nil_is_empty(&parser.value()?)?,
             Long("view") => arguments.view = Some(PathBuf::from(parser.value()?)),
             Long("as") => {
                 let value = parser.value()?;
@@ -92,6 +95,14 @@ pub fn parse() -> Result<Arguments, lexopt::Error> {
 fn end_with(text: &str) -> ! {
     crate::print(text);
     exit(0)
+}
+
+fn nil_is_empty(value: &OsStr) -> Result<bool, String> {
+    match value.to_str() {
+        Some("empty") => Ok(true),
+        Some("unknown") => Ok(false),
+        _ => Err(format!("--nil-read is {value:?}; it must be empty or unknown")),
+    }
 }
 
 fn count(name: &str, value: &OsStr) -> Result<u64, String> {

@@ -52,6 +52,9 @@ fn check_all(arguments: &Arguments) -> Exit {
             Ok(files) if files.is_empty() => {
                 exits.push(refuse(path, "this directory contains no files"));
             }
+            Ok(files) if files.len() > 1 && arguments.format.is_some() => {
+                exits.push(refuse(path, "--as prints one history: name a file in this directory"));
+            }
             Ok(files) => exits.extend(files.iter().map(|file| check_or_print(file, arguments))),
         }
     }
@@ -90,6 +93,9 @@ fn read(file: &Path, arguments: &Arguments) -> Result<format::File, String> {
             0 => "it contains no operations, so there is nothing to check".into(),
             failed => format!("all its writes ({failed}) failed, so there is nothing to check"),
         });
+    }
+    if arguments.nil_is_empty {
+        read.treat_nil_as_empty();
     }
     if let Some(initial) = &arguments.initial {
         read.begin_with(initial).map_err(|error| error.to_string())?;
@@ -152,6 +158,9 @@ fn verdict_lines(file: &Path, read: &format::File, checked: &Checked, time: Dura
                 "  {reads} reads returned nil instead of their values, so they were not checked\n"
             );
         }
+    }
+    if read.silent_reads() > 0 {
+        line += "  if nil means that the register was empty, add --nil-read empty\n";
     }
     match verdict {
         Verdict::Ok => line,

@@ -85,7 +85,7 @@ proptest! {
         let verdict = |file: &File| file.check(&Limits::default()).verdict.name();
         for format in [Format::Json, Format::Jepsen] {
             let text = expected.write(format).unwrap();
-            let again = read(&text);
+            let again = file(&text, FailedCas::default());
             prop_assert_eq!(verdict(&again), verdict(&expected), "{}", text);
         }
     }
