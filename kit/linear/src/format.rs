@@ -67,17 +67,23 @@ pub fn read(bytes: &[u8], cas: FailedCas) -> Result<Recording, Malformed> {
 }
 
 fn read_file(bytes: &[u8], cas: FailedCas) -> Result<File, Malformed> {
-    let text = encoding::decode(bytes)?;
-    let kind = Kind::of(&text)?;
-    let read = match kind {
-        Kind::Json if maps::is_json_event(&text) => {
-            maps::read_json(&text).and_then(|entries| log::history(&entries, cas))
-        }
-        Kind::Json => json::read(&text),
-        Kind::Edn => maps::read(&text).and_then(|entries| log::history(&entries, cas)),
-        Kind::Jepsen => jepsen::read(&text).and_then(|all| jepsen::history(&text, &all, cas)),
+    let (text, damage) = encoding::decode(bytes)?;
+    let kind = Kind::of(&text).map_err(|unknown| damage.clone().unwrap_or(unknown))?;
+    let within = |malformed: Malformed| malformed.within(&text, kind);
+    let entries = match kind {
+        Kind::Json if maps::is_json_event(&text) => maps::read_json(&text),
+        Kind::Json => return damage.map_or_else(|| json::read(&text).map_err(within), Err),
+        Kind::Edn => maps::read(&text),
+        Kind::Jepsen => jepsen::read(&text),
     };
-    read.map_err(|malformed| malformed.within(&text, kind))
+    let entries = entries.map_err(within)?;
+    if damage.is_some() {
+        encoding::refuse_replaced(&entries)?;
+    }
+    match kind {
+        Kind::Jepsen => jepsen::history(&text, &entries, cas).map_err(within),
+        Kind::Json | Kind::Edn => log::history(&entries, cas).map_err(within),
+    }
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -148,6 +148,11 @@ impl<'a> Reader<'a> {
         }
     }
 
+    /// Returns the text that has not been read.
+    pub fn rest(&self) -> &'a str {
+        &self.text[self.at..]
+    }
+
     /// Reads the items up to the closing bracket.
     fn items(&mut self, close: char, depth: usize, line: u64) -> Result<Vec<Value<'a>>, Malformed> {
         self.at += 1;

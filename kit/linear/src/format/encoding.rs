@@ -1,10 +1,14 @@
 //! Decodes a file to text, in the encodings that editors and other systems use.
 
 use super::Malformed;
+use super::log::Entry;
 use std::borrow::Cow;
+use std::char::REPLACEMENT_CHARACTER;
 
-/// Decodes UTF-8 or UTF-16, with or without a byte order mark.
-pub(super) fn decode(bytes: &[u8]) -> Result<Cow<'_, str>, Malformed> {
+/// Decodes UTF-8 or UTF-16, with or without a byte order mark. Bytes that are not UTF-8 become
+/// U+FFFD, and the second result then describes the first of them.
+pub(super) fn decode(bytes: &[u8]) -> Result<(Cow<'_, str>, Option<Malformed>), Malformed> {
+    let mut damage = None;
     let text = match bytes {
         [0xFF, 0xFE, rest @ ..] => utf_16(rest, u16::from_le_bytes)?,
         [0xFE, 0xFF, rest @ ..] => utf_16(rest, u16::from_be_bytes)?,
@@ -12,10 +16,30 @@ pub(super) fn decode(bytes: &[u8]) -> Result<Cow<'_, str>, Malformed> {
         // order.
         [first, 0, ..] if *first != 0 => utf_16(bytes, u16::from_le_bytes)?,
         [0, second, ..] if *second != 0 => utf_16(bytes, u16::from_be_bytes)?,
-        _ => utf_8(bytes.strip_prefix(b"\xEF\xBB\xBF").unwrap_or(bytes))?,
+        _ => {
+            let bytes = bytes.strip_prefix(b"\xEF\xBB\xBF").unwrap_or(bytes);
+            utf_8(bytes).unwrap_or_else(|malformed| {
+                damage = Some(malformed);
+                String::from_utf8_lossy(bytes)
+            })
+        }
     };
     let has_old_line_ends = text.contains('\r') && !text.contains('\n');
-    Ok(if has_old_line_ends { Cow::Owned(text.replace('\r', "\n")) } else { text })
+    Ok((if has_old_line_ends { Cow::Owned(text.replace('\r', "\n")) } else { text }, damage))
+}
+
+/// Refuses an operation in which [`decode`] has replaced bytes, because different values would then
+/// look equal. Replaced bytes do no harm in errors, in other messages or in a nemesis's events.
+pub(super) fn refuse_replaced(entries: &[Entry<'_>]) -> Result<(), Malformed> {
+    let is_replaced = |entry: &&Entry<'_>| {
+        let mut values = entry.key.iter().chain([&entry.value]);
+        let is_used = entry.process.parse::<u64>().is_ok()
+            && matches!(entry.outcome.trim_start_matches(':'), "invoke" | "ok");
+        entry.process.contains(REPLACEMENT_CHARACTER)
+            || is_used && values.any(|value| value.to_string().contains(REPLACEMENT_CHARACTER))
+    };
+    let problem = "a byte of this operation is not UTF-8: save the file as UTF-8";
+    entries.iter().find(is_replaced).map_or(Ok(()), |entry| Err(Malformed::at(entry.line, problem)))
 }
 
 fn utf_8(bytes: &[u8]) -> Result<Cow<'_, str>, Malformed> {

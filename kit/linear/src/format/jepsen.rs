@@ -3,6 +3,8 @@
 //!
 //! In a log, the time, the thread and the name of the logger come first. The logger is
 //! `jepsen.util` or `jepsen.print`. Lines of other loggers are ignored.
+//!
+//! The text of an error may follow the value, and may continue on any number of lines.
 
 use super::edn::{Reader, Value, escaped};
 use super::events::entries;
@@ -44,22 +46,43 @@ pub(super) fn is_line(line: &str) -> bool {
 /// Returns the message if the line comes from a logger of operations. After the logger's name comes
 /// a colon, a dash between blanks, or a single blank.
 fn logged(line: &str) -> Option<&str> {
-    let said = LOGGERS.iter().find_map(|logger| Some(line.split_once(logger)?.1))?;
+    // The first name counts, because an error in the message may mention the other logger.
+    let names = LOGGERS.iter().filter_map(|logger| line.split_once(logger));
+    let (_, said) = names.min_by_key(|(before, _)| before.len())?;
     let said = said.strip_prefix(':').unwrap_or(said);
     let is_whole_name = said.is_empty() || said.starts_with(char::is_whitespace);
     is_whole_name.then(|| said.trim_start_matches(|next: char| next.is_whitespace() || next == '-'))
 }
 
+/// The content of the previous line. It decides whether a line without an event is an error.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Previous {
+    /// An event that ends with its value, or the start of the file.
+    Event,
+    /// The text of an error, or another message in a log.
+    Text,
+}
+
 pub(super) fn read(text: &str) -> Result<Vec<Entry<'_>>, Malformed> {
     let first_logged = lines(text).find(|(_, line)| logged(line).is_some());
-    let mut entries = Vec::new();
+    let is_log = first_logged.is_some() && !is_plain(text);
+    let (mut entries, mut previous) = (Vec::new(), Previous::Event);
     for (number, line) in lines(text) {
-        match logged(line) {
+        let event = match logged(line).filter(|_| is_log) {
             // The loggers also write other messages.
-            Some(said) if !is_event(said) => {}
-            Some(event) => entries.push(entry(event, number)?),
-            None if first_logged.is_some() && !is_of_other_format(line) => {}
-            None => entries.push(entry(line.trim_start(), number)?),
+            Some(said) => Some(said).filter(|said| is_event(said)),
+            None if is_log && (previous == Previous::Text || !is_of_other_format(line)) => None,
+            None if previous == Previous::Text && !is_surely_event(line) => None,
+            None => Some(line.trim_start()),
+        };
+        previous = Previous::Text;
+        if let Some(event) = event {
+            let (entry, rest) = entry(event, number)?;
+            entries.push(entry);
+            // Jepsen writes a tab before an error, whose first line may be empty.
+            if rest.trim_matches(' ').is_empty() {
+                previous = Previous::Event;
+            }
         }
     }
     match first_logged {
@@ -69,6 +92,24 @@ pub(super) fn read(text: &str) -> Result<Vec<Entry<'_>>, Malformed> {
             Err(Malformed::at(number, problem))
         }
         _ => Ok(entries),
+    }
+}
+
+/// Whether a file is a history.txt, although its values or errors may mention a logger.
+fn is_plain(text: &str) -> bool {
+    let is_logged = |line| !is_surely_event(line) && logged(line).is_some_and(is_surely_event);
+    lines(text).next().is_some_and(|(_, line)| is_surely_event(line))
+        && !lines(text).any(|(_, line)| is_logged(line))
+}
+
+/// Whether a line is an event even in the middle of an error's text. A client's number and any
+/// keyword are enough, so that a damaged event is reported and not skipped.
+fn is_surely_event(line: &str) -> bool {
+    let mut words = line.split_whitespace();
+    match (words.next(), words.next()) {
+        (Some(process), Some(word)) if process.parse::<u64>().is_ok() => word.starts_with(':'),
+        (Some(_), Some(":info" | ":invoke")) => entry(line.trim_start(), 1).is_ok(),
+        _ => false,
     }
 }
 
@@ -86,7 +127,8 @@ fn is_event(text: &str) -> bool {
     words.next().is_some_and(is_process) && words.next().is_none_or(|word| word.starts_with(':'))
 }
 
-fn entry(event: &str, line: u64) -> Result<Entry<'_>, Malformed> {
+/// Parses an event. Also returns the rest of its line, after the value.
+fn entry(event: &str, line: u64) -> Result<(Entry<'_>, &str), Malformed> {
     let parts = || {
         let event = Some(event).filter(|event| is_event(event))?;
         let (process, rest) = event.split_once(char::is_whitespace)?;
@@ -96,9 +138,15 @@ fn entry(event: &str, line: u64) -> Result<Entry<'_>, Malformed> {
     };
     let expected = "expected process, event, operation and value, as in 0 :invoke :write 1";
     let (process, outcome, verb, value) = parts().ok_or_else(|| Malformed::at(line, expected))?;
-    let value = Reader::new(value, line).value(0)?;
+    let mut reader = Reader::new(value, line);
+    let (value, rest) = match reader.value(0) {
+        Ok(value) => (value, reader.rest()),
+        // The value of a nemesis is only shown, so it may be any text.
+        Err(_) if process.starts_with(':') => (Value::Atom(value.trim()), value),
+        Err(malformed) => return Err(malformed),
+    };
     let (process, outcome, verb) = (process.into(), outcome.into(), verb.into());
-    Ok(Entry { line, process, outcome, verb, key: None, value })
+    Ok((Entry { line, process, outcome, verb, key: None, value }, rest))
 }
 
 /// Writes a log with one line per event.

@@ -44,3 +44,27 @@ fn what_the_nemesis_did_is_kept() {
         assert_eq!(recording.events[0].says, says);
     }
 }
+
+#[test]
+fn bytes_that_are_not_utf_8_are_refused_only_in_an_operation() {
+    let read = |text: &str| {
+        let bytes: Vec<u8> = text.bytes().map(|it| if it == b'?' { 0xD5 } else { it }).collect();
+        read(&bytes, FailedCas::NotDone).map(|it| it.history.len()).map_err(|it| it.to_string())
+    };
+    for text in [
+        "Caused by: ?\nINFO jepsen.util: 0 :invoke :write 1\nCaused by: ?",
+        "0 :invoke :write 1\n0 :info :write 1\t?\n?\n:nemesis :info :start \"?\"",
+        "{:process 0, :type :invoke, :f :write, :value 1, :error \"?\"} ; ?",
+    ] {
+        assert_eq!(read(text), Ok(1), "{text}");
+    }
+    for text in [
+        "INFO ?\nINFO jepsen.util: 0 :invoke :write \"?\"",
+        "; ?\n{:process 0, :type :invoke, :f :get, :key \"?\"}",
+        "\n{\"client\":1,\"call\":1,\"op\":\"get\",\"key\":\"?\"}",
+        "hello\n?",
+    ] {
+        let problem = read(text).unwrap_err();
+        assert!(problem.starts_with("line 2: ") && problem.contains("not UTF-8"), "{problem}");
+    }
+}
