@@ -64,6 +64,27 @@ fn a_file_that_cannot_be_read_is_named_and_the_others_are_judged() {
 }
 
 #[test]
+fn the_folder_of_a_run_may_contain_files_that_are_not_histories() {
+    let directory = directory("run");
+    let write = |name: &str, bytes: &[u8]| fs::write(directory.join(name), bytes).unwrap();
+    write("results.edn", b"{:valid? false, :op {:type :invoke}}");
+    write("rate.png", b"\x89PNG\r\n");
+    write("jepsen.log", b"");
+    assert_eq!(run(&directory, ".").0, Some(64), "this is not the folder of a run");
+    write("history.txt", b"0 :invoke :write 1\n0 :ok :write 1\n");
+    assert_eq!(run(&directory, ".").0, Some(1), "a history with another name is checked");
+    write("bad", &STALE.as_bytes()[..90]);
+    assert_eq!(run(&directory, ".").0, Some(64), "a damaged history is an error");
+    fs::remove_file(directory.join("bad")).unwrap();
+    let (code, _, notes) = run(&directory, ".");
+    assert!(notes.contains("note: skipped ./results.edn, which cannot be read as"), "{notes}");
+    assert_eq!(code, Some(0));
+    assert_eq!(run(&directory, "history.txt results.edn").0, Some(64));
+    write("history.txt", b"");
+    assert_eq!(run(&directory, ".").0, Some(64));
+}
+
+#[test]
 fn a_history_is_printed_in_another_format_and_read_back() {
     let directory = directory("formats");
     let (code, theirs, _) = run(&directory, "--as porcupine bad");

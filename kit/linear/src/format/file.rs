@@ -58,6 +58,17 @@ impl File {
         history.operations.iter().filter(|timed| self.values.is_silent(timed)).count()
     }
 
+    /// Whether any operation returned with a known result. Otherwise a check proves nothing.
+    pub fn has_answers(&self) -> bool {
+        match &self.recording.history {
+            AnyHistory::KeyValue(history) => history.has_answers(),
+            AnyHistory::Register(history) => {
+                let mut returned = history.operations.iter().filter(|it| it.returned.is_some());
+                returned.any(|timed| !self.values.is_silent(timed))
+            }
+        }
+    }
+
     /// Makes a read of `nil` mean that the register was empty, as in Porcupine. By default, such a
     /// read in a log of events did not report its value, as in Knossos.
     pub fn treat_nil_as_empty(&mut self) {

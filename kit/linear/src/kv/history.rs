@@ -107,6 +107,12 @@ impl History {
         self.order.is_empty()
     }
 
+    /// Whether any operation has returned.
+    #[cfg(feature = "files")]
+    pub(crate) fn has_answers(&self) -> bool {
+        self.keys.iter().flat_map(|key| &key.operations).any(|stored| !stored.times.is_pending())
+    }
+
     /// Returns the total length of all strings in bytes, with each value read counted in full. This
     /// is about the size of the history as a file.
     pub fn text_bytes(&self) -> u64 {

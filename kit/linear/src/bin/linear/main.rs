@@ -3,9 +3,11 @@
 //! `lab linear` and `make linear FILE=...` start this program. It is separate from the runner, so
 //! that a student of Lab 2 need not wait for the checker to compile.
 mod arguments;
+mod folder;
 mod notice;
 
 use arguments::Arguments;
+use folder::{files_at, may_be_other};
 use linear::format::{self, Format};
 use linear::{Checked, Limits, Verdict};
 use notice::with_notices;
@@ -55,30 +57,36 @@ fn check_all(arguments: &Arguments) -> Exit {
             Ok(files) if files.len() > 1 && arguments.format.is_some() => {
                 exits.push(refuse(path, "--as prints one history: name a file in this directory"));
             }
-            Ok(files) => exits.extend(files.iter().map(|file| check_or_print(file, arguments))),
+            Ok(files) => {
+                exits.extend(files.iter().map(|file| check_or_print(file, &files, arguments)));
+            }
         }
     }
     exits.into_iter().max().unwrap_or(Exit::Linearizable)
 }
 
-/// Returns the file itself, or the files in a directory, sorted by name.
-fn files_at(path: &Path) -> io::Result<Vec<PathBuf>> {
-    if !path.is_dir() {
-        return Ok(vec![path.to_owned()]);
-    }
-    let entries: io::Result<Vec<_>> = fs::read_dir(path)?.collect();
-    let mut files: Vec<PathBuf> =
-        entries?.into_iter().map(|entry| entry.path()).filter(|path| path.is_file()).collect();
-    files.sort();
-    Ok(files)
-}
-
-fn check_or_print(file: &Path, arguments: &Arguments) -> Exit {
+/// Handles `file`, which is one of `files`.
+fn check_or_print(file: &Path, files: &[PathBuf], arguments: &Arguments) -> Exit {
     with_notices(&file.display().to_string(), || match (read(file, arguments), arguments.format) {
+        (Err(_), _) if may_be_other(file, files) => {
+            eprintln!("note: skipped {}, which cannot be read as a history", file.display());
+            Exit::Linearizable
+        }
         (Err(problem), _) => refuse(file, &problem),
         (Ok(read), Some(format)) => print_as(file, &read, format),
+        (Ok(read), None) if !read.has_answers() => refuse(file, &without_answers(&read)),
         (Ok(read), None) => check(file, &read, arguments),
     })
+}
+
+/// Explains why a history without answers is refused. It would count as linearizable whatever the
+/// service did.
+fn without_answers(read: &format::File) -> String {
+    let problem = "no operation succeeded with a known result, so there is nothing to check";
+    match read.silent_reads() {
+        0 => problem.to_owned(),
+        _ => format!("{problem} (if a read of nil found the register empty, add --nil-read empty)"),
+    }
 }
 
 /// Reads a history. Refuses a history without operations: it would count as linearizable, but most
