@@ -45,7 +45,11 @@ struct Log {
 fn read(path: &Path) -> Result<Log, Refusal> {
     let problem = |what: &dyn Display| Refusal::from(format!("{}: {what}", path.display()));
     if path == Path::new("-") {
-        return Ok(lines(stdin().lock()));
+        let log = lines(stdin().lock());
+        return match &log.problem {
+            Some(why) if log.entries.is_empty() => Err(problem(why)),
+            _ => Ok(log),
+        };
     }
     let file = match path.is_dir() {
         true => {
@@ -57,8 +61,9 @@ fn read(path: &Path) -> Result<Log, Refusal> {
     if !is_trace(&file).map_err(|error| problem(&error))? {
         let log = File::open(&file).map_err(|error| problem(&error))?;
         let log = lines(BufReader::new(log));
+        let neither = "this file contains neither events nor log lines";
         return match log.entries.is_empty() {
-            true => Err(problem(&"this file contains neither events nor log lines")),
+            true => Err(problem(&log.problem.as_deref().unwrap_or(neither))),
             false => Ok(log),
         };
     }
@@ -76,21 +81,25 @@ fn in_folder(folder: &Path) -> Option<PathBuf> {
     files.into_iter().find(|file| file.exists())
 }
 
-/// Whether a file looks like a trace, which begins with `{`.
+/// Whether a file looks like a trace, which begins with `{` after any blank lines.
 fn is_trace(path: &Path) -> io::Result<bool> {
     let mut beginning = Vec::new();
-    File::open(path)?.take(1).read_to_end(&mut beginning)?;
-    Ok(beginning == b"{")
+    File::open(path)?.take(1024).read_to_end(&mut beginning)?;
+    Ok(beginning.trim_ascii_start().starts_with(b"{"))
 }
 
 /// Reads the entries of a log. Other lines are skipped, because a solution may print anything.
 fn lines(text: impl BufRead) -> Log {
-    let lines = text.split(b'\n').map_while(Result::ok);
-    let entries: Vec<Entry> =
-        lines.filter_map(|line| Entry::of_log(&String::from_utf8_lossy(&line))).collect();
+    let (mut entries, mut problem) = (Vec::new(), None);
+    for line in file::lines(text) {
+        match line {
+            Ok((_, line)) => entries.extend(Entry::of_log(&String::from_utf8_lossy(&line))),
+            Err(error) => problem = Some(format!("{error}, so the rest of the file was not read")),
+        }
+    }
     let mut servers = Servers::default();
     entries.iter().for_each(|entry| servers.add(entry));
-    Log { entries, servers: servers.names(), problem: None }
+    Log { entries, servers: servers.names(), problem }
 }
 
 #[derive(Default)]

@@ -19,6 +19,10 @@ pub const VERSION: u32 = 1;
 /// The largest number of servers in a trace. A damaged file may contain any number.
 pub const MOST_SERVERS: usize = 128;
 
+/// The length of the longest line that a reader accepts, in bytes. The kit's files of events are
+/// not larger than this, so a longer line means that the file is damaged or of another kind.
+pub const LONGEST_LINE: usize = 64 << 20;
+
 /// The first line as it is written.
 #[derive(Serialize, Deserialize)]
 struct FirstLine {
@@ -97,18 +101,57 @@ pub fn read(path: &Path) -> io::Result<Trace> {
     read_from(BufReader::new(File::open(path)?))
 }
 
+/// Returns the lines of a file that are not blank, with their numbers from 1. A line longer than
+/// [`LONGEST_LINE`] is an error of the kind `InvalidData`, so that a file without line breaks
+/// cannot exhaust the memory. The first error ends the lines.
+pub fn lines(file: impl BufRead) -> impl Iterator<Item = io::Result<(u64, Vec<u8>)>> {
+    let mut file = Some(file);
+    let lines = (1..).map_while(move |number| {
+        let line = read_line(file.as_mut()?, number).transpose()?;
+        if line.is_err() {
+            file = None;
+        }
+        Some(line.map(|line| (number, line)))
+    });
+    lines.filter(|line| !line.as_ref().is_ok_and(|(_, line)| line.trim_ascii().is_empty()))
+}
+
+/// Returns the next line without its line break, or `None` at the end of the file.
+fn read_line(file: impl BufRead, number: u64) -> io::Result<Option<Vec<u8>>> {
+    let mut line = Vec::new();
+    if file.take(LONGEST_LINE as u64 + 1).read_until(b'\n', &mut line)? == 0 {
+        return Ok(None);
+    }
+    line.pop_if(|last| *last == b'\n');
+    if line.len() > LONGEST_LINE {
+        let problem = format!("line {number} is too long (limit {} MiB)", LONGEST_LINE >> 20);
+        return Err(io::Error::new(io::ErrorKind::InvalidData, problem));
+    }
+    Ok(Some(line))
+}
+
 fn read_from(file: impl BufRead) -> io::Result<Trace> {
-    let mut lines = file.split(b'\n');
-    let first = lines.next().transpose()?.unwrap_or_default();
-    let header = read_header(&first).map_err(io::Error::other)?;
+    let is_too_long = |error: &io::Error| error.kind() == io::ErrorKind::InvalidData;
+    let mut lines = lines(file);
+    let (number, first) = match lines.next().unwrap_or(Ok((1, Vec::new()))) {
+        Err(error) if is_too_long(&error) => Err(io::Error::other(format!("not a trace: {error}"))),
+        first => first,
+    }?;
+    let header = read_header(&first, number).map_err(io::Error::other)?;
     let mut trace = Trace { header, events: Vec::new(), cut_off: None };
-    for (line, number) in lines.zip(2..) {
-        match serde_json::from_slice(&line?) {
+    for line in lines {
+        let event = match line {
+            Ok((number, line)) => serde_json::from_slice(&line)
+                .map_err(|error| format!("line {number} is not an event ({error})")),
+            Err(error) if is_too_long(&error) => Err(error.to_string()),
+            Err(error) => return Err(error),
+        };
+        match event {
             Ok(event) => trace.events.push(event),
-            Err(error) => {
+            Err(problem) => {
                 trace.cut_off = Some(format!(
-                    "line {number} is not an event ({error}): the file is truncated or damaged \
-                     there. The {} events before it were read",
+                    "{problem}: the file is truncated or damaged there. The {} events before it \
+                     were read",
                     trace.events.len()
                 ));
                 break;
@@ -118,12 +161,12 @@ fn read_from(file: impl BufRead) -> io::Result<Trace> {
     Ok(trace)
 }
 
-fn read_header(line: &[u8]) -> Result<Header, String> {
+fn read_header(line: &[u8], number: u64) -> Result<Header, String> {
     #[derive(Deserialize)]
     struct Version {
         raftlab_trace: u32,
     }
-    let not_a_trace = |error: serde_json::Error| format!("not a trace: line 1: {error}");
+    let not_a_trace = |error: serde_json::Error| format!("not a trace: line {number}: {error}");
     let Version { raftlab_trace } = serde_json::from_slice(line).map_err(not_a_trace)?;
     if raftlab_trace != VERSION {
         return Err(format!(

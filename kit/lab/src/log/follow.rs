@@ -10,6 +10,7 @@ use std::io::{self, BufRead, BufReader, Write, stdout};
 use std::path::{Path, PathBuf};
 use std::thread;
 use std::time::Duration;
+use trace::file::LONGEST_LINE;
 use viewer::Entry;
 
 /// How often to check whether a log has grown.
@@ -57,7 +58,7 @@ fn print(path: &Path, arguments: &LogArguments) -> io::Result<()> {
     let mut servers = Servers::default();
     loop {
         let ended = !path.exists();
-        while lines.read_until(b'\n', &mut line)? > 0 && line.ends_with(b"\n") {
+        while complete(&mut lines, &mut line)? {
             if let Some(entry) = Entry::of_log(&String::from_utf8_lossy(&line)) {
                 servers.add(&entry);
                 if arguments.is_in_view(&entry) && arguments.has_topic(&entry.topic) {
@@ -71,4 +72,10 @@ fn print(path: &Path, arguments: &LogArguments) -> io::Result<()> {
         }
         thread::sleep(INTERVAL);
     }
+}
+
+/// Continues to read `line`, and returns whether it is complete. A line that is too long is split.
+fn complete(log: impl BufRead, line: &mut Vec<u8>) -> io::Result<bool> {
+    log.take((LONGEST_LINE - line.len()) as u64).read_until(b'\n', line)?;
+    Ok(line.ends_with(b"\n") || line.len() == LONGEST_LINE)
 }

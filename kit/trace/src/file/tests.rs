@@ -2,6 +2,7 @@
 //! keeps all earlier events.
 
 use super::*;
+use std::io::Read;
 
 /// A file with one event of each kind.
 const WHOLE: &str = include_str!("every_kind.jsonl");
@@ -76,4 +77,22 @@ fn a_file_grows_no_further_than_its_limit_and_ends_with_a_whole_line() {
     let trace = read_bytes(&bytes).expect("a valid trace");
     assert_eq!(trace.cut_off, None);
     assert_eq!(trace.events[..], whole.events[..trace.events.len()]);
+}
+
+#[test]
+fn blank_lines_are_skipped_but_counted() {
+    let spaced = format!("\n{}", WHOLE.replace('\n', "\r\n \r\n"));
+    assert_eq!(read_bytes(spaced.as_bytes()), read_bytes(WHOLE.as_bytes()));
+    let damaged = read_bytes(format!("{WHOLE}\n\n{{").as_bytes()).expect("a readable start");
+    assert!(damaged.cut_off.expect("a problem").starts_with("line 27 is not an event"));
+}
+
+#[test]
+fn an_endless_line_ends_the_reading() {
+    let read = |text: &str| read_from(BufReader::new(text.as_bytes().chain(io::repeat(b'x'))));
+    let refused = read("").expect_err("the file is refused").to_string();
+    assert_eq!(refused, "not a trace: line 1 is too long (limit 64 MiB)");
+    let trace = read(WHOLE).expect("a readable start");
+    assert_eq!(trace.events.len(), 23);
+    assert!(trace.cut_off.expect("a problem").starts_with("line 25 is too long (limit 64 MiB): "));
 }
