@@ -7,6 +7,7 @@
 
 pub mod build;
 mod kit_tests;
+mod known;
 pub mod leak_check;
 mod manifests;
 mod marks;

@@ -1,7 +1,7 @@
 //! Writes a handout into a hidden directory next to its destination, and renames that directory
 //! when the handout is complete.
 
-use super::tree::Tree;
+use super::tree::{Tree, notice_of_unknown};
 use course::STUDENT_CRATES;
 use staff::tree::{about, root};
 use std::env;
@@ -14,8 +14,11 @@ use std::process::{self, Command, Output};
 use std::time::SystemTime;
 
 /// Writes the tree into a hidden directory next to `directory`, lets rustfmt and Cargo finish it,
-/// and renames it to `directory`.
+/// and renames it to `directory`. Also names the unknown files of the workspace, which no tree has.
 pub fn build(directory: &Path, tree: &Tree, git: bool) -> Result<(), String> {
+    if let Some(notice) = notice_of_unknown(&root())? {
+        eprintln!("{notice}");
+    }
     let name = directory.file_name().expect("a directory without a name was refused");
     let hidden = format!(".{}.unfinished-{}", name.to_string_lossy(), process::id());
     let unfinished = directory.with_file_name(hidden);

@@ -1,16 +1,17 @@
 //! Chooses the files of a handout, and turns each into the file that the student receives.
 //!
-//! All files of the workspace are handed out, except the files for staff, all tests that are not
-//! graded, and the pages about the reference. In the students' crates, marks say which code
+//! The [`known`] files of the workspace are handed out, except the files for staff, all tests that
+//! are not graded, and the pages about the reference. In the students' crates, marks say which code
 //! belongs to a part that is still open ([`marks`](super::marks)). The lines that name left-out
 //! files (`mod` lines, members of the workspace, links in the summary) are removed as well. They
 //! need no marks, because the list of files determines them.
 
 use super::marks::{MarkedSource, first_mark, first_mark_elsewhere};
 use super::through::Through;
-use super::{kit_tests, manifests};
+use super::{kit_tests, known, manifests};
 use course::STUDENT_CRATES;
 use staff::tree::{about, files_below};
+use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::mem;
@@ -46,7 +47,7 @@ const REDIRECTS: [&str; 6] = [
 
 /// The hidden names in the workspace that are handed out. The others belong to Git, the staff or an
 /// editor.
-const HIDDEN: [&str; 2] = [".cargo", ".gitignore"];
+const HIDDEN: [&str; 3] = [".cargo", ".gitattributes", ".gitignore"];
 
 /// The README of the handouts, which replaces the one of this tree.
 const README: &str = "staff/handout/README.md";
@@ -73,13 +74,6 @@ fn is_left_out(path: &Path) -> bool {
         || (path.starts_with("docs") && REDIRECTS.iter().any(|redirect| name == *redirect))
         || (is_hidden && !HIDDEN.iter().any(|name| path == Path::new(name)))
         || path.ends_with("target")
-        || (in_student_crate(path) && !is_source(path))
-}
-
-/// Whether a path in a crate may be a source, a manifest or a folder. Copies that an editor or a
-/// merge left next to a source are none of these. They would be handed out with their solutions.
-fn is_source(path: &Path) -> bool {
-    path.extension().is_none_or(|extension| extension == "rs" || extension == "toml")
 }
 
 pub fn in_student_crate(path: &Path) -> bool {
@@ -171,7 +165,26 @@ fn refuse_marks_elsewhere(tree: &Tree) -> Result<(), String> {
 
 /// Returns the unchanged files of a workspace that may be handed out.
 pub fn files(workspace: &Path) -> Result<Tree, String> {
-    read(workspace, files_below(workspace, Path::is_dir, is_left_out)?)
+    read(workspace, list(workspace)?.0)
+}
+
+/// Returns a notice that names the unknown files and folders of a workspace, if it has any.
+pub fn notice_of_unknown(workspace: &Path) -> Result<Option<String>, String> {
+    Ok(known::notice(&list(workspace)?.1))
+}
+
+/// Returns the files that may be handed out, and the unknown files and folders.
+fn list(workspace: &Path) -> Result<(Vec<PathBuf>, Vec<PathBuf>), String> {
+    let unknown = RefCell::new(BTreeSet::new());
+    let is_unknown = |path: &Path| {
+        let is_known = known::is_known(path, workspace.join(path).is_dir());
+        if !is_known {
+            unknown.borrow_mut().insert(path.to_owned());
+        }
+        !is_known
+    };
+    let files = files_below(workspace, Path::is_dir, |it| is_left_out(it) || is_unknown(it))?;
+    Ok((files, unknown.into_inner().into_iter().collect()))
 }
 
 pub fn read(folder: &Path, paths: Vec<PathBuf>) -> Result<Tree, String> {

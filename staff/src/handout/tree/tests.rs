@@ -8,7 +8,7 @@ use staff::tree::root;
 /// Creates a small workspace. `vote` is the text of `raft/src/vote.rs`.
 fn workspace(vote: &str) -> Folder {
     let workspace = Folder::with(&[]);
-    workspace.write("labrt/given.txt", "");
+    workspace.write("kit/lab/help.txt", "");
     workspace.write(README, "the students' own");
     workspace.write("raft/src/vote.rs", vote);
     workspace
@@ -37,7 +37,7 @@ fn the_tree_is_filtered_and_has_a_readme_of_its_own() {
     let tree = handout(&workspace(MARKED)).expect("the handout can be made");
     assert_eq!(text(&tree, "raft/src/vote.rs"), "fn vote() {\n    todo!(\"2A: vote\")\n}\n");
     assert_eq!(text(&tree, "README.md"), "the students' own");
-    assert!(tree.contains_key(Path::new("labrt/given.txt")), "{:?}", tree.keys());
+    assert!(tree.contains_key(Path::new("kit/lab/help.txt")), "{:?}", tree.keys());
 }
 
 #[test]
@@ -63,6 +63,7 @@ fn what_is_for_the_reference_or_a_leftover_is_not_in_it() {
         ("tests/raft-tests/tests/part_2a.rs", true),
         ("docs/zh/stress.md", false),
         ("docs/page.md", true),
+        (".gitattributes", true),
         (".gitignore", true),
         ("LICENSE", true),
     ];
@@ -71,6 +72,34 @@ fn what_is_for_the_reference_or_a_leftover_is_not_in_it() {
     for (path, is_given) in files {
         assert_eq!(tree.contains_key(Path::new(path)), is_given, "{path}");
     }
+}
+
+#[test]
+fn the_staffs_own_files_are_left_out_and_named() {
+    let workspace = workspace(MARKED);
+    let clean = handout(&workspace);
+    assert_eq!(notice_of_unknown(&workspace.at("")), Ok(None));
+    let files = [
+        (".cargo/credentials.toml", ""),
+        ("class", "/alice/raft/src/lib.rs"),
+        ("docs/grade.toml", ""),
+        ("docs/grades", "/alice/grade.md"),
+        ("grade.toml", ""),
+        ("grades", "/grades.csv"),
+        ("kit/class/alice", "/raft/src/lib.rs"),
+        ("kit/lab/grade.toml", ""),
+        ("kit/lab/src/grades.csv", ""),
+        ("raft/grade.toml", ""),
+        ("raft/old", "/src/vote.rs"),
+        ("raft/src/seeds", ""),
+        ("submissions.zip", ""),
+        ("tests/grade.toml", ""),
+    ];
+    files.iter().for_each(|(name, rest)| workspace.write(format!("{name}{rest}"), "secret"));
+    assert_eq!(handout(&workspace), clean);
+    let notice = notice_of_unknown(&workspace.at("")).expect("readable").expect("a notice");
+    let names = files.map(|(name, _)| name).join(", ");
+    assert!(notice.contains(&format!("left out: {names}. ")), "{notice}");
 }
 
 #[test]
