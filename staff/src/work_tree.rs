@@ -1,13 +1,15 @@
 //! The directory in which `staff` makes its trees, one after another, and runs Cargo and make in
 //! them. The tree is in `course/tree` in the target directory, and is built into `course/build`.
 
+mod group;
+
 use crate::handout::build::{self, cargo, output};
 use crate::handout::tree::{self, Tree};
 use crate::isolation::Isolation;
 use crate::problem::Problem;
 use crate::results::Results;
 use course::{Make, Part};
-use rustix::process::{Pid, Signal, kill_process_group};
+use group::Group;
 use serde_json::Value;
 use staff::tree::{about, files_below, root};
 use std::collections::BTreeSet;
@@ -15,7 +17,6 @@ use std::env;
 use std::ffi::{OsStr, OsString};
 use std::fs;
 use std::io::{ErrorKind, Read};
-use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
 use std::thread::sleep;
@@ -25,8 +26,9 @@ use std::time::{Duration, Instant};
 pub struct WorkTree {
     pub tree: PathBuf,
     pub build: PathBuf,
-    /// The sandbox for programs that run in the tree, if there is one.
-    isolation: Option<Isolation>,
+    /// The sandbox for programs that run in the tree, if there is one, and the group that ends them
+    /// when this program ends.
+    isolation: Option<(Isolation, Group)>,
 }
 
 pub struct CompileLimits {
@@ -64,7 +66,7 @@ impl WorkTree {
         // If something is missing after that, the first build reports it.
         output(self.command(cargo()).args(["fetch", "--quiet"]))?;
         let (isolation, why) = Isolation::new(vec![self.tree.clone(), self.build.clone()]);
-        self.isolation = Some(isolation);
+        self.isolation = Some((isolation, Group::new()?));
         Ok(why)
     }
 
@@ -161,7 +163,9 @@ impl WorkTree {
         command.args(["-c", &limited, "sh"]).arg(cargo());
         command.args(["test", "--quiet", "--no-run", OPTIMIZED, "--package", &parts[0].package]);
         command.args(parts.iter().flat_map(|part| ["--test", &part.binary]));
-        command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(said).process_group(0);
+        command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(said);
+        let group = Group::new()?;
+        group.add(&mut command);
         let cannot = |error| format!("cargo cannot be started: {error}");
         let mut cargo = command.spawn().map_err(cannot)?;
         let began = Instant::now();
@@ -171,7 +175,7 @@ impl WorkTree {
             }
             if began.elapsed() > time {
                 // This also ends the compiler, which Cargo started.
-                let _ = kill_process_group(Pid::from_child(&cargo), Signal::KILL);
+                drop(group);
                 cargo.wait().map_err(cannot)?;
                 return Ok(Err(format!("error: it took longer than {} s", time.as_secs())));
             }
@@ -244,7 +248,11 @@ impl WorkTree {
     fn command(&self, program: impl AsRef<OsStr>) -> Command {
         let mut command = match &self.isolation {
             None => Command::new(program),
-            Some(isolation) => isolation.command(program),
+            Some((isolation, group)) => {
+                let mut command = isolation.command(program);
+                group.add(&mut command);
+                command
+            }
         };
         command.current_dir(&self.tree).env("CARGO_TARGET_DIR", &self.build);
         // `make check-course SEEDS=3` must not change how a tree's own tests run.
