@@ -16,6 +16,7 @@ pub mod rules;
 mod sample;
 mod sheet;
 mod submission;
+mod text;
 
 use crate::cli::Arguments;
 use crate::handout::through::Through;

@@ -7,11 +7,12 @@ use crate::grade::formats::points;
 use crate::grade::rules::Rules;
 use crate::grade::sheet::{self, Found, Grade};
 use crate::grade::submission::{Nothing, Submission};
+use crate::grade::text::printable;
 use crate::grade::{kept, refused};
 use crate::handout::tree::{Tree, with_crates};
 use crate::results::Results;
 use crate::work_tree::{CompileLimits, WorkTree, target_directory};
-use course::{Course, Part, STUDENT_CRATES, VERSION};
+use course::{Course, Part, STUDENT_CRATES, VERSION, failure_kind};
 use std::collections::BTreeMap;
 use std::ffi::OsString;
 use std::hash::{DefaultHasher, Hash, Hasher};
@@ -237,13 +238,24 @@ impl Grader<'_> {
             }
             let arguments: Vec<&str> =
                 ["test", "OPTIMIZED=1"].into_iter().chain(batch.split(' ')).collect();
-            let (results, said) = work_tree.make_target(&arguments, &open, &variables)?;
+            let made = work_tree.make_target(&arguments, &open, &variables);
+            let (results, said) = made.map_err(|said| self.for_student(said))?;
             match results.ended.as_str() {
                 "passed" | "failed" | "undecided" => found.push(results),
-                _ => return Err(said),
+                _ => return Err(self.for_student(said)),
             }
         }
         Ok(found)
+    }
+
+    /// Returns the output of a runner that stopped, as a grade may contain it. The runner prints
+    /// seeds in many forms, so only the staff see its numbers.
+    fn for_student(&self, said: String) -> String {
+        if self.rules.seeds.is_none() {
+            return said;
+        }
+        eprintln!("{}", printable(&said));
+        failure_kind(&said)
     }
 }
 

@@ -2,8 +2,9 @@
 //! points.
 
 use crate::grade::rules::{Each, Rules};
+use crate::grade::text::{printable, without_seeds};
 use crate::results::{Results, has_passed};
-use course::{Course, Part, Test, failure_kind};
+use course::{Course, Part, Test};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -74,8 +75,8 @@ impl Grade {
 
     /// Returns the grade of a submission that was not run, with the reason.
     pub fn nothing(name: &str, course: &Course, rules: &Rules, reason: String) -> Grade {
-        let found = Err(reason.clone());
-        Grade { reason: Some(reason), ..Grade::new(name, course, rules, |_| &found) }
+        let (reason, found) = (Some(printable(&reason)), Err(reason));
+        Grade { reason, ..Grade::new(name, course, rules, |_| &found) }
     }
 
     /// Says in one line why something was not run. The line names the parts, unless the reason is
@@ -118,7 +119,7 @@ impl PartGrade {
     }
 
     fn new(part: &Part, rules: &Rules, found: &Found) -> PartGrade {
-        let reason = found.as_ref().err().cloned();
+        let reason = found.as_ref().err().map(|reason| printable(reason));
         let found = found.as_deref().unwrap_or_default();
         let score = rules.score(part);
         let possible = score.points.unwrap_or(part.points().into());
@@ -163,9 +164,8 @@ impl TestGrade {
             passed: all.iter().filter(|passed| **passed).count(),
             runs: all.len(),
             what: what.map(|what| match rules.seeds {
-                // A number in the text might reveal the seeds.
-                Some(_) => failure_kind(&what),
-                None => what,
+                Some(_) => printable(&without_seeds(&what)),
+                None => printable(&what),
             }),
         }
     }

@@ -75,3 +75,18 @@ fn what_can_get_nothing_any_more_is_not_run_again() {
     assert_eq!(open(EVENLY, &[results(&[2])]), all);
     assert_eq!(open(Score { each: Each::Part, ..ALL_MUST_PASS }, &[results(&[2])]), 0);
 }
+
+#[test]
+fn a_grade_keeps_its_numbers_but_no_seed_and_no_control_character() {
+    let what = Some(String::from("not yet implemented: 2A \u{1b}[2J\0 (seed 7001)"));
+    let run = Run { verdict: RunVerdict::Fail, what, ..Run::default() };
+    let found = Ok(vec![Results::of(&[("initial_election_2a", &[run])])]);
+    let seeds = Some(String::from("7000..7003"));
+    let rules = Rules { seeds, ..Rules::of_the_course(vec![String::from("2A")]) };
+    let grade = Grade::new("alice", &Course::load(), &rules, |_| &found);
+    let expected = r"not yet implemented: 2A \u{1b}[2J\0 (seed #)";
+    assert_eq!(grade.parts[0].tests[0].what.as_deref(), Some(expected));
+    let none = Grade::nothing("bob", &Course::load(), &rules, String::from("error: \u{7}"));
+    assert_eq!(none.reason.as_deref(), Some(r"error: \u{7}"));
+    assert_eq!(none.parts[0].reason, none.reason);
+}
