@@ -47,12 +47,18 @@ pub fn grade(course: &Course, arguments: &Arguments) -> Result<String, Problem> 
     let grader = Grader { course, rules: &rules, handout: &handout, out: &out, faults, announced };
     let (grades, faults) = grader.all(students, arguments.jobs.map_or(1, NonZeroUsize::get));
     let (count, table) = (grades.len(), out.join("grades.csv"));
-    kept::write(&table, &formats::csv(course, &kept::with_earlier(&out, grades))?)?;
+    let grades = kept::with_earlier(&out, grades);
+    kept::write_table(&table, course, &grades)?;
     let here = env::current_dir().unwrap_or_default();
     let table = table.strip_prefix(here).unwrap_or(&table).display();
     if faults > 0 {
         let advice = format!("see {table}, then run this again");
         return Err(format!("{faults} of {count} submissions could not be graded: {advice}").into());
+    }
+    let unknown = grades.iter().filter(|grade| grade.is_unknown());
+    let reasons: Vec<&str> = unknown.filter_map(|grade| grade.reason.as_deref()).collect();
+    if !reasons.is_empty() {
+        return Err(format!("{table} has rows without points:\n{}", reasons.join("\n")).into());
     }
     let noun = if count == 1 { "submission" } else { "submissions" };
     Ok(format!("{count} {noun} graded: {table}"))

@@ -21,8 +21,9 @@ pub fn csv(course: &Course, grades: &[Grade]) -> Result<String, String> {
     let head = [&["name", "points", "possible"][..], &parts, &["reason"]].concat();
     writer.write_record(head).map_err(|error| error.to_string())?;
     for grade in grades {
+        let known = |sum: f64| if grade.is_unknown() { String::new() } else { points(sum) };
         let mut row =
-            vec![spreadsheet_text(&grade.name), points(grade.score), points(grade.possible)];
+            vec![spreadsheet_text(&grade.name), known(grade.score), known(grade.possible)];
         row.extend(parts.iter().map(|name| graded(grade, name).unwrap_or_default()));
         row.push(spreadsheet_text(&grade.why_not_run().unwrap_or_default()));
         writer.write_record(row).map_err(|error| error.to_string())?;

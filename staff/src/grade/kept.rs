@@ -2,47 +2,76 @@
 
 use crate::grade::formats;
 use crate::grade::sheet::Grade;
+use course::Course;
+use serde_json::Value;
 use staff::tree::about;
+use std::collections::BTreeSet;
+use std::ffi::OsString;
 use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::Path;
+
+/// The version of `grade.json`. The earliest files name no version, and have the same format.
+const VERSION: u32 = 1;
 
 /// Returns the saved grade of a submission. Returns `None` if some tests were not run, so that the
 /// submission is graded again.
 pub fn whole(folder: &Path) -> Option<Grade> {
-    let grade = read(folder)?;
+    let grade = read(folder).ok()?;
     let is_whole = grade.reason.is_none() && grade.parts.iter().all(|part| part.reason.is_none());
     is_whole.then_some(grade)
 }
 
-fn read(folder: &Path) -> Option<Grade> {
-    serde_json::from_slice(&fs::read(folder.join("grade.json")).ok()?).ok()
+/// Reads a saved grade. The error continues a sentence that begins with the file's name.
+fn read(folder: &Path) -> Result<Grade, String> {
+    let text =
+        fs::read(folder.join("grade.json")).map_err(|it| format!("cannot be read ({it})"))?;
+    let damaged = |error| format!("is damaged ({error})");
+    let json: Value = serde_json::from_slice(&text).map_err(damaged)?;
+    match json.get("version").filter(|version| **version != VERSION) {
+        Some(version) => Err(format!("has version {version}, but this kit reads only {VERSION}")),
+        None => serde_json::from_value(json).map_err(damaged),
+    }
 }
 
 /// Returns these grades, and those of other submissions that an earlier command saved in the
-/// folder.
+/// folder. If a saved grade cannot be read, it has no parts, and its reason says why.
 pub fn with_earlier(out: &Path, mut grades: Vec<Grade>) -> Vec<Grade> {
-    let folders = fs::read_dir(out).into_iter().flatten().flatten().map(|entry| entry.path());
-    let is_new = |folder: &PathBuf| !grades.iter().any(|grade| folder.ends_with(&grade.name));
-    let earlier: Vec<Grade> = folders.filter(is_new).filter_map(|folder| read(&folder)).collect();
-    grades.extend(earlier);
+    let graded: BTreeSet<OsString> = grades.iter().map(|it| it.name.clone().into()).collect();
+    for entry in fs::read_dir(out).into_iter().flatten().flatten() {
+        let (folder, name) = (entry.path(), entry.file_name());
+        let is_grade = ["grade.json", "grade.md"].iter().any(|file| folder.join(file).exists());
+        if is_grade && !graded.contains(&name) {
+            grades.push(read(&folder).unwrap_or_else(|why| unread(&name.to_string_lossy(), &why)));
+        }
+    }
     grades.sort_by(|one, other| one.name.cmp(&other.name));
     grades
 }
 
+fn unread(name: &str, why: &str) -> Grade {
+    let reason = format!("{name}/grade.json {why}: grade {name} again, or remove that folder");
+    Grade { name: name.to_owned(), reason: Some(reason), ..Grade::default() }
+}
+
+/// Writes the table of a class. Without a byte order mark, Excel does not read it as UTF-8.
+pub fn write_table(path: &Path, course: &Course, grades: &[Grade]) -> Result<(), String> {
+    write(path, &format!("\u{feff}{}", formats::csv(course, grades)?))
+}
+
 pub fn keep(folder: &Path, grade: &Grade) -> Result<(), String> {
     fs::create_dir_all(folder).map_err(about(folder))?;
-    let pretty = |value: &serde_json::Value| format!("{value:#}\n");
+    let pretty = |value: &Value| format!("{value:#}\n");
     write(&folder.join("grade.md"), &formats::markdown(grade))?;
     write(&folder.join("junit.xml"), &formats::junit(grade)?)?;
     write(&folder.join("results.json"), &pretty(&formats::gradescope(grade)))?;
     write(&folder.join("classroom.txt"), &formats::classroom(grade))?;
     // This file comes last, so if it exists, the grade is complete.
     let mut json = serde_json::to_value(grade).map_err(|error| error.to_string())?;
-    json["version"] = 1.into();
+    json["version"] = VERSION.into();
     write(&folder.join("grade.json"), &pretty(&json))
 }
 
-pub fn write(path: &Path, text: &str) -> Result<(), String> {
+fn write(path: &Path, text: &str) -> Result<(), String> {
     fs::write(path, text).map_err(about(path))
 }
 
@@ -51,7 +80,6 @@ mod tests {
     use super::*;
     use crate::grade::rules::Rules;
     use crate::sample::Folder;
-    use course::Course;
 
     fn grade(name: &str, part: &str) -> Grade {
         let rules = Rules::of_the_course(vec![part.to_owned()]);
@@ -71,6 +99,30 @@ mod tests {
                         bob,0,100,,0,it has no sources\n\
                         carol,0,100,,0,it has no sources\n";
         assert_eq!(formats::csv(&Course::load(), &all).as_deref(), Ok(expected));
+    }
+
+    #[test]
+    fn a_grade_that_cannot_be_read_keeps_its_row_without_points() {
+        let folder = Folder::with(&["cut/grade.json", "half/grade.md"]);
+        let later = include_str!("kept/2026.2.json").replacen('{', "{\"version\": 2,", 1);
+        folder.write("judy/grade.json", later);
+        let all = with_earlier(&folder.at(""), Vec::new());
+        let table = formats::csv(&Course::load(), &all).expect("the table can be written");
+        for row in [
+            "\ncut,,,\"cut/grade.json is damaged (",
+            "\nhalf,,,\"half/grade.json cannot be read (",
+            "\njudy,,,\"judy/grade.json has version 2, but this kit reads only 1: grade judy again",
+        ] {
+            assert!(table.contains(row), "{table}");
+        }
+    }
+
+    #[test]
+    fn the_table_begins_with_a_byte_order_mark() {
+        let folder = Folder::with(&[]);
+        let file = folder.at("grades.csv");
+        write_table(&file, &Course::load(), &[grade("张三", "2A")]).expect("writable");
+        assert!(fs::read(file).expect("readable").starts_with(b"\xef\xbb\xbfname,"));
     }
 
     /// A grade as version 2026.2 wrote it.

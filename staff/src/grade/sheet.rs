@@ -8,7 +8,7 @@ use course::{Course, Part, Test};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[derive(Debug, Default, Clone, PartialEq, Serialize, Deserialize)]
 pub struct Grade {
     /// The name of the submission's folder.
     pub name: String,
@@ -52,6 +52,11 @@ pub struct TestGrade {
 pub type Found = Result<Vec<Results>, String>;
 
 impl Grade {
+    /// Whether the points are unknown, because the saved grade cannot be read.
+    pub fn is_unknown(&self) -> bool {
+        self.parts.is_empty()
+    }
+
     /// Returns the grade for the results of each part, without a key. If the tests ran both on real
     /// threads and in simulation, the lower share of passing runs counts.
     pub fn new<'f>(
