@@ -40,6 +40,9 @@ pub fn grade(course: &Course, arguments: &Arguments) -> Result<String, Problem> 
     };
     let rules = rules.map_err(Problem::Usage)?;
     let students = class::read(&arguments.paths).map_err(Problem::Usage)?;
+    if let Some(notice) = rules.notice(course) {
+        eprintln!("NOTICE: {notice}.");
+    }
     let out = arguments.out.clone().unwrap_or_else(|| target_directory().join("grades"));
     fs::create_dir_all(&out).map_err(about(&out))?;
     let handout = confined::confined(tree::tree(&root(), &Through::nothing(course))?)?;

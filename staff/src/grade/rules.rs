@@ -120,7 +120,7 @@ impl Rules {
         }
         for score in self.part.values().chain([&self.score]) {
             let is_sound = (0.0..=1.0).contains(&score.above) && score.power > 0.0;
-            if !is_sound || score.points.is_some_and(|points| points < 0.0) {
+            if !is_sound || score.points.is_some_and(|points| points < 0.0 || !points.is_finite()) {
                 let what =
                     "`above` must be from 0 to 1, `power` more than 0, and `points` not negative";
                 return Err(format!("{what}: {score:?}"));
@@ -160,6 +160,19 @@ impl Rules {
             runs => vec![on_real_threads(runs)],
         });
         batches
+    }
+
+    /// Returns a notice if `points` replaces the points of the course, because a reader of the
+    /// rules may take it for a bonus.
+    pub fn notice(&self, course: &Course) -> Option<String> {
+        let replaced = self.graded(course).into_iter().filter_map(|part| {
+            let (ours, theirs) = (self.score(part).points?, f64::from(part.points()));
+            let name = &part.name;
+            (theirs > 0.0 && ours != theirs)
+                .then(|| format!("{name} is worth {ours} instead of {theirs}"))
+        });
+        let replaced = replaced.collect::<Vec<_>>().join(", ");
+        (!replaced.is_empty()).then(|| format!("`points` replaces the course's points: {replaced}"))
     }
 
     fn seeds(&self) -> Option<Seeds> {

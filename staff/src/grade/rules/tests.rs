@@ -75,3 +75,14 @@ fn one_run_comes_first_where_all_must_pass() {
         ["MODE=sim SEEDS=8..9", "MODE=process RUNS=1", "MODE=process RUNS=4"]
     );
 }
+
+#[test]
+fn points_that_replace_those_of_the_course_are_announced() {
+    let notice = |more: &str| {
+        let rules = read(&format!("parts = [\"2\"]\nruns = 1\n{more}")).expect("valid rules");
+        rules.notice(&Course::load())
+    };
+    let expected = "`points` replaces the course's points: 2D is worth 5 instead of 100";
+    assert_eq!(notice("[part.2D]\npoints = 5").as_deref(), Some(expected));
+    assert_eq!([notice(""), notice("[score]\npoints = 100")], [None, None]);
+}
