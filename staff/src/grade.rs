@@ -15,6 +15,7 @@ pub mod rules;
 #[cfg(test)]
 mod sample;
 mod sheet;
+mod spelling;
 mod submission;
 mod text;
 
@@ -42,6 +43,13 @@ pub fn grade(course: &Course, arguments: &Arguments) -> Result<String, Problem> 
     let students = class::read(&arguments.paths).map_err(Problem::Usage)?;
     if let Some(notice) = rules.notice(course) {
         eprintln!("NOTICE: {notice}.");
+    }
+    if let Some(student) = students.iter().find(|student| spelling::is_escaped(&student.name)) {
+        eprintln!(
+            "NOTICE: names that are not UTF-8 are shown as bytes, such as {}. To read them, unpack \
+             the class with its encoding (`unzip -O GBK`) and grade the folder.",
+            student.name
+        );
     }
     let out = arguments.out.clone().unwrap_or_else(|| target_directory().join("grades"));
     fs::create_dir_all(&out).map_err(about(&out))?;

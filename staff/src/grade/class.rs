@@ -2,6 +2,7 @@
 //! contains the whole class.
 
 use crate::grade::files::{self, File, Files};
+use crate::grade::spelling;
 use crate::grade::submission::{self, Crate, Nothing, Submission};
 use staff::tree::about;
 use std::collections::{BTreeMap, BTreeSet};
@@ -118,7 +119,7 @@ fn below(files: &Files, folder: &Path) -> Files {
 /// way, the name consists of the components that differ.
 fn names(paths: &[PathBuf]) -> Result<Vec<String>, String> {
     let last = |path: &PathBuf| {
-        let name = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
+        let name = spelling::on_disk(path.file_name().unwrap_or_default());
         files::stem(path).unwrap_or(name)
     };
     let mut by_last: BTreeMap<String, Vec<&PathBuf>> = BTreeMap::new();
@@ -148,7 +149,7 @@ fn difference(path: &Path, alike: &[&PathBuf]) -> String {
     let first = common(alike.iter().map(|path| path.iter().collect()));
     let last = common(alike.iter().map(|path| path.iter().rev().collect()));
     let end = names.len().saturating_sub(last.len()).max(first.len());
-    let differing = names[first.len()..end].iter().map(|name| name.to_string_lossy());
+    let differing = names[first.len()..end].iter().map(|name| spelling::on_disk(name));
     differing.collect::<Vec<_>>().join("-")
 }
 

@@ -3,6 +3,7 @@
 //! out of its archive, the part that does so is removed, as tar does. An archive whose contents are
 //! too large is refused.
 
+use crate::grade::spelling;
 use flate2::read::MultiGzDecoder;
 use staff::tree::about;
 use std::cell::Cell;
@@ -57,7 +58,7 @@ pub fn read(path: &Path) -> Result<Files, String> {
 fn read_folder(folder: &Path, place: &Path, into: &mut Files) -> io::Result<()> {
     for entry in fs::read_dir(folder)? {
         let entry = entry?;
-        let (path, place) = (entry.path(), place.join(entry.file_name()));
+        let (path, place) = (entry.path(), place.join(spelling::on_disk(&entry.file_name())));
         if is_left_out(&place) {
             continue;
         }
@@ -145,7 +146,7 @@ impl Default for Limits {
 
 /// Returns the name of an archive without its extension, if the archive can be read.
 pub fn stem(path: &Path) -> Option<String> {
-    let name = path.file_name()?.to_string_lossy().into_owned();
+    let name = spelling::on_disk(path.file_name()?);
     let ending = READ.iter().find(|ending| has_ending(&name, ending))?;
     Some(name[..name.len() - ending.len()].to_owned()).filter(|stem| !stem.is_empty())
 }
@@ -219,7 +220,7 @@ impl Unpacker<'_> {
         let mut archive = ZipArchive::new(from)?;
         for number in 0..archive.len() {
             let entry = archive.by_index_raw(number)?;
-            let path = place.join(inside(&entry.name()?));
+            let path = place.join(inside(entry.name_raw(), spelling::in_zip));
             let (is_folder, is_link) = (entry.is_dir(), entry.is_symlink());
             drop(entry);
             if is_folder || is_link || !is_read(&path) {
@@ -235,7 +236,7 @@ impl Unpacker<'_> {
         let mut archive = tar::Archive::new(Counted { from, limits: self.limits });
         for entry in archive.entries()? {
             let entry = entry?;
-            let path = place.join(inside(&String::from_utf8_lossy(&entry.path_bytes())));
+            let path = place.join(inside(&entry.path_bytes(), spelling::text));
             match entry.header().entry_type() {
                 EntryType::Regular | EntryType::Continuous if is_read(&path) => {
                     self.file(path, entry)?;
@@ -314,11 +315,19 @@ fn too_much(what: &str, most: u64) -> io::Error {
 }
 
 /// Returns a path in an archive without the parts that lead out of it: `../a` and `/a` are `a`.
-fn inside(name: &str) -> PathBuf {
-    // Archives from Windows may contain either separator.
-    let names: Vec<&str> = name.split(['/', '\\']).collect();
-    let rest = names.rsplit(|name| *name == "..").next().unwrap_or_default();
-    rest.iter().filter(|name| !["", "."].contains(name)).collect()
+fn inside(path: &[u8], text: fn(&[u8]) -> String) -> PathBuf {
+    // Archives from Windows may contain either separator. But in GBK, the second byte of a
+    // character may be that of a backslash.
+    let has_slash = path.contains(&b'/');
+    let mut names = Vec::new();
+    for name in path.split(|byte| *byte == b'/') {
+        match has_slash && str::from_utf8(name).is_err() {
+            true => names.push(text(name)),
+            false => names.extend(name.split(|byte| *byte == b'\\').map(text)),
+        }
+    }
+    let rest = names.rsplit(|name| name == "..").next().unwrap_or_default();
+    rest.iter().filter(|name| !["", "."].contains(&name.as_str())).collect()
 }
 
 #[cfg(test)]

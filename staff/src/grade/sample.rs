@@ -17,11 +17,16 @@ pub fn zip(files: &[(&str, &[u8])]) -> Vec<u8> {
 
 /// Creates a tar.gz of these files, even if their paths lead out of it.
 pub fn tar_gz(files: &[(&str, &[u8])]) -> Vec<u8> {
+    raw_tar_gz(&files.iter().map(|(path, text)| (path.as_bytes(), *text)).collect::<Vec<_>>())
+}
+
+/// Creates a tar.gz of files whose paths need not be UTF-8.
+pub fn raw_tar_gz(files: &[(&[u8], &[u8])]) -> Vec<u8> {
     let mut tar = tar::Builder::new(GzEncoder::new(Vec::new(), Compression::fast()));
     for (path, text) in files {
         let mut header = tar::Header::new_gnu();
         header.set_size(text.len() as u64);
-        header.as_gnu_mut().expect("a GNU tar").name[..path.len()].copy_from_slice(path.as_bytes());
+        header.as_gnu_mut().expect("a GNU tar").name[..path.len()].copy_from_slice(path);
         header.set_cksum();
         tar.append(&header, *text).expect("enough memory");
     }

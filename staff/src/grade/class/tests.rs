@@ -1,7 +1,7 @@
 //! Every student of a class has a name and a submission, however the paths are given.
 
 use super::{Student, names, read};
-use crate::grade::sample::zip;
+use crate::grade::sample::{raw_tar_gz, zip};
 use crate::grade::submission::Nothing;
 use crate::sample::Folder;
 use std::path::PathBuf;
@@ -76,4 +76,25 @@ fn of_several_paths_each_is_a_student() {
     let folder = Folder::with(&["a/my-raft/raft/src/lib.rs", "b/x.txt", "c.txt"]);
     let students = class(&folder, &["a", "b", "c.txt"]).expect("the submissions exist");
     assert_eq!(summary(&students), [("a", true), ("b", false), ("c.txt", false)]);
+}
+
+#[test]
+fn names_in_gbk_stay_distinct() {
+    let paths: [&[u8]; 2] =
+        [b"\xc0\xee\xcb\xc4/raft/src/lib.rs", b"\xd5\xc5\xc8\xfd/raft/src/lib.rs"];
+    let folder = Folder::with(&[]);
+    folder.write("class.tar.gz", raw_tar_gz(&paths.map(|path| (path, &b""[..]))));
+    // The writer accepts only UTF-8, so the names are replaced afterwards.
+    let stand_ins = ["AAAA/raft/src/lib.rs", "BBBB/raft/src/lib.rs"];
+    let mut zipped = zip(&stand_ins.map(|path| (path, &b""[..])));
+    for (old, new) in stand_ins.iter().zip(paths) {
+        while let Some(at) = zipped.windows(old.len()).position(|it| it == old.as_bytes()) {
+            zipped[at..at + new.len()].copy_from_slice(new);
+        }
+    }
+    folder.write("class.zip", zipped);
+    for archive in ["class.tar.gz", "class.zip"] {
+        let students = class(&folder, &[archive]).expect("the archive exists");
+        assert_eq!(summary(&students), [("%C0%EE%CB%C4", true), ("%D5%C5%C8%FD", true)]);
+    }
 }

@@ -3,6 +3,7 @@
 
 use super::{File, Files, Limits, inside, unpack};
 use crate::grade::sample::{tar_gz, zip};
+use crate::grade::spelling::text;
 use std::io::Cursor;
 use std::path::{Path, PathBuf};
 
@@ -30,7 +31,7 @@ fn a_zip_and_a_tar_are_read_and_archives_in_them() {
 #[test]
 fn no_path_leads_out() {
     for path in ["../../raft/src/lib.rs", "/raft/src/lib.rs", "a/../raft/./src/lib.rs"] {
-        assert_eq!(inside(path), Path::new("raft/src/lib.rs"), "{path}");
+        assert_eq!(inside(path.as_bytes(), text), Path::new("raft/src/lib.rs"), "{path}");
         for archive in [zip(&[(path, b"")]), tar_gz(&[(path, b"")])] {
             let files = unpacked(archive, &Limits::default()).expect("a valid archive");
             assert_eq!(files.keys().collect::<Vec<_>>(), [Path::new("raft/src/lib.rs")], "{path}");
@@ -65,4 +66,10 @@ fn what_is_damaged_or_no_archive_is_refused_whole() {
     assert!(matches!(files.values().collect::<Vec<_>>()[..], [File::Refused(_)]), "{files:?}");
     let why = unpacked(b"Rar!\x1a\x07".to_vec(), &Limits::default()).expect_err("unsupported");
     assert!(why.starts_with("is an archive in an unsupported format: unpack it"), "{why}");
+}
+
+#[test]
+fn a_backslash_within_a_character_is_not_a_separator() {
+    assert_eq!(inside(b"\xd5\\\xc8\xfd/src", text), Path::new("%D5%5C%C8%FD/src"));
+    assert_eq!(inside(b"\xd5\xc5\\src", text), Path::new("%D5%C5/src"));
 }
