@@ -106,8 +106,7 @@ fn several(files: &Files) -> Option<BTreeSet<PathBuf>> {
 /// Returns the files below a folder, with their paths relative to it. If `folder` is itself a file
 /// that cannot be read, it is listed by its name.
 fn below(files: &Files, folder: &Path) -> Files {
-    let within = files.iter().filter(|(path, _)| path.starts_with(folder));
-    let within = within.map(|(path, file)| {
+    let within = files::within(files, folder).map(|(path, file)| {
         let inner = path.strip_prefix(folder).expect("the path is not in the folder");
         let name = || PathBuf::from(folder.file_name().unwrap_or_default());
         (if inner == Path::new("") { name() } else { inner.to_owned() }, file.clone())

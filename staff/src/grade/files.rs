@@ -41,6 +41,14 @@ impl File {
     }
 }
 
+/// Returns a folder and everything below it, without searching the other files.
+pub fn within<'f>(
+    files: &'f Files,
+    folder: &'f Path,
+) -> impl Iterator<Item = (&'f PathBuf, &'f File)> {
+    files.range(folder.to_owned()..).take_while(move |(path, _)| path.starts_with(folder))
+}
+
 /// Folders that never contain a solution.
 const LEFT_OUT: [&str; 3] = ["__MACOSX", "node_modules", "target"];
 
@@ -195,7 +203,10 @@ impl Unpacker<'_> {
     fn archive(&mut self, from: impl Read + Seek, place: &Path) -> Result<(), String> {
         let unpacked = self.any(from, place);
         if unpacked.is_err() {
-            self.into.retain(|path, _| !path.starts_with(place));
+            let paths: Vec<PathBuf> = within(self.into, place).map(|it| it.0.clone()).collect();
+            for path in paths {
+                self.into.remove(&path);
+            }
         }
         unpacked.map_err(|why| match why.kind() {
             io::ErrorKind::Unsupported => String::from(UNKNOWN),

@@ -2,10 +2,10 @@
 //! else. Students hand in the whole tree, one crate, or only its `src` folder. These may be in any
 //! folder, next to older copies.
 
-use crate::grade::files::{File, Files, is_archive};
+use crate::grade::files::{File, Files, is_archive, within};
 use crate::handout::tree::Tree;
 use course::STUDENT_CRATES;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
 
@@ -81,7 +81,7 @@ fn sources(files: &Files, of: &Crate) -> Result<Tree, Nothing> {
     let place = Path::new(of.name).join("src");
     let mut sources = Tree::new();
     let mut bytes = 0;
-    for (path, file) in files.iter().filter(|(path, _)| path.starts_with(&of.sources)) {
+    for (path, file) in within(files, &of.sources) {
         let within = path.strip_prefix(&of.sources).expect("the path is not in the crate");
         let path = if within == Path::new("") { place.clone() } else { place.join(within) };
         let refuse = |why: &str| Nothing::HandedIn(format!("{} {why}", path.display()));
@@ -120,7 +120,7 @@ const EXPORTS: [(&str, &str); 5] = [
     ("shardkv", "ShardKv"),
 ];
 
-#[derive(Debug, Clone, PartialEq)]
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Crate {
     pub name: &'static str,
     pub sources: PathBuf,
@@ -138,18 +138,17 @@ impl Crate {
 
 /// Finds all students' crates. A copy inside a solution, such as a backup, does not count.
 pub fn crates(files: &Files) -> Vec<Crate> {
-    let mut found: Vec<Crate> = Vec::new();
-    for path in files.keys() {
-        if let Some(it) = by_folder(path).or_else(|| by_library(path, files))
-            && !found.contains(&it)
-        {
-            found.push(it);
-        }
+    let mut seen = BTreeSet::new();
+    let found = files.keys().filter_map(|path| by_folder(path).or_else(|| by_library(path, files)));
+    let found: Vec<Crate> = found.filter(|it| seen.insert(it.clone())).collect();
+    let mut by_solution: BTreeMap<&Path, Vec<&Crate>> = BTreeMap::new();
+    for it in &found {
+        by_solution.entry(&it.solution).or_default().push(it);
     }
     let is_copy = |it: &Crate| {
-        found.iter().any(|other| {
+        let around = it.solution.ancestors().filter_map(|folder| by_solution.get(folder));
+        around.flatten().copied().any(|other| {
             it.name == other.name
-                && it.solution.starts_with(&other.solution)
                 && (it.solution != other.solution || other.sources.starts_with(&it.sources))
                 && it != other
         })

@@ -1,7 +1,7 @@
 //! The format of an archive does not depend on its name. No path can lead out of an archive, and no
 //! archive can use too much memory.
 
-use super::{File, Files, Limits, inside, unpack};
+use super::{File, Files, Limits, inside, unpack, within};
 use crate::grade::sample::{tar_gz, zip};
 use crate::grade::spelling::text;
 use std::io::Cursor;
@@ -72,4 +72,12 @@ fn what_is_damaged_or_no_archive_is_refused_whole() {
 fn a_backslash_within_a_character_is_not_a_separator() {
     assert_eq!(inside(b"\xd5\\\xc8\xfd/src", text), Path::new("%D5%5C%C8%FD/src"));
     assert_eq!(inside(b"\xd5\xc5\\src", text), Path::new("%D5%C5/src"));
+}
+
+#[test]
+fn a_folder_is_listed_without_its_neighbors() {
+    let paths = ["al", "al/a", "al/z/z", "al b/a", "al.zip/a", "ak/a", "alice/a"];
+    let files = Files::from(paths.map(|path| (PathBuf::from(path), File::Other)));
+    let found: Vec<_> = within(&files, Path::new("al")).map(|(path, _)| path).collect();
+    assert_eq!(found, paths[..3].iter().map(Path::new).collect::<Vec<_>>());
 }
