@@ -6,6 +6,7 @@
 mod class;
 mod compiler;
 mod confined;
+mod export;
 mod files;
 mod formats;
 mod grader;
@@ -24,6 +25,7 @@ use crate::handout::through::Through;
 use crate::handout::tree;
 use crate::problem::Problem;
 use crate::work_tree::target_directory;
+use class::Class;
 use course::Course;
 use grader::Grader;
 use rules::Rules;
@@ -40,8 +42,8 @@ pub fn grade(course: &Course, arguments: &Arguments) -> Result<String, Problem> 
         None => Rules::of_the_course(arguments.parts.clone()).checked(course),
     };
     let rules = rules.map_err(Problem::Usage)?;
-    let students = class::read(&arguments.paths).map_err(Problem::Usage)?;
-    if let Some(notice) = rules.notice(course) {
+    let Class { students, notice } = class::read(&arguments.paths).map_err(Problem::Usage)?;
+    for notice in [notice, rules.notice(course)].into_iter().flatten() {
         eprintln!("NOTICE: {notice}.");
     }
     if let Some(student) = students.iter().find(|student| spelling::is_escaped(&student.name)) {

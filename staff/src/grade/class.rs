@@ -1,9 +1,10 @@
 //! Finds the submission of each student. Each path belongs to one student, or a single path
 //! contains the whole class.
 
-use crate::grade::files::{self, File, Files};
+use crate::grade::export::{self, common};
+use crate::grade::files::{self, Files};
 use crate::grade::spelling;
-use crate::grade::submission::{self, Crate, Nothing, Submission};
+use crate::grade::submission::{self, Nothing, Submission};
 use staff::tree::about;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::OsStr;
@@ -16,22 +17,54 @@ pub struct Student {
     pub submission: Result<Submission, Nothing>,
 }
 
+pub struct Class {
+    pub students: Vec<Student>,
+    /// Names the files that may be a student's, but get no grade.
+    pub notice: Option<String>,
+}
+
+/// Gradescope's name for the folder of one student's upload.
+const UPLOAD: &str = "submission";
+
 /// Reads the submissions of a class. If this returns an error, nothing is graded.
-pub fn read(paths: &[PathBuf]) -> Result<Vec<Student>, String> {
+pub fn read(paths: &[PathBuf]) -> Result<Class, String> {
     let paths: Vec<PathBuf> =
         joined(paths).iter().map(|path| whole(path)).collect::<Result<_, _>>()?;
-    let [path] = paths.as_slice() else {
-        return students(&paths, paths.iter().map(|path| one(path, files::read(path))));
-    };
-    let files = files::read(path);
-    if let Ok(files) = &files
-        && let Some(entries) = several(files)
-    {
-        let places: Vec<PathBuf> = entries.iter().map(|entry| path.join(entry)).collect();
-        let submissions = entries.iter().map(|entry| submission::read(&below(files, entry)));
-        return students(&places, submissions);
+    match paths.as_slice() {
+        [path] if !path.ends_with(UPLOAD) => one_or_all(path),
+        _ => {
+            let submissions = paths.iter().map(|path| one(path, files::read(path)));
+            Ok(Class { students: students(&paths, submissions)?, notice: None })
+        }
     }
-    students(&paths, [one(path, files)])
+}
+
+/// Reads a path that contains one student's submission or the whole class.
+fn one_or_all(path: &Path) -> Result<Class, String> {
+    let files = files::read(path);
+    let mut notice = None;
+    if let Ok(files) = &files {
+        let crates = submission::crates(files);
+        if let Some(export) = export::divide(files, &crates) {
+            let places: Vec<PathBuf> = export.students.keys().map(|it| path.join(it)).collect();
+            let students = students(&places, export.students.values().map(submission::read))?;
+            let not_graded = |list| format!("these files are not graded: {list}");
+            return Ok(Class { students, notice: list(&export.others).map(not_graded) });
+        }
+        notice = list(&export::neighbors(files, &crates)).map(|list| {
+            let advice = "name each student's folder in DIRS";
+            format!(
+                "{} counts as one student. If {list} belongs to another, {advice}",
+                path.display()
+            )
+        });
+    }
+    Ok(Class { students: students(&[path.to_owned()], [one(path, files)])?, notice })
+}
+
+fn list(paths: &BTreeSet<PathBuf>) -> Option<String> {
+    let names: Vec<String> = paths.iter().map(|path| path.display().to_string()).collect();
+    (!names.is_empty()).then(|| names.join(", "))
 }
 
 fn students(
@@ -79,41 +112,6 @@ fn one(path: &Path, files: Result<Files, String>) -> Result<Submission, Nothing>
     submission::read(&files.map_err(|why| Nothing::Readable(format!("{name} {why}")))?)
 }
 
-/// Returns the folders and archives of the students, or `None` if there is only one student. If a
-/// crate occurs more than once, there are several.
-fn several(files: &Files) -> Option<BTreeSet<PathBuf>> {
-    let mut copies: BTreeMap<&str, Vec<Crate>> = BTreeMap::new();
-    for found in submission::crates(files) {
-        copies.entry(found.name).or_default().push(found);
-    }
-    let several = copies.values().filter(|copies| copies.len() > 1).flatten();
-    let solutions: Vec<&Path> = several.map(|copy| copy.solution.as_path()).collect();
-    let folder = common(solutions.iter().map(|path| path.iter().collect()));
-    let folder: PathBuf = folder.into_iter().collect();
-    if solutions.is_empty() || solutions.contains(&folder.as_path()) {
-        return None;
-    }
-    let entries = files.iter().filter_map(|(path, file)| {
-        let mut rest = path.strip_prefix(&folder).ok()?.iter();
-        let entry = rest.next()?;
-        // A file next to the students' folders belongs to the staff.
-        let is_student = rest.next().is_some() || matches!(file, File::Folder | File::Refused(_));
-        is_student.then(|| folder.join(entry))
-    });
-    Some(entries.collect())
-}
-
-/// Returns the files below a folder, with their paths relative to it. If `folder` is itself a file
-/// that cannot be read, it is listed by its name.
-fn below(files: &Files, folder: &Path) -> Files {
-    let within = files::within(files, folder).map(|(path, file)| {
-        let inner = path.strip_prefix(folder).expect("the path is not in the folder");
-        let name = || PathBuf::from(folder.file_name().unwrap_or_default());
-        (if inner == Path::new("") { name() } else { inner.to_owned() }, file.clone())
-    });
-    within.collect()
-}
-
 /// Names each submission after the last component of its path. If several paths end in the same
 /// way, the name consists of the components that differ.
 fn names(paths: &[PathBuf]) -> Result<Vec<String>, String> {
@@ -150,15 +148,6 @@ fn difference(path: &Path, alike: &[&PathBuf]) -> String {
     let end = names.len().saturating_sub(last.len()).max(first.len());
     let differing = names[first.len()..end].iter().map(|name| spelling::on_disk(name));
     differing.collect::<Vec<_>>().join("-")
-}
-
-/// Returns the beginning that all lists share.
-fn common<'n>(lists: impl Iterator<Item = Vec<&'n OsStr>>) -> Vec<&'n OsStr> {
-    let of_both = |one: Vec<&'n OsStr>, other: Vec<&'n OsStr>| {
-        let pairs = one.into_iter().zip(other).take_while(|(one, other)| one == other);
-        pairs.map(|(name, _)| name).collect()
-    };
-    lists.reduce(of_both).unwrap_or_default()
 }
 
 #[cfg(test)]

@@ -63,6 +63,10 @@ pub fn read(files: &Files) -> Result<Submission, Nothing> {
 fn nothing(files: &Files) -> Nothing {
     let unread = files.iter().find_map(|(path, file)| match file {
         File::Refused(why) => Some(format!("{} {why}", path.display())),
+        // Canvas renames a file that is uploaded again: `lib-1.rs`.
+        _ if path.iter().count() == 1 && path.extension().is_some_and(|it| it == "rs") => {
+            Some(format!("{} belongs to no crate: put it into its crate's src", path.display()))
+        }
         _ => None,
     });
     let wanted = STUDENT_CRATES.join("/src, ");

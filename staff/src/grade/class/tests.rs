@@ -7,7 +7,11 @@ use crate::sample::Folder;
 use std::path::PathBuf;
 
 fn class(folder: &Folder, paths: &[&str]) -> Result<Vec<Student>, String> {
-    read(&paths.iter().map(|path| folder.at(path)).collect::<Vec<_>>())
+    read(&paths.iter().map(|path| folder.at(path)).collect::<Vec<_>>()).map(|it| it.students)
+}
+
+fn notice(folder: &Folder, path: &str) -> String {
+    read(&[folder.at(path)]).expect("the path exists").notice.unwrap_or_default()
 }
 
 /// Returns each name, and whether there is a solution.
@@ -44,7 +48,7 @@ fn paths_with_blanks_are_found_however_make_splits_them() {
         [vec![&*al, "Li", "(1)", &*eve], vec![&*all], vec![&*format!("{al} Li (1)"), &*eve]]
     {
         let paths: Vec<PathBuf> = words.iter().map(PathBuf::from).collect();
-        let students = read(&paths).expect("the submissions exist");
+        let students = read(&paths).expect("the submissions exist").students;
         assert_eq!(summary(&students), [("Al Li (1)", true), ("eve", true)], "{words:?}");
     }
     let problem = class(&folder, &["Al"]).expect_err("`Al` is only the beginning of a name");
@@ -97,4 +101,66 @@ fn names_in_gbk_stay_distinct() {
         let students = class(&folder, &[archive]).expect("the archive exists");
         assert_eq!(summary(&students), [("%C0%EE%CB%C4", true), ("%D5%C5%C8%FD", true)]);
     }
+}
+
+#[test]
+fn an_upload_with_copies_is_one_student() {
+    for (upload, copy) in [
+        ("submission", "second try"),
+        ("ann", "my-raft copy"),
+        ("ann", "my-raft - Copy (2)"),
+        ("ann", "my-raft (1)"),
+        ("ann", "my-raft_old"),
+    ] {
+        let folder = Folder::with(&[]);
+        let write =
+            |name: &str, text| folder.write(format!("{upload}/{name}/raft/src/lib.rs"), text);
+        write("my-raft", "same");
+        write(copy, "same");
+        assert_eq!(summary(&class(&folder, &[upload]).expect(copy)), [(upload, true)]);
+        write(copy, "other");
+        let students = class(&folder, &[upload]).expect(copy);
+        let why = students[0].submission.as_ref().expect_err("the copies differ");
+        assert!(matches!(why, Nothing::Readable(why) if why.contains("two versions")), "{why:?}");
+    }
+}
+
+#[test]
+fn students_with_the_same_sources_and_similar_names_are_not_copies() {
+    for names in [["ann", "ben"], ["raft-1", "raft-2"], ["Li (1)", "Li (2)"], ["new", "old"]] {
+        let folder = Folder::with(&[]);
+        names.iter().for_each(|name| folder.write(format!("class/{name}/raft/src/lib.rs"), ""));
+        let students = class(&folder, &["class"]).expect("the folder exists");
+        assert_eq!(summary(&students), names.map(|name| (name, true)));
+    }
+}
+
+#[test]
+fn loose_files_of_an_export_get_a_row_or_a_notice() {
+    let folder = Folder::with(&[
+        "class/ann_1_3_report.pdf",
+        "class/carol_LATE_3_5_log.rs",
+        "class/carol_LATE_3_6_Cargo.toml",
+        "class/dan_5_6_report.pdf",
+        "class/Eve Li_7_assignsubmission_file_report.pdf",
+        "class/fay.rs",
+    ]);
+    folder.write("class/carol_LATE_3_4_lib.rs", "pub struct ApplyMsg;");
+    // Only one student has handed in a whole crate.
+    folder.write("class/ann_1_2_raft.zip", zip(&[("raft/src/lib.rs", b"")]));
+    let students = class(&folder, &["class"]).expect("the folder exists");
+    let expected =
+        [("Eve Li_7", false), ("ann_1_2_raft", true), ("carol_LATE_3", true), ("dan_5", false)];
+    assert_eq!(summary(&students), expected);
+    assert_eq!(students[2].submission.as_ref().map(|it| it.sources.len()), Ok(2));
+    assert_eq!(notice(&folder, "class"), "these files are not graded: ann_1_3_report.pdf, fay.rs");
+}
+
+#[test]
+fn a_folder_that_gets_no_row_is_named() {
+    let folder = Folder::with(&["class/early/ann/raft/src/lib.rs", "class/late/cy/report.pdf"]);
+    assert!(notice(&folder, "class").contains("counts as one student. If late belongs to another"));
+    assert_eq!(notice(&folder, "class/early/ann"), "");
+    folder.write("class/early/ben/raft/src/lib.rs", "");
+    assert_eq!(notice(&folder, "class"), "these files are not graded: late");
 }

@@ -89,6 +89,8 @@ fn what_is_no_solution_has_its_reason_and_a_person_looks_at_what_may_be_one() {
     };
     assert_eq!(to_look_at("other"), "raft is a link");
     assert!(to_look_at("x").starts_with("essay.rar is an archive in an unsupported format"));
+    folder.write("loose/lib-1.rs", b"");
+    assert_eq!(to_look_at("loose"), "lib-1.rs belongs to no crate: put it into its crate's src");
     folder.write("two/a/raft/src/lib.rs", b"old");
     folder.write("two/b/raft/src/lib.rs", b"new");
     let two = "it has two versions of raft, a/raft/src and b/raft/src: remove one";
