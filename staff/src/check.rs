@@ -3,9 +3,11 @@
 //! The steps run one after the other, and the first failure ends the check. No step runs beside
 //! another, because a compiler would disturb the tests on real threads.
 
+mod grading;
 mod packages;
 mod platforms;
 pub mod programs;
+mod promises;
 mod reference;
 mod seed_hashes;
 mod sources;
@@ -27,7 +29,7 @@ const CHECK: Option<Command> = Some(Command::Check);
 const CHECK_ALL: Option<Command> = Some(Command::CheckAll);
 
 /// All steps. Within a command, those that are quick and fail most often come first.
-const STEPS: [Step; 24] = [
+const STEPS: [Step; 27] = [
     ("unit-tests", CHECK, test_programs::all),
     ("simulated", CHECK, reference::each_test_once),
     ("short-real-threads", CHECK, reference::short_on_real_threads),
@@ -46,6 +48,9 @@ const STEPS: [Step; 24] = [
     ("processes", CHECK_ALL, reference::between_processes),
     ("real-threads", CHECK_ALL, reference::on_real_threads),
     ("handouts", CHECK_ALL, |check| check.handouts()),
+    ("grading", CHECK_ALL, grading::small_class),
+    ("old-programs", CHECK_ALL, promises::old_programs),
+    ("api", CHECK_ALL, promises::api),
     ("selftest", CHECK_ALL, |check| check.zoo(Command::Selftest, None)),
     ("variations", CHECK_ALL, |check| check.zoo(Command::ZooCorrect, Some(10))),
     ("bugs", CHECK_ALL, |check| check.zoo(Command::ZooBugs, None)),

@@ -1,0 +1,8 @@
+//! Grading.
+
+use super::Check;
+use crate::problem::Problem;
+
+pub fn small_class(_: &Check) -> Result<(), Problem> {
+    todo!()
+}
