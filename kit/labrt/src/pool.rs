@@ -5,8 +5,10 @@
 //! first, because its stack is still cached and it may not be asleep yet.
 
 use std::io;
+use std::sync::OnceLock;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
+use corosensei::stack::DefaultStack;
 use crossbeam_channel::{Sender, bounded};
 use parking_lot::Mutex;
 
@@ -27,6 +29,15 @@ static IDLE: Mutex<Vec<Sender<Job>>> = Mutex::new(Vec::new());
 
 /// The number of threads in the pool, including idle ones.
 static THREADS: AtomicUsize = AtomicUsize::new(0);
+
+static MACHINES_REFUSAL: OnceLock<String> = OnceLock::new();
+
+/// Returns the error if the machine has refused a thread that labrt allows, and not for lack of
+/// memory. A Mac allows only a few thousand threads in a process, and so may a container.
+#[must_use]
+pub fn thread_refused_by_machine() -> Option<&'static str> {
+    MACHINES_REFUSAL.get().map(String::as_str)
+}
 
 /// Runs `job` immediately, on an idle thread or a new one, with a stack of at least `stack` bytes.
 ///
@@ -65,12 +76,17 @@ fn start_worker(job: Job, stack: usize) -> io::Result<()> {
 /// The error for a refused thread. `error` is the OS's error, or `None` if the limit was reached.
 #[cold]
 fn explain(error: Option<io::Error>, alive: usize) -> io::Error {
+    let by_machine = error.is_some() && DefaultStack::new(2 * stack_size()).is_ok();
     reserve::release();
     let (kind, why) = match error {
         Some(error) => (error.kind(), format!("{error}; {alive} are alive")),
         None => (io::ErrorKind::Other, format!("{alive} are alive (limit {MAX_OS_THREADS})")),
     };
-    io::Error::new(kind, refusal(why, &ThreadInfo::all()))
+    let message = refusal(why, &ThreadInfo::all());
+    if by_machine {
+        MACHINES_REFUSAL.get_or_init(|| message.clone());
+    }
+    io::Error::new(kind, message)
 }
 
 /// Runs jobs until there are enough idle threads.

@@ -27,6 +27,7 @@ mod hook;
 mod patrol;
 mod threads;
 
+pub use crate::pool::thread_refused_by_machine;
 pub use crate::reserve::release as release_reserve;
 pub use crate::wait::largest_group_of_threads;
 pub use failure::{Failure, FailureKind};

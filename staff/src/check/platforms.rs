@@ -1,7 +1,7 @@
 //! The steps that check what the README says about platforms and versions of Rust.
 
 use super::Check;
-use super::programs::{lab, run};
+use super::programs::{cannot_start, lab, run};
 use super::sources::lint;
 use crate::problem::Problem;
 use crate::work_tree::target_directory;
@@ -15,11 +15,26 @@ use std::process::Command;
 
 const OLDEST: &str = env!("CARGO_PKG_RUST_VERSION");
 
-/// Stands in for `setrlimit`, and refuses the limit on data as macOS does.
-const LIKE_MACOS: &str = "#include <errno.h>
+/// Refuses the limit on data, as macOS does. With `THREADS`, it also refuses the threads of a test
+/// beyond that number; a Mac does so at a few thousand.
+const LIKE_MACOS: &str = r#"#define _GNU_SOURCE
+#include <dlfcn.h>
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
 int setrlimit(int resource, const void *limit) { errno = EINVAL; return -1; }
 int setrlimit64(int resource, const void *limit) { errno = EINVAL; return -1; }
-";
+int pthread_create(void *thread, void *attributes, void *start, void *argument) {
+    static _Atomic int started;
+    int (*real)(void *, void *, void *, void *) = dlsym(RTLD_NEXT, "pthread_create");
+    int is_limited = getenv("THREADS") && strstr(program_invocation_short_name, "part_");
+    if (is_limited && ++started > atoi(getenv("THREADS"))) return EAGAIN;
+    return real(thread, attributes, start, argument);
+}
+"#;
+
+/// The runner's exit code if the kit or the machine is at fault.
+const KIT_FAULT: i32 = 4;
 
 /// Checks the students' side of the tree for Apple Silicon, and labrt for Windows. (raftlab is left
 /// out, because its TLS needs Apple's C compiler.)
@@ -38,16 +53,24 @@ pub fn other_targets(check: &Check) -> Result<(), Problem> {
     Ok(())
 }
 
-/// Runs 2A on a system that refuses the outer limit on memory.
+/// Runs 2A on a system that refuses the outer limit on memory, and then also some threads.
 pub fn without_data_limit(_: &Check) -> Result<(), Problem> {
     if !cfg!(target_os = "linux") {
         return Ok(());
     }
     let [source, library] = ["c", "so"].map(|it| target_directory().join(format!("refuse.{it}")));
     fs::write(&source, LIKE_MACOS).map_err(about(&source))?;
-    run(Command::new("cc").args(["-shared", "-fPIC", "-o"]).args([&library, &source]))?;
+    run(Command::new("cc").args(["-shared", "-fPIC", "-o"]).args([&library, &source]).arg("-w"))?;
     for mode in ["--mode=os", "--seeds=2"] {
         run(lab(&["test", "2A", mode]).env("LD_PRELOAD", &library))?;
+    }
+    let mut refused = lab(&["test", "2A", "--mode=os"]);
+    refused.env("LD_PRELOAD", &library).env("THREADS", "12");
+    let ended = refused.output().map_err(cannot_start(&refused))?;
+    let output = String::from_utf8_lossy(&ended.stdout);
+    if ended.status.code() != Some(KIT_FAULT) || !output.contains("too few threads") {
+        let blamed = format!("{output}a refused thread must be the machine's fault (see above)");
+        return Err(Problem::Found(blamed));
     }
     Ok(())
 }

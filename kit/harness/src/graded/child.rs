@@ -45,6 +45,10 @@ pub(super) fn run(test: Test, request: &TestRequest, settings: Result<(), String
     println!("{}", PassedLine::heading(&begun.titles.test));
     let options = Options { name, seed, time_limit: limits.time };
     let ended = world::run(options, move || scenario());
+    if let (Err(_), Some(refusal)) = (&ended, world::thread_refused_by_machine()) {
+        own_process::end_all();
+        set_up(Err::<(), _>(format!("this machine allows too few threads ({refusal})")));
+    }
     world::oddities(is_the_students).into_iter().for_each(failing::note);
     let run = match epilogue::result_of(ended) {
         Ok(held) => begun.held(&held),
