@@ -2,9 +2,10 @@
 //! twice; leaders crash during a change; clients query a disconnected leader; histories are long;
 //! requests make no sense.
 //!
-//! These tests earn no points. Every configuration and every operation is checked as in the graded
-//! tests.
+//! These tests earn no points. Every configuration is checked as in the graded tests, and so is
+//! every operation whose result the guide defines.
 
+use cluster::Cluster;
 use harness::graded;
 use labrpc::{Cut, Faults, LinkFaults};
 use labrt::rand::{
@@ -13,7 +14,7 @@ use labrt::rand::{
 };
 use labrt::thread::{self, sleep};
 use labrt::time::Duration;
-use shardctrler_tests::{Client, Config, Controllers, NetworkMode, SHARDS, group};
+use shardctrler_tests::{Client, Controllers, NetworkMode, SHARDS, group};
 
 /// How many clients change the configuration at the same time.
 const CLIENTS: usize = 5;
@@ -170,42 +171,40 @@ fn some(gids: &[u64]) -> Vec<u64> {
     gids
 }
 
-type Request = fn(&mut Client);
-
-/// Requests that cannot be carried out must change nothing, and must not crash a server: it would
-/// crash again each time it applies its log.
+/// The guide leaves the result of an odd request open, so the test does not check the history,
+/// which would prescribe one. The request must not crash a server, which would crash again each
+/// time it applies its log. Every configuration must follow the usual rules, and survive a restart.
 #[test]
 fn odd_requests_beyond_4a() {
     graded(|| {
         let controllers = Controllers::alone(NetworkMode::Reliable);
         let mut client = controllers.make_client(0);
-        let odd: [(&str, Request); 9] = [
-            ("no group joins", |client| client.join([])),
-            ("group 0 joins", |client| client.join([group(0, "a b c")])),
-            ("a group without servers joins", |client| client.join([group(3, "")])),
-            ("a group that is there joins", |client| client.join([group(1, "a b c")])),
-            ("no group leaves", |client| client.leave(&[])),
-            ("a group that is not there leaves", |client| client.leave(&[0, 3])),
-            ("a shard moves to a group that is not there", |client| client.move_shard(0, 3)),
-            ("a shard moves to no group", |client| client.move_shard(0, 0)),
-            ("a shard that is not there moves", |client| client.move_shard(SHARDS, 1)),
+        let odd: [fn(&mut Client); 9] = [
+            |client| client.join([]),
+            |client| client.join([group(0, "a b c")]),
+            // This group has no servers.
+            |client| client.join([group(3, "")]),
+            // This group exists already.
+            |client| client.join([group(1, "a b c")]),
+            |client| client.leave(&[]),
+            |client| client.leave(&[0, 3]),
+            |client| client.move_shard(0, 3),
+            |client| client.move_shard(0, 0),
+            |client| client.move_shard(SHARDS, 1),
         ];
         client.join([group(1, "x y z"), group(2, "u v w")]);
-        // The division is uneven, so that it shows if the shards are divided again.
+        // After these Moves, a Join or a Leave that keeps the groups may rebalance, but need not.
         (0..SHARDS).for_each(|shard| client.move_shard(shard, 1));
-        let before = client.query(None);
-        for (what, request) in odd {
+        for request in odd {
             request(&mut client);
-            let Config { shards, groups, .. } = client.query(None);
-            controllers.require(shards == before.shards && groups == before.groups, || {
-                format!(
-                    "what cannot be done changes nothing: after a request in which {what}, the \
-                     configuration has changed"
-                )
-            });
+            client.query(None);
         }
+        client.query_all();
+        let newest = client.query(None);
         controllers.servers().for_each(|server| controllers.restart(server));
         client.query_all();
-        controllers.finish(&mut client)
+        client.check_shards(newest.shards);
+        client.check(newest.groups.into_iter().map(|(gid, servers)| (gid.0, servers)));
+        Cluster::finish(&controllers)
     });
 }
