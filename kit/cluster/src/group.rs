@@ -115,10 +115,14 @@ impl Group {
     }
 
     /// Checks that every server's Raft state is small. `max_raft_state` is the size in bytes at
-    /// which a snapshot is due.
+    /// which a snapshot is due. A simulation delays the servers, so it lets them catch up first.
     #[track_caller]
     pub fn check_raft_state(&self, max_raft_state: usize) {
-        let (size, most) = (self.largest_raft_state(), RAFT_STATE_SLACK * max_raft_state);
+        let (mut size, most) = (self.largest_raft_state(), RAFT_STATE_SLACK * max_raft_state);
+        if size > most && labrt::world::simulated() {
+            crate::await_shrinking(|| self.largest_raft_state().saturating_sub(most));
+            size = self.largest_raft_state();
+        }
         self.require(size <= most, || {
             format!(
                 "snapshots keep the log short: a server's Raft state is {size} bytes (limit {most})"

@@ -68,6 +68,7 @@ mod lifecycle;
 mod links;
 mod report;
 mod service;
+mod shrinking;
 mod watcher;
 
 pub use appends::element;
@@ -79,6 +80,7 @@ pub use harness::{NetworkMode, Service};
 pub use history::judge;
 pub use links::{ClientLinks, MakeEnd};
 pub use service::{Start, host};
+pub use shrinking::await_shrinking;
 pub use watcher::SOON;
 
 use labrt::time::Duration;

@@ -1,21 +1,17 @@
 //! The groups and their controllers, and what a test can do with them.
 
 use cluster::{
-    Client, Cluster, Group, Kind, NetworkMode, Operation, RAFT_STATE_SLACK, Service, Start, Waiting,
+    Client, Cluster, Group, Kind, NetworkMode, Operation, RAFT_STATE_SLACK, Service, Start,
+    Waiting, await_shrinking,
 };
 use harness::ScenarioResult;
 use labrpc::Server;
-use labrt::thread::sleep;
-use labrt::time::{Duration, Instant};
+use labrt::time::Duration;
 use shardctrler_tests::{Config, Controllers, Gid};
 use shardkv::{Clerk, ServerId, Setup, ShardKv, shard_of};
 use std::ops::Deref;
 
 pub const GIDS: [u64; 3] = [100, 101, 102];
-
-/// How long disks may hold too much data. A shard that has just arrived may be one long log entry
-/// until there is a snapshot. A shard that has just left is deleted once its new group has it.
-const DISKS_DUE: Duration = Duration::from_secs(1);
 
 /// If no client has been answered for this long, the test assumes that no other client will be.
 const SILENCE: Duration = Duration::from_secs(2);
@@ -158,7 +154,7 @@ impl Groups {
     #[track_caller]
     pub fn check_deleted(&self, most: usize) {
         let bytes = || self.groups.iter().map(Group::bytes_on_disks).sum::<usize>();
-        wait_until(|| bytes() <= most);
+        await_shrinking(|| bytes().saturating_sub(most));
         let bytes = bytes();
         self.require(bytes <= most, || {
             format!(
@@ -175,7 +171,8 @@ impl Groups {
         if let Some(size) = self.max_raft_state {
             let (size, groups) = (size.max(LEAST_SIZE), &self.groups);
             let most = RAFT_STATE_SLACK * size;
-            wait_until(|| groups.iter().all(|group| group.largest_raft_state() <= most));
+            let excess = |group: &Group| group.largest_raft_state().saturating_sub(most);
+            await_shrinking(|| groups.iter().map(excess).sum());
             groups.iter().for_each(|group| group.check_raft_state(size));
             return;
         }
@@ -194,14 +191,6 @@ impl Groups {
     pub fn finish(&mut self) -> ScenarioResult {
         self.check_sizes();
         self.controllers.finish(&mut self.configures)
-    }
-}
-
-/// Waits until `is_so` returns true, for at most [`DISKS_DUE`].
-fn wait_until(is_so: impl Fn() -> bool) {
-    let deadline = Instant::now() + DISKS_DUE;
-    while !is_so() && Instant::now() < deadline {
-        sleep(DISKS_DUE / 100);
     }
 }
 
