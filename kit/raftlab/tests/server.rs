@@ -350,7 +350,8 @@ fn keys_and_values_may_begin_with_a_dash() {
 #[test]
 fn a_full_disk_at_the_start_has_the_exit_code_of_a_failed_save() {
     let cluster = ServerProcesses::new(1);
-    // First there is no room for the journal, then for the record beside a stored journal.
+    // The first start cannot write the journal. The second start finds a restored journal, and
+    // cannot write `members.json`.
     for file in ["journal", "members.json"] {
         let mut command = Command::new("sh");
         command.args(["-c", "trap '' XFSZ; ulimit -f 0; exec \"$@\"", "sh"]);
@@ -360,4 +361,24 @@ fn a_full_disk_at_the_start_has_the_exit_code_of_a_failed_save() {
         assert!(output.status.code() == Some(74) && said.contains(file), "{said}");
         cluster.restore("kit-2026.2", "sample");
     }
+}
+
+#[test]
+fn a_measurement_deletes_nothing_in_the_data_directory() {
+    let cluster = ServerProcesses::new(1);
+    let data = cluster.folder.path();
+    let notes = data.join("bench/notes.txt");
+    fs::create_dir(data.join("bench")).unwrap();
+    fs::write(&notes, "mine").unwrap();
+    let stored = fs::read(cluster.file()).unwrap();
+    let mut command = Command::new(env!("CARGO_BIN_EXE_raftlab-cluster"));
+    command.args(["--bench", "--servers", "1", "--data"]).arg(data).stdout(Stdio::null());
+    let mut bench = command.spawn().unwrap();
+    wait_until("the measurement has created its cluster", || {
+        fs::read_dir(data).unwrap().any(|it| it.unwrap().path().join("cluster.toml").exists())
+    });
+    bench.kill().unwrap();
+    bench.wait().unwrap();
+    assert_eq!(fs::read(cluster.file()).unwrap(), stored);
+    assert_eq!(fs::read_to_string(notes).unwrap(), "mine");
 }

@@ -2,6 +2,7 @@
 //! and checks what its clients observed (`make chaos`).
 
 use labrt::channel::{Receiver, bounded};
+use labrt::rand::entropy;
 use labrt::sync::Mutex;
 use labrt::thread;
 use labrt::time::Duration;
@@ -116,8 +117,14 @@ fn run(arguments: &Arguments) -> Result<bool, String> {
             .map_err(|error| format!("cannot remove {}: {error}", data.display()))?;
     }
     if arguments.bench {
-        // The measurement deletes its directory, which must not be that of a stored cluster.
-        return bench::run(&data.join("bench"), *servers).map(|()| true);
+        // The measurement deletes its directory, so it gets one that nothing else uses.
+        let own = data.join(format!("bench-{:016x}", entropy()));
+        let measured = bench::run(&own, *servers);
+        if measured.is_ok() {
+            // After a failure, the message may name a log in this directory.
+            let _ = fs::remove_dir_all(own);
+        }
+        return measured.map(|()| true);
     }
     let founders = if *spare > 0 { format!("founders = {servers}\n") } else { String::new() };
     let mut cluster = Local::open(data, servers + spare, &founders)?;
