@@ -15,7 +15,7 @@ use labrt::sync::atomic::{AtomicBool, Ordering};
 use labrt::thread;
 use labrt::time::{Duration, Instant};
 use linear::register::{History, Operation};
-use linear::{Limits, Timed, Verdict};
+use linear::{Limits, Stamps, Timed, Verdict};
 use serde::Deserialize;
 use serde_json::json;
 use std::collections::BTreeMap;
@@ -94,6 +94,7 @@ struct Envelope {
 
 struct Bench {
     began: Instant,
+    stamps: Stamps,
     inputs: BTreeMap<String, Mutex<ChildStdin>>,
     /// The side of each node during a partition.
     sides: Mutex<Option<Vec<bool>>>,
@@ -150,6 +151,7 @@ impl Bench {
     fn new(inputs: BTreeMap<String, Mutex<ChildStdin>>) -> Bench {
         Bench {
             began: Instant::now(),
+            stamps: Stamps::default(),
             inputs,
             sides: Mutex::default(),
             clients: Mutex::default(),
@@ -224,9 +226,9 @@ impl Bench {
                 create_if_not_exists: false,
             },
         };
-        let call = self.began.elapsed();
+        let call = self.stamp();
         let answer = self.ask(name, node, request.clone(), CLIENT_LIMIT);
-        let returned = Some(self.began.elapsed());
+        let returned = Some(self.stamp());
         let is_cas = matches!(request, Content::Cas { .. });
         let cas = |succeeded| Operation::CompareAndSet { from: Some(from), to, succeeded };
         let (operation, returned) = match answer {
@@ -252,6 +254,11 @@ impl Bench {
         let timed = Timed { client, operation, call, returned };
         self.history.lock().record(&key.to_string(), timed);
         returned.is_some()
+    }
+
+    /// Returns the time of a call or a return. A coarse clock alone could hide a stale read.
+    fn stamp(&self) -> Duration {
+        self.stamps.next(self.began.elapsed())
     }
 
     fn ask(&self, client: &str, node: &str, content: Content, limit: Duration) -> Option<Content> {

@@ -20,3 +20,11 @@ fn a_run_without_answers_is_not_linearizable() {
     let outcome = TestOutcome { history: History::default(), unknown: 0, verdict: Verdict::Ok };
     assert!(outcome.judge().unwrap_err().starts_with("no client got an answer"));
 }
+
+#[test]
+fn a_call_follows_the_previous_return_even_if_the_clock_stands_still() {
+    // No time elapses until a moment in the future.
+    let began = Instant::now() + Duration::from_secs(1_000_000);
+    let bench = Bench { began, ..Bench::new(BTreeMap::new()) };
+    assert_eq!([bench.stamp(), bench.stamp()], [0, 1].map(Duration::from_nanos));
+}
