@@ -42,3 +42,12 @@ fn a_file_that_does_not_fit_in_memory_is_refused() {
     let refused = draw(&large).expect_err("the file is too large");
     assert!(refused.contains("2048 MiB is too large (limit 256 MiB): `head -c 200M FILE"));
 }
+
+#[test]
+fn a_history_without_an_end_is_refused() {
+    let directory = crate::sample::Directory::new("endless-picture");
+    let endless = directory.join("endless.json");
+    std::os::unix::fs::symlink("/dev/zero", &endless).expect("the directory is writable");
+    let refused = draw(&endless).expect_err("the history is too large");
+    assert!(refused.contains("too large (limit 256 MiB): write it again"), "{refused}");
+}

@@ -2,7 +2,8 @@
 
 use super::Picture;
 use serde_json::Value;
-use std::fs;
+use std::fs::{self, File};
+use std::io::Read;
 use std::path::Path;
 use trace::file::{self, Trace};
 
@@ -62,9 +63,15 @@ fn read_trace(path: &Path) -> Result<Trace, String> {
 }
 
 fn read_history(path: &Path) -> Result<Value, String> {
-    check_size(path, "write it again with fewer operations")?;
+    let advice = "write it again with fewer operations";
+    check_size(path, advice)?;
     let problem = |error: &dyn std::fmt::Display| format!("{}: {error}", path.display());
-    let text = fs::read(path).map_err(|error| problem(&error))?;
+    // A pipe or a device does not report its size.
+    let (mut text, too_large) = (Vec::new(), (LARGEST_MIB + 1) << 20);
+    let read = File::open(path).and_then(|file| file.take(too_large).read_to_end(&mut text));
+    if read.map_err(|error| problem(&error))? as u64 == too_large {
+        return Err(problem(&format!("too large (limit {LARGEST_MIB} MiB): {advice}")));
+    }
     let history: Value = serde_json::from_slice(&text)
         .map_err(|error| problem(&format!("not a history that `lab picture` can draw: {error}")))?;
     match history.get("raftlab_history").and_then(Value::as_u64) {
