@@ -192,7 +192,7 @@ fn add_survivors(page: &mut String, rows: &[Row]) {
     let survivors: Vec<&Row> =
         rows.iter().filter(|row| row.standing() != Standing::Named).collect();
     if survivors.is_empty() {
-        page.push_str("Nothing.\n");
+        page.push_str("The tests name each bug on this page, but may miss other bugs.\n");
     }
     for row in survivors {
         let why = match (row.standing(), &row.patch().survives) {
