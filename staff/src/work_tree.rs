@@ -3,7 +3,7 @@
 
 mod group;
 
-use crate::handout::build::{self, cargo, output};
+use crate::handout::build::{self, output};
 use crate::handout::tree::{self, Tree};
 use crate::isolation::Isolation;
 use crate::problem::Problem;
@@ -259,6 +259,11 @@ impl WorkTree {
         Make::clear(&mut command);
         command
     }
+}
+
+/// Returns the name of Cargo's program, because a sandbox or a shell may have to start it.
+fn cargo() -> OsString {
+    course::cargo().get_program().to_owned()
 }
 
 /// Runs a program. If it fails, its output is the error.

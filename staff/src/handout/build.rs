@@ -2,10 +2,8 @@
 //! when the handout is complete.
 
 use super::tree::{Tree, notice_of_unknown};
-use course::STUDENT_CRATES;
+use course::{STUDENT_CRATES, cargo};
 use staff::tree::{about, root};
-use std::env;
-use std::ffi::{OsStr, OsString};
 use std::fs::{self, Permissions};
 use std::io;
 use std::os::unix::fs::PermissionsExt;
@@ -62,9 +60,8 @@ fn make_executable_as(source: &Path, file: &Path) -> io::Result<()> {
 /// Formats the students' crates, and removes the packages that are left out from Cargo.lock.
 pub fn finish(directory: &Path) -> Result<(), String> {
     let packages = STUDENT_CRATES.iter().flat_map(|name| ["--package", name]);
-    let cargo = cargo();
-    run(directory, &cargo, ["fmt"].into_iter().chain(packages))?;
-    run(directory, &cargo, ["metadata", "--format-version", "1"])
+    run(directory, cargo(), ["fmt"].into_iter().chain(packages))?;
+    run(directory, cargo(), ["metadata", "--format-version", "1"])
 }
 
 /// Gives everything below a path the same time, so that files that rustfmt changed do not stand
@@ -79,33 +76,28 @@ fn same_time(path: &Path, time: SystemTime) -> Result<(), String> {
 }
 
 fn commit(directory: &Path) -> Result<(), String> {
-    let git = OsStr::new("git");
+    let git = || Command::new("git");
     // The user's own Git settings (author, signing, hooks) must not affect this commit.
     let author = ["user.name=raftlab", "user.email=raftlab@localhost"];
     let settings = author.into_iter().chain(["commit.gpgsign=false", "core.hooksPath=/dev/null"]);
     let commit = ["commit", "--quiet", "--message", "The labs, as handed out"];
-    run(directory, git, ["init", "--quiet"])?;
-    run(directory, git, ["add", "--all"])?;
-    run(directory, git, settings.flat_map(|setting| ["-c", setting]).chain(commit))
-}
-
-/// Returns the cargo that started this program, or else the one on the path.
-pub fn cargo() -> OsString {
-    env::var_os("CARGO").unwrap_or_else(|| OsString::from("cargo"))
+    run(directory, git(), ["init", "--quiet"])?;
+    run(directory, git(), ["add", "--all"])?;
+    run(directory, git(), settings.flat_map(|setting| ["-c", setting]).chain(commit))
 }
 
 /// Runs a program in a directory. If it fails, its output is the error.
 fn run<'a>(
     directory: &Path,
-    program: &OsStr,
+    mut command: Command,
     arguments: impl IntoIterator<Item = &'a str>,
 ) -> Result<(), String> {
-    let output = output(Command::new(program).args(arguments).current_dir(directory))?;
+    let output = output(command.args(arguments).current_dir(directory))?;
     if output.status.success() {
         return Ok(());
     }
     let said = String::from_utf8_lossy(&output.stderr);
-    Err(format!("{} failed in the handout:\n{}", program.display(), said.trim_end()))
+    Err(format!("{} failed in the handout:\n{}", command.get_program().display(), said.trim_end()))
 }
 
 /// Runs a program to its end, whether it fails or not.
