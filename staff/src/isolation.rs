@@ -3,9 +3,10 @@
 //! own files, the compiler's and the system's. Without bubblewrap, only the environment is
 //! isolated.
 
+use staff::tools::answer;
 use std::env;
 use std::ffi::OsStr;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
 /// The system folders that a compiler and make need. Some of them may not exist.
@@ -22,6 +23,8 @@ const VARIABLES: [&str; 7] =
 pub struct Isolation {
     /// The folders that the program may write to.
     own: Vec<PathBuf>,
+    /// The folders of the compiler, which the program may read.
+    toolchain: Vec<PathBuf>,
     has_bubblewrap: bool,
 }
 
@@ -29,8 +32,12 @@ impl Isolation {
     /// Isolates programs that write to these folders. If only their environment can be isolated,
     /// also returns the reason.
     pub fn new(own: Vec<PathBuf>) -> (Isolation, Option<String>) {
-        let mut isolation = Isolation { own, has_bubblewrap: true };
-        let mut attempt = isolation.command("true");
+        let sysroot = answer(Command::new("rustc").args(["--print", "sysroot"]));
+        let toolchain = sysroot.map_or_else(Vec::new, |it| toolchain(it.as_ref()));
+        let mut isolation = Isolation { own, toolchain, has_bubblewrap: true };
+        // A sandbox in which the compiler cannot start would fail every submission.
+        let mut attempt = isolation.command("rustc");
+        attempt.arg("--version");
         let why = match attempt.stdin(Stdio::null()).output() {
             Ok(output) if output.status.success() => None,
             Ok(output) => Some(String::from_utf8_lossy(&output.stderr).trim().to_owned()),
@@ -50,10 +57,9 @@ impl Isolation {
         }
         command.args(["--unshare-all", "--die-with-parent", "--new-session"]);
         command.args(["--proc", "/proc", "--dev", "/dev", "--tmpfs", "/tmp"]);
-        let cargo = home_of("CARGO_HOME", ".cargo");
-        let of_cargo = OF_CARGO.iter().map(|name| cargo.join(name));
-        let rustup = home_of("RUSTUP_HOME", ".rustup");
-        for path in SYSTEM.iter().map(PathBuf::from).chain(of_cargo).chain([rustup]) {
+        let of_cargo = OF_CARGO.iter().map(|name| cargo_home().join(name));
+        let of_rust = of_cargo.chain([rustup_home()]).chain(self.toolchain.iter().cloned());
+        for path in SYSTEM.iter().map(PathBuf::from).chain(of_rust) {
             command.arg("--ro-bind-try").arg(&path).arg(&path);
         }
         for path in &self.own {
@@ -64,7 +70,33 @@ impl Isolation {
     }
 }
 
+/// Returns the folders of a compiler, which may come from conda or an archive instead of rustup.
+/// The folder around them may be a home directory, so it stays hidden.
+fn toolchain(sysroot: &Path) -> Vec<PathBuf> {
+    match sysroot.starts_with(rustup_home()) {
+        true => Vec::new(),
+        false => vec![sysroot.join("bin"), sysroot.join("lib")],
+    }
+}
+
+pub fn cargo_home() -> PathBuf {
+    home_of("CARGO_HOME", ".cargo")
+}
+
+pub fn rustup_home() -> PathBuf {
+    home_of("RUSTUP_HOME", ".rustup")
+}
+
 fn home_of(variable: &str, folder: &str) -> PathBuf {
     let home = || PathBuf::from(env::var_os("HOME").unwrap_or_default()).join(folder);
     env::var_os(variable).map_or_else(home, PathBuf::from)
+}
+
+#[test]
+fn the_sandbox_shows_a_compiler_from_anywhere_but_not_the_folder_around_it() {
+    let toolchain = toolchain("/ada/conda".as_ref());
+    let command = Isolation { own: Vec::new(), toolchain, has_bubblewrap: true }.command("cargo");
+    let words: Vec<_> = command.get_args().map(OsStr::to_string_lossy).collect();
+    let shown = words.windows(2).filter(|it| it[0] == "--ro-bind-try" && it[1].starts_with("/ada"));
+    assert_eq!(shown.map(|it| &*it[1]).collect::<Vec<_>>(), ["/ada/conda/bin", "/ada/conda/lib"]);
 }

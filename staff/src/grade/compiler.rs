@@ -52,7 +52,9 @@ fn why_missing(name: &str, manifest: &str, error: &str) -> Option<String> {
 
 pub fn first_error(said: &str) -> String {
     let mut lines = said.lines().skip_while(|line| !line.starts_with("error"));
-    let error = lines.next().unwrap_or("the compiler gave no reason");
+    // If the compiler could not start, the reason comes from a shell or the sandbox.
+    let other = || said.lines().find(|line| !line.trim().is_empty());
+    let error = lines.next().or_else(other).unwrap_or("the compiler gave no reason");
     let place = lines.next().and_then(|line| line.trim_start().strip_prefix("--> "));
     place.map_or_else(|| error.to_owned(), |place| format!("{error} ({place})"))
 }

@@ -13,7 +13,8 @@ fn the_first_error_comes_with_its_place() {
     let said =
         "   Compiling raft\nerror[E0425]: cannot find value `x`\n --> raft/src/log.rs:7:5\n  |\n";
     assert_eq!(first_error(said), "error[E0425]: cannot find value `x` (raft/src/log.rs:7:5)");
-    assert_eq!(first_error("nothing"), "the compiler gave no reason");
+    assert_eq!(first_error("\nsh: cargo: not found\n"), "sh: cargo: not found");
+    assert_eq!(first_error(""), "the compiler gave no reason");
 }
 
 #[test]
