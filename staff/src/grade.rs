@@ -59,7 +59,7 @@ pub fn grade(course: &Course, arguments: &Arguments) -> Result<String, Problem> 
     let (faults, announced) = (AtomicUsize::new(0), Once::new());
     let grader = Grader { course, rules: &rules, handout: &handout, out: &out, faults, announced };
     let (grades, faults) = grader.all(students, arguments.jobs.map_or(1, NonZeroUsize::get));
-    let (count, table) = (grades.len(), out.join("grades.csv"));
+    let (count, table) = (grades.len(), out.join(kept::TABLE));
     let grades = kept::with_earlier(&out, grades);
     kept::write_table(&table, course, &grades)?;
     let here = env::current_dir().unwrap_or_default();

@@ -3,6 +3,7 @@
 
 use crate::grade::export::{self, common};
 use crate::grade::files::{self, Files};
+use crate::grade::kept::TABLE;
 use crate::grade::spelling;
 use crate::grade::submission::{self, Nothing, Submission};
 use staff::tree::about;
@@ -131,6 +132,10 @@ fn names(paths: &[PathBuf]) -> Result<Vec<String>, String> {
     let names: Vec<String> = paths.iter().map(name).collect();
     let mut taken = BTreeMap::new();
     for (name, path) in names.iter().zip(paths) {
+        if name == TABLE {
+            let path = path.display();
+            return Err(format!("{path} has the name of the table of grades: move or rename it"));
+        }
         if let Some(other) = taken.insert(name, path) {
             let (other, path) = (other.display(), path.display());
             return Err(format!("{other} and {path} are both called {name:?}: rename one"));

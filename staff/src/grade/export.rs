@@ -43,11 +43,14 @@ pub fn divide(files: &Files, crates: &[Crate]) -> Option<Export> {
     Some(export)
 }
 
-/// Returns the folders and archives next to one student's solution. They may be those of other
-/// students, who handed in no sources.
+/// Returns what may belong to other students than the one whose files these seem to be: copies of a
+/// crate, and the folders, archives and loose sources next to the solution.
 pub fn neighbors(files: &Files, crates: &[Crate]) -> BTreeSet<PathBuf> {
     let mut found = outside(files, &around(crates.iter()));
-    found.retain(|path| is_folder(files.get(path)));
+    found
+        .retain(|path| is_folder(files.get(path)) || path.extension().is_some_and(|it| it == "rs"));
+    let mut seen = BTreeSet::new();
+    found.extend(crates.iter().filter(|it| !seen.insert(it.name)).map(|it| it.solution.clone()));
     found
 }
 
@@ -75,7 +78,15 @@ fn by_crates(files: &Files, crates: &[Crate]) -> Option<PathBuf> {
     if several.is_empty() || several.iter().any(|it| it.solution == folder) {
         return None;
     }
-    let originals: BTreeSet<_> = entries(files, &folder).0.into_iter().map(original).collect();
+    let names = entries(files, &folder).0;
+    // macOS unpacks a second `my-raft.zip` as `my-raft 2`.
+    let is_second = |name: &&OsStr| {
+        name.to_str().and_then(|it| it.rsplit_once(' ')).is_some_and(|(first, count)| {
+            is_number(count) && first.contains("raft") && names.contains(OsStr::new(first))
+        })
+    };
+    let firsts = names.iter().copied().filter(|name| !is_second(name));
+    let originals: BTreeSet<_> = firsts.map(original).collect();
     (originals.len() > 1 || originals.contains("")).then_some(folder)
 }
 

@@ -10,6 +10,9 @@ use std::ffi::OsString;
 use std::fs;
 use std::path::Path;
 
+/// The name of the table of a class, which is next to the students' folders.
+pub const TABLE: &str = "grades.csv";
+
 /// The version of `grade.json`. The earliest files name no version, and have the same format.
 const VERSION: u32 = 1;
 

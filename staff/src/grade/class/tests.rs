@@ -30,6 +30,8 @@ fn submissions_are_told_apart_by_what_differs_in_their_paths() {
     assert_eq!(of(&["/c/dave", "/c/dave.zip"]), ["dave", "dave.zip"]);
     let problem = names(&["/a/bob", "/a/bob"]).expect_err("the paths are the same");
     assert_eq!(problem, "/a/bob and /a/bob are both called \"bob\": rename one");
+    let problem = names(&["/a/bob", "/a/grades.csv"]).expect_err("the table has this name");
+    assert!(problem.starts_with("/a/grades.csv has the name of the table"), "{problem}");
 }
 
 #[test]
@@ -110,6 +112,7 @@ fn an_upload_with_copies_is_one_student() {
         ("ann", "my-raft copy"),
         ("ann", "my-raft - Copy (2)"),
         ("ann", "my-raft (1)"),
+        ("ann", "my-raft 2"),
         ("ann", "my-raft_old"),
     ] {
         let folder = Folder::with(&[]);
@@ -163,4 +166,13 @@ fn a_folder_that_gets_no_row_is_named() {
     assert_eq!(notice(&folder, "class/early/ann"), "");
     folder.write("class/early/ben/raft/src/lib.rs", "");
     assert_eq!(notice(&folder, "class"), "these files are not graded: late");
+}
+
+#[test]
+fn a_student_who_is_taken_for_a_part_of_another_is_named() {
+    for (file, name) in [("li-new/raft/src/lib.rs", "li-new"), ("cy.rs", "cy.rs")] {
+        let folder = Folder::with(&["class/li/raft/src/lib.rs", &format!("class/{file}")]);
+        let notice = notice(&folder, "class");
+        assert!(notice.contains(&format!("one student. If {name} belongs to another")), "{notice}");
+    }
 }
