@@ -42,16 +42,11 @@ pub fn grade(course: &Course, arguments: &Arguments) -> Result<String, Problem> 
         None => Rules::of_the_course(arguments.parts.clone()).checked(course),
     };
     let rules = rules.map_err(Problem::Usage)?;
-    let Class { students, notice } = class::read(&arguments.paths).map_err(Problem::Usage)?;
-    for notice in [notice, rules.notice(course)].into_iter().flatten() {
+    let mut class = class::read(&arguments.paths).map_err(Problem::Usage)?;
+    let of_names = class.decode_names();
+    let Class { students, notice } = class;
+    for notice in [notice, of_names, rules.notice(course)].into_iter().flatten() {
         eprintln!("NOTICE: {notice}.");
-    }
-    if let Some(student) = students.iter().find(|student| spelling::is_escaped(&student.name)) {
-        eprintln!(
-            "NOTICE: names that are not UTF-8 are shown as bytes, such as {}. To read them, unpack \
-             the class with its encoding (`unzip -O GBK`) and grade the folder.",
-            student.name
-        );
     }
     let out = arguments.out.clone().unwrap_or_else(|| target_directory().join("grades"));
     fs::create_dir_all(&out).map_err(about(&out))?;

@@ -24,6 +24,16 @@ pub struct Class {
     pub notice: Option<String>,
 }
 
+impl Class {
+    /// Decodes the names that are not UTF-8, if possible. Returns a notice if there are any.
+    pub fn decode_names(&mut self) -> Option<String> {
+        let mut names: Vec<String> = self.students.iter().map(|it| it.name.clone()).collect();
+        let notice = spelling::decode_class(&mut names);
+        self.students.iter_mut().zip(names).for_each(|(student, name)| student.name = name);
+        notice
+    }
+}
+
 /// Gradescope's name for the folder of one student's upload.
 const UPLOAD: &str = "submission";
 

@@ -85,7 +85,7 @@ fn of_several_paths_each_is_a_student() {
 }
 
 #[test]
-fn names_in_gbk_stay_distinct() {
+fn names_in_gbk_are_decoded() {
     let paths: [&[u8]; 2] =
         [b"\xc0\xee\xcb\xc4/raft/src/lib.rs", b"\xd5\xc5\xc8\xfd/raft/src/lib.rs"];
     let folder = Folder::with(&[]);
@@ -100,8 +100,9 @@ fn names_in_gbk_stay_distinct() {
     }
     folder.write("class.zip", zipped);
     for archive in ["class.tar.gz", "class.zip"] {
-        let students = class(&folder, &[archive]).expect("the archive exists");
-        assert_eq!(summary(&students), [("%C0%EE%CB%C4", true), ("%D5%C5%C8%FD", true)]);
+        let mut class = read(&[folder.at(archive)]).expect("the archive exists");
+        assert!(class.decode_names().is_some());
+        assert_eq!(summary(&class.students), [("李四", true), ("张三", true)]);
     }
 }
 
