@@ -67,7 +67,7 @@ impl Results {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use staff::tree::root;
+    use crate::sample::{COMMITS, Folder};
     use std::fs;
 
     #[test]
@@ -78,17 +78,18 @@ mod tests {
         assert_eq!(Results::of(&tests[..1]).not_run(), None);
     }
 
-    /// Kit 2026.2 wrote these results.
     #[test]
     fn stored_results_are_read() {
-        let passed_of = |name| {
-            let file = root().join("kit/lab/tests/kit-2026.2").join(name);
-            let results = Results::read(&fs::read(file).expect("readable")).expect("valid");
-            let passed = results.all().filter(|(_, run)| run.verdict == "pass").count();
-            (results.ended, passed > 0)
-        };
-        assert_eq!(passed_of("results-passed.json"), ("passed".into(), true));
-        assert_eq!(passed_of("results-failed.json"), ("failed".into(), true));
+        let folder = Folder::stored();
+        for commit in COMMITS {
+            for (ended, expected) in [("passed", 3), ("failed", 1)] {
+                let file = folder.at(format!("{commit}/results/results-{ended}.json"));
+                let results = Results::read(&fs::read(file).expect("readable")).expect("valid");
+                let passed = results.tests.iter().filter(|it| it.runs.iter().all(has_passed));
+                assert_eq!((&*results.ended, results.tests.len()), (ended, 3));
+                assert_eq!((passed.count(), results.not_run()), (expected, None), "{commit}");
+            }
+        }
         assert!(Results::read(b"make: no such target").is_err());
     }
 }

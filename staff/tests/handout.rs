@@ -67,6 +67,7 @@ fn a_tree_is_made_and_is_a_repository_if_asked_for() {
     let help = Command::new("make").arg("help").current_dir(&tree).output().expect("make runs");
     let help = String::from_utf8_lossy(&help.stdout);
     assert!(help.contains("make next") && !help.contains("make handout"), "{help}");
+    assert!(!tree.join("kit/lab/tests").exists(), "the stored files of earlier releases stay here");
     assert_eq!(bench.names(), ["my-raft"]);
 }
 

@@ -50,6 +50,33 @@ fn histories_of_others_have_their_verdicts() {
 }
 
 #[test]
+fn histories_of_earlier_releases_keep_their_verdicts() {
+    let directory = directory("stored");
+    for commit in ["69c7067", "3bc8241"] {
+        let archive = format!("{}/../lab/tests/stored/{commit}.tar.gz", env!("CARGO_MANIFEST_DIR"));
+        let tar = Command::new("tar").args(["-xzf", &archive]).current_dir(&directory).status();
+        assert!(tar.unwrap().success());
+    }
+    for (file, expected, says) in [
+        ("69c7067/histories/ok.jsonl", 0, "3 operations"),
+        ("3bc8241/histories/ok.jsonl", 0, "3 operations"),
+        ("69c7067/histories/ok.porcupine.edn", 0, "3 operations"),
+        ("3bc8241/histories/ok.porcupine.edn", 0, "3 operations"),
+        ("69c7067/histories/illegal.jsonl", 1, r#"get returned """#),
+        ("3bc8241/histories/illegal.jsonl", 1, r#"get returned """#),
+        ("3bc8241/histories/illegal.jepsen.log", 1, "read -> 1, where the state could only be 2"),
+        ("69c7067/kept-run-3a/history.jsonl", 1, r#"not linearizable: key "4", 86 operations"#),
+        ("3bc8241/kept-run-3a/history.jsonl", 1, r#"get returned "before 1""#),
+        ("69c7067/kept-run-3a", 1, "1342 operations"),
+        ("3bc8241/kept-run-3a", 1, "20 operations"),
+    ] {
+        let (code, printed, complaints) = run(&directory, file);
+        assert_eq!(code, Some(expected), "{file}: {printed}{complaints}");
+        assert!(printed.contains(says), "{file}: {printed}");
+    }
+}
+
+#[test]
 fn a_file_that_cannot_be_read_is_named_and_the_others_are_judged() {
     let directory = directory("unreadable");
     fs::create_dir(directory.join("nothing")).unwrap();

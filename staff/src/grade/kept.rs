@@ -107,8 +107,7 @@ mod tests {
     #[test]
     fn a_grade_that_cannot_be_read_keeps_its_row_without_points() {
         let folder = Folder::with(&["cut/grade.json", "half/grade.md"]);
-        let later = include_str!("kept/2026.2.json").replacen('{', "{\"version\": 2,", 1);
-        folder.write("judy/grade.json", later);
+        folder.write("judy/grade.json", "{\"version\": 2}");
         let all = with_earlier(&folder.at(""), Vec::new());
         let table = formats::csv(&Course::load(), &all).expect("the table can be written");
         for row in [
@@ -126,14 +125,5 @@ mod tests {
         let file = folder.at("grades.csv");
         write_table(&file, &Course::load(), &[grade("张三", "2A")]).expect("writable");
         assert!(fs::read(file).expect("readable").starts_with(b"\xef\xbb\xbfname,"));
-    }
-
-    /// A grade as version 2026.2 wrote it.
-    #[test]
-    fn an_earlier_grade_is_read() {
-        let folder = Folder::with(&[]);
-        folder.write("judy/grade.json", include_bytes!("kept/2026.2.json"));
-        let grade = read(&folder.at("judy")).expect("the grade is readable");
-        assert_eq!((grade.name.as_str(), grade.possible), ("judy", 200.0));
     }
 }

@@ -8,6 +8,9 @@ use std::process::{Child, Command, Output, Stdio};
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
+/// The earlier releases whose files are in `tests/stored`.
+pub const COMMITS: [&str; 2] = ["69c7067", "3bc8241"];
+
 /// A separate target directory for the runner and the fakes.
 pub struct Bench {
     pub directory: PathBuf,
@@ -47,6 +50,16 @@ impl Bench {
 
     pub fn file(&self, name: &str) -> PathBuf {
         self.directory.join(name)
+    }
+
+    /// Unpacks a file or folder of an earlier release, such as `69c7067/kept-run`.
+    pub fn stored(&self, path: &str) -> PathBuf {
+        let (commit, _) = path.split_once('/').expect("the path begins with a commit");
+        let archive = course::root().join(format!("kit/lab/tests/stored/{commit}.tar.gz"));
+        let mut tar = Command::new("tar");
+        tar.arg("-xzf").arg(archive).arg(path).current_dir(&self.directory);
+        assert!(tar.status().expect("tar runs").success(), "{path} is not stored");
+        self.file(path)
     }
 
     pub fn json(&self, name: &str) -> Value {

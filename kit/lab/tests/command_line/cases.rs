@@ -21,11 +21,12 @@
 //! | `write PATH X`                | write X to this file                                         |
 //! | `edit PATH OTHER A -> B`      | write the file OTHER to PATH, with B instead of each A       |
 //! | `given PATH FILE`             | link to a file or folder in `kit/lab/tests`                  |
+//! | `stored PATH COMMIT/FILE`     | copy a file or folder out of an archive in `tests/stored`    |
 //!
 //! In X, `\n` is a line break, and `\s` a space at the end. A line that begins with `| ` continues
 //! the step above it, on a new line. In a command line, `''` is an empty argument.
 
-use crate::bench::{Bench, Ran, await_file, await_gone, await_that, names_in, signal};
+use crate::bench::{Bench, COMMITS, Ran, await_file, await_gone, await_that, names_in, signal};
 use course::VERSION;
 use serde_json::Value;
 use std::fs;
@@ -72,6 +73,13 @@ fn interrupted() {
 #[test]
 fn files() {
     check(include_str!("cases/files.txt"));
+}
+
+#[test]
+fn files_of_earlier_releases() {
+    for commit in COMMITS {
+        check(&include_str!("cases/stored.txt").replace("{COMMIT}", commit));
+    }
 }
 
 #[test]
@@ -212,6 +220,7 @@ fn holds_of(step: &str, ran: &Ran, bench: &Bench) -> bool {
             other.contains(old) && fs::write(new(), other.replace(old, instead)).is_ok()
         }
         "given" => symlink(course::root().join("kit/lab/tests").join(rest), new()).is_ok(),
+        "stored" => fs::rename(bench.stored(rest), new()).is_ok(),
         _ => panic!("unknown step: {step}"),
     }
 }

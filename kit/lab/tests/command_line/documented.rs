@@ -1,9 +1,8 @@
-//! Checks that docs/results.md describes every field of the results, and that a run from kit 2026.2
-//! (`tests/kit-2026.2`) can still be read. `cases/files.txt` reads other files of that kit, and the
-//! tests of `staff` read the stored results.
+//! Checks that docs/results.md describes every field of the results, and that the outcomes of
+//! earlier releases (`tests/stored`) can still be read. `cases/stored.txt` reads their other files.
 
-use crate::bench::Bench;
-use course::{ChoicesFile, RunVerdict, SeedLog, VERSION};
+use crate::bench::{Bench, COMMITS};
+use course::{RunVerdict, SeedLog};
 use serde_json::Value;
 use std::collections::BTreeSet;
 
@@ -44,16 +43,17 @@ fn every_field_of_the_results_is_documented() {
 }
 
 #[test]
-fn a_kept_run_is_read() {
-    let kept = course::root().join("kit/lab/tests/kit-2026.2/kept-run");
-    let log = SeedLog::read(&kept.join("outcome.json")).expect("a valid record");
-    let [outcome] = log.ended.as_slice() else { panic!("{log:?}") };
-    assert_eq!((outcome.verdict, outcome.seed), (RunVerdict::Fail, 0));
-    let broken = "a server votes once in a term";
-    assert!(outcome.what.as_ref().is_some_and(|what| what.contains(broken)), "{outcome:?}");
-    // A different kit refuses the choices, because it would order events differently.
-    match ChoicesFile::read(&kept.join("choices.txt")) {
-        Ok(file) => assert_eq!((file.header.test.as_str(), VERSION), ("re_election_2a", "2026.2")),
-        Err(refused) => assert!(refused.contains("choices of version 2026.2"), "{refused}"),
+fn stored_outcomes_are_read() {
+    let bench = Bench::new("outcomes");
+    let runs =
+        [("kept-run", "a server votes once in a term"), ("kept-run-3a", "no order explains")];
+    for commit in COMMITS {
+        for (run, broken) in runs {
+            let file = bench.stored(&format!("{commit}/{run}/outcome.json"));
+            let log = SeedLog::read(&file).expect("a valid record");
+            let [outcome] = log.ended.as_slice() else { panic!("{log:?}") };
+            assert_eq!(outcome.verdict, RunVerdict::Fail);
+            assert!(outcome.what.as_ref().is_some_and(|it| it.contains(broken)), "{outcome:?}");
+        }
     }
 }

@@ -1,0 +1,40 @@
+//! `staff grade`, run as a program on the grades of earlier releases (`kit/lab/tests/stored`). The
+//! submission has no sources, so nothing is compiled. `make check-all` grades real solutions.
+
+use std::fs;
+use std::process::Command;
+
+#[test]
+fn a_later_grading_keeps_the_rows_of_earlier_releases() {
+    for (commit, names) in [
+        ("69c7067", ["bob,200,", "grace,125,", "judy,0,"]),
+        ("3bc8241", ["Alice Smith_101_", "Dave Typo_104_", "Erin Hang_105_"]),
+    ] {
+        let folder = tempfile::tempdir().expect("writable");
+        let archive = course::root().join(format!("kit/lab/tests/stored/{commit}.tar.gz"));
+        let tar = Command::new("tar").arg("-xzf").arg(archive).current_dir(&folder).status();
+        assert!(tar.expect("tar runs").success());
+        let out = folder.path().join(commit).join("grades");
+        let table = || fs::read_to_string(out.join("grades.csv")).expect("readable");
+        let before = table();
+
+        fs::create_dir(folder.path().join("zoe")).expect("writable");
+        let mut staff = Command::new(env!("CARGO_BIN_EXE_staff"));
+        staff.args(["grade", "zoe", "--out"]).arg(&out).current_dir(&folder);
+        match out.join("grade.toml") {
+            rules if rules.exists() => staff.arg("--rules").arg(rules),
+            _ => staff.args(["--part=2A", "--part=2B"]),
+        };
+        let output = staff.output().expect("staff runs");
+        assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+
+        let after = table();
+        let (kept, _) = after.split_once("\nzoe,0,").expect("the student has a row");
+        let is_stored = |row: &&str| names.iter().any(|name| row.starts_with(name));
+        let expected: Vec<&str> = before.lines().filter(is_stored).collect();
+        let rows: Vec<&str> = kept.lines().skip(1).collect();
+        assert_eq!((rows.len(), expected.len()), (3, 3), "{before}{after}");
+        // The table of 69c7067 lacks a reason that its `grade.json` contains.
+        assert!(rows.iter().zip(expected).all(|(row, old)| row.starts_with(old)), "{after}");
+    }
+}
