@@ -46,8 +46,12 @@ impl Bench {
 }
 
 fn git(directory: &Path, arguments: &[&str]) -> String {
-    let output = Command::new("git").args(arguments).current_dir(directory).output();
-    String::from_utf8(output.expect("cannot run git").stdout).expect("git's output is not UTF-8")
+    let mut git = Command::new("git");
+    // If a hook runs the tests, these variables name this tree's repository.
+    git.env_remove("GIT_DIR").env_remove("GIT_WORK_TREE").env_remove("GIT_INDEX_FILE");
+    let output = git.args(arguments).current_dir(directory).output().expect("cannot run git");
+    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+    String::from_utf8(output.stdout).expect("git's output is not UTF-8")
 }
 
 #[test]
@@ -120,4 +124,37 @@ fn nothing_half_made_is_left_behind() {
     let made = bench.command(&["my-raft"]).env("CARGO", "/no/such/cargo").output();
     let said = bench.refuses(&made.expect("cannot run staff"), 4, &[]);
     assert!(said.contains("/no/such/cargo cannot be started"), "{said}");
+}
+
+/// Git for Windows converts line breaks by default, but make, sh and `git apply` in WSL need LF.
+#[test]
+fn a_clone_with_autocrlf_has_lf_in_makefiles_scripts_and_patches() {
+    let bench = Bench::new();
+    assert!(bench.staff(&["handout", "--git"]).status.success());
+    // The tree may come from an archive, and its last commit may lack the changes under test.
+    let tree = bench.path().join("tree");
+    for source in staff::tree::sources() {
+        let file = tree.join(source.path);
+        fs::create_dir_all(file.parent().expect("a file is in a folder")).expect("writable");
+        fs::write(file, source.text).expect("writable");
+    }
+    git(&tree, &["init"]);
+    git(&tree, &["add", "--all"]);
+    let settings = "-c user.name=a -c user.email=a@b -c commit.gpgsign=false";
+    git(&tree, &settings.split(' ').chain(["commit", "--no-verify", "-ma"]).collect::<Vec<_>>());
+
+    let of_both = ["Makefile", "kit/lab/needs.sh"];
+    let of_tree = ["staff/staff.mk", ".ci/run", "staff/zoo/bugs/votes-twice.patch"];
+    for (name, needed) in [("handout", &of_both[..]), ("tree", &[&of_both[..], &of_tree].concat())]
+    {
+        git(bench.path(), &["clone", "--config=core.autocrlf=true", name, "clone"]);
+        let clone = bench.path().join("clone");
+        let files = staff::tree::sources_in(&clone);
+        for path in needed {
+            assert!(files.iter().any(|it| it.path == Path::new(path)), "{name} lacks {path}");
+        }
+        let with_crlf = files.iter().find(|it| it.text.contains("\r\n"));
+        assert_eq!(with_crlf.map(|it| &it.path), None, "in the {name}");
+        fs::remove_dir_all(clone).expect("writable");
+    }
 }
