@@ -1,8 +1,244 @@
-//! Grading.
+//! The step that grades a small class as the staff do: with the sandbox, without it, and through
+//! the two scripts for Gradescope in `docs/for-staff.md`.
+//!
+//! The tests are simulated, so the points do not depend on the speed of the machine. All commands
+//! share the build of the kit that `make grade` keeps.
 
 use super::Check;
+use super::programs::cannot_start;
+use crate::handout::{build, tree};
+use crate::isolation::{cargo_home, rustup_home};
 use crate::problem::Problem;
+use crate::work_tree::{remove, target_directory};
+use course::{Make, root};
+use serde_json::Value;
+use staff::tools::answer;
+use staff::tree::about;
+use std::env;
+use std::fs::{self, Permissions};
+use std::iter;
+use std::os::unix::fs::{PermissionsExt, symlink};
+use std::path::{Path, PathBuf};
+use std::process::Command;
 
-pub fn small_class(_: &Check) -> Result<(), Problem> {
-    todo!()
+const RULES: &str = "parts = [\"2A\"]\nseeds = \"7000..7003\"\n";
+
+/// Each student hands in the reference's Raft, with another text in place of this one.
+const MAJORITY: &str = "granted < quorum(self.members().count())";
+
+/// The name of each student, the text, and the start of the row in `grades.csv`.
+const CLASS: [(&str, &str, &str); 3] = [
+    ("broken", "granted < \"half\"", "0,100,0,it does not compile: error[E0308]: mismatched types"),
+    ("correct", MAJORITY, "100,100,100,\n"),
+    // Only the last test of 2A has more than three servers.
+    ("wrong", "granted < quorum(3)", "65,100,65,\n"),
+];
+
+/// The scripts that replace programs. Nothing is installed, and there is no sandbox.
+const MOCKS: [(&str, &str); 3] = [
+    ("apt-get", "echo \"mock: apt-get $*\""),
+    ("curl", "echo 'echo \"mock: rustup-init $*\"'"),
+    ("bwrap", "echo 'mock: bwrap makes no sandbox' >&2; exit 1"),
+];
+
+/// The only changes to the scripts of the page: their paths, and simulated tests.
+const CHANGES: [(&str, &str); 5] = [
+    ("/autograder", "\"$TOP\"/autograder"),
+    ("/tmp/grades", "\"$TOP\"/grades"),
+    ("/opt/cargo", "\"$OUR_CARGO\""),
+    ("/opt/rustup", "\"$OUR_RUSTUP\""),
+    ("PARTS=2", "RULES=\"$TOP\"/grade.toml"),
+];
+
+const NO_SANDBOX: &str = "NOTICE: submissions run without a sandbox";
+
+pub fn small_class(check: &Check) -> Result<(), Problem> {
+    // The mocks must be executable, and the system's temporary folder may forbid that.
+    let scratch = Scratch::new(target_directory().join("grading"))?;
+    if can_make_sandbox() {
+        scratch.grade_class(true)?;
+    } else {
+        check.skip("grading in a sandbox", "install bubblewrap, and allow user namespaces");
+    }
+    scratch.grade_class(false)?;
+    scratch.gradescope()?;
+    Ok(remove(&scratch.top)?)
+}
+
+/// Asks bubblewrap directly, so that a mistake in our own sandbox fails the step.
+fn can_make_sandbox() -> bool {
+    let options = "--unshare-all --ro-bind / / --proc /proc --dev /dev true";
+    answer(Command::new("bwrap").args(options.split(' '))).is_some()
+}
+
+/// A temporary folder with the class, the rules and the mocks. It remains if the step fails.
+struct Scratch {
+    top: PathBuf,
+}
+
+impl Scratch {
+    fn new(top: PathBuf) -> Result<Scratch, Problem> {
+        remove(&top)?;
+        let scratch = Scratch { top };
+        scratch.write("grade.toml", RULES)?;
+        for (name, script) in MOCKS {
+            scratch.write_script(&format!("mocks/{name}"), &format!("#!/bin/sh\n{script}\n"))?;
+        }
+        for (name, text, _) in CLASS {
+            scratch.hand_in(&format!("class/{name}"), text)?;
+        }
+        Ok(scratch)
+    }
+
+    /// Writes the reference's Raft into a folder, with this text in place of [`MAJORITY`].
+    fn hand_in(&self, folder: &str, text: &str) -> Result<(), Problem> {
+        let mut files = tree::files(root())?;
+        files.retain(|path, _| path.starts_with("raft"));
+        build::write(&self.top.join(folder), &files)?;
+        let file = format!("{folder}/raft/src/election.rs");
+        let election = self.read(&file)?;
+        contains(&file, &election, MAJORITY)?;
+        Ok(self.write(&file, &election.replace(MAJORITY, text))?)
+    }
+
+    fn grade_class(&self, in_sandbox: bool) -> Result<(), Problem> {
+        let out = if in_sandbox { "with-sandbox" } else { "without-sandbox" };
+        println!("make grade, {}", out.replace('-', " a "));
+        let mut make = Command::new("make");
+        make.arg("grade").current_dir(root());
+        for (name, path) in [("DIRS", "class"), ("RULES", "grade.toml"), ("OUT", out)] {
+            make.arg(format!("{name}={}", self.top.join(path).display()));
+        }
+        if !in_sandbox {
+            self.mock(&mut make)?;
+        }
+        if printed(&mut make)?.contains(NO_SANDBOX) == in_sandbox {
+            let verb = if in_sandbox { "prints" } else { "does not print" };
+            return Err(Problem::Found(format!("{out}: `make grade` {verb} {NO_SANDBOX:?}")));
+        }
+        let file = format!("{out}/grades.csv");
+        let table = self.read(&file)?;
+        CLASS
+            .iter()
+            .try_for_each(|(name, _, row)| contains(&file, &table, &format!("\n{name},{row}")))
+    }
+
+    /// Runs the scripts in folders like those of Gradescope.
+    fn gradescope(&self) -> Result<(), Problem> {
+        let page = root().join("docs/for-staff.md");
+        let [setup, run] = scripts(&fs::read_to_string(&page).map_err(about(&page))?)?;
+        self.write_script("autograder/source/setup.sh", &setup)?;
+        self.write_script("autograder/run_autograder", &run)?;
+        let [tree, results] = ["source/raftlab", "results"].map(|it| format!("autograder/{it}"));
+        symlink(root(), self.top.join(&tree)).map_err(about(tree.as_ref()))?;
+        fs::create_dir(self.top.join(&results)).map_err(about(results.as_ref()))?;
+
+        contains("the output of setup.sh", &self.run("source/setup.sh")?, "mock: rustup-init -y")?;
+        contains("grades/grades.csv", &self.read("grades/grades.csv")?, ",100,100,100,\n")?;
+
+        let [_, (_, correct, _), (_, wrong, _)] = CLASS;
+        self.hand_in("autograder/submission/my-raft", wrong)?;
+        self.hand_in("autograder/submission/my-raft copy", wrong)?;
+        self.submit(65.0, "a leader has the votes of a majority")?;
+        // `make grade` fails here, but the student must still get the reason.
+        self.hand_in("autograder/submission/my-raft copy", correct)?;
+        self.submit(0.0, "it has two versions of raft")
+    }
+
+    /// Checks the result of `run_autograder`, because that script succeeds even if grading fails.
+    fn submit(&self, score: f64, words: &str) -> Result<(), Problem> {
+        self.run("run_autograder")?;
+        let file = "autograder/results/results.json";
+        let text = self.read(file)?;
+        let results: Value = serde_json::from_str(&text).map_err(about(file.as_ref()))?;
+        if results["score"].as_f64() != Some(score) {
+            return Err(Problem::Found(format!("{file} should have the score {score}:\n{text}")));
+        }
+        contains(file, &text, words)
+    }
+
+    fn run(&self, script: &str) -> Result<String, Problem> {
+        println!("Gradescope's {script}");
+        let autograder = self.top.join("autograder");
+        let mut command = Command::new(autograder.join(script));
+        command.current_dir(autograder).env("TOP", &self.top);
+        command.env("OUR_CARGO", cargo_home()).env("OUR_RUSTUP", rustup_home());
+        self.mock(&mut command)?;
+        printed(&mut command)
+    }
+
+    /// Puts the mocks first on the path of a command.
+    fn mock(&self, command: &mut Command) -> Result<(), String> {
+        let (mocks, path) = (self.top.join("mocks"), env::var_os("PATH").unwrap_or_default());
+        let folders = iter::once(mocks.clone()).chain(env::split_paths(&path));
+        command.env("PATH", env::join_paths(folders).map_err(about(&mocks))?);
+        Ok(())
+    }
+
+    fn read(&self, name: &str) -> Result<String, String> {
+        let file = self.top.join(name);
+        fs::read_to_string(&file).map_err(about(&file))
+    }
+
+    fn write(&self, name: &str, text: &str) -> Result<(), String> {
+        build::write(&self.top, &[(PathBuf::from(name), text.into())].into())
+    }
+
+    fn write_script(&self, name: &str, text: &str) -> Result<(), String> {
+        self.write(name, text)?;
+        let file = self.top.join(name);
+        fs::set_permissions(&file, Permissions::from_mode(0o755)).map_err(about(&file))
+    }
+}
+
+/// Returns `setup.sh` and `run_autograder` from the staff's page, with the [`CHANGES`].
+fn scripts(page: &str) -> Result<[String; 2], Problem> {
+    let section = page.split("\n### ").find(|it| it.starts_with("Gradescope\n"));
+    let blocks =
+        section.unwrap_or_default().split("```").filter_map(|it| it.strip_prefix("bash\n"));
+    let scripts: Vec<String> = blocks.map(changed).collect::<Result<_, _>>()?;
+    let not_two = |_| String::from("the staff's page must have two scripts under \"Gradescope\"");
+    scripts.try_into().map_err(not_two).map_err(Problem::Found)
+}
+
+/// Applies the [`CHANGES`]. Refuses a script that would still name a path of this machine.
+fn changed(script: &str) -> Result<String, Problem> {
+    let mut script = script.to_owned();
+    for (old, new) in CHANGES {
+        contains("a script for Gradescope", &script, old)?;
+        script = script.replace(old, new);
+    }
+    let mut words = script.split([' ', '\n', '=', '>', '<']);
+    match words.find(|word| word.starts_with(['/', '~'])) {
+        Some(path) => {
+            let advice = format!("add it to CHANGES in {}", file!());
+            Err(Problem::Found(format!("a script for Gradescope uses {path}: {advice}")))
+        }
+        None => Ok(script),
+    }
+}
+
+/// Runs a program, which must succeed. Shows its output, and returns it.
+fn printed(command: &mut Command) -> Result<String, Problem> {
+    Make::clear(command);
+    let output = command.output().map_err(cannot_start(command))?;
+    let text = String::from_utf8_lossy(&[output.stderr, output.stdout].concat()).into_owned();
+    text.lines().for_each(|line| println!("    {line}"));
+    let program = Path::new(command.get_program()).display();
+    let failed = || Problem::Found(format!("{program} failed (see above)"));
+    output.status.success().then_some(text).ok_or_else(failed)
+}
+
+fn contains(name: &str, text: &str, expected: &str) -> Result<(), Problem> {
+    let missing = || Problem::Found(format!("{name} does not contain {expected:?}:\n{text}"));
+    text.contains(expected).then_some(()).ok_or_else(missing)
+}
+
+#[test]
+fn the_scripts_of_the_page_name_no_path_of_this_machine() {
+    let page = fs::read_to_string(root().join("docs/for-staff.md")).expect("readable");
+    let [setup, run] = scripts(&page).expect("the page has both scripts");
+    assert!(setup.contains("apt-get") && run.contains("results.json"), "{setup}{run}");
+    let refused = scripts(&page.replace("rm -rf /tmp/grades/", "rm -rf /var/grades/"));
+    assert!(matches!(refused, Err(Problem::Found(why)) if why.contains("uses /var/grades/")));
 }
