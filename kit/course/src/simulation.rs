@@ -45,6 +45,8 @@ pub struct Setting {
     pub name: String,
     pub example: String,
     values: String,
+    /// A description of the setting, in a few words.
+    pub help: String,
 }
 
 impl Setting {

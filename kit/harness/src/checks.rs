@@ -9,19 +9,29 @@
 mod commands;
 mod progress;
 
+#[allow(deprecated)]
+pub use crate::earlier::checks::{AppliedLog, Elections, Property, Started, Violation};
 pub use commands::{Commands, Redelivery, Suspect};
 pub use progress::Progress;
 
 use crate::proved_wrong;
 use labrt::{thread, world};
-use rules::{Rule, Violation};
+use rules::Rule;
 use std::panic;
 
 /// Reports that a rule is broken, at this log index if the rule is about one. The test then fails,
 /// even if the machine was too busy.
-pub fn broken(rule: Rule, index: impl Into<Option<u64>>, what: impl Into<String>) -> Violation {
+pub fn broken(
+    rule: Rule,
+    index: impl Into<Option<u64>>,
+    what: impl Into<String>,
+) -> rules::Violation {
     proved_wrong();
-    Violation { rule: Some(rule), index: index.into(), ..Violation::from(what.into()) }
+    rules::Violation {
+        rule: Some(rule),
+        index: index.into(),
+        ..rules::Violation::from(what.into())
+    }
 }
 
 /// A server's report about itself.

@@ -27,6 +27,8 @@ mod test;
 pub(crate) use epilogue::begin_story;
 pub use epilogue::end_story;
 
+#[allow(deprecated)]
+pub use crate::earlier::TIME_LIMIT;
 pub use crate::failing::{note, proved_wrong};
 
 pub use course::{Figures, Work};

@@ -19,6 +19,7 @@
 //! packages in `tests/`.
 
 pub mod checks;
+mod earlier;
 mod events;
 mod failing;
 pub mod graded;
@@ -35,6 +36,8 @@ mod think_time;
 mod threads_left;
 mod watcher;
 
+#[allow(deprecated)]
+pub use earlier::{Complaint, TIME_LIMIT, ThinkTime, sources};
 pub use events::Events;
 pub use network::{NetworkMode, random_text};
 pub use rules::{Rule, Violation};

@@ -34,17 +34,23 @@ pub fn install(request: &TestRequest) -> Result<(), String> {
         .map_err(|error| format!("cannot write the log to {}: {error}", path.display()))?;
     // Each line is written separately, so the log is complete up to its last line even if the
     // process aborts.
-    let file = Mutex::new(Capped::new(LineWriter::new(file), LOG_BYTES));
-    let log = TestLog { filter, file };
+    let log = TestLog::new(filter, LineWriter::new(file));
     ::log::set_max_level(log.filter.most_verbose());
     ::log::set_boxed_logger(Box::new(log)).map_err(|error| error.to_string())
 }
 
 /// Filters, formats and writes log records.
-struct TestLog<W> {
+pub struct TestLog<W> {
     filter: LogFilter,
     /// This is a std lock, because logging must not be a scheduling point.
     file: Mutex<Capped<W>>,
+}
+
+impl<W: Write> TestLog<W> {
+    /// Returns a log that writes the records that pass the filter.
+    pub fn new(filter: LogFilter, writer: W) -> TestLog<W> {
+        TestLog { filter, file: Mutex::new(Capped::new(writer, LOG_BYTES)) }
+    }
 }
 
 /// A file that drops everything beyond a limit, and says so in its last line.

@@ -26,6 +26,7 @@
 //! all of these for a whole test. [`NeedlessElections`] counts elections that break no rule but may
 //! explain a failure.
 
+mod earlier;
 mod facts;
 mod groups;
 mod handlers;

@@ -4,6 +4,8 @@
 //! A process may die while it writes, so the last line may be incomplete. A reader then gets every
 //! event before it, and a note about the damage.
 
+#[allow(deprecated)]
+pub use crate::earlier::ReadError;
 use crate::event::Event;
 pub use crate::group::{Group, Header, is_meant, name_parts};
 use serde::{Deserialize, Serialize};

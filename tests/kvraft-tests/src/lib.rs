@@ -30,8 +30,11 @@ mod signatures;
 
 pub mod beyond;
 mod cluster;
+mod earlier;
 mod scenario;
 
 pub use ::cluster::{Client, ClientLinks, ELECTION_TIMEOUT, NetworkMode, element};
 pub use cluster::Cluster;
+#[allow(deprecated)]
+pub use earlier::Setup;
 pub use scenario::{Scenario, speed};

@@ -25,6 +25,7 @@ mod agreement;
 mod applier;
 pub mod beyond;
 mod cluster;
+mod earlier;
 mod election_timers;
 mod finish;
 mod host;
@@ -42,6 +43,8 @@ mod watcher;
 
 pub use agreement::Retry;
 pub use cluster::{Cluster, Service};
+#[allow(deprecated)]
+pub use earlier::{AnsweredLeaders, Setup};
 pub use election_timers::{ElectionTimers, Gap, Since};
 pub use harness::{NetworkMode, Promise, Slow};
 pub use members::Members;

@@ -20,6 +20,12 @@ impl<W> Watched<W> {
     }
 }
 
+impl<W> Clone for Watched<W> {
+    fn clone(&self) -> Watched<W> {
+        Watched(self.0.clone())
+    }
+}
+
 impl<W: Watcher> Watcher for Watched<W> {
     fn see(&mut self, event: &Event) -> Option<Reaction> {
         self.lock().see(event)
@@ -30,7 +36,7 @@ impl Cluster {
     /// Shows this watcher all events from now on.
     pub(crate) fn watch_with<W: Watcher + 'static>(&self, watcher: W) -> Watched<W> {
         let watched = Watched::new(watcher);
-        self.shared.events.stream().watch(Watched(watched.0.clone()));
+        self.shared.events.stream().watch(watched.clone());
         watched
     }
 }

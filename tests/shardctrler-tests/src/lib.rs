@@ -33,6 +33,6 @@ mod configurations;
 mod controllers;
 mod history;
 
-pub use cluster::NetworkMode;
+pub use cluster::{ClientLinks, NetworkMode};
 pub use controllers::{Client, Controllers, Group, group};
 pub use shardctrler::{Config, Gid, SHARDS};

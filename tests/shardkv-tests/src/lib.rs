@@ -29,9 +29,10 @@
 mod signatures;
 
 pub mod beyond;
+mod earlier;
 mod groups;
 mod keys;
 
-pub use cluster::{Client, Group, NetworkMode, Waiting};
+pub use cluster::{Client, Crowd, Group, NetworkMode, Waiting};
 pub use groups::{GIDS, Groups};
 pub use keys::{Keys, crowd_on_any_key};

@@ -118,12 +118,7 @@ impl<V: Clone + Ord + Display> Commands<V> {
 
     /// Checks and records that `server` applied `value` at `index`.
     pub fn apply(&mut self, server: usize, index: u64, value: V) -> Result<(), Violation> {
-        if !self.is_asked(&value) {
-            let what = format!(
-                "S{server} applied {value} at index {index}, a command that no test started"
-            );
-            return Err(broken(Rule::OnlyCommands, index, what));
-        }
+        self.check_asked(server, index, &value)?;
         self.check_value(server, index, &value)?;
         self.check_order(server, index)?;
         if index > self.highest() {
@@ -184,11 +179,16 @@ impl<V: Clone + Ord + Display> Commands<V> {
     /// Checks at the end of a test that a leader had put each applied command at its index. During
     /// a test, a command may be applied before its `start` has returned.
     pub fn check_all_placed(&self) -> Result<(), Violation> {
+        self.check_placed(self)
+    }
+
+    /// Checks the commands that `log` has applied against the places in `self`.
+    pub(crate) fn check_placed(&self, log: &Commands<V>) -> Result<(), Violation> {
         let is_strange = |(index, applied): &(u64, &Applied<V>)| {
             let mut placed = self.placed.range((*index, 0)..=(*index, u64::MAX));
             !placed.any(|(_, placed)| *placed == applied.value)
         };
-        let strange = (1..).zip(&self.applied).find(is_strange);
+        let strange = (1..).zip(&log.applied).find(is_strange);
         let Some((index, Applied { value, .. })) = strange else { return Ok(()) };
         let what = format!("{value} was applied at index {index}, where no leader had put it");
         Err(broken(Rule::OnlyCommands, index, what))
@@ -196,6 +196,20 @@ impl<V: Clone + Ord + Display> Commands<V> {
 
     fn at(&self, index: u64) -> Option<&Applied<V>> {
         self.applied.get(usize::try_from(index.checked_sub(1)?).ok()?)
+    }
+
+    pub(crate) fn check_asked(
+        &self,
+        server: usize,
+        index: u64,
+        value: &V,
+    ) -> Result<(), Violation> {
+        if self.is_asked(value) {
+            return Ok(());
+        }
+        let what =
+            format!("S{server} applied {value} at index {index}, a command that no test started");
+        Err(broken(Rule::OnlyCommands, index, what))
     }
 
     fn check_value(&self, server: usize, index: u64, value: &V) -> Result<(), Violation> {
