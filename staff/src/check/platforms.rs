@@ -13,7 +13,7 @@ use std::fs;
 use std::path::PathBuf;
 use std::process::Command;
 
-const OLDEST: &str = env!("CARGO_PKG_RUST_VERSION");
+pub const OLDEST: &str = env!("CARGO_PKG_RUST_VERSION");
 
 /// Refuses the limit on data, as macOS does. With `THREADS`, it also refuses the threads of a test
 /// beyond that number; a Mac does so at a few thousand.
@@ -95,7 +95,7 @@ pub fn oldest_rust(check: &Check) -> Result<(), Problem> {
 }
 
 /// Returns the folder with the oldest `cargo` and `rustc`: `RUST_OLDEST`, or that of rustup.
-fn oldest_programs() -> Option<PathBuf> {
+pub fn oldest_programs() -> Option<PathBuf> {
     let of_rustup = || {
         let mut rustup = Command::new("rustup");
         rustup.args(["which", "--toolchain", OLDEST, "rustc"]).env("RUSTUP_AUTO_INSTALL", "0");

@@ -27,8 +27,12 @@ impl Earlier {
         let mut all = Vec::new();
         for entry in fs::read_dir(&folder).map_err(about(&folder))? {
             let entry = entry.map_err(about(&folder))?;
-            let files = files_below(&entry.path(), Path::is_dir, |_| false)?;
             let kit = entry.file_name().to_string_lossy().into_owned();
+            // The rest belongs to the steps `old-programs` and `api`.
+            if !entry.path().is_dir() || kit == "programs" {
+                continue;
+            }
+            let files = files_below(&entry.path(), Path::is_dir, |_| false)?;
             all.push(Earlier { kit, files: read(&entry.path(), files)? });
         }
         all.sort_by(|one, other| one.kit.cmp(&other.kit));

@@ -19,11 +19,12 @@ use std::path::{Path, PathBuf};
 
 /// The paths that are not handed out. Marked code, tests that are not graded and hidden files are
 /// left out as well.
-const LEFT_OUT: [&str; 13] = [
+const LEFT_OUT: [&str; 14] = [
     "CHANGELOG.md",
     "CONTRIBUTING.md",
     "docs/ARCHITECTURE.md",
     "docs/any-threads.md",
+    "docs/api.md",
     "docs/for-staff.md",
     "docs/performance.md",
     "docs/zoo",

@@ -1,0 +1,185 @@
+//! The step `old-programs`: compiles the solutions, scenario files and programs of earlier releases
+//! against this tree, and runs the programs.
+//!
+//! The step calls the compiler itself, with the libraries that Cargo has built for the graded
+//! tests. A workspace per release would build the whole kit again.
+
+use super::{FOLDER, Release, crate_name, entries, list, messages, packages, read, releases, text};
+use crate::check::Check;
+use crate::check::programs::{cargo, run};
+use crate::problem::Problem;
+use course::{STUDENT_CRATES, root};
+use serde_json::Value;
+use staff::tools::answer;
+use staff::tree::{about, files_below};
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+use std::{env, fs};
+
+/// The crates that a program may use.
+const LIBRARIES: [&str; 9] =
+    ["cluster", "harness", "labdisk", "labgob", "labrpc", "labrt", "linear", "serde", "trace"];
+
+/// The start of the line in which a program states its output.
+const PRINTS: &str = "//! Prints: ";
+
+pub fn old_programs(check: &Check) -> Result<(), Problem> {
+    let compiler = Compiler::new()?;
+    for release in releases()? {
+        let check_release = || {
+            copy_programs(&release)?;
+            let edits = edit(&release)?;
+            compiler.clone().solution(&release)?;
+            let (scenarios, programs) = (compiler.scenarios(&release)?, compiler.run(&release)?);
+            println!(
+                "{}: compiled the solution and {scenarios} test programs, and ran {programs} small \
+                 program(s), with {edits} edits from CHANGELOG.md",
+                release.name
+            );
+            check.count(programs);
+            Ok::<(), Problem>(())
+        };
+        check_release().map_err(|problem| problem.at(&release.name))?;
+    }
+    Ok(())
+}
+
+fn copy_programs(release: &Release) -> Result<(), String> {
+    let folder = release.files.join("programs");
+    fs::create_dir(&folder).map_err(about(&folder))?;
+    for program in entries(&root().join(FOLDER).join("programs").join(&release.name))? {
+        let copy = folder.join(program.file_name().unwrap_or_default());
+        fs::copy(&program, copy).map_err(about(&program))?;
+    }
+    Ok(())
+}
+
+/// Makes the edits that the changelog asks of this release's users, and returns their number. They
+/// are rows of a table there, so the check cannot make an edit that users are not told about.
+fn edit(release: &Release) -> Result<usize, String> {
+    let changelog = read(&root().join("CHANGELOG.md"))?;
+    let start = format!("| {} | `", release.name);
+    let rows = changelog.lines().filter_map(|row| row.strip_prefix(&start)?.strip_suffix("` |"));
+    let edits: Vec<_> = rows.filter_map(|row| row.split_once("` | `")).collect();
+    for file in files_below(&release.files, Path::is_dir, |_| false)? {
+        // A solution must compile as it is.
+        if file.starts_with("tests") || file.starts_with("programs") {
+            let file = release.files.join(file);
+            let apply = |source: String, (old, new): &(&str, &str)| {
+                source.replace(old, &new.replace("\\|", "|"))
+            };
+            fs::write(&file, edits.iter().fold(read(&file)?, apply)).map_err(about(&file))?;
+        }
+    }
+    Ok(edits.len())
+}
+
+#[derive(Clone)]
+struct Compiler {
+    packages: Vec<Value>,
+    /// The file of each compiled crate.
+    crates: BTreeMap<String, PathBuf>,
+}
+
+impl Compiler {
+    fn new() -> Result<Compiler, String> {
+        let mut build = cargo(&["build", "--quiet", "--package=*-tests", "--lib"]);
+        let built = messages(build.arg("--message-format=json-render-diagnostics"))?;
+        let library = |message: &Value| {
+            let mut files = list(&message["filenames"]).iter().map(text);
+            // Unlike the copy of an archive, the metadata is next to the crate's dependencies.
+            let file = Path::new(files.find(|file| file.ends_with(".rmeta"))?);
+            Some((crate_name(&message["target"]["name"]), file.with_extension("rlib")))
+        };
+        Ok(Compiler {
+            packages: packages(root())?,
+            crates: built.iter().filter_map(library).collect(),
+        })
+    }
+
+    /// Compiles a release's solution, and the libraries of this tree's tests against it. These
+    /// libraries contain the signatures that the tests call.
+    fn solution(mut self, release: &Release) -> Result<(), Problem> {
+        let solution = STUDENT_CRATES.map(|name| (name.to_owned(), release.files.join(name)));
+        let tests = STUDENT_CRATES.map(|name| format!("{name}-tests"));
+        let tests = tests.map(|package| (package.clone(), root().join("tests").join(package)));
+        for (package, folder) in solution.into_iter().chain(tests) {
+            let name = package.replace('-', "_");
+            let output = release.files.join(format!("lib{name}.rmeta"));
+            let mut rustc = self.rustc(&folder.join("src/lib.rs"), self.dependencies(&package));
+            rustc.args(["--crate-type=lib", "--emit=metadata", "--crate-name", &name]);
+            compile(rustc.arg("-L").arg(&release.files), &output)?;
+            self.crates.insert(name, output);
+        }
+        Ok(())
+    }
+
+    /// Compiles a release's scenario files as if they were in this tree's packages of tests.
+    fn scenarios(&self, release: &Release) -> Result<usize, Problem> {
+        let mut compiled = 0;
+        for folder in entries(&release.files.join("tests"))? {
+            let package = folder.file_name().unwrap_or_default().to_string_lossy();
+            let own = package.replace('-', "_");
+            for path in entries(&folder.join("tests"))? {
+                let source = if path.is_dir() { path.join("main.rs") } else { path };
+                let crates = self.dependencies(&package).chain([(own.clone(), own.clone())]);
+                let mut rustc = self.rustc(&source, crates);
+                compile(rustc.args(["--test", "--emit=metadata"]), &release.files.join("out"))?;
+                compiled += 1;
+            }
+        }
+        Ok(compiled)
+    }
+
+    /// Compiles and runs a release's programs. Each gets the path of a file of events.
+    fn run(&self, release: &Release) -> Result<usize, Problem> {
+        let folder = release.files.join("programs");
+        let mut sources = entries(&folder)?;
+        sources.retain(|source| source.extension().is_some_and(|extension| extension == "rs"));
+        for source in &sources {
+            let program = source.with_extension("");
+            let crates = LIBRARIES.map(|name| (name.to_owned(), name.to_owned()));
+            compile(self.rustc(source, crates).arg("-Cstrip=debuginfo"), &program)?;
+            let code = read(source)?;
+            let expected = code.lines().find_map(|line| line.strip_prefix(PRINTS));
+            let printed = answer(Command::new(&program).arg(folder.join("events.jsonl")));
+            if printed.is_none() || printed.as_deref() != expected {
+                let printed = printed.map_or("fails".into(), |text| format!("prints {text:?}"));
+                let (program, expected) = (program.display(), expected.unwrap_or_default());
+                return Err(Problem::Found(format!("{program} {printed}; expected {expected:?}")));
+            }
+        }
+        Ok(sources.len())
+    }
+
+    /// Returns the crates that a package of this tree depends on, each after its name there.
+    fn dependencies(&self, package: &str) -> impl Iterator<Item = (String, String)> {
+        let package = self.packages.iter().find(|known| known["name"] == package);
+        let all = package.into_iter().flat_map(|package| list(&package["dependencies"]));
+        all.filter(|dependency| dependency["kind"].is_null()).map(|dependency| {
+            let name = if dependency["rename"].is_null() { "name" } else { "rename" };
+            (crate_name(&dependency[name]), crate_name(&dependency["name"]))
+        })
+    }
+
+    fn rustc(&self, source: &Path, crates: impl IntoIterator<Item = (String, String)>) -> Command {
+        let mut rustc = Command::new(env::var_os("RUSTC").unwrap_or_else(|| "rustc".into()));
+        rustc.arg(source).args(["--edition=2024", "--cap-lints=allow"]).current_dir(root());
+        let built = self.crates.get("labrt").and_then(|file| file.parent()).unwrap_or(root());
+        rustc.arg(format!("-Ldependency={}", built.display()));
+        for (name, file) in
+            crates.into_iter().filter_map(|(name, of)| Some((name, self.crates.get(&of)?)))
+        {
+            rustc.arg(format!("--extern={name}={}", file.display()));
+        }
+        rustc
+    }
+}
+
+fn compile(rustc: &mut Command, output: &Path) -> Result<(), Problem> {
+    let source = Path::new(rustc.get_args().next().unwrap_or_default()).display().to_string();
+    let advice = "restore what it uses (docs/api.md)";
+    let problem = Problem::Found(format!("{source} does not compile (see above): {advice}"));
+    run(rustc.arg("-o").arg(output)).map_err(|_| problem)
+}
