@@ -204,7 +204,7 @@ impl Delivery {
     /// Runs the handler after `delay`, on a thread named after the RPC.
     fn start(self, request: Arc<EncodedRequest>, delay: Duration) {
         let rpc = self.rpc;
-        let thread = thread::Builder::new().name(rpc).server(self.instance.name.clone());
+        let thread = thread::Builder::new().pooled().name(rpc).server(self.instance.name.clone());
         let handler = move || {
             if !delay.is_zero() {
                 let _on_its_way = thread::operation("delivery", rpc);

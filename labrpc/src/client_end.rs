@@ -129,7 +129,7 @@ fn call_on_a_thread(
     (bytes, fact): (Vec<u8>, Option<Fact>),
 ) -> Option<Answer> {
     let (answer, answered) = bounded(1);
-    let calls = thread::Builder::new().spawn(move || {
+    let calls = thread::Builder::new().pooled().spawn(move || {
         let _ = answer.send(transport.call_within(limit, rpc, &bytes, fact.as_ref()));
     });
     if let Err(problem) = calls {

@@ -249,7 +249,7 @@ impl Shared {
             Kind::Note => answering.take_note(&name, body),
             Kind::Call => {
                 let reply = Reply { shared: self.clone(), number, answer: None };
-                let thread = thread::Builder::new().name(name.clone());
+                let thread = thread::Builder::new().pooled().name(name.clone());
                 let (answering, request) =
                     (answering.clone(), Request { rpc: name, bytes: body, fact });
                 // If the OS cannot start a thread, the reply is dropped, which tells the caller

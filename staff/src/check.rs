@@ -4,6 +4,8 @@
 //! another, because a compiler would disturb the tests on real threads.
 
 mod grading;
+mod memory;
+mod originals;
 mod packages;
 mod platforms;
 pub mod programs;
@@ -11,6 +13,7 @@ mod promises;
 mod reference;
 mod seed_hashes;
 mod sources;
+mod stand_ins;
 mod test_programs;
 
 use crate::check_course::check_course;
@@ -29,7 +32,7 @@ const CHECK: Option<Command> = Some(Command::Check);
 const CHECK_ALL: Option<Command> = Some(Command::CheckAll);
 
 /// All steps. Within a command, those that are quick and fail most often come first.
-const STEPS: [Step; 27] = [
+const STEPS: [Step; 30] = [
     ("unit-tests", CHECK, test_programs::all),
     ("simulated", CHECK, reference::each_test_once),
     ("short-real-threads", CHECK, reference::short_on_real_threads),
@@ -43,6 +46,9 @@ const STEPS: [Step; 27] = [
     ("book", CHECK_ALL, |_| programs::run(&mut programs::lab(&["book"]))),
     ("browser", CHECK_ALL, test_programs::in_browser),
     ("editor", CHECK_ALL, test_programs::in_editor),
+    ("stand-ins", CHECK_ALL, stand_ins::items),
+    ("originals", CHECK_ALL, originals::their_tests),
+    ("valgrind", CHECK_ALL, memory::under_valgrind),
     ("seeds", CHECK_ALL, reference::many_seeds),
     ("chaos", CHECK_ALL, reference::chaos),
     ("processes", CHECK_ALL, reference::between_processes),

@@ -47,4 +47,4 @@ pub mod time;
 mod wait;
 pub mod world;
 
-pub use simulate::simulate;
+pub use simulate::{Simulation, simulate};

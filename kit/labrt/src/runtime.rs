@@ -10,6 +10,7 @@
 
 use std::cell::Cell;
 use std::collections::BTreeMap;
+use std::panic::Location;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
@@ -17,9 +18,11 @@ use parking_lot::Mutex;
 
 use crate::sim::engine::{Engine, Key};
 use crate::sim::guard::bypass;
+use crate::sim::terms::Leftovers;
 use crate::sim::trace::{ObjectNumber, Op};
 use crate::thread_info::ThreadInfo;
-use crate::wait::Site;
+use crate::wait::{Site, file_line};
+use crate::world::FailureKind;
 
 /// The simulated world of the calling thread.
 #[derive(Clone, Copy)]
@@ -88,6 +91,17 @@ pub(crate) fn current_sim() -> Option<Sim> {
     (!engine.is_null()).then_some(Sim(engine))
 }
 
+/// Does the calling OS thread carry this world?
+#[inline(always)]
+pub(crate) fn runs_in(engine: &Engine) -> bool {
+    std::ptr::eq(ENGINE.get(), engine)
+}
+
+/// Does the calling thread run in a world that has its process to itself?
+pub(crate) fn has_own_process() -> bool {
+    current_sim().is_some_and(|sim| sim.terms.leftovers == Leftovers::Exit)
+}
+
 /// The world that an object belongs to, and the object's number there.
 pub(crate) struct WorldBinding(AtomicU64);
 
@@ -146,6 +160,14 @@ impl WorldBinding {
         Some(sim)
     }
 
+    /// In the object's simulated world, passes the scheduling point after an operation.
+    #[inline(always)]
+    pub(crate) fn done(&self, site: Site) {
+        if let Some(sim) = self.sim() {
+            sim.point_after(self.number(), site);
+        }
+    }
+
     /// The object's number in its world.
     #[inline(always)]
     pub(crate) fn number(&self) -> ObjectNumber {
@@ -161,7 +183,7 @@ impl WorldBinding {
     /// May the calling thread use the object?
     pub(crate) fn is_here(&self) -> bool {
         let found = self.0.load(Ordering::Relaxed);
-        found == UNBOUND || world_of(found) == WORLD.get()
+        found == UNBOUND || world_of(found) == WORLD.get() || has_own_process()
     }
 
     /// The simulated world of this object, if the calling thread runs in it.
@@ -182,13 +204,15 @@ impl WorldBinding {
             number => format!("simulated world {number}"),
         };
         let ended = || world != OS && !with_alive(|worlds| worlds.contains_key(&world));
-        assert!(
-            found == UNBOUND || (found & MADE == 0 && ended()),
-            "this object belongs to another world ({}) and cannot be used in this one ({}): it was \
-             created or first used there. Create it in each world",
-            name(world),
-            name(WORLD.get()),
-        );
+        // In a copy of the process, the threads of all other worlds are gone.
+        if found != UNBOUND && (found & MADE != 0 || !has_own_process() && !ended()) {
+            refuse(format!(
+                "this object belongs to another world ({}) and cannot be used in this one ({}): it \
+                 was created or first used there. Create it in each world",
+                name(world),
+                name(WORLD.get()),
+            ));
+        }
         // If two worlds use a `static` for the first time simultaneously, only one gets it.
         let bound = self.0.compare_exchange(
             found,
@@ -200,6 +224,17 @@ impl WorldBinding {
             self.bind(other);
         }
     }
+}
+
+/// Refuses an operation. It ends the world where waits must not unwind, and panics elsewhere.
+#[track_caller]
+fn refuse(message: String) -> ! {
+    if let Some(sim) = current_sim().filter(|sim| sim.terms.leftovers != Leftovers::Unwind) {
+        let place = Some(file_line(Location::caller()));
+        sim.world().fail_here(FailureKind::Misuse, message, place);
+        sim.give_up();
+    }
+    panic!("{message}")
 }
 
 impl Clone for WorldBinding {

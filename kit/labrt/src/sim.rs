@@ -1,4 +1,25 @@
 //! The simulated runtime: threads that run one at a time, in virtual time, from a seed.
+//!
+//! [`simulate`] here is the fast way, for the labs. For other programs, use
+//! [`labrt::simulate`](crate::simulate()).
+//!
+//! # Which programs are sound here
+//!
+//! Two things differ from real threads. Coroutines share the real thread-locals of one OS thread,
+//! and the end of a world unwinds each thread out of its wait, although `recv`, `lock` and `join`
+//! never unwind in std. Safe code stays safe in both cases, because it can neither keep a reference
+//! in a thread-local nor rely on a call to return. Only `unsafe` code can. So a program is sound
+//! here unless it contains `unsafe` code that
+//!
+//! - keeps a borrowed value in a real thread-local while its thread waits, as `scoped-tls` does;
+//! - relies on a wait not to unwind, as `scoped_threadpool` does; or
+//! - relies on a `static` `Once` or `OnceLock` to run once in a process, as `lazy_static` does.
+//!
+//! A graded test has no such code. The handout's crates forbid `unsafe`. The kit's own scopes and
+//! guards finish their waits before they unwind. The other dependencies use the real std, so they
+//! wait for labrt only where they call the solution back, and they must expect a panic there anyway.
+//! Of them, only std's lock on the standard output remembers its thread during such a call, and it
+//! lends nothing while the solution formats a value.
 
 use std::ops::Range;
 use std::panic::resume_unwind;
@@ -20,6 +41,7 @@ pub(crate) mod lateness;
 pub(crate) mod options;
 mod schedule;
 mod script;
+pub(crate) mod terms;
 pub(crate) mod trace;
 
 pub use crate::limits::stacks_of_simulated_threads as max_stack_bytes;
@@ -29,10 +51,15 @@ pub(crate) use engine::Engine;
 pub use guard::on_fatal;
 pub use options::{Backend, LateKind, Lateness, Policy, Reorder, Schedule};
 pub use script::{Follow, Followed, Otherwise};
+use terms::{Leftovers, Terms};
 
 /// If no thread ends in this many rounds, the remaining threads must be catching the panic that
 /// should unwind them.
 const IDLE_ROUNDS: usize = 1000;
+
+/// Threads that cannot be unwound get this much virtual time to end by themselves, in a hundred
+/// pauses.
+const LAST_PAUSE: Duration = Duration::from_millis(10);
 
 /// How a simulated world ended.
 #[derive(Debug)]
@@ -59,7 +86,7 @@ pub struct Simulated<T> {
 }
 
 /// Runs `body` as the thread `test` of a new simulated world and waits until the world has ended
-/// and its threads have been unwound.
+/// and its threads have been unwound. This is sound only for [some programs](self).
 ///
 /// # Panics
 /// If the OS refuses to start a thread, or if the caller is itself in a simulated world.
@@ -68,21 +95,23 @@ pub fn simulate<T: Send + 'static>(
     schedule: Schedule,
     body: impl FnOnce() -> T + Send + 'static,
 ) -> Simulated<T> {
+    on_new_thread(move || host_world(&World::simulated(options, schedule, Terms::GRADED), body))
+}
+
+/// Runs worlds on a separate OS thread, which has no thread-locals of the caller, and leaves none
+/// behind.
+pub(crate) fn on_new_thread<T: Send + 'static>(host: impl FnOnce() -> T + Send + 'static) -> T {
     assert!(current_sim().is_none(), "cannot run a world inside a simulated one");
-    // A separate OS thread has no thread-locals from earlier worlds, and leaves none behind.
-    let host = std::thread::Builder::new().name("simulation".into());
-    let host = host.spawn(move || host_world(options, schedule, body));
+    let host = std::thread::Builder::new().name("simulation".into()).spawn(host);
     let ended = host.expect("cannot spawn a thread for a simulated world").join();
     ended.unwrap_or_else(|payload| resume_unwind(payload))
 }
 
-fn host_world<T: Send + 'static>(
-    options: Options,
-    schedule: Schedule,
+/// Runs a world from the calling OS thread, until it has ended.
+pub(crate) fn host_world<T: Send + 'static>(
+    world: &Arc<World>,
     body: impl FnOnce() -> T + Send + 'static,
 ) -> Simulated<T> {
-    let backend = schedule.backend;
-    let world = World::simulated(options, schedule);
     let engine = world.engine().expect("the world is simulated");
     // This must happen before the calling thread asks std for randomness.
     let entered = guard::enter(engine.monitor.clone());
@@ -94,16 +123,20 @@ fn host_world<T: Send + 'static>(
             // An unused value is dropped here, because it may belong to this world.
             if !engine.fails_by_misuse() && !engine.is_ending() {
                 *value.lock() = Some(result);
+                if engine.terms.leftovers == Leftovers::Stay {
+                    let_others_end(&engine);
+                }
                 engine.end();
             }
         }
     };
     runtime::enter_world(engine);
+    engine.find_atomics_of_allocator();
     engine
         .spawn(Arc::new(world.first_thread()), Box::new(test))
         .expect("a new world has room for its first thread");
     runtime::with_alive(|worlds| worlds.insert(engine.id, engine.clone()));
-    let mut carrier = carrier_for(engine.clone(), backend);
+    let mut carrier = carrier_for(engine.clone());
     carrier.drive(engine.first());
     let (choices, followed) = engine.take_script();
     let leaked = take_down(engine, &mut *carrier);
@@ -113,7 +146,12 @@ fn host_world<T: Send + 'static>(
     runtime::with_alive(|worlds| worlds.remove(&engine.id));
     engine.monitor.idle.store(true, Ordering::Relaxed);
     drop(entered);
-    drop(threads);
+    if engine.terms.leftovers == Leftovers::Unwind {
+        drop(threads);
+    } else {
+        // The destructors of a thread that never began would run outside its world.
+        std::mem::forget(threads);
+    }
     let result = match (world.failure(), value.lock().take()) {
         (Some(failure), _) => Err(failure),
         (None, Some(value)) => Ok(value),
@@ -123,13 +161,26 @@ fn host_world<T: Send + 'static>(
     Simulated { result, elapsed, points, policy, lateness, hash, choices, followed, leaked }
 }
 
-/// Unwinds all remaining threads, and returns those that will not end. A thread whose destructors
-/// wait for other threads is resumed after those have had their turn.
+/// Lets the other threads go on for a moment after the test has passed. Most of them end, because
+/// the test has dropped its channels, and so they release their locks and their memory.
+fn let_others_end(engine: &Engine) {
+    engine.pass();
+    for _ in 0..100 {
+        if engine.alive().len() == 1 {
+            return;
+        }
+        crate::thread::sleep(LAST_PAUSE);
+    }
+}
+
+/// Unwinds all remaining threads if the terms allow it, and returns those that will not end. A
+/// thread whose destructors wait for other threads is resumed after those have had their turn.
 fn take_down(engine: &Engine, carrier: &mut dyn Carrier) -> Vec<String> {
     let mut idle_rounds = 0;
     loop {
         let alive = engine.alive();
-        if alive.is_empty() || idle_rounds == IDLE_ROUNDS {
+        let unwinds = engine.terms.leftovers == Leftovers::Unwind;
+        if alive.is_empty() || idle_rounds == IDLE_ROUNDS || !unwinds {
             return engine.thread_infos().iter().map(ToString::to_string).collect();
         }
         for task in &alive {
@@ -152,6 +203,12 @@ pub fn reorder() -> Reorder {
 #[must_use]
 pub fn reliable_network() -> bool {
     current_sim().is_some_and(|sim| sim.reliable_network)
+}
+
+/// Whether a wait that std lets end spuriously should do so this time. Always false on the OS.
+#[must_use]
+pub fn wakes_spuriously() -> bool {
+    current_sim().is_some_and(|sim| sim.is_spurious())
 }
 
 /// From now on, whenever a server's thread retakes a lock that it has just released, the thread is

@@ -1,20 +1,30 @@
-//! A simple way to simulate a test: runs it with many seeds, and reports the first that fails.
+//! Simulates any program: runs it with many seeds, and reports the first that fails.
 
 mod columns;
+#[cfg(unix)]
+mod copy;
+mod report;
 
+use std::mem::needs_drop;
 use std::panic::Location;
+use std::sync::Arc;
 use std::time::Duration;
 
-use crate::sim::{self, Schedule};
-use crate::world::Options;
-use columns::Last;
+use crate::limits::STACK;
+use crate::sim::terms::{Leftovers, Terms};
+use crate::sim::{self, Backend, Engine, LateKind, Lateness, Policy, Schedule};
+use crate::world::{Options, World};
+pub(crate) use report::{end_own_process, failed_in, waits_for_outsider};
 
-/// A run that takes longer than this, in virtual time, fails.
-const TIME_LIMIT: Duration = Duration::from_secs(3600);
+/// The size of std's stacks.
+const STD_STACK: usize = 2 << 20;
+
+/// Runs in this process leave at most about this many threads behind. Later runs get a copy.
+const MAX_LEFT_BEHIND: usize = 2000;
 
 /// Runs `body` once for each seed, on simulated threads and in virtual time. A seed determines the
 /// schedule and all random values, so all runs with the same seed are identical. To replay seed
-/// 417, pass `[417]`.
+/// 417, pass `[417]`. A [`Simulation`] has settings.
 ///
 /// ```
 /// labrt::simulate(0..100, || {
@@ -24,21 +34,183 @@ const TIME_LIMIT: Duration = Duration::from_secs(3600);
 /// });
 /// ```
 ///
+/// Each run has its own copy of the process, so it leaves no `static` changed. But if `body` owns
+/// something, such as an `Arc`, it runs [in this process](Simulation::in_this_process), because the
+/// caller may want to see what became of that.
+///
 /// # Panics
 /// At the first seed that fails, with a report of the failure and the last events of each thread.
 #[track_caller]
 pub fn simulate<F: Fn() + Clone + Send + 'static>(seeds: impl IntoIterator<Item = u64>, body: F) {
-    let name = Location::caller().to_string();
-    for seed in seeds {
-        let run = |schedule| {
-            let options = Options { name: name.clone(), seed, time_limit: TIME_LIMIT };
-            sim::simulate(options, schedule, body.clone()).result.err()
-        };
-        if let Some(failure) = run(Schedule::default()) {
-            let last = Last::default();
-            // Repeats the run, this time with a trace.
-            let _ = run(Schedule { trace: Some(Box::new(last.clone())), ..Schedule::default() });
-            panic!("seed {seed}: {}\n\n{last}", failure.to_string().trim_end());
+    let simulation = Simulation::new();
+    if needs_drop::<F>() { simulation.in_this_process() } else { simulation }.run(seeds, body);
+}
+
+/// The settings of [`simulate`].
+///
+/// ```
+/// use labrt::sim::{LateKind, Policy};
+///
+/// let simulation = labrt::Simulation::new().policy(Policy::Pos).late(LateKind::Off);
+/// simulation.steps(1000).run(0..10, || labrt::thread::spawn(|| ()).join().unwrap());
+/// ```
+#[derive(Debug, Clone)]
+#[must_use]
+pub struct Simulation {
+    steps: u64,
+    time_limit: Duration,
+    stack_size: Option<usize>,
+    watchdog: Option<Duration>,
+    policy: Option<Policy>,
+    late: Option<LateKind>,
+    leftovers: Leftovers,
+}
+
+impl Default for Simulation {
+    fn default() -> Simulation {
+        Simulation::new()
+    }
+}
+
+impl Simulation {
+    /// The default settings: each run has real threads, in its own copy of the process. This is
+    /// sound for any program. (Only Unix can copy a process. Elsewhere, the runs are in this one.)
+    pub fn new() -> Simulation {
+        let is_asked = std::env::var_os("LAB_WATCHDOG").is_some();
+        Simulation {
+            steps: 10_000_000,
+            time_limit: Duration::MAX,
+            stack_size: None,
+            watchdog: (!is_asked).then_some(Duration::from_secs(60)),
+            policy: None,
+            late: None,
+            leftovers: if cfg!(unix) { Leftovers::Exit } else { Leftovers::Stay },
         }
+    }
+
+    /// A run fails after this many scheduling points, ten million by default.
+    pub fn steps(self, steps: u64) -> Simulation {
+        Simulation { steps, ..self }
+    }
+
+    /// A run fails after this much virtual time. By default, there is no limit.
+    pub fn time_limit(self, time_limit: Duration) -> Simulation {
+        Simulation { time_limit, ..self }
+    }
+
+    /// A run fails if a thread computes for this much real time without a scheduling point, a
+    /// minute by default.
+    pub fn watchdog(self, limit: Duration) -> Simulation {
+        Simulation { watchdog: Some(limit), ..self }
+    }
+
+    /// The minimum size of each thread's stack, in bytes. The default is that of std, and 256 KiB
+    /// on coroutines.
+    pub fn stack_size(self, bytes: usize) -> Simulation {
+        Simulation { stack_size: Some(bytes), ..self }
+    }
+
+    /// How the next thread is chosen. By default, the seed decides.
+    pub fn policy(self, policy: Policy) -> Simulation {
+        Simulation { policy: Some(policy), ..self }
+    }
+
+    /// Which threads are late. By default, the seed decides.
+    pub fn late(self, kind: LateKind) -> Simulation {
+        Simulation { late: Some(kind), ..self }
+    }
+
+    /// Runs on real threads of this process, so that a run can leave results in an `Arc` or a
+    /// `static`. This is sound, too, but runs may depend on earlier ones. The threads that are left
+    /// after a run get a virtual second to end, and then stop for good with all that they hold.
+    /// Once 2,000 have stopped, the remaining seeds run in copies of the process, and say so.
+    pub fn in_this_process(self) -> Simulation {
+        Simulation { leftovers: Leftovers::Stay, ..self }
+    }
+
+    /// Runs on coroutines of this process, which is much faster.
+    ///
+    /// # Safety
+    /// The program must be [sound on coroutines](crate::sim#which-programs-are-sound-here).
+    pub unsafe fn on_coroutines(self) -> Simulation {
+        Simulation { leftovers: Leftovers::Unwind, ..self }
+    }
+
+    /// Runs `body` once for each seed.
+    ///
+    /// # Panics
+    /// At the first seed that fails, with a report of the failure and the last events of each
+    /// thread.
+    #[track_caller]
+    pub fn run<F>(&self, seeds: impl IntoIterator<Item = u64>, body: F)
+    where
+        F: Fn() + Clone + Send + 'static,
+    {
+        assert!(!crate::world::simulated(), "cannot run a world inside a simulated one");
+        let name = Location::caller().to_string();
+        let mut runs = Runs { settings: self.clone(), name, body };
+        let mut seeds = seeds.into_iter().peekable();
+        let mut ended = Ok(());
+        while ended.is_ok() && seeds.peek().is_some() {
+            ended = match runs.settings.leftovers {
+                #[cfg(unix)]
+                Leftovers::Exit => copy::run_each(&mut seeds, &|seed| runs.clone().one(seed)),
+                #[cfg(unix)]
+                Leftovers::Stay if Engine::threads_in_process() > MAX_LEFT_BEHIND => {
+                    let name = &runs.name;
+                    eprintln!("{name}: too many threads are left; the next runs are in copies");
+                    runs.settings.leftovers = Leftovers::Exit;
+                    Ok(())
+                }
+                Leftovers::Unwind => runs.clone().on_new_thread(seeds.by_ref().take(1000)),
+                _ => runs.clone().on_new_thread(seeds.by_ref().take(1)),
+            };
+        }
+        if let Err((seed, report)) = ended {
+            panic!("seed {seed}: {}", report.trim_end());
+        }
+    }
+}
+
+/// The first seed that failed, and its report.
+type Ended = Result<(), (u64, String)>;
+
+/// All that a run needs but its seed.
+#[derive(Clone)]
+struct Runs<F> {
+    settings: Simulation,
+    name: String,
+    body: F,
+}
+
+impl<F: Fn() + Clone + Send + 'static> Runs<F> {
+    fn on_new_thread(self, seeds: impl Iterator<Item = u64>) -> Ended {
+        let seeds: Vec<u64> = seeds.collect();
+        let one = move |seed| self.one(seed).map_err(|report| (seed, report));
+        sim::on_new_thread(move || seeds.into_iter().try_for_each(one))
+    }
+
+    /// Runs a seed from the calling thread. The error is the report.
+    fn one(&self, seed: u64) -> Result<(), String> {
+        let world = self.settings.world(self.name.clone(), seed);
+        sim::host_world(&world, self.body.clone()).result.map_err(|failure| failure.to_string())
+    }
+}
+
+impl Simulation {
+    fn world(&self, name: String, seed: u64) -> Arc<World> {
+        let Simulation { steps, time_limit, watchdog, policy, late, leftovers, .. } = *self;
+        let (backend, stack) = match leftovers {
+            Leftovers::Unwind => (Backend::Coroutines, STACK),
+            _ => (Backend::Threads, STD_STACK.max(crate::limits::stack_size())),
+        };
+        let lateness = Some(Lateness { kind: late, severe: false });
+        // Most tests are short, but PCT must not guess too high for any of them.
+        let expected_points = 16 << (crate::seed::mix(seed, 0) % 10);
+        let schedule =
+            Schedule { backend, policy, lateness, expected_points, ..Schedule::default() };
+        let stack = self.stack_size.unwrap_or(stack);
+        let terms = Terms { steps: Some(steps), stack, watchdog, leftovers };
+        World::simulated(Options { name, seed, time_limit }, schedule, terms)
     }
 }

@@ -3,7 +3,7 @@
 //! A thread belongs to the same world and server as its spawner, unless [`Builder::server`] names
 //! another server. A panic in a thread of a world ends the test, unless the world goes on after
 //! panics ([`world::keep_going_after_panics`]). In that case, and outside a world, `join` returns
-//! the panic, as in std.
+//! the panic, as in std. Outside a world, a thread is one of std's, with std's stack.
 
 use std::any::Any;
 use std::fmt;
@@ -60,24 +60,43 @@ where
     let (binding, thread) = (WorldBinding::here(), Thread(info));
     let outcome = Arc::new(ThreadOutcome::default());
     let life = Life { body: Some(body), outcome: outcome.clone() };
-    begin(thread.0.clone(), binding.number(), Box::new(move || life.live()), site)?;
-    Ok(JoinHandle { binding, thread, outcome })
+    let real = begin(thread.0.clone(), binding.number(), Box::new(move || life.live()), site)?;
+    Ok(JoinHandle { binding, thread, outcome, real })
 }
+
+/// Std's handle, if the thread has an OS thread to itself.
+type Real = Option<std::thread::JoinHandle<()>>;
 
 /// Lets a thread begin, on the OS or in the caller's simulated world. [`start`] is compiled for
 /// every type of body, and this function once.
-fn begin(info: Arc<ThreadInfo>, number: ObjectNumber, life: Job, site: Site) -> io::Result<()> {
-    let Some(sim) = current_sim() else {
+fn begin(info: Arc<ThreadInfo>, number: ObjectNumber, life: Job, site: Site) -> io::Result<Real> {
+    if let Some(sim) = current_sim() {
+        sim.scheduling_point(Op::Spawn, number, site);
+        sim.spawn(info, life).map_err(io::Error::other)?;
+        sim.point_after(number, site);
+        return Ok(None);
+    }
+    if info.is_pooled {
         let stack_size = info.stack_size;
         let life = move || {
             info.begin();
             guard::noting(life);
             ThreadInfo::end();
         };
-        return pool::execute(Box::new(life), stack_size);
+        return pool::execute(Box::new(life), stack_size).map(|()| None);
+    }
+    let mut builder = std::thread::Builder::new();
+    if let Some(name) = info.given_name() {
+        builder = builder.name(name.replace('\0', ""));
+    }
+    if info.stack_size > 0 {
+        builder = builder.stack_size(info.stack_size);
+    }
+    let life = move || {
+        info.begin();
+        life();
     };
-    sim.scheduling_point(Op::Spawn, number, site);
-    sim.spawn(info, life).map_err(io::Error::other)
+    builder.spawn(life).map(Some)
 }
 
 /// What a thread does. The thread ends when this value is dropped. That may be before it has begun,
@@ -126,6 +145,7 @@ pub struct JoinHandle<T> {
     binding: WorldBinding,
     thread: Thread,
     outcome: Arc<ThreadOutcome<T>>,
+    real: Real,
 }
 
 impl<T> JoinHandle<T> {
@@ -142,6 +162,8 @@ impl<T> JoinHandle<T> {
         self.binding.pass(Op::Join, site);
         let what = |_: &Option<_>| WaitKind::End(self.thread.0.clone());
         self.outcome.wait(Option::is_some, what, None, site, true);
+        // Waits for the destructors of the real thread-locals, too.
+        drop(self.real.map(std::thread::JoinHandle::join));
         let result = self.outcome.value.lock().take();
         match (result.expect("a finished thread has stored its result"), current_sim()) {
             // The destructor might unwrap the result, and a panic there would abort the process.
@@ -158,6 +180,12 @@ impl<T> JoinHandle<T> {
             sim.scheduling_point(Op::Join, self.binding.number(), Location::caller());
         }
         self.outcome.value.lock().is_some()
+    }
+
+    /// Std's handle, if the thread runs outside all worlds and is not [pooled](Builder::pooled).
+    #[must_use]
+    pub fn of_std(&self) -> Option<&std::thread::JoinHandle<()>> {
+        self.real.as_ref()
     }
 
     /// A handle to the thread, for instance to unpark it.
@@ -232,6 +260,8 @@ impl Thread {
         }
         *self.0.permit.value.lock() = true;
         self.0.permit.wake();
+        let site = Location::caller();
+        here.inspect(|sim| sim.point_after(0, site));
     }
 }
 

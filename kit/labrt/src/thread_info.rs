@@ -41,7 +41,7 @@ pub(crate) const NOT_LATE: u64 = 0;
 
 /// Whether a lock taken on this source line belongs to the network, a disk or a test. (labrt and
 /// the lab's std take locks for their callers.)
-fn is_the_kits(file: &str) -> bool {
+pub(crate) fn is_the_kits(file: &str) -> bool {
     match file.strip_prefix("kit/") {
         Some(below) => !below.starts_with("labrt/") && !below.starts_with("plain/"),
         None => file.starts_with("lab") || file.starts_with("tests/"),
@@ -82,6 +82,8 @@ pub(crate) struct ThreadInfo {
     pub(crate) observes: bool,
     /// The minimum size of the thread's stack, in bytes.
     pub(crate) stack_size: usize,
+    /// On the OS: does the thread come from the pool, and not from std?
+    pub(crate) is_pooled: bool,
     /// On the OS: the thread's id for signals, or 0.
     host_thread: AtomicUsize,
     /// The number of labrt operations that this thread has begun. Only the thread itself updates
@@ -134,7 +136,13 @@ impl ThreadInfo {
         let number = NEXT.fetch_add(1, Ordering::Relaxed);
         let engine = world.as_ref().and_then(|world| world.engine());
         let id = engine.map_or(number, |engine| engine.number_thread());
-        ThreadInfo { number, id, name, server, world, seed, ..ThreadInfo::default() }
+        let stack_size = engine.map_or(0, |engine| engine.terms.stack);
+        ThreadInfo { number, id, name, server, world, seed, stack_size, ..ThreadInfo::default() }
+    }
+
+    /// No thread has this number yet, or a higher one.
+    pub(crate) fn next_number() -> ThreadNumber {
+        NEXT.load(Ordering::Relaxed)
     }
 
     /// The `ThreadInfo` of a thread that this one is about to spawn.

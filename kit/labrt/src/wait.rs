@@ -12,8 +12,9 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicPtr, Ordering};
 use std::time::Duration;
 
-use crate::runtime::current_sim;
+use crate::runtime::{current_sim, has_own_process};
 use crate::sim::guard::bypass;
+use crate::simulate::waits_for_outsider;
 use crate::thread_info::{Current, ThreadInfo, ThreadNumber};
 use crate::time::Instant;
 use crate::world::ServerThread;
@@ -152,6 +153,11 @@ impl Recorded {
         let waits = |other: &ThreadInfo| other.waits.lock().wait.is_some();
         let for_thread = match (&what, current_sim()) {
             (WaitKind::Lock(lock), Some(sim)) => {
+                if has_own_process()
+                    && lock.awaited(info.number, true).iter().all(|it| *it < sim.first_thread)
+                {
+                    waits_for_outsider();
+                }
                 let owner = lock.owner().and_then(|(owner, _)| sim.find(owner));
                 owner.is_none_or(|owner| owner.number == info.number || waits(&owner))
             }

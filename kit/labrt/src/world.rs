@@ -18,6 +18,8 @@ use crate::reserve;
 use crate::runtime::current_sim;
 use crate::sim::engine::Engine;
 use crate::sim::options::Schedule;
+use crate::sim::terms::Terms;
+use crate::simulate::failed_in;
 use crate::thread::start;
 use crate::thread_info::{Current, Name, ThreadInfo};
 use crate::wait::{file_line, report, report_stuck, standing_ring};
@@ -31,9 +33,8 @@ pub use crate::pool::thread_refused_by_machine;
 pub use crate::reserve::release as release_reserve;
 pub use crate::wait::largest_group_of_threads;
 pub use failure::{Failure, FailureKind};
-use hook::install_hook;
 pub use hook::keep_going_after_panics;
-pub(crate) use hook::{report_panic, report_panic_of_spawned};
+pub(crate) use hook::{install_hook, report_panic, report_panic_of_spawned};
 use patrol::{LOOK, Patrol};
 pub use threads::{ServerThread, oddities, server_threads, threads_report};
 
@@ -116,8 +117,10 @@ pub fn run<T: Send + 'static>(
 
 impl World {
     fn new(mut options: Options, engine: Option<Arc<Engine>>) -> World {
-        // A limit of at most a year keeps the deadline within the clock's range.
-        options.time_limit = options.time_limit.min(Duration::from_secs(365 * 24 * 3600));
+        if engine.is_none() {
+            // A limit of at most a year keeps the deadline within the clock's range.
+            options.time_limit = options.time_limit.min(Duration::from_secs(365 * 24 * 3600));
+        }
         World {
             options,
             began: Instant::now(),
@@ -129,9 +132,9 @@ impl World {
     }
 
     /// Creates a simulated world.
-    pub(crate) fn simulated(options: Options, schedule: Schedule) -> Arc<World> {
+    pub(crate) fn simulated(options: Options, schedule: Schedule, terms: Terms) -> Arc<World> {
         install_hook();
-        let engine = Arc::new(Engine::new(&options, schedule));
+        let engine = Arc::new(Engine::new(&options, schedule, terms));
         Arc::new(World::new(options, Some(engine)))
     }
 
@@ -142,7 +145,10 @@ impl World {
 
     /// The `ThreadInfo` of this world's first thread.
     pub(crate) fn first_thread(self: &Arc<World>) -> ThreadInfo {
-        ThreadInfo::new(Name::given("test".into()), None, Some(self.clone()), self.options.seed)
+        let (name, seed) = (Name::given("test".into()), self.options.seed);
+        let mut info = ThreadInfo::new(name, None, Some(self.clone()), seed);
+        info.is_pooled = true;
+        info
     }
 
     /// The engine that runs this world's threads, if the world is simulated.
@@ -270,8 +276,9 @@ impl World {
                 self.ended.notify_all();
             }
             // Failures while a world is being shut down are too late to count.
-            Some(engine) if engine.is_ending() => {}
+            Some(engine) if engine.is_decided() => engine.end(),
             Some(engine) => {
+                let failure = failed_in(engine, failure);
                 self.end.lock().failure = Some(failure);
                 engine.end();
             }

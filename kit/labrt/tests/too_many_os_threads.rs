@@ -1,4 +1,4 @@
-//! How many real threads a process may have. The limit applies to the whole process, so the test
+//! How many threads the pool may have. The limit applies to the whole process, so the test
 //! has its own binary.
 
 #![cfg(target_os = "linux")]
@@ -12,7 +12,7 @@ static RUNNING: AtomicUsize = AtomicUsize::new(0);
 
 /// Starts a thread that waits until it is unparked.
 fn start_idler() -> std::io::Result<JoinHandle<()>> {
-    thread::Builder::new().spawn(|| {
+    thread::Builder::new().pooled().spawn(|| {
         RUNNING.fetch_add(1, Ordering::Relaxed);
         thread::park();
     })

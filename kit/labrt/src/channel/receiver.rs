@@ -8,6 +8,7 @@ use std::time::Duration;
 
 use super::simulated::Receiving;
 use super::{RecvError, RecvTimeoutError, TryRecvError};
+use crate::at_end::AtEnd;
 use crate::runtime::WorldBinding;
 use crate::sim::trace::Op;
 use crate::time::Instant;
@@ -60,6 +61,7 @@ impl<T> Receiver<T> {
     #[track_caller]
     pub(super) fn take(&self, limit: Option<Duration>, site: Site) -> Result<T, RecvTimeoutError> {
         let sim = self.binding.pass(Op::Receive, site);
+        let _done = AtEnd(|| self.binding.done(site));
         self.info.received_from();
         match self.real.try_recv() {
             Ok(message) => return Ok(message),
@@ -133,6 +135,15 @@ impl<T> Receiver<T> {
             Source::Messages(receiver) => receiver.capacity(),
             Source::Time(receiver, _) => receiver.capacity(),
             Source::Simulated(receiving) => receiving.0.capacity,
+        }
+    }
+}
+
+impl<T> Drop for Receiver<T> {
+    /// Other threads see that the last receiver is gone, so they may run first.
+    fn drop(&mut self) {
+        if matches!(&self.real, Source::Simulated(receiving) if receiving.is_last()) {
+            self.binding.done(self.info.made);
         }
     }
 }

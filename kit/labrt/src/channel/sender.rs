@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use super::simulated::Sending;
 use super::{SendError, SendTimeoutError, TrySendError};
+use crate::at_end::AtEnd;
 use crate::runtime::WorldBinding;
 use crate::sim::trace::Op;
 use crate::time::Instant;
@@ -62,6 +63,7 @@ impl<T> Sender<T> {
         site: Site,
     ) -> Result<(), SendTimeoutError<T>> {
         let sim = self.binding.pass(Op::Send, site);
+        let _done = AtEnd(|| self.binding.done(site));
         let message = match self.real.try_send(message) {
             Ok(()) => return Ok(()),
             Err(TrySendError::Disconnected(message)) => {
@@ -86,7 +88,9 @@ impl<T> Sender<T> {
     #[inline]
     #[track_caller]
     pub fn try_send(&self, message: T) -> Result<(), TrySendError<T>> {
-        self.binding.pass(Op::Send, Location::caller());
+        let site = Location::caller();
+        self.binding.pass(Op::Send, site);
+        let _done = AtEnd(|| self.binding.done(site));
         self.real.try_send(message)
     }
 
@@ -133,6 +137,15 @@ impl<T> Sink<T> {
         match self {
             Sink::Os(sender) => sender.try_send(message),
             Sink::Simulated(sending) => sending.try_send(message),
+        }
+    }
+}
+
+impl<T> Drop for Sender<T> {
+    /// Other threads see that the last sender is gone, so they may run first.
+    fn drop(&mut self) {
+        if matches!(&self.real, Sink::Simulated(sending) if sending.is_last()) {
+            self.binding.done(self.info.made);
         }
     }
 }

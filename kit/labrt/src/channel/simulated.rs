@@ -188,6 +188,10 @@ impl<T> Sending<T> {
         Sending(channel)
     }
 
+    pub(super) fn is_last(&self) -> bool {
+        self.0.state.lock().senders == 1
+    }
+
     pub(super) fn try_send(&self, message: T) -> Result<(), TrySendError<T>> {
         let Some(sim) = current_sim() else { return Err(TrySendError::Full(message)) };
         let mut state = self.0.state.lock();
@@ -260,6 +264,10 @@ impl<T> Receiving<T> {
     pub(super) fn new(channel: Arc<Channel<T>>) -> Receiving<T> {
         channel.state.lock().receivers += 1;
         Receiving(channel)
+    }
+
+    pub(super) fn is_last(&self) -> bool {
+        self.0.state.lock().receivers == 1
     }
 
     pub(super) fn try_recv(&self) -> Result<T, TryRecvError> {

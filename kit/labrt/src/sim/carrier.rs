@@ -24,8 +24,8 @@ pub(super) trait Carrier {
     fn drive(&mut self, first: TaskId);
 }
 
-pub(super) fn carrier_for(engine: Arc<Engine>, backend: Backend) -> Box<dyn Carrier> {
-    match backend {
+pub(super) fn carrier_for(engine: Arc<Engine>) -> Box<dyn Carrier> {
+    match engine.backend {
         Backend::Coroutines => Box::new(Coroutines::new(engine)),
         Backend::Threads => Box::new(Batons::new(engine)),
     }

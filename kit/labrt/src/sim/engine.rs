@@ -29,14 +29,17 @@ use super::guard::Monitor;
 use super::lateness::Occasion;
 use super::options::{Backend, Reorder, Schedule};
 use super::schedule::Operation;
+use super::terms::Terms;
 use super::trace::{ObjectNumber, Op};
 use crate::brief_lock::BriefLock;
 use crate::limits::{MAX_COROUTINES, MAX_OS_THREADS};
-use crate::runtime::current_sim;
-use crate::thread_info::ThreadInfo;
+use crate::runtime::runs_in;
+use crate::thread_info::{ThreadInfo, ThreadNumber};
 use crate::wait::Site;
 use crate::world::Options;
 
+mod allocator;
+mod keys;
 mod late;
 mod points;
 mod scripted;
@@ -44,6 +47,8 @@ mod state;
 mod tasks;
 mod teardown;
 
+use allocator::AllocatorAtomics;
+pub(crate) use keys::{Key, Token, Woken};
 use state::{EngineState, Verdict};
 pub(crate) use teardown::Kill;
 
@@ -52,6 +57,10 @@ pub(crate) type TaskId = u32;
 
 /// More scheduling points than this without any virtual time passing count as a livelock.
 const LIVELOCK: u64 = 1_000_000;
+
+/// In any other program, a step takes a microsecond, which is charged after this many steps. So a
+/// thread may spin while another one sleeps.
+const STEPS_AT_ONCE: u64 = 1000;
 
 /// A thread that reads the clock or yields this often without resting is spinning; this takes about
 /// half a second of virtual time. (A thread rests when it waits for anything but a lock, unless the
@@ -68,47 +77,8 @@ const SPINS: u32 = 50_000;
 /// the maximum random extra.
 const CLOCK_COST: (u64, usize) = (1_000, 19_000);
 
-/// What a thread waits for: the address of an object, which lives as long as any thread waits for
-/// it.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
-pub(crate) struct Key(usize);
-
-impl Key {
-    pub(crate) fn of<T: ?Sized>(object: &T) -> Key {
-        Key(std::ptr::from_ref(object).cast::<u8>() as usize)
-    }
-
-    /// The object's address, which no other object has at the same time.
-    pub(crate) fn address(self) -> usize {
-        self.0
-    }
-
-    /// A second key for an object that is larger than one byte.
-    pub(crate) fn second(self) -> Key {
-        Key(self.0 + 1)
-    }
-}
-
-/// One wait of one thread.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) struct Token {
-    task: TaskId,
-    epoch: u64,
-}
-
-/// Why a wait ended.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
-pub(crate) enum Woken {
-    /// This key was woken.
-    By(Key),
-    /// The thread itself was woken, by its token.
-    #[default]
-    Directly,
-    /// The deadline has passed.
-    TimedOut,
-    /// The world is ending.
-    Ending,
-}
+/// One in this many operations that may return spuriously does so.
+const SPURIOUS: usize = 16;
 
 /// Where control goes next.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -125,6 +95,15 @@ pub(crate) type Body = Box<dyn FnOnce() + Send>;
 pub(crate) struct Engine {
     /// Tags this world's objects.
     pub(crate) id: u32,
+    pub(crate) terms: Terms,
+    pub(super) backend: Backend,
+    /// The threads with smaller numbers are not of this world.
+    pub(crate) first_thread: ThreadNumber,
+    /// After so many scheduling points in all, or without any time passing, something is done.
+    max_points: (u64, u64),
+    of_allocator: AllocatorAtomics,
+    /// The test has passed, so no failure counts any more.
+    has_passed: AtomicBool,
     /// The number of objects numbered so far.
     objects: AtomicU32,
     /// The number of threads numbered so far.
@@ -154,22 +133,28 @@ type Listed = (u64, Arc<ThreadInfo>);
 /// The state of a world, which its threads use in turns.
 struct InTurns(RefCell<EngineState>);
 
-// SAFETY: only OS threads that carry this world look inside: `Engine::state` checks that in builds
-// with debug assertions. They run one at a time, and pass their turn on through a channel.
+// SAFETY: only OS threads that carry this world look inside: `Engine::state` checks that. They run
+// one at a time, and pass their turn on through a lock.
 unsafe impl Sync for InTurns {}
 
 impl Engine {
-    pub(crate) fn new(options: &Options, schedule: Schedule) -> Engine {
+    pub(crate) fn new(options: &Options, schedule: Schedule, terms: Terms) -> Engine {
         static NEXT: AtomicU32 = AtomicU32::new(crate::runtime::FIRST_WORLD);
         let seed = options.seed;
         let max_threads = match schedule.backend {
             Backend::Coroutines => MAX_COROUTINES,
             Backend::Threads => MAX_OS_THREADS,
         };
-        let Schedule { reorder, reliable_network, .. } = schedule;
-        let state = EngineState::new(seed, nanos(options.time_limit), schedule);
+        let Schedule { backend, reorder, reliable_network, .. } = schedule;
+        let state = EngineState::new(seed, nanos(options.time_limit), schedule, &terms);
         Engine {
             id: NEXT.fetch_add(1, Ordering::Relaxed),
+            terms,
+            backend,
+            first_thread: ThreadInfo::next_number(),
+            max_points: terms.steps.map_or((u64::MAX, LIVELOCK), |all| (all, STEPS_AT_ONCE)),
+            of_allocator: AllocatorAtomics::default(),
+            has_passed: AtomicBool::new(false),
             objects: AtomicU32::new(0),
             threads: AtomicU64::new(0),
             reorder,
@@ -178,7 +163,7 @@ impl Engine {
             ending: AtomicBool::new(false),
             late_at_points: state.late_threads.has(Occasion::Point),
             late_at_relock: AtomicBool::new(state.late_threads.has(Occasion::Relock)),
-            monitor: Arc::new(Monitor::new(options.name.clone(), seed)),
+            monitor: Arc::new(Monitor::new(options.name.clone(), seed).on(&terms)),
             listed: BriefLock::default(),
             state: InTurns(RefCell::new(state)),
         }
@@ -186,9 +171,13 @@ impl Engine {
 
     #[inline(always)]
     fn state(&self) -> Borrowed<'_> {
-        let is_here = || current_sim().is_some_and(|sim| std::ptr::eq(&*sim, self));
-        debug_assert!(is_here(), "only a world's own threads use its state");
-        self.state.0.borrow_mut()
+        self.cell().borrow_mut()
+    }
+
+    #[inline(always)]
+    fn cell(&self) -> &RefCell<EngineState> {
+        assert!(runs_in(self), "only a world's own threads use its state");
+        &self.state.0
     }
 
     /// Virtual time since the world began. Reading it takes no time, and is not a scheduling point.
@@ -274,7 +263,7 @@ impl Engine {
         let info = state.tasks[state.running as usize].info.as_ref();
         let verdict = match info.map_or(0, |info| info.counts_look()) {
             _ if !in_time => Verdict::TimeLimit,
-            SPINS.. => Verdict::Spin(site),
+            SPINS.. if !self.terms.is_for_any_program() => Verdict::Spin(site),
             _ => return true,
         };
         drop(state);
@@ -363,6 +352,12 @@ impl Engine {
     /// Is any thread waiting for the key?
     pub(crate) fn is_awaited(&self, key: Key) -> bool {
         self.state().is_awaited(key)
+    }
+
+    /// Does an operation that may return spuriously do so this time?
+    pub(crate) fn is_spurious(&self) -> bool {
+        // A script that leaves this choice out takes 0.
+        !self.is_ending() && self.any_of(SPURIOUS) == 1
     }
 
     /// A number below `count`, chosen by the seed.

@@ -20,7 +20,9 @@ use std::ops::Range;
 use std::ptr;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU32, AtomicU64, AtomicUsize, Ordering};
+use std::time::Duration;
 
+use super::terms::{Leftovers, Terms};
 use crate::thread_info::ThreadInfo;
 use crate::world::Failure;
 
@@ -40,6 +42,7 @@ mod tests;
 
 #[cfg(target_os = "linux")]
 pub(crate) use culprit_frame::culprit_frame;
+pub(crate) use fatal::abort;
 pub use fatal::on_fatal;
 #[cfg(target_os = "linux")]
 use probe_linux::this_thread as os_thread;
@@ -57,6 +60,13 @@ pub(crate) struct Monitor {
     /// The test's name.
     name: String,
     seed: u64,
+    /// How long a thread may run between two scheduling points, if not the watchdog's default.
+    limit: Option<Duration>,
+    /// Does the process exist for this world? Then its carrier starts the watchdog if needed.
+    has_own_process: bool,
+    /// Does the world share its process with others, and does nobody else know its seed?
+    #[cfg_attr(not(unix), expect(dead_code, reason = "only a signal handler reads it"))]
+    tells_abort: bool,
     /// Nanoseconds since the world began. Not part of the engine's state, because the watchdog
     /// and reports read it from outside the world.
     pub(crate) now: AtomicU64,
@@ -76,6 +86,12 @@ pub(crate) struct Monitor {
 impl Monitor {
     pub(crate) fn new(name: String, seed: u64) -> Monitor {
         Monitor { name, seed, ..Monitor::default() }
+    }
+
+    pub(crate) fn on(self, terms: &Terms) -> Monitor {
+        let has_own_process = terms.leftovers == Leftovers::Exit;
+        let tells_abort = terms.is_for_any_program() && !has_own_process;
+        Monitor { limit: terms.watchdog, has_own_process, tells_abort, ..self }
     }
 
     /// The world whose simulated threads this OS thread carries. The caller must not keep it.
@@ -125,18 +141,34 @@ pub(crate) struct Entered {
 /// # Panics
 /// If the thread already carries a world, or if the OS refuses to start the watchdog's threads.
 pub(crate) fn enter(world: Arc<Monitor>) -> Entered {
-    watchdog::start();
+    #[cfg(unix)]
+    overflow::install();
+    if !world.has_own_process {
+        watchdog::start();
+    }
     assert!(WORLD.get().is_null(), "an OS thread carries one world at a time");
     WORLD.set(Arc::as_ptr(&world));
-    OS_THREAD.set(os_thread());
+    if OS_THREAD.get() == 0 {
+        OS_THREAD.set(os_thread());
+    }
     #[cfg(unix)]
-    OWN_GUARD_PAGE.set(overflow::own_guard_page());
+    if OWN_GUARD_PAGE.get() == (0, 0) {
+        OWN_GUARD_PAGE.set(overflow::own_guard_page());
+    }
     GUARDED.set(Guarded::Simulated);
     // Makes std draw this thread's hash keys now.
     let _ = RandomState::new();
     GUARDED.set(Guarded::No);
     watchdog::watch(&world);
     Entered { world, thread: PhantomData }
+}
+
+/// Starts the watchdog for all worlds, unless it is running.
+///
+/// # Panics
+/// If the OS refuses to start its threads.
+pub(crate) fn start_watchdog() {
+    watchdog::start();
 }
 
 /// Called when the calling OS thread joins the pool. From then on, a stack overflow in it is
@@ -169,7 +201,6 @@ impl Drop for Entered {
         GUARDED.set(Guarded::No);
         WORLD.set(ptr::null());
         GUARD_PAGE.set((0, 0));
-        OWN_GUARD_PAGE.set((0, 0));
     }
 }
 
@@ -192,6 +223,19 @@ pub(crate) unsafe fn running(info: Option<&Arc<ThreadInfo>>, guard_page: Range<u
         world.thread.store(info.map_or(0, |info| info.number), Ordering::Relaxed);
         world.os_thread.store(OS_THREAD.get(), Ordering::Relaxed);
     }
+}
+
+/// Is the calling OS thread running a simulated thread, and not the kit's code around it?
+#[inline]
+pub(crate) fn runs_simulated_code() -> bool {
+    GUARDED.get() == Guarded::Simulated
+}
+
+/// Takes the guard's global locks once, and forgets the worlds whose threads are not in this copy
+/// of a process.
+#[cfg(unix)]
+pub(crate) fn forget_other_worlds() {
+    watchdog::forget();
 }
 
 /// Runs kit code that may sleep, block, or ask the OS for time and entropy. `f` must not switch to

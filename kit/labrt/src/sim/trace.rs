@@ -4,6 +4,7 @@
 //! time. Threads and objects are numbered from 1 in the order of their first appearance, so the
 //! hash does not depend on addresses.
 
+use std::collections::VecDeque;
 use std::io::Write;
 
 use crate::wait::{Site, file_line};
@@ -36,21 +37,44 @@ pub(crate) enum Op {
     Late,
     /// An atomic that is only read; `Atomic` stands for the other accesses.
     Load,
+    /// The thread has just finished an operation.
+    Done,
 }
 
 /// An object's number within its world; 0 if there is no object.
 pub(crate) type ObjectNumber = u32;
 
+/// The number of events that a report shows.
+const LAST: usize = 30;
+
+/// What a thread did, when (in nanoseconds) and where.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Event {
+    pub(crate) now: u64,
+    pub(crate) thread: u64,
+    pub(crate) op: Op,
+    pub(crate) site: Site,
+}
+
 pub(super) struct Trace {
     hash: u64,
     events: u64,
     text: Option<Box<dyn Write + Send>>,
+    last: Option<VecDeque<Event>>,
+    /// Is there a `text` or a `last`?
+    is_kept: bool,
 }
 
 impl Trace {
-    pub(super) fn new(text: Option<Box<dyn Write + Send>>) -> Trace {
+    pub(super) fn new(text: Option<Box<dyn Write + Send>>, keeps_last: bool) -> Trace {
+        let is_kept = keeps_last || text.is_some();
+        let last = keeps_last.then(|| VecDeque::with_capacity(LAST));
         // The offset basis of FNV-1a.
-        Trace { hash: 0xcbf2_9ce4_8422_2325, events: 0, text }
+        Trace { hash: 0xcbf2_9ce4_8422_2325, events: 0, text, last, is_kept }
+    }
+
+    pub(super) fn last(&self) -> Vec<Event> {
+        self.last.iter().flatten().copied().collect()
     }
 
     #[inline]
@@ -69,13 +93,21 @@ impl Trace {
         let mut hash = (self.hash ^ event).wrapping_mul(0x9e37_79b9_7f4a_7c15).rotate_left(29);
         hash = (hash ^ now).wrapping_mul(0xbf58_476d_1ce4_e5b9).rotate_left(31);
         self.hash = hash;
-        if self.text.is_some() {
+        if self.is_kept {
             self.write(now, thread, op, object, site);
         }
     }
 
     #[cold]
     fn write(&mut self, now: u64, thread: u64, op: Op, object: ObjectNumber, site: Option<Site>) {
+        if let (Some(last), Some(site)) = (&mut self.last, site)
+            && !matches!(op, Op::Unlock | Op::Done)
+        {
+            if last.len() == LAST {
+                last.pop_front();
+            }
+            last.push_back(Event { now, thread, op, site });
+        }
         let Some(text) = &mut self.text else { return };
         let at = site.map(file_line).unwrap_or_default();
         let (event, seconds, nanos) = (self.events, now / 1_000_000_000, now % 1_000_000_000);

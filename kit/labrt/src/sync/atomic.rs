@@ -22,6 +22,20 @@ pub(super) fn scheduling_point<T>(op: Op, atomic: &T) {
     }
 }
 
+/// Changes an atomic, between two scheduling points.
+#[inline(always)]
+#[track_caller]
+fn changing<T, R>(atomic: &T, change: impl FnOnce() -> R) -> R {
+    // The atomic may be freed as soon as it has changed, so only its address is kept.
+    let key = Key::of(atomic);
+    scheduling_point(Op::Atomic, atomic);
+    let result = change();
+    if let Some(sim) = current_sim() {
+        sim.point_after_atomic(key, Location::caller());
+    }
+    result
+}
+
 macro_rules! atomic {
     ($name:ident $(<$of:ident>)?, $value:ty, $($arithmetic:ident),*) => {
         #[doc = concat!("Like `std::sync::atomic::", stringify!($name), "`.")]
@@ -75,8 +89,7 @@ macro_rules! atomic {
             #[inline]
             #[track_caller]
             pub fn store(&self, value: $value, order: Ordering) {
-                scheduling_point(Op::Atomic, self);
-                self.0.store(value, order);
+                changing(self, || self.0.store(value, order));
             }
 
             atomic!(@change $value, swap, $($arithmetic),*);
@@ -91,8 +104,7 @@ macro_rules! atomic {
                 success: Ordering,
                 failure: Ordering,
             ) -> Result<$value, $value> {
-                scheduling_point(Op::Atomic, self);
-                self.0.compare_exchange(current, new, success, failure)
+                changing(self, || self.0.compare_exchange(current, new, success, failure))
             }
 
             /// Like [`compare_exchange`](Self::compare_exchange), but may fail spuriously.
@@ -105,12 +117,14 @@ macro_rules! atomic {
                 success: Ordering,
                 failure: Ordering,
             ) -> Result<$value, $value> {
-                scheduling_point(Op::Atomic, self);
-                // Under simulation this is the strong version, so that a seed behaves the same on
-                // every machine.
-                match current_sim() {
-                    Some(_) => self.0.compare_exchange(current, new, success, failure),
-                    None => self.0.compare_exchange_weak(current, new, success, failure),
+                let Some(sim) = current_sim() else {
+                    count_operation();
+                    return self.0.compare_exchange_weak(current, new, success, failure);
+                };
+                // The seed decides when it fails, so that it behaves the same on every machine.
+                match !sim.is_of_allocator(Key::of(self)) && sim.is_spurious() {
+                    true => Err(self.load(failure)),
+                    false => self.compare_exchange(current, new, success, failure),
                 }
             }
 
@@ -138,10 +152,16 @@ macro_rules! atomic {
                 &self,
                 set: Ordering,
                 fetch: Ordering,
-                change: impl FnMut($value) -> Option<$value>,
+                mut change: impl FnMut($value) -> Option<$value>,
             ) -> Result<$value, $value> {
-                scheduling_point(Op::Atomic, self);
-                self.0.fetch_update(set, fetch, change)
+                let mut before = self.load(fetch);
+                while let Some(new) = change(before) {
+                    match self.compare_exchange_weak(before, new, set, fetch) {
+                        Ok(before) => return Ok(before),
+                        Err(other) => before = other,
+                    }
+                }
+                Err(before)
             }
 
             /// Like [`fetch_update`](Self::fetch_update).
@@ -195,8 +215,7 @@ macro_rules! atomic {
         #[inline]
         #[track_caller]
         pub fn $change(&self, value: $value, order: Ordering) -> $value {
-            scheduling_point(Op::Atomic, self);
-            self.0.$change(value, order)
+            changing(self, || self.0.$change(value, order))
         }
     )*};
 }

@@ -21,6 +21,9 @@ pub struct Condvar {
     /// Under simulation: the key of the waiting threads' mutex, or 0.
     mutex: AtomicUsize,
     real: parking_lot::Condvar,
+    /// See [`like_std`](Condvar::like_std). On the OS, its threads wait with this lock, because the
+    /// real condvar allows only one.
+    gate: Option<parking_lot::Mutex<()>>,
 }
 
 /// Whether a timed wait ended because it timed out.
@@ -43,7 +46,15 @@ impl Condvar {
             binding: WorldBinding::unbound(),
             mutex: AtomicUsize::new(0),
             real: parking_lot::Condvar::new(),
+            gate: None,
         }
+    }
+
+    /// Creates a condvar that behaves like std's: a wait may end without a notification, and threads
+    /// may wait with different mutexes.
+    #[must_use]
+    pub const fn like_std() -> Condvar {
+        Condvar { gate: Some(parking_lot::Mutex::new(())), ..Condvar::new() }
     }
 
     /// Releases the lock, waits to be notified, and takes the lock again.
@@ -121,19 +132,32 @@ impl Condvar {
     /// Wakes one waiting thread. Returns whether there was one.
     #[track_caller]
     pub fn notify_one(&self) -> bool {
-        match self.binding.pass(Op::Notify, Location::caller()) {
+        self.notify(|sim| match sim {
             None => self.real.notify_one(),
             Some(sim) => sim.wake_one(self.binding.key()).is_some(),
-        }
+        })
     }
 
     /// Wakes all waiting threads, and returns their number.
     #[track_caller]
     pub fn notify_all(&self) -> usize {
-        match self.binding.pass(Op::Notify, Location::caller()) {
+        self.notify(|sim| match sim {
             None => self.real.notify_all(),
             Some(sim) => sim.wake_all(self.binding.key()),
+        })
+    }
+
+    #[track_caller]
+    fn notify<T>(&self, wake: impl FnOnce(Option<Sim>) -> T) -> T {
+        let site = Location::caller();
+        let sim = self.binding.pass(Op::Notify, site);
+        if let (None, Some(gate)) = (sim, &self.gate) {
+            // A thread that has released its mutex is waiting once the gate is free.
+            drop(gate.lock());
         }
+        let (number, woken) = (self.binding.number(), wake(sim));
+        sim.inspect(|sim| sim.point_after(number, site));
+        woken
     }
 
     #[track_caller]
@@ -146,19 +170,7 @@ impl Condvar {
         // SAFETY: the thread has the lock, and has it again when its guard is next used.
         let mutex = unsafe { MutexGuard::mutex(guard).raw() };
         let timed_out = match self.binding.enter() {
-            None => {
-                // SAFETY: on the OS, the thread has the real lock. This guard is never dropped.
-                let mut real = ManuallyDrop::new(unsafe { mutex.real.make_guard_unchecked() });
-                mutex.owner.clear();
-                let what = WaitKind::Condvar(mutex.wanted());
-                waiting(what, limit, site, || match limit {
-                    Some(limit) => self.real.wait_for(&mut real, limit).timed_out(),
-                    None => {
-                        self.real.wait(&mut real);
-                        false
-                    }
-                })
-            }
+            None => self.wait_on_os(mutex, limit, site),
             Some(sim) => self.wait_simulated(sim, mutex, limit, site),
         };
         mutex.owner.set(site);
@@ -166,6 +178,26 @@ impl Condvar {
             sim.unwind_if_ending();
         }
         WaitTimeoutResult(timed_out)
+    }
+
+    fn wait_on_os(&self, mutex: &RawMutex, limit: Option<Duration>, site: Site) -> bool {
+        // SAFETY: on the OS, the thread has the real lock. This guard is never dropped.
+        let mut real = ManuallyDrop::new(unsafe { mutex.real.make_guard_unchecked() });
+        mutex.owner.clear();
+        let wait = |guard: &mut parking_lot::MutexGuard<'_, ()>| match limit {
+            Some(limit) => self.real.wait_for(guard, limit).timed_out(),
+            None => {
+                self.real.wait(guard);
+                false
+            }
+        };
+        waiting(WaitKind::Condvar(mutex.wanted()), limit, site, || match &self.gate {
+            None => wait(&mut real),
+            Some(gate) => {
+                let gate = gate.lock();
+                parking_lot::MutexGuard::unlocked(&mut real, || wait(&mut { gate }))
+            }
+        })
     }
 
     /// Waits with the lock released. Nothing may unwind until the thread has the lock again, even
@@ -181,12 +213,17 @@ impl Condvar {
         sim.scheduling_point(Op::Wait, self.binding.number(), site);
         let (before, here) = (self.mutex.load(Ordering::Relaxed), mutex.binding.key().address());
         assert!(
-            before == here || before == 0 || !sim.is_awaited(self.binding.key()),
+            self.gate.is_some()
+                || before == here
+                || before == 0
+                || !sim.is_awaited(self.binding.key()),
             "attempted to use a condition variable with more than one mutex"
         );
         self.mutex.store(here, Ordering::Relaxed);
         mutex.owner.clear();
-        let deadline = limit.map(|limit| sim.deadline(limit));
+        // A spurious wake-up comes at once, but other threads may run first.
+        let is_spurious = self.gate.is_some() && limit != Some(Duration::ZERO) && sim.is_spurious();
+        let deadline = if is_spurious { Some(0) } else { limit.map(|limit| sim.deadline(limit)) };
         sim.locks_after_wait(mutex.binding.number());
         let taken = mutex.taken.get();
         mutex.release_simulated();
@@ -196,7 +233,7 @@ impl Condvar {
         mutex.take_simulated(site, |unlocked| sim.wait_masked(unlocked, None));
         mutex.taken.set(taken.unwrap_or(site));
         // In a world that is ending, time stands still, so a timed wait is over.
-        woken == Woken::TimedOut || (woken == Woken::Ending && limit.is_some())
+        (woken == Woken::TimedOut && !is_spurious) || (woken == Woken::Ending && limit.is_some())
     }
 }
 

@@ -13,7 +13,7 @@ use crate::time::Instant;
 /// Data that only one thread can access at a time.
 ///
 /// Locking it twice in one thread, or in a cycle with other locks and threads, ends the test with a
-/// report of the cycle (outside a world: a panic).
+/// report of the cycle. Outside a world, the first panics and the second aborts.
 pub struct Mutex<T: ?Sized>(lock_api::Mutex<RawMutex, T>);
 
 /// Gives access to the data of a [`Mutex`] until it is dropped.

@@ -1,18 +1,20 @@
 //! A function that runs once, in the first thread that asks for it.
 
 use std::fmt;
-use std::sync::atomic::{AtomicU32, Ordering};
+use std::sync::atomic::{AtomicU64, Ordering};
 
+use super::atomic::scheduling_point;
 use super::mutex::Mutex;
 use super::poison::poisons;
 use crate::runtime::current_sim;
+use crate::sim::terms::Leftovers;
+use crate::sim::trace::Op;
 
 /// Runs a function once. Other threads that call it in the meantime wait until it is done.
 ///
 /// If the function calls itself through its own `Once`, or is part of a deadlock with other locks,
-/// the test ends as it does for a deadlock of [`Mutex`]es. A `static` `Once` starts afresh in each
-/// simulated world, like [`OnceLock`](super::OnceLock). If the function has run outside all
-/// simulated worlds, it does not run again in any of them.
+/// the test ends as it does for a deadlock of [`Mutex`]es. On coroutines, a `static` `Once` starts
+/// afresh in each simulated world, unless the function has run outside all of them.
 ///
 /// ```
 /// use labrt::sync::Once;
@@ -27,11 +29,17 @@ use crate::runtime::current_sim;
 pub struct Once {
     /// Locked while the function runs, so that reports can say which thread runs it, and since
     /// when.
-    state: Mutex<OnceState>,
-    /// The number of the simulated world in which the function last ran; 0 if that was outside all
-    /// of them.
-    world: AtomicU32,
+    turn: Mutex<Running>,
+    /// The state as one number: the world that wrote it (see `this_world`), and its place in
+    /// `STATES`. Any world may read it without the lock.
+    state: AtomicU64,
 }
+
+/// The name that reports use for the lock.
+struct Running;
+
+const STATES: [OnceState; 4] =
+    [OnceState::New, OnceState::Poisoned, OnceState::InProgress, OnceState::Done];
 
 /// The state of a [`Once`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -64,21 +72,26 @@ impl Once {
     /// Creates a `Once` whose function has not run.
     #[must_use]
     pub const fn new() -> Once {
-        Once { state: Mutex::new(OnceState::New), world: AtomicU32::new(0) }
+        Once { turn: Mutex::new(Running), state: AtomicU64::new(0) }
     }
 
     /// The current state.
     #[must_use]
     #[track_caller]
     pub fn state(&self) -> OnceState {
-        self.state.try_lock().map_or(OnceState::InProgress, |state| self.here(*state))
+        scheduling_point(Op::Load, self);
+        self.here()
     }
 
     /// The state in the calling thread's world.
-    fn here(&self, state: OnceState) -> OnceState {
-        // Relaxed: the calling thread holds the lock.
-        let world = self.world.load(Ordering::Relaxed);
+    fn here(&self) -> OnceState {
+        let found = self.state.load(Ordering::Acquire);
+        let (world, state) = (found >> 32, STATES[found as usize % STATES.len()]);
         if world == 0 || world == this_world() { state } else { OnceState::New }
+    }
+
+    fn set(&self, state: OnceState) {
+        self.state.store(this_world() << 32 | state as u64, Ordering::Release);
     }
 
     /// Runs `f`, unless a thread has already done so. Waits if a thread is running it now. Panics
@@ -100,32 +113,34 @@ impl Once {
 
     #[track_caller]
     fn call(&self, f: impl FnOnce(OnceState)) {
-        let mut state = self.state.lock();
-        let seen = self.here(*state);
+        if self.state().done() {
+            return;
+        }
+        let _turn = self.turn.lock();
+        let seen = self.here();
         if !seen.done() {
-            *state = seen;
-            self.world.store(this_world(), Ordering::Relaxed);
-            let attempt = Attempt(&mut state);
+            self.set(OnceState::InProgress);
+            let _attempt = Attempt(self);
             f(seen);
-            *attempt.0 = OnceState::Done;
+            self.set(OnceState::Done);
         }
     }
 }
 
-/// The number of the calling thread's simulated world, or 0.
-fn this_world() -> u32 {
-    current_sim().map_or(0, |sim| sim.id)
+/// The number of the calling thread's world if a `Once` starts afresh there, and otherwise 0.
+fn this_world() -> u64 {
+    let sim = current_sim().filter(|sim| sim.terms.leftovers == Leftovers::Unwind);
+    sim.map_or(0, |sim| sim.id.into())
 }
 
 /// A running function. If this is dropped before the function is done, the function has panicked.
-struct Attempt<'a>(&'a mut OnceState);
+struct Attempt<'a>(&'a Once);
 
 impl Drop for Attempt<'_> {
     fn drop(&mut self) {
-        if self.0.done() {
-            return;
+        if !self.0.here().done() {
+            self.0.set(if poisons() { OnceState::Poisoned } else { OnceState::New });
         }
-        *self.0 = if poisons() { OnceState::Poisoned } else { OnceState::New };
     }
 }
 
@@ -138,9 +153,6 @@ impl Default for Once {
 impl fmt::Debug for Once {
     #[track_caller]
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self.state.is_here() {
-            true => f.debug_struct("Once").field("state", &self.state()).finish(),
-            false => f.debug_struct("Once").finish_non_exhaustive(),
-        }
+        f.debug_struct("Once").field("state", &self.state()).finish()
     }
 }

@@ -10,7 +10,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use super::atomic::scheduling_point;
 use super::condvar::Condvar;
 use super::mutex::Mutex;
-use crate::runtime::current_sim;
+use crate::runtime::{Sim, current_sim, has_own_process};
 use crate::sim::guard::bypass;
 use crate::sim::trace::Op;
 
@@ -39,6 +39,11 @@ struct Slot<T> {
     turn: Mutex<Initialising<T>>,
     /// A condvar, because threads may wait for a value that no thread is creating yet.
     is_set: Condvar,
+}
+
+/// The calling thread's simulated world, unless it really is a separate process.
+fn separate_world() -> Option<Sim> {
+    current_sim().filter(|_| !has_own_process())
 }
 
 /// The name that reports use for the lock that is held while a value is created.
@@ -76,9 +81,9 @@ impl<T> OnceLock<T> {
 
     /// The value, if it is set.
     pub fn get_mut(&mut self) -> Option<&mut T> {
-        let slot = current_sim().and_then(|sim| self.simulated.get_mut().get_mut(&sim.id));
+        let slot = separate_world().and_then(|sim| self.simulated.get_mut().get_mut(&sim.id));
         match slot.and_then(Arc::get_mut).and_then(|slot| slot.value.get_mut()) {
-            None if current_sim().is_none() || *self.is_given.get_mut() => {
+            None if separate_world().is_none() || *self.is_given.get_mut() => {
                 self.outside.value.get_mut()
             }
             here => here,
@@ -104,7 +109,7 @@ impl<T> OnceLock<T> {
 
     /// Makes a value from outside the simulated worlds visible in all of them.
     pub(super) fn give(&self) {
-        self.is_given.fetch_or(current_sim().is_none(), Ordering::Relaxed);
+        self.is_given.fetch_or(separate_world().is_none(), Ordering::Relaxed);
     }
 
     /// The value. Creates it first if it is not set; only one thread at a time does so, while
@@ -150,9 +155,9 @@ impl<T> OnceLock<T> {
 
     /// Takes the value out, if it was set.
     pub fn take(&mut self) -> Option<T> {
-        let here = current_sim().and_then(|sim| self.simulated.get_mut().remove(&sim.id));
+        let here = separate_world().and_then(|sim| self.simulated.get_mut().remove(&sim.id));
         match here.and_then(Arc::into_inner).and_then(|slot| slot.value.into_inner()) {
-            None if current_sim().is_none() || *self.is_given.get_mut() => {
+            None if separate_world().is_none() || *self.is_given.get_mut() => {
                 *self.is_given.get_mut() = false;
                 self.outside.value.take()
             }
@@ -167,7 +172,7 @@ impl<T> OnceLock<T> {
 
     /// The slot for the value in the calling thread's world.
     fn slot(&self) -> &Slot<T> {
-        let Some(sim) = current_sim() else { return &self.outside };
+        let Some(sim) = separate_world() else { return &self.outside };
         // Other worlds lock this too, and waiting for a lock reads the real clock.
         let slot = bypass(|| {
             let mut simulated = self.simulated.lock();

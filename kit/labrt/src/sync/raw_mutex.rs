@@ -62,8 +62,11 @@ impl RawMutex {
 
     #[inline]
     fn try_simulated(&self) -> bool {
-        let is_free = !self.is_held.load(Ordering::Relaxed);
-        self.is_held.store(true, Ordering::Relaxed);
+        // In a copy of a process, a thread that was not copied may have the real lock.
+        let is_free = !self.is_held.load(Ordering::Relaxed) && !self.real.is_locked();
+        if is_free {
+            self.is_held.store(true, Ordering::Relaxed);
+        }
         is_free
     }
 
@@ -89,6 +92,7 @@ impl RawMutex {
         match self.binding.enter() {
             None => {
                 if !self.try_real() {
+                    self.refuse_holder();
                     self.wait(site);
                 }
             }
@@ -103,6 +107,7 @@ impl RawMutex {
             }
         }
         self.is_taken(site);
+        self.binding.done(site);
     }
 
     #[inline]
@@ -110,6 +115,16 @@ impl RawMutex {
         while !self.try_simulated() {
             let unlocked = [self.binding.key()];
             waiting(WaitKind::Lock(self.wanted()), None, site, || wait(&unlocked));
+        }
+    }
+
+    /// Outside a world, panics if the calling thread has the lock already, as std's mutex may.
+    #[cold]
+    #[track_caller]
+    fn refuse_holder(&self) {
+        let me = ThreadInfo::current();
+        if me.world.is_none() && self.wanted().is_held_by(me.number) {
+            panic!("deadlock: {me} waits for a lock that it already holds");
         }
     }
 
@@ -133,6 +148,7 @@ impl RawMutex {
             self.taken.set(site);
         }
         self.is_taken(site);
+        self.binding.done(site);
     }
 
     /// Takes the lock again for a guard that still exists. Does not unwind before it has the lock.

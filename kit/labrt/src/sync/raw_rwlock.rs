@@ -169,6 +169,7 @@ impl RawRwLock {
             Access::Write => self.writer.set(site),
             _ => self.readers.enter(site),
         }
+        self.binding.done(site);
     }
 
     /// Under simulation, wakes the waiting threads. Those that cannot take the lock wait again.

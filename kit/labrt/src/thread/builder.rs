@@ -16,6 +16,7 @@ pub struct Builder {
     server: Option<Arc<str>>,
     observes: bool,
     stack_size: usize,
+    is_pooled: bool,
 }
 
 impl Builder {
@@ -47,7 +48,15 @@ impl Builder {
         self
     }
 
-    /// Sets the thread's stack size in bytes, if it is more than the default of 256 KiB.
+    /// Runs the thread on one that has ended, as in a world. That is faster, but its stack has 256
+    /// KiB, and it inherits the real thread-locals of libraries.
+    #[must_use]
+    pub fn pooled(mut self) -> Builder {
+        self.is_pooled = true;
+        self
+    }
+
+    /// Sets the thread's stack size in bytes. In a world, it is at least 256 KiB.
     #[must_use]
     pub fn stack_size(mut self, bytes: usize) -> Builder {
         self.stack_size = bytes;
@@ -70,7 +79,8 @@ impl Builder {
     pub(super) fn describe(self, site: Site) -> Arc<ThreadInfo> {
         let mut child = Current::get().child(self.name, self.server, site);
         child.observes = self.observes;
-        child.stack_size = self.stack_size;
+        child.stack_size = child.stack_size.max(self.stack_size);
+        child.is_pooled = self.is_pooled || child.world.is_some();
         Arc::new(child)
     }
 }

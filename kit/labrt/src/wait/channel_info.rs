@@ -7,7 +7,7 @@ use crate::thread_info::{ThreadInfo, ThreadNumber};
 
 /// Information for reports that both sides of a channel share.
 pub(crate) struct ChannelInfo {
-    pub(super) made: Site,
+    pub(crate) made: Site,
     /// Do the channel's messages come from a timer?
     pub(crate) timed: bool,
     /// The only thread that has received from the channel. Relaxed: this guards no data.

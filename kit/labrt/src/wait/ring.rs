@@ -9,21 +9,24 @@
 
 use std::collections::BTreeSet;
 use std::fmt::Write;
+use std::io::{self, Write as _};
+use std::process;
 use std::sync::Arc;
 use std::sync::atomic::{Ordering, fence};
 use std::time::Duration;
 
 use super::names::Names;
-use super::{WaitKind, file_line};
+use super::{Lock, WaitKind, file_line};
 use crate::runtime::current_sim;
-use crate::thread_info::ThreadInfo;
+use crate::thread_info::{ThreadInfo, ThreadNumber};
 use crate::world::{FailureKind, World};
 
 /// A thread of a ring, and the number of its wait for the next one.
 type Link = (Arc<ThreadInfo>, u64);
 type Ring = Vec<Link>;
 
-/// Ends the test if the thread's wait has closed a ring. Panics outside a world.
+/// Ends the test if the thread's wait has closed a ring. Outside a world, it prints the ring and
+/// aborts: a panic would leave a scope, or release a lock that the thread does not hold.
 #[cold]
 pub(super) fn refuse(info: &Arc<ThreadInfo>) {
     // If several threads close a ring at the same time, the last to get here sees them all waiting.
@@ -37,7 +40,17 @@ pub(super) fn refuse(info: &Arc<ThreadInfo>) {
     let message = format!("{}\n{}", headline(&ring, &names), waits(&ring, &names).trim_end());
     match &info.world {
         Some(world) => world.fail_here(FailureKind::Deadlock, message, None),
-        None => panic!("{message}"),
+        None => {
+            // Not `eprintln`, because the test framework would capture the output.
+            let _ = io::stderr().write_all(format!("{message}\n").as_bytes());
+            process::abort()
+        }
+    }
+}
+
+impl Lock {
+    pub(crate) fn is_held_by(&self, thread: ThreadNumber) -> bool {
+        self.owner().is_some_and(|(owner, _)| owner == thread)
     }
 }
 

@@ -19,7 +19,7 @@ use crate::wait::file_line;
 const MAX_PRINTED: usize = 10;
 
 /// Makes a panic in a thread of a world end its test. Other panics go to the previous hook.
-pub(super) fn install_hook() {
+pub(crate) fn install_hook() {
     static ONCE: Once = Once::new();
     ONCE.call_once(|| {
         let previous = std::panic::take_hook();

@@ -1,21 +1,20 @@
 //! Threads, as in `std::thread`.
 //!
-//! A thread has a stack of 256 KiB, unless [`Builder::stack_size`] asks for more.
+//! In a graded test, a thread has a stack of 256 KiB, unless [`Builder::stack_size`] asks for more.
 
 use std::fmt;
 use std::io;
 use std::num::NonZero;
 use std::time::Duration;
 
+use labrt::sim::wakes_spuriously;
 use labrt::world;
 
 mod builder;
 mod scope;
 
 pub use builder::Builder;
-pub use labrt::thread::{
-    AccessError, LocalKey, Result, panicking, park, park_timeout, sleep, yield_now,
-};
+pub use labrt::thread::{AccessError, LocalKey, Result, panicking, sleep, yield_now};
 pub use scope::{Scope, ScopedJoinHandle, scope};
 
 /// Starts a thread.
@@ -116,6 +115,19 @@ impl fmt::Debug for ThreadId {
 #[must_use]
 pub fn current() -> Thread {
     Thread(labrt::thread::current())
+}
+
+/// Waits until [`unpark`](Thread::unpark) is called on this thread, unless that has already
+/// happened. It may also return without that, so it needs a loop.
+#[track_caller]
+pub fn park() {
+    if wakes_spuriously() { yield_now() } else { labrt::thread::park() }
+}
+
+/// Like [`park`], but waits for at most `limit`.
+#[track_caller]
+pub fn park_timeout(limit: Duration) {
+    if wakes_spuriously() { yield_now() } else { labrt::thread::park_timeout(limit) }
 }
 
 /// Like [`sleep`], but takes milliseconds.

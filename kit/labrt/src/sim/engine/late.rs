@@ -6,6 +6,9 @@
 //! A thread that holds one of the kit's locks, or waits for one, is never late. The network, for
 //! example, has a single lock. Real threads hold it only for microseconds, and students cannot
 //! change how the network uses it.
+//!
+//! In any other program, all threads may be late. They take any number of steps, so the sum of all
+//! lateness is limited: otherwise, enough work would exceed every timeout.
 
 use std::ops::Range;
 use std::sync::atomic::Ordering;
@@ -17,6 +20,10 @@ use super::{Engine, TaskId, nanos};
 use crate::sim::lateness::{JUST_NOW, Occasion};
 use crate::sim::trace::Op;
 use crate::thread_info::NOT_LATE;
+
+/// No thread is made late once the sum of all lateness exceeds this many nanoseconds, plus a
+/// twentieth of the time so far.
+const LATE_IN_ALL: u64 = 10_000_000;
 
 impl EngineState {
     /// Lets the thread run from now on or, if it is late, some time from now.
@@ -36,15 +43,21 @@ impl EngineState {
         }
         let Task { unwinding, info, .. } = &self.tasks[task as usize];
         let info = info.as_ref().filter(|_| !unwinding)?;
-        if info.server.is_none() || info.kit_locks.load(Ordering::Relaxed) > 0 {
+        let may_be_late = match self.late_so_far {
+            None => info.server.is_some() && info.kit_locks.load(Ordering::Relaxed) == 0,
+            Some(so_far) => so_far < LATE_IN_ALL + self.now / 20,
+        };
+        if !may_be_late {
             return None;
         }
         let EngineState { late_threads, script, now, .. } = self;
         let mut by_policy = || late_threads.draw(occasion);
-        match script {
+        let length = match script {
             None => by_policy(),
             Some(script) => script.is_late(task, *now, by_policy),
-        }
+        }?;
+        self.late_so_far = self.late_so_far.map(|so_far| so_far + length);
+        Some(length)
     }
 
     /// Keeps the thread, which is not in the list of runnable ones, from running before this time.

@@ -4,10 +4,11 @@ use std::sync::atomic::Ordering;
 use std::thread::panicking;
 
 use super::state::{EngineState, Verdict};
-use super::{Borrowed, Engine, Key, LIVELOCK};
+use super::{Borrowed, Engine, Key, STEPS_AT_ONCE};
 use crate::sim::guard::{is_misused, take_misuse};
 use crate::sim::schedule::Operation;
 use crate::sim::trace::{ObjectNumber, Op};
+use crate::thread_info::is_the_kits;
 use crate::wait::Site;
 
 impl Engine {
@@ -21,7 +22,29 @@ impl Engine {
     /// A scheduling point at an atomic, which has no number in the world.
     #[inline]
     pub(crate) fn atomic_point(&self, op: Op, atomic: Key, site: Site) {
-        self.pass_or_stop(Operation::on_atomic(op, atomic.0), site);
+        if !self.is_of_allocator(atomic) {
+            self.pass_or_stop(Operation::on_atomic(op, atomic.0), site);
+        }
+    }
+
+    /// A scheduling point after an operation, before what the thread does next unseen, such as
+    /// dropping an `Arc`. It never unwinds. In a graded test, the kit's own operations have none.
+    #[inline]
+    pub(crate) fn point_after(&self, object: ObjectNumber, site: Site) {
+        let operation = Operation::on(Op::Done, object);
+        if self.terms.is_for_any_program() {
+            let _ = self.pass_scheduling_point(operation, site) || self.passes_late();
+        } else if !is_the_kits(site.file()) {
+            self.pass_scheduling_point(operation, site);
+        }
+    }
+
+    /// Like [`point_after`](Engine::point_after), for an atomic that was changed.
+    #[inline]
+    pub(crate) fn point_after_atomic(&self, atomic: Key, site: Site) {
+        if !self.is_of_allocator(atomic) {
+            self.point_after(0, site);
+        }
     }
 
     #[inline]
@@ -69,12 +92,40 @@ impl Engine {
         let mut state = self.state();
         self.monitor.heartbeat.store(state.points, Ordering::Relaxed);
         state.pass(operation, site);
-        if state.points_without_progress > LIVELOCK {
-            drop(state);
-            self.judge(Verdict::Livelock(site));
-            return None;
+        let (in_all, at_once) = self.max_points;
+        if state.points > in_all || state.points_without_progress > at_once {
+            return self.has_many_points(state, site);
         }
         Some(state)
+    }
+
+    /// Lets time pass after many scheduling points, or ends the world.
+    #[cold]
+    fn has_many_points<'e>(&self, mut state: Borrowed<'e>, site: Site) -> Option<Borrowed<'e>> {
+        let later = state.now.saturating_add(STEPS_AT_ONCE * 1000);
+        let verdict = match self.terms.steps {
+            None => Verdict::Livelock(site),
+            Some(steps) if state.points > steps => Verdict::Steps(steps, site),
+            Some(_) if !state.advance(later) => Verdict::TimeLimit,
+            Some(_) => {
+                self.monitor.now.store(state.now, Ordering::Relaxed);
+                return Some(state);
+            }
+        };
+        drop(state);
+        self.judge(verdict);
+        None
+    }
+
+    /// Lets other threads run for this long, while the running one waits for a lock of the real
+    /// std. Returns false if the thread is inside the engine, where no other one may run.
+    #[cfg(std_guards)]
+    pub(in crate::sim) fn step_aside(&self, time: std::time::Duration) -> bool {
+        let is_outside = self.cell().try_borrow_mut().is_ok();
+        if is_outside {
+            self.wait_masked(&[], Some(self.deadline(time)));
+        }
+        is_outside
     }
 
     /// Fails the world if the running thread has bypassed the simulation, and returns whether it

@@ -17,6 +17,7 @@ use crate::sim::lateness::{LateThreads, Occasion};
 use crate::sim::options::Schedule;
 use crate::sim::schedule::{Dice, Operation, PATIENCE, Scheduler, Standing};
 use crate::sim::script::Script;
+use crate::sim::terms::Terms;
 use crate::sim::trace::Trace;
 use crate::thread_info::ThreadInfo;
 use crate::wait::Site;
@@ -40,6 +41,8 @@ pub(super) struct EngineState {
     timers: BinaryHeap<Reverse<(u64, Token)>>,
     /// Threads that are neither blocked nor runnable until some time has passed.
     pub(super) late_threads: LateThreads,
+    /// If any thread may be late: the sum of all lateness, in nanoseconds.
+    pub(super) late_so_far: Option<u64>,
     pub(super) waiting: HashMap<Key, Vec<Token>, BuildHasherDefault<AddressHasher>>,
     /// Vectors for `waiting` to reuse.
     spare: Vec<Vec<Token>>,
@@ -75,13 +78,15 @@ pub(super) enum Verdict {
     Deadlock,
     /// Where the looping thread was.
     Livelock(Site),
+    /// The limit on steps, and where the running thread was.
+    Steps(u64, Site),
     /// Where the running thread kept reading the clock.
     Spin(Site),
     TimeLimit,
 }
 
 impl EngineState {
-    pub(super) fn new(seed: u64, limit: u64, mut schedule: Schedule) -> EngineState {
+    pub(super) fn new(seed: u64, limit: u64, mut schedule: Schedule, terms: &Terms) -> EngineState {
         let script = Script::new(&mut schedule);
         let Schedule { policy, lateness, expected_points, trace, .. } = schedule;
         EngineState {
@@ -100,7 +105,8 @@ impl EngineState {
             scheduler: Scheduler::new(seed, policy, expected_points),
             script,
             clock_jitter: Dice::new(seed, "costs"),
-            trace: Trace::new(trace),
+            trace: Trace::new(trace, terms.is_for_any_program()),
+            late_so_far: terms.is_for_any_program().then_some(0),
             points: 0,
             points_without_progress: 0,
         }
@@ -147,7 +153,10 @@ impl EngineState {
         if let (Some(script), Some(info)) = (&mut self.script, &self.tasks[task as usize].info) {
             script.begins(task, info);
         }
-        self.can_run(task, Occasion::Spawned, self.now);
+        match number {
+            1 => self.let_run(task),
+            _ => self.can_run(task, Occasion::Spawned, self.now),
+        }
         task
     }
 

@@ -9,6 +9,7 @@ use super::{Body, Engine, Next, TaskId};
 use crate::sim::choices::{Choices, Kind};
 use crate::sim::options::{LateKind, Policy};
 use crate::sim::script::Followed;
+use crate::sim::trace::Event;
 use crate::thread_info::{ThreadInfo, ThreadNumber};
 use crate::wait::refusal;
 use crate::world::report_panic;
@@ -18,6 +19,17 @@ use crate::world::report_panic;
 static THREADS: AtomicUsize = AtomicUsize::new(0);
 
 impl Engine {
+    /// The number of simulated threads in this process.
+    pub(crate) fn threads_in_process() -> usize {
+        THREADS.load(Ordering::Relaxed)
+    }
+
+    /// The last events, if the terms ask for them. Only the world's own threads, and its driver,
+    /// may call this.
+    pub(crate) fn last_events(&self) -> Vec<Event> {
+        self.cell().try_borrow().map(|state| state.trace.last()).unwrap_or_default()
+    }
+
     /// Adds a new thread, which can run from now on.
     ///
     /// # Errors

@@ -4,6 +4,8 @@
 //! other. A resumed thread unwinds from where it waits, with a panic that the hook does not see.
 //! Its destructors run, and may wait for threads that have not unwound yet. In that case the driver
 //! resumes it again after those threads.
+//!
+//! If the terms do not allow unwinding, the driver resumes no thread, so each stops for good.
 
 use std::panic::resume_unwind;
 use std::sync::Arc;
@@ -13,6 +15,7 @@ use std::thread::panicking;
 use super::state::Verdict;
 use super::{Engine, LIVELOCK, Next, SPINS, Woken};
 use crate::sim::carrier::switch;
+use crate::sim::terms::Leftovers;
 use crate::thread_info::ThreadInfo;
 use crate::wait::file_line;
 use crate::world::{FailureKind, World};
@@ -34,6 +37,16 @@ impl Engine {
     /// Begins the end of the world. From here on threads only unwind.
     pub(crate) fn end(&self) {
         self.ending.store(true, Ordering::Relaxed);
+    }
+
+    /// Records that the test has passed, although the world goes on.
+    pub(in crate::sim) fn pass(&self) {
+        self.has_passed.store(true, Ordering::Relaxed);
+    }
+
+    /// Is it too late for a failure to count?
+    pub(crate) fn is_decided(&self) -> bool {
+        self.is_ending() || self.has_passed.load(Ordering::Relaxed)
     }
 
     /// Records that the running thread is panicking or otherwise unwinding, so it no longer
@@ -120,6 +133,9 @@ impl Engine {
     }
 
     pub(super) fn unwind(&self) -> ! {
+        if self.terms.leftovers != Leftovers::Unwind {
+            self.give_up();
+        }
         self.unwinds();
         resume_unwind(Box::new(Kill))
     }
@@ -136,6 +152,10 @@ impl Engine {
             Verdict::Livelock(site) => {
                 (format!("livelock: {LIVELOCK} scheduling points without time passing"), site)
             }
+            Verdict::Steps(steps, site) => {
+                let advice = "if it needs more, raise the limit with `Simulation::steps`";
+                (format!("livelock: the run has not ended after {steps} steps; {advice}"), site)
+            }
             Verdict::Spin(site) => {
                 let who = ThreadInfo::current();
                 (format!("livelock: {who} read the clock {SPINS} times without waiting"), site)
@@ -144,7 +164,7 @@ impl Engine {
         world.fail_here(FailureKind::Livelock, message, Some(file_line(site)));
     }
 
-    pub(super) fn world(&self) -> Arc<World> {
+    pub(crate) fn world(&self) -> Arc<World> {
         World::current().expect("a simulated thread belongs to a world")
     }
 }

@@ -94,8 +94,15 @@ pub(super) fn say(text: fmt::Arguments<'_>) {
     let _ = io::stderr().write_all(words);
 }
 
+/// Prints `text`, and aborts the process.
+pub(crate) fn abort(text: fmt::Arguments<'_>) -> ! {
+    say(text);
+    process::abort()
+}
+
 fn report(alarm: &Alarm) -> ! {
     let failure = alarm.failure();
+    crate::simulate::end_own_process(&failure);
     match HANDLER.get() {
         Some(handler) => handler(&failure),
         None => {

@@ -4,6 +4,7 @@
 //! of OS threads, but not the names that the lab gives them. It knows nothing about the stacks of
 //! coroutines, so the process would die without a message. This handler runs before std's. At the
 //! first signal that is not a stack overflow in one of the lab's threads, it gives way to std's.
+//! Before that, and before an abort, it prints the seed.
 
 use std::ffi::c_void;
 use std::process;
@@ -15,10 +16,10 @@ use super::{GUARD_PAGE, Monitor, OWN_GUARD_PAGE};
 use crate::limits::{STACK, stack_size};
 use crate::thread_info::ThreadInfo;
 
-const SIGNALS: [libc::c_int; 2] = [libc::SIGSEGV, libc::SIGBUS];
+const SIGNALS: [libc::c_int; 3] = [libc::SIGSEGV, libc::SIGBUS, libc::SIGABRT];
 
 /// The previous handlers of these signals.
-static PREVIOUS: OnceLock<[libc::sigaction; 2]> = OnceLock::new();
+static PREVIOUS: OnceLock<[libc::sigaction; 3]> = OnceLock::new();
 
 /// Installs the handler. Std has already installed its own, before `main`.
 pub(super) fn install() {
@@ -39,14 +40,21 @@ pub(super) fn install() {
 extern "C" fn handle(signal: libc::c_int, info: *mut libc::siginfo_t, _: *mut c_void) {
     // SAFETY: the kernel passes a valid description of the fault.
     let address = unsafe { (*info).si_addr() } as usize;
-    if tell_overflow(address) {
+    if signal != libc::SIGABRT && tell_overflow(address) {
         process::abort();
+    }
+    if let Some(Monitor { name, seed, tells_abort: true, .. }) = Monitor::here() {
+        say(format_args!("{name}, seed {seed}: the process ends with signal {signal}\n"));
     }
     // The faulting instruction runs again, and this time the previous handler gets the signal.
     let index = SIGNALS.iter().position(|other| *other == signal);
     if let (Some(previous), Some(index)) = (PREVIOUS.get(), index) {
         // SAFETY: `install` got this action from the same function.
         unsafe { libc::sigaction(signal, &previous[index], ptr::null_mut()) };
+    }
+    if signal == libc::SIGABRT {
+        // SAFETY: the call accesses no memory. The signal arrives when this handler has returned.
+        unsafe { libc::raise(signal) };
     }
 }
 

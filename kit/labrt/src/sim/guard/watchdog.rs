@@ -4,8 +4,8 @@
 //! the process was stopped (in a debugger, or because the machine was asleep) does not count.
 
 use std::env;
+use std::sync::Arc;
 use std::sync::atomic::Ordering;
-use std::sync::{Arc, Once};
 use std::thread;
 use std::time::Duration;
 
@@ -23,19 +23,31 @@ const LIMIT: Duration = Duration::from_secs(5);
 
 static MONITORS: Mutex<Vec<Arc<Monitor>>> = Mutex::new(Vec::new());
 
+/// Do the watchdog's threads exist? A copy of a process has lost them.
+static IS_STARTED: Mutex<bool> = Mutex::new(false);
+
 /// Starts the watchdog for all worlds in the process.
 pub(super) fn start() {
-    static ONCE: Once = Once::new();
-    ONCE.call_once(|| {
-        #[cfg(target_os = "linux")]
-        super::probe_linux::install();
-        #[cfg(unix)]
-        super::overflow::install();
-        fatal::start();
-        let Some(limit) = asked_limit() else { return };
-        let builder = thread::Builder::new().name("labrt-watchdog".into());
-        builder.spawn(move || keep_looking(limit)).expect("cannot spawn the watchdog's thread");
-    });
+    let mut is_started = IS_STARTED.lock();
+    if *is_started {
+        return;
+    }
+    let limit = asked_limit();
+    #[cfg(target_os = "linux")]
+    super::probe_linux::install();
+    #[cfg(unix)]
+    super::overflow::install();
+    fatal::start();
+    *is_started = true;
+    let Some(limit) = limit else { return };
+    let builder = thread::Builder::new().name("labrt-watchdog".into());
+    builder.spawn(move || keep_looking(limit)).expect("cannot spawn the watchdog's thread");
+}
+
+#[cfg(unix)]
+pub(super) fn forget() {
+    *IS_STARTED.lock() = false;
+    MONITORS.lock().clear();
 }
 
 /// How long a thread may go without a scheduling point; `None` if the watchdog is off, for instance
@@ -66,8 +78,10 @@ pub(super) fn unwatch(world: &Arc<Monitor>) {
 fn keep_looking(limit: Duration) -> ! {
     loop {
         thread::sleep(LOOK);
-        let late = MONITORS.lock().iter().find(|world| world.is_late(limit)).cloned();
+        let limit = |world: &Monitor| world.limit.unwrap_or(limit);
+        let late = MONITORS.lock().iter().find(|world| world.is_late(limit(world))).cloned();
         if let Some(world) = late {
+            let limit = limit(&world);
             fatal(stuck(world, limit));
         }
     }

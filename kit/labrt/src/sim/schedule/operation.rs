@@ -24,8 +24,8 @@ impl Operation {
     #[inline]
     pub(crate) fn on(op: Op, object: ObjectNumber) -> Operation {
         let touches = match op {
-            // At this scheduling point, the lock has already been released, or the thread spawned.
-            Op::Unlock | Op::Spawn | Op::Join => 0,
+            // At this scheduling point, the operation is over, or it concerns only its own thread.
+            Op::Unlock | Op::Done | Op::Spawn | Op::Join => 0,
             _ => object.into(),
         };
         Operation { op, object, touches }

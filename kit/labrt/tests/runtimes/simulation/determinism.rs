@@ -97,8 +97,10 @@ fn addresses_make_no_difference() {
                     sender.send(number).unwrap();
                 }
             });
+            drop((sender, receiver));
             if keep {
-                kept.push((sender, receiver));
+                // One of these blocks takes the channel's place.
+                kept.extend((1..64).map(|words| vec![1_u64; words]));
             }
         }
     };

@@ -10,8 +10,8 @@ use labrt::time::Instant;
 use super::mutex::MutexGuard;
 use super::poisoned_if;
 
-/// Lets threads wait until another one notifies them, like `std::sync::Condvar`.
-#[derive(Default)]
+/// Lets threads wait until another one notifies them, like `std::sync::Condvar`. A wait may also
+/// end without a notification, so it needs a loop.
 pub struct Condvar(labrt::sync::Condvar);
 
 /// Whether a timed wait ended because it timed out.
@@ -32,7 +32,7 @@ impl Condvar {
     /// Creates a condvar without waiting threads.
     #[must_use]
     pub const fn new() -> Condvar {
-        Condvar(labrt::sync::Condvar::new())
+        Condvar(labrt::sync::Condvar::like_std())
     }
 
     /// Releases the lock, waits to be notified, and takes the lock again.
@@ -129,6 +129,12 @@ impl Condvar {
     #[track_caller]
     pub fn notify_all(&self) {
         self.0.notify_all();
+    }
+}
+
+impl Default for Condvar {
+    fn default() -> Condvar {
+        Condvar::new()
     }
 }
 

@@ -5,14 +5,18 @@ use std::backtrace::Backtrace;
 use std::ffi::{c_int, c_long};
 use std::ptr;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::Duration;
 
 use libc::timespec;
 
 use super::{misuse, real_syscall};
+use crate::runtime::{current_sim, has_own_process};
 use crate::sim::guard::culprit_frame::culprit_frame;
 use crate::sim::guard::fatal::{Alarm, Fault, fatal};
 use crate::sim::guard::{WORLD, bypass, take_misuse};
+use crate::sim::terms::Leftovers;
+use crate::simulate::waits_for_outsider;
 use crate::thread_info::ThreadInfo;
 
 /// How long a thread may wait for an OS lock. Parallel worlds share some of these locks, such as
@@ -21,6 +25,10 @@ const PATIENCE: Duration = Duration::from_secs(1);
 /// A wait consists of short slices, so that time during which the process was stopped does not
 /// count.
 const SLICE: Duration = Duration::from_millis(50);
+
+/// On real threads, the lock may be held by another simulated thread, which must run first. The
+/// waiting thread pauses so many times, each twice as long as the last: two hours in all.
+const PAUSES: u32 = 33;
 
 /// A futex wait like the kernel's, but with a short time limit.
 ///
@@ -36,7 +44,18 @@ pub(super) unsafe fn wait(
     let operation_of_slice = libc::FUTEX_WAIT | (operation & libc::FUTEX_PRIVATE_FLAG);
     let limit = timeout.map(|timeout| time_left(operation, timeout));
     let (mut waited, mut patience) = (Duration::ZERO, PATIENCE);
+    let sim = current_sim().filter(|sim| sim.terms.leftovers != Leftovers::Unwind);
+    let sim = sim.filter(|_| limit.is_none());
+    let mut pauses = (0..PAUSES).map(|power| Duration::from_micros(1 << power));
     loop {
+        // A thread outside the world gets the first slice, if there can be one.
+        if let Some(sim) = sim.filter(|_| has_own_process() || waited >= SLICE) {
+            waits_for_outsider();
+            // SAFETY: the caller guarantees that this is the address of a futex.
+            let word = unsafe { AtomicU32::from_ptr(address as *mut u32) };
+            let is_same = || word.load(Ordering::Relaxed) == value as u32;
+            while is_same() && pauses.next().is_some_and(|pause| sim.step_aside(pause)) {}
+        }
         let slice = limit.map_or(SLICE, |limit| SLICE.min(limit.saturating_sub(waited)));
         let time = timespec { tv_sec: 0, tv_nsec: slice.subsec_nanos().into() };
         let time = ptr::from_ref(&time) as c_long;

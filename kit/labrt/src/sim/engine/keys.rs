@@ -1,0 +1,45 @@
+//! What a simulated thread waits for, and why its wait ends.
+
+use super::TaskId;
+
+/// What a thread waits for: the address of an object, which lives as long as any thread waits for
+/// it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
+pub(crate) struct Key(pub(super) usize);
+
+impl Key {
+    pub(crate) fn of<T: ?Sized>(object: &T) -> Key {
+        Key(std::ptr::from_ref(object).cast::<u8>() as usize)
+    }
+
+    /// The object's address, which no other object has at the same time.
+    pub(crate) fn address(self) -> usize {
+        self.0
+    }
+
+    /// A second key for an object that is larger than one byte.
+    pub(crate) fn second(self) -> Key {
+        Key(self.0 + 1)
+    }
+}
+
+/// One wait of one thread.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Token {
+    pub(super) task: TaskId,
+    pub(super) epoch: u64,
+}
+
+/// Why a wait ended.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+pub(crate) enum Woken {
+    /// This key was woken.
+    By(Key),
+    /// The thread itself was woken, by its token.
+    #[default]
+    Directly,
+    /// The deadline has passed.
+    TimedOut,
+    /// The world is ending.
+    Ending,
+}

@@ -1,0 +1,66 @@
+//! The report of a failed run, and how it leaves a process that exists only for this run.
+
+use std::fs::File;
+use std::io::Write;
+use std::sync::OnceLock;
+use std::sync::atomic::{AtomicBool, Ordering};
+
+use super::columns::columns;
+use crate::sim::Engine;
+use crate::sim::guard::bypass;
+use crate::world::{Failure, FailureKind};
+
+/// The first byte of a report's file. A run that has not written it has not ended by itself.
+#[derive(Clone, Copy)]
+pub(super) enum Verdict {
+    Passed = 1,
+    Failed,
+    /// The run got stuck, perhaps because the copy was made while another thread held a lock.
+    Doubtful,
+}
+
+/// Where the report goes, if this process exists for one run.
+static REPORT: OnceLock<File> = OnceLock::new();
+
+static WAITED_FOR_OUTSIDER: AtomicBool = AtomicBool::new(false);
+
+/// Called when a simulated thread waits for a lock that no thread of its world may hold.
+pub(crate) fn waits_for_outsider() {
+    WAITED_FOR_OUTSIDER.fetch_or(REPORT.get().is_some(), Ordering::Relaxed);
+}
+
+/// Adds the last events to a world's first failure. If the process exists only for this world, it
+/// ends here, before a destructor can abort it.
+pub(crate) fn failed_in(engine: &Engine, mut failure: Failure) -> Failure {
+    if engine.terms.is_for_any_program() {
+        let backtrace = failure.backtrace.unwrap_or_default();
+        failure.backtrace = Some(format!("{backtrace}\n{}", columns(&engine.last_events())));
+    }
+    end_own_process(&failure);
+    failure
+}
+
+/// Reports the failure and ends the process, if it exists only for this run.
+pub(crate) fn end_own_process(failure: &Failure) {
+    let is_stuck = !matches!(failure.kind, FailureKind::Panic | FailureKind::Violation);
+    let is_doubtful = is_stuck && WAITED_FOR_OUTSIDER.load(Ordering::Relaxed);
+    if REPORT.get().is_some() {
+        leave(if is_doubtful { Verdict::Doubtful } else { Verdict::Failed }, &failure.to_string());
+    }
+}
+
+/// From now on, this process exists only for one run.
+#[cfg(unix)]
+pub(super) fn goes_to(file: File) {
+    REPORT.get_or_init(|| file);
+}
+
+/// Writes the report, and ends the process without unwinding any thread.
+pub(super) fn leave(verdict: Verdict, report: &str) -> ! {
+    bypass(|| {
+        let mut file = REPORT.get().expect("this process exists for one run");
+        // If this fails, the reader finds no verdict, and says so.
+        let _ = file.write_all(&[&[verdict as u8], report.as_bytes()].concat());
+        std::process::exit(0)
+    })
+}

@@ -1,0 +1,81 @@
+//! Every failure names its seed, however the run ends.
+
+use std::process::{self, Command};
+
+use labrt::time::Duration;
+use labrt::{Simulation, simulate, thread, world};
+
+use crate::{both_ways, report_of};
+
+#[test]
+fn a_report_has_the_seed_the_cause_and_the_last_events() {
+    for simulation in both_ways() {
+        let report = report_of(|| {
+            simulation.run(0..10, || {
+                thread::sleep(Duration::from_secs(1));
+                assert!(world::seed() < 3, "on purpose");
+            });
+        });
+        assert!(report.starts_with("seed 3: thread test panicked: on purpose\n"), "{report}");
+        assert!(report.contains(" sleep any_program/reports.rs:"), "{report}");
+    }
+}
+
+#[test]
+fn each_limit_can_be_set() {
+    let ticks = || (0..100).for_each(|_| thread::sleep(Duration::from_secs(1)));
+    let report = report_of(|| Simulation::new().steps(50).run([1], ticks));
+    assert!(report.starts_with("seed 1: livelock: the run has not ended after 50 steps"));
+    let report = report_of(|| Simulation::new().time_limit(Duration::from_secs(9)).run([2], ticks));
+    assert!(report.starts_with("seed 2: ") && report.contains("longer than 9s"), "{report}");
+}
+
+#[cfg(unix)]
+#[test]
+fn an_endless_loop_ends_only_its_run() {
+    let impatient = Simulation::new().watchdog(Duration::from_millis(500));
+    let report = report_of(|| {
+        impatient.run([4], || {
+            loop {
+                std::hint::black_box(());
+            }
+        });
+    });
+    assert!(report.starts_with("seed 4: thread test has run for 0.5 s without"), "{report}");
+}
+
+#[cfg(unix)]
+#[test]
+fn a_run_that_ends_its_process_fails() {
+    let report = report_of(|| simulate([5], || process::abort()));
+    assert!(report.starts_with("seed 5: the run ended its process (signal: 6"), "{report}");
+    let report = report_of(|| simulate([6], || process::exit(0)));
+    assert!(report.starts_with("seed 6: the run ended its process"), "{report}");
+}
+
+/// Returns the output of this test, when it runs `body` in another process.
+fn output_of(body: fn()) -> (String, String) {
+    if std::env::var_os("AGAIN").is_some() {
+        body();
+        panic!("this shows the captured output");
+    }
+    let mut again = Command::new(std::env::current_exe().unwrap());
+    again.args(["--exact", std::thread::current().name().unwrap()]).env("AGAIN", "1");
+    let ended = again.env_remove("RUST_TEST_NOCAPTURE").output().unwrap();
+    (String::from_utf8(ended.stdout).unwrap(), String::from_utf8(ended.stderr).unwrap())
+}
+
+#[cfg(unix)]
+#[test]
+fn an_abort_of_this_process_names_the_seed() {
+    let (_, errors) =
+        output_of(|| Simulation::new().in_this_process().run([7], || process::abort()));
+    assert!(errors.contains(", seed 7: the process ends with signal 6"), "{errors}");
+}
+
+#[test]
+fn the_test_framework_captures_what_runs_print() {
+    let (output, _) = output_of(|| simulate(0..3, || print!("<{}>", world::seed())));
+    let (before, captured) = output.split_once(" stdout ----").expect("the test has failed");
+    assert!(!before.contains('<') && captured.contains("<0><1><2>"), "{output}");
+}
