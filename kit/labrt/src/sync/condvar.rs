@@ -3,7 +3,7 @@
 
 use std::fmt;
 use std::mem::ManuallyDrop;
-use std::panic::Location;
+use std::panic::{Location, RefUnwindSafe};
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
@@ -236,6 +236,9 @@ impl Condvar {
         (woken == Woken::TimedOut && !is_spurious) || (woken == Woken::Ending && limit.is_some())
     }
 }
+
+// The gate guards no data.
+impl RefUnwindSafe for Condvar {}
 
 impl Default for Condvar {
     fn default() -> Condvar {

@@ -1,16 +1,14 @@
-//! One program with a race, under the lab's std, Shuttle and loom: how many runs per second each
-//! tool does, and how many it needs to find the race.
+//! Two programs under the lab's std, Shuttle and loom: how long each tool takes for a run. One
+//! program is empty, so it shows what a run costs by itself.
 
-use std::panic::set_hook;
-use std::process::{Command, exit};
-use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Instant;
 
-/// The number of runs since the count began.
-static RUNS: AtomicUsize = AtomicUsize::new(0);
-
-/// The number of runs for the tools that choose at random.
+/// The number of runs of the tools that choose at random.
 const MANY: u64 = 20_000;
+
+/// Each figure is the median of this many measurements, in turn with those of the other tools.
+const ROUNDS: usize = 5;
 
 /// Three threads want the same string, which should be loaded only once. The program is the same
 /// for all tools, except for the crate that provides its locks and threads.
@@ -19,7 +17,6 @@ macro_rules! program {
         mod $name {
             use $name::sync::{Arc, Mutex};
             use $name::thread;
-            use std::sync::atomic::Ordering;
 
             #[derive(Default)]
             struct Cache {
@@ -35,18 +32,13 @@ macro_rules! program {
                 }
             }
 
-            pub fn run(has_race: bool) {
-                super::RUNS.fetch_add(1, Ordering::Relaxed);
+            pub fn run() {
                 let cache = Arc::new(Mutex::new(Cache::default()));
                 let threads = [(); 3].map(|()| {
                     let cache = cache.clone();
                     thread::spawn(move || {
                         let mut held = cache.lock().unwrap();
                         if held.text.is_none() {
-                            if has_race {
-                                drop(held);
-                                held = cache.lock().unwrap();
-                            }
                             held.load();
                         }
                     })
@@ -61,33 +53,58 @@ program!(plain);
 program!(shuttle);
 program!(loom);
 
-/// Runs the program without the race, and then with it until the race is found.
-fn measure(name: &str, explore: impl Fn(bool)) {
-    let began = Instant::now();
-    explore(false);
-    let (runs, seconds) = (RUNS.swap(0, Ordering::Relaxed), began.elapsed().as_secs_f64());
-    print!("{name:8}{runs:7} runs, {:7.0} per second; ", runs as f64 / seconds);
-    set_hook(Box::new(|_| {
-        println!("finds the race in run {}", RUNS.load(Ordering::Relaxed));
-        exit(0);
-    }));
-    explore(true);
-    println!("does not find the race");
+/// Runs a program many times, and returns how often.
+type Tool = fn(fn()) -> u64;
+
+fn in_copies(program: fn()) -> u64 {
+    labrt::simulate(0..MANY / 20, program);
+    MANY / 20
+}
+
+fn on_coroutines(program: fn()) -> u64 {
+    // SAFETY: neither program contains unsafe code or uses a library.
+    unsafe { labrt::Simulation::new().on_coroutines() }.run(0..MANY, program);
+    MANY
+}
+
+fn with_shuttle(program: fn()) -> u64 {
+    ::shuttle::check_random(program, MANY as usize);
+    MANY
+}
+
+/// loom runs each schedule once.
+fn with_loom(program: fn()) -> u64 {
+    static RUNS: AtomicU64 = AtomicU64::new(0);
+    while RUNS.load(Ordering::Relaxed) < MANY / 20 {
+        ::loom::model(move || {
+            RUNS.fetch_add(1, Ordering::Relaxed);
+            program();
+        });
+    }
+    RUNS.swap(0, Ordering::Relaxed)
 }
 
 fn main() {
-    // Each tool gets its own process, because each installs its own panic hook.
-    match std::env::args().nth(1).as_deref() {
-        Some("lab") => measure("lab", |race| labrt::simulate(0..MANY, move || plain::run(race))),
-        Some("Shuttle") => measure("Shuttle", |race| {
-            ::shuttle::check_random(move || shuttle::run(race), MANY as usize);
-        }),
-        Some("loom") => measure("loom", |race| ::loom::model(move || loom::run(race))),
-        _ => {
-            for name in ["lab", "Shuttle", "loom"] {
-                let program = std::env::current_exe().expect("the path of this program is known");
-                Command::new(program).arg(name).status().expect("this program can start itself");
-            }
-        }
+    let tools: [(&str, Tool, fn()); 4] = [
+        ("labrt::simulate", in_copies, plain::run),
+        ("on coroutines", on_coroutines, plain::run),
+        ("Shuttle", with_shuttle, shuttle::run),
+        ("loom", with_loom, loom::run),
+    ];
+    let microseconds = |tool: Tool, program| {
+        let began = Instant::now();
+        let runs = tool(program);
+        began.elapsed().as_secs_f64() * 1e6 / runs as f64
+    };
+    let round = || tools.map(|(_, tool, three)| [|| (), three].map(|it| microseconds(tool, it)));
+    let rounds = [(); ROUNDS].map(|()| round());
+    println!("{:20}{:>10}{:>16}", "µs per run", "empty", "three threads");
+    for (tool, (name, ..)) in tools.iter().enumerate() {
+        let [empty, three] = [0, 1].map(|program| {
+            let mut times = rounds.map(|round| round[tool][program]);
+            times.sort_by(f64::total_cmp);
+            times[ROUNDS / 2]
+        });
+        println!("{name:20}{empty:10.1}{three:16.1}");
     }
 }
