@@ -6,8 +6,8 @@
 use std::sync::Arc;
 
 use labrt::sim::{Policy, Schedule, simulate};
-use labrt::sync::Mutex;
 use labrt::sync::atomic::{AtomicU64, Ordering};
+use labrt::sync::{Condvar, Mutex};
 use labrt::thread;
 use labrt::time::Duration;
 use labrt::world::Options;
@@ -126,6 +126,27 @@ fn preempting_finds_three_steps_in_one_order() {
 #[test]
 fn preempting_finds_a_race_at_a_tick() {
     is_found_only_by_preempting(common_tick, 5.0);
+}
+
+/// A thread takes the end of its wait for a notification.
+fn wait_without_a_loop(changed: Condvar) {
+    let done = Mutex::new(false);
+    thread::scope(|scope| {
+        let mut guard = done.lock();
+        scope.spawn(|| {
+            thread::sleep(Duration::from_millis(1));
+            *done.lock() = true;
+            changed.notify_one();
+        });
+        changed.wait(&mut guard);
+        assert!(*guard);
+    });
+}
+
+#[test]
+fn a_wait_without_a_loop_is_a_bug_only_with_the_condvar_of_std() {
+    assert!(found(|| wait_without_a_loop(Condvar::like_std()), None) > 2.0);
+    assert_eq!(found(|| wait_without_a_loop(Condvar::new()), None), 0.0);
 }
 
 #[test]

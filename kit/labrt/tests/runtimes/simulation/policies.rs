@@ -96,6 +96,7 @@ fn under_pos_one_operation_comes_after_many_others_as_often_as_it_comes_anywhere
     // one race out of 128.
     let conflicting = last(Policy::Pos, true);
     assert!((0.5..1.1).contains(&conflicting), "{conflicting}");
+    // A coin is tossed before and after each operation, and must pass over this one 14 times.
     let fair = last(Policy::Random { preemption: 1.0 }, false);
-    assert!((0.5..3.0).contains(&fair), "{fair}");
+    assert!((0.05..0.3).contains(&fair), "{fair}");
 }
