@@ -171,6 +171,10 @@ fn let_others_end(engine: &Engine) {
         }
         crate::thread::sleep(LAST_PAUSE);
     }
+    // A thread that can run may be about to release a lock.
+    for _ in (0..1000).take_while(|_| engine.can_others_run()) {
+        crate::thread::sleep(Duration::from_nanos(1));
+    }
 }
 
 /// Unwinds all remaining threads if the terms allow it, and returns those that will not end. A

@@ -19,8 +19,8 @@ pub(crate) use report::{end_own_process, failed_in, waits_for_outsider};
 /// The size of std's stacks.
 const STD_STACK: usize = 2 << 20;
 
-/// Runs in this process leave at most about this many threads behind. Later runs get a copy.
-const MAX_LEFT_BEHIND: usize = 2000;
+/// Runs in this process may leave this many threads behind.
+const MAX_LEFT_BEHIND: usize = 10_000;
 
 /// Runs `body` once for each seed, on simulated threads and in virtual time. A seed determines the
 /// schedule and all random values, so all runs with the same seed are identical. To replay seed
@@ -93,7 +93,7 @@ impl Simulation {
         Simulation { steps, ..self }
     }
 
-    /// A run fails after this much virtual time. By default, there is no limit.
+    /// A run fails after this much virtual time. The default, and the most, is a hundred years.
     pub fn time_limit(self, time_limit: Duration) -> Simulation {
         Simulation { time_limit, ..self }
     }
@@ -123,7 +123,7 @@ impl Simulation {
     /// Runs on real threads of this process, so that a run can leave results in an `Arc` or a
     /// `static`. This is sound, too, but runs may depend on earlier ones. The threads that are left
     /// after a run get a virtual second to end, and then stop for good with all that they hold.
-    /// Once 2,000 have stopped, the remaining seeds run in copies of the process, and say so.
+    /// The simulation fails once 10,000 have stopped.
     pub fn in_this_process(self) -> Simulation {
         Simulation { leftovers: Leftovers::Stay, ..self }
     }
@@ -148,25 +148,27 @@ impl Simulation {
     {
         assert!(!crate::world::simulated(), "cannot run a world inside a simulated one");
         let name = Location::caller().to_string();
-        let mut runs = Runs { settings: self.clone(), name, body };
+        let runs = Runs { settings: self.clone(), name, body };
         let mut seeds = seeds.into_iter().peekable();
         let mut ended = Ok(());
         while ended.is_ok() && seeds.peek().is_some() {
             ended = match runs.settings.leftovers {
                 #[cfg(unix)]
                 Leftovers::Exit => copy::run_each(&mut seeds, &|seed| runs.clone().one(seed)),
-                #[cfg(unix)]
-                Leftovers::Stay if Engine::threads_in_process() > MAX_LEFT_BEHIND => {
-                    let name = &runs.name;
-                    eprintln!("{name}: too many threads are left; the next runs are in copies");
-                    runs.settings.leftovers = Leftovers::Exit;
-                    Ok(())
-                }
+                Leftovers::Stay if Engine::threads_in_process() > MAX_LEFT_BEHIND => panic!(
+                    "runs in this process have left {MAX_LEFT_BEHIND} threads behind: end them \
+                     before each run ends, or use `Simulation::new().run(..)`, whose runs leave \
+                     nothing behind, not even results"
+                ),
                 Leftovers::Unwind => runs.clone().on_new_thread(seeds.by_ref().take(1000)),
                 _ => runs.clone().on_new_thread(seeds.by_ref().take(1)),
             };
         }
         if let Err((seed, report)) = ended {
+            if self.leftovers == Leftovers::Stay && Engine::threads_in_process() > 0 {
+                // A stopped thread may hold the output's lock, and then the report never appears.
+                sim::guard::say(format_args!("{}: seed {seed} fails\n", runs.name));
+            }
             panic!("seed {seed}: {}", report.trim_end());
         }
     }

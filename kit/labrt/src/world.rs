@@ -52,6 +52,9 @@ pub struct Options {
 /// A ring through a channel counts as a deadlock after this time.
 const STANDS: Duration = Duration::from_secs(1);
 
+/// A time limit of at most a hundred years keeps each deadline within the clock's range.
+const LONGEST: Duration = Duration::from_secs(100 * 365 * 24 * 3600);
+
 /// One test's world.
 pub(crate) struct World {
     options: Options,
@@ -117,10 +120,7 @@ pub fn run<T: Send + 'static>(
 
 impl World {
     fn new(mut options: Options, engine: Option<Arc<Engine>>) -> World {
-        if engine.is_none() {
-            // A limit of at most a year keeps the deadline within the clock's range.
-            options.time_limit = options.time_limit.min(Duration::from_secs(365 * 24 * 3600));
-        }
+        options.time_limit = options.time_limit.min(LONGEST);
         World {
             options,
             began: Instant::now(),
@@ -132,7 +132,8 @@ impl World {
     }
 
     /// Creates a simulated world.
-    pub(crate) fn simulated(options: Options, schedule: Schedule, terms: Terms) -> Arc<World> {
+    pub(crate) fn simulated(mut options: Options, schedule: Schedule, terms: Terms) -> Arc<World> {
+        options.time_limit = options.time_limit.min(LONGEST);
         install_hook();
         let engine = Arc::new(Engine::new(&options, schedule, terms));
         Arc::new(World::new(options, Some(engine)))

@@ -42,8 +42,8 @@ mod tests;
 
 #[cfg(target_os = "linux")]
 pub(crate) use culprit_frame::culprit_frame;
-pub(crate) use fatal::abort;
 pub use fatal::on_fatal;
+pub(crate) use fatal::{abort, say};
 #[cfg(target_os = "linux")]
 use probe_linux::this_thread as os_thread;
 #[cfg(target_os = "linux")]

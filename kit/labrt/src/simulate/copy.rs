@@ -1,7 +1,7 @@
 //! Runs each seed in its own copy of the process. The copy ends without unwinding its threads, as a
 //! process does when `main` returns, and no run can depend on an earlier one.
 //!
-//! The caller makes one copy, the *template*, which has a single thread and makes a copy of itself
+//! The caller makes one copy, the *template*, in which a single thread runs and makes a copy of itself
 //! for each seed. A run writes its output and its report to files, which the caller reads when the
 //! template has told it that the run has ended.
 //!
@@ -10,7 +10,7 @@
 //! Other tests may be running while the template is made. In the template, their threads have
 //! stopped for good, which may happen to any thread. So their locks stay locked, but nothing that
 //! they guard can be reached. The template tries the locks that every run needs before it says that
-//! it is ready. A run that gets stuck after waiting for another such lock is repeated from a new
+//! it is ready. A run that fails after waiting for another such lock is repeated from a new
 //! template.
 
 mod system;
@@ -60,7 +60,7 @@ fn run_until_certain(
         let mut ready = template.take().map_or_else(|| Template::ready(run), Ok)?;
         let (status, report) = ready.run(seed)?;
         let verdict = report.first().copied();
-        // A run that takes long to get stuck is repeated only once.
+        // A run that takes long to fail is repeated only once.
         let may_repeat = pauses.len() == REPEATS as usize || began.elapsed().as_secs() < 5;
         if verdict == Some(Verdict::Doubtful as u8)
             && let Some(pause) = pauses.next().filter(|_| may_repeat)
@@ -105,27 +105,28 @@ impl Template {
                 return Ok(template);
             }
         }
-        Err(io::Error::other("in each copy, a lock of std or of the allocator stays locked"))
+        Err(io::Error::other(
+            "no copy gets ready: it cannot start a thread, or a lock stays locked",
+        ))
     }
 
     fn new(run: Run<'_>) -> io::Result<Template> {
+        // No other thread is printing now, and no text is left that each run would repeat. No other
+        // template is being made either, so no two keep each other's sockets open.
+        let mut locks = (io::stdout().lock(), io::stderr().lock());
+        let _ = locks.0.flush();
         let (socket, theirs) = UnixStream::pair()?;
         let [output, errors, report] = [unnamed_file()?, unnamed_file()?, unnamed_file()?];
         let files = Files { output, errors, report };
-        let process = on_bare_thread(|| {
-            // No other thread is printing now, and no text is left that each run would repeat.
-            let mut locks = (io::stdout().lock(), io::stderr().lock());
-            let _ = locks.0.flush();
-            let process = copy_process()?;
-            drop(locks);
-            Ok(process.unwrap_or_else(|| {
-                // The template ends when the other end of its socket is closed everywhere.
-                let served = system::become_template(&socket, &files.output, &files.errors)
-                    .and_then(|()| serve(&theirs, &files, run));
-                exit(served.is_err().into())
-            }))
-        })?;
-        Ok(Template { _process: process, socket, files })
+        if let Some(process) = copy_process()? {
+            return Ok(Template { _process: process, socket, files });
+        }
+        // The template ends when the other end of its socket is closed everywhere.
+        drop((locks, socket));
+        if system::become_template(&files.output, &files.errors).is_ok() {
+            on_bare_thread(&|| drop(serve(&theirs, &files, run)));
+        }
+        exit(0)
     }
 
     /// Returns how the run's process ended, and its report.

@@ -8,6 +8,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use super::columns::columns;
 use crate::sim::Engine;
 use crate::sim::guard::bypass;
+use crate::sim::terms::Leftovers;
 use crate::world::{Failure, FailureKind};
 
 /// The first byte of a report's file. A run that has not written it has not ended by itself.
@@ -15,9 +16,12 @@ use crate::world::{Failure, FailureKind};
 pub(super) enum Verdict {
     Passed = 1,
     Failed,
-    /// The run got stuck, perhaps because the copy was made while another thread held a lock.
+    /// The run failed, perhaps because the copy was made while another thread held a lock.
     Doubtful,
 }
+
+const SHARED: &str = "  note     this run shares its statics with other runs and tests; \
+                      `Simulation::new().run(..)` gives it its own\n";
 
 /// Where the report goes, if this process exists for one run.
 static REPORT: OnceLock<File> = OnceLock::new();
@@ -33,7 +37,11 @@ pub(crate) fn waits_for_outsider() {
 /// ends here, before a destructor can abort it.
 pub(crate) fn failed_in(engine: &Engine, mut failure: Failure) -> Failure {
     if engine.terms.is_for_any_program() {
-        let backtrace = failure.backtrace.unwrap_or_default();
+        let mut backtrace = failure.backtrace.unwrap_or_default();
+        let may_be_shared = matches!(failure.kind, FailureKind::Deadlock | FailureKind::Misuse);
+        if may_be_shared && engine.terms.leftovers == Leftovers::Stay {
+            backtrace += SHARED;
+        }
         failure.backtrace = Some(format!("{backtrace}\n{}", columns(&engine.last_events())));
     }
     end_own_process(&failure);
@@ -42,8 +50,7 @@ pub(crate) fn failed_in(engine: &Engine, mut failure: Failure) -> Failure {
 
 /// Reports the failure and ends the process, if it exists only for this run.
 pub(crate) fn end_own_process(failure: &Failure) {
-    let is_stuck = !matches!(failure.kind, FailureKind::Panic | FailureKind::Violation);
-    let is_doubtful = is_stuck && WAITED_FOR_OUTSIDER.load(Ordering::Relaxed);
+    let is_doubtful = WAITED_FOR_OUTSIDER.load(Ordering::Relaxed);
     if REPORT.get().is_some() {
         leave(if is_doubtful { Verdict::Doubtful } else { Verdict::Failed }, &failure.to_string());
     }
@@ -61,6 +68,9 @@ pub(super) fn leave(verdict: Verdict, report: &str) -> ! {
         let mut file = REPORT.get().expect("this process exists for one run");
         // If this fails, the reader finds no verdict, and says so.
         let _ = file.write_all(&[&[verdict as u8], report.as_bytes()].concat());
-        std::process::exit(0)
+        // `exit` prints an unfinished line, but it also drops the thread-locals of its caller.
+        let exits = std::thread::Builder::new().spawn(|| std::process::exit(0));
+        drop(exits.map(|thread| thread.join()));
+        std::process::abort()
     })
 }

@@ -14,7 +14,7 @@ use crate::sim::guard::bypass;
 
 /// A value that is created by the first thread that needs it, like `std::sync::LazyLock`.
 ///
-/// Each simulated world behaves like a separate process. If a function creates the value, as in a
+/// On coroutines, a world behaves like a separate process. If a function creates the value, as in a
 /// `static`, it runs again in each world. So a seed gives the same run, no matter what ran before.
 ///
 /// A closure can run only once. If it ran outside all simulated worlds, they all see its value. If

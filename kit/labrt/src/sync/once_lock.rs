@@ -10,13 +10,14 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use super::atomic::scheduling_point;
 use super::condvar::Condvar;
 use super::mutex::Mutex;
-use crate::runtime::{Sim, current_sim, has_own_process};
+use crate::runtime::{Sim, current_sim};
 use crate::sim::guard::bypass;
+use crate::sim::terms::Leftovers;
 use crate::sim::trace::Op;
 
 /// A value that one thread sets, once, like `std::sync::OnceLock`.
 ///
-/// Each simulated world behaves like a separate process: the lock starts without a value there, so
+/// On coroutines, a world behaves like a separate process: the lock starts without a value there, so
 /// a seed gives the same run, no matter what ran before. A value that was [`set`](OnceLock::set)
 /// outside all simulated worlds is visible in each of them.
 ///
@@ -41,9 +42,9 @@ struct Slot<T> {
     is_set: Condvar,
 }
 
-/// The calling thread's simulated world, unless it really is a separate process.
+/// The calling thread's world, if the lock starts afresh there.
 fn separate_world() -> Option<Sim> {
-    current_sim().filter(|_| !has_own_process())
+    current_sim().filter(|sim| sim.terms.leftovers == Leftovers::Unwind)
 }
 
 /// The name that reports use for the lock that is held while a value is created.

@@ -70,7 +70,28 @@ fn a_lock_may_be_held_outside_when_the_process_is_copied() {
     let mut held = Some(LOCK.lock());
     // The copy for seed 0 has the lock locked for good, and seed 1 needs it.
     let seeds = (0..2).inspect(|seed| drop(held.take_if(|_| *seed == 1)));
-    simulate(seeds, || drop((labrt::world::seed() == 1).then(|| LOCK.lock())));
+    let in_time = || drop(LOCK.try_lock_for(Duration::from_secs(60)).unwrap());
+    simulate(seeds, move || _ = (labrt::world::seed() == 1).then(in_time));
+}
+
+#[test]
+fn a_thread_that_is_left_stops_outside_its_lock() {
+    static BEATS: Mutex<u32> = Mutex::new(0);
+    Simulation::new().in_this_process().run(0..30, || {
+        thread::spawn(|| {
+            loop {
+                *BEATS.lock() += 1;
+                thread::sleep(Duration::from_millis(100));
+            }
+        });
+        drop(BEATS.lock());
+    });
+}
+
+#[test]
+fn the_caller_may_hold_the_output() {
+    let _held = std::io::stdout().lock();
+    simulate([0], || ());
 }
 
 #[test]

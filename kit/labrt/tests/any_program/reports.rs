@@ -30,6 +30,12 @@ fn each_limit_can_be_set() {
     assert!(report.starts_with("seed 2: ") && report.contains("longer than 9s"), "{report}");
 }
 
+#[test]
+fn the_longest_sleep_never_ends() {
+    let report = report_of(|| simulate([0], || thread::sleep(Duration::MAX)));
+    assert!(report.contains("took longer than"), "{report}");
+}
+
 #[cfg(unix)]
 #[test]
 fn an_endless_loop_ends_only_its_run() {

@@ -3,7 +3,7 @@
 use std::cell::Cell;
 use std::sync::atomic::{AtomicUsize, Ordering::SeqCst};
 
-use labrt::sync::Once;
+use labrt::sync::{Once, OnceLock};
 use labrt::time::Duration;
 use labrt::{channel, thread};
 
@@ -83,10 +83,36 @@ fn real_thread_locals_are_dropped_before_a_join_returns() {
 }
 
 #[test]
+fn the_end_of_a_copy_drops_no_real_thread_local() {
+    struct Waits;
+    impl Drop for Waits {
+        fn drop(&mut self) {
+            thread::sleep(Duration::from_secs(2));
+        }
+    }
+    thread_local!(static WAITS: Waits = const { Waits });
+    let report = report_of(|| {
+        labrt::simulate([0], || {
+            // This thread must not run once the other one has lost its thread-locals.
+            thread::spawn(|| {
+                thread::sleep(Duration::from_secs(1));
+                panic!("too late");
+            });
+            WAITS.with(|_| panic!("on purpose"));
+        });
+    });
+    assert!(report.contains("on purpose") && !report.contains("too late"), "{report}");
+}
+
+#[test]
 fn a_once_runs_once_in_a_process() {
     static ONCE: Once = Once::new();
     static CALLS: AtomicUsize = AtomicUsize::new(0);
-    let set_up = || ONCE.call_once(|| assert_eq!(CALLS.fetch_add(1, SeqCst), 0));
+    static VALUE: OnceLock<usize> = OnceLock::new();
+    let set_up = || {
+        ONCE.call_once(|| VALUE.set(CALLS.fetch_add(1, SeqCst)).unwrap());
+        assert_eq!(VALUE.get(), Some(&0));
+    };
     for simulation in both_ways() {
         simulation.run(0..5, set_up);
     }

@@ -42,6 +42,11 @@ impl Engine {
     /// Records that the test has passed, although the world goes on.
     pub(in crate::sim) fn pass(&self) {
         self.has_passed.store(true, Ordering::Relaxed);
+        self.state().late_threads.stop();
+    }
+
+    pub(in crate::sim) fn can_others_run(&self) -> bool {
+        !self.state().runnable.is_empty()
     }
 
     /// Is it too late for a failure to count?

@@ -80,7 +80,7 @@ pub(super) fn fatal(alarm: Alarm) -> ! {
 
 /// Writes `text` to stderr, truncated to a few lines. It neither allocates nor locks, because
 /// signal handlers call it, and because other threads may hold any lock forever, even stderr's.
-pub(super) fn say(text: fmt::Arguments<'_>) {
+pub(crate) fn say(text: fmt::Arguments<'_>) {
     let mut words = Cursor::new([0; 512]);
     let _ = words.write_fmt(text);
     let words = &words.get_ref()[..words.position() as usize];

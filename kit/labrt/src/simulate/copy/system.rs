@@ -6,7 +6,6 @@ use std::io;
 use std::mem::{ManuallyDrop, MaybeUninit};
 use std::os::fd::AsRawFd;
 use std::os::unix::fs::OpenOptionsExt;
-use std::os::unix::net::UnixStream;
 use std::ptr;
 
 /// A child process.
@@ -68,16 +67,14 @@ pub(super) fn try_allocator() {
     }
 }
 
-/// Closes the caller's end of the socket, redirects the output, and keeps the copies from running
-/// the exit handlers of the original, which might clean up what it still needs.
-pub(super) fn become_template(socket: &UnixStream, output: &File, errors: &File) -> io::Result<()> {
+/// Redirects the output, and keeps the copies from running the exit handlers of the original, which
+/// might clean up what it still needs.
+pub(super) fn become_template(output: &File, errors: &File) -> io::Result<()> {
     extern "C" fn skip_the_others() {
         exit(0);
     }
-    // SAFETY: the descriptors are open. The socket's owner is never dropped in this process, which
-    // ends in `exit`.
+    // SAFETY: the descriptors are open, and the handler stays valid.
     unsafe {
-        checked(libc::close(socket.as_raw_fd()))?;
         checked(libc::dup2(output.as_raw_fd(), libc::STDOUT_FILENO))?;
         checked(libc::dup2(errors.as_raw_fd(), libc::STDERR_FILENO))?;
         libc::atexit(skip_the_others);
@@ -94,7 +91,8 @@ pub(super) fn exit(code: i32) -> ! {
 /// Creates a file that is deleted when it is closed.
 pub(super) fn unnamed_file() -> io::Result<File> {
     let name = format!("labrt-{}-{:x}", std::process::id(), crate::seed::entropy());
-    let path = std::env::temp_dir().join(name);
+    let folder = Some(std::env::temp_dir()).filter(|folder| folder.is_dir());
+    let path = folder.unwrap_or_else(|| "/tmp".into()).join(name);
     let file = File::options().read(true).write(true).create_new(true).mode(0o600).open(&path);
     let about = |error: io::Error| io::Error::other(format!("{}: {error}", path.display()));
     file.and_then(|file| std::fs::remove_file(&path).map(|()| file)).map_err(about)
@@ -103,29 +101,23 @@ pub(super) fn unnamed_file() -> io::Result<File> {
 /// Calls `body` on a thread that std has not started, and waits for it. The test framework does not
 /// capture what such a thread and its descendants print: its buffer would be lost with a copy.
 ///
-/// `body` need not be `Send`: all that it does in this process is to make the copy.
-pub(super) fn on_bare_thread(body: impl Fn() -> io::Result<Process>) -> io::Result<Process> {
-    type Call<'a> = (&'a dyn Fn() -> io::Result<Process>, Option<io::Result<Process>>);
-    extern "C" fn start(call: *mut c_void) -> *mut c_void {
+/// `body` need not be `Send`, because the caller's thread does nothing else in this process.
+pub(super) fn on_bare_thread(mut body: &dyn Fn()) {
+    extern "C" fn start(body: *mut c_void) -> *mut c_void {
         // SAFETY: this is the pointer from below, whose thread waits until this one has ended.
-        let (body, result) = unsafe { &mut *call.cast::<Call<'_>>() };
-        *result = Some(body());
+        unsafe { (*body.cast::<&dyn Fn()>())() };
         ptr::null_mut()
     }
-    let mut call: Call<'_> = (&body, None);
     let (mut thread, mut attributes) = (MaybeUninit::uninit(), MaybeUninit::uninit());
-    // SAFETY: each value is initialized before it is read, and `call` outlives the thread.
-    let error = unsafe {
+    // SAFETY: each value is initialized before it is read, and `body` outlives the thread.
+    unsafe {
         let attributes = attributes.as_mut_ptr();
         libc::pthread_attr_init(attributes);
         libc::pthread_attr_setstacksize(attributes, super::super::STD_STACK);
-        let argument = ptr::from_mut(&mut call).cast();
-        let error = libc::pthread_create(thread.as_mut_ptr(), attributes, start, argument);
-        libc::pthread_attr_destroy(attributes);
-        if error == 0 {
+        let argument = ptr::from_mut(&mut body).cast();
+        if libc::pthread_create(thread.as_mut_ptr(), attributes, start, argument) == 0 {
             libc::pthread_join(thread.assume_init(), ptr::null_mut());
         }
-        error
-    };
-    call.1.unwrap_or_else(|| Err(io::Error::from_raw_os_error(error)))
+        libc::pthread_attr_destroy(attributes);
+    }
 }

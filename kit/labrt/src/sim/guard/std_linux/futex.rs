@@ -48,8 +48,8 @@ pub(super) unsafe fn wait(
     let sim = sim.filter(|_| limit.is_none());
     let mut pauses = (0..PAUSES).map(|power| Duration::from_micros(1 << power));
     loop {
-        // A thread outside the world gets the first slice, if there can be one.
-        if let Some(sim) = sim.filter(|_| has_own_process() || waited >= SLICE) {
+        // A thread outside the world gets some real time first, if there can be one.
+        if let Some(sim) = sim.filter(|_| has_own_process() || waited >= PATIENCE / 2) {
             waits_for_outsider();
             // SAFETY: the caller guarantees that this is the address of a futex.
             let word = unsafe { AtomicU32::from_ptr(address as *mut u32) };
