@@ -1,13 +1,11 @@
 //! Locks that record their holder. Mirrors `parking_lot` (without poisoning, except for [`Once`]),
 //! `std::sync::atomic`, and std's [`OnceLock`] and [`LazyLock`].
 //!
-//! Some features of parking_lot are missing: fair and reentrant mutexes, upgradable reads, and fair
-//! unlocking of an [`RwLock`].
-//!
 //! `Arc` is std's.
 
 pub mod atomic;
 mod condvar;
+mod fair_mutex;
 mod lazy_lock;
 mod mutex;
 mod once;
@@ -15,16 +13,23 @@ mod once_lock;
 mod poison;
 mod raw_mutex;
 mod raw_rwlock;
+mod reentrant_mutex;
 mod rwlock;
 
 pub use condvar::{Condvar, WaitTimeoutResult};
+pub use fair_mutex::{FairMutex, FairMutexGuard, MappedFairMutexGuard, RawFairMutex};
 pub use lazy_lock::LazyLock;
 pub use mutex::{MappedMutexGuard, Mutex, MutexGuard};
 pub use once::{Once, OnceState};
 pub use once_lock::OnceLock;
+pub use parking_lot::lock_api;
 pub use poison::{Poison, PoisonWatch};
 pub use raw_mutex::RawMutex;
 pub use raw_rwlock::RawRwLock;
+pub use reentrant_mutex::{
+    MappedReentrantMutexGuard, RawThreadId, ReentrantMutex, ReentrantMutexGuard,
+};
 pub use rwlock::{
-    MappedRwLockReadGuard, MappedRwLockWriteGuard, RwLock, RwLockReadGuard, RwLockWriteGuard,
+    MappedRwLockReadGuard, MappedRwLockWriteGuard, RwLock, RwLockReadGuard,
+    RwLockUpgradableReadGuard, RwLockWriteGuard,
 };

@@ -26,6 +26,9 @@ pub struct Condvar {
     gate: Option<parking_lot::Mutex<()>>,
 }
 
+// The gate guards no data.
+impl RefUnwindSafe for Condvar {}
+
 /// Whether a timed wait ended because it timed out.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct WaitTimeoutResult(bool);
@@ -226,7 +229,7 @@ impl Condvar {
         let deadline = if is_spurious { Some(0) } else { limit.map(|limit| sim.deadline(limit)) };
         sim.locks_after_wait(mutex.binding.number());
         let taken = mutex.taken.get();
-        mutex.release_simulated();
+        mutex.release_to_wait();
         sim.wake_one(mutex.binding.key());
         let wait = || sim.wait_masked(&[self.binding.key()], deadline);
         let woken = waiting(WaitKind::Condvar(mutex.wanted()), limit, site, wait);

@@ -1,6 +1,7 @@
 //! A function that runs once, in the first thread that asks for it.
 
 use std::fmt;
+use std::panic::RefUnwindSafe;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use super::atomic::scheduling_point;
@@ -68,6 +69,9 @@ impl OnceState {
     }
 }
 
+// A `Once` records whether its function has panicked.
+impl RefUnwindSafe for Once {}
+
 impl Once {
     /// Creates a `Once` whose function has not run.
     #[must_use]
@@ -97,7 +101,7 @@ impl Once {
     /// Runs `f`, unless a thread has already done so. Waits if a thread is running it now. Panics
     /// if the function has panicked, in this call or an earlier one.
     #[track_caller]
-    pub fn call_once(&self, f: impl FnOnce()) {
+    pub fn call_once<F: FnOnce()>(&self, f: F) {
         self.call(|state| {
             assert!(!state.poisoned(), "Once instance has previously been poisoned");
             f();
@@ -107,7 +111,7 @@ impl Once {
     /// Like [`call_once`](Once::call_once), but runs `f` even after a panic, and passes it the
     /// state.
     #[track_caller]
-    pub fn call_once_force(&self, f: impl FnOnce(OnceState)) {
+    pub fn call_once_force<F: FnOnce(OnceState)>(&self, f: F) {
         self.call(f);
     }
 

@@ -1,6 +1,6 @@
 //! The lock of a [`Mutex`](super::Mutex), without the data.
 
-use std::panic::Location;
+use std::panic::{Location, RefUnwindSafe};
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::Duration;
 
@@ -34,6 +34,9 @@ pub struct RawMutex {
     pub(super) real: parking_lot::Mutex<()>,
 }
 
+// The real lock guards no data.
+impl RefUnwindSafe for RawMutex {}
+
 impl RawMutex {
     pub(super) const fn new(data: fn() -> &'static str) -> RawMutex {
         RawMutex {
@@ -46,6 +49,11 @@ impl RawMutex {
             is_held: AtomicBool::new(false),
             real: parking_lot::Mutex::new(()),
         }
+    }
+
+    /// May the calling thread use the lock?
+    pub(super) fn is_here(&self) -> bool {
+        self.binding.is_here()
     }
 
     /// Describes the lock in reports about threads that wait for it.
@@ -77,7 +85,7 @@ impl RawMutex {
 
     /// Releases the simulated lock. Returns false if no simulated thread held it.
     #[inline]
-    pub(super) fn release_simulated(&self) -> bool {
+    fn release_simulated(&self) -> bool {
         let was_held = self.is_held.load(Ordering::Relaxed);
         if was_held {
             self.is_held.store(false, Ordering::Relaxed);
@@ -190,6 +198,13 @@ impl RawMutex {
         woken
     }
 
+    /// Releases the simulated lock for a wait on a condvar.
+    pub(super) fn release_to_wait(&self) {
+        self.release_simulated();
+        // The thread that released the lock before is no longer the last one to have had it.
+        self.given_back_by.store(0, Ordering::Relaxed);
+    }
+
     /// When the calling thread released the lock, if no other thread has done so since.
     #[inline]
     fn given_back_here(&self) -> Option<u64> {
@@ -290,7 +305,11 @@ unsafe impl lock_api::RawMutexTimed for RawMutex {
 
     #[track_caller]
     fn try_lock_for(&self, limit: Duration) -> bool {
-        let site = Location::caller();
+        let site = site_of_guard(Location::caller());
+        if limit == Duration::MAX {
+            self.take(site);
+            return true;
+        }
         let sim = self.binding.pass(Op::Lock, site);
         let wait = || match sim {
             None => self.real.try_lock_for(limit).map(std::mem::forget).is_some(),

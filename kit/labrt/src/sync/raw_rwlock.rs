@@ -1,27 +1,39 @@
 //! The lock of an [`RwLock`](super::RwLock), without the data.
 
-use std::panic::Location;
+use std::panic::{Location, RefUnwindSafe};
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use parking_lot::lock_api::{
-    self, GuardNoSend, RawRwLock as _, RawRwLockRecursive as _, RawRwLockRecursiveTimed as _,
-    RawRwLockTimed as _,
+    RawRwLock as _, RawRwLockRecursive as _, RawRwLockRecursiveTimed as _, RawRwLockTimed as _,
+    RawRwLockUpgrade as _, RawRwLockUpgradeTimed as _,
 };
 
 use crate::runtime::{Sim, WorldBinding};
 use crate::sim::engine::Woken;
 use crate::sim::trace::Op;
+use crate::time::Instant;
 use crate::wait::{Lock, Owner, Readers, Site, WaitKind, waiting};
+
+mod traits;
 
 /// A lock that knows its readers and its writer. It works with all features of `lock_api`'s guards.
 pub struct RawRwLock {
     pub(super) binding: WorldBinding,
     writer: Owner,
+    /// The reader that may upgrade its lock. It is also one of the `readers`, unless it is waiting
+    /// for the others.
+    upgrader: Owner,
     readers: Readers,
+    /// Under simulation: how often the lock was taken. (Relaxed, because this guards no data.)
+    times_taken: AtomicU64,
     /// The type name of the data, for reports.
     data: fn() -> &'static str,
     real: parking_lot::RawRwLock,
 }
+
+// A panic cannot leave the list of readers half changed.
+impl RefUnwindSafe for RawRwLock {}
 
 /// How a thread wants to take the lock.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -29,18 +41,30 @@ pub(super) enum Access {
     Read,
     /// Reads even if writers are waiting, as long as another thread is reading.
     ReadRecursively,
+    /// Reads, and keeps others from writing or reading upgradably.
+    ReadUpgradably,
+    /// Writes, instead of reading upgradably.
+    Upgrade,
     Write,
 }
 
 /// Longer than any process runs.
 const EVER: Duration = Duration::from_secs(100 * 365 * 24 * 3600);
 
+/// The time left until the deadline.
+#[track_caller]
+pub(super) fn time_to(deadline: Instant) -> Option<Duration> {
+    Some(deadline.duration_since(Instant::now()))
+}
+
 impl RawRwLock {
     pub(super) const fn new(data: fn() -> &'static str) -> RawRwLock {
         RawRwLock {
             binding: WorldBinding::unbound(),
             writer: Owner::none(),
+            upgrader: Owner::none(),
             readers: Readers::none(),
+            times_taken: AtomicU64::new(0),
             data,
             real: parking_lot::RawRwLock::INIT,
         }
@@ -95,17 +119,23 @@ impl RawRwLock {
         match access {
             Access::Read => self.real.try_lock_shared(),
             Access::ReadRecursively => self.real.try_lock_shared_recursive(),
+            Access::ReadUpgradably => self.real.try_lock_upgradable(),
+            // SAFETY: only unsafe methods ask for this, whose caller has the upgradable lock.
+            Access::Upgrade => unsafe { self.real.try_upgrade() },
             Access::Write => self.real.try_lock_exclusive(),
         }
     }
 
     #[cold]
     fn wait(&self, access: Access, limit: Option<Duration>, site: Site) -> bool {
-        let _holds_off = (access == Access::Write).then(|| self.readers.hold_off(site));
+        let _holds_off = access.writes().then(|| self.readers.hold_off(site));
         let time = limit.unwrap_or(EVER);
         waiting(self.wanted(access), limit, site, || match access {
             Access::Read => self.real.try_lock_shared_for(time),
             Access::ReadRecursively => self.real.try_lock_shared_recursive_for(time),
+            Access::ReadUpgradably => self.real.try_lock_upgradable_for(time),
+            // SAFETY: as in `try_real`.
+            Access::Upgrade => unsafe { self.real.try_upgrade_for(time) },
             Access::Write => self.real.try_lock_exclusive_for(time),
         })
     }
@@ -113,15 +143,15 @@ impl RawRwLock {
     /// One thread runs at a time, so no thread ever waits for the real lock. The real lock
     /// therefore does not know about waiting writers.
     fn try_simulated(&self, access: Access) -> bool {
-        let passes = access == Access::ReadRecursively && self.real.is_locked();
-        match access {
-            Access::Write => self.real.try_lock_exclusive(),
-            _ => (passes || !self.readers.are_held_off()) && self.real.try_lock_shared(),
-        }
+        let passes = access.writes() || access == Access::ReadRecursively && self.real.is_locked();
+        let is_taken = (passes || !self.readers.are_held_off()) && self.try_real(access);
+        let times = self.times_taken.load(Ordering::Relaxed) + u64::from(is_taken);
+        self.times_taken.store(times, Ordering::Relaxed);
+        is_taken
     }
 
-    /// Like parking_lot: a writer waits for other writers, then holds off new readers and waits for
-    /// the current ones.
+    /// Like parking_lot: a writer waits for other writers and for an upgradable reader. Then it
+    /// holds off new readers and waits for the current ones.
     fn take_simulated(
         &self,
         sim: Sim,
@@ -135,12 +165,13 @@ impl RawRwLock {
         loop {
             let waits_for_writers = access == Access::Write
                 && (self.real.is_locked_exclusive()
+                    || self.upgrader.is_set()
                     || holds_off.is_none() && self.readers.are_held_off());
             if !waits_for_writers {
                 if self.try_simulated(access) {
                     return true;
                 }
-                if access == Access::Write {
+                if access.writes() {
                     holds_off.get_or_insert_with(|| self.readers.hold_off(site));
                 }
             }
@@ -148,7 +179,8 @@ impl RawRwLock {
                 true => sim.wait(&key, deadline),
                 false => sim.wait_masked(&key, deadline),
             });
-            if woken == Woken::TimedOut {
+            // In a world that is ending, time stands still, so a timed wait is over.
+            if woken == Woken::TimedOut || (woken == Woken::Ending && limit.is_some() && !unwinds) {
                 let taken = self.try_simulated(access);
                 if holds_off.take().is_some() && !taken {
                     // The readers that this writer held off can read now.
@@ -160,96 +192,69 @@ impl RawRwLock {
     }
 
     fn wanted(&self, access: Access) -> WaitKind {
-        let writes = access == Access::Write;
-        WaitKind::Lock(Lock::new((self.data)(), &self.writer, Some(&self.readers), writes))
+        let is_second = access == Access::ReadUpgradably && self.upgrader.is_set();
+        let owner = if is_second { &self.upgrader } else { &self.writer };
+        WaitKind::Lock(Lock::new((self.data)(), owner, Some(&self.readers), access.writes()))
     }
 
     fn is_taken(&self, access: Access, site: Site) {
         match access {
-            Access::Write => self.writer.set(site),
+            Access::Write | Access::Upgrade => self.writer.set(site),
             _ => self.readers.enter(site),
+        }
+        match access {
+            Access::ReadUpgradably => self.upgrader.set(site),
+            Access::Upgrade => self.upgrader.clear(),
+            _ => {}
         }
         self.binding.done(site);
     }
 
-    /// Under simulation, wakes the waiting threads. Those that cannot take the lock wait again.
-    fn is_given_back(&self, taken: Option<Site>) {
-        if let Some(sim) = self.binding.sim() {
-            sim.wake_all(self.binding.key());
-            let site = taken.unwrap_or(Location::caller());
-            sim.scheduling_point_in_drop(Op::Unlock, self.binding.number(), site);
+    /// Upgrades the calling thread's lock; returns false on timeout. In the meantime, the thread is
+    /// not listed as a reader, because it would seem to wait for itself.
+    ///
+    /// # Safety
+    /// The calling thread must have the upgradable lock.
+    #[track_caller]
+    unsafe fn try_to_upgrade(&self, limit: Option<Duration>) -> bool {
+        let taken = self.readers.leave();
+        let is_upgraded = self.wait_and_take(Access::Upgrade, limit, false);
+        if !is_upgraded {
+            self.readers.enter(taken.unwrap_or(Location::caller()));
+        }
+        is_upgraded
+    }
+
+    /// Under simulation, wakes the waiting threads. Those that cannot take the lock wait again. If
+    /// the release `is_fair`, one of them takes the lock before the calling thread goes on.
+    fn is_given_back(&self, taken: Option<Site>, is_fair: bool) {
+        let Some(sim) = self.binding.sim() else { return };
+        let times_taken = self.times_taken.load(Ordering::Relaxed);
+        let is_awaited = sim.wake_all(self.binding.key()) > 0;
+        let site = taken.unwrap_or(Location::caller());
+        sim.scheduling_point_in_drop(Op::Unlock, self.binding.number(), site);
+        if is_fair && is_awaited {
+            self.pass_on(sim, times_taken);
+        }
+    }
+
+    /// Waits until another thread has the lock, or has had it.
+    fn pass_on(&self, sim: Sim, times_taken: u64) {
+        let mut pause = Duration::from_micros(1);
+        let is_untouched = || self.times_taken.load(Ordering::Relaxed) == times_taken;
+        while !self.real.is_locked() && is_untouched() && !sim.is_ending() {
+            sim.wait_masked(&[], Some(sim.deadline(pause)));
+            pause *= 2;
         }
     }
 }
 
 impl Access {
     fn op(self) -> Op {
-        if self == Access::Write { Op::Write } else { Op::Read }
-    }
-}
-
-// SAFETY: the real lock provides all guarantees. Only guards that have released their lock
-// temporarily call the methods that wait here; `RwLock` calls `take` instead.
-unsafe impl lock_api::RawRwLock for RawRwLock {
-    const INIT: RawRwLock = RawRwLock::new(|| "_");
-    type GuardMarker = GuardNoSend;
-
-    #[track_caller]
-    fn lock_shared(&self) {
-        self.wait_and_take(Access::Read, None, false);
+        if self.writes() { Op::Write } else { Op::Read }
     }
 
-    #[track_caller]
-    fn try_lock_shared(&self) -> bool {
-        self.try_take(Access::Read)
-    }
-
-    unsafe fn unlock_shared(&self) {
-        let taken = self.readers.leave();
-        // SAFETY: the caller guarantees that the thread has a read lock.
-        unsafe { self.real.unlock_shared() };
-        self.is_given_back(taken);
-    }
-
-    #[track_caller]
-    fn lock_exclusive(&self) {
-        self.wait_and_take(Access::Write, None, false);
-    }
-
-    #[track_caller]
-    fn try_lock_exclusive(&self) -> bool {
-        self.try_take(Access::Write)
-    }
-
-    unsafe fn unlock_exclusive(&self) {
-        let taken = self.writer.site.get();
-        self.writer.clear();
-        // SAFETY: the caller guarantees that the thread has the write lock.
-        unsafe { self.real.unlock_exclusive() };
-        self.is_given_back(taken);
-    }
-
-    #[track_caller]
-    fn is_locked(&self) -> bool {
-        self.is_locked_exclusive() || self.real.is_locked()
-    }
-
-    #[track_caller]
-    fn is_locked_exclusive(&self) -> bool {
-        let sim = self.binding.pass(Op::TryLock, Location::caller());
-        let waits = sim.is_some() && self.readers.are_held_off();
-        waits || self.real.is_locked_exclusive()
-    }
-}
-
-// SAFETY: as above.
-unsafe impl lock_api::RawRwLockDowngrade for RawRwLock {
-    unsafe fn downgrade(&self) {
-        let taken = self.writer.site.get();
-        self.readers.enter(taken.unwrap_or(Location::caller()));
-        self.writer.clear();
-        // SAFETY: the caller guarantees that the thread has the write lock.
-        unsafe { self.real.downgrade() };
-        self.is_given_back(taken);
+    fn writes(self) -> bool {
+        matches!(self, Access::Write | Access::Upgrade)
     }
 }

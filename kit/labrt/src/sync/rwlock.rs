@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use parking_lot::lock_api;
 
-use super::raw_rwlock::{Access, RawRwLock};
+use super::raw_rwlock::{Access, RawRwLock, time_to};
 use crate::time::Instant;
 
 /// Data that either many threads can read or one thread can change at a time.
@@ -19,6 +19,9 @@ pub struct RwLock<T: ?Sized>(lock_api::RwLock<RawRwLock, T>);
 
 /// Gives read access to the data of a [`RwLock`] until it is dropped.
 pub type RwLockReadGuard<'a, T> = lock_api::RwLockReadGuard<'a, RawRwLock, T>;
+
+/// Gives read access to the data of a [`RwLock`], and can be upgraded to give write access.
+pub type RwLockUpgradableReadGuard<'a, T> = lock_api::RwLockUpgradableReadGuard<'a, RawRwLock, T>;
 
 /// Gives write access to the data of a [`RwLock`] until it is dropped.
 pub type RwLockWriteGuard<'a, T> = lock_api::RwLockWriteGuard<'a, RawRwLock, T>;
@@ -35,16 +38,20 @@ impl<T> RwLock<T> {
         RwLock(lock_api::RwLock::from_raw(RawRwLock::new(type_name::<T>), data))
     }
 
+    /// Creates a lock from its parts.
+    pub const fn from_raw(raw: RawRwLock, data: T) -> RwLock<T> {
+        RwLock(lock_api::RwLock::from_raw(raw, data))
+    }
+
+    /// Like [`from_raw`](RwLock::from_raw).
+    pub const fn const_new(raw: RawRwLock, data: T) -> RwLock<T> {
+        RwLock::from_raw(raw, data)
+    }
+
     /// Consumes the lock and returns its data.
     pub fn into_inner(self) -> T {
         self.0.into_inner()
     }
-}
-
-/// The time left until the deadline.
-#[track_caller]
-fn time_to(deadline: Instant) -> Option<Duration> {
-    Some(deadline.duration_since(Instant::now()))
 }
 
 impl<T: ?Sized> RwLock<T> {
@@ -52,7 +59,7 @@ impl<T: ?Sized> RwLock<T> {
     #[inline]
     #[track_caller]
     pub fn read(&self) -> RwLockReadGuard<'_, T> {
-        self.raw().take(Access::Read, None);
+        self.lock().take(Access::Read, None);
         self.reader()
     }
 
@@ -60,7 +67,7 @@ impl<T: ?Sized> RwLock<T> {
     /// thread that is already reading never waits.
     #[track_caller]
     pub fn read_recursive(&self) -> RwLockReadGuard<'_, T> {
-        self.raw().take(Access::ReadRecursively, None);
+        self.lock().take(Access::ReadRecursively, None);
         self.reader()
     }
 
@@ -68,65 +75,99 @@ impl<T: ?Sized> RwLock<T> {
     #[inline]
     #[track_caller]
     pub fn write(&self) -> RwLockWriteGuard<'_, T> {
-        self.raw().take(Access::Write, None);
+        self.lock().take(Access::Write, None);
         self.writer()
     }
 
     /// Takes the lock to read if no thread is writing or waiting to write.
     #[track_caller]
     pub fn try_read(&self) -> Option<RwLockReadGuard<'_, T>> {
-        self.raw().try_take(Access::Read).then(|| self.reader())
+        self.lock().try_take(Access::Read).then(|| self.reader())
     }
 
     /// Like [`try_read`](RwLock::try_read), but ignores waiting writers while any thread is
     /// reading.
     #[track_caller]
     pub fn try_read_recursive(&self) -> Option<RwLockReadGuard<'_, T>> {
-        self.raw().try_take(Access::ReadRecursively).then(|| self.reader())
+        self.lock().try_take(Access::ReadRecursively).then(|| self.reader())
     }
 
     /// Takes the lock to write if no thread is reading or writing.
     #[track_caller]
     pub fn try_write(&self) -> Option<RwLockWriteGuard<'_, T>> {
-        self.raw().try_take(Access::Write).then(|| self.writer())
+        self.lock().try_take(Access::Write).then(|| self.writer())
     }
 
     /// Like [`read`](RwLock::read), but waits for at most `limit`; returns `None` on timeout.
     #[track_caller]
     pub fn try_read_for(&self, limit: Duration) -> Option<RwLockReadGuard<'_, T>> {
-        self.raw().take(Access::Read, Some(limit)).then(|| self.reader())
+        self.lock().take(Access::Read, Some(limit)).then(|| self.reader())
     }
 
     /// Like [`read`](RwLock::read), but waits only until `deadline`; returns `None` on timeout.
     #[track_caller]
     pub fn try_read_until(&self, deadline: Instant) -> Option<RwLockReadGuard<'_, T>> {
-        self.raw().take(Access::Read, time_to(deadline)).then(|| self.reader())
+        self.lock().take(Access::Read, time_to(deadline)).then(|| self.reader())
     }
 
     /// Like [`read_recursive`](RwLock::read_recursive), but waits for at most `limit`; returns
     /// `None` on timeout.
     #[track_caller]
     pub fn try_read_recursive_for(&self, limit: Duration) -> Option<RwLockReadGuard<'_, T>> {
-        self.raw().take(Access::ReadRecursively, Some(limit)).then(|| self.reader())
+        self.lock().take(Access::ReadRecursively, Some(limit)).then(|| self.reader())
     }
 
     /// Like [`read_recursive`](RwLock::read_recursive), but waits only until `deadline`; returns
     /// `None` on timeout.
     #[track_caller]
     pub fn try_read_recursive_until(&self, deadline: Instant) -> Option<RwLockReadGuard<'_, T>> {
-        self.raw().take(Access::ReadRecursively, time_to(deadline)).then(|| self.reader())
+        self.lock().take(Access::ReadRecursively, time_to(deadline)).then(|| self.reader())
     }
 
     /// Like [`write`](RwLock::write), but waits for at most `limit`; returns `None` on timeout.
     #[track_caller]
     pub fn try_write_for(&self, limit: Duration) -> Option<RwLockWriteGuard<'_, T>> {
-        self.raw().take(Access::Write, Some(limit)).then(|| self.writer())
+        self.lock().take(Access::Write, Some(limit)).then(|| self.writer())
     }
 
     /// Like [`write`](RwLock::write), but waits only until `deadline`; returns `None` on timeout.
     #[track_caller]
     pub fn try_write_until(&self, deadline: Instant) -> Option<RwLockWriteGuard<'_, T>> {
-        self.raw().take(Access::Write, time_to(deadline)).then(|| self.writer())
+        self.lock().take(Access::Write, time_to(deadline)).then(|| self.writer())
+    }
+
+    /// Takes the lock to read, and keeps other threads from writing until the guard is dropped or
+    /// upgraded. Only one thread can read in this way at a time.
+    #[track_caller]
+    pub fn upgradable_read(&self) -> RwLockUpgradableReadGuard<'_, T> {
+        self.lock().take(Access::ReadUpgradably, None);
+        self.upgrader()
+    }
+
+    /// Like [`upgradable_read`](RwLock::upgradable_read), but returns `None` instead of waiting.
+    #[track_caller]
+    pub fn try_upgradable_read(&self) -> Option<RwLockUpgradableReadGuard<'_, T>> {
+        self.lock().try_take(Access::ReadUpgradably).then(|| self.upgrader())
+    }
+
+    /// Like [`upgradable_read`](RwLock::upgradable_read), but waits for at most `limit`; returns
+    /// `None` on timeout.
+    #[track_caller]
+    pub fn try_upgradable_read_for(
+        &self,
+        limit: Duration,
+    ) -> Option<RwLockUpgradableReadGuard<'_, T>> {
+        self.lock().take(Access::ReadUpgradably, Some(limit)).then(|| self.upgrader())
+    }
+
+    /// Like [`upgradable_read`](RwLock::upgradable_read), but waits only until `deadline`; returns
+    /// `None` on timeout.
+    #[track_caller]
+    pub fn try_upgradable_read_until(
+        &self,
+        deadline: Instant,
+    ) -> Option<RwLockUpgradableReadGuard<'_, T>> {
+        self.lock().take(Access::ReadUpgradably, time_to(deadline)).then(|| self.upgrader())
     }
 
     /// Is any thread reading or writing? The answer may already be outdated when this returns.
@@ -147,7 +188,7 @@ impl<T: ?Sized> RwLock<T> {
     /// Like [`Mutex::is_here`](super::Mutex::is_here).
     #[doc(hidden)]
     pub fn is_here(&self) -> bool {
-        self.raw().binding.is_here()
+        self.lock().binding.is_here()
     }
 
     /// The data. No locking is needed, because `&mut self` guarantees exclusive access.
@@ -155,21 +196,74 @@ impl<T: ?Sized> RwLock<T> {
         self.0.get_mut()
     }
 
-    fn raw(&self) -> &RawRwLock {
-        // SAFETY: only guards release the lock.
+    fn lock(&self) -> &RawRwLock {
+        // SAFETY: the callers only take the lock or look at it, and never release it.
         unsafe { self.0.raw() }
     }
 
     /// Creates the guard for a read lock that the thread has just taken.
     fn reader(&self) -> RwLockReadGuard<'_, T> {
-        // SAFETY: see above.
+        // SAFETY: each caller has taken the lock in this way, and creates one guard.
         unsafe { self.0.make_read_guard_unchecked() }
+    }
+
+    /// Creates the guard for an upgradable lock that the thread has just taken.
+    fn upgrader(&self) -> RwLockUpgradableReadGuard<'_, T> {
+        // SAFETY: each caller has taken the lock in this way, and creates one guard.
+        unsafe { self.0.make_upgradable_guard_unchecked() }
     }
 
     /// Creates the guard for a write lock that the thread has just taken.
     fn writer(&self) -> RwLockWriteGuard<'_, T> {
-        // SAFETY: see above.
+        // SAFETY: each caller has taken the lock in this way, and creates one guard.
         unsafe { self.0.make_write_guard_unchecked() }
+    }
+}
+
+/// Methods for a lock that the calling thread has taken, but has no guard for.
+macro_rules! unguarded {
+    ($(#[$doc:meta] $name:ident $(-> $guard:ident)?;)*) => {$(
+        #[$doc]
+        ///
+        /// # Safety
+        /// The calling thread must have taken the lock in this way, and have no guard for that.
+        pub unsafe fn $name(&self) $(-> $guard<'_, T>)? {
+            // SAFETY: the caller gives the same guarantee.
+            unsafe { self.0.$name() }
+        }
+    )*};
+}
+
+impl<T: ?Sized> RwLock<T> {
+    /// A pointer to the data, which only a holder of the lock may follow.
+    #[must_use]
+    pub fn data_ptr(&self) -> *mut T {
+        self.0.data_ptr()
+    }
+
+    /// The lock without the data.
+    ///
+    /// # Safety
+    /// The caller must not release the lock while a guard holds it.
+    pub unsafe fn raw(&self) -> &RawRwLock {
+        self.lock()
+    }
+
+    unguarded! {
+        /// Creates a guard for a read lock.
+        make_read_guard_unchecked -> RwLockReadGuard;
+        /// Creates a guard for the upgradable lock.
+        make_upgradable_guard_unchecked -> RwLockUpgradableReadGuard;
+        /// Creates a guard for the write lock.
+        make_write_guard_unchecked -> RwLockWriteGuard;
+        /// Releases a read lock.
+        force_unlock_read;
+        /// Releases a read lock. A waiting thread gets the lock next.
+        force_unlock_read_fair;
+        /// Releases the write lock.
+        force_unlock_write;
+        /// Releases the write lock. A waiting thread gets the lock next.
+        force_unlock_write_fair;
     }
 }
 

@@ -129,6 +129,10 @@ impl Owner {
         self.thread.store(0, Ordering::Relaxed);
     }
 
+    pub(crate) fn is_set(&self) -> bool {
+        self.thread.load(Ordering::Relaxed) != 0
+    }
+
     fn get(&self) -> Option<Taken> {
         let thread = self.thread.load(Ordering::Relaxed);
         (thread != 0).then_some((thread, self.site.get()))

@@ -10,6 +10,7 @@ mod mutex;
 mod once;
 mod once_lock;
 mod parking_lot;
+mod parking_lot_kinds;
 mod rand;
 mod rwlock;
 mod select;
