@@ -2,18 +2,22 @@
 //! from the run's seed.
 #![expect(clippy::disallowed_types, reason = "this module wraps them")]
 
-/// Methods without arguments, for code that passes `HashMap::len` as a function. Ordinary method
-/// calls reach the real map through `Deref`.
-macro_rules! as_functions {
-    ($(#[$doc:meta] $name:ident(&self) -> $result:ty;)*) => {
-        $(
-            #[$doc]
-            #[must_use]
-            pub fn $name(&self) -> $result {
-                self.0.$name()
-            }
-        )*
-    };
+/// Methods that call the real collection's. `Deref` is not enough: with it, neither
+/// `map.insert(key, map.len())` nor `HashMap::clear` compiles.
+macro_rules! forward {
+    ($(
+        #[$doc:meta]
+        fn $name:ident $(<$generic:tt>)? ($this:ident: $self:ty $(, $argument:ident: $type:ty)*)
+        $(-> $result:ty)? $(where [$($bounds:tt)*])?;
+    )*) => {$(
+        #[$doc]
+        #[inline]
+        pub fn $name $(<$generic>)? ($this: $self $(, $argument: $type)*) $(-> $result)?
+        $(where $($bounds)*)?
+        {
+            $this.0.$name($($argument),*)
+        }
+    )*};
 }
 
 pub mod hash_map;

@@ -68,4 +68,22 @@ cases! {
         assert_eq!(one.hash_one("text"), one.clone().hash_one("text"));
         assert_ne!(one.hash_one("text"), other.hash_one("text"));
     }
+
+    fn an_argument_may_read_the_map_that_is_changed() {
+        let mut next = HashMap::from([(1, 5)]);
+        next.insert(1, next[&1] + 1);
+        next.reserve(next.len());
+        *next.entry(next.len() + 1).or_default() += 7;
+        assert_eq!(next.remove(&next.len()), Some(7));
+        assert_eq!(next, HashMap::from([(1, 6)]));
+    }
+
+    fn methods_are_functions() {
+        let mut maps = [HashMap::from([(1, 2)]), HashMap::from([(3, 4)])];
+        maps.iter_mut().flat_map(HashMap::values_mut).for_each(|value| *value += 1);
+        assert_eq!(HashMap::get::<i32>(&maps[1], &3), Some(&5));
+        assert_eq!(HashMap::get_disjoint_mut(&mut maps[0], [&1, &2]), [Some(&mut 3), None]);
+        maps.iter_mut().for_each(HashMap::clear);
+        assert!(maps.iter().all(HashMap::is_empty));
+    }
 }

@@ -32,4 +32,14 @@ cases! {
         assert_eq!(one.union(&other).count(), 3);
         assert!(!one.is_disjoint(&other) && !one.is_subset(&other));
     }
+
+    fn an_argument_may_read_the_set_that_is_changed() {
+        let mut seen = HashSet::new();
+        seen.insert(seen.len());
+        seen.insert(seen.len());
+        assert!(seen.remove(&(seen.len() - 1)));
+        assert!(HashSet::contains(&seen, &0) && HashSet::is_subset(&seen, &HashSet::from([0, 1])));
+        assert_eq!(Some(&mut seen).into_iter().flat_map(HashSet::drain).sum::<usize>(), 0);
+        assert!(seen.is_empty());
+    }
 }

@@ -1,7 +1,7 @@
 //! A hash map, as in `std::collections::hash_map`.
 
 use std::borrow::Borrow;
-use std::collections::hash_map as real;
+use std::collections::{TryReserveError, hash_map as real};
 use std::fmt;
 use std::hash::{BuildHasher, Hash};
 use std::ops::{Deref, DerefMut, Index};
@@ -46,27 +46,102 @@ impl<K, V, S> HashMap<K, V, S> {
         HashMap(real::HashMap::with_capacity_and_hasher(capacity, hash_builder))
     }
 
-    /// Consumes the map and returns its keys.
-    pub fn into_keys(self) -> IntoKeys<K, V> {
-        self.0.into_keys()
-    }
-
-    /// Consumes the map and returns its values.
-    pub fn into_values(self) -> IntoValues<K, V> {
-        self.0.into_values()
-    }
-
-    as_functions! {
+    forward! {
+        /// The number of entries that fit without allocating.
+        fn capacity(self: &Self) -> usize;
         /// The number of entries.
-        len(&self) -> usize;
+        fn len(self: &Self) -> usize;
         /// Is the map empty?
-        is_empty(&self) -> bool;
+        fn is_empty(self: &Self) -> bool;
+        /// The map's hasher.
+        fn hasher(self: &Self) -> &S;
         /// Iterates over the entries.
-        iter(&self) -> Iter<'_, K, V>;
+        fn iter(self: &Self) -> Iter<'_, K, V>;
+        /// Iterates over the entries, with mutable values.
+        fn iter_mut(self: &mut Self) -> IterMut<'_, K, V>;
         /// Iterates over the keys.
-        keys(&self) -> Keys<'_, K, V>;
+        fn keys(self: &Self) -> Keys<'_, K, V>;
         /// Iterates over the values.
-        values(&self) -> Values<'_, K, V>;
+        fn values(self: &Self) -> Values<'_, K, V>;
+        /// Iterates over mutable references to the values.
+        fn values_mut(self: &mut Self) -> ValuesMut<'_, K, V>;
+        /// Consumes the map and returns its keys.
+        fn into_keys(self: Self) -> IntoKeys<K, V>;
+        /// Consumes the map and returns its values.
+        fn into_values(self: Self) -> IntoValues<K, V>;
+        /// Removes all entries.
+        fn clear(self: &mut Self);
+        /// Removes all entries, and iterates over them.
+        fn drain(self: &mut Self) -> Drain<'_, K, V>;
+        /// Removes the entries for which `keep` returns false.
+        fn retain<F>(self: &mut Self, keep: F) where [F: FnMut(&K, &mut V) -> bool];
+        /// An iterator that removes and returns the entries for which `take` returns true.
+        fn extract_if<F>(self: &mut Self, take: F) -> ExtractIf<'_, K, V, F>
+            where [F: FnMut(&K, &mut V) -> bool];
+    }
+}
+
+impl<K: Eq + Hash, V, S: BuildHasher> HashMap<K, V, S> {
+    forward! {
+        /// Makes room for at least `additional` more entries.
+        fn reserve(self: &mut Self, additional: usize);
+        /// Like `reserve`, but returns an error if there is not enough memory.
+        fn try_reserve(self: &mut Self, additional: usize) -> Result<(), TryReserveError>;
+        /// Frees as much unused room as possible.
+        fn shrink_to_fit(self: &mut Self);
+        /// Frees unused room, but keeps a capacity of at least `min_capacity`.
+        fn shrink_to(self: &mut Self, min_capacity: usize);
+        /// The key's place in the map, to read, insert or change its value.
+        fn entry(self: &mut Self, key: K) -> Entry<'_, K, V>;
+        /// Sets the key's value, and returns the previous one.
+        fn insert(self: &mut Self, key: K, value: V) -> Option<V>;
+        /// Does the map contain the key?
+        fn contains_key<Q>(self: &Self, key: &Q) -> bool
+            where [K: Borrow<Q>, Q: Hash + Eq + ?Sized];
+        /// The key's value.
+        fn get<Q>(self: &Self, key: &Q) -> Option<&V>
+            where [K: Borrow<Q>, Q: Hash + Eq + ?Sized];
+        /// The stored key and its value.
+        fn get_key_value<Q>(self: &Self, key: &Q) -> Option<(&K, &V)>
+            where [K: Borrow<Q>, Q: Hash + Eq + ?Sized];
+        /// A mutable reference to the key's value.
+        fn get_mut<Q>(self: &mut Self, key: &Q) -> Option<&mut V>
+            where [K: Borrow<Q>, Q: Hash + Eq + ?Sized];
+        /// Removes the key, and returns its value.
+        fn remove<Q>(self: &mut Self, key: &Q) -> Option<V>
+            where [K: Borrow<Q>, Q: Hash + Eq + ?Sized];
+        /// Removes the key, and returns the stored key and its value.
+        fn remove_entry<Q>(self: &mut Self, key: &Q) -> Option<(K, V)>
+            where [K: Borrow<Q>, Q: Hash + Eq + ?Sized];
+    }
+
+    /// Mutable references to the values of several keys.
+    ///
+    /// # Panics
+    /// If two of the keys lead to the same value.
+    pub fn get_disjoint_mut<Q, const N: usize>(&mut self, keys: [&Q; N]) -> [Option<&mut V>; N]
+    where
+        K: Borrow<Q>,
+        Q: Hash + Eq + ?Sized,
+    {
+        self.0.get_disjoint_mut(keys)
+    }
+
+    /// Like [`get_disjoint_mut`](HashMap::get_disjoint_mut), but does not compare the keys.
+    ///
+    /// # Safety
+    /// The keys must differ from each other.
+    #[expect(unsafe_code, reason = "std's method is unsafe")]
+    pub unsafe fn get_disjoint_unchecked_mut<Q, const N: usize>(
+        &mut self,
+        keys: [&Q; N],
+    ) -> [Option<&mut V>; N]
+    where
+        K: Borrow<Q>,
+        Q: Hash + Eq + ?Sized,
+    {
+        // SAFETY: the caller guarantees that the keys differ.
+        unsafe { self.0.get_disjoint_unchecked_mut(keys) }
     }
 }
 

@@ -1,6 +1,7 @@
 //! A hash set, as in `std::collections::hash_set`.
 
-use std::collections::hash_set as real;
+use std::borrow::Borrow;
+use std::collections::{TryReserveError, hash_set as real};
 use std::fmt;
 use std::hash::{BuildHasher, Hash};
 use std::ops::{BitAnd, BitOr, BitXor, Deref, DerefMut, Sub};
@@ -45,13 +46,72 @@ impl<T, S> HashSet<T, S> {
         HashSet(real::HashSet::with_capacity_and_hasher(capacity, hasher))
     }
 
-    as_functions! {
+    forward! {
+        /// The number of values that fit without allocating.
+        fn capacity(self: &Self) -> usize;
         /// The number of values.
-        len(&self) -> usize;
+        fn len(self: &Self) -> usize;
         /// Is the set empty?
-        is_empty(&self) -> bool;
+        fn is_empty(self: &Self) -> bool;
+        /// The set's hasher.
+        fn hasher(self: &Self) -> &S;
         /// Iterates over the values.
-        iter(&self) -> Iter<'_, T>;
+        fn iter(self: &Self) -> Iter<'_, T>;
+        /// Removes all values.
+        fn clear(self: &mut Self);
+        /// Removes all values, and iterates over them.
+        fn drain(self: &mut Self) -> Drain<'_, T>;
+        /// Removes the values for which `keep` returns false.
+        fn retain<F>(self: &mut Self, keep: F) where [F: FnMut(&T) -> bool];
+        /// An iterator that removes and returns the values for which `take` returns true.
+        fn extract_if<F>(self: &mut Self, take: F) -> ExtractIf<'_, T, F>
+            where [F: FnMut(&T) -> bool];
+    }
+}
+
+// The other set is the real one, so that callers can pass either kind: ours derefs to it.
+impl<T: Eq + Hash, S: BuildHasher> HashSet<T, S> {
+    forward! {
+        /// Makes room for at least `additional` more values.
+        fn reserve(self: &mut Self, additional: usize);
+        /// Like `reserve`, but returns an error if there is not enough memory.
+        fn try_reserve(self: &mut Self, additional: usize) -> Result<(), TryReserveError>;
+        /// Frees as much unused room as possible.
+        fn shrink_to_fit(self: &mut Self);
+        /// Frees unused room, but keeps a capacity of at least `min_capacity`.
+        fn shrink_to(self: &mut Self, min_capacity: usize);
+        /// Adds the value. Returns false if the set already contains it.
+        fn insert(self: &mut Self, value: T) -> bool;
+        /// Adds the value, and returns the equal one that it replaces.
+        fn replace(self: &mut Self, value: T) -> Option<T>;
+        /// Does the set contain the value?
+        fn contains<Q>(self: &Self, value: &Q) -> bool
+            where [T: Borrow<Q>, Q: Hash + Eq + ?Sized];
+        /// The stored value that equals this one.
+        fn get<Q>(self: &Self, value: &Q) -> Option<&T>
+            where [T: Borrow<Q>, Q: Hash + Eq + ?Sized];
+        /// Removes the value. Returns whether the set contained it.
+        fn remove<Q>(self: &mut Self, value: &Q) -> bool
+            where [T: Borrow<Q>, Q: Hash + Eq + ?Sized];
+        /// Removes and returns the stored value that equals this one.
+        fn take<Q>(self: &mut Self, value: &Q) -> Option<T>
+            where [T: Borrow<Q>, Q: Hash + Eq + ?Sized];
+        /// Do the sets have no value in common?
+        fn is_disjoint(self: &Self, other: &real::HashSet<T, S>) -> bool;
+        /// Does `other` contain all values of this set?
+        fn is_subset(self: &Self, other: &real::HashSet<T, S>) -> bool;
+        /// Does this set contain all values of `other`?
+        fn is_superset(self: &Self, other: &real::HashSet<T, S>) -> bool;
+        /// Iterates over the values that are in this set, but not in `other`.
+        fn difference<'a>(self: &'a Self, other: &'a real::HashSet<T, S>) -> Difference<'a, T, S>;
+        /// Iterates over the values that are in exactly one of the sets.
+        fn symmetric_difference<'a>(self: &'a Self, other: &'a real::HashSet<T, S>)
+            -> SymmetricDifference<'a, T, S>;
+        /// Iterates over the values that are in both sets.
+        fn intersection<'a>(self: &'a Self, other: &'a real::HashSet<T, S>)
+            -> Intersection<'a, T, S>;
+        /// Iterates over the values that are in at least one of the sets.
+        fn union<'a>(self: &'a Self, other: &'a real::HashSet<T, S>) -> Union<'a, T, S>;
     }
 }
 

@@ -1,6 +1,7 @@
 //! Threads that may borrow from their spawner, which waits for them to end.
 
 use std::fmt;
+use std::panic::RefUnwindSafe;
 
 use super::{Result, Thread};
 
@@ -8,6 +9,9 @@ use super::{Result, Thread};
 #[derive(Debug)]
 #[repr(transparent)]
 pub struct Scope<'scope, 'env: 'scope>(pub(super) labrt::thread::Scope<'scope, 'env>);
+
+// std's type has this implementation, too.
+impl RefUnwindSafe for Scope<'_, '_> {}
 
 /// Calls `f` with a scope to spawn threads in, and waits for all of them.
 ///
@@ -22,6 +26,7 @@ where
 }
 
 impl<'scope, 'env> Scope<'scope, 'env> {
+    #[expect(unsafe_code, reason = "the reference must live as long as the real scope")]
     fn of(real: &'scope labrt::thread::Scope<'scope, 'env>) -> &'scope Scope<'scope, 'env> {
         // SAFETY: a `Scope` contains only the real scope, and has the same layout
         // (`repr(transparent)`).
