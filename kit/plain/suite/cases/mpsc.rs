@@ -95,4 +95,24 @@ cases! {
         sender.send(1).unwrap();
         assert_eq!(std::panic::catch_unwind(|| receiver.recv()).unwrap(), Ok(1));
     }
+
+    fn a_full_channel_has_a_message() {
+        let (sender, receiver) = std::sync::mpsc::sync_channel(1);
+        let other = sender.clone();
+        let producer = thread::spawn(move || other.try_send(1).is_ok());
+        let is_sent = sender.try_send(2).is_ok();
+        assert_eq!(receiver.try_recv(), Ok(if is_sent { 2 } else { 1 }));
+        assert!(producer.join().unwrap() || is_sent);
+    }
+
+    fn a_message_is_dropped_or_returned_if_the_receiver_goes_meanwhile() {
+        let (sender, receiver) = std::sync::mpsc::sync_channel(1);
+        let message = std::sync::Arc::new(());
+        thread::scope(|scope| {
+            scope.spawn(|| drop(sender.send(message.clone())));
+            scope.spawn(|| drop(sender.send(message.clone())));
+            drop(receiver);
+        });
+        assert_eq!(std::sync::Arc::strong_count(&message), 1);
+    }
 }

@@ -4,15 +4,18 @@ use std::cell::Cell;
 use std::fmt;
 use std::marker::PhantomData;
 use std::panic::{RefUnwindSafe, UnwindSafe};
+use std::sync::Arc;
 use std::time::Duration;
 
 use labrt::channel;
 
 pub use std::sync::mpsc::{RecvError, RecvTimeoutError, SendError, TryRecvError, TrySendError};
 
+mod store;
 mod sync_sender;
 
-use sync_sender::Room;
+use store::{Inbox, Store, Ticket};
+use sync_sender::Sink;
 pub use sync_sender::SyncSender;
 
 /// A channel that holds any number of messages.
@@ -20,7 +23,7 @@ pub use sync_sender::SyncSender;
 #[track_caller]
 pub fn channel<T>() -> (Sender<T>, Receiver<T>) {
     let (sender, receiver) = channel::unbounded();
-    (Sender(sender), Receiver::new(receiver, None))
+    (Sender(sender), Receiver::new(Source::Direct(receiver)))
 }
 
 /// A channel that holds at most `bound` messages. With 0, a send waits until its message is taken.
@@ -29,11 +32,11 @@ pub fn channel<T>() -> (Sender<T>, Receiver<T>) {
 pub fn sync_channel<T>(bound: usize) -> (SyncSender<T>, Receiver<T>) {
     if bound == 0 {
         let (sender, receiver) = channel::bounded(0);
-        return (SyncSender::new(sender, None), Receiver::new(receiver, None));
+        return (SyncSender(Sink::Rendezvous(sender)), Receiver::new(Source::Direct(receiver)));
     }
-    let (sender, receiver) = channel::unbounded();
-    let (taken, room) = channel::bounded(bound);
-    (SyncSender::new(sender, Some(taken)), Receiver::new(receiver, Some(room)))
+    let ((sender, receiver), store) = (channel::bounded(bound), Arc::new(Store::new()));
+    let sender = SyncSender(Sink::Stored(sender, store.clone()));
+    (sender, Receiver::new(Source::Stored(receiver, Inbox(store))))
 }
 
 /// The sending side of a [`channel()`]. Clones send to the same channel.
@@ -64,21 +67,25 @@ impl<T> fmt::Debug for Sender<T> {
 
 /// The receiving side of a channel. Dropping it also drops the messages that were not received.
 pub struct Receiver<T> {
-    // Dropped before the room is released, so that no sender finds room for a message that would be
-    // lost.
-    real: channel::Receiver<T>,
-    room: Option<Room>,
+    source: Source<T>,
     /// Only one thread can receive at a time.
     not_sync: PhantomData<Cell<()>>,
 }
 
+enum Source<T> {
+    Direct(channel::Receiver<T>),
+    /// The channel is dropped first, so that no send succeeds once the messages are gone.
+    Stored(channel::Receiver<Ticket>, Inbox<T>),
+}
+
 // std's type has these implementations, too.
+impl<T> Unpin for Receiver<T> {}
 impl<T> UnwindSafe for Receiver<T> {}
 impl<T> RefUnwindSafe for Receiver<T> {}
 
 impl<T> Receiver<T> {
-    fn new(real: channel::Receiver<T>, room: Option<Room>) -> Receiver<T> {
-        Receiver { real, room, not_sync: PhantomData }
+    fn new(source: Source<T>) -> Receiver<T> {
+        Receiver { source, not_sync: PhantomData }
     }
 
     /// Waits for a message.
@@ -87,8 +94,11 @@ impl<T> Receiver<T> {
     /// If the channel is empty and all senders are gone.
     #[track_caller]
     pub fn recv(&self) -> Result<T, RecvError> {
-        let message = self.real.recv().map_err(|_| RecvError)?;
-        Ok(self.taken(message))
+        let received = match &self.source {
+            Source::Direct(real) => real.recv(),
+            Source::Stored(tickets, inbox) => tickets.recv().map(|it| inbox.0.take(it)),
+        };
+        received.map_err(|_| RecvError)
     }
 
     /// Takes a message if one is available, without waiting.
@@ -97,11 +107,14 @@ impl<T> Receiver<T> {
     /// If the channel is empty. The error says whether all senders are gone, too.
     #[track_caller]
     pub fn try_recv(&self) -> Result<T, TryRecvError> {
-        let message = self.real.try_recv().map_err(|error| match error {
+        let received = match &self.source {
+            Source::Direct(real) => real.try_recv(),
+            Source::Stored(tickets, inbox) => tickets.try_recv().map(|it| inbox.0.take(it)),
+        };
+        received.map_err(|error| match error {
             channel::TryRecvError::Empty => TryRecvError::Empty,
             channel::TryRecvError::Disconnected => TryRecvError::Disconnected,
-        })?;
-        Ok(self.taken(message))
+        })
     }
 
     /// Like [`recv`](Receiver::recv), but waits for at most `timeout`.
@@ -110,20 +123,16 @@ impl<T> Receiver<T> {
     /// If the channel is empty and all senders are gone, or if the time limit passes.
     #[track_caller]
     pub fn recv_timeout(&self, timeout: Duration) -> Result<T, RecvTimeoutError> {
-        let message = self.real.recv_timeout(timeout).map_err(|error| match error {
+        let received = match &self.source {
+            Source::Direct(real) => real.recv_timeout(timeout),
+            Source::Stored(tickets, inbox) => {
+                tickets.recv_timeout(timeout).map(|it| inbox.0.take(it))
+            }
+        };
+        received.map_err(|error| match error {
             channel::RecvTimeoutError::Timeout => RecvTimeoutError::Timeout,
             channel::RecvTimeoutError::Disconnected => RecvTimeoutError::Disconnected,
-        })?;
-        Ok(self.taken(message))
-    }
-
-    /// Makes room for another message, because this one was taken.
-    #[track_caller]
-    fn taken(&self, message: T) -> T {
-        if let Some(room) = &self.room {
-            room.try_recv().expect("the sender reserved this slot before it sent the message");
-        }
-        message
+        })
     }
 
     /// Receives until all senders are gone and no message is left.
