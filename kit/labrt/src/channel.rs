@@ -83,19 +83,25 @@ fn time(
             Source::Simulated(Receiving::new(channel))
         }
     };
-    let info = Arc::new(ChannelInfo::new(made, true));
+    let info = Some(Arc::new(ChannelInfo::new(made, true)));
     Receiver { binding: WorldBinding::here(), info, real }
 }
 
-/// A channel that never delivers anything.
+/// A channel that never delivers anything. It belongs to no world, so it may be a `static`.
 #[must_use]
 #[track_caller]
-pub fn never<T>() -> Receiver<T> {
+pub const fn never<T>() -> Receiver<T> {
+    let real = Source::Never(crossbeam_channel::never(), Location::caller());
+    Receiver { binding: WorldBinding::unbound(), info: None, real }
+}
+
+/// A channel of the calling thread's world that never delivers anything.
+fn silent<T>(made: Site) -> Receiver<T> {
     let real = match current_sim() {
         None => Source::Messages(crossbeam_channel::never()),
         Some(_) => Source::Simulated(Receiving::new(Channel::never())),
     };
-    let info = Arc::new(ChannelInfo::new(Location::caller(), false));
+    let info = Some(Arc::new(ChannelInfo::new(made, false)));
     Receiver { binding: WorldBinding::here(), info, real }
 }
 
@@ -117,5 +123,5 @@ fn channel<T>(capacity: Option<usize>, made: Site) -> (Sender<T>, Receiver<T>) {
     };
     let info = Arc::new(ChannelInfo::new(made, false));
     let sender = Sender { binding: binding.clone(), info: info.clone(), real: sender };
-    (sender, Receiver { binding, info, real: receiver })
+    (sender, Receiver { binding, info: Some(info), real: receiver })
 }

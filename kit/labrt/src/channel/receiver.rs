@@ -7,7 +7,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::simulated::Receiving;
-use super::{RecvError, RecvTimeoutError, TryRecvError};
+use super::{RecvError, RecvTimeoutError, TryRecvError, silent};
 use crate::at_end::AtEnd;
 use crate::runtime::WorldBinding;
 use crate::sim::trace::Op;
@@ -17,7 +17,8 @@ use crate::wait::{ChannelInfo, Site, WaitKind, waiting};
 /// The receiving side of a channel. Clones share its messages: each message goes to only one clone.
 pub struct Receiver<T> {
     pub(super) binding: WorldBinding,
-    pub(super) info: Arc<ChannelInfo>,
+    /// `None` for [`never`](super::never), which cannot allocate.
+    pub(super) info: Option<Arc<ChannelInfo>>,
     pub(super) real: Source<T>,
 }
 
@@ -28,6 +29,8 @@ pub(super) enum Source<T> {
     Time(crossbeam_channel::Receiver<std::time::Instant>, fn(std::time::Instant) -> T),
     /// Messages or times, under simulation.
     Simulated(Receiving<T>),
+    /// Nothing, in any world. The channel was created at this line.
+    Never(crossbeam_channel::Receiver<T>, Site),
 }
 
 impl<T> Receiver<T> {
@@ -54,21 +57,24 @@ impl<T> Receiver<T> {
     /// Do the two receivers belong to the same channel?
     #[must_use]
     pub fn same_channel(&self, other: &Receiver<T>) -> bool {
-        Arc::ptr_eq(&self.info, &other.info)
+        self.info.as_ref().map(Arc::as_ptr) == other.info.as_ref().map(Arc::as_ptr)
     }
 
     #[inline]
     #[track_caller]
     pub(super) fn take(&self, limit: Option<Duration>, site: Site) -> Result<T, RecvTimeoutError> {
+        if let Source::Never(_, made) = self.real {
+            return silent(made).take(limit, site);
+        }
         let sim = self.binding.pass(Op::Receive, site);
         let _done = AtEnd(|| self.binding.done(site));
-        self.info.received_from();
+        self.info().received_from();
         match self.real.try_recv() {
             Ok(message) => return Ok(message),
             Err(TryRecvError::Disconnected) => return Err(RecvTimeoutError::Disconnected),
             Err(TryRecvError::Empty) => {}
         }
-        let what = WaitKind::Receive(self.info.clone());
+        let what = WaitKind::Receive(self.info().clone());
         waiting(what, limit, site, || match (&self.real, sim) {
             (Source::Messages(receiver), _) => wait_on_os(receiver, limit),
             (Source::Time(receiver, tell), _) => wait_on_os(receiver, limit).map(tell),
@@ -83,9 +89,17 @@ impl<T> Receiver<T> {
     #[inline]
     #[track_caller]
     pub fn try_recv(&self) -> Result<T, TryRecvError> {
+        if let Source::Never(_, made) = self.real {
+            return silent(made).try_recv();
+        }
         self.binding.pass(Op::Receive, Location::caller());
-        self.info.received_from();
+        self.info().received_from();
         self.real.try_recv()
+    }
+
+    #[inline]
+    fn info(&self) -> &Arc<ChannelInfo> {
+        self.info.as_ref().expect("only `never` has no information")
     }
 
     /// Receives until all senders are gone and no message is left.
@@ -108,7 +122,7 @@ impl<T> Receiver<T> {
             sim.scheduling_point(Op::Receive, self.binding.number(), Location::caller());
         }
         match &self.real {
-            Source::Messages(receiver) => receiver.len(),
+            Source::Messages(receiver) | Source::Never(receiver, _) => receiver.len(),
             Source::Time(receiver, _) => receiver.len(),
             Source::Simulated(receiving) => receiving.0.len(),
         }
@@ -132,7 +146,7 @@ impl<T> Receiver<T> {
     #[must_use]
     pub fn capacity(&self) -> Option<usize> {
         match &self.real {
-            Source::Messages(receiver) => receiver.capacity(),
+            Source::Messages(receiver) | Source::Never(receiver, _) => receiver.capacity(),
             Source::Time(receiver, _) => receiver.capacity(),
             Source::Simulated(receiving) => receiving.0.capacity,
         }
@@ -143,7 +157,7 @@ impl<T> Drop for Receiver<T> {
     /// Other threads see that the last receiver is gone, so they may run first.
     fn drop(&mut self) {
         if matches!(&self.real, Source::Simulated(receiving) if receiving.is_last()) {
-            self.binding.done(self.info.made);
+            self.binding.done(self.info().made);
         }
     }
 }
@@ -152,7 +166,7 @@ impl<T> Source<T> {
     #[inline]
     fn try_recv(&self) -> Result<T, TryRecvError> {
         match self {
-            Source::Messages(receiver) => receiver.try_recv(),
+            Source::Messages(receiver) | Source::Never(receiver, _) => receiver.try_recv(),
             Source::Time(receiver, tell) => receiver.try_recv().map(tell),
             Source::Simulated(receiving) => receiving.try_recv(),
         }
@@ -175,6 +189,7 @@ impl<T> Clone for Receiver<T> {
             Source::Messages(receiver) => Source::Messages(receiver.clone()),
             Source::Time(receiver, tell) => Source::Time(receiver.clone(), *tell),
             Source::Simulated(receiving) => Source::Simulated(receiving.clone()),
+            Source::Never(receiver, made) => Source::Never(receiver.clone(), made),
         };
         Receiver { binding: self.binding.clone(), info: self.info.clone(), real }
     }
@@ -191,7 +206,6 @@ impl<T> fmt::Debug for Receiver<T> {
 }
 
 /// Iterates over messages as they arrive; see [`Receiver::iter`].
-#[derive(Debug)]
 pub struct Iter<'a, T> {
     receiver: &'a Receiver<T>,
 }
@@ -207,7 +221,6 @@ impl<T> Iterator for Iter<'_, T> {
 impl<T> FusedIterator for Iter<'_, T> {}
 
 /// Iterates over the available messages; see [`Receiver::try_iter`].
-#[derive(Debug)]
 pub struct TryIter<'a, T> {
     receiver: &'a Receiver<T>,
 }
@@ -221,7 +234,6 @@ impl<T> Iterator for TryIter<'_, T> {
 }
 
 /// Iterates over messages as they arrive, and owns the receiver.
-#[derive(Debug)]
 pub struct IntoIter<T> {
     receiver: Receiver<T>,
 }
@@ -249,5 +261,23 @@ impl<'a, T> IntoIterator for &'a Receiver<T> {
     type IntoIter = Iter<'a, T>;
     fn into_iter(self) -> Iter<'a, T> {
         self.iter()
+    }
+}
+
+impl<T> fmt::Debug for Iter<'_, T> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("Iter { .. }")
+    }
+}
+
+impl<T> fmt::Debug for TryIter<'_, T> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("TryIter { .. }")
+    }
+}
+
+impl<T> fmt::Debug for IntoIter<T> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("IntoIter { .. }")
     }
 }

@@ -80,11 +80,15 @@ impl<'a> Select<'a> {
     /// Adds a receiver, and returns its index.
     #[track_caller]
     pub fn recv<T>(&mut self, receiver: &'a Receiver<T>) -> usize {
-        receiver.binding.enter();
+        if let Some(info) = &receiver.info {
+            receiver.binding.enter();
+            self.timed |= info.timed;
+        }
         self.channels += 1;
-        self.timed |= receiver.info.timed;
         match (&mut self.real, &receiver.real) {
             (Real::Os(select), Source::Messages(receiver)) => select.recv(receiver),
+            (Real::Os(select), Source::Never(receiver, _)) => select.recv(receiver),
+            (Real::Simulated(sides), Source::Never(..)) => sides.add_never(),
             (Real::Os(select), Source::Time(receiver, _)) => select.recv(receiver),
             (Real::Simulated(sides), Source::Simulated(receiving)) => sides.add(receiving),
             _ => panic!("this `Select` and the channel belong to different worlds"),
@@ -109,7 +113,7 @@ impl<'a> Select<'a> {
         match &mut self.real {
             Real::Os(select) => select.remove(index),
             Real::Simulated(sides) => assert!(
-                sides.remove(index).is_some(),
+                sides.remove(index),
                 "this `Select` has no operation {index}: it was never added, or was removed"
             ),
         }
@@ -242,6 +246,6 @@ impl Default for Select<'_> {
 
 impl fmt::Debug for Select<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "Select({} channels)", self.channels)
+        f.write_str("Select { .. }")
     }
 }

@@ -29,13 +29,13 @@
 macro_rules! select {
     // Parses the arms one by one: the head, and then the body.
     (@arms $wait:tt $done:tt recv($receiver:expr $(,)?) -> $message:pat => $($rest:tt)*) => {
-        $crate::select!(@body $wait $done (recv ($receiver) () ($message)) $($rest)*)
+        $crate::select!(@body $wait $done (recv Receiver ($receiver) () ($message)) $($rest)*)
     };
     (
         @arms $wait:tt $done:tt
         send($sender:expr, $message:expr $(,)?) -> $sent:pat => $($rest:tt)*
     ) => {
-        $crate::select!(@body $wait $done (send ($sender) ($message) ($sent)) $($rest)*)
+        $crate::select!(@body $wait $done (send Sender ($sender) ($message) ($sent)) $($rest)*)
     };
     (@arms [] $done:tt default() => $($rest:tt)*) => {
         $crate::select!(@body [] $done (try) $($rest)*)
@@ -58,57 +58,65 @@ macro_rules! select {
     (@body $wait:tt $done:tt $head:tt $body:expr) => {
         $crate::select!(@arm $wait $done $head ($body))
     };
-    // Each channel expression is evaluated once and borrowed by its own variable. Macro hygiene
-    // keeps variables from different expansions apart, although they have the same name.
+    // Each channel expression is evaluated once, and its own variable holds a clone. A borrow would
+    // keep the other expressions from using `&mut self`. Macro hygiene keeps variables from
+    // different expansions apart, although they have the same name.
     (
         @arm $wait:tt [$($done:tt)*]
-        ($does:ident ($channel:expr) $message:tt $result:tt) $body:tt $($rest:tt)*
+        ($does:ident $side:ident ($channel:expr) $message:tt $result:tt) $body:tt $($rest:tt)*
     ) => {
-        match &$channel {
-            channel => $crate::select!(
-                @arms $wait [$($done)* ($does channel index $message $result $body)] $($rest)*
-            )
+        match $channel {
+            ref channel => {
+                let channel = <$crate::channel::$side<_> as ::core::clone::Clone>::clone(channel);
+                $crate::select!(
+                    @arms $wait [$($done)* ($does channel index $message $result $body)] $($rest)*
+                )
+            }
         }
     };
     (@arm [] $done:tt $how:tt $body:tt $($rest:tt)*) => {
         $crate::select!(@arms [$how $body] $done $($rest)*)
     };
     // All arms are parsed.
+    (@arms [] $done:tt) => {
+        $crate::select!(@arms [(forever) (::core::unreachable!("a select waits for an arm"))] $done)
+    };
+    (@arms [$how:tt ($default:expr)] [$(($does:ident $channel:ident $($arm:tt)*))*]) => {
+        $crate::select!(@run $how ($default) ($($channel,)*) $(($does $channel $($arm)*))*)
+    };
+    // The clones are dropped before an arm runs, so that the arm can disconnect a channel.
     (
-        @arms $wait:tt
-        [$((
+        @run $how:tt ($default:expr) $clones:tt
+        $((
             $does:ident $channel:ident $index:ident ($($message:expr)?) ($result:pat) ($body:expr)
-        ))*]
+        ))*
     ) => {{
         let mut select = match _IS_BIASED {
             true => $crate::channel::Select::new_biased(),
             false => $crate::channel::Select::new(),
         };
-        $(let $index = select.$does($channel);)*
-        $crate::select!(@wait $wait select ready {
-            $(if ready.index() == $index {
-                let $result = ready.$does($channel $(, $message)?);
-                $body
-            } else)* {
-                unreachable!("the selected operation belongs to an arm")
-            }
-        })
-    }};
-    (@wait [] $select:ident $ready:ident $chosen:block) => {{
-        let $ready = $select.select();
-        $chosen
-    }};
-    (@wait [(try) ($default:expr)] $select:ident $ready:ident $chosen:block) => {
-        match $select.try_select() {
-            Ok($ready) => $chosen,
-            Err(_) => $default,
+        $(let $index = select.$does(&$channel);)*
+        let ready = $crate::select!(@wait $how select);
+        ::core::mem::drop(select);
+        $(if ready.as_ref().is_some_and(|ready| ready.index() == $index) {
+            let result = ready.expect("an arm is ready").$does(&$channel $(, $message)?);
+            ::core::mem::drop($clones);
+            let $result = result;
+            $body
+        } else)* {
+            ::core::mem::drop(ready);
+            ::core::mem::drop($clones);
+            $default
         }
+    }};
+    (@wait (forever) $select:ident) => {
+        ::core::option::Option::Some($select.select())
     };
-    (@wait [(limit $limit:expr) ($default:expr)] $select:ident $ready:ident $chosen:block) => {
-        match $select.select_timeout($limit) {
-            Ok($ready) => $chosen,
-            Err(_) => $default,
-        }
+    (@wait (try) $select:ident) => {
+        $select.try_select().ok()
+    };
+    (@wait (limit $limit:expr) $select:ident) => {
+        $select.select_timeout($limit).ok()
     };
     (@ $($rest:tt)*) => {
         compile_error!(

@@ -18,8 +18,10 @@ use crate::brief_lock::BriefLock;
 use crate::runtime::{Sim, current_sim};
 use crate::sim::engine::{Key, Token, Woken};
 
+mod messages;
 mod side;
 
+use messages::Messages;
 pub(super) use side::Side;
 
 /// The state that both sides share. The lock is held only briefly, and never while waiting.
@@ -30,7 +32,7 @@ pub(super) struct Channel<T> {
 }
 
 struct ChannelState<T> {
-    messages: VecDeque<T>,
+    messages: Messages<T>,
     /// In a rendezvous: offered messages, whose senders are waiting.
     offered: VecDeque<(Token, T)>,
     /// Messages reserved for one receiver, which was woken for the message or has selected it.
@@ -61,7 +63,7 @@ struct Alarm<T> {
 impl<T> Channel<T> {
     pub(super) fn new(capacity: Option<usize>) -> Arc<Channel<T>> {
         let state = ChannelState {
-            messages: VecDeque::new(),
+            messages: Messages::new(),
             offered: VecDeque::new(),
             handed: Vec::new(),
             lost: Vec::new(),
@@ -130,7 +132,7 @@ impl<T> Channel<T> {
     pub(super) fn len(&self) -> usize {
         let state = self.state.lock();
         let due = |sim| is_over(sim, state.alarm.as_ref().map(|alarm| alarm.deadline));
-        state.messages.len() + usize::from(current_sim().is_some_and(due))
+        state.messages.0.len() + usize::from(current_sim().is_some_and(due))
     }
 
     fn is_rendezvous(&self) -> bool {
@@ -203,11 +205,11 @@ impl<T> Sending<T> {
                 Some(receiver) => state.handed.push((receiver, Some(message))),
                 None => return Err(TrySendError::Full(message)),
             },
-            Some(capacity) if state.messages.len() + state.promised >= capacity => {
+            Some(capacity) if state.messages.0.len() + state.promised >= capacity => {
                 return Err(TrySendError::Full(message));
             }
             _ => {
-                state.messages.push_back(message);
+                state.messages.0.push_back(message);
                 sim.wake_one(self.0.arrival());
                 self.0.tell(&state, sim);
             }
@@ -284,7 +286,7 @@ impl<T> Receiving<T> {
     /// Takes a message that is in the channel.
     fn take(&self, sim: Sim) -> Result<T, TryRecvError> {
         let mut state = self.0.state.lock();
-        if let Some(message) = state.messages.pop_front() {
+        if let Some(message) = state.messages.0.pop_front() {
             if self.0.capacity.is_some() {
                 sim.wake_one(self.0.departure());
                 self.0.tell(&state, sim);
@@ -368,10 +370,9 @@ impl<T> Drop for Receiving<T> {
         // until its senders are gone too, so a thread that waits for a reply to one of them keeps
         // waiting. The messages are dropped outside the lock, because their destructors may do
         // anything.
-        let messages = match self.0.capacity {
-            None => std::mem::take(&mut state.messages),
-            Some(_) => VecDeque::new(),
-        };
+        let is_unbounded = self.0.capacity.is_none();
+        let messages =
+            is_unbounded.then(|| std::mem::replace(&mut state.messages, Messages::new()));
         let reserved = (std::mem::take(&mut state.handed), std::mem::take(&mut state.lost));
         drop(state);
         drop((messages, reserved));

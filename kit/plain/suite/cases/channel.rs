@@ -148,4 +148,41 @@ cases! {
         assert!(send.same_channel(&send.clone()) && receive.same_channel(&receive.clone()));
         assert!(!send.same_channel(&other) && !receive.same_channel(&another));
     }
+
+    fn never_is_one_channel_for_all() {
+        use crossbeam_channel::{Receiver, never, select};
+        static NEVER: Receiver<u8> = never();
+        assert!(NEVER.same_channel(&never()) && NEVER.same_channel(&NEVER.clone()));
+        assert!(!NEVER.same_channel(&crossbeam_channel::bounded(0).1));
+        assert!(NEVER.is_empty() && NEVER.is_full());
+        assert!(NEVER.try_recv().unwrap_err().is_empty());
+        assert!(NEVER.recv_timeout(Duration::from_millis(1)).unwrap_err().is_timeout());
+        let is_silent = select! {
+            recv(NEVER) -> _ => false,
+            recv(never::<u8>()) -> _ => false,
+            default(Duration::from_millis(1)) => true,
+        };
+        assert!(is_silent);
+    }
+
+    fn an_iterator_is_printed_without_its_messages() {
+        struct Secret;
+        let receiver = crossbeam_channel::never::<Secret>();
+        let printed = format!("{:?} {:?}", receiver.iter(), receiver.try_iter());
+        assert_eq!(printed, "Iter { .. } TryIter { .. }");
+        assert_eq!(format!("{:?}", receiver.into_iter()), "IntoIter { .. }");
+    }
+
+    fn a_message_whose_drop_panics_leaks_the_others() {
+        struct Bomb;
+        impl Drop for Bomb {
+            fn drop(&mut self) {
+                panic!("dropped");
+            }
+        }
+        let (sender, receiver) = crossbeam_channel::bounded(2);
+        assert!(sender.send(Bomb).is_ok() && sender.send(Bomb).is_ok());
+        drop(sender);
+        assert!(std::panic::catch_unwind(move || drop(receiver)).is_err());
+    }
 }

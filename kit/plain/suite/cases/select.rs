@@ -195,4 +195,46 @@ cases! {
             }
         });
     }
+
+    fn every_part_of_a_select_may_change_the_owner_of_the_channels() {
+        use crossbeam_channel::{Receiver, Sender, after, bounded};
+        struct Server {
+            inbox: Receiver<u64>,
+            outbox: Sender<u64>,
+            term: u64,
+        }
+        impl Server {
+            fn step(&mut self) -> u64 {
+                self.term += 1;
+                self.term
+            }
+        }
+        let (outbox, inbox) = bounded(1);
+        let mut server = Server { inbox, outbox, term: 0 };
+        let term = select! {
+            recv(server.inbox) -> _ => server.step() + 100,
+            default(Duration::from_millis(1)) => server.step(),
+        };
+        assert_eq!(term, 1);
+        select! {
+            recv(server.inbox) -> _ => unreachable!(),
+            recv(after(Duration::from_secs(server.step() * 1000))) -> _ => unreachable!(),
+            send(server.outbox, server.step()) -> sent => sent.unwrap(),
+            default(Duration::from_secs(server.step())) => unreachable!(),
+        }
+        assert_eq!(server.inbox.try_recv(), Ok(4));
+    }
+
+    fn an_arm_can_disconnect_a_channel_and_keep_an_unsent_message() {
+        let (sender, receiver) = crossbeam_channel::bounded(0);
+        let message = String::from("kept");
+        select! {
+            send(sender, message) -> _ => unreachable!(),
+            recv(receiver) -> _ => unreachable!(),
+            default => {
+                drop(receiver);
+                assert_eq!(sender.send(message).unwrap_err().0, "kept");
+            }
+        }
+    }
 }

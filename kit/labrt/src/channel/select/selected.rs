@@ -1,6 +1,7 @@
 //! An operation that a select has chosen, but not yet completed.
 
 use std::fmt;
+use std::panic::{RefUnwindSafe, UnwindSafe};
 
 use super::super::receiver::Source;
 use super::super::sender::Sink;
@@ -15,6 +16,10 @@ use crate::sim::engine::{Key, Token};
 pub struct SelectedOperation<'a> {
     pub(super) real: Selected<'a>,
 }
+
+// A panic cannot leave an operation half done.
+impl UnwindSafe for SelectedOperation<'_> {}
+impl RefUnwindSafe for SelectedOperation<'_> {}
 
 pub(super) enum Selected<'a> {
     Os(crossbeam_channel::SelectedOperation<'a>),
@@ -73,7 +78,9 @@ impl SelectedOperation<'_> {
     /// Completes a receive. Returns an error if all senders are gone.
     #[track_caller]
     pub fn recv<T>(self, receiver: &Receiver<T>) -> Result<T, RecvError> {
-        receiver.info.received_from();
+        if let Some(info) = &receiver.info {
+            info.received_from();
+        }
         match (self.real, &receiver.real) {
             (Selected::Os(selected), Source::Messages(receiver)) => selected.recv(receiver),
             (Selected::Os(selected), Source::Time(receiver, tell)) => {
@@ -111,6 +118,6 @@ impl SelectedOperation<'_> {
 
 impl fmt::Debug for SelectedOperation<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "SelectedOperation({})", self.index())
+        f.write_str("SelectedOperation { .. }")
     }
 }

@@ -9,9 +9,16 @@ use crate::sim::engine::{Key, Token, Woken};
 #[derive(Clone)]
 pub(super) struct Sides<'a> {
     /// The operations by index. `None` if the operation was removed.
-    all: Vec<Option<&'a dyn Side>>,
+    all: Vec<Option<Operation<'a>>>,
     /// If several are ready, takes the first one instead of a random one.
     biased: bool,
+}
+
+#[derive(Clone, Copy)]
+enum Operation<'a> {
+    On(&'a dyn Side),
+    /// A receive from `never`.
+    Never,
 }
 
 // SAFETY: a `Side` moves messages within their channel, but never reads or drops one, and only
@@ -26,16 +33,25 @@ impl<'a> Sides<'a> {
     }
 
     pub(super) fn add(&mut self, side: &'a dyn Side) -> usize {
-        self.all.push(Some(side));
+        self.all.push(Some(Operation::On(side)));
         self.all.len() - 1
     }
 
-    pub(super) fn remove(&mut self, index: usize) -> Option<&'a dyn Side> {
-        self.all.get_mut(index).and_then(Option::take)
+    pub(super) fn add_never(&mut self) -> usize {
+        self.all.push(Some(Operation::Never));
+        self.all.len() - 1
+    }
+
+    /// Returns false if there is no such operation.
+    pub(super) fn remove(&mut self, index: usize) -> bool {
+        self.all.get_mut(index).and_then(Option::take).is_some()
     }
 
     fn present(&self) -> impl Iterator<Item = (usize, &'a dyn Side)> {
-        self.all.iter().enumerate().filter_map(|(index, side)| Some((index, (*side)?)))
+        self.all.iter().enumerate().filter_map(|(index, operation)| match (*operation)? {
+            Operation::On(side) => Some((index, side)),
+            Operation::Never => None,
+        })
     }
 
     /// The keys to wait for, without duplicates: a channel may be listed twice, but a wake-up

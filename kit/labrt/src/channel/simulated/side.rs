@@ -38,7 +38,7 @@ pub(in crate::channel) trait Side {
 impl<T> Side for Receiving<T> {
     fn is_ready(&self, sim: Sim) -> bool {
         let state = self.0.state.lock();
-        !state.messages.is_empty()
+        !state.messages.0.is_empty()
             || !state.offered.is_empty()
             || state.senders == 0
             || self.0.is_rendezvous() && sim.is_awaited(self.0.departure())
@@ -97,7 +97,7 @@ impl<T> Side for Sending<T> {
         state.receivers == 0
             || match self.0.capacity {
                 Some(0) => sim.is_awaited(self.0.arrival()),
-                Some(capacity) => state.messages.len() + state.promised < capacity,
+                Some(capacity) => state.messages.0.len() + state.promised < capacity,
                 None => true,
             }
     }
