@@ -5,7 +5,9 @@ use std::io;
 use std::panic::Location;
 use std::sync::Arc;
 
-use super::{JoinHandle, start};
+use super::{JoinHandle, Life, Thread, ThreadOutcome, begin, start};
+use crate::pool::Job;
+use crate::runtime::WorldBinding;
 use crate::thread_info::{Current, ThreadInfo};
 use crate::wait::Site;
 
@@ -75,6 +77,28 @@ impl Builder {
         start(self.describe(site), body, site)
     }
 
+    /// Like [`spawn`](Builder::spawn), but the thread may borrow anything.
+    ///
+    /// # Safety
+    /// Everything that `body` and its result borrow must outlive the thread. When a graded test
+    /// ends, its threads unwind from their waits, even from [`JoinHandle::join`].
+    #[track_caller]
+    pub unsafe fn spawn_unchecked<T, F>(self, body: F) -> io::Result<JoinHandle<T>>
+    where
+        F: FnOnce() -> T + Send,
+        T: Send,
+    {
+        let site = Location::caller();
+        let (thread, binding) = (Thread(self.describe(site)), WorldBinding::here());
+        let outcome = Arc::new(ThreadOutcome::default());
+        let life = Life { body: Some(body), outcome: outcome.clone() };
+        let life: Box<dyn FnOnce() + Send + '_> = Box::new(move || life.live());
+        // SAFETY: only the lifetime changes, and the caller guarantees that the borrows last.
+        let life: Job = unsafe { std::mem::transmute(life) };
+        let real = begin(thread.0.clone(), binding.number(), life, site)?;
+        Ok(JoinHandle { binding, thread, outcome, real })
+    }
+
     /// The `ThreadInfo` for the thread that the calling thread is about to spawn.
     pub(super) fn describe(self, site: Site) -> Arc<ThreadInfo> {
         let mut child = Current::get().child(self.name, self.server, site);
@@ -82,5 +106,13 @@ impl Builder {
         child.stack_size = child.stack_size.max(self.stack_size);
         child.is_pooled = self.is_pooled || child.world.is_some();
         Arc::new(child)
+    }
+}
+
+impl<T> JoinHandle<T> {
+    /// Like [`of_std`](JoinHandle::of_std), but gives up this handle.
+    #[must_use]
+    pub fn into_std(self) -> Option<std::thread::JoinHandle<()>> {
+        self.real
     }
 }

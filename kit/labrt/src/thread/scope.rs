@@ -139,7 +139,7 @@ pub struct ScopedJoinHandle<'scope, T> {
     thread: JoinHandle<()>,
     result: Arc<Mutex<Option<Result<T>>>>,
     threads: Arc<Awaited<ScopedThreads>>,
-    scope: PhantomData<&'scope mut &'scope ()>,
+    scope: PhantomData<&'scope ()>,
 }
 
 impl<T> ScopedJoinHandle<'_, T> {

@@ -5,6 +5,7 @@
 use std::fmt;
 use std::io;
 use std::num::NonZero;
+use std::panic::{RefUnwindSafe, UnwindSafe};
 use std::time::Duration;
 
 use labrt::sim::wakes_spuriously;
@@ -12,6 +13,8 @@ use labrt::world;
 
 mod builder;
 mod scope;
+#[cfg(unix)]
+mod unix;
 
 pub use builder::Builder;
 pub use labrt::thread::{AccessError, LocalKey, Result, panicking, sleep, yield_now};
@@ -35,6 +38,13 @@ pub struct JoinHandle<T> {
     thread: Thread,
     real: labrt::thread::JoinHandle<T>,
 }
+
+// SAFETY: a handle exists only if `T` is `Send`, because every way to start a thread requires that.
+#[expect(unsafe_code, reason = "std's handle has no bound either")]
+unsafe impl<T> Send for JoinHandle<T> {}
+// SAFETY: a shared handle gives no access to the thread's result.
+#[expect(unsafe_code, reason = "std's handle has no bound either")]
+unsafe impl<T> Sync for JoinHandle<T> {}
 
 impl<T> JoinHandle<T> {
     fn new(real: labrt::thread::JoinHandle<T>) -> JoinHandle<T> {
@@ -73,6 +83,10 @@ impl<T> fmt::Debug for JoinHandle<T> {
 /// A handle to a thread.
 #[derive(Clone)]
 pub struct Thread(labrt::thread::Thread);
+
+// std's type has these implementations, too.
+impl UnwindSafe for Thread {}
+impl RefUnwindSafe for Thread {}
 
 impl Thread {
     /// The thread's name, if it was given one.

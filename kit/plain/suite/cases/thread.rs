@@ -10,6 +10,16 @@ use std::time::{Duration, Instant};
 const MOMENT: Duration = Duration::from_millis(20);
 const LONG: Duration = Duration::from_secs(60);
 
+/// Does `wait` take this long in one of a hundred attempts? A park may end early, but even if half
+/// of all parks did, the chance of a false alarm would be below 1e-12.
+fn is_ever_waited_for(time: Duration, wait: fn()) -> bool {
+    (0..100).any(|_| {
+        let began = Instant::now();
+        wait();
+        began.elapsed() >= time
+    })
+}
+
 cases! {
     fn a_thread_returns_its_value_to_who_joins_it() {
         let text = "mine".to_string();
@@ -71,28 +81,34 @@ cases! {
     }
 
     fn an_unpark_ends_the_park_that_follows() {
-        // Two permits do not add up.
-        thread::current().unpark();
-        thread::current().unpark();
-        thread::park();
         let began = Instant::now();
-        thread::park_timeout(MOMENT);
-        assert!(began.elapsed() >= MOMENT);
+        thread::current().unpark();
+        thread::park_timeout(LONG);
+        assert!(began.elapsed() < LONG);
+    }
+
+    fn two_unparks_end_only_one_park() {
+        assert!(is_ever_waited_for(MOMENT, || {
+            thread::current().unpark();
+            thread::current().unpark();
+            thread::park();
+            thread::park_timeout(MOMENT);
+        }));
     }
 
     fn a_parked_thread_goes_on_when_another_unparks_it() {
-        let ((parks, parked), began) = (mpsc::channel(), Instant::now());
+        let ((wake, woken), began) = (mpsc::channel(), Instant::now());
         let sleeper = thread::spawn(move || {
             let pauses: [fn(); 2] = [thread::park, || thread::park_timeout(LONG)];
             for pause in pauses {
-                parks.send(()).unwrap();
-                pause();
+                while woken.try_recv().is_err() {
+                    pause();
+                }
             }
         });
         for _ in 0..2 {
-            parked.recv().unwrap();
             thread::sleep(MOMENT);
-            assert!(!sleeper.is_finished());
+            wake.send(()).unwrap();
             sleeper.thread().unpark();
         }
         sleeper.join().unwrap();
@@ -176,7 +192,30 @@ cases! {
     fn the_deprecated_pauses_are_milliseconds() {
         let began = Instant::now();
         thread::sleep_ms(5);
-        thread::park_timeout_ms(5);
-        assert!(began.elapsed() >= Duration::from_millis(10));
+        assert!(began.elapsed() >= Duration::from_millis(5));
+        assert!(is_ever_waited_for(Duration::from_millis(5), || thread::park_timeout_ms(5)));
     }
+
+    fn an_unchecked_thread_borrows() {
+        let mut word = String::from("a");
+        let mut borrowed = Some(&mut word);
+        let longer = move || {
+            let word = borrowed.take().unwrap();
+            word.push('b');
+            word.as_str()
+        };
+        // SAFETY: the thread is joined while `word` exists.
+        let thread = unsafe { thread::Builder::new().spawn_unchecked(longer) };
+        assert_eq!(thread.unwrap().join().unwrap(), "ab");
+    }
+}
+
+/// Not among the cases, because a simulated thread is not one of the OS.
+#[cfg(unix)]
+#[test]
+fn outside_a_test_each_thread_has_its_own_pthread() {
+    use std::os::unix::thread::JoinHandleExt;
+    let [one, other] = [(); 2].map(|()| thread::spawn(|| ()));
+    assert_ne!(one.as_pthread_t(), other.as_pthread_t());
+    assert_eq!(one.as_pthread_t(), one.into_pthread_t());
 }

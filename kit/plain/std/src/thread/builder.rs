@@ -49,6 +49,22 @@ impl Builder {
         self.named().spawn(f).map(JoinHandle::new)
     }
 
+    /// Like [`spawn`](Builder::spawn), but the thread may borrow anything.
+    ///
+    /// # Safety
+    /// Everything that `f` and its result borrow must outlive the thread. When a graded test ends,
+    /// its threads unwind from their waits, even from [`JoinHandle::join`].
+    #[track_caller]
+    #[expect(unsafe_code, reason = "std's method is unsafe")]
+    pub unsafe fn spawn_unchecked<F, T>(self, f: F) -> io::Result<JoinHandle<T>>
+    where
+        F: FnOnce() -> T + Send,
+        T: Send,
+    {
+        // SAFETY: the caller gives the same guarantee.
+        unsafe { self.named().spawn_unchecked(f) }.map(JoinHandle::new)
+    }
+
     /// Starts the thread in a scope. The thread may borrow anything that outlives the scope.
     ///
     /// # Errors
