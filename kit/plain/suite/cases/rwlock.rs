@@ -73,4 +73,14 @@ cases! {
         static LOCK: RwLock<Vec<u8>> = RwLock::new(Vec::new());
         assert!(!LOCK.is_poisoned());
     }
+
+    fn a_read_guard_is_covariant() {
+        use std::sync::RwLockReadGuard;
+        fn shorten<'a>(guard: RwLockReadGuard<'a, &'static str>) -> RwLockReadGuard<'a, &'a str> {
+            guard
+        }
+        let lock = RwLock::new("text");
+        assert_eq!(*shorten(lock.read().unwrap()), "text");
+        assert!(lock.try_write().is_ok());
+    }
 }

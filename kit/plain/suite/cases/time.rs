@@ -73,4 +73,18 @@ cases! {
         let modified: SystemTime = this.modified().unwrap().into();
         assert!(modified > UNIX_EPOCH);
     }
+
+    fn a_file_has_an_age() {
+        fn age(file: &std::fs::Metadata, now: SystemTime) -> Option<Duration> {
+            now.duration_since(file.modified().ok()?).ok()
+        }
+        // A simulated thread may not use files.
+        static FILE: std::sync::OnceLock<std::fs::Metadata> = std::sync::OnceLock::new();
+        if FILE.get().is_none() {
+            FILE.set(std::env::current_exe().unwrap().metadata().unwrap()).unwrap();
+        }
+        let year = Duration::from_secs(365 * 24 * 3600);
+        let age = age(FILE.get().unwrap(), SystemTime::UNIX_EPOCH + year * 1000);
+        assert!(age.is_some_and(|age| age <= year * 1000));
+    }
 }

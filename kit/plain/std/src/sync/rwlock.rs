@@ -106,7 +106,7 @@ impl<T: ?Sized> RwLock<T> {
         &'a self,
         inner: labrt::sync::RwLockReadGuard<'a, T>,
     ) -> LockResult<RwLockReadGuard<'a, T>> {
-        poisoned_if(self.poison.watch().is_set(), RwLockReadGuard { inner })
+        poisoned_if(self.poison.watch().is_set(), RwLockReadGuard::new(inner))
     }
 
     fn writer<'a>(
@@ -145,7 +145,14 @@ impl<T: ?Sized + fmt::Debug> fmt::Debug for RwLock<T> {
 /// Gives read access to the data of a [`RwLock`] until it is dropped.
 #[must_use = "an unused guard releases the lock immediately"]
 pub struct RwLockReadGuard<'a, T: ?Sized> {
-    inner: labrt::sync::RwLockReadGuard<'a, T>,
+    /// Unlike the plain guard, a mapped one is covariant in `T`, as std's guard is.
+    inner: labrt::sync::MappedRwLockReadGuard<'a, T>,
+}
+
+impl<'a, T: ?Sized> RwLockReadGuard<'a, T> {
+    fn new(inner: labrt::sync::RwLockReadGuard<'a, T>) -> RwLockReadGuard<'a, T> {
+        RwLockReadGuard { inner: labrt::sync::RwLockReadGuard::map(inner, |data| data) }
+    }
 }
 
 /// Gives write access to the data of a [`RwLock`] until it is dropped.
@@ -200,7 +207,7 @@ impl<'a, T: ?Sized> RwLockWriteGuard<'a, T> {
     #[track_caller]
     pub fn downgrade(guard: RwLockWriteGuard<'a, T>) -> RwLockReadGuard<'a, T> {
         let RwLockWriteGuard { poison: _, inner } = guard;
-        RwLockReadGuard { inner: labrt::sync::RwLockWriteGuard::downgrade(inner) }
+        RwLockReadGuard::new(labrt::sync::RwLockWriteGuard::downgrade(inner))
     }
 }
 

@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 
 /// A date and time. Under simulation, the clock starts on 1 January 2026.
 ///
-/// `into` converts between this type and the real std's, which files use.
+/// Files use the real std's type. `SystemTime::from` converts from it, and `into` converts to it.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct SystemTime(std::time::SystemTime);
@@ -37,12 +37,15 @@ impl SystemTime {
         UNIX_EPOCH + SIMULATED + world::elapsed()
     }
 
-    /// The time from `earlier` to this one.
+    /// The time from `earlier` to this one. `earlier` may also be the time of a file.
     ///
     /// # Errors
     /// If `earlier` is the later one. The error says by how much.
-    pub fn duration_since(&self, earlier: SystemTime) -> Result<Duration, SystemTimeError> {
-        self.0.duration_since(earlier.0)
+    pub fn duration_since(
+        &self,
+        earlier: impl Into<SystemTime>,
+    ) -> Result<Duration, SystemTimeError> {
+        self.0.duration_since(earlier.into().0)
     }
 
     /// The time that has passed since this one.
