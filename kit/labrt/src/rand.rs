@@ -2,7 +2,8 @@
 //!
 //! Every thread has its own generator: ChaCha with 8 rounds, which gives the same numbers on every
 //! machine. Its seed depends on the world's seed and the thread's place in the tree of spawns, so
-//! one thread's draws never affect another's. Outside a world the seed comes from the OS.
+//! one thread's draws never affect another's. Outside a world, the numbers come from the real
+//! `rand`.
 
 use std::ops::RangeBounds;
 use std::sync::atomic::Ordering;
@@ -10,7 +11,7 @@ use std::sync::atomic::Ordering;
 pub use rand::distr;
 use rand::distr::uniform::{SampleRange, SampleUniform};
 use rand::distr::{Distribution, StandardUniform};
-use rand::rngs::ChaCha8Rng;
+use rand::rngs::{ChaCha8Rng, SysError};
 pub use rand::seq;
 pub use rand::{Rng, RngExt, SeedableRng};
 
@@ -77,11 +78,31 @@ pub fn hash_seed() -> u64 {
     mix(!info.seed, info.hash_maps.fetch_add(1, Ordering::Relaxed))
 }
 
-fn with_generator<T>(draw: impl FnOnce(&mut ChaCha8Rng) -> T) -> T {
+fn with_generator<T>(draw: impl FnOnce(&mut dyn Rng) -> T) -> T {
     let info = Current::get();
+    if info.world.is_none() {
+        return draw(&mut rand::rng());
+    }
     let mut generator = info.generator.lock();
-    draw(generator.get_or_insert_with(|| Box::new(ChaCha8Rng::seed_from_u64(info.seed))))
+    draw(&mut **generator.get_or_insert_with(|| Box::new(ChaCha8Rng::seed_from_u64(info.seed))))
 }
+
+fn is_in_world() -> bool {
+    Current::get().world.is_some()
+}
+
+impl ThreadRng {
+    /// Takes a new seed from the OS. In a test, this does nothing.
+    ///
+    /// # Errors
+    /// If the OS provides no random numbers.
+    pub fn reseed(&mut self) -> Result<(), SysError> {
+        if is_in_world() { Ok(()) } else { rand::rng().reseed() }
+    }
+}
+
+/// In a test, anyone who knows the seed can predict the numbers.
+impl rand::TryCryptoRng for ThreadRng {}
 
 impl rand::TryRng for ThreadRng {
     type Error = std::convert::Infallible;
@@ -99,3 +120,65 @@ impl rand::TryRng for ThreadRng {
         Ok(())
     }
 }
+
+/// The OS's random numbers. In a test, they come from the calling thread's generator instead.
+#[derive(Debug, Default, Clone, Copy)]
+pub struct SysRng;
+
+impl rand::TryRng for SysRng {
+    type Error = SysError;
+
+    fn try_next_u32(&mut self) -> Result<u32, SysError> {
+        if is_in_world() { Ok(rng().next_u32()) } else { rand::rngs::SysRng.try_next_u32() }
+    }
+
+    fn try_next_u64(&mut self) -> Result<u64, SysError> {
+        if is_in_world() { Ok(rng().next_u64()) } else { rand::rngs::SysRng.try_next_u64() }
+    }
+
+    fn try_fill_bytes(&mut self, bytes: &mut [u8]) -> Result<(), SysError> {
+        if !is_in_world() {
+            return rand::rngs::SysRng.try_fill_bytes(bytes);
+        }
+        rng().fill_bytes(bytes);
+        Ok(())
+    }
+}
+
+/// In a test, anyone who knows the seed can predict the numbers.
+impl rand::TryCryptoRng for SysRng {}
+
+/// The methods of a generator under their names in rand 0.8, which many tutorials use.
+pub trait FormerNames: Rng {
+    /// A random value from the type's standard distribution.
+    #[deprecated = "rand 0.10 calls this `RngExt::random`"]
+    fn r#gen<T>(&mut self) -> T
+    where
+        StandardUniform: Distribution<T>,
+    {
+        RngExt::random(self)
+    }
+
+    /// A random value from a range, which must not be empty.
+    #[deprecated = "rand 0.10 calls this `RngExt::random_range`"]
+    #[track_caller]
+    fn gen_range<T: SampleUniform, R: SampleRange<T>>(&mut self, range: R) -> T {
+        RngExt::random_range(self, range)
+    }
+
+    /// Returns true with this probability, which must be between 0 and 1.
+    #[deprecated = "rand 0.10 calls this `RngExt::random_bool`"]
+    #[track_caller]
+    fn gen_bool(&mut self, probability: f64) -> bool {
+        RngExt::random_bool(self, probability)
+    }
+
+    /// Returns true with probability `numerator / denominator`, which must be between 0 and 1.
+    #[deprecated = "rand 0.10 calls this `RngExt::random_ratio`"]
+    #[track_caller]
+    fn gen_ratio(&mut self, numerator: u32, denominator: u32) -> bool {
+        RngExt::random_ratio(self, numerator, denominator)
+    }
+}
+
+impl<R: Rng + ?Sized> FormerNames for R {}

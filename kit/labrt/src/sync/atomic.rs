@@ -148,11 +148,11 @@ macro_rules! atomic {
             /// returned `None`.
             #[inline]
             #[track_caller]
-            pub fn fetch_update(
+            pub fn fetch_update<F: FnMut($value) -> Option<$value>>(
                 &self,
                 set: Ordering,
                 fetch: Ordering,
-                mut change: impl FnMut($value) -> Option<$value>,
+                mut change: F,
             ) -> Result<$value, $value> {
                 let mut before = self.load(fetch);
                 while let Some(new) = change(before) {
@@ -242,6 +242,60 @@ impl AtomicBool {
     #[track_caller]
     pub fn fetch_not(&self, order: Ordering) -> bool {
         self.fetch_xor(true, order)
+    }
+}
+
+/// Methods that change a pointer. They use a loop, because Rust 1.88 does not have them yet.
+macro_rules! pointer_changes {
+    ($($name:ident: $change:expr;)*) => {
+        impl<T> AtomicPtr<T> {$(
+            #[doc = concat!("Like `", stringify!($name), "` in std. Returns the previous pointer.")]
+            #[inline]
+            #[track_caller]
+            pub fn $name(&self, value: usize, order: Ordering) -> *mut T {
+                let change: fn(*mut T, usize) -> *mut T = $change;
+                let change = |pointer| Some(change(pointer, value));
+                let (Ok(before) | Err(before)) =
+                    changing(self, || self.0.fetch_update(order, Ordering::Relaxed, change));
+                before
+            }
+        )*}
+    };
+}
+
+pointer_changes! {
+    fetch_ptr_add: |pointer, count| pointer.wrapping_add(count);
+    fetch_ptr_sub: |pointer, count| pointer.wrapping_sub(count);
+    fetch_byte_add: |pointer, bytes| pointer.wrapping_byte_add(bytes);
+    fetch_byte_sub: |pointer, bytes| pointer.wrapping_byte_sub(bytes);
+    fetch_and: |pointer, bits| pointer.map_addr(|address| address & bits);
+    fetch_or: |pointer, bits| pointer.map_addr(|address| address | bits);
+    fetch_xor: |pointer, bits| pointer.map_addr(|address| address ^ bits);
+}
+
+/// Declares the constants that programs used before `new` was a `const fn`.
+macro_rules! initial {
+    ($($name:ident: $type:ident = $value:expr;)*) => {$(
+        #[doc = concat!("An atomic that contains `", stringify!($value), "`.")]
+        #[deprecated = "use `new` instead"]
+        #[expect(clippy::declare_interior_mutable_const, reason = "std has this constant")]
+        pub const $name: $type = $type::new($value);
+    )*};
+}
+
+initial! {
+    ATOMIC_BOOL_INIT: AtomicBool = false;
+    ATOMIC_ISIZE_INIT: AtomicIsize = 0;
+    ATOMIC_USIZE_INIT: AtomicUsize = 0;
+}
+
+/// Says that the thread is spinning. Under simulation, other threads run first.
+#[deprecated = "use `std::hint::spin_loop` instead"]
+#[track_caller]
+pub fn spin_loop_hint() {
+    match current_sim() {
+        Some(sim) => sim.yield_now(Location::caller()),
+        None => std::hint::spin_loop(),
     }
 }
 

@@ -1,5 +1,8 @@
 //! The names that every crate has without importing them, as in `std::prelude`. [`thread_local!`]
 //! is the lab's.
+//!
+//! The prelude also provides `gen_range` and the other methods of rand 0.8. Tutorials import them
+//! with `use rand::Rng`, but in rand 0.10 that is another trait, which cannot be extended.
 
 /// The prelude of an edition.
 macro_rules! editions {
@@ -8,6 +11,7 @@ macro_rules! editions {
             #[doc = "Like std's prelude, but with the lab's `thread_local!`."]
             pub mod $edition {
                 pub use crate::thread_local;
+                pub use labrt::rand::FormerNames as _;
                 pub use std::prelude::$edition::*;
             }
         )*

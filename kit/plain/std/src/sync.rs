@@ -20,3 +20,8 @@ pub use std::sync::{Arc, LockResult, PoisonError, TryLockError, TryLockResult, W
 fn poisoned_if<G>(poisoned: bool, guard: G) -> LockResult<G> {
     if poisoned { Err(PoisonError::new(guard)) } else { Ok(guard) }
 }
+
+/// A [`Once`] whose function has not run.
+#[deprecated = "use `Once::new` instead"]
+#[expect(clippy::declare_interior_mutable_const, reason = "std has this constant")]
+pub const ONCE_INIT: Once = Once::new();

@@ -105,4 +105,13 @@ cases! {
         }
         assert_eq!(shared.0.load(Relaxed), 1);
     }
+
+    #[expect(deprecated, reason = "old programs use these names")]
+    fn the_former_names_exist() {
+        let count = std::sync::atomic::ATOMIC_USIZE_INIT;
+        let once = std::sync::ONCE_INIT;
+        std::sync::atomic::spin_loop_hint();
+        once.call_once(|| count.store(1, SeqCst));
+        assert_eq!(count.into_inner(), 1);
+    }
 }

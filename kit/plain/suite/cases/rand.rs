@@ -66,4 +66,16 @@ cases! {
         assert_eq!(Alphanumeric.sample_string(&mut rng, 8).len(), 8);
         assert_eq!(WeightedIndex::new([0, 1, 0]).unwrap().sample(&mut rng), 1);
     }
+
+    /// The chance of a false alarm is 2^-64 per comparison.
+    fn the_system_and_the_thread_generate_keys() {
+        fn key(mut generator: impl CryptoRng) -> u64 {
+            generator.next_u64()
+        }
+        let mut rng = rand::rng();
+        rng.reseed().unwrap();
+        let seeded = || StdRng::try_from_rng(&mut rand::rngs::SysRng).unwrap();
+        assert_ne!(key(seeded()), key(seeded()));
+        assert_ne!(key(rng), key(rand::rng()));
+    }
 }

@@ -55,3 +55,52 @@ fn a_lock_of_another_world_can_be_printed() {
     let printed = run(1, || format!("{MUTEX:?} {LOCK:?}"));
     assert!(printed.starts_with("Mutex {") && printed.contains("RwLock {"), "{printed}");
 }
+
+#[test]
+fn the_systems_numbers_come_from_the_seed() {
+    let draw = || rand::TryRng::try_next_u64(&mut rand::rngs::SysRng).unwrap();
+    assert_eq!(run(1, draw), run(1, draw));
+    assert_ne!(run(1, draw), run(2, draw));
+}
+
+#[test]
+#[expect(deprecated, reason = "the former names warn")]
+fn the_names_of_rand_0_8_draw_the_same_numbers() {
+    fn former(rng: &mut impl rand::Rng) -> (u64, bool, bool, u64) {
+        (rng.gen_range(150..300), rng.gen_bool(0.5), rng.gen_ratio(1, 2), rng.r#gen())
+    }
+    let current = || {
+        use rand::{random, random_bool, random_range, random_ratio};
+        (random_range(150..300), random_bool(0.5), random_ratio(1, 2), random())
+    };
+    assert_eq!(run(1, || former(&mut rand::thread_rng())), run(1, current));
+    assert!((1..=6).contains(&rand::thread_rng().gen_range(1..=6)));
+}
+
+/// With the real sets of other libraries, too.
+#[test]
+fn a_set_is_compared_with_the_real_one() {
+    let set = std::collections::HashSet::from([1, 2]);
+    let real = &*set;
+    assert!(set.is_subset(real) && set.union(real).count() == 2);
+}
+
+/// Not among the cases, because the std of Rust 1.88 lacks these methods.
+#[test]
+fn a_pointer_is_changed_atomically() {
+    use std::sync::atomic::{AtomicPtr, Ordering::AcqRel};
+    let mut numbers = [0_u32; 4];
+    let start = numbers.as_mut_ptr();
+    let pointer = AtomicPtr::new(start);
+    let before = [
+        pointer.fetch_ptr_add(3, AcqRel),
+        pointer.fetch_ptr_sub(1, AcqRel),
+        pointer.fetch_byte_sub(8, AcqRel),
+        pointer.fetch_or(3, AcqRel),
+        pointer.fetch_xor(1, AcqRel),
+        pointer.fetch_and(!3, AcqRel),
+        pointer.fetch_byte_add(4, AcqRel),
+        pointer.into_inner(),
+    ];
+    assert_eq!(before.map(|pointer| pointer.addr() - start.addr()), [0, 12, 8, 0, 3, 2, 0, 4]);
+}
