@@ -53,8 +53,8 @@ impl Condvar {
         }
     }
 
-    /// Creates a condvar that behaves like std's: a wait may end without a notification, and threads
-    /// may wait with different mutexes.
+    /// Creates a condvar that behaves like std's: a wait may end without a notification, and
+    /// threads may wait with different mutexes.
     #[must_use]
     pub const fn like_std() -> Condvar {
         Condvar { gate: Some(parking_lot::Mutex::new(())), ..Condvar::new() }

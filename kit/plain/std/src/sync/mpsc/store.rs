@@ -1,8 +1,8 @@
 //! The messages of a channel with a capacity.
 //!
 //! std drops such messages with the receiver, but labrt's channel keeps them until the senders are
-//! gone too. So the messages wait here, and the channel carries a ticket for each. The channel alone
-//! decides the order of the messages, and whether there is room.
+//! gone too. So the messages wait here, and the channel carries a ticket for each. The channel
+//! alone decides the order of the messages, and whether there is room.
 
 use std::collections::VecDeque;
 use std::sync::{Arc, Mutex, MutexGuard};
