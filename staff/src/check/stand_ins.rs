@@ -1,8 +1,162 @@
-//! Step.
+//! The step `stand-ins`: the lab's `std`, `parking_lot`, `crossbeam-channel` and `rand` must have
+//! everything that the originals have, unless `docs/stand-ins.md` lists it.
+//!
+//! rustdoc documents two small crates, which re-export the originals and the stand-ins. The step
+//! compares their pages. Unlike rustdoc's JSON, the pages include what other crates define, and
+//! they need neither the sources of std nor unstable options.
+
+mod header;
+mod pages;
 
 use super::Check;
+use super::programs::{cargo, run};
 use crate::problem::Problem;
+use crate::work_tree::{remove, target_directory};
+use course::root;
+use pages::{Api, Entry};
+use serde_json::Value;
+use staff::tools::answer;
+use staff::tree::about;
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+use std::{env, fs};
 
-pub fn items(_: &Check) -> Result<(), Problem> {
-    todo!()
+const PAGE: &str = "docs/stand-ins.md";
+
+/// The stand-ins are complete up to this minor version of Rust. Later additions to std only get a
+/// notice, so that a commit keeps its verdict.
+const COMPLETE_UP_TO: u32 = 95;
+
+/// The crates that are replaced as a whole. The library of each stand-in has the prefix `plain_`.
+const CRATES: [&str; 3] = ["crossbeam_channel", "parking_lot", "rand"];
+
+pub fn items(check: &Check) -> Result<(), Problem> {
+    let (libraries, modules) = (libraries()?, replaced_modules()?);
+    let original = document("", &modules, &libraries)?;
+    let ours = document("plain_", &modules, &libraries)?;
+    pages::check_understood(&original)?;
+    let page = root().join(PAGE);
+    let page = fs::read_to_string(&page).map_err(about(&page))?;
+    let (lacking, newer) = differences(&original, &ours, &page);
+    if !newer.is_empty() {
+        let advice = format!("add {}, and raise COMPLETE_UP_TO in {}", newer.join(", "), file!());
+        check.skip(&format!("what std has gained since Rust 1.{COMPLETE_UP_TO}"), &advice);
+    }
+    println!("compared {} items, methods and trait implementations", original.len());
+    if lacking.is_empty() {
+        return Ok(());
+    }
+    println!("{}", lacking.join("\n"));
+    Err(Problem::Found(format!(
+        "the stand-ins differ from the originals in {} places (see above); fix each of them, or \
+         list it in {PAGE}",
+        lacking.len()
+    )))
+}
+
+/// Returns the differences that the page does not list, and separately those of a newer Rust.
+fn differences(original: &Api, ours: &Api, page: &str) -> (Vec<String>, Vec<String>) {
+    let (mut lacking, mut newer) = (Vec::new(), Vec::new());
+    for (name, entry) in original.iter().filter(|(name, _)| !page.contains(&format!("`{name}`"))) {
+        let Some(difference) = difference(entry, ours.get(name)) else { continue };
+        let list = if entry.since > COMPLETE_UP_TO { &mut newer } else { &mut lacking };
+        list.push(format!("`{name}` {difference}"));
+    }
+    (lacking, newer)
+}
+
+fn difference(original: &Entry, ours: Option<&Entry>) -> Option<String> {
+    let Some(ours) = ours else { return Some(String::from("is missing")) };
+    let stricter = ours.bounds.difference(&original.bounds).map(String::as_str);
+    let stricter = stricter.collect::<Vec<_>>().join(", ");
+    (!stricter.is_empty()).then(|| format!("also requires {stricter}"))
+}
+
+/// Returns the modules that the stand-in for std defines. It re-exports all others.
+fn replaced_modules() -> Result<Vec<String>, Problem> {
+    let file = root().join("kit/plain/std/src/lib.rs");
+    let source = fs::read_to_string(&file).map_err(about(&file))?;
+    let module = |line: &str| Some(line.strip_prefix("pub mod ")?.strip_suffix(';')?.to_owned());
+    Ok(source.lines().filter_map(module).collect())
+}
+
+/// Compiles the stand-ins, which depend on the originals. Returns the file of each library.
+fn libraries() -> Result<BTreeMap<String, PathBuf>, Problem> {
+    let mut command = cargo(&["check", "--quiet", "--message-format=json-render-diagnostics"]);
+    for name in CRATES.iter().chain(&["std"]) {
+        command.arg(format!("--package=plain-{}", name.replace('_', "-")));
+    }
+    let failed = || Problem::Found(String::from("the stand-ins do not compile; run `cargo check`"));
+    let library = |line: &str| {
+        let message: Value = serde_json::from_str(line).ok()?;
+        let name = message["target"]["name"].as_str()?;
+        Some((name.to_owned(), PathBuf::from(message["filenames"][0].as_str()?)))
+    };
+    Ok(answer(&mut command).ok_or_else(failed)?.lines().filter_map(library).collect())
+}
+
+/// Documents the libraries whose names have this prefix, and reads their pages.
+fn document(
+    prefix: &str,
+    modules: &[String],
+    libraries: &BTreeMap<String, PathBuf>,
+) -> Result<Api, Problem> {
+    let folder = target_directory().join("stand-ins").join(format!("{prefix}docs"));
+    remove(&folder)?;
+    fs::create_dir_all(&folder).map_err(about(&folder))?;
+    let source = folder.join("probe.rs");
+    fs::write(&source, probe(prefix, modules)).map_err(about(&source))?;
+    let mut rustdoc = Command::new(env::var_os("RUSTDOC").unwrap_or("rustdoc".into()));
+    rustdoc.args(["--edition=2024", "--cap-lints=allow", "--out-dir"]).args([&folder, &source]);
+    let is_used = |name: &str| name.strip_prefix(prefix).is_some_and(is_replaced);
+    for (name, file) in libraries.iter().filter(|(name, _)| is_used(name)) {
+        let others = file.parent().unwrap_or(Path::new("."));
+        rustdoc.arg(format!("--extern={name}={}", file.display()));
+        rustdoc.arg(format!("-Ldependency={}", others.display()));
+    }
+    run(rustdoc.current_dir(root()))?;
+    pages::read(&folder.join("probe"))
+}
+
+fn is_replaced(name: &str) -> bool {
+    name == "std" || CRATES.contains(&name)
+}
+
+/// Returns the source of a crate that re-exports the libraries under the originals' names.
+fn probe(prefix: &str, modules: &[String]) -> String {
+    let module = |name: &str, items: &str| {
+        format!("pub mod {name} {{ #[doc(inline)] pub use ::{prefix}{name}::{items}; }}\n")
+    };
+    let std = module("std", &format!("{{{}}}", modules.join(", ")));
+    CRATES.iter().fold(std, |source, name| source + &module(name, "*"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{Api, COMPLETE_UP_TO, Entry, differences};
+
+    fn api(entries: &[(&str, u32, &[&str])]) -> Api {
+        let entry = |&(name, since, bounds): &(&str, u32, &[&str])| {
+            let bounds = bounds.iter().map(|bound| bound.to_string()).collect();
+            (name.to_owned(), Entry { since, bounds })
+        };
+        entries.iter().map(entry).collect()
+    }
+
+    #[test]
+    fn a_missing_method_fails_unless_it_is_listed_or_newer() {
+        let original =
+            api(&[("A::a", 0, &[]), ("A::ab", 0, &[]), ("A::c", COMPLETE_UP_TO + 1, &[])]);
+        let (lacking, newer) = differences(&original, &api(&[]), "| `A::ab` | why |");
+        assert_eq!(lacking, ["`A::a` is missing"]);
+        assert_eq!(newer, ["`A::c` is missing"]);
+    }
+
+    #[test]
+    fn only_a_stricter_bound_fails() {
+        let (loose, strict) = (api(&[("A: Send", 0, &[])]), api(&[("A: Send", 0, &["T: Send"])]));
+        assert_eq!(differences(&loose, &strict, "").0, ["`A: Send` also requires T: Send"]);
+        assert_eq!(differences(&strict, &loose, ""), (vec![], vec![]));
+    }
 }
