@@ -75,12 +75,14 @@ impl<'a> Sides<'a> {
     /// Returns a matching side. If there are several, returns a random one, or the first one if the
     /// select is biased.
     fn any(&self, sim: Sim, fits: impl Fn(&dyn Side) -> bool) -> Option<(usize, &'a dyn Side)> {
-        let fitting: Vec<_> = self.present().filter(|(_, side)| fits(*side)).collect();
-        match fitting.len() {
-            0 => None,
-            _ if self.biased => Some(fitting[0]),
-            count => Some(fitting[sim.any_of(count)]),
+        let mut fitting = self.present().filter(|(_, side)| fits(*side));
+        let first = fitting.next()?;
+        if self.biased {
+            return Some(first);
         }
+        // Usually only one side fits, and an empty list does not allocate.
+        let others: Vec<_> = fitting.collect();
+        Some(sim.any_of(others.len() + 1).checked_sub(1).map_or(first, |at| others[at]))
     }
 
     /// Chooses a ready side. `last` is the thread's previous wait for these sides.
