@@ -30,7 +30,8 @@ struct Spare {
     first: [Cell<*mut u8>; SIZES],
     /// How many more bytes may be kept.
     room: Cell<usize>,
-    /// The lists are in use. The watchdog's signal handler allocates, and must leave them alone.
+    /// The lists are in use. The watchdog may copy the process at any moment, and the copy
+    /// allocates, so it must leave them alone.
     is_busy: Cell<bool>,
 }
 

@@ -3,8 +3,8 @@
 //! Std provides a backtrace only as text. Its frames alternate between lines with a function and
 //! lines with a position (`at file:line:column`), the innermost first.
 
-use std::backtrace::Backtrace;
 use std::env;
+use std::fmt::Display;
 use std::path::{Path, PathBuf};
 
 /// The crates through which students call labrt.
@@ -63,7 +63,8 @@ struct Frame<'a> {
     place: Option<(PathBuf, &'a str)>,
 }
 
-pub(crate) fn culprit_frame(backtrace: &Backtrace) -> Culprit {
+/// Takes a `Backtrace`, or its text.
+pub(crate) fn culprit_frame(backtrace: &impl Display) -> Culprit {
     culprit_in(&backtrace.to_string())
 }
 

@@ -27,13 +27,14 @@ pub(super) struct Alarm {
     /// What the thread is doing.
     pub(super) what: Fault,
     pub(super) info: Option<Arc<ThreadInfo>>,
+    /// The backtrace, if the thread itself has raised the alarm.
     pub(super) backtrace: Option<Backtrace>,
 }
 
-/// This contains no strings, because it is created where allocating may not be safe.
+/// This contains no message, because it is created where allocating may block forever.
 pub(super) enum Fault {
-    /// For this many seconds, without reaching a scheduling point.
-    Runs(f64),
+    /// For this many seconds, without reaching a scheduling point. The backtrace is the probe's.
+    Runs { seconds: f64, backtrace: Option<String> },
     #[cfg_attr(not(std_guards), expect(dead_code, reason = "std's locks are not intercepted"))]
     Blocks,
 }
@@ -117,9 +118,13 @@ fn report(alarm: &Alarm) -> ! {
 impl Alarm {
     fn failure(&self) -> Failure {
         let info = self.info.as_deref();
-        let culprit = self.backtrace.as_ref().map(culprit_frame).unwrap_or_default();
+        let culprit = match &self.what {
+            Fault::Runs { backtrace, .. } => backtrace.as_ref().map(culprit_frame),
+            Fault::Blocks => self.backtrace.as_ref().map(culprit_frame),
+        };
+        let culprit = culprit.unwrap_or_default();
         let (kind, advice) = match self.what {
-            Fault::Runs(_) => (FailureKind::Stuck, String::new()),
+            Fault::Runs { .. } => (FailureKind::Stuck, String::new()),
             Fault::Blocks => (FailureKind::Misuse, format!("; {}", culprit.advice())),
         };
         let message = format!("thread {} {}{advice}", name(info), self.what);
@@ -131,7 +136,7 @@ impl Alarm {
 impl fmt::Display for Fault {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Fault::Runs(seconds) => {
+            Fault::Runs { seconds, .. } => {
                 write!(f, "has run for {seconds} s without reaching a scheduling point")
             }
             Fault::Blocks => f.write_str(

@@ -92,6 +92,18 @@ fn a_thread_that_allocates_on_and_on_ends_the_process() {
     });
 }
 
+/// Blocks of this size are too large for the C library's cache, and nothing is written to them. So
+/// the thread is nearly always in the allocator.
+#[test]
+fn a_thread_that_does_nothing_but_allocate_ends_the_process() {
+    assert_stuck(|| {
+        carried(417, || {
+            println!("line {}", line!() + 1);
+            while std::hint::black_box(Vec::<u8>::with_capacity(5000)).is_empty() {}
+        })
+    });
+}
+
 /// A wait in the kernel that bypasses the guarded functions.
 #[test]
 fn a_thread_that_waits_for_input_ends_the_process() {

@@ -13,6 +13,8 @@ use parking_lot::Mutex;
 
 use super::Monitor;
 use super::fatal::{self, Alarm, Fault, fatal};
+#[cfg(target_os = "linux")]
+use super::probe_linux::{Probed, probe};
 
 /// The time between two checks.
 const LOOK: Duration = Duration::from_millis(250);
@@ -105,11 +107,11 @@ impl Monitor {
 
 fn stuck(world: Arc<Monitor>, limit: Duration) -> Alarm {
     #[cfg(target_os = "linux")]
-    let (info, backtrace) = super::probe_linux::probe(world.os_thread.load(Ordering::Relaxed));
+    let Probed { info, backtrace } = probe(world.os_thread.load(Ordering::Relaxed));
     // This system has no way to ask the thread itself, so only its number is known.
     #[cfg(not(target_os = "linux"))]
     let (info, backtrace) =
         (crate::thread_info::ThreadInfo::find(world.thread.load(Ordering::Relaxed)), None);
-    let what = Fault::Runs(limit.as_secs_f64());
-    Alarm { world, what, info, backtrace }
+    let what = Fault::Runs { seconds: limit.as_secs_f64(), backtrace };
+    Alarm { world, what, info, backtrace: None }
 }

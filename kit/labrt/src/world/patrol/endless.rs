@@ -19,13 +19,14 @@
 //! does not end the test. Once the time limit has passed, less time is enough: the test has failed,
 //! and the line may say why.
 
+use std::backtrace::Backtrace;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use crate::sim::guard::culprit_frame;
-use crate::sim::guard::probe_linux::{backtrace, cpu_time, install};
+use crate::sim::guard::probe_linux::{cpu_time, install, probe};
 use crate::sim::guard::watchdog_limit;
 use crate::thread_info::{ThreadInfo, ThreadNumber};
 use crate::wait::count_awaiting;
@@ -106,7 +107,7 @@ fn tell(world: &Arc<World>, info: &Arc<ThreadInfo>, computed: Duration, operatio
     if info.endless_loop.get().is_some() || operations > 0 && !spins {
         return;
     }
-    let place = backtrace(info.host_thread()).and_then(|backtrace| culprit_frame(&backtrace).place);
+    let place = place_of(info);
     let at = place.as_ref().map(|place| format!(", in {place}")).unwrap_or_default();
     let without = if spins { "waiting once" } else { "waiting, locking or reading the clock" };
     let what = format!("has computed for {seconds:.1} s without {without}{at}");
@@ -119,4 +120,14 @@ fn tell(world: &Arc<World>, info: &Arc<ThreadInfo>, computed: Duration, operatio
     let message = format!("{info} {what}, and {threads} for it: an endless loop?");
     let failure = Failure::new(FailureKind::Stuck, message, Some(info), world.elapsed());
     world.fail(Failure { place, ..failure });
+}
+
+/// The line that a thread is running.
+fn place_of(info: &ThreadInfo) -> Option<String> {
+    // Makes std read the debug information in this process. Otherwise, the probe's copy would read
+    // it again for each thread.
+    if !crate::reserve::is_released() {
+        drop(Backtrace::force_capture().to_string());
+    }
+    culprit_frame(&probe(info.host_thread()).backtrace?).place
 }
