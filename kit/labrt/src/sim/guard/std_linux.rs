@@ -123,8 +123,10 @@ unsafe extern "C" fn clock_nanosleep(
 /// Callers must meet the conditions of the C library's function.
 #[unsafe(no_mangle)]
 unsafe extern "C" fn getrandom(bytes: *mut c_void, length: size_t, flags: c_uint) -> ssize_t {
-    if runs(Guarded::Simulated) {
-        // SAFETY: the caller guarantees that the buffer has this many bytes.
+    // A null pointer is allowed if the length is 0. Otherwise, the kernel reports the error.
+    if runs(Guarded::Simulated) && !bytes.is_null() {
+        // SAFETY: the caller guarantees that the buffer has this many bytes. They need not be
+        // initialized.
         fill(unsafe { std::slice::from_raw_parts_mut(bytes.cast(), length) });
         return length.cast_signed();
     }
@@ -135,12 +137,13 @@ unsafe extern "C" fn getrandom(bytes: *mut c_void, length: size_t, flags: c_uint
 
 /// Fills the buffer from the world's seed. Before an OS thread runs a simulated thread, std asks
 /// for the keys of its hash maps. They are the same on all OS threads of the world.
-fn fill(bytes: &mut [u8]) {
+fn fill(bytes: &mut [MaybeUninit<u8>]) {
     let world = Monitor::here().expect("guarded code runs within a world");
     let seed = ThreadInfo::running_here()
         .map_or(world.seed, |info| mix(info.seed, world.draws.fetch_add(1, Ordering::Relaxed)));
     for (number, chunk) in (0..).zip(bytes.chunks_mut(size_of::<u64>())) {
-        chunk.copy_from_slice(&mix(seed, number).to_le_bytes()[..chunk.len()]);
+        let random = mix(seed, number).to_le_bytes().map(MaybeUninit::new);
+        chunk.copy_from_slice(&random[..chunk.len()]);
     }
 }
 
@@ -205,11 +208,14 @@ unsafe extern "C" fn syscall(
     unsafe { real_syscall(number, [a, b, c, d, e, f]) }
 }
 
+/// # Safety
+/// Callers must meet the conditions of the system call.
 #[inline(always)]
 unsafe fn real_syscall(number: c_long, [a, b, c, d, e, f]: [c_long; 6]) -> c_long {
     type Function =
         unsafe extern "C" fn(c_long, c_long, c_long, c_long, c_long, c_long, c_long) -> c_long;
-    // SAFETY: as above.
+    // SAFETY: on x86-64 and AArch64 Linux, variadic integers are passed like fixed ones. The caller
+    // meets the conditions.
     unsafe { transmute::<*mut c_void, Function>(SYSCALL.address())(number, a, b, c, d, e, f) }
 }
 

@@ -2,6 +2,8 @@
 #![expect(clippy::disallowed_types, reason = "the order of a map is tested")]
 
 use std::collections::HashMap;
+use std::mem::MaybeUninit;
+use std::ptr;
 use std::sync::{Mutex, mpsc};
 use std::thread;
 use std::time::{Duration, Instant, SystemTime};
@@ -117,4 +119,21 @@ fn the_order_of_a_hash_map_is_the_seed_s() {
     assert_eq!(order(1), order(1));
     let output = in_child(NO_BACKTRACE, || println!("{orders}"));
     assert!(String::from_utf8_lossy(&output.stdout).contains(&orders));
+}
+
+#[test]
+fn entropy_needs_no_buffer_if_it_is_empty_and_no_initialized_one_otherwise() {
+    let draw = || {
+        let mut bytes = MaybeUninit::<[u8; 11]>::uninit();
+        // SAFETY: the first call writes nothing, and the second one initializes all bytes.
+        unsafe {
+            assert_eq!(libc::getrandom(ptr::null_mut(), 0, 0), 0);
+            assert_eq!(libc::getrandom(bytes.as_mut_ptr().cast(), 11, 0), 11);
+            bytes.assume_init()
+        }
+    };
+    let twice = || carried(1, || (draw(), draw())).0;
+    let (first, second) = twice();
+    assert_ne!(first, second);
+    assert_eq!(twice(), (first, second));
 }
