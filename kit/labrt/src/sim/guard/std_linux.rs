@@ -8,14 +8,14 @@
 
 use std::backtrace::Backtrace;
 use std::ffi::{CStr, c_int, c_long, c_uint, c_void};
-use std::mem::transmute;
+use std::mem::{MaybeUninit, transmute};
 use std::ptr;
 use std::sync::atomic::{AtomicPtr, Ordering};
 
 use libc::{clockid_t, pthread_attr_t, pthread_t, size_t, ssize_t, timespec};
 
 use super::culprit_frame::culprit_frame;
-use super::fatal::failure;
+use super::fatal::{abort, failure};
 use super::notes::note_thread;
 use super::{GUARDED, Guarded, MISUSE, Monitor, bypass};
 use crate::seed::mix;
@@ -23,6 +23,7 @@ use crate::thread_info::ThreadInfo;
 use crate::world::FailureKind;
 
 mod futex;
+mod static_link;
 #[cfg(test)]
 mod tests;
 
@@ -48,9 +49,9 @@ impl Real {
     fn find(&self) -> *mut c_void {
         // SAFETY: the name is a valid C string.
         let address = unsafe { libc::dlsym(libc::RTLD_NEXT, self.name.as_ptr()) };
+        let address = if address.is_null() { static_link::stand_in(self.name) } else { address };
         if address.is_null() {
-            // The program would not have linked with a C library that lacks this function.
-            std::process::abort();
+            abort(format_args!("labrt cannot find {:?} in the C library\n", self.name));
         }
         self.address.store(address, Ordering::Relaxed);
         address
