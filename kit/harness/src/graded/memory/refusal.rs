@@ -12,9 +12,8 @@ use super::spare::Reusing;
 use std::alloc::{GlobalAlloc, Layout};
 use std::fmt;
 use std::fs::File;
-use std::io::Write;
-use std::mem::ManuallyDrop;
-use std::os::fd::FromRawFd;
+use std::io::{self, Write};
+use std::os::fd::AsFd;
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
@@ -132,7 +131,6 @@ fn write_line(refusal: &Refusal) {
     let _ = writeln!(rest, "{refusal}");
     let left = rest.len();
     let length = line.len() - left;
-    // SAFETY: stderr stays open as long as the process runs, and `ManuallyDrop` does not close it.
-    let mut stderr = ManuallyDrop::new(unsafe { File::from_raw_fd(2) });
-    let _ = stderr.write_all(&line[..length]);
+    let stderr = io::stderr().as_fd().try_clone_to_owned();
+    let _ = stderr.and_then(|stderr| File::from(stderr).write_all(&line[..length]));
 }
