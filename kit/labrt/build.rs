@@ -1,6 +1,8 @@
 //! Detects where the functions of the C library that std calls can be replaced: see
 //! `sim/guard/std_linux.rs`.
 
+#![forbid(unsafe_code)]
+
 use std::env;
 
 fn main() {

@@ -63,6 +63,8 @@
 //! - Leader hints: a server that is not the leader does not reply which one is.
 //! - Reads without a log entry (8; ReadIndex and leases): a Get goes through the log like a write.
 
+#![forbid(unsafe_code)]
+
 mod clerk;
 pub mod message;
 mod server;

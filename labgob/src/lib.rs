@@ -54,6 +54,7 @@
 //! of variable length, collections and strings preceded by their length, structs without field
 //! names.
 
+#![forbid(unsafe_code)]
 #![warn(missing_docs)]
 
 mod codec;

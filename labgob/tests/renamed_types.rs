@@ -1,6 +1,8 @@
 //! Reads values from kit 2026.2 whose types have been renamed. This test runs in its own process,
 //! because the call affects the whole process.
 
+#![forbid(unsafe_code)]
+
 use labgob::{Problem, decode, encode};
 use serde::{Deserialize, Serialize};
 

@@ -76,6 +76,7 @@
 //! Every message is encoded by `labgob`, so servers share no memory and the network can count
 //! bytes.
 
+#![forbid(unsafe_code)]
 #![warn(missing_docs)]
 
 mod calls;

@@ -28,6 +28,8 @@
 //! reply lost. So each request has a number, a [`RequestId`], which its retries keep. The state
 //! machine decides what to do with a repeated request. [`Servers`] asks one server after another.
 
+#![forbid(unsafe_code)]
+
 mod pending;
 mod request;
 mod server;

@@ -68,6 +68,8 @@
 //!   of three servers.
 //! - Queries without a log entry (ReadIndex and leases).
 
+#![forbid(unsafe_code)]
+
 mod clerk;
 mod config;
 mod history;

@@ -44,6 +44,8 @@
 //! - Groups whose servers change.
 //! - What `kvraft` leaves out, too: sessions that expire, leader hints, reads without a log entry.
 
+#![forbid(unsafe_code)]
+
 mod clerk;
 mod group;
 mod leader;

@@ -1,6 +1,8 @@
 //! Reads the files of a tree, checks the links in its pages, and finds optional tools. This is a
 //! library because both the `staff` program (`main.rs`) and the tests in `staff/tests` use it.
 
+#![forbid(unsafe_code)]
+
 pub mod links;
 pub mod tools;
 pub mod tree;

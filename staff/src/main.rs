@@ -7,6 +7,8 @@
 //! No handout contains this package, and no other package depends on it. `make help` lists the
 //! targets that call it; docs/for-staff.md explains them.
 
+#![forbid(unsafe_code)]
+
 mod bench;
 mod check;
 mod check_course;

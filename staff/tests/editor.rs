@@ -1,6 +1,8 @@
 //! Opens the solved crates in rust-analyzer, as a student's editor does. It must find no errors.
 //! For names from std, parking_lot and crossbeam-channel, it must show the lab's definitions.
 
+#![forbid(unsafe_code)]
+
 use course::root;
 use serde_json::{Value, json};
 use std::fs;

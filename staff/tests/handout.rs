@@ -1,5 +1,7 @@
 //! `staff handout`, run as a program on the real workspace: the tree it makes, and its errors.
 
+#![forbid(unsafe_code)]
+
 use std::fs;
 use std::path::Path;
 use std::process::{Command, Output};

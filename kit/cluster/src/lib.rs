@@ -58,6 +58,8 @@
 //! whole history is linearizable: some order, in which each operation takes effect between its call
 //! and its return, explains every value that was read.
 
+#![forbid(unsafe_code)]
+
 mod appends;
 mod client;
 mod cluster;

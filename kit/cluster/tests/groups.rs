@@ -1,5 +1,7 @@
 //! Several groups of servers on one network: who can reach whom when servers start and shut down.
 
+#![forbid(unsafe_code)]
+
 use cluster::{Cluster, Group, MakeEnd, NetworkMode, Service, Start};
 use harness::simulated;
 use labrpc::{ClientEnd, Rpc, Server};

@@ -10,6 +10,8 @@
 //! that it reached ([`Reached`]). A [`Collector`] reads the output of the process. The runner
 //! completes each [`Run`] for its results.
 
+#![forbid(unsafe_code)]
+
 mod cargo;
 mod choices_file;
 mod dependencies;

@@ -22,6 +22,8 @@
 //!
 //! `report` uses `run`, but `run` does not use `report`.
 
+#![forbid(unsafe_code)]
+
 mod book;
 mod cli;
 mod dependencies;

@@ -57,6 +57,7 @@
 //!
 //! The crate starts no threads, reads no clock and draws no random numbers.
 
+#![forbid(unsafe_code)]
 #![warn(missing_docs)]
 
 mod check;

@@ -1,5 +1,7 @@
 //! Programs construct these types by their fields and match all fields. Both must keep compiling.
 
+#![forbid(unsafe_code)]
+
 use linear::format::{self, AnyHistory, Event, FailedCas, FailedWrite, Recording, Written};
 use linear::register::{History, Operation, Register};
 use linear::{Limits, Timed, Unit};

@@ -1,5 +1,7 @@
 //! Runs the program `linear` on recorded histories, and checks its verdicts and exit codes.
 
+#![forbid(unsafe_code)]
+
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;

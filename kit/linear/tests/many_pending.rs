@@ -1,6 +1,8 @@
 //! Histories that a search could not solve, but in which every value that was read has one writer.
 //! The checker decides them immediately, in one step per operation.
 
+#![forbid(unsafe_code)]
+
 use linear::kv::{self, Action};
 use linear::register::{self, Operation};
 use linear::{Checked, Limits, Timed};

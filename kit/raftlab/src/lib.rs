@@ -9,6 +9,8 @@
 //! The lab crates run here unchanged. [`labrpc::tcp`] carries their calls, and [`labdisk::open`]
 //! stores what they save. A [`Config`] describes the cluster.
 
+#![forbid(unsafe_code)]
+
 mod admin;
 mod after_loss;
 mod around;

@@ -1,5 +1,7 @@
 //! Runs nodes of the workload lin-kv over Maelstrom's protocol, through partitions.
 
+#![forbid(unsafe_code)]
+
 use labrt::time::Duration;
 use labrt::world::{self, Options};
 use linear::Verdict;

@@ -1,5 +1,7 @@
 //! The programs of the server and the client: how they end, and when they refuse to run.
 
+#![forbid(unsafe_code)]
+
 use kvraft::ServerId;
 use labrt::thread;
 use labrt::time::{Duration, Instant};

@@ -2,6 +2,8 @@
 //! and each contains a snapshot and a log. The disks open without loss, and the servers continue.
 //! This also works for a service whose types have other names.
 
+#![forbid(unsafe_code)]
+
 use kvraft::{Clerk, KvServer, Persister, ServerId};
 use labdisk::{Options, Sync};
 use labgob::DecodeError;

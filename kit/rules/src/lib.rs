@@ -26,6 +26,8 @@
 //! all of these for a whole test. [`NeedlessElections`] counts elections that break no rule but may
 //! explain a failure.
 
+#![forbid(unsafe_code)]
+
 mod earlier;
 mod facts;
 mod groups;

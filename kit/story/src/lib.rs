@@ -35,6 +35,8 @@
 //! request and before it answers one, unless the line ends with `unsaved`. Lines that are indented
 //! further continue the line above.
 
+#![forbid(unsafe_code)]
+
 mod facts;
 mod maker;
 mod words;

@@ -23,6 +23,8 @@
 //! - A crash is recorded before the server is disconnected and its disk is copied.
 //! - A start is recorded after the disk was copied and before the student's code runs.
 
+#![forbid(unsafe_code)]
+
 mod earlier;
 mod event;
 mod fact;

@@ -13,6 +13,8 @@
 //! - The module `words` describes an event in one line: `S4 -> S0  RequestVote t5, last entry 3
 //!   (t2)`.
 
+#![forbid(unsafe_code)]
+
 mod clues;
 mod cluster;
 mod columns;

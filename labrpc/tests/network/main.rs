@@ -1,5 +1,7 @@
 //! Tests of the network: the course's own, and others that go beyond them.
 
+#![forbid(unsafe_code)]
+
 mod calls;
 mod course;
 mod faults;

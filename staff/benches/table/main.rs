@@ -7,6 +7,8 @@
 //! Some of the others must be installed: Go for Porcupine, and Go and the sources of the course's
 //! kit for its network. `COURSE` names their folder.
 
+#![forbid(unsafe_code)]
+
 mod disk;
 mod histories;
 mod labs;

@@ -1,6 +1,8 @@
 //! The picture of a failure in a real browser: what it shows when it opens, and what a reader can
 //! do with it. Screenshots are kept in `target/pictures`.
 
+#![forbid(unsafe_code)]
+
 mod browser;
 mod guide;
 mod history;

@@ -6,6 +6,8 @@
 //! this tree, then the rule, then tests that it finds a broken sample and accepts a similar good
 //! one.
 
+#![forbid(unsafe_code)]
+
 mod commands;
 mod crate_table;
 mod english;
@@ -17,4 +19,5 @@ mod nevers;
 mod orphans;
 mod seeds;
 mod translations;
+mod unsafe_code;
 mod workspace;

@@ -24,6 +24,8 @@
 //! describes the fix. The scenarios are in `tests/`, one file per part. Scenarios that differ only
 //! in their parameters share a [`Scenario`].
 
+#![forbid(unsafe_code)]
+
 // This module comes first, so that its errors are reported first.
 #[allow(dead_code, reason = "Rust 1.88 calls a type unused if only unnamed constants use it")]
 mod signatures;

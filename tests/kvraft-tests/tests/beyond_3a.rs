@@ -4,6 +4,8 @@
 //!
 //! These tests earn no points. Every history is checked as in the graded tests.
 
+#![forbid(unsafe_code)]
+
 use harness::graded;
 use kvraft_tests::beyond::{self, Waiting};
 use kvraft_tests::{Client, Cluster, Scenario};

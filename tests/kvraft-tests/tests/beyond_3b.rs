@@ -2,6 +2,8 @@
 //!
 //! These tests earn no points. Every history is checked as in the graded tests.
 
+#![forbid(unsafe_code)]
+
 use harness::{NetworkMode, graded};
 use kvraft_tests::beyond::{self, MAX_RAFT_STATE, Waiting};
 use kvraft_tests::{Cluster, ELECTION_TIMEOUT, Scenario};

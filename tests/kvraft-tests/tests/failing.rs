@@ -1,6 +1,8 @@
 //! A scenario that fails under simulation fails immediately, with its own message. Its world ends
 //! cleanly, even if clients are waiting for answers that never come.
 
+#![forbid(unsafe_code)]
+
 use harness::{failures, simulated};
 use kvraft_tests::beyond::Waiting;
 use kvraft_tests::{Cluster, NetworkMode, Scenario};

@@ -1,5 +1,7 @@
 //! Part 3A: a linearizable key/value service on Raft (section 8 of the paper), without snapshots.
 
+#![forbid(unsafe_code)]
+
 use harness::{graded, proved_wrong};
 use kvraft_tests::{Client, Cluster, ELECTION_TIMEOUT, NetworkMode, Scenario, element, speed};
 use labrt::channel::{Receiver, Sender, unbounded};

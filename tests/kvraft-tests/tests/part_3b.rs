@@ -1,5 +1,7 @@
 //! Part 3B: the service takes snapshots (section 7 of the paper), so that the log stays short.
 
+#![forbid(unsafe_code)]
+
 use harness::graded;
 use kvraft_tests::{Cluster, ELECTION_TIMEOUT, NetworkMode, Scenario, speed};
 use labrt::thread::sleep;

@@ -17,6 +17,8 @@
 //! The steps and numbers come from the course. Where the course's own harness has a bug, a comment
 //! describes the fix. The scenarios are in `tests/`, one file or folder per part.
 
+#![forbid(unsafe_code)]
+
 // This module comes first, so that its errors are reported first.
 #[allow(dead_code, reason = "Rust 1.88 calls a type unused if only unnamed constants use it")]
 mod signatures;

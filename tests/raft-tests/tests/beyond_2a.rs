@@ -2,6 +2,8 @@
 //! direction, and bugs that make elections slow but not wrong. No test here gives a command, so all
 //! of them can run as soon as 2A is done. No server crashes.
 
+#![forbid(unsafe_code)]
+
 use harness::checks::stop_if_failed;
 use harness::{Figures, graded};
 use labrpc::{Cut, Faults, LinkFaults};

@@ -3,6 +3,8 @@
 //! messages that arrive at the same moment; individual links that fail; requests that arrive twice,
 //! or after their receiver has restarted.
 
+#![forbid(unsafe_code)]
+
 use harness::checks::stop_if_failed;
 use harness::{Figures, graded};
 use labrpc::{Faults, LinkFaults};

@@ -6,6 +6,8 @@
 //! acknowledged, and discards its log up to the last snapshot. So the logs must be short at the end
 //! of each test.
 
+#![forbid(unsafe_code)]
+
 use harness::checks::stop_if_failed;
 use harness::{Figures, graded};
 use labrpc::{Faults, LinkFaults};

@@ -1,6 +1,8 @@
 //! A scenario that fails under simulation reports its own failure, and the process goes on:
 //! destructors end the cluster while threads unwind.
 
+#![forbid(unsafe_code)]
+
 use harness::failures;
 use labrt::world::FailureKind;
 use raft_tests::Cluster;

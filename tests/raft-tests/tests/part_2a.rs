@@ -1,5 +1,7 @@
 //! Part 2A: leader election (section 5.2 of the paper).
 
+#![forbid(unsafe_code)]
+
 use harness::{graded, note};
 use labrt::thread::sleep;
 use labrt::time::Duration;

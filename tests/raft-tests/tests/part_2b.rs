@@ -1,5 +1,7 @@
 //! Part 2B: log replication (sections 5.3 and 5.4 of the paper).
 
+#![forbid(unsafe_code)]
+
 use harness::graded;
 use labrt::thread::{self, sleep};
 use labrt::time::Duration;

@@ -1,6 +1,8 @@
 //! Part 2C: persistence (section 5.1 and figure 2 of the paper), and the hard cases of section
 //! 5.4, figure 8 among them.
 
+#![forbid(unsafe_code)]
+
 use harness::checks::stop_if_failed;
 use harness::{Figures, graded, think};
 use labrt::rand::{random_bool, random_range};

@@ -1,6 +1,8 @@
 //! Part 2D: log compaction (section 7 of the paper). The service takes a snapshot every ten
 //! commands.
 
+#![forbid(unsafe_code)]
+
 use harness::{Figures, graded};
 use labrt::rand::random_range;
 use raft_tests::beyond::agree;

@@ -7,6 +7,8 @@
 //! The tests submit commands as a service's handlers do: from many threads at once, which wait for
 //! their answers ([`Submits`]). The scenarios are in `tests/part_3r.rs`.
 
+#![forbid(unsafe_code)]
+
 // This module comes first, so that its errors are reported first.
 #[allow(dead_code, reason = "Rust 1.88 calls a type unused if only unnamed constants use it")]
 mod signatures;

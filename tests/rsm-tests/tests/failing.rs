@@ -1,6 +1,8 @@
 //! A scenario that fails does so immediately, with its own message. Its world ends cleanly, even if
 //! submits are waiting for answers that never come.
 
+#![forbid(unsafe_code)]
+
 use harness::failures;
 use labrt::time::Duration;
 use rsm_tests::{NetworkMode, Replicas};

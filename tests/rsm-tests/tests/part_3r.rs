@@ -1,6 +1,8 @@
 //! Part 3R: a replicated state machine on Raft, the basis of the services in Labs 3 and 4. The
 //! course has no such part: there, each service has its own state machine.
 
+#![forbid(unsafe_code)]
+
 use harness::graded;
 use labrt::rand::random_range;
 use labrt::thread::sleep;

@@ -5,6 +5,8 @@
 //! These tests earn no points. Every configuration is checked as in the graded tests, and so is
 //! every operation whose result the guide defines.
 
+#![forbid(unsafe_code)]
+
 use cluster::Cluster;
 use harness::graded;
 use labrpc::{Cut, Faults, LinkFaults};

@@ -5,6 +5,8 @@
 //! course's shard checks mostly check nothing, because they look at groups that do not exist. Here,
 //! every configuration that a client sees is checked: no more shards may move than necessary.
 
+#![forbid(unsafe_code)]
+
 use harness::{ScenarioResult, graded};
 use labrt::thread;
 use shardctrler_tests::{Client, Controllers, Gid, Group, NetworkMode, SHARDS, group};

@@ -24,6 +24,8 @@
 //! The steps and numbers come from the course. Where the course's own tests have a bug, a comment
 //! describes the fix.
 
+#![forbid(unsafe_code)]
+
 // This module comes first, so that its errors are reported first.
 #[allow(dead_code, reason = "Rust 1.88 calls a type unused if only unnamed constants use it")]
 mod signatures;

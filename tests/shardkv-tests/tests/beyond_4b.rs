@@ -6,6 +6,8 @@
 //!
 //! These tests earn no points. Everything is checked as in the graded tests.
 
+#![forbid(unsafe_code)]
+
 use NetworkMode::{Reliable, Unreliable};
 use harness::graded;
 use labrpc::{Cut, Faults, LinkFaults};

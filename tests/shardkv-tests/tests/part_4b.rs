@@ -1,6 +1,8 @@
 //! Part 4B: a key/value service whose keys are divided among groups. Groups join and leave, crash
 //! and restart, and clients notice nothing but delays.
 
+#![forbid(unsafe_code)]
+
 use NetworkMode::{Reliable, Unreliable};
 use harness::graded;
 use labrt::rand::random_range;

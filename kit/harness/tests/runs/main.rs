@@ -4,6 +4,8 @@
 //! Each test here starts itself again as the child, and reads the file that the child writes. In
 //! `processes`, the harness does both, as under `cargo test`.
 
+#![forbid(unsafe_code)]
+
 mod choices;
 mod epilogue;
 mod events;

@@ -1,6 +1,8 @@
 //! Tests the runner as a program: its arguments, its output and its exit code. Scripts in
 //! `tests/fake` stand in for Cargo and the test binaries. The course is the real one.
 
+#![forbid(unsafe_code)]
+
 mod bench;
 mod cases;
 mod documented;

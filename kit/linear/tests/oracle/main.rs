@@ -5,6 +5,8 @@
 //! prefixes of each other and are written more than once. Half of the histories come from simulated
 //! executions, so that about as many are linearizable as are not.
 
+#![forbid(unsafe_code)]
+
 mod every_order;
 mod histories;
 mod registers;

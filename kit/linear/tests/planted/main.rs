@@ -2,6 +2,8 @@
 //! each bug, with a witness of a few operations. A verdict takes the same number of steps every
 //! time.
 
+#![forbid(unsafe_code)]
+
 mod service;
 
 use linear::{Limits, Verdict};

@@ -1,5 +1,7 @@
 //! A client of a cluster: `raftlab-client --config cluster.toml put x 1`.
 
+#![forbid(unsafe_code)]
+
 use labrt::time::Duration;
 use lexopt::prelude::*;
 use log::LevelFilter;

@@ -1,6 +1,8 @@
 //! Starts a cluster on this machine to play with (`make cluster`), or injects faults into a cluster
 //! and checks what its clients observed (`make chaos`).
 
+#![forbid(unsafe_code)]
+
 use labrt::channel::{Receiver, bounded};
 use labrt::rand::entropy;
 use labrt::sync::Mutex;

@@ -2,6 +2,8 @@
 //! test -w lin-kv --bin target/debug/raftlab-maelstrom --node-count 3`. With `--test`, the program
 //! acts as a small Maelstrom and runs its own nodes.
 
+#![forbid(unsafe_code)]
+
 use labrt::time::Duration;
 use labrt::world::{self, Options};
 use lexopt::prelude::*;

@@ -1,5 +1,7 @@
 //! One server of a cluster: `raftlab-server --id 0 --config cluster.toml`.
 
+#![forbid(unsafe_code)]
+
 use labrt::thread;
 use labrt::time::Duration;
 use labrt::world::{self, Options};

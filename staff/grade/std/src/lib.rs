@@ -3,6 +3,8 @@
 //! crate, even one that a macro builds, and reports where a submission names something that is not
 //! here.
 
+#![forbid(unsafe_code)]
+
 pub use all::{
     alloc, any, array, ascii, assert, assert_eq, assert_ne, backtrace, borrow, boxed, cell, cfg,
     char, clone, cmp, collections, column, compile_error, concat, convert, dbg, debug_assert,

@@ -2,6 +2,8 @@
 //! commands in quick succession, candidates whose logs are behind, and the costs of a failover, a
 //! conflict and an idle second. No server crashes.
 
+#![forbid(unsafe_code)]
+
 mod costs;
 
 use harness::checks::stop_if_failed;

@@ -4,6 +4,8 @@
 //! A test requires a refusal only if no correct leader may begin the change, whatever the timing.
 //! It requires progress only of a majority of the members that can reach each other.
 
+#![forbid(unsafe_code)]
+
 mod signatures;
 mod steps;
 

@@ -2,6 +2,9 @@
 //!
 //! `lab linear` and `make linear FILE=...` start this program. It is separate from the runner, so
 //! that a student of Lab 2 need not wait for the checker to compile.
+
+#![forbid(unsafe_code)]
+
 mod arguments;
 mod folder;
 mod notice;
