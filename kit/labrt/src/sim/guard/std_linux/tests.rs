@@ -4,7 +4,7 @@
 use std::collections::HashMap;
 use std::mem::MaybeUninit;
 use std::ptr;
-use std::sync::{Mutex, mpsc};
+use std::sync::{Condvar, Mutex, mpsc};
 use std::thread;
 use std::time::{Duration, Instant, SystemTime};
 
@@ -32,6 +32,7 @@ type Misuse = (fn() -> u32, &'static str);
 /// `sleep` must return immediately.
 #[test]
 fn time_threads_and_timed_waits_of_std_are_a_misuse() {
+    static LOCK: Mutex<()> = Mutex::new(());
     let wait = "a real timed wait";
     let misuses: [Misuse; 6] = [
         (|| (thread::sleep(HOUR), line!()).1, "the real std::thread::sleep"),
@@ -39,7 +40,7 @@ fn time_threads_and_timed_waits_of_std_are_a_misuse() {
         (|| (SystemTime::now(), line!()).1, "the real std::time::SystemTime::now"),
         (|| (drop(thread::spawn(|| ())), line!()).1, "the real std::thread::spawn"),
         (|| (thread::park_timeout(SHORT), line!()).1, wait),
-        (|| (mpsc::channel::<()>().1.recv_timeout(SHORT).unwrap_err(), line!()).1, wait),
+        (|| (drop(Condvar::new().wait_timeout(LOCK.lock().unwrap(), SHORT)), line!()).1, wait),
     ];
     for (body, what) in misuses {
         assert_misuse(carried(1, body), what);
