@@ -52,7 +52,11 @@ fn folders_of(root: &Source) -> Vec<PathBuf> {
     let folder = |file: &str| {
         let mut folder = root.path.with_file_name("");
         for part in Path::new(file).parent().into_iter().flatten() {
-            if part == ".." { drop(folder.pop()) } else { folder.push(part) }
+            if part == ".." {
+                folder.pop();
+            } else {
+                folder.push(part);
+            }
         }
         folder
     };
