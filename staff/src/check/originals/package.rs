@@ -1,0 +1,142 @@
+//! Writes and builds the scratch package, without the tests that do not compile.
+
+use super::rewrite::{remove_items, wrap_tests};
+use super::suites::{Suite, read};
+use crate::check::programs::{cannot_start, cargo};
+use crate::work_tree::target_directory;
+use course::root;
+use serde_json::Value;
+use staff::tools::answer;
+use staff::tree::about;
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+/// The program of each test, or the compiler's error. Each name starts with that of a suite.
+pub type Tests = BTreeMap<String, Result<PathBuf, String>>;
+
+const MANIFEST: &str = r#"[workspace]
+[package]
+name = "{side}"
+edition = "2024"
+[profile.dev]
+debug = false
+incremental = false
+package.labrt.opt-level = 1
+[dependencies]
+labrt = { path = "{kit}/labrt" }
+"#;
+
+pub const STAND_INS: (&str, &str) = (
+    "stand-ins",
+    r#"std = { package = "plain-std", path = "{kit}/plain/std" }
+parking_lot = { package = "plain-parking-lot", path = "{kit}/plain/parking_lot" }
+crossbeam-channel = { package = "plain-crossbeam-channel", path = "{kit}/plain/crossbeam-channel" }
+"#,
+);
+
+/// Cargo.lock determines the versions.
+pub const ORIGINALS: (&str, &str) = ("originals", "parking_lot = '*'\ncrossbeam-channel = '*'\n");
+
+/// Builds the tests with [`STAND_INS`] or [`ORIGINALS`].
+pub fn build(suites: &[Suite], side: (&str, &str)) -> Result<Tests, String> {
+    let folder = target_directory().join("originals").join(side.0);
+    write_package(&folder, suites, side)?;
+    let mut tests = Tests::new();
+    // The compiler reports errors in phases, and removing a helper breaks the tests that call it.
+    loop {
+        let mut build = cargo(&["build", "--tests", "--keep-going", "--message-format=json"]);
+        build
+            .args(["--offline", "--target-dir"])
+            .arg(folder.with_file_name("build"))
+            .current_dir(&folder);
+        let output = build.output().map_err(cannot_start(&build))?;
+        let lines = String::from_utf8_lossy(&output.stdout);
+        let messages: Vec<Value> = lines.lines().flat_map(serde_json::from_str).collect();
+        if output.status.success() {
+            messages.iter().try_for_each(|message| list(message, &mut tests))?;
+            return Ok(tests);
+        }
+        let errors = messages.iter().map(|it| &it["message"]).filter(|it| it["level"] == "error");
+        let errors: Vec<&Value> = errors.collect();
+        if !remove_wrong_items(&folder, &errors, &mut tests)? {
+            errors.iter().for_each(|it| eprint!("{}", it["rendered"].as_str().unwrap_or("")));
+            eprint!("{}", String::from_utf8_lossy(&output.stderr));
+            return Err(format!("the package in {} does not build (see above)", folder.display()));
+        }
+    }
+}
+
+fn write_package(folder: &Path, suites: &[Suite], side: (&str, &str)) -> Result<(), String> {
+    let kit = root().join("kit").display().to_string();
+    let mut manifest = [MANIFEST, side.1].concat().replace("{side}", side.0).replace("{kit}", &kit);
+    for Suite { name, edition, modules } in suites {
+        manifest += &format!("[[test]]\nname = '{name}'\nedition = '{edition}'\n");
+        manifest += &format!("path = '{name}/main.rs'\n");
+        let mut main = include_str!("support/main.rs").to_owned();
+        for (module, text) in modules {
+            main += &format!("mod {module};\n");
+            write(&folder.join(format!("{name}/{module}.rs")), &wrap_tests(text)?)?;
+        }
+        write(&folder.join(name).join("main.rs"), &main)?;
+    }
+    write(&folder.join("Cargo.lock"), &read(&root().join("Cargo.lock"))?)?;
+    write(&folder.join("Cargo.toml"), &manifest)
+}
+
+/// Leaves an equal file alone, so that Cargo does not build it again.
+fn write(path: &Path, text: &str) -> Result<(), String> {
+    if read(path).is_ok_and(|old| old == text) {
+        return Ok(());
+    }
+    fs::create_dir_all(path.with_file_name("")).map_err(about(path))?;
+    fs::write(path, text).map_err(about(path))
+}
+
+/// Returns whether it has removed anything.
+fn remove_wrong_items(folder: &Path, errors: &[&Value], tests: &mut Tests) -> Result<bool, String> {
+    let mut places: BTreeMap<&str, Vec<(usize, &str)>> = BTreeMap::new();
+    for error in errors {
+        let spans = error["spans"].as_array().into_iter().flatten();
+        for (file, at) in spans.filter(|span| span["is_primary"] == true).filter_map(place) {
+            places.entry(file).or_default().push((at, error["rendered"].as_str().unwrap_or("")));
+        }
+    }
+    let mut has_changed = false;
+    for (file, errors) in places {
+        let old = read(&folder.join(file))?;
+        let (mut text, module) = (old.clone(), file.trim_end_matches(".rs").replace('/', "::"));
+        for (test, error) in remove_items(&mut text, &errors)? {
+            tests.entry(format!("{module}::{test}")).or_insert_with(|| Err(error.to_owned()));
+        }
+        has_changed |= text != old;
+        write(&folder.join(file), &text)?;
+    }
+    Ok(has_changed)
+}
+
+/// Returns the place of an error, or of the outermost macro call, if that is in a file of tests.
+fn place(mut span: &Value) -> Option<(&str, usize)> {
+    while span["expansion"].is_object() {
+        span = &span["expansion"]["span"];
+    }
+    let is_theirs = |file: &&str| Path::new(file).is_relative() && !file.ends_with("main.rs");
+    Some((span["file_name"].as_str().filter(is_theirs)?, span["byte_start"].as_u64()? as usize))
+}
+
+/// If Cargo's message names a program, adds its tests, except those that it ignores on this system.
+fn list(message: &Value, tests: &mut Tests) -> Result<(), String> {
+    let Some(program) = message["executable"].as_str() else { return Ok(()) };
+    let names = |options: &[&str]| {
+        let list = answer(Command::new(program).args(options));
+        let list = list.ok_or_else(|| format!("`{program} --list` fails"))?;
+        let names = list.lines().filter_map(|line| line.strip_suffix(": test"));
+        Ok::<BTreeSet<_>, String>(names.map(str::to_owned).collect())
+    };
+    let suite = message["target"]["name"].as_str().unwrap_or_default();
+    for name in &names(&["--list"])? - &names(&["--list", "--ignored"])? {
+        tests.insert(format!("{suite}::{name}"), Ok(program.into()));
+    }
+    Ok(())
+}

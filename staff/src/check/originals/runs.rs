@@ -1,0 +1,119 @@
+//! Runs a test in a process of its own, simulated or on real threads.
+
+use crate::check::programs::cannot_start;
+use std::path::Path;
+use std::process::Command;
+use std::sync::Mutex;
+use std::thread;
+
+/// A test that is not long is simulated with this many seeds.
+const SEEDS: u32 = 8;
+
+/// See [`compare`].
+pub const PAIRS: usize = 15;
+
+/// The error is the command that repeats the failure, followed by the output.
+pub type Outcome = Result<(), String>;
+
+#[derive(Clone, Copy)]
+pub struct Test<'t> {
+    pub name: &'t str,
+    pub program: &'t Path,
+}
+
+impl Test<'_> {
+    pub fn on_real_threads(self) -> Outcome {
+        self.run("real")
+    }
+
+    /// Also returns whether the test is long. If a seed needs more than a few thousand steps, that
+    /// seed is the last, and runs again on coroutines, which are much faster.
+    pub fn simulated(self) -> (Outcome, bool) {
+        let outcome = self.run(&format!("seeds {SEEDS}"));
+        match outcome.as_ref().err().and_then(|output| seed_out_of_steps(output)) {
+            Some(seed) => (self.run(&format!("long {seed}")), true),
+            None => (outcome, false),
+        }
+    }
+
+    /// `support/main.rs` has the modes.
+    fn run(self, mode: &str) -> Outcome {
+        let path = self.name.split_once("::").map_or(self.name, |(_, path)| path);
+        let mut command = Command::new(self.program);
+        command.args(["--exact", path, "--nocapture"]).env_clear().env("RUN_AS", mode);
+        let output = command.output().map_err(cannot_start(&command))?;
+        if output.status.success() {
+            return Ok(());
+        }
+        let (program, errors) = (self.program.display(), String::from_utf8_lossy(&output.stderr));
+        Err(format!("RUN_AS='{mode}' {program} --exact {path}\n{errors}{}", output.status))
+    }
+}
+
+fn seed_out_of_steps(output: &str) -> Option<&str> {
+    let (before, _) = output.split_once(": livelock: the run has not ended after")?;
+    Some(before.rsplit_once("seed ")?.1)
+}
+
+/// What repeating a failure on real threads has shown.
+#[derive(Debug, PartialEq)]
+pub enum Comparison {
+    Passed,
+    /// The test also fails with the original, so it says nothing about the stand-in.
+    BothFail,
+    OnlyOursFails,
+}
+
+/// Runs a test with the stand-in and with the original at the same time, up to [`PAIRS`] times.
+///
+/// Many tests assert real times, so a busy machine can fail them. Suppose that it fails both sides
+/// of a pair alike, each with any chance p. Then only ours fails with a chance of p(1 - p), at most
+/// 1/4. In all 15 pairs, that is 4^-15, or less than 1 in a million for 1,000 tests.
+pub fn compare(ours: impl Fn() -> bool, original: impl Fn() -> bool + Sync) -> Comparison {
+    for _ in 0..PAIRS {
+        let passed = thread::scope(|scope| {
+            let original = scope.spawn(&original);
+            (ours(), original.join().expect("running a test does not panic"))
+        });
+        match passed {
+            (true, _) => return Comparison::Passed,
+            (false, false) => return Comparison::BothFail,
+            (false, true) => {}
+        }
+    }
+    Comparison::OnlyOursFails
+}
+
+/// Calls `work` for each item, on this many threads. The results are in the order of the items.
+pub fn each<T: Sync, R: Send>(
+    items: &[T],
+    threads: usize,
+    work: impl Fn(&T) -> R + Sync,
+) -> Vec<R> {
+    let mut results: Vec<Option<R>> = items.iter().map(|_| None).collect();
+    let left = Mutex::new(items.iter().zip(&mut results));
+    let next = || left.lock().expect("taking an item does not panic").next();
+    thread::scope(|scope| {
+        for _ in 0..threads {
+            scope.spawn(|| std::iter::from_fn(next).for_each(|(it, to)| *to = Some(work(it))));
+        }
+    });
+    results.into_iter().flatten().collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use std::sync::atomic::{AtomicUsize, Ordering};
+
+    #[test]
+    fn a_failure_is_ours_only_if_every_pair_says_so() {
+        let at_last = |result| {
+            let calls = AtomicUsize::new(1);
+            move || (calls.fetch_add(1, Ordering::Relaxed) == PAIRS) == result
+        };
+        assert_eq!(compare(|| false, || true), Comparison::OnlyOursFails);
+        assert_eq!(compare(at_last(true), || true), Comparison::Passed);
+        assert_eq!(compare(|| false, at_last(false)), Comparison::BothFail);
+    }
+}
