@@ -15,14 +15,14 @@
 //! - relies on a wait not to unwind, as `scoped_threadpool` does; or
 //! - relies on a `static` `Once` or `OnceLock` to run once in a process, as `lazy_static` does.
 //!
-//! A graded test has no such code. The handout's crates forbid `unsafe`. The kit's own scopes and
-//! guards finish their waits before they unwind. The other dependencies use the real std, so they
-//! wait for labrt only where they call the solution back, and they must expect a panic there anyway.
-//! Of them, only std's lock on the standard output remembers its thread during such a call, and it
-//! lends nothing while the solution formats a value.
+//! A graded test has no such code. The handout's crates forbid `unsafe`, and grading allows no
+//! further dependencies. The kit's own scopes and guards finish their waits before they unwind. Its
+//! dependencies use the real std, so they wait for labrt only where they call the solution back,
+//! and they must expect a panic there anyway. A solution that adds `unsafe` code can harm only the
+//! process of its own test.
 
 use std::ops::Range;
-use std::panic::resume_unwind;
+use std::panic::{Location, resume_unwind};
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
@@ -165,15 +165,16 @@ pub(crate) fn host_world<T: Send + 'static>(
 /// the test has dropped its channels, and so they release their locks and their memory.
 fn let_others_end(engine: &Engine) {
     engine.pass();
+    let site = Location::caller();
     for _ in 0..100 {
         if engine.alive().len() == 1 {
             return;
         }
-        crate::thread::sleep(LAST_PAUSE);
+        engine.sleep(LAST_PAUSE, site);
     }
     // A thread that can run may be about to release a lock.
     for _ in (0..1000).take_while(|_| engine.can_others_run()) {
-        crate::thread::sleep(Duration::from_nanos(1));
+        engine.sleep(Duration::from_nanos(1), site);
     }
 }
 

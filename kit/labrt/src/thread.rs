@@ -8,6 +8,7 @@
 use std::any::Any;
 use std::fmt;
 use std::io;
+use std::num::NonZero;
 use std::panic::{AssertUnwindSafe, Location, catch_unwind};
 use std::sync::Arc;
 use std::time::Duration;
@@ -203,7 +204,7 @@ impl<T> fmt::Debug for JoinHandle<T> {
 
 /// Identifies a thread within the process or, under simulation, within its world.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct ThreadId(u64);
+pub struct ThreadId(NonZero<u64>);
 
 /// A handle to a thread.
 #[derive(Clone)]
@@ -240,7 +241,7 @@ impl Thread {
     /// Identifies the thread within its world.
     #[must_use]
     pub fn id(&self) -> ThreadId {
-        ThreadId(self.0.id)
+        ThreadId(NonZero::new(self.0.id).expect("threads are numbered from 1"))
     }
 
     /// Lets the thread's current [`park`] return, or else its next one.

@@ -240,9 +240,6 @@ impl Condvar {
     }
 }
 
-// The gate guards no data.
-impl RefUnwindSafe for Condvar {}
-
 impl Default for Condvar {
     fn default() -> Condvar {
         Condvar::new()

@@ -1,5 +1,5 @@
-//! The atomics of a program's own allocator, such as one that counts. They are no scheduling
-//! points, because labrt allocates in the middle of its operations, where no other thread may run.
+//! The atomics of a program's own allocator, such as one that counts. The scheduler ignores them,
+//! because labrt allocates in the middle of its operations, where no other thread may run.
 
 use std::hint::black_box;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::Relaxed};

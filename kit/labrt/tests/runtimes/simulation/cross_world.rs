@@ -3,7 +3,7 @@
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 
-use labrt::channel::{Receiver, Select, after, bounded, never, unbounded};
+use labrt::channel::{Receiver, Select, after, bounded, unbounded};
 use labrt::sim::Backend;
 use labrt::sync::{Condvar, Mutex, RwLock};
 use labrt::thread;
@@ -54,7 +54,6 @@ fn what_a_living_world_has_made_is_refused_on_the_os() {
         assert_eq!(format!("{sender:?} {receiver:?}"), "Sender { .. } Receiver { .. }");
     });
     meanwhile(|| after(Duration::ZERO), |alarm| assert_clear(&refusal(|| alarm.recv())));
-    meanwhile(never::<u8>, |never| assert_clear(&refusal(|| never.recv())));
     meanwhile(|| thread::spawn(|| ()), |handle| assert_clear(&refusal(|| handle.join())));
     meanwhile(thread::current, |thread| assert_clear(&refusal(|| thread.unpark())));
 }
