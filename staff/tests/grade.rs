@@ -1,6 +1,8 @@
 //! `staff grade`, run as a program on the grades of earlier releases (`kit/lab/tests/stored`). The
 //! submission has no sources, so nothing is compiled. `make check-all` grades real solutions.
 
+#![forbid(unsafe_code)]
+
 use std::fs;
 use std::process::Command;
 
