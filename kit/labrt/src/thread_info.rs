@@ -163,8 +163,9 @@ impl ThreadInfo {
     pub(crate) fn begin(self: Arc<ThreadInfo>) {
         self.host_thread.store(host_thread(), Ordering::Relaxed);
         LISTED.lock().insert(self.number, self.clone());
-        ThreadInfo::run(&self);
-        LISTING.set(Some(Listing(self)));
+        LISTING.set(Some(Listing(self.clone())));
+        // SAFETY: the listing keeps it alive, and calls `rest` when it is dropped.
+        unsafe { ThreadInfo::run(&self) };
     }
 
     /// Removes the calling thread, which has no more work, from the list.

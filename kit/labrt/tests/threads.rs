@@ -1,5 +1,7 @@
 //! Threads outside all worlds.
 
+#![forbid(unsafe_code)]
+
 use std::cell::Cell;
 use std::collections::BTreeSet;
 use std::hint::black_box;

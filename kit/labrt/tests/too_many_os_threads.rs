@@ -1,6 +1,7 @@
 //! How many threads the pool may have. The limit applies to the whole process, so the test
 //! has its own binary.
 
+#![forbid(unsafe_code)]
 #![cfg(target_os = "linux")]
 
 use std::sync::atomic::{AtomicUsize, Ordering};

@@ -1,6 +1,8 @@
 //! How many simulated threads a process may have. The limit applies to the whole process, so the
 //! test has its own binary.
 
+#![forbid(unsafe_code)]
+
 use labrt::channel::unbounded;
 use labrt::sim::{Schedule, Simulated, simulate};
 use labrt::thread;

@@ -1,5 +1,7 @@
 //! Worlds on the OS: their values, their time limits and their seeds.
 
+#![forbid(unsafe_code)]
+
 use labrt::rand::random;
 use labrt::sync::Mutex;
 use labrt::thread;

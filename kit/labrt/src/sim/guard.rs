@@ -213,7 +213,8 @@ impl Drop for Entered {
 #[inline]
 pub(crate) unsafe fn running(info: Option<&Arc<ThreadInfo>>, guard_page: Range<usize>) {
     match info {
-        Some(info) => ThreadInfo::run(info),
+        // SAFETY: the caller keeps it alive.
+        Some(info) => unsafe { ThreadInfo::run(info) },
         None => ThreadInfo::rest(),
     }
     GUARD_PAGE.set((guard_page.start, guard_page.end));

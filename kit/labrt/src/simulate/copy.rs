@@ -1,9 +1,9 @@
 //! Runs each seed in its own copy of the process. The copy ends without unwinding its threads, as a
 //! process does when `main` returns, and no run can depend on an earlier one.
 //!
-//! The caller makes one copy, the *template*, in which a single thread runs and makes a copy of itself
-//! for each seed. A run writes its output and its report to files, which the caller reads when the
-//! template has told it that the run has ended.
+//! The caller makes one copy, the *template*, in which a single thread runs and makes a copy of
+//! itself for each seed. A run writes its output and its report to files, which the caller reads
+//! when the template has told it that the run has ended.
 //!
 //! # The threads that are not copied
 //!

@@ -17,8 +17,8 @@ use crate::sim::trace::Op;
 
 /// A value that one thread sets, once, like `std::sync::OnceLock`.
 ///
-/// On coroutines, a world behaves like a separate process: the lock starts without a value there, so
-/// a seed gives the same run, no matter what ran before. A value that was [`set`](OnceLock::set)
+/// On coroutines, a world behaves like a separate process: the lock starts without a value there,
+/// so a seed gives the same run, no matter what ran before. A value that was [`set`](OnceLock::set)
 /// outside all simulated worlds is visible in each of them.
 ///
 /// A value that is set inside a world is not visible outside. Return it from the world, or use a

@@ -58,10 +58,12 @@ impl Drop for Current {
 }
 
 impl ThreadInfo {
-    /// Makes this the `ThreadInfo` of the calling OS thread. The caller keeps it alive until
-    /// [`rest`](ThreadInfo::rest), or until another takes its place.
+    /// Makes this the `ThreadInfo` of the calling OS thread.
+    ///
+    /// # Safety
+    /// It must live until [`rest`](ThreadInfo::rest), or until another takes its place.
     #[inline]
-    pub(crate) fn run(info: &Arc<ThreadInfo>) {
+    pub(crate) unsafe fn run(info: &Arc<ThreadInfo>) {
         NUMBER.set(info.number);
         CURRENT.set(Arc::as_ptr(info));
     }

@@ -1,5 +1,7 @@
 //! A cache for values that are expensive to load. It should not load anything twice.
 
+#![forbid(unsafe_code)]
+
 use std::collections::HashMap;
 use std::sync::Mutex;
 

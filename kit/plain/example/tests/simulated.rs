@@ -1,5 +1,7 @@
 //! The cache under a thread pool, with a thousand seeds.
 
+#![forbid(unsafe_code)]
+
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::thread;

@@ -41,6 +41,8 @@ extern "C" fn handle(signal: libc::c_int, info: *mut libc::siginfo_t, _: *mut c_
     // SAFETY: the kernel passes a valid description of the fault.
     let address = unsafe { (*info).si_addr() } as usize;
     if signal != libc::SIGABRT && tell_overflow(address) {
+        // SAFETY: the default action is valid. This handler has no room to run once more.
+        unsafe { libc::signal(libc::SIGABRT, libc::SIG_DFL) };
         process::abort();
     }
     if let Some(Monitor { name, seed, tells_abort: true, .. }) = Monitor::here() {

@@ -44,10 +44,11 @@ fn checked(result: libc::c_int) -> io::Result<libc::c_int> {
 /// Returns the copy, and `None` in the copy, which has only the calling thread.
 pub(super) fn copy_process() -> io::Result<Option<Process>> {
     // glibc's `fork` would give the stacks and thread-locals of the other threads to new threads,
-    // although queues of waiting threads, such as parking_lot's, still point there.
+    // although queues of waiting threads, such as parking_lot's, still point there. The
+    // system call skips the handlers of `pthread_atfork`, so more locks may stay locked.
     #[cfg(all(target_os = "linux", target_env = "gnu"))]
-    // SAFETY: the copy shares no memory with this process. All that is in it stays valid, as if the
-    // other threads were never scheduled again.
+    // SAFETY: all that is in the copy stays valid, as if the other threads were never scheduled
+    // again. It shares only memory that was mapped for sharing with other processes.
     let id = unsafe { libc::syscall(libc::SYS_clone, libc::SIGCHLD as usize, NO, NO, NO, NO) };
     #[cfg(not(all(target_os = "linux", target_env = "gnu")))]
     // SAFETY: as above.

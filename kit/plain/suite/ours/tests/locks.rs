@@ -1,5 +1,7 @@
 //! Tests of locks that need a simulation: who is waiting is certain, and deadlocks are reported.
 
+#![forbid(unsafe_code)]
+
 use std::sync::Arc;
 use std::thread;
 use std::time::Duration;

@@ -1,5 +1,7 @@
 //! Tests what only the lab's libraries have: worlds, and seeds that determine all random values.
 
+#![forbid(unsafe_code)]
+
 use std::collections::HashMap;
 use std::sync::{Mutex, RwLock};
 use std::time::Duration;
