@@ -10,6 +10,7 @@ use staff::tree::about;
 use std::fs;
 use std::path::PathBuf;
 use std::process::Command;
+use std::time::UNIX_EPOCH;
 
 /// The packages that others may want to use, with all packages of the kit that they depend on.
 const PACKAGED: [&str; 6] = ["labdisk", "labgob", "labrpc", "labrt", "linear", "trace"];
@@ -22,10 +23,11 @@ const NOT_FETCHED: i32 = 3;
 
 /// Builds each package from its own contents, and installs the programs of the last commit.
 pub fn packages(check: &Check) -> Result<(), Problem> {
-    // In a folder that is not new, Cargo would mistake a package for the previous one with the same
-    // version, and build the old files.
+    // Cargo unpacks each package once per build folder, into its own home. If the folder had the
+    // same path as before, Cargo would build the files of an earlier run.
     let folder = new_folder("elsewhere")?;
-    let build = folder.join("build");
+    let now = UNIX_EPOCH.elapsed().unwrap_or_default().as_secs();
+    let build = folder.join(format!("build-{now}"));
     let version = answer(&mut cargo(&["--version"])).unwrap_or_default();
     if version.split('.').nth(1).and_then(|minor| minor.parse().ok()) < Some(90) {
         check.skip("packaging", "packages that depend on each other need Cargo 1.90");
@@ -34,7 +36,7 @@ pub fn packages(check: &Check) -> Result<(), Problem> {
         run(package.arg(&build).args(PACKAGED.map(|name| format!("--package={name}"))))?;
     }
     let mut install = cargo(&["install", "--quiet", "--locked", "--debug", "--root=."]);
-    install.args(["--git", &url(), "--rev", &commit()?, "--target-dir=build"]);
+    install.args(["--git", &url(), "--rev", &commit()?, "--target-dir"]).arg(&build);
     run(install.args(INSTALLED).current_dir(&folder))?;
     remove(&build)?;
     let programs = folder.join("bin");
