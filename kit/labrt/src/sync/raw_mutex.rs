@@ -201,7 +201,7 @@ impl RawMutex {
     /// Releases the simulated lock for a wait on a condvar.
     pub(super) fn release_to_wait(&self) {
         self.release_simulated();
-        // The thread that released the lock before is no longer the last one to have had it.
+        // Forget the previous holder, because the calling thread has had the lock since.
         self.given_back_by.store(0, Ordering::Relaxed);
     }
 

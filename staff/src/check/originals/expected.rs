@@ -9,7 +9,7 @@ pub enum Fails {
     ToCompile,
     OnRealThreads,
     Simulated,
-    /// Only in the list: the seeds decide, so it is no surprise if the test passes.
+    /// Used only in the list: the test fails with some seeds, so it may also pass.
     WithSomeSeeds,
 }
 

@@ -42,7 +42,7 @@ impl<'a> Sides<'a> {
         self.all.len() - 1
     }
 
-    /// Returns false if there is no such operation.
+    /// Returns false if no operation has this index.
     pub(super) fn remove(&mut self, index: usize) -> bool {
         self.all.get_mut(index).and_then(Option::take).is_some()
     }
