@@ -13,6 +13,7 @@
 #![forbid(unsafe_code)]
 
 mod cargo;
+mod cargo_artifact;
 mod choices_file;
 mod dependencies;
 mod failure_kind;
@@ -35,6 +36,7 @@ mod test_request;
 mod version;
 
 pub use cargo::{cargo, full_disk};
+pub use cargo_artifact::{CargoArtifact, cargo_messages};
 pub use choices_file::{ChoicesFile, ChoicesHeader};
 pub use dependencies::{added_dependencies, dependencies, real_dependencies};
 pub use failure_kind::{claim, failure_kind};
