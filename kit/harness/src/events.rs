@@ -7,7 +7,7 @@
 //! `EVENTS=1` writes all events there, too.
 
 use crate::failing::{self, first_line, lock, note, proved_wrong};
-use crate::graded::begin_story;
+use crate::run_context::RunContext;
 use crate::settings::{beside, current};
 use course::{Reached, VERSION};
 use labrt::world::Failure;
@@ -26,47 +26,30 @@ const FILE_BYTES: usize = 64 << 20;
 
 const KEPT: usize = 5_000;
 
-/// The stream of the current run. A process runs one scenario at a time. This is a std lock,
-/// because a labrt lock would belong to the first of many simulated worlds.
-static PRESENT: Mutex<Option<Present>> = Mutex::new(None);
-
-/// The situations that the current run reached: `None` before a cluster has been watched to its
-/// end, and `Some(None)` if they are unknown, because some messages report no facts.
-static REACHED: Mutex<Option<Option<Reached>>> = Mutex::new(None);
-
 /// A stream, and the first line of its file.
 #[derive(Clone)]
-struct Present {
+pub(crate) struct Recording {
     stream: Stream,
     header: Header,
     /// Whether the stream contains the reason why the test failed.
     has_failure: Arc<AtomicBool>,
 }
 
-/// The milestones of the current run, if they are wanted.
-static STORY: Mutex<Option<Vec<What>>> = Mutex::new(None);
+/// Collects the milestones of a run.
+struct MilestoneCollector(Arc<Mutex<Vec<What>>>);
 
-struct Storyteller;
-
-impl Watcher for Storyteller {
+impl Watcher for MilestoneCollector {
     fn see(&mut self, event: &Event) -> Option<Reaction> {
-        if event.what.is_milestone()
-            && let Some(story) = &mut *lock(&STORY)
-        {
-            story.push(event.what.clone());
+        if event.what.is_milestone() {
+            lock(&self.0).push(event.what.clone());
         }
         None
     }
 }
 
-/// Returns the milestones since the last call. The first call makes later runs collect them.
-pub(crate) fn take_story() -> Vec<What> {
-    lock(&STORY).replace(Vec::new()).unwrap_or_default()
-}
-
 /// The event stream of a cluster, and the rules that check it.
 pub struct Events {
-    present: Present,
+    recording: Recording,
     /// The stream's watcher owns the rules. This reference is weak, so that crates that drop an
     /// `Events` need not compile the code that drops the rules.
     watched: Weak<Mutex<Watched>>,
@@ -84,51 +67,58 @@ struct RulesWatcher {
     broken: Arc<dyn Fn(Violation) + Send + Sync>,
 }
 
-/// Writes the last events of a failed run on the OS to its file.
-pub(crate) fn write_kept() {
-    if current().is_some_and(|current| current.request.events) {
-        return;
+impl RunContext {
+    /// Writes the last events of a failed run on the OS to its file.
+    pub(crate) fn write_kept_events(&self) {
+        if current().is_some_and(|current| current.request.events) {
+            return;
+        }
+        let Some(Recording { stream, header, .. }) = self.try_recording() else { return };
+        let Some(events) = stream.recent().filter(|events| !events.is_empty()) else { return };
+        if let Some(mut writer) = file(header) {
+            events.iter().for_each(|event| writer.write(event));
+            writer.flush();
+        }
     }
-    let Some(Present { stream, header, .. }) = present_now() else { return };
-    let Some(events) = stream.recent().filter(|events| !events.is_empty()) else { return };
-    if let Some(mut writer) = file(header) {
-        events.iter().for_each(|event| writer.write(event));
-        writer.flush();
-    }
-}
 
-/// Records the failure of the test, unless a check has already recorded it. Panics, hangs and
-/// timeouts do not come from a check. Later events in the stream show how the servers end.
-pub(crate) fn record_failure(failure: &Failure) {
-    if let Some(present) = present_now()
-        && !present.has_failure.swap(true, Ordering::Relaxed)
-    {
-        let (text, evidence, index) = (first_line(failure), Vec::new(), None);
-        present.record_for_readers(|| What::Violated { text, evidence, index });
+    /// Records the failure of the test, unless a check has already recorded it. Panics, hangs and
+    /// timeouts do not come from a check. Later events in the stream show how the servers end.
+    pub(crate) fn record_failure(&self, failure: &Failure) {
+        if let Some(recording) = self.try_recording()
+            && !recording.has_failure.swap(true, Ordering::Relaxed)
+        {
+            let (text, evidence, index) = (first_line(failure), Vec::new(), None);
+            recording.record_for_readers(|| What::Violated { text, evidence, index });
+        }
     }
-}
 
-/// Writes everything that has been recorded so far to the file.
-pub(crate) fn flush() {
-    if let Some(present) = present_now() {
-        present.stream.flush();
+    /// Writes everything that has been recorded so far to the file.
+    pub(crate) fn flush_events(&self) {
+        if let Some(recording) = self.try_recording() {
+            recording.stream.flush();
+        }
     }
-}
 
-/// Returns the situations that the run reached, or `None` if they are unknown. Clears them for the
-/// next run.
-pub(crate) fn take_reached() -> Option<Reached> {
-    lock(&REACHED).take().flatten()
+    /// The situations that the run reached, or `None` if they are unknown.
+    pub(crate) fn reached(&self) -> Option<Reached> {
+        lock(&self.reached).flatten()
+    }
+
+    /// The stream of the run. Also `None` while another thread is replacing it, because a report
+    /// must not wait.
+    fn try_recording(&self) -> Option<Recording> {
+        self.recording.try_lock().ok()?.clone()
+    }
 }
 
 /// Records an event that only readers need, if events are kept.
 pub(crate) fn record_for_readers(what: impl FnOnce() -> What) {
-    if let Some(present) = present_now() {
-        present.record_for_readers(what);
+    if let Some(recording) = RunContext::current().try_recording() {
+        recording.record_for_readers(what);
     }
 }
 
-impl Present {
+impl Recording {
     fn record_for_readers(&self, what: impl FnOnce() -> What) {
         if self.stream.is_kept() {
             self.stream.record(what());
@@ -159,7 +149,8 @@ impl Events {
         groups: Vec<Group>,
         broken: Arc<dyn Fn(Violation) + Send + Sync>,
     ) -> Events {
-        begin_story();
+        let context = RunContext::current();
+        context.resume_checks();
         let current = current();
         let header = Header {
             test: current.map(|current| current.test.clone()).unwrap_or_default(),
@@ -174,8 +165,8 @@ impl Events {
         let watched = Arc::new(Mutex::new(Watched { rules, ended: false }));
         let stream = Stream::new(Source { now: world::elapsed, thread: thread_name });
         stream.watch(RulesWatcher { watched: watched.clone(), broken });
-        if lock(&STORY).is_some() {
-            stream.watch(Storyteller);
+        if let Some(milestones) = &context.milestones {
+            stream.watch(MilestoneCollector(milestones.clone()));
         }
         let all = world::simulated() || current.is_some_and(|current| current.request.events);
         match (beside(file::NAME), all) {
@@ -185,9 +176,9 @@ impl Events {
                 file(header.clone()).into_iter().for_each(|writer| stream.write_to(writer));
             }
         }
-        let present = Present { stream, header, has_failure: Arc::default() };
-        *lock(&PRESENT) = Some(present.clone());
-        Events { present, watched: Arc::downgrade(&watched) }
+        let recording = Recording { stream, header, has_failure: Arc::default() };
+        *lock(&context.recording) = Some(recording.clone());
+        Events { recording, watched: Arc::downgrade(&watched) }
     }
 
     fn watched(&self) -> Arc<Mutex<Watched>> {
@@ -197,20 +188,20 @@ impl Events {
     /// All groups, with the numbers that their servers have in the stream. Without groups, all
     /// servers are one group.
     pub fn groups(&self) -> Vec<(Group, Range<usize>)> {
-        self.present.header.all_groups()
+        self.recording.header.all_groups()
     }
 
     pub fn stream(&self) -> Stream {
-        self.present.stream.clone()
+        self.recording.stream.clone()
     }
 
     /// Records an event. The caller must not hold a lock that `broken` takes.
     pub fn record(&self, what: What) {
-        self.present.stream.record(what);
+        self.recording.stream.record(what);
     }
 
     pub fn record_numbered(&self, what: What) -> u64 {
-        self.present.stream.record_numbered(what)
+        self.recording.stream.record_numbered(what)
     }
 
     /// Fails the test and records the violation, unless the test has already failed. The calling
@@ -223,8 +214,8 @@ impl Events {
     #[track_caller]
     fn fail_by(&self, violation: Violation, servers: String) {
         let what = violation.to_string();
-        self.present.has_failure.store(true, Ordering::Relaxed);
-        self.present.record_for_readers(|| {
+        self.recording.has_failure.store(true, Ordering::Relaxed);
+        self.recording.record_for_readers(|| {
             let Violation { evidence, index, .. } = violation;
             What::Violated { text: what.clone(), evidence, index }
         });
@@ -233,7 +224,7 @@ impl Events {
 
     /// Whether events are kept or written. If not, text that only readers need can be left out.
     pub fn is_kept(&self) -> bool {
-        self.present.stream.is_kept()
+        self.recording.stream.is_kept()
     }
 
     /// The latest term that a server's messages promised, in any incarnation. It must survive a
@@ -256,12 +247,12 @@ impl Events {
     /// Ends the checks before the servers are ended, so that nothing that the servers do later
     /// counts. Returns an error if the rules must be checked (`RULES=required`) but could not be.
     pub fn end(&self) -> Result<(), String> {
-        let watched = self.watched();
+        let (context, watched) = (RunContext::current(), self.watched());
         let untold = {
             let mut watched = lock(&watched);
             let untold = watched.rules.untold();
             let reached = untold.is_empty().then(|| watched.rules.reached());
-            let mut all = lock(&REACHED);
+            let mut all = lock(&context.reached);
             *all = Some(match *all {
                 None => reached,
                 Some(before) => before.zip(reached).map(|(before, now)| before.and(now)),
@@ -273,7 +264,7 @@ impl Events {
         };
         // No failure can come from after the test's story yet, so this records only failures that
         // count.
-        world::failure().iter().for_each(record_failure);
+        world::failure().iter().for_each(|failure| context.record_failure(failure));
         if untold.is_empty() {
             return Ok(());
         }
@@ -289,7 +280,7 @@ impl Events {
 impl Drop for Events {
     fn drop(&mut self) {
         lock(&self.watched()).ended = true;
-        self.present.stream.flush();
+        self.recording.stream.flush();
     }
 }
 
@@ -324,10 +315,4 @@ fn thread_name() -> String {
         Some(server) => format!("{server}/{}", thread.name()),
         None => thread.name().to_owned(),
     }
-}
-
-/// The stream of the current run. Also `None` while another thread is using the stream, because a
-/// report must not wait.
-fn present_now() -> Option<Present> {
-    PRESENT.try_lock().ok()?.clone()
 }

@@ -1,17 +1,16 @@
 //! Fails a test or warns, and records the context of the failure for its report.
 
-use course::{FailedAt, How, STUDENT_CRATES};
+use crate::run_context::RunContext;
+use crate::students_code::{students_frame, students_place};
+use course::{FailedAt, How};
 use labrt::thread;
 use labrt::world::{self, Failure, FailureKind};
 use std::mem;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
-/// The warnings of the current run, and the context of its failure. A process runs one scenario at
-/// a time. This is a std lock, because a labrt lock would belong to the first of many simulated
-/// worlds.
-static KNOWN: Mutex<Known> = Mutex::new(Known::NOTHING);
-
-pub(crate) struct Known {
+/// The warnings of a run, and the context of its failure.
+#[derive(Default, Clone)]
+pub(crate) struct Findings {
     /// The servers as the test last saw them, one line per server.
     servers: Option<String>,
     /// The warnings, which do not fail the test. They are printed with the test's passed line.
@@ -24,52 +23,41 @@ pub(crate) struct Known {
     broken: bool,
 }
 
-impl Known {
-    const NOTHING: Known =
-        Known { warnings: Vec::new(), servers: None, line: None, proved: false, broken: false };
-}
-
 /// Fails the test, unless it has already failed: only the first failure counts. The calling thread
 /// continues. `servers` has one line per server.
 #[track_caller]
 pub(crate) fn fail(what: &str, servers: String) {
     let message = format!("{what}\n{servers}");
-    let mut known = known();
-    if known.servers.is_none() {
-        (known.servers, known.broken) = (Some(servers), known.proved);
+    let context = RunContext::current();
+    let mut findings = lock(&context.findings);
+    if findings.servers.is_none() {
+        (findings.servers, findings.broken) = (Some(servers), findings.proved);
     }
-    drop(known);
+    drop(findings);
     world::fail(message);
 }
 
+/// Adds a warning to the run of the calling thread.
 pub fn note(warning: impl Into<String>) {
-    let warning = warning.into();
-    known().warnings.push(warning);
-}
-
-pub(crate) fn take_warnings() -> Vec<String> {
-    mem::take(&mut known().warnings)
+    RunContext::current().note(warning.into());
 }
 
 /// Records that the solution is certainly wrong: it broke a rule, or its history is
 /// not linearizable. The next failure names that, and fails the test even if the machine was too
 /// busy.
 pub fn proved_wrong() {
-    known().proved = true;
+    RunContext::current().mark_proved_wrong();
     world::proved();
-}
-
-pub(crate) fn is_proved_wrong() -> bool {
-    known().proved
 }
 
 /// Records the student's line that broke a rule. That is the line where the calling thread last
 /// took a lock, because the decision was made there or nearby. If the thread took no lock, the line
 /// of its call is used.
 pub(crate) fn note_line() {
-    let line = thread::current().last_lock().and_then(|place| students(&place));
-    let mut known = known();
-    known.line = known.line.take().or(line);
+    let line = thread::current().last_lock().and_then(|place| students_place(&place));
+    let context = RunContext::current();
+    let mut findings = lock(&context.findings);
+    findings.line = findings.line.take().or(line);
 }
 
 /// The failure in one line. For a panic, the line includes the place, because the message often
@@ -82,9 +70,9 @@ pub(crate) fn first_line(failure: &Failure) -> String {
     }
 }
 
-/// Returns the context at the moment when the test failed, and clears it for the next run.
-pub(crate) fn failed_at(failure: &Failure) -> FailedAt {
-    let Known { servers, line, broken, .. } = forget();
+/// Returns what was known at the moment when the test failed.
+pub(crate) fn failed_at(context: &RunContext, failure: &Failure) -> FailedAt {
+    let Findings { servers, line, broken, .. } = lock(&context.findings).clone();
     let servers = servers.unwrap_or_default();
     let (_, more) = failure.message.split_once('\n').unwrap_or_default();
     let place = failure.place.clone();
@@ -103,54 +91,31 @@ pub(crate) fn failed_at(failure: &Failure) -> FailedAt {
             Some(server) => format!("{server}/{}", failure.thread),
             None => failure.thread.clone(),
         },
-        your_line: place.as_deref().and_then(students).or(line).or_else(of_backtrace),
+        your_line: place.as_deref().and_then(students_place).or(line).or_else(of_backtrace),
         place,
         threads: failure.threads.clone(),
     }
 }
 
-/// Returns the context of the failure, and clears it for the next run.
-pub(crate) fn forget() -> Known {
-    mem::replace(&mut *known(), Known::NOTHING)
-}
+impl RunContext {
+    pub(crate) fn note(&self, warning: String) {
+        lock(&self.findings).warnings.push(warning);
+    }
 
-/// The place in a line of a backtrace, such as `at ./raft/src/log.rs:31:9`, if it is in the
-/// student's code.
-fn students_frame(line: &str) -> Option<String> {
-    let (place, _column) = line.trim_start().strip_prefix("at ")?.rsplit_once(':')?;
-    students(place)
-}
+    pub(crate) fn take_warnings(&self) -> Vec<String> {
+        mem::take(&mut lock(&self.findings).warnings)
+    }
 
-/// The place as a path from the workspace's root, if it is in a student's source.
-fn students(place: &str) -> Option<String> {
-    let begins = |start: &usize| *start == 0 || place[..*start].ends_with('/');
-    // The compiler writes source paths like this.
-    let folders = STUDENT_CRATES.iter().map(|name| format!("{name}/src/"));
-    let starts = folders.filter_map(|folder| place.rfind(&folder));
-    starts.filter(begins).min().map(|start| place[start..].to_owned())
-}
+    pub(crate) fn mark_proved_wrong(&self) {
+        lock(&self.findings).proved = true;
+    }
 
-fn known() -> MutexGuard<'static, Known> {
-    lock(&KNOWN)
+    pub(crate) fn is_proved_wrong(&self) -> bool {
+        lock(&self.findings).proved
+    }
 }
 
 /// Locks the mutex, even if a thread panicked while it held the lock.
 pub(crate) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_students_line_is_known_wherever_the_sources_are() {
-        let known = Some(String::from("raft/src/log.rs:31"));
-        assert_eq!(students("raft/src/log.rs:31"), known);
-        assert_eq!(students_frame("             at ./raft/src/log.rs:31:9"), known);
-        assert_eq!(students_frame("             at /x/raft/raft/src/log.rs:31:9"), known);
-        assert_eq!(students("kvraft/src/store.rs:4").as_deref(), Some("kvraft/src/store.rs:4"));
-        assert_eq!(students("tests/raft-tests/src/cluster.rs:8"), None);
-        assert_eq!(students_frame("  12: raft::log::Log::get"), None);
-    }
 }

@@ -24,7 +24,6 @@ mod shrink;
 mod simulated;
 mod test;
 
-pub(crate) use epilogue::begin_story;
 pub use epilogue::end_story;
 
 #[allow(deprecated)]

@@ -5,11 +5,11 @@
 //! Only some messages and saves are slow. If all of them were slow, a correct solution would be too
 //! slow for the tests, because the course's limits assume machines that keep up.
 
+use crate::run_context::RunContext;
 use labrt::rand::{RngExt, random_range, seeded};
 use labrt::thread;
 use labrt::time::Duration;
 use labrt::world;
-use std::sync::atomic::{AtomicBool, Ordering};
 
 /// The longest delays: for a slow message to a service, and for a slow save to a disk.
 const SERVICE: Duration = Duration::from_millis(60);
@@ -17,18 +17,6 @@ const DISK: Duration = Duration::from_millis(10);
 
 /// The simulation setting that turns slowness off.
 pub(crate) const SETTING: &str = "SLOW";
-
-/// Whether slowness is turned off in this process, whatever the seeds say.
-static NONE_SLOW: AtomicBool = AtomicBool::new(false);
-
-/// A unit test holds this lock while it sets or depends on [`NONE_SLOW`].
-#[cfg(test)]
-pub(crate) static ONE_TEST_AT_A_TIME: std::sync::Mutex<()> = std::sync::Mutex::new(());
-
-/// Turns slowness off from now on, or leaves it to the seeds.
-pub(crate) fn rule_out(none_slow: bool) {
-    NONE_SLOW.store(none_slow, Ordering::Relaxed);
-}
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Slowness {
@@ -47,7 +35,7 @@ impl Slowness {
     /// The slowness that the seed of the calling thread's world chooses: services are slow in every
     /// other seed, and so are disks. On the OS, there is no slowness.
     pub fn of_world() -> Slowness {
-        if !world::simulated() || NONE_SLOW.load(Ordering::Relaxed) {
+        if !world::simulated() || RunContext::current().is_slowness_off {
             return Slowness::default();
         }
         let mut dice = seeded(world::seed_for("slowness"));
@@ -71,14 +59,11 @@ impl Slow {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::failing::lock;
     use crate::simulated;
     use labrt::time::Instant;
 
     #[test]
     fn each_is_slow_in_half_the_seeds_and_neither_on_the_os() {
-        let _alone = lock(&ONE_TEST_AT_A_TIME);
-        rule_out(false);
         assert_eq!(Slowness::of_world(), Slowness::default());
         let (mut services, mut disks, mut both) = (0, 0, 0);
         for seed in 0..400 {

@@ -40,6 +40,8 @@ mod runtime;
 mod seed;
 pub mod sim;
 mod simulate;
+#[doc(hidden)]
+pub mod source;
 pub mod sync;
 pub mod thread;
 mod thread_info;

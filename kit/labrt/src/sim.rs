@@ -146,6 +146,9 @@ pub(crate) fn host_world<T: Send + 'static>(
     runtime::with_alive(|worlds| worlds.remove(&engine.id));
     engine.monitor.idle.store(true, Ordering::Relaxed);
     drop(entered);
+    // The context may refer to threads, and so to the world itself.
+    let context = world.context.lock().take();
+    drop(context);
     if engine.terms.leftovers == Leftovers::Unwind {
         drop(threads);
     } else {

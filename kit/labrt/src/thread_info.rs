@@ -39,15 +39,6 @@ pub(crate) type ThreadNumber = u64;
 /// The value of `late_until` for a thread that is not late.
 pub(crate) const NOT_LATE: u64 = 0;
 
-/// Whether a lock taken on this source line belongs to the network, a disk or a test. (labrt and
-/// the lab's std take locks for their callers.)
-pub(crate) fn is_the_kits(file: &str) -> bool {
-    match file.strip_prefix("kit/") {
-        Some(below) => !below.starts_with("labrt/") && !below.starts_with("plain/"),
-        None => file.starts_with("lab") || file.starts_with("tests/"),
-    }
-}
-
 #[derive(Default)]
 pub(crate) struct ThreadInfo {
     pub(crate) number: ThreadNumber,
@@ -91,11 +82,11 @@ pub(crate) struct ThreadInfo {
     pub(crate) operations: AtomicU64,
     /// What to report about this thread, if it is in an endless loop.
     pub(crate) endless_loop: OnceLock<String>,
-    /// Where this thread last took a mutex.
+    /// Where this thread last took a mutex that is not internal.
     pub(crate) last_lock: LastSite,
-    /// Under simulation: how many of the kit's locks this thread holds or waits for. Only the
+    /// Under simulation: how many internal mutexes this thread holds or waits for. Only the
     /// thread itself updates it.
-    pub(crate) kit_locks: AtomicU32,
+    pub(crate) internal_locks: AtomicU32,
     /// Under simulation: how often this thread has read the clock or yielded since it last rested.
     /// (A thread rests when it waits for something to happen, or for time to pass.)
     pub(crate) looks: AtomicU32,
@@ -173,30 +164,21 @@ impl ThreadInfo {
         LISTING.set(None);
     }
 
-    /// Records that the calling thread has taken a mutex on this source line. Ignores mutexes in
-    /// crates called `lab..`, because a student's code usually saves last, and the disk's mutex
-    /// would hide the student's own.
+    /// Records that the calling thread has taken a mutex on this source line.
     #[inline]
-    pub(crate) fn takes_lock(site: Site) {
-        let file = site.file();
-        if file.strip_prefix("kit/").unwrap_or(file).starts_with("lab") {
-            return;
-        }
+    pub(crate) fn record_last_lock(site: Site) {
         if let Some(info) = ThreadInfo::running_here() {
             info.last_lock.set(site);
         }
     }
 
-    /// Records that the calling simulated thread is about to take a mutex on this source line, or
-    /// has released it.
+    /// Records that the calling simulated thread is about to take an internal mutex, or has
+    /// released it.
     #[inline]
-    pub(crate) fn counts_lock(site: Site, change: i32) {
-        if !is_the_kits(site.file()) {
-            return;
-        }
+    pub(crate) fn add_internal_locks(change: i32) {
         if let Some(info) = ThreadInfo::running_here() {
-            let count = info.kit_locks.load(Ordering::Relaxed);
-            info.kit_locks.store(count.wrapping_add_signed(change), Ordering::Relaxed);
+            let count = info.internal_locks.load(Ordering::Relaxed);
+            info.internal_locks.store(count.wrapping_add_signed(change), Ordering::Relaxed);
         }
     }
 

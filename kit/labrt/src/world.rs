@@ -6,6 +6,7 @@
 //! are still alive at that point cannot be ended. They end with the process, which is why each
 //! graded test has its own process.
 
+use std::any::Any;
 use std::backtrace::{Backtrace, BacktraceStatus};
 use std::panic::{AssertUnwindSafe, Location, catch_unwind, resume_unwind};
 use std::sync::Arc;
@@ -64,6 +65,8 @@ pub(crate) struct World {
     engine: Option<Arc<Engine>>,
     /// See [`keep_going_after_panics`].
     keeps_going: AtomicBool,
+    /// See [`context`].
+    pub(crate) context: Mutex<Option<Arc<dyn Any + Send + Sync>>>,
     end: Mutex<End>,
     /// A condvar, because `run` waits for whichever comes first, the end or a failure.
     ended: Condvar,
@@ -126,6 +129,7 @@ impl World {
             began: Instant::now(),
             engine,
             keeps_going: AtomicBool::new(false),
+            context: Mutex::default(),
             end: Mutex::default(),
             ended: Condvar::new(),
         }
@@ -310,6 +314,18 @@ pub fn proved() {
     if let Some(world) = &Current::get().world {
         world.end.lock().proved = true;
     }
+}
+
+/// The value in which a test harness keeps its state for the current world. The first call in a
+/// world creates it, and so does every call outside a world.
+///
+/// # Panics
+/// If the world's context has another type.
+#[doc(hidden)]
+pub fn context<T: Any + Send + Sync>(create: impl FnOnce() -> Arc<T>) -> Arc<T> {
+    let Some(world) = &Current::get().world else { return create() };
+    let context = world.context.lock().get_or_insert_with(|| create()).clone();
+    context.downcast().expect("a world has only one context")
 }
 
 /// Has anything gone wrong in the current world?

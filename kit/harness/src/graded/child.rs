@@ -2,10 +2,12 @@
 //! [`Begun`], too.
 
 use super::lateness::Watch;
+use super::memory;
 use super::test::{Limits, ScenarioResult, Test};
-use super::{epilogue, memory};
 use crate::process as own_process;
-use crate::{events, failing, log, settings};
+use crate::run_context::RunContext;
+use crate::students_code::students_place;
+use crate::{failing, log, settings};
 use course::{
     CANNOT_SET_UP, CANNOT_WRITE, Lateness, PassedLine, Run, RunVerdict, SeedEvent, Seeds,
     TestRequest, Titles, seed_with_version,
@@ -30,6 +32,7 @@ pub(super) struct Begun {
     seed: u64,
     /// The file for the report, if the run has a separate file for it.
     result: Option<PathBuf>,
+    pub(super) context: Arc<RunContext>,
 }
 
 /// Runs the scenario and reports the run. Returns only if the scenario passed. `settings` is an
@@ -39,22 +42,24 @@ pub(super) fn run(test: Test, request: &TestRequest, settings: Result<(), String
     let Test { name, titles, limits, scenario } = test;
     let seed = request.seeds.map_or_else(labrt::rand::entropy, Seeds::first);
     let result = request.result.clone();
-    let begun = Arc::new(Begun { result, ..Begun::now(&name, titles, seed) });
+    let begun = Arc::new(Begun { result, ..Begun::now(&name, titles, seed, Arc::default()) });
     settings.unwrap_or_else(|problem| begun.end(&begun.broke(&problem, &problem)));
     let watch = set_up(begun.prepare(limits, request).and_then(|()| Watch::start()));
     println!("{}", PassedLine::heading(&begun.titles.test));
     let options = Options { name, seed, time_limit: limits.time };
-    let ended = world::run(options, move || scenario());
+    let context = &begun.context;
+    let ended = world::run(options, context.around(move || scenario()));
     if let (Err(_), Some(refusal)) = (&ended, world::thread_refused_by_machine()) {
         own_process::end_all();
         set_up(Err::<(), _>(format!("this machine allows too few threads ({refusal})")));
     }
-    world::oddities(is_the_students).into_iter().for_each(failing::note);
-    let run = match epilogue::result_of(ended) {
+    let oddities = world::oddities(|place| students_place(place).is_some());
+    oddities.into_iter().for_each(|oddity| context.note(oddity));
+    let run = match context.result_of(ended) {
         Ok(held) => begun.held(&held),
         Err(failure) => {
-            events::record_failure(&failure);
-            let lateness = watch.lateness().filter(|_| may_come_of_lateness(failure.kind));
+            context.record_failure(&failure);
+            let lateness = watch.lateness(context).filter(|_| may_come_of_lateness(failure.kind));
             begun.broke_by(&failure, lateness)
         }
     };
@@ -65,14 +70,6 @@ pub(super) fn run(test: Test, request: &TestRequest, settings: Result<(), String
     run
 }
 
-/// Whether a file belongs to the student, not to the kit: `raft/src/log.rs` does, and so do crates
-/// that the student adds. The harness's own tests count as the student's.
-fn is_the_students(place: &str) -> bool {
-    let is_of_the_kit =
-        ["kit/", "labgob/", "labrpc/", "tests/"].iter().any(|part| place.starts_with(part));
-    !is_of_the_kit || place.starts_with("kit/harness/tests/")
-}
-
 /// Whether late threads can make a correct solution fail like this. They never make a correct
 /// solution panic or deadlock.
 fn may_come_of_lateness(kind: FailureKind) -> bool {
@@ -80,8 +77,8 @@ fn may_come_of_lateness(kind: FailureKind) -> bool {
 }
 
 impl Begun {
-    pub(super) fn now(name: &str, titles: Titles, seed: u64) -> Begun {
-        Begun { name: name.to_owned(), titles, at: Instant::now(), seed, result: None }
+    pub(super) fn now(name: &str, titles: Titles, seed: u64, context: Arc<RunContext>) -> Begun {
+        Begun { name: name.to_owned(), titles, at: Instant::now(), seed, result: None, context }
     }
 
     /// Applies the settings to this process.
@@ -102,10 +99,11 @@ impl Begun {
             RunVerdict::Pass => 0,
             RunVerdict::Undecided => UNDECIDED,
             _ => {
-                events::write_kept();
+                self.context.write_kept_events();
                 FAILED
             }
         };
+        self.context.flush_events();
         flush();
         process::exit(code)
     }
@@ -147,13 +145,13 @@ impl Begun {
         let late = lateness.map(|late| format!("\n  late     {late}")).unwrap_or_default();
         let report = format!("{}{late}", failure.to_string().trim_end());
         let run = self.broke(&failing::first_line(failure), &report);
-        Run { lateness, failed_at: Some(failing::failed_at(failure)), ..run }
+        Run { lateness, failed_at: Some(failing::failed_at(&self.context, failure)), ..run }
     }
 
     /// Prints and returns the record of a run that exceeded its memory limit, perhaps after its
     /// story.
     pub(super) fn over_memory(&self, problem: &str, report: &str) -> Run {
-        match epilogue::spared_memory(problem) {
+        match self.context.excuse_memory(problem) {
             Some(held) => self.held(&held),
             None => self.broke(problem, report),
         }
@@ -173,7 +171,7 @@ impl Begun {
     }
 
     fn ended(&self, verdict: RunVerdict) -> Run {
-        let (notes, wall) = (failing::take_warnings(), self.at.elapsed());
+        let (notes, wall) = (self.context.take_warnings(), self.at.elapsed());
         Run { verdict, notes, seed: self.seed, wall, ..Run::default() }
     }
 }
@@ -214,5 +212,4 @@ pub(super) fn end_with_whoever_started_us() {
 
 pub(super) fn flush() {
     ::log::logger().flush();
-    events::flush();
 }

@@ -9,51 +9,50 @@
 
 use super::test::ScenarioResult;
 use crate::checks::stop_if_failed;
-use crate::failing::{first_line, lock, note};
-use labrt::time::Duration;
+use crate::failing::{first_line, lock};
+use crate::run_context::RunContext;
 use labrt::world::{self, Failure, FailureKind};
-use std::sync::Mutex;
-
-/// The time from the beginning of the world to the end of the story, and the result. A process runs
-/// one scenario at a time. This is a std lock, because a labrt lock would belong to the first of
-/// many simulated worlds.
-static HELD: Mutex<Option<(Duration, ScenarioResult)>> = Mutex::new(None);
 
 /// Ends the story of the test: all checks have passed, and the servers are about to be killed.
 pub fn end_story(result: impl Into<ScenarioResult>) {
     stop_if_failed();
-    *lock(&HELD) = Some((world::elapsed(), result.into()));
+    *lock(&RunContext::current().passed) = Some((world::elapsed(), result.into()));
 }
 
-/// Begins the story of a run, or of another cluster.
-pub(crate) fn begin_story() {
-    drop(lock(&HELD).take());
-}
-
-/// The result of a run that has ended. A failure after its story becomes a note.
-#[expect(clippy::result_large_err, reason = "created once per test")]
-pub(super) fn result_of(ended: Result<ScenarioResult, Failure>) -> Result<ScenarioResult, Failure> {
-    ended.or_else(|failure| spared(&failure).ok_or(failure))
-}
-
-/// The scenario's result, if this failure came after its story.
-pub(super) fn spared(failure: &Failure) -> Option<ScenarioResult> {
-    let (at, result) = lock(&HELD).clone()?;
-    if failure.elapsed < at {
-        return None;
+impl RunContext {
+    /// Makes failures count again, because the scenario starts another cluster.
+    pub(crate) fn resume_checks(&self) {
+        *lock(&self.passed) = None;
     }
-    // Threads that are only slow might have ended by themselves.
-    if failure.kind != FailureKind::TimeLimit {
-        note(in_words(failure));
-    }
-    Some(result)
-}
 
-/// The scenario's result, if the story was over when the run exceeded its memory limit.
-pub(super) fn spared_memory(problem: &str) -> Option<ScenarioResult> {
-    let result = lock(&HELD).clone()?.1;
-    note(format!("after every server was killed, {problem}"));
-    Some(result)
+    /// The result of a run that has ended. A failure after its story becomes a note.
+    #[expect(clippy::result_large_err, reason = "created once per test")]
+    pub(super) fn result_of(
+        &self,
+        ended: Result<ScenarioResult, Failure>,
+    ) -> Result<ScenarioResult, Failure> {
+        ended.or_else(|failure| self.excuse_failure(&failure).ok_or(failure))
+    }
+
+    /// If this failure came after the story, notes it and returns the scenario's result.
+    pub(super) fn excuse_failure(&self, failure: &Failure) -> Option<ScenarioResult> {
+        let (at, result) = lock(&self.passed).clone()?;
+        if failure.elapsed < at {
+            return None;
+        }
+        // Threads that are only slow might have ended by themselves.
+        if failure.kind != FailureKind::TimeLimit {
+            self.note(in_words(failure));
+        }
+        Some(result)
+    }
+
+    /// The same for a run that exceeded its memory limit.
+    pub(super) fn excuse_memory(&self, problem: &str) -> Option<ScenarioResult> {
+        let result = lock(&self.passed).clone()?.1;
+        self.note(format!("after every server was killed, {problem}"));
+        Some(result)
+    }
 }
 
 fn in_words(failure: &Failure) -> String {

@@ -8,7 +8,7 @@
 
 mod cores;
 
-use crate::failing;
+use crate::run_context::RunContext;
 use cores::Cores;
 use course::{LATE, Lateness};
 use labrt::sync::Mutex;
@@ -57,8 +57,8 @@ impl Watch {
     }
 
     /// The lateness so far, if it matters and may explain a failure.
-    pub(super) fn lateness(&self) -> Option<Lateness> {
-        if failing::is_proved_wrong() {
+    pub(super) fn lateness(&self, context: &RunContext) -> Option<Lateness> {
+        if context.is_proved_wrong() {
             return None;
         }
         let mut measured = self.measured.lock();

@@ -1,5 +1,6 @@
 //! The schedule of a simulated run, from the user's settings.
 
+use crate::run_context::RunContext;
 use crate::settings::current;
 use crate::slowness;
 use course::Simulation;
@@ -12,12 +13,17 @@ pub(super) fn schedule_of(simulation: &Simulation) -> Schedule {
     let (expected_points, severe) = current().map_or((0, false), |it| (it.points, it.beyond));
     let lateness = Some(Lateness { kind: None, severe });
     let mut schedule = Schedule { expected_points, lateness, ..Schedule::default() };
-    slowness::rule_out(simulation.get(slowness::SETTING).is_some());
     let settings = simulation.iter().filter(|(name, _)| *name != slowness::SETTING);
     settings.for_each(|(name, value)| {
         schedule.set(name, value).unwrap_or_else(|| panic!("labrt does not know {name}={value}"));
     });
     schedule
+}
+
+/// A new context for a run with these settings.
+pub(super) fn context_of(simulation: &Simulation) -> RunContext {
+    let is_slowness_off = simulation.get(slowness::SETTING).is_some();
+    RunContext { is_slowness_off, ..RunContext::default() }
 }
 
 /// The policy, the lateness and the order of messages (unless it is off), as settings: `PREEMPT=0.3
@@ -30,12 +36,10 @@ pub(super) fn in_words<T>(simulated: &Simulated<T>, reorder: Reorder) -> String 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::failing::lock;
     use course::SETTINGS;
 
     #[test]
     fn labrt_knows_each_setting_and_prints_it_as_it_is_set() {
-        let _alone = lock(&slowness::ONE_TEST_AT_A_TIME);
         let words =
             "off spawned woken relock points mixed messages links 0.3 3 1 threads coroutines";
         for setting in &*SETTINGS {
@@ -56,7 +60,6 @@ mod tests {
 
     #[test]
     fn the_seed_chooses_what_is_not_set() {
-        let _alone = lock(&slowness::ONE_TEST_AT_A_TIME);
         let drawn = schedule_of(&Simulation::default());
         assert_eq!(drawn.lateness, Some(Lateness { kind: None, severe: false }));
         assert_eq!((drawn.policy, drawn.reorder), (None, Reorder::Off));

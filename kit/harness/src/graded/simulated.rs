@@ -3,11 +3,12 @@
 use super::child::{
     Begun, FAILED, end_with_whoever_started_us, end_without_outcome, flush, set_up,
 };
-use super::schedule::{in_words, schedule_of};
+use super::memory;
+use super::schedule::{context_of, in_words, schedule_of};
 use super::shrink::search;
 use super::test::Test;
-use super::{epilogue, memory};
-use crate::{events, failing, log, settings};
+use crate::run_context::RunContext;
+use crate::{log, settings};
 use ::log::LevelFilter;
 use course::{
     ChoicesFile, ChoicesHeader, PassedLine, Run, SeedEvent, Seeds, Simulated, TestRequest,
@@ -128,7 +129,7 @@ impl Child {
             let follow = follow.take_if(|_| is_last);
             let records = is_last && request.choices.is_some();
             let schedule = Schedule { trace, follow, records, ..schedule };
-            let (behind, choices) = self.run_one(seed, schedule);
+            let (behind, choices) = self.run_one(seed, schedule, context_of(simulation));
             left_behind += behind;
             if let (Some(path), Some(choices)) = (&request.choices, choices) {
                 let header = ChoicesHeader::new(&self.test.name, seed, request);
@@ -144,30 +145,40 @@ impl Child {
 
     /// Runs one seed. Returns how many threads could not be ended, and the run's choices if they
     /// were recorded.
-    fn run_one(&self, seed: u64, schedule: Schedule) -> (usize, Option<Choices>) {
-        self.begin(seed);
+    fn run_one(
+        &self,
+        seed: u64,
+        schedule: Schedule,
+        context: RunContext,
+    ) -> (usize, Option<Choices>) {
+        let context = Arc::new(context);
+        self.begin(seed, context.clone());
         let Test { name, limits, scenario, .. } = &self.test;
         let options = Options { name: name.clone(), seed, time_limit: limits.time };
         let (scenario, reorder) = (scenario.clone(), schedule.reorder);
-        let simulated = simulate(options, schedule, move || {
-            memory::keep_spare_blocks();
-            scenario()
-        });
+        let simulated = simulate(
+            options,
+            schedule,
+            context.around(move || {
+                memory::keep_spare_blocks();
+                scenario()
+            }),
+        );
         let figures = Simulated {
             virtual_seconds: Some(simulated.elapsed.as_secs_f64()),
             points: Some(simulated.points),
             hash: Some(simulated.hash),
             policy: Some(in_words(&simulated, reorder)),
             followed: simulated.followed.as_ref().map(how_far),
-            reached: events::take_reached(),
+            reached: context.reached(),
         };
         let (leaked, choices) = (simulated.leaked, simulated.choices);
         let left_behind = leaked.len();
         self.end(figures, move |begun| {
             if !leaked.is_empty() {
-                failing::note(format!("threads that cannot be ended: {}", leaked.join(", ")));
+                context.note(format!("threads that cannot be ended: {}", leaked.join(", ")));
             }
-            match epilogue::result_of(simulated.result) {
+            match context.result_of(simulated.result) {
                 Ok(held) => begun.held(&held),
                 Err(failure) => begun.broke_by(&failure, None),
             }
@@ -175,15 +186,11 @@ impl Child {
         (left_behind, choices)
     }
 
-    fn begin(&self, seed: u64) {
-        // Ending threads of an earlier seed may have left warnings and situations, which do not
-        // belong to this seed.
-        drop(failing::forget());
-        epilogue::begin_story();
-        let _ = events::take_reached();
+    fn begin(&self, seed: u64, context: Arc<RunContext>) {
         self.leave(&SeedEvent::Began(seed));
         println!("{}", PassedLine::heading(&self.test.titles.test));
-        *self.running.lock() = Some(Begun::now(&self.test.name, self.test.titles.clone(), seed));
+        *self.running.lock() =
+            Some(Begun::now(&self.test.name, self.test.titles.clone(), seed, context));
     }
 
     /// Ends the current seed as `judge` says, unless the seed has already ended.
@@ -191,6 +198,7 @@ impl Child {
         let mut running = self.running.lock();
         if let Some(begun) = running.take() {
             let run = Run { simulated: Some(figures), ..judge(&begun) };
+            begun.context.flush_events();
             self.leave(&SeedEvent::Ended(run));
         }
     }
@@ -208,7 +216,7 @@ impl Child {
     fn end_fatally(&self, failure: &Failure) {
         let virtual_seconds = Some(failure.elapsed.as_secs_f64());
         let figures = Simulated { virtual_seconds, ..Simulated::default() };
-        self.end(figures, |begun| match epilogue::spared(failure) {
+        self.end(figures, |begun| match begun.context.excuse_failure(failure) {
             Some(held) => begun.held(&held),
             None => begun.broke_by(failure, None),
         });
@@ -223,7 +231,7 @@ impl Child {
 
     /// Reports that the settings cannot be used, as the outcome of the first seed.
     fn refuse(&self, problem: &str) {
-        self.begin(self.seeds.first());
+        self.begin(self.seeds.first(), Arc::default());
         self.end(Simulated::default(), |begun| begun.broke(problem, problem));
     }
 }

@@ -49,6 +49,9 @@ use probe_linux::this_thread as os_thread;
 #[cfg(target_os = "linux")]
 pub(crate) use watchdog::asked_limit as watchdog_limit;
 
+/// This module's file. Reports leave out the frames of the guard.
+pub(crate) const SOURCE_FILE: &str = file!();
+
 /// The part of a world that the watchdog sees.
 #[derive(Default)]
 pub(crate) struct Monitor {

@@ -25,6 +25,15 @@ impl<T> Mutex<T> {
         Mutex(lock_api::Mutex::from_raw(RawMutex::new(type_name::<T>), data))
     }
 
+    /// Creates a mutex of a test harness, whose critical sections are not under test. In a
+    /// simulation, `lock` and unlocking are not scheduling points, and a thread is never late while
+    /// it holds the mutex or waits for it. If the holder is suspended, other threads wait as usual.
+    /// Reports do not count the mutex as a thread's last lock.
+    #[doc(hidden)]
+    pub const fn internal(data: T) -> Mutex<T> {
+        Mutex::from_raw(RawMutex::internal(type_name::<T>), data)
+    }
+
     /// Creates a mutex with this lock.
     pub const fn from_raw(raw: RawMutex, data: T) -> Mutex<T> {
         Mutex(lock_api::Mutex::from_raw(raw, data))

@@ -31,6 +31,8 @@ pub struct RawMutex {
     /// Is the lock held by a simulated thread? Only the lock's world uses the flag, and another
     /// world can take over only after that one has ended.
     is_held: AtomicBool,
+    /// See [`Mutex::internal`](super::Mutex::internal).
+    is_internal: bool,
     pub(super) real: parking_lot::Mutex<()>,
 }
 
@@ -47,8 +49,13 @@ impl RawMutex {
             given_back: AtomicU64::new(0),
             data,
             is_held: AtomicBool::new(false),
+            is_internal: false,
             real: parking_lot::Mutex::new(()),
         }
+    }
+
+    pub(super) const fn internal(data: fn() -> &'static str) -> RawMutex {
+        RawMutex { is_internal: true, ..RawMutex::new(data) }
     }
 
     /// May the calling thread use the lock?
@@ -105,17 +112,19 @@ impl RawMutex {
                 }
             }
             Some(sim) => {
-                ThreadInfo::counts_lock(site, 1);
-                if let Some(at) = self.given_back_here() {
-                    sim.relock(at);
+                if self.is_internal {
+                    ThreadInfo::add_internal_locks(1);
+                } else {
+                    if let Some(at) = self.given_back_here() {
+                        sim.relock(at);
+                    }
+                    sim.scheduling_point(Op::Lock, self.binding.number(), site);
                 }
-                sim.scheduling_point(Op::Lock, self.binding.number(), site);
                 self.take_simulated(site, |unlocked| sim.wait(unlocked, None));
                 self.taken.set(site);
             }
         }
-        self.is_taken(site);
-        self.binding.done(site);
+        self.record_acquire(site);
     }
 
     #[inline]
@@ -143,20 +152,22 @@ impl RawMutex {
     }
 
     #[inline]
-    fn is_taken(&self, site: Site) {
+    fn record_acquire(&self, site: Site) {
         self.owner.set(site);
-        ThreadInfo::takes_lock(site);
+        if !self.is_internal {
+            ThreadInfo::record_last_lock(site);
+            self.binding.done(site);
+        }
     }
 
     /// Records that an attempt to lock succeeded. Until then, the lock was not counted.
     #[inline]
-    fn is_taken_after_all(&self, sim: Option<Sim>, site: Site) {
+    fn record_acquire_after_attempt(&self, sim: Option<Sim>, site: Site) {
         if sim.is_some() {
-            ThreadInfo::counts_lock(site, 1);
+            ThreadInfo::add_internal_locks(self.is_internal.into());
             self.taken.set(site);
         }
-        self.is_taken(site);
-        self.binding.done(site);
+        self.record_acquire(site);
     }
 
     /// Takes the lock again for a guard that still exists. Does not unwind before it has the lock.
@@ -170,7 +181,7 @@ impl RawMutex {
                 self.take_simulated(site, |unlocked| sim.wait_masked(unlocked, None));
             }
         }
-        self.is_taken_after_all(sim, site);
+        self.record_acquire_after_attempt(sim, site);
     }
 
     /// Waits until the lock is free, or until the deadline.
@@ -187,14 +198,17 @@ impl RawMutex {
     /// Wakes a thread that is waiting for the lock, which the running thread has released. Returns
     /// whether there was one.
     #[inline]
-    fn is_given_back(&self, sim: Sim) -> bool {
-        let site = self.taken.get().expect("the thread that releases a lock has taken it");
-        self.given_back_by.store(ThreadInfo::current_number(), Ordering::Relaxed);
-        self.given_back.store(sim.now(), Ordering::Relaxed);
+    fn on_release(&self, sim: Sim) -> bool {
         // If another thread takes the lock first, the woken thread waits again.
         let woken = sim.wake_one(self.binding.key()).is_some();
-        sim.scheduling_point_in_drop(Op::Unlock, self.binding.number(), site);
-        ThreadInfo::counts_lock(site, -1);
+        if self.is_internal {
+            ThreadInfo::add_internal_locks(-1);
+        } else {
+            let site = self.taken.get().expect("the thread that releases a lock has taken it");
+            self.given_back_by.store(ThreadInfo::current_number(), Ordering::Relaxed);
+            self.given_back.store(sim.now(), Ordering::Relaxed);
+            sim.scheduling_point_in_drop(Op::Unlock, self.binding.number(), site);
+        }
         woken
     }
 
@@ -253,7 +267,7 @@ unsafe impl lock_api::RawMutex for RawMutex {
         let sim = self.binding.pass(Op::TryLock, site);
         let taken = self.try_in(sim);
         if taken {
-            self.is_taken_after_all(sim, site);
+            self.record_acquire_after_attempt(sim, site);
         }
         taken
     }
@@ -265,7 +279,7 @@ unsafe impl lock_api::RawMutex for RawMutex {
             // SAFETY: the caller guarantees that the thread has the lock.
             unsafe { self.real.force_unlock() };
         } else if let Some(sim) = self.binding.sim() {
-            self.is_given_back(sim);
+            self.on_release(sim);
         }
     }
 
@@ -284,7 +298,7 @@ unsafe impl lock_api::RawMutexFair for RawMutex {
             // SAFETY: the caller guarantees that the thread has the lock.
             unsafe { self.real.force_unlock_fair() };
         } else if let Some(sim) = self.binding.sim()
-            && self.is_given_back(sim)
+            && self.on_release(sim)
         {
             self.pass_on(sim);
         }
@@ -318,7 +332,7 @@ unsafe impl lock_api::RawMutexTimed for RawMutex {
         let taken =
             self.try_in(sim) || waiting(WaitKind::Lock(self.wanted()), Some(limit), site, wait);
         if taken {
-            self.is_taken_after_all(sim, site);
+            self.record_acquire_after_attempt(sim, site);
         }
         taken
     }

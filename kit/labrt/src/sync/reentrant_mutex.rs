@@ -46,7 +46,7 @@ impl<T: ?Sized> ReentrantMutex<T> {
     pub fn lock(&self) -> ReentrantMutexGuard<'_, T> {
         // `lock_api` does not pass on the caller's line. Its `lock` would wait like a guard that
         // takes its lock again, which does not unwind if the world ends.
-        ThreadInfo::takes_lock(Location::caller());
+        ThreadInfo::record_last_lock(Location::caller());
         self.0.try_lock_for(Duration::MAX).expect("the longest wait has no limit")
     }
 

@@ -48,6 +48,7 @@ fn lateness_is_no_excuse_for_what_is_proved_wrong() {
     measured.late_periods = Cores { total: 100, busy: 100, own: 0 };
     assert!(measured.lateness().blames_the_machine());
     *watch.measured.lock() = measured;
-    failing::proved_wrong();
-    assert_eq!(watch.lateness(), None);
+    let context = RunContext::default();
+    context.mark_proved_wrong();
+    assert_eq!(watch.lateness(&context), None);
 }

@@ -2,17 +2,20 @@
 //! for the runner, which simulates it once more with a log.
 
 use super::{Ended, Failing, LONGER, Ran, Runs, Trial, shrink};
+use crate::failing::{self, lock};
 use crate::graded::ScenarioResult;
-use crate::graded::epilogue;
-use crate::graded::schedule::schedule_of;
+use crate::graded::schedule::{context_of, schedule_of};
 use crate::graded::test::Test;
-use crate::{events, failing};
+use crate::run_context::RunContext;
 use course::{ChoicesFile, ChoicesHeader, Shrunk, Size, TestRequest, claim, failure_kind};
 use labrt::sim::{Choices, Follow, Otherwise, Schedule, Simulated, simulate};
 use labrt::time::{Duration, Instant};
 use labrt::world::{Failure, FailureKind, Options};
 use std::fs;
+use std::mem;
 use std::path::Path;
+use std::sync::{Arc, Mutex};
+use trace::What;
 
 /// How long to search. The runner's limit for the whole process is far longer.
 const PATIENCE: Duration = Duration::from_secs(20);
@@ -38,6 +41,8 @@ struct Search<'s> {
     /// The message of the last trial that failed in the same way.
     what: String,
     from: Size,
+    /// The milestones of the latest trial.
+    milestones: Vec<What>,
 }
 
 /// Looks for a smaller run that fails like this seed, and leaves it in files in the directory.
@@ -50,9 +55,19 @@ pub(in crate::graded) fn search(
 ) {
     let trial = Trial { seed, simulation: request.simulation.clone(), choices, until: None };
     let (began, told) = (Instant::now(), Instant::now());
-    let (unknown, what, from) = Default::default();
-    let mut search =
-        Search { test, request, directory, began, told, count: 1, claim: unknown, what, from };
+    let (unknown, what, from, milestones) = Default::default();
+    let mut search = Search {
+        test,
+        request,
+        directory,
+        began,
+        told,
+        count: 1,
+        claim: unknown,
+        what,
+        from,
+        milestones,
+    };
     let ended = search.simulate(&trial, Otherwise::Depart);
     search.claim = failure(&ended).map(|what| failure_kind(claim(&what))).unwrap_or_default();
     let ran = search.judge(ended, false);
@@ -91,19 +106,19 @@ fn size_of(failing: &Failing) -> Size {
 }
 
 impl Search<'_> {
-    fn simulate(&self, trial: &Trial, otherwise: Otherwise) -> Simulated<ScenarioResult> {
+    fn simulate(&mut self, trial: &Trial, otherwise: Otherwise) -> Simulated<ScenarioResult> {
         let Test { name, limits, scenario, .. } = self.test;
         let time_limit = trial.until.map_or(limits.time, |until| until.min(limits.time));
         let options = Options { name: name.clone(), seed: trial.seed, time_limit };
         let follow = trial.choices.clone().map(|choices| Follow { choices, otherwise });
         let schedule = Schedule { follow, records: true, ..schedule_of(&trial.simulation) };
         let scenario = scenario.clone();
-        epilogue::begin_story();
-        let ended = simulate(options, schedule, move || scenario());
-        let ended = Simulated { result: epilogue::result_of(ended.result), ..ended };
-        // These warnings and situations do not belong to a reported run.
-        drop((failing::take_warnings(), events::take_reached()));
-        ended
+        let milestones = Arc::new(Mutex::default());
+        let context = context_of(&trial.simulation);
+        let context = Arc::new(RunContext { milestones: Some(milestones.clone()), ..context });
+        let ended = simulate(options, schedule, context.around(move || scenario()));
+        self.milestones = mem::take(&mut *lock(&milestones));
+        Simulated { result: context.result_of(ended.result), ..ended }
     }
 
     fn leave_choices(&self, file: &str, trial: &Trial, choices: &Choices) {
@@ -154,9 +169,8 @@ impl Search<'_> {
 
     /// Returns the passing seed whose story matches the failure's story for longest.
     fn nearest_seed(&mut self, trial: &Trial) -> Option<Trial> {
-        events::take_story();
         self.run(trial);
-        let failing = events::take_story();
+        let failing = mem::take(&mut self.milestones);
         let mut nearest: Option<(usize, Trial)> = None;
         for seed in (0..NEAR).filter(|seed| *seed != trial.seed) {
             if self.spent() > 1.5 {
@@ -164,8 +178,8 @@ impl Search<'_> {
             }
             let other = Trial { seed, until: None, ..trial.clone() };
             let ended = self.run(&other).ended;
-            let story = events::take_story();
-            let same = failing.iter().zip(&story).take_while(|(one, other)| one == other).count();
+            let story = &self.milestones;
+            let same = failing.iter().zip(story).take_while(|(one, other)| one == other).count();
             let is_nearer = nearest.as_ref().is_none_or(|(most, _)| same > *most);
             if ended == Ended::Passed && is_nearer {
                 nearest = Some((same, other));

@@ -3,7 +3,7 @@
 //! A late thread is neither blocked nor runnable, and its wait, if any, is over. Its lateness ends
 //! when enough time has passed, or earlier if another thread loops without any time passing.
 //!
-//! A thread that holds one of the kit's locks, or waits for one, is never late. The network, for
+//! A thread that holds an internal mutex, or waits for one, is never late. The network, for
 //! example, has a single lock. Real threads hold it only for microseconds, and students cannot
 //! change how the network uses it.
 //!
@@ -44,7 +44,7 @@ impl EngineState {
         let Task { unwinding, info, .. } = &self.tasks[task as usize];
         let info = info.as_ref().filter(|_| !unwinding)?;
         let may_be_late = match self.late_so_far {
-            None => info.server.is_some() && info.kit_locks.load(Ordering::Relaxed) == 0,
+            None => info.server.is_some() && info.internal_locks.load(Ordering::Relaxed) == 0,
             Some(so_far) => so_far < LATE_IN_ALL + self.now / 20,
         };
         if !may_be_late {

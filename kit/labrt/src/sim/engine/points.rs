@@ -8,7 +8,6 @@ use super::{Borrowed, Engine, Key, STEPS_AT_ONCE};
 use crate::sim::guard::{is_misused, take_misuse};
 use crate::sim::schedule::Operation;
 use crate::sim::trace::{ObjectNumber, Op};
-use crate::thread_info::is_the_kits;
 use crate::wait::Site;
 
 impl Engine {
@@ -28,14 +27,12 @@ impl Engine {
     }
 
     /// A scheduling point after an operation, before what the thread does next unseen, such as
-    /// dropping an `Arc`. It never unwinds. In a graded test, the kit's own operations have none.
+    /// dropping an `Arc`. It never unwinds.
     #[inline]
     pub(crate) fn point_after(&self, object: ObjectNumber, site: Site) {
         let operation = Operation::on(Op::Done, object);
-        if self.terms.is_for_any_program() {
-            let _ = self.pass_scheduling_point(operation, site) || self.passes_late();
-        } else if !is_the_kits(site.file()) {
-            self.pass_scheduling_point(operation, site);
+        if !self.pass_scheduling_point(operation, site) && self.terms.is_for_any_program() {
+            self.passes_late();
         }
     }
 

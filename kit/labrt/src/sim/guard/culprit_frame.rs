@@ -3,13 +3,10 @@
 //! Std provides a backtrace only as text. Its frames alternate between lines with a function and
 //! lines with a position (`at file:line:column`), the innermost first.
 
-use std::env;
 use std::fmt::Display;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
-/// The crates through which students call labrt.
-const PLAIN: [&str; 4] =
-    ["kit/plain/crossbeam-channel", "kit/plain/parking_lot", "kit/plain/rand", "kit/plain/std"];
+use crate::source::{Owner, from_workspace_root, owner_of};
 
 /// The frame found in a backtrace, and the part of the backtrace worth printing.
 #[derive(Debug, Default, PartialEq, Eq)]
@@ -45,17 +42,6 @@ impl Culprit {
     }
 }
 
-/// Whose code a frame belongs to.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Origin {
-    /// Std, another crate, the C library, or this guard.
-    Library,
-    /// labrt, or a crate that re-exports it under a name that students know.
-    Labrt,
-    /// Code that uses labrt.
-    User,
-}
-
 struct Frame<'a> {
     /// The frame's lines, unchanged.
     lines: Vec<&'a str>,
@@ -73,9 +59,9 @@ fn culprit_in(text: &str) -> Culprit {
     // A coroutine's backtrace continues with the frames that resumed it.
     let end = frames.iter().position(Frame::switches).unwrap_or(frames.len());
     let frames = &frames[..end];
-    let is_user = |frame: &Frame<'_>| frame.origin() == Origin::User;
+    let is_user = |frame: &Frame<'_>| matches!(frame.owner(), Owner::User | Owner::Framework);
     let Some(first) = frames.iter().position(is_user) else {
-        let through_labrt = frames.iter().any(|frame| frame.origin() == Origin::Labrt);
+        let through_labrt = frames.iter().any(|frame| frame.owner() == Owner::Runtime);
         return Culprit { backtrace: text.into(), through_labrt, ..Culprit::default() };
     };
     let last = frames.iter().rposition(is_user).unwrap_or(first);
@@ -86,7 +72,7 @@ fn culprit_in(text: &str) -> Culprit {
             .as_ref()
             .map(|(file, line)| format!("{}:{line}", file.display())),
         backtrace: lines.into_iter().map(|line| format!("{line}\n")).collect(),
-        through_labrt: frames[..first].iter().any(|frame| frame.origin() == Origin::Labrt),
+        through_labrt: frames[..first].iter().any(|frame| frame.owner() == Owner::Runtime),
         library: frames[..first].iter().rev().find_map(Frame::library),
     }
 }
@@ -109,40 +95,12 @@ fn frames(text: &str) -> Vec<Frame<'_>> {
 fn parse_place(at: &str) -> Option<(PathBuf, &str)> {
     let (at, _column) = at.rsplit_once(':')?;
     let (file, line) = at.rsplit_once(':')?;
-    // Std prints files below the current directory as `./file`; failures name files like the
-    // compiler, relative to the workspace's root.
-    let file = match (file.strip_prefix("./"), env::current_dir()) {
-        (Some(below), Ok(here)) => here.join(below),
-        _ => PathBuf::from(file),
-    };
-    // In a tree that was copied with its build, some crates were compiled in the original.
-    let built_in = Path::new(env!("CARGO_MANIFEST_DIR")).ancestors().nth(2)?;
-    let here = env::current_dir().unwrap_or_default();
-    let root = here.ancestors().find(|folder| folder.join("kit/labrt").is_dir());
-    let within = root.into_iter().chain([built_in]).find_map(|root| file.strip_prefix(root).ok());
-    Some((within.unwrap_or(&file).to_path_buf(), line))
+    Some((from_workspace_root(file), line))
 }
 
 impl Frame<'_> {
-    fn origin(&self) -> Origin {
-        let Some((file, _)) = &self.place else { return Origin::Library };
-        let text = file.to_string_lossy();
-        let foreign = ["/rustc/", "/rustlib/src/", "/registry/src/"];
-        if file.extension().is_none_or(|extension| extension != "rs")
-            || foreign.iter().any(|part| text.contains(part))
-        {
-            return Origin::Library;
-        }
-        if PLAIN.iter().any(|ours| file.starts_with(ours)) {
-            return Origin::Labrt;
-        }
-        match file.strip_prefix("kit/labrt/src") {
-            // labrt's own tests use it like any other code.
-            Ok(file) if file.ends_with("tests.rs") => Origin::User,
-            Ok(file) if file.with_extension("").starts_with("sim/guard") => Origin::Library,
-            Ok(_) => Origin::Labrt,
-            Err(_) => Origin::User,
-        }
+    fn owner(&self) -> Owner {
+        self.place.as_ref().map_or(Owner::Library, |(file, _)| owner_of(file))
     }
 
     /// The library that this file belongs to: `rayon` for
@@ -171,7 +129,7 @@ mod tests {
         let run = ("raft::election::run", file);
         let coroutine =
             ("corosensei::init", "/cargo/registry/src/index/corosensei-0.3.4/src/lib.rs");
-        let resumes = ("harness::main", "kit/harness/src/lib.rs");
+        let resumes = ("harness::main", "harness/src/lib.rs");
         let frames = [&[lock], frames, &[run, coroutine, resumes]].concat();
         let text =
             |(name, file): (&str, &str)| format!("   0: {name}\n             at {file}:7:3\n");

@@ -1,0 +1,71 @@
+//! The state of one run of a scenario.
+//!
+//! Whoever starts a run creates a [`RunContext`], attaches it to the run's world, and reads it when
+//! the world has ended. The threads of the world find it with [`RunContext::current`]. The next run
+//! gets a new context, so nothing has to be reset between two seeds.
+
+use crate::events::Recording;
+use crate::failing::Findings;
+use crate::graded::ScenarioResult;
+use course::Reached;
+use labrt::time::Duration;
+use labrt::world;
+use std::sync::{Arc, Mutex};
+use trace::What;
+
+/// The locks are std's, because the context is also used outside its world.
+#[derive(Default)]
+pub(crate) struct RunContext {
+    /// Whether services and disks are never slow, whatever the seed says.
+    pub(crate) is_slowness_off: bool,
+    /// The warnings, and what is known about the failure.
+    pub(crate) findings: Mutex<Findings>,
+    /// The event stream of the latest cluster.
+    pub(crate) recording: Mutex<Option<Recording>>,
+    /// The situations that the run reached: `None` before a cluster has been watched to its end,
+    /// and `Some(None)` if they are unknown, because some messages report no facts.
+    pub(crate) reached: Mutex<Option<Option<Reached>>>,
+    /// The milestones of the run, if they are wanted.
+    pub(crate) milestones: Option<Arc<Mutex<Vec<What>>>>,
+    /// When the last check passed, as the time since the world began, and the scenario's result.
+    pub(crate) passed: Mutex<Option<(Duration, ScenarioResult)>>,
+}
+
+impl RunContext {
+    /// The context of the calling thread's world. A world without one gets an empty context.
+    pub(crate) fn current() -> Arc<RunContext> {
+        world::context(Arc::default)
+    }
+
+    /// Returns the body of a world that runs `scenario` in this context.
+    pub(crate) fn around<T, S: FnOnce() -> T>(
+        self: &Arc<RunContext>,
+        scenario: S,
+    ) -> impl FnOnce() -> T + use<T, S> {
+        let context = self.clone();
+        move || {
+            world::context(|| context);
+            scenario()
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{note, simulated};
+    use labrt::thread;
+
+    #[test]
+    fn each_run_has_its_own_warnings_from_all_its_threads() {
+        let run = |warning: &'static str| {
+            let context = Arc::new(RunContext::default());
+            let scenario = move || thread::spawn(move || note(warning)).join().unwrap();
+            simulated(1, context.around(scenario)).result.expect("nothing fails");
+            context
+        };
+        let (first, second) = (run("first"), run("second"));
+        assert_eq!(first.take_warnings(), ["first"]);
+        assert_eq!(second.take_warnings(), ["second"]);
+    }
+}

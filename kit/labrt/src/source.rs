@@ -1,0 +1,88 @@
+//! Whose code a source file is. Only reports ask this: it never affects what a run does.
+//!
+//! labrt knows where its own sources are, and how the toolchain names those of libraries. Crates
+//! that wrap labrt and test harnesses [`declare`] their folders. Everything else is the user's.
+
+use std::env;
+use std::path::{Path, PathBuf};
+
+use parking_lot::Mutex;
+
+/// Whose code a file is.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Owner {
+    /// Std, a crate from a registry, the C library, or the guard that intercepts its functions.
+    Library,
+    /// labrt, or a crate that offers it under a name that users know.
+    Runtime,
+    /// A test harness, with its network, its disks and its scenarios.
+    Framework,
+    /// The code under test.
+    User,
+}
+
+static DECLARED: Mutex<Vec<(PathBuf, Owner)>> = Mutex::new(Vec::new());
+
+/// Says whose code is in a folder, unless a folder inside it is declared, too.
+pub fn declare(folder: impl AsRef<Path>, owner: Owner) {
+    DECLARED.lock().push((from_workspace_root(folder), owner));
+}
+
+/// Declares the sources of the calling crate as part of the runtime, when the program starts.
+#[doc(hidden)]
+#[macro_export]
+macro_rules! declare_runtime_crate {
+    () => {
+        const _: () = {
+            extern "C" fn declare() {
+                let sources = concat!(env!("CARGO_MANIFEST_DIR"), "/src");
+                $crate::source::declare(sources, $crate::source::Owner::Runtime);
+            }
+            #[used]
+            #[cfg_attr(target_os = "macos", unsafe(link_section = "__DATA,__mod_init_func"))]
+            #[cfg_attr(not(target_os = "macos"), unsafe(link_section = ".init_array"))]
+            static AT_START: extern "C" fn() = declare;
+        };
+    };
+}
+
+/// Whose code this file is. Its path is as [`from_workspace_root`] returns it.
+#[must_use]
+pub fn owner_of(file: &Path) -> Owner {
+    let text = file.to_string_lossy();
+    if file.extension().is_none_or(|extension| extension != "rs")
+        || ["/rustc/", "/rustlib/src/", "/registry/src/"].iter().any(|part| text.contains(part))
+    {
+        return Owner::Library;
+    }
+    let own_sources = from_workspace_root(concat!(env!("CARGO_MANIFEST_DIR"), "/src"));
+    let guard = from_workspace_root(crate::sim::guard::SOURCE_FILE).with_extension("");
+    if file.starts_with(own_sources) {
+        // labrt's own tests use it like any other code.
+        return match file.ends_with("tests.rs") {
+            true => Owner::User,
+            false if file.with_extension("").starts_with(guard) => Owner::Library,
+            false => Owner::Runtime,
+        };
+    }
+    let declared = DECLARED.lock();
+    let around = declared.iter().filter(|(folder, _)| file.starts_with(folder));
+    around.max_by_key(|(folder, _)| folder.as_os_str().len()).map_or(Owner::User, |it| it.1)
+}
+
+/// The path as the compiler names it: from the root of the workspace, if it is inside. A backtrace
+/// names files by their whole path, or as `./file` below the current directory.
+#[must_use]
+pub fn from_workspace_root(file: impl AsRef<Path>) -> PathBuf {
+    let here = env::current_dir().unwrap_or_default();
+    let file = file.as_ref();
+    let file = file.strip_prefix(".").map_or_else(|_| file.to_owned(), |below| here.join(below));
+    let package = Path::new(env!("CARGO_MANIFEST_DIR"));
+    let depth = Path::new(file!()).ancestors().nth(2).map_or(0, |path| path.iter().count());
+    // If labrt is outside the workspace, the compiler names it by its whole path.
+    let built_in = package.ancestors().nth(depth).filter(|_| Path::new(file!()).is_relative());
+    // In a tree that was copied with its build, some crates were compiled in the original.
+    let copy = built_in.and_then(|_| here.ancestors().find(|root| root.join(file!()).is_file()));
+    let within = copy.into_iter().chain(built_in).find_map(|root| file.strip_prefix(root).ok());
+    within.unwrap_or(&file).to_owned()
+}
