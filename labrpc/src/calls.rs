@@ -11,9 +11,9 @@ use crate::network::Inner;
 use crate::record::CallRecord;
 use crate::server::Instance;
 use crate::transport::Answer;
-use labrt::channel::{Receiver, RecvTimeoutError, Sender, bounded};
-use labrt::thread;
+use labrt::sync::ReplySlot;
 use labrt::time::{Duration, Instant};
+use labrt::{sim, thread};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use trace::{Failure, What};
@@ -43,7 +43,7 @@ pub(crate) struct PendingCall {
     pub(crate) id: CallId,
     pub(crate) instance: Arc<Instance>,
     pub(crate) plan: FaultPlan,
-    pub(crate) outcome: Receiver<Outcome>,
+    pub(crate) outcome: Arc<ReplySlot<Outcome>>,
 }
 
 /// The calls in flight over one client end, by number.
@@ -53,20 +53,19 @@ pub(crate) struct Call {
     /// The server whose removal makes the call fail. `None` while the request is on its way and may
     /// still reach the server's replacement.
     pub(crate) receiver: Option<Arc<Instance>>,
-    /// Has room for one outcome, so that sending never blocks.
-    caller: Sender<Outcome>,
+    /// Where the caller waits.
+    outcome: Arc<ReplySlot<Outcome>>,
 }
 
 impl Call {
-    /// Creates a call. Its outcome arrives at the returned receiver.
-    pub(crate) fn new(receiver: Option<Arc<Instance>>) -> (Call, Receiver<Outcome>) {
-        let (caller, outcome) = bounded(1);
-        (Call { receiver, caller }, outcome)
+    /// Creates a call. Its outcome arrives in the returned slot.
+    pub(crate) fn new(receiver: Option<Arc<Instance>>) -> (Call, Arc<ReplySlot<Outcome>>) {
+        let outcome = Arc::new(ReplySlot::empty());
+        (Call { receiver, outcome: outcome.clone() }, outcome)
     }
 
     pub(crate) fn finish(&self, outcome: Outcome) {
-        // This fails if the caller has stopped waiting.
-        let _ = self.caller.try_send(outcome);
+        self.outcome.put(outcome);
     }
 }
 
@@ -93,19 +92,13 @@ impl Patience {
         Patience(Instant::now().checked_add(limit))
     }
 
-    /// Returns the time left if the caller gives up before `delay` has passed.
-    #[track_caller]
-    fn ends_within(self, delay: Duration) -> Option<Duration> {
-        let left = self.0?.duration_since(Instant::now());
-        (left < delay).then_some(left)
+    fn time_left(self) -> Option<Duration> {
+        Some(self.0?.duration_since(Instant::now_internal()))
     }
 
-    #[track_caller]
-    fn receive<T>(self, outcome: &Receiver<T>) -> Result<T, RecvTimeoutError> {
-        match self.0 {
-            None => outcome.recv().map_err(|_| RecvTimeoutError::Disconnected),
-            Some(end) => outcome.recv_timeout(end.duration_since(Instant::now())),
-        }
+    /// Returns the time left if the caller gives up before `delay` has passed.
+    fn ends_within(self, delay: Duration) -> Option<Duration> {
+        self.time_left().filter(|left| *left < delay)
     }
 
     /// Sleeps for `delay`, or fails as soon as the caller gives up.
@@ -137,33 +130,33 @@ pub(crate) fn carry(
         drop(request);
         // The call fails earlier if the server is removed or the end disabled.
         let left = patience.ends_within(plan.request_delay);
-        let _ = outcome.recv_timeout(left.unwrap_or(plan.request_delay));
+        outcome.take(Some(left.unwrap_or(plan.request_delay)));
         network.finish_call(id, None);
         return Err(Failure::RequestLost);
     }
     let request = Arc::new(EncodedRequest::new(request));
     let record = record.clone();
     let delivery = Delivery { network: network.clone(), id, instance, rpc, record };
-    let sent = Instant::now();
+    let sent = Instant::now_internal();
     if !plan.request_delay.is_zero() {
         let left = patience.ends_within(plan.request_delay);
-        let is_gone = outcome.recv_timeout(left.unwrap_or(plan.request_delay)).is_ok();
+        let is_gone = outcome.take(Some(left.unwrap_or(plan.request_delay))).is_some();
         if is_gone || left.is_some() {
             // The server was removed, the end was disabled, or the caller gave up. The request
             // still arrives.
-            let delay = plan.request_delay.saturating_sub(sent.elapsed());
+            let delay = plan.request_delay.saturating_sub(Instant::now_internal() - sent);
             delivery.arrive_after(request, delay, &plan);
             return Err(if is_gone { Failure::ReceiverGone } else { Failure::GaveUp });
         }
     }
     delivery.arrive_after(request, Duration::ZERO, &plan);
-    let answer = match patience.receive(&outcome) {
-        Ok(Some(answer)) => answer,
-        Err(RecvTimeoutError::Timeout) => {
+    let answer = match outcome.take(patience.time_left()) {
+        Some(Some(answer)) => answer,
+        None => {
             network.finish_call(id, None);
             return Err(Failure::GaveUp);
         }
-        Ok(None) | Err(RecvTimeoutError::Disconnected) => return Err(Failure::ReceiverGone),
+        Some(None) => return Err(Failure::ReceiverGone),
     };
     if let Some(delay) = plan.reply_lost {
         drop(answer);
@@ -204,7 +197,8 @@ impl Delivery {
     /// Runs the handler after `delay`, on a thread named after the RPC.
     fn start(self, request: Arc<EncodedRequest>, delay: Duration) {
         let rpc = self.rpc;
-        let thread = thread::Builder::new().pooled().name(rpc).server(self.instance.name.clone());
+        let thread = thread::Builder::new().pooled().internal();
+        let thread = thread.name(rpc).server(self.instance.name.clone());
         let handler = move || {
             if !delay.is_zero() {
                 let _on_its_way = thread::operation("delivery", rpc);
@@ -212,6 +206,8 @@ impl Delivery {
             }
             let receiver = self.network.receiver(self.id, &self.instance);
             let outcome = receiver.and_then(|receiver| self.reply_of(&receiver, request));
+            // The server may still crash, or its link be cut, before the reply is on its way.
+            sim::scheduling_point();
             self.network.finish_call(self.id, outcome);
         };
         if let Err(error) = thread.spawn(handler) {

@@ -189,6 +189,7 @@ impl Port {
         };
         let record = network.recorder.sent(self.parties, rpc, fact);
         let request = request();
+        labrt::sim::scheduling_point();
         let outcome = match network.begin_call(self.number, request.len()) {
             Route::Closed => {
                 pause(CLOSED);

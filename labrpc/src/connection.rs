@@ -127,8 +127,8 @@ impl Connection {
     pub fn begin(stream: impl Stream, answering: impl Answering) -> io::Result<Connection> {
         let (reader, closer) = (stream.share()?, stream.share()?);
         let shared = Arc::new(Shared {
-            writer: Mutex::new(Box::new(stream)),
-            calls: Mutex::default(),
+            writer: Mutex::internal(Box::new(stream)),
+            calls: Mutex::internal(Default::default()),
             close: Box::new(move || closer.close()),
         });
         let reads = shared.clone();

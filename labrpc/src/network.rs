@@ -8,11 +8,10 @@ use crate::record::{Parties, Recorder};
 use crate::server::{Instance, Server};
 use labrt::rand::mix;
 use labrt::sync::Mutex;
-use labrt::sync::atomic::{AtomicU64, Ordering};
 use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::Arc;
-use std::sync::atomic::AtomicBool;
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use trace::{Party, Stream};
 
 /// A simulated network. Clones are cheap handles, and dropping the last one closes the network.
@@ -22,6 +21,8 @@ pub struct Network {
     inner: Arc<Inner>,
 }
 
+/// Nothing here is a scheduling point: the atomics are std's, and the lock is internal. A call has
+/// one point before it is sent, and one before its reply is.
 pub(crate) struct Inner {
     /// The seed of all random draws.
     seed: u64,
@@ -30,8 +31,7 @@ pub(crate) struct Inner {
     /// The bytes of all requests, and of the replies that were delivered.
     total_bytes: AtomicU64,
     pub(crate) recorder: Recorder,
-    /// Whether a request on its way may reach the server that replaced its receiver. A std atomic,
-    /// because reading it must not be a scheduling point.
+    /// Whether a request on its way may reach the server that replaced its receiver.
     requests_outlive: AtomicBool,
     /// One lock for everything that changes. A call takes it twice, briefly.
     state: Mutex<NetworkState>,
@@ -94,7 +94,7 @@ impl Network {
             servers: BTreeMap::new(),
         };
         let (total_count, total_bytes) = (AtomicU64::new(0), AtomicU64::new(0));
-        let (recorder, state) = (Recorder::new(stream), Mutex::new(state));
+        let (recorder, state) = (Recorder::new(stream), Mutex::internal(state));
         let requests_outlive = AtomicBool::new(false);
         let inner = Inner { seed, total_count, total_bytes, recorder, requests_outlive, state };
         Network { inner: Arc::new(inner) }

@@ -77,7 +77,7 @@ impl Remote {
     ) -> io::Result<Remote> {
         let offers: BTreeMap<u32, Arc<Server>> =
             (0..).zip(servers.into_iter().map(Arc::new)).collect();
-        let offers = Arc::new(Mutex::new(offers));
+        let offers = Arc::new(Mutex::internal(offers));
         let connection = Connection::begin(stream, Answers { offers: offers.clone(), hears })?;
         Ok(Remote { connection, offers })
     }

@@ -7,9 +7,9 @@ use crate::in_flight::EncodedRequest;
 use crate::life::Life;
 use crate::transport::{Answer, Transport};
 use labgob::DecodeError;
-use labrt::sync::atomic::{AtomicU64, Ordering};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 use trace::{Fact, Incarnation};
 

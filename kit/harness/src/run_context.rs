@@ -9,8 +9,8 @@ use crate::failing::Findings;
 use crate::graded::ScenarioResult;
 use course::Reached;
 use labrt::time::Duration;
-use labrt::world;
-use std::sync::{Arc, Mutex};
+use labrt::world::{self, FailureClues};
+use std::sync::{Arc, Mutex, OnceLock};
 use trace::What;
 
 /// The locks are std's, because the context is also used outside its world.
@@ -29,12 +29,20 @@ pub(crate) struct RunContext {
     pub(crate) milestones: Option<Arc<Mutex<Vec<What>>>>,
     /// When the last check passed, as the time since the world began, and the scenario's result.
     pub(crate) passed: Mutex<Option<(Duration, ScenarioResult)>>,
+    /// Where the run's world leaves its clues when it fails.
+    pub(crate) clues: OnceLock<Arc<OnceLock<FailureClues>>>,
 }
 
 impl RunContext {
     /// The context of the calling thread's world. A world without one gets an empty context.
     pub(crate) fn current() -> Arc<RunContext> {
         world::context(Arc::default)
+    }
+
+    /// What the world knew about its failure, if it has failed.
+    #[allow(dead_code)]
+    pub(crate) fn clues(&self) -> FailureClues {
+        self.clues.get().and_then(|clues| clues.get()).cloned().unwrap_or_default()
     }
 
     /// Returns the body of a world that runs `scenario` in this context.
@@ -44,7 +52,7 @@ impl RunContext {
     ) -> impl FnOnce() -> T + use<T, S> {
         let context = self.clone();
         move || {
-            world::context(|| context);
+            world::context(|| context).clues.get_or_init(world::failure_clues);
             scenario()
         }
     }

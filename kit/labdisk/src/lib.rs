@@ -72,10 +72,10 @@ use bytes::Bytes;
 use directory::OsDirectory;
 use journal::Journal;
 use labrt::rand::random_range;
-use labrt::sync::Mutex;
-use labrt::thread;
+use labrt::sync::{Mutex, MutexGuard};
 use labrt::time::Duration;
 use labrt::world;
+use labrt::{sim, thread};
 use std::fmt;
 use std::iter;
 use std::marker;
@@ -87,7 +87,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use trace::{Incarnation, Stream, What};
 
 /// A server's disk: one encoded Raft state and one snapshot.
-#[derive(Debug, Default)]
+#[derive(Debug)]
 pub struct Persister {
     /// The journal of a real disk.
     journal: Option<Mutex<Journal<OsDirectory>>>,
@@ -165,8 +165,8 @@ pub fn open(directory: &Path, options: &Options) -> Result<Persister, OpenError>
     assert!(!owner.contains('\n'), "the owner {owner:?} contains a line break: remove it");
     let directory = OsDirectory::create(directory)?;
     let (journal, saved) = Journal::open(directory, owner, *sync != Sync::Never)?;
-    let (journal, waits) = (Some(Mutex::new(journal)), *sync == Sync::WhenAsked);
-    Ok(Persister { journal, waits, saved: Mutex::new(saved), ..Persister::default() })
+    let (journal, waits) = (Some(Mutex::internal(journal)), *sync == Sync::WhenAsked);
+    Ok(Persister { journal, waits, saved: Mutex::internal(saved), ..Persister::default() })
 }
 
 /// Reads the disk that a stopped server left in this directory, into a disk in memory. It does not
@@ -177,7 +177,7 @@ pub fn open(directory: &Path, options: &Options) -> Result<Persister, OpenError>
 pub fn read(directory: &Path) -> Result<Persister, OpenError> {
     let found = journal::read(&OsDirectory::lock(directory)?)?;
     let saved = found.map(|found| found.saved).unwrap_or_default();
-    Ok(Persister { saved: Mutex::new(saved), ..Persister::default() })
+    Ok(Persister { saved: Mutex::internal(saved), ..Persister::default() })
 }
 
 impl Persister {
@@ -196,6 +196,13 @@ impl Persister {
 
     fn replace(&self, saved: Saved) {
         self.take_time();
+        // Other threads may run, and the server may crash, right before a save and right after it.
+        sim::scheduling_point();
+        self.store(saved);
+        sim::scheduling_point();
+    }
+
+    fn store(&self, saved: Saved) {
         // Locked until the end, so that the journal and the memory agree on the last save.
         let _journal = self.journal.as_ref().filter(|_| !self.waits).map(|journal| {
             let mut journal = journal.lock();
@@ -257,34 +264,40 @@ impl Persister {
         }
     }
 
+    /// Reading is a scheduling point, so that a save can come between two reads.
+    fn read_saved(&self) -> MutexGuard<'_, Saved> {
+        sim::scheduling_point();
+        self.saved.lock()
+    }
+
     /// Returns the last saved state in one piece. It is empty if nothing was saved.
     #[must_use]
     pub fn state(&self) -> Vec<u8> {
-        self.saved.lock().state.pieces.concat()
+        self.read_saved().state.pieces.concat()
     }
 
     /// Returns the last saved snapshot. It is empty if nothing was saved.
     #[must_use]
     pub fn snapshot(&self) -> Bytes {
-        self.saved.lock().snapshot.clone()
+        self.read_saved().snapshot.clone()
     }
 
     /// Returns the size of the saved state in bytes, without the snapshot.
     #[must_use]
     pub fn state_size(&self) -> usize {
-        self.saved.lock().state.len()
+        self.read_saved().state.len()
     }
 
     /// Returns the size of the saved snapshot in bytes.
     #[must_use]
     pub fn snapshot_size(&self) -> usize {
-        self.saved.lock().snapshot.len()
+        self.read_saved().snapshot.len()
     }
 
     /// Returns the sizes of the saved state and snapshot in bytes. Both belong to the same save.
     #[must_use]
     pub fn sizes(&self) -> (usize, usize) {
-        let saved = self.saved.lock();
+        let saved = self.read_saved();
         (saved.state.len(), saved.snapshot.len())
     }
 
@@ -292,7 +305,7 @@ impl Persister {
     /// not change the other.
     #[must_use]
     pub fn copy(&self) -> Persister {
-        let saved = Mutex::new(self.saved.lock().clone());
+        let saved = Mutex::internal(self.saved.lock().clone());
         Persister { slow: self.slow, saved, ..Persister::default() }
     }
 
@@ -313,6 +326,21 @@ impl Persister {
     #[must_use]
     pub fn recorded(self, stream: Stream, incarnation: Incarnation) -> Persister {
         Persister { recorder: Some((stream, incarnation)), ..self }
+    }
+}
+
+impl Default for Persister {
+    fn default() -> Persister {
+        Persister {
+            journal: None,
+            waits: false,
+            is_unwritten: AtomicBool::new(false),
+            recorder: None,
+            slow: None,
+            cut_off: AtomicBool::new(false),
+            after_save: AfterSave::default(),
+            saved: Mutex::internal(Saved::default()),
+        }
     }
 }
 

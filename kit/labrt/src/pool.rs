@@ -17,7 +17,7 @@ use crate::limits::{MAX_OS_THREADS, stack_size};
 use crate::reserve;
 use crate::sim::guard;
 use crate::thread_info::ThreadInfo;
-use crate::wait::refusal;
+use crate::wait::refuse_thread;
 
 pub(crate) type Job = Box<dyn FnOnce() + Send>;
 
@@ -82,7 +82,7 @@ fn explain(error: Option<io::Error>, alive: usize) -> io::Error {
         Some(error) => (error.kind(), format!("{error}; {alive} are alive")),
         None => (io::ErrorKind::Other, format!("{alive} are alive (limit {MAX_OS_THREADS})")),
     };
-    let message = refusal(why, &ThreadInfo::all());
+    let message = refuse_thread(why, &ThreadInfo::all());
     if by_machine {
         MACHINES_REFUSAL.get_or_init(|| message.clone());
     }

@@ -52,6 +52,7 @@ pub use guard::on_fatal;
 pub use options::{Backend, LateKind, Lateness, Policy, Reorder, Schedule};
 pub use script::{Follow, Followed, Otherwise};
 use terms::{Leftovers, Terms};
+use trace::{HARNESS, Op};
 
 /// If no thread ends in this many rounds, the remaining threads must be catching the panic that
 /// should unwind them.
@@ -196,6 +197,17 @@ fn take_down(engine: &Engine, carrier: &mut dyn Carrier) -> Vec<String> {
             carrier.drive(*task);
         }
         idle_rounds = if engine.alive().len() < alive.len() { 0 } else { idle_rounds + 1 };
+    }
+}
+
+/// A scheduling point at an operation of a test harness whose locks are internal, such as a call or
+/// a save. This does nothing on the OS.
+#[doc(hidden)]
+#[inline]
+#[track_caller]
+pub fn scheduling_point() {
+    if let Some(sim) = current_sim() {
+        sim.scheduling_point(Op::Harness, HARNESS, Location::caller());
     }
 }
 

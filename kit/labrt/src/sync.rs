@@ -14,6 +14,7 @@ mod poison;
 mod raw_mutex;
 mod raw_rwlock;
 mod reentrant_mutex;
+mod reply_slot;
 mod rwlock;
 
 pub use condvar::{Condvar, WaitTimeoutResult};
@@ -29,6 +30,7 @@ pub use raw_rwlock::RawRwLock;
 pub use reentrant_mutex::{
     MappedReentrantMutexGuard, RawThreadId, ReentrantMutex, ReentrantMutexGuard,
 };
+pub use reply_slot::ReplySlot;
 pub use rwlock::{
     MappedRwLockReadGuard, MappedRwLockWriteGuard, RwLock, RwLockReadGuard,
     RwLockUpgradableReadGuard, RwLockWriteGuard,

@@ -72,6 +72,9 @@ type Real = Option<std::thread::JoinHandle<()>>;
 /// every type of body, and this function once.
 fn begin(info: Arc<ThreadInfo>, number: ObjectNumber, life: Job, site: Site) -> io::Result<Real> {
     if let Some(sim) = current_sim() {
+        if info.is_internal {
+            return sim.spawn(info, life).map(|()| None).map_err(io::Error::other);
+        }
         sim.scheduling_point(Op::Spawn, number, site);
         sim.spawn(info, life).map_err(io::Error::other)?;
         sim.point_after(number, site);
@@ -229,7 +232,7 @@ impl Thread {
         self.0.serves()
     }
 
-    /// The source line (`file:line`) outside the kit's crates where the thread last took a mutex.
+    /// The source line (`file:line`) where the thread last took a mutex, except those of the kit.
     /// Reports show it as the place where the thread was working. If the thread has taken no mutex,
     /// this is the line of its current call.
     #[must_use]

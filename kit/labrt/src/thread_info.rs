@@ -9,7 +9,7 @@ use std::borrow::Cow;
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::fmt;
-use std::sync::atomic::{AtomicU32, AtomicU64, AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU32, AtomicU64, AtomicUsize, Ordering};
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
@@ -71,6 +71,10 @@ pub(crate) struct ThreadInfo {
     children: AtomicU64,
     /// Does this thread only observe others? Then no thread is waiting for it.
     pub(crate) observes: bool,
+    /// See [`Builder::internal`](crate::thread::Builder::internal).
+    pub(crate) is_internal: bool,
+    /// Has this thread tried to spawn one too many?
+    pub(crate) was_refused_thread: AtomicBool,
     /// The minimum size of the thread's stack, in bytes.
     pub(crate) stack_size: usize,
     /// On the OS: does the thread come from the pool, and not from std?

@@ -30,6 +30,17 @@ impl Instant {
         }
     }
 
+    /// Like [`now`](Instant::now), for a test harness. Under simulation, this takes no time and is
+    /// not a scheduling point.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn now_internal() -> Instant {
+        match current_sim() {
+            None => Instant::from_os(std::time::Instant::now()),
+            Some(sim) => Instant::of_world(sim.elapsed()),
+        }
+    }
+
     /// The instant that is this long after the beginning of a simulated world.
     pub(crate) fn of_world(elapsed: Duration) -> Instant {
         Instant(FIRST_LOOK + elapsed)

@@ -34,11 +34,11 @@ pub(crate) use channel_info::ChannelInfo;
 pub(crate) use lock::{Lock, Owner};
 #[cfg(target_os = "linux")]
 pub(crate) use look::count_awaiting;
-pub(crate) use names::refusal;
+pub(crate) use names::refuse_thread;
 pub(crate) use readers::Readers;
 pub(crate) use ring::standing_ring;
 pub use table::largest_group_of_threads;
-pub(crate) use table::{report, report_stuck, threads_of};
+pub(crate) use table::{lock_held_in_call, report, report_stuck, threads_of};
 
 /// A source line, from `#[track_caller]`.
 pub(crate) type Site = &'static Location<'static>;
@@ -75,6 +75,7 @@ pub(crate) enum WaitKind {
         channels: usize,
         timed: bool,
     },
+    Reply,
     Sleep,
     Permit,
     End(Arc<ThreadInfo>),
@@ -222,6 +223,7 @@ impl WaitKind {
             WaitKind::Receive(_) => "receive from a channel",
             WaitKind::Send(_) => "send to a channel",
             WaitKind::Select { .. } => "select among channels",
+            WaitKind::Reply => "wait for a reply",
             WaitKind::Sleep => "sleep",
             WaitKind::Permit => "are parked",
             WaitKind::End(_) => "wait for a thread to end",
@@ -242,6 +244,7 @@ impl WaitKind {
                 None => format!("sends to the channel created at {}", file_line(to.made)),
             },
             WaitKind::Select { channels, .. } => format!("selects among {channels} channels"),
+            WaitKind::Reply => "waits for a reply".into(),
             WaitKind::Sleep => "sleeps".into(),
             WaitKind::Permit => "is parked".into(),
             WaitKind::End(of) => format!("waits for {} to end", name(of.number)),

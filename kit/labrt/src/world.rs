@@ -9,8 +9,8 @@
 use std::any::Any;
 use std::backtrace::{Backtrace, BacktraceStatus};
 use std::panic::{AssertUnwindSafe, Location, catch_unwind, resume_unwind};
-use std::sync::Arc;
-use std::sync::atomic::AtomicBool;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
 
 use parking_lot::{Condvar, Mutex};
@@ -23,7 +23,7 @@ use crate::sim::terms::Terms;
 use crate::simulate::failed_in;
 use crate::thread::start;
 use crate::thread_info::{Current, Name, ThreadInfo};
-use crate::wait::{file_line, report, report_stuck, standing_ring};
+use crate::wait::{file_line, lock_held_in_call, report, report_stuck, standing_ring};
 
 mod failure;
 mod hook;
@@ -33,7 +33,7 @@ mod threads;
 pub use crate::pool::thread_refused_by_machine;
 pub use crate::reserve::release as release_reserve;
 pub use crate::wait::largest_group_of_threads;
-pub use failure::{Failure, FailureKind};
+pub use failure::{Failure, FailureClues, FailureKind};
 pub use hook::keep_going_after_panics;
 pub(crate) use hook::{install_hook, report_panic, report_panic_of_spawned};
 use patrol::{LOOK, Patrol};
@@ -67,6 +67,8 @@ pub(crate) struct World {
     keeps_going: AtomicBool,
     /// See [`context`].
     pub(crate) context: Mutex<Option<Arc<dyn Any + Send + Sync>>>,
+    /// See [`failure_clues`].
+    clues: Arc<OnceLock<FailureClues>>,
     end: Mutex<End>,
     /// A condvar, because `run` waits for whichever comes first, the end or a failure.
     ended: Condvar,
@@ -130,6 +132,7 @@ impl World {
             engine,
             keeps_going: AtomicBool::new(false),
             context: Mutex::default(),
+            clues: Arc::default(),
             end: Mutex::default(),
             ended: Condvar::new(),
         }
@@ -274,20 +277,32 @@ impl World {
     }
 
     /// Only the first failure counts: later ones are usually consequences of it.
-    pub(crate) fn fail(&self, failure: Failure) {
+    pub(crate) fn fail(self: &Arc<World>, failure: Failure) {
         match &self.engine {
             None => {
+                self.collect_clues(&failure);
                 self.end.lock().failure.get_or_insert(failure);
                 self.ended.notify_all();
             }
             // Failures while a world is being shut down are too late to count.
             Some(engine) if engine.is_decided() => engine.end(),
             Some(engine) => {
+                self.collect_clues(&failure);
                 let failure = failed_in(engine, failure);
                 self.end.lock().failure = Some(failure);
                 engine.end();
             }
         }
+    }
+
+    fn collect_clues(self: &Arc<World>, failure: &Failure) {
+        let has_table = !failure.threads.is_empty();
+        let was_refused = |info: &ThreadInfo| info.was_refused_thread.load(Ordering::Relaxed);
+        let _ = self.clues.set(FailureClues {
+            lock_held_in_call: has_table.then(|| lock_held_in_call(self)).flatten(),
+            is_thread_refused: failure.kind == FailureKind::Panic
+                && ThreadInfo::running_here().is_some_and(was_refused),
+        });
     }
 }
 
@@ -326,6 +341,14 @@ pub fn context<T: Any + Send + Sync>(create: impl FnOnce() -> Arc<T>) -> Arc<T> 
     let Some(world) = &Current::get().world else { return create() };
     let context = world.context.lock().get_or_insert_with(|| create()).clone();
     context.downcast().expect("a world has only one context")
+}
+
+/// The place for the clues about the current world's first failure. It is filled when the world
+/// fails, and can still be read when the world has ended.
+#[doc(hidden)]
+#[must_use]
+pub fn failure_clues() -> Arc<OnceLock<FailureClues>> {
+    Current::get().world.as_ref().map(|world| world.clues.clone()).unwrap_or_default()
 }
 
 /// Has anything gone wrong in the current world?

@@ -42,7 +42,7 @@ pub fn end(address: impl Into<String>, me: &Identity, server: impl Into<String>)
         address: address.into(),
         me: me.clone(),
         server: server.into(),
-        link: Mutex::default(),
+        link: Mutex::internal(Default::default()),
         changed: Condvar::new(),
     });
     let keeps = shared.clone();

@@ -54,7 +54,7 @@ impl TcpServer {
             address: listener.local_addr()?,
             me,
             server,
-            callers: Mutex::default(),
+            callers: Mutex::internal(Default::default()),
             closed: AtomicBool::new(false),
         });
         let all = shared.clone();
@@ -131,7 +131,7 @@ impl Shared {
         }
         socket.set_read_timeout(Some(2 * SILENCE))?;
         debug!("{name} is connected");
-        let heard = Arc::new(Mutex::new(Instant::now()));
+        let heard = Arc::new(Mutex::internal(Instant::now()));
         let answers = Answers { shared: self.clone(), caller: name.clone(), heard: heard.clone() };
         // Lock first, so that a caller that has received an answer is always listed.
         let mut callers = self.callers.lock();

@@ -8,13 +8,8 @@
 //! unreachable servers. So the outer limit is the cap plus a stack for every thread that labrt
 //! allows. If there are too many threads, labrt refuses the next one before the system does.
 //!
-//! When the outer limit refuses an allocation, a reserve is released ([`refusal`]), so that the
-//! test ends with a report.
-
-mod refusal;
-mod spare;
-
-pub(super) use spare::keep_spare_blocks;
+//! When the outer limit refuses an allocation, std prints its size and aborts the process. The
+//! process that started the test recognizes that line.
 
 use labrpc::CallsInFlight;
 use labrt::thread;
@@ -27,23 +22,17 @@ use std::io::{self, Read};
 /// hundred MiB in between.
 const INTERVAL: Duration = Duration::from_millis(50);
 
-/// How long std may take to abort the process, with a backtrace, after an allocation has failed for
-/// good. If it has not aborted by then, it never will.
-const ABORT: Duration = Duration::from_secs(5);
-
 /// The memory that a report may use beyond the outer limit, in bytes. A backtrace with source lines
 /// takes about 20 MiB.
 const RESERVE: u64 = 64 << 20;
 
 /// Calls `exceeded` with the problem and its report when this process uses more than `mebibytes`
-/// MiB of memory, or when the system refuses an allocation. `stacks` is the maximum size of all
-/// thread stacks together, in bytes.
+/// MiB of memory. `stacks` is the maximum size of all thread stacks together, in bytes.
 pub(crate) fn cap(
     mebibytes: u64,
     stacks: u64,
     exceeded: impl FnOnce(&str, &str) + Send + 'static,
 ) -> Result<(), String> {
-    refusal::set_cap(mebibytes);
     // macOS refuses this limit. The cap alone then ends a test that uses too much memory.
     let _ = limit_data(mebibytes.saturating_mul(1 << 20).saturating_add(stacks));
     let watch = move || {
@@ -65,54 +54,30 @@ pub(crate) fn cap(
 
 /// Describes the problem with the memory of this process, if there is one.
 fn problem(cap: u64) -> Option<String> {
-    if let Some(refusal) = refusal::first() {
-        if refusal::aborts() {
-            thread::sleep(ABORT);
-        }
-        return Some(format!("out of memory: {refusal}"));
-    }
-    let Usage { mebibytes, .. } = Usage::now().filter(|usage| usage.mebibytes > cap)?;
-    Some(format!("the test uses {mebibytes} MiB of memory, and its limit is {cap} MiB"))
+    let used = resident_mebibytes().or_else(peak_mebibytes).filter(|used| *used > cap)?;
+    Some(format!("the test uses {used} MiB of memory, and its limit is {cap} MiB"))
 }
 
-/// The memory and threads of this process.
-#[derive(Default)]
-struct Usage {
-    /// Resident memory, in MiB.
-    mebibytes: u64,
-    threads: u64,
+/// The memory that this process uses now. This does not allocate.
+fn resident_mebibytes() -> Option<u64> {
+    let mut bytes = [0; 4096];
+    let length = File::open("/proc/self/status").ok()?.read(&mut bytes).ok()?;
+    let status = str::from_utf8(&bytes[..length]).ok()?;
+    let line = status.lines().find_map(|line| line.strip_prefix("VmRSS:"))?;
+    Some(line.split_whitespace().next()?.parse::<u64>().ok()? / 1024)
 }
 
-impl Usage {
-    /// Reads the usage without allocating.
-    fn now() -> Option<Usage> {
-        Usage::in_proc().or_else(Usage::at_peak)
-    }
-
-    /// Returns the most memory that was ever in use, for systems without /proc. They do not say how
-    /// many threads there are.
-    fn at_peak() -> Option<Usage> {
-        // SAFETY: all zeros are a valid `rusage`, and the call writes only to it.
-        let (status, usage) = unsafe {
-            let mut usage: libc::rusage = std::mem::zeroed();
-            (libc::getrusage(libc::RUSAGE_SELF, &mut usage), usage)
-        };
-        // macOS counts bytes, and other systems KiB.
-        let per_mebibyte = if cfg!(target_os = "macos") { 1 << 20 } else { 1 << 10 };
-        let peak = u64::try_from(usage.ru_maxrss).ok().filter(|_| status == 0)?;
-        Some(Usage { mebibytes: peak / per_mebibyte, threads: 0 })
-    }
-
-    fn in_proc() -> Option<Usage> {
-        let mut bytes = [0; 4096];
-        let length = File::open("/proc/self/status").ok()?.read(&mut bytes).ok()?;
-        let status = str::from_utf8(&bytes[..length]).ok()?;
-        let number = |name: &str| {
-            let line = status.lines().find_map(|line| line.strip_prefix(name))?;
-            line.split_whitespace().next()?.parse::<u64>().ok()
-        };
-        Some(Usage { mebibytes: number("VmRSS:")? / 1024, threads: number("Threads:")? })
-    }
+/// The most memory that was ever in use, for systems without /proc.
+fn peak_mebibytes() -> Option<u64> {
+    // SAFETY: all zeros are a valid `rusage`, and the call writes only to it.
+    let (status, usage) = unsafe {
+        let mut usage: libc::rusage = std::mem::zeroed();
+        (libc::getrusage(libc::RUSAGE_SELF, &mut usage), usage)
+    };
+    // macOS counts bytes, and other systems KiB.
+    let per_mebibyte = if cfg!(target_os = "macos") { 1 << 20 } else { 1 << 10 };
+    let peak = u64::try_from(usage.ru_maxrss).ok().filter(|_| status == 0)?;
+    Some(peak / per_mebibyte)
 }
 
 fn limit_data(bytes: u64) -> io::Result<()> {
@@ -125,7 +90,7 @@ fn limit_data(bytes: u64) -> io::Result<()> {
 #[test]
 fn the_peak_counts_memory_that_was_used() {
     drop(std::hint::black_box(vec![1_u8; 64 << 20]));
-    let peak = Usage::at_peak().expect("every system reports it").mebibytes;
+    let peak = peak_mebibytes().expect("every system reports it");
     // With the wrong unit, the peak would be 0 or at least 64 GiB.
     assert!((64..64 << 10).contains(&peak), "{peak} MiB");
 }

@@ -156,14 +156,7 @@ impl Child {
         let Test { name, limits, scenario, .. } = &self.test;
         let options = Options { name: name.clone(), seed, time_limit: limits.time };
         let (scenario, reorder) = (scenario.clone(), schedule.reorder);
-        let simulated = simulate(
-            options,
-            schedule,
-            context.around(move || {
-                memory::keep_spare_blocks();
-                scenario()
-            }),
-        );
+        let simulated = simulate(options, schedule, context.around(move || scenario()));
         let figures = Simulated {
             virtual_seconds: Some(simulated.elapsed.as_secs_f64()),
             points: Some(simulated.points),

@@ -28,7 +28,7 @@ const START_LIMIT: Duration = Duration::from_secs(30);
 const END_LIMIT: Duration = Duration::from_secs(1);
 
 /// The processes that this test has started. They end with the test.
-static RUNNING: Mutex<Vec<Weak<Process>>> = Mutex::new(Vec::new());
+static RUNNING: Mutex<Vec<Weak<Process>>> = Mutex::internal(Vec::new());
 
 /// A server that runs in its own process. Clones are handles to the same server. Dropping the last
 /// handle kills the server.
@@ -88,9 +88,9 @@ impl Hosted {
         let (ours, theirs) = UnixStream::pair().expect("cannot create a socket pair");
         let child = command(name, theirs.into()).spawn();
         let child =
-            Mutex::new(child.unwrap_or_else(|error| panic!("cannot start {name}: {error}")));
+            Mutex::internal(child.unwrap_or_else(|error| panic!("cannot start {name}: {error}")));
         let (name, killed) = (name.to_owned(), AtomicBool::new(false));
-        let saved_bytes = Mutex::default();
+        let saved_bytes = Mutex::internal(Default::default());
         let watched = Arc::new(Watched { name, child, killed, stream, saved_bytes });
         let ends = ends.into_iter().map(Server::elsewhere);
         let offers = [kit].into_iter().chain(ends).collect();

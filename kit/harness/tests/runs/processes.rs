@@ -165,7 +165,7 @@ fn an_allocation_beyond_all_measure_is_told() {
         FIGURES
     });
     assert!(
-        what.starts_with("out of memory: memory allocation of 68719476736 bytes refused: "),
+        what.starts_with("out of memory: memory allocation of 68719476736 bytes failed "),
         "{what}"
     );
     assert!(report.contains(TITLE), "what was printed is in the report: {report}");

@@ -253,17 +253,13 @@ fn a_refused_thread_is_told_at_once_with_whose_threads_there_are() {
 }
 
 #[test]
-fn a_refused_allocation_is_told_at_once_with_what_is_in_use() {
-    let (what, report) = refusal(|| {
+fn a_refused_allocation_is_told_at_once() {
+    let (what, _) = refusal(|| {
         use_up_memory();
         let many: Vec<Vec<u8>> = (0..1000).map(|_| vec![1; 10_000]).collect();
         black_box(many);
         thread::park();
     });
     assert!(what.starts_with("out of memory: memory allocation of "), "{what}");
-    assert!(
-        what.contains(" bytes refused: ") && what.contains(" MiB in use (cap 256 MiB)"),
-        "{what}"
-    );
-    assert!(report.contains("test/spawn@threads.rs:") && report.contains("(x500)"), "{report}");
+    assert!(what.contains(" bytes failed ") && what.contains("LAB_MEMORY_MIB"), "{what}");
 }

@@ -39,10 +39,15 @@ pub(crate) enum Op {
     Load,
     /// The thread has just finished an operation.
     Done,
+    /// An operation of the test harness, such as a call or a save.
+    Harness,
 }
 
 /// An object's number within its world; 0 if there is no object.
 pub(crate) type ObjectNumber = u32;
+
+/// The object that all operations of the test harness touch, so that their order counts.
+pub(crate) const HARNESS: ObjectNumber = ObjectNumber::MAX;
 
 /// The number of events that a report shows.
 const LAST: usize = 30;

@@ -19,6 +19,7 @@ pub struct Builder {
     observes: bool,
     stack_size: usize,
     is_pooled: bool,
+    is_internal: bool,
 }
 
 impl Builder {
@@ -55,6 +56,15 @@ impl Builder {
     #[must_use]
     pub fn pooled(mut self) -> Builder {
         self.is_pooled = true;
+        self
+    }
+
+    /// Says that a test harness starts the thread for its own purposes. In a simulation, spawning
+    /// it is not a scheduling point.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn internal(mut self) -> Builder {
+        self.is_internal = true;
         self
     }
 
@@ -102,6 +112,7 @@ impl Builder {
     /// The `ThreadInfo` for the thread that the calling thread is about to spawn.
     pub(super) fn describe(self, site: Site) -> Arc<ThreadInfo> {
         let mut child = Current::get().child(self.name, self.server, site);
+        child.is_internal = self.is_internal;
         child.observes = self.observes;
         child.stack_size = child.stack_size.max(self.stack_size);
         child.is_pooled = self.is_pooled || child.world.is_some();

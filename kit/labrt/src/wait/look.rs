@@ -29,6 +29,8 @@ pub(super) struct Look {
     pub(super) site: Option<Site>,
     pub(super) lasting: Duration,
     pub(super) limit: Option<Duration>,
+    /// Whether the thread is in a call, or sends to a channel.
+    pub(super) is_communicating: bool,
     /// The lock that the thread is waiting for.
     pub(super) wants: Option<Wanted>,
     /// The threads that this one is waiting for.
@@ -123,6 +125,8 @@ impl Look {
             limit: wait
                 .filter(|_| state == Activity::WaitsForTime && operation.is_none())
                 .and_then(|wait| wait.limit),
+            is_communicating: operation.is_some()
+                || wait.is_some_and(|wait| matches!(wait.what, WaitKind::Send(_))),
             wants,
             awaits: wait.map(|wait| wait.awaited(now)).unwrap_or_default(),
             awaited_by: 0,

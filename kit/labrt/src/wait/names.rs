@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 
 use crate::thread_info::{ThreadInfo, ThreadNumber};
 
@@ -69,9 +70,10 @@ pub(super) fn most_frequent(threads: &[Arc<ThreadInfo>]) -> Option<(String, usiz
 }
 
 /// The message for a refused thread: the reason, and the most frequent name among the existing
-/// threads.
+/// threads. Records that the calling thread was refused.
 #[cold]
-pub(crate) fn refusal(why: impl fmt::Display, threads: &[Arc<ThreadInfo>]) -> String {
+pub(crate) fn refuse_thread(why: impl fmt::Display, threads: &[Arc<ThreadInfo>]) -> String {
+    ThreadInfo::current().was_refused_thread.store(true, Ordering::Relaxed);
     let most = most_frequent(threads);
     let most = most.map(|(name, count)| format!(": {count} of them are {name}"));
     format!("cannot spawn a thread: {why}{}", most.unwrap_or_default())

@@ -58,6 +58,16 @@ pub(crate) fn report_stuck(world: &Arc<World>) -> String {
     table(&looks, &told) + &many(&threads)
 }
 
+/// The table's line about a lock that its holder keeps during a call or a send, while other threads
+/// wait for it.
+pub(crate) fn lock_held_in_call(world: &Arc<World>) -> Option<String> {
+    let looks = look_at(&world.threads());
+    let mut holders: Vec<&Look> = looks.iter().filter(|look| look.is_communicating).collect();
+    holders.sort_by_key(|look| Reverse((look.awaited_by, look.lasting)));
+    let lock_of = |holder| Group(vec![holder]).locks(&looks).into_iter().next();
+    holders.into_iter().find_map(lock_of).map(|line| line.trim().to_owned())
+}
+
 /// Returns the threads of `world`, or of all worlds if it is `None`.
 pub(crate) fn threads_of(world: Option<&Arc<World>>) -> Vec<Arc<ThreadInfo>> {
     match world {

@@ -49,6 +49,17 @@ pub struct Failure {
     pub backtrace: Option<String>,
 }
 
+/// What a test harness may want to know about a world's first failure, beyond the [`Failure`].
+#[doc(hidden)]
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct FailureClues {
+    /// The line of the table of threads that names a lock which its holder keeps during a call or a
+    /// send, while others wait for it.
+    pub lock_held_in_call: Option<String>,
+    /// Whether the failure is the panic of a thread that was refused another thread.
+    pub is_thread_refused: bool,
+}
+
 impl Failure {
     /// A failure in this thread, if it is known. The caller adds everything else that is known.
     pub(crate) fn new(

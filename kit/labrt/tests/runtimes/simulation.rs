@@ -8,6 +8,7 @@ mod destructors;
 mod determinism;
 mod ends;
 mod hostile;
+mod internal;
 mod lateness;
 mod policies;
 mod programs;

@@ -11,7 +11,7 @@ use crate::sim::options::{LateKind, Policy};
 use crate::sim::script::Followed;
 use crate::sim::trace::Event;
 use crate::thread_info::{ThreadInfo, ThreadNumber};
-use crate::wait::refusal;
+use crate::wait::refuse_thread;
 use crate::world::report_panic;
 
 /// The number of simulated threads in all worlds. A thread that could not be ended keeps its stack,
@@ -38,7 +38,7 @@ impl Engine {
         if THREADS.load(Ordering::Relaxed) >= self.max_threads {
             let limit = self.max_threads;
             let why = format!("{limit} simulated threads are alive (limit {limit})");
-            return Err(refusal(why, &self.thread_infos()));
+            return Err(refuse_thread(why, &self.thread_infos()));
         }
         THREADS.fetch_add(1, Ordering::Relaxed);
         let (mut state, mut listed) = (self.state(), self.listed.lock());

@@ -1,0 +1,59 @@
+//! A place for one reply, which one thread waits for.
+
+use std::panic::Location;
+use std::time::Duration;
+
+use crossbeam_channel::{Receiver, Sender, bounded};
+
+use crate::runtime::current_sim;
+use crate::wait::{Awaited, WaitKind, waiting};
+
+/// Carries one value to a waiting thread, for a test harness. Unlike a channel, it has no
+/// scheduling points. It must be used only in the world that created it.
+#[doc(hidden)]
+pub struct ReplySlot<T>(Slot<T>);
+
+enum Slot<T> {
+    /// A receiver of this channel spins for a moment, which often saves it from sleeping.
+    Os(Sender<T>, Receiver<T>),
+    Simulated(Awaited<Option<T>>),
+}
+
+impl<T> ReplySlot<T> {
+    /// Creates an empty slot in the calling thread's world.
+    #[must_use]
+    pub fn empty() -> ReplySlot<T> {
+        if current_sim().is_some() {
+            return ReplySlot(Slot::Simulated(Awaited::default()));
+        }
+        let (sender, receiver) = bounded(1);
+        ReplySlot(Slot::Os(sender, receiver))
+    }
+
+    /// Fills the empty slot, and wakes the thread that waits for it. This never blocks.
+    pub fn put(&self, reply: T) {
+        match &self.0 {
+            Slot::Os(sender, _) => drop(sender.try_send(reply)),
+            Slot::Simulated(slot) => {
+                *slot.value.lock() = Some(reply);
+                slot.wake();
+            }
+        }
+    }
+
+    /// Waits for the reply, for at most `limit`.
+    #[track_caller]
+    pub fn take(&self, limit: Option<Duration>) -> Option<T> {
+        let site = Location::caller();
+        match &self.0 {
+            Slot::Os(_, receiver) => waiting(WaitKind::Reply, limit, site, || match limit {
+                None => receiver.recv().ok(),
+                Some(limit) => receiver.recv_timeout(limit).ok(),
+            }),
+            Slot::Simulated(slot) => {
+                slot.wait(Option::is_some, |_| WaitKind::Reply, limit, site, true);
+                slot.value.lock().take()
+            }
+        }
+    }
+}
