@@ -90,7 +90,8 @@ pub fn check(course: &Course, arguments: &Arguments) -> Result<String, Problem> 
         step(&check).map_err(|problem| {
             let command = if *of == CHECK_ALL { "check-all" } else { "check" };
             let totals = check.totals((done, steps.len()), began);
-            unless_disk_is_full(problem)
+            course::full_disk_message(&target_directory())
+                .map_or(problem, Problem::from)
                 .at(name)
                 .and(&format!("; `make {command} STEPS={name}` repeats this step; {totals}"))
         })?;
@@ -108,12 +109,6 @@ pub fn steps_named(names: &[String]) -> Result<Vec<&'static Step>, Problem> {
         })
     };
     names.iter().map(step).collect()
-}
-
-fn unless_disk_is_full(problem: Problem) -> Problem {
-    let target = target_directory();
-    let free = rustix::fs::statvfs(&target).map(|disk| disk.f_bavail * disk.f_frsize);
-    free.ok().and_then(|free| course::full_disk(&target, free)).map_or(problem, Problem::from)
 }
 
 impl Check<'_> {

@@ -1,34 +1,29 @@
 //! The directory in which `staff` makes its trees, one after another, and runs Cargo and make in
 //! them. The tree is in `course/tree` in the target directory, and is built into `course/build`.
 
-mod group;
-
-use crate::handout::build::{self, output};
+use crate::handout::build;
 use crate::handout::tree::{self, Tree};
 use crate::isolation::Isolation;
 use crate::problem::Problem;
 use crate::results::Results;
-use course::{Make, Part};
-use group::Group;
+use course::{Make, Part, Supervisor, limit_resources};
 use serde_json::Value;
 use staff::tree::{about, files_below, root};
 use std::collections::BTreeSet;
 use std::env;
 use std::ffi::{OsStr, OsString};
 use std::fs;
-use std::io::{ErrorKind, Read};
+use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
-use std::thread::sleep;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 /// The directory of the trees, and the directory that they are built into.
 pub struct WorkTree {
     pub tree: PathBuf,
     pub build: PathBuf,
-    /// The sandbox for programs that run in the tree, if there is one, and the group that ends them
-    /// when this program ends.
-    isolation: Option<(Isolation, Group)>,
+    /// The sandbox for programs that run in the tree, if there is one.
+    isolation: Option<Isolation>,
 }
 
 pub struct CompileLimits {
@@ -42,6 +37,11 @@ pub struct CompileLimits {
 
 /// Selects the build in which submissions are graded.
 const OPTIMIZED: &str = "--profile=optimized";
+
+/// The size of the largest file that a compiler may write.
+const MAX_FILE_MIB: u64 = 1024;
+
+const NEVER_STOPPED: &str = "nobody stops this supervisor";
 
 /// Returns the target directory in which this program was built.
 pub fn target_directory() -> PathBuf {
@@ -64,16 +64,16 @@ impl WorkTree {
     /// returns the reason.
     pub fn isolate(&mut self) -> Result<Option<String>, String> {
         // If something is missing after that, the first build reports it.
-        output(self.command(cargo()).args(["fetch", "--quiet"]))?;
+        self.output(self.command(cargo()).args(["fetch", "--quiet"]))?;
         let (isolation, why) = Isolation::new(vec![self.tree.clone(), self.build.clone()]);
-        self.isolation = Some((isolation, Group::new()?));
+        self.isolation = Some(isolation);
         Ok(why)
     }
 
     /// Keeps the current build, without these packages, for [`build_anew`](WorkTree::build_anew).
     pub fn keep_build<'p>(&self, without: impl Iterator<Item = &'p str>) -> Result<(), String> {
         let packages = without.flat_map(|name| ["--package", name]);
-        succeed(self.command(cargo()).args(["clean", "--quiet", OPTIMIZED]).args(packages))?;
+        self.succeed(self.command(cargo()).args(["clean", "--quiet", OPTIMIZED]).args(packages))?;
         let kept = self.kept_build();
         remove(&kept)?;
         fs::rename(&self.build, &kept).map_err(about(&kept))
@@ -86,8 +86,7 @@ impl WorkTree {
         if !kept.exists() {
             return fs::create_dir(&self.build).map_err(about(&self.build));
         }
-        // `-p` keeps the times of the files. From these, Cargo knows what is up to date.
-        succeed(Command::new("cp").arg("-Rp").arg(&kept).arg(&self.build))
+        copy_with_times(&kept, &self.build).map_err(about(&self.build))
     }
 
     fn kept_build(&self) -> PathBuf {
@@ -127,7 +126,7 @@ impl WorkTree {
 
     /// Checks that rustfmt would change nothing.
     pub fn is_formatted(&self) -> Result<(), Problem> {
-        let output = output(self.command(cargo()).args(["fmt", "--all", "--check"]))?;
+        let output = self.output(self.command(cargo()).args(["fmt", "--all", "--check"]))?;
         if output.status.success() { Ok(()) } else { Err(Problem::Found(said(&output))) }
     }
 
@@ -136,7 +135,7 @@ impl WorkTree {
     pub fn compiles_without_warnings(&self, what: &[&str]) -> Result<(), Problem> {
         let mut cargo = self.command(cargo());
         cargo.args(["check", "--quiet", "--message-format=json"]).args(what);
-        let output = output(&mut cargo)?;
+        let output = self.output(&mut cargo)?;
         match first_warning(&output.stdout) {
             Some(warning) => Err(Problem::Found(warning)),
             None if output.status.success() => Ok(()),
@@ -151,58 +150,34 @@ impl WorkTree {
         parts: &[&Part],
         limits: &CompileLimits,
     ) -> Result<Result<(), String>, String> {
-        let file = self.build.join("compiler.txt");
-        let said = fs::File::create(&file).map_err(about(&file))?;
-        let mut command = self.command("sh");
-        let CompileLimits { time, processor, memory_mib } = *limits;
-        // `ulimit -f` counts blocks of 512 bytes, so a file may have 1 GiB. macOS does not limit
-        // memory.
-        let (seconds, kib) = (processor.as_secs(), u64::from(memory_mib) << 10);
-        let limits = format!("ulimit -t {seconds}; ulimit -f 2097152; ulimit -v {kib} 2>/dev/null");
-        let limited = format!("{limits}; exec \"$@\"");
-        command.args(["-c", &limited, "sh"]).arg(cargo());
+        let mut command = self.command(cargo());
         command.args(["test", "--quiet", "--no-run", OPTIMIZED, "--package", &parts[0].package]);
         command.args(parts.iter().flat_map(|part| ["--test", &part.binary]));
-        command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(said);
-        let group = Group::new()?;
-        group.add(&mut command);
-        let cannot = |error| format!("cargo cannot be started: {error}");
-        let mut cargo = command.spawn().map_err(cannot)?;
-        let began = Instant::now();
-        let status = loop {
-            if let Some(status) = cargo.try_wait().map_err(cannot)? {
-                break status;
-            }
-            if began.elapsed() > time {
-                // This also ends the compiler, which Cargo started.
-                drop(group);
-                cargo.wait().map_err(cannot)?;
-                return Ok(Err(format!("error: it took longer than {} s", time.as_secs())));
-            }
-            sleep(Duration::from_millis(50));
-        };
-        // The first messages matter, so only the beginning is read.
-        let mut said = Vec::new();
-        let read = fs::File::open(&file).and_then(|it| it.take(1 << 20).read_to_end(&mut said));
-        read.map_err(about(&file))?;
-        let said = String::from_utf8_lossy(&said).into_owned();
-        Ok(if status.success() { Ok(()) } else { Err(said) })
+        limit_resources(&mut command, limits.processor, limits.memory_mib.into(), MAX_FILE_MIB);
+        let ran = Supervisor::with_watchdog().run(command, limits.time);
+        let ran = ran.map_err(|error| format!("cargo cannot be started: {error}"))?;
+        let (exit, messages) = ran.expect(NEVER_STOPPED);
+        Ok(match exit.killed {
+            Some(_) => Err(format!("error: it took longer than {} s", limits.time.as_secs())),
+            None if exit.status.success() => Ok(()),
+            None => Err(messages),
+        })
     }
 
     /// Runs Cargo with a fixed seed. Returns whether it succeeded, and its output.
     pub fn cargo(&self, arguments: &[&str]) -> Result<(bool, String), String> {
-        let output = output(self.command(cargo()).args(arguments).env("LAB_SEED", "0"))?;
+        let output = self.output(self.command(cargo()).args(arguments).env("LAB_SEED", "0"))?;
         Ok((output.status.success(), said(&output)))
     }
 
     /// Compiles the runner that make starts.
     pub fn make_runner(&self) -> Result<(), String> {
-        succeed(self.command("make").arg("list"))
+        self.succeed(self.command("make").arg("list"))
     }
 
     /// Adapts the crates of an earlier handout to this one.
     pub fn upgrade(&self) -> Result<(), String> {
-        succeed(self.command("make").args(["--silent", "upgrade"]))
+        self.succeed(self.command("make").args(["--silent", "upgrade"]))
     }
 
     /// Returns the files that the compiler read for a crate.
@@ -236,7 +211,7 @@ impl WorkTree {
         let mut make = self.command("make");
         make.args(arguments).arg(format!("TEST={}", tests.join(" ")));
         make.arg(format!("JSON={}", json.display())).envs(variables.iter().cloned());
-        let said = said(&output(&mut make)?);
+        let said = said(&self.output(&mut make)?);
         match fs::read(&json) {
             Ok(json) => Ok((Results::read(&json)?, said)),
             Err(_) => Err(format!("make ended without results:\n{said}")),
@@ -248,16 +223,32 @@ impl WorkTree {
     fn command(&self, program: impl AsRef<OsStr>) -> Command {
         let mut command = match &self.isolation {
             None => Command::new(program),
-            Some((isolation, group)) => {
-                let mut command = isolation.command(program);
-                group.add(&mut command);
-                command
-            }
+            Some(isolation) => isolation.command(program),
         };
         command.current_dir(&self.tree).env("CARGO_TARGET_DIR", &self.build);
         // `make check-course SEEDS=3` must not change how a tree's own tests run.
         Make::clear(&mut command);
         command
+    }
+
+    /// Runs a program. An isolated one ends with this program, even if this program is killed.
+    fn output(&self, command: &mut Command) -> Result<Output, String> {
+        if self.isolation.is_none() {
+            return build::output(command);
+        }
+        command.stdout(Stdio::piped()).stderr(Stdio::piped());
+        match Supervisor::with_watchdog().output(command) {
+            Ok(output) => Ok(output.expect(NEVER_STOPPED)),
+            Err(error) => {
+                Err(format!("{} cannot be started: {error}", command.get_program().display()))
+            }
+        }
+    }
+
+    /// Runs a program. If it fails, its output is the error.
+    fn succeed(&self, command: &mut Command) -> Result<(), String> {
+        let output = self.output(command)?;
+        if output.status.success() { Ok(()) } else { Err(said(&output)) }
     }
 }
 
@@ -266,10 +257,18 @@ fn cargo() -> OsString {
     course::cargo().get_program().to_owned()
 }
 
-/// Runs a program. If it fails, its output is the error.
-fn succeed(command: &mut Command) -> Result<(), String> {
-    let output = output(command)?;
-    if output.status.success() { Ok(()) } else { Err(said(&output)) }
+/// Copies a folder, and keeps the times of its files. From these, Cargo knows what is up to date.
+fn copy_with_times(from: &Path, to: &Path) -> io::Result<()> {
+    if from.is_dir() {
+        fs::create_dir(to)?;
+        for entry in fs::read_dir(from)? {
+            let name = entry?.file_name();
+            copy_with_times(&from.join(&name), &to.join(name))?;
+        }
+    } else {
+        fs::copy(from, to)?;
+    }
+    fs::File::open(to)?.set_modified(from.metadata()?.modified()?)
 }
 
 /// Returns the files in a dependency list that the compiler writes for make. Each file has its own

@@ -20,8 +20,9 @@ pub fn cargo() -> Command {
 
 /// Returns the explanation of a failed build if the disk of the target directory is full. The
 /// compiler removes what it could not finish, so even a full disk has some free bytes afterwards.
-pub fn full_disk(target: &Path, free_bytes: u64) -> Option<String> {
-    let (target, mib) = (target.display(), free_bytes >> 20);
+pub fn full_disk_message(target: &Path) -> Option<String> {
+    let disk = rustix::fs::statvfs(target).ok()?;
+    let (target, mib) = (target.display(), (disk.f_bavail * disk.f_frsize) >> 20);
     (mib < 64).then(|| {
         format!("the disk is full ({mib} MiB free in {target}): free some space, or run make clean")
     })

@@ -7,10 +7,10 @@
 //! A test's process receives a [`TestRequest`] in its environment. The request says how to run the
 //! test ([`Mode`], [`Seeds`], [`Simulation`]) and what to log ([`LogFilter`]), and names the limits
 //! and the files. The process reports each [`Run`] in a file ([`SeedLog`]), with the situations
-//! that it reached ([`Reached`]). A [`Collector`] reads the output of the process. The runner
+//! that it reached ([`Reached`]). A [`Supervisor`] starts and ends the process. The runner
 //! completes each [`Run`] for its results.
 
-#![forbid(unsafe_code)]
+#![deny(unsafe_code)]
 
 mod cargo;
 mod cargo_artifact;
@@ -22,7 +22,6 @@ mod limits;
 mod log_filter;
 mod make;
 mod outcome;
-mod output;
 mod reached;
 mod reported;
 mod root;
@@ -31,11 +30,12 @@ mod seed_log;
 mod seeds;
 mod shrunk;
 mod simulation;
+mod supervisor;
 mod table;
 mod test_request;
 mod version;
 
-pub use cargo::{cargo, full_disk};
+pub use cargo::{cargo, full_disk_message};
 pub use cargo_artifact::{CargoArtifact, cargo_messages};
 pub use choices_file::{ChoicesFile, ChoicesHeader};
 pub use dependencies::{added_dependencies, dependencies, real_dependencies};
@@ -45,7 +45,6 @@ pub use limits::{MEMORY_MIB, TIME_LIMIT_SECONDS};
 pub use log_filter::LogFilter;
 pub use make::Make;
 pub use outcome::{FailedAt, Figures, How, PassedLine, Simulated, Work};
-pub use output::Collector;
 pub use reached::{Reached, Reference, Situation};
 pub use reported::{CANNOT_SET_UP, CANNOT_WRITE};
 pub use root::root;
@@ -54,6 +53,7 @@ pub use seed_log::{SeedEvent, SeedLog};
 pub use seeds::Seeds;
 pub use shrunk::{Parting, Shrunk, Size};
 pub use simulation::{Mode, SETTINGS, Setting, Simulation};
+pub use supervisor::{KillReason, ProcessExit, Supervisor, limit_resources};
 pub use table::{Course, Part, STUDENT_CRATES, Test, Titles};
 pub use test_request::{Role, TestRequest, Unreadable};
 pub use version::{VERSION, seed_with_version};

@@ -12,7 +12,7 @@ use std::env;
 use std::ffi::OsString;
 use std::fmt::Display;
 use std::num::NonZeroU32;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::Command;
 
 const CHILD: &str = "LAB_CHILD";
@@ -129,6 +129,14 @@ impl TestRequest {
                 None => command.env_remove(name),
             };
         }
+    }
+
+    /// Returns the command that runs one test of a test binary with this request.
+    pub fn command(&self, binary: &Path, test: &str) -> Command {
+        let mut command = Command::new(binary);
+        command.args(["--exact", test, "--nocapture", "--test-threads=1"]);
+        self.apply_to(&mut command);
+        command
     }
 
     /// The names of all variables.

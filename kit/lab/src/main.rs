@@ -13,7 +13,7 @@
 //!
 //! An invocation goes through these steps. [`select`] finds the tests that the command line names,
 //! [`run::cargo`] builds their binaries, and [`run::schedule`] hands jobs to workers. A worker runs
-//! one [`run::process`] at a time, and [`run::process_group`] keeps track of all running processes.
+//! one [`run::process`] at a time, under the [`course::Supervisor`] of all running processes.
 //! The worker collects the output, finds the [`run::verdict`], and keeps or discards the files in
 //! [`run::artifacts`]. In simulation, one process is given a [`run::batch`] of seeds of one test
 //! ([`run::simulate`]). The [`report::console`] prints the [`run::results`], with text from

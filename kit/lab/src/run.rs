@@ -5,7 +5,6 @@ pub mod batch;
 pub mod cargo;
 pub mod interrupt;
 pub mod process;
-pub mod process_group;
 pub mod profile;
 pub mod ranges;
 pub mod results;

@@ -233,7 +233,7 @@ impl<'s> Session<'s> {
         let seeds = || self.arguments.request.seeds.unwrap_or_else(|| Seeds::one(draw_seed()));
         Runner {
             executables: &built.executables,
-            process_groups: &self.interrupt.process_groups,
+            supervisor: &self.interrupt.supervisor,
             artifacts: &built.artifacts,
             limits: self.limits(),
             request: self.arguments.request.clone(),

@@ -88,9 +88,11 @@ fn a_build_starts_from_what_was_kept_and_from_nothing_else() {
     write("of one submission");
     assert_eq!(left(), 0);
     write("the kit");
+    let modified = || fs::metadata(build.join("the kit")).and_then(|it| it.modified()).ok();
+    let built_at = modified();
     fs::rename(build, work_tree.kept_build()).expect("the directory is writable");
     for _ in 0..2 {
-        assert_eq!(left(), 1);
+        assert_eq!((left(), modified()), (1, built_at));
         write("of one submission");
     }
 }

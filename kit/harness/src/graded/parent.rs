@@ -2,23 +2,15 @@
 
 use super::test::Test;
 use crate::process::disks_beside;
-use course::{Collector, Mode, Role, Run, RunVerdict, SeedLog, Seeds, Simulated, TestRequest};
-use labrt::thread;
+use course::{Mode, Role, Run, RunVerdict, SeedLog, Seeds, Simulated, Supervisor, TestRequest};
 use labrt::time::{Duration, Instant};
 use std::env;
 use std::fs;
-use std::io;
 use std::path::PathBuf;
-use std::process::{self, Child, Command, ExitStatus, Stdio};
+use std::process::{self, ExitStatus};
 
 /// How much longer than its time limit a child may run, so that it can report the timeout.
 const GRACE: Duration = Duration::from_secs(10);
-
-/// How long the output may stay open after the child's end. A process that the child started may
-/// hold it open.
-const OUTPUT_PATIENCE: Duration = Duration::from_secs(1);
-
-const POLL: Duration = Duration::from_millis(10);
 
 /// Runs the test in a child and waits for it, unless the settings cannot be read.
 pub(super) fn run(test: &Test, request: TestRequest, settings: Result<(), String>) -> Run {
@@ -45,51 +37,18 @@ pub(super) fn run(test: &Test, request: TestRequest, settings: Result<(), String
         result: Some(result.path.clone()),
         ..request
     };
-    let (child, output) =
-        start(&test.name, &request).expect("cannot start the test's child process");
-    let status = wait(child, test.limits.time.saturating_add(GRACE));
-    let text = output.finish(OUTPUT_PATIENCE);
+    let ran = env::current_exe().and_then(|program| {
+        let command = request.command(&program, &test.name);
+        Supervisor::default().run(command, test.limits.time.saturating_add(GRACE))
+    });
+    let (exit, text) =
+        ran.expect("cannot run the test's child process").expect("nobody stops this supervisor");
     print!("{text}");
-    result.read().unwrap_or_else(|| failed(last_words(&text, status), text))
-}
-
-/// Starts the child. Its standard input is a pipe that stays open as long as this process lives.
-fn start(name: &str, request: &TestRequest) -> io::Result<(Child, Collector)> {
-    let (reader, writer) = io::pipe()?;
-    let mut command = Command::new(env::current_exe()?);
-    request.apply_to(&mut command);
-    let child = command
-        .args(["--exact", name, "--nocapture", "--test-threads=1"])
-        .stdin(Stdio::piped())
-        .stdout(writer.try_clone()?)
-        .stderr(writer)
-        .spawn()?;
-    // The command holds copies of the pipe's writing end. The reader sees the end of the pipe only
-    // after they are closed.
-    drop(command);
-    Ok((child, Collector::start(reader)))
-}
-
-fn wait(mut child: Child, limit: Duration) -> ExitStatus {
-    // Taken out, because `Child::wait` would close it.
-    let stdin = child.stdin.take();
-    let began = Instant::now();
-    while began.elapsed() < limit && still_runs(&mut child) {
-        thread::sleep(POLL);
-    }
-    if still_runs(&mut child) {
-        child.kill().expect("cannot kill the test's child process");
-    }
-    drop(stdin);
-    child.wait().expect("cannot wait for the test's child process")
-}
-
-fn still_runs(child: &mut Child) -> bool {
-    child.try_wait().expect("cannot check on the test's child process").is_none()
+    result.read().unwrap_or_else(|| failed(exit_reason(&text, exit.status), text))
 }
 
 /// Why a child ended without an outcome, as far as the parent can tell.
-fn last_words(text: &str, status: ExitStatus) -> String {
+fn exit_reason(text: &str, status: ExitStatus) -> String {
     let out_of_memory = |line: &&str| line.starts_with("memory allocation of");
     match text.lines().find(out_of_memory) {
         Some(line) => format!("out of memory: {line} ({status}; LAB_MEMORY_MIB sets the cap)"),

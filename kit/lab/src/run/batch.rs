@@ -2,17 +2,15 @@
 //! ended determine the result of each seed. A seed that began but did not end crashed the process.
 //! The seeds after it go to another process.
 
-use crate::run::process_group::{Ended, Killed, Usage};
 use crate::run::verdict::{Evidence, Limits};
-use course::{PassedLine, Run, RunVerdict, SeedLog, Seeds};
+use course::{KillReason, PassedLine, ProcessExit, Run, RunVerdict, SeedLog, Seeds};
 use std::io;
-use std::process::ExitStatus;
 
 /// A process that has ended, with the seeds that it was given.
 #[derive(Debug)]
 pub struct Batch<'a> {
     pub seeds: Seeds,
-    pub ended: &'a Ended,
+    pub ended: &'a ProcessExit,
     pub output: &'a str,
     /// The course's title of the test, which the process prints before each seed.
     pub title: &'a str,
@@ -68,7 +66,7 @@ impl Batch<'_> {
     }
 
     fn stopped(&self) -> bool {
-        self.ended.killed == Some(Killed::Stopped)
+        self.ended.killed == Some(KillReason::Stopped)
     }
 
     /// Returns the result of a seed. How the process ended counts only for the last seed. It does
@@ -76,8 +74,7 @@ impl Batch<'_> {
     fn result(&self, seed: u64, reported: Option<Result<Run, String>>, is_last: bool) -> Run {
         let own_wall = reported.as_ref().and_then(|it| Some(it.as_ref().ok()?.wall));
         let wall = own_wall.unwrap_or(self.ended.wall);
-        let status = ExitStatus::default();
-        let in_order = Ended { status, wall, usage: Usage::default(), killed: None };
+        let in_order = ProcessExit { wall, ..ProcessExit::default() };
         let counts = is_last && !(own_wall.is_some() && self.stopped());
         let ended = if counts { self.ended } else { &in_order };
         let output = self.since_last_heading();
@@ -96,7 +93,7 @@ impl Batch<'_> {
     /// Gives each seed an equal part of the CPU time. Each seed gets the full peak memory, because
     /// any of them may have caused it.
     fn share_usage(&self, results: &mut [Run]) {
-        let Usage { cpu, peak_memory } = self.ended.usage;
+        let ProcessExit { cpu, peak_memory, .. } = *self.ended;
         let share = cpu / u32::try_from(results.len().max(1)).unwrap_or(u32::MAX);
         results.iter_mut().for_each(|run| (run.cpu, run.peak_memory) = (share, peak_memory));
     }
@@ -105,9 +102,8 @@ impl Batch<'_> {
 #[test]
 fn the_seeds_of_a_process_share_its_cpu_time() {
     use std::time::Duration;
-    let usage = Usage { cpu: Duration::from_millis(600), peak_memory: 3 << 20 };
-    let (status, wall) = (ExitStatus::default(), Duration::from_secs(1));
-    let ended = Ended { status, wall, usage, killed: None };
+    let (cpu, wall) = (Duration::from_millis(600), Duration::from_secs(1));
+    let ended = ProcessExit { cpu, wall, peak_memory: 3 << 20, ..ProcessExit::default() };
     let limits = Limits { time: wall, grace: wall, memory_mib: 64 };
     let batch = Batch { seeds: Seeds::one(5), ended: &ended, output: "", title: "", limits };
     let mut results = vec![Run::default(); 4];

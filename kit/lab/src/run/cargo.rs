@@ -13,7 +13,7 @@ use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Display;
 use std::fs;
-use std::io::{self, BufRead, BufReader, Read};
+use std::io::{self, BufRead, BufReader};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
@@ -86,7 +86,7 @@ impl Cargo<'_> {
                 eprintln!("First {how}build of {package}. This may take a few minutes.");
             }
             let messages = self.output_of(self.build_command(package, &binaries, profile));
-            let built = executables_in(&messages.map_err(|it| unless_disk_is_full(it, target))?);
+            let built = executables_in(&messages.map_err(|it| blame_full_disk(it, target))?);
             for binary in binaries {
                 let executable = built.get(binary).ok_or_else(|| not_built(package, binary))?;
                 executables.insert(package, binary, executable.clone());
@@ -105,23 +105,16 @@ impl Cargo<'_> {
 
     fn command(&self) -> Command {
         let mut command = course::cargo();
-        command.stdin(Stdio::null()).stdout(Stdio::piped());
+        command.stdout(Stdio::piped());
         command
     }
 
     fn output_of(&self, mut command: Command) -> Result<Vec<u8>, Refusal> {
-        let process_groups = &self.interrupt.process_groups;
-        let started = process_groups
-            .start(&mut command, None)
-            .map_err(|error| cannot_start(&command, &error))?;
-        let mut child = started.ok_or_else(|| self.stopped())?;
-        let mut output = Vec::new();
-        let read = child.stdout.take().map(|mut pipe| pipe.read_to_end(&mut output));
-        let ended = process_groups.wait(child).map_err(unreadable)?;
-        read.transpose().map_err(unreadable)?;
-        match ended.status.success() {
-            true => Ok(output),
-            false if ended.killed.is_some() => Err(self.stopped()),
+        let output = self.interrupt.supervisor.output(&mut command);
+        let output = output.map_err(|error| cannot_start(&command, &error))?;
+        let output = output.ok_or_else(|| self.stopped())?;
+        match output.status.success() {
+            true => Ok(output.stdout),
             // Cargo or the compiler has already printed the reason.
             false => Err(Refusal {
                 exit: Exit::NotBuilt,
@@ -137,9 +130,8 @@ impl Cargo<'_> {
 }
 
 /// Blames a failed build on the disk if it is full, because then even correct code fails to build.
-fn unless_disk_is_full(refusal: Refusal, target: &Path) -> Refusal {
-    let free = rustix::fs::statvfs(target).map(|disk| disk.f_bavail * disk.f_frsize);
-    let full = free.ok().and_then(|free| course::full_disk(target, free));
+fn blame_full_disk(refusal: Refusal, target: &Path) -> Refusal {
+    let full = course::full_disk_message(target);
     full.filter(|_| refusal.exit == Exit::NotBuilt).map_or(refusal, Refusal::kit_fault)
 }
 

@@ -1,7 +1,7 @@
 //! Signals that end the runner: Ctrl-C, SIGTERM and SIGHUP. The runner first stops its children,
 //! then prints the results so far.
 
-use crate::run::process_group::ProcessGroups;
+use course::Supervisor;
 use signal_hook::consts::{SIGHUP, SIGINT, SIGTERM};
 use signal_hook::iterator::Signals;
 use std::io;
@@ -9,25 +9,21 @@ use std::process;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicI32, Ordering};
 use std::thread;
-use std::time::{Duration, Instant};
-
-/// How often to look for children that have exceeded their time limits.
-const TICK: Duration = Duration::from_millis(100);
 
 /// The signal that asked the runner to end, if one did, and the processes that it ends.
 #[derive(Debug, Clone, Default)]
 pub struct Interrupt {
-    pub process_groups: Arc<ProcessGroups>,
+    pub supervisor: Arc<Supervisor>,
     /// The number of the signal, or 0 if there was none. The signal thread sets it, so it is
     /// atomic.
     signal: Arc<AtomicI32>,
 }
 
 impl Interrupt {
-    /// Starts a thread that kills overdue children, and one that watches for signals. The first
-    /// signal stops the children, after which the runner ends by itself. The second signal kills
-    /// the children. The third signal ends the runner immediately. In that case, the terminal does
-    /// not show control characters until it is reset.
+    /// Starts a thread that watches for signals. The first signal stops the children, after which
+    /// the runner ends by itself. The second signal kills the children. The third signal ends the
+    /// runner immediately. In that case, the terminal does not show control characters until it is
+    /// reset.
     pub fn watch() -> io::Result<Interrupt> {
         let interrupt = Interrupt::default();
         let mut signals = Signals::new([SIGINT, SIGTERM, SIGHUP])?;
@@ -36,17 +32,10 @@ impl Interrupt {
             for (signal, before) in signals.forever().zip(0..) {
                 noted.signal.store(signal, Ordering::SeqCst);
                 match before {
-                    0 => noted.process_groups.stop(),
-                    1 => noted.process_groups.kill(),
+                    0 => noted.supervisor.stop(),
+                    1 => noted.supervisor.kill(),
                     _ => process::exit(128 + signal),
                 }
-            }
-        })?;
-        let process_groups = Arc::clone(&interrupt.process_groups);
-        thread::Builder::new().name(String::from("deadlines")).spawn(move || {
-            loop {
-                thread::sleep(TICK);
-                process_groups.kill_overdue(Instant::now());
             }
         })?;
         Ok(interrupt)

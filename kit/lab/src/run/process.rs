@@ -2,19 +2,15 @@
 //! command line that starts the same process under a debugger.
 
 use crate::run::cargo::Executable;
-use crate::run::process_group::{Ended, ProcessGroups};
 use crate::run::verdict::Limits;
-use course::{Collector, TestRequest};
+use course::{ProcessExit, Supervisor, TestRequest};
 use std::env;
-use std::fmt::Write;
+use std::ffi::OsStr;
 use std::io;
-use std::process::{Command, Stdio};
-use std::time::Duration;
+use std::iter;
+use std::process::Command;
 
 const BACKTRACE: &str = "RUST_BACKTRACE";
-
-/// How long a test's output may stay open after the test has ended.
-const OUTPUT_PATIENCE: Duration = Duration::from_secs(1);
 
 #[derive(Debug)]
 pub struct TestProcess<'p> {
@@ -28,30 +24,15 @@ impl TestProcess<'_> {
     /// stopped before it began.
     pub fn run(
         &self,
-        process_groups: &ProcessGroups,
+        supervisor: &Supervisor,
         limits: Limits,
-    ) -> io::Result<Option<(Ended, String)>> {
-        let (reader, writer) = io::pipe()?;
-        let mut command = self.command();
-        command.stdin(Stdio::piped()).stdout(writer.try_clone()?).stderr(writer);
-        let limit = Some(limits.time + limits.grace);
-        let Some(child) = process_groups.start(&mut command, limit)? else { return Ok(None) };
-        // The command holds the runner's copy of the writing end of the pipe. The reader would
-        // never reach the end of the output if the command were not dropped.
-        drop(command);
-        let collector = Collector::start(reader);
-        let ended = process_groups.wait(child)?;
-        Ok(Some((ended, collector.finish(OUTPUT_PATIENCE))))
-    }
-
-    fn arguments(&self) -> [&str; 4] {
-        ["--exact", self.test, "--nocapture", "--test-threads=1"]
+    ) -> io::Result<Option<(ProcessExit, String)>> {
+        supervisor.run(self.command(), limits.time + limits.grace)
     }
 
     fn command(&self) -> Command {
-        let mut command = Command::new(&self.executable.file);
-        command.args(self.arguments()).current_dir(&self.executable.directory);
-        self.request.apply_to(&mut command);
+        let mut command = self.request.command(&self.executable.file, self.test);
+        command.current_dir(&self.executable.directory);
         // With a backtrace, the report of a panic can name the student's line above a line of the
         // kit or of std.
         if env::var_os(BACKTRACE).is_none() {
@@ -62,13 +43,13 @@ impl TestProcess<'_> {
 
     /// Returns the command line that runs the process under a debugger, for a shell.
     pub fn under_debugger(&self, debugger: &str) -> String {
-        let mut line = String::from("env");
-        for (name, value) in self.request.variables() {
-            let _ = write!(line, " {name}={}", quoted(&value.to_string_lossy()));
-        }
-        let file = self.executable.file.to_string_lossy();
-        let _ = write!(line, " {debugger} {} {}", quoted(&file), self.arguments().join(" "));
-        line
+        let quote = |word: &OsStr| quoted(&word.to_string_lossy());
+        let variables = self.request.variables();
+        let variables: String =
+            variables.map(|(name, value)| format!(" {name}={}", quote(&value))).collect();
+        let command = self.command();
+        let words = iter::once(command.get_program()).chain(command.get_args());
+        format!("env{variables} {debugger} {}", words.map(quote).collect::<Vec<_>>().join(" "))
     }
 }
 
@@ -92,32 +73,4 @@ fn words_are_quoted_for_a_shell_where_need_be() {
     ] {
         assert_eq!(quoted(word), for_shell);
     }
-}
-
-#[test]
-fn a_process_that_neither_ends_nor_reports_is_killed() {
-    use std::time::Instant;
-    // This fake waits for the end of its input, but its input stays open.
-    let directory = course::root().join("kit/lab/tests/fake");
-    let tree = crate::sample::Directory::new("hanging");
-    let executable =
-        Executable { file: directory.join("hanging-binary"), directory: tree.join("") };
-    let request = TestRequest::default();
-    let process = TestProcess { executable: &executable, test: "none", request };
-    let [time, grace] = [100, 200].map(Duration::from_millis);
-    let limits = Limits { time, grace, memory_mib: 64 };
-    let process_groups = ProcessGroups::default();
-    let (ended, output) = std::thread::scope(|scope| {
-        let running = scope.spawn(|| process.run(&process_groups, limits));
-        while !running.is_finished() {
-            if tree.join("has-printed").exists() {
-                process_groups.kill_overdue(Instant::now());
-            }
-            std::thread::sleep(Duration::from_millis(10));
-        }
-        running.join().expect("no panic").expect("the fake starts").expect("nothing was stopped")
-    });
-    assert_eq!(ended.killed, Some(crate::run::process_group::Killed::Overdue));
-    assert_eq!(output, "about to hang\n");
-    assert!(ended.wall < Duration::from_secs(30));
 }

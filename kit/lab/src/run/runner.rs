@@ -4,10 +4,9 @@
 use crate::run::artifacts::{Artifacts, LOG, OUTCOME, RunFiles, RunId};
 use crate::run::cargo::Executables;
 use crate::run::process::TestProcess;
-use crate::run::process_group::ProcessGroups;
 use crate::run::verdict::{Evidence, Limits};
 use crate::select::SelectedTest;
-use course::{Run, RunVerdict, SeedLog, Seeds, TestRequest};
+use course::{Run, RunVerdict, SeedLog, Seeds, Supervisor, TestRequest};
 use std::collections::BTreeMap;
 use std::hash::{BuildHasher, RandomState};
 use std::path::{Path, PathBuf};
@@ -30,7 +29,7 @@ const LONG: Duration = Duration::from_millis(500);
 #[derive(Debug)]
 pub struct Runner<'r> {
     pub executables: &'r Executables,
-    pub process_groups: &'r ProcessGroups,
+    pub supervisor: &'r Supervisor,
     pub artifacts: &'r Artifacts,
     pub limits: Limits,
     pub request: TestRequest,
@@ -80,14 +79,14 @@ impl Runner<'_> {
             ..self.request.clone()
         };
         let process = self.process(selected, request)?;
-        let Some((ended, output)) = process.run(self.process_groups, self.limits)? else {
+        let Some((ended, output)) = process.run(self.supervisor, self.limits)? else {
             return Ok(None);
         };
         let reported = read_result(&files.file(OUTCOME)).map(|mut log| log.ended.pop());
         let reported = reported.map_err(|error| error.to_string()).transpose();
         let evidence = Evidence { ended: &ended, output: &output, limits: self.limits };
         let mut run = Run { simulated: None, ..evidence.run(reported) };
-        (run.cpu, run.peak_memory) = (ended.usage.cpu, ended.usage.peak_memory);
+        (run.cpu, run.peak_memory) = (ended.cpu, ended.peak_memory);
         match self.put_away(files, id, &run, &output) {
             Ok(files) => run.files = files,
             // The verdict stands even if the files are lost.

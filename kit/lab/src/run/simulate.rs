@@ -160,7 +160,7 @@ impl Runner<'_> {
         let request = TestRequest { seeds: Some(seeds), result, ..request.clone() };
         let process = self.process(selected, request)?;
         let limits = self.limits;
-        let Some((ended, output)) = process.run(self.process_groups, limits)? else {
+        let Some((ended, output)) = process.run(self.supervisor, limits)? else {
             return Ok(Default::default());
         };
         let title = selected.part.full_title(selected.test);

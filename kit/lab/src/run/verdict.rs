@@ -1,9 +1,8 @@
 //! Determines the verdict on a run from three sources: the report of the test's process (if it
 //! wrote one), the way the process ended, and its output.
 
-use crate::run::process_group::{Ended, Killed};
 use crate::text::is_frame;
-use course::{CANNOT_SET_UP, CANNOT_WRITE, Run, RunVerdict};
+use course::{CANNOT_SET_UP, CANNOT_WRITE, KillReason, ProcessExit, Run, RunVerdict};
 use signal_hook::consts::SIGABRT;
 use signal_hook::low_level::signal_name;
 use std::os::unix::process::ExitStatusExt;
@@ -22,7 +21,7 @@ const REFUSED: &str = " bytes refused: ";
 /// The facts that determine the verdict on a run, together with what its process reports.
 #[derive(Debug)]
 pub struct Evidence<'e> {
-    pub ended: &'e Ended,
+    pub ended: &'e ProcessExit,
     pub output: &'e str,
     pub limits: Limits,
 }
@@ -108,8 +107,8 @@ fn ran_out_of_time(reported: &Run, limits: &Limits) -> bool {
 fn without_report(evidence: &Evidence) -> Judgement {
     let Evidence { ended, output, limits, .. } = evidence;
     match (ended.killed, ended.status.signal(), failed_allocation(output)) {
-        (Some(Killed::Overdue), ..) => (RunVerdict::Timeout, killed_overdue(limits)),
-        (Some(Killed::Stopped), ..) => {
+        (Some(KillReason::Overdue), ..) => (RunVerdict::Timeout, killed_overdue(limits)),
+        (Some(KillReason::Stopped), ..) => {
             (RunVerdict::Stopped, format!("after {:.1} s", ended.wall.as_secs_f64()))
         }
         (None, Some(SIGABRT), Some(bytes)) => {
@@ -179,7 +178,7 @@ fn ended_by_itself(status: ExitStatus, output: &str) -> Judgement {
 /// Whether the harness ended the test because it used too much memory. It does so when the test
 /// exceeds its limit, or when the system refuses an allocation.
 fn ran_out_of_memory(evidence: &Evidence) -> bool {
-    evidence.ended.usage.peak_memory > evidence.limits.memory_mib.saturating_mul(1 << 20)
+    evidence.ended.peak_memory > evidence.limits.memory_mib.saturating_mul(1 << 20)
         || refused_allocation(evidence.output).is_some()
 }
 
@@ -209,8 +208,8 @@ fn panic_message(output: &str) -> Option<&str> {
 #[test]
 fn a_process_that_had_to_be_killed_took_too_long() {
     let [time, grace, wall] = [120, 15, 135].map(Duration::from_secs);
-    let (status, killed) = (ExitStatus::from_raw(9), Some(Killed::Overdue));
-    let ended = Ended { status, wall, usage: Default::default(), killed };
+    let (status, killed) = (ExitStatus::from_raw(9), Some(KillReason::Overdue));
+    let ended = ProcessExit { status, wall, killed, ..ProcessExit::default() };
     let limits = Limits { time, grace, memory_mib: 1024 };
     let evidence = Evidence { ended: &ended, output: "", limits };
     let killed = "killed: did not end within 120 s, and reported nothing within another 15 s";

@@ -45,7 +45,7 @@ impl<'e> End<'e> {
     /// Stops all runs, including the current ones.
     pub fn come(&self) {
         self.is_over.store(true, Ordering::SeqCst);
-        self.interrupt.process_groups.stop();
+        self.interrupt.supervisor.stop();
     }
 }
 

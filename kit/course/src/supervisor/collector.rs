@@ -8,27 +8,27 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::thread;
 use std::time::Duration;
 
-const KEPT_BYTES: usize = 256 * 1024;
+const KEPT_BYTES_PER_END: usize = 256 * 1024;
 
 #[derive(Debug)]
-struct BothEnds {
-    each: usize,
+struct HeadAndTail {
+    bytes_per_end: usize,
     head: Vec<u8>,
     tail: VecDeque<u8>,
     dropped: u64,
 }
 
-impl BothEnds {
-    /// Creates an empty buffer that keeps up to `each` bytes at either end.
-    fn new(each: usize) -> BothEnds {
-        BothEnds { each, head: Vec::new(), tail: VecDeque::new(), dropped: 0 }
+impl HeadAndTail {
+    /// Creates an empty buffer that keeps up to `bytes_per_end` bytes at either end.
+    fn new(bytes_per_end: usize) -> HeadAndTail {
+        HeadAndTail { bytes_per_end, head: Vec::new(), tail: VecDeque::new(), dropped: 0 }
     }
 
     fn push(&mut self, bytes: &[u8]) {
-        let (first, rest) = bytes.split_at(bytes.len().min(self.each - self.head.len()));
+        let (first, rest) = bytes.split_at(bytes.len().min(self.bytes_per_end - self.head.len()));
         self.head.extend_from_slice(first);
         self.tail.extend(rest);
-        let surplus = self.tail.len().saturating_sub(self.each);
+        let surplus = self.tail.len().saturating_sub(self.bytes_per_end);
         self.tail.drain(..surplus);
         self.dropped += surplus as u64;
     }
@@ -47,27 +47,27 @@ impl BothEnds {
 /// Reads a pipe to its end on a separate thread.
 #[derive(Debug)]
 pub struct Collector {
-    kept: Arc<Mutex<BothEnds>>,
-    at_end: Receiver<()>,
+    kept: Arc<Mutex<HeadAndTail>>,
+    pipe_closed: Receiver<()>,
 }
 
 impl Collector {
     pub fn start(mut pipe: impl Read + Send + 'static) -> Collector {
-        let kept = Arc::new(Mutex::new(BothEnds::new(KEPT_BYTES)));
-        let (sender, at_end) = channel::<()>();
+        let kept = Arc::new(Mutex::new(HeadAndTail::new(KEPT_BYTES_PER_END)));
+        let (sender, pipe_closed) = channel::<()>();
         let filling = Arc::clone(&kept);
         thread::spawn(move || {
             // Dropping the sender signals the end of the thread, even if the thread panics.
             let _sender = sender;
             let _ = copy(&mut pipe, &filling);
         });
-        Collector { kept, at_end }
+        Collector { kept, pipe_closed }
     }
 
-    /// Waits until the pipe is closed, but for at most `patience`, and returns what was read. A
+    /// Waits until the pipe is closed, but for at most `timeout`, and returns what was read. A
     /// process that has left its group could hold the pipe open forever.
-    pub fn finish(self, patience: Duration) -> String {
-        let closed = self.at_end.recv_timeout(patience);
+    pub fn finish(self, timeout: Duration) -> String {
+        let closed = self.pipe_closed.recv_timeout(timeout);
         debug_assert_ne!(closed, Ok(()), "nothing is ever sent");
         let mut kept = self.kept.lock().unwrap_or_else(PoisonError::into_inner);
         if closed == Err(RecvTimeoutError::Timeout) {
@@ -77,7 +77,7 @@ impl Collector {
     }
 }
 
-fn copy(pipe: &mut impl Read, into: &Mutex<BothEnds>) -> io::Result<()> {
+fn copy(pipe: &mut impl Read, into: &Mutex<HeadAndTail>) -> io::Result<()> {
     let mut buffer = [0; 16 * 1024];
     loop {
         match pipe.read(&mut buffer) {
@@ -96,7 +96,7 @@ fn copy(pipe: &mut impl Read, into: &Mutex<BothEnds>) -> io::Result<()> {
 #[test]
 fn both_ends_are_kept() {
     let kept = |pieces: &[&str]| {
-        let mut kept = BothEnds::new(4);
+        let mut kept = HeadAndTail::new(4);
         pieces.iter().for_each(|piece| kept.push(piece.as_bytes()));
         kept.text()
     };
