@@ -7,7 +7,6 @@
 //! rebuilds only the students' crates and the packages that depend on them.
 
 mod bugs;
-mod claims;
 mod correct;
 pub mod firing;
 mod page;

@@ -14,10 +14,12 @@
 
 mod cargo;
 mod cargo_artifact;
+mod cause;
 mod choices_file;
 mod dependencies;
-mod failure_kind;
+mod ids;
 mod lateness;
+pub mod legacy;
 mod limits;
 mod log_filter;
 mod make;
@@ -37,14 +39,15 @@ mod version;
 
 pub use cargo::{cargo, full_disk_message};
 pub use cargo_artifact::{CargoArtifact, cargo_messages};
+pub use cause::{Cause, CauseKind};
 pub use choices_file::{ChoicesFile, ChoicesHeader};
 pub use dependencies::{added_dependencies, dependencies, real_dependencies};
-pub use failure_kind::{claim, failure_kind};
+pub use ids::{CauseId, ClueId, StepKind};
 pub use lateness::{LATE, Lateness};
 pub use limits::{MEMORY_MIB, TIME_LIMIT_SECONDS};
 pub use log_filter::LogFilter;
 pub use make::Make;
-pub use outcome::{FailedAt, Figures, How, PassedLine, Simulated, Work};
+pub use outcome::{FailedAt, Figures, PassedLine, Simulated, Work};
 pub use reached::{Reached, Reference, Situation};
 pub use reported::{CANNOT_SET_UP, CANNOT_WRITE};
 pub use root::root;

@@ -3,7 +3,6 @@
 use crate::Reached;
 use serde::{Deserialize, Serialize};
 use std::fmt;
-use std::ops::Not;
 use std::time::Duration;
 
 /// A line for a passed test, as the course prints it.
@@ -69,24 +68,9 @@ impl fmt::Display for PassedLine {
     }
 }
 
-/// How a test failed, as far as its process could tell.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "lowercase")]
-pub enum How {
-    #[default]
-    Check,
-    Panic,
-    /// Threads are waiting for each other, or a thread loops forever.
-    Hang,
-}
-
 /// The context of a test's failure, in addition to the message.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 pub struct FailedAt {
-    pub how: How,
-    /// Whether the message begins with the name of a broken rule.
-    #[serde(default, skip_serializing_if = "Not::not")]
-    pub broken: bool,
     /// When the test failed, in seconds since it began.
     pub seconds: f64,
     /// The rest of the message, without its first line and the servers. It shows the evidence.
@@ -99,6 +83,9 @@ pub struct FailedAt {
     pub place: Option<String>,
     /// The last known line of the student's code in that thread.
     pub your_line: Option<String>,
+    /// The status of each leader's service, after the leader's name.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub leader_statuses: Vec<String>,
     /// The threads and what they are waiting for, if that may be the reason.
     pub threads: String,
 }

@@ -1,8 +1,8 @@
 //! The record of one run of a test. The test's process begins it, `lab` completes it and writes it
 //! to its results (`--json`), and `staff` reads it from there.
 
-use crate::{FailedAt, How, Lateness, PassedLine, Reached, Seeds, Simulated};
-use crate::{claim, failure_kind};
+use crate::legacy;
+use crate::{Cause, CauseKind, FailedAt, Lateness, PassedLine, Reached, Seeds, Simulated};
 use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::ops::Not;
@@ -17,6 +17,9 @@ pub struct Run {
     pub verdict: RunVerdict,
     /// The reason why the run did not pass, in one line.
     pub what: Option<String>,
+    /// The same reason as data, if the test's process reported it. See [`Run::failure_cause`].
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub cause: Option<Cause>,
     pub seed: u64,
     /// Whether this run repeats the run before it, which failed on a busy machine.
     #[serde(default, skip_serializing_if = "Not::not")]
@@ -132,62 +135,60 @@ impl PartialEq<&str> for RunVerdict {
 }
 
 impl Run {
+    /// Why the run did not pass. If its process reported no cause, the verdict serves as the id.
+    pub fn failure_cause(&self) -> Cause {
+        let what = self.what.as_deref().unwrap_or_default();
+        match (&self.cause, self.verdict) {
+            (Some(cause), RunVerdict::Fail) => cause.clone(),
+            (None, RunVerdict::Fail) => legacy::cause(what),
+            (_, verdict) => {
+                let (id, headline) = (verdict.as_str().to_owned(), what.to_owned());
+                Cause { kind: CauseKind::Aborted, id, headline, ..Cause::default() }
+            }
+        }
+    }
+
     /// One word for how the run ended. Failed checks, panics and hangs have different words.
     pub fn word(&self) -> String {
-        let panicked = self.what.as_deref().is_some_and(|what| what.starts_with("panicked "));
-        let hung = self.failed_at.as_ref().is_some_and(|failed_at| failed_at.how == How::Hang);
-        match self.verdict {
-            RunVerdict::Fail if self.open_task().is_some() => String::from("TODO"),
-            RunVerdict::Fail if panicked => String::from("PANIC"),
-            RunVerdict::Fail if hung => String::from("HANG"),
-            verdict => verdict.to_string(),
+        match self.failure_cause().kind {
+            CauseKind::OpenTask => String::from("TODO"),
+            CauseKind::Panic => String::from("PANIC"),
+            CauseKind::Hang => String::from("HANG"),
+            _ => self.verdict.to_string(),
         }
     }
 
     /// The open task that the run reached, with its place: `raft/src/log.rs:7: 2B: append`.
     pub fn open_task(&self) -> Option<String> {
-        let reached = self.what.as_deref()?.strip_prefix("panicked at ")?;
-        let (place, task) = reached.split_once(": not yet implemented: ")?;
-        Some(format!("{place}: {task}"))
-    }
-
-    /// What went wrong, in a few words. For a failed check this is the claim, without the evidence.
-    fn claim(&self) -> &str {
-        let what = self.what.as_deref().unwrap_or_default();
-        let is_check = |failed_at: &FailedAt| failed_at.how == How::Check;
-        if self.failed_at.as_ref().is_some_and(is_check) { claim(what) } else { what }
+        let cause = self.failure_cause();
+        (cause.kind == CauseKind::OpenTask).then_some(cause.headline)
     }
 
     /// What went wrong, in a few words, as reports print it. A broken rule is marked as broken,
     /// because its name alone would read as if the rule held.
     pub fn in_brief(&self) -> String {
-        let broken = if self.breaks_a_rule() { "broken: " } else { "" };
-        self.open_task().unwrap_or_else(|| format!("{broken}{}", self.claim()))
+        let Cause { kind, headline, .. } = self.failure_cause();
+        if kind == CauseKind::BrokenRule { format!("broken: {headline}") } else { headline }
     }
 
     /// What went wrong, with the evidence: `broken: one vote a term. S2 voted for ..`.
     pub fn in_full(&self) -> String {
+        let Cause { kind, headline, .. } = self.failure_cause();
         let what = self.what.as_deref().unwrap_or_default();
-        let evidence = what.strip_prefix(self.claim()).and_then(|rest| rest.strip_prefix(": "));
-        match evidence.filter(|_| self.breaks_a_rule()) {
-            Some(evidence) => {
+        match (kind, what.strip_prefix(&format!("{headline}: "))) {
+            (CauseKind::BrokenRule, Some(evidence)) => {
                 let first = evidence.chars().take(1).flat_map(char::to_uppercase);
                 let evidence: String = first.chain(evidence.chars().skip(1)).collect();
                 format!("{}. {evidence}", self.in_brief())
             }
-            None => self.open_task().unwrap_or_else(|| what.to_owned()),
+            (CauseKind::OpenTask, _) => headline,
+            _ => what.to_owned(),
         }
     }
 
-    fn breaks_a_rule(&self) -> bool {
-        self.failed_at.as_ref().is_some_and(|failed_at| failed_at.broken)
-    }
-
-    /// Identifies the cause of a failure. Two failures with the same text most likely have the same
-    /// bug. The text is the claim of a failed check, or else the message, in both cases without
-    /// values.
+    /// The key by which failures are grouped: the run's word, then [`Cause::key`].
     pub fn cause(&self) -> String {
-        format!("{} {}", self.word(), failure_kind(self.claim()))
+        format!("{} {}", self.word(), self.failure_cause().key())
     }
 
     /// The reason to repeat this run, if it failed on a busy machine. A run that crashed or used up

@@ -95,7 +95,7 @@ fn a_log_is_read_as_it_was_written() {
         wall: Duration::from_millis(3250),
         simulated: Some(simulated),
         report: "odd\nin full".to_owned(),
-        failed_at: Some(FailedAt { broken: true, ..FailedAt::default() }),
+        failed_at: Some(FailedAt { seconds: 1.5, ..FailedAt::default() }),
         ..Run::default()
     };
     let path = std::env::temp_dir().join(format!("outcome-{}.json", process::id()));

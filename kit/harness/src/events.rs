@@ -6,10 +6,11 @@
 //! there is one. On the OS, only the last events are kept, and they are written if the test fails.
 //! `EVENTS=1` writes all events there, too.
 
+use crate::CheckFailure;
 use crate::failing::{self, first_line, lock, note, proved_wrong};
 use crate::run_context::RunContext;
 use crate::settings::{beside, current};
-use course::{Reached, VERSION};
+use course::{Reached, StepKind, VERSION};
 use labrt::world::Failure;
 use labrt::{thread, world};
 use rules::{Groups, Violation};
@@ -76,7 +77,7 @@ impl RunContext {
         let Some(Recording { stream, header, .. }) = self.try_recording() else { return };
         let Some(events) = stream.recent().filter(|events| !events.is_empty()) else { return };
         if let Some(mut writer) = file(header) {
-            events.iter().for_each(|event| writer.write(event));
+            events.iter().for_each(|it| writer.write_with_kind(it, stream.step_kind(it.number)));
             writer.flush();
         }
     }
@@ -115,6 +116,15 @@ impl RunContext {
 pub(crate) fn record_for_readers(what: impl FnOnce() -> What) {
     if let Some(recording) = RunContext::current().try_recording() {
         recording.record_for_readers(what);
+    }
+}
+
+/// Records a step of the scenario, if events are kept.
+pub(crate) fn record_step(kind: StepKind, text: String) {
+    if let Some(recording) = RunContext::current().try_recording()
+        && recording.stream.is_kept()
+    {
+        recording.stream.record_step(kind.as_str(), text);
     }
 }
 
@@ -207,19 +217,20 @@ impl Events {
     /// Fails the test and records the violation, unless the test has already failed. The calling
     /// thread goes on. `servers` has one line per server.
     #[track_caller]
-    pub fn fail(&self, violation: impl Into<Violation>, servers: String) {
-        self.fail_by(violation.into(), servers);
+    pub fn fail(&self, failure: impl Into<CheckFailure>, servers: String) {
+        self.fail_by(failure.into(), servers);
     }
 
     #[track_caller]
-    fn fail_by(&self, violation: Violation, servers: String) {
-        let what = violation.to_string();
+    fn fail_by(&self, failure: CheckFailure, servers: String) {
+        let details = failure.into_details();
         self.recording.has_failure.store(true, Ordering::Relaxed);
-        self.recording.record_for_readers(|| {
-            let Violation { evidence, index, .. } = violation;
-            What::Violated { text: what.clone(), evidence, index }
+        self.recording.record_for_readers(|| What::Violated {
+            text: details.message.clone(),
+            evidence: details.evidence.clone(),
+            index: details.index,
         });
-        failing::fail(&what, servers);
+        failing::fail(details, servers);
     }
 
     /// Whether events are kept or written. If not, text that only readers need can be left out.

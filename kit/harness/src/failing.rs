@@ -1,38 +1,49 @@
 //! Fails a test or warns, and records the context of the failure for its report.
 
+use crate::check_failure::Details;
 use crate::run_context::RunContext;
 use crate::students_code::{students_frame, students_place};
-use course::{FailedAt, How};
+use course::{Cause, CauseId, CauseKind, ClueId, FailedAt, legacy};
 use labrt::thread;
 use labrt::world::{self, Failure, FailureKind};
 use std::mem;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 /// The warnings of a run, and the context of its failure.
-#[derive(Default, Clone)]
+#[derive(Default)]
 pub(crate) struct Findings {
-    /// The servers as the test last saw them, one line per server.
-    servers: Option<String>,
+    /// The checks that failed. Several threads may fail at once, and the world decides which is
+    /// first.
+    failed_checks: Vec<FailedCheck>,
     /// The warnings, which do not fail the test. They are printed with the test's passed line.
     warnings: Vec<String>,
     /// The student's line that broke a rule, if it is known.
     line: Option<String>,
     /// Whether the solution is certainly wrong.
     proved: bool,
-    /// Whether that was known when the test failed, so that the failure names the broken rule.
-    broken: bool,
+}
+
+#[derive(Clone)]
+struct FailedCheck {
+    /// The message that the world received.
+    message: String,
+    details: Details,
+    /// The servers as the test last saw them, one line per server.
+    servers: String,
 }
 
 /// Fails the test, unless it has already failed: only the first failure counts. The calling thread
 /// continues. `servers` has one line per server.
 #[track_caller]
-pub(crate) fn fail(what: &str, servers: String) {
-    let message = format!("{what}\n{servers}");
+pub(crate) fn fail(mut details: Details, servers: String) {
+    let message = format!("{}\n{servers}", details.message);
     let context = RunContext::current();
     let mut findings = lock(&context.findings);
-    if findings.servers.is_none() {
-        (findings.servers, findings.broken) = (Some(servers), findings.proved);
+    if findings.proved {
+        details.cause.kind = CauseKind::BrokenRule;
     }
+    details.cause.values.extend(details.index.map(|index| ("index".into(), index.to_string())));
+    findings.failed_checks.push(FailedCheck { message: message.clone(), details, servers });
     drop(findings);
     world::fail(message);
 }
@@ -72,18 +83,15 @@ pub(crate) fn first_line(failure: &Failure) -> String {
 
 /// Returns what was known at the moment when the test failed.
 pub(crate) fn failed_at(context: &RunContext, failure: &Failure) -> FailedAt {
-    let Findings { servers, line, broken, .. } = lock(&context.findings).clone();
-    let servers = servers.unwrap_or_default();
+    let line = lock(&context.findings).line.clone();
+    let check = context.failed_check(failure);
+    let (servers, leader_statuses) =
+        check.map(|it| (it.servers, it.details.leader_statuses)).unwrap_or_default();
     let (_, more) = failure.message.split_once('\n').unwrap_or_default();
     let place = failure.place.clone();
     let of_backtrace = || failure.backtrace.as_deref()?.lines().find_map(students_frame);
     FailedAt {
-        how: match failure.kind {
-            FailureKind::Panic => How::Panic,
-            FailureKind::Deadlock | FailureKind::Livelock | FailureKind::Stuck => How::Hang,
-            FailureKind::Violation | FailureKind::TimeLimit | FailureKind::Misuse => How::Check,
-        },
-        broken: broken && failure.kind == FailureKind::Violation,
+        leader_statuses,
         seconds: failure.elapsed.as_secs_f64(),
         shown_by: more.strip_suffix(servers.as_str()).unwrap_or(more).trim_end().to_owned(),
         servers,
@@ -98,6 +106,39 @@ pub(crate) fn failed_at(context: &RunContext, failure: &Failure) -> FailedAt {
 }
 
 impl RunContext {
+    /// Returns the cause of the failure that ended this run's world.
+    pub(crate) fn cause_of(&self, failure: &Failure) -> Cause {
+        let line = failure.message.lines().next().unwrap_or_default();
+        let new = |kind, id| Cause::new(kind, id, first_line(failure));
+        let clues = self.clues();
+        let mut cause = match failure.kind {
+            FailureKind::Violation => match self.failed_check(failure) {
+                Some(check) => check.details.cause,
+                None => legacy::cause(line),
+            },
+            FailureKind::Panic if clues.is_thread_refused => {
+                new(CauseKind::Panic, CauseId::ThreadLimit)
+            }
+            FailureKind::Panic => Cause::of_panic(failure.place.as_deref(), line),
+            FailureKind::Deadlock => new(CauseKind::Hang, CauseId::Deadlock),
+            FailureKind::Livelock => new(CauseKind::Hang, CauseId::Livelock),
+            FailureKind::Stuck => new(CauseKind::Hang, CauseId::EndlessLoop),
+            FailureKind::TimeLimit => new(CauseKind::Check, CauseId::TimeLimit),
+            FailureKind::Misuse => new(CauseKind::Check, CauseId::SimulationBypassed),
+        };
+        if clues.lock_held_in_call.is_some() {
+            cause.suspects.push(ClueId::LockHeldInCall.as_str().to_owned());
+        }
+        Cause { place: failure.place.clone(), ..cause }
+    }
+
+    /// Returns the check that failed the world. If the world has found a deadlock behind the check,
+    /// it has put its own words first.
+    fn failed_check(&self, failure: &Failure) -> Option<FailedCheck> {
+        let findings = lock(&self.findings);
+        findings.failed_checks.iter().find(|it| failure.message.ends_with(&it.message)).cloned()
+    }
+
     pub(crate) fn note(&self, warning: String) {
         lock(&self.findings).warnings.push(warning);
     }

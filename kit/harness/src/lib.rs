@@ -5,6 +5,7 @@
 //!   cap, and prints the course's passed line.
 //! - [`log`] writes the log of a test: time since it began, server, topic, thread.
 //! - [`checks`] contains the rules on a replicated log that must always hold.
+//! - [`failure!`] creates the failure of a check, and [`step!`] records a step of a scenario.
 //! - [`Events`] is the stream of a test's events, which the rules of the paper check.
 //! - [`ServerRegistry`] keeps the servers of a cluster and their incarnations (one from each start
 //!   to the next crash); [`watch`] checks them every 10 ms.
@@ -18,6 +19,7 @@
 //! The harness does not depend on student crates. The clusters and the scenarios are in the
 //! packages in `tests/`.
 
+mod check_failure;
 pub mod checks;
 mod earlier;
 mod events;
@@ -38,6 +40,8 @@ mod think_time;
 mod threads_left;
 mod watcher;
 
+pub use check_failure::CheckFailure;
+pub use course::{Cause, CauseId, CauseKind, StepKind};
 #[allow(deprecated)]
 pub use earlier::{Complaint, TIME_LIMIT, ThinkTime, sources};
 pub use events::Events;
@@ -46,7 +50,7 @@ pub use rules::{Rule, Violation};
 pub use running::{Running, Service, serve_state};
 pub use server_life::{Promise, ServerLife};
 pub use server_registry::{Poll, ServerRegistry};
-pub use simulation::{failures, simulated};
+pub use simulation::{failures, simulated, simulated_cause};
 pub use slowness::{Slow, Slowness};
 pub use think_time::think;
 pub use threads_left::note_threads_left;

@@ -16,8 +16,9 @@ pub use crate::settings::beside;
 use crate::events;
 use crate::failing::lock;
 use ::log::{Log, Metadata, Record};
-use course::{LogFilter, TestRequest};
+use course::{LogFilter, StepKind, TestRequest};
 use labrt::{thread, world};
+use std::fmt;
 use std::fs::File;
 use std::io::{self, LineWriter, Write};
 use std::sync::Mutex;
@@ -25,6 +26,37 @@ use trace::What;
 
 /// The size limit of a log. A thread that logs in an endless loop would soon fill the disk.
 const LOG_BYTES: usize = 64 << 20;
+
+/// The topic of the steps of a scenario.
+const STEPS: &str = "cluster";
+
+/// Logs a step of a scenario, and records it as an event. It takes a variant of [`StepKind`], which
+/// is `Note` if it is left out, and the arguments of `format!`.
+///
+/// ```
+/// harness::step!(Partition, "partition: S0 S1 | S{}", 2);
+/// harness::step!("the others elect a third leader");
+/// ```
+#[macro_export]
+macro_rules! step {
+    ($kind:ident, $($text:tt)+) => {
+        if $crate::log::logs_steps() {
+            $crate::log::log_step($crate::StepKind::$kind, format_args!($($text)+));
+        }
+    };
+    ($($text:tt)+) => { $crate::step!(Note, $($text)+) };
+}
+
+#[doc(hidden)]
+pub fn logs_steps() -> bool {
+    ::log::log_enabled!(target: STEPS, ::log::Level::Info)
+}
+
+#[doc(hidden)]
+pub fn log_step(kind: StepKind, text: fmt::Arguments<'_>) {
+    events::record_step(kind, on_one_line(text));
+    ::log::info!(target: STEPS, "{text}");
+}
 
 /// Sets up the log that the request asks for. Without a file, nothing is logged.
 pub fn install(request: &TestRequest) -> Result<(), String> {
@@ -88,7 +120,10 @@ impl<W: Write + Send> Log for TestLog<W> {
         }
         let thread = thread::current();
         let (server, message) = (thread.server(), one_line(record));
-        events::record_for_readers(|| logged(record.target(), server.as_deref(), &message));
+        // `log_step` has recorded its own event.
+        if record.module_path() != Some(module_path!()) {
+            events::record_for_readers(|| logged(record.target(), server.as_deref(), &message));
+        }
         let (seconds, server) = (world::elapsed().as_secs_f64(), server.as_deref().unwrap_or("--"));
         let (topic, name) = (record.target(), thread.name());
         let line = format!("{seconds:10.6} {server:2} {topic:<18} {message}  [{name}]\n");
@@ -105,19 +140,23 @@ impl<W: Write + Send> Log for TestLog<W> {
 fn logged(topic: &str, server: Option<&str>, message: &str) -> What {
     let text = message.to_owned();
     match topic {
-        "cluster" => What::Step { text },
+        STEPS => What::Step { text },
         _ => What::Logged { server: server.map(str::to_owned), topic: topic.to_owned(), text },
     }
 }
 
 /// The message on one line, even if it has several lines. Warnings and errors are marked.
 fn one_line(record: &Record<'_>) -> String {
-    let message = record.args().to_string().replace('\n', " | ");
+    let message = on_one_line(*record.args());
     match record.level() {
         ::log::Level::Error => format!("error: {message}"),
         ::log::Level::Warn => format!("warning: {message}"),
         _ => message,
     }
+}
+
+fn on_one_line(text: fmt::Arguments<'_>) -> String {
+    text.to_string().replace('\n', " | ")
 }
 
 #[cfg(test)]

@@ -40,7 +40,6 @@ impl RunContext {
     }
 
     /// What the world knew about its failure, if it has failed.
-    #[allow(dead_code)]
     pub(crate) fn clues(&self) -> FailureClues {
         self.clues.get().and_then(|clues| clues.get()).cloned().unwrap_or_default()
     }

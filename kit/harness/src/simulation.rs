@@ -1,15 +1,28 @@
 //! Simulates scenarios without a child process, for the tests of the harness and the clusters.
 
+use crate::run_context::RunContext;
+use course::Cause;
 use labrt::sim::{Backend, Schedule, Simulated, simulate};
 use labrt::time::Duration;
 use labrt::world::{Failure, Options};
 use std::ops::Range;
+use std::sync::Arc;
 
 pub fn simulated<T: Send + 'static>(
     seed: u64,
     body: impl FnOnce() -> T + Send + 'static,
 ) -> Simulated<T> {
     simulate(options(seed), Schedule::default(), body)
+}
+
+/// Simulates a scenario, and returns the cause of its failure, or `None` if it passes.
+pub fn simulated_cause<T: Send + 'static>(
+    seed: u64,
+    scenario: impl FnOnce() -> T + Send + 'static,
+) -> Option<Cause> {
+    let context = Arc::new(RunContext::default());
+    let failure = simulated(seed, context.around(scenario)).result.err()?;
+    Some(context.cause_of(&failure))
 }
 
 /// Simulates a scenario, which must fail, with each of these seeds on both backends. Returns the

@@ -1,65 +1,104 @@
-//! Reads a part's page in the guide: the tests, the hints and common mistakes.
+//! Finds the passages of a part's page that `lab hint` prints. They are marked with ids in HTML
+//! comments, which readers do not see and which are the same in every language.
+//!
+//! A heading is followed by the id of its section, such as `<!-- hints -->`. A row about a mistake
+//! ends with the ids of the causes and clues that it explains.
 
 use crate::tasks::workspace;
 use course::Part;
-use std::fs;
+use std::{env, fs};
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Language {
+    English,
+    Chinese,
+}
+
+impl Language {
+    /// Returns the language of the user's locale.
+    pub fn of_user() -> Language {
+        let mut locales = ["LC_ALL", "LC_MESSAGES", "LANG"].into_iter().flat_map(env::var);
+        match locales.find(|locale| !locale.is_empty()) {
+            Some(locale) if locale.starts_with("zh") => Language::Chinese,
+            _ => Language::English,
+        }
+    }
+}
 
 #[derive(Debug)]
 pub struct Page {
     /// The path relative to the workspace: `docs/2a-leader-election.md`.
     pub path: String,
+    /// The name of the page's part.
+    pub part: String,
     text: String,
 }
 
-pub type Row = Vec<String>;
+/// A row of a table.
+#[derive(Debug)]
+pub struct Row {
+    pub ids: Vec<String>,
+    pub cells: Vec<String>,
+}
 
 impl Page {
-    /// Returns the page of a part. A part beyond the course shares the page of the part that it
-    /// extends.
+    /// Returns the English page of a part.
     pub fn of(part: &Part) -> Option<Page> {
-        let beginning = format!("{}-", part.in_course().to_lowercase());
-        let folder = workspace().join("docs");
-        let mut entries = fs::read_dir(&folder).ok()?.flatten();
-        let entry = entries.find(|it| it.file_name().to_string_lossy().starts_with(&beginning))?;
-        let path = format!("docs/{}", entry.file_name().to_string_lossy());
-        Some(Page { path, text: fs::read_to_string(entry.path()).ok()? })
+        Page::in_folder("docs", part)
     }
 
-    /// Returns the lines below a heading, up to the next heading of the same level.
-    fn section(&self, heading: &str) -> impl Iterator<Item = &str> {
-        let heading = format!("## {heading}");
-        let below = self.text.lines().skip_while(move |line| !line.starts_with(&heading)).skip(1);
+    /// Returns the page of a part in a language, or in English if it is not translated.
+    pub fn translated(part: &Part, language: Language) -> Option<Page> {
+        let chinese = (language == Language::Chinese).then(|| Page::in_folder("docs/zh", part));
+        chinese.flatten().or_else(|| Page::of(part))
+    }
+
+    /// A part beyond the course shares the page of the part that it extends.
+    fn in_folder(folder: &str, part: &Part) -> Option<Page> {
+        let part = part.in_course().to_owned();
+        let beginning = format!("{}-", part.to_lowercase());
+        let mut entries = fs::read_dir(workspace().join(folder)).ok()?.flatten();
+        let entry = entries.find(|it| it.file_name().to_string_lossy().starts_with(&beginning))?;
+        let path = format!("{folder}/{}", entry.file_name().to_string_lossy());
+        Some(Page { path, part, text: fs::read_to_string(entry.path()).ok()? })
+    }
+
+    /// Returns the lines after the id of a section, up to the next section.
+    fn section(&self, id: &str) -> impl Iterator<Item = &str> {
+        let mark = format!("<!-- {id} -->");
+        let below = self.text.lines().skip_while(move |line| *line != mark);
         below.take_while(|line| !line.starts_with("## "))
     }
 
     /// Returns the rows of the tables in a section, without the header rows.
-    pub fn rows(&self, heading: &str) -> Vec<Row> {
+    pub fn rows(&self, section: &str) -> Vec<Row> {
         let mut rows = Vec::new();
-        for line in self.section(heading).filter(|line| line.starts_with('|')) {
+        for line in self.section(section).filter(|line| line.starts_with('|')) {
             if line.starts_with("|--") || line.starts_with("|:-") {
                 // The row before this line was the header.
                 rows.pop();
                 continue;
             }
+            let (line, ids) = line.split_once("<!--").unwrap_or((line, ""));
+            let ids = ids.split_whitespace().take_while(|word| *word != "-->");
             // A bar inside code is escaped with a backslash.
             let cells = line.trim_matches('|').replace("\\|", "\0");
-            rows.push(cells.split('|').map(|cell| plain(&cell.replace('\0', "|"))).collect());
+            let cells = cells.split('|').map(|cell| plain(&cell.replace('\0', "|")));
+            rows.push(Row { ids: ids.map(str::to_owned).collect(), cells: cells.collect() });
         }
         rows
     }
 
-    /// Returns the rows that explain the tests of a part.
-    pub fn tests_of(&self, part: &Part) -> Vec<Row> {
-        match part.is_beyond() {
-            true => self.rows(&format!("Beyond {}", part.in_course())),
-            false => self.rows("How it is tested"),
-        }
+    /// Returns the row that explains a test.
+    pub fn row_of_test(&self, part: &Part, test: &str) -> Option<Row> {
+        let rows = self.rows(if part.is_beyond() { "tests-beyond" } else { "tests" });
+        rows.into_iter().find(|row| row.cells[0].contains(&format!("`{test}`")))
     }
 
     /// Returns the numbered points of a section, each as one line.
-    pub fn points(&self, heading: &str) -> Vec<String> {
+    pub fn points(&self, section: &str) -> Vec<String> {
         let mut points: Vec<String> = Vec::new();
-        for line in self.section(heading) {
+        for line in self.section(section) {
             let is_point = line.split_once(". ").is_some_and(|(it, _)| it.parse::<u32>().is_ok());
             match points.last_mut() {
                 _ if is_point => points.push(plain(line)),
@@ -93,18 +132,28 @@ fn plain(text: &str) -> String {
 }
 
 #[test]
-fn each_page_explains_each_test_and_has_hints_and_mistakes() {
+fn each_page_has_the_same_valid_ids_in_both_languages() {
     let course = course::Course::load();
+    let is_valid = |id: &String| {
+        course::CauseId::from_id(id).is_some()
+            || course::ClueId::from_id(id).is_some()
+            || course.test(id).is_some()
+            || id.strip_prefix("panic:").is_some_and(|path| workspace().join(path).exists())
+    };
     for part in &course.parts {
-        let page =
-            Page::of(part).unwrap_or_else(|| panic!("the guide has no page for {}", part.name));
-        let rows = page.tests_of(part);
-        for test in &part.tests {
-            let is_row = |row: &Vec<String>| row[0].contains(&test.name) && row.len() >= 3;
-            assert!(rows.iter().any(is_row), "{} does not explain {}", page.path, test.name);
-        }
-        assert!(page.points("Hints, in order").len() >= 3, "{}", page.path);
-        assert!(page.rows("Mistakes people make").len() >= 3, "{}", page.path);
+        let [english, chinese] = [Language::English, Language::Chinese].map(|language| {
+            let page = Page::translated(part, language).expect("the guide has a page");
+            for test in &part.tests {
+                let cells = page.row_of_test(part, &test.name).map_or(0, |row| row.cells.len());
+                assert!(cells >= 3, "{} does not explain {}", page.path, test.name);
+            }
+            let ids: Vec<_> = page.rows("mistakes").into_iter().map(|row| row.ids).collect();
+            assert_eq!(ids.iter().flatten().find(|id| !is_valid(id)), None, "{}", page.path);
+            let (steps, hints) = (page.points("steps").len(), page.points("hints").len());
+            assert!(steps >= 1 && hints >= 3 && ids.len() >= 3, "{}", page.path);
+            (steps, hints, ids)
+        });
+        assert_eq!(english, chinese, "{}", part.name);
     }
 }
 

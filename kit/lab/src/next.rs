@@ -84,7 +84,7 @@ fn step_in(part: &Part, progress: &Progress, open: &[Task]) -> Option<String> {
         ));
     }
     let failed = part.tests.iter().find_map(|test| match progress.of(&test.name) {
-        Some(Last::Failed { what, again }) => Some((&test.name, what, again)),
+        Some(Last::Failed { what, again, .. }) => Some((&test.name, what, again)),
         _ => None,
     });
     if let Some((test, what, again)) = failed {

@@ -7,7 +7,7 @@ use crate::report::{failures, one_run};
 use crate::run::results::Results;
 use crate::select::SelectedTest;
 use crate::tasks::workspace;
-use course::{Run, RunVerdict};
+use course::{Cause, Run, RunVerdict, legacy};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::fs;
@@ -32,7 +32,12 @@ pub struct Progress {
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub enum Last {
     Passed,
-    Failed { what: String, again: String },
+    Failed {
+        what: String,
+        again: String,
+        #[serde(default)]
+        cause: Option<Box<Cause>>,
+    },
 }
 
 impl Progress {
@@ -55,8 +60,8 @@ impl Progress {
                 RunVerdict::Pass => Last::Passed,
                 RunVerdict::Fail | RunVerdict::Undecided => {
                     let Some(run) = failures::first(slice::from_ref(test)) else { continue };
-                    let what = run.in_brief();
-                    Last::Failed { what, again: one_run::again(&test.selected, run) }
+                    let (what, cause) = (run.in_brief(), Some(Box::new(run.failure_cause())));
+                    Last::Failed { what, cause, again: one_run::again(&test.selected, run) }
                 }
                 _ => continue,
             };
@@ -86,9 +91,10 @@ impl Progress {
         self.tests.get(test)
     }
 
-    pub fn failure_of(&self, test: &str) -> Option<&str> {
+    pub fn failure_of(&self, test: &str) -> Option<Cause> {
         match self.of(test)? {
-            Last::Failed { what, .. } => Some(what),
+            Last::Failed { cause: Some(cause), .. } => Some(Cause::clone(cause)),
+            Last::Failed { what, .. } => Some(legacy::cause(what)),
             Last::Passed => None,
         }
     }

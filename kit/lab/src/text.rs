@@ -23,18 +23,6 @@ pub fn is_frame(line: &str) -> bool {
     line.starts_with("  ") && (number == Some(true) || indented.starts_with("at "))
 }
 
-/// Finds a lock that a thread holds during a call or a send, in a list of waiting threads. Returns
-/// the line that names the lock.
-pub fn lock_held_in_a_call(threads: &str) -> Option<&str> {
-    let lines: Vec<&str> = threads.lines().collect();
-    let is_busy =
-        |line: &str| [" is in `call` of ", " sends to "].iter().any(|it| line.contains(it));
-    let held = lines
-        .windows(2)
-        .find(|two| is_busy(two[0]) && two[1].trim_start().starts_with("and holds "))?;
-    Some(held[1].trim())
-}
-
 /// Removes the control characters from a line, and truncates it.
 pub fn printable(line: &str) -> Cow<'_, str> {
     printable_up_to(line, LINE_WIDTH)
@@ -84,18 +72,4 @@ pub fn after(simulated: &Simulated) -> Option<String> {
     let policy = simulated.policy.as_ref().map(|policy| format!(" ({policy})"));
     let seconds = simulated.virtual_seconds?;
     Some(format!("{seconds:.3} s of virtual time{}", policy.unwrap_or_default()))
-}
-
-#[test]
-fn a_lock_that_is_held_in_a_call_is_found() {
-    let holds =
-        "and holds the Mutex<State> it took at raft/src/election.rs:53: 35 threads wait for it";
-    let threads = |does: &str| {
-        format!("  S0/ticker {does}\n    {holds}\n  test waits for the Mutex<State>\n")
-    };
-    let found = |does| lock_held_in_a_call(&threads(does)).map(str::to_owned);
-    let call = "is in `call` of Raft.RequestVote, in raft/src/election.rs:54, for 5.707 s";
-    assert_eq!(found(call).as_deref(), Some(holds));
-    assert!(found("sends to test-applier, in raft/src/applier.rs:19, for 117 s").is_some());
-    assert_eq!(found("waits for the Mutex<Disk> that S0/saver took, for 0.001 s"), None);
 }

@@ -1,6 +1,7 @@
 //! The rules by name, each with its source: the Raft paper or Lab 4B. A [`Violation`] says what is
 //! wrong.
 
+use course::CauseId;
 use std::error::Error;
 use std::fmt;
 use std::time::Duration;
@@ -78,40 +79,43 @@ pub enum Rule {
 impl Rule {
     /// Returns the rule in a few words. Failure reports use them as the rule's name.
     pub fn claim(self) -> &'static str {
+        self.id().claim()
+    }
+
+    /// Returns the stable id of the failures that break this rule.
+    pub fn id(self) -> CauseId {
         match self {
-            Rule::OneVote => "one vote a term",
-            Rule::Elected => "a leader has the votes of a majority",
-            Rule::CommitsOwnTerm => "a leader commits by counting only entries of its term",
-            Rule::CommitsMajority => "a leader commits only what a majority has",
-            Rule::CommitsMatched => "a follower commits only what matched",
-            Rule::Keeps => "what was acknowledged is kept",
-            Rule::UpToDate => "votes go to logs that are up to date",
-            Rule::Has => "a server acknowledges only what it has",
-            Rule::Stale => "stale requests are refused",
-            Rule::Terms => "terms do not go back in messages",
-            Rule::AppendOnly => "a leader's log only grows",
-            Rule::LogMatching => {
-                "entries equal in index and term have the same entries before them"
-            }
-            Rule::SavedFirst => "2C: what a reply promises is saved first",
-            Rule::Snapshots => "a snapshot does not take a service back",
-            Rule::Facts => "a message's facts fit the message",
-            Rule::NextConfiguration => "a group takes all configurations in order",
-            Rule::SameConfiguration => "a configuration is the same for all",
-            Rule::OneWriter => "one group at a time writes to a shard",
-            Rule::AcceptedOnce => "a write is done once, wherever its shard is",
-            Rule::SameContents => "a shard arrives as it was given up",
-            Rule::InstalledFirst => "a shard that arrives replaces nothing newer",
-            Rule::DeletedLast => "a shard is deleted only when its new group has it",
-            Rule::ElectionSafety => "at most one leader per term",
-            Rule::LeaderAppendOnly => "a leader only appends to its log",
-            Rule::MonotonicTerms => "terms never go back",
-            Rule::Persistence => "2C: what must survive a crash is saved",
-            Rule::StateMachineSafety => "no index applied with different commands",
-            Rule::AppliedOrder => "commands are applied in order, without a gap",
-            Rule::NothingVanishes => "nothing applied ever vanishes",
-            Rule::OnlyCommands => "only commands that were started are applied",
-            Rule::SnapshotsIntact => "a snapshot arrives as it was made",
+            Rule::OneVote => CauseId::OneVotePerTerm,
+            Rule::Elected => CauseId::ElectedByMajority,
+            Rule::CommitsOwnTerm => CauseId::CommitsOwnTerm,
+            Rule::CommitsMajority => CauseId::CommitsMajority,
+            Rule::CommitsMatched => CauseId::CommitsMatched,
+            Rule::Keeps => CauseId::AckedEntriesKept,
+            Rule::UpToDate => CauseId::VoteUpToDate,
+            Rule::Has => CauseId::AckMatchesLog,
+            Rule::Stale => CauseId::StaleRequestsRefused,
+            Rule::Terms => CauseId::TermsInMessages,
+            Rule::AppendOnly => CauseId::LeaderLogGrows,
+            Rule::LogMatching => CauseId::LogMatching,
+            Rule::SavedFirst => CauseId::SavedBeforeReply,
+            Rule::Snapshots => CauseId::SnapshotMovesForward,
+            Rule::Facts => CauseId::FactsFitMessage,
+            Rule::NextConfiguration => CauseId::NextConfiguration,
+            Rule::SameConfiguration => CauseId::SameConfiguration,
+            Rule::OneWriter => CauseId::OneShardWriter,
+            Rule::AcceptedOnce => CauseId::WriteAcceptedOnce,
+            Rule::SameContents => CauseId::SameShardContents,
+            Rule::InstalledFirst => CauseId::ShardReplacesNothingNewer,
+            Rule::DeletedLast => CauseId::ShardDeletedLast,
+            Rule::ElectionSafety => CauseId::ElectionSafety,
+            Rule::LeaderAppendOnly => CauseId::LeaderAppendOnly,
+            Rule::MonotonicTerms => CauseId::MonotonicTerms,
+            Rule::Persistence => CauseId::Persistence,
+            Rule::StateMachineSafety => CauseId::StateMachineSafety,
+            Rule::AppliedOrder => CauseId::AppliedOrder,
+            Rule::NothingVanishes => CauseId::NothingVanishes,
+            Rule::OnlyCommands => CauseId::OnlyStartedCommands,
+            Rule::SnapshotsIntact => CauseId::SnapshotsIntact,
         }
     }
 

@@ -6,11 +6,13 @@
 
 #[allow(deprecated)]
 pub use crate::earlier::ReadError;
-use crate::event::Event;
+use crate::event::{Event, What};
 pub use crate::group::{Group, Header, is_meant, name_parts};
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 use std::fs::File;
 use std::io::{self, BufRead, BufReader, Write};
+use std::ops::Deref;
 use std::path::Path;
 
 /// The name of the file in the directory of a test's run.
@@ -49,6 +51,29 @@ pub struct Trace {
     pub cut_off: Option<String>,
 }
 
+/// A trace, with the fields of its file for which an [`Event`] has no place.
+#[derive(Debug, Clone, PartialEq)]
+#[non_exhaustive]
+pub struct AnnotatedTrace {
+    pub trace: Trace,
+    /// The kind of each step that has one, by the number of its event.
+    pub step_kinds: BTreeMap<u64, String>,
+}
+
+impl From<Trace> for AnnotatedTrace {
+    fn from(trace: Trace) -> AnnotatedTrace {
+        AnnotatedTrace { trace, step_kinds: BTreeMap::new() }
+    }
+}
+
+impl Deref for AnnotatedTrace {
+    type Target = Trace;
+
+    fn deref(&self) -> &Trace {
+        &self.trace
+    }
+}
+
 impl Trace {
     /// Returns the number of the run's events that the file lacks. Runs on real threads keep only
     /// their last events.
@@ -74,7 +99,12 @@ impl<W: Write> Writer<W> {
     /// Writes an event. After a failure, or when the limit is reached, this event and all later
     /// ones are omitted.
     pub fn write(&mut self, event: &Event) {
-        let Some(line) = line(event) else { return };
+        self.write_with_kind(event, None);
+    }
+
+    /// Like [`write`](Writer::write), and adds the kind of a step.
+    pub fn write_with_kind(&mut self, event: &Event, kind: Option<&str>) {
+        let Some(line) = line(event, kind) else { return };
         if line.len() > self.left || self.out.write_all(&line).is_err() {
             self.left = 0;
         }
@@ -89,8 +119,15 @@ impl<W: Write> Writer<W> {
 
 /// Returns an event's line. Not generic, for the same reason as
 /// [`What::to_json`](crate::What::to_json).
-fn line(event: &Event) -> Option<Vec<u8>> {
-    let mut line = serde_json::to_vec(event).ok()?;
+fn line(event: &Event, kind: Option<&str>) -> Option<Vec<u8>> {
+    #[derive(Serialize)]
+    struct Line<'l> {
+        #[serde(flatten)]
+        event: &'l Event,
+        #[serde(skip_serializing_if = "Option::is_none")]
+        kind: Option<&'l str>,
+    }
+    let mut line = serde_json::to_vec(&Line { event, kind }).ok()?;
     line.push(b'\n');
     Some(line)
 }
@@ -100,7 +137,27 @@ fn line(event: &Event) -> Option<Vec<u8>> {
 /// # Errors
 /// If the file cannot be read, is not a trace, or has another version of the format.
 pub fn read(path: &Path) -> io::Result<Trace> {
+    Ok(read_annotated(path)?.trace)
+}
+
+/// Reads a trace with the kinds of its steps.
+///
+/// # Errors
+/// The same as for [`read`].
+pub fn read_annotated(path: &Path) -> io::Result<AnnotatedTrace> {
     read_from(BufReader::new(File::open(path)?))
+}
+
+/// Reads the line of an event, and its kind if it is a step.
+fn read_event(line: &[u8]) -> serde_json::Result<(Event, Option<String>)> {
+    #[derive(Deserialize)]
+    struct Step {
+        kind: Option<String>,
+    }
+    let event: Event = serde_json::from_slice(line)?;
+    let is_step = matches!(event.what, What::Step { .. });
+    let step = is_step.then(|| serde_json::from_slice::<Step>(line).ok()).flatten();
+    Ok((event, step.and_then(|step| step.kind)))
 }
 
 /// Returns the lines of a file that are not blank, with their numbers from 1. A line longer than
@@ -132,7 +189,7 @@ fn read_line(file: impl BufRead, number: u64) -> io::Result<Option<Vec<u8>>> {
     Ok(Some(line))
 }
 
-fn read_from(file: impl BufRead) -> io::Result<Trace> {
+fn read_from(file: impl BufRead) -> io::Result<AnnotatedTrace> {
     let is_too_long = |error: &io::Error| error.kind() == io::ErrorKind::InvalidData;
     let mut lines = lines(file);
     let (number, first) = match lines.next().unwrap_or(Ok((1, Vec::new()))) {
@@ -141,15 +198,19 @@ fn read_from(file: impl BufRead) -> io::Result<Trace> {
     }?;
     let header = read_header(&first, number).map_err(io::Error::other)?;
     let mut trace = Trace { header, events: Vec::new(), cut_off: None };
+    let mut step_kinds = BTreeMap::new();
     for line in lines {
         let event = match line {
-            Ok((number, line)) => serde_json::from_slice(&line)
+            Ok((number, line)) => read_event(&line)
                 .map_err(|error| format!("line {number} is not an event ({error})")),
             Err(error) if is_too_long(&error) => Err(error.to_string()),
             Err(error) => return Err(error),
         };
         match event {
-            Ok(event) => trace.events.push(event),
+            Ok((event, kind)) => {
+                step_kinds.extend(kind.map(|kind| (event.number, kind)));
+                trace.events.push(event);
+            }
             Err(problem) => {
                 trace.cut_off = Some(format!(
                     "{problem}: the file is truncated or damaged there. The {} events before it \
@@ -160,7 +221,7 @@ fn read_from(file: impl BufRead) -> io::Result<Trace> {
             }
         }
     }
-    Ok(trace)
+    Ok(AnnotatedTrace { trace, step_kinds })
 }
 
 fn read_header(line: &[u8], number: u64) -> Result<Header, String> {

@@ -4,7 +4,7 @@ use crate::event::{Event, Incarnation, What};
 use crate::file::Writer;
 use crate::shards::ShardFact;
 use parking_lot::Mutex;
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 use std::fmt;
 use std::io::Write;
 use std::sync::Arc;
@@ -60,6 +60,8 @@ struct Records {
     recent: VecDeque<Event>,
     /// The last of the older events that still describe the current state ([`What::lasts`]).
     lasting: VecDeque<Event>,
+    /// The kinds of the steps in `recent`, by the numbers of their events.
+    step_kinds: BTreeMap<u64, &'static str>,
     /// The largest number of events in `recent`, and in `lasting`.
     capacity: usize,
     writer: Option<Writer<Box<dyn Write + Send>>>,
@@ -104,6 +106,22 @@ impl Stream {
 
     /// Records an event and returns its number.
     pub fn record_numbered(&self, what: What) -> u64 {
+        self.record_with_kind(what, None)
+    }
+
+    /// Records a step of the test. The file stores its kind, so that readers need not interpret
+    /// its text.
+    pub fn record_step(&self, kind: &'static str, text: String) {
+        self.record_with_kind(What::Step { text }, Some(kind));
+    }
+
+    /// Returns the kind of a step among the [`recent`](Stream::recent) events.
+    #[must_use]
+    pub fn step_kind(&self, event: u64) -> Option<&'static str> {
+        self.inner.records.try_lock()?.step_kinds.get(&event).copied()
+    }
+
+    fn record_with_kind(&self, what: What, kind: Option<&'static str>) -> u64 {
         let written = self.inner.written.load(Ordering::Relaxed);
         let thread = written.then(self.inner.source.thread);
         let mut records = self.inner.records.lock();
@@ -118,7 +136,7 @@ impl Stream {
         let watchers = records.watchers.iter_mut();
         let reactions: Vec<Reaction> = watchers.filter_map(|it| it.see(&event)).collect();
         if self.is_kept() {
-            records.keep(event);
+            records.keep(event, kind);
         }
         drop(records);
         reactions.into_iter().for_each(|reaction| reaction());
@@ -144,9 +162,9 @@ impl Stream {
 }
 
 impl Records {
-    fn keep(&mut self, event: Event) {
+    fn keep(&mut self, event: Event, kind: Option<&'static str>) {
         if let Some(writer) = &mut self.writer {
-            writer.write(&event);
+            writer.write_with_kind(&event, kind);
         }
         if self.recent.len() == self.capacity
             && let Some(old) = self.recent.pop_front()
@@ -158,6 +176,8 @@ impl Records {
             self.lasting.push_back(old);
         }
         if self.capacity > 0 {
+            self.step_kinds.remove(&event.number.saturating_sub(self.capacity as u64));
+            self.step_kinds.extend(kind.map(|kind| (event.number, kind)));
             self.recent.push_back(event);
         }
     }

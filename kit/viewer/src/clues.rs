@@ -6,6 +6,7 @@
 
 use crate::cluster::ShownCluster;
 use crate::words::seconds;
+use course::{Cause, CauseId, ClueId};
 use rules::NeedlessElections;
 use std::time::Duration;
 use trace::file::{Header, Trace};
@@ -19,16 +20,30 @@ mod entries;
 /// A shorter standstill does not count.
 const LONG: Duration = Duration::from_millis(500);
 
-/// Returns the clues of a run, the most helpful first. Omits those that the failure message already
-/// contains. Returns none if something panicked, or if a rule was broken, because then the report
-/// shows the events that broke it.
-pub fn clues(trace: &Trace) -> Vec<String> {
+/// A likely reason for a failure.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Clue {
+    pub id: ClueId,
+    pub text: String,
+}
+
+impl Clue {
+    fn new(id: ClueId, text: String) -> Clue {
+        Clue { id, text }
+    }
+}
+
+/// Returns the clues of a run that failed with this cause, the most helpful first. Returns none if
+/// something panicked, or if a rule was broken, because then the report shows the events that broke
+/// it. A lock that is held during a call also explains on its own what is stuck.
+pub fn clues(trace: &Trace, cause: &Cause) -> Vec<Clue> {
     let failure = trace.events.iter().enumerate().find_map(|(end, event)| match &event.what {
-        What::Violated { text, evidence, .. } => Some((end, text, evidence)),
+        What::Violated { evidence, .. } => Some((end, evidence)),
         _ => None,
     });
-    let Some((end, text, evidence)) = failure else { return Vec::new() };
-    if !evidence.is_empty() || text.starts_with("panicked ") {
+    let Some((end, evidence)) = failure else { return Vec::new() };
+    let holds_lock = cause.suspects.iter().any(|id| id == ClueId::LockHeldInCall.as_str());
+    if !evidence.is_empty() || cause.is_panic() || holds_lock {
         return Vec::new();
     }
     let mut cluster = ShownCluster::new(&trace.header);
@@ -46,7 +61,7 @@ pub fn clues(trace: &Trace) -> Vec<String> {
         needless.see(event);
     }
     let at = trace.events[end].at;
-    let mut clues: Vec<String> = clients.clue(at, &cluster).into_iter().collect();
+    let mut clues: Vec<Clue> = clients.clue(at, &cluster).into_iter().collect();
     // The other clues compare terms and logs, which are independent in each group.
     if trace.header.groups.is_empty() {
         clues.extend(match leader(&cluster) {
@@ -59,9 +74,9 @@ pub fn clues(trace: &Trace) -> Vec<String> {
         });
         // Needless elections may be harmless, so they explain a standstill only if nothing else
         // does.
-        clues.extend(needless.in_words());
+        let needless = needless.in_words().filter(|_| !cause.is(CauseId::NeedlessElections));
+        clues.extend(needless.map(|text| Clue::new(ClueId::NeedlessElections, text)));
     }
-    clues.retain(|clue| !text.contains(clue));
     clues
 }
 

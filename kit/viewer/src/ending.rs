@@ -6,9 +6,10 @@ use crate::deed::ShardDeed;
 use crate::shards::Shards;
 use crate::steps::{self, teardown};
 use crate::words;
+use course::StepKind;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::time::Duration;
-use trace::file::{Header, Trace};
+use trace::file::{AnnotatedTrace, Header};
 use trace::{Event, Fact, Failure, Role, Server, What};
 
 /// The largest number of events that are marked as leading to a failure. If everything is marked,
@@ -46,6 +47,15 @@ pub struct Moment {
     pub repeated: Option<(Duration, usize)>,
     /// Whether the event led to the failure.
     pub led_to_it: bool,
+    /// Set for the steps that tests repeat with other commands.
+    routine: Option<Routine>,
+}
+
+/// A step without its command.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Routine {
+    Step(StepKind),
+    Accepted { leader: usize, term: u64 },
 }
 
 /// Which event of a failed run to explain.
@@ -61,11 +71,11 @@ pub enum Explained<'f> {
 
 impl Ending {
     /// Returns the ending of a test that failed at this time.
-    pub fn of(trace: &Trace, explained: Explained<'_>, failed_at: Duration) -> Ending {
+    pub fn of(trace: &AnnotatedTrace, explained: Explained<'_>, failed_at: Duration) -> Ending {
         let events = &trace.events[..end(&trace.events, failed_at)];
         // A history is checked after the servers were shut down, so their state before that is
         // shown.
-        let until = teardown(events, &trace.header).unwrap_or(events.len());
+        let until = teardown(trace, events.len()).unwrap_or(events.len());
         let (story, shutdown) = events.split_at(until);
         let mut shown = Shown::new(&trace.header);
         story.iter().for_each(|event| shown.see(event));
@@ -87,7 +97,7 @@ impl Ending {
             shards,
             away_since,
             lost: is_whole.then(|| story.iter().filter(lost).count()),
-            moments: without_repetition(moments(story, &trace.header, &shown)),
+            moments: without_repetition(moments(story, trace, &shown)),
         }
     }
 
@@ -245,34 +255,36 @@ fn marked(events: &[Event], led_to_it: &BTreeSet<u64>) -> BTreeSet<u64> {
 
 /// Returns the events worth showing, each once: a request when it arrives, and a reply when it is
 /// sent. Routine events are left out, unless they led to the failure.
-fn moments(events: &[Event], header: &Header, shown: &Shown) -> Vec<Moment> {
-    let marked = marked(events, &shown.led_to_it);
+fn moments(events: &[Event], trace: &AnnotatedTrace, shown: &Shown) -> Vec<Moment> {
+    let (header, marked) = (&trace.header, marked(events, &shown.led_to_it));
     let mut moments: Vec<Moment> = Vec::new();
     let mut deed: Option<ShardDeed> = None;
     // The last step: its event, whether it changes the network, and its position among the moments.
     let (mut step, mut joins, mut line) = (0, false, None);
     let (mut started, mut connected) = (BTreeSet::new(), BTreeSet::new());
     for event in events {
-        let led_to_it = marked.contains(&event.number);
+        let (led_to_it, kind) = (marked.contains(&event.number), steps::kind(trace, event));
         // At first, every server starts and is connected. Then the test begins. An event that a
         // step announces is recorded immediately after the step.
         let is_known = match &event.what {
             What::Started { server } if started.insert(server.server) => true,
             What::Connected { server } if connected.insert(*server) => true,
             What::Disconnected { server } if !connected.contains(server) => true,
-            What::Step { text } => {
-                (step, joins, line) = (event.number, steps::network(text).is_some(), None);
+            What::Step { .. } => {
+                (step, joins, line) =
+                    (event.number, kind.and_then(steps::network_state).is_some(), None);
                 false
             }
             What::Connected { .. } | What::Disconnected { .. } if joins => !led_to_it,
             _ => step > 0 && event.number == step + 1 && !led_to_it,
         };
         // The step has already named the command that the leader accepts.
-        if let (What::Took { .. }, Some(place)) = (&event.what, line)
+        if let (What::Took { server, term, .. }, Some(place)) = (&event.what, line)
             && event.number == step + 1
         {
             let announced: &mut Moment = &mut moments[place];
             announced.led_to_it |= led_to_it;
+            announced.routine = Some(Routine::Accepted { leader: server.server, term: *term });
             continue;
         }
         let has_begun = events[0].number > 1 || connected.len() >= started.len().max(1);
@@ -296,10 +308,10 @@ fn moments(events: &[Event], header: &Header, shown: &Shown) -> Vec<Moment> {
         if let Some((role, term)) = shown.answered_as.get(&event.number) {
             text += &format!(", as a {role} in t{term}");
         }
-        if let What::Step { .. } = &event.what {
-            line = Some(moments.len());
-        }
-        moments.push(Moment { at: event.at, text, repeated: None, led_to_it });
+        line = kind.map(|_| moments.len()).or(line);
+        let agrees = |kind: &StepKind| matches!(kind, StepKind::AwaitAgreement | StepKind::Agreed);
+        let routine = kind.filter(agrees).map(Routine::Step);
+        moments.push(Moment { at: event.at, text, repeated: None, led_to_it, routine });
     }
     moments
 }
@@ -324,20 +336,13 @@ fn matters(what: &What) -> bool {
     }
 }
 
-/// Returns a step without its command, because tests repeat the same step with other commands:
-/// `S1, leader of term 4, took 104 at index 3`.
-fn without_values(text: &str) -> &str {
-    let begins = ["--  agree on ", "--  agreed on "].into_iter().find(|it| text.starts_with(it));
-    begins.or_else(|| Some(text.split_once(", took ")?.0)).unwrap_or(text)
-}
-
-/// Keeps only the last of several moments with the same text, and counts them.
+/// Keeps only the last of several moments with the same text or routine, and counts them.
 fn without_repetition(moments: Vec<Moment>) -> Vec<Moment> {
-    let mut places: BTreeMap<String, usize> = BTreeMap::new();
+    let mut places = BTreeMap::new();
     let mut kept: Vec<Option<Moment>> = Vec::new();
     for mut moment in moments {
-        let same = if moment.led_to_it { &moment.text } else { without_values(&moment.text) };
-        let earlier = places.insert(same.to_owned(), kept.len());
+        let routine = moment.routine.filter(|_| !moment.led_to_it);
+        let earlier = places.insert(routine.ok_or_else(|| moment.text.clone()), kept.len());
         if let Some(earlier) = earlier.and_then(|place| kept[place].take()) {
             let (since, times) = earlier.repeated.unwrap_or((earlier.at, 1));
             moment.repeated = Some((since, times + 1));

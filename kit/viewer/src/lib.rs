@@ -31,7 +31,7 @@ mod steps;
 mod tests;
 mod words;
 
-pub use clues::clues;
+pub use clues::{Clue, clues};
 pub use columns::Columns;
 pub use ending::{Ending, Explained, Moment};
 pub use entry::Entry;

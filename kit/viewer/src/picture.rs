@@ -24,7 +24,7 @@ use page::Data;
 use run::PageRun;
 use serde_json::Value;
 use std::time::Duration;
-use trace::file::Trace;
+use trace::file::{AnnotatedTrace, Trace};
 use trace::{Event, What};
 
 /// The maximum size of a page.
@@ -40,9 +40,9 @@ const AFTER_THE_FAILURE: Duration = Duration::from_millis(500);
 #[derive(Debug, Clone, Default)]
 pub struct Picture {
     /// The events of the test.
-    pub trace: Option<Trace>,
+    pub trace: Option<AnnotatedTrace>,
     /// The events of a run that passed and began in the same way.
-    pub passing: Option<Trace>,
+    pub passing: Option<AnnotatedTrace>,
     /// The history of the clients' operations, as `linear` writes it.
     pub history: Option<Value>,
     /// Why the test failed, if no event says so.
@@ -67,13 +67,14 @@ impl Picture {
 
     fn title(&self) -> String {
         match &self.trace {
-            Some(Trace { header, .. }) => format!("{}, seed {}", header.test, header.seed),
+            Some(trace) => format!("{}, seed {}", trace.header.test, trace.header.seed),
             None => String::from("History"),
         }
     }
 
     fn most_events(&self) -> usize {
-        let events = |trace: &Option<Trace>| trace.as_ref().map_or(0, |it| it.events.len());
+        let events =
+            |trace: &Option<AnnotatedTrace>| trace.as_ref().map_or(0, |it| it.events.len());
         events(&self.trace).max(events(&self.passing)).max(1)
     }
 
@@ -99,7 +100,7 @@ impl Picture {
         if let Some(count) = left_out.filter(|count| *count > 0) {
             notices.push(format!("The history is shown without {count} of its operations"));
         }
-        let wrong = self.trace.as_ref().and_then(wrong_operation);
+        let wrong = self.trace.as_deref().and_then(wrong_operation);
         let opens = wrong.and_then(|event| runs.first()?.row_of(event));
         let told = runs.first().and_then(PageRun::violation);
         let failure = told.or_else(|| self.failure.clone());
@@ -124,9 +125,10 @@ fn end(trace: &Trace) -> Duration {
 }
 
 /// Returns the beginning of a trace.
-fn until(trace: &Trace, end: Duration) -> Trace {
-    let count = trace.events.partition_point(|event| event.at <= end);
-    Trace { events: trace.events[..count].to_vec(), ..trace.clone() }
+fn until(trace: &AnnotatedTrace, end: Duration) -> AnnotatedTrace {
+    let mut beginning = trace.clone();
+    beginning.trace.events.retain(|event| event.at <= end);
+    beginning
 }
 
 #[cfg(test)]

@@ -7,7 +7,7 @@ use crate::entry::Entry;
 use crate::steps::{is_announced, teardown};
 use crate::words::{self, seconds};
 use std::time::Duration;
-use trace::file::{Header, Trace};
+use trace::file::{AnnotatedTrace, Header, Trace};
 use trace::{Event, What};
 
 /// Checks files of cases. All events of a run belong to one thread.
@@ -38,6 +38,7 @@ fn events_show_what_servers_are_and_why() {
 /// Returns the actual value for an expectation, whose first word says what it is about: `S0 vote
 /// S2`, `follows from: ..`.
 fn tells(trace: &Trace, first: &str, rest: &str) -> String {
+    let trace = &AnnotatedTrace::from(trace.clone());
     let (events, header) = (&trace.events, &trace.header);
     let mut cluster = ShownCluster::new(header);
     let seen = events.iter().map(|event| cluster.see(event)).last().unwrap_or_default();
@@ -52,8 +53,8 @@ fn tells(trace: &Trace, first: &str, rest: &str) -> String {
             let server = it.server.unwrap_or_default();
             format!("{} {server}: {}", it.topic, it.text)
         })),
-        "teardown:" => format!("{:?}", teardown(events, header)),
-        "announced:" => is_announced(events, events.len() - 1, header).to_string(),
+        "teardown:" => format!("{:?}", teardown(trace, events.len())),
+        "announced:" => is_announced(trace, events.len() - 1).to_string(),
         "servers" | "lost:" | "events" => ended(trace, first, rest),
         name => match header.server_called(name) {
             Some(server) => {
@@ -74,7 +75,7 @@ fn tells(trace: &Trace, first: &str, rest: &str) -> String {
 
 /// Returns the actual value for an expectation about the end of the run, which ended with a
 /// violation or a panic.
-fn ended(trace: &Trace, first: &str, rest: &str) -> String {
+fn ended(trace: &AnnotatedTrace, first: &str, rest: &str) -> String {
     let is_check = |event: &Event| match &event.what {
         What::Violated { text, .. } => !text.starts_with("panicked "),
         _ => false,

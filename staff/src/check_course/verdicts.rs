@@ -2,7 +2,7 @@
 //! parts must fail with a message that names an open task.
 
 use crate::results::Results;
-use course::{Part, Run, RunVerdict, Test};
+use course::{CauseId, Part, Run, RunVerdict, Test};
 
 /// The expected result of every run of a test.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -55,11 +55,11 @@ fn is_as(run: &Run, expected: Expected, part: &Part, test: &Test, open: &[String
 
 /// Whether the failure names an open task of the test's part or of an earlier one.
 fn names_a_task(run: &Run, part: &Part, open: &[String]) -> bool {
-    let what = run.what.as_deref().unwrap_or_default();
-    let named = |open: &String| {
-        what.contains(&format!("not yet implemented: {open}: "))
-            || what.starts_with(&format!("{open}: "))
-    };
+    let cause = run.failure_cause();
+    // A solution without 2C reaches no `todo!`, but saves nothing.
+    let saves_nothing = cause.is(CauseId::SavedBeforeReply) || cause.is(CauseId::Persistence);
+    let missing = if saves_nothing { Some("2C") } else { cause.value("part") };
+    let named = |open: &String| missing == Some(open);
     let until = open.iter().position(|open| open == part.in_course());
     open.iter().take(until.map_or(0, |last| last + 1)).any(named)
 }

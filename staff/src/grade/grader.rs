@@ -12,7 +12,7 @@ use crate::grade::{kept, refused};
 use crate::handout::tree::{Tree, with_crates};
 use crate::results::Results;
 use crate::work_tree::{CompileLimits, WorkTree, target_directory};
-use course::{Course, Part, STUDENT_CRATES, VERSION, failure_kind};
+use course::{Course, Part, STUDENT_CRATES, VERSION, legacy};
 use std::collections::BTreeMap;
 use std::ffi::OsString;
 use std::hash::{DefaultHasher, Hash, Hasher};
@@ -255,7 +255,7 @@ impl Grader<'_> {
             return said;
         }
         eprintln!("{}", printable(&said));
-        failure_kind(&said)
+        legacy::without_values(&said)
     }
 }
 

@@ -74,7 +74,7 @@ impl Row<'_> {
         let first = graded.first.as_ref().or(beyond.first.as_ref());
         let (seed, test) = first
             .map_or_else(Default::default, |first| (first.seed.to_string(), first.test.as_str()));
-        let told = if graded.claims.is_empty() { &beyond } else { &graded };
+        let told = if graded.causes.is_empty() { &beyond } else { &graded };
         columns([
             &self.patch().name,
             self.specimen.base_name(),
@@ -85,7 +85,7 @@ impl Row<'_> {
             &real_word(&real, &self.record),
             &fired(&self.record),
             &format!("{:.0} s", self.cpu_seconds()),
-            &told.claims(),
+            &told.causes(),
         ])
     }
 }
@@ -96,10 +96,10 @@ pub fn heading() -> String {
 }
 
 fn columns(cells: [&str; 10]) -> String {
-    let [bug, base, graded, first, by, beyond, real, fired, cpu, claims] = cells;
+    let [bug, base, graded, first, by, beyond, real, fired, cpu, causes] = cells;
     let row = format!(
         "{bug:32} {base:10} {graded:>10} {first:>5} {by:37} {beyond:>10} {real:>6} {fired:>6} \
-         {cpu:>6}  {claims}"
+         {cpu:>6}  {causes}"
     );
     row.trim_end().to_owned()
 }
@@ -140,7 +140,7 @@ pub fn verdict(rows: &[Row]) -> Result<String, Problem> {
             &[false],
             "survived: no test fails; add a scenario, or say why in the header's `Survives` field",
         ),
-        (Standing::Misnamed, &[false], "found, but no failure begins with a claim in its Rule"),
+        (Standing::Misnamed, &[false], "found, but no failure has a cause in its Rule"),
         (
             Standing::Named,
             &[true],
@@ -244,14 +244,14 @@ fn add_kills(page: &mut String, rows: &[&Row]) {
         let otherwise = graded.any.difference(&graded.named).count();
         let first = if graded.first.is_some() { &graded } else { &beyond };
         let is_named = !first.named.is_empty();
-        let [seed, test, claim] = first.first.as_ref().map_or_else(Default::default, |first| {
-            let claim = first.claim.replace('|', "\\|");
-            let claim = if is_named { claim } else { format!("*{claim}*") };
-            [first.seed.to_string(), format!("`{}`", first.test), claim]
+        let [seed, test, cause] = first.first.as_ref().map_or_else(Default::default, |first| {
+            let cause = first.cause.replace('|', "\\|");
+            let cause = if is_named { cause } else { format!("*{cause}*") };
+            [first.seed.to_string(), format!("`{}`", first.test), cause]
         });
         let _ = writeln!(
             page,
-            "| `{}` | {}{} | {} | {seed} | {test} | {claim} | {} | {} | {} | {} | {:.0} |",
+            "| `{}` | {}{} | {} | {seed} | {test} | {cause} | {} | {} | {} | {} | {:.0} |",
             row.patch().name,
             row.specimen.base_name(),
             if row.is_earlier { ", earlier" } else { "" },

@@ -9,7 +9,7 @@
 //! Number: 17
 //! Level: 1
 //! Part: 2A
-//! Rule: one vote a term
+//! Rule: one-vote-per-term
 //! Paper: figure 2, RequestVote, receiver 2: "if votedFor is null or candidateId"
 //! Base: reference, naive
 //! ```
@@ -17,9 +17,8 @@
 //! `Number` identifies the bug as an exercise (`BUG=17`). `Level` says how hard the bug is to find
 //! from a failure, from 1 to 3. If nothing finds a bug, `Survives` says why, and what was tried.
 
-use super::claims::{self, Claims};
 use super::firing;
-use course::{Course, Part};
+use course::{CauseId, Course, Part};
 use staff::tree::{about, files_below, root};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -67,8 +66,7 @@ pub struct Patch {
     pub part: String,
     /// The number of the part's lab, or an empty string if there is no part.
     pub lab: String,
-    /// The claims that name a bug or a cheat. The failure must begin with one of them. As in
-    /// [`claims::claim`], N replaces their numbers.
+    /// The ids of the causes that name a bug or a cheat. The failure must have one of them.
     pub rules: Vec<String>,
     /// The number of a bug, which no other bug has, or 0 for a correct variation.
     pub number: u32,
@@ -85,7 +83,6 @@ pub struct Zoo(Vec<Patch>);
 
 impl Zoo {
     pub fn read(course: &Course) -> Result<Zoo, String> {
-        let claims = Claims::read()?;
         let mut patches = Vec::new();
         for kind in [Kind::Correct, Kind::Bug, Kind::Cheat] {
             let folder = root().join(kind.folder());
@@ -94,7 +91,7 @@ impl Zoo {
             files.sort();
             for file in files.iter().map(|file| folder.join(file)) {
                 let text = fs::read_to_string(&file).map_err(about(&file))?;
-                let patch = Patch::read(kind, &file, &text, course, &claims);
+                let patch = Patch::read(kind, &file, &text, course);
                 patches.push(patch.map_err(about(&file))?);
             }
         }
@@ -164,14 +161,8 @@ impl Patch {
         self.bases.first()?.as_deref()
     }
 
-    /// Reads a header. The parts and claims in it must exist.
-    fn read(
-        kind: Kind,
-        file: &Path,
-        text: &str,
-        course: &Course,
-        claims: &Claims,
-    ) -> Result<Patch, String> {
+    /// Reads a header. The parts and causes in it must exist.
+    fn read(kind: Kind, file: &Path, text: &str, course: &Course) -> Result<Patch, String> {
         let fields = Fields::read(text)?;
         let needed: &[&str] = match kind {
             Kind::Correct => &["What"],
@@ -193,7 +184,7 @@ impl Patch {
                 .to_owned());
         }
         let rules: Vec<&str> = list(fields.value("Rule"), ";").collect();
-        rules.iter().try_for_each(|rule| claims.check(rule))?;
+        rules.iter().try_for_each(|rule| check_cause_id(rule))?;
         let bases = match fields.value("Base") {
             "" => vec![None],
             bases => list(bases, ",").map(|it| (it != REFERENCE).then(|| it.to_owned())).collect(),
@@ -208,11 +199,22 @@ impl Patch {
             bases,
             part: name.to_owned(),
             lab: part.map_or("", Part::lab).to_owned(),
-            rules: rules.into_iter().map(claims::without_numbers).collect(),
+            rules: rules.into_iter().map(str::to_owned).collect(),
             number: fields.number("Number", 1..=u32::MAX)?,
             level: fields.number("Level", LEVELS)?,
             survives: (!survives.is_empty()).then(|| survives.to_owned()),
         })
+    }
+}
+
+/// Checks that a cause has this id. The error names the most similar one.
+fn check_cause_id(id: &str) -> Result<(), String> {
+    let known = CauseId::ALL.iter().map(|cause| cause.as_str());
+    match known.min_by_key(|known| strsim::levenshtein(id, known)) {
+        Some(nearest) if nearest != id => Err(format!(
+            "no cause has the id {id:?}; did you mean {nearest}? kit/course/src/ids.rs lists all"
+        )),
+        _ => Ok(()),
     }
 }
 

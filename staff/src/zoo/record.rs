@@ -1,7 +1,6 @@
 //! The results of the tests on a planted bug so far. Each combination of a bug and a base has its
 //! own file, so that an interrupted run of the whole zoo can continue.
 
-use super::claims::{begins, claim};
 use crate::results::{Results, has_passed};
 use course::Run;
 use serde::{Deserialize, Serialize};
@@ -45,8 +44,9 @@ pub struct Stage {
 pub struct Failure {
     pub test: String,
     pub seed: u64,
-    /// The claim of the failure, without numbers.
-    pub claim: String,
+    /// The id of the failure's cause.
+    #[serde(rename = "claim")]
+    pub cause: String,
 }
 
 impl Stage {
@@ -56,7 +56,7 @@ impl Stage {
         let failure = |(test, run): (&str, &Run)| Failure {
             test: test.to_owned(),
             seed: run.seed,
-            claim: claim(run.what.as_deref().unwrap_or(run.verdict.as_str())),
+            cause: run.failure_cause().id,
         };
         let failures = failed.map(failure).collect();
         let (runs, cpu_seconds) = (results.all().count(), results.cpu_seconds);
@@ -106,22 +106,22 @@ pub struct Kills {
     /// The number of seeds on which each test names the bug. If no test names it, all failures
     /// count.
     pub tests: BTreeMap<String, usize>,
-    pub claims: BTreeMap<String, usize>,
+    pub causes: BTreeMap<String, usize>,
 }
 
 impl Kills {
-    /// Reads the failures of a suite from a record. `rules` are the claims that name the bug.
+    /// Reads the failures of a suite from a record. `rules` are the causes that name the bug.
     pub fn of(record: &Record, suite: Suite, rules: &[String]) -> Kills {
         let of = record.of(suite).map(|stage| stage.seeds.end - stage.seeds.start).sum();
         let mut kills = Kills { of, ..Kills::default() };
         let failures: Vec<&Failure> = record.of(suite).flat_map(|stage| &stage.failures).collect();
-        let names_it = |failure: &Failure| rules.iter().any(|rule| begins(&failure.claim, rule));
+        let names_it = |failure: &Failure| rules.contains(&failure.cause);
         let telling: Vec<&Failure> =
             failures.iter().copied().filter(|failure| names_it(failure)).collect();
         kills.named = telling.iter().map(|failure| failure.seed).collect();
         kills.any = failures.iter().map(|failure| failure.seed).collect();
         for failure in &failures {
-            *kills.claims.entry(failure.claim.clone()).or_default() += 1;
+            *kills.causes.entry(failure.cause.clone()).or_default() += 1;
         }
         let telling = if telling.is_empty() { failures } else { telling };
         // Among the failures with the lowest seed, this is the test that comes first in the course.
@@ -147,12 +147,12 @@ impl Kills {
         self.named.first().is_some_and(|first| *first < u64::from(seeds))
     }
 
-    /// Lists the claims, the most frequent first, with the number of failures for each.
-    pub fn claims(&self) -> String {
-        let mut claims: Vec<_> = self.claims.iter().collect();
-        claims.sort_by_key(|(_, count)| usize::MAX - **count);
-        let claims = claims.iter().map(|(claim, count)| format!("{claim} ({count})"));
-        claims.collect::<Vec<_>>().join("; ")
+    /// Lists the causes, the most frequent first, with the number of failures for each.
+    pub fn causes(&self) -> String {
+        let mut causes: Vec<_> = self.causes.iter().collect();
+        causes.sort_by_key(|(_, count)| usize::MAX - **count);
+        let causes = causes.iter().map(|(cause, count)| format!("{cause} ({count})"));
+        causes.collect::<Vec<_>>().join("; ")
     }
 }
 

@@ -17,15 +17,15 @@ pub fn bug(name: &str, number: u32) -> Patch {
         bases: vec![None],
         part: "2A".to_owned(),
         lab: "2".to_owned(),
-        rules: vec!["one vote a term".to_owned()],
+        rules: vec!["one-vote-per-term".to_owned()],
         number,
         level: 2,
         survives: None,
     }
 }
 
-pub fn failure(test: &str, seed: u64, claim: &str) -> Failure {
-    Failure { test: test.to_owned(), seed, claim: claim.to_owned() }
+pub fn failure(test: &str, seed: u64, cause: &str) -> Failure {
+    Failure { test: test.to_owned(), seed, cause: cause.to_owned() }
 }
 
 /// Returns a stage with three runs and one second of CPU time. The bug fired once.

@@ -5,7 +5,6 @@
 //! pass for a working Raft while all servers share a process with the test. They are caught when
 //! each server has its own process.
 
-use super::claims::begins;
 use super::patch::{Kind, Patch, Zoo};
 use super::record::{Stage, Suite};
 use super::run::{Keeper, Specimen, run};
@@ -105,7 +104,7 @@ fn first_named(
     rules: &[String],
 ) -> Result<String, Problem> {
     for number in 1..=REAL_RUNS {
-        if run()?.failures.iter().any(|failure| is_named(&failure.claim, rules)) {
+        if run()?.failures.iter().any(|failure| rules.contains(&failure.cause)) {
             return Ok(format!("run {number}"));
         }
     }
@@ -113,15 +112,11 @@ fn first_named(
     Err(Problem::Found(format!("none of {REAL_RUNS} runs on real threads fails with {rules}")))
 }
 
-fn is_named(claim: &str, rules: &[String]) -> bool {
-    rules.iter().any(|rule| begins(claim, rule))
-}
-
 /// Checks that at least half of the simulated runs fail, and that each failure names the bug.
 fn judge(stage: &Stage, rules: &[String]) -> Result<String, Problem> {
-    if let Some(other) = stage.failures.iter().find(|failure| !is_named(&failure.claim, rules)) {
-        let (seed, claim, rules) = (other.seed, &other.claim, rules.join(" or "));
-        return Err(Problem::Found(format!("seed {seed} fails with {claim:?} instead of {rules}")));
+    if let Some(other) = stage.failures.iter().find(|failure| !rules.contains(&failure.cause)) {
+        let (seed, cause, rules) = (other.seed, &other.cause, rules.join(" or "));
+        return Err(Problem::Found(format!("seed {seed} fails with {cause:?} instead of {rules}")));
     }
     let caught = format!("{} of {} runs", stage.failures.len(), stage.runs);
     let is_caught = stage.runs > 0 && stage.failures.len() * 2 >= stage.runs;
@@ -153,10 +148,10 @@ mod tests {
             let mut number = 0;
             let run = || {
                 number += 1;
-                let claim = if number == wanted { "one vote a term" } else { "deadlock" };
-                Ok(stage(Suite::Graded, 0..1, vec![failure("any_2a", 7, claim)]))
+                let cause = if number == wanted { "one-vote-per-term" } else { "deadlock" };
+                Ok(stage(Suite::Graded, 0..1, vec![failure("any_2a", 7, cause)]))
             };
-            first_named(run, &["one vote a term".to_owned()])
+            first_named(run, &["one-vote-per-term".to_owned()])
         };
         assert_eq!(named_in(REAL_RUNS), Ok(format!("run {REAL_RUNS}")));
         assert!(named_in(REAL_RUNS + 1).is_err());
@@ -164,19 +159,19 @@ mod tests {
 
     #[test]
     fn a_mistake_is_caught_if_every_failure_names_it_and_half_of_the_runs_fail() {
-        let rules = ["one vote a term".to_owned()];
-        let judged = |claims: &[&str], runs| {
-            let failures = claims.iter().map(|claim| failure("any_2a", 7, claim)).collect();
+        let rules = ["one-vote-per-term".to_owned()];
+        let judged = |causes: &[&str], runs| {
+            let failures = causes.iter().map(|cause| failure("any_2a", 7, cause)).collect();
             judge(&Stage { runs, ..stage(Suite::Graded, 0..2, failures) }, &rules)
         };
-        assert_eq!(judged(&["one vote a term"], 2), Ok("1 of 2 runs".to_owned()));
-        let other = "seed 7 fails with \"deadlock\" instead of one vote a term";
-        for (claims, runs, expected) in [
-            (&["one vote a term"][..], 3, "only 1 of 3 runs fail"),
-            (&["one vote a term", "deadlock"], 2, other),
+        assert_eq!(judged(&["one-vote-per-term"], 2), Ok("1 of 2 runs".to_owned()));
+        let other = "seed 7 fails with \"deadlock\" instead of one-vote-per-term";
+        for (causes, runs, expected) in [
+            (&["one-vote-per-term"][..], 3, "only 1 of 3 runs fail"),
+            (&["one-vote-per-term", "deadlock"], 2, other),
             (&[], 0, "only 0 of 0 runs fail"),
         ] {
-            assert_eq!(judged(claims, runs), Err(Problem::Found(expected.to_owned())));
+            assert_eq!(judged(causes, runs), Err(Problem::Found(expected.to_owned())));
         }
     }
 }

@@ -9,8 +9,8 @@ use crate::run_context::RunContext;
 use crate::students_code::students_place;
 use crate::{failing, log, settings};
 use course::{
-    CANNOT_SET_UP, CANNOT_WRITE, Lateness, PassedLine, Run, RunVerdict, SeedEvent, Seeds,
-    TestRequest, Titles, seed_with_version,
+    CANNOT_SET_UP, CANNOT_WRITE, Cause, CauseId, CauseKind, Lateness, PassedLine, Run, RunVerdict,
+    SeedEvent, Seeds, TestRequest, Titles, seed_with_version,
 };
 use labrt::thread;
 use labrt::time::Instant;
@@ -43,7 +43,9 @@ pub(super) fn run(test: Test, request: &TestRequest, settings: Result<(), String
     let seed = request.seeds.map_or_else(labrt::rand::entropy, Seeds::first);
     let result = request.result.clone();
     let begun = Arc::new(Begun { result, ..Begun::now(&name, titles, seed, Arc::default()) });
-    settings.unwrap_or_else(|problem| begun.end(&begun.broke(&problem, &problem)));
+    settings.unwrap_or_else(|problem| {
+        begun.end(&begun.aborted(CauseId::BadSettings, &problem, &problem))
+    });
     let watch = set_up(begun.prepare(limits, request).and_then(|()| Watch::start()));
     println!("{}", PassedLine::heading(&begun.titles.test));
     let options = Options { name, seed, time_limit: limits.time };
@@ -144,8 +146,9 @@ impl Begun {
     pub(super) fn broke_by(&self, failure: &Failure, lateness: Option<Lateness>) -> Run {
         let late = lateness.map(|late| format!("\n  late     {late}")).unwrap_or_default();
         let report = format!("{}{late}", failure.to_string().trim_end());
-        let run = self.broke(&failing::first_line(failure), &report);
-        Run { lateness, failed_at: Some(failing::failed_at(&self.context, failure)), ..run }
+        let run = self.not_passed(RunVerdict::Fail, &failing::first_line(failure), &report);
+        let cause = Some(self.context.cause_of(failure));
+        Run { cause, lateness, failed_at: Some(failing::failed_at(&self.context, failure)), ..run }
     }
 
     /// Prints and returns the record of a run that exceeded its memory limit, perhaps after its
@@ -153,13 +156,14 @@ impl Begun {
     pub(super) fn over_memory(&self, problem: &str, report: &str) -> Run {
         match self.context.excuse_memory(problem) {
             Some(held) => self.held(&held),
-            None => self.broke(problem, report),
+            None => self.aborted(CauseId::MemoryLimit, problem, report),
         }
     }
 
     /// Prints and returns the record of a test that could not go on.
-    pub(super) fn broke(&self, what: &str, report: &str) -> Run {
-        self.not_passed(RunVerdict::Fail, what, report)
+    pub(super) fn aborted(&self, id: CauseId, what: &str, report: &str) -> Run {
+        let cause = Some(Cause::new(CauseKind::Aborted, id, what));
+        Run { cause, ..self.not_passed(RunVerdict::Fail, what, report) }
     }
 
     fn not_passed(&self, verdict: RunVerdict, what: &str, report: &str) -> Run {

@@ -11,7 +11,7 @@ use crate::run_context::RunContext;
 use crate::{log, settings};
 use ::log::LevelFilter;
 use course::{
-    ChoicesFile, ChoicesHeader, PassedLine, Run, SeedEvent, Seeds, Simulated, TestRequest,
+    CauseId, ChoicesFile, ChoicesHeader, PassedLine, Run, SeedEvent, Seeds, Simulated, TestRequest,
 };
 use labrt::sim::{self, Choices, Follow, Followed, Otherwise, Schedule, simulate};
 use labrt::sync::Mutex;
@@ -225,6 +225,8 @@ impl Child {
     /// Reports that the settings cannot be used, as the outcome of the first seed.
     fn refuse(&self, problem: &str) {
         self.begin(self.seeds.first(), Arc::default());
-        self.end(Simulated::default(), |begun| begun.broke(problem, problem));
+        self.end(Simulated::default(), |begun| {
+            begun.aborted(CauseId::BadSettings, problem, problem)
+        });
     }
 }

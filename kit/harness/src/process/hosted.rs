@@ -3,6 +3,7 @@
 use super::host::level;
 use super::{Assignment, EVENT, FAILED, KIT, LOG, Ready, STUDENTS, disk_of};
 use crate::settings::{Current, current};
+use crate::{CheckFailure, failing, failure};
 use course::{Mode, Role, Seeds, TestRequest};
 use labdisk::Persister;
 use labrpc::{ClientEnd, Hears, Remote, Server};
@@ -10,7 +11,6 @@ use labrt::channel::bounded;
 use labrt::sync::Mutex;
 use labrt::thread::{self, for_server};
 use labrt::time::{Duration, Instant};
-use labrt::world;
 use log::Record;
 use serde::Serialize;
 use std::env;
@@ -103,7 +103,7 @@ impl Hosted {
         drop(running);
         if has_started.recv_timeout(START_LIMIT).is_err() {
             let limit = START_LIMIT.as_secs();
-            world::fail(format!("{} did not start within {limit} s", hosted.name()));
+            fail(failure!(ServerProcessLate, "{} did not start within {limit} s", hosted.name()));
         }
         hosted
     }
@@ -204,7 +204,7 @@ impl Hears for HearsHost {
             }
             FAILED if !killed.swap(true, Ordering::SeqCst) => {
                 let (what, report) = labgob::decode::<(String, String)>(&body).unwrap_or_default();
-                world::fail(format!("{server} failed: {what}\n{report}"));
+                fail(failure!(ServerProcessFailed, "{server} failed: {what}\n{report}"));
             }
             _ => {}
         }
@@ -235,7 +235,8 @@ impl Watched {
         };
         if !self.killed.swap(true, Ordering::SeqCst) {
             let name = &self.name;
-            world::fail(format!(
+            fail(failure!(
+                ServerProcessEnded,
                 "the process of {name} ended by itself ({how}): a server must run until it is \
                  killed"
             ));
@@ -248,4 +249,9 @@ fn log(number: usize, topic: &str, message: &str) {
     let (logger, level) = (::log::logger(), level(number));
     logger
         .log(&Record::builder().level(level).target(topic).args(format_args!("{message}")).build());
+}
+
+#[track_caller]
+fn fail(failure: CheckFailure) {
+    failing::fail(failure.into_details(), String::new());
 }

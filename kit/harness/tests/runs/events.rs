@@ -129,7 +129,8 @@ fn fails_in_two_ways() -> Figures {
 #[test]
 fn a_failure_says_whether_it_names_a_broken_rule() {
     let left = simulate("5..8", fails_in_two_ways);
-    let broken = |outcome: &Run| outcome.failed_at.as_ref().map(|failed_at| failed_at.broken);
+    let broken =
+        |outcome: &Run| outcome.cause.as_ref().map(|it| it.kind == harness::CauseKind::BrokenRule);
     let broken: Vec<_> = left.ended.iter().map(broken).collect();
     assert_eq!(broken, [Some(true), Some(false), Some(true)], "{}", left.output);
 }
@@ -190,4 +191,21 @@ fn a_panic_is_recorded_before_the_servers_are_ended() {
     let What::Violated { text, .. } = &failure.what else { panic!("{failure:?}") };
     assert!(text.starts_with("panicked at ") && text.ends_with(": index 7 is not in the log"));
     assert!(matches!(crash.what, What::Crashed { .. }));
+}
+
+#[test]
+fn the_cause_of_a_failure_does_not_depend_on_its_words() {
+    let cause = |text: &'static str| {
+        let scenario = move || {
+            let failure = harness::failure!(NoAgreement, "{text}").at_index(4);
+            Events::begin(1, |_| {}).fail(failure, String::new());
+        };
+        harness::simulated_cause(1, scenario).expect("the scenario fails")
+    };
+    let expected = cause("no agreement on 7");
+    assert_eq!((&*expected.id, expected.value("index")), ("no-agreement", Some("4")));
+    for text in ["panicked at a.rs:1: not yet implemented: 2A: x", "one vote a term: no", ""] {
+        let cause = cause(text);
+        assert_eq!((cause.kind, cause.key()), (expected.kind, expected.key()));
+    }
 }

@@ -36,7 +36,7 @@ fn tasks_come_first_then_failures_then_what_never_ran() {
     assert!(nothing.contains("2A  part 2A    0/2 tests\n"), "{nothing}");
     assert!(nothing.contains("\nnext  2A, part 2A\n      make test-2A"), "{nothing}");
     let failed = progress(&course, "next-failed", Some("many_2a"));
-    assert_eq!(failed.failure_of("many_2a"), Some("lost entry 7"));
+    assert_eq!(failed.failure_of("many_2a").map(|it| it.headline).as_deref(), Some("lost entry 7"));
     let failed = all(&course, &failed, from_ref(&task));
     assert!(failed.contains("next  fix many_2a (lost entry 7)\n"), "{failed}");
     assert!(failed.contains("make test TEST=many_2a SEED=7  reproduces the failure\n"), "{failed}");

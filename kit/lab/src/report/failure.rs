@@ -4,10 +4,10 @@
 
 use crate::picture;
 use crate::report::color::Colors;
-use crate::report::one_run::again;
+use crate::report::one_run::{again, shrink_command};
 use crate::select::SelectedTest;
 use crate::text::{after, counted, is_frame, printable, printable_up_to, short, wrapped};
-use course::{How, Run, RunVerdict, seed_with_version};
+use course::{CauseKind, Run, RunVerdict, seed_with_version};
 use std::fs;
 use std::path::Path;
 use trace::file;
@@ -95,8 +95,7 @@ impl Failure<'_> {
     }
 
     fn hangs(&self) -> bool {
-        let how = self.run.failed_at.as_ref().map(|failed_at| failed_at.how);
-        how == Some(How::Hang) || self.run.verdict == RunVerdict::Timeout
+        self.run.failure_cause().kind == CauseKind::Hang || self.run.verdict == RunVerdict::Timeout
     }
 
     /// Returns the line `FAIL  rejoin_2b  Test (2B): ...`, with the seed or `real threads` at its
@@ -144,9 +143,11 @@ impl Failure<'_> {
     fn scene(&self, lines: &mut Lines, room: usize) {
         let Some(failed_at) = &self.run.failed_at else { return };
         let trace = self.run.files.as_deref().map(|files| files.join(file::NAME));
-        let trace = trace.and_then(|path| file::read(&path).ok());
+        let trace = trace.and_then(|path| file::read_annotated(&path).ok());
         match trace.filter(|trace| !trace.events.is_empty()) {
-            Some(trace) => scene::describe(&trace, failed_at, lines, room),
+            Some(trace) => {
+                scene::describe(&trace, &self.run.failure_cause(), failed_at, lines, room)
+            }
             None => lines.as_they_are(failed_at.servers.lines(), SERVERS),
         }
     }
@@ -166,14 +167,9 @@ impl Failure<'_> {
         let after = run.simulated.as_ref().and_then(after);
         let after = after.map_or(String::new(), |after| format!(", after {after}"));
         lines.add("seed", &format!("{}{after}", seed_with_version(run.seed)));
-        let again = again(self.selected, run);
-        lines.command("again", &again);
-        // `lab shrink` cannot shrink a run that needs earlier seeds or that ended its process.
-        if let (Some(seed), RunVerdict::Fail) =
-            (again.strip_prefix("make replay TEST="), run.verdict)
-            && !run.needs_earlier_seeds
-        {
-            lines.command("shrink", &format!("make shrink TEST={seed}"));
+        lines.command("again", &again(self.selected, run));
+        if let Some(command) = shrink_command(self.selected, run) {
+            lines.command("shrink", &command);
         }
         match &run.files {
             Some(kept) => files(kept, lines),
@@ -291,7 +287,6 @@ fn whatever_is_told_a_report_has_forty_lines_and_no_control_characters() {
     let long = |line: &str| format!("{line}\n").repeat(500);
     let threads = "  S1/ticker     waits for a lock that somebody else took long ago, in a.rs:7";
     let failed_at = course::FailedAt {
-        how: How::Hang,
         shown_by: long("    \x1b[2J1.5 ms  append"),
         servers: long("  S0       leads term 4"),
         threads: long(threads),
@@ -299,7 +294,8 @@ fn whatever_is_told_a_report_has_forty_lines_and_no_control_characters() {
         ..course::FailedAt::default()
     };
     let (what, failed_at) = (Some("deadlock ".repeat(40)), Some(failed_at));
-    let run = Run { what, failed_at, ..crate::sample::run(RunVerdict::Fail, 1, 3) };
+    let cause = Some(course::Cause::new(CauseKind::Hang, course::CauseId::Deadlock, "deadlock"));
+    let run = Run { what, cause, failed_at, ..crate::sample::run(RunVerdict::Fail, 1, 3) };
     let course = crate::sample::course();
     let failure = Failure { selected: &crate::sample::all(&course)[0], run: &run, also: &[] };
     let text = failure.report(Colors::plain(), 100);

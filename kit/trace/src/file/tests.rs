@@ -8,7 +8,7 @@ use std::io::Read;
 const WHOLE: &str = include_str!("every_kind.jsonl");
 
 fn read_bytes(bytes: &[u8]) -> Result<Trace, String> {
-    read_from(bytes).map_err(|error| error.to_string())
+    read_from(bytes).map(|read| read.trace).map_err(|error| error.to_string())
 }
 
 /// Writes a trace to a file of at most `limit` bytes.
@@ -94,5 +94,7 @@ fn an_endless_line_ends_the_reading() {
     assert_eq!(refused, "not a trace: line 1 is too long (limit 64 MiB)");
     let trace = read(WHOLE).expect("a readable start");
     assert_eq!(trace.events.len(), 23);
-    assert!(trace.cut_off.expect("a problem").starts_with("line 25 is too long (limit 64 MiB): "));
+    assert!(
+        trace.trace.cut_off.expect("a problem").starts_with("line 25 is too long (limit 64 MiB): ")
+    );
 }

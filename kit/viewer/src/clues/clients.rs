@@ -1,6 +1,6 @@
 //! Finds the request that a client is waiting for.
 
-use super::seconds;
+use super::{Clue, ClueId, seconds};
 use crate::cluster::ShownCluster;
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -58,7 +58,7 @@ impl Clients {
 
     /// Returns a clue about the client that has waited longest. The others are usually waiting for
     /// the same thing.
-    pub(super) fn clue(&self, now: Duration, cluster: &ShownCluster) -> Option<String> {
+    pub(super) fn clue(&self, now: Duration, cluster: &ShownCluster) -> Option<Clue> {
         let waits = |(_, waiting): &(&usize, &Waiting)| now.saturating_sub(waiting.since) >= WAITS;
         let waiting: Vec<_> = self.waiting.iter().filter(waits).collect();
         let (client, longest) = waiting.iter().min_by_key(|(_, waiting)| waiting.since)?;
@@ -67,7 +67,8 @@ impl Clients {
             1 => String::from("; another client is waiting too"),
             count => format!("; {count} other clients are waiting too"),
         };
-        Some(format!("client {client} {}{others}", longest.in_words(cluster)))
+        let Clue { id, text } = longest.clue(cluster);
+        Some(Clue::new(id, format!("client {client} {text}{others}")))
     }
 }
 
@@ -88,10 +89,12 @@ impl Request {
 }
 
 impl Waiting {
-    fn in_words(&self, cluster: &ShownCluster) -> String {
+    fn clue(&self, cluster: &ShownCluster) -> Clue {
         let since = seconds(self.since);
         match &self.last {
-            None => format!("has sent no request since {since}"),
+            None => {
+                Clue::new(ClueId::ClientSendsNothing, format!("has sent no request since {since}"))
+            }
             Some(Request { rpc, with: Some((server, at, led)), is_over: false, .. }) => {
                 let (name, known) =
                     (cluster.header.server_name(*server), &cluster.servers[*server]);
@@ -100,14 +103,20 @@ impl Waiting {
                     Some(term) if !leads => format!("; {name} no longer leads term {term}"),
                     _ => String::new(),
                 };
-                format!(
-                    "is waiting for {name}: the handler of {rpc} has been running since {}{lost}",
-                    seconds(*at)
+                Clue::new(
+                    ClueId::HandlerStuck,
+                    format!(
+                        "is waiting for {name}: the handler of {rpc} has been running since {}{lost}",
+                        seconds(*at)
+                    ),
                 )
             }
-            Some(Request { rpc, .. }) => format!(
-                "has sent {} requests since {since}, the last to {rpc}, but has accepted no reply",
-                self.requests
+            Some(Request { rpc, .. }) => Clue::new(
+                ClueId::NoReplyAccepted,
+                format!(
+                    "has sent {} requests since {since}, the last to {rpc}, but has accepted no reply",
+                    self.requests
+                ),
             ),
         }
     }

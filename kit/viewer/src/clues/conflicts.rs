@@ -1,6 +1,6 @@
 //! Finds a leader that does not go back to earlier entries when a follower lacks them.
 
-use super::{LONG, seconds};
+use super::{Clue, ClueId, LONG, seconds};
 use std::collections::BTreeMap;
 use std::time::Duration;
 use trace::file::Header;
@@ -77,20 +77,23 @@ impl Conflicts {
         *settled = call.number.max(*settled);
     }
 
-    pub(super) fn clue(&self, leader: usize, header: &Header) -> Option<String> {
+    pub(super) fn clue(&self, leader: usize, header: &Header) -> Option<Clue> {
         let stays = |((by, _), refused): &(&Way, &Refused)| {
             let lasts = refused.last.saturating_sub(refused.since);
             *by == leader && refused.again >= AGAIN && lasts >= LONG
         };
         let ((_, follower), refused) = self.refused.iter().find(stays)?;
         let (leader, follower) = (header.server_name(leader), header.server_name(*follower));
-        Some(format!(
-            "{follower} told {leader} at {} that it lacks entry {}, but {leader} \
+        Some(Clue::new(
+            ClueId::NextIndexStuck,
+            format!(
+                "{follower} told {leader} at {} that it lacks entry {}, but {leader} \
              has not gone back in the {} messages that it has sent {follower} since: does \
              nextIndex decrease? (5.3)",
-            seconds(refused.since),
-            refused.previous,
-            refused.again,
+                seconds(refused.since),
+                refused.previous,
+                refused.again,
+            ),
         ))
     }
 }

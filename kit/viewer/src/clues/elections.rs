@@ -1,6 +1,6 @@
 //! Finds the reason why nobody is elected.
 
-use super::{names, seconds};
+use super::{Clue, ClueId, names, seconds};
 use crate::cluster::ShownCluster;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -66,7 +66,7 @@ impl Elections {
         }
     }
 
-    pub(super) fn clue(&self, now: Duration, header: &Header) -> Option<String> {
+    pub(super) fn clue(&self, now: Duration, header: &Header) -> Option<Clue> {
         self.without_office(now, header)
             .or_else(|| self.one_by_one(now, header))
             .or_else(|| self.refusals(header))
@@ -80,7 +80,7 @@ impl Elections {
     }
 
     /// A candidate has votes from a majority, but has not become leader.
-    fn without_office(&self, now: Duration, header: &Header) -> Option<String> {
+    fn without_office(&self, now: Duration, header: &Header) -> Option<Clue> {
         let elected = |(key, (voters, at)): &(&(u64, usize), &(BTreeSet<usize>, Duration))| {
             // The candidate also has its own vote.
             (voters.len() + 1) * 2 > header.servers
@@ -88,22 +88,25 @@ impl Elections {
                 && self.until(**key, now) > *at + LATER
         };
         let ((term, candidate), (voters, _)) = self.won.iter().rfind(elected)?;
-        Some(format!(
-            "{} won the election of term {term} with the votes of {} and its own, but sent no \
+        Some(Clue::new(
+            ClueId::WinnerSendsNoHeartbeat,
+            format!(
+                "{} won the election of term {term} with the votes of {} and its own, but sent no \
              heartbeat (5.2)",
-            header.server_name(*candidate),
-            names(voters.iter().copied(), header),
+                header.server_name(*candidate),
+                names(voters.iter().copied(), header),
+            ),
         ))
     }
 
     /// A candidate waits for one answer before it asks the next server.
-    fn one_by_one(&self, now: Duration, header: &Header) -> Option<String> {
+    fn one_by_one(&self, now: Duration, header: &Header) -> Option<Clue> {
         self.asked.iter().rev().find_map(|(key, asked)| {
             let (first, at) = asked[0];
             let next = asked.iter().find(|(peer, _)| *peer != first);
             let waited = next.map_or(self.until(*key, now), |next| next.1).checked_sub(at)?;
             (waited > LATER && header.servers > 2).then(|| {
-                format!(
+                Clue::new(ClueId::VotesAskedOneByOne, format!(
                     "in term {}, {} asked {} for its vote, and nobody else for {}: does it wait \
                      for each reply before it sends the next request? A call may take seconds, so \
                      send them in parallel (5.2)",
@@ -111,29 +114,29 @@ impl Elections {
                     header.server_name(key.1),
                     header.server_name(first),
                     seconds(waited),
-                )
+                ))
             })
         })
     }
 
     /// A server refuses its vote, although it has given it to nobody.
-    fn refusals(&self, header: &Header) -> Option<String> {
+    fn refusals(&self, header: &Header) -> Option<Clue> {
         self.refused.iter().find_map(|((voter, candidate), terms)| {
             let is_free = |term: &&u64| !self.voted.contains(&(**term, *voter));
             let terms: BTreeSet<u64> = terms.iter().filter(is_free).copied().collect();
             let last = terms.last().filter(|_| terms.len() >= TERMS)?;
             let (voter, candidate) = (header.server_name(*voter), header.server_name(*candidate));
-            Some(format!(
+            Some(Clue::new(ClueId::VoteRefusedWithoutReason, format!(
                 "{voter} refused {candidate} its vote in {} terms (the last was {last}), although \
                  it voted for nobody else in them, and {candidate}'s log is up to date: does a \
                  later term clear votedFor? (figure 2, RequestVote 2)",
                 terms.len(),
-            ))
+            )))
         })
     }
 
     /// All servers start elections at the same moment.
-    fn together(&self, header: &Header) -> Option<String> {
+    fn together(&self, header: &Header) -> Option<Clue> {
         let mut began: BTreeMap<u64, Vec<(usize, Duration)>> = BTreeMap::new();
         for ((term, candidate), asked) in &self.asked {
             began.entry(*term).or_default().push((*candidate, asked[0].1));
@@ -149,13 +152,13 @@ impl Elections {
         let together: Vec<_> = began.values().filter(is_together).collect();
         let who: BTreeSet<usize> = together.last()?.iter().map(|(server, _)| *server).collect();
         (together.len() >= TERMS && together.len() * 2 > began.len()).then(|| {
-            format!(
+            Clue::new(ClueId::SimultaneousElections, format!(
                 "{} started elections at the same moment in {} of {} terms: do they all use the \
                  same timeout? (5.2)",
                 names(who, header),
                 together.len(),
                 began.len(),
-            )
+            ))
         })
     }
 }

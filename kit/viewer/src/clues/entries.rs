@@ -1,6 +1,6 @@
 //! Finds the reason why the servers do not agree although there is a leader.
 
-use super::{LONG, names, seconds};
+use super::{Clue, ClueId, LONG, names, seconds};
 use crate::cluster::{Seen, ShownCluster};
 use std::time::Duration;
 use trace::{Append, Entries as _, Event, What};
@@ -81,29 +81,35 @@ impl Entries {
         now: Duration,
         leader: usize,
         cluster: &ShownCluster,
-    ) -> Option<String> {
+    ) -> Option<Clue> {
         let header = &cluster.header;
         let is_long = |since: Duration| now.saturating_sub(since) >= LONG;
         let (known, name) = (&cluster.servers[leader], header.server_name(leader));
         if let Some((index, since)) = self.ready[leader].filter(|(_, since)| is_long(*since)) {
-            return Some(format!(
-                "a majority has acknowledged entry {index} to {name} since {}, but its commit \
+            return Some(Clue::new(
+                ClueId::CommitIndexStuck,
+                format!(
+                    "a majority has acknowledged entry {index} to {name} since {}, but its commit \
                  index is still {} (figure 2, the last rule for leaders)",
-                seconds(since),
-                known.commit
+                    seconds(since),
+                    known.commit
+                ),
             ));
         }
         let behind = |server: &usize| self.are_shown && self.behind[*server].is_some_and(is_long);
         let behind: Vec<usize> = (0..header.servers).filter(behind).collect();
         if let Some(first) = behind.first() {
             let it = &cluster.servers[*first];
-            return Some(format!(
-                "entry {} is committed, but {} passed nothing beyond index {} to the service: does \
+            return Some(Clue::new(
+                ClueId::ApplierStuck,
+                format!(
+                    "entry {} is committed, but {} passed nothing beyond index {} to the service: does \
                  the commit index follow the leader's (figure 2, AppendEntries 5), and does \
                  something wake the applier?",
-                it.commit,
-                names(behind, header),
-                it.applied,
+                    it.commit,
+                    names(behind, header),
+                    it.applied,
+                ),
             ));
         }
         let (index, term, at) = self.took[leader]?;
@@ -114,10 +120,13 @@ impl Entries {
             (its, last) if its == term => format!("the last entry that it sent is {last}"),
             _ => format!("it has sent no entry in term {term}"),
         };
-        Some(format!(
-            "{name} accepted a command as entry {index} at {}, but has sent it to no server: \
+        Some(Clue::new(
+            ClueId::EntryNotSent,
+            format!(
+                "{name} accepted a command as entry {index} at {}, but has sent it to no server: \
              {sent}",
-            seconds(at)
+                seconds(at)
+            ),
         ))
     }
 }

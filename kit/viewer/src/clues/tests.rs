@@ -7,7 +7,7 @@ fn clues_of(trace: &Trace) -> String {
     let failed = Event { number: 9000, at: Duration::from_secs(9), thread: None, what };
     let mut trace = trace.clone();
     trace.events.push(failed);
-    let clues = clues(&trace);
+    let clues: Vec<_> = clues(&trace, &Cause::default()).into_iter().map(|it| it.text).collect();
     if clues.is_empty() { "no clue".to_owned() } else { clues.join("; ") }
 }
 

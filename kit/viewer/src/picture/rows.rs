@@ -4,8 +4,9 @@
 use crate::cluster::ShownCluster;
 use crate::steps::{self, teardown};
 use crate::words;
+use course::StepKind;
 use std::collections::{BTreeMap, BTreeSet};
-use trace::file::{Header, Trace};
+use trace::file::{AnnotatedTrace, Header};
 use trace::{Call, Event, Fact, Party, Server, What};
 
 /// An event to draw.
@@ -61,13 +62,14 @@ impl Kind {
         char::from(self as u8)
     }
 
-    fn of(event: &Event) -> Kind {
+    fn of(event: &Event, step: Option<StepKind>) -> Kind {
+        let is_held = matches!(step, Some(StepKind::CheckHeld | StepKind::Agreed));
         match &event.what {
             What::Called { .. } | What::Returned { .. } => Kind::Client,
             What::Saved { .. } => Kind::Disk,
             What::Started { .. } | What::Connected { .. } => Kind::Mended,
             What::Crashed { .. } | What::Disconnected { .. } => Kind::Fault,
-            What::Step { text } if steps::is_held_check(text) => Kind::Held,
+            What::Step { .. } if is_held => Kind::Held,
             What::Step { .. } => Kind::Step,
             What::Violated { .. } => Kind::Violation,
             What::Logged { .. } => Kind::Log,
@@ -90,12 +92,12 @@ impl Kind {
 }
 
 /// Returns the rows of a trace, in order.
-pub fn rows(trace: &Trace) -> Vec<Row<'_>> {
+pub fn rows(trace: &AnnotatedTrace) -> Vec<Row<'_>> {
     let mut cluster = ShownCluster::new(&trace.header);
     let violated = |event: &Event| matches!(event.what, What::Violated { .. });
     let last = trace.events.iter().rposition(violated);
     let events = &trace.events[..last.map_or(trace.events.len(), |last| last + 1)];
-    let teardown = teardown(events, &trace.header);
+    let teardown = teardown(trace, events.len());
     let mut rows: Vec<Row<'_>> = Vec::with_capacity(events.len());
     // The calls that changed a server.
     let mut matter = BTreeSet::new();
@@ -117,12 +119,16 @@ pub fn rows(trace: &Trace) -> Vec<Row<'_>> {
         // These events need no row: later events show what the network planned for a message, and
         // what a step has announced.
         if matches!(event.what, What::Planned { .. })
-            || steps::only_announces(event, &events[place + 1..], &trace.header)
+            || steps::announced_by(trace, place).is_some_and(|next| next < events.len())
         {
             instead.insert(event.number, causes);
             continue;
         }
-        let kind = if seen.moves_shards { Kind::Shards } else { Kind::of(event) };
+        let kind = if seen.moves_shards {
+            Kind::Shards
+        } else {
+            Kind::of(event, steps::kind(trace, event))
+        };
         let now = |server: usize| &cluster.servers[server];
         let told = |(server, before): &(usize, Server)| is_told(before, now(*server));
         let matters = seen.moves_shards || seen.changed.iter().any(told);

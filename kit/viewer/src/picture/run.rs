@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::time::Duration;
 use trace::What;
-use trace::file::Trace;
+use trace::file::{AnnotatedTrace, Trace};
 
 /// The largest number of causes that a row contains.
 const MOST_CAUSES: usize = 8;
@@ -64,7 +64,7 @@ struct Words {
 impl PageRun {
     /// Creates a run from at most `most_rows` rows of a trace. Adds to `notices` what the reader
     /// must know.
-    pub fn new(trace: &Trace, most_rows: usize, notices: &mut Vec<String>) -> PageRun {
+    pub fn new(trace: &AnnotatedTrace, most_rows: usize, notices: &mut Vec<String>) -> PageRun {
         notices.extend(about(trace));
         let all = rows::rows(trace);
         let (kept, notice) = select(&all, most_rows);
@@ -100,7 +100,7 @@ impl PageRun {
             arrows: arrows::arrows(trace, &rows),
             stops: stops(&rows, &states),
             states,
-            bars: bars(&rows),
+            bars: bars(trace, &rows),
             shards,
         }
     }
@@ -235,12 +235,12 @@ fn further(values: impl Iterator<Item = u64>) -> Vec<u64> {
 }
 
 /// Returns what the test says about the network, with the first and last row of each state.
-fn bars(rows: &[Row<'_>]) -> Vec<(usize, usize, String)> {
+fn bars(trace: &AnnotatedTrace, rows: &[Row<'_>]) -> Vec<(usize, usize, String)> {
     let mut bars: Vec<(usize, usize, String)> = Vec::new();
     let mut open: Option<(usize, &str)> = None;
     for (place, row) in rows.iter().enumerate() {
-        let What::Step { text } = &row.event.what else { continue };
-        let Some(name) = steps::network(text) else { continue };
+        let state = steps::kind(trace, row.event).and_then(steps::network_state);
+        let Some(name) = state else { continue };
         if let Some((first, name)) = open.take() {
             bars.push((first, place, name.to_owned()));
         }

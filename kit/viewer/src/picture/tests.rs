@@ -5,7 +5,10 @@ use serde_json::json;
 
 /// Returns the picture of two servers, which start before these steps.
 fn picture(steps: &str) -> Picture {
-    Picture { trace: Some(story::trace(&format!("2 servers\n{steps}"))), ..Picture::default() }
+    Picture {
+        trace: Some(story::trace(&format!("2 servers\n{steps}")).into()),
+        ..Picture::default()
+    }
 }
 
 fn data(picture: &Picture) -> Value {
@@ -24,7 +27,7 @@ fn told(data: &Value) -> Vec<String> {
 fn servers_that_are_shut_down_at_the_end_are_no_part_of_the_story() {
     let mut picture = picture("S1 crashed\nS1 started\nS0 S1 crashed\n!! broken");
     let last = "one vote a term: S0 voted twice\n  S0 in term 1";
-    let violation = picture.trace.as_mut().and_then(|trace| trace.events.last_mut());
+    let violation = picture.trace.as_mut().and_then(|trace| trace.trace.events.last_mut());
     violation.expect("a violation").what =
         What::Violated { text: last.to_owned(), evidence: Vec::new(), index: None };
     let data = data(&picture);
@@ -35,7 +38,8 @@ fn servers_that_are_shut_down_at_the_end_are_no_part_of_the_story() {
 #[test]
 fn a_page_holds_any_text() {
     let mut picture = picture("-- </script><!-- & \u{2028}.");
-    picture.trace.as_mut().expect("the picture has a trace").header.test = String::from("<b>");
+    picture.trace.as_mut().expect("the picture has a trace").trace.header.test =
+        String::from("<b>");
     let html = picture.html();
     assert!(html.contains("<title>&lt;b>, seed 0</title>"));
     assert!(html.contains("\\u003c/script>\\u003c!-- & \u{2028}"));
@@ -72,9 +76,24 @@ fn of_too_many_events_those_near_the_end_are_kept_and_before_them_what_matters()
 #[test]
 fn a_line_of_the_log_follows_from_what_its_thread_did_last() {
     let mut picture = picture("S1 logged hm\nS1 logged hm");
-    let events = &mut picture.trace.as_mut().expect("the picture has a trace").events;
+    let events = &mut picture.trace.as_mut().expect("the picture has a trace").trace.events;
     for (event, thread) in events.iter_mut().zip(["S1/ticker", "test", "S1/ticker", "S1/other"]) {
         event.thread = Some(thread.to_owned());
     }
     assert_eq!(data(&picture)["runs"][0]["causes"], json!([0, 0, 2, 0]));
+}
+
+#[test]
+fn the_kind_of_a_step_decides_how_it_is_drawn_and_its_text_does_not() {
+    let drawn = |[one, two, three]: [&str; 3]| {
+        let mut picture = picture(&format!("-- {one}\n-- {two}\n-- {three}\nS1 crashed"));
+        let trace = picture.trace.as_mut().expect("the picture has a trace");
+        let kinds = ["partition", "check-held", "crash"].map(String::from);
+        trace.step_kinds = (3..).zip(kinds).collect();
+        let data = data(&picture);
+        json!([data["runs"][0]["kinds"], data["runs"][0]["bars"]])
+    };
+    let expected = json!(["uutkf", [[2, 4, "partition"]]]);
+    assert_eq!(drawn(["partition: S0 | S1", "no leader", "crash S1"]), expected);
+    assert_eq!(drawn(["no leader", "fix this", "other words"]), expected);
 }

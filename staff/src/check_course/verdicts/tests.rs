@@ -45,7 +45,7 @@ fn what_must_fail_fails_soon_by_the_name_of_an_open_task() {
     let passed = || run(RunVerdict::Pass, "", 3.0);
     for (runs, open, may_pass_early, is_expected) in [
         (vec![failed(TASK)], "2B 3A", false, true),
-        (vec![failed("2B: what must be so is not")], "2B 3A", false, true),
+        (vec![failed(CauseId::Persistence.claim())], "2C 2B", false, true),
         (vec![failed("two leaders")], "2B 3A", false, false),
         (vec![failed("they say 2B: nothing")], "2B 3A", false, false),
         (vec![failed("not yet implemented: 3A: ask")], "2B 3A", false, false),

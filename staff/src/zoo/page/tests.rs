@@ -15,7 +15,7 @@ fn row(patch: &Patch, graded: Vec<Failure>, beyond: Vec<Failure>) -> Row<'_> {
 }
 
 fn named(seed: u64) -> Failure {
-    failure("initial_2a", seed, "one vote a term")
+    failure("initial_2a", seed, "one-vote-per-term")
 }
 
 fn reference() -> Record {
@@ -39,7 +39,7 @@ fn the_page_has_the_key_the_kills_and_the_survivors() {
     for line in [
         "## 2A: part 2A",
         "| 17 | 2 | `votes-twice` | votes-twice does it \\| so |",
-        "| `votes-twice` | reference | 1 of 10 | 3 | `initial_2a` | one vote a term | 1 |  | \
+        "| `votes-twice` | reference | 1 of 10 | 3 | `initial_2a` | one-vote-per-term | 1 |  | \
          0 of 10 | 2 | 2 |",
         "- `waits` on reference: it waits; 200 seeds.",
         "| `votes-twice` | reference | 1 of 10 | 0 of 10 |",
@@ -90,7 +90,7 @@ fn what_is_wrong_with_a_bug_is_said() {
         (row(&plain, Vec::new(), Vec::new()), "survived: "),
         (
             row(&plain, misnamed(), Vec::new()),
-            "found, but no failure begins with a claim in its Rule: waits",
+            "found, but no failure has a cause in its Rule: waits",
         ),
         (
             row(&excused, vec![named(1)], Vec::new()),
@@ -109,6 +109,6 @@ fn a_row_says_who_found_the_bug() {
     let twice = bug("votes-twice", 17);
     let line = row(&twice, vec![named(3)], vec![named(0)]).line();
     let words: Vec<&str> = line.split_whitespace().collect();
-    let expected = "votes-twice reference 1 of 10 3 initial_2a 1 of 10 2 2 s one vote a term (1)";
+    let expected = "votes-twice reference 1 of 10 3 initial_2a 1 of 10 2 2 s one-vote-per-term (1)";
     assert_eq!(words.join(" "), expected);
 }

@@ -10,7 +10,7 @@ What: a server votes
 Number: 17
 Level: 3
 Part: 2A
-Rule: one vote a term; terms never go back
+Rule: one-vote-per-term; monotonic-terms
 Paper: 5.2
 Base: reference, naive
 
@@ -19,9 +19,8 @@ diff --git a/raft/src/election.rs b/raft/src/election.rs
 ";
 
 fn read(kind: Kind, text: &str) -> Result<Patch, String> {
-    let claims = Claims::of(&["one vote a term", "terms never go back", "no agreement on {}: {}"]);
     let file = Path::new("zoo/bugs/votes-twice.patch");
-    Patch::read(kind, file, text, &sample::course(), &claims)
+    Patch::read(kind, file, text, &sample::course())
 }
 
 #[test]
@@ -30,15 +29,9 @@ fn a_header_is_read() {
     assert_eq!((bug.name.as_str(), bug.part.as_str()), ("votes-twice", "2A"));
     assert_eq!(bug.what, "a server votes twice", "a value may continue on further lines");
     assert_eq!(bug.crates, BTreeSet::from(["raft".to_owned()]));
-    assert_eq!(bug.rules, ["one vote a term", "terms never go back"]);
+    assert_eq!(bug.rules, ["one-vote-per-term", "monotonic-terms"]);
     assert_eq!(bug.bases, [None, Some("naive".to_owned())]);
     assert_eq!((bug.number, bug.level, bug.survives), (17, 3, None));
-    let numbers = BUG.replace("one vote a term", "no agreement on 17");
-    assert_eq!(
-        read(Kind::Bug, &numbers).expect("a valid header").rules[0],
-        "no agreement on N",
-        "numbers in a claim do not count"
-    );
     let survivor = BUG.replace("Paper: 5.2", "Paper: 5.2\nSurvives: it waits;\n  tried: 200 seeds");
     let survives = read(Kind::Bug, &survivor).expect("a valid header").survives;
     assert_eq!(survives.as_deref(), Some("it waits; tried: 200 seeds"));
@@ -63,7 +56,10 @@ fn what_is_wrong_with_a_header_is_said() {
         (BUG.replace("17", "four"), "Number is \"four\", but must be a number from 1 to "),
         (BUG.replace("Level: 3", "Level: 4"), "Level is \"4\", but must be a number from 1 to 3"),
         (BUG.replace("2A", "2Z"), "there is no part \"2Z\"; the parts are 2A, 2B, 3A"),
-        (BUG.replace("one vote", "two votes"), "no failure begins with \"two votes a term\"; "),
+        (
+            BUG.replace("one-vote", "1-vote"),
+            "no cause has the id \"1-vote-per-term\"; did you mean one-",
+        ),
         (BUG.replace("fired(", "fires("), "the patch does not mark where its bug takes effect"),
         (
             BUG.replace("Base:", "Basis:"),

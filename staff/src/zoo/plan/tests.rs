@@ -4,7 +4,7 @@ use super::*;
 use crate::zoo::record::Failure;
 use crate::zoo::sample::{failure, record, stage};
 
-const RULE: &str = "one vote a term";
+const RULE: &str = "one-vote-per-term";
 
 /// Follows the plan to its end, or only until a failure names the bug. `named` decides on which
 /// seeds a suite names the bug.

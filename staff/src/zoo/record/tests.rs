@@ -6,7 +6,7 @@ use crate::zoo::sample::{failure, record, stage};
 use course::RunVerdict;
 
 #[test]
-fn a_stage_has_the_failures_with_their_claims() {
+fn a_stage_has_the_failures_with_their_causes() {
     let run = |verdict, what: Option<&str>, seed| {
         let what = what.map(str::to_owned);
         Run { verdict, what, seed, ..Run::default() }
@@ -23,7 +23,7 @@ fn a_stage_has_the_failures_with_their_claims() {
     let stage = Stage::of(Suite::Graded, 0..3, &results, 7);
     assert_eq!((stage.runs, stage.fired, stage.cpu_seconds), (4, 7, 2.5));
     let expected =
-        [failure("rejoin_2b", 2, "one vote a term"), failure("persist_2c", 1, "timeout")];
+        [failure("rejoin_2b", 2, "one-vote-per-term"), failure("persist_2c", 1, "timeout")];
     assert_eq!(stage.failures, expected);
 }
 
@@ -43,21 +43,22 @@ fn a_record_is_kept_for_the_same_tree_only() {
 
 #[test]
 fn failures_that_name_the_bug_are_counted_apart() {
-    let votes = |test, seed| failure(test, seed, "one vote a term");
+    let votes = |test, seed| failure(test, seed, "one-vote-per-term");
     let late = failure("persist_2c", 3, "timeout");
     let first = vec![late, votes("rejoin_2b", 7), votes("persist_2c", 7)];
-    let second = vec![votes("rejoin_2b", 12), failure("rejoin_2b", 13, "no agreement on N")];
+    let second = vec![votes("rejoin_2b", 12), failure("rejoin_2b", 13, "no-agreement")];
     let record = record(vec![
         stage(Suite::Graded, 0..10, first),
         stage(Suite::Graded, 10..100, second),
         stage(Suite::Beyond, 0..10, vec![votes("costs_beyond_2b", 0)]),
     ]);
-    let kills = Kills::of(&record, Suite::Graded, &["one vote a term", "other"].map(str::to_owned));
+    let kills =
+        Kills::of(&record, Suite::Graded, &["one-vote-per-term", "other"].map(str::to_owned));
     assert_eq!(kills.of, 100);
     assert_eq!((kills.named.len(), kills.any.len()), (2, 4));
     assert_eq!(kills.first, Some(votes("rejoin_2b", 7)));
     assert_eq!((kills.tests["rejoin_2b"], kills.tests["persist_2c"]), (2, 1));
-    assert_eq!(kills.claims(), "one vote a term (3); no agreement on N (1); timeout (1)");
+    assert_eq!(kills.causes(), "one-vote-per-term (3); no-agreement (1); timeout (1)");
     assert!((kills.rate() - 0.02).abs() < 1e-9);
     assert!(!kills.is_sure() && kills.is_named_within(8) && !kills.is_named_within(7));
 }
@@ -66,7 +67,7 @@ fn failures_that_name_the_bug_are_counted_apart() {
 fn where_nothing_names_the_bug_the_first_failure_is_told() {
     let failures = vec![failure("a_2a", 5, "timeout"), failure("b_2a", 2, "no leader")];
     let record = record(vec![stage(Suite::Graded, 0..10, failures)]);
-    let kills = Kills::of(&record, Suite::Graded, &["one vote a term".to_owned()]);
+    let kills = Kills::of(&record, Suite::Graded, &["one-vote-per-term".to_owned()]);
     assert_eq!((kills.named.len(), kills.any.len()), (0, 2));
     assert_eq!(kills.first, Some(failure("b_2a", 2, "no leader")));
     assert_eq!(kills.tests.len(), 2);

@@ -7,7 +7,7 @@ use crate::graded::ScenarioResult;
 use crate::graded::schedule::{context_of, schedule_of};
 use crate::graded::test::Test;
 use crate::run_context::RunContext;
-use course::{ChoicesFile, ChoicesHeader, Shrunk, Size, TestRequest, claim, failure_kind};
+use course::{Cause, ChoicesFile, ChoicesHeader, Shrunk, Size, TestRequest};
 use labrt::sim::{Choices, Follow, Otherwise, Schedule, Simulated, simulate};
 use labrt::time::{Duration, Instant};
 use labrt::world::{Failure, FailureKind, Options};
@@ -36,8 +36,10 @@ struct Search<'s> {
     began: Instant,
     told: Instant,
     count: u32,
-    /// The claim that the failure breaks. Runs that break the same claim fail in the same way.
-    claim: String,
+    /// The key of the cause to keep. Runs with the same key fail in the same way.
+    wanted: Option<String>,
+    /// The cause of the latest trial's failure.
+    cause: Option<Cause>,
     /// The message of the last trial that failed in the same way.
     what: String,
     from: Size,
@@ -55,7 +57,7 @@ pub(in crate::graded) fn search(
 ) {
     let trial = Trial { seed, simulation: request.simulation.clone(), choices, until: None };
     let (began, told) = (Instant::now(), Instant::now());
-    let (unknown, what, from, milestones) = Default::default();
+    let (what, from, milestones) = Default::default();
     let mut search = Search {
         test,
         request,
@@ -63,13 +65,14 @@ pub(in crate::graded) fn search(
         began,
         told,
         count: 1,
-        claim: unknown,
+        wanted: None,
+        cause: None,
         what,
         from,
         milestones,
     };
     let ended = search.simulate(&trial, Otherwise::Depart);
-    search.claim = failure(&ended).map(|what| failure_kind(claim(&what))).unwrap_or_default();
+    search.wanted = search.cause.as_ref().map(Cause::key);
     let ran = search.judge(ended, false);
     if ran.ended != Ended::Alike {
         return;
@@ -118,7 +121,9 @@ impl Search<'_> {
         let context = Arc::new(RunContext { milestones: Some(milestones.clone()), ..context });
         let ended = simulate(options, schedule, context.around(move || scenario()));
         self.milestones = mem::take(&mut *lock(&milestones));
-        Simulated { result: context.result_of(ended.result), ..ended }
+        let result = context.result_of(ended.result);
+        self.cause = result.as_ref().err().map(|failure| context.cause_of(failure));
+        Simulated { result, ..ended }
     }
 
     fn leave_choices(&self, file: &str, trial: &Trial, choices: &Choices) {
@@ -153,7 +158,7 @@ impl Search<'_> {
         let is_late = |failure: &Failure| failure.kind == FailureKind::TimeLimit;
         let is_cut = cut && ended.result.as_ref().is_err_and(is_late);
         let failure = failure(&ended).filter(|_| !is_cut);
-        let alike = failure.as_ref().is_some_and(|what| failure_kind(claim(what)) == self.claim);
+        let alike = failure.is_some() && self.cause.as_ref().map(Cause::key) == self.wanted;
         if let Some(what) = failure.filter(|_| alike) {
             self.what = what;
         }

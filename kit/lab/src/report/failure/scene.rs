@@ -2,11 +2,11 @@
 //! were up, the state of each, and the last events.
 
 use super::{EVENTS, LEAST_EVENTS, Lines};
-use crate::text::{counted, lock_held_in_a_call};
-use course::{FailedAt, How};
+use crate::text::counted;
+use course::{Cause, CauseKind, FailedAt};
 use std::ops::Range;
 use std::time::Duration;
-use trace::file::{Header, Trace};
+use trace::file::{AnnotatedTrace, Header, Trace};
 use trace::{Entries, What};
 use viewer::{Ending, Explained, Moment, Role, Server, Shards, clues};
 
@@ -14,12 +14,18 @@ use viewer::{Ending, Explained, Moment, Role, Server, Shards, clues};
 const STATUS_INDENT: &str = "        ";
 
 /// Adds the scene, in about `room` lines.
-pub fn describe(trace: &Trace, failed_at: &FailedAt, lines: &mut Lines, room: usize) {
+pub fn describe(
+    trace: &AnnotatedTrace,
+    cause: &Cause,
+    failed_at: &FailedAt,
+    lines: &mut Lines,
+    room: usize,
+) {
     let at = Duration::try_from_secs_f64(failed_at.seconds).unwrap_or_default();
-    let explained = match failed_at.how {
-        How::Check => Explained::Check,
-        How::Panic => Explained::Panic(&failed_at.thread),
-        How::Hang => Explained::Nothing,
+    let explained = match cause.kind {
+        CauseKind::Hang => Explained::Nothing,
+        _ if cause.is_panic() => Explained::Panic(&failed_at.thread),
+        _ => Explained::Check,
     };
     let ending = Ending::of(trace, explained, at);
     if ending.last(1).is_empty() {
@@ -27,10 +33,7 @@ pub fn describe(trace: &Trace, failed_at: &FailedAt, lines: &mut Lines, room: us
         return;
     }
     let before = lines.lines.len();
-    // If a thread holds a lock during a call, this alone explains what is stuck.
-    if lock_held_in_a_call(&failed_at.threads).is_none() {
-        list("clue", clues(trace), lines);
-    }
+    list("clue", clues(trace, cause).into_iter().map(|clue| clue.text).collect(), lines);
     lines.add("so far", &so_far(&ending, &trace.header));
     list("shards", shards(&ending.shards), lines);
     list("servers", servers(&ending.servers, trace), lines);

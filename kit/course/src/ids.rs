@@ -1,0 +1,232 @@
+//! The stable ids of failures, clues and steps. Results, event files, the guide's hints and the
+//! zoo's patches contain them, so an id never changes. The messages beside them may.
+
+/// Defines an enum from rows of a variant, its id and perhaps a claim.
+macro_rules! ids {
+    ($(#[$doc:meta])* $name:ident {
+        $($(#[$row:meta])* $variant:ident $id:literal $($claim:literal)?;)*
+    }) => {
+        $(#[$doc])*
+        #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+        #[non_exhaustive]
+        pub enum $name {
+            $($(#[$row])* $variant,)*
+        }
+
+        impl $name {
+            pub const ALL: &[$name] = &[$($name::$variant,)*];
+
+            pub fn as_str(self) -> &'static str {
+                [$($id,)*][self as usize]
+            }
+
+            pub fn from_id(id: &str) -> Option<$name> {
+                $name::ALL.iter().copied().find(|it| it.as_str() == id)
+            }
+
+            /// The words with which a message begins, or `""` if the message stands alone.
+            pub fn claim(self) -> &'static str {
+                [$(concat!($($claim)?),)*][self as usize]
+            }
+        }
+    };
+}
+
+ids! {
+    /// Why a test failed. Most ids name the property that does not hold.
+    CauseId {
+        // The rules. Each has a variant of `rules::Rule`.
+        OneVotePerTerm "one-vote-per-term" "one vote a term";
+        ElectedByMajority "elected-by-majority" "a leader has the votes of a majority";
+        CommitsOwnTerm "commits-own-term" "a leader commits by counting only entries of its term";
+        CommitsMajority "commits-majority" "a leader commits only what a majority has";
+        CommitsMatched "commits-matched" "a follower commits only what matched";
+        AckedEntriesKept "acked-entries-kept" "what was acknowledged is kept";
+        VoteUpToDate "vote-up-to-date" "votes go to logs that are up to date";
+        AckMatchesLog "ack-matches-log" "a server acknowledges only what it has";
+        StaleRequestsRefused "stale-requests-refused" "stale requests are refused";
+        TermsInMessages "terms-in-messages" "terms do not go back in messages";
+        LeaderLogGrows "leader-log-grows" "a leader's log only grows";
+        LogMatching "log-matching"
+            "entries equal in index and term have the same entries before them";
+        SavedBeforeReply "saved-before-reply" "2C: what a reply promises is saved first";
+        SnapshotMovesForward "snapshot-moves-forward" "a snapshot does not take a service back";
+        FactsFitMessage "facts-fit-message" "a message's facts fit the message";
+        NextConfiguration "next-configuration" "a group takes all configurations in order";
+        SameConfiguration "same-configuration" "a configuration is the same for all";
+        OneShardWriter "one-shard-writer" "one group at a time writes to a shard";
+        WriteAcceptedOnce "write-accepted-once" "a write is done once, wherever its shard is";
+        SameShardContents "same-shard-contents" "a shard arrives as it was given up";
+        ShardReplacesNothingNewer "shard-replaces-nothing-newer"
+            "a shard that arrives replaces nothing newer";
+        ShardDeletedLast "shard-deleted-last" "a shard is deleted only when its new group has it";
+        ElectionSafety "election-safety" "at most one leader per term";
+        LeaderAppendOnly "leader-append-only" "a leader only appends to its log";
+        MonotonicTerms "monotonic-terms" "terms never go back";
+        Persistence "persistence" "2C: what must survive a crash is saved";
+        StateMachineSafety "state-machine-safety" "no index applied with different commands";
+        AppliedOrder "applied-order" "commands are applied in order, without a gap";
+        NothingVanishes "nothing-vanishes" "nothing applied ever vanishes";
+        OnlyStartedCommands "only-started-commands" "only commands that were started are applied";
+        SnapshotsIntact "snapshots-intact" "a snapshot arrives as it was made";
+
+        // Lab 2.
+        NoLeader "no-leader";
+        LeaderWithoutMajority "leader-without-majority";
+        TermsDiffer "terms-differ";
+        TermZero "term-zero";
+        UnstableTerm "unstable-term";
+        LeaderLost "leader-lost";
+        NoAgreement "no-agreement";
+        NotApplied "not-applied";
+        AppliedWithoutMajority "applied-without-majority";
+        WrongIndex "wrong-index";
+        WrongCommand "wrong-command";
+        CommandsMissing "commands-missing";
+        CommittedCommandLost "committed-command-lost";
+        IndexReused "index-reused";
+        TooManyRpcBytes "too-many-rpc-bytes";
+        TooManyElectionRpcs "too-many-election-rpcs";
+        TooManyAgreementRpcs "too-many-agreement-rpcs";
+        TooManyIdleRpcs "too-many-idle-rpcs";
+        LogTooLong "log-too-long" "snapshots keep the log short";
+        NeedlessElections "needless-elections" "needless elections";
+        TimersElapseTogether "timers-elapse-together" "two election timers always elapse together";
+        TimerNotResetByVote "timer-not-reset-by-vote"
+            "an election timer is not reset by a granted vote";
+        TimerResetByRefusal "timer-reset-by-refusal" "an election timer is reset by refused votes";
+        TimerResetByOldLeader "timer-reset-by-old-leader"
+            "an election timer is reset by heartbeats of an earlier term";
+        LaterTermAdopted "later-term-adopted" "a later term in a reply is adopted";
+        LeaderStays "leader-stays" "a leader that a majority answers does not stand for election";
+
+        // Lab 3.
+        ClerkAnswered "clerk-answered" "every clerk is answered";
+        ReadsLastWrite "reads-last-write" "a client reads what was written last";
+        AppendsOnceInOrder "appends-once-in-order" "every append is there once and in order";
+        Linearizable "linearizable" "operations are linearizable";
+        MinorityStalls "minority-stalls" "a minority makes no progress";
+        DoneAfterHealing "done-after-healing"
+            "what waited in a minority is done when the partition has healed";
+        OperationSpeed "operation-speed" "an operation waits for no heartbeat";
+        SnapshotSize "snapshot-size" "a snapshot holds what is there, not how it came to be";
+        UnwantedSnapshot "unwanted-snapshot";
+        AsksLastLeaderFirst "asks-last-leader-first" "a client first asks who answered last";
+        AsksEachServerOnce "asks-each-server-once"
+            "a client asks each server once, until one has an answer";
+        LeaderAnswers "leader-answers" "a leader answers";
+        SameCommands "same-commands" "all servers apply the same commands";
+        EveryCommandApplied "every-command-applied" "every server applies every command";
+        CommandAppliedOnce "command-applied-once" "a command is applied once";
+        AnsweredIsApplied "answered-is-applied" "what was answered was applied";
+        SubmitReturns "submit-returns" "every submit returns";
+        SubmitOwnAnswer "submit-own-answer" "a submit returns its own answer";
+
+        // Lab 4.
+        ConfigurationImmutable "configuration-immutable" "a configuration never changes";
+        ConfigurationZeroEmpty "configuration-zero-empty" "configuration 0 has no groups";
+        ConfigurationsKept "configurations-kept" "every configuration is kept";
+        ShardsUnassigned "shards-unassigned" "without groups every shard is with group 0";
+        ShardOwnerExists "shard-owner-exists" "every shard is with a group that is there";
+        MoveChangesOneShard "move-changes-one-shard" "a Move changes one shard";
+        ShardsBalanced "shards-balanced" "shards are divided evenly";
+        FewestMoves "fewest-moves" "as few shards as possible move";
+        ShardsStayPut "shards-stay-put" "shards are where they were put";
+        QueryByNumber "query-by-number" "a query is answered with the configuration of that number";
+        QuerySeesChanges "query-sees-changes" "a query sees the changes before it";
+        ChangeDoneOnce "change-done-once" "each change is done once";
+        ServesOwnShards "serves-own-shards" "a group serves its own shards";
+        RefusesOtherShards "refuses-other-shards" "a group refuses what it does not serve";
+        OldShardDeleted "old-shard-deleted" "a shard is deleted where it was";
+
+        // Lab 5.
+        NoAgreementOnMembers "no-agreement-on-members";
+        MembersNotChanged "members-not-changed";
+        LastMemberCommits "last-member-commits" "no agreement";
+        RemovedServerSentNothing "removed-server-sent-nothing" "a removed server is sent nothing";
+        RemovedServerHarmless "removed-server-harmless" "a removed server unseats no leader";
+        NewMembersDecide "new-members-decide" "the new members decide on their own change";
+        OneChangeAtATime "one-change-at-a-time" "one change at a time";
+        CommitsBeforeChange "commits-before-change"
+            "a leader commits in its term before it changes the members";
+        OverwrittenChangeUndone "overwritten-change-undone" "an overwritten change counts no more";
+        MembersElect "members-elect" "a majority of the members elects";
+        SnapshotHasMembers "snapshot-has-members" "a snapshot has the members";
+        JoinsWithLog "joins-with-log" "a server joins when it has the log";
+        LeavingLeaderNotCounted "leaving-leader-not-counted"
+            "a leader that leaves does not count itself";
+        LeavingLeaderStepsDown "leaving-leader-steps-down" "a leader that leaves steps down";
+
+        // The runtime and the harness.
+        Panic "panic";
+        OpenTask "open-task";
+        Deadlock "deadlock";
+        Livelock "livelock";
+        EndlessLoop "endless-loop";
+        TimeLimit "time-limit";
+        MemoryLimit "memory-limit";
+        ThreadLimit "thread-limit";
+        SimulationBypassed "simulation-bypassed";
+        BadSettings "bad-settings";
+        RulesNotChecked "rules-not-checked";
+        ServerProcessLate "server-process-late";
+        ServerProcessFailed "server-process-failed";
+        ServerProcessEnded "server-process-ended";
+    }
+}
+
+ids! {
+    /// A likely reason why something did not happen in time. A clue never fails a test.
+    ClueId {
+        ClientSendsNothing "client-sends-nothing";
+        HandlerStuck "handler-stuck";
+        NoReplyAccepted "no-reply-accepted";
+        WinnerSendsNoHeartbeat "winner-sends-no-heartbeat";
+        VotesAskedOneByOne "votes-asked-one-by-one";
+        VoteRefusedWithoutReason "vote-refused-without-reason";
+        SimultaneousElections "simultaneous-elections";
+        NeedlessElections "needless-elections";
+        NextIndexStuck "next-index-stuck";
+        CommitIndexStuck "commit-index-stuck";
+        ApplierStuck "applier-stuck";
+        EntryNotSent "entry-not-sent";
+        LockHeldInCall "lock-held-in-call";
+    }
+}
+
+ids! {
+    /// What a step of a scenario does.
+    StepKind {
+        /// Only describes the scenario.
+        Note "note";
+        /// A check has succeeded.
+        CheckHeld "check-held";
+        /// The test begins to wait for an agreement on a command.
+        AwaitAgreement "await-agreement";
+        /// The servers have agreed on the command.
+        Agreed "agreed";
+
+        // These announce the next event of their kind.
+        Start "start";
+        Crash "crash";
+        Connect "connect";
+        Disconnect "disconnect";
+
+        // These change the network until the next of them.
+        Unreliable "unreliable";
+        Partition "partition";
+        OneWayCuts "one-way-cuts";
+        FaultyLinks "faulty-links";
+        LateMessages "late-messages";
+        NetworkRestored "network-restored";
+    }
+}
+
+#[test]
+fn no_two_causes_share_an_id_or_a_claim() {
+    for cause in CauseId::ALL {
+        assert_eq!(CauseId::from_id(cause.as_str()), Some(*cause));
+        let same = CauseId::ALL.iter().filter(|other| other.claim() == cause.claim());
+        assert!(cause.claim().is_empty() || same.count() == 1, "{cause:?}");
+    }
+}

@@ -1,0 +1,126 @@
+//! Derives causes and steps from plain text. This is the only code that reads the kit's messages.
+//! The files of releases up to 2026.3 contain only text, and so do the failures and log lines of
+//! scenarios that were written for them.
+
+use crate::{Cause, CauseId, CauseKind, StepKind};
+
+/// How the texts of steps begin. The first match counts.
+const STEPS: [(&str, StepKind); 20] = [
+    ("one leader: ", StepKind::CheckHeld),
+    ("all connected servers are in term ", StepKind::CheckHeld),
+    ("no leader", StepKind::CheckHeld),
+    ("agree on ", StepKind::AwaitAgreement),
+    ("agreed on ", StepKind::Agreed),
+    ("partition: ", StepKind::Partition),
+    ("connect all servers", StepKind::NetworkRestored),
+    ("no link is cut any more", StepKind::NetworkRestored),
+    ("fix ", StepKind::NetworkRestored),
+    ("cut some links in one direction", StepKind::OneWayCuts),
+    ("requests pass to ", StepKind::OneWayCuts),
+    ("link from ", StepKind::FaultyLinks),
+    ("messages to ", StepKind::LateMessages),
+    ("votes for ", StepKind::LateMessages),
+    ("start ", StepKind::Start),
+    ("restart ", StepKind::Start),
+    ("crash ", StepKind::Crash),
+    ("shut down ", StepKind::Crash),
+    ("connect ", StepKind::Connect),
+    ("disconnect ", StepKind::Disconnect),
+];
+
+pub fn step_kind(text: &str) -> StepKind {
+    if text.contains("Unreliable") {
+        return StepKind::Unreliable;
+    }
+    let known = STEPS.iter().find(|(beginning, _)| text.starts_with(beginning));
+    known.map_or(StepKind::Note, |(_, kind)| *kind)
+}
+
+/// Returns the cause of a failure, given the first line of its message. If no [`CauseId`] has the
+/// message's claim, the id is that claim without its values.
+pub fn cause(message: &str) -> Cause {
+    let panic = message.strip_prefix("panicked at ").and_then(|rest| rest.split_once(": "));
+    if let Some((place, message)) = panic {
+        return Cause::of_panic(Some(place), message);
+    }
+    let headline = claim(message);
+    match CauseId::ALL.iter().find(|id| !headline.is_empty() && id.claim() == headline) {
+        Some(id) => Cause::new(CauseKind::Check, *id, headline),
+        None => {
+            Cause { id: without_values(headline), headline: headline.into(), ..Cause::default() }
+        }
+    }
+}
+
+/// Returns a message without the evidence after its colon.
+fn claim(message: &str) -> &str {
+    // A claim may begin with the name of a part.
+    let is_part = |colon: &usize| *colon == "2C".len();
+    let part = message.find(": ").filter(is_part).map_or(0, |colon| colon + ": ".len());
+    let end = message[part..].find(": ").map(|end| part + end);
+    // A colon after a semicolon is part of the advice at the end of the message.
+    end.filter(|end| !message[..*end].contains("; ")).map_or(message, |end| &message[..end])
+}
+
+/// Masks the numbers and the quoted strings in a text.
+pub fn without_values(what: &str) -> String {
+    // A quote inside a quoted string is escaped with a backslash.
+    let unescaped = what.replace("\\\"", "");
+    let parts = unescaped.split('"').enumerate();
+    let texts = parts.map(|(place, part)| if place % 2 == 0 { part } else { "\"\"" });
+    without_numbers(&texts.collect::<String>())
+}
+
+fn without_numbers(what: &str) -> String {
+    let mut kind = String::with_capacity(what.len());
+    let mut in_number = false;
+    for character in what.chars() {
+        let digit = character.is_ascii_digit();
+        if !digit {
+            kind.push(character);
+        } else if !in_number {
+            kind.push('#');
+        }
+        in_number = digit;
+    }
+    // Treat decimals like whole numbers.
+    kind.replace("#.#", "#")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn messages_are_alike_up_to_numbers_and_servers() {
+        let key = |message| cause(message).key();
+        assert_eq!(key("S1 and S3 lead term 4: why"), "S# and S# lead term #");
+        assert_eq!(key("took 3.5 s"), key("took 12 s"));
+        assert_ne!(key("two leaders in term 4"), key("no leader in term 4"));
+        assert_eq!(key(""), "");
+        assert_eq!(key(r#"key "0" has "x 1 \"y" at 7"#), key(r#"key "13" has "" at 5"#));
+        assert_ne!(key(r#"key "0" is lost"#), key(r#"key "0" is there twice"#));
+        assert_ne!(key("panicked at lib.rs:4: no 7"), key("panicked at lib.rs:5: no 7"));
+        assert_eq!(key("panicked at lib.rs:4: no 7"), key("panicked at lib.rs:4: no 8"));
+    }
+
+    #[test]
+    fn a_known_claim_gets_its_id() {
+        for id in [CauseId::OneVotePerTerm, CauseId::Persistence] {
+            assert!(cause(&format!("{}: S1: no", id.claim())).is(id));
+        }
+        let advice = "a thread of the real std, in lib.rs:4; write this: std.workspace = true";
+        for whole in ["no agreement on 7 within 2 s", advice, "2C: late", ""] {
+            assert_eq!(cause(whole).headline, whole);
+        }
+    }
+
+    #[test]
+    fn a_step_is_known_by_its_beginning() {
+        assert_eq!(step_kind("one leader: S2, in term 1"), StepKind::CheckHeld);
+        assert_eq!(step_kind("5 servers are up, Unreliable"), StepKind::Unreliable);
+        assert_eq!(step_kind("connect all servers"), StepKind::NetworkRestored);
+        assert_eq!(step_kind("connect S1"), StepKind::Connect);
+        assert_eq!(step_kind("the others elect a third"), StepKind::Note);
+    }
+}

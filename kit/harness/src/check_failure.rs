@@ -1,0 +1,116 @@
+//! A failed check with the id of its cause.
+
+use course::{Cause, CauseId, CauseKind, legacy};
+use rules::Violation;
+use std::fmt;
+
+/// Creates a [`CheckFailure`] from a variant of [`CauseId`] and the arguments of `format!`.
+///
+/// ```
+/// let failure = harness::failure!(LogTooLong, "S1 has {} bytes", 2310);
+/// assert_eq!(failure.id(), "log-too-long");
+/// ```
+#[macro_export]
+macro_rules! failure {
+    ($id:ident, $($text:tt)+) => {
+        $crate::CheckFailure::new($crate::CauseId::$id, format!($($text)+))
+    };
+}
+
+/// The reason why a check fails a test. Failures with the same id count as the same failure,
+/// whatever their messages say.
+///
+/// A [`Violation`] or a plain text converts into it. Unless it names a rule, its id is then derived
+/// from the text before the first colon.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct CheckFailure(Box<Details>);
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct Details {
+    pub(crate) cause: Cause,
+    pub(crate) message: String,
+    pub(crate) evidence: Vec<u64>,
+    pub(crate) index: Option<u64>,
+    pub(crate) leader_statuses: Vec<String>,
+}
+
+impl CheckFailure {
+    /// The message is the id's claim, if it has one, followed by the text.
+    pub fn new(id: CauseId, text: impl Into<String>) -> CheckFailure {
+        let text = text.into();
+        let (headline, message) = match id.claim() {
+            "" => (text.lines().next().unwrap_or_default().to_owned(), text),
+            claim => (claim.to_owned(), format!("{claim}: {text}")),
+        };
+        CheckFailure::with_cause(Cause::new(CauseKind::Check, id, headline), message)
+    }
+
+    fn with_cause(cause: Cause, message: String) -> CheckFailure {
+        let (evidence, index, leader_statuses) = Default::default();
+        CheckFailure(Box::new(Details { cause, message, evidence, index, leader_statuses }))
+    }
+
+    pub fn id(&self) -> &str {
+        &self.0.cause.id
+    }
+
+    /// Adds the numbers of events that show the failure.
+    #[must_use]
+    pub fn with_evidence(mut self, events: impl IntoIterator<Item = u64>) -> CheckFailure {
+        self.0.evidence.extend(events);
+        self
+    }
+
+    /// Sets the log index that the failure concerns.
+    #[must_use]
+    pub fn at_index(mut self, index: impl Into<Option<u64>>) -> CheckFailure {
+        self.0.index = index.into();
+        self
+    }
+
+    /// Appends details to the message. Summaries leave them out.
+    #[must_use]
+    pub fn with_details(mut self, details: &str) -> CheckFailure {
+        let is_first = self.0.message == self.0.cause.headline;
+        self.0.message += &format!("{} {details}", if is_first { ':' } else { ';' });
+        self
+    }
+
+    /// Adds an earlier violation that did not fail the test, but may be the reason.
+    #[must_use]
+    pub fn with_suspect(mut self, suspect: Violation) -> CheckFailure {
+        self.0.message += &format!("; before that, {}", suspect.what);
+        self.0.cause.suspects.extend(suspect.rule.map(|rule| rule.id().as_str().to_owned()));
+        self.with_evidence(suspect.evidence)
+    }
+
+    /// Adds the status of each leader's service, after the leader's name.
+    #[must_use]
+    pub fn with_leader_statuses(mut self, statuses: Vec<String>) -> CheckFailure {
+        self.0.leader_statuses = statuses;
+        self
+    }
+
+    pub(crate) fn into_details(self) -> Details {
+        *self.0
+    }
+}
+
+impl<V: Into<Violation>> From<V> for CheckFailure {
+    fn from(violation: V) -> CheckFailure {
+        let violation: Violation = violation.into();
+        let message = violation.to_string();
+        let cause = match violation.rule {
+            Some(rule) => Cause::new(CauseKind::Check, rule.id(), rule.claim()),
+            None => legacy::cause(message.lines().next().unwrap_or_default()),
+        };
+        let failure = CheckFailure::with_cause(cause, message);
+        failure.with_evidence(violation.evidence).at_index(violation.index)
+    }
+}
+
+impl fmt::Display for CheckFailure {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.write_str(&self.0.message)
+    }
+}
