@@ -4,9 +4,8 @@ use crate::appends::difference;
 use crate::cluster::{Cluster, Shared};
 use crate::group::Group;
 use crate::links::{ClientLinks, MakeEnd, make_end};
-use crate::service::Assignment;
-use harness::process::{Hosted, own_processes};
-use labrpc::{ClientEnd, Server};
+use harness::process::own_processes;
+use labrpc::ClientEnd;
 use labrt::rand::{rng, seq::SliceRandom};
 use log::debug;
 use serde::{Deserialize, Serialize};
@@ -85,10 +84,12 @@ impl Group {
         self.connect_client(&links, servers);
         ends.shuffle(&mut rng());
         if own_processes() {
-            let (name, stream) = (format!("client {number}"), self.shared().events.stream());
-            let assignment = Assignment::Client { servers: ends.len() };
-            let clerk = Hosted::start(&name, &assignment, Server::new(), ends, stream);
-            return Client::new(&self.cluster, number, links, clerk);
+            return Client::new(
+                &self.cluster,
+                number,
+                links,
+                self.group.spawn_client(number, ends),
+            );
         }
         Client::new(&self.cluster, number, links, make_clerk(ends))
     }
@@ -96,7 +97,7 @@ impl Group {
     /// Creates ends for client `number`, one to each server in order. [`Group::connect_client`]
     /// enables them through the links.
     pub fn client_ends(&self, number: usize) -> (ClientLinks, Vec<ClientEnd>) {
-        let (ends, client_ends) = self.shared().make_ends(Party::Client(number), self.state());
+        let (ends, client_ends) = self.group.make_client_ends(number);
         (ClientLinks { ends }, client_ends)
     }
 }
@@ -142,7 +143,8 @@ impl Client {
     }
 
     fn perform(&mut self, kind: Kind, key: &str, value: &str) -> String {
-        let (number, Shared { history, events, .. }) = (self.number, &*self.shared);
+        let (number, history, events) =
+            (self.number, &self.shared.history, self.shared.testbed.events());
         let operation = Operation { kind, key: key.to_owned(), value: value.to_owned() };
         let ticket = history.begin(number, &operation);
         // If the events are not kept, nobody will read this text, so it stays empty.

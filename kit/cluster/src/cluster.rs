@@ -1,22 +1,24 @@
-//! The cluster: the network, the groups of servers on it, the checks that watch them, and the
-//! shutdown.
+//! The cluster of a service: a testbed, and the history of the clients' operations on it.
 
-use crate::group::GroupState;
 use crate::history::History;
 use crate::links::BetweenGroups;
-use harness::{
-    Events, Figures, NetworkMode, ScenarioResult, Work, end_story, note_threads_left, proved_wrong,
-};
+use harness::checks::leave;
+use harness::{Figures, NetworkMode, ScenarioResult, Testbed, Violation, Work, proved_wrong};
 use labrpc::Network;
 use labrt::sync::Mutex;
-use labrt::sync::atomic::{AtomicBool, AtomicU64, Ordering};
-use labrt::time::{Duration, Instant};
+use labrt::time::Duration;
 use labrt::world;
 use log::debug;
 use std::collections::BTreeMap;
-use std::sync::{Arc, Weak};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
 use trace::What;
 use trace::file::Group;
+
+/// How long a client may wait. No scenario leaves the servers without a majority, or a client
+/// without servers, for even a third of this time. Without this limit, a clerk that gets no answer
+/// would make the test time out, and the report would say less.
+const ANSWERED_WITHIN: Duration = Duration::from_secs(60);
 
 /// The groups of servers in a test, the network between them, and the history of all client
 /// operations.
@@ -26,40 +28,28 @@ use trace::file::Group;
 #[derive(Clone)]
 pub struct Cluster {
     pub(crate) shared: Arc<Shared>,
-    _ends_it: Arc<EndsIt>,
+    _shutdown: Arc<ShutdownOnDrop>,
 }
 
-/// Ends the servers when the last handle is dropped, even if the scenario failed halfway.
-struct EndsIt(Arc<Shared>);
+struct ShutdownOnDrop(Arc<Testbed>);
 
 /// The state that the test's thread shares with the clients and the watcher.
 pub(crate) struct Shared {
-    /// The test's events, which the paper's rules watch. No lock may be held while an event is
-    /// recorded.
-    pub(crate) events: Events,
-    pub(crate) network: Network,
+    pub(crate) testbed: Arc<Testbed>,
     pub(crate) between_groups: Mutex<BetweenGroups>,
-    /// The groups of servers. A simple cluster has only one.
-    pub(crate) groups: Vec<GroupState>,
-    /// The operations on keys. The history has its own lock, because clients add to it all the
-    /// time.
+    /// The operations on keys.
     pub(crate) history: History,
-    /// The pending operations that do not concern a key, and so are not in the history.
-    pub(crate) under_way: UnderWay,
-    /// The number of operations for the passed line. An atomic is enough, because clients only add
-    /// to it.
-    operations: AtomicU64,
-    begin: Mutex<Begin>,
-    /// Whether the cluster has ended. An atomic is enough, because the watcher only reads it
-    /// between two rounds.
-    pub(crate) finished: AtomicBool,
+    /// The pending operations that do not concern a key, and so are not in the history, by the
+    /// numbers of the events at which they were called.
+    pending_calls: Mutex<BTreeMap<u64, PendingCall>>,
+    /// The number of operations for the passed line.
+    operation_count: AtomicU64,
 }
 
-/// The counters at the beginning of the scenario, or of its current part.
-struct Begin {
-    at: Instant,
-    rpcs: u64,
-    operations: u64,
+struct PendingCall {
+    client: usize,
+    description: String,
+    called_at: Duration,
 }
 
 impl Cluster {
@@ -75,27 +65,29 @@ impl Cluster {
 
     /// Creates a cluster whose servers form these groups or, if there are none, a single group.
     pub(crate) fn new(servers: usize, groups: Vec<Group>) -> Cluster {
-        let shared = Arc::new_cyclic(|shared| Shared::new(servers, groups, shared.clone()));
-        let cluster = Cluster { _ends_it: Arc::new(EndsIt(shared.clone())), shared };
-        cluster.watch();
-        cluster
+        let testbed = Testbed::new(servers, groups);
+        let shared = Arc::new(Shared {
+            testbed: testbed.clone(),
+            between_groups: Mutex::internal(BetweenGroups::default()),
+            history: History::default(),
+            pending_calls: Mutex::internal(BTreeMap::new()),
+            operation_count: AtomicU64::new(0),
+        });
+        let watched = shared.clone();
+        testbed.watch(move || watched.check_answers());
+        Cluster { shared, _shutdown: Arc::new(ShutdownOnDrop(testbed)) }
     }
 
     /// Starts counting the figures for a passed line.
     pub fn begin(&self) {
-        *self.shared.begin.lock() = self.shared.counters();
+        self.shared.testbed.begin();
+        self.shared.operation_count.store(0, Ordering::Relaxed);
     }
 
     /// The figures since [`Cluster::begin`].
     pub fn figures(&self) -> Figures {
-        let now = self.shared.counters();
-        let begin = self.shared.begin.lock();
-        Figures {
-            duration: now.at.duration_since(begin.at),
-            servers: self.shared.groups.iter().map(GroupState::size).sum(),
-            rpcs: now.rpcs - begin.rpcs,
-            work: Work::Service { operations: now.operations - begin.operations },
-        }
+        let operations = self.shared.operation_count.load(Ordering::Relaxed);
+        self.shared.testbed.figures(|_| Work::Service { operations })
     }
 
     /// Counts an operation on the passed line. The operations of a [`Client`](crate::Client) are
@@ -106,21 +98,25 @@ impl Cluster {
 
     /// The network, for faults that the course's tests do not use.
     pub fn network(&self) -> &Network {
-        &self.shared.network
+        self.shared.testbed.network()
     }
 
     pub fn set_network_mode(&self, mode: NetworkMode) {
         self.network().set_reliable(mode == NetworkMode::Reliable);
     }
 
-    /// The index of the group with this name.
-    ///
-    /// # Panics
-    /// If no group has this name.
+    /// Ends the test and the calling thread. `what` says what is wrong.
     #[track_caller]
-    pub(crate) fn place_of(&self, name: &str) -> usize {
-        let place = self.shared.groups.iter().position(|state| state.group.name == name);
-        place.unwrap_or_else(|| panic!("there is no group {name:?} in this cluster"))
+    pub fn fail(&self, what: impl Into<Violation>) -> ! {
+        self.shared.fail(what)
+    }
+
+    /// Ends the test and the calling thread unless `held` is true.
+    #[track_caller]
+    pub fn require(&self, held: bool, otherwise: impl FnOnce() -> String) {
+        if !held {
+            self.fail(otherwise());
+        }
     }
 
     /// Runs the final checks and ends the cluster. Returns the figures for the passed line.
@@ -133,21 +129,16 @@ impl Cluster {
     /// the test is undecided.
     #[track_caller]
     pub fn finish_with(&self, held: impl Into<ScenarioResult>) -> ScenarioResult {
-        let shared = &self.shared;
-        shared.observe_all();
-        let watched = shared.events.end();
-        shared.hold_to(watched);
-        let held = match shared.history.check() {
+        self.shared.testbed.end_checks();
+        let result = match self.shared.history.check() {
             Ok(doubt) => held.into().unless(doubt),
             Err(wrong) => {
                 proved_wrong();
                 self.fail(wrong)
             }
         };
-        end_story(held.clone());
-        shared.clean_up();
-        note_threads_left();
-        held
+        self.shared.testbed.finish(result.clone());
+        result
     }
 
     /// Runs an operation of client `client` that does not concern a key, such as a configuration
@@ -161,101 +152,65 @@ impl Cluster {
         work: impl FnOnce() -> T,
         in_words: impl FnOnce(&T) -> String,
     ) -> Done<T> {
-        let (shared, what, call) = (&self.shared, what.into(), world::elapsed());
-        debug!(target: "client", "client {client}: {what}");
-        let ticket =
-            shared.events.record_numbered(What::Called { client, operation: what.clone() });
-        shared.under_way.lock().insert(ticket, Call { client, what, at: call });
+        let (shared, description, call) = (&self.shared, what.into(), world::elapsed());
+        debug!(target: "client", "client {client}: {description}");
+        let (events, operation) = (shared.testbed.events(), description.clone());
+        let ticket = events.record_numbered(What::Called { client, operation });
+        let pending = PendingCall { client, description, called_at: call };
+        shared.pending_calls.lock().insert(ticket, pending);
         let answer = work();
         let (returned, result) = (world::elapsed(), in_words(&answer));
-        shared.under_way.lock().remove(&ticket);
+        shared.pending_calls.lock().remove(&ticket);
         debug!(target: "client", "client {client}: done {result}");
-        let event = shared.events.record_numbered(What::Returned { client, result });
+        let event = events.record_numbered(What::Returned { client, result });
         shared.count_operation();
         Done { answer, call, returned, event }
     }
 }
 
-impl Drop for EndsIt {
+impl Drop for ShutdownOnDrop {
     fn drop(&mut self) {
-        self.0.clean_up();
+        self.0.shut_down();
     }
 }
 
 impl Shared {
-    fn new(servers: usize, groups: Vec<Group>, this: Weak<Shared>) -> Shared {
-        let broken = move |violation| {
-            if let Some(shared) = this.upgrade() {
-                shared.broken(violation);
-            }
-        };
-        let events = Events::begin_groups(servers, groups, broken);
-        let groups = events.groups().into_iter();
-        let groups = groups.map(|(group, numbers)| GroupState::new(group, numbers.start));
-        Shared {
-            groups: groups.collect(),
-            network: Network::recorded(events.stream()),
-            between_groups: Mutex::default(),
-            events,
-            history: History::default(),
-            under_way: UnderWay::default(),
-            operations: AtomicU64::new(0),
-            begin: Mutex::new(Begin { at: Instant::now(), rpcs: 0, operations: 0 }),
-            finished: AtomicBool::new(false),
-        }
-    }
-
-    fn counters(&self) -> Begin {
-        let operations = self.operations.load(Ordering::Relaxed);
-        Begin { at: Instant::now(), rpcs: self.network.total_count(), operations }
-    }
-
     pub(crate) fn count_operation(&self) {
-        self.operations.fetch_add(1, Ordering::Relaxed);
+        self.operation_count.fetch_add(1, Ordering::Relaxed);
     }
 
-    /// Ends every server and the watcher, and closes the network, without waiting for any of them.
-    pub(crate) fn clean_up(&self) {
-        if self.finished.swap(true, Ordering::Relaxed) {
-            return;
-        }
-        // The rules stop checking before the servers end. After a scenario that failed halfway,
-        // there is nothing more to report.
-        let _ = self.events.end();
-        for group in &self.groups {
-            (0..group.size()).for_each(|server| self.end_server(group, server));
-        }
-        self.network.cleanup();
+    /// Ends the test and the calling thread.
+    ///
+    /// A fix: in the course, only the client that fails ends, and the test usually waits for it
+    /// until the test times out.
+    #[track_caller]
+    fn fail(&self, what: impl Into<Violation>) -> ! {
+        self.testbed.report_with_statuses(what);
+        leave()
     }
 
-    fn end_server(&self, group: &GroupState, server: usize) {
-        let present = group.lock().registry.present(server);
-        if let Some(present) = present {
-            // Nothing that the server does from here on counts.
-            self.events.record(What::Crashed { server: group.in_events(present) });
-        }
-        let running = group.lock().registry.running(server);
-        if let Some(running) = running {
-            running.end(group.server_name(server));
+    /// Ends the test because of what a client has just read at this key.
+    #[track_caller]
+    pub(crate) fn fail_at_read(&self, key: &str, text: String) -> ! {
+        let evidence = self.history.last_events(key);
+        self.fail(Violation { evidence, ..text.into() })
+    }
+
+    /// Fails the test if a client has waited too long.
+    fn check_answers(&self) {
+        if let Some(late) = self.history.waiting(ANSWERED_WITHIN).or_else(|| self.overdue_call()) {
+            self.testbed.report_with_statuses(format!("every clerk is answered: {late}"));
         }
     }
 
-    /// Describes the operation that has been pending longest, if it has waited for at least `long`.
-    pub(crate) fn waiting(&self, long: Duration) -> Option<String> {
-        let under_way = self.under_way.lock();
-        let Call { client, what, at } = under_way.values().next()?;
-        let waited = world::elapsed().saturating_sub(*at);
-        (waited >= long).then(|| format!("client {client} has waited {waited:.0?} for: {what}"))
+    /// Describes the call that has been pending longest, if it has waited too long.
+    fn overdue_call(&self) -> Option<String> {
+        let pending_calls = self.pending_calls.lock();
+        let PendingCall { client, description, called_at } = pending_calls.values().next()?;
+        let waited = world::elapsed().saturating_sub(*called_at);
+        (waited >= ANSWERED_WITHIN)
+            .then(|| format!("client {client} has waited {waited:.0?} for: {description}"))
     }
-}
-
-/// The pending operations, by the numbers of the events at which they were called.
-pub(crate) type UnderWay = Mutex<BTreeMap<u64, Call>>;
-
-pub(crate) struct Call {
-    client: usize,
-    what: String,
-    at: Duration,
 }
 
 /// An operation that has returned, and its answer.

@@ -1,8 +1,8 @@
 //! Clients that work concurrently, until they are stopped or until each has its answer.
 
+use crate::SOON;
 use crate::client::Client;
 use crate::cluster::Cluster;
-use crate::watcher::SOON;
 use harness::checks::stop_if_failed;
 use labrt::channel::{Receiver, Sender, unbounded};
 use labrt::sync::atomic::{AtomicBool, Ordering};

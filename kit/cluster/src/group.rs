@@ -1,21 +1,23 @@
-//! A group: servers that share one log.
+//! A group of a service's servers. It forwards to the testbed's [`ServerGroup`].
 
-use crate::cluster::{Cluster, Shared};
-use crate::service::{Assignment, Launch, Running, Start};
-use harness::process::{Host, Hosted, own_processes};
-use harness::{NetworkMode, ServerRegistry, Service, Slow, Slowness};
-use labdisk::Persister;
-use labrt::sync::{Mutex, MutexGuard};
+use crate::SOON;
+use crate::cluster::Cluster;
+use crate::service::Start;
+use harness::process::{Host, own_processes};
+use harness::{Boot, NetworkMode, Running, ServerGroup, Service};
+use labrpc::Server;
+use labrt::thread::{for_server, sleep};
+use labrt::time::{Duration, Instant};
 use log::info;
 use std::any::Any;
-use std::collections::BTreeSet;
 use std::ops::Deref;
 use std::sync::Arc;
-use trace::{Incarnation, file};
 
 /// The limit on the Raft state, as a multiple of the size at which a snapshot is due. The log grows
 /// between two snapshots, and a leader may have to keep part of it for a while.
 pub const RAFT_STATE_SLACK: usize = 8;
+
+const LEADER_POLL: Duration = Duration::from_millis(10);
 
 /// A group of servers in a cluster. The servers are numbered from 0. A cluster may consist of a
 /// single group.
@@ -24,36 +26,7 @@ pub const RAFT_STATE_SLACK: usize = 8;
 #[derive(Clone)]
 pub struct Group {
     pub(crate) cluster: Cluster,
-    place: usize,
-    launch: Launch,
-}
-
-pub(crate) struct GroupState {
-    pub(crate) group: file::Group,
-    /// The number of the group's first server in the events, which number the servers of all groups
-    /// consecutively.
-    first: usize,
-    /// One lock for everything about the servers. No thread waits, sends a message or calls a
-    /// student's method while it holds this lock.
-    state: Mutex<Roster>,
-}
-
-pub(crate) struct Roster {
-    /// Which servers are up, and the term and role that each last reported.
-    pub(crate) registry: ServerRegistry<Running>,
-    pub(crate) slots: Vec<Slot>,
-}
-
-/// One server, through all its incarnations.
-pub(crate) struct Slot {
-    /// The server's disk, which survives crashes. Every incarnation gets a copy to write to.
-    pub(crate) persister: Arc<Persister>,
-    /// The server's current ends, one to each server of its group. A new incarnation gets new ends.
-    pub(crate) ends: Vec<String>,
-    /// The server's current ends to servers of other groups.
-    pub(crate) ends_elsewhere: Vec<String>,
-    /// The servers of the group that this server can reach, including itself.
-    pub(crate) reaches: BTreeSet<usize>,
+    pub(crate) group: ServerGroup,
 }
 
 impl Group {
@@ -64,30 +37,34 @@ impl Group {
         network_mode: NetworkMode,
         launch: impl Fn(Start<'_>) -> S + Send + Sync + 'static,
     ) -> Group {
-        let cluster = Cluster::new(servers, Vec::new());
-        let group = cluster.group(&cluster.shared.groups[0].group.name, launch);
+        let group = Cluster::new(servers, Vec::new()).start_group(0, launch);
         group.set_network_mode(network_mode);
         group.begin();
         group
     }
 
+    /// The same servers, with every fault that the kit has, such as a crash at a reply or a save.
+    pub fn server_group(&self) -> &ServerGroup {
+        &self.group
+    }
+
     pub fn size(&self) -> usize {
-        self.state().size()
+        self.group.size()
     }
 
     /// All servers, up or down.
     pub fn servers(&self) -> impl Iterator<Item = usize> + use<> {
-        0..self.size()
+        self.group.servers()
     }
 
     /// All servers except this one, up or down.
     pub fn others(&self, server: usize) -> impl Iterator<Item = usize> + use<> {
-        self.servers().filter(move |other| *other != server)
+        self.group.others(server)
     }
 
     /// The server's name in logs and reports: `S1`, or `100.1` if there are several groups.
     pub fn server_name(&self, server: usize) -> String {
-        self.state().server_name(server)
+        self.group.server_name(server)
     }
 
     pub fn server_names(&self) -> Vec<String> {
@@ -96,7 +73,7 @@ impl Group {
 
     /// Whether the server has been started and not shut down since.
     pub fn is_up(&self, server: usize) -> bool {
-        self.lock().registry.is_up(server)
+        self.group.is_up(server)
     }
 
     /// The student's server, if it is up and runs in this process.
@@ -104,14 +81,76 @@ impl Group {
     /// # Panics
     /// If the servers of this group do not have type `S`.
     pub fn running<S: Service>(&self, server: usize) -> Option<Arc<S>> {
-        let Running::Here(running) = self.lock().registry.running(server)? else { return None };
+        let Running::Here(running) = self.group.running(server)? else { return None };
         let running: Arc<dyn Any + Send + Sync> = running;
         Some(running.downcast().expect("every server of this group has this type"))
     }
 
+    /// Starts a new incarnation of the server, which must be down, from its disk. The new
+    /// incarnation is not connected yet.
+    pub fn start(&self, server: usize) {
+        assert!(!self.is_up(server), "{} must be shut down first", self.server_name(server));
+        self.group.forget_link_faults(server);
+        self.group.start(server);
+    }
+
+    /// Ends the server's current incarnation. Everything that it has saved so far stays on its
+    /// disk. Saves that it makes while it is ending are lost.
+    pub fn shut_down(&self, server: usize) {
+        self.group.crash(server);
+    }
+
+    /// Starts all servers, which must be down, and connects them.
+    pub fn start_all(&self) {
+        self.servers().for_each(|server| self.start(server));
+        self.connect_all();
+    }
+
+    pub fn shut_down_all(&self) {
+        self.servers().for_each(|server| self.shut_down(server));
+    }
+
+    /// Crashes the server, starts it again, and connects it to all others.
+    pub fn restart(&self, server: usize) {
+        self.group.forget_link_faults(server);
+        self.group.restart(server);
+        self.connect(server, self.servers());
+    }
+
+    /// The first server that claims to lead, whether it is reachable or not.
+    pub fn leader(&self) -> Option<usize> {
+        self.servers().find(|server| self.leads(*server))
+    }
+
+    /// Whether the server claims to lead. Always false for a server that is down.
+    pub fn leads(&self, server: usize) -> bool {
+        self.group.observe(server).is_some_and(|seen| seen.leads)
+    }
+
+    /// Waits until one of these servers leads, and returns it. Returns `None` if no server leads in
+    /// time.
+    pub fn wait_for_leader(&self, among: &[usize]) -> Option<usize> {
+        let deadline = Instant::now() + SOON;
+        while Instant::now() < deadline {
+            if let Some(leader) = among.iter().find(|server| self.leads(**server)) {
+                return Some(*leader);
+            }
+            sleep(LEADER_POLL);
+        }
+        None
+    }
+
+    /// Waits for a leader, and returns it with the other servers. Returns `None` if no server leads
+    /// in time.
+    pub fn leader_and_others(&self) -> Option<(usize, Vec<usize>)> {
+        let servers: Vec<usize> = self.servers().collect();
+        let leader = self.wait_for_leader(&servers)?;
+        Some((leader, self.others(leader).collect()))
+    }
+
     /// The size of the largest Raft state on any server's disk, without snapshots, in bytes.
     pub fn largest_raft_state(&self) -> usize {
-        self.largest(|(state, _)| state)
+        self.group.disk_sizes().into_iter().map(|(state, _)| state).max().unwrap_or(0)
     }
 
     /// Checks that every server's Raft state is small. `max_raft_state` is the size in bytes at
@@ -132,43 +171,12 @@ impl Group {
 
     /// The size of the largest snapshot on any server's disk, in bytes.
     pub fn largest_snapshot(&self) -> usize {
-        self.largest(|(_, snapshot)| snapshot)
+        self.group.disk_sizes().into_iter().map(|(_, snapshot)| snapshot).max().unwrap_or(0)
     }
 
     /// The size of all Raft states and snapshots on the servers' disks, in bytes.
     pub fn bytes_on_disks(&self) -> usize {
-        let state = self.lock();
-        let sizes = self.servers().map(|server| state.saved_bytes(server));
-        sizes.map(|(raft_state, snapshot)| raft_state + snapshot).sum()
-    }
-
-    fn largest(&self, size: impl Fn((usize, usize)) -> usize) -> usize {
-        let state = self.lock();
-        self.servers().map(|server| size(state.saved_bytes(server))).max().unwrap_or(0)
-    }
-
-    pub(crate) fn shared(&self) -> &Arc<Shared> {
-        &self.cluster.shared
-    }
-
-    pub(crate) fn state(&self) -> &GroupState {
-        &self.cluster.shared.groups[self.place]
-    }
-
-    pub(crate) fn lock(&self) -> MutexGuard<'_, Roster> {
-        self.state().lock()
-    }
-
-    /// Starts the student's server, in this process or in one of its own.
-    pub(crate) fn launch(&self, start: Start<'_>) -> Running {
-        if own_processes() {
-            let Start { me, peers, incarnation, .. } = start;
-            let (name, stream) = (self.server_name(me), self.shared().events.stream());
-            let assignment = Assignment::Server { me, servers: peers.len(), incarnation };
-            let kit = labrpc::Server::new();
-            return Running::Hosted(Hosted::start(&name, &assignment, kit, peers, stream));
-        }
-        Running::Here((self.launch)(start))
+        self.group.disk_sizes().into_iter().map(|(state, snapshot)| state + snapshot).sum()
     }
 }
 
@@ -184,12 +192,28 @@ impl Cluster {
         name: &str,
         launch: impl Fn(Start<'_>) -> S + Send + Sync + 'static,
     ) -> Group {
-        let launch: Launch = Arc::new(move |start| Arc::new(launch(start)));
+        self.start_group(self.shared.testbed.group_index(name), launch)
+    }
+
+    fn start_group<S: Service>(
+        &self,
+        index: usize,
+        launch: impl Fn(Start<'_>) -> S + Send + Sync + 'static,
+    ) -> Group {
         assert!(
             Host::present().is_none(),
             "these servers cannot run in their own processes: call cluster::host first"
         );
-        let group = Group { cluster: self.clone(), place: self.place_of(name), launch };
+        let shared = self.shared.clone();
+        let group = ServerGroup::new(&self.shared.testbed, index, move |group, boot: Boot| {
+            if own_processes() {
+                return Running::Hosted(group.spawn_server(boot, Server::new()));
+            }
+            let name = group.server_name(boot.me);
+            let start = Start::new(boot, group.testbed().events().stream(), Some((group, &shared)));
+            Running::Here(Arc::new(for_server(name, || launch(start))))
+        });
+        let group = Group { cluster: self.clone(), group };
         group.start_all();
         info!(target: "cluster", "{} servers are up", group.size());
         group
@@ -201,56 +225,5 @@ impl Deref for Group {
 
     fn deref(&self) -> &Cluster {
         &self.cluster
-    }
-}
-
-impl Roster {
-    /// The sizes of a server's Raft state and snapshot on its disk, in bytes.
-    pub(crate) fn saved_bytes(&self, server: usize) -> (usize, usize) {
-        match self.registry.running(server) {
-            Some(Running::Hosted(process)) => process.saved_bytes(),
-            _ => self.slots[server].persister.sizes(),
-        }
-    }
-}
-
-impl GroupState {
-    pub(crate) fn new(group: file::Group, first: usize) -> GroupState {
-        // Only the disks are slowed down here, because the services are part of the solution.
-        let Slow { one_in, longest } = Slowness::of_world().disk;
-        let slot = |_| Slot {
-            persister: Arc::new(Persister::new().slow(one_in, longest)),
-            ends: Vec::new(),
-            ends_elsewhere: Vec::new(),
-            reaches: BTreeSet::new(),
-        };
-        let state = Roster {
-            registry: ServerRegistry::new(group.servers),
-            slots: (0..group.servers).map(slot).collect(),
-        };
-        GroupState { group, first, state: Mutex::new(state) }
-    }
-
-    #[track_caller]
-    pub(crate) fn lock(&self) -> MutexGuard<'_, Roster> {
-        self.state.lock()
-    }
-
-    pub(crate) fn size(&self) -> usize {
-        self.group.servers
-    }
-
-    pub(crate) fn server_name(&self, server: usize) -> String {
-        self.group.server_name(server)
-    }
-
-    /// The server's number in the events.
-    pub(crate) fn number(&self, server: usize) -> usize {
-        self.first + server
-    }
-
-    /// The incarnation, with its server numbered as in the events.
-    pub(crate) fn in_events(&self, incarnation: Incarnation) -> Incarnation {
-        Incarnation { server: self.number(incarnation.server), ..incarnation }
     }
 }

@@ -51,7 +51,6 @@ const VIEW: &str = "history-view.json";
 /// values keep growing.
 const MOST_KEPT_BYTES: u64 = 64 << 20;
 
-#[derive(Default)]
 pub(crate) struct History {
     state: Mutex<Recorded>,
     stamps: Stamps,
@@ -76,6 +75,12 @@ struct Pending {
     since: Duration,
     /// The stamp of the call.
     call: Duration,
+}
+
+impl Default for History {
+    fn default() -> History {
+        History { state: Mutex::internal(Recorded::default()), stamps: Stamps::default() }
+    }
 }
 
 impl History {

@@ -1,6 +1,5 @@
-//! The parts that the graded tests of replicated services share (Labs 3 and 4): servers on a
-//! simulated network, with their disks, crashes, links and partitions; and clients whose operations
-//! are recorded and checked.
+//! The parts that the graded tests of replicated services share (Labs 3 and 4): clients whose
+//! operations are recorded and checked, on top of the [`harness::Testbed`] that all labs use.
 //!
 //! To this package, the student's server is a [`Service`] and the student's clerk is a [`Clerk`].
 //! Each package of tests implements these two small traits. A [`Group`] is a set of servers that
@@ -67,12 +66,9 @@ mod crowd;
 mod earlier;
 mod group;
 mod history;
-mod lifecycle;
 mod links;
-mod report;
 mod service;
 mod shrinking;
-mod watcher;
 
 pub use appends::element;
 pub use client::{Clerk, Client, Kind, Operation};
@@ -85,9 +81,13 @@ pub use history::judge;
 pub use links::{ClientLinks, MakeEnd};
 pub use service::{Start, host};
 pub use shrinking::await_shrinking;
-pub use watcher::SOON;
 
 use labrt::time::Duration;
 
 /// The time that the tests allow for an election.
 pub const ELECTION_TIMEOUT: Duration = Duration::from_millis(1000);
+
+/// How long a scenario waits for a leader before it goes on without one, and how long clients may
+/// wait for an answer once all faults are over. That is enough for several elections, even with
+/// timeouts of a second or two.
+pub const SOON: Duration = Duration::from_secs(10);

@@ -4,8 +4,7 @@
 
 use crate::ELECTION_TIMEOUT;
 use crate::cluster::{Cluster, Shared};
-use crate::group::{Group, GroupState, Roster};
-use harness::random_text;
+use crate::group::Group;
 use labrpc::{ClientEnd, Cut, LinkFaults};
 use labrt::rand::{random_bool, random_range};
 use labrt::sync::Mutex;
@@ -15,7 +14,7 @@ use labrt::time::Duration;
 use log::{debug, info};
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use trace::{Party, What};
+use trace::Party;
 
 /// The links from one client to every server. Clones are handles on the same links, so another
 /// thread can change them while the client is waiting for an answer.
@@ -56,43 +55,33 @@ impl Group {
     /// Sets the faults for later calls from one server to another. They last until server `from`
     /// restarts, or until [`Group::fix_links`] is called.
     pub fn set_link(&self, from: usize, to: usize, faults: LinkFaults) {
-        let (caller, server) = (self.server_name(from), self.server_name(to));
-        info!(target: "cluster", "link from {caller} to {server}: {faults}");
-        let end = self.lock().slots[from].ends[to].clone();
-        self.network().set_link(&end, faults);
+        self.group.set_link(from, to, faults);
     }
 
     /// Removes the faults of all links between servers.
     pub fn fix_links(&self) {
-        info!(target: "cluster", "fix all links between {}", self.all_servers());
-        let ends: Vec<String> =
-            self.lock().slots.iter().flat_map(|server| server.ends.clone()).collect();
-        ends.iter().for_each(|end| self.network().set_link(end, LinkFaults::default()));
+        self.group.fix_links();
     }
 
     /// Connects the server and the others in both directions.
     pub fn connect(&self, server: usize, others: impl IntoIterator<Item = usize>) {
-        self.enable_between(server, others, true);
+        self.group.link(server, others, true);
     }
 
     /// Disconnects the server and the others in both directions.
     pub fn disconnect(&self, server: usize, others: impl IntoIterator<Item = usize>) {
-        self.enable_between(server, others, false);
+        self.group.link(server, others, false);
     }
 
     pub fn connect_all(&self) {
-        info!(target: "cluster", "connect {}", self.all_servers());
-        self.servers().for_each(|server| self.connect(server, self.servers()));
+        self.group.connect_all();
     }
 
     /// Repeatedly cuts random links in one direction until `stop` is set. The links are those
     /// between servers and those from these clients. If only replies are lost, the requests are
     /// still carried out.
     pub fn cut_one_way_at_random(&self, clients: &[ClientLinks], stop: &AtomicBool) {
-        let of_servers: Vec<String> = {
-            let state = self.lock();
-            state.slots.iter().flat_map(|server| server.ends.clone()).collect()
-        };
+        let of_servers = self.group.end_names();
         let of_clients = clients.iter().flat_map(|links| &links.ends);
         let ends: Vec<&String> = of_servers.iter().chain(of_clients).collect();
         while !stop.load(Ordering::Relaxed) {
@@ -111,44 +100,10 @@ impl Group {
         ends.iter().for_each(|end| self.network().set_link(end, LinkFaults::default()));
     }
 
-    fn all_servers(&self) -> String {
-        match self.shared().groups.len() {
-            1 => String::from("all servers"),
-            _ => format!("all servers of group {}", self.state().group.name),
-        }
-    }
-
-    fn enable_between(
-        &self,
-        server: usize,
-        others: impl IntoIterator<Item = usize>,
-        enabled: bool,
-    ) {
-        for other in others {
-            let (ends, changes) = self.lock().link(server, other, enabled);
-            for (server, reaches_majority) in changes {
-                let server = self.state().number(server);
-                self.shared().events.record(match reaches_majority {
-                    true => What::Connected { server },
-                    false => What::Disconnected { server },
-                });
-            }
-            for end in ends {
-                self.network().enable(&end, enabled);
-            }
-        }
-    }
-
     /// Partitions the servers into two sides. Each server can reach only the servers on its own
     /// side.
     pub fn partition(&self, one: &[usize], other: &[usize]) {
-        info!(target: "cluster", "partition: {} | {}", self.list(one), self.list(other));
-        for (side, rest) in [(one, other), (other, one)] {
-            for server in side {
-                self.disconnect(*server, rest.iter().copied());
-                self.connect(*server, side.iter().copied());
-            }
-        }
+        self.group.partition(one, other);
     }
 
     /// Returns a majority without the leader, and a minority whose last server is the leader. If no
@@ -165,86 +120,24 @@ impl Group {
             sleep(ELECTION_TIMEOUT + Duration::from_millis(random_range(0..200)));
         }
     }
-
-    fn list(&self, servers: &[usize]) -> String {
-        servers.iter().map(|server| self.server_name(*server)).collect::<Vec<_>>().join(" ")
-    }
 }
 
 impl Shared {
-    /// Creates disabled ends from this party to all servers of a group. Returns the ends and their
-    /// names, which are new.
-    pub(crate) fn make_ends(&self, from: Party, to: &GroupState) -> (Vec<String>, Vec<ClientEnd>) {
-        let names: Vec<String> = (0..to.size()).map(|_| random_text(20)).collect();
-        let make = |(server, name): (usize, &String)| {
-            self.network.make_end_between(name.as_str(), from, to.number(server))
-        };
-        let ends = names.iter().enumerate().map(make).collect();
-        for (server, name) in names.iter().enumerate() {
-            self.network.connect(name, &to.server_name(server));
-        }
-        (names, ends)
-    }
-
     /// Creates an end to the server with this name. The server does not have to exist.
-    fn make_end_to(&self, name: &str, from: Party, server: &str) -> ClientEnd {
-        let end = match self.number_of(server) {
-            Some(to) => self.network.make_end_between(name, from, to),
-            None => self.network.make_end(name),
+    fn make_end_to(&self, from: Party, server: &str) -> ClientEnd {
+        let (network, name) = (self.testbed.network(), self.testbed.new_end_name());
+        let end = match self.testbed.server_number(server) {
+            Some(to) => network.make_end_between(&name, from, to),
+            None => network.make_end(&name),
         };
-        self.network.connect(name, server);
-        self.network.enable(name, true);
+        network.connect(&name, server);
+        network.enable(&name, true);
         if let Party::Server(_) = from {
             let mut between_groups = self.between_groups.lock();
-            between_groups.ends.push(name.to_owned());
-            let faults = between_groups.faults.clone();
-            drop(between_groups);
-            self.network.set_link(name, faults);
+            network.set_link(&name, between_groups.faults.clone());
+            between_groups.ends.push(name);
         }
         end
-    }
-
-    /// The server's number in the events.
-    fn number_of(&self, name: &str) -> Option<usize> {
-        self.groups.iter().find_map(|group| {
-            let server = (0..group.size()).find(|server| group.server_name(*server) == name)?;
-            Some(group.number(server))
-        })
-    }
-}
-
-impl Roster {
-    /// Records whether the two servers can reach each other. Returns the names of the ends between
-    /// them, one in each direction, but not those of a server that has not started yet. Also
-    /// returns which of the two has just gained or lost contact with a majority.
-    ///
-    /// A fix: when the course disconnects the opposite direction, it mistakes the other server's
-    /// position in the list for its number, and so checks whether the wrong server has started.
-    fn link(
-        &mut self,
-        one: usize,
-        other: usize,
-        enabled: bool,
-    ) -> (Vec<String>, Vec<(usize, bool)>) {
-        let there = self.slots[one].ends.get(other);
-        let back = self.slots[other].ends.get(one);
-        let ends = there.into_iter().chain(back).cloned().collect();
-        let majority = self.slots.len() / 2 + 1;
-        let mut changes = Vec::new();
-        for (server, peer) in [(one, other), (other, one)] {
-            let reaches = &mut self.slots[server].reaches;
-            let before = reaches.len() >= majority;
-            if enabled {
-                reaches.insert(peer)
-            } else {
-                reaches.remove(&peer)
-            };
-            match (before, reaches.len() >= majority) {
-                (before, now) if before != now => changes.push((server, now)),
-                _ => {}
-            }
-        }
-        (ends, changes)
     }
 }
 
@@ -263,13 +156,13 @@ pub type MakeEnd = Arc<dyn Fn(&str) -> ClientEnd + Send + Sync>;
 /// Creates a function that makes ends for this party. The ends stay enabled forever.
 pub(crate) fn make_end(shared: &Arc<Shared>, from: Party) -> MakeEnd {
     // This end is for servers that are still running when the test is over.
-    let to_nobody = shared.network.make_end(random_text(20));
-    let (caller, made) = (random_text(20), Mutex::new(BTreeMap::new()));
+    let to_nobody = shared.testbed.network().make_end(shared.testbed.new_end_name());
+    let made = Mutex::internal(BTreeMap::new());
     // Weak, because servers own the returned function.
     let shared = Arc::downgrade(shared);
     Arc::new(move |server| {
         let Some(shared) = shared.upgrade() else { return to_nobody.clone() };
-        let make = || shared.make_end_to(&format!("{caller} to {server}"), from, server);
+        let make = || shared.make_end_to(from, server);
         made.lock().entry(server.to_owned()).or_insert_with(make).clone()
     })
 }
@@ -287,9 +180,7 @@ impl Cluster {
     pub fn set_links_between_groups(&self, faults: &LinkFaults) {
         let mut between_groups = self.shared.between_groups.lock();
         between_groups.faults = faults.clone();
-        let ends = between_groups.ends.clone();
-        drop(between_groups);
-        ends.iter().for_each(|end| self.network().set_link(end, faults.clone()));
+        between_groups.ends.iter().for_each(|end| self.network().set_link(end, faults.clone()));
     }
 }
 

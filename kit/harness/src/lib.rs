@@ -7,8 +7,9 @@
 //! - [`checks`] contains the rules on a replicated log that must always hold.
 //! - [`failure!`] creates the failure of a check, and [`step!`] records a step of a scenario.
 //! - [`Events`] is the stream of a test's events, which the rules of the paper check.
-//! - [`ServerRegistry`] keeps the servers of a cluster and their incarnations (one from each start
-//!   to the next crash); [`watch`] checks them every 10 ms.
+//! - [`Testbed`] is the cluster of every lab, and [`ServerGroup`] has all its faults.
+//! - [`ServerRegistry`] keeps the servers of a group and their incarnations (one from each start to
+//!   the next crash).
 //! - [`Running`] is a running student server ([`Service`]), in this process or another.
 //! - [`process`] runs servers in separate processes (`MODE=process`).
 //! - [`ServerLife`] is one incarnation of a server, as the network sees it. A test can make the
@@ -16,8 +17,7 @@
 //! - [`simulated`] and [`failures`] simulate scenarios for the tests of the harness and the
 //!   clusters.
 //!
-//! The harness does not depend on student crates. The clusters and the scenarios are in the
-//! packages in `tests/`.
+//! The harness does not depend on student crates. The scenarios are in the packages in `tests/`.
 
 mod check_failure;
 pub mod checks;
@@ -36,6 +36,7 @@ mod settings;
 mod simulation;
 mod slowness;
 mod students_code;
+mod testbed;
 mod think_time;
 mod threads_left;
 mod watcher;
@@ -52,6 +53,7 @@ pub use server_life::{Promise, ServerLife};
 pub use server_registry::{Poll, ServerRegistry};
 pub use simulation::{failures, simulated, simulated_cause};
 pub use slowness::{Slow, Slowness};
+pub use testbed::{Boot, HostRole, RunningServer, ServerGroup, Testbed};
 pub use think_time::think;
 pub use threads_left::note_threads_left;
 pub use watcher::watch;

@@ -1,8 +1,9 @@
 //! Gives commands to the cluster, and checks what the servers agree on and how much they keep.
 
-use crate::cluster::{Cluster, ServerSlot};
-use crate::running::{self, Running};
+use crate::cluster::Cluster;
+use crate::running;
 use crate::value::Value;
+use harness::RunningServer;
 use harness::checks::{Suspect, stop_if_failed};
 use labrt::time::{Duration, Instant};
 use labrt::{thread, world};
@@ -110,30 +111,30 @@ impl Cluster {
         &self,
         server: ServerId,
         value: &Value,
-        start: impl FnOnce(&Running) -> Option<(Index, Term)>,
+        start: impl FnOnce(&RunningServer) -> Option<(Index, Term)>,
     ) -> Option<(Index, Term)> {
-        let (raft, incarnation, highest) = {
-            let mut state = self.lock();
-            let raft = state.registry.running(server.0)?;
-            state.commands.ask(value.clone());
-            (raft, state.registry.present(server.0)?, state.commands.highest())
+        let (raft, life) = self.group.running_with_life(server.0)?;
+        let highest = {
+            let mut commands = self.services.commands.lock();
+            commands.ask(value.clone());
+            commands.highest()
         };
         let (index, term) = thread::for_server(server.to_string(), || start(&raft))?;
         info!(target: "cluster", "{server}, leader of term {term}, took {value} at index {index}");
         let result = {
-            let mut state = self.lock();
-            if !state.counts(incarnation) {
+            let mut commands = self.services.commands.lock();
+            if life.is_over() {
                 // The server has crashed in the meantime, at a reply or a save, and may have saved
                 // the command.
-                state.commands.may_be_at(index.0, term.0, value.clone());
+                commands.may_be_at(index.0, term.0, value.clone());
                 return None;
             }
-            let leads = state.registry.note_leader(server.0, term.0);
-            leads.and(state.commands.place(server.0, index.0, term.0, value.clone()))
+            let leads = self.group.note_leader(server.0, term.0);
+            leads.and(commands.place(server.0, index.0, term.0, value.clone()))
         };
-        self.shared.hold_to(result);
-        let (at, in_term) = (index.0, term.0);
-        self.shared.events.record(What::Took { server: incarnation, index: at, term: in_term });
+        self.testbed().check(result);
+        let incarnation = life.on_network().incarnation();
+        self.record(What::Took { server: incarnation, index: index.0, term: term.0 });
         if index.0 <= highest {
             self.check_out_of_date(Suspect { server: server.0, term: term.0, index: index.0 });
         }
@@ -145,23 +146,20 @@ impl Cluster {
     /// leader of that term has sent requests in it, even if it has crashed since.
     #[track_caller]
     fn check_out_of_date(&self, suspect: Suspect) {
-        let Some(latest) = self.shared.events.latest_term() else { return };
-        let result = {
-            let state = self.lock();
-            let checked = state.commands.check_appended(suspect, latest);
-            checked.map_err(|violation| violation.and(&state.disk_at_restart(suspect.server)))
-        };
-        self.shared.hold_to(result);
+        let Some(latest) = self.testbed().events().latest_term() else { return };
+        let checked = self.services.commands.lock().check_appended(suspect, latest);
+        let disk = self.group.disk_at_restart(suspect.server);
+        self.testbed().check(checked.map_err(|violation| violation.and(&disk)));
         stop_if_failed();
     }
 
     /// The number of servers, up or down, that have applied the index in their current
     /// incarnations, and the value that they applied.
     pub fn applied_at(&self, index: Index) -> (usize, Option<Value>) {
-        let state = self.lock();
-        match state.commands.count(index.0) {
+        let commands = self.services.commands.lock();
+        match commands.count(index.0) {
             0 => (0, None),
-            count => (count, state.commands.value(index.0).cloned()),
+            count => (count, commands.value(index.0).cloned()),
         }
     }
 
@@ -180,18 +178,9 @@ impl Cluster {
     /// Checks that every server's Raft state, without its snapshot, is smaller than `limit` bytes.
     #[track_caller]
     pub fn check_raft_state(&self, limit: usize) {
-        let sizes = {
-            let state = self.lock();
-            let size = |(server, slot): (usize, &ServerSlot)| match state.registry.running(server) {
-                Some(Running::Hosted(process)) => process.saved_bytes().0,
-                _ => slot.persister.state_size(),
-            };
-            state.servers.iter().enumerate().map(size).collect::<Vec<_>>()
-        };
-        let Some((server, size)) = sizes.iter().enumerate().max_by_key(|(_, size)| **size) else {
-            return;
-        };
-        self.require(*size < limit, || {
+        let sizes = self.group.disk_sizes().into_iter().map(|(state, _)| state).enumerate();
+        let Some((server, size)) = sizes.max_by_key(|(_, size)| *size) else { return };
+        self.require(size < limit, || {
             format!(
                 "snapshots keep the log short: S{server}'s Raft state is {size} bytes (limit \
                  {limit}); is the log discarded up to the last index of each snapshot? (7)"

@@ -6,85 +6,101 @@
 //! all messages, because a Raft that is stuck handing one over may hold a lock that others are
 //! waiting for.
 
-use crate::cluster::{Service, Shared};
-use crate::running::{self, AllApplied, Applied, Running};
+use crate::host;
+use crate::running::{self, Applied, Node};
+use crate::services::{Service, Services};
 use crate::value::Value;
-use harness::Rule;
-use harness::checks::broken;
+use harness::checks::{Commands, broken};
+use harness::process::own_processes;
+use harness::{Boot, Rule, Running, RunningServer, ServerGroup, ServerLife, Violation};
 use labgob::{DecodeError, Decoder, Encoder};
-use labrt::{thread, world};
+use labrt::thread;
 use log::debug;
 use raft::{Bytes, Index, ServerId};
 use std::sync::Arc;
 use trace::{Incarnation, What};
 
-/// Starts the applier for one incarnation of a server. It ends when Raft drops its side of the
-/// channel.
-pub(crate) fn spawn(
-    shared: Arc<Shared>,
-    incarnation: Incarnation,
-    raft: Running,
-    messages: AllApplied,
-) {
-    let server = ServerId(incarnation.server);
-    let applier = Applier { shared, incarnation, raft };
-    let take_all = move || {
-        for message in messages {
-            applier.take(message);
+/// Starts the student's server, in this process or in its own, and an applier for it. The applier
+/// ends when Raft drops its side of the channel.
+pub(crate) fn launch(group: &ServerGroup, services: &Arc<Services>, boot: Boot) -> RunningServer {
+    let (incarnation, life) = (boot.incarnation, group.life(boot.me));
+    let applier = Applier { group: group.clone(), services: services.clone(), incarnation, life };
+    applier.restore(&boot.persister.snapshot());
+    let (raft, messages) = match own_processes() {
+        true => host::start(group, boot),
+        false => {
+            let (node, messages) = Node::start(boot);
+            (Running::Here(node as _), messages)
         }
     };
-    let thread = thread::Builder::new().name("test-applier").server(server.to_string());
+    let running = raft.clone();
+    let take_all = move || messages.for_each(|message| applier.take(&raft, message));
+    let thread = thread::Builder::new().name("test-applier").server(incarnation.to_string());
     thread.spawn(take_all).expect("cannot start the applier's thread");
+    running
 }
 
+/// The service of one incarnation of a server.
 struct Applier {
-    shared: Arc<Shared>,
+    group: ServerGroup,
+    services: Arc<Services>,
     incarnation: Incarnation,
-    raft: Running,
+    life: ServerLife,
 }
 
 impl Applier {
-    fn take(&self, message: Applied) {
-        let (server, services) = (self.incarnation, &self.shared.services);
-        match (message, self.shared.service) {
+    fn take(&self, raft: &RunningServer, message: Applied) {
+        let (server, events) = (self.incarnation, self.group.testbed().events());
+        let plan = || self.services.plan(server.server);
+        match (message, self.services.kind) {
             (Applied::Command { index, command }, service) => {
-                self.shared.events.record(What::Applied { server, index });
+                events.record(What::Applied { server, index });
                 let index = Index(index);
-                services.plan(server.server).slow.pause();
-                let counts = self.shared.apply(server, index, &command);
-                if counts
-                    && service == Service::Snapshotting
-                    && services.plan(server.server).snapshots.is_due(index)
-                {
-                    self.take_snapshot(index);
+                plan().slow.pause();
+                let counts = self.apply(index, &command);
+                if counts && service == Service::Snapshotting && plan().snapshots.is_due(index) {
+                    self.take_snapshot(raft, index);
                 }
             }
             (Applied::Snapshot { .. }, Service::Plain) => {}
             (Applied::Snapshot { index, snapshot }, Service::Snapshotting) => {
-                self.shared.events.record(What::AppliedSnapshot { server, index });
-                services.plan(server.server).slow.pause();
-                self.shared.ingest(server, Some(Index(index)), &snapshot);
+                events.record(What::AppliedSnapshot { server, index });
+                plan().slow.pause();
+                self.ingest(Some(Index(index)), &snapshot);
             }
         }
     }
 
     /// Gives Raft a snapshot from the applier's own thread: while Raft hands over a command, it
     /// must not hold a lock that `snapshot` needs.
-    fn take_snapshot(&self, index: Index) {
-        let snapshot = encode_snapshot(index, self.shared.lock().commands.up_to(index.0));
-        let (server, index_taken) = (self.incarnation, index.0);
-        self.shared.events.record(What::TookSnapshot { server, index: index_taken });
-        running::snapshot(&self.raft, index, snapshot);
+    fn take_snapshot(&self, raft: &RunningServer, index: Index) {
+        let snapshot = encode_snapshot(index, self.services.commands.lock().up_to(index.0));
+        let event = What::TookSnapshot { server: self.incarnation, index: index.0 };
+        self.group.testbed().events().record(event);
+        running::snapshot(raft, index, snapshot);
     }
-}
 
-impl Shared {
-    /// Checks and records that a server applied a command. Returns whether the command was correct,
-    /// and was applied by the server's current incarnation.
-    fn apply(&self, incarnation: Incarnation, index: Index, command: &[u8]) -> bool {
-        let server = ServerId(incarnation.server);
+    /// Changes the record of what the server has applied, and fails the test if `change` finds a
+    /// violation. Returns whether the change counts.
+    fn update(&self, change: impl FnOnce(&mut Commands<Value>) -> Result<(), Violation>) -> bool {
+        let (server, mut commands) = (self.incarnation.server, self.services.commands.lock());
+        // Commands that a crashed incarnation still applies must not count for the next one. The
+        // course needs no such check, because it does not clear the record on restart.
+        if self.life.is_over() {
+            return false;
+        }
+        let result = change(&mut commands);
+        self.group.note_applied(server, commands.reached(server));
+        drop(commands);
+        self.group.testbed().check(result)
+    }
+
+    /// Checks and records that the server applied a command. Returns whether the command was
+    /// correct, and was applied by the server's current incarnation.
+    fn apply(&self, index: Index, command: &[u8]) -> bool {
+        let server = ServerId(self.incarnation.server);
         let decode = || match command {
-            [] if self.lock().commands.is_asked(&Value::Members) => Ok(Value::Members),
+            [] if self.services.commands.lock().is_asked(&Value::Members) => Ok(Value::Members),
             _ => labgob::decode::<Value>(command),
         };
         let value = decode().map_err(|error| {
@@ -101,51 +117,46 @@ impl Shared {
             };
             broken(Rule::OnlyCommands, None, what)
         });
-        let mut state = self.lock();
-        // Commands that a crashed incarnation still applies must not count for the next one. The
-        // course needs no such check, because it does not clear the record on restart.
-        if !state.counts(incarnation) {
-            return false;
-        }
-        let result = value.and_then(|value| {
-            debug!(target: "applier", "applied {value} at index {index}");
-            state.progress.applied(server.0, index.0, world::elapsed());
-            state.commands.apply(server.0, index.0, value)
-        });
-        // The server may lack an entry that it never saved, so the report says what was on its
-        // disk.
-        let result = result.map_err(|violation| violation.and(&state.disk_at_restart(server.0)));
-        drop(state);
-        self.hold_to(result)
+        self.update(|commands| {
+            let result = value.and_then(|value| {
+                debug!(target: "applier", "applied {value} at index {index}");
+                commands.apply(server.0, index.0, value)
+            });
+            // The server may lack an entry that it never saved, so the report says what was on its
+            // disk.
+            result.map_err(|violation| violation.and(&self.group.disk_at_restart(server.0)))
+        })
     }
 
-    /// Starts a server's service from the snapshot on its disk.
-    pub(crate) fn restore(&self, incarnation: Incarnation, bytes: &[u8]) {
-        if let Ok((index, _)) = decode_snapshot(bytes) {
-            self.events.record(What::Restored { server: incarnation, index: index.0 });
-        }
-        self.ingest(incarnation, None, bytes);
-    }
-
-    /// Checks a snapshot that a server adopts as its state, as a real service would. The snapshot
-    /// either comes from Raft, which named the index `named`, or was on the disk when the server
-    /// started.
-    fn ingest(&self, incarnation: Incarnation, named: Option<Index>, bytes: &[u8]) {
-        let server = ServerId(incarnation.server);
-        let values = read_snapshot(named, bytes).map_err(|problem| {
-            broken(Rule::SnapshotsIntact, None, format!("{server} was given {problem}"))
-        });
-        let mut state = self.lock();
-        if !state.counts(incarnation) {
+    /// Starts the service from the snapshot on the server's disk, or from nothing.
+    fn restore(&self, snapshot: &[u8]) {
+        let server = self.incarnation;
+        // A fix: the course keeps the record of what the last incarnation applied, so it does not
+        // notice if the new one skips an index. Values are compared with those of all incarnations
+        // anyway.
+        self.services.commands.lock().restart(server.server);
+        self.group.note_applied(server.server, 0);
+        if self.services.kind == Service::Plain || snapshot.is_empty() {
             return;
         }
-        let result = values.and_then(|values| {
+        if let Ok((index, _)) = decode_snapshot(snapshot) {
+            self.group.testbed().events().record(What::Restored { server, index: index.0 });
+        }
+        self.ingest(None, snapshot);
+    }
+
+    /// Checks a snapshot that the server adopts as its state, as a real service would. The snapshot
+    /// either comes from Raft, which named the index `named`, or was on the disk when the server
+    /// started.
+    fn ingest(&self, named: Option<Index>, bytes: &[u8]) {
+        let server = ServerId(self.incarnation.server);
+        self.update(|commands| {
+            let values = read_snapshot(named, bytes).map_err(|problem| {
+                broken(Rule::SnapshotsIntact, None, format!("{server} was given {problem}"))
+            })?;
             debug!(target: "applier", "took a snapshot as of index {}", values.len());
-            state.progress.applied(server.0, values.len() as u64, world::elapsed());
-            state.commands.ingest(server.0, &values)
+            commands.ingest(server.0, &values)
         });
-        drop(state);
-        self.hold_to(result);
     }
 }
 

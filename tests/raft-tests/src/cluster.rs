@@ -1,89 +1,23 @@
-//! The cluster: its servers and network, and how it starts.
+//! The cluster: a group of Raft servers on the testbed, and how a scenario begins and ends.
 
-use crate::host;
-use crate::running::Running;
-use crate::services::Services;
-use crate::value::Value;
-use harness::checks::{Commands, Progress, Redelivery};
+use crate::services::{Service, Services};
+use crate::{applier, host};
+use harness::checks::leave;
 use harness::process::Host;
-use harness::{Events, NetworkMode, ServerLife, ServerRegistry, Slow, Slowness};
-use labdisk::Persister;
-use labrpc::{LinkFaults, Network};
-use labrt::sync::atomic::AtomicBool;
-use labrt::sync::{Mutex, MutexGuard};
-use labrt::time::{Duration, Instant};
+use harness::{Figures, NetworkMode, ServerGroup, Testbed, Violation, Work};
+use labrpc::Network;
+use labrt::time::Duration;
 use log::info;
-use raft::ServerId;
-use std::collections::BTreeMap;
-use std::sync::{Arc, Weak};
-use trace::Incarnation;
-
-/// The kind of service that applies the commands.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Service {
-    /// Remembers every command and ignores snapshots (2A to 2C).
-    Plain,
-    /// Takes a snapshot every [`SNAPSHOT_INTERVAL`](crate::SNAPSHOT_INTERVAL) commands (2D).
-    Snapshotting,
-}
+use raft::{Index, ServerId};
+use std::sync::Arc;
+use trace::What;
 
 /// A cluster of Raft servers, the network between them, and a service on top of each.
 ///
 /// The cluster ends when it is dropped, so that nothing keeps running after a failed scenario.
 pub struct Cluster {
-    pub(crate) shared: Arc<Shared>,
-    pub(crate) network: Network,
-    pub(crate) begin: Begin,
-}
-
-/// The counters at the beginning of the scenario, for its figures.
-pub(crate) struct Begin {
-    pub(crate) at: Instant,
-    pub(crate) rpcs: u64,
-    pub(crate) bytes: u64,
-}
-
-/// The state that the test's thread shares with the appliers and the watcher.
-pub(crate) struct Shared {
-    pub(crate) service: Service,
-    pub(crate) services: Services,
-    /// The test's events, which the paper's rules watch. The lock on `state` may not be held while
-    /// an event is recorded.
-    pub(crate) events: Events,
-    /// One lock for everything. No thread waits, sends a message or calls a student's method while
-    /// it holds this lock.
-    state: Mutex<ClusterState>,
-    /// Whether the cluster has ended. An atomic is enough, because the watcher only reads it
-    /// between two rounds.
-    pub(crate) finished: AtomicBool,
-}
-
-pub(crate) struct ClusterState {
-    /// Which servers are up, and the term and role that each last reported.
-    pub(crate) registry: ServerRegistry<Running>,
-    pub(crate) servers: Vec<ServerSlot>,
-    pub(crate) commands: Commands<Value>,
-    /// The explanation to print when a scenario waits in vain.
-    pub(crate) progress: Progress,
-    /// The faults of calls from one server to another, for links that have their own faults.
-    pub(crate) links: BTreeMap<(ServerId, ServerId), LinkFaults>,
-}
-
-/// One server, through all its incarnations.
-pub(crate) struct ServerSlot {
-    /// The server's disk, which survives crashes. Every incarnation gets a copy to write to.
-    pub(crate) persister: Arc<Persister>,
-    /// The server's current life, or its last.
-    pub(crate) life: Option<ServerLife>,
-    /// How slow the server's disk will be from its next start on.
-    pub(crate) disk: Slow,
-    /// When the server last restarted, and the sizes in bytes of the Raft state and the snapshot
-    /// that were on its disk then.
-    pub(crate) restarted: Option<(Duration, usize, usize)>,
-    /// Whether the server can reach the others that are connected. A crash disconnects it.
-    pub(crate) connected: bool,
-    /// The server's current ends, one to each server. A new incarnation gets new ends.
-    pub(crate) ends: Vec<String>,
+    pub(crate) group: ServerGroup,
+    pub(crate) services: Arc<Services>,
 }
 
 impl Cluster {
@@ -103,21 +37,19 @@ impl Cluster {
         if let Some(process) = Host::present() {
             host::run(&process);
         }
-        let shared = Arc::new_cyclic(|this| Shared::new(servers, service, this.clone()));
-        let network = Network::recorded(shared.events.stream());
-        network.set_reliable(network_mode == NetworkMode::Reliable);
-        network.set_long_delays(true);
-        let begin = Begin { at: Instant::now(), rpcs: 0, bytes: 0 };
-        let mut cluster = Cluster { shared, network, begin };
+        let testbed = Testbed::new(servers, Vec::new());
+        testbed.network().set_reliable(network_mode == NetworkMode::Reliable);
+        testbed.network().set_long_delays(true);
+        let services = Arc::new(Services::new(servers, service));
+        let shared = services.clone();
+        let group =
+            ServerGroup::new(&testbed, 0, move |group, boot| applier::launch(group, &shared, boot));
+        let cluster = Cluster { group, services };
         prepare(&cluster);
         cluster.servers().for_each(|server| cluster.start(server));
         cluster.servers().for_each(|server| cluster.connect(server));
-        cluster.watch();
-        cluster.begin = Begin {
-            at: Instant::now(),
-            rpcs: cluster.network.total_count(),
-            bytes: cluster.network.total_bytes(),
-        };
+        testbed.watch(|| {});
+        testbed.begin();
         info!(target: "cluster", "{servers} servers are up, {network_mode:?}");
         cluster
     }
@@ -139,11 +71,16 @@ impl Cluster {
 
     /// The network, for scenarios that change it or count its messages.
     pub fn network(&self) -> &Network {
-        &self.network
+        self.testbed().network()
+    }
+
+    /// The same servers, with every fault that the kit has, such as partitions.
+    pub fn server_group(&self) -> &ServerGroup {
+        &self.group
     }
 
     pub fn size(&self) -> usize {
-        self.lock().servers.len()
+        self.group.size()
     }
 
     /// All servers, up or down.
@@ -166,69 +103,71 @@ impl Cluster {
     }
 
     pub fn is_up(&self, server: ServerId) -> bool {
-        self.lock().registry.is_up(server.0)
+        self.group.is_up(server.0)
     }
 
     /// Whether the server can reach the others that are connected.
     pub fn is_connected(&self, server: ServerId) -> bool {
-        self.lock().servers[server.0].connected
+        self.group.is_connected(server.0)
     }
 
-    pub(crate) fn lock(&self) -> MutexGuard<'_, ClusterState> {
-        self.shared.lock()
-    }
-}
-
-impl Shared {
-    fn new(servers: usize, service: Service, this: Weak<Shared>) -> Shared {
-        let redelivery = match service {
-            Service::Plain => Redelivery::Allowed,
-            Service::Snapshotting => Redelivery::Refused,
-        };
-        let slowness = Slowness::of_world();
-        info!(target: "cluster", "slow: {slowness:?}");
-        let state = ClusterState {
-            servers: (0..servers).map(|_| ServerSlot::new(slowness.disk)).collect(),
-            registry: ServerRegistry::new(servers),
-            commands: Commands::new(servers, redelivery),
-            progress: Progress::new(servers),
-            links: BTreeMap::new(),
-        };
-        let (state, finished) = (Mutex::new(state), AtomicBool::new(false));
-        let events = Events::begin(servers, move |violation| {
-            if let Some(shared) = this.upgrade() {
-                shared.hold_to(Err(violation));
-            }
-        });
-        let services = Services::new(servers, slowness.service);
-        Shared { service, services, events, state, finished }
-    }
-
+    /// Ends the test and the calling thread. `what` says what is wrong.
     #[track_caller]
-    pub(crate) fn lock(&self) -> MutexGuard<'_, ClusterState> {
-        self.state.lock()
+    pub fn fail(&self, what: impl Into<Violation>) -> ! {
+        self.testbed().report(what);
+        leave()
     }
-}
 
-impl ServerSlot {
-    fn new(disk: Slow) -> ServerSlot {
-        ServerSlot {
-            persister: Arc::new(Persister::new()),
-            life: None,
-            disk,
-            restarted: None,
-            connected: false,
-            ends: Vec::new(),
+    /// Ends the test because something has not happened since `since`, and says what made no
+    /// progress in that time. `index` is the index that the test was waiting for, if any.
+    #[track_caller]
+    pub(crate) fn fail_since(&self, since: Duration, what: String, index: Option<Index>) -> ! {
+        let joint = if what.contains(": ") { ";" } else { ":" };
+        let text = format!("{what}{joint} {}", self.group.standstill(since));
+        self.fail(Violation { index: index.map(|index| index.0), ..text.into() })
+    }
+
+    /// Ends the test unless `held` is true.
+    #[track_caller]
+    pub fn require(&self, held: bool, otherwise: impl FnOnce() -> String) {
+        if !held {
+            self.fail(otherwise());
         }
     }
+
+    /// Runs the final checks and ends the cluster. Returns the figures for the passed line.
+    #[track_caller]
+    pub fn finish(self) -> Figures {
+        self.testbed().check(self.check_applied());
+        self.testbed().end_checks();
+        let agreements = self.services.commands.lock().highest();
+        let figures = self.testbed().figures(|bytes| Work::Agreement { bytes, agreements });
+        self.testbed().finish(figures);
+        figures
+    }
+
+    fn check_applied(&self) -> Result<(), Violation> {
+        let (commands, group) = (self.services.commands.lock(), &self.group);
+        let live = group.servers().filter(|server| group.is_up(*server));
+        commands.check_all_present(live).map_err(|violation| {
+            let disks = group.servers().map(|server| group.disk_at_restart(server));
+            disks.fold(violation, |violation, disk| violation.and(&disk))
+        })?;
+        commands.check_all_placed()
+    }
+
+    pub(crate) fn testbed(&self) -> &Testbed {
+        self.group.testbed()
+    }
+
+    pub(crate) fn record(&self, event: What) {
+        self.testbed().events().record(event);
+    }
 }
 
-impl ClusterState {
-    /// Whether this incarnation is still running. Once it has crashed, nothing that it says or does
-    /// counts.
-    pub(crate) fn counts(&self, incarnation: Incarnation) -> bool {
-        let life = self.servers[incarnation.server].life.as_ref();
-        self.registry.incarnation(incarnation.server) == incarnation.number
-            && life.is_some_and(|life| !life.is_over())
+/// Ends the servers of a scenario that failed halfway.
+impl Drop for Cluster {
+    fn drop(&mut self) {
+        self.testbed().shut_down();
     }
 }

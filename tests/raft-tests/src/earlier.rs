@@ -2,8 +2,9 @@
 
 #![allow(deprecated)]
 
-use crate::cluster::{Cluster, Service};
+use crate::cluster::Cluster;
 use crate::protocol_counts::ProtocolCounts;
+use crate::services::Service;
 use harness::NetworkMode;
 
 /// The arguments of [`Cluster::new`]. `Cluster::from(setup)` starts the cluster.

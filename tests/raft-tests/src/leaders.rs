@@ -37,7 +37,7 @@ impl Cluster {
     pub fn check_terms(&self) -> Term {
         let mut common: Option<(ServerId, Term)> = None;
         for server in self.connected() {
-            let Some((term, _)) = self.shared.observe(server) else { continue };
+            let Some(term) = self.term_of(server) else { continue };
             let (first, expected) = *common.get_or_insert((server, term));
             if term != expected {
                 self.fail(format!(
@@ -64,12 +64,12 @@ impl Cluster {
 
     /// The term of the server, if it is up.
     pub fn term_of(&self, server: ServerId) -> Option<Term> {
-        self.shared.observe(server).map(|(term, _)| term)
+        self.group.observe(server.0).map(|seen| Term(seen.term))
     }
 
     /// The term that the server claims to lead, if any.
     pub fn led_by(&self, server: ServerId) -> Option<Term> {
-        self.shared.observe(server).filter(|(_, leads)| *leads).map(|(term, _)| term)
+        self.group.observe(server.0).filter(|seen| seen.leads).map(|seen| Term(seen.term))
     }
 
     /// The connected servers that claim to lead, with their terms.

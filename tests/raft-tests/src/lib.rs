@@ -29,29 +29,25 @@ pub mod beyond;
 mod cluster;
 mod earlier;
 mod election_timers;
-mod finish;
+mod faults;
 mod host;
 mod leaders;
-mod lifecycle;
-mod links;
 mod members;
 mod protocol_counts;
-mod report;
 mod running;
 mod services;
 mod value;
 mod watched;
-mod watcher;
 
 pub use agreement::Retry;
-pub use cluster::{Cluster, Service};
+pub use cluster::Cluster;
 #[allow(deprecated)]
 pub use earlier::{AnsweredLeaders, Setup};
 pub use election_timers::{ElectionTimers, Gap, Since};
 pub use harness::{NetworkMode, Promise, Slow};
 pub use members::Members;
 pub use protocol_counts::ProtocolCounts;
-pub use services::Snapshots;
+pub use services::{Service, Snapshots};
 pub use value::Value;
 
 use labrt::time::Duration;

@@ -1,10 +1,11 @@
 //! Part 5A: the members of a group, and their changes. The functions of `raft` that the part adds
 //! are arguments here, so that this package compiles without them.
 
-use crate::cluster::{Cluster, Service};
-use crate::running::Running;
+use crate::cluster::Cluster;
+use crate::running::raft_of;
+use crate::services::Service;
 use crate::value::Value;
-use harness::NetworkMode;
+use harness::{NetworkMode, Running};
 use labdisk::Persister;
 use labrt::thread::for_server;
 use raft::{Index, Raft, ServerId, Term};
@@ -26,11 +27,11 @@ impl Cluster {
         Cluster::on_disks(founders + spares, network_mode, service, |cluster| {
             let server = Incarnation { server: 0, number: 0 };
             let members = (0..founders).collect();
-            cluster.shared.events.record(What::AskedMembers { server, members });
+            cluster.record(What::AskedMembers { server, members });
             let entry = Some((0, 0));
-            cluster.shared.events.record(What::AnsweredMembers { server, entry });
+            cluster.record(What::AnsweredMembers { server, entry });
             for server in cluster.servers().filter(|_| spares > 0) {
-                let disk = cluster.lock().servers[server.0].persister.clone();
+                let disk = cluster.group.disk(server.0);
                 let begins = if server.0 < founders { founders } else { 0 };
                 let members = (0..begins).map(ServerId).collect();
                 for_server(server.to_string(), || bootstrap(&disk, members));
@@ -44,9 +45,8 @@ impl Cluster {
         server: ServerId,
         members: impl FnOnce(&Raft) -> Members,
     ) -> Option<Members> {
-        let running = self.lock().registry.running(server.0)?;
-        match running {
-            Running::Here(node) => Some(for_server(server.to_string(), || members(&node.0))),
+        match self.group.running(server.0)? {
+            Running::Here(node) => Some(for_server(server.to_string(), || members(raft_of(&node)))),
             Running::Hosted(_) => None,
         }
     }
@@ -60,17 +60,18 @@ impl Cluster {
         members: &Members,
         change: impl FnOnce(&Raft, Members) -> Option<(Index, Term)>,
     ) -> Option<(Index, Term)> {
-        let incarnation = self.lock().registry.present(server.0)?;
+        let (_, life) = self.group.running_with_life(server.0)?;
+        let incarnation = life.on_network().incarnation();
         let numbers = members.iter().map(|member| member.0).collect();
-        self.shared.events.record(What::AskedMembers { server: incarnation, members: numbers });
+        self.record(What::AskedMembers { server: incarnation, members: numbers });
         let begun = self.give(server, &Value::Members, |raft| match raft {
-            Running::Here(node) => change(&node.0, members.clone()),
+            Running::Here(node) => change(raft_of(node), members.clone()),
             Running::Hosted(_) => None,
         });
         // A server that has crashed in the meantime may have saved the change.
-        if self.lock().counts(incarnation) {
+        if !life.is_over() {
             let entry = begun.map(|(index, term)| (index.0, term.0));
-            self.shared.events.record(What::AnsweredMembers { server: incarnation, entry });
+            self.record(What::AnsweredMembers { server: incarnation, entry });
         }
         begun
     }

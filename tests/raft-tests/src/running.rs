@@ -1,15 +1,31 @@
 //! A running Raft, as the tests use it: in this process, or in its own (`MODE=process`).
 
-use harness::Service;
+use harness::{Boot, Running, RunningServer, Service};
 use labrpc::{Rpc, Server};
-use raft::{ApplyMsg, Bytes, Index, Raft, Term};
+use labrt::channel;
+use labrt::thread::for_server;
+use raft::{ApplyMsg, Bytes, Index, Raft, ServerId, Term};
 use serde::{Deserialize, Serialize};
+use std::any::Any;
 use std::sync::Arc;
-
-pub(crate) type Running = harness::Running<Arc<Node>>;
 
 /// The student's Raft.
 pub(crate) struct Node(pub(crate) Raft);
+
+impl Node {
+    /// Starts a Raft in this process. Returns it, and everything that it applies.
+    pub(crate) fn start(Boot { me, peers, persister, .. }: Boot) -> (Arc<Node>, AllApplied) {
+        let (server, (sender, messages)) = (ServerId(me), channel::bounded(0));
+        let raft = for_server(server.to_string(), || Raft::new(peers, server, persister, sender));
+        (Arc::new(Node(raft)), Box::new(messages.into_iter().map(Applied::from)))
+    }
+}
+
+/// The Raft of a server that runs in this process.
+pub(crate) fn raft_of(service: &Arc<dyn Service>) -> &Raft {
+    let node: &dyn Any = &**service;
+    &node.downcast_ref::<Node>().expect("every server of this cluster is a node").0
+}
 
 impl Service for Node {
     fn serve(&self, server: &mut Server) {
@@ -75,9 +91,9 @@ impl Rpc for Snapshot {
 }
 
 /// Gives the server a command. Returns `None` if the server does not lead or is gone.
-pub(crate) fn start(running: &Running, command: Vec<u8>) -> Option<(Index, Term)> {
+pub(crate) fn start(running: &RunningServer, command: Vec<u8>) -> Option<(Index, Term)> {
     match running {
-        Running::Here(node) => node.0.start(command),
+        Running::Here(node) => raft_of(node).start(command),
         Running::Hosted(server) => {
             let (index, term) = server.kit().call(&Start(command.into()))??;
             Some((Index(index), Term(term)))
@@ -86,9 +102,9 @@ pub(crate) fn start(running: &Running, command: Vec<u8>) -> Option<(Index, Term)
 }
 
 /// Gives the server a snapshot of its service.
-pub(crate) fn snapshot(running: &Running, index: Index, snapshot: Bytes) {
+pub(crate) fn snapshot(running: &RunningServer, index: Index, snapshot: Bytes) {
     match running {
-        Running::Here(node) => node.0.snapshot(index, snapshot),
+        Running::Here(node) => raft_of(node).snapshot(index, snapshot),
         Running::Hosted(server) => {
             // If there is no answer, the server is gone.
             let _ = server.kit().call(&Snapshot(index.0, snapshot));

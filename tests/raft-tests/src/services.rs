@@ -1,9 +1,22 @@
-//! How slow each service is, and when it takes snapshots. Scenarios beyond the course change both.
+//! The services on top of the Rafts: what they have applied, how slow each is, and when it takes
+//! snapshots.
 
 use crate::SNAPSHOT_INTERVAL;
-use harness::Slow;
-use raft::{Index, ServerId};
-use std::sync::{Mutex, PoisonError};
+use crate::value::Value;
+use harness::checks::{Commands, Redelivery};
+use harness::{Slow, Slowness};
+use labrt::sync::Mutex;
+use log::info;
+use raft::Index;
+
+/// The kind of service that applies the commands.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Service {
+    /// Remembers every command and ignores snapshots (2A to 2C).
+    Plain,
+    /// Takes a snapshot every [`SNAPSHOT_INTERVAL`] commands (2D).
+    Snapshotting,
+}
 
 /// When a service takes a snapshot: after the command at index `interval - 1 - offset`, and every
 /// `interval` commands from then on.
@@ -22,28 +35,36 @@ impl Snapshots {
 }
 
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Plan {
+pub(crate) struct ServicePlan {
     pub(crate) slow: Slow,
     pub(crate) snapshots: Snapshots,
 }
 
+/// The state that the test's thread shares with the appliers.
 pub(crate) struct Services {
-    /// A std lock, because a labrt lock could delay the service at each message.
-    plans: Mutex<Vec<Plan>>,
+    pub(crate) kind: Service,
+    pub(crate) plans: Mutex<Vec<ServicePlan>>,
+    /// An incarnation changes this record only if, with the lock held, its life is not over. The
+    /// next incarnation takes the lock after that life has ended, so it never sees a late change.
+    pub(crate) commands: Mutex<Commands<Value>>,
 }
 
 impl Services {
     /// Creates services that are all equally slow, with snapshots at the course's indexes.
-    pub(crate) fn new(servers: usize, slow: Slow) -> Services {
+    pub(crate) fn new(servers: usize, kind: Service) -> Services {
+        let slowness = Slowness::of_world();
+        info!(target: "cluster", "slow: {slowness:?}");
         let snapshots = Snapshots { interval: SNAPSHOT_INTERVAL, offset: 0 };
-        Services { plans: Mutex::new(vec![Plan { slow, snapshots }; servers]) }
+        let plans =
+            Mutex::internal(vec![ServicePlan { slow: slowness.service, snapshots }; servers]);
+        let redelivery = match kind {
+            Service::Plain => Redelivery::Allowed,
+            Service::Snapshotting => Redelivery::Refused,
+        };
+        Services { kind, plans, commands: Mutex::internal(Commands::new(servers, redelivery)) }
     }
 
-    pub(crate) fn plan(&self, server: usize) -> Plan {
-        self.plans.lock().unwrap_or_else(PoisonError::into_inner)[server]
-    }
-
-    pub(crate) fn change(&self, server: ServerId, change: impl FnOnce(&mut Plan)) {
-        change(&mut self.plans.lock().unwrap_or_else(PoisonError::into_inner)[server.0]);
+    pub(crate) fn plan(&self, server: usize) -> ServicePlan {
+        self.plans.lock()[server]
     }
 }

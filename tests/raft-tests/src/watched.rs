@@ -36,7 +36,7 @@ impl Cluster {
     /// Shows this watcher all events from now on.
     pub(crate) fn watch_with<W: Watcher + 'static>(&self, watcher: W) -> Watched<W> {
         let watched = Watched::new(watcher);
-        self.shared.events.stream().watch(watched.clone());
+        self.testbed().events().stream().watch(watched.clone());
         watched
     }
 }

@@ -61,7 +61,7 @@ impl Replicas {
         network_mode: NetworkMode,
         max_raft_state: Option<usize>,
     ) -> Replicas {
-        let doors = Arc::<Mutex<Doors>>::default();
+        let doors = Arc::new(Mutex::internal(Doors::default()));
         let doors_of_servers = doors.clone();
         let group = Group::alone(servers, network_mode, move |start| {
             let Start { me, peers, persister, .. } = start;

@@ -25,7 +25,7 @@ pub struct Controllers {
     record: Arc<Record>,
 }
 
-#[derive(Default)]
+/// Everything that the clients have seen.
 struct Record {
     configs: Mutex<Configurations>,
     /// Each operation, with the event at which it returned.
@@ -33,20 +33,26 @@ struct Record {
     stamps: Stamps,
 }
 
+impl Record {
+    fn new(configs: Configurations) -> Arc<Record> {
+        let (configs, operations) = (Mutex::internal(configs), Mutex::internal(Vec::new()));
+        Arc::new(Record { configs, operations, stamps: Stamps::default() })
+    }
+}
+
 struct Controller(ShardCtrler);
 
 impl Controllers {
     pub fn alone(network_mode: NetworkMode) -> Controllers {
         let group = cluster::Group::alone(SERVERS, network_mode, launch);
-        Controllers { group, record: Arc::default() }
+        Controllers { group, record: Record::new(Configurations::default()) }
     }
 
     /// Starts the controllers as the group with this name, in a cluster that has other groups.
     /// These controllers may divide the shards in any way: only the 4A tests, which have no other
     /// groups, require an even division.
     pub fn of(cluster: &Cluster, name: &str) -> Controllers {
-        let configs = Mutex::new(Configurations::however_divided());
-        let record = Arc::new(Record { configs, ..Record::default() });
+        let record = Record::new(Configurations::however_divided());
         Controllers { group: cluster.group(name, launch), record }
     }
 

@@ -1,15 +1,15 @@
 //! Which servers led, and when each server last applied something. This explains why a test waited
 //! in vain.
 //!
-//! The servers are asked every 10 ms, so a shorter leadership may be missed. The text claims only
-//! what was seen.
+//! The servers are asked from time to time, so a short leadership may be missed. The text claims
+//! only what was seen.
 
 use super::Sighting;
 use std::fmt::Write;
 use std::time::Duration;
 
 /// The longest time between two polls of a server, with a margin for a busy machine.
-const BETWEEN_LOOKS: Duration = Duration::from_millis(100);
+const BETWEEN_LOOKS: Duration = Duration::from_millis(200);
 
 /// The maximum number of leaders that the text names.
 const NAMED: usize = 3;

@@ -1,12 +1,9 @@
-//! If requests outlive their receivers, the reply from a server's next incarnation returns to the
-//! caller.
+//! Tests of the faults that no graded test of Lab 2 uses.
 
 use super::*;
-use labrpc::LinkFaults;
 use labrt::simulate;
 use labrt::thread::sleep;
-use labrt::time::Duration;
-use trace::{Event, Reaction, Watcher};
+use trace::{Event, Reaction, Watcher, What};
 
 /// Counts the replies of one server that reach their callers.
 struct Replies {
@@ -46,4 +43,18 @@ fn late_answers(outlive: bool) -> usize {
 fn the_next_incarnations_answer_returns_where_requests_outlive() {
     simulate([1], || assert!(late_answers(true) > 0));
     simulate([1], || assert_eq!(late_answers(false), 0));
+}
+
+#[test]
+fn only_the_majority_of_a_partition_counts_as_connected() {
+    simulate([1], || {
+        let cluster = Cluster::reliable(5);
+        cluster.server_group().partition(&[0, 1], &[2, 3, 4]);
+        assert!(cluster.check_one_leader().0 >= 2);
+        let index = cluster.agree_on(7, 3, crate::Retry::Yes);
+        assert_eq!(cluster.applied_at(index).0, 3);
+        cluster.server_group().connect_all();
+        cluster.agree_on(8, 5, crate::Retry::Yes);
+        cluster.finish();
+    });
 }
