@@ -9,18 +9,18 @@ use std::cmp::Ordering;
 use std::collections::BTreeMap;
 
 /// Values of up to this many bytes are shown in full.
-const SHORT: usize = 40;
+const SHOWN_IN_FULL_BYTES: usize = 40;
 
 /// An excerpt of a longer value shows this many bytes before and after the position in question.
-const BEFORE: usize = 12;
-const AFTER: usize = 20;
+const EXCERPT_BYTES_BEFORE: usize = 12;
+const EXCERPT_BYTES_AFTER: usize = 20;
 
 /// The text that client `client` appends as its element `number`, counted from 0.
 pub fn element(client: usize, number: usize) -> String {
     format!("x {client} {number} y")
 }
 
-struct Disorder {
+struct AppendError {
     property: &'static str,
     what: String,
 }
@@ -35,7 +35,7 @@ impl Cluster {
         value: &str,
         appended: impl IntoIterator<Item = (usize, usize)>,
     ) {
-        if let Err(Disorder { property, what }) = check_appends(value, appended) {
+        if let Err(AppendError { property, what }) = check_appends(value, appended) {
             let length = value.len();
             let what = format!("{property}: key {key:?} has a value of {length} bytes, and {what}");
             self.shared.fail_at_read(key, what);
@@ -44,16 +44,16 @@ impl Cluster {
 }
 
 /// For each client, the number of the element that is due next, and how many elements it appended.
-type Progress = BTreeMap<usize, (usize, usize)>;
+type ElementCounts = BTreeMap<usize, (usize, usize)>;
 
 /// Checks that the value consists of these clients' elements, each once and in the order of their
 /// numbers.
 fn check_appends(
     value: &str,
     appended: impl IntoIterator<Item = (usize, usize)>,
-) -> Result<(), Disorder> {
+) -> Result<(), AppendError> {
     let counts = appended.into_iter();
-    let mut progress: Progress = counts.map(|(client, count)| (client, (0, count))).collect();
+    let mut progress: ElementCounts = counts.map(|(client, count)| (client, (0, count))).collect();
     let mut place = 0;
     while place < value.len() {
         place += take_element(value, place, &mut progress)?;
@@ -63,12 +63,16 @@ fn check_appends(
     let Some((client, (next, _))) = missing else { return Ok(()) };
     let missing = element(*client, *next);
     let what = format!("the append of {missing:?} is missing: it was lost, or the read is stale");
-    Err(Disorder { property: "a client reads what was written last", what })
+    Err(AppendError { property: "a client reads what was written last", what })
 }
 
 /// Reads the element at `place`. Returns its length in bytes.
-fn take_element(value: &str, place: usize, progress: &mut Progress) -> Result<usize, Disorder> {
-    let wrong = |what| Disorder { property: "every append is there once and in order", what };
+fn take_element(
+    value: &str,
+    place: usize,
+    progress: &mut ElementCounts,
+) -> Result<usize, AppendError> {
+    let wrong = |what| AppendError { property: "every append is there once and in order", what };
     let foreign = || {
         let excerpt = excerpt(value, place);
         wrong(format!("no client appended the text at byte {place}: {excerpt}"))
@@ -105,8 +109,8 @@ fn read_element(text: &str) -> Option<(usize, usize)> {
 }
 
 /// Describes in one line how two values differ, no matter how long they are.
-pub(crate) fn difference(expected: &str, found: &str) -> String {
-    if expected.len() <= SHORT && found.len() <= SHORT {
+pub(crate) fn describe_difference(expected: &str, found: &str) -> String {
+    if expected.len() <= SHOWN_IN_FULL_BYTES && found.len() <= SHOWN_IN_FULL_BYTES {
         return format!("expected {expected:?}, got {found:?}");
     }
     let pairs = expected.bytes().zip(found.bytes());
@@ -121,13 +125,14 @@ pub(crate) fn difference(expected: &str, found: &str) -> String {
 
 /// A few characters around this position, in quotes.
 fn excerpt(text: &str, place: usize) -> String {
-    let (start, end) = (place.saturating_sub(BEFORE), (place + AFTER).min(text.len()));
+    let (start, end) =
+        (place.saturating_sub(EXCERPT_BYTES_BEFORE), (place + EXCERPT_BYTES_AFTER).min(text.len()));
     let piece = String::from_utf8_lossy(&text.as_bytes()[start.min(end)..end]);
-    let (before, after) = (dots(start > 0), dots(end < text.len()));
+    let (before, after) = (ellipsis_if(start > 0), ellipsis_if(end < text.len()));
     format!("\"{before}{}{after}\"", piece.escape_debug())
 }
 
-fn dots(cut: bool) -> &'static str {
+fn ellipsis_if(cut: bool) -> &'static str {
     if cut { "..." } else { "" }
 }
 

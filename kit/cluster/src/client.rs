@@ -1,6 +1,6 @@
 //! Clients of a key/value service: students' clerks whose operations are all recorded.
 
-use crate::appends::difference;
+use crate::appends::describe_difference;
 use crate::cluster::{Cluster, Shared};
 use crate::group::Group;
 use crate::links::{ClientLinks, MakeEnd, make_end};
@@ -179,7 +179,7 @@ impl Client {
     pub fn check(&mut self, key: &str, expected: &str) {
         let found = self.get(key);
         self.require(found == expected, key, || {
-            let (number, difference) = (self.number, difference(expected, &found));
+            let (number, difference) = (self.number, describe_difference(expected, &found));
             format!(
                 "a client reads what was written last: client {number} read key {key:?}: \
                  {difference}"

@@ -198,7 +198,9 @@ impl Shared {
 
     /// Fails the test if a client has waited too long.
     fn check_answers(&self) {
-        if let Some(late) = self.history.waiting(ANSWERED_WITHIN).or_else(|| self.overdue_call()) {
+        if let Some(late) =
+            self.history.overdue_operation(ANSWERED_WITHIN).or_else(|| self.overdue_call())
+        {
             self.testbed.report_with_statuses(format!("every clerk is answered: {late}"));
         }
     }

@@ -1,28 +1,33 @@
 //! Names from earlier releases, for the scenarios that use them.
 
-use crate::Crowd;
+use crate::ClientThreads;
+pub use crate::client_threads::ClientThreads as Crowd;
 
-/// Lets `shardkv-tests` supply [`Crowd::on_any_key`].
+/// Lets `shardkv-tests` supply [`ClientThreads::on_any_key`].
 #[doc(hidden)]
 pub trait OnAnyKey {
-    fn crowd(&mut self, clients: usize, length: usize) -> Crowd<()>;
+    fn crowd(&mut self, clients: usize, length: usize) -> ClientThreads<()>;
 }
 
-/// Lets `shardkv-tests` supply [`Crowd::stop_appending`].
+/// Lets `shardkv-tests` supply [`ClientThreads::stop_appending`].
 #[doc(hidden)]
 pub trait Appending<K> {
     fn keys(self) -> K;
 }
 
-impl Crowd<()> {
+impl ClientThreads<()> {
     /// Starts clients that write and read any of the keys.
     #[deprecated = "use `shardkv_tests::crowd_on_any_key`"]
-    pub fn on_any_key(groups: &mut impl OnAnyKey, clients: usize, length: usize) -> Crowd<()> {
+    pub fn on_any_key(
+        groups: &mut impl OnAnyKey,
+        clients: usize,
+        length: usize,
+    ) -> ClientThreads<()> {
         groups.crowd(clients, length)
     }
 }
 
-impl Crowd<String> {
+impl ClientThreads<String> {
     /// Stops the clients, and returns the keys with the values that they must have.
     #[deprecated = "use `Keys::stop_appending(crowd)`"]
     pub fn stop_appending<K>(self) -> K

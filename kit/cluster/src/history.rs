@@ -32,7 +32,7 @@ use std::fs;
 /// a second or two, and the dead ends take about 45 MiB.
 ///
 /// If a history needs more, the test is undecided. The course accepts such a history.
-const LIMITS: Limits<'static> = Limits {
+const CHECK_LIMITS: Limits<'static> = Limits {
     steps: 60_000_000,
     dead_ends: 1 << 20,
     report_steps: 30_000_000,
@@ -42,33 +42,33 @@ const LIMITS: Limits<'static> = Limits {
 };
 
 /// The file next to the log for a history that was not proved linearizable. `lab linear` reads it.
-const KEPT: &str = "history.jsonl";
+const HISTORY_FILE: &str = "history.jsonl";
 
 /// The file with the history in the format that the picture reads.
-const VIEW: &str = "history-view.json";
+const VIEW_FILE: &str = "history-view.json";
 
 /// The maximum amount of text in a saved history. Every value read is written in full, even if
 /// values keep growing.
-const MOST_KEPT_BYTES: u64 = 64 << 20;
+const MAX_SAVED_BYTES: u64 = 64 << 20;
 
 pub(crate) struct History {
-    state: Mutex<Recorded>,
+    state: Mutex<RecordedOperations>,
     stamps: Stamps,
 }
 
 #[derive(Default)]
-struct Recorded {
+struct RecordedOperations {
     returned: kv::History,
     /// For each returned operation, the number of the event at which it returned.
     events: Vec<u64>,
     /// For each key, the events of the last write and the last read; 0 if there was none.
     last: BTreeMap<String, [u64; 2]>,
     /// The pending operations, in the order of their calls.
-    pending: BTreeMap<u64, Pending>,
+    pending: BTreeMap<u64, PendingOperation>,
     called: u64,
 }
 
-struct Pending {
+struct PendingOperation {
     client: usize,
     operation: Operation,
     /// The time of the call on the world's clock.
@@ -79,7 +79,7 @@ struct Pending {
 
 impl Default for History {
     fn default() -> History {
-        History { state: Mutex::internal(Recorded::default()), stamps: Stamps::default() }
+        History { state: Mutex::internal(RecordedOperations::default()), stamps: Stamps::default() }
     }
 }
 
@@ -91,7 +91,7 @@ impl History {
         let since = world::elapsed();
         let mut state = self.state.lock();
         let call = self.stamps.next(since);
-        let pending = Pending { client, operation: operation.clone(), since, call };
+        let pending = PendingOperation { client, operation: operation.clone(), since, call };
         state.called += 1;
         let ticket = state.called;
         state.pending.insert(ticket, pending);
@@ -104,7 +104,7 @@ impl History {
         let returned = self.stamps.next(world::elapsed());
         let mut state = self.state.lock();
         let Some(pending) = state.pending.remove(&ticket) else { return };
-        state.returned.record(pending.ended(read, Some(returned)));
+        state.returned.record(pending.to_operation(read, Some(returned)));
         state.events.push(event);
         let Operation { kind, key, .. } = pending.operation;
         state.last.entry(key).or_default()[usize::from(kind == Kind::Get)] = event;
@@ -118,7 +118,7 @@ impl History {
     }
 
     /// Describes the operation that has been pending longest, if it has waited for at least `long`.
-    pub(crate) fn waiting(&self, long: Duration) -> Option<String> {
+    pub(crate) fn overdue_operation(&self, long: Duration) -> Option<String> {
         let state = self.state.lock();
         let oldest = state.pending.values().next()?;
         let waited = world::elapsed().saturating_sub(oldest.since);
@@ -131,7 +131,7 @@ impl History {
     /// Checks whether the whole history is linearizable. Operations that have not returned are
     /// recorded as pending: they may or may not have taken effect. Returns what [`judge`] returns.
     pub(crate) fn check(&self) -> Result<Option<String>, harness::Violation> {
-        self.check_within(&LIMITS)
+        self.check_within(&CHECK_LIMITS)
     }
 
     fn check_within(&self, limits: &Limits<'_>) -> Result<Option<String>, harness::Violation> {
@@ -139,11 +139,11 @@ impl History {
         let mut state = self.state.lock();
         let state = &mut *state;
         for pending in std::mem::take(&mut state.pending).values() {
-            state.returned.record(pending.ended("", None));
+            state.returned.record(pending.to_operation("", None));
         }
         let checked = state.returned.check(limits);
         if !checked.verdict.is_ok() {
-            keep(&state.returned, &checked);
+            save_history(&state.returned, &checked);
         }
         let (called, steps, word) = (state.called, checked.steps, checked.verdict.name());
         info!(target: "history", "{called} operations, {word} after {steps} steps");
@@ -189,23 +189,23 @@ pub fn judge(
 }
 
 /// Writes the history next to the log, if there is a log. `lab linear` and the picture read it.
-fn keep(history: &kv::History, checked: &Checked) {
-    if history.text_bytes() > MOST_KEPT_BYTES {
+fn save_history(history: &kv::History, checked: &Checked) {
+    if history.text_bytes() > MAX_SAVED_BYTES {
         return info!(target: "history", "too large to keep: {} bytes", history.text_bytes());
     }
-    write_beside(KEPT, || history.to_json());
-    write_beside(VIEW, || history.view(checked));
+    write_beside_log(HISTORY_FILE, || history.to_json());
+    write_beside_log(VIEW_FILE, || history.view(checked));
 }
 
-fn write_beside(name: &str, text: impl FnOnce() -> String) {
+fn write_beside_log(name: &str, text: impl FnOnce() -> String) {
     let Some(path) = harness::log::beside(name) else { return };
     if let Err(error) = fs::write(&path, text()) {
         info!(target: "history", "cannot write {}: {error}", path.display());
     }
 }
 
-impl Pending {
-    fn ended<'a>(&'a self, read: &'a str, returned: Option<Duration>) -> kv::Operation<'a> {
+impl PendingOperation {
+    fn to_operation<'a>(&'a self, read: &'a str, returned: Option<Duration>) -> kv::Operation<'a> {
         let Operation { kind, key, value } = &self.operation;
         let action = match kind {
             Kind::Get => Action::Get(read),

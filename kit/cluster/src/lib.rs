@@ -61,8 +61,8 @@
 
 mod appends;
 mod client;
+mod client_threads;
 mod cluster;
-mod crowd;
 mod earlier;
 mod group;
 mod history;
@@ -72,9 +72,9 @@ mod shrinking;
 
 pub use appends::element;
 pub use client::{Clerk, Client, Kind, Operation};
+pub use client_threads::{ClientThreads, Waiting};
 pub use cluster::{Cluster, Done};
-pub use crowd::{Crowd, Waiting};
-pub use earlier::{Appending, OnAnyKey};
+pub use earlier::{Appending, Crowd, OnAnyKey};
 pub use group::{Group, RAFT_STATE_SLACK};
 pub use harness::{NetworkMode, Service};
 pub use history::judge;

@@ -109,7 +109,7 @@ impl Group {
     /// Returns a majority without the leader, and a minority whose last server is the leader. If no
     /// server leads, server 0 takes the leader's place.
     pub fn make_partition(&self) -> (Vec<usize>, Vec<usize>) {
-        split(self.size(), self.leader().unwrap_or(0))
+        split_majority(self.size(), self.leader().unwrap_or(0))
     }
 
     /// Repeatedly partitions the servers at random until `stop` is set. A side may be empty.
@@ -142,7 +142,7 @@ impl Shared {
 }
 
 /// Splits the servers into a majority without `last`, and a minority whose last server is `last`.
-fn split(servers: usize, last: usize) -> (Vec<usize>, Vec<usize>) {
+fn split_majority(servers: usize, last: usize) -> (Vec<usize>, Vec<usize>) {
     let mut majority: Vec<_> = (0..servers).filter(|it| *it != last).collect();
     let mut minority = majority.split_off(servers / 2 + 1);
     minority.push(last);

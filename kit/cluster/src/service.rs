@@ -14,7 +14,7 @@ use std::sync::Arc;
 use trace::{Incarnation, Party, ShardRecorder, Stream};
 
 /// The group and the cluster of a server that runs in the test's process.
-type Surroundings<'c> = (&'c ServerGroup, &'c Arc<Shared>);
+type GroupAndCluster<'c> = (&'c ServerGroup, &'c Arc<Shared>);
 
 /// Everything that a server gets when it starts.
 pub struct Start<'c> {
@@ -25,13 +25,17 @@ pub struct Start<'c> {
     /// The incarnation, with the server's number in the events.
     incarnation: Incarnation,
     stream: Stream,
-    surroundings: Option<Surroundings<'c>>,
+    group_and_cluster: Option<GroupAndCluster<'c>>,
 }
 
 impl<'c> Start<'c> {
-    pub(crate) fn new(boot: Boot, stream: Stream, surroundings: Option<Surroundings<'c>>) -> Self {
+    pub(crate) fn new(
+        boot: Boot,
+        stream: Stream,
+        group_and_cluster: Option<GroupAndCluster<'c>>,
+    ) -> Self {
         let Boot { me, peers, persister, incarnation } = boot;
-        Start { me, peers, persister, incarnation, stream, surroundings }
+        Start { me, peers, persister, incarnation, stream, group_and_cluster }
     }
 }
 
@@ -43,13 +47,13 @@ impl Start<'_> {
     /// If no group has this name.
     #[track_caller]
     pub fn ends_to(&self, group: &str) -> Vec<ClientEnd> {
-        self.surroundings().0.make_ends_to_group(self.me, group)
+        self.group_and_cluster().0.make_ends_to_group(self.me, group)
     }
 
     /// Returns a function that creates ends to any server by its name. The ends stay enabled when
     /// this server is shut down, because its remaining threads may still send messages.
     pub fn make_end(&self) -> MakeEnd {
-        make_end(self.surroundings().1, Party::Server(self.incarnation))
+        make_end(self.group_and_cluster().1, Party::Server(self.incarnation))
     }
 
     /// Returns a recorder for what this server does with its shards. The rules check what it
@@ -58,8 +62,8 @@ impl Start<'_> {
         ShardRecorder::new(self.stream.clone(), self.incarnation)
     }
 
-    fn surroundings(&self) -> Surroundings<'_> {
-        self.surroundings.expect("a server in its own process can reach only its own group")
+    fn group_and_cluster(&self) -> GroupAndCluster<'_> {
+        self.group_and_cluster.expect("a server in its own process can reach only its own group")
     }
 }
 

@@ -10,7 +10,7 @@
 //!   one snapshot or deletion, whatever the backlog is. The wait ends, because sizes are integers.
 //! - Threads are no longer late when they retake a lock. That is the only delay that can hit every
 //!   step of every command, so it could make a backlog outlast the time limit of the test.
-//! - The deadline includes the longest remaining delays for each of [`STEPS`] steps.
+//! - The deadline includes the longest remaining delays for each of [`DELETION_STEPS`] steps.
 //!
 //! A solution that never takes a snapshot or deletes a shard still fails after one deadline.
 
@@ -21,17 +21,17 @@ use labrt::time::{Duration, Instant};
 use labrt::world;
 
 /// The time that a solution itself may take for the next snapshot or deletion.
-const OWN_TIME: Duration = Duration::from_secs(1);
+const SOLUTION_TIME_LIMIT: Duration = Duration::from_secs(1);
 
 /// The steps of a deletion, which has more steps than a snapshot. Each of the two groups takes
 /// about ten to handle a request, agree on an entry, apply it and reply. On average, at most half
 /// of all steps are delayed, and most delays are short. That leaves room for many more steps.
-const STEPS: u32 = 20;
+const DELETION_STEPS: u32 = 20;
 
 /// The longest time that a simulation lets a thread be late.
 const LONGEST_LATENESS: Duration = Duration::from_millis(30);
 
-const POLL: Duration = Duration::from_millis(10);
+const POLL_INTERVAL: Duration = Duration::from_millis(10);
 
 /// Waits until `excess` returns 0, or until it stops decreasing. `excess` returns the number of
 /// bytes by which the disks exceed their limit. The wait allows for the delays of a simulation.
@@ -41,9 +41,9 @@ pub fn await_shrinking(excess: impl Fn() -> usize) {
         return;
     }
     set_late_relocks(Some(Duration::from_micros(1)..Duration::from_micros(2)));
-    let due = OWN_TIME + injected_delays();
+    let due = SOLUTION_TIME_LIMIT + injected_delays();
     while least > 0 && since.elapsed() < due {
-        sleep(POLL);
+        sleep(POLL_INTERVAL);
         let now = excess();
         if now < least {
             (since, least) = (Instant::now(), now);
@@ -55,7 +55,7 @@ pub fn await_shrinking(excess: impl Fn() -> usize) {
 /// The total delay if every step has a late thread and a slow save. Real threads get no delays.
 fn injected_delays() -> Duration {
     match world::simulated() {
-        true => STEPS * (LONGEST_LATENESS + Slowness::of_world().disk.longest),
+        true => DELETION_STEPS * (LONGEST_LATENESS + Slowness::of_world().disk.longest),
         false => Duration::ZERO,
     }
 }

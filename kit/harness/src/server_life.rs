@@ -9,7 +9,7 @@ use trace::{Fact, Incarnation, Stream, What};
 
 /// A special value for the number of saves: the server crashes at the first save that makes its
 /// state smaller.
-const SMALLER: u32 = u32::MAX;
+const AT_SMALLER_SAVE: u32 = u32::MAX;
 
 /// A promise that a reply makes. A test can make a server crash at such a reply.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -24,12 +24,12 @@ pub struct ServerLife {
     life: Life,
     /// The promise at which the server crashes next, or 0 for none.
     crashes_at: Arc<AtomicU8>,
-    /// The number of saves after which the server crashes, or [`SMALLER`], or 0 for none.
+    /// The number of saves after which the server crashes, or [`AT_SMALLER_SAVE`], or 0 for none.
     crashes_at_save: Arc<AtomicU32>,
 }
 
 /// Decides whether a server crashes at a reply, and crashes it.
-struct Crash {
+struct ReplyCrash {
     incarnation: Incarnation,
     stream: Stream,
     crashes_at: Arc<AtomicU8>,
@@ -45,7 +45,7 @@ impl ServerLife {
         cut_off_disk: impl Fn() + Send + Sync + 'static,
     ) -> ServerLife {
         let crashes_at = Arc::new(AtomicU8::new(0));
-        let crash = Crash {
+        let crash = ReplyCrash {
             incarnation,
             stream,
             crashes_at: crashes_at.clone(),
@@ -71,7 +71,7 @@ impl ServerLife {
     /// Makes the server crash right after the first save that makes its Raft state smaller. Nothing
     /// that it sends or saves later counts.
     pub fn crash_at_smaller_save(&self) {
-        self.crashes_at_save.store(SMALLER, Ordering::SeqCst);
+        self.crashes_at_save.store(AT_SMALLER_SAVE, Ordering::SeqCst);
     }
 
     /// Makes the server crash right after `saves` saves, one or more. Nothing that it sends or
@@ -85,7 +85,7 @@ impl ServerLife {
     pub fn saved(&self, bytes_before: usize, bytes: usize) {
         let is_last = match self.crashes_at_save.load(Ordering::SeqCst) {
             0 => false,
-            SMALLER => bytes < bytes_before,
+            AT_SMALLER_SAVE => bytes < bytes_before,
             // Saves are reported one at a time.
             _ => self.crashes_at_save.fetch_sub(1, Ordering::SeqCst) == 1,
         };
@@ -109,9 +109,9 @@ impl ServerLife {
     }
 }
 
-impl CrashAtReply for Crash {
+impl CrashAtReply for ReplyCrash {
     fn is_last(&self, request: Option<&Fact>, reply: Option<&Fact>) -> bool {
-        makes(self.crashes_at.load(Ordering::SeqCst), request, reply)
+        makes_promise(self.crashes_at.load(Ordering::SeqCst), request, reply)
     }
 
     fn crash(&self) {
@@ -121,7 +121,7 @@ impl CrashAtReply for Crash {
 }
 
 /// Whether a reply makes this promise, if it is not 0. A reply without facts may make any promise.
-fn makes(promise: u8, request: Option<&Fact>, reply: Option<&Fact>) -> bool {
+fn makes_promise(promise: u8, request: Option<&Fact>, reply: Option<&Fact>) -> bool {
     match (request, reply) {
         _ if promise == 0 => false,
         (None, _) | (_, None) => true,

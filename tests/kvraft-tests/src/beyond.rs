@@ -22,13 +22,13 @@ use std::sync::Arc;
 pub const MAX_RAFT_STATE: usize = 1000;
 
 /// How many elements each client appends while requests arrive late.
-const APPENDS: usize = 10;
+const APPENDS_PER_CLIENT: usize = 10;
 
 /// How many clerks wait for the old leader.
-const WAITING: usize = 4;
+const WAITING_CLERKS: usize = 4;
 
 /// How many clients the storm has, each with a key.
-const CLIENTS: usize = 4;
+const STORM_CLIENTS: usize = 4;
 
 /// Clerks' requests arrive twice, the second time after the clerk's next request is done.
 ///
@@ -45,7 +45,7 @@ pub fn late_duplicates(max_raft_state: Option<usize>) -> ScenarioResult {
         for number in 0..clients {
             let client = cluster.make_client(number, cluster.servers());
             let cluster = &cluster;
-            scope.spawn(move || append_now_and_then_late(cluster, client, number));
+            scope.spawn(move || append_with_delays(cluster, client, number));
         }
         if max_raft_state.is_some() {
             for _ in 0..4 {
@@ -59,16 +59,16 @@ pub fn late_duplicates(max_raft_state: Option<usize>) -> ScenarioResult {
     for number in 0..clients {
         let key = number.to_string();
         let value = checker.get(&key);
-        cluster.check_appends(&key, &value, [(number, APPENDS)]);
+        cluster.check_appends(&key, &value, [(number, APPENDS_PER_CLIENT)]);
     }
     cluster.finish()
 }
 
 /// Appends while every other request is delayed. The second copy of such a request is delayed even
 /// longer, so that the next request overtakes it.
-fn append_now_and_then_late(cluster: &Cluster, mut client: Client, number: usize) {
+fn append_with_delays(cluster: &Cluster, mut client: Client, number: usize) {
     let (key, links, mut expected) = (number.to_string(), client.links(), String::new());
-    for next in 0..APPENDS {
+    for next in 0..APPENDS_PER_CLIENT {
         let millis = if next % 2 == 0 { random_range(50..1000) } else { 0 };
         let late = LinkFaults::late_requests(Duration::from_millis(millis));
         cluster.set_client_links(&links, &late);
@@ -170,8 +170,9 @@ pub(crate) fn old_leader_in_rounds(
     max_raft_state: Option<usize>,
 ) -> ScenarioResult {
     let cluster = Cluster::new(5, NetworkMode::Reliable, max_raft_state);
-    let mut free = cluster.make_client(WAITING, cluster.servers());
-    let mut clients: Vec<Client> = (0..WAITING).map(|it| cluster.make_client(it, [])).collect();
+    let mut free = cluster.make_client(WAITING_CLERKS, cluster.servers());
+    let mut clients: Vec<Client> =
+        (0..WAITING_CLERKS).map(|it| cluster.make_client(it, [])).collect();
     let (mut appended, mut by_free) = (0, 0);
     for _ in 0..rounds {
         free.get("w");
@@ -179,7 +180,7 @@ pub(crate) fn old_leader_in_rounds(
         cut_off(&cluster, leader, &rest);
         let links = free.links();
         cluster.disconnect_client(&links, [leader]);
-        let (waiting, caught) = wait_at(&cluster, leader, clients, appended);
+        let (waiting, caught) = start_operations_at(&cluster, leader, clients, appended);
         appended += 1;
         sleep(Duration::from_millis(random_range(0..100)));
 
@@ -189,7 +190,7 @@ pub(crate) fn old_leader_in_rounds(
                 match random_bool(0.3) {
                     true => drop(free.get("w")),
                     false => {
-                        free.append("o", &element(WAITING, by_free));
+                        free.append("o", &element(WAITING_CLERKS, by_free));
                         by_free += 1;
                     }
                 }
@@ -205,10 +206,11 @@ pub(crate) fn old_leader_in_rounds(
         clients = waiting.all_done(&cluster);
     }
     let value = free.get("w");
-    let appends = (0..WAITING).filter(|number| number % 2 == 0).map(|number| (number, appended));
+    let appends =
+        (0..WAITING_CLERKS).filter(|number| number % 2 == 0).map(|number| (number, appended));
     cluster.check_appends("w", &value, appends);
     let value = free.get("o");
-    cluster.check_appends("o", &value, [(WAITING, by_free)]);
+    cluster.check_appends("o", &value, [(WAITING_CLERKS, by_free)]);
     cluster.finish()
 }
 
@@ -226,7 +228,7 @@ fn cut_off(cluster: &Cluster, leader: usize, rest: &[usize]) {
 
 /// Runs an operation for each client while the client can reach only the leader. Clients with even
 /// numbers append, and the others read.
-fn wait_at(
+fn start_operations_at(
     cluster: &Cluster,
     leader: usize,
     clients: Vec<Client>,
@@ -259,7 +261,7 @@ pub fn storm(max_raft_state: Option<usize>) -> ScenarioResult {
     let cluster = Cluster::new(5, NetworkMode::Unreliable, max_raft_state);
     let (mut waiting, mut links) = (Waiting::new(), Vec::new());
     let stop = Arc::new(AtomicBool::new(false));
-    for number in 0..CLIENTS {
+    for number in 0..STORM_CLIENTS {
         let (client, stop) = (cluster.make_client(number, cluster.servers()), stop.clone());
         links.push(client.links());
         let work = move |client: &mut Client| work(client, number, &stop);
@@ -267,7 +269,7 @@ pub fn storm(max_raft_state: Option<usize>) -> ScenarioResult {
     }
     cluster.network().set_faults(Faults { duplication: 0.1, ..Faults::default() });
     for _ in 0..40 {
-        mishap(&cluster, &links);
+        change_faults(&cluster, &links);
         sleep(Duration::from_millis(random_range(20..300)));
     }
 
@@ -280,20 +282,20 @@ pub fn storm(max_raft_state: Option<usize>) -> ScenarioResult {
     }
     stop.store(true, Ordering::Relaxed);
     for mut client in waiting.all_done(&cluster) {
-        (0..CLIENTS).for_each(|key| drop(client.get(&key.to_string())));
+        (0..STORM_CLIENTS).for_each(|key| drop(client.get(&key.to_string())));
     }
     cluster.finish()
 }
 
 /// Causes one more fault, or repairs all links.
-fn mishap(cluster: &Cluster, clients: &[ClientLinks]) {
-    let server = any(cluster);
+fn change_faults(cluster: &Cluster, clients: &[ClientLinks]) {
+    let server = random_server(cluster);
     let client = &clients[random_range(0..clients.len())];
     match random_range(0..10) {
         // The first three faults: a server's requests are lost, replies to it are lost, or a
         // leader's requests reach nobody.
-        0 => cluster.set_link(server, any(cluster), LinkFaults::cut(Cut::Requests)),
-        1 => cluster.set_link(server, any(cluster), LinkFaults::cut(Cut::Replies)),
+        0 => cluster.set_link(server, random_server(cluster), LinkFaults::cut(Cut::Requests)),
+        1 => cluster.set_link(server, random_server(cluster), LinkFaults::cut(Cut::Replies)),
         2 => {
             let leader = cluster.leader().unwrap_or(server);
             for other in cluster.others(leader) {
@@ -317,14 +319,14 @@ fn mishap(cluster: &Cluster, clients: &[ClientLinks]) {
     }
 }
 
-fn any(cluster: &Cluster) -> usize {
+fn random_server(cluster: &Cluster) -> usize {
     random_range(0..cluster.size())
 }
 
 fn work(client: &mut Client, number: usize, stop: &AtomicBool) {
     let mut written = 0;
     while !stop.load(Ordering::Relaxed) {
-        let key = random_range(0..CLIENTS).to_string();
+        let key = random_range(0..STORM_CLIENTS).to_string();
         let element = element(number, written);
         written += 1;
         match random_range(0..10) {

@@ -2,7 +2,7 @@
 //! the faults that the test asks for (an unreliable network, partitions, restarts).
 
 use crate::{Client, ClientLinks, Cluster, ELECTION_TIMEOUT, NetworkMode, element};
-use cluster::Crowd;
+use cluster::ClientThreads;
 use harness::{ScenarioResult, think};
 use labrt::rand::{random_bool, random_range};
 use labrt::sync::atomic::{AtomicBool, Ordering};
@@ -12,7 +12,7 @@ use labrt::time::{Duration, Instant};
 const ROUNDS: usize = 3;
 
 /// How long clients work in a round.
-const WORK: Duration = Duration::from_secs(5);
+const ROUND_DURATION: Duration = Duration::from_secs(5);
 
 /// How long clients work undisturbed before the first partition.
 const BEFORE_PARTITIONS: Duration = Duration::from_secs(1);
@@ -75,7 +75,7 @@ impl Scenario {
                 true => self.work_on_any_key(client, number, stop),
             }
         });
-        let crowd = Crowd::start(works);
+        let crowd = ClientThreads::start(works);
         self.disturb_for_a_while(cluster, &links, crowd.stop_flag());
         if self.restarts {
             restart_all(cluster);
@@ -94,7 +94,7 @@ impl Scenario {
     fn disturb_for_a_while(self, cluster: &Cluster, clients: &[ClientLinks], stop: &AtomicBool) {
         let disturbed = self.partitions || self.one_way_links;
         if !disturbed {
-            sleep(WORK);
+            sleep(ROUND_DURATION);
             stop.store(true, Ordering::Relaxed);
             return;
         }
@@ -106,7 +106,7 @@ impl Scenario {
             if self.one_way_links {
                 scope.spawn(|| cluster.cut_one_way_at_random(clients, stop));
             }
-            sleep(WORK);
+            sleep(ROUND_DURATION);
             stop.store(true, Ordering::Relaxed);
         });
         cluster.connect_all();
@@ -180,13 +180,13 @@ fn restart_all(cluster: &Cluster) {
 }
 
 /// How many appends are timed, one after another.
-const OPERATIONS: u32 = 1000;
+const TIMED_OPERATIONS: u32 = 1000;
 
 /// The approximate time between two heartbeats. An operation must not wait for one.
-const HEARTBEAT: Duration = Duration::from_millis(100);
+const HEARTBEAT_INTERVAL: Duration = Duration::from_millis(100);
 
 /// How many operations must fit between two heartbeats.
-const PER_HEARTBEAT: u32 = 3;
+const OPERATIONS_PER_HEARTBEAT: u32 = 3;
 
 /// The speed test of both parts. One client runs operations on three servers, one after another,
 /// and no operation may wait for a heartbeat. If `max_raft_state` is given, snapshots keep the
@@ -196,18 +196,18 @@ pub fn speed(max_raft_state: Option<usize>) -> ScenarioResult {
     let mut client = cluster.make_client(0, cluster.servers()).uncounted();
     // Once this is answered, there is a leader.
     client.get("x");
-    let (began, most) = (Instant::now(), HEARTBEAT / PER_HEARTBEAT);
-    for number in 0..OPERATIONS {
+    let (began, most) = (Instant::now(), HEARTBEAT_INTERVAL / OPERATIONS_PER_HEARTBEAT);
+    for number in 0..TIMED_OPERATIONS {
         client.append("x", &element(0, number as usize));
         // This is checked immediately, because a thousand slow operations would exceed the test's
         // time limit.
         let taken = began.elapsed();
-        cluster.require(taken <= most * OPERATIONS, || {
+        cluster.require(taken <= most * TIMED_OPERATIONS, || {
             let each = taken / (number + 1);
             format!("an operation waits for no heartbeat: each takes {each:.1?} (limit {most:.1?})")
         });
     }
     let value = client.get("x");
-    cluster.check_appends("x", &value, [(0, OPERATIONS as usize)]);
+    cluster.check_appends("x", &value, [(0, TIMED_OPERATIONS as usize)]);
     cluster.finish()
 }

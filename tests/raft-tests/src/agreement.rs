@@ -1,7 +1,7 @@
 //! Gives commands to the cluster, and checks what the servers agree on and how much they keep.
 
 use crate::cluster::Cluster;
-use crate::running;
+use crate::node;
 use crate::value::Value;
 use harness::RunningServer;
 use harness::checks::{Suspect, stop_if_failed};
@@ -57,11 +57,15 @@ impl Cluster {
                 return index;
             }
             if retry == Retry::No {
-                let what = self.no_agreement(&value, servers, COMMIT_LIMIT, Some(index));
+                let what = self.describe_no_agreement(&value, servers, COMMIT_LIMIT, Some(index));
                 self.fail_since(since, what, Some(index));
             }
         }
-        self.fail_since(since, self.no_agreement(&value, servers, AGREEMENT_LIMIT, None), None)
+        self.fail_since(
+            since,
+            self.describe_no_agreement(&value, servers, AGREEMENT_LIMIT, None),
+            None,
+        )
     }
 
     /// Asks the connected servers in turn until one accepts the command. Server 1 comes first, as
@@ -97,7 +101,7 @@ impl Cluster {
     /// Gives the command to this server. Returns its index and term if the server claims to lead.
     #[track_caller]
     pub fn start_command(&self, server: ServerId, value: &Value) -> Option<(Index, Term)> {
-        self.give(server, value, |raft| running::start(raft, labgob::encode(value)))
+        self.submit_with(server, value, |raft| node::start(raft, labgob::encode(value)))
     }
 
     /// Gives `value` to this server by calling `start`, which returns index and term if the server
@@ -107,7 +111,7 @@ impl Cluster {
     /// must not put two commands at one index in that term. Only a leader of an old term may return
     /// an index that has already been applied.
     #[track_caller]
-    pub(crate) fn give(
+    pub(crate) fn submit_with(
         &self,
         server: ServerId,
         value: &Value,
@@ -205,7 +209,7 @@ impl Cluster {
             if pause < Duration::from_secs(1) {
                 pause *= 2;
             }
-            if term.is_some_and(|term| self.has_moved_on(term)) {
+            if term.is_some_and(|term| self.has_later_term(term)) {
                 return None;
             }
         }
@@ -220,11 +224,11 @@ impl Cluster {
         }
     }
 
-    fn has_moved_on(&self, term: Term) -> bool {
+    fn has_later_term(&self, term: Term) -> bool {
         self.servers().any(|server| self.term_of(server).is_some_and(|now| now.0 > term.0))
     }
 
-    fn no_agreement(
+    fn describe_no_agreement(
         &self,
         value: &Value,
         servers: usize,

@@ -7,7 +7,7 @@
 //! waiting for.
 
 use crate::host;
-use crate::running::{self, Applied, Node};
+use crate::node::{self, Applied, Node};
 use crate::services::{Service, Services};
 use crate::value::Value;
 use harness::checks::{Commands, broken};
@@ -77,7 +77,7 @@ impl Applier {
         let snapshot = encode_snapshot(index, self.services.commands.lock().up_to(index.0));
         let event = What::TookSnapshot { server: self.incarnation, index: index.0 };
         self.group.testbed().events().record(event);
-        running::snapshot(raft, index, snapshot);
+        node::snapshot(raft, index, snapshot);
     }
 
     /// Changes the record of what the server has applied, and fails the test if `change` finds a

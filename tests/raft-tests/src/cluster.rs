@@ -24,11 +24,11 @@ impl Cluster {
     /// Starts the servers and connects them all. Calls to unreachable servers take up to 7 s to
     /// fail.
     pub fn new(servers: usize, network_mode: NetworkMode, service: Service) -> Cluster {
-        Cluster::on_disks(servers, network_mode, service, |_| {})
+        Cluster::with_prepared_disks(servers, network_mode, service, |_| {})
     }
 
     /// Like [`Cluster::new`], but calls `prepare` before the first server starts.
-    pub(crate) fn on_disks(
+    pub(crate) fn with_prepared_disks(
         servers: usize,
         network_mode: NetworkMode,
         service: Service,

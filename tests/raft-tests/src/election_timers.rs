@@ -3,7 +3,7 @@
 //! server granted. The wait ends with the server's next candidacy.
 
 use crate::cluster::Cluster;
-use crate::watched::Watched;
+use crate::shared_watcher::Watched;
 use labrt::time::Duration;
 use labrt::world;
 use raft::ServerId;

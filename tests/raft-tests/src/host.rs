@@ -1,7 +1,7 @@
 //! A Raft in its own process (`MODE=process`), and the calls between that process and the test's
 //! applier.
 
-use crate::running::{AllApplied, Applied, Node, Snapshot, Start};
+use crate::node::{Applied, AppliedMessages, Node, SnapshotCall, StartCall};
 use harness::process::Host;
 use harness::{Boot, HostRole, Running, RunningServer, ServerGroup, Service, serve_state};
 use labrpc::Server;
@@ -11,7 +11,7 @@ use std::sync::Arc;
 
 /// Starts the server in its own process. Returns the process, and everything that the server
 /// applies.
-pub(crate) fn start(group: &ServerGroup, boot: Boot) -> (RunningServer, AllApplied) {
+pub(crate) fn start(group: &ServerGroup, boot: Boot) -> (RunningServer, AppliedMessages) {
     let (applied, messages) = channel::bounded(0);
     let mut kit = Server::new();
     kit.on(move |message: Applied| {
@@ -32,15 +32,15 @@ pub(crate) fn run(host: &Host) -> ! {
     thread.spawn(hand_on).expect("cannot start the applier's thread");
     let mut students = Server::new();
     node.serve(&mut students);
-    host.serve(answers_to_the_test(&node), students)
+    host.serve(test_handlers(&node), students)
 }
 
-fn answers_to_the_test(node: &Arc<Node>) -> Server {
+fn test_handlers(node: &Arc<Node>) -> Server {
     let mut kit = Server::new();
     serve_state(&mut kit, node);
     let asked = node.clone();
-    kit.on(move |Start(command)| asked.0.start(command).map(|(index, term)| (index.0, term.0)));
+    kit.on(move |StartCall(command)| asked.0.start(command).map(|(index, term)| (index.0, term.0)));
     let asked = node.clone();
-    kit.on(move |Snapshot(index, snapshot)| asked.0.snapshot(Index(index), snapshot));
+    kit.on(move |SnapshotCall(index, snapshot)| asked.0.snapshot(Index(index), snapshot));
     kit
 }

@@ -10,7 +10,7 @@ use raft::{ServerId, Term};
 
 /// How many times a test looks for a leader before it gives up. That takes about 5 seconds, as in
 /// the course.
-const ROUNDS: usize = 10;
+const LEADER_CHECKS: usize = 10;
 
 impl Cluster {
     /// Waits until a connected server leads, and returns the leader with the highest term. A leader
@@ -18,7 +18,7 @@ impl Cluster {
     #[track_caller]
     pub fn check_one_leader(&self) -> ServerId {
         let since = world::elapsed();
-        for _ in 0..ROUNDS {
+        for _ in 0..LEADER_CHECKS {
             thread::sleep(Duration::from_millis(450 + rand::random_range(0..100)));
             // If two servers led the same term, asking both of them has already failed the test.
             let latest = self.leaders().max_by_key(|(_, term)| term.0);

@@ -33,11 +33,11 @@ mod faults;
 mod host;
 mod leaders;
 mod members;
+mod node;
 mod protocol_counts;
-mod running;
 mod services;
+mod shared_watcher;
 mod value;
-mod watched;
 
 pub use agreement::Retry;
 pub use cluster::Cluster;

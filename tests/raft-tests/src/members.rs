@@ -2,7 +2,7 @@
 //! are arguments here, so that this package compiles without them.
 
 use crate::cluster::Cluster;
-use crate::running::raft_of;
+use crate::node::raft_of;
 use crate::services::Service;
 use crate::value::Value;
 use harness::{NetworkMode, Running};
@@ -24,7 +24,7 @@ impl Cluster {
         service: Service,
         bootstrap: fn(&Persister, Members),
     ) -> Cluster {
-        Cluster::on_disks(founders + spares, network_mode, service, |cluster| {
+        Cluster::with_prepared_disks(founders + spares, network_mode, service, |cluster| {
             let server = Incarnation { server: 0, number: 0 };
             let members = (0..founders).collect();
             cluster.record(What::AskedMembers { server, members });
@@ -64,7 +64,7 @@ impl Cluster {
         let incarnation = life.on_network().incarnation();
         let numbers = members.iter().map(|member| member.0).collect();
         self.record(What::AskedMembers { server: incarnation, members: numbers });
-        let begun = self.give(server, &Value::Members, |raft| match raft {
+        let begun = self.submit_with(server, &Value::Members, |raft| match raft {
             Running::Here(node) => change(raft_of(node), members.clone()),
             Running::Hosted(_) => None,
         });

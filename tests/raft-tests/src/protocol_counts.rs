@@ -5,14 +5,14 @@
 //! 4, a leader can become a candidate again only after it has seen a later term.
 
 use crate::cluster::Cluster;
-use crate::watched::Watched;
+use crate::shared_watcher::Watched;
 use labrt::time::Duration;
 use raft::{ServerId, Term};
 use std::collections::BTreeSet;
 use trace::{Call, Event, Fact, Reaction, Watcher, What};
 
 /// A leader counts as answered if a majority, including itself, has replied within this time.
-const RECENT: Duration = Duration::from_millis(200);
+const RECENT_REPLY: Duration = Duration::from_millis(200);
 
 /// Counts a cluster's messages. Messages that carry no facts are not counted. After a leader gets
 /// such a message, it does not count as answered until it sends its next AppendEntries.
@@ -23,12 +23,12 @@ pub struct CountsWatcher {
     candidacies: BTreeSet<(usize, u64)>,
     /// How many of these elections an answered leader began.
     of_answered_leaders: usize,
-    servers: Vec<Counted>,
+    servers: Vec<ServerCounts>,
 }
 
 /// What the messages show of one server.
 #[derive(Default, Clone)]
-struct Counted {
+struct ServerCounts {
     /// How many AppendEntries it refused because it lacked the previous entry.
     conflicts: usize,
     /// The latest term that a reply has carried to it.
@@ -86,7 +86,7 @@ impl Watcher for CountsWatcher {
                 }
             }
             What::Arrived { call, at_server, .. } => {
-                self.servers[at_server.server].hears(call.fact.as_ref());
+                self.servers[at_server.server].note_received(call.fact.as_ref());
             }
             What::Answered { call, by, fact: Some(Fact::Appended { term, matched }), .. } => {
                 let in_its_term = call.fact.as_ref().is_some_and(|told| told.term() == *term);
@@ -102,7 +102,7 @@ impl Watcher for CountsWatcher {
 
 impl CountsWatcher {
     fn new(servers: usize) -> CountsWatcher {
-        let servers = vec![Counted::default(); servers];
+        let servers = vec![ServerCounts::default(); servers];
         CountsWatcher { candidacies: BTreeSet::new(), of_answered_leaders: 0, servers }
     }
 
@@ -117,7 +117,7 @@ impl CountsWatcher {
             Fact::RequestVote { .. } => {
                 self.candidacies.insert((server, term));
                 let replies = sender.replies.take_if(|_| term > sender.term);
-                let is_recent = |reply: &&Duration| at.saturating_sub(**reply) <= RECENT;
+                let is_recent = |reply: &&Duration| at.saturating_sub(**reply) <= RECENT_REPLY;
                 let is_answered = replies.is_some_and(|replies| {
                     replies.iter().flatten().filter(is_recent).count() >= size / 2
                 });
@@ -131,7 +131,7 @@ impl CountsWatcher {
     fn delivered(&mut self, call: &Call, reply: Option<&Fact>, at: Duration) {
         let (Some(sender), Some(to)) = (call.sender(), call.to) else { return };
         let server = &mut self.servers[sender.server];
-        server.hears(reply);
+        server.note_received(reply);
         let Some(told) = reply.map(Fact::term) else { return };
         server.told = server.told.max(told);
         let is_append = matches!(call.fact, Some(Fact::AppendEntries { .. }));
@@ -142,10 +142,10 @@ impl CountsWatcher {
     }
 }
 
-impl Counted {
+impl ServerCounts {
     /// Records that a message reaches the server. If the message has no facts, the server may learn
     /// anything from it.
-    fn hears(&mut self, fact: Option<&Fact>) {
+    fn note_received(&mut self, fact: Option<&Fact>) {
         let term = fact.map(Fact::term);
         if term.is_none_or(|term| term > self.term) {
             self.replies = None;

@@ -12,7 +12,7 @@ pub struct Journal {
 
 /// The answer to a command, which says where it was applied.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Place {
+pub struct AppliedAt {
     pub command: u64,
     /// The position among all applied commands, from 1.
     pub position: usize,
@@ -21,11 +21,11 @@ pub struct Place {
 impl StateMachine for Journal {
     /// The number of the command.
     type Command = u64;
-    type Answer = Place;
+    type Answer = AppliedAt;
 
-    fn apply(&mut self, command: u64) -> Place {
+    fn apply(&mut self, command: u64) -> AppliedAt {
         self.commands.push(command);
-        Place { command, position: self.commands.len() }
+        AppliedAt { command, position: self.commands.len() }
     }
 
     fn snapshot(&self) -> Vec<u8> {

@@ -13,8 +13,8 @@
 #[allow(dead_code, reason = "Rust 1.88 calls a type unused if only unnamed constants use it")]
 mod signatures;
 
-mod door;
 mod journal;
+mod probe;
 mod replicas;
 
 pub use cluster::NetworkMode;

@@ -1,8 +1,8 @@
 //! The servers, each with a journal, the commands that are submitted to them, and the final checks:
 //! all servers have the same journal, and every answer was correct.
 
-use crate::door::{Doors, serve_door};
-use crate::journal::{Journal, Place};
+use crate::journal::{AppliedAt, Journal};
+use crate::probe::{ProbeLog, serve_probe};
 use cluster::{Group, NetworkMode, SOON, Service, Start};
 use harness::ScenarioResult;
 use harness::checks::stop_if_failed;
@@ -18,12 +18,12 @@ use std::sync::Arc;
 
 /// The pause after a leader has left some commands unanswered, and between two checks of a server
 /// that has not caught up.
-const PAUSE: Duration = Duration::from_millis(10);
+const RETRY_PAUSE: Duration = Duration::from_millis(10);
 
 /// Servers, each with its own journal. They have the methods of a [`Group`].
 pub struct Replicas {
     pub(crate) group: Group,
-    pub(crate) doors: Arc<Mutex<Doors>>,
+    pub(crate) probes: Arc<Mutex<ProbeLog>>,
     /// The number of the last command. The first command has number 1.
     pub(crate) last_command: u64,
     /// The commands that were answered, and the position at which each was applied.
@@ -33,13 +33,13 @@ pub struct Replicas {
 pub(crate) struct Replica {
     pub(crate) rsm: Rsm<Journal>,
     me: usize,
-    doors: Arc<Mutex<Doors>>,
+    probes: Arc<Mutex<ProbeLog>>,
 }
 
 impl Service for Replica {
     fn serve(&self, server: &mut Server) {
         self.rsm.serve(server);
-        serve_door(&self.doors, self.me, server);
+        serve_probe(&self.probes, self.me, server);
     }
 
     fn term_and_role(&self) -> (u64, bool) {
@@ -61,15 +61,15 @@ impl Replicas {
         network_mode: NetworkMode,
         max_raft_state: Option<usize>,
     ) -> Replicas {
-        let doors = Arc::new(Mutex::internal(Doors::default()));
-        let doors_of_servers = doors.clone();
+        let probes = Arc::new(Mutex::internal(ProbeLog::default()));
+        let shared_probes = probes.clone();
         let group = Group::alone(servers, network_mode, move |start| {
             let Start { me, peers, persister, .. } = start;
             let journal = Journal::default();
             let rsm = Rsm::new(peers, ServerId(me), persister, max_raft_state, journal);
-            Replica { rsm, me, doors: doors_of_servers.clone() }
+            Replica { rsm, me, probes: shared_probes.clone() }
         });
-        Replicas { group, doors, last_command: 0, answered: BTreeMap::new() }
+        Replicas { group, probes, last_command: 0, answered: BTreeMap::new() }
     }
 
     /// Submits `count` commands to this server, all at the same time.
@@ -108,7 +108,7 @@ impl Replicas {
             };
             let submits = self.submit(leader, left);
             left -= submits.all_return(self, SOON, "they were submitted");
-            sleep(PAUSE);
+            sleep(RETRY_PAUSE);
         }
     }
 
@@ -136,9 +136,9 @@ impl Replicas {
         self.commit(&servers, 1);
         let last = self.last_command;
         let journals: Vec<Journal> =
-            servers.iter().map(|server| self.journal_with(*server, last)).collect();
+            servers.iter().map(|server| self.await_journal_with(*server, last)).collect();
         for (server, journal) in servers.iter().zip(&journals) {
-            if let Some((position, [one, other])) = difference(&journals[0], journal) {
+            if let Some((position, [one, other])) = first_difference(&journals[0], journal) {
                 let names = [0, *server].map(|server| self.server_name(server));
                 self.fail(format!(
                     "all servers apply the same commands: at position {position}, {} has {one} and \
@@ -147,15 +147,15 @@ impl Replicas {
                 ));
             }
         }
-        if let Err(untruth) = check_answers(&journals[0], &self.answered) {
-            self.fail(untruth);
+        if let Err(problem) = check_answers(&journals[0], &self.answered) {
+            self.fail(problem);
         }
     }
 
     /// Waits until this server has applied the command, and returns the server's journal. The
     /// command must have been answered.
     #[track_caller]
-    fn journal_with(&self, server: usize, command: u64) -> Journal {
+    fn await_journal_with(&self, server: usize, command: u64) -> Journal {
         let began = Instant::now();
         loop {
             let replica = self.running::<Replica>(server).expect("the server should be up");
@@ -171,7 +171,7 @@ impl Replicas {
                     SOON.as_secs()
                 )
             });
-            sleep(PAUSE);
+            sleep(RETRY_PAUSE);
         }
     }
 }
@@ -192,7 +192,7 @@ pub struct Submits {
     returned: usize,
     answered: usize,
     /// Each command that returns, with its answer.
-    returns: Receiver<(u64, Option<Place>)>,
+    returns: Receiver<(u64, Option<AppliedAt>)>,
 }
 
 impl Submits {
@@ -201,7 +201,7 @@ impl Submits {
     #[track_caller]
     pub fn none_is_answered(&mut self, replicas: &mut Replicas) {
         while let Ok((command, answer)) = self.returns.try_recv() {
-            self.note(replicas, command, answer);
+            self.record_return(replicas, command, answer);
         }
         let (answered, count, server) = (self.answered, self.count, &self.server);
         replicas.require(answered == 0, || {
@@ -230,16 +230,16 @@ impl Submits {
                     within.as_secs()
                 ))
             };
-            self.note(replicas, command, answer);
+            self.record_return(replicas, command, answer);
         }
         self.answered
     }
 
     /// Records that a submit has returned.
     #[track_caller]
-    fn note(&mut self, replicas: &mut Replicas, command: u64, answer: Option<Place>) {
+    fn record_return(&mut self, replicas: &mut Replicas, command: u64, answer: Option<AppliedAt>) {
         self.returned += 1;
-        let Some(Place { command: answered, position }) = answer else { return };
+        let Some(AppliedAt { command: answered, position }) = answer else { return };
         replicas.require(answered == command, || {
             let server = &self.server;
             format!(
@@ -254,7 +254,7 @@ impl Submits {
 }
 
 /// The first position at which two journals differ, and what each journal has there.
-fn difference(one: &Journal, other: &Journal) -> Option<(usize, [String; 2])> {
+fn first_difference(one: &Journal, other: &Journal) -> Option<(usize, [String; 2])> {
     let length = one.commands.len().max(other.commands.len());
     let place = (0..length).find(|place| one.commands.get(*place) != other.commands.get(*place))?;
     let there = [one, other].map(|journal| match journal.commands.get(place) {

@@ -4,8 +4,8 @@
 //! If this file does not compile, a signature has changed in `rsm`: the comment at the end of the
 //! marked line says what the tests expect. You may change everything else: fields, files, threads.
 
-use crate::door::Knock;
-use crate::journal::{Journal, Place};
+use crate::journal::{AppliedAt, Journal};
+use crate::probe::Probe;
 use labdisk::Persister;
 use labrpc::{ClientEnd, Server};
 use rsm::{Raft, Rsm, ServerId, Servers};
@@ -13,11 +13,11 @@ use std::sync::Arc;
 
 type New = fn(Vec<ClientEnd>, ServerId, Arc<Persister>, Option<usize>, Journal) -> Rsm<Journal>;
 type Look = fn(&Rsm<Journal>, fn(&Journal) -> usize) -> usize;
-type Ask = fn(&mut Servers, &Knock, fn(bool) -> Option<()>) -> Option<()>;
+type Ask = fn(&mut Servers, &Probe, fn(bool) -> Option<()>) -> Option<()>;
 
 const _: New = Rsm::new; // `Rsm::new(peers, me, persister, max_raft_state, machine)`.
 const _: fn(&Rsm<Journal>) -> Rsm<Journal> = Rsm::clone; // An `Rsm` is a handle on one server.
-const _: fn(&Rsm<Journal>, u64) -> Option<Place> = Rsm::submit; // The answer, or `None`: unknown.
+const _: fn(&Rsm<Journal>, u64) -> Option<AppliedAt> = Rsm::submit; // The answer, or `None`: unknown.
 const _: Look = Rsm::look; // Looks at the state as it is on this server.
 const _: fn(&Rsm<Journal>, &mut Server) = Rsm::serve; // Registers the handlers of its Raft.
 const _: fn(&Rsm<Journal>) -> &Raft = Rsm::raft; // The Raft under the server.

@@ -17,14 +17,14 @@ use std::collections::BTreeMap;
 pub(crate) struct Configurations {
     seen: BTreeMap<u64, (Config, u64)>,
     /// Whether the controllers may divide the shards among the groups in any way.
-    however_divided: bool,
+    with_any_division: bool,
 }
 
 impl Configurations {
     /// Creates a record that does not check which shards a change moves. Part 4A requires an even
     /// division. A sharded service in part 4B must work with any division.
-    pub(crate) fn however_divided() -> Configurations {
-        Configurations { however_divided: true, ..Configurations::default() }
+    pub(crate) fn with_any_division() -> Configurations {
+        Configurations { with_any_division: true, ..Configurations::default() }
     }
 
     /// Checks and records a configuration that a client received. `event` is the number of the
@@ -38,7 +38,7 @@ impl Configurations {
         let beside = |number: Option<u64>| number.and_then(|number| self.seen.get(&number));
         let (same, before) = (beside(Some(number)), beside(number.checked_sub(1)));
         let after = beside(number.checked_add(1));
-        let check_change = |one, other| match self.however_divided {
+        let check_change = |one, other| match self.with_any_division {
             true => Ok(()),
             false => check_change(one, other),
         };
@@ -104,8 +104,10 @@ fn check_change(before: &Config, after: &Config) -> Result<(), String> {
     if the_groups_stay && moved <= 1 || after.groups.is_empty() {
         return Ok(());
     }
-    let (fewest, is_even) =
-        (fewest_moves(before, after), loads(after, after) == shares(after.groups.len()));
+    let (fewest, is_even) = (
+        fewest_moves(before, after),
+        shard_counts(after, after) == even_shares(after.groups.len()),
+    );
     if is_even && moved == fewest {
         return Ok(());
     }
@@ -123,12 +125,12 @@ fn check_change(before: &Config, after: &Config) -> Result<(), String> {
 /// The fewest shards that must move to divide the shards of `before` evenly among the groups of
 /// `after`. The group that had the most shards may keep the largest share, and so on down.
 fn fewest_moves(before: &Config, after: &Config) -> usize {
-    let kept = loads(before, after).into_iter().zip(shares(after.groups.len()));
+    let kept = shard_counts(before, after).into_iter().zip(even_shares(after.groups.len()));
     SHARDS - kept.map(|(had, share)| had.min(share)).sum::<usize>()
 }
 
 /// How many shards each group of `groups` has in `config`, in descending order.
-fn loads(config: &Config, groups: &Config) -> Vec<usize> {
+fn shard_counts(config: &Config, groups: &Config) -> Vec<usize> {
     let load = |gid| config.shards.iter().filter(|owner| *owner == gid).count();
     let mut loads: Vec<usize> = groups.groups.keys().map(load).collect();
     loads.sort_unstable_by(|one, other| other.cmp(one));
@@ -137,7 +139,7 @@ fn loads(config: &Config, groups: &Config) -> Vec<usize> {
 
 /// How many shards each group has when they are divided evenly among `groups` groups, in descending
 /// order.
-fn shares(groups: usize) -> Vec<usize> {
+fn even_shares(groups: usize) -> Vec<usize> {
     (0..groups).map(|nth| SHARDS / groups + usize::from(nth < SHARDS % groups)).collect()
 }
 

@@ -22,21 +22,21 @@ const SERVERS: usize = 3;
 #[derive(Clone)]
 pub struct Controllers {
     group: cluster::Group,
-    record: Arc<Record>,
+    record: Arc<ObservedHistory>,
 }
 
 /// Everything that the clients have seen.
-struct Record {
+struct ObservedHistory {
     configs: Mutex<Configurations>,
     /// Each operation, with the event at which it returned.
     operations: Mutex<Vec<(Timed<Operation>, u64)>>,
     stamps: Stamps,
 }
 
-impl Record {
-    fn new(configs: Configurations) -> Arc<Record> {
+impl ObservedHistory {
+    fn new(configs: Configurations) -> Arc<ObservedHistory> {
         let (configs, operations) = (Mutex::internal(configs), Mutex::internal(Vec::new()));
-        Arc::new(Record { configs, operations, stamps: Stamps::default() })
+        Arc::new(ObservedHistory { configs, operations, stamps: Stamps::default() })
     }
 }
 
@@ -45,14 +45,14 @@ struct Controller(ShardCtrler);
 impl Controllers {
     pub fn alone(network_mode: NetworkMode) -> Controllers {
         let group = cluster::Group::alone(SERVERS, network_mode, launch);
-        Controllers { group, record: Record::new(Configurations::default()) }
+        Controllers { group, record: ObservedHistory::new(Configurations::default()) }
     }
 
     /// Starts the controllers as the group with this name, in a cluster that has other groups.
     /// These controllers may divide the shards in any way: only the 4A tests, which have no other
     /// groups, require an even division.
     pub fn of(cluster: &Cluster, name: &str) -> Controllers {
-        let record = Record::new(Configurations::however_divided());
+        let record = ObservedHistory::new(Configurations::with_any_division());
         Controllers { group: cluster.group(name, launch), record }
     }
 
@@ -155,7 +155,7 @@ pub struct Client {
     clerk: Clerk,
     links: ClientLinks,
     cluster: Cluster,
-    record: Arc<Record>,
+    record: Arc<ObservedHistory>,
 }
 
 impl Client {

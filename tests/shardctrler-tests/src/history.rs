@@ -26,7 +26,7 @@ pub(crate) enum Operation {
 
 /// The limits of the check. They are thousands of times larger than necessary, because few changes
 /// fit at any point of the search.
-const LIMITS: Limits<'static> =
+const CHECK_LIMITS: Limits<'static> =
     Limits { steps: 1_000_000, dead_ends: 1 << 18, report_steps: 100_000, ..Limits::DEFAULT };
 
 /// Runs a clerk's operation. Returns its answer, and the stamps of its call and its return.
@@ -55,7 +55,7 @@ pub(crate) fn check_history(
             "each change is done once: {changes} changes have made {made} configurations"
         )));
     }
-    let checked = check(&Changes::new(configs), &operations, &LIMITS);
+    let checked = check(&ConfigModel::new(configs), &operations, &CHECK_LIMITS);
     judge(&checked, all, &events, |_| {
         format!("these {all} and the {made} configurations that they made")
     })
@@ -63,7 +63,7 @@ pub(crate) fn check_history(
 
 /// How the operations lead from one configuration to the next. The state is the index of the newest
 /// configuration in `different`.
-struct Changes<'a> {
+struct ConfigModel<'a> {
     /// The configurations that differ from the previous one in more than their number. A request
     /// that changes nothing may or may not make a configuration.
     different: Vec<&'a Config>,
@@ -71,10 +71,10 @@ struct Changes<'a> {
     places: Vec<usize>,
 }
 
-impl<'a> Changes<'a> {
-    fn new(configs: &'a [Config]) -> Changes<'a> {
-        let mut changes = Changes { different: Vec::new(), places: Vec::new() };
-        for run in configs.chunk_by(has_same) {
+impl<'a> ConfigModel<'a> {
+    fn new(configs: &'a [Config]) -> ConfigModel<'a> {
+        let mut changes = ConfigModel { different: Vec::new(), places: Vec::new() };
+        for run in configs.chunk_by(has_same_contents) {
             changes.places.extend(run.iter().map(|_| changes.different.len()));
             changes.different.push(&run[0]);
         }
@@ -87,11 +87,11 @@ impl<'a> Changes<'a> {
 }
 
 /// Whether two configurations differ at most in their number.
-fn has_same(one: &Config, other: &Config) -> bool {
+fn has_same_contents(one: &Config, other: &Config) -> bool {
     one.shards == other.shards && one.groups == other.groups
 }
 
-impl Model for Changes<'_> {
+impl Model for ConfigModel<'_> {
     type Key = &'static str;
     type Operation = Operation;
     type State = usize;
@@ -114,7 +114,7 @@ impl Model for Changes<'_> {
                 let now = self.different[*newest];
                 let mut next = now.clone();
                 change.apply(&mut next);
-                if has_same(&next, now) {
+                if has_same_contents(&next, now) {
                     return Some(*newest);
                 }
                 let made = self.different.get(newest + 1)?;
@@ -122,7 +122,7 @@ impl Model for Changes<'_> {
                     // The division of the shards is checked elsewhere.
                     next.shards = made.shards;
                 }
-                has_same(&next, made).then_some(newest + 1)
+                has_same_contents(&next, made).then_some(newest + 1)
             }
         }
     }

@@ -17,14 +17,14 @@ use shardctrler_tests::SHARDS;
 const MAX_RAFT_STATE: usize = 1000;
 
 /// A client's pause between two appends.
-const PAUSE: Duration = Duration::from_millis(30);
+const APPEND_PAUSE: Duration = Duration::from_millis(30);
 
 /// Ten clients append, each to a key in a different shard, while `disturb` causes faults. Then
 /// everything is repaired, and each key must have everything that was appended to it.
 pub fn disturbed(network_mode: NetworkMode, disturb: impl FnOnce(&mut Groups)) -> ScenarioResult {
     let (mut groups, mut client, keys) =
         Groups::with_keys(network_mode, Some(MAX_RAFT_STATE), SHARDS, 5);
-    let crowd = keys.append_all_the_time(&mut groups, 5, PAUSE);
+    let crowd = keys.append_all_the_time(&mut groups, 5, APPEND_PAUSE);
     disturb(&mut groups);
     groups.mend();
     groups.set_network_mode(NetworkMode::Reliable);
@@ -41,7 +41,7 @@ impl Groups {
         match random_range(0..4) {
             0 => {
                 let gid = present[random_range(0..present.len())];
-                self.configures.move_shard(random_range(0..SHARDS), gid);
+                self.config_client.move_shard(random_range(0..SHARDS), gid);
             }
             1 | 2 if !absent.is_empty() => self.join(&absent[random_range(0..absent.len())..]),
             _ if present.len() > 1 => self.leave(&present[random_range(1..present.len())..]),

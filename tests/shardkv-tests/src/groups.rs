@@ -14,9 +14,9 @@ use std::ops::Deref;
 pub const GIDS: [u64; 3] = [100, 101, 102];
 
 /// If no client has been answered for this long, the test assumes that no other client will be.
-const SILENCE: Duration = Duration::from_secs(2);
+const SILENCE_TIMEOUT: Duration = Duration::from_secs(2);
 
-const NAMES: [&str; 3] = ["100", "101", "102"];
+const GROUP_NAMES: [&str; 3] = ["100", "101", "102"];
 
 /// How many servers each group has, and how many controllers there are.
 const SERVERS: usize = 3;
@@ -24,7 +24,7 @@ const SERVERS: usize = 3;
 /// The limit on the Raft state is calculated from at least this size, even if a snapshot is due at
 /// a smaller size. A configuration alone takes a few hundred bytes, and so does a shard that moves.
 /// The reference solution then needs up to 1300 bytes.
-const LEAST_SIZE: usize = 1000;
+const MIN_SNAPSHOT_THRESHOLD: usize = 1000;
 
 /// The groups of a sharded key/value service, and their controllers. They have the methods of a
 /// [`Cluster`].
@@ -34,7 +34,7 @@ pub struct Groups {
     groups: Vec<Group>,
     max_raft_state: Option<usize>,
     /// Client 0, which changes the configuration.
-    pub(crate) configures: shardctrler_tests::Client,
+    pub(crate) config_client: shardctrler_tests::Client,
     clients: usize,
 }
 
@@ -62,11 +62,11 @@ impl Groups {
         let controllers = Controllers::of(&cluster, "C");
         let start =
             |(gid, name)| cluster.group(name, move |start| launch(start, gid, max_raft_state));
-        let groups = GIDS.into_iter().zip(NAMES).map(start).collect();
-        let configures = controllers.make_client(0);
+        let groups = GIDS.into_iter().zip(GROUP_NAMES).map(start).collect();
+        let config_client = controllers.make_client(0);
         cluster.set_network_mode(network_mode);
         cluster.begin();
-        Groups { cluster, controllers, groups, max_raft_state, configures, clients: 1 }
+        Groups { cluster, controllers, groups, max_raft_state, config_client, clients: 1 }
     }
 
     /// Creates a client that can always reach all controllers and servers.
@@ -89,15 +89,15 @@ impl Groups {
     pub fn join(&mut self, gids: &[u64]) {
         let joining: Vec<_> =
             gids.iter().map(|gid| (*gid, self.group(*gid).server_names())).collect();
-        self.configures.join(joining);
+        self.config_client.join(joining);
     }
 
     pub fn leave(&mut self, gids: &[u64]) {
-        self.configures.leave(gids);
+        self.config_client.leave(gids);
     }
 
     pub fn configuration(&mut self) -> Config {
-        self.configures.query(None)
+        self.config_client.query(None)
     }
 
     /// Returns those of the first `keys` keys whose shards belong to this group in the newest
@@ -140,7 +140,7 @@ impl Groups {
     /// waits for one key, from key 0 on.
     #[track_caller]
     pub fn check_served(&mut self, gid: u64, waiting: &mut Waiting) {
-        let answered = waiting.until_silent(SILENCE);
+        let answered = waiting.until_silent(SILENCE_TIMEOUT);
         let served = self.keys_of(gid, waiting.begun());
         self.require(answered == served, || {
             format!(
@@ -169,7 +169,7 @@ impl Groups {
     #[track_caller]
     fn check_sizes(&self) {
         if let Some(size) = self.max_raft_state {
-            let (size, groups) = (size.max(LEAST_SIZE), &self.groups);
+            let (size, groups) = (size.max(MIN_SNAPSHOT_THRESHOLD), &self.groups);
             let most = RAFT_STATE_SLACK * size;
             let excess = |group: &Group| group.largest_raft_state().saturating_sub(most);
             await_shrinking(|| groups.iter().map(excess).sum());
@@ -190,13 +190,13 @@ impl Groups {
     #[track_caller]
     pub fn finish(&mut self) -> ScenarioResult {
         self.check_sizes();
-        self.controllers.finish(&mut self.configures)
+        self.controllers.finish(&mut self.config_client)
     }
 }
 
 /// The names of these controllers and of all groups, each with its number of servers.
 fn names(controllers: &[&'static str]) -> Vec<(&'static str, usize)> {
-    controllers.iter().chain(&NAMES).map(|name| (*name, SERVERS)).collect()
+    controllers.iter().chain(&GROUP_NAMES).map(|name| (*name, SERVERS)).collect()
 }
 
 fn launch(start: Start<'_>, gid: u64, max_raft_state: Option<usize>) -> ShardKvService {

@@ -2,7 +2,7 @@
 //! and write them at the same time until they are stopped.
 
 use crate::groups::Groups;
-use cluster::{Client, Crowd, NetworkMode};
+use cluster::{Client, ClientThreads, NetworkMode};
 use harness::{random_text, think};
 use labrt::rand::{random_bool, random_range};
 use labrt::sync::atomic::{AtomicBool, Ordering};
@@ -109,7 +109,7 @@ impl Keys {
         groups: &mut Groups,
         length: usize,
         pause: Duration,
-    ) -> Crowd<String> {
+    ) -> ClientThreads<String> {
         start(groups, self.values, pause, move |client, key, value| {
             let addition = random_text(length);
             client.append(&key.to_string(), &addition);
@@ -118,7 +118,7 @@ impl Keys {
     }
 
     /// Stops the clients that append. Returns the keys with their current values.
-    pub fn stop_appending(clients: Crowd<String>) -> Keys {
+    pub fn stop_appending(clients: ClientThreads<String>) -> Keys {
         Keys { values: clients.stop() }
     }
 }
@@ -130,9 +130,9 @@ fn start<T: Send + 'static>(
     own: Vec<T>,
     pause: Duration,
     operation: impl Fn(&mut Client, usize, &mut T) + Clone + Send + 'static,
-) -> Crowd<T> {
+) -> ClientThreads<T> {
     let clients = own.len();
-    Crowd::start(own.into_iter().enumerate().map(|(number, mut own)| {
+    ClientThreads::start(own.into_iter().enumerate().map(|(number, mut own)| {
         let (mut client, operation) = (groups.make_client(), operation.clone());
         move |stop: &AtomicBool| {
             while !stop.load(Ordering::Relaxed) {
@@ -149,7 +149,7 @@ fn start<T: Send + 'static>(
 
 /// Starts as many clients as there are keys. They write and read any of the keys, so only the
 /// history shows what each client should read.
-pub fn crowd_on_any_key(groups: &mut Groups, clients: usize, length: usize) -> Crowd<()> {
+pub fn crowd_on_any_key(groups: &mut Groups, clients: usize, length: usize) -> ClientThreads<()> {
     start(groups, vec![(); clients], Duration::ZERO, move |client, _, ()| {
         let key = random_range(0..clients).to_string();
         if random_bool(0.5) {

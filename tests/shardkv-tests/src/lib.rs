@@ -35,6 +35,6 @@ mod earlier;
 mod groups;
 mod keys;
 
-pub use cluster::{Client, Crowd, Group, NetworkMode, Waiting};
+pub use cluster::{Client, ClientThreads, Crowd, Group, NetworkMode, Waiting};
 pub use groups::{GIDS, Groups};
 pub use keys::{Keys, crowd_on_any_key};

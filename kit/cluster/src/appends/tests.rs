@@ -129,8 +129,8 @@ fn what_clients_append_in_turns_is_sound_until_it_is_changed() {
 #[test]
 fn a_difference_is_shown_where_it_begins() {
     // Short values are shown whole.
-    assert_eq!(difference("14", "13"), "expected \"14\", got \"13\"");
-    assert_eq!(difference("14", ""), "expected \"14\", got \"\"");
+    assert_eq!(describe_difference("14", "13"), "expected \"14\", got \"13\"");
+    assert_eq!(describe_difference("14", ""), "expected \"14\", got \"\"");
 
     let (one, other) = ("a".repeat(100), "a".repeat(50) + &"b".repeat(50));
     let (same, lacks, has) = ("a".repeat(12), "a".repeat(20), "b".repeat(20));
@@ -138,16 +138,18 @@ fn a_difference_is_shown_where_it_begins() {
         "expected 100 bytes, got 100; they differ from byte 50 on: expected \
          \"...{same}{lacks}...\", got \"...{same}{has}...\""
     );
-    assert_eq!(difference(&one, &other), long);
+    assert_eq!(describe_difference(&one, &other), long);
 
     let text = "x 1 0 yx 1 1 yx 1 2 yx 1 3 yx 1 4 yx 1 5 y";
-    let early = difference(text, &text[..35]);
+    let early = describe_difference(text, &text[..35]);
     assert!(early.starts_with("expected 42 bytes, got 35; they differ from byte 35 on"), "{early}");
     assert!(early.ends_with("got \"...1 3 yx 1 4 y\""), "{early}");
 
     // An excerpt may begin or end inside a character.
     let text = "ä".repeat(100);
-    assert!(difference(&text, &text[..100]).contains("got 100; they differ from byte 100 on"));
+    assert!(
+        describe_difference(&text, &text[..100]).contains("got 100; they differ from byte 100 on")
+    );
     assert_eq!(excerpt(&text, 51).matches('ä').count(), 15);
     assert_eq!(excerpt("", 0), "\"\"");
 }

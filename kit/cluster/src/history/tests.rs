@@ -25,7 +25,7 @@ fn verdict(steps: u64, operations: &'static str) -> String {
                 history.end(ticket, read, 1);
             }
         }
-        match history.check_within(&Limits { steps, ..LIMITS }) {
+        match history.check_within(&Limits { steps, ..CHECK_LIMITS }) {
             Ok(doubt) => doubt.unwrap_or("linearizable".into()),
             Err(wrong) => wrong.what,
         }
@@ -39,11 +39,11 @@ fn each_history_has_its_verdict() {
         "operations are linearizable: no order explains the 3 operations on key \"k\"\n";
     const UNDECIDED: &str = "could not decide whether the 3 operations are linearizable: ";
     for (steps, operations, begin, part) in [
-        (LIMITS.steps, "get , put a, get a, append b, get ab", "linearizable", ""),
-        (LIMITS.steps, "put a, put b, get a", REFUTED, "get -> \"a\""),
-        (LIMITS.steps, "put a, append b.., get a", "linearizable", ""),
-        (LIMITS.steps, "put a, append b.., get ab", "linearizable", ""),
-        (LIMITS.steps, "put a, get .., get a", "linearizable", ""),
+        (CHECK_LIMITS.steps, "get , put a, get a, append b, get ab", "linearizable", ""),
+        (CHECK_LIMITS.steps, "put a, put b, get a", REFUTED, "get -> \"a\""),
+        (CHECK_LIMITS.steps, "put a, append b.., get a", "linearizable", ""),
+        (CHECK_LIMITS.steps, "put a, append b.., get ab", "linearizable", ""),
+        (CHECK_LIMITS.steps, "put a, get .., get a", "linearizable", ""),
         (1, "put a, get a, get a", UNDECIDED, ""),
     ] {
         let verdict = verdict(steps, operations);

@@ -33,7 +33,7 @@ fn check_crash((life, stream, recorded): Life) {
 
 #[test]
 fn a_promise_is_made_by_granting_a_vote_or_acknowledging_entries() {
-    assert!(!makes(0, None, None), "nobody asked for a crash");
+    assert!(!makes_promise(0, None, None), "nobody asked for a crash");
     let asks = Fact::RequestVote { term: 1, candidate: 0, last_index: 0, last_term: 0 };
     let append = |entries: &[u64]| Fact::AppendEntries {
         term: 1,
@@ -58,7 +58,7 @@ fn a_promise_is_made_by_granting_a_vote_or_acknowledging_entries() {
         (None, None, true, true),
     ] {
         let made = [Promise::Vote, Promise::Entries];
-        let made = made.map(|promise| makes(promise as u8, request, reply.as_ref()));
+        let made = made.map(|promise| makes_promise(promise as u8, request, reply.as_ref()));
         assert_eq!(made, [is_vote, is_entries], "{request:?}, {reply:?}");
     }
 }

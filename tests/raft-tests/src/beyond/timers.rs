@@ -21,8 +21,8 @@
 //! The usual gaps also reveal a server that draws its timeout only once. That alone is not a bug:
 //! servers that wait for different times by design never collide. It is a bug if two servers keep
 //! waiting for the same time, because then each election between them ends in a split vote. So a
-//! test fails if the gaps of two servers, `ENOUGH_OF_ONE` or more of each, overlap and all lie
-//! within `TOGETHER`. If a solution draws each timeout from at least ten lengths, that happens less
+//! test fails if the gaps of two servers, `MIN_GAPS_PER_SERVER` or more of each, overlap and all lie
+//! within `SPLIT_VOTE_WINDOW`. If a solution draws each timeout from at least ten lengths, that happens less
 //! than about once in a billion runs: 11 gaps would have to equal the first.
 //!
 //! Some tickers sleep for a random time, and then check whether they have heard anything in the
@@ -45,20 +45,20 @@ use std::fmt;
 
 /// The maximum number of rounds that measure gaps, both usual gaps and those of a situation. Each
 /// round yields one to four gaps.
-const ROUNDS_OF_USUAL: usize = 6;
-const MOST_ROUNDS: usize = 8;
+const USUAL_GAP_ROUNDS: usize = 6;
+const MAX_SITUATION_ROUNDS: usize = 8;
 
 /// If there are fewer gaps than this, usual ones or those of a situation, the test draws no
 /// conclusion.
-const ENOUGH_USUAL: usize = 20;
-const ENOUGH: usize = 10;
+const MIN_USUAL_GAPS: usize = 20;
+const MIN_SITUATION_GAPS: usize = 10;
 
 /// How many gaps of one server are enough to show whether it always waits for the same time.
-const ENOUGH_OF_ONE: usize = 6;
+const MIN_GAPS_PER_SERVER: usize = 6;
 
 /// If the timers of two servers elapse this close together, the servers split the vote, because a
 /// request takes longer than this on an unreliable network.
-const TOGETHER: Duration = Duration::from_millis(10);
+const SPLIT_VOTE_WINDOW: Duration = Duration::from_millis(10);
 
 /// The latest time at which a round that measures usual gaps may begin, from the start of the test.
 const LAST_USUAL_ROUND: Duration = Duration::from_secs(50);
@@ -68,14 +68,14 @@ const LAST_USUAL_ROUND: Duration = Duration::from_secs(50);
 pub const LAST_ROUND: Duration = Duration::from_secs(85);
 
 /// How long it may take to bring a situation about. That is enough for several elections.
-const PATIENCE: Duration = Duration::from_secs(5);
+const SITUATION_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Replies take this long while votes are cast, so that the voters are disconnected before anyone
 /// is elected.
 const VOTE_DELAY: Duration = Duration::from_millis(30);
 
 /// The time in which all messages in flight arrive.
-const SETTLE: Duration = Duration::from_millis(6);
+const DELIVERY_TIME: Duration = Duration::from_millis(6);
 
 /// Measured lengths, shortest first.
 pub struct Lengths(Vec<Duration>);
@@ -83,13 +83,13 @@ pub struct Lengths(Vec<Duration>);
 /// Checks that a granted vote resets the timer.
 pub fn granted_vote(cluster: Cluster) -> Figures {
     let what = "an election timer is not reset by a granted vote: after such a vote";
-    measure(cluster, "granted votes", after_vote, Ordering::Less, what)
+    compare_gaps(cluster, "granted votes", gaps_after_vote, Ordering::Less, what)
 }
 
 /// Checks that a refused request for a vote does not reset the timer.
 pub fn refused_candidates(cluster: Cluster) -> Figures {
     let what = "an election timer is reset by refused votes: with refused votes in between";
-    measure(cluster, "refused votes", while_refusing, Ordering::Greater, what)
+    compare_gaps(cluster, "refused votes", gaps_while_refusing, Ordering::Greater, what)
 }
 
 /// Checks that messages from a leader of an earlier term do not reset the timer.
@@ -97,13 +97,13 @@ pub fn old_leader(cluster: Cluster) -> Figures {
     let what = "an election timer is reset by heartbeats of an earlier term: with such heartbeats \
                 in between";
     let situation = "heartbeats of an earlier term";
-    measure(cluster, situation, amid_stale_heartbeats, Ordering::Greater, what)
+    compare_gaps(cluster, situation, gaps_with_stale_heartbeats, Ordering::Greater, what)
 }
 
 /// Measures the usual gaps, then the gaps in a situation. Fails the test if at least half of these
 /// are clearly shorter than all usual ones, or longer, as `wrong` says: `what` is the bug that this
 /// shows. If a situation does not come about, the test tries again.
-fn measure(
+fn compare_gaps(
     cluster: Cluster,
     situation: &str,
     round: fn(&Cluster, &ElectionTimers, &Lengths) -> Vec<Gap>,
@@ -119,20 +119,22 @@ fn measure(
         return cluster.finish();
     }
     let timers = cluster.watch_election_timers();
-    let mut gaps = gaps_after_heartbeats(&cluster, &timers, ROUNDS_OF_USUAL);
-    if elapse_together(&gaps, ENOUGH_OF_ONE / 2).is_some() {
-        gaps.extend(gaps_after_heartbeats(&cluster, &timers, ROUNDS_OF_USUAL));
+    let mut gaps = gaps_after_heartbeats(&cluster, &timers, USUAL_GAP_ROUNDS);
+    if elapse_together(&gaps, MIN_GAPS_PER_SERVER / 2).is_some() {
+        gaps.extend(gaps_after_heartbeats(&cluster, &timers, USUAL_GAP_ROUNDS));
         check_not_together(&cluster, &gaps);
     }
     let usual = Lengths::of(&gaps);
     info!(target: "cluster", "after a heartbeat the next candidacy comes after {usual}");
     let mut lengths = Vec::new();
-    for _ in 0..MOST_ROUNDS {
-        if usual.0.len() < ENOUGH_USUAL || lengths.len() >= ENOUGH || world::elapsed() > LAST_ROUND
+    for _ in 0..MAX_SITUATION_ROUNDS {
+        if usual.0.len() < MIN_USUAL_GAPS
+            || lengths.len() >= MIN_SITUATION_GAPS
+            || world::elapsed() > LAST_ROUND
         {
             break;
         }
-        settle(&cluster, &timers);
+        await_common_leader(&cluster, &timers);
         lengths.extend(round(&cluster, &timers, &usual).into_iter().map(|gap| gap.length));
         cluster.fix_links();
         cluster.servers().for_each(|server| cluster.connect(server));
@@ -142,16 +144,22 @@ fn measure(
     check_needless_elections(&cluster, &timers);
     let unusual = Lengths::new(lengths);
     info!(target: "cluster", "{situation}: the next candidacy comes after {unusual}");
-    if unusual.0.len() < ENOUGH {
+    if unusual.0.len() < MIN_SITUATION_GAPS {
         note(format!("{situation}: could not measure their effect on the election timer"));
     } else {
-        judge(&cluster, &unusual, &usual, wrong, what);
+        check_gap_lengths(&cluster, &unusual, &usual, wrong, what);
     }
     cluster.check_one_leader();
     cluster.finish()
 }
 
-fn judge(cluster: &Cluster, unusual: &Lengths, usual: &Lengths, wrong: Ordering, what: &str) {
+fn check_gap_lengths(
+    cluster: &Cluster,
+    unusual: &Lengths,
+    usual: &Lengths,
+    wrong: Ordering,
+    what: &str,
+) {
     let (than, limit) = match wrong {
         Ordering::Less => ("less than", usual.shortest() * 3 / 4),
         _ => ("more than", usual.longest() * 11 / 10),
@@ -181,11 +189,11 @@ fn gaps_after_heartbeats(cluster: &Cluster, timers: &ElectionTimers, rounds: usi
         if world::elapsed() > LAST_USUAL_ROUND {
             break;
         }
-        settle(cluster, timers);
+        await_common_leader(cluster, timers);
         sleep(Duration::from_millis(random_range(0..150)));
         timers.forget_ended();
         cluster.servers().for_each(|server| cluster.disconnect(server));
-        wait_until(PATIENCE, || timers.gaps().iter().all(|gap| gap.ended));
+        wait_until(SITUATION_TIMEOUT, || timers.gaps().iter().all(|gap| gap.ended));
         let gaps = timers.gaps().into_iter();
         usual.extend(gaps.filter(|gap| gap.ended && gap.since == Since::Heartbeat));
         cluster.servers().for_each(|server| cluster.connect(server));
@@ -193,7 +201,7 @@ fn gaps_after_heartbeats(cluster: &Cluster, timers: &ElectionTimers, rounds: usi
     usual
 }
 
-/// Returns two servers whose gaps overlap and all lie within [`TOGETHER`], with at least `enough`
+/// Returns two servers whose gaps overlap and all lie within [`SPLIT_VOTE_WINDOW`], with at least `enough`
 /// gaps of each, and the lengths of those gaps.
 fn elapse_together(gaps: &[Gap], enough: usize) -> Option<([ServerId; 2], Lengths)> {
     let of = |server: ServerId| gaps.iter().filter(move |gap| gap.server == server);
@@ -209,11 +217,11 @@ fn elapse_together(gaps: &[Gap], enough: usize) -> Option<([ServerId; 2], Length
     };
     let pairs = pairs.filter(|pair| overlap(*pair));
     let mut pairs = pairs.map(|pair| (pair, Lengths::of(pair.into_iter().flat_map(of))));
-    pairs.find(|(_, lengths)| lengths.longest() - lengths.shortest() <= TOGETHER)
+    pairs.find(|(_, lengths)| lengths.longest() - lengths.shortest() <= SPLIT_VOTE_WINDOW)
 }
 
 fn check_not_together(cluster: &Cluster, gaps: &[Gap]) {
-    let together = elapse_together(gaps, ENOUGH_OF_ONE);
+    let together = elapse_together(gaps, MIN_GAPS_PER_SERVER);
     cluster.require(together.is_none(), || {
         let ([one, other], lengths) = together.expect("two timers should elapse together");
         format!(
@@ -234,9 +242,9 @@ pub fn check_needless_elections(cluster: &Cluster, timers: &ElectionTimers) {
 }
 
 /// Waits until all servers follow one leader, or until it is clear that something else is wrong.
-fn settle(cluster: &Cluster, timers: &ElectionTimers) {
+fn await_common_leader(cluster: &Cluster, timers: &ElectionTimers) {
     cluster.check_one_leader();
-    wait_until(PATIENCE, || {
+    wait_until(SITUATION_TIMEOUT, || {
         let terms = || cluster.servers().filter_map(|server| timers.follows_in(server));
         let latest = terms().max();
         terms().filter(|term| Some(*term) == latest).count() + 1 >= cluster.size()
@@ -245,7 +253,7 @@ fn settle(cluster: &Cluster, timers: &ElectionTimers) {
 
 /// Disconnects the leader. As soon as a server has voted for the first candidate, disconnects all
 /// other servers, before the candidate hears of the vote. Returns the voters' gaps.
-fn after_vote(cluster: &Cluster, timers: &ElectionTimers, usual: &Lengths) -> Vec<Gap> {
+fn gaps_after_vote(cluster: &Cluster, timers: &ElectionTimers, usual: &Lengths) -> Vec<Gap> {
     let leader = cluster.check_one_leader();
     let others = || cluster.others(leader);
     for (from, to) in others().flat_map(|from| others().map(move |to| (from, to))) {
@@ -253,11 +261,11 @@ fn after_vote(cluster: &Cluster, timers: &ElectionTimers, usual: &Lengths) -> Ve
     }
     sleep(Duration::from_millis(random_range(0..150)));
     cluster.disconnect(leader);
-    wait_until(PATIENCE, || others().any(|server| timers.has_voted(server)));
-    sleep(SETTLE);
+    wait_until(SITUATION_TIMEOUT, || others().any(|server| timers.has_voted(server)));
+    sleep(DELIVERY_TIME);
     timers.forget_ended();
     others().for_each(|server| cluster.disconnect(server));
-    sleep(SETTLE);
+    sleep(DELIVERY_TIME);
     let voters: Vec<ServerId> = others().filter(|server| timers.has_voted(*server)).collect();
     wait_for_candidates(timers, &voters, usual);
     let gaps = gaps_of(timers, &voters).filter(|gap| gap.since == Since::Vote);
@@ -267,7 +275,7 @@ fn after_vote(cluster: &Cluster, timers: &ElectionTimers, usual: &Lengths) -> Ve
 /// Returns the gaps of servers that refuse their votes. Two servers lack an entry that the other
 /// three have agreed on. The leader of the three is disconnected, and the two keep asking its
 /// followers for their votes. No other messages get through.
-fn while_refusing(cluster: &Cluster, timers: &ElectionTimers, usual: &Lengths) -> Vec<Gap> {
+fn gaps_while_refusing(cluster: &Cluster, timers: &ElectionTimers, usual: &Lengths) -> Vec<Gap> {
     let leader = cluster.check_one_leader();
     let [one, other, behind, far_behind] = [1, 2, 3, 4].map(|steps| cluster.after(leader, steps));
     let (voters, candidates) = ([one, other], [behind, far_behind]);
@@ -292,13 +300,17 @@ fn while_refusing(cluster: &Cluster, timers: &ElectionTimers, usual: &Lengths) -
 /// others elect a new leader and follow it. Then its followers hear only the old leader, which does
 /// not know of the later term because it gets no replies. (If the old leader steps down and stands
 /// for election itself, a follower that votes for it is not counted.)
-fn amid_stale_heartbeats(cluster: &Cluster, timers: &ElectionTimers, usual: &Lengths) -> Vec<Gap> {
+fn gaps_with_stale_heartbeats(
+    cluster: &Cluster,
+    timers: &ElectionTimers,
+    usual: &Lengths,
+) -> Vec<Gap> {
     let old_leader = cluster.check_one_leader();
     let others: [ServerId; 4] = [1, 2, 3, 4].map(|steps| cluster.after(old_leader, steps));
     let before = others.iter().filter_map(|server| timers.follows_in(*server)).max();
     others.iter().for_each(|other| cluster.cut_link(old_leader, *other));
     let follow = |server: &ServerId| timers.follows_in(*server) > before;
-    wait_until(PATIENCE, || others.iter().filter(|server| follow(server)).count() == 3);
+    wait_until(SITUATION_TIMEOUT, || others.iter().filter(|server| follow(server)).count() == 3);
     let followers: Vec<ServerId> = others.iter().copied().filter(follow).collect();
     sleep(Duration::from_millis(random_range(20..120)));
     timers.forget_ended();

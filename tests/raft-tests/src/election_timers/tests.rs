@@ -1,7 +1,7 @@
 //! Hand-made events that show what begins a wait, what ends it, and what does neither.
 
 use super::*;
-use crate::watched::hand_made::{append, call, first, request_vote, see};
+use crate::shared_watcher::test_events::{append, call, first, request_vote, see};
 
 const HEARTBEAT: Duration = Duration::from_millis(100);
 

@@ -1,7 +1,7 @@
 //! Hand-made events that show what counts as an election, and what counts as a round of a conflict.
 
 use super::*;
-use crate::watched::hand_made::{append, call, first, request_vote, see};
+use crate::shared_watcher::test_events::{append, call, first, request_vote, see};
 
 /// The counts of three servers after these events, each with its time in milliseconds.
 fn counts_at(events: impl IntoIterator<Item = (u64, What)>) -> ProtocolCounts {

@@ -8,7 +8,7 @@ fn journal(commands: &[u64]) -> Journal {
 
 #[test]
 fn the_first_difference_of_two_journals_is_told() {
-    let differ = |one, other| difference(&journal(one), &journal(other));
+    let differ = |one, other| first_difference(&journal(one), &journal(other));
     let there = |one: &str, other: &str| [one.to_owned(), other.to_owned()];
     assert_eq!(differ(&[1, 2], &[1, 2]), None);
     assert_eq!(differ(&[1, 2, 3], &[1, 3, 2]), Some((2, there("command 2", "command 3"))));

@@ -88,7 +88,7 @@ fn servers_in_another_order_are_another_configuration() {
 fn the_tests_of_4b_ask_for_no_even_division() {
     let uneven = config(2, &[1, 2], [1, 1, 1, 1, 1, 1, 1, 1, 1, 2]);
     let stranger = config(3, &[1], [2; SHARDS]);
-    let mut all = Configurations::however_divided();
+    let mut all = Configurations::with_any_division();
     let mut see = |config: &Config| all.see(config, config.number).map_err(|it| it.what);
     assert_eq!(see(&config(1, &[1], [1; SHARDS])), Ok(()));
     assert_eq!(see(&uneven), Ok(()));

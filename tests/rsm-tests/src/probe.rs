@@ -12,27 +12,27 @@ use std::sync::Arc;
 
 /// Asks a server whether it has an answer.
 #[derive(Debug, Serialize, Deserialize)]
-pub(crate) struct Knock;
+pub(crate) struct Probe;
 
-impl Rpc for Knock {
-    const NAME: &'static str = "Doors.Knock";
+impl Rpc for Probe {
+    const NAME: &'static str = "ProbeLog.Probe";
     /// Whether the server has an answer.
     type Reply = bool;
 }
 
 /// Which server answers, and the servers that were asked, in order.
 #[derive(Default)]
-pub(crate) struct Doors {
-    open: Option<usize>,
+pub(crate) struct ProbeLog {
+    answering: Option<usize>,
     asked: Vec<usize>,
 }
 
-pub(crate) fn serve_door(doors: &Arc<Mutex<Doors>>, me: usize, server: &mut Server) {
-    let doors = doors.clone();
-    server.on(move |_: Knock| {
-        let mut doors = doors.lock();
-        doors.asked.push(me);
-        doors.open == Some(me)
+pub(crate) fn serve_probe(probes: &Arc<Mutex<ProbeLog>>, me: usize, server: &mut Server) {
+    let probes = probes.clone();
+    server.on(move |_: Probe| {
+        let mut probes = probes.lock();
+        probes.asked.push(me);
+        probes.answering == Some(me)
     });
 }
 
@@ -46,9 +46,9 @@ impl Replicas {
         answers: Option<usize>,
         answered_last: Option<usize>,
     ) {
-        self.doors.lock().open = answers;
-        let answer = servers.ask(&Knock, |has_answer| has_answer.then_some(()));
-        let asked = mem::take(&mut self.doors.lock().asked);
+        self.probes.lock().answering = answers;
+        let answer = servers.ask(&Probe, |has_answer| has_answer.then_some(()));
+        let asked = mem::take(&mut self.probes.lock().asked);
         let names = |servers: &[usize]| match servers {
             [] => "nobody".to_owned(),
             _ => servers.iter().map(|it| self.server_name(*it)).collect::<Vec<_>>().join(", "),

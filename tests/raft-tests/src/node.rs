@@ -14,7 +14,7 @@ pub(crate) struct Node(pub(crate) Raft);
 
 impl Node {
     /// Starts a Raft in this process. Returns it, and everything that it applies.
-    pub(crate) fn start(Boot { me, peers, persister, .. }: Boot) -> (Arc<Node>, AllApplied) {
+    pub(crate) fn start(Boot { me, peers, persister, .. }: Boot) -> (Arc<Node>, AppliedMessages) {
         let (server, (sender, messages)) = (ServerId(me), channel::bounded(0));
         let raft = for_server(server.to_string(), || Raft::new(peers, server, persister, sender));
         (Arc::new(Node(raft)), Box::new(messages.into_iter().map(Applied::from)))
@@ -52,7 +52,7 @@ pub(crate) enum Applied {
 }
 
 /// Everything that an incarnation of a server applies, in order.
-pub(crate) type AllApplied = Box<dyn Iterator<Item = Applied> + Send>;
+pub(crate) type AppliedMessages = Box<dyn Iterator<Item = Applied> + Send>;
 
 impl Rpc for Applied {
     const NAME: &'static str = "Test.Applied";
@@ -74,18 +74,18 @@ impl From<ApplyMsg> for Applied {
 
 /// The call for [`Raft::start`] of a server in another process.
 #[derive(Serialize, Deserialize)]
-pub(crate) struct Start(pub(crate) Bytes);
+pub(crate) struct StartCall(pub(crate) Bytes);
 
-impl Rpc for Start {
+impl Rpc for StartCall {
     const NAME: &'static str = "Test.Start";
     type Reply = Option<(u64, u64)>;
 }
 
 /// The call for [`Raft::snapshot`] of a server in another process.
 #[derive(Serialize, Deserialize)]
-pub(crate) struct Snapshot(pub(crate) u64, pub(crate) Bytes);
+pub(crate) struct SnapshotCall(pub(crate) u64, pub(crate) Bytes);
 
-impl Rpc for Snapshot {
+impl Rpc for SnapshotCall {
     const NAME: &'static str = "Test.Snapshot";
     type Reply = ();
 }
@@ -95,7 +95,7 @@ pub(crate) fn start(running: &RunningServer, command: Vec<u8>) -> Option<(Index,
     match running {
         Running::Here(node) => raft_of(node).start(command),
         Running::Hosted(server) => {
-            let (index, term) = server.kit().call(&Start(command.into()))??;
+            let (index, term) = server.kit().call(&StartCall(command.into()))??;
             Some((Index(index), Term(term)))
         }
     }
@@ -107,7 +107,7 @@ pub(crate) fn snapshot(running: &RunningServer, index: Index, snapshot: Bytes) {
         Running::Here(node) => raft_of(node).snapshot(index, snapshot),
         Running::Hosted(server) => {
             // If there is no answer, the server is gone.
-            let _ = server.kit().call(&Snapshot(index.0, snapshot));
+            let _ = server.kit().call(&SnapshotCall(index.0, snapshot));
         }
     }
 }

@@ -11,14 +11,14 @@ use labrt::time::{Duration, Instant};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-pub struct Crowd<T> {
+pub struct ClientThreads<T> {
     clients: Vec<JoinHandle<T>>,
     stop: Arc<AtomicBool>,
 }
 
-impl<T: Send + 'static> Crowd<T> {
+impl<T: Send + 'static> ClientThreads<T> {
     /// Starts each client's work, which must return soon after the given flag is set.
-    pub fn start<W>(works: impl IntoIterator<Item = W>) -> Crowd<T>
+    pub fn start<W>(works: impl IntoIterator<Item = W>) -> ClientThreads<T>
     where
         W: FnOnce(&AtomicBool) -> T + Send + 'static,
     {
@@ -28,7 +28,7 @@ impl<T: Send + 'static> Crowd<T> {
             let started = thread.name(format!("client-{number}")).spawn(move || work(&stop));
             started.expect("cannot start the client's thread")
         };
-        Crowd { clients: works.into_iter().enumerate().map(start).collect(), stop }
+        ClientThreads { clients: works.into_iter().enumerate().map(start).collect(), stop }
     }
 
     /// The flag that stops the clients.
@@ -61,14 +61,14 @@ pub struct Waiting {
     done: BTreeMap<usize, Client>,
     /// The task of each client, in the order in which they started, or `None` if the client has
     /// finished.
-    begun: Vec<Option<&'static str>>,
+    tasks: Vec<Option<&'static str>>,
 }
 
 impl Waiting {
     #[allow(clippy::new_without_default, reason = "each value opens a channel")]
     pub fn new() -> Waiting {
         let (sender, receiver) = unbounded();
-        Waiting { sender, receiver, done: BTreeMap::new(), begun: Vec::new() }
+        Waiting { sender, receiver, done: BTreeMap::new(), tasks: Vec::new() }
     }
 
     /// Starts `work` with the client on its own thread. Failure reports call the work `what`.
@@ -78,8 +78,8 @@ impl Waiting {
         what: &'static str,
         work: impl FnOnce(&mut Client) + Send + 'static,
     ) {
-        let (number, sender) = (self.begun.len(), self.sender.clone());
-        self.begun.push(Some(what));
+        let (number, sender) = (self.tasks.len(), self.sender.clone());
+        self.tasks.push(Some(what));
         let run = move || {
             work(&mut client);
             // If the test has failed, nobody is listening any more.
@@ -91,13 +91,13 @@ impl Waiting {
 
     /// The number of clients that have started.
     pub fn begun(&self) -> usize {
-        self.begun.len()
+        self.tasks.len()
     }
 
     /// Waits until no client has finished for `silence`. Returns the numbers of the clients that
     /// have finished, counted in the order in which they started.
     pub fn until_silent(&mut self, silence: Duration) -> Vec<usize> {
-        while self.next_done(silence) {}
+        while self.await_next(silence) {}
         stop_if_failed();
         self.done.keys().copied().collect()
     }
@@ -107,10 +107,10 @@ impl Waiting {
     #[track_caller]
     pub fn all_done(mut self, cluster: &Cluster) -> Vec<Client> {
         let deadline = Instant::now() + SOON;
-        while self.done.len() < self.begun.len() {
-            if !self.next_done(deadline.saturating_duration_since(Instant::now())) {
+        while self.done.len() < self.tasks.len() {
+            if !self.await_next(deadline.saturating_duration_since(Instant::now())) {
                 stop_if_failed();
-                let waiting: Vec<_> = self.begun.iter().copied().flatten().collect();
+                let waiting: Vec<_> = self.tasks.iter().copied().flatten().collect();
                 let (waiting, seconds) = (waiting.join(", "), SOON.as_secs());
                 cluster.fail(format!(
                     "every clerk is answered: {seconds} s after all servers were up and connected, \
@@ -122,9 +122,9 @@ impl Waiting {
     }
 
     /// Waits up to `within` for another client to finish. Returns whether one did.
-    fn next_done(&mut self, within: Duration) -> bool {
+    fn await_next(&mut self, within: Duration) -> bool {
         let Ok((number, client)) = self.receiver.recv_timeout(within) else { return false };
-        self.begun[number] = None;
+        self.tasks[number] = None;
         self.done.insert(number, client);
         true
     }

@@ -43,7 +43,7 @@ impl Cluster {
 
 /// Hand-made events for the tests of the watchers.
 #[cfg(test)]
-pub(crate) mod hand_made {
+pub(crate) mod test_events {
     use super::*;
     use labrt::time::Duration;
     use trace::{Call, EntryTerms, Fact, Incarnation, Party, What};
