@@ -31,6 +31,8 @@
 mod at_end;
 mod brief_lock;
 pub mod channel;
+#[cfg(unix)]
+mod fork;
 mod limits;
 pub mod panic;
 mod pool;

@@ -252,14 +252,16 @@ fn a_refused_thread_is_told_at_once_with_whose_threads_there_are() {
     assert!(report.contains("thread test panicked"), "{report}");
 }
 
+/// Std aborts the process. Its backtrace needs memory, too, but must not make the process hang.
 #[test]
-fn a_refused_allocation_is_told_at_once() {
-    let (what, _) = refusal(|| {
-        use_up_memory();
-        let many: Vec<Vec<u8>> = (0..1000).map(|_| vec![1; 10_000]).collect();
-        black_box(many);
-        thread::park();
-    });
-    assert!(what.starts_with("out of memory: memory allocation of "), "{what}");
-    assert!(what.contains(" bytes failed ") && what.contains("LAB_MEMORY_MIB"), "{what}");
+fn a_refused_allocation_ends_the_process_with_the_line_that_the_runner_knows() {
+    let Left { ended, output, .. } =
+        run(&TestRequest::default(), &[("RUST_BACKTRACE", "1")], || {
+            use_up_memory();
+            let many: Vec<Vec<u8>> = (0..1000).map(|_| vec![1; 10_000]).collect();
+            black_box(many);
+            FIGURES
+        });
+    assert!(ended.is_empty(), "{output}");
+    assert!(output.lines().any(|line| line.starts_with("memory allocation of ")), "{output}");
 }

@@ -25,9 +25,10 @@ use std::time::Duration;
 
 use super::Ended;
 use super::report::{self, Verdict};
+use crate::fork::{ChildProcess, exit_immediately, fork};
 use crate::sim::guard;
 use crate::thread_info::ThreadInfo;
-use system::{Process, copy_process, exit, on_bare_thread, unnamed_file};
+use system::{on_bare_thread, unnamed_file};
 
 /// Runs a seed from the calling thread. The error is the report.
 type Run<'a> = &'a dyn Fn(u64) -> Result<(), String>;
@@ -82,7 +83,7 @@ fn run_until_certain(
 
 struct Template {
     /// Killed when it is dropped.
-    _process: Process,
+    _process: ChildProcess,
     /// Carries seeds to the template, and the exit status of each run back.
     socket: UnixStream,
     files: Files,
@@ -118,7 +119,7 @@ impl Template {
         let (socket, theirs) = UnixStream::pair()?;
         let [output, errors, report] = [unnamed_file()?, unnamed_file()?, unnamed_file()?];
         let files = Files { output, errors, report };
-        if let Some(process) = copy_process()? {
+        if let Some(process) = fork()? {
             return Ok(Template { _process: process, socket, files });
         }
         // The template ends when the other end of its socket is closed everywhere.
@@ -126,7 +127,7 @@ impl Template {
         if system::become_template(&files.output, &files.errors).is_ok() {
             on_bare_thread(&|| drop(serve(&theirs, &files, run)));
         }
-        exit(0)
+        exit_immediately(0)
     }
 
     /// Returns how the run's process ended, and its report.
@@ -145,14 +146,14 @@ fn serve(mut socket: &UnixStream, files: &Files, run: Run<'_>) -> io::Result<()>
     loop {
         let mut seed = [0; 8];
         socket.read_exact(&mut seed)?;
-        let Some(process) = copy_process()? else {
+        let Some(mut process) = fork()? else {
             report::goes_to(files.report.try_clone()?);
             match run(u64::from_ne_bytes(seed)) {
                 Ok(()) => report::leave(Verdict::Passed, ""),
                 Err(report) => report::leave(Verdict::Failed, &report),
             }
         };
-        socket.write_all(&process.wait()?.to_ne_bytes())?;
+        socket.write_all(&process.wait()?.into_raw().to_ne_bytes())?;
     }
 }
 

@@ -19,6 +19,7 @@ use std::time::Duration;
 
 use parking_lot::Mutex;
 
+use crate::fork::ChildProcess;
 use crate::thread_info::ThreadInfo;
 
 mod copy;
@@ -120,7 +121,7 @@ impl Prober {
             // Even without a file, the handler says which thread it has interrupted.
             let mut copy = self.ask(output.as_ref())?;
             let mut output = output?;
-            if copy.succeeds(|| self.pause(LOOKS))? {
+            if copy::wait_for_success(&mut copy, || self.pause(LOOKS))? {
                 let mut text = String::new();
                 output.rewind().and_then(|()| output.read_to_string(&mut text)).ok()?;
                 return Some(text);
@@ -130,7 +131,7 @@ impl Prober {
     }
 
     /// Has the thread make a copy of the process.
-    fn ask(&mut self, output: Option<&File>) -> Option<copy::Process> {
+    fn ask(&mut self, output: Option<&File>) -> Option<ChildProcess> {
         OUTPUT.store(output.map_or(-1, File::as_raw_fd), Ordering::Relaxed);
         ANSWER.store(0, Ordering::Relaxed);
         ASKED.store(self.os_thread, Ordering::Release);
@@ -146,7 +147,7 @@ impl Prober {
         let info = RECORD.swap(ptr::null_mut(), Ordering::Relaxed);
         // SAFETY: the handler has made the pointer from an `Arc`, and only this call has taken it.
         self.info = (!info.is_null()).then(|| unsafe { Arc::from_raw(info.cast_const()) });
-        copy::Process::with_id(ANSWER.load(Ordering::Relaxed))
+        ChildProcess::with_id(ANSWER.load(Ordering::Relaxed))
     }
 
     /// Waits for the next check. Returns false if there have been `limit` checks.

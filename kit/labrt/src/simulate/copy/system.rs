@@ -1,63 +1,14 @@
-//! The system calls that copy a process, and that end the copy.
+//! The system calls that prepare the template.
 
 use std::ffi::c_void;
 use std::fs::File;
 use std::io;
-use std::mem::{ManuallyDrop, MaybeUninit};
+use std::mem::MaybeUninit;
 use std::os::fd::AsRawFd;
 use std::os::unix::fs::OpenOptionsExt;
 use std::ptr;
 
-/// A child process.
-pub(super) struct Process(libc::pid_t);
-
-impl Process {
-    /// Waits until the process has ended, and returns its raw exit status.
-    pub(super) fn wait(self) -> io::Result<i32> {
-        ManuallyDrop::new(self).reap()
-    }
-
-    fn reap(&self) -> io::Result<i32> {
-        let mut status = 0;
-        loop {
-            // SAFETY: `status` is a valid place for the result.
-            match checked(unsafe { libc::waitpid(self.0, &mut status, 0) }) {
-                Err(error) if error.kind() == io::ErrorKind::Interrupted => {}
-                ended => return ended.map(|_| status),
-            }
-        }
-    }
-}
-
-impl Drop for Process {
-    fn drop(&mut self) {
-        // SAFETY: the call accesses no memory. The id is still the child's, which was not reaped.
-        unsafe { libc::kill(self.0, libc::SIGKILL) };
-        let _ = self.reap();
-    }
-}
-
-fn checked(result: libc::c_int) -> io::Result<libc::c_int> {
-    if result == -1 { Err(io::Error::last_os_error()) } else { Ok(result) }
-}
-
-/// Returns the copy, and `None` in the copy, which has only the calling thread.
-pub(super) fn copy_process() -> io::Result<Option<Process>> {
-    // glibc's `fork` would give the stacks and thread-locals of the other threads to new threads,
-    // although queues of waiting threads, such as parking_lot's, still point there. The
-    // system call skips the handlers of `pthread_atfork`, so more locks may stay locked.
-    #[cfg(all(target_os = "linux", target_env = "gnu"))]
-    // SAFETY: all that is in the copy stays valid, as if the other threads were never scheduled
-    // again. It shares only memory that was mapped for sharing with other processes.
-    let id = unsafe { libc::syscall(libc::SYS_clone, libc::SIGCHLD as usize, NO, NO, NO, NO) };
-    #[cfg(not(all(target_os = "linux", target_env = "gnu")))]
-    // SAFETY: as above.
-    let id = i64::from(unsafe { libc::fork() });
-    checked(id as libc::pid_t).map(|id| (id != 0).then(|| Process(id)))
-}
-
-#[cfg(all(target_os = "linux", target_env = "gnu"))]
-const NO: usize = 0;
+use crate::fork::{exit_immediately, os_result};
 
 /// Takes each lock of glibc's allocator once. (Other C libraries release theirs in `fork`.)
 pub(super) fn try_allocator() {
@@ -72,21 +23,15 @@ pub(super) fn try_allocator() {
 /// might clean up what it still needs.
 pub(super) fn become_template(output: &File, errors: &File) -> io::Result<()> {
     extern "C" fn skip_the_others() {
-        exit(0);
+        exit_immediately(0);
     }
     // SAFETY: the descriptors are open, and the handler stays valid.
     unsafe {
-        checked(libc::dup2(output.as_raw_fd(), libc::STDOUT_FILENO))?;
-        checked(libc::dup2(errors.as_raw_fd(), libc::STDERR_FILENO))?;
+        os_result(libc::dup2(output.as_raw_fd(), libc::STDOUT_FILENO))?;
+        os_result(libc::dup2(errors.as_raw_fd(), libc::STDERR_FILENO))?;
         libc::atexit(skip_the_others);
     }
     Ok(())
-}
-
-/// Ends the process at once.
-pub(super) fn exit(code: i32) -> ! {
-    // SAFETY: the call has no preconditions.
-    unsafe { libc::_exit(code) }
 }
 
 /// Creates a file that is deleted when it is closed.

@@ -13,6 +13,7 @@ use std::panic::catch_unwind;
 use corosensei::stack::DefaultStack;
 use libc::{mcontext_t, pid_t, ucontext_t};
 
+use crate::fork::{ChildProcess, clone_process, exit_immediately};
 use crate::sim::guard::bypass;
 
 /// The stack on which the copy looks up source lines. The thread's own may be nearly used up.
@@ -22,17 +23,15 @@ const STACK: usize = 1 << 20;
 const CPU_SECONDS: libc::rlim_t = 5;
 
 /// Makes a copy that writes the backtrace to `output`. Returns its id, or -1. This is
-/// async-signal-safe, which `fork` is not: that takes the allocator's locks.
+/// async-signal-safe.
 ///
 /// # Safety
 /// The caller must be a signal handler, and `context` must be the one that it was given.
 pub(super) unsafe fn start(context: *mut ucontext_t, output: c_int) -> pid_t {
-    const NO: usize = 0;
     let original = std::process::id();
-    // SAFETY: without flags, the call changes nothing in this process.
-    let id = unsafe { libc::syscall(libc::SYS_clone, libc::SIGCHLD as usize, NO, NO, NO, NO) };
+    let id = clone_process();
     if id != 0 {
-        return id as pid_t;
+        return id;
     }
     // SAFETY: this is the copy, which never returns to the code that owns the files or the context.
     let (output, machine) = unsafe { (isolate(output), &mut (*context).uc_mcontext) };
@@ -40,8 +39,7 @@ pub(super) unsafe fn start(context: *mut ucontext_t, output: c_int) -> pid_t {
     let output = output.filter(|_| std::os::unix::process::parent_id() == original);
     move_into_instruction(machine);
     let written = bypass(|| catch_unwind(|| write_backtrace(output?)));
-    // SAFETY: the call has no preconditions.
-    unsafe { libc::_exit(if matches!(written, Ok(Some(()))) { 0 } else { 1 }) }
+    exit_immediately(if matches!(written, Ok(Some(()))) { 0 } else { 1 })
 }
 
 /// Keeps a crash of the copy from printing anything or dumping core, and makes the copy end with
@@ -99,64 +97,33 @@ fn move_into_instruction(machine: &mut mcontext_t) {
 #[cfg(not(any(target_arch = "x86_64", target_arch = "aarch64")))]
 fn move_into_instruction(_: &mut mcontext_t) {}
 
-/// A copy, as the original sees it. It is killed when this value is dropped.
-pub(super) struct Process {
-    id: pid_t,
-    /// Whether it has succeeded, once it has ended.
-    outcome: Option<bool>,
-}
-
-impl Process {
-    /// Takes the result of [`start`].
-    pub(super) fn with_id(id: pid_t) -> Option<Process> {
-        (id > 0).then(|| Process { id, outcome: None })
-    }
-
-    /// Waits until the copy has ended or hangs. Returns `None` if `pause` returns false first.
-    pub(super) fn succeeds(&mut self, mut pause: impl FnMut() -> bool) -> Option<bool> {
-        let mut has_slept = false;
-        loop {
-            self.reap(libc::WNOHANG);
-            if self.outcome.is_some() {
-                return self.outcome;
-            }
-            let sleeps = self.sleeps().unwrap_or(false);
-            if sleeps && has_slept {
-                return Some(false);
-            }
-            has_slept = sleeps;
-            pause().then_some(())?;
+/// Waits until the copy has ended or hangs, and returns whether it has succeeded. Returns `None` if
+/// `pause` returns false first.
+pub(super) fn wait_for_success(
+    copy: &mut ChildProcess,
+    mut pause: impl FnMut() -> bool,
+) -> Option<bool> {
+    let mut has_slept = false;
+    loop {
+        if let Some(ended) = copy.try_wait().transpose() {
+            return Some(ended.is_ok_and(|status| status.success()));
         }
-    }
-
-    /// A copy sleeps if it waits for a lock, which no thread is left to release. A copy that waits
-    /// for a core or for the disk is in another state. This does not allocate.
-    fn sleeps(&self) -> Option<bool> {
-        let (mut path, mut status) = (Cursor::new([0; 32]), [0; 64]);
-        write!(path, "/proc/{}/stat", self.id).ok()?;
-        let path = str::from_utf8(&path.get_ref()[..path.position() as usize]).ok()?;
-        let length = File::open(path).ok()?.read(&mut status).ok()?;
-        // The line begins with `id (name) state`.
-        Some(status[..length].rsplit(|byte| *byte == b')').next()?.starts_with(b" S"))
-    }
-
-    /// If the program itself has reaped the copy, the copy counts as failed.
-    fn reap(&mut self, options: c_int) {
-        let mut status = -1;
-        // SAFETY: `status` is a valid place for the result.
-        if self.outcome.is_none() && unsafe { libc::waitpid(self.id, &mut status, options) } != 0 {
-            self.outcome = Some(status == 0);
+        let sleeps = is_asleep(copy).unwrap_or(false);
+        if sleeps && has_slept {
+            return Some(false);
         }
+        has_slept = sleeps;
+        pause().then_some(())?;
     }
 }
 
-impl Drop for Process {
-    fn drop(&mut self) {
-        self.reap(libc::WNOHANG);
-        if self.outcome.is_none() {
-            // SAFETY: the call accesses no memory. The id is the copy's, which has not ended.
-            unsafe { libc::kill(self.id, libc::SIGKILL) };
-            self.reap(0);
-        }
-    }
+/// A copy sleeps if it waits for a lock, which no thread is left to release. A copy that waits for
+/// a core or for the disk is in another state. This does not allocate.
+fn is_asleep(copy: &ChildProcess) -> Option<bool> {
+    let (mut path, mut status) = (Cursor::new([0; 32]), [0; 64]);
+    write!(path, "/proc/{}/stat", copy.id).ok()?;
+    let path = str::from_utf8(&path.get_ref()[..path.position() as usize]).ok()?;
+    let length = File::open(path).ok()?.read(&mut status).ok()?;
+    // The line begins with `id (name) state`.
+    Some(status[..length].rsplit(|byte| *byte == b')').next()?.starts_with(b" S"))
 }
