@@ -1,8 +1,9 @@
 //! A client's connections to the servers of a cluster.
 
 use crate::admin::{Admin, Status, Statuses};
-use crate::around::around;
 use crate::config::Config;
+use crate::interceptor::intercept;
+use crate::program::MAX_WRITE_BYTES;
 use kvraft::Clerk;
 use labrpc::{ClientEnd, tcp};
 use labrt::sync::Mutex;
@@ -47,7 +48,7 @@ impl Servers {
         let last = Arc::new(Mutex::new(Vec::new()));
         let ends = self.ends.iter().cloned().map(|end| {
             let last = last.clone();
-            around(end, move |call| {
+            intercept(end, move |_, call| {
                 let answer = call()?;
                 last.lock().clone_from(&answer.reply);
                 Some(answer)
@@ -63,6 +64,26 @@ impl Servers {
             }
         }
         Some(value)
+    }
+
+    /// Returns a function that puts or appends the value, and waits for the answer.
+    ///
+    /// # Errors
+    /// If the key and the value are too long for a clerk.
+    pub fn prepare_write(
+        &self,
+        is_append: bool,
+        key: &str,
+        value: &str,
+    ) -> Result<impl FnOnce() + Send + use<>, String> {
+        let bytes = key.len() + value.len();
+        if bytes > MAX_WRITE_BYTES {
+            return Err(format!(
+                "key and value have {bytes} bytes: the limit is {MAX_WRITE_BYTES}"
+            ));
+        }
+        let (mut clerk, key, value) = (self.clerk(), key.to_owned(), value.to_owned());
+        Ok(move || if is_append { clerk.append(&key, &value) } else { clerk.put(&key, &value) })
     }
 
     /// Returns the status of each server, or `None` for a server that does not answer.

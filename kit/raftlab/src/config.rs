@@ -156,6 +156,16 @@ impl Config {
         self.founders.map(drop).ok_or(missing)
     }
 
+    /// Returns the ID of the server that a user names as `2` or `S2`.
+    ///
+    /// # Errors
+    /// If there is no such server.
+    pub fn server_named(&self, name: &str) -> Result<usize, String> {
+        let id = name.trim_start_matches('S').parse();
+        let id = id.map_err(|_| format!("{name:?} is not a server's number, such as 0"))?;
+        Ok(self.server(id)?.id)
+    }
+
     /// Returns the server with this ID.
     ///
     /// # Errors

@@ -13,12 +13,13 @@
 
 mod admin;
 mod after_loss;
-mod around;
 pub mod bench;
 mod change;
 pub mod chaos;
 mod client;
+pub mod command_line;
 mod config;
+mod interceptor;
 pub mod local;
 pub mod maelstrom;
 mod members;

@@ -15,7 +15,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 
 /// The time limit for a new cluster to elect a leader.
-const ELECTED_WITHIN: Duration = Duration::from_secs(20);
+pub(crate) const ELECTED_WITHIN: Duration = Duration::from_secs(20);
 
 /// The name of the file that describes the cluster.
 const FILE: &str = "cluster.toml";
@@ -62,6 +62,24 @@ impl Local {
         let servers = config.servers.iter().map(|_| Process::default()).collect();
         let clients = Servers::of(&config)?;
         Ok(Local { directory: directory.to_owned(), config, clients, servers })
+    }
+
+    /// Deletes the cluster in this directory, if there is one: its file, and its servers' logs and
+    /// data. Other files stay.
+    ///
+    /// # Errors
+    /// If a file cannot be deleted.
+    pub fn delete(directory: &Path) -> io::Result<()> {
+        let (file, data) = (directory.join(FILE), directory.join("data"));
+        if !file.exists() {
+            return Ok(());
+        }
+        server_files(directory, ".log")?.into_iter().try_for_each(fs::remove_file)?;
+        if data.exists() {
+            server_files(&data, "")?.into_iter().try_for_each(fs::remove_dir_all)?;
+        }
+        // This file goes last, so that a second attempt still finds the cluster.
+        fs::remove_file(file)
     }
 
     /// Returns the state of a server's process.
@@ -158,18 +176,30 @@ impl Drop for Local {
     }
 }
 
+/// Returns the entries of a directory whose names are `server-`, a number and `suffix`.
+fn server_files(directory: &Path, suffix: &str) -> io::Result<Vec<PathBuf>> {
+    let id = |name: &str| name.strip_prefix("server-")?.strip_suffix(suffix)?.parse::<usize>().ok();
+    let mut entries = fs::read_dir(directory)?.collect::<io::Result<Vec<_>>>()?;
+    entries.retain(|entry| entry.file_name().to_str().and_then(id).is_some());
+    Ok(entries.iter().map(fs::DirEntry::path).collect())
+}
+
 fn write_config(file: &Path, servers: usize, settings: &str) -> io::Result<()> {
     let mut text =
         String::from("# A cluster on this machine. All its servers and clients read this file.\n");
     let _ = write!(text, "name = \"play\"\n{settings}");
-    // Bind all ports at the same time. Otherwise two servers could get the same port.
-    let listeners = (0..servers).map(|_| TcpListener::bind("127.0.0.1:0"));
-    for (id, listener) in (0..).zip(listeners.collect::<io::Result<Vec<_>>>()?) {
-        let address = reserve(&listener)?;
+    for (id, address) in free_addresses(servers)?.iter().enumerate() {
         let _ = write!(text, "\n[[server]]\nid = {id}\naddress = \"{address}\"\n");
     }
     fs::create_dir_all(file.parent().unwrap_or(Path::new("")))?;
     fs::write(file, text)
+}
+
+/// Returns addresses on this machine that nobody uses.
+pub(crate) fn free_addresses(count: usize) -> io::Result<Vec<SocketAddr>> {
+    // Bind all ports at the same time. Otherwise two addresses could be equal.
+    let listeners = (0..count).map(|_| TcpListener::bind("127.0.0.1:0"));
+    listeners.collect::<io::Result<Vec<_>>>()?.iter().map(reserve).collect()
 }
 
 /// Returns the listener's address, and keeps other programs from getting its port before the server

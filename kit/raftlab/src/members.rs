@@ -23,6 +23,7 @@
 mod file;
 mod history;
 
+use crate::program::exit_with_error;
 pub(crate) use file::{end_if_full, forget, is_recorded, is_replacement};
 use file::{read, write};
 use history::{History, Start};
@@ -33,7 +34,6 @@ use log::{info, warn};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
-use std::process::exit;
 
 /// The name of the file beside the server's journal.
 const FILE: &str = "members.json";
@@ -189,7 +189,7 @@ impl Members {
     fn update(&self, change: impl FnOnce(&mut Past)) {
         let mut known = self.known.lock();
         change(&mut known.past);
-        write(&self.directory, &known).unwrap_or_else(|problem| end(&problem));
+        write(&self.directory, &known).unwrap_or_else(|problem| exit_with_error(problem));
     }
 
     /// Returns the reason to refuse the caller, if there is one. Returns an error if `told` shows
@@ -300,12 +300,6 @@ fn outdated(directory: &Path) -> String {
     )
 }
 
-/// Ends the process immediately, as after a disk failure, so that it sends no more messages.
-fn end(problem: &str) -> ! {
-    eprintln!("error: {problem}");
-    exit(2)
-}
-
 impl Membership for Members {
     fn tell(&self, to: &str) -> String {
         let known = self.known.lock();
@@ -323,7 +317,8 @@ impl Membership for Members {
         let Some((caller, told)) = understood else {
             return Some("your greeting does not come from a server of this cluster".to_owned());
         };
-        self.judge(caller, &told).unwrap_or_else(|problem| end(&problem))
+        // Ends the process immediately, as after a disk failure, so that it sends no more messages.
+        self.judge(caller, &told).unwrap_or_else(|problem| exit_with_error(problem))
     }
 }
 

@@ -3,8 +3,11 @@
 use labrt::channel::{RecvTimeoutError, bounded};
 use labrt::thread;
 use labrt::time::Duration;
-use lexopt::prelude::*;
+use log::LevelFilter;
 use signal_hook::iterator::Signals;
+use simplelog::{ConfigBuilder, WriteLogger};
+use std::fmt::Display;
+use std::io;
 use std::process::exit;
 
 /// The default time limit for a client's command.
@@ -32,42 +35,26 @@ pub fn within<T: Send + 'static>(
     }
 }
 
-/// Checks that a clerk accepts this write.
-///
-/// # Errors
-/// If the key and the value are too long.
-pub fn check_write(key: &str, value: &str) -> Result<(), String> {
-    match key.len() + value.len() {
-        0..=MAX_WRITE_BYTES => Ok(()),
-        bytes => Err(format!("key and value have {bytes} bytes: the limit is {MAX_WRITE_BYTES}")),
-    }
-}
-
-/// Handles `--help` and `--version`, which end the process. Returns an error for other arguments.
-pub fn unexpected(argument: lexopt::Arg<'_>, program: &str, help: &str) -> lexopt::Error {
-    match argument {
-        Short('V') | Long("version") => {
-            let (major, minor) = (env!("CARGO_PKG_VERSION_MAJOR"), env!("CARGO_PKG_VERSION_MINOR"));
-            println!("{program} {major}.{minor}");
-        }
-        Short('h') | Long("help") => print!("{help}"),
-        other => return other.unexpected(),
-    }
-    exit(0)
-}
-
-/// Ends the process, because its command line is wrong.
-pub fn refuse(problem: &lexopt::Error, help: &str) -> ! {
-    eprintln!("error: {problem}\n\n{help}");
+/// Ends the process with exit code 2, because it cannot do its work.
+pub fn exit_with_error(problem: impl Display) -> ! {
+    eprintln!("error: {problem}");
     exit(2)
+}
+
+/// Sends the log to standard error line by line, for programs that collect logs.
+///
+/// # Panics
+/// If a logger is already installed.
+pub fn log_to_stderr(level: LevelFilter, with_time: bool) {
+    let time_level = if with_time { LevelFilter::Error } else { LevelFilter::Off };
+    let format = ConfigBuilder::new().set_time_format_rfc3339().set_time_level(time_level).build();
+    WriteLogger::init(level, format, io::stderr()).expect("a logger is already installed");
 }
 
 /// Ends the process at the first of these signals, with the exit code that `end` returns.
 pub fn end_at(signals: &[i32], end: impl FnOnce(i32) -> i32 + Send + 'static) {
-    let mut signals = Signals::new(signals).unwrap_or_else(|error| {
-        eprintln!("error: cannot wait for signals: {error}");
-        exit(2)
-    });
+    let mut signals = Signals::new(signals)
+        .unwrap_or_else(|error| exit_with_error(format!("cannot wait for signals: {error}")));
     thread::spawn(move || {
         if let Some(signal) = signals.forever().next() {
             exit(end(signal))

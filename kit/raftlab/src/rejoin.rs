@@ -6,10 +6,11 @@
 
 use crate::client::Servers;
 use crate::config::Config;
+use crate::interceptor::intercept;
 use crate::members::Members;
 use crate::program::TIME_LIMIT;
 use kvraft::ServerId;
-use labrpc::{Answer, ClientEnd, Fact, Transport};
+use labrpc::{ClientEnd, Fact};
 use labrt::thread;
 use labrt::time::Duration;
 use std::sync::Arc;
@@ -33,25 +34,23 @@ pub(crate) fn confirm_removal(config: &Config, id: usize) -> Result<u64, String>
     Ok(now.term)
 }
 
-/// Filters the requests from or to a returning server.
-pub(crate) struct Rejoining {
-    pub(crate) end: ClientEnd,
-    pub(crate) members: Arc<Members>,
-}
-
-impl Rejoining {
-    fn filter(&self, sent: Option<&Fact>, call: impl FnOnce() -> Option<Answer>) -> Option<Answer> {
+/// Filters the requests from or to a returning server. Other servers' requests all pass.
+pub(crate) fn filter_until_caught_up(end: ClientEnd, members: Arc<Members>) -> ClientEnd {
+    if members.removed_in().is_none() {
+        return end;
+    }
+    intercept(end, move |sent, call| {
         let sent = sent.filter(|sent| **sent != Fact::Other);
-        let Some((removed_in, sent)) = self.members.removed_in().zip(sent) else { return call() };
+        let Some((removed_in, sent)) = members.removed_in().zip(sent) else { return call() };
         if sent.term() < removed_in || matches!(sent, Fact::RequestVote { .. }) {
             return None;
         }
         let answer = call()?;
         if answer.fact.as_ref().is_some_and(|reply| completes_log(sent, reply)) {
-            self.members.note_caught_up();
+            members.note_caught_up();
         }
         Some(answer)
-    }
+    })
 }
 
 /// Whether the receiver of `sent` has all entries that the leader knows to be committed.
@@ -61,26 +60,6 @@ fn completes_log(sent: &Fact, reply: &Fact) -> bool {
     };
     matches!(reply, Fact::Appended { matched: true, .. })
         && previous_index.saturating_add(entry_terms.len()) >= *commit
-}
-
-impl Transport for Rejoining {
-    fn call(&self, rpc: &'static str, request: &[u8], fact: Option<&Fact>) -> Option<Answer> {
-        self.filter(fact, || Transport::call(&self.end, rpc, request, fact))
-    }
-
-    fn call_within(
-        &self,
-        limit: Duration,
-        rpc: &'static str,
-        request: &[u8],
-        fact: Option<&Fact>,
-    ) -> Option<Answer> {
-        self.filter(fact, || Transport::call_within(&self.end, limit, rpc, request, fact))
-    }
-
-    fn may_differ(&self) -> bool {
-        true
-    }
 }
 
 #[cfg(test)]

@@ -2,13 +2,13 @@
 
 use crate::admin::{Admin, Status};
 use crate::after_loss::AfterLoss;
-use crate::around::around;
 use crate::config::Config;
+use crate::interceptor::intercept;
 use crate::members::{self, Members, Opening};
 #[allow(unused_imports, reason = "a complete Raft does not need it")]
 use crate::part_5a::Without5a as _;
 use crate::pre_vote::Heard;
-use crate::rejoin::{self, Rejoining};
+use crate::rejoin;
 use kvraft::{KvServer, Raft, ServerId};
 use labdisk::{OpenError, Options, Persister, Sync};
 use labrpc::{Answer, ClientEnd, Fact, Request, Rpc, Server, Transport, tcp};
@@ -51,19 +51,15 @@ pub fn run(config: &Config, id: usize, after_loss: bool) -> Result<tcp::TcpServe
         watch_journal(disk.clone(), members.clone());
     }
     let me = config.identity(entry.name())?.member(members.clone());
-    let rejoining = |end| Rejoining { end, members: members.clone() };
+    let filtered = |end| rejoin::filter_until_caught_up(end, members.clone());
     let ends = config.servers.iter().map(|to| match to.id == id {
         // A server does not send to itself.
         true => ClientEnd::over(Nobody),
-        false if rejoins => ClientEnd::over(rejoining(tcp::end(&to.address, &me, to.name()))),
-        false => tcp::end(&to.address, &me, to.name()),
+        false => filtered(tcp::end(&to.address, &me, to.name())),
     });
     let after_loss = (after_loss && config.founders.is_none()).then(AfterLoss::default);
     let doorman = assemble(ends.collect(), id, disk, config.max_log_bytes, after_loss);
-    let server = match rejoins {
-        true => Server::elsewhere(rejoining(ClientEnd::over(doorman))),
-        false => Server::elsewhere(doorman),
-    };
+    let server = Server::elsewhere(filtered(ClientEnd::over(doorman)));
     let address = entry.listen.as_ref().unwrap_or(&entry.address);
     let listening = tcp::TcpServer::listen(address, me, server)
         .map_err(|error| format!("cannot listen on {address}: {error}"))?;
@@ -165,7 +161,7 @@ pub(crate) fn assemble(
     let cut = Arc::new(AtomicBool::new(false));
     let guarded = |end| {
         let (disk, cut) = (disk.clone(), cut.clone());
-        around(end, move |call| {
+        intercept(end, move |_, call| {
             let passes = || !cut.load(Ordering::SeqCst);
             // Everything that the message may mention must be on the disk before the message is
             // sent. This also writes what other threads have saved, so they need not wait for the

@@ -1,14 +1,10 @@
 //! etcd under the load of its own benchmark, for comparison.
 
+use crate::local::{ELECTED_WITHIN, free_addresses};
 use labrt::thread;
 use labrt::time::{Duration, Instant};
-use std::io;
-use std::net::TcpListener;
 use std::path::Path;
 use std::process::{Child, Command, Output, Stdio};
-
-/// The time limit for a new cluster to elect a leader.
-const ELECTED_WITHIN: Duration = Duration::from_secs(20);
 
 /// The servers of a cluster. They end with this value.
 struct Cluster(Vec<Child>);
@@ -26,7 +22,8 @@ impl Drop for Cluster {
 /// Starts `servers` servers with their data in this directory. For a minute, 500 clients write
 /// values of 1,024 bytes. Returns the writes per second.
 pub fn measure(directory: &Path, servers: usize) -> Result<f64, String> {
-    let urls = free_urls(2 * servers).map_err(|error| error.to_string())?;
+    let addresses = free_addresses(2 * servers).map_err(|error| error.to_string())?;
+    let urls: Vec<String> = addresses.iter().map(|address| format!("http://{address}")).collect();
     let (for_clients, for_servers) = urls.split_at(servers);
     let named = for_servers.iter().enumerate().map(|(place, url)| format!("{place}={url}"));
     let all = named.collect::<Vec<_>>().join(",");
@@ -58,12 +55,4 @@ pub fn measure(directory: &Path, servers: usize) -> Result<f64, String> {
     let before = text.split_once(" writes/s").map(|(before, _)| before);
     let writes = before.and_then(|before| before.split_whitespace().last()?.parse().ok());
     writes.ok_or_else(|| format!("etcdctl printed no result: {text}"))
-}
-
-/// Returns addresses on this machine that nobody uses.
-fn free_urls(count: usize) -> io::Result<Vec<String>> {
-    // Bind all ports at the same time. Otherwise, two addresses could be equal.
-    let listeners = (0..count).map(|_| TcpListener::bind("127.0.0.1:0"));
-    let listeners = listeners.collect::<io::Result<Vec<_>>>()?;
-    listeners.iter().map(|listener| Ok(format!("http://{}", listener.local_addr()?))).collect()
 }

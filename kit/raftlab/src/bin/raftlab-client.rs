@@ -3,112 +3,100 @@
 #![forbid(unsafe_code)]
 
 use labrt::time::Duration;
-use lexopt::prelude::*;
+use lexopt::ValueExt;
 use log::LevelFilter;
 use raftlab::bench::{self, Load};
-use raftlab::program::{TIME_LIMIT, check_write, refuse, unexpected, within};
+use raftlab::command_line::{CommandLine, Setter::WithValue};
+use raftlab::program::{TIME_LIMIT, exit_with_error, log_to_stderr, within};
 use raftlab::{Config, Servers, screen};
-use simplelog::{ConfigBuilder, WriteLogger};
-use std::io;
 use std::path::PathBuf;
 use std::process::exit;
 
-const HELP: &str = include_str!("../help/client.txt");
+const COMMAND_LINE: CommandLine<Arguments> = CommandLine {
+    program: env!("CARGO_BIN_NAME"),
+    help: include_str!("../help/client.txt"),
+    options: &[
+        (
+            "config",
+            WithValue(|to, value| {
+                to.config = Some(value.into());
+                Ok(())
+            }),
+        ),
+        ("clients", WithValue(|to, value| value.parse().map(|it| to.load.clients = it))),
+        (
+            "seconds",
+            WithValue(|to, value| value.parse().map(|it| to.load.time = Duration::from_secs(it))),
+        ),
+        ("bytes", WithValue(|to, value| value.parse().map(|it| to.load.value_bytes = it))),
+        (
+            "timeout",
+            WithValue(|to, value| value.parse().map(|it| to.limit = Duration::from_secs(it))),
+        ),
+    ],
+};
 
 struct Arguments {
-    config: PathBuf,
+    config: Option<PathBuf>,
     load: Load,
     limit: Duration,
-    words: Vec<String>,
 }
 
 fn main() {
-    let arguments = arguments().unwrap_or_else(|problem| refuse(&problem, HELP));
-    if let Err(problem) = run(&arguments) {
-        eprintln!("error: {problem}");
-        exit(2)
-    }
+    let load = Load { clients: 50, time: Duration::from_secs(10), value_bytes: 100 };
+    let defaults = Arguments { config: None, load, limit: TIME_LIMIT };
+    let (arguments, words) = COMMAND_LINE.parse_with_operands(defaults, is_key_or_value);
+    run(arguments, &words).unwrap_or_else(|problem| exit_with_error(problem));
 }
 
-fn arguments() -> Result<Arguments, lexopt::Error> {
-    let (mut config, mut limit, mut words) = (None, TIME_LIMIT, Vec::new());
-    let mut load = Load { clients: 50, time: Duration::from_secs(10), value_bytes: 100 };
-    let mut parser = lexopt::Parser::from_env();
-    loop {
-        if let Some(word) = operand(&mut parser, &words) {
-            words.push(word);
-            continue;
-        }
-        let Some(argument) = parser.next()? else { break };
-        match argument {
-            Long("config") => config = Some(parser.value()?.into()),
-            Long("clients") => load.clients = parser.value()?.parse()?,
-            Long("seconds") => load.time = Duration::from_secs(parser.value()?.parse()?),
-            Long("bytes") => load.value_bytes = parser.value()?.parse()?,
-            Long("timeout") => limit = Duration::from_secs(parser.value()?.parse()?),
-            Value(word) => words.push(word.string()?),
-            other => return Err(unexpected(other, env!("CARGO_BIN_NAME"), HELP)),
-        }
-    }
-    let limit = if limit.is_zero() { Duration::MAX } else { limit };
-    Ok(Arguments { config: config.ok_or("missing --config FILE")?, load, limit, words })
-}
-
-/// Takes the next argument if the command still needs a key or a value, such as `-5`. Long options
+/// Whether the command still needs a key or a value, which may be a word such as `-5`. Long options
 /// remain options, and `put -h` asks for help.
-fn operand(parser: &mut lexopt::Parser, words: &[String]) -> Option<String> {
-    let is_value = match (words.first()?.as_str(), words.len()) {
-        ("get" | "put" | "append" | "add" | "remove", 1) => false,
-        ("put" | "append", 2) => true,
-        _ => return None,
+fn is_key_or_value(before: &[String], word: &str) -> bool {
+    let is_needed = match (before.first().map(String::as_str), before.len()) {
+        (Some("get" | "put" | "append" | "add" | "remove"), 1) => !["-h", "-V"].contains(&word),
+        (Some("put" | "append"), 2) => true,
+        _ => false,
     };
-    let fits = |word: &str| !word.starts_with("--") && (is_value || !["-h", "-V"].contains(&word));
-    parser.try_raw_args()?.next_if(|word| word.to_str().is_some_and(fits))?.into_string().ok()
+    is_needed && !word.starts_with("--")
 }
 
-fn run(Arguments { config, load, limit, words }: &Arguments) -> Result<(), String> {
+fn run(Arguments { config, load, limit }: Arguments, words: &[String]) -> Result<(), String> {
+    let config = config.unwrap_or_else(|| COMMAND_LINE.exit_with_usage("missing --config FILE"));
+    let limit = if limit.is_zero() { Duration::MAX } else { limit };
     load.check()?;
-    let config = Config::read(config)?;
+    let config = Config::read(&config)?;
     // The log shows why a server does not answer. For example, it may refuse this client.
-    let format = ConfigBuilder::new().set_time_level(LevelFilter::Off).build();
-    WriteLogger::init(LevelFilter::Warn, format, io::stderr())
-        .expect("a logger is already installed");
+    log_to_stderr(LevelFilter::Warn, false);
     let servers = Servers::of(&config)?;
     let words: Vec<&str> = words.iter().map(String::as_str).collect();
     match *words.as_slice() {
         ["get", key] => {
             let owned = key.to_owned();
-            let value = answered(*limit, "", move || servers.get(&owned));
+            let value = answered(limit, "", move || servers.get(&owned));
             println!("{}", value.as_deref().unwrap_or_default());
             if value.is_none() {
                 eprintln!("{key:?} has no value");
             }
         }
         [command @ ("put" | "append"), key, value] => {
-            check_write(key, value)?;
-            let (is_put, key, value) = (command == "put", key.to_owned(), value.to_owned());
-            answered(*limit, ". The write may still take effect", move || match is_put {
-                true => servers.clerk().put(&key, &value),
-                false => servers.clerk().append(&key, &value),
-            });
+            let write = servers.prepare_write(command == "append", key, value)?;
+            answered(limit, ". The write may still take effect", write);
         }
         [command @ ("add" | "remove"), id] => {
             config.check_changeable()?;
-            let number = id.trim_start_matches('S').parse();
-            let id = number.map_err(|_| format!("{id:?} is not a server's number, such as 0"))?;
-            servers.change_within(config.server(id)?.id, command == "add", *limit)?;
+            servers.change_within(config.server_named(id)?, command == "add", limit)?;
         }
         ["status"] => {
-            let statuses = answered(*limit, "", move || servers.statuses());
+            let statuses = answered(limit, "", move || servers.statuses());
             screen::lines(&config, &statuses, &[]).iter().for_each(|line| println!("{line}"));
         }
         ["bench"] => {
-            let (load, limit) = (*load, limit.saturating_add(load.time));
+            let limit = limit.saturating_add(load.time);
             let speed = answered(limit, "", move || bench::measure(&servers, load));
             println!("{} clients: {speed}", load.clients);
         }
-        [] => refuse(&"missing command".into(), HELP),
-        _ => refuse(&format!("unknown command: {}", words.join(" ")).into(), HELP),
+        [] => COMMAND_LINE.exit_with_usage("missing command"),
+        _ => COMMAND_LINE.exit_with_usage(format!("unknown command: {}", words.join(" "))),
     }
     Ok(())
 }

@@ -3,14 +3,17 @@
 
 #![forbid(unsafe_code)]
 
-use labrt::channel::{Receiver, bounded};
 use labrt::rand::entropy;
 use labrt::sync::Mutex;
 use labrt::thread;
 use labrt::time::Duration;
-use lexopt::prelude::*;
+use lexopt::ValueExt;
+use raftlab::command_line::{
+    CommandLine,
+    Setter::{Flag, WithValue},
+};
 use raftlab::local::Local;
-use raftlab::program::{check_write, end_at, refuse, unexpected};
+use raftlab::program::{end_at, exit_with_error, within};
 use raftlab::screen::{self, Pinned};
 use raftlab::{Config, Servers, bench, chaos};
 use rustix::process::{Signal, kill_current_process_group};
@@ -21,7 +24,24 @@ use std::path::PathBuf;
 use std::process::exit;
 use std::sync::Arc;
 
-const HELP: &str = include_str!("../help/cluster.txt");
+const COMMAND_LINE: CommandLine<Arguments> = CommandLine {
+    program: env!("CARGO_BIN_NAME"),
+    help: include_str!("../help/cluster.txt"),
+    options: &[
+        ("chaos", WithValue(|to, value| value.parse_with(length).map(|it| to.chaos = Some(it)))),
+        ("servers", WithValue(|to, value| value.parse().map(|it| to.servers = it))),
+        ("spare", WithValue(|to, value| value.parse().map(|it| to.spare = it))),
+        (
+            "data",
+            WithValue(|to, value| {
+                to.data = value.into();
+                Ok(())
+            }),
+        ),
+        ("fresh", Flag(|to| to.fresh = true)),
+        ("bench", Flag(|to| to.bench = true)),
+    ],
+};
 
 const COMMANDS: &str = "\
 put KEY VALUE, append KEY VALUE, get KEY
@@ -40,6 +60,7 @@ const REFRESH: Duration = Duration::from_millis(500);
 /// The time limit for a typed operation.
 const ANSWERED_WITHIN: Duration = Duration::from_secs(5);
 
+#[derive(Default)]
 struct Arguments {
     chaos: Option<Duration>,
     servers: usize,
@@ -50,7 +71,7 @@ struct Arguments {
 }
 
 fn main() {
-    let arguments = arguments().unwrap_or_else(|problem| refuse(&problem, HELP));
+    let arguments = arguments().unwrap_or_else(|problem| COMMAND_LINE.exit_with_usage(problem));
     // The servers end with this program, because their standard input closes.
     end_at(&[SIGHUP, SIGINT, SIGTERM], |signal| {
         if io::stdout().is_terminal() {
@@ -60,38 +81,18 @@ fn main() {
         let _ = kill_current_process_group(Signal::CONT);
         128 + signal
     });
-    match run(&arguments) {
-        Ok(true) => {}
-        Ok(false) => exit(1),
-        Err(problem) => {
-            eprintln!("error: {problem}");
-            exit(2)
-        }
+    if !run(&arguments).unwrap_or_else(|problem| exit_with_error(problem)) {
+        exit(1)
     }
 }
 
-fn arguments() -> Result<Arguments, lexopt::Error> {
+fn arguments() -> Result<Arguments, String> {
     let data = PathBuf::from("target/cluster");
-    let mut arguments =
-        Arguments { chaos: None, servers: 3, spare: 0, data, fresh: false, bench: false };
-    let mut parser = lexopt::Parser::from_env();
-    while let Some(argument) = parser.next()? {
-        match argument {
-            Long("chaos") => {
-                arguments.chaos = Some(parser.value()?.parse_with(length)?);
-            }
-            Long("servers") => arguments.servers = parser.value()?.parse()?,
-            Long("spare") => arguments.spare = parser.value()?.parse()?,
-            Long("data") => arguments.data = parser.value()?.into(),
-            Long("fresh") => arguments.fresh = true,
-            Long("bench") => arguments.bench = true,
-            other => return Err(unexpected(other, env!("CARGO_BIN_NAME"), HELP)),
-        }
-    }
+    let arguments = COMMAND_LINE.parse(Arguments { servers: 3, data, ..Arguments::default() });
     match arguments.servers {
         1..=9 if arguments.spare <= 9 - arguments.servers => Ok(arguments),
-        1..=9 => Err(format!("--spare is {}: at most 9 servers in all", arguments.spare).into()),
-        count => Err(format!("--servers is {count}: it must be from 1 to 9").into()),
+        1..=9 => Err(format!("--spare is {}: at most 9 servers in all", arguments.spare)),
+        count => Err(format!("--servers is {count}: it must be from 1 to 9")),
     }
 }
 
@@ -114,9 +115,9 @@ fn length(text: &str) -> Result<Duration, String> {
 /// Runs the program. Returns `false` if the clients observed a violation or another problem.
 fn run(arguments: &Arguments) -> Result<bool, String> {
     let Arguments { data, servers, spare, .. } = arguments;
-    if arguments.fresh && data.join("cluster.toml").exists() {
-        fs::remove_dir_all(data)
-            .map_err(|error| format!("cannot remove {}: {error}", data.display()))?;
+    if arguments.fresh {
+        Local::delete(data)
+            .map_err(|error| format!("cannot delete the cluster in {}: {error}", data.display()))?;
     }
     if arguments.bench {
         // The measurement deletes its directory, so it gets one that nothing else uses.
@@ -201,16 +202,17 @@ fn perform(
     clients: &Servers,
     words: &[&str],
 ) -> Result<(), String> {
-    let server = |id: &str| {
-        let id = id.trim_start_matches('S').parse();
-        let id = id.map_err(|_| "give the server's number, such as 0".to_owned())?;
-        config.server(id).map(|server| server.id)
-    };
-    if let ["put" | "append", key, value] = words {
-        check_write(key, value)?;
-    }
-    match words {
-        ["put" | "append" | "get", ..] => println!("{}", answered(clients, words)?),
+    let server = |name: &str| config.server_named(name);
+    match *words {
+        ["get", key] => {
+            let (clients, owned) = (clients.clone(), key.to_owned());
+            let value = answered(move || clients.get(&owned))?;
+            println!("{}", value.unwrap_or_else(|| format!("({key} has no value)")));
+        }
+        [command @ ("put" | "append"), key, value] => {
+            answered(clients.prepare_write(command == "append", key, value)?)?;
+            println!("done");
+        }
         ["kill", id] => cluster.lock().kill(server(id)?),
         ["start", id] => {
             let id = server(id)?;
@@ -233,34 +235,10 @@ fn perform(
     Ok(())
 }
 
-/// Reads or writes a key.
-fn answered(clients: &Servers, words: &[&str]) -> Result<String, String> {
-    let (sender, answer) = bounded(1);
-    let words: Vec<String> = words.iter().map(|word| (*word).to_owned()).collect();
-    let clients = clients.clone();
-    let operate = move || {
-        let mut clerk = clients.clerk();
-        let words: Vec<&str> = words.iter().map(String::as_str).collect();
-        let mut answer = "done".to_owned();
-        match words.as_slice() {
-            ["get", key] => {
-                answer = clients.get(key).unwrap_or_else(|| format!("({key} has no value)"));
-            }
-            ["put", key, value] => clerk.put(key, value),
-            ["append", key, value] => clerk.append(key, value),
-            _ => answer = COMMANDS.to_owned(),
-        }
-        let _ = sender.send(answer);
-    };
-    thread::spawn(operate);
-    wait(&answer, ANSWERED_WITHIN)
-}
-
-/// Waits for an answer. Stops waiting if no majority answers, but the operation may still take
-/// effect.
-fn wait<T>(answer: &Receiver<T>, limit: Duration) -> Result<T, String> {
-    answer.recv_timeout(limit).map_err(|_| {
-        let limit = limit.as_secs();
+/// Stops waiting if no majority answers, but the operation may still take effect.
+fn answered<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> Result<T, String> {
+    within(ANSWERED_WITHIN, work).ok_or_else(|| {
+        let limit = ANSWERED_WITHIN.as_secs();
         format!(
             "no answer within {limit} s: a majority must be up and connected. The operation may \
              still take effect later"

@@ -6,25 +6,31 @@
 
 use labrt::time::Duration;
 use labrt::world::{self, Options};
-use lexopt::prelude::*;
+use lexopt::ValueExt;
 use log::LevelFilter;
+use raftlab::command_line::{CommandLine, Setter::WithValue};
 use raftlab::maelstrom::{self, workbench};
-use raftlab::program::{end_at, refuse, unexpected};
+use raftlab::program::{end_at, exit_with_error, log_to_stderr};
 use signal_hook::consts::{SIGHUP, SIGINT, SIGTERM};
-use simplelog::{ConfigBuilder, WriteLogger};
 use std::env;
 use std::fs::File;
 use std::io;
 use std::os::fd::AsFd;
 use std::process::exit;
 
-const HELP: &str = include_str!("../help/maelstrom.txt");
+const COMMAND_LINE: CommandLine<workbench::Test> = CommandLine {
+    program: env!("CARGO_BIN_NAME"),
+    help: include_str!("../help/maelstrom.txt"),
+    options: &[
+        ("test", WithValue(|to, value| value.parse().map(|it| to.time = Duration::from_secs(it)))),
+        ("nodes", WithValue(|to, value| value.parse().map(|it| to.nodes = it))),
+        ("rate", WithValue(|to, value| value.parse().map(|it| to.rate = it))),
+    ],
+};
 
 fn main() {
-    let test = arguments().unwrap_or_else(|problem| refuse(&problem, HELP));
-    let format = ConfigBuilder::new().set_time_format_rfc3339().build();
-    WriteLogger::init(LevelFilter::Info, format, io::stderr())
-        .expect("a logger is already installed");
+    let test = test_to_run();
+    log_to_stderr(LevelFilter::Info, true);
     if test.is_some() {
         end_at(&[SIGHUP, SIGINT, SIGTERM], |signal| {
             maelstrom::end_all();
@@ -72,21 +78,14 @@ fn own_output() -> io::Result<File> {
     Ok(File::from(output))
 }
 
-fn arguments() -> Result<Option<workbench::Test>, lexopt::Error> {
-    let program = env::current_exe().map_err(|error| error.to_string())?;
-    let (nodes, time) = (3, Duration::ZERO);
-    let mut test = workbench::Test { program, nodes, time, rate: 100.0, each_alone: false };
-    let mut parser = lexopt::Parser::from_env();
-    while let Some(argument) = parser.next()? {
-        match argument {
-            Long("test") => test.time = Duration::from_secs(parser.value()?.parse()?),
-            Long("nodes") => test.nodes = parser.value()?.parse()?,
-            Long("rate") => test.rate = parser.value()?.parse()?,
-            other => return Err(unexpected(other, env!("CARGO_BIN_NAME"), HELP)),
-        }
-    }
+/// Returns the test that the command line asks for, or `None` if this program is a node.
+fn test_to_run() -> Option<workbench::Test> {
+    let program = env::current_exe().unwrap_or_else(|error| exit_with_error(error));
+    let (nodes, time, rate) = (3, Duration::ZERO, 100.0);
+    let test =
+        COMMAND_LINE.parse(workbench::Test { program, nodes, time, rate, each_alone: false });
     if test.nodes == 0 || test.rate <= 0.0 {
-        return Err("--nodes and --rate must be more than 0".into());
+        COMMAND_LINE.exit_with_usage("--nodes and --rate must be more than 0");
     }
-    Ok(Some(test).filter(|test| !test.time.is_zero()))
+    (!test.time.is_zero()).then_some(test)
 }

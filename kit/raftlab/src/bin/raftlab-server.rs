@@ -5,31 +5,58 @@
 use labrt::thread;
 use labrt::time::Duration;
 use labrt::world::{self, Options};
-use lexopt::prelude::*;
+use lexopt::ValueExt;
 use log::{LevelFilter, info};
 use raftlab::Config;
-use raftlab::program::{end_at, refuse, unexpected};
+use raftlab::command_line::{
+    CommandLine,
+    Setter::{Flag, WithValue},
+};
+use raftlab::program::{end_at, exit_with_error, log_to_stderr};
 use signal_hook::consts::{SIGINT, SIGTERM};
-use simplelog::{ConfigBuilder, WriteLogger};
 use std::io;
 use std::path::PathBuf;
 use std::process::{self, exit};
 
-const HELP: &str = include_str!("../help/server.txt");
+const COMMAND_LINE: CommandLine<Arguments> = CommandLine {
+    program: env!("CARGO_BIN_NAME"),
+    help: include_str!("../help/server.txt"),
+    options: &[
+        ("id", WithValue(|to, value| value.parse().map(|it| to.id = Some(it)))),
+        (
+            "config",
+            WithValue(|to, value| {
+                to.config = Some(value.into());
+                Ok(())
+            }),
+        ),
+        ("log", WithValue(|to, value| value.parse().map(|it| to.log_level = Some(it)))),
+        ("data-is-lost", Flag(|to| to.after_loss = true)),
+        ("end-with-input", Flag(|to| to.ends_with_input = true)),
+    ],
+};
 
+#[derive(Default)]
 struct Arguments {
-    id: usize,
-    config: PathBuf,
-    log: LevelFilter,
+    id: Option<usize>,
+    config: Option<PathBuf>,
+    log_level: Option<LevelFilter>,
     after_loss: bool,
+    ends_with_input: bool,
 }
 
 fn main() {
-    let Arguments { id, config, log, after_loss } =
-        arguments().unwrap_or_else(|problem| refuse(&problem, HELP));
-    // The log goes to standard error line by line, for programs that collect logs.
-    let format = ConfigBuilder::new().set_time_format_rfc3339().build();
-    WriteLogger::init(log, format, io::stderr()).expect("a logger is already installed");
+    let Arguments { id, config, log_level, after_loss, ends_with_input } =
+        COMMAND_LINE.parse(Arguments::default());
+    let id = id.unwrap_or_else(|| COMMAND_LINE.exit_with_usage("missing --id N"));
+    let config = config.unwrap_or_else(|| COMMAND_LINE.exit_with_usage("missing --config FILE"));
+    log_to_stderr(log_level.unwrap_or(LevelFilter::Info), true);
+    if ends_with_input {
+        thread::spawn(|| {
+            let _ = io::copy(&mut io::stdin(), &mut io::sink());
+            exit(0)
+        });
+    }
     // Process 1, such as a server in a container, ignores both signals unless it handles them. Any
     // other process leaves Ctrl-C (SIGINT) to its parent. For example, a shell keeps its background
     // processes running.
@@ -46,10 +73,7 @@ fn main() {
     let ended = world::run(options, move || {
         let started = Config::read(&config);
         let started = started.and_then(|config| raftlab::run(&config, id, after_loss));
-        let _listening = started.unwrap_or_else(|problem| {
-            eprintln!("error: {problem}");
-            exit(2)
-        });
+        let _listening = started.unwrap_or_else(|problem| exit_with_error(problem));
         loop {
             thread::park();
         }
@@ -57,27 +81,4 @@ fn main() {
     let Err(failure) = ended;
     eprintln!("{failure}");
     exit(1)
-}
-
-fn arguments() -> Result<Arguments, lexopt::Error> {
-    let (mut id, mut config, mut log, mut after_loss) = (None, None, LevelFilter::Info, false);
-    let mut parser = lexopt::Parser::from_env();
-    while let Some(argument) = parser.next()? {
-        match argument {
-            Long("id") => id = Some(parser.value()?.parse()?),
-            Long("config") => config = Some(parser.value()?.into()),
-            Long("end-with-input") => {
-                thread::spawn(|| {
-                    let _ = io::copy(&mut io::stdin(), &mut io::sink());
-                    exit(0)
-                });
-            }
-            Long("data-is-lost") => after_loss = true,
-            Long("log") => log = parser.value()?.parse()?,
-            other => return Err(unexpected(other, env!("CARGO_BIN_NAME"), HELP)),
-        }
-    }
-    let id = id.ok_or("missing --id N")?;
-    let config = config.ok_or("missing --config FILE")?;
-    Ok(Arguments { id, config, log, after_loss })
 }

@@ -2,6 +2,7 @@
 
 use super::*;
 use crate::members::Opening;
+use labrpc::{Answer, Transport};
 
 struct Accepts;
 
@@ -19,7 +20,8 @@ fn a_returning_server_votes_only_once_it_has_the_log() {
         // Each message follows a restart, which must not end the restrictions.
         let opening = Opening { replaces: true, removed_in, journal: None };
         let members = Arc::new(Members::open(folder.path(), 2, 3, &opening).unwrap());
-        Rejoining { end: ClientEnd::over(Accepts), members }.call("", &[], Some(&sent)).is_some()
+        let end = filter_until_caught_up(ClientEnd::over(Accepts), members);
+        Transport::call(&end, "", &[], Some(&sent)).is_some()
     };
     let vote = || Fact::RequestVote { term: 9, candidate: 0, last_index: 0, last_term: 0 };
     let append = |term, previous_index| Fact::AppendEntries {

@@ -3,6 +3,7 @@
 use lexopt::prelude::{Long, Short, Value};
 use linear::format::{FailedCas, Format};
 use std::ffi::OsStr;
+use std::num::NonZeroU32;
 use std::path::PathBuf;
 use std::process::exit;
 use std::time::Duration;
@@ -30,6 +31,32 @@ pub struct Arguments {
     pub view: Option<PathBuf>,
 }
 
+/// Stores the value of an option, or returns `None` if the value is invalid.
+type Setter = fn(&mut Arguments, &OsStr) -> Option<()>;
+
+const COUNT: &str = "a number from 1 to 4294967295";
+
+/// The name of each option, what its value must be, and where the value goes.
+const OPTIONS: [(&str, &str, Setter); 7] = [
+    ("steps", COUNT, |to, value| count(value).map(|it| to.steps = Some(it))),
+    ("seconds", COUNT, |to, value| count(value).map(|it| to.time = Some(Duration::from_secs(it)))),
+    ("initial", "UTF-8", |to, value| value.to_str().map(|it| to.initial = Some(it.into()))),
+    ("failed-cas", "compared or not-done", |to, value| {
+        let choices = [("compared", FailedCas::Compared), ("not-done", FailedCas::NotDone)];
+        choose(value, choices).map(|it| to.failed_cas = it)
+    }),
+    ("nil-read", "empty or unknown", |to, value| {
+        choose(value, [("empty", true), ("unknown", false)]).map(|it| to.nil_is_empty = it)
+    }),
+    ("view", "a path", |to, value| {
+        to.view = Some(value.into());
+        Some(())
+    }),
+    ("as", "json, porcupine or jepsen", |to, value| {
+        value.to_str()?.parse().ok().map(|it| to.format = Some(it))
+    }),
+];
+
 /// Parses the arguments after `linear`. Ends the program if they ask for help or for the version.
 ///
 /// # Errors
@@ -41,42 +68,17 @@ pub fn parse() -> Result<Arguments, lexopt::Error> {
         match argument {
             Value(file) => arguments.files.push(PathBuf::from(file)),
             Short('h') | Long("help") => end_with(HELP),
-            Short('V') | Long("version") => end_with(concat!(
-                "linear ",
-                env!("CARGO_PKG_VERSION_MAJOR"),
-                ".",
-                env!("CARGO_PKG_VERSION_MINOR"),
-                "\n"
-            )),
-            Long("steps") => arguments.steps = Some(count("--steps", &parser.value()?)?),
-            Long("seconds") => {
-                let seconds = count("--seconds", &parser.value()?)?;
-                arguments.time = Some(Duration::from_secs(seconds));
+            Short('V') | Long("version") => {
+                let version = env!("CARGO_PKG_VERSION").rsplit_once('.').unwrap_or_default().0;
+                end_with(&format!("linear {version}\n"))
             }
-            Long("initial") => {
-                let initial = parser.value()?.into_string();
-                arguments.initial = Some(initial.map_err(|_| "--initial is not UTF-8")?);
-            }
-            Long("failed-cas") => {
+            other => {
+                let option = OPTIONS.iter().find(|(name, ..)| other == Long(name));
+                let (name, expected, set) = option.ok_or_else(|| other.unexpected())?;
                 let value = parser.value()?;
-                arguments.failed_cas = match value.to_str() {
-                    Some("compared") => FailedCas::Compared,
-                    Some("not-done") => FailedCas::NotDone,
-                    _ => {
-                        let problem = "it must be compared or not-done";
-                        return Err(format!("--failed-cas is {value:?}; {problem}").into());
-                    }
-                };
+                let invalid = || format!("--{name} is {value:?}; it must be {expected}");
+                set(&mut arguments, &value).ok_or_else(invalid)?;
             }
-            Long("nil-read") => arguments.nil_is_empty = nil_is_empty(&parser.value()?)?,
-            Long("view") => arguments.view = Some(PathBuf::from(parser.value()?)),
-            Long("as") => {
-                let value = parser.value()?;
-                let format = value.to_string_lossy().parse::<Format>();
-                let problem = |choices| format!("--as is {value:?}; it must be {choices}");
-                arguments.format = Some(format.map_err(problem)?);
-            }
-            other => return Err(other.unexpected()),
         }
     }
     let format = arguments.format;
@@ -97,16 +99,10 @@ fn end_with(text: &str) -> ! {
     exit(0)
 }
 
-fn nil_is_empty(value: &OsStr) -> Result<bool, String> {
-    match value.to_str() {
-        Some("empty") => Ok(true),
-        Some("unknown") => Ok(false),
-        _ => Err(format!("--nil-read is {value:?}; it must be empty or unknown")),
-    }
+fn choose<T>(value: &OsStr, choices: [(&str, T); 2]) -> Option<T> {
+    choices.into_iter().find(|(name, _)| value == *name).map(|(_, choice)| choice)
 }
 
-fn count(name: &str, value: &OsStr) -> Result<u64, String> {
-    let parsed = value.to_str().and_then(|text| text.parse().ok());
-    let count = parsed.filter(|count| (1..=u64::from(u32::MAX)).contains(count));
-    count.ok_or_else(|| format!("{name} is {value:?}; it must be a number from 1 to 4294967295"))
+fn count(value: &OsStr) -> Option<u64> {
+    value.to_str()?.parse::<NonZeroU32>().ok().map(|count| count.get().into())
 }

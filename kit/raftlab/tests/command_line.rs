@@ -1,0 +1,48 @@
+//! The command lines of the programs: wrong options, and what `--fresh` deletes.
+
+#![forbid(unsafe_code)]
+
+use std::fs;
+use std::process::{Command, Stdio};
+
+const CLUSTER: &str = env!("CARGO_BIN_EXE_raftlab-cluster");
+
+#[test]
+fn a_wrong_command_line_is_named() {
+    let server = env!("CARGO_BIN_EXE_raftlab-server");
+    let client = env!("CARGO_BIN_EXE_raftlab-client");
+    for (program, words, code, start) in [
+        (CLUSTER, "--servers x", 2, "error: --servers: cannot parse argument \"x\""),
+        (CLUSTER, "--servers=10", 2, "error: --servers is 10"),
+        (CLUSTER, "--fresh=1", 2, "error: unexpected argument for option '--fresh'"),
+        (CLUSTER, "word", 2, "error: unexpected argument \"word\""),
+        (server, "--id", 2, "error: missing argument for option '--id'"),
+        (server, "--id 0", 2, "error: missing --config FILE"),
+        (server, "-V", 0, "raftlab-server 20"),
+        (client, "get x --y", 2, "error: invalid option '--y'"),
+        (client, "put -h", 0, "Reads and writes keys"),
+        (env!("CARGO_BIN_EXE_raftlab-maelstrom"), "--nodes 0", 2, "error: --nodes and --rate"),
+    ] {
+        let output = Command::new(program).args(words.split(' ')).output().unwrap();
+        let printed = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
+        assert!(output.status.code() == Some(code) && printed.starts_with(start), "{printed}");
+    }
+}
+
+#[test]
+fn a_fresh_cluster_deletes_only_the_files_of_the_old_one() {
+    let folder = tempfile::tempdir().unwrap();
+    let own = ["server-7.log", "data/server-7/journal"];
+    let others = ["notes.txt", "server-old.log", "data/notes.txt", "data/server-7.bak/journal"];
+    for file in own.iter().chain(&others).chain(&["cluster.toml"]) {
+        let file = folder.path().join(file);
+        fs::create_dir_all(file.parent().unwrap()).unwrap();
+        fs::write(file, "old").unwrap();
+    }
+    let mut command = Command::new(CLUSTER);
+    command.args(["--fresh", "--servers=1", "--data"]).arg(folder.path()).stdin(Stdio::null());
+    let output = command.output().unwrap();
+    assert!(output.status.success(), "{output:?}");
+    assert_eq!(own.map(|file| folder.path().join(file).exists()), [false; 2]);
+    assert_eq!(others.map(|file| folder.path().join(file).exists()), [true; 4]);
+}
