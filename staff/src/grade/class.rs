@@ -2,7 +2,7 @@
 //! contains the whole class.
 
 use crate::grade::export::{self, common};
-use crate::grade::files::{self, Files};
+use crate::grade::files::{self, File, Files};
 use crate::grade::kept::TABLE;
 use crate::grade::spelling;
 use crate::grade::submission::{self, Nothing, Submission};
@@ -52,22 +52,26 @@ pub fn read(paths: &[PathBuf]) -> Result<Class, String> {
 
 /// Reads a path that contains one student's submission or the whole class.
 fn one_or_all(path: &Path) -> Result<Class, String> {
-    let files = files::read(path);
+    let mut files = files::read(path);
     let mut notice = None;
-    if let Ok(files) = &files {
+    if let Ok(files) = &mut files {
+        let skipped = files.iter().filter(|(_, file)| **file == File::Skipped);
+        let mut skipped: BTreeSet<PathBuf> = skipped.map(|(path, _)| path.clone()).collect();
+        files.retain(|path, _| !skipped.contains(path));
         let crates = submission::crates(files);
-        if let Some(export) = export::divide(files, &crates) {
+        if let Some(mut export) = export::divide(files, &crates) {
             let places: Vec<PathBuf> = export.students.keys().map(|it| path.join(it)).collect();
             let students = students(&places, export.students.values().map(submission::read))?;
+            let owners = || export.students.keys().chain(&export.others);
+            skipped.retain(|it| !owners().any(|owner| it.starts_with(owner)));
+            export.others.extend(skipped);
             let not_graded = |list| format!("these files are not graded: {list}");
             return Ok(Class { students, notice: list(&export.others).map(not_graded) });
         }
-        notice = list(&export::neighbors(files, &crates)).map(|list| {
-            let advice = "name each student's folder in DIRS";
-            format!(
-                "{} counts as one student. If {list} belongs to another, {advice}",
-                path.display()
-            )
+        skipped.retain(|it| !crates.iter().any(|own| it.starts_with(&own.solution)));
+        notice = list(&(&export::neighbors(files, &crates) | &skipped)).map(|list| {
+            let (path, advice) = (path.display(), "name each student's folder in DIRS");
+            format!("{path} counts as one student. If {list} belongs to another, {advice}")
         });
     }
     Ok(Class { students: students(&[path.to_owned()], [one(path, files)])?, notice })

@@ -26,6 +26,8 @@ pub enum File {
     Folder,
     /// A file of another kind, such as a report.
     Other,
+    /// A folder or an archive that is not read, because its name is hidden or that of a build.
+    Skipped,
     /// Something that must not or cannot be read, with the reason.
     Refused(String),
 }
@@ -36,7 +38,7 @@ impl File {
         match self {
             File::Text(text) => Ok(text.clone()),
             File::OnDisk(path, _) => fs::read(path),
-            File::Folder | File::Other | File::Refused(_) => Ok(Vec::new()),
+            File::Folder | File::Other | File::Skipped | File::Refused(_) => Ok(Vec::new()),
         }
     }
 }
@@ -51,6 +53,9 @@ pub fn within<'f>(
 
 /// Folders that never contain a solution.
 const LEFT_OUT: [&str; 3] = ["__MACOSX", "node_modules", "target"];
+
+/// The left-out folders that are surely not named after a student.
+const TOOL_FOLDERS: [&str; 6] = [".cargo", ".git", ".github", ".idea", ".vscode", "__MACOSX"];
 
 /// Lists a folder or an archive. The error says why neither can be read.
 pub fn read(path: &Path) -> Result<Files, String> {
@@ -68,6 +73,7 @@ fn read_folder(folder: &Path, place: &Path, into: &mut Files) -> io::Result<()> 
         let entry = entry?;
         let (path, place) = (entry.path(), place.join(spelling::on_disk(&entry.file_name())));
         if is_left_out(&place) {
+            note_skipped(&place, path.is_dir(), into);
             continue;
         }
         let metadata = entry.metadata()?;
@@ -107,6 +113,16 @@ fn is_left_out(path: &Path) -> bool {
         in_sources |= name == "src";
         name.starts_with('.') || (!in_sources && LEFT_OUT.contains(&&*name))
     })
+}
+
+/// Records the outermost left-out folder or archive on this path, because it may be a student's.
+fn note_skipped(path: &Path, is_folder: bool, into: &mut Files) {
+    let skipped = path.ancestors().take_while(|it| is_left_out(it)).last().unwrap_or(path);
+    let name = skipped.file_name().unwrap_or_default().to_string_lossy();
+    let is_of_tool = TOOL_FOLDERS.contains(&&*name) || name.starts_with("._");
+    if !is_of_tool && (is_folder || skipped != path || is_archive(path)) {
+        into.insert(skipped.to_owned(), File::Skipped);
+    }
 }
 
 /// Whether a file is a source or a manifest. The text of other files is not read.
@@ -265,7 +281,9 @@ impl Unpacker<'_> {
             (_, true) => File::Refused(String::from("is a link")),
             _ => unread(&path),
         };
-        if !is_left_out(&path) {
+        if is_left_out(&path) {
+            note_skipped(&path, is_folder, self.into);
+        } else {
             self.into.insert(path, file);
         }
     }

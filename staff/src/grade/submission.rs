@@ -96,7 +96,7 @@ fn sources(files: &Files, of: &Crate) -> Result<Tree, Nothing> {
             File::Refused(_) if is_archive(&path) => continue,
             File::Refused(why) => return Err(refuse(why)),
             _ if is_extra || path.extension().is_none_or(|extension| extension != "rs") => continue,
-            File::Folder | File::Other => continue,
+            File::Folder | File::Other | File::Skipped => continue,
             File::Text(text) => text.len() as u64,
             File::OnDisk(_, size) => *size,
         };

@@ -177,3 +177,25 @@ fn a_student_who_is_taken_for_a_part_of_another_is_named() {
         assert!(notice.contains(&format!("one student. If {name} belongs to another")), "{notice}");
     }
 }
+
+#[test]
+fn a_student_with_a_hidden_name_or_that_of_a_build_is_named() {
+    for name in ["target", ".cy", "node_modules"] {
+        let hidden = format!("{name}/raft/src/lib.rs");
+        let ann = ["ann/raft/src/lib.rs", "ann/target/a", ".git/HEAD", ".DS_Store", &hidden];
+        let both = [&ann[..], &["ben/raft/src/lib.rs"]].concat();
+        let [of_one, of_class] = [format!("If {name} belongs to"), format!("not graded: {name}")];
+        for (paths, expected) in [(&ann[..], of_one), (&both, of_class)] {
+            let folder = Folder::with(&[]);
+            paths.iter().for_each(|path| folder.write(format!("class/{path}"), ""));
+            let entries: Vec<_> = paths.iter().map(|path| (*path, &b""[..])).collect();
+            folder.write("class.zip", zip(&entries));
+            for notice in ["class", "class.zip"].map(|path| notice(&folder, path)) {
+                let is_noisy = [".git", ".DS_Store", "ann/"].iter().any(|it| notice.contains(it));
+                assert!(notice.contains(&expected) && !is_noisy, "{notice}");
+            }
+            let named = class(&folder, &[&format!("class/{name}")]).expect("the folder exists");
+            assert_eq!(summary(&named), [(name, true)]);
+        }
+    }
+}

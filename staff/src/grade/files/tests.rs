@@ -51,7 +51,8 @@ fn an_archive_that_unpacks_to_too_much_is_refused_with_the_limit() {
     };
     let all = "cannot be unpacked: it has more than 2 MiB of files";
     assert_eq!(problem(&skipped, (2, 2)), all);
-    assert_eq!(unpacked(skipped, &Limits::default()).map(|files| files.len()), Ok(1));
+    let files = unpacked(skipped, &Limits::default()).expect("a valid archive");
+    assert_eq!((files.len(), &files[Path::new("target")]), (2, &File::Skipped));
     let sources = zip(&[("raft/src/lib.rs", &much)]);
     assert_eq!(problem(&sources, (9, 2)), "cannot be unpacked: it has more than 2 MiB of sources");
 }
