@@ -2,11 +2,14 @@
 
 mod make;
 
+use Command::{Bench, Check, CheckAll, CheckCourse, Exercise, Grade, Handout, Reached};
+use Command::{Selftest, ZooCheck};
+use Setter::{Flag, Number, Path, Text};
 use course::Make;
 use lexopt::prelude::{Long, Short, Value, ValueExt};
 use lexopt::{Error, Parser};
 use std::ffi::OsString;
-use std::num::{NonZeroU32, NonZeroUsize};
+use std::num::{NonZeroU32, NonZeroUsize, ParseIntError};
 use std::path::PathBuf;
 use std::str::FromStr;
 
@@ -51,22 +54,61 @@ pub enum Command {
     ZooSchedules,
 }
 
-/// The name of each command, the maximum number of words after it, and its options. The first word
-/// after `zoo` selects one of its commands.
-const COMMANDS: [(&str, Command, usize, &[&str]); 10] = [
-    ("handout", Command::Handout, 1, &["git", "through"]),
-    ("exercise", Command::Exercise, 1, &["bug"]),
-    ("grade", Command::Grade, usize::MAX, &["jobs", "out", "part", "rules"]),
-    ("check", Command::Check, usize::MAX, OF_CHECKS),
-    ("check-all", Command::CheckAll, usize::MAX, OF_CHECKS),
-    ("bench", Command::Bench, 0, &["course", "histories"]),
-    ("check-course", Command::CheckCourse, 0, &["full", "sample", "seeds", "through", "today"]),
-    ("selftest", Command::Selftest, 0, &["sample", "seeds", "today"]),
-    ("reached", Command::Reached, 0, &["seeds"]),
-    ("zoo", Command::ZooCheck, usize::MAX, &["kept", "sample", "seeds", "today"]),
+/// The name of each command, and the maximum number of words after it. The first word after `zoo`
+/// selects one of its commands.
+const COMMANDS: [(&str, Command, usize); 10] = [
+    ("handout", Handout, 1),
+    ("exercise", Exercise, 1),
+    ("grade", Grade, usize::MAX),
+    ("check", Check, usize::MAX),
+    ("check-all", CheckAll, usize::MAX),
+    ("bench", Bench, 0),
+    ("check-course", CheckCourse, 0),
+    ("selftest", Selftest, 0),
+    ("reached", Reached, 0),
+    ("zoo", ZooCheck, usize::MAX),
 ];
 
-const OF_CHECKS: &[&str] = &["full", "jobs", "json", "keep", "optimized", "runs", "seed"];
+/// How an option changes the arguments, by the type of its value.
+enum Setter {
+    Flag(fn(&mut Arguments)),
+    Path(fn(&mut Arguments, PathBuf)),
+    Text(fn(&mut Arguments, String)),
+    /// The text says what the number must be.
+    Number(&'static str, fn(&mut Arguments, &str) -> Result<(), ParseIntError>),
+}
+
+const CHECKS: &[Command] = &[Check, CheckAll];
+const SAMPLING: &[Command] = &[CheckCourse, Selftest, ZooCheck];
+const SEEDED: &[Command] = &[CheckCourse, Selftest, Reached, ZooCheck];
+const SEED_COUNT: &str = "a whole number from 1 to 4294967295";
+
+/// The name of each option, the commands that accept it, and its effect.
+const OPTIONS: [(&str, &[Command], Setter); 19] = [
+    ("bug", &[Exercise], Number("the number of a bug", |to, it| set(&mut to.bug, it))),
+    ("course", &[Bench], Path(|to, it| to.go_kit = Some(it))),
+    ("full", &[Check, CheckAll, CheckCourse], Flag(|to| to.full = true)),
+    ("git", &[Handout], Flag(|to| to.git = true)),
+    ("histories", &[Bench], Path(|to, it| to.histories = Some(it))),
+    ("jobs", &[Check, CheckAll, Grade], Number("at least 1", |to, it| set(&mut to.jobs, it))),
+    ("json", CHECKS, Path(|to, it| to.json = Some(it))),
+    ("keep", CHECKS, Flag(|to| to.for_runner.push("--keep".into()))),
+    ("kept", &[ZooCheck], Flag(|to| to.kept = true)),
+    ("optimized", CHECKS, Flag(|to| to.optimized = true)),
+    ("out", &[Grade], Path(|to, it| to.out = Some(it))),
+    ("part", &[Grade], Text(|to, it| to.parts.push(it))),
+    ("rules", &[Grade], Path(|to, it| to.rules = Some(it))),
+    ("runs", CHECKS, Text(|to, it| to.for_runner.push(format!("--runs={it}")))),
+    ("sample", SAMPLING, Flag(|to| to.sample = true)),
+    ("seed", CHECKS, Text(|to, it| to.for_runner.push(format!("--seed={it}")))),
+    ("seeds", SEEDED, Number(SEED_COUNT, |to, it| set(&mut to.seeds, it))),
+    ("through", &[Handout, CheckCourse], Text(|to, it| to.through = Some(it))),
+    ("today", SAMPLING, Flag(|to| to.sample = true)),
+];
+
+fn set<N: FromStr>(field: &mut Option<N>, value: &str) -> Result<(), N::Err> {
+    value.parse().map(|number| *field = Some(number))
+}
 
 /// A command with its arguments. Those that it does not have keep their defaults.
 #[derive(Debug, Default, PartialEq)]
@@ -135,7 +177,7 @@ fn arguments(parser: &mut Parser) -> Result<Arguments, Error> {
         Some(option) => return Err(option.unexpected()),
     };
     let known = COMMANDS.into_iter().find(|(name, ..)| word == *name);
-    let Some((_, command, most_words, options)) = known else {
+    let Some((_, command, most_words)) = known else {
         return Err(format!("no such command: {}", word.display()).into());
     };
     let mut given = Arguments { command, ..Arguments::default() };
@@ -144,11 +186,13 @@ fn arguments(parser: &mut Parser) -> Result<Arguments, Error> {
         match argument {
             Short('h') | Long("help") => return Ok(Arguments::default()),
             Value(word) if words.len() < most_words => words.push(word),
-            Long(option) if options.contains(&option) => {
-                let option = option.to_owned();
-                given.read(&option, parser)?;
+            other => {
+                let fits =
+                    |name, commands: &[Command]| other == Long(name) && commands.contains(&command);
+                let option = OPTIONS.iter().find(|(name, commands, _)| fits(name, commands));
+                let (name, _, setter) = option.ok_or_else(|| other.unexpected())?;
+                given.apply(name, setter, parser)?;
             }
-            other => return Err(other.unexpected()),
         }
     }
     if command == Command::ZooCheck {
@@ -165,28 +209,19 @@ fn arguments(parser: &mut Parser) -> Result<Arguments, Error> {
 }
 
 impl Arguments {
-    /// Reads an option of [`COMMANDS`], with its value if it has one.
-    fn read(&mut self, option: &str, parser: &mut Parser) -> Result<(), Error> {
-        match option {
-            "full" => self.full = true,
-            "git" => self.git = true,
-            "kept" => self.kept = true,
-            "sample" | "today" => self.sample = true,
-            "optimized" => self.optimized = true,
-            "keep" => self.for_runner.push(String::from("--keep")),
-            "runs" | "seed" => {
-                self.for_runner.push(format!("--{option}={}", parser.value()?.string()?));
+    /// Applies an option, and reads its value if it has one. An error about a number also names the
+    /// variable that sets the option in make.
+    fn apply(&mut self, name: &str, setter: &Setter, parser: &mut Parser) -> Result<(), Error> {
+        match setter {
+            Flag(set) => set(self),
+            Path(set) => set(self, parser.value()?.into()),
+            Text(set) => set(self, parser.value()?.string()?),
+            Number(expected, set) => {
+                let (variable, value) = (name.to_uppercase(), parser.value()?.string()?);
+                let invalid =
+                    |_| format!("{variable} (--{name}) is {value:?}, but must be {expected}");
+                set(self, &value).map_err(invalid)?;
             }
-            "json" => self.json = Some(parser.value()?.into()),
-            "course" => self.go_kit = Some(parser.value()?.into()),
-            "histories" => self.histories = Some(parser.value()?.into()),
-            "bug" => self.bug = Some(number(option, parser, "the number of a bug")?),
-            "jobs" => self.jobs = Some(number(option, parser, "at least 1")?),
-            "out" => self.out = Some(parser.value()?.into()),
-            "part" => self.parts.push(parser.value()?.string()?),
-            "rules" => self.rules = Some(parser.value()?.into()),
-            "through" => self.through = Some(parser.value()?.string()?),
-            _ => self.seeds = Some(number(option, parser, "a whole number from 1 to 4294967295")?),
         }
         Ok(())
     }
@@ -228,15 +263,6 @@ fn zoo_command(word: OsString) -> Result<Command, Error> {
         "" => Err(format!("no action given: {USE}").into()),
         word => Err(format!("there is no action {word:?}: {USE}").into()),
     }
-}
-
-/// Reads the number after an option. The error also names the variable that sets the option in
-/// make.
-fn number<N: FromStr>(option: &str, parser: &mut Parser, wanted: &str) -> Result<N, Error> {
-    let value = parser.value()?.string()?;
-    let name = option.to_uppercase();
-    let wrong = |_| format!("{name} (--{option}) is {value:?}, but must be {wanted}").into();
-    value.parse().map_err(wrong)
 }
 
 #[cfg(test)]

@@ -9,7 +9,7 @@ pub mod build;
 mod kit_tests;
 mod known;
 pub mod leak_check;
-mod manifests;
+pub mod manifests;
 mod marks;
 pub mod through;
 pub mod tree;

@@ -1,8 +1,8 @@
 //! Finds dead links: relative links in Markdown pages whose file does not exist, or whose fragment
 //! names no heading.
 
-use crate::tree::{Source, sources_in};
-use std::path::{Component, Path, PathBuf};
+use crate::tree::{Source, normalize, sources_in};
+use std::path::Path;
 
 /// This page becomes the README of a handout, so its links start at the root.
 const README_OF_HANDOUTS: &str = "staff/handout/README.md";
@@ -42,7 +42,7 @@ fn why_dead(
     }
     let (file, fragment) = link.split_once('#').unwrap_or((link, ""));
     let target = if file.is_empty() { page.path.clone() } else { base_folder(page).join(file) };
-    let target = normal(&target);
+    let target = normalize(&target);
     if !exists(&target) {
         return Some(format!("the link `{link}` is dead: there is no {}", target.display()));
     }
@@ -58,19 +58,6 @@ fn base_folder(page: &Source) -> &Path {
         Some(folder) if page.path != Path::new(README_OF_HANDOUTS) => folder,
         _ => Path::new(""),
     }
-}
-
-/// Resolves each `..` in a path.
-fn normal(path: &Path) -> PathBuf {
-    let mut normal = PathBuf::new();
-    for component in path.components() {
-        match component {
-            Component::ParentDir => drop(normal.pop()),
-            Component::CurDir => {}
-            other => normal.push(other),
-        }
-    }
-    normal
 }
 
 /// Returns the anchor of a heading, as GitHub and mdBook make it: lower case, hyphens for spaces,

@@ -17,6 +17,7 @@ mod exercise;
 mod grade;
 mod handout;
 mod isolation;
+mod parallel;
 mod problem;
 mod reached;
 mod results;

@@ -3,7 +3,8 @@
 
 use std::fmt::Display;
 use std::fs;
-use std::path::{Path, PathBuf};
+use std::os::unix::fs::PermissionsExt;
+use std::path::{Component, Path, PathBuf};
 
 /// A text file. Rules take this type, so that a test can give them a broken sample.
 #[derive(Debug)]
@@ -133,6 +134,36 @@ pub fn files_below(
         }
     }
     Ok(files)
+}
+
+pub fn read_text(file: &Path) -> Result<String, String> {
+    fs::read_to_string(file).map_err(about(file))
+}
+
+/// Writes a file, and creates the folders that contain it.
+pub fn write_file(file: &Path, text: impl AsRef<[u8]>) -> Result<(), String> {
+    fs::create_dir_all(file.with_file_name(""))
+        .and_then(|()| fs::write(file, text))
+        .map_err(about(file))
+}
+
+/// Writes a file that can be executed.
+pub fn write_script(file: &Path, text: &str) -> Result<(), String> {
+    write_file(file, text)?;
+    fs::set_permissions(file, fs::Permissions::from_mode(0o755)).map_err(about(file))
+}
+
+/// Resolves each `.` and `..` in a path, without reading the disk.
+pub fn normalize(path: &Path) -> PathBuf {
+    let mut normal = PathBuf::new();
+    for component in path.components() {
+        match component {
+            Component::ParentDir => _ = normal.pop(),
+            Component::CurDir => {}
+            other => normal.push(other),
+        }
+    }
+    normal
 }
 
 /// Returns a function that puts this path in front of an error.

@@ -1,6 +1,7 @@
 //! Chooses a sample if checking everything would take too long. The commit decides, so the same
 //! commit always checks the same sample, and over many commits everything has its turn.
 
+use staff::tools::answer;
 use staff::tree::root;
 use std::process::Command;
 
@@ -26,8 +27,8 @@ fn share<T>(mut all: Vec<T>, count: usize, turn: usize) -> Vec<T> {
 /// without a change keeps this hash.
 fn turn() -> Option<u32> {
     let mut git = Command::new("git");
-    let output = git.args(["rev-parse", "HEAD^{tree}"]).current_dir(root()).output().ok()?;
-    u32::from_str_radix(str::from_utf8(output.stdout.get(..7)?).ok()?, 16).ok()
+    let hash = answer(git.args(["rev-parse", "HEAD^{tree}"]).current_dir(root()))?;
+    u32::from_str_radix(hash.get(..7)?, 16).ok()
 }
 
 #[cfg(test)]

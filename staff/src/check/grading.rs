@@ -5,19 +5,19 @@
 //! share the build of the kit that `make grade` keeps.
 
 use super::Check;
-use super::programs::cannot_start;
+use super::programs::{cannot_start, empty_folder};
 use crate::handout::{build, tree};
 use crate::isolation::{cargo_home, rustup_home};
 use crate::problem::Problem;
-use crate::work_tree::{remove, target_directory};
+use crate::work_tree::remove;
 use course::{Make, root};
 use serde_json::Value;
 use staff::tools::answer;
-use staff::tree::about;
+use staff::tree::{about, read_text, write_file, write_script};
 use std::env;
-use std::fs::{self, Permissions};
+use std::fs;
 use std::iter;
-use std::os::unix::fs::{PermissionsExt, symlink};
+use std::os::unix::fs::symlink;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
@@ -54,7 +54,7 @@ const NO_SANDBOX: &str = "NOTICE: submissions run without a sandbox";
 
 pub fn small_class(check: &Check) -> Result<(), Problem> {
     // The mocks must be executable, and the system's temporary folder may forbid that.
-    let scratch = Scratch::new(target_directory().join("grading"))?;
+    let scratch = Scratch::new(empty_folder("grading")?)?;
     if can_make_sandbox() {
         scratch.grade_class(true)?;
     } else {
@@ -78,12 +78,11 @@ struct Scratch {
 
 impl Scratch {
     fn new(top: PathBuf) -> Result<Scratch, Problem> {
-        remove(&top)?;
-        let scratch = Scratch { top };
-        scratch.write("grade.toml", RULES)?;
+        write_file(&top.join("grade.toml"), RULES)?;
         for (name, script) in MOCKS {
-            scratch.write_script(&format!("mocks/{name}"), &format!("#!/bin/sh\n{script}\n"))?;
+            write_script(&top.join("mocks").join(name), &format!("#!/bin/sh\n{script}\n"))?;
         }
+        let scratch = Scratch { top };
         for (name, text, _) in CLASS {
             scratch.hand_in(&format!("class/{name}"), text)?;
         }
@@ -98,7 +97,7 @@ impl Scratch {
         let file = format!("{folder}/raft/src/election.rs");
         let election = self.read(&file)?;
         contains(&file, &election, MAJORITY)?;
-        Ok(self.write(&file, &election.replace(MAJORITY, text))?)
+        Ok(write_file(&self.top.join(&file), election.replace(MAJORITY, text))?)
     }
 
     fn grade_class(&self, in_sandbox: bool) -> Result<(), Problem> {
@@ -125,10 +124,9 @@ impl Scratch {
 
     /// Runs the scripts in folders like those of Gradescope.
     fn gradescope(&self) -> Result<(), Problem> {
-        let page = root().join("docs/for-staff.md");
-        let [setup, run] = scripts(&fs::read_to_string(&page).map_err(about(&page))?)?;
-        self.write_script("autograder/source/setup.sh", &setup)?;
-        self.write_script("autograder/run_autograder", &run)?;
+        let [setup, run] = scripts(&read_text(&root().join("docs/for-staff.md"))?)?;
+        write_script(&self.top.join("autograder/source/setup.sh"), &setup)?;
+        write_script(&self.top.join("autograder/run_autograder"), &run)?;
         let [tree, results] = ["source/raftlab", "results"].map(|it| format!("autograder/{it}"));
         symlink(root(), self.top.join(&tree)).map_err(about(tree.as_ref()))?;
         fs::create_dir(self.top.join(&results)).map_err(about(results.as_ref()))?;
@@ -176,18 +174,7 @@ impl Scratch {
     }
 
     fn read(&self, name: &str) -> Result<String, String> {
-        let file = self.top.join(name);
-        fs::read_to_string(&file).map_err(about(&file))
-    }
-
-    fn write(&self, name: &str, text: &str) -> Result<(), String> {
-        build::write(&self.top, &[(PathBuf::from(name), text.into())].into())
-    }
-
-    fn write_script(&self, name: &str, text: &str) -> Result<(), String> {
-        self.write(name, text)?;
-        let file = self.top.join(name);
-        fs::set_permissions(&file, Permissions::from_mode(0o755)).map_err(about(&file))
+        read_text(&self.top.join(name))
     }
 }
 

@@ -4,16 +4,18 @@
 //! with a limit on real time may fail here. The step names such a test, and `unit-tests` judges it.
 
 use super::Check;
-use super::programs::{cannot_start, cargo};
+use super::programs::{
+    build_artifacts, cannot_start, cargo, count_passed, empty_folder, list_tests,
+};
+use crate::parallel;
 use crate::problem::Problem;
-use crate::work_tree::target_directory;
 use course::Make;
-use serde_json::Value;
 use staff::tools::answer;
+use staff::tree::about;
+use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
-use std::thread::{self, available_parallelism};
 
 /// The tests that are left out, by the beginning of `program::module::test`. All others run.
 const LEFT_OUT: &[&str] = &[
@@ -70,9 +72,7 @@ pub fn under_valgrind(check: &Check) -> Result<(), Problem> {
     }
     let programs = build()?;
     all_are_used(&programs)?;
-    let logs = target_directory().join("valgrind");
-    let _ = fs::remove_dir_all(&logs);
-    fs::create_dir_all(&logs).map_err(|error| format!("{}: {error}", logs.display()))?;
+    let logs = empty_folder("valgrind")?;
     let passed = run_all(&programs, &logs);
     // An invalid access is the best explanation for a crash.
     no_errors_in(&logs)?;
@@ -85,19 +85,15 @@ pub fn under_valgrind(check: &Check) -> Result<(), Problem> {
 struct Program {
     name: String,
     path: PathBuf,
-    tests: Vec<String>,
+    tests: BTreeSet<String>,
 }
 
 fn build() -> Result<Vec<Program>, Problem> {
-    let mut cargo = cargo(&["test", "--package=labrt", "--tests", "--no-run"]);
-    cargo.arg("--message-format=json-render-diagnostics").stderr(Stdio::inherit());
-    let failed = || Problem::Found(String::from("the tests do not compile (see above)"));
-    let messages = answer(&mut cargo).ok_or_else(failed)?;
-    let messages = messages.lines().filter_map(|line| serde_json::from_str::<Value>(line).ok());
-    let program = |it: Value| {
-        Some(Program::new(it["target"]["name"].as_str()?, Path::new(it["executable"].as_str()?)))
-    };
-    messages.filter(|it| it["profile"]["test"] == true).filter_map(program).collect()
+    let built = build_artifacts(&mut cargo(&["test", "--package=labrt", "--tests", "--no-run"]))?;
+    let programs = built.into_iter().filter_map(|it| Some((it.name, it.test_program?)));
+    programs
+        .map(|(name, path)| Ok(Program { name, tests: list_tests(&path, &[])?, path }))
+        .collect()
 }
 
 /// Checks that no entry of the tables has outlived its tests.
@@ -116,7 +112,7 @@ fn is_chosen(name: &str) -> bool {
 
 /// Gives each core a share of each program's tests. Returns the number of tests that have passed.
 fn run_all(programs: &[Program], logs: &Path) -> Result<usize, Problem> {
-    let cores = available_parallelism().map_or(1, usize::from);
+    let cores = parallel::cores();
     let share = |core| {
         let run = |program: &Program| {
             let chosen = program.tests.iter().filter(|test| is_chosen(&program.full_name(test)));
@@ -124,20 +120,10 @@ fn run_all(programs: &[Program], logs: &Path) -> Result<usize, Problem> {
         };
         programs.iter().map(run).sum::<Result<usize, Problem>>()
     };
-    thread::scope(|scope| {
-        let workers: Vec<_> = (0..cores).map(|core| scope.spawn(move || share(core))).collect();
-        workers.into_iter().map(|worker| worker.join().expect("a worker panicked")).sum()
-    })
+    parallel::map(0..cores, cores, share).into_iter().sum()
 }
 
 impl Program {
-    fn new(name: &str, path: &Path) -> Result<Program, Problem> {
-        let list = answer(Command::new(path).args(["--list", "--format=terse"]));
-        let list = list.ok_or_else(|| format!("{} cannot list its tests", path.display()))?;
-        let tests = list.lines().filter_map(|line| line.strip_suffix(": test")).map(String::from);
-        Ok(Program { name: name.to_owned(), path: path.to_owned(), tests: tests.collect() })
-    }
-
     fn full_name(&self, test: &str) -> String {
         format!("{}::{test}", self.name)
     }
@@ -151,7 +137,7 @@ impl Program {
         command.arg(&self.path).args(["--test-threads=1", "--exact"]).args(tests);
         let output = command.output().map_err(cannot_start(&command))?;
         let printed = String::from_utf8_lossy(&output.stdout);
-        let Some(passed) = passed_in(&printed) else {
+        let Some(passed) = count_passed(&printed) else {
             println!("{printed}{}", String::from_utf8_lossy(&output.stderr));
             let (name, status, logs) = (&self.name, output.status, logs.display());
             let what =
@@ -178,18 +164,11 @@ fn valgrind(logs: &Path) -> Command {
     valgrind
 }
 
-/// Reads the number from the last line that a test program prints.
-fn passed_in(output: &str) -> Option<usize> {
-    let result = output.lines().rev().find_map(|line| line.strip_prefix("test result: "))?;
-    result.split(' ').nth(1)?.parse().ok()
-}
-
 /// The exit status would not do: it misses child processes, and processes that are killed.
 fn no_errors_in(logs: &Path) -> Result<(), Problem> {
-    let unreadable = |error| format!("{}: {error}", logs.display());
-    for file in fs::read_dir(logs).map_err(unreadable)? {
-        let path = file.map_err(unreadable)?.path();
-        let log = fs::read(&path).map_err(unreadable)?;
+    for file in fs::read_dir(logs).map_err(about(logs))? {
+        let path = file.map_err(about(logs))?.path();
+        let log = fs::read(&path).map_err(about(logs))?;
         if let Some(error) = first_error(&String::from_utf8_lossy(&log)) {
             println!("{error}");
             let what =
@@ -216,8 +195,8 @@ fn an_error_is_found_in_a_log_and_a_warning_is_not() {
 #[test]
 fn a_program_that_ends_early_has_no_result() {
     assert_eq!(
-        passed_in("test a ... FAILED\ntest result: FAILED. 12 passed; 1 failed\n"),
+        count_passed("test a ... FAILED\ntest result: FAILED. 12 passed; 1 failed\n"),
         Some(12)
     );
-    assert_eq!(passed_in("running 2 tests\ntest a ... ok\ntest b ... "), None);
+    assert_eq!(count_passed("running 2 tests\ntest a ... ok\ntest b ... "), None);
 }

@@ -8,12 +8,12 @@ mod runs;
 mod suites;
 
 use super::Check;
+use crate::parallel;
 use crate::problem::Problem;
 use course::root;
 use expected::{Expected, Fails};
-use runs::{Comparison, Outcome, PAIRS, Test, compare, each};
-use staff::tree::about;
-use std::thread::available_parallelism;
+use runs::{Comparison, Outcome, PAIRS, Test, compare};
+use staff::tree::{about, read_text};
 use std::time::Instant;
 use suites::Suite;
 
@@ -49,9 +49,11 @@ pub fn their_tests(check: &Check) -> Result<(), Problem> {
             Err(errors) => verdicts.fail(name, Fails::ToCompile, errors),
         }
     }
-    let cores = available_parallelism().map_or(1, usize::from);
+    let cores = parallel::cores();
     let (mut long, mut short) = (Vec::new(), Vec::new());
-    for (test, (outcome, is_long)) in tests.iter().zip(each(&tests, cores, |it| it.simulated())) {
+    for (test, (outcome, is_long)) in
+        tests.iter().zip(parallel::map(&tests, cores, |it| it.simulated()))
+    {
         if is_long { &mut long } else { &mut short }.push(*test);
         outcome.unwrap_or_else(|output| verdicts.fail(test.name, Fails::Simulated, &output));
     }
@@ -74,14 +76,14 @@ pub fn their_tests(check: &Check) -> Result<(), Problem> {
 
 /// Runs tests on real threads, this many at a time. Returns those that fail, with their output.
 fn failures<'t>(tests: &[Test<'t>], at_once: usize) -> Vec<(Test<'t>, String)> {
-    let outcomes: Vec<Outcome> = each(tests, at_once, |test| test.on_real_threads());
+    let outcomes: Vec<Outcome> = parallel::map(tests, at_once, |test| test.on_real_threads());
     tests.iter().zip(outcomes).filter_map(|(test, it)| Some((*test, it.err()?))).collect()
 }
 
 impl Verdicts {
     fn new() -> Result<Verdicts, String> {
         let path = root().join(LIST);
-        let expected: Expected = toml::from_str(&suites::read(&path)?).map_err(about(&path))?;
+        let expected: Expected = toml::from_str(&read_text(&path)?).map_err(about(&path))?;
         let version = suites::ask_rustc("--version");
         let is_other_rust = !version.starts_with(&format!("rustc {}.", expected.rust));
         Ok(Verdicts { expected, is_other_rust, failed: Vec::new(), unexpected: Vec::new() })

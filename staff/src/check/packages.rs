@@ -1,14 +1,14 @@
 //! The steps that use the kit as another project would: as packages, and from its repository.
 
 use super::Check;
-use super::programs::{cannot_start, cargo, run};
+use super::programs::{cannot_start, cargo, empty_folder, run};
+use crate::handout::manifests;
 use crate::problem::Problem;
-use crate::work_tree::{remove, target_directory};
+use crate::work_tree::remove;
 use course::root;
 use staff::tools::answer;
-use staff::tree::about;
+use staff::tree::{about, read_text, write_file};
 use std::fs;
-use std::path::PathBuf;
 use std::process::Command;
 use std::time::UNIX_EPOCH;
 
@@ -25,7 +25,7 @@ const NOT_FETCHED: i32 = 3;
 pub fn packages(check: &Check) -> Result<(), Problem> {
     // Cargo unpacks each package once per build folder, into its own home. If the folder had the
     // same path as before, Cargo would build the files of an earlier run.
-    let folder = new_folder("elsewhere")?;
+    let folder = empty_folder("packages/elsewhere")?;
     let now = UNIX_EPOCH.elapsed().unwrap_or_default().as_secs();
     let build = folder.join(format!("build-{now}"));
     let version = answer(&mut cargo(&["--version"])).unwrap_or_default();
@@ -48,16 +48,22 @@ pub fn packages(check: &Check) -> Result<(), Problem> {
 
 /// Tests the example of docs/any-threads.md in its own folder, with the kit of the last commit.
 pub fn example(check: &Check) -> Result<(), Problem> {
-    let (folder, commit) = (new_folder("example")?, commit()?);
+    let (folder, commit) = (empty_folder("packages/example")?, commit()?);
     let mut git = Command::new("git");
     let archive = git.args(["archive", "HEAD:kit/plain/example"]).current_dir(root()).output();
     let archive = archive.map_err(cannot_start(&git))?.stdout;
     tar::Archive::new(archive.as_slice()).unpack(&folder).map_err(about(&folder))?;
     let kit = format!("git = \"{}\", rev = \"{commit}\"", url());
     let manifest = folder.join("Cargo.toml");
-    let text = fs::read_to_string(&manifest).map_err(about(&manifest))?;
-    let text = text.replace("path = \"../std\"", &kit).replace("path = \"../../labrt\"", &kit);
-    fs::write(&manifest, text).map_err(about(&manifest))?;
+    let text = manifests::edit(&read_text(&manifest)?, |entry| match entry.path {
+        [.., "dependencies" | "dev-dependencies", _, "path"]
+            if entry.value.as_str()?.starts_with("..") =>
+        {
+            Some(kit.clone())
+        }
+        _ => None,
+    });
+    write_file(&manifest, text.map_err(about(&manifest))?)?;
     let mut fetch = Command::new("sh");
     let status = fetch.args(["threadpool.sh", &kit]).current_dir(&folder).status();
     match status.map_err(cannot_start(&fetch))?.code() {
@@ -66,13 +72,6 @@ pub fn example(check: &Check) -> Result<(), Problem> {
         _ => return Err(Problem::Found(String::from("threadpool.sh failed (see above)"))),
     }
     Ok(())
-}
-
-fn new_folder(name: &str) -> Result<PathBuf, String> {
-    let folder = target_directory().join("packages").join(name);
-    remove(&folder)?;
-    fs::create_dir_all(&folder).map_err(about(&folder))?;
-    Ok(folder)
 }
 
 fn url() -> String {

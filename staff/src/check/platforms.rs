@@ -13,7 +13,7 @@ use std::fs;
 use std::path::PathBuf;
 use std::process::Command;
 
-pub const OLDEST: &str = env!("CARGO_PKG_RUST_VERSION");
+const OLDEST: &str = env!("CARGO_PKG_RUST_VERSION");
 
 /// Refuses the limit on data, as macOS does. With `THREADS`, it also refuses the threads of a test
 /// beyond that number; a Mac does so at a few thousand.
@@ -77,11 +77,7 @@ pub fn without_data_limit(_: &Check) -> Result<(), Problem> {
 
 /// Runs 2A with the oldest supported Rust, and checks that everything else compiles with it.
 pub fn oldest_rust(check: &Check) -> Result<(), Problem> {
-    let Some(programs) = oldest_programs() else {
-        let advice = format!("run `rustup toolchain install {OLDEST}`, or set RUST_OLDEST");
-        check.skip(&format!("Rust {OLDEST}"), &advice);
-        return Ok(());
-    };
+    let Some(programs) = oldest_programs(check, &format!("Rust {OLDEST}")) else { return Ok(()) };
     let with_oldest = |program: &str, arguments: &[&str]| {
         let mut command = Command::new(program);
         command.args(arguments).current_dir(root());
@@ -94,14 +90,21 @@ pub fn oldest_rust(check: &Check) -> Result<(), Problem> {
     run(&mut with_oldest(&cargo, &["check", "--quiet", "--workspace", "--tests"]))
 }
 
-/// Returns the folder with the oldest `cargo` and `rustc`: `RUST_OLDEST`, or that of rustup.
-pub fn oldest_programs() -> Option<PathBuf> {
+/// Returns the folder with the oldest `cargo` and `rustc`: `RUST_OLDEST`, or that of rustup. If
+/// there is none, reports that `what` is not checked.
+pub fn oldest_programs(check: &Check, what: &str) -> Option<PathBuf> {
     let of_rustup = || {
         let mut rustup = Command::new("rustup");
         rustup.args(["which", "--toolchain", OLDEST, "rustc"]).env("RUSTUP_AUTO_INSTALL", "0");
         Some(PathBuf::from(answer(&mut rustup)?).with_file_name(""))
     };
-    let folder = env::var_os("RUST_OLDEST").map(PathBuf::from).or_else(of_rustup)?;
-    let version = answer(Command::new(folder.join("rustc")).arg("--version"))?;
-    version.starts_with(&format!("rustc {OLDEST}.")).then_some(folder)
+    let is_oldest = |folder: &PathBuf| {
+        let version = answer(Command::new(folder.join("rustc")).arg("--version"));
+        version.is_some_and(|version| version.starts_with(&format!("rustc {OLDEST}.")))
+    };
+    let folder = env::var_os("RUST_OLDEST").map(PathBuf::from).or_else(of_rustup).filter(is_oldest);
+    if folder.is_none() {
+        check.skip(what, &format!("run `rustup toolchain install {OLDEST}`, or set RUST_OLDEST"));
+    }
+    folder
 }

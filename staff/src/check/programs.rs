@@ -1,10 +1,15 @@
 //! Starts Cargo, the runner and other programs in this tree. Their output goes to the screen.
 
 use crate::problem::Problem;
-use course::root;
+use crate::work_tree::{remove, target_directory};
+use course::{CargoArtifact, root};
+use serde_json::Value;
 use staff::tools::answer;
-use std::io;
-use std::process::Command;
+use staff::tree::about;
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
+use std::process::{Command, Stdio};
+use std::{env, fs, io};
 
 /// Returns a command for Cargo. Settings such as `LOG` and `PCT` stay in its environment.
 pub fn cargo(arguments: &[&str]) -> Command {
@@ -22,10 +27,53 @@ pub fn run(command: &mut Command) -> Result<(), Problem> {
     if command.status().map_err(cannot_start(command))?.success() {
         return Ok(());
     }
-    let program = std::path::Path::new(command.get_program()).file_name().unwrap_or_default();
+    let program = Path::new(command.get_program()).file_name().unwrap_or_default();
     let words = [program].into_iter().chain(command.get_args());
     let words: Vec<_> = words.map(|word| word.to_string_lossy()).collect();
     Err(Problem::Found(format!("`{}` failed (see above)", words.join(" "))))
+}
+
+/// Runs a Cargo command that builds something, and returns what it has built.
+pub fn build_artifacts(cargo: &mut Command) -> Result<Vec<CargoArtifact>, Problem> {
+    cargo.arg("--message-format=json-render-diagnostics").stderr(Stdio::inherit());
+    let failed = || Problem::Found(String::from("the code does not compile (see above)"));
+    Ok(CargoArtifact::all_in(answer(cargo).ok_or_else(failed)?.as_bytes()))
+}
+
+/// Returns Cargo's description of each package. `options` are those of `cargo metadata`.
+pub fn package_metadata(tree: &Path, options: &str) -> Result<Vec<Value>, String> {
+    let mut cargo = cargo(&["metadata", "--format-version=1", options]);
+    let json = answer(cargo.current_dir(tree).stderr(Stdio::inherit())).unwrap_or_default();
+    let mut json: Value = serde_json::from_str(&json).unwrap_or_default();
+    serde_json::from_value(json["packages"].take())
+        .map_err(|_| "`cargo metadata` failed (see above)".into())
+}
+
+/// Returns the names of the tests in a test program. `options` may select some of them.
+pub fn list_tests(program: &Path, options: &[&str]) -> Result<BTreeSet<String>, String> {
+    let list = answer(Command::new(program).arg("--list").args(options));
+    let list = list.ok_or_else(|| format!("{} cannot list its tests", program.display()))?;
+    Ok(list.lines().filter_map(|line| line.strip_suffix(": test")).map(String::from).collect())
+}
+
+/// Returns how many tests have passed, or `None` if the test program ended early. Stable Rust
+/// reports this number only in the last line of each program.
+pub fn count_passed(output: &str) -> Option<usize> {
+    let results = output.lines().filter_map(|line| line.strip_prefix("test result: "));
+    results.filter_map(|it| it.split(' ').nth(1)?.parse().ok()).reduce(|sum, count| sum + count)
+}
+
+/// Returns a command for the compiler that Cargo uses.
+pub fn rustc() -> Command {
+    Command::new(env::var_os("RUSTC").unwrap_or_else(|| "rustc".into()))
+}
+
+/// Returns an empty folder in the target directory.
+pub fn empty_folder(name: &str) -> Result<PathBuf, String> {
+    let folder = target_directory().join(name);
+    remove(&folder)?;
+    fs::create_dir_all(&folder).map_err(about(&folder))?;
+    Ok(folder)
 }
 
 /// Checks that a component of Rust is installed. `command` is its command in Cargo.

@@ -9,15 +9,13 @@ mod old_programs;
 pub use api::api;
 pub use old_programs::old_programs;
 
-use super::programs::{cannot_start, cargo};
 use crate::work_tree::{remove, target_directory};
 use course::root;
 use flate2::read::GzDecoder;
 use serde_json::Value;
 use staff::tree::{about, files_below};
-use std::fs::{self, File};
+use std::fs::File;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
 
 const FOLDER: &str = "staff/earlier";
 
@@ -53,27 +51,6 @@ fn entries(folder: &Path) -> Result<Vec<PathBuf>, String> {
     let mut names = files_below(folder, |_| false, |_| false)?;
     names.sort();
     Ok(names.iter().map(|name| folder.join(name)).collect())
-}
-
-fn read(file: &Path) -> Result<String, String> {
-    fs::read_to_string(file).map_err(about(file))
-}
-
-/// Runs Cargo, and returns the JSON values that it prints. Its errors go to the screen.
-fn messages(cargo: &mut Command) -> Result<Vec<Value>, String> {
-    let output = cargo.stderr(Stdio::inherit()).output().map_err(cannot_start(cargo))?;
-    if !output.status.success() {
-        return Err(String::from("Cargo failed (see above)"));
-    }
-    let values = serde_json::Deserializer::from_slice(&output.stdout).into_iter();
-    values.collect::<Result<_, _>>().map_err(|error| format!("Cargo printed no JSON: {error}"))
-}
-
-/// Returns Cargo's description of each package in a tree.
-fn packages(tree: &Path) -> Result<Vec<Value>, String> {
-    let mut cargo = cargo(&["metadata", "--no-deps", "--format-version=1"]);
-    let messages = messages(cargo.current_dir(tree))?;
-    Ok(messages.iter().flat_map(|message| list(&message["packages"])).cloned().collect())
 }
 
 fn crate_name(package: &Value) -> String {

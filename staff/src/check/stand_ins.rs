@@ -9,18 +9,15 @@ mod header;
 mod pages;
 
 use super::Check;
-use super::programs::{cargo, run};
+use super::programs::{build_artifacts, cargo, empty_folder, run};
 use crate::problem::Problem;
-use crate::work_tree::{remove, target_directory};
 use course::root;
 use pages::{Api, Entry};
-use serde_json::Value;
-use staff::tools::answer;
-use staff::tree::about;
+use staff::tree::{read_text, write_file};
 use std::collections::BTreeMap;
+use std::env;
 use std::path::{Path, PathBuf};
 use std::process::Command;
-use std::{env, fs};
 
 const PAGE: &str = "docs/stand-ins.md";
 
@@ -36,8 +33,7 @@ pub fn items(check: &Check) -> Result<(), Problem> {
     let original = document("", &modules, &libraries)?;
     let ours = document("plain_", &modules, &libraries)?;
     pages::check_understood(&original)?;
-    let page = root().join(PAGE);
-    let page = fs::read_to_string(&page).map_err(about(&page))?;
+    let page = read_text(&root().join(PAGE))?;
     let (lacking, newer) = differences(&original, &ours, &page);
     if !newer.is_empty() {
         let advice = format!("add {}, and raise COMPLETE_UP_TO in {}", newer.join(", "), file!());
@@ -75,25 +71,19 @@ fn difference(original: &Entry, ours: Option<&Entry>) -> Option<String> {
 
 /// Returns the modules that the stand-in for std defines. It re-exports all others.
 fn replaced_modules() -> Result<Vec<String>, Problem> {
-    let file = root().join("kit/plain/std/src/lib.rs");
-    let source = fs::read_to_string(&file).map_err(about(&file))?;
+    let source = read_text(&root().join("kit/plain/std/src/lib.rs"))?;
     let module = |line: &str| Some(line.strip_prefix("pub mod ")?.strip_suffix(';')?.to_owned());
     Ok(source.lines().filter_map(module).collect())
 }
 
 /// Compiles the stand-ins, which depend on the originals. Returns the file of each library.
 fn libraries() -> Result<BTreeMap<String, PathBuf>, Problem> {
-    let mut command = cargo(&["check", "--quiet", "--message-format=json-render-diagnostics"]);
+    let mut command = cargo(&["check", "--quiet"]);
     for name in CRATES.iter().chain(&["std"]) {
         command.arg(format!("--package=plain-{}", name.replace('_', "-")));
     }
-    let failed = || Problem::Found(String::from("the stand-ins do not compile; run `cargo check`"));
-    let library = |line: &str| {
-        let message: Value = serde_json::from_str(line).ok()?;
-        let name = message["target"]["name"].as_str()?;
-        Some((name.to_owned(), PathBuf::from(message["filenames"][0].as_str()?)))
-    };
-    Ok(answer(&mut command).ok_or_else(failed)?.lines().filter_map(library).collect())
+    let built = build_artifacts(&mut command)?.into_iter();
+    Ok(built.filter_map(|it| Some((it.name, it.files.into_iter().next()?))).collect())
 }
 
 /// Documents the libraries whose names have this prefix, and reads their pages.
@@ -102,11 +92,9 @@ fn document(
     modules: &[String],
     libraries: &BTreeMap<String, PathBuf>,
 ) -> Result<Api, Problem> {
-    let folder = target_directory().join("stand-ins").join(format!("{prefix}docs"));
-    remove(&folder)?;
-    fs::create_dir_all(&folder).map_err(about(&folder))?;
+    let folder = empty_folder(&format!("stand-ins/{prefix}docs"))?;
     let source = folder.join("probe.rs");
-    fs::write(&source, probe(prefix, modules)).map_err(about(&source))?;
+    write_file(&source, probe(prefix, modules))?;
     let mut rustdoc = Command::new(env::var_os("RUSTDOC").unwrap_or("rustdoc".into()));
     rustdoc.args(["--edition=2024", "--cap-lints=allow", "--out-dir"]).args([&folder, &source]);
     let is_used = |name: &str| name.strip_prefix(prefix).is_some_and(is_replaced);

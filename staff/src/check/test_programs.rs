@@ -3,40 +3,18 @@
 //! `cargo test` runs one test program at a time. Many of them mostly wait, so this module lets
 //! Cargo build them, and runs one program per core.
 
-use super::programs::{cannot_start, cargo, needs, needs_git};
+use super::programs::{build_artifacts, cannot_start, cargo, count_passed, needs, needs_git};
 use super::{Check, reference};
+use crate::parallel;
 use crate::problem::Problem;
-use course::Make;
-use serde::Deserialize;
-use staff::tools::{self, answer};
+use course::{CargoArtifact, Make};
+use staff::tools;
 use std::cmp::Reverse;
 use std::io::{self, Read};
 use std::iter;
-use std::path::PathBuf;
 use std::process::{Command, Stdio};
-use std::sync::{Mutex, PoisonError};
-use std::thread::{self, available_parallelism};
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Instant;
-
-/// Cargo's message about a program that it has built.
-#[derive(Deserialize)]
-struct Program {
-    executable: PathBuf,
-    manifest_path: PathBuf,
-    target: Target,
-    profile: Profile,
-}
-
-#[derive(Deserialize)]
-struct Target {
-    name: String,
-    kind: Vec<String>,
-}
-
-#[derive(Deserialize)]
-struct Profile {
-    test: bool,
-}
 
 pub fn all(check: &Check) -> Result<(), Problem> {
     // The tests of handouts and of the zoo use these tools.
@@ -76,58 +54,33 @@ fn cargo_test(check: &Check, what: &[&str]) -> Command {
 
 /// Runs test programs. After a failure, no further program starts.
 fn run_all(check: &Check, programs: Vec<(String, Command)>) -> Result<(), Problem> {
-    let left = Mutex::new(programs.into_iter());
-    let left = || left.lock().unwrap_or_else(PoisonError::into_inner);
-    let work = || {
-        let mut sum = 0;
-        while let Some((name, command)) = { left().next() } {
-            let count = passed(&name, command);
-            sum += count.inspect_err(|_| left().by_ref().for_each(drop))?;
+    let has_failed = AtomicBool::new(false);
+    let counts = parallel::map(programs, parallel::cores(), |(name, command)| {
+        if has_failed.load(Ordering::Relaxed) {
+            return Ok(0);
         }
-        Ok(sum)
-    };
-    let sums: Vec<Result<usize, Problem>> = thread::scope(|scope| {
-        let cores = available_parallelism().map_or(1, usize::from);
-        let workers: Vec<_> = (0..cores).map(|_| scope.spawn(work)).collect();
-        workers.into_iter().map(|worker| worker.join().expect("a worker panicked")).collect()
+        passed(&name, command).inspect_err(|_| has_failed.store(true, Ordering::Relaxed))
     });
-    sums.into_iter().try_for_each(|sum| sum.map(|sum| check.count(sum)))
+    counts.into_iter().try_for_each(|count| count.map(|count| check.count(count)))
 }
 
 /// Builds test programs. Returns the name and the command of each one that is not graded.
 fn build(check: &Check, what: &[&str]) -> Result<Vec<(String, Command)>, Problem> {
-    let mut cargo = cargo_test(check, what);
-    cargo.args(["--no-run", "--message-format=json-render-diagnostics"]).stderr(Stdio::inherit());
-    let Some(messages) = answer(&mut cargo) else {
-        return Err(Problem::Found(String::from("the tests do not compile (see above)")));
-    };
-    let programs = messages.lines().filter_map(|line| serde_json::from_str::<Program>(line).ok());
-    let is_graded =
-        |it: &Program| check.course.parts.iter().any(|part| part.binary == it.target.name);
-    let mut programs: Vec<_> = programs.filter(|it| it.profile.test && !is_graded(it)).collect();
+    let mut built = build_artifacts(cargo_test(check, what).arg("--no-run"))?;
+    built.retain(|it| check.course.parts.iter().all(|part| part.binary != it.name));
     // Integration tests take longer. If they came last, the other cores would wait for them.
-    programs.sort_by_key(|it| Reverse((it.target.kind == ["test"], it.name())));
-    Ok(programs.iter().map(|program| (program.name(), program.command())).collect())
+    built
+        .sort_by_key(|it| Reverse((it.is_integration_test, it.directory.clone(), it.name.clone())));
+    Ok(built.into_iter().filter_map(named_command).collect())
 }
 
-impl Program {
-    fn folder(&self) -> PathBuf {
-        self.manifest_path.with_file_name("")
-    }
-
-    fn name(&self) -> String {
-        let folder = self.folder();
-        let package = folder.strip_prefix(course::root()).unwrap_or(&folder);
-        format!("{} ({})", package.components().as_path().display(), self.target.name)
-    }
-
-    /// Returns the command with which Cargo would start the program.
-    fn command(&self) -> Command {
-        let mut command = Command::new(&self.executable);
-        command.current_dir(self.folder()).env("CARGO_MANIFEST_DIR", self.folder());
-        Make::clear(&mut command);
-        command
-    }
+/// Returns the name of a test program, and the command with which Cargo would start it.
+fn named_command(artifact: CargoArtifact) -> Option<(String, Command)> {
+    let CargoArtifact { name, directory, test_program, .. } = artifact;
+    let mut command = Command::new(test_program?);
+    Make::clear(command.current_dir(&directory).env("CARGO_MANIFEST_DIR", &directory));
+    let package = directory.strip_prefix(course::root()).unwrap_or(&directory);
+    Some((format!("{} ({name})", package.display()), command))
 }
 
 /// Runs tests, and returns their number. Prints one line, or all their output if they fail.
@@ -149,9 +102,7 @@ fn passed(name: &str, mut command: Command) -> Result<usize, Problem> {
         print!("{output}");
         return Err(Problem::Found(format!("the tests of {name} failed (see above)")));
     }
-    // Stable Rust reports the number of tests only in this line.
-    let results = output.lines().filter_map(|line| line.strip_prefix("test result: ok. "));
-    let count = results.filter_map(|rest| rest.split(' ').next()?.parse::<usize>().ok()).sum();
+    let count = count_passed(&output).unwrap_or(0);
     if count > 0 {
         println!("{count:>5} passed  {:>5.1} s  {name}", began.elapsed().as_secs_f64());
     }

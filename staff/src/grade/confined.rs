@@ -3,9 +3,10 @@
 //! `unsafe`. The compiler therefore refuses all code that could reach the machine, even if a macro
 //! generates it.
 
+use crate::handout::manifests::{self, Entry};
 use crate::handout::tree::{self, Tree};
 use course::STUDENT_CRATES;
-use staff::tree::root;
+use staff::tree::{about, root};
 use std::path::Path;
 
 /// The crates that restricted ones in `staff/grade` replace.
@@ -16,8 +17,8 @@ pub fn confined(mut handout: Tree) -> Result<Tree, String> {
         edit(&mut handout, &Path::new(name).join("Cargo.toml"), manifest_of_crate)?;
     }
     // Nothing is compiled twice in the same place, so incremental compilation would not help.
-    edit(&mut handout, Path::new("Cargo.toml"), |line| {
-        Some(line.replace("incremental = true", "incremental = false"))
+    edit(&mut handout, Path::new("Cargo.toml"), |entry| {
+        entry.path.ends_with(&["incremental"]).then(|| "incremental = false".to_owned())
     })?;
     let folders = STAND_INS.iter().map(|name| Path::new("grade").join(name));
     let files = folders.flat_map(|it| ["Cargo.toml", "src/lib.rs"].map(|file| it.join(file)));
@@ -25,30 +26,20 @@ pub fn confined(mut handout: Tree) -> Result<Tree, String> {
     Ok(handout)
 }
 
-/// Returns the replacement for a line of a student's manifest, or `None` if the line stays.
-fn manifest_of_crate(line: &str) -> Option<String> {
-    let ours = |name: &str| {
-        format!("{name} = {{ path = \"../grade/{name}\", package = \"submission-{name}\" }}")
-    };
-    match line {
-        "[lints]" => Some(String::from("[lints.rust]")),
-        "workspace = true" => Some(String::from("unsafe_code = \"forbid\"")),
-        _ => {
-            let name = line.strip_suffix(".workspace = true")?;
-            STAND_INS.contains(&name).then(|| ours(name))
-        }
+/// Returns the replacement for an entry of a student's manifest, or `None` if the entry stays.
+fn manifest_of_crate(entry: &Entry) -> Option<String> {
+    match entry.path {
+        ["lints"] => Some(String::from("[lints.rust]\nunsafe_code = \"forbid\"")),
+        ["dependencies", name] if STAND_INS.contains(name) => Some(format!(
+            "{name} = {{ path = \"../grade/{name}\", package = \"submission-{name}\" }}"
+        )),
+        _ => None,
     }
 }
 
-fn edit(
-    tree: &mut Tree,
-    path: &Path,
-    change: impl Fn(&str) -> Option<String>,
-) -> Result<(), String> {
+fn edit(tree: &mut Tree, path: &Path, change: fn(&Entry) -> Option<String>) -> Result<(), String> {
     let file = tree.get_mut(path).ok_or_else(|| format!("there is no {}", path.display()))?;
-    let text = String::from_utf8_lossy(file).into_owned();
-    let lines = text.lines().map(|line| change(line).unwrap_or_else(|| line.to_owned()) + "\n");
-    *file = lines.collect::<String>().into_bytes();
+    *file = manifests::edit(&String::from_utf8_lossy(file), change).map_err(about(path))?.into();
     Ok(())
 }
 

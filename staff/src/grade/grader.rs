@@ -10,6 +10,7 @@ use crate::grade::submission::{Nothing, Submission};
 use crate::grade::text::printable;
 use crate::grade::{kept, refused};
 use crate::handout::tree::{Tree, with_crates};
+use crate::parallel;
 use crate::results::Results;
 use crate::work_tree::{CompileLimits, WorkTree, target_directory};
 use course::{Course, Part, STUDENT_CRATES, VERSION, legacy};
@@ -18,9 +19,8 @@ use std::ffi::OsString;
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::iter;
 use std::path::Path;
+use std::sync::Once;
 use std::sync::atomic::{AtomicUsize, Ordering};
-use std::sync::{Mutex, Once, PoisonError};
-use std::thread;
 use std::time::Duration;
 
 /// The limits for compiling the kit, which happens once.
@@ -47,24 +47,11 @@ impl Grader<'_> {
     /// Grades all submissions, `jobs` at a time. Each worker reuses its own tree. Also returns how
     /// many submissions could not be graded.
     pub fn all(self, all: Vec<Student>, jobs: usize) -> (Vec<Grade>, usize) {
-        let left = Mutex::new(all.into_iter());
-        let next = || left.lock().unwrap_or_else(PoisonError::into_inner).next();
-        let work = |number: usize| {
-            let mut work_tree = None;
-            let mut grades = Vec::new();
-            while let Some(student) = next() {
-                let grade = self.one(&student, number, &mut work_tree);
-                println!("{}", line(&grade));
-                grades.push(grade);
-            }
-            grades
-        };
-        let mut grades: Vec<Grade> = thread::scope(|scope| {
-            let work = &work;
-            let start = |number| scope.spawn(move || work(number));
-            let workers: Vec<_> = (0..jobs).map(start).collect();
-            let workers = workers.into_iter();
-            workers.flat_map(|worker| worker.join().expect("a grading thread panicked")).collect()
+        let workers = (0..jobs).map(|number| (number, None));
+        let mut grades = parallel::map_with(all, workers, |(number, work_tree), student| {
+            let grade = self.one(&student, *number, work_tree);
+            println!("{}", line(&grade));
+            grade
         });
         grades.sort_by(|one, other| one.name.cmp(&other.name));
         (grades, self.faults.into_inner())
@@ -194,10 +181,9 @@ impl Grader<'_> {
             .iter()
             .find_map(|folder| self.handout.get(&Path::new(folder).join("Cargo.toml")));
         let manifest = String::from_utf8_lossy(manifest.map_or(&[], |text| text.as_slice()));
-        let is_needed = |name: &&str| {
-            let line = format!("{name}.workspace = true");
-            manifest.lines().any(|it| it == line)
-        };
+        let manifest: toml::Table = manifest.parse().unwrap_or_default();
+        let is_needed =
+            |name: &&str| manifest.get("dependencies").is_some_and(|it| it.get(name).is_some());
         let direct = STUDENT_CRATES.into_iter().filter(is_needed);
         direct.flat_map(|name| iter::once(name).chain(self.crates_of(name))).collect()
     }

@@ -4,7 +4,7 @@ use crate::grade::formats;
 use crate::grade::sheet::Grade;
 use course::Course;
 use serde_json::Value;
-use staff::tree::about;
+use staff::tree::write_file;
 use std::collections::BTreeSet;
 use std::ffi::OsString;
 use std::fs;
@@ -58,24 +58,19 @@ fn unread(name: &str, why: &str) -> Grade {
 
 /// Writes the table of a class. Without a byte order mark, Excel does not read it as UTF-8.
 pub fn write_table(path: &Path, course: &Course, grades: &[Grade]) -> Result<(), String> {
-    write(path, &format!("\u{feff}{}", formats::csv(course, grades)?))
+    write_file(path, format!("\u{feff}{}", formats::csv(course, grades)?))
 }
 
 pub fn keep(folder: &Path, grade: &Grade) -> Result<(), String> {
-    fs::create_dir_all(folder).map_err(about(folder))?;
     let pretty = |value: &Value| format!("{value:#}\n");
-    write(&folder.join("grade.md"), &formats::markdown(grade))?;
-    write(&folder.join("junit.xml"), &formats::junit(grade)?)?;
-    write(&folder.join("results.json"), &pretty(&formats::gradescope(grade)))?;
-    write(&folder.join("classroom.txt"), &formats::classroom(grade))?;
+    write_file(&folder.join("grade.md"), formats::markdown(grade))?;
+    write_file(&folder.join("junit.xml"), formats::junit(grade)?)?;
+    write_file(&folder.join("results.json"), pretty(&formats::gradescope(grade)))?;
+    write_file(&folder.join("classroom.txt"), formats::classroom(grade))?;
     // This file comes last, so if it exists, the grade is complete.
     let mut json = serde_json::to_value(grade).map_err(|error| error.to_string())?;
     json["version"] = VERSION.into();
-    write(&folder.join("grade.json"), &pretty(&json))
-}
-
-fn write(path: &Path, text: &str) -> Result<(), String> {
-    fs::write(path, text).map_err(about(path))
+    write_file(&folder.join("grade.json"), pretty(&json))
 }
 
 #[cfg(test)]

@@ -3,9 +3,10 @@
 
 use super::tree::{Tree, belongs_to, file_of_module, in_student_crate};
 use proc_macro2::{Delimiter, TokenStream, TokenTree};
+use staff::tree::normalize;
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
-use std::path::{Component, Path, PathBuf};
+use std::path::{Path, PathBuf};
 
 /// Whether a path is a test program of the kit, or a folder of them.
 pub fn is_test_program(path: &Path) -> bool {
@@ -29,7 +30,9 @@ pub fn remove(tree: &mut Tree) -> Result<(), String> {
         let mut found = Found::default();
         found.search(tokens);
         modules.extend(found.modules.iter().map(|name| file_of_module(path, name)));
-        included.extend(found.included.iter().map(|file| (path.clone(), beside(path, file))));
+        included.extend(
+            found.included.iter().map(|file| (path.clone(), normalize(&path.with_file_name(file)))),
+        );
         *text = found.without_tests(&source).into_bytes();
     }
     let is_of_tests = |path: &Path| modules.iter().any(|module| belongs_to(path, module));
@@ -53,18 +56,6 @@ fn relevant_end(source: &str) -> String {
 /// Whether a file is in the `src` folder of a crate that students do not write.
 fn is_in_kit(path: &Path) -> bool {
     !in_student_crate(path) && path.iter().any(|name| name == "src")
-}
-
-/// Returns the path of a file that a source includes.
-fn beside(source: &Path, included: &str) -> PathBuf {
-    let mut path = source.with_file_name("");
-    for component in Path::new(included).components() {
-        match component {
-            Component::ParentDir => _ = path.pop(),
-            other => path.push(other),
-        }
-    }
-    path
 }
 
 /// What a source contains.

@@ -1,38 +1,88 @@
 //! Adapts the manifests to a handout, in which plain `cargo test` builds only the students' crates
 //! and the graded tests, and `cargo run` starts the runner.
+//!
+//! Edits use the positions that `toml` reports, so comments and layout stay. toml_edit would turn
+//! on features of winnow, and every student's first build would have to compile them.
 
-use super::tree::lines_where;
+use super::marks::joined;
 use course::STUDENT_CRATES;
+use std::ops::Range;
 use std::path::Path;
+use toml::Spanned;
+use toml::de::{DeTable, DeValue};
+
+/// A key with its value, or a string in an array.
+pub struct Entry<'e> {
+    /// The keys that lead to the entry. A string in an array counts as the last key.
+    pub path: &'e [&'e str],
+    pub value: &'e DeValue<'e>,
+    pub source: &'e str,
+}
 
 /// Returns the manifest of the workspace. `is_left_out` says whether a folder is left out.
-pub fn of_workspace(text: &str, is_left_out: impl Fn(&Path) -> bool) -> String {
-    // `"staff",`, `story = { path = "kit/story" }` or the row `staff = { .. }` of a profile
-    let folder = |line: &'_ str| {
-        let member = line.trim().strip_prefix('"').and_then(|rest| rest.strip_suffix("\","));
-        let path = || line.split_once("path = \"")?.1.split('"').next();
-        member.or_else(path).or_else(|| Some(line.split_once(" = {")?.0)).map(str::to_owned)
-    };
-    let text = lines_where(text, |line| !folder(line).is_some_and(|it| is_left_out(it.as_ref())));
-    let names = STUDENT_CRATES.into_iter().chain(["tests/*", "kit/lab"]);
-    let names: Vec<String> = names.map(|name| format!("\"{name}\"")).collect();
-    let default = format!("default-members = [{}]", names.join(", "));
-    text.replacen("\nmembers = [", &format!("\n{default}\nmembers = ["), 1)
+pub fn of_workspace(text: &str, is_left_out: impl Fn(&Path) -> bool) -> Result<String, String> {
+    let text = edit(text, |entry| {
+        let folder = match entry.path {
+            ["workspace", "members", folder] | ["profile", _, "package", folder] => folder,
+            ["workspace", "dependencies", _] => entry.value.get("path")?.get_ref().as_str()?,
+            _ => return None,
+        };
+        is_left_out(folder.as_ref()).then(String::new)
+    })?;
+    let default = [&STUDENT_CRATES[..], &["tests/*", "kit/lab"]].concat();
+    let with_default = |entry: &Entry| format!("default-members = {default:?}\n{}", entry.source);
+    edit(&text, |entry| (entry.path == ["workspace", "members"]).then(|| with_default(entry)))
 }
 
 /// Returns the manifest of a package, without the dependencies of tests that are not handed out.
-pub fn of_package(path: &Path, text: &str) -> String {
-    let mut is_kept = true;
-    let text = lines_where(text, |line| {
-        if line.starts_with('[') {
-            is_kept = line.trim() != "[dev-dependencies]";
-        }
-        is_kept
-    });
+pub fn of_package(path: &Path, text: &str) -> Result<String, String> {
+    let text = edit(text, |entry| (entry.path == ["dev-dependencies"]).then(String::new))?;
     // `cargo test` would compile these a second time, to find no test in them.
-    match path {
+    Ok(match path {
         _ if path.starts_with("tests") => text + "\n[lib]\ntest = false\ndoctest = false\n",
         _ if path.starts_with("kit/lab") => text + "\n[[bin]]\nname = \"lab\"\ntest = false\n",
         _ => text,
+    })
+}
+
+/// Replaces each entry for which `replacement` returns a text. An empty text removes the entry.
+pub fn edit(text: &str, replacement: impl Fn(&Entry) -> Option<String>) -> Result<String, String> {
+    let root = DeValue::Table(DeTable::parse(text).map_err(|it| it.to_string())?.into_inner());
+    let (mut open, mut edits) = (vec![(Vec::new(), &root)], Vec::new());
+    while let Some((parent, value)) = open.pop() {
+        for (key, span, value) in children(value) {
+            let path = [&parent[..], &[key]].concat();
+            match replacement(&Entry { path: &path, value, source: &text[span.clone()] }) {
+                Some(new) if new.is_empty() => edits.push((with_separator(text, span), new)),
+                Some(new) => edits.push((span, new)),
+                None => open.push((path, value)),
+            }
+        }
     }
+    edits.sort_by_key(|(span, _)| span.start);
+    let mut text = text.to_owned();
+    edits.into_iter().rev().for_each(|(span, new)| text.replace_range(span, &new));
+    Ok(joined(text.lines()))
+}
+
+/// Returns the entries in a table or an array, each with its key and its whole source.
+fn children<'v>(value: &'v DeValue<'v>) -> Vec<(&'v str, Range<usize>, &'v DeValue<'v>)> {
+    let child = |key, start: usize, value: &'v Spanned<DeValue>| {
+        let ends = children(value.get_ref()).into_iter().map(|(_, span, _)| span.end);
+        let Range { start: own_start, end } = value.span();
+        (key, start.min(own_start)..ends.fold(end, usize::max), value.get_ref())
+    };
+    let keys = value.as_table().into_iter().flatten();
+    let keys = keys.map(|(key, value)| child(&**key.get_ref(), key.span().start, value));
+    let items = value.as_array().into_iter().flatten();
+    keys.chain(items.filter_map(|it| Some(child(it.get_ref().as_str()?, usize::MAX, it)))).collect()
+}
+
+/// Extends the source of an entry to its comma, and to its whole line if nothing else is there.
+fn with_separator(text: &str, span: Range<usize>) -> Range<usize> {
+    let before = text[..span.start].trim_end_matches(' ');
+    let after = text[span.end..].trim_start_matches([' ', ',']);
+    let is_alone = before.ends_with('\n') && after.starts_with('\n');
+    let end = text.len() - after.len();
+    if is_alone { before.len()..end + 1 } else { span.start..end }
 }

@@ -104,7 +104,7 @@ pub fn handed_out(workspace: &Path, files: Tree, through: &Through) -> Result<Tr
     tree.extend(filtered(&sources, through)?);
     for (path, text) in &mut tree {
         if let Ok(whole) = str::from_utf8(text) {
-            *text = without_left_out(path, whole).into_bytes();
+            *text = without_left_out(path, whole).map_err(about(path))?.into_bytes();
         }
     }
     let readme = workspace.join(README);
@@ -218,7 +218,7 @@ pub fn belongs_to(source: &Path, module: &Path) -> bool {
 }
 
 /// Removes the lines that name left-out files: members of the workspace, makefiles and pages.
-fn without_left_out(path: &Path, text: &str) -> String {
+fn without_left_out(path: &Path, text: &str) -> Result<String, String> {
     let is_student = |file: &str| STUDENT_CRATES.iter().any(|it| path == Path::new(it).join(file));
     let named: fn(&str) -> Option<PathBuf> = match path.to_str() {
         Some("Cargo.toml") => return manifests::of_workspace(text, is_left_out),
@@ -231,16 +231,12 @@ fn without_left_out(path: &Path, text: &str) -> String {
             |line| Some(Path::new("docs").join(line.split_once("](")?.1.split_once(')')?.0))
         }
         _ if path.ends_with("Cargo.toml") => return manifests::of_package(path, text),
-        _ if is_student("src/lib.rs") => return with_allow(&with_example_not_run(text)),
-        _ => return text.to_owned(),
+        _ if is_student("src/lib.rs") => return Ok(with_allow(&with_example_not_run(text))),
+        _ => return Ok(text.to_owned()),
     };
     let is_left = |line: &str| named(line).is_some_and(|it| it.ancestors().any(is_left_out));
-    lines_where(text, |line| !is_left(line))
-}
-
-pub fn lines_where(text: &str, mut is_kept: impl FnMut(&str) -> bool) -> String {
-    let kept: String = text.split_inclusive('\n').filter(|line| is_kept(line)).collect();
-    format!("{}\n", kept.trim_end())
+    let kept: String = text.split_inclusive('\n').filter(|line| !is_left(line)).collect();
+    Ok(format!("{}\n", kept.trim_end()))
 }
 
 /// Keeps the example in the crate's documentation from being run. It compiles before the tasks are

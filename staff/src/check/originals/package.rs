@@ -1,17 +1,14 @@
 //! Writes and builds the scratch package, without the tests that do not compile.
 
 use super::rewrite::{remove_items, wrap_tests};
-use super::suites::{Suite, read};
-use crate::check::programs::{cannot_start, cargo};
+use super::suites::Suite;
+use crate::check::programs::{cannot_start, cargo, list_tests};
 use crate::work_tree::target_directory;
-use course::root;
+use course::{CargoArtifact, cargo_messages, root};
 use serde_json::Value;
-use staff::tools::answer;
-use staff::tree::about;
-use std::collections::{BTreeMap, BTreeSet};
-use std::fs;
+use staff::tree::{read_text, write_file};
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
-use std::process::Command;
 
 /// The program of each test, or the compiler's error. Each name starts with that of a suite.
 pub type Tests = BTreeMap<String, Result<PathBuf, String>>;
@@ -47,17 +44,13 @@ pub fn build(suites: &[Suite], side: (&str, &str)) -> Result<Tests, String> {
     // The compiler reports errors in phases, and removing a helper breaks the tests that call it.
     loop {
         let mut build = cargo(&["build", "--tests", "--keep-going", "--message-format=json"]);
-        build
-            .args(["--offline", "--target-dir"])
-            .arg(folder.with_file_name("build"))
-            .current_dir(&folder);
-        let output = build.output().map_err(cannot_start(&build))?;
-        let lines = String::from_utf8_lossy(&output.stdout);
-        let messages: Vec<Value> = lines.lines().flat_map(serde_json::from_str).collect();
+        build.args(["--offline", "--target-dir"]).arg(folder.with_file_name("build"));
+        let output = build.current_dir(&folder).output().map_err(cannot_start(&build))?;
         if output.status.success() {
-            messages.iter().try_for_each(|message| list(message, &mut tests))?;
+            CargoArtifact::all_in(&output.stdout).iter().try_for_each(|it| list(it, &mut tests))?;
             return Ok(tests);
         }
+        let messages: Vec<Value> = cargo_messages(&output.stdout).collect();
         let errors = messages.iter().map(|it| &it["message"]).filter(|it| it["level"] == "error");
         let errors: Vec<&Value> = errors.collect();
         if !remove_wrong_items(&folder, &errors, &mut tests)? {
@@ -81,17 +74,13 @@ fn write_package(folder: &Path, suites: &[Suite], side: (&str, &str)) -> Result<
         }
         write(&folder.join(name).join("main.rs"), &main)?;
     }
-    write(&folder.join("Cargo.lock"), &read(&root().join("Cargo.lock"))?)?;
+    write(&folder.join("Cargo.lock"), &read_text(&root().join("Cargo.lock"))?)?;
     write(&folder.join("Cargo.toml"), &manifest)
 }
 
 /// Leaves an equal file alone, so that Cargo does not build it again.
 fn write(path: &Path, text: &str) -> Result<(), String> {
-    if read(path).is_ok_and(|old| old == text) {
-        return Ok(());
-    }
-    fs::create_dir_all(path.with_file_name("")).map_err(about(path))?;
-    fs::write(path, text).map_err(about(path))
+    if read_text(path).is_ok_and(|old| old == text) { Ok(()) } else { write_file(path, text) }
 }
 
 /// Returns whether it has removed anything.
@@ -105,7 +94,7 @@ fn remove_wrong_items(folder: &Path, errors: &[&Value], tests: &mut Tests) -> Re
     }
     let mut has_changed = false;
     for (file, errors) in places {
-        let old = read(&folder.join(file))?;
+        let old = read_text(&folder.join(file))?;
         let (mut text, module) = (old.clone(), file.trim_end_matches(".rs").replace('/', "::"));
         for (test, error) in remove_items(&mut text, &errors)? {
             tests.entry(format!("{module}::{test}")).or_insert_with(|| Err(error.to_owned()));
@@ -125,18 +114,11 @@ fn place(mut span: &Value) -> Option<(&str, usize)> {
     Some((span["file_name"].as_str().filter(is_theirs)?, span["byte_start"].as_u64()? as usize))
 }
 
-/// If Cargo's message names a program, adds its tests, except those that it ignores on this system.
-fn list(message: &Value, tests: &mut Tests) -> Result<(), String> {
-    let Some(program) = message["executable"].as_str() else { return Ok(()) };
-    let names = |options: &[&str]| {
-        let list = answer(Command::new(program).args(options));
-        let list = list.ok_or_else(|| format!("`{program} --list` fails"))?;
-        let names = list.lines().filter_map(|line| line.strip_suffix(": test"));
-        Ok::<BTreeSet<_>, String>(names.map(str::to_owned).collect())
-    };
-    let suite = message["target"]["name"].as_str().unwrap_or_default();
-    for name in &names(&["--list"])? - &names(&["--list", "--ignored"])? {
-        tests.insert(format!("{suite}::{name}"), Ok(program.into()));
+/// If Cargo has built a test program, adds its tests, except those that it ignores on this system.
+fn list(artifact: &CargoArtifact, tests: &mut Tests) -> Result<(), String> {
+    let Some(program) = &artifact.test_program else { return Ok(()) };
+    for name in &list_tests(program, &[])? - &list_tests(program, &["--ignored"])? {
+        tests.insert(format!("{}::{name}", artifact.name), Ok(program.clone()));
     }
     Ok(())
 }

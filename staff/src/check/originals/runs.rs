@@ -3,7 +3,6 @@
 use crate::check::programs::cannot_start;
 use std::path::Path;
 use std::process::Command;
-use std::sync::Mutex;
 use std::thread;
 
 /// A test that is not long is simulated with this many seeds.
@@ -82,23 +81,6 @@ pub fn compare(ours: impl Fn() -> bool, original: impl Fn() -> bool + Sync) -> C
         }
     }
     Comparison::OnlyOursFails
-}
-
-/// Calls `work` for each item, on this many threads. The results are in the order of the items.
-pub fn each<T: Sync, R: Send>(
-    items: &[T],
-    threads: usize,
-    work: impl Fn(&T) -> R + Sync,
-) -> Vec<R> {
-    let mut results: Vec<Option<R>> = items.iter().map(|_| None).collect();
-    let left = Mutex::new(items.iter().zip(&mut results));
-    let next = || left.lock().expect("taking an item does not panic").next();
-    thread::scope(|scope| {
-        for _ in 0..threads {
-            scope.spawn(|| std::iter::from_fn(next).for_each(|(it, to)| *to = Some(work(it))));
-        }
-    });
-    results.into_iter().flatten().collect()
 }
 
 #[cfg(test)]

@@ -1,14 +1,12 @@
 //! Finds the files with the originals' tests, and adapts them to a crate of their own.
 
 use crate::check::Check;
-use crate::check::programs::cargo;
+use crate::check::programs::{package_metadata, rustc};
 use serde_json::Value;
 use staff::tools::answer;
-use staff::tree::about;
-use std::env;
+use staff::tree::{about, read_text};
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::process::Command;
 
 /// The tests that become one program.
 pub struct Suite {
@@ -43,9 +41,7 @@ const STD_WORDS: [(&str, &str); 11] = [
 ];
 
 pub fn all(check: &Check) -> Result<Vec<Suite>, String> {
-    let metadata = answer(&mut cargo(&["metadata", "--format-version=1", "--locked"]));
-    let metadata: Value =
-        metadata.and_then(|it| serde_json::from_str(&it).ok()).unwrap_or_default();
+    let metadata = package_metadata(course::root(), "--locked")?;
     let mut channel = modules_in(&source_of(&metadata, "crossbeam-channel")?.join("tests"))?;
     channel.iter_mut().for_each(|(_, text)| *text = text.replace(PRIVATE_SELECT, "select!"));
     // golang.rs replaces the allocator, which would slow down the other tests.
@@ -66,22 +62,20 @@ pub fn all(check: &Check) -> Result<Vec<Suite>, String> {
 
 /// Asks the compiler that Cargo uses.
 pub fn ask_rustc(option: &str) -> String {
-    let rustc = env::var_os("RUSTC").unwrap_or_else(|| "rustc".into());
-    answer(Command::new(rustc).arg(option)).unwrap_or_default()
+    answer(rustc().arg(option)).unwrap_or_default()
 }
 
-fn source_of(metadata: &Value, name: &str) -> Result<PathBuf, String> {
-    let package =
-        metadata["packages"].as_array().into_iter().flatten().find(|it| it["name"] == name);
+fn source_of(packages: &[Value], name: &str) -> Result<PathBuf, String> {
+    let package = packages.iter().find(|it| it["name"] == name);
     let manifest = package.and_then(|it| it["manifest_path"].as_str());
-    let missing = || format!("`cargo metadata --locked` does not list {name}: run it to see why");
+    let missing = || format!("`cargo metadata --locked` does not list {name}");
     Ok(Path::new(manifest.ok_or_else(missing)?).with_file_name(""))
 }
 
 fn of_parking_lot(folder: &Path) -> Result<Vec<(String, String)>, String> {
     let mut modules = modules_in(&folder.join("tests"))?;
     for name in PARKING_LOT {
-        let text = read(&folder.join(format!("src/{name}.rs")))?;
+        let text = read_text(&folder.join(format!("src/{name}.rs")))?;
         let (code, tests) = text.split_at(text.find("#[cfg(test)]\nmod ").unwrap_or(text.len()));
         let tests = "\n".repeat(code.lines().count()) + &tests.replace("crate::", "parking_lot::");
         modules.push((name.to_owned(), tests));
@@ -104,7 +98,7 @@ fn of_std(folder: &Path) -> Result<Vec<(String, String)>, String> {
         ("hash_set", "src/collections/hash/set/tests.rs"),
     ];
     for (name, file) in others {
-        modules.push((name.to_owned(), read(&folder.join(file))?));
+        modules.push((name.to_owned(), read_text(&folder.join(file))?));
     }
     for (name, text) in &mut modules {
         if name == "hash_map" {
@@ -120,13 +114,9 @@ fn modules_in(folder: &Path) -> Result<Vec<(String, String)>, String> {
     let mut modules = Vec::new();
     for file in fs::read_dir(folder).map_err(about(folder))?.flatten() {
         if let Some(name) = file.file_name().to_string_lossy().strip_suffix(".rs") {
-            modules.push((name.to_owned(), read(&file.path())?));
+            modules.push((name.to_owned(), read_text(&file.path())?));
         }
     }
     modules.sort();
     Ok(modules)
-}
-
-pub fn read(path: &Path) -> Result<String, String> {
-    fs::read_to_string(path).map_err(about(path))
 }

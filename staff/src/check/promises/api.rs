@@ -9,10 +9,10 @@ mod planted;
 mod record;
 mod syntax;
 
-use super::{FOLDER, crate_name, entries, list, packages, read, releases, text};
+use super::{FOLDER, crate_name, entries, list, releases, text};
 use crate::check::Check;
-use crate::check::platforms::{OLDEST, oldest_programs};
-use crate::check::programs::run;
+use crate::check::platforms::oldest_programs;
+use crate::check::programs::{package_metadata, run};
 use crate::problem::Problem;
 use crate::work_tree::{remove, target_directory};
 use accepted::Accepted;
@@ -20,12 +20,11 @@ use course::root;
 use items::Items;
 use record::{Record, path_of, record};
 use serde_json::Value;
-use staff::tree::about;
+use staff::tree::{about, read_text, write_file, write_script};
 use std::collections::BTreeMap;
-use std::os::unix::fs::PermissionsExt;
+use std::env;
 use std::path::{Path, PathBuf};
 use std::process::Command;
-use std::{env, fs};
 
 /// The packages whose libraries only serve their own programs and tests.
 const LEFT_OUT: [&str; 5] = ["lab", "plain-original", "plain-ours", "raftlab", "staff"];
@@ -37,16 +36,12 @@ const RECORD: &str = "api.txt";
 type Crates = BTreeMap<String, Value>;
 
 pub fn api(check: &Check) -> Result<(), Problem> {
-    let Some(programs) = oldest_programs() else {
-        let advice = format!("run `rustup toolchain install {OLDEST}`, or set RUST_OLDEST");
-        check.skip("the API", &advice);
-        return Ok(());
-    };
+    let Some(programs) = oldest_programs(check, "the API") else { return Ok(()) };
     let rustdoc = json_rustdoc(&programs)?;
     check.count(planted::check(&rustdoc)?);
     let other_tree = env::var_os("API_OF").map(|folder| root().join(folder));
     let tree = other_tree.as_deref().unwrap_or(root());
-    let mut packages = packages(tree)?;
+    let mut packages = package_metadata(tree, "--no-deps")?;
     packages.retain(|package| !LEFT_OUT.contains(&text(&package["name"])));
     let crates = document(tree, &packages, &programs, &rustdoc)?;
     let items = Items::new(&crates);
@@ -57,7 +52,7 @@ pub fn api(check: &Check) -> Result<(), Problem> {
     };
     let file = target_directory().join(RECORD);
     let lines: String = present(&Record::new()).into_iter().map(|line| line + "\n").collect();
-    fs::write(&file, lines).map_err(about(&file))?;
+    write_file(&file, lines)?;
     println!("the record of this API is in {}", file.display());
     if other_tree.is_some() { Ok(()) } else { compare(present) }
 }
@@ -65,10 +60,11 @@ pub fn api(check: &Check) -> Result<(), Problem> {
 fn compare(present: impl Fn(&Record) -> Record) -> Result<(), Problem> {
     let file = format!("{FOLDER}/accepted.txt");
     let mut accepted =
-        Accepted::parse(&read(&root().join(&file))?).map_err(about(file.as_ref()))?;
+        Accepted::parse(&read_text(&root().join(&file))?).map_err(about(file.as_ref()))?;
     let mut findings = 0;
     for release in releases()? {
-        let earlier: Record = read(&release.files.join(RECORD))?.lines().map(Into::into).collect();
+        let earlier: Record =
+            read_text(&release.files.join(RECORD))?.lines().map(Into::into).collect();
         let present = present(&earlier);
         let lost = earlier.difference(&present);
         for line in lost.filter(|line| !accepted.covers(&release.name, line)) {
@@ -105,8 +101,7 @@ fn json_rustdoc(programs: &Path) -> Result<PathBuf, String> {
     let options =
         "-Zunstable-options --output-format=json --document-private-items --cap-lints=allow";
     let text = format!("#!/bin/sh\nRUSTC_BOOTSTRAP=1 exec '{rustdoc}' {options} \"$@\"\n");
-    fs::write(&script, text).map_err(about(&script))?;
-    fs::set_permissions(&script, fs::Permissions::from_mode(0o755)).map_err(about(&script))?;
+    write_script(&script, &text)?;
     Ok(script)
 }
 
@@ -131,7 +126,7 @@ fn document(
 fn read_crates(folder: &Path) -> Result<Crates, String> {
     let read_crate = |file: &PathBuf| {
         let name = file.file_stem().unwrap_or_default().to_string_lossy().into_owned();
-        Ok((name, serde_json::from_str(&read(file)?).map_err(about(file))?))
+        Ok((name, serde_json::from_str(&read_text(file)?).map_err(about(file))?))
     };
     entries(folder)?.iter().map(read_crate).collect()
 }

@@ -4,18 +4,18 @@
 //! The step calls the compiler itself, with the libraries that Cargo has built for the graded
 //! tests. A workspace per release would build the whole kit again.
 
-use super::{FOLDER, Release, crate_name, entries, list, messages, packages, read, releases, text};
+use super::{FOLDER, Release, crate_name, entries, list, releases};
 use crate::check::Check;
-use crate::check::programs::{cargo, run};
+use crate::check::programs::{build_artifacts, cargo, package_metadata, run, rustc};
 use crate::problem::Problem;
-use course::{STUDENT_CRATES, root};
+use course::{CargoArtifact, STUDENT_CRATES, root};
 use serde_json::Value;
 use staff::tools::answer;
-use staff::tree::{about, files_below};
+use staff::tree::{about, files_below, read_text, write_file};
 use std::collections::BTreeMap;
+use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
-use std::{env, fs};
 
 /// The crates that a program may use.
 const LIBRARIES: [&str; 9] =
@@ -58,7 +58,7 @@ fn copy_programs(release: &Release) -> Result<(), String> {
 /// Makes the edits that the changelog asks of this release's users, and returns their number. They
 /// are rows of a table there, so the check cannot make an edit that users are not told about.
 fn edit(release: &Release) -> Result<usize, String> {
-    let changelog = read(&root().join("CHANGELOG.md"))?;
+    let changelog = read_text(&root().join("CHANGELOG.md"))?;
     let start = format!("| {} | `", release.name);
     let rows = changelog.lines().filter_map(|row| row.strip_prefix(&start)?.strip_suffix("` |"));
     let edits: Vec<_> = rows.filter_map(|row| row.split_once("` | `")).collect();
@@ -69,7 +69,7 @@ fn edit(release: &Release) -> Result<usize, String> {
             let apply = |source: String, (old, new): &(&str, &str)| {
                 source.replace(old, &new.replace("\\|", "|"))
             };
-            fs::write(&file, edits.iter().fold(read(&file)?, apply)).map_err(about(&file))?;
+            write_file(&file, edits.iter().fold(read_text(&file)?, apply))?;
         }
     }
     Ok(edits.len())
@@ -83,19 +83,16 @@ struct Compiler {
 }
 
 impl Compiler {
-    fn new() -> Result<Compiler, String> {
-        let mut build = cargo(&["build", "--quiet", "--package=*-tests", "--lib"]);
-        let built = messages(build.arg("--message-format=json-render-diagnostics"))?;
-        let library = |message: &Value| {
-            let mut files = list(&message["filenames"]).iter().map(text);
+    fn new() -> Result<Compiler, Problem> {
+        let built =
+            build_artifacts(&mut cargo(&["build", "--quiet", "--package=*-tests", "--lib"]))?;
+        let library = |artifact: CargoArtifact| {
             // Unlike the copy of an archive, the metadata is next to the crate's dependencies.
-            let file = Path::new(files.find(|file| file.ends_with(".rmeta"))?);
-            Some((crate_name(&message["target"]["name"]), file.with_extension("rlib")))
+            let file = artifact.files.iter().find(|it| it.extension() == Some("rmeta".as_ref()))?;
+            Some((artifact.name.replace('-', "_"), file.with_extension("rlib")))
         };
-        Ok(Compiler {
-            packages: packages(root())?,
-            crates: built.iter().filter_map(library).collect(),
-        })
+        let crates = built.into_iter().filter_map(library).collect();
+        Ok(Compiler { packages: package_metadata(root(), "--no-deps")?, crates })
     }
 
     /// Compiles a release's solution, and the libraries of this tree's tests against it. These
@@ -141,7 +138,7 @@ impl Compiler {
             let program = source.with_extension("");
             let crates = LIBRARIES.map(|name| (name.to_owned(), name.to_owned()));
             compile(self.rustc(source, crates).arg("-Cstrip=debuginfo"), &program)?;
-            let code = read(source)?;
+            let code = read_text(source)?;
             let expected = code.lines().find_map(|line| line.strip_prefix(PRINTS));
             let printed = answer(Command::new(&program).arg(folder.join("events.jsonl")));
             if printed.is_none() || printed.as_deref() != expected {
@@ -164,7 +161,7 @@ impl Compiler {
     }
 
     fn rustc(&self, source: &Path, crates: impl IntoIterator<Item = (String, String)>) -> Command {
-        let mut rustc = Command::new(env::var_os("RUSTC").unwrap_or_else(|| "rustc".into()));
+        let mut rustc = rustc();
         rustc.arg(source).args(["--edition=2024", "--cap-lints=allow"]).current_dir(root());
         let built = self.crates.get("labrt").and_then(|file| file.parent()).unwrap_or(root());
         rustc.arg(format!("-Ldependency={}", built.display()));

@@ -1,6 +1,8 @@
 //! Writes a task's sentence for the student: as a `todo!` in a function's body, as a comment
 //! elsewhere.
 
+use textwrap::{Options, WordSplitter};
+
 /// The maximum length of a line, as in `rustfmt.toml`.
 const WIDTH: usize = 100;
 
@@ -30,20 +32,10 @@ pub fn todo(task: &str, indent: usize) -> Vec<String> {
     todo.lines().map(str::to_owned).collect()
 }
 
-/// Breaks text at spaces into lines of at most `width` bytes.
+/// Breaks text at spaces into lines of at most `width` columns.
 fn wrapped(text: &str, width: usize) -> Vec<String> {
-    let mut lines: Vec<String> = vec![String::new()];
-    for word in text.split(' ') {
-        let last = lines.last_mut().expect("the list starts with a line");
-        if last.is_empty() {
-            last.push_str(word);
-        } else if last.len() + 1 + word.len() <= width {
-            *last += &format!(" {word}");
-        } else {
-            lines.push(word.to_owned());
-        }
-    }
-    lines
+    let options = Options::new(width).break_words(false).word_splitter(WordSplitter::NoHyphenation);
+    textwrap::wrap(text, options).into_iter().map(String::from).collect()
 }
 
 /// Joins lines into a file. The file does not begin with a blank line, and never has two blank

@@ -182,7 +182,7 @@ fn the_tasks_of_a_crate_are_of_one_lab_and_of_lab_5() {
 }
 
 fn without(path: &str, text: &str) -> String {
-    without_left_out(Path::new(path), text)
+    without_left_out(Path::new(path), text).expect("the file is valid")
 }
 
 #[test]
@@ -191,9 +191,12 @@ fn lines_that_name_what_is_left_out_go_and_no_others() {
     for (path, text, expected) in [
         (
             "Cargo.toml",
-            "all = [\n    \"raft\",\n    \"staff\",\n]\nstory = { path = \"kit/story\" }\n\
-             staff = { debug = false }\n",
-            "all = [\n    \"raft\",\n]\n",
+            "[workspace]\nmembers = [\n    \"raft\",\n    'staff',\n    \"fuzz\", \"rsm\",\n]\n\
+             [workspace.dependencies]\n# Why.\nstory.path=\"kit/story\"\nlog = \"1\"\n\
+             [profile.dev.package]\nstaff = { debug = false }\n",
+            "[workspace]\ndefault-members = [\"raft\", \"rsm\", \"kvraft\", \"shardctrler\", \
+             \"shardkv\", \"tests/*\", \"kit/lab\"]\nmembers = [\n    \"raft\",\n    \"rsm\",\n]\n\
+             [workspace.dependencies]\n# Why.\nlog = \"1\"\n[profile.dev.package]\n",
         ),
         (
             "Makefile",
