@@ -12,13 +12,14 @@
 //! process ends itself.
 //!
 //! An invocation goes through these steps. [`select`] finds the tests that the command line names,
-//! [`run::cargo`] builds their binaries, and [`run::schedule`] hands jobs to workers. A worker runs
-//! one [`run::process`] at a time, under the [`course::Supervisor`] of all running processes.
-//! The worker collects the output, finds the [`run::verdict`], and keeps or discards the files in
-//! [`run::artifacts`]. In simulation, one process is given a [`run::batch`] of seeds of one test
-//! ([`run::simulate`]). The [`report::console`] prints the [`run::results`], with text from
-//! [`report::one_run`], [`report::summary`] and [`report::table`]. [`report::failures`] describes
-//! what failed. [`report::json`] writes the results to a file.
+//! [`run::cargo`] builds their binaries, and the [`session::RunLoop`] hands the jobs of
+//! [`run::schedule`] to workers. A worker runs one [`run::process`] at a time, under the
+//! [`course::Supervisor`] of all running processes. The worker collects the output, finds the
+//! [`run::verdict`], and keeps or discards the files in [`run::artifacts`]. In simulation, one
+//! process is given a [`run::batch`] of seeds of one test ([`run::simulate`]). The
+//! [`report::console`] prints the [`run::results`], with text from [`report::one_run`],
+//! [`report::summary`] and [`report::table`]. [`report::failures`] describes what failed.
+//! [`report::json`] writes the results to a file.
 //!
 //! `report` uses `run`, but `run` does not use `report`.
 
@@ -45,6 +46,7 @@ mod run;
 #[cfg(test)]
 mod sample;
 mod select;
+mod session;
 mod shrink;
 mod stress;
 mod tasks;

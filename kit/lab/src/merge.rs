@@ -4,25 +4,25 @@
 use crate::exit::{Exit, Refusal};
 use crate::report::color::Colors;
 use crate::report::console::Console;
+use crate::report::json::open_json;
 use crate::report::table::table;
 use crate::report::{stress as report, terminal};
-use crate::stress::record::{Record, Subject, TestRecord};
-use crate::stress::share::Share;
-use crate::test::open_json;
+use crate::run::results::{Results, Setup, TestResults};
+use crate::run::share::Share;
 use course::Mode;
 use std::path::{Path, PathBuf};
 
 const LISTED_SHARES: usize = 20;
 
 pub fn merge(files: &[PathBuf], json: Option<&Path>) -> Result<Exit, Refusal> {
-    let records = files.iter().map(|file| Ok((file.as_path(), Record::read(file)?)));
-    let whole = add_up(records.collect::<Result<_, String>>()?)?;
-    if let Some(path) = json {
-        open_json(path)?.write(&whole)?;
+    let shares = files.iter().map(|file| Ok((file.as_path(), Results::read(file)?)));
+    let whole = add_up(shares.collect::<Result<_, String>>()?)?;
+    if let Some(json) = open_json(json)? {
+        json.write(&whole)?;
     }
     let colors = Colors::for_stdout();
     let unfinished = unfinished(&whole);
-    let exit = if unfinished.is_empty() { whole.exit() } else { Exit::KitFault };
+    let exit = if unfinished.is_empty() { whole.exit_of_search() } else { Exit::KitFault };
     let table = table(&whole.tests, colors, terminal::width());
     let mut text = table + "\n" + &report::closing(&whole, exit, colors);
     unfinished.iter().for_each(|line| text += &format!("{line}\n"));
@@ -30,18 +30,18 @@ pub fn merge(files: &[PathBuf], json: Option<&Path>) -> Result<Exit, Refusal> {
     Ok(exit)
 }
 
-/// Merges the records. The error names two records that do not belong together.
-fn add_up(records: Vec<(&Path, Record)>) -> Result<Record, String> {
-    let mut records = records.into_iter();
-    let (first, mut whole) = records.next().expect("the command line names a file");
+/// Merges the results. The error names two files that do not belong together.
+fn add_up<'c>(shares: Vec<(&Path, Results<'c>)>) -> Result<Results<'c>, String> {
+    let mut shares = shares.into_iter();
+    let (first, mut whole) = shares.next().expect("the command line names a file");
     let mut added = vec![(first, whole.clone())];
-    for (file, record) in records {
-        if let Some(difference) = difference(&whole, &record) {
+    for (file, results) in shares {
+        if let Some(difference) = difference(&whole, &results) {
             let (one, other) = (first.display(), file.display());
             return Err(format!("cannot merge {one} and {other}: {difference}"));
         }
         for (earlier, other) in &added {
-            for (one, other) in record.tests.iter().zip(&other.tests) {
+            for (one, other) in results.tests.iter().zip(&other.tests) {
                 if let Some(runs) = one.done.in_common(&other.done) {
                     return Err(format!(
                         "cannot merge {} and {}: both have runs {}..{} of {} (is a share listed \
@@ -55,27 +55,24 @@ fn add_up(records: Vec<(&Path, Record)>) -> Result<Record, String> {
                 }
             }
         }
-        whole.wall_seconds += record.wall_seconds;
-        for (test, other) in whole.tests.iter_mut().zip(record.tests.clone()) {
-            test.add_all(other);
-        }
-        added.push((file, record));
+        whole.merge(results.clone());
+        added.push((file, results));
     }
     Ok(whole)
 }
 
-/// Describes the first difference that prevents two records from being merged.
-fn difference(one: &Record, other: &Record) -> Option<String> {
-    let facts = |record: &Record| {
-        let Subject { kit_version, code, settings, runs, .. } = &record.subject;
-        let tests = record.tests.iter().map(|test| format!("{} ({})", test.name, test.mode));
+/// Describes the first difference that prevents two results from being merged.
+fn difference(one: &Results, other: &Results) -> Option<String> {
+    let facts = |results: &Results| {
+        let Setup { kit_version, code, settings, runs, .. } = &results.setup;
+        let tests = results.tests.iter().map(|test| format!("{} ({})", test.name, test.mode));
         [
             ("versions of the kit", kit_version.clone()),
             ("code", code.clone()),
             ("settings", settings.join(" ")),
             ("tests", tests.collect::<Vec<_>>().join(" ")),
             ("numbers of runs (N)", runs.map_or("unlimited".into(), |runs| runs.to_string())),
-            ("numbers of shares", record.share.of.to_string()),
+            ("numbers of shares", results.share.of.to_string()),
         ]
     };
     let mut facts = facts(one).into_iter().zip(facts(other));
@@ -84,23 +81,22 @@ fn difference(one: &Record, other: &Record) -> Option<String> {
 }
 
 /// Returns a line for each unfinished share, with the command that finishes it.
-fn unfinished(whole: &Record) -> Vec<String> {
-    let Subject { asked, runs, settings, .. } = &whole.subject;
+fn unfinished(whole: &Results) -> Vec<String> {
+    let Setup { asked, runs, settings, .. } = &whole.setup;
     // If the number of runs is unlimited, a share is missing only if it has no run at all.
     let is_unfinished = |share: &Share| {
         let part = share.part(runs.unwrap_or(u32::MAX));
         let mut tests = whole.tests.iter().filter(|test| !test.given_up);
-        let is_missing = |test: &TestRecord| test.done.missing_in(part.clone());
+        let is_missing = |test: &TestResults| test.done.missing_in(part.clone());
         match runs {
             Some(_) => tests.any(|test| !is_missing(test).is_empty()),
             None => tests.all(|test| is_missing(test) == [part.clone()]),
         }
     };
-    let first = whole.tests.first().map(|test| test.mode);
-    let mode = match first {
-        _ if whole.tests.iter().any(|test| Some(test.mode) != first) => String::from(" MODE=both"),
-        Some(Mode::Sim) | None => String::new(),
-        Some(mode) => format!(" MODE={mode}"),
+    let mode = match whole.modes()[..] {
+        [] | [Mode::Sim] => String::new(),
+        [mode] => format!(" MODE={mode}"),
+        _ => String::from(" MODE=both"),
     };
     let number = runs.map(|runs| format!(" N={runs}")).unwrap_or_default();
     let settings: String = settings.iter().map(|setting| format!(" {setting}")).collect();

@@ -2,8 +2,9 @@
 //! hint`.
 
 use crate::kept;
+use crate::report::failures;
 use crate::report::json::JsonFile;
-use crate::report::{failures, one_run};
+use crate::run::reproduce::command_to_reproduce;
 use crate::run::results::Results;
 use crate::select::SelectedTest;
 use crate::tasks::workspace;
@@ -56,16 +57,16 @@ impl Progress {
     pub fn note(folder: &Path, results: &Results) {
         let mut progress = Progress::read(folder);
         for test in &results.tests {
-            let last = match test.verdict(results.runs) {
+            let last = match test.verdict(results.runs_per_test()) {
                 RunVerdict::Pass => Last::Passed,
                 RunVerdict::Fail | RunVerdict::Undecided => {
                     let Some(run) = failures::first(slice::from_ref(test)) else { continue };
                     let (what, cause) = (run.in_brief(), Some(Box::new(run.failure_cause())));
-                    Last::Failed { what, cause, again: one_run::again(&test.selected, run) }
+                    Last::Failed { what, cause, again: command_to_reproduce(test.selected(), run) }
                 }
                 _ => continue,
             };
-            progress.tests.insert(test.selected.test.name.clone(), last);
+            progress.tests.insert(test.selected().test.name.clone(), last);
         }
         progress.write(folder);
     }
@@ -74,7 +75,7 @@ impl Progress {
     /// the whole test passes is not known yet.
     pub fn forget(folder: &Path, selected: &SelectedTest, run: &Run) {
         let mut progress = Progress::read(folder);
-        let fixed = one_run::again(selected, run);
+        let fixed = command_to_reproduce(selected, run);
         progress.tests.retain(|test, last| match last {
             Last::Failed { again, .. } => *test != selected.test.name || *again != fixed,
             Last::Passed => true,

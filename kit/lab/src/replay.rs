@@ -9,7 +9,7 @@ use crate::progress::Progress;
 use crate::report::color::Colors;
 use crate::report::console::Console;
 use crate::report::failure::Failure;
-use crate::report::json::Document;
+use crate::report::json::{Document, open_json};
 use crate::report::{one_run, terminal};
 use crate::run::artifacts::{CHOICES, OUTCOME, RunFiles, RunId};
 use crate::run::profile::Profile;
@@ -17,7 +17,8 @@ use crate::run::results::Results;
 use crate::run::runner::Runner;
 use crate::run::simulate::Played;
 use crate::select::{SelectedTest, select};
-use crate::test::{Session, open_json, test};
+use crate::session::Session;
+use crate::test::test;
 use crate::text::{after, labelled, short};
 use course::{
     ChoicesFile, ChoicesHeader, Course, Mode, Run, RunVerdict, SeedLog, Seeds, TestRequest,
@@ -60,8 +61,8 @@ pub fn replay(course: &Course, arguments: &TestArguments) -> Result<Exit, Refusa
         return Err(String::from(NEEDED).into());
     };
     let selected = *selected;
-    let json = arguments.json.as_deref().map(open_json).transpose()?;
-    let session = Session::begin(course, arguments, tests)?;
+    let json = open_json(arguments.json.as_deref())?;
+    let session = Session::begin(arguments, tests)?;
     let mut results = Results::new(&session.tests, Mode::Sim, 1);
     let replay = Replay { session: &session, selected, seeds, shrunk_from: *shrunk_from };
     let text = replay.run(&mut results)?;

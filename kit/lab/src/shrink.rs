@@ -13,7 +13,7 @@ use crate::run::profile::Profile;
 use crate::run::runner::Runner;
 use crate::run::simulate::Played;
 use crate::select::{SelectedTest, select};
-use crate::test::{Built, Session};
+use crate::session::{Built, Session};
 use course::{ChoicesFile, Course, Parting, Run, RunVerdict, Seeds, Shrunk, Size, TestRequest};
 use std::fs;
 use std::io;
@@ -43,7 +43,7 @@ pub fn shrink(course: &Course, arguments: &TestArguments) -> Result<Exit, Refusa
         return Err(String::from(needed).into());
     };
     let selected = *selected;
-    let session = Session::begin(course, arguments, tests)?;
+    let session = Session::begin(arguments, tests)?;
     let built = session.build(Profile::of_search(session.arguments))?;
     let search = Search { session: &session, built: &built, selected, seed };
     match search.run()? {

@@ -1,62 +1,81 @@
 //! `lab stress`: runs tests repeatedly until it is stopped, and reports how often they fail. Its
-//! memory does not grow with the number of runs: it holds a [`record::Record`], and the shortest
+//! memory does not grow with the number of runs, because its results retain only the shortest
 //! failure of each kind.
 
-pub mod code;
-mod found;
-pub mod record;
-pub mod share;
+mod checkpoint;
+mod code;
 
-use crate::cli::{StressArguments, TestArguments};
+use crate::cli::StressArguments;
 use crate::exit::{Exit, Refusal};
 use crate::report::console::Console;
-use crate::report::stress as report;
-use crate::run::interrupt::Interrupt;
+use crate::report::json::open_json;
+use crate::report::{failures, stress as report, table, terminal};
 use crate::run::profile::Profile;
-use crate::run::schedule::JobEvent;
-use crate::run::work::{End, Work};
-use crate::select::SelectedTest;
-use crate::test::{Built, Session, open_json, selected};
-use course::{Course, Mode, Run};
-use found::Found;
+use crate::run::results::Results;
+use crate::run::share::Share;
+use crate::session::{RunEvent, RunLoop, Session, selected};
+use crate::text::{labelled, short};
+use checkpoint::Checkpoint;
+use course::{Course, RunVerdict};
 use rustix::fs::{FlockOperation, flock};
 use rustix::io::Errno;
-use share::Share;
-use std::fs::File;
+use std::fs::{self, File};
 use std::path::Path;
 use std::time::Instant;
 
 pub fn stress(course: &Course, arguments: &StressArguments) -> Result<Exit, Refusal> {
-    let tests = selected(course, &arguments.tests)?;
-    let json = arguments.tests.json.as_deref().map(open_json).transpose()?;
-    let interrupt = Interrupt::watch()?;
-    let in_modes: Vec<TestArguments> =
-        arguments.modes.iter().map(|mode| arguments.in_mode(*mode)).collect();
-    let session = |arguments| {
-        let (tests, interrupt) = (tests.clone(), interrupt.clone());
-        Session { course, arguments, tests, interrupt }
-    };
-    let sessions: Vec<Session> = in_modes.iter().map(session).collect();
-    let mut built = sessions[0].build(Profile::of_search(&arguments.tests))?;
+    let StressArguments { tests, modes, time, runs, resume, share } = arguments;
+    let selected = selected(course, tests)?;
+    let json = open_json(tests.json.as_deref())?;
+    let session = Session::begin(tests, selected)?;
+    let mut built = session.build(Profile::of_search(tests))?;
     // The student may rebuild the tests in the meantime, so the runs use copies of the binaries.
     built.executables = built.executables.copied_to(&built.artifacts.running)?;
-    let _locked = locked(&built.artifacts.root, arguments.share)?;
+    let _locked = locked(&built.artifacts.root, *share)?;
     // Several shares may use the same folder, so a share does not remove any files.
-    if !arguments.resume && arguments.share == Share::WHOLE {
-        sessions[0].clear(&built)?;
+    if !resume && *share == Share::WHOLE {
+        session.clear(&built)?;
     }
-    let found = Found::begin(arguments, &tests, &built.artifacts)?;
-    let mut stress = Stress { arguments, found, console: Console::open() };
-    stress.console.print(&report::heading(&stress.found.record, arguments));
-    let end = End::new(&interrupt, arguments.time);
-    stress.run(&sessions, &built, &end);
-    stress.console.close_live();
-    let exit = stress.exit(&end);
-    stress.console.print(&stress.found.closing(&tests, exit, &stress.console));
+    let mut results =
+        Results::unbounded(&session.tests, modes, checkpoint::setup(arguments)?, *share);
+    let mut checkpoint = Checkpoint::in_folder(&built.artifacts.root, *share);
+    if *resume {
+        let advice = "to start over, run again without RESUME (--resume)";
+        checkpoint.resume(&mut results).map_err(|why| format!("cannot resume: {why}; {advice}"))?;
+    }
+    let mut console = Console::open();
+    console.print(&report::heading(&results, *time));
+    let deadline = time.map(|time| Instant::now() + time);
+    let mut announced = failure_kinds(&results);
+    RunLoop::new(&session, &built, deadline).run(&mut results, &mut |event, results| {
+        if let RunEvent::Ended(job, run) = event {
+            if failure_kinds(results) > announced {
+                announced += 1;
+                console.print(&report::new_kind(&session.tests[job.test], run, console.colors));
+            }
+            return;
+        }
+        let left = deadline.map(|it| it.saturating_duration_since(Instant::now()));
+        let (done, of, text) = report::progress(results, time.zip(left));
+        console.progress(done, of, || text);
+        checkpoint.write_if_due(results);
+    });
+    console.close_live();
+    let exit = match session.interrupt.signal() {
+        // If the user set no limit, Ctrl-C is the normal way to stop.
+        Some(signal) if time.is_some() || runs.is_some() => Exit::Interrupted(signal),
+        _ => results.exit_of_search(),
+    };
+    console.print(&closing(&results, exit, &console));
+    let badge = built.artifacts.root.join("badge.svg");
+    let has_passed = exit == Exit::Passed && results.finished_runs() > 0;
+    if has_passed && fs::write(&badge, report::badge(&results)).is_ok() {
+        console.print(&labelled("badge", &short(&badge).display().to_string()));
+    }
     if let Some(json) = json {
-        json.write(&stress.found.record)?;
+        json.write(&results)?;
     }
-    stress.found.write()?;
+    checkpoint.write(&results)?;
     Ok(exit)
 }
 
@@ -79,75 +98,24 @@ fn locked(folder: &Path, share: Share) -> Result<File, Refusal> {
     }
 }
 
-struct Stress<'s> {
-    arguments: &'s StressArguments,
-    found: Found<'s>,
-    console: Console,
+/// Counts the kinds of failures of all tests. The faults of the machine count as one kind.
+fn failure_kinds(results: &Results) -> usize {
+    results.sum(|test| test.failures.len()) + results.runs_with(RunVerdict::Kit).min(1)
 }
 
-impl Stress<'_> {
-    /// Runs tests until there is a reason to stop or nothing is left. Two modes take turns: all
-    /// tests run once on real threads, then simulations run for as long as that took.
-    fn run(&mut self, sessions: &[Session], built: &Built, end: &End) {
-        let record = self.found.record.clone();
-        let mut modes: Vec<Work> = Vec::new();
-        for session in sessions {
-            let name = |test: usize| &session.tests[test].test.name;
-            let done = |test| &record.test(name(test), session.arguments.request.mode).done;
-            modes.push(session.work(built, &record.part(), done, true));
-        }
-        while !end.has_come() && !modes.is_empty() {
-            let (began, take_turns) = (Instant::now(), modes.len() > 1);
-            for work in &modes {
-                let mode = work.runner.request.mode;
-                let (runs, until) = match mode {
-                    _ if !take_turns => (usize::MAX, None),
-                    Mode::Os | Mode::Process => (work.tests.len(), None),
-                    Mode::Sim => (usize::MAX, Some(Instant::now() + began.elapsed())),
-                };
-                work.run(runs, until, end, |event| {
-                    if let JobEvent::Done(job, runs) = event {
-                        let selected = &work.tests[job.test];
-                        runs.into_iter().for_each(|run| self.add(selected, mode, run, end));
-                    }
-                    self.show_progress(end);
-                });
-                let name = |selected: &&SelectedTest| work.runner.is_given_up(&selected.test.name);
-                work.tests.iter().filter(name).for_each(|it| self.found.give_up(it, mode));
-            }
-            modes.retain(|work| !work.left().is_empty());
-        }
+/// Returns the table, the shortest failures and the last line.
+fn closing(results: &Results, exit: Exit, console: &Console) -> String {
+    let (colors, columns) = (console.colors, terminal::width());
+    let mut text = format!("\n{}\n", table::table(&results.tests, colors, columns));
+    // The reports are in course order, whatever the mode.
+    let mut by_test = results.clone();
+    by_test.tests.sort_by_key(|test| results.tests.iter().position(|it| it.name == test.name));
+    text += &failures::reports(&by_test, colors, columns);
+    let faults = results.runs_with(RunVerdict::Kit);
+    if faults > 0 {
+        text += &format!(
+            "runs that could not be started: {faults} (the first error is above the table)\n"
+        );
     }
-
-    fn add(&mut self, selected: &SelectedTest, mode: Mode, run: Run, end: &End) {
-        // A process with many seeds may return results after the runs were stopped.
-        if end.is_over() {
-            return self.found.leave_out(selected, &run);
-        }
-        let has_failed = run.verdict.is_failure() && run.why_again().is_none();
-        let line = self.found.add(selected, mode, run, self.console.colors);
-        if let Some(line) = line {
-            self.console.print(&line);
-        }
-        if has_failed && self.arguments.tests.first || self.found.is_hopeless() {
-            end.come();
-        }
-    }
-
-    fn show_progress(&mut self, end: &End) {
-        let left = end.deadline.map(|it| it.saturating_duration_since(Instant::now()));
-        let time = self.arguments.time.zip(left);
-        let (done, of, text) = report::progress(&self.found.record, time);
-        self.console.progress(done, of, || text);
-        self.found.write_now_and_then();
-    }
-
-    /// Returns the exit code. If the user set no limit, Ctrl-C is the normal way to stop.
-    fn exit(&self, end: &End) -> Exit {
-        let has_end = self.arguments.time.is_some() || self.arguments.runs.is_some();
-        match end.interrupt.signal() {
-            Some(signal) if has_end => Exit::Interrupted(signal),
-            _ => self.found.exit(),
-        }
-    }
+    text + &report::closing(results, exit, colors)
 }

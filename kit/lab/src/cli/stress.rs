@@ -3,7 +3,7 @@
 use super::arguments::TestArguments;
 use super::given::must_be;
 use super::{Command, Given, Wrong, wrong};
-use crate::stress::share::Share;
+use crate::run::share::Share;
 use course::{Mode, Simulation};
 use std::env;
 use std::ffi::OsString;
@@ -26,18 +26,6 @@ pub struct StressArguments {
     pub share: Share,
 }
 
-impl StressArguments {
-    pub fn in_mode(&self, mode: Mode) -> TestArguments {
-        let mut tests = TestArguments { runs: Some(NonZeroU32::MAX), ..self.tests.clone() };
-        tests.request.mode = mode;
-        match mode {
-            Mode::Sim => tests.request.seeds = u32::MAX.to_string().parse().ok(),
-            Mode::Os | Mode::Process => tests.request.simulation = Simulation::default(),
-        }
-        tests
-    }
-}
-
 pub fn stress(given: Given) -> Result<StressArguments, Wrong> {
     // MODE is read separately, because only this command accepts `both`.
     let by_hand = TestArguments::from_environment(&["MODE"])?;
@@ -58,10 +46,13 @@ pub fn stress(given: Given) -> Result<StressArguments, Wrong> {
     let runs = given.count("runs").map_err(|it| it.to_string().replacen("RUNS", "N", 1))?;
     let (resume, share) =
         (given.has("resume"), given.read_with("shard", str::parse)?.unwrap_or(Share::WHOLE));
-    let tests = by_hand.with(given)?;
+    let mut tests = by_hand.with(given)?;
     if !modes.contains(&Mode::Sim) && tests.request.simulation != Simulation::default() {
         return wrong("simulation settings, such as PREEMPT, need MODE=sim or MODE=both");
     }
+    // The results decide which of these runs are performed.
+    (tests.runs, tests.request.seeds) = (Some(NonZeroU32::MAX), u32::MAX.to_string().parse().ok());
+    tests.request.mode = modes[modes.len() - 1];
     Ok(StressArguments { tests, modes, time, runs, resume, share })
 }
 

@@ -7,6 +7,7 @@ use crate::report::terminal::{Without, quiet};
 use crate::run::results::{Results, TestResults};
 use crate::run::schedule::Job;
 use crate::select::SelectedTest;
+use crate::session::RunEvent;
 use course::{Run, RunVerdict};
 use indicatif::{MultiProgress, ProgressBar, ProgressDrawTarget, ProgressStyle};
 use std::collections::BTreeMap;
@@ -57,72 +58,66 @@ impl Console {
         }
     }
 
-    pub fn started(&mut self, job: Job, selected: &SelectedTest, results: &Results) {
+    /// Shows what the runs of `lab test` do.
+    pub fn show(&mut self, event: RunEvent, results: &Results) {
+        match event {
+            RunEvent::Started(job) => self.show_running(job, results),
+            RunEvent::Ended(job, run) => {
+                self.show_ended(job, run, results, results.runs_per_test() == 1);
+            }
+            RunEvent::RepetitionStarted(job, why) => {
+                let (name, is_only) = (&results.tests[job.test].name, results.runs_per_test() == 1);
+                let which = if is_only { String::new() } else { format!(" run {}", job.first) };
+                self.print(&format!("running again: {name}{which} failed, but {why}\n"));
+                self.show_running(job, results);
+            }
+            RunEvent::RepetitionEnded(job, run) => {
+                self.show_ended(job, run, results, true);
+                if run.verdict == RunVerdict::Pass {
+                    let word = self.colors.coloured(RunVerdict::Busy, RunVerdict::Busy);
+                    let name = &results.tests[job.test].name;
+                    let what = "failed on a busy machine, passed when run again";
+                    self.print(&format!("{word}  {name}  {what}\n"));
+                }
+            }
+            RunEvent::Tick => self.tick(results),
+        }
+    }
+
+    fn show_running(&mut self, job: Job, results: &Results) {
         if let Some(live) = &mut self.live
             // A process with many seeds ends before anyone can read the line.
-            && !results.many_seeds()
+            && !results.has_many_seeds()
         {
-            live.started(job, selected, results);
+            live.started(job, results.tests[job.test].selected(), results);
         }
     }
 
-    /// Reports the end of a run. It must be the last one in the results of its test.
-    pub fn done(&mut self, job: Job, results: &Results) {
+    /// Reports the end of a run. The reports of failures come at the end. Until then, one line
+    /// announces each of them. If there are many runs, only the first failures of a test are shown,
+    /// because the others would flood the screen.
+    fn show_ended(&mut self, job: Job, run: &Run, results: &Results, is_only: bool) {
         if let Some(live) = &mut self.live {
             live.done(job);
         }
         let test = &results.tests[job.test];
-        if let Some(run) = test.runs.last() {
-            let text = self.ended(test, run, results, results.runs == 1);
-            if !text.is_empty() {
-                self.print(&text);
-            }
-        }
-    }
-
-    /// Reports that a run that failed on a busy machine is repeated.
-    pub fn started_again(&mut self, job: Job, why: &str, results: &Results) {
-        let test = &results.tests[job.test];
-        let (name, number) = (&test.selected.test.name, job.first);
-        let which = if results.runs > 1 { format!(" run {number}") } else { String::new() };
-        self.print(&format!("running again: {name}{which} failed, but {why}\n"));
-        self.started(job, &test.selected, results);
-    }
-
-    pub fn done_again(&mut self, job: Job, run: &Run, results: &Results) {
-        if let Some(live) = &mut self.live {
-            live.done(job);
-        }
-        let test = &results.tests[job.test];
-        let mut text = self.ended(test, run, results, true);
-        if run.verdict == RunVerdict::Pass {
-            let word = self.colors.coloured(RunVerdict::Busy, RunVerdict::Busy);
-            let name = &test.selected.test.name;
-            text += &format!("{word}  {name}  failed on a busy machine, passed when run again\n");
-        }
-        self.print(&text);
-    }
-
-    /// Returns the text for a run that has ended. The reports of failures come at the end. Until
-    /// then, one line announces each of them. If there are many runs, only the first failures of a
-    /// test are shown, because the others would flood the screen.
-    fn ended(&self, test: &TestResults, run: &Run, results: &Results, is_only: bool) -> String {
         let is_shown = match run.verdict {
-            RunVerdict::Pass if is_only => return one_run::passed(run),
+            RunVerdict::Pass if is_only => return self.print(&one_run::passed(run)),
             RunVerdict::Pass => false,
             RunVerdict::Stopped => true,
             _ if is_only => results.tests.len() > 1,
             _ => test.not_passed() <= SHOWN_FAILURES,
         };
-        let line = is_shown.then(|| one_run::failure_line(&test.selected, run, self.colors));
-        line.unwrap_or_default()
+        if is_shown {
+            self.print(&one_run::failure_line(test.selected(), run, self.colors));
+        }
     }
 
     /// Redraws the live display. Without one, prints the progress of many runs from time to time.
-    pub fn tick(&mut self, results: &Results) {
+    fn tick(&mut self, results: &Results) {
         match &self.live {
             Some(live) => live.draw(results),
-            None if results.runs > 1 => self.progress(0, None, || progress(results)),
+            None if results.runs_per_test() > 1 => self.progress(0, None, || progress(results)),
             None => {}
         }
     }
@@ -146,14 +141,14 @@ impl Console {
 }
 
 fn progress(results: &Results) -> String {
-    let (done, expected) = (results.done(), results.expected());
+    let (done, expected) = (results.sum(TestResults::ended_runs), results.expected_runs());
     let seconds = results.began.elapsed().as_secs();
-    let failed = results.not_passed();
-    if results.many_seeds() {
+    let failed = results.sum(TestResults::not_passed);
+    if results.has_many_seeds() {
         let a_minute = done as f64 * 60.0 / results.began.elapsed().as_secs_f64().max(0.001);
         return format!("{done}/{expected} seeds done, {a_minute:.0} per minute, {failed} failed");
     }
-    let noun = if results.runs == 1 { "tests" } else { "runs" };
+    let noun = if results.runs_per_test() == 1 { "tests" } else { "runs" };
     format!("{done}/{expected} {noun} done, {failed} failed, {seconds} s")
 }
 
@@ -170,7 +165,11 @@ impl Live {
         let style = ProgressStyle::with_template("  {prefix} {msg}").expect("a valid template");
         let bar = self.bars.insert_before(&self.total, ProgressBar::new_spinner());
         bar.set_style(style);
-        let run = if results.runs > 1 { format!("  run {}", job.first) } else { String::new() };
+        let run = if results.runs_per_test() > 1 {
+            format!("  run {}", job.first)
+        } else {
+            String::new()
+        };
         bar.set_prefix(format!("{}{run}", selected.part.full_title(selected.test)));
         self.running.insert((job.first, job.test), (Instant::now(), bar));
         self.draw(results);
@@ -186,7 +185,11 @@ impl Live {
         for (began, bar) in self.running.values() {
             bar.set_message(format!("... {} s", began.elapsed().as_secs()));
         }
-        self.set(results.done() as u64, Some(results.expected() as u64), progress(results));
+        self.set(
+            results.sum(TestResults::ended_runs) as u64,
+            Some(results.expected_runs() as u64),
+            progress(results),
+        );
     }
 
     fn set(&self, done: u64, of: Option<u64>, text: String) {

@@ -4,7 +4,7 @@
 
 use crate::picture;
 use crate::report::color::Colors;
-use crate::report::one_run::{again, shrink_command};
+use crate::run::reproduce::{command_to_reproduce, command_to_shrink};
 use crate::select::SelectedTest;
 use crate::text::{after, counted, is_frame, printable, printable_up_to, short, wrapped};
 use course::{CauseKind, Run, RunVerdict, seed_with_version};
@@ -167,8 +167,8 @@ impl Failure<'_> {
         let after = run.simulated.as_ref().and_then(after);
         let after = after.map_or(String::new(), |after| format!(", after {after}"));
         lines.add("seed", &format!("{}{after}", seed_with_version(run.seed)));
-        lines.command("again", &again(self.selected, run));
-        if let Some(command) = shrink_command(self.selected, run) {
+        lines.command("again", &command_to_reproduce(self.selected, run));
+        if let Some(command) = command_to_shrink(self.selected, run) {
             lines.command("shrink", &command);
         }
         match &run.files {

@@ -15,7 +15,7 @@ type Reported<'r> = (&'r SelectedTest<'r>, &'r Run);
 
 /// Returns the failed runs of these tests, grouped by cause.
 fn kinds<'r>(tests: &'r [TestResults<'r>]) -> Vec<Vec<Reported<'r>>> {
-    let runs = |test: &'r TestResults<'r>| test.last_runs().map(|run| (&test.selected, run));
+    let runs = |test: &'r TestResults<'r>| test.last_runs().map(|run| (test.selected(), run));
     alike(tests.iter().flat_map(runs).filter(|(_, run)| run.is_reported()), |(_, run)| run)
 }
 

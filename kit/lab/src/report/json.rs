@@ -22,8 +22,15 @@ pub struct JsonFile {
     unfinished: PathBuf,
 }
 
+/// Checks that the results can be written, if a file is named. This is called before any test runs.
+pub fn open_json(path: Option<&Path>) -> Result<Option<JsonFile>, String> {
+    let Some(path) = path else { return Ok(None) };
+    let problem = |error| format!("cannot write the results to {}: {error}", path.display());
+    JsonFile::create(path).map(Some).map_err(problem)
+}
+
 impl JsonFile {
-    /// Checks that `path` can be written. This is called before any test runs.
+    /// Checks that `path` can be written.
     pub fn create(path: &Path) -> io::Result<JsonFile> {
         if path.is_dir() {
             return Err(io::ErrorKind::IsADirectory.into());
@@ -120,21 +127,21 @@ impl<'r> Document<'r> {
             exit_code: exit.code(),
             ended: exit.name(),
             jobs,
-            mode: results.mode.to_string(),
-            runs: results.runs,
+            mode: results.modes()[0].to_string(),
+            runs: results.runs_per_test(),
             wall_seconds: results.began.elapsed().as_secs_f64(),
             cpu_seconds: results.cpu().as_secs_f64(),
             peak_memory_bytes: results.peak_memory().map_or(0, |(_, bytes)| bytes),
             total: results.total(),
             parts: Part::all(results),
-            tests: tests.map(|test| Test::new(test, results.runs)).collect(),
+            tests: tests.map(|test| Test::new(test, results.runs_per_test())).collect(),
         }
     }
 }
 
 impl<'r> Part<'r> {
     fn all(results: &'r Results) -> Vec<Part<'r>> {
-        let reference = results.many_seeds().then(Reference::load);
+        let reference = results.has_many_seeds().then(Reference::load);
         let parts = results.parts().map(|(part, tests)| Part {
             part: &part.name,
             title: &part.title,
@@ -147,7 +154,7 @@ impl<'r> Part<'r> {
 
 impl<'r> Test<'r> {
     fn new(results: &'r TestResults, expected: u32) -> Test<'r> {
-        let selected = &results.selected;
+        let selected = results.selected();
         let (verdict, points_possible) = (results.verdict(expected), selected.test.points);
         Test {
             name: &selected.test.name,

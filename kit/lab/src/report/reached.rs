@@ -70,7 +70,7 @@ impl PartReached {
         };
         // A run that failed ended early, so no situation is expected of it.
         let sum = |share: &dyn Fn(&str) -> f64| -> f64 {
-            let of_test = |test: &TestResults| share(&test.selected.test.name);
+            let of_test = |test: &TestResults| share(&test.selected().test.name);
             tests.iter().map(|test| passed(test) as f64 * of_test(test)).sum()
         };
         let (mut situations, mut never) = (BTreeMap::new(), BTreeMap::new());

@@ -1,35 +1,34 @@
 //! The output of `lab stress` and `lab merge`: the progress, and the last line.
 
-use crate::cli::StressArguments;
 use crate::exit::Exit;
 use crate::report::color::Colors;
 use crate::report::table::thousands;
+use crate::run::results::Results;
+use crate::run::share::Share;
 use crate::select::SelectedTest;
-use crate::stress::record::Record;
-use crate::stress::share::Share;
 use crate::text::{counted, printable};
 use course::{Mode, Run, RunVerdict};
 use std::time::Duration;
 
 /// Returns the first line, which says what will run.
-pub fn heading(record: &Record, arguments: &StressArguments) -> String {
-    let tests = counted(record.tests.len() / arguments.modes.len(), "test");
-    let how = match arguments.modes.as_slice() {
+pub fn heading(results: &Results, time: Option<Duration>) -> String {
+    let tests = counted(results.tests.len() / results.modes().len(), "test");
+    let how = match results.modes().as_slice() {
         [Mode::Os] => "on real threads",
         [Mode::Process] => "each server in its own process",
         [Mode::Sim] => "simulated",
         _ => "alternately on real threads and simulated",
     };
-    let until = match (record.subject.runs, arguments.time) {
+    let until = match (results.setup.runs, time) {
         (Some(runs), _) => format!("{} runs each", thousands(runs.into())),
         (None, Some(time)) => format!("for {}", length(time)),
         (None, None) => String::from("until Ctrl-C"),
     };
-    let share = match record.share {
+    let share = match results.share {
         Share::WHOLE => String::new(),
         share => format!(", share {share}"),
     };
-    let earlier = match record.done() {
+    let earlier = match results.finished_runs() {
         0 => String::new(),
         done => format!(" {} are already done.", thousands(done)),
     };
@@ -39,9 +38,13 @@ pub fn heading(record: &Record, arguments: &StressArguments) -> String {
 /// Returns the number of finished runs or elapsed seconds, the total if there is a limit, and a
 /// line that describes the progress. If the user set a time limit, `time` contains it and the time
 /// left.
-pub fn progress(record: &Record, time: Option<(Duration, Duration)>) -> (u64, Option<u64>, String) {
-    let (part, runs, seconds) = (record.part(), record.done(), record.wall_seconds);
-    let all = record.subject.runs.map(|_| (part.end - part.start) * record.tests.len() as u64);
+pub fn progress(
+    results: &Results,
+    time: Option<(Duration, Duration)>,
+) -> (u64, Option<u64>, String) {
+    let (part, runs, seconds) =
+        (results.run_numbers(), results.finished_runs(), results.wall_seconds);
+    let all = results.setup.runs.map(|_| (part.end - part.start) * results.tests.len() as u64);
     let by_runs = all.filter(|_| runs > 0).map(|all| {
         Duration::from_secs_f64(seconds / runs as f64 * all.saturating_sub(runs) as f64)
     });
@@ -52,7 +55,7 @@ pub fn progress(record: &Record, time: Option<(Duration, Duration)>) -> (u64, Op
         _ => (runs, all, by_runs),
     };
     let a_minute = runs as f64 * 60.0 / seconds.max(0.001);
-    let (runs, failed) = (thousands(runs), thousands(record.failed()));
+    let (runs, failed) = (thousands(runs), thousands(results.sum(|test| test.failed)));
     let left = left.map(|left| format!(", {} left", length(left))).unwrap_or_default();
     (done, of, format!("{runs} runs, {a_minute:.0} per minute, {failed} failed{left}"))
 }
@@ -66,28 +69,28 @@ pub fn new_kind(selected: &SelectedTest, run: &Run, colors: Colors) -> String {
 
 /// Returns the last line: `PASS  10,000 runs of 2C, 0 failed (kit 2026.2, commit 1a2b3c4)`. The
 /// first word depends on the exit code.
-pub fn closing(record: &Record, exit: Exit, colors: Colors) -> String {
+pub fn closing(results: &Results, exit: Exit, colors: Colors) -> String {
     let verdict = match exit {
-        Exit::Passed if record.done() > 0 => RunVerdict::Pass,
+        Exit::Passed if results.finished_runs() > 0 => RunVerdict::Pass,
         Exit::Passed | Exit::Interrupted(_) => RunVerdict::Stopped,
         Exit::Undecided => RunVerdict::Undecided,
         Exit::Failed => RunVerdict::Fail,
         Exit::KitFault | Exit::NotBuilt | Exit::Usage => RunVerdict::Kit,
     };
     let word = colors.coloured(verdict, verdict);
-    let runs = counted(thousands(record.done()), "run");
-    let asked = record.subject.asked.join(" ");
-    let took = length(Duration::from_secs_f64(record.wall_seconds));
-    let commit = record.subject.commit.as_ref().map(|commit| format!(", commit {commit}"));
-    let (kit, commit) = (&record.subject.kit_version, commit.unwrap_or_default());
-    let failed = thousands(record.failed());
+    let runs = counted(thousands(results.finished_runs()), "run");
+    let asked = results.setup.asked.join(" ");
+    let took = length(Duration::from_secs_f64(results.wall_seconds));
+    let commit = results.setup.commit.as_ref().map(|commit| format!(", commit {commit}"));
+    let (kit, commit) = (&results.setup.kit_version, commit.unwrap_or_default());
+    let failed = thousands(results.sum(|test| test.failed));
     format!("{word}  {runs} of {asked} in {took}, {failed} failed (kit {kit}{commit})\n")
 }
 
 /// Draws a badge for a README, 20 pixels high. It says which tests ran, and how often they passed.
-pub fn badge(record: &Record) -> String {
-    let asked = record.subject.asked.join(" ");
-    let runs = format!("{} runs, 0 failed", thousands(record.done()));
+pub fn badge(results: &Results) -> String {
+    let asked = results.setup.asked.join(" ");
+    let runs = format!("{} runs, 0 failed", thousands(results.finished_runs()));
     // Letters of this size are at most 7 pixels wide.
     let [left, right] = [&asked, &runs].map(|text| 7 * text.chars().count() + 10);
     let (width, middle, end) = (left + right, left / 2, left + right / 2);

@@ -39,7 +39,7 @@ pub fn notes(results: &Results) -> String {
         for run in test.runs.iter().filter(|run| run.verdict == RunVerdict::Pass) {
             for note in &run.notes {
                 let (runs, ..) =
-                    notes.entry(note).or_insert((0, &test.selected.test.name, run.seed));
+                    notes.entry(note).or_insert((0, &test.selected().test.name, run.seed));
                 *runs += 1;
             }
         }
@@ -92,7 +92,7 @@ pub fn closing(results: &Results, interrupted_by: Option<i32>, colors: Colors) -
     let _ = write!(text, "\n{wall:.1} s, {cpu:.1} s of CPU");
     if let Some((test, peak)) = results.peak_memory() {
         let peak = peak.div_ceil(1024 * 1024);
-        let _ = write!(text, ", largest test process {peak} MiB ({})", test.selected.test.name);
+        let _ = write!(text, ", largest test process {peak} MiB ({})", test.selected().test.name);
     }
     text + "\n"
 }
@@ -151,8 +151,8 @@ fn overall_line(results: &Results, interrupted_by: Option<i32>, colors: Colors) 
             text += &format!(", {count} {what}");
         }
     }
-    if results.busy() > 0 {
-        let runs = counted(results.busy(), "run");
+    if results.runs_with(RunVerdict::Busy) > 0 {
+        let runs = counted(results.runs_with(RunVerdict::Busy), "run");
         text += &format!("; {runs} failed on a busy machine and passed when run again");
     }
     text
@@ -170,7 +170,9 @@ fn the_last_line_adds_up_the_time_and_names_the_largest_process() {
     let course = crate::sample::course();
     let tests = crate::sample::all(&course);
     let mut results = Results::new(&tests[..4], course::Mode::Os, 1);
-    (0..4).for_each(|test| results.add(test, crate::sample::run(RunVerdict::Pass, 1, 3)));
+    for test in 0..4 {
+        results.add(test, crate::sample::run(RunVerdict::Pass, 1, 3));
+    }
     let text = closing(&results, None, Colors::plain());
     assert!(text.contains(" s, 2.0 s of CPU, largest test process 3 MiB ("), "{text}");
 }

@@ -1,11 +1,9 @@
 //! The table of many runs: how often each test failed, how certain that rate is, and what failed.
 
 use crate::report::color::Colors;
-use crate::report::one_run::again;
-use crate::run::results::{Results, TestResults};
-use crate::stress::record::{Failures, TestRecord};
+use crate::run::results::{Failures, TestResults};
 use crate::text::printable;
-use course::{Mode, Run, RunVerdict};
+use course::{Mode, RunVerdict};
 use std::fmt::Write;
 
 /// On average, one confidence interval in twenty does not contain the true rate.
@@ -20,23 +18,9 @@ const WIDE: usize = 100;
 /// At most this many kinds of failures are listed per test.
 const LISTED_KINDS: usize = 10;
 
-pub fn records(results: &Results) -> Vec<TestRecord> {
-    let record = |test: &TestResults| {
-        let (name, mode) = (test.selected.test.name.clone(), results.mode);
-        let mut record = TestRecord { name, mode, ..TestRecord::default() };
-        for run in test.last_runs().filter(|run| run.verdict.is_telling()) {
-            // A failure on a busy machine counts here, because no repetition has replaced it.
-            let run = Run { lateness: None, ..run.clone() };
-            record.add(&run, || again(&test.selected, &run));
-        }
-        TestRecord { given_up: test.given_up, ..record }
-    };
-    results.tests.iter().map(record).collect()
-}
-
 /// Returns a line for each test, then the failures, grouped by cause. If `columns` is small, the
 /// table leaves out how long the runs took.
-pub fn table(tests: &[TestRecord], colors: Colors, columns: usize) -> String {
+pub fn table(tests: &[TestResults], colors: Colors, columns: usize) -> String {
     let width = tests.iter().map(|test| test.name.len()).max().unwrap_or(0);
     let is_wide = columns >= WIDE;
     let mut text = format!("{:<width$}         runs  failed  rate, with 95 % confidence", "test");
@@ -62,10 +46,10 @@ pub fn table(tests: &[TestRecord], colors: Colors, columns: usize) -> String {
     text
 }
 
-fn line(test: &TestRecord, width: usize, is_wide: bool) -> String {
-    let TestRecord { name, mode, failed, .. } = test;
-    let (mode, runs) = (mode.to_string(), thousands(test.counted()));
-    let rate = rate(*failed, test.counted());
+fn line(test: &TestResults, width: usize, is_wide: bool) -> String {
+    let TestResults { name, mode, failed, .. } = test;
+    let (mode, runs) = (mode.to_string(), thousands(test.counted_runs()));
+    let rate = rate(*failed, test.counted_runs());
     let mut text = format!("{name:<width$}  {mode:<3} {runs:>7}  {failed:>6}  {rate:<27}");
     if let Some((mean, deviation, most)) = test.seconds.summary().filter(|_| is_wide) {
         let _ = write!(text, "  {mean:>11.1} ± {deviation:<5.1}  {most:>5.1}");
@@ -74,7 +58,7 @@ fn line(test: &TestRecord, width: usize, is_wide: bool) -> String {
 }
 
 /// Mentions the runs that are missing from the numbers of a test.
-fn remarks(TestRecord { name, busy, given_up, .. }: &TestRecord) -> String {
+fn remarks(TestResults { name, busy, given_up, .. }: &TestResults) -> String {
     let mut text = String::new();
     if *given_up {
         let _ = writeln!(
@@ -89,7 +73,7 @@ fn remarks(TestRecord { name, busy, given_up, .. }: &TestRecord) -> String {
     text
 }
 
-fn failures_line(test: &TestRecord, failures: &Failures, colors: Colors) -> String {
+fn failures_line(test: &TestResults, failures: &Failures, colors: Colors) -> String {
     let Failures { word, what, count, shortest, .. } = failures;
     let word = colors.coloured(RunVerdict::Fail, word);
     let (name, what) = (&test.name, printable(what));

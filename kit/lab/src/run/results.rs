@@ -1,32 +1,73 @@
-//! The results so far: every run of every test, the status of each test, and points.
+//! The results of a command that runs tests: the runs of each test, its status, and points.
+//!
+//! Serialized, the results are the file of `lab stress`, which can be resumed and merged with those
+//! of other machines. `report::json` derives the file of `lab test` from them.
+
+mod per_test;
+mod statistics;
+
+pub use per_test::{Failures, TestResults};
 
 use crate::exit::Exit;
+use crate::run::share::Share;
 use crate::select::SelectedTest;
-use course::{Mode, Part, Run, RunVerdict};
-use serde::Serialize;
-use std::collections::BTreeMap;
-use std::mem;
+use course::{Mode, Part, Run, RunVerdict, VERSION};
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+use std::fs;
+use std::ops::Range;
+use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
-#[derive(Debug)]
+/// Increases when the meaning of a stored field changes.
+const FORMAT_VERSION: u32 = 1;
+
+/// All runs of one invocation, or of several together.
+#[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct Results<'c> {
+    version: u32,
+    /// Results can be merged only if they have the same setup.
+    #[serde(flatten)]
+    pub setup: Setup,
+    /// The share of the runs that these results contain, if other machines perform the rest.
+    pub share: Share,
+    /// The time until the last run ended, in seconds. The times of several machines are added up.
+    pub wall_seconds: f64,
+    /// The tests of the first mode in course order, then those of the next mode.
     pub tests: Vec<TestResults<'c>>,
-    /// How often each test runs. In simulation, this is the number of seeds.
-    pub runs: u32,
-    pub mode: Mode,
+    #[serde(skip)]
+    pub retention: Retention,
+    /// When this invocation began to run tests.
+    #[serde(skip, default = "Instant::now")]
     pub began: Instant,
+    /// The time that the invocations before this one took.
+    #[serde(skip)]
+    earlier_seconds: f64,
 }
 
-#[derive(Debug)]
-pub struct TestResults<'c> {
-    pub selected: SelectedTest<'c>,
-    /// The runs, in the order in which they ended. A repetition follows the run that it repeats.
-    pub runs: Vec<Run>,
-    /// The number of runs with each verdict, without repetitions. They are stored, because there
-    /// may be too many runs to count each time.
-    verdicts: BTreeMap<RunVerdict, usize>,
-    /// Whether the remaining runs were skipped because the processes of the test kept dying.
-    pub given_up: bool,
+/// Which runs the results retain in full. All runs are counted.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub enum Retention {
+    /// For a bounded number of runs, as in `lab test`.
+    AllRuns,
+    /// For any number of runs, as in `lab stress`: the shortest failure of each kind.
+    #[default]
+    ShortestFailures,
+}
+
+/// What was run, and on which code.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+pub struct Setup {
+    /// The words that selected the tests: `2C`.
+    pub asked: Vec<String>,
+    /// The total number of runs of each test, on all machines together. `None` if it is unlimited.
+    pub runs: Option<u32>,
+    pub kit_version: String,
+    pub code: String,
+    /// The user's settings that affect a run: `PREEMPT=0.3`.
+    pub settings: Vec<String>,
+    /// The commit, if there is one: `1a2b3c4`, or `1a2b3c4 and changes`.
+    pub commit: Option<String>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
@@ -51,129 +92,127 @@ pub fn alike<T>(items: impl Iterator<Item = T>, run: impl Fn(&T) -> &Run) -> Vec
     groups.into_iter().map(|(_, group)| group).collect()
 }
 
-impl TestResults<'_> {
-    /// Returns the verdict on the test: the worst kind of result of its runs. A failure of any kind
-    /// counts as `Fail`. Without a failure, the test is `Stopped` until `expected` runs have ended.
-    pub fn verdict(&self, expected: u32) -> RunVerdict {
-        let any = |matches: fn(RunVerdict) -> bool| {
-            self.verdicts.iter().any(|(verdict, count)| *count > 0 && matches(*verdict))
-        };
-        if any(|verdict| verdict == RunVerdict::Kit) {
-            RunVerdict::Kit
-        } else if any(RunVerdict::is_failure) {
-            RunVerdict::Fail
-        } else if any(|verdict| verdict == RunVerdict::Undecided) {
-            RunVerdict::Undecided
-        } else if self.done() < expected as usize {
-            RunVerdict::Stopped
-        } else {
-            RunVerdict::Pass
-        }
-    }
-
-    pub fn done(&self) -> usize {
-        self.verdicts.values().sum::<usize>() - self.count(RunVerdict::Stopped)
-    }
-
-    pub fn not_passed(&self) -> usize {
-        self.done() - self.count(RunVerdict::Pass) - self.count(RunVerdict::Busy)
-    }
-
-    /// Returns the index of a run that failed on a busy machine and has not been repeated.
-    fn to_run_again(&self) -> Option<usize> {
-        let is_due = |place: &usize| {
-            let (run, next) = (&self.runs[*place], self.runs.get(place + 1));
-            !run.again && run.why_again().is_some() && next.is_none_or(|next| !next.again)
-        };
-        (0..self.runs.len()).find(is_due)
-    }
-
-    /// Returns the runs that count. A repetition replaces the run that it repeats, unless the
-    /// repetition was stopped or could not run.
-    pub fn last_runs(&self) -> impl Iterator<Item = &Run> {
-        let next = self.runs.iter().skip(1).map(Some).chain([None]);
-        let says_more = |next: &Run| next.again && next.verdict.is_telling();
-        let is_repeated = move |next: Option<&Run>| next.is_some_and(says_more);
-        self.runs.iter().zip(next).filter(move |(_, next)| !is_repeated(*next)).map(|(run, _)| run)
-    }
-
-    pub fn cpu(&self) -> Duration {
-        self.runs.iter().map(|run| run.cpu).sum()
-    }
-
-    pub fn count(&self, verdict: RunVerdict) -> usize {
-        self.verdicts.get(&verdict).copied().unwrap_or(0)
-    }
-}
-
 impl<'c> Results<'c> {
+    /// Returns empty results that retain all runs, for `runs` runs of each test.
     pub fn new(tests: &[SelectedTest<'c>], mode: Mode, runs: u32) -> Results<'c> {
-        let empty = |selected: &SelectedTest<'c>| TestResults {
-            selected: *selected,
-            runs: Vec::new(),
-            verdicts: BTreeMap::new(),
-            given_up: false,
-        };
-        Results { tests: tests.iter().map(empty).collect(), runs, mode, began: Instant::now() }
+        let setup = Setup { runs: Some(runs), ..Setup::default() };
+        let results = Results::unbounded(tests, &[mode], setup, Share::WHOLE);
+        Results { retention: Retention::AllRuns, ..results }
     }
 
-    /// Adds a run of a test. The run keeps its report only if its files were kept, because the
-    /// reports of a thousand failures would fill the memory.
-    pub fn add(&mut self, test: usize, mut run: Run) {
-        if run.files.is_none() && self.runs > 1 {
-            drop(mem::take(&mut run.report));
+    /// Returns empty results whose size does not depend on the number of runs.
+    pub fn unbounded(
+        tests: &[SelectedTest<'c>],
+        modes: &[Mode],
+        setup: Setup,
+        share: Share,
+    ) -> Results<'c> {
+        let in_mode = |&mode| tests.iter().map(move |selected| TestResults::new(*selected, mode));
+        Results {
+            version: FORMAT_VERSION,
+            setup,
+            share,
+            wall_seconds: 0.0,
+            tests: modes.iter().flat_map(in_mode).collect(),
+            retention: Retention::ShortestFailures,
+            began: Instant::now(),
+            earlier_seconds: 0.0,
         }
-        *self.tests[test].verdicts.entry(run.verdict).or_default() += 1;
+    }
+
+    /// Reads stored results. The error says what is wrong with the file.
+    pub fn read(file: &Path) -> Result<Results<'c>, String> {
+        let text = fs::read(file).map_err(|error| format!("{}: {error}", file.display()))?;
+        refuse_other_format(file, &text)?;
+        let results: Results = serde_json::from_slice(&text).map_err(|error| {
+            format!("{} is not a file of stress results: {error}", file.display())
+        })?;
+        let more_than_all =
+            |test: &&TestResults| test.failed.saturating_add(test.busy) > test.done.count();
+        match results.tests.iter().find(more_than_all) {
+            Some(TestResults { name, .. }) => {
+                Err(format!("{}: {name} has more failures than runs", file.display()))
+            }
+            None => Ok(results),
+        }
+    }
+
+    /// Continues from earlier results of the same tests.
+    pub fn resume_from(&mut self, earlier: Results) {
+        (self.wall_seconds, self.earlier_seconds) = (earlier.wall_seconds, earlier.wall_seconds);
+        self.tests.iter_mut().zip(earlier.tests).for_each(|(test, earlier)| test.merge(earlier));
+    }
+
+    /// Adds the results of another share of the same tests.
+    pub fn merge(&mut self, other: Results) {
+        self.wall_seconds += other.wall_seconds;
+        self.tests.iter_mut().zip(other.tests).for_each(|(test, other)| test.merge(other));
+    }
+
+    /// Adds a run of a test. Returns kept files that are no longer needed.
+    pub fn add(&mut self, test: usize, mut run: Run) -> Option<PathBuf> {
+        self.wall_seconds = self.earlier_seconds + self.began.elapsed().as_secs_f64();
+        let unneeded = self.tests[test].count_run(&run);
+        if self.retention == Retention::ShortestFailures {
+            self.tests[test].retain_if_shortest(run);
+            return unneeded;
+        }
+        // The reports of a thousand failures would fill the memory.
+        if run.files.is_none() && self.runs_per_test() > 1 {
+            run.report = String::new();
+        }
         self.tests[test].runs.push(run);
+        None
     }
 
-    /// Returns the indexes of the test and of a run that failed on a busy machine and has not been
-    /// repeated.
-    pub fn to_run_again(&self) -> Option<(usize, usize)> {
-        let mut tests = self.tests.iter().enumerate();
-        tests.find_map(|(test, runs)| Some((test, runs.to_run_again()?)))
+    /// How often each test runs, on all machines together. In simulation, this is the number of
+    /// seeds.
+    pub fn runs_per_test(&self) -> u32 {
+        self.setup.runs.unwrap_or(u32::MAX)
     }
 
-    pub fn add_again(&mut self, test: usize, place: usize, again: Run) {
-        let TestResults { runs, verdicts, .. } = &mut self.tests[test];
-        if again.verdict == RunVerdict::Pass {
-            *verdicts.entry(runs[place].verdict).or_default() -= 1;
-            *verdicts.entry(RunVerdict::Busy).or_default() += 1;
-            runs[place].verdict = RunVerdict::Busy;
-        }
-        runs.insert(place + 1, Run { again: true, ..again });
+    /// Returns the numbers of the runs that these results should contain for each test.
+    pub fn run_numbers(&self) -> Range<u64> {
+        self.share.part(self.runs_per_test())
     }
 
-    /// Counts the runs that failed on a busy machine and passed when they were repeated.
-    pub fn busy(&self) -> usize {
-        self.tests.iter().map(|test| test.count(RunVerdict::Busy)).sum()
+    /// Returns the modes of the tests, in order.
+    pub fn modes(&self) -> Vec<Mode> {
+        self.tests.chunk_by(|one, next| one.mode == next.mode).map(|tests| tests[0].mode).collect()
     }
 
     /// Whether each test is simulated with more than one seed.
-    pub fn many_seeds(&self) -> bool {
-        self.mode == Mode::Sim && self.runs > 1
+    pub fn has_many_seeds(&self) -> bool {
+        self.tests.iter().all(|test| test.mode == Mode::Sim) && self.runs_per_test() > 1
     }
 
-    pub fn done(&self) -> usize {
-        self.tests.iter().map(TestResults::done).sum()
+    /// Adds up a count over all tests.
+    pub fn sum<T: std::iter::Sum>(&self, count: impl Fn(&TestResults<'c>) -> T) -> T {
+        self.tests.iter().map(count).sum()
     }
 
-    pub fn expected(&self) -> usize {
-        self.tests.len() * self.runs as usize
+    /// Counts the runs of this invocation that have this verdict.
+    pub fn runs_with(&self, verdict: RunVerdict) -> usize {
+        self.sum(|test| test.runs_with(verdict))
     }
 
-    pub fn not_passed(&self) -> usize {
-        self.tests.iter().map(TestResults::not_passed).sum()
+    /// Counts the runs that have a result, including those of earlier invocations.
+    pub fn finished_runs(&self) -> u64 {
+        self.sum(|test| test.done.count())
+    }
+
+    pub fn expected_runs(&self) -> usize {
+        self.tests.len() * self.runs_per_test() as usize
     }
 
     pub fn tests_with(&self, verdict: RunVerdict) -> usize {
-        self.tests.iter().filter(|test| test.verdict(self.runs) == verdict).count()
+        self.tests.iter().filter(|test| test.verdict(self.runs_per_test()) == verdict).count()
     }
 
     pub fn parts(&self) -> impl Iterator<Item = (&'c Part, &[TestResults<'c>])> {
         let parts =
-            self.tests.chunk_by(|one, next| one.selected.part.name == next.selected.part.name);
-        parts.map(|tests| (tests[0].selected.part, tests))
+            self.tests.chunk_by(|one, next| one.selected().part.name == next.selected().part.name);
+        parts.map(|tests| (tests[0].selected().part, tests))
     }
 
     pub fn by_part(&self) -> Vec<(&'c Part, Tally)> {
@@ -185,17 +224,18 @@ impl<'c> Results<'c> {
     }
 
     pub fn tally(&self, tests: &[TestResults]) -> Tally {
-        let passed = || tests.iter().filter(|test| test.verdict(self.runs) == RunVerdict::Pass);
+        let passed =
+            || tests.iter().filter(|test| test.verdict(self.runs_per_test()) == RunVerdict::Pass);
         Tally {
             tests: tests.len(),
             passed: passed().count(),
-            points: passed().map(|test| test.selected.test.points).sum(),
-            points_possible: tests.iter().map(|test| test.selected.test.points).sum(),
+            points: passed().map(|test| test.selected().test.points).sum(),
+            points_possible: tests.iter().map(|test| test.selected().test.points).sum(),
         }
     }
 
     pub fn cpu(&self) -> Duration {
-        self.tests.iter().map(TestResults::cpu).sum()
+        self.sum(TestResults::cpu)
     }
 
     /// Returns the largest peak memory of a test process, with its test.
@@ -205,14 +245,45 @@ impl<'c> Results<'c> {
         peaks.max_by_key(|(_, peak)| *peak)
     }
 
+    /// Returns the exit code of a command that needs all of its runs.
     pub fn exit(&self, interrupted_by: Option<i32>) -> Exit {
         let any = |verdict| self.tests_with(verdict) > 0;
         match interrupted_by {
-            Some(signal) if self.done() < self.expected() => Exit::Interrupted(signal),
+            Some(signal) if self.sum(TestResults::ended_runs) < self.expected_runs() => {
+                Exit::Interrupted(signal)
+            }
             _ if any(RunVerdict::Kit) => Exit::KitFault,
             _ if any(RunVerdict::Fail) => Exit::Failed,
             _ if any(RunVerdict::Undecided) => Exit::Undecided,
             _ => Exit::Passed,
         }
     }
+
+    /// Returns the exit code of a command that may stop at any time: only failures decide.
+    pub fn exit_of_search(&self) -> Exit {
+        let undecided = RunVerdict::Undecided.to_string();
+        let failures = || self.tests.iter().flat_map(|test| &test.failures);
+        match failures().next() {
+            None if self.runs_with(RunVerdict::Kit) > 0 => Exit::KitFault,
+            None => Exit::Passed,
+            Some(_) if failures().all(|failures| failures.word == undecided) => Exit::Undecided,
+            Some(_) => Exit::Failed,
+        }
+    }
+}
+
+/// Refuses a file in another format, which may lack fields that this format needs.
+fn refuse_other_format(file: &Path, text: &[u8]) -> Result<(), String> {
+    let stored: Value = serde_json::from_slice(text).unwrap_or_default();
+    let version = stored["version"].as_u64().unwrap_or(u64::from(FORMAT_VERSION));
+    if version == u64::from(FORMAT_VERSION) {
+        return Ok(());
+    }
+    let kit = stored["kit_version"].as_str().map(|kit| format!("kit {kit}"));
+    Err(format!(
+        "{} has format {version}, but lab {VERSION} reads format {FORMAT_VERSION}: use the lab of \
+         {}, which wrote it",
+        file.display(),
+        kit.unwrap_or(String::from("another kit"))
+    ))
 }

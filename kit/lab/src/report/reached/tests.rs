@@ -30,7 +30,9 @@ fn with([of_2a, of_2b]: OfBoth, reference: [[u32; 2]; 2], check: impl Fn(&Result
             let reached = reached.map(|reached| Reached::from_iter(reached.iter().copied()));
             let simulated = Some(Simulated { reached, ..Simulated::default() });
             let run = Run { simulated, ..sample::run(*verdict, 1, 1) };
-            (0..*count).for_each(|_| results.add(test, run.clone()));
+            for _ in 0..*count {
+                results.add(test, run.clone());
+            }
         }
     }
     let [of_2a, of_2b] = reference.map(|[split, conflicts]| {

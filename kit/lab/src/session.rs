@@ -1,0 +1,128 @@
+//! What the commands that run tests share: the selected tests, their build, and the loop that runs
+//! them.
+
+mod run_loop;
+
+pub use run_loop::{RunEvent, RunLoop};
+
+use crate::cli::TestArguments;
+use crate::exit::{Exit, Refusal};
+use crate::log_topics;
+use crate::run::artifacts::Artifacts;
+use crate::run::cargo::{Cargo, Executables};
+use crate::run::interrupt::Interrupt;
+use crate::run::profile::Profile;
+use crate::run::runner::{Runner, draw_seed};
+use crate::run::schedule::default_jobs;
+use crate::run::verdict::Limits;
+use crate::select::{SelectedTest, all_of, in_processes, select};
+use crate::tasks::workspace;
+use course::{Course, MEMORY_MIB, Mode, Seeds, TIME_LIMIT_SECONDS, TestRequest};
+use std::sync::Mutex;
+use std::thread::available_parallelism;
+use std::time::Duration;
+
+/// How much longer than its time limit a test's process may run. At the limit, the process reports
+/// a failure by itself. If it is still running after this additional time, the runner kills it.
+const GRACE: Duration = Duration::from_secs(15);
+
+pub fn selected<'c>(
+    course: &'c Course,
+    arguments: &TestArguments,
+) -> Result<Vec<SelectedTest<'c>>, Refusal> {
+    let tests = select(course, &arguments.selectors)?;
+    if let Some(part) = &arguments.part {
+        all_of(course, part, &tests)?;
+    }
+    match arguments.request.mode {
+        Mode::Process => in_processes(tests),
+        Mode::Os | Mode::Sim => Ok(tests),
+    }
+}
+
+/// One invocation of a command that runs tests.
+pub struct Session<'s> {
+    pub arguments: &'s TestArguments,
+    pub tests: Vec<SelectedTest<'s>>,
+    pub interrupt: Interrupt,
+}
+
+pub struct Built {
+    pub executables: Executables,
+    pub artifacts: Artifacts,
+}
+
+impl<'s> Session<'s> {
+    /// Begins a session. From now on, Ctrl-C stops the runs, and the runner still prints the
+    /// results.
+    pub fn begin(
+        arguments: &'s TestArguments,
+        tests: Vec<SelectedTest<'s>>,
+    ) -> Result<Session<'s>, Refusal> {
+        let interrupt = Interrupt::watch()?;
+        Ok(Session { arguments, tests, interrupt })
+    }
+
+    /// Returns how many tests run at a time, which is at most the number of runs. A simulated test
+    /// keeps a core busy. Tests on real threads mostly sleep.
+    pub fn jobs(&self, mode: Mode) -> usize {
+        let cores = available_parallelism().map_or(1, usize::from);
+        let by_default = match mode {
+            Mode::Os | Mode::Process => default_jobs(&self.tests, cores),
+            Mode::Sim => cores,
+        };
+        let jobs = self.arguments.jobs.map_or(by_default, |jobs| jobs.get() as usize);
+        jobs.min(self.tests.len().saturating_mul(self.arguments.runs() as usize))
+    }
+
+    pub fn profile(&self) -> Profile {
+        Profile::of(self.arguments, &self.tests)
+    }
+
+    /// Checks the topics in `LOG`, then builds the test binaries.
+    pub fn build(&self, profile: Profile) -> Result<Built, Refusal> {
+        if let Some(filter) = &self.arguments.request.log_filter {
+            log_topics::check(filter, &workspace())?;
+        }
+        let cargo = Cargo::new(&self.interrupt);
+        let target = cargo.target_directory()?;
+        let executables = cargo.build(&self.tests, profile, &target)?;
+        let artifacts = Artifacts::open(&target).map_err(|error| Refusal {
+            exit: Exit::KitFault,
+            message: format!("cannot write to {}: {error}", target.join("lab").display()),
+        })?;
+        Ok(Built { executables, artifacts })
+    }
+
+    /// Removes the files that earlier invocations kept of these tests. Called only after a
+    /// successful build.
+    pub fn clear(&self, built: &Built) -> Result<(), Refusal> {
+        let mut names = self.tests.iter().map(|selected| &selected.test.name);
+        Ok(names.try_for_each(|name| built.artifacts.clear(name))?)
+    }
+
+    /// Returns what runs these tests. Without seeds, each simulated test draws one.
+    pub fn runner<'r>(&'r self, built: &'r Built) -> Runner<'r> {
+        let seeds = || self.arguments.request.seeds.unwrap_or_else(|| Seeds::one(draw_seed()));
+        Runner {
+            executables: &built.executables,
+            supervisor: &self.interrupt.supervisor,
+            artifacts: &built.artifacts,
+            limits: self.limits(),
+            request: self.arguments.request.clone(),
+            seed: self.arguments.seed,
+            seeds: self.tests.iter().map(|_| seeds()).collect(),
+            keep: self.arguments.keep,
+            check_determinism: self.arguments.check_determinism,
+            is_stress: false,
+            kinds: Mutex::default(),
+        }
+    }
+
+    fn limits(&self) -> Limits {
+        let TestRequest { time_limit_seconds, memory_mib, .. } = self.arguments.request;
+        let time = time_limit_seconds.unwrap_or(TIME_LIMIT_SECONDS).get();
+        let memory_mib = memory_mib.unwrap_or(MEMORY_MIB).get().into();
+        Limits { time: Duration::from_secs(time.into()), grace: GRACE, memory_mib }
+    }
+}

@@ -1,0 +1,98 @@
+//! The file in `target/lab` that holds the results of `lab stress` so far, for `--resume`.
+
+use crate::cli::StressArguments;
+use crate::exit::Refusal;
+use crate::report::json::JsonFile;
+use crate::run::results::{Results, Setup};
+use crate::run::share::Share;
+use crate::stress::code;
+use crate::tasks::workspace;
+use course::{MEMORY_MIB, Mode, TIME_LIMIT_SECONDS, TestRequest, VERSION};
+use std::ffi::OsString;
+use std::io;
+use std::path::{Path, PathBuf};
+use std::time::{Duration, Instant};
+
+/// How often the file is written, so that `--resume` can continue if the machine stops.
+const WRITE_INTERVAL: Duration = Duration::from_secs(10);
+
+pub struct Checkpoint {
+    file: PathBuf,
+    last_write: Instant,
+}
+
+impl Checkpoint {
+    /// The name of the file contains the share, because shares may use the same folder.
+    pub fn in_folder(folder: &Path, share: Share) -> Checkpoint {
+        let name = match share {
+            Share::WHOLE => String::from("stress.json"),
+            Share { number, of } => format!("stress-{number}-{of}.json"),
+        };
+        Checkpoint { file: folder.join(name), last_write: Instant::now() }
+    }
+
+    pub fn write(&mut self, results: &Results) -> io::Result<()> {
+        self.last_write = Instant::now();
+        JsonFile::create(&self.file)?.write(results)
+    }
+
+    pub fn write_if_due(&mut self, results: &Results) {
+        if self.last_write.elapsed() >= WRITE_INTERVAL {
+            // If this fails, for example because the disk is full, a later attempt may succeed.
+            let _ = self.write(results);
+        }
+    }
+
+    /// Adds the stored results to new ones. The error says how they differ: in the tests, the
+    /// settings or the code.
+    pub fn resume(&self, new: &mut Results) -> Result<(), String> {
+        let kept = Results::read(&self.file);
+        let kept = kept.map_err(|problem| format!("there are no earlier runs ({problem})"))?;
+        let tests_of = |results: &Results| -> Vec<(String, Mode)> {
+            results.tests.iter().map(|test| (test.name.clone(), test.mode)).collect()
+        };
+        if kept.setup.code != new.setup.code {
+            return Err(String::from("the code has changed since the earlier runs"));
+        }
+        if kept.setup.settings != new.setup.settings {
+            let settings = kept.setup.settings.join(" ");
+            return Err(format!("the earlier runs had other settings: {settings:?}"));
+        }
+        if kept.share != Share::WHOLE && kept.setup.runs != new.setup.runs {
+            return Err(String::from("the earlier runs of this share had a different N"));
+        }
+        if tests_of(&kept) != tests_of(new) || kept.share != new.share {
+            let asked = kept.setup.asked.join(" ");
+            return Err(format!(
+                "the earlier runs tested {asked}, or had a different MODE or SHARD"
+            ));
+        }
+        new.resume_from(kept);
+        Ok(())
+    }
+}
+
+/// Describes what the runs test, so that only runs of the same setup are resumed or merged.
+pub fn setup(arguments: &StressArguments) -> Result<Setup, Refusal> {
+    let workspace = workspace();
+    Ok(Setup {
+        asked: arguments.tests.selectors.clone(),
+        runs: arguments.runs.map(u32::from),
+        kit_version: VERSION.to_owned(),
+        settings: settings(arguments),
+        code: code::hash(&workspace)?,
+        commit: code::commit(&workspace),
+    })
+}
+
+fn settings(arguments: &StressArguments) -> Vec<String> {
+    let usual = TestRequest {
+        time_limit_seconds: Some(TIME_LIMIT_SECONDS),
+        memory_mib: Some(MEMORY_MIB),
+        ..TestRequest::default()
+    };
+    let usual: Vec<(&str, OsString)> = usual.variables_of_a_seed().collect();
+    let request = &arguments.tests.request;
+    let settings = request.variables_of_a_seed().filter(|setting| !usual.contains(setting));
+    settings.map(|(name, value)| format!("{name}={}", value.to_string_lossy())).collect()
+}
