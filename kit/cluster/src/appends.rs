@@ -5,6 +5,7 @@
 //! and misses text that no client appended.
 
 use crate::cluster::Cluster;
+use harness::{CauseId, CheckFailure};
 use std::cmp::Ordering;
 use std::collections::BTreeMap;
 
@@ -21,7 +22,7 @@ pub fn element(client: usize, number: usize) -> String {
 }
 
 struct AppendError {
-    property: &'static str,
+    property: CauseId,
     what: String,
 }
 
@@ -37,8 +38,8 @@ impl Cluster {
     ) {
         if let Err(AppendError { property, what }) = check_appends(value, appended) {
             let length = value.len();
-            let what = format!("{property}: key {key:?} has a value of {length} bytes, and {what}");
-            self.shared.fail_at_read(key, what);
+            let what = format!("key {key:?} has a value of {length} bytes, and {what}");
+            self.shared.fail_at_read(key, CheckFailure::new(property, what));
         }
     }
 }
@@ -63,7 +64,7 @@ fn check_appends(
     let Some((client, (next, _))) = missing else { return Ok(()) };
     let missing = element(*client, *next);
     let what = format!("the append of {missing:?} is missing: it was lost, or the read is stale");
-    Err(AppendError { property: "a client reads what was written last", what })
+    Err(AppendError { property: CauseId::ReadsLastWrite, what })
 }
 
 /// Reads the element at `place`. Returns its length in bytes.
@@ -72,7 +73,7 @@ fn take_element(
     place: usize,
     progress: &mut ElementCounts,
 ) -> Result<usize, AppendError> {
-    let wrong = |what| AppendError { property: "every append is there once and in order", what };
+    let wrong = |what| AppendError { property: CauseId::AppendsOnceInOrder, what };
     let foreign = || {
         let excerpt = excerpt(value, place);
         wrong(format!("no client appended the text at byte {place}: {excerpt}"))

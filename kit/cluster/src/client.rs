@@ -5,6 +5,7 @@ use crate::cluster::{Cluster, Shared};
 use crate::group::Group;
 use crate::links::{ClientLinks, MakeEnd, make_end};
 use harness::process::own_processes;
+use harness::{CheckFailure, failure};
 use labrpc::ClientEnd;
 use labrt::rand::{rng, seq::SliceRandom};
 use log::debug;
@@ -178,12 +179,9 @@ impl Client {
     #[track_caller]
     pub fn check(&mut self, key: &str, expected: &str) {
         let found = self.get(key);
-        self.require(found == expected, key, || {
+        self.ensure(found == expected, key, || {
             let (number, difference) = (self.number, describe_difference(expected, &found));
-            format!(
-                "a client reads what was written last: client {number} read key {key:?}: \
-                 {difference}"
-            )
+            failure!(ReadsLastWrite, "client {number} read key {key:?}: {difference}")
         });
     }
 
@@ -191,6 +189,12 @@ impl Client {
     /// `key`.
     #[track_caller]
     pub fn require(&self, held: bool, key: &str, otherwise: impl FnOnce() -> String) {
+        self.ensure(held, key, || otherwise().into());
+    }
+
+    /// Like [`Client::require`], for a failure with an id, which [`harness::failure!`] creates.
+    #[track_caller]
+    pub fn ensure(&self, held: bool, key: &str, otherwise: impl FnOnce() -> CheckFailure) {
         if !held {
             self.shared.fail_at_read(key, otherwise());
         }

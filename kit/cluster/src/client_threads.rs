@@ -4,6 +4,7 @@ use crate::SOON;
 use crate::client::Client;
 use crate::cluster::Cluster;
 use harness::checks::stop_if_failed;
+use harness::failure;
 use labrt::channel::{Receiver, Sender, unbounded};
 use labrt::sync::atomic::{AtomicBool, Ordering};
 use labrt::thread::{self, JoinHandle};
@@ -112,9 +113,10 @@ impl Waiting {
                 stop_if_failed();
                 let waiting: Vec<_> = self.tasks.iter().copied().flatten().collect();
                 let (waiting, seconds) = (waiting.join(", "), SOON.as_secs());
-                cluster.fail(format!(
-                    "every clerk is answered: {seconds} s after all servers were up and connected, \
-                     clients are still waiting for: {waiting}"
+                cluster.fail(failure!(
+                    ClerkAnswered,
+                    "{seconds} s after all servers were up and connected, clients are still \
+                     waiting for: {waiting}"
                 ));
             }
         }

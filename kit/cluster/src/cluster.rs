@@ -3,7 +3,9 @@
 use crate::history::History;
 use crate::links::BetweenGroups;
 use harness::checks::leave;
-use harness::{Figures, NetworkMode, ScenarioResult, Testbed, Violation, Work, proved_wrong};
+use harness::{
+    CheckFailure, Figures, NetworkMode, ScenarioResult, Testbed, Work, failure, proved_wrong,
+};
 use labrpc::Network;
 use labrt::sync::Mutex;
 use labrt::time::Duration;
@@ -107,13 +109,21 @@ impl Cluster {
 
     /// Ends the test and the calling thread. `what` says what is wrong.
     #[track_caller]
-    pub fn fail(&self, what: impl Into<Violation>) -> ! {
+    pub fn fail(&self, what: impl Into<CheckFailure>) -> ! {
         self.shared.fail(what)
     }
 
     /// Ends the test and the calling thread unless `held` is true.
     #[track_caller]
     pub fn require(&self, held: bool, otherwise: impl FnOnce() -> String) {
+        if !held {
+            self.fail(otherwise());
+        }
+    }
+
+    /// Like [`Cluster::require`], for a failure with an id, which [`harness::failure!`] creates.
+    #[track_caller]
+    pub fn ensure(&self, held: bool, otherwise: impl FnOnce() -> CheckFailure) {
         if !held {
             self.fail(otherwise());
         }
@@ -184,16 +194,15 @@ impl Shared {
     /// A fix: in the course, only the client that fails ends, and the test usually waits for it
     /// until the test times out.
     #[track_caller]
-    fn fail(&self, what: impl Into<Violation>) -> ! {
+    fn fail(&self, what: impl Into<CheckFailure>) -> ! {
         self.testbed.report_with_statuses(what);
         leave()
     }
 
     /// Ends the test because of what a client has just read at this key.
     #[track_caller]
-    pub(crate) fn fail_at_read(&self, key: &str, text: String) -> ! {
-        let evidence = self.history.last_events(key);
-        self.fail(Violation { evidence, ..text.into() })
+    pub(crate) fn fail_at_read(&self, key: &str, failure: CheckFailure) -> ! {
+        self.fail(failure.with_evidence(self.history.last_events(key)))
     }
 
     /// Fails the test if a client has waited too long.
@@ -201,7 +210,7 @@ impl Shared {
         if let Some(late) =
             self.history.overdue_operation(ANSWERED_WITHIN).or_else(|| self.overdue_call())
         {
-            self.testbed.report_with_statuses(format!("every clerk is answered: {late}"));
+            self.testbed.report_with_statuses(failure!(ClerkAnswered, "{late}"));
         }
     }
 

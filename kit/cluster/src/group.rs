@@ -4,11 +4,10 @@ use crate::SOON;
 use crate::cluster::Cluster;
 use crate::service::Start;
 use harness::process::{Host, own_processes};
-use harness::{Boot, NetworkMode, Running, ServerGroup, Service};
+use harness::{Boot, NetworkMode, Running, ServerGroup, Service, failure, step};
 use labrpc::Server;
 use labrt::thread::{for_server, sleep};
 use labrt::time::{Duration, Instant};
-use log::info;
 use std::any::Any;
 use std::ops::Deref;
 use std::sync::Arc;
@@ -162,10 +161,8 @@ impl Group {
             crate::await_shrinking(|| self.largest_raft_state().saturating_sub(most));
             size = self.largest_raft_state();
         }
-        self.require(size <= most, || {
-            format!(
-                "snapshots keep the log short: a server's Raft state is {size} bytes (limit {most})"
-            )
+        self.ensure(size <= most, || {
+            failure!(LogTooLong, "a server's Raft state is {size} bytes (limit {most})")
         });
     }
 
@@ -215,7 +212,7 @@ impl Cluster {
         });
         let group = Group { cluster: self.clone(), group };
         group.start_all();
-        info!(target: "cluster", "{} servers are up", group.size());
+        step!("{} servers are up", group.size());
         group
     }
 }

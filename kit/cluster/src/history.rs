@@ -17,6 +17,7 @@
 //! the check reads the stamps, so they do not affect what a seed does.
 
 use crate::client::{Kind, Operation};
+use harness::{CheckFailure, failure};
 use labrt::sync::Mutex;
 use labrt::thread;
 use labrt::time::Duration;
@@ -130,11 +131,11 @@ impl History {
 
     /// Checks whether the whole history is linearizable. Operations that have not returned are
     /// recorded as pending: they may or may not have taken effect. Returns what [`judge`] returns.
-    pub(crate) fn check(&self) -> Result<Option<String>, harness::Violation> {
+    pub(crate) fn check(&self) -> Result<Option<String>, CheckFailure> {
         self.check_within(&CHECK_LIMITS)
     }
 
-    fn check_within(&self, limits: &Limits<'_>) -> Result<Option<String>, harness::Violation> {
+    fn check_within(&self, limits: &Limits<'_>) -> Result<Option<String>, CheckFailure> {
         let _check = thread::operation("check", "the history");
         let mut state = self.state.lock();
         let state = &mut *state;
@@ -147,7 +148,7 @@ impl History {
         }
         let (called, steps, word) = (state.called, checked.steps, checked.verdict.name());
         info!(target: "history", "{called} operations, {word} after {steps} steps");
-        judge(&checked, state.called as usize, &state.events, |violation| {
+        check_verdict(&checked, state.called as usize, &state.events, |violation| {
             let Violation { key, operations, .. } = violation;
             format!("the {operations} operations on key {key:?}")
         })
@@ -160,25 +161,23 @@ impl History {
 ///
 /// # Errors
 /// If the operations are not linearizable. The error shows the operations that prove it.
-pub fn judge(
+pub fn check_verdict(
     checked: &Checked,
     operations: usize,
     events: &[u64],
     unexplained: impl FnOnce(&Violation) -> String,
-) -> Result<Option<String>, harness::Violation> {
+) -> Result<Option<String>, CheckFailure> {
     match &checked.verdict {
         Verdict::Ok => Ok(None),
         Verdict::Illegal(violation) => {
             // The first line of the violation's own text repeats the sentence below.
             let report = violation.to_string();
             let (_, report) = report.trim_end().split_once('\n').unwrap_or_default();
-            let what = format!(
-                "operations are linearizable: no order explains {}\n{report}",
-                unexplained(violation)
-            );
+            let what =
+                failure!(Linearizable, "no order explains {}\n{report}", unexplained(violation));
             let shown = violation.witness.iter().chain([&violation.stuck]);
-            let evidence = shown.filter_map(|number| events.get(*number)).copied().collect();
-            Err(harness::Violation { evidence, ..what.into() })
+            let evidence = shown.filter_map(|number| events.get(*number)).copied();
+            Err(what.with_evidence(evidence))
         }
         Verdict::Unknown => Ok(Some(format!(
             "could not decide whether the {operations} operations are linearizable: {} steps were \

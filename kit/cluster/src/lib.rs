@@ -74,10 +74,12 @@ pub use appends::element;
 pub use client::{Clerk, Client, Kind, Operation};
 pub use client_threads::{ClientThreads, Waiting};
 pub use cluster::{Cluster, Done};
+#[allow(deprecated)]
+pub use earlier::judge;
 pub use earlier::{Appending, Crowd, OnAnyKey};
 pub use group::{Group, RAFT_STATE_SLACK};
 pub use harness::{NetworkMode, Service};
-pub use history::judge;
+pub use history::check_verdict;
 pub use links::{ClientLinks, MakeEnd};
 pub use service::{Start, host};
 pub use shrinking::await_shrinking;

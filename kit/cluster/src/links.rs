@@ -5,13 +5,14 @@
 use crate::ELECTION_TIMEOUT;
 use crate::cluster::{Cluster, Shared};
 use crate::group::Group;
+use harness::step;
 use labrpc::{ClientEnd, Cut, LinkFaults};
 use labrt::rand::{random_bool, random_range};
 use labrt::sync::Mutex;
 use labrt::sync::atomic::{AtomicBool, Ordering};
 use labrt::thread::sleep;
 use labrt::time::Duration;
-use log::{debug, info};
+use log::debug;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use trace::Party;
@@ -28,7 +29,7 @@ impl Group {
     /// Lets the client reach these servers.
     pub fn connect_client(&self, links: &ClientLinks, servers: impl IntoIterator<Item = usize>) {
         for server in servers {
-            debug!(target: "cluster", "a client reaches {}", self.server_name(server));
+            debug!(target: "client", "a client reaches {}", self.server_name(server));
             self.network().enable(&links.ends[server], true);
         }
     }
@@ -37,7 +38,7 @@ impl Group {
     /// that it has already sent still arrive.
     pub fn disconnect_client(&self, links: &ClientLinks, servers: impl IntoIterator<Item = usize>) {
         for server in servers {
-            debug!(target: "cluster", "a client no longer reaches {}", self.server_name(server));
+            debug!(target: "client", "a client no longer reaches {}", self.server_name(server));
             self.network().enable(&links.ends[server], false);
         }
     }
@@ -85,7 +86,7 @@ impl Group {
         let of_clients = clients.iter().flat_map(|links| &links.ends);
         let ends: Vec<&String> = of_servers.iter().chain(of_clients).collect();
         while !stop.load(Ordering::Relaxed) {
-            info!(target: "cluster", "cut some links in one direction");
+            step!(OneWayCuts, "cut some links in one direction");
             for end in &ends {
                 let cut = match random_range(0..10) {
                     0 => Some(Cut::Requests),
@@ -96,7 +97,7 @@ impl Group {
             }
             sleep(Duration::from_millis(random_range(200..1200)));
         }
-        info!(target: "cluster", "no link is cut any more");
+        step!(NetworkRestored, "no link is cut any more");
         ends.iter().for_each(|end| self.network().set_link(end, LinkFaults::default()));
     }
 

@@ -169,6 +169,7 @@ ids! {
         SimulationBypassed "simulation-bypassed";
         BadSettings "bad-settings";
         RulesNotChecked "rules-not-checked";
+        TestProcessExited "test-process-exited";
         ServerProcessLate "server-process-late";
         ServerProcessFailed "server-process-failed";
         ServerProcessEnded "server-process-ended";
@@ -206,7 +207,7 @@ ids! {
         /// The servers have agreed on the command.
         Agreed "agreed";
 
-        // These announce the next event of their kind.
+        // These announce an event of one server.
         Start "start";
         Crash "crash";
         Connect "connect";

@@ -36,6 +36,23 @@ pub fn step_kind(text: &str) -> StepKind {
     known.map_or(StepKind::Note, |(_, kind)| *kind)
 }
 
+/// Returns the server's name in a step such as `disconnect S4`.
+pub fn step_server(text: &str) -> &str {
+    text.rsplit(' ').next().unwrap_or(text)
+}
+
+/// Returns the cause in the outcome of a test process that reports its kind in `failed_at`.
+pub(crate) fn cause_of_outcome(outcome: &serde_json::Value) -> Option<Cause> {
+    let failed_at = &outcome["failed_at"];
+    let (how, cause) = (failed_at["how"].as_str()?, cause(outcome["what"].as_str()?));
+    let kind = match how {
+        "hang" => CauseKind::Hang,
+        _ if failed_at["broken"] == true => CauseKind::BrokenRule,
+        _ => cause.kind,
+    };
+    Some(Cause { kind, ..cause })
+}
+
 /// Returns the cause of a failure, given the first line of its message. If no [`CauseId`] has the
 /// message's claim, the id is that claim without its values.
 pub fn cause(message: &str) -> Cause {

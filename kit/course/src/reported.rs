@@ -1,6 +1,6 @@
 //! How a test's process reports a run to the process that started it, as JSON.
 
-use crate::{FailedAt, Run};
+use crate::{FailedAt, Run, legacy};
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 
 /// The exit code of a test process that cannot write its outcome, which is not the solution's fault
@@ -40,7 +40,13 @@ pub fn deserialize<'de, D: Deserializer<'de>>(from: D) -> Result<Run, D::Error> 
              kit that wrote it"
         )));
     }
+    let legacy_cause = legacy::cause_of_outcome(&value);
     let reported = serde_json::from_value(value).map_err(de::Error::custom)?;
     let Reported::<Run> { run, report, failed_at, .. } = reported;
-    Ok(Run { report: report.unwrap_or_default(), failed_at, ..run })
+    Ok(Run {
+        cause: run.cause.or(legacy_cause),
+        report: report.unwrap_or_default(),
+        failed_at,
+        ..run
+    })
 }

@@ -28,6 +28,7 @@ pub struct CheckFailure(Box<Details>);
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Details {
     pub(crate) cause: Cause,
+    names_a_rule: bool,
     pub(crate) message: String,
     pub(crate) evidence: Vec<u64>,
     pub(crate) index: Option<u64>,
@@ -46,12 +47,24 @@ impl CheckFailure {
     }
 
     fn with_cause(cause: Cause, message: String) -> CheckFailure {
-        let (evidence, index, leader_statuses) = Default::default();
-        CheckFailure(Box::new(Details { cause, message, evidence, index, leader_statuses }))
+        let (evidence, index, leader_statuses, names_a_rule) = Default::default();
+        CheckFailure(Box::new(Details {
+            cause,
+            message,
+            evidence,
+            index,
+            leader_statuses,
+            names_a_rule,
+        }))
     }
 
     pub fn id(&self) -> &str {
         &self.0.cause.id
+    }
+
+    /// The numbers of the events that show the failure.
+    pub fn evidence(&self) -> &[u64] {
+        &self.0.evidence
     }
 
     /// Adds the numbers of events that show the failure.
@@ -78,7 +91,7 @@ impl CheckFailure {
 
     /// Adds an earlier violation that did not fail the test, but may be the reason.
     #[must_use]
-    pub fn with_suspect(mut self, suspect: Violation) -> CheckFailure {
+    pub(crate) fn with_suspect(mut self, suspect: Violation) -> CheckFailure {
         self.0.message += &format!("; before that, {}", suspect.what);
         self.0.cause.suspects.extend(suspect.rule.map(|rule| rule.id().as_str().to_owned()));
         self.with_evidence(suspect.evidence)
@@ -86,9 +99,13 @@ impl CheckFailure {
 
     /// Adds the status of each leader's service, after the leader's name.
     #[must_use]
-    pub fn with_leader_statuses(mut self, statuses: Vec<String>) -> CheckFailure {
+    pub(crate) fn with_leader_statuses(mut self, statuses: Vec<String>) -> CheckFailure {
         self.0.leader_statuses = statuses;
         self
+    }
+
+    pub(crate) fn names_a_rule(&self) -> bool {
+        self.0.names_a_rule
     }
 
     pub(crate) fn into_details(self) -> Details {
@@ -104,7 +121,8 @@ impl<V: Into<Violation>> From<V> for CheckFailure {
             Some(rule) => Cause::new(CauseKind::Check, rule.id(), rule.claim()),
             None => legacy::cause(message.lines().next().unwrap_or_default()),
         };
-        let failure = CheckFailure::with_cause(cause, message);
+        let mut failure = CheckFailure::with_cause(cause, message);
+        failure.0.names_a_rule = violation.rule.is_some();
         failure.with_evidence(violation.evidence).at_index(violation.index)
     }
 }

@@ -10,7 +10,7 @@ use crate::CheckFailure;
 use crate::failing::{self, first_line, lock, note, proved_wrong};
 use crate::run_context::RunContext;
 use crate::settings::{beside, current};
-use course::{Reached, StepKind, VERSION};
+use course::{Reached, VERSION};
 use labrt::world::Failure;
 use labrt::{thread, world};
 use rules::{Groups, Violation};
@@ -19,7 +19,7 @@ use std::io::{BufWriter, Write};
 use std::ops::Range;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, Weak};
-use trace::file::{self, Group, Header, Writer};
+use trace::file::{self, Group, Header, StepLabel, Writer};
 use trace::{Event, Reaction, Source, Stream, Watcher, What};
 
 /// The size limit of a file of events, the same as for a log.
@@ -77,7 +77,9 @@ impl RunContext {
         let Some(Recording { stream, header, .. }) = self.try_recording() else { return };
         let Some(events) = stream.recent().filter(|events| !events.is_empty()) else { return };
         if let Some(mut writer) = file(header) {
-            events.iter().for_each(|it| writer.write_with_kind(it, stream.step_kind(it.number)));
+            events
+                .iter()
+                .for_each(|it| writer.write_with_label(it, stream.step_label(it.number).as_ref()));
             writer.flush();
         }
     }
@@ -120,11 +122,11 @@ pub(crate) fn record_for_readers(what: impl FnOnce() -> What) {
 }
 
 /// Records a step of the scenario, if events are kept.
-pub(crate) fn record_step(kind: StepKind, text: String) {
+pub(crate) fn record_step(label: StepLabel, text: String) {
     if let Some(recording) = RunContext::current().try_recording()
         && recording.stream.is_kept()
     {
-        recording.stream.record_step(kind.as_str(), text);
+        recording.stream.record_step(label, text);
     }
 }
 

@@ -23,6 +23,7 @@ use std::fs::File;
 use std::io::{self, LineWriter, Write};
 use std::sync::Mutex;
 use trace::What;
+use trace::file::StepLabel;
 
 /// The size limit of a log. A thread that logs in an endless loop would soon fill the disk.
 const LOG_BYTES: usize = 64 << 20;
@@ -31,17 +32,20 @@ const LOG_BYTES: usize = 64 << 20;
 const STEPS: &str = "cluster";
 
 /// Logs a step of a scenario, and records it as an event. It takes a variant of [`StepKind`], which
-/// is `Note` if it is left out, and the arguments of `format!`.
+/// is `Note` if it is left out, and the arguments of `format!`. A kind that announces an event is
+/// followed by the server's name.
 ///
 /// ```
 /// harness::step!(Partition, "partition: S0 S1 | S{}", 2);
+/// harness::step!(Crash("S1"), "crash S1");
 /// harness::step!("the others elect a third leader");
 /// ```
 #[macro_export]
 macro_rules! step {
-    ($kind:ident, $($text:tt)+) => {
+    ($kind:ident $(($server:expr))?, $($text:tt)+) => {
         if $crate::log::logs_steps() {
-            $crate::log::log_step($crate::StepKind::$kind, format_args!($($text)+));
+            let server = None$(.or(Some($server.to_string())))?;
+            $crate::log::log_step($crate::StepKind::$kind, server, format_args!($($text)+));
         }
     };
     ($($text:tt)+) => { $crate::step!(Note, $($text)+) };
@@ -53,8 +57,8 @@ pub fn logs_steps() -> bool {
 }
 
 #[doc(hidden)]
-pub fn log_step(kind: StepKind, text: fmt::Arguments<'_>) {
-    events::record_step(kind, on_one_line(text));
+pub fn log_step(kind: StepKind, server: Option<String>, text: fmt::Arguments<'_>) {
+    events::record_step(StepLabel { kind: kind.as_str().to_owned(), server }, on_one_line(text));
     ::log::info!(target: STEPS, "{text}");
 }
 

@@ -17,3 +17,14 @@ pub enum NetworkMode {
 pub fn random_text(length: usize) -> String {
     (0..length).map(|_| char::from(LETTERS[rand::random_range(0..LETTERS.len())])).collect()
 }
+
+impl NetworkMode {
+    /// Logs the step in which a cluster starts on this network.
+    #[doc(hidden)]
+    pub fn log_step(self, text: std::fmt::Arguments<'_>) {
+        match self {
+            NetworkMode::Reliable => crate::step!("{text}"),
+            NetworkMode::Unreliable => crate::step!(Unreliable, "{text}"),
+        }
+    }
+}

@@ -152,6 +152,11 @@ impl<S: Clone> ServerRegistry<S> {
         Err(broken(Rule::Persistence, None, what))
     }
 
+    /// Whether the server is up, and led when it last reported.
+    pub(crate) fn is_leader(&self, server: usize) -> bool {
+        self.is_up(server) && self.servers[server].last.leads
+    }
+
     /// The last recorded role and term of the server: "leads term 4".
     pub fn role_and_term(&self, server: usize) -> String {
         let last = self.servers[server].last;

@@ -17,7 +17,7 @@ mod watcher;
 pub use boot::{Boot, HostRole};
 pub use group::{RunningServer, ServerGroup};
 
-use crate::{Events, Figures, ScenarioResult, Work, end_story, note_threads_left};
+use crate::{Events, Figures, ScenarioResult, Work, end_story, failure, note_threads_left};
 use group::GroupState;
 use labrpc::Network;
 use labrt::sync::Mutex;
@@ -134,7 +134,7 @@ impl Testbed {
     #[track_caller]
     pub fn end_checks(&self) {
         self.observe_all(true);
-        self.check(self.events.end());
+        self.check(self.events.end().map_err(|problem| failure!(RulesNotChecked, "{problem}")));
     }
 
     /// Ends a scenario with this result. Nothing that happens later can fail the test.

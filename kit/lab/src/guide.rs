@@ -151,7 +151,7 @@ fn each_page_has_the_same_valid_ids_in_both_languages() {
             assert_eq!(ids.iter().flatten().find(|id| !is_valid(id)), None, "{}", page.path);
             let (steps, hints) = (page.points("steps").len(), page.points("hints").len());
             assert!(steps >= 1 && hints >= 3 && ids.len() >= 3, "{}", page.path);
-            (steps, hints, ids)
+            (hints, ids)
         });
         assert_eq!(english, chinese, "{}", part.name);
     }

@@ -51,18 +51,28 @@ pub struct Trace {
     pub cut_off: Option<String>,
 }
 
+/// What a step of the test does, so that readers need not interpret its text.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct StepLabel {
+    /// An id, such as `crash` or `partition`.
+    pub kind: String,
+    /// The name of the server that the step starts, crashes, connects or disconnects.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub server: Option<String>,
+}
+
 /// A trace, with the fields of its file for which an [`Event`] has no place.
 #[derive(Debug, Clone, PartialEq)]
 #[non_exhaustive]
 pub struct AnnotatedTrace {
     pub trace: Trace,
-    /// The kind of each step that has one, by the number of its event.
-    pub step_kinds: BTreeMap<u64, String>,
+    /// The label of each step that has one, by the number of its event.
+    pub step_labels: BTreeMap<u64, StepLabel>,
 }
 
 impl From<Trace> for AnnotatedTrace {
     fn from(trace: Trace) -> AnnotatedTrace {
-        AnnotatedTrace { trace, step_kinds: BTreeMap::new() }
+        AnnotatedTrace { trace, step_labels: BTreeMap::new() }
     }
 }
 
@@ -99,12 +109,12 @@ impl<W: Write> Writer<W> {
     /// Writes an event. After a failure, or when the limit is reached, this event and all later
     /// ones are omitted.
     pub fn write(&mut self, event: &Event) {
-        self.write_with_kind(event, None);
+        self.write_with_label(event, None);
     }
 
-    /// Like [`write`](Writer::write), and adds the kind of a step.
-    pub fn write_with_kind(&mut self, event: &Event, kind: Option<&str>) {
-        let Some(line) = line(event, kind) else { return };
+    /// Like [`write`](Writer::write), and adds the label of a step.
+    pub fn write_with_label(&mut self, event: &Event, label: Option<&StepLabel>) {
+        let Some(line) = line(event, label) else { return };
         if line.len() > self.left || self.out.write_all(&line).is_err() {
             self.left = 0;
         }
@@ -119,15 +129,15 @@ impl<W: Write> Writer<W> {
 
 /// Returns an event's line. Not generic, for the same reason as
 /// [`What::to_json`](crate::What::to_json).
-fn line(event: &Event, kind: Option<&str>) -> Option<Vec<u8>> {
+fn line(event: &Event, label: Option<&StepLabel>) -> Option<Vec<u8>> {
     #[derive(Serialize)]
     struct Line<'l> {
         #[serde(flatten)]
         event: &'l Event,
-        #[serde(skip_serializing_if = "Option::is_none")]
-        kind: Option<&'l str>,
+        #[serde(flatten)]
+        label: Option<&'l StepLabel>,
     }
-    let mut line = serde_json::to_vec(&Line { event, kind }).ok()?;
+    let mut line = serde_json::to_vec(&Line { event, label }).ok()?;
     line.push(b'\n');
     Some(line)
 }
@@ -140,7 +150,7 @@ pub fn read(path: &Path) -> io::Result<Trace> {
     Ok(read_annotated(path)?.trace)
 }
 
-/// Reads a trace with the kinds of its steps.
+/// Reads a trace with the labels of its steps.
 ///
 /// # Errors
 /// The same as for [`read`].
@@ -148,16 +158,11 @@ pub fn read_annotated(path: &Path) -> io::Result<AnnotatedTrace> {
     read_from(BufReader::new(File::open(path)?))
 }
 
-/// Reads the line of an event, and its kind if it is a step.
-fn read_event(line: &[u8]) -> serde_json::Result<(Event, Option<String>)> {
-    #[derive(Deserialize)]
-    struct Step {
-        kind: Option<String>,
-    }
+/// Reads the line of an event, and its label if it is a step.
+fn read_event(line: &[u8]) -> serde_json::Result<(Event, Option<StepLabel>)> {
     let event: Event = serde_json::from_slice(line)?;
     let is_step = matches!(event.what, What::Step { .. });
-    let step = is_step.then(|| serde_json::from_slice::<Step>(line).ok()).flatten();
-    Ok((event, step.and_then(|step| step.kind)))
+    Ok((event, is_step.then(|| serde_json::from_slice(line).ok()).flatten()))
 }
 
 /// Returns the lines of a file that are not blank, with their numbers from 1. A line longer than
@@ -198,7 +203,7 @@ fn read_from(file: impl BufRead) -> io::Result<AnnotatedTrace> {
     }?;
     let header = read_header(&first, number).map_err(io::Error::other)?;
     let mut trace = Trace { header, events: Vec::new(), cut_off: None };
-    let mut step_kinds = BTreeMap::new();
+    let mut step_labels = BTreeMap::new();
     for line in lines {
         let event = match line {
             Ok((number, line)) => read_event(&line)
@@ -207,8 +212,8 @@ fn read_from(file: impl BufRead) -> io::Result<AnnotatedTrace> {
             Err(error) => return Err(error),
         };
         match event {
-            Ok((event, kind)) => {
-                step_kinds.extend(kind.map(|kind| (event.number, kind)));
+            Ok((event, label)) => {
+                step_labels.extend(label.map(|label| (event.number, label)));
                 trace.events.push(event);
             }
             Err(problem) => {
@@ -221,7 +226,7 @@ fn read_from(file: impl BufRead) -> io::Result<AnnotatedTrace> {
             }
         }
     }
-    Ok(AnnotatedTrace { trace, step_kinds })
+    Ok(AnnotatedTrace { trace, step_labels })
 }
 
 fn read_header(line: &[u8], number: u64) -> Result<Header, String> {

@@ -91,7 +91,8 @@ impl fmt::Display for Role {
     }
 }
 
-/// Prints the most important fields: `t5 leader, log to 7 (t5), commit 6, applied 6`.
+/// Prints the most important fields: `t5 leader, log to 7 (t5), commit 6, applied 6`. The
+/// alternate form, `{:#}`, leaves out `applied`.
 impl fmt::Display for Server {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         if !self.is_up && self.term == 0 {
@@ -110,6 +111,7 @@ impl fmt::Display for Server {
         if self.log.last() > 0 {
             write!(formatter, " (t{})", self.log.last_term())?;
         }
-        write!(formatter, ", commit {}, applied {}", self.commit, self.applied)
+        write!(formatter, ", commit {}", self.commit)?;
+        if formatter.alternate() { Ok(()) } else { write!(formatter, ", applied {}", self.applied) }
     }
 }

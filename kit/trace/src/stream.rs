@@ -1,7 +1,7 @@
 //! The stream: it records events and shows them to watchers.
 
 use crate::event::{Event, Incarnation, What};
-use crate::file::Writer;
+use crate::file::{StepLabel, Writer};
 use crate::shards::ShardFact;
 use parking_lot::Mutex;
 use std::collections::{BTreeMap, VecDeque};
@@ -60,8 +60,8 @@ struct Records {
     recent: VecDeque<Event>,
     /// The last of the older events that still describe the current state ([`What::lasts`]).
     lasting: VecDeque<Event>,
-    /// The kinds of the steps in `recent`, by the numbers of their events.
-    step_kinds: BTreeMap<u64, &'static str>,
+    /// The labels of the steps in `recent`, by the numbers of their events.
+    step_labels: BTreeMap<u64, StepLabel>,
     /// The largest number of events in `recent`, and in `lasting`.
     capacity: usize,
     writer: Option<Writer<Box<dyn Write + Send>>>,
@@ -106,22 +106,21 @@ impl Stream {
 
     /// Records an event and returns its number.
     pub fn record_numbered(&self, what: What) -> u64 {
-        self.record_with_kind(what, None)
+        self.record_with_label(what, None)
     }
 
-    /// Records a step of the test. The file stores its kind, so that readers need not interpret
-    /// its text.
-    pub fn record_step(&self, kind: &'static str, text: String) {
-        self.record_with_kind(What::Step { text }, Some(kind));
+    /// Records a step of the test. The file stores its label next to its text.
+    pub fn record_step(&self, label: StepLabel, text: String) {
+        self.record_with_label(What::Step { text }, Some(label));
     }
 
-    /// Returns the kind of a step among the [`recent`](Stream::recent) events.
+    /// Returns the label of a step among the [`recent`](Stream::recent) events.
     #[must_use]
-    pub fn step_kind(&self, event: u64) -> Option<&'static str> {
-        self.inner.records.try_lock()?.step_kinds.get(&event).copied()
+    pub fn step_label(&self, event: u64) -> Option<StepLabel> {
+        self.inner.records.try_lock()?.step_labels.get(&event).cloned()
     }
 
-    fn record_with_kind(&self, what: What, kind: Option<&'static str>) -> u64 {
+    fn record_with_label(&self, what: What, label: Option<StepLabel>) -> u64 {
         let written = self.inner.written.load(Ordering::Relaxed);
         let thread = written.then(self.inner.source.thread);
         let mut records = self.inner.records.lock();
@@ -136,7 +135,7 @@ impl Stream {
         let watchers = records.watchers.iter_mut();
         let reactions: Vec<Reaction> = watchers.filter_map(|it| it.see(&event)).collect();
         if self.is_kept() {
-            records.keep(event, kind);
+            records.keep(event, label);
         }
         drop(records);
         reactions.into_iter().for_each(|reaction| reaction());
@@ -162,9 +161,9 @@ impl Stream {
 }
 
 impl Records {
-    fn keep(&mut self, event: Event, kind: Option<&'static str>) {
+    fn keep(&mut self, event: Event, label: Option<StepLabel>) {
         if let Some(writer) = &mut self.writer {
-            writer.write_with_kind(&event, kind);
+            writer.write_with_label(&event, label.as_ref());
         }
         if self.recent.len() == self.capacity
             && let Some(old) = self.recent.pop_front()
@@ -176,8 +175,8 @@ impl Records {
             self.lasting.push_back(old);
         }
         if self.capacity > 0 {
-            self.step_kinds.remove(&event.number.saturating_sub(self.capacity as u64));
-            self.step_kinds.extend(kind.map(|kind| (event.number, kind)));
+            self.step_labels.remove(&event.number.saturating_sub(self.capacity as u64));
+            self.step_labels.extend(label.map(|label| (event.number, label)));
             self.recent.push_back(event);
         }
     }

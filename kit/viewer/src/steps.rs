@@ -14,26 +14,36 @@ const NEAR: usize = 3;
 /// Returns the kind of an event that is a step.
 pub fn kind(trace: &AnnotatedTrace, event: &Event) -> Option<StepKind> {
     let What::Step { text } = &event.what else { return None };
-    Some(match trace.step_kinds.get(&event.number) {
-        Some(id) => StepKind::from_id(id).unwrap_or(StepKind::Note),
+    Some(match trace.step_labels.get(&event.number) {
+        Some(label) => StepKind::from_id(&label.kind).unwrap_or(StepKind::Note),
         None => legacy::step_kind(text),
+    })
+}
+
+/// Returns the number of the server that a step is about.
+fn server(trace: &AnnotatedTrace, event: &Event) -> Option<usize> {
+    let What::Step { text } = &event.what else { return None };
+    trace.header.server_called(match trace.step_labels.get(&event.number) {
+        Some(label) => label.server.as_deref()?,
+        None => legacy::step_server(text),
     })
 }
 
 /// Returns the position of the event that the step at this position announces.
 pub fn announced_by(trace: &AnnotatedTrace, place: usize) -> Option<usize> {
-    let kind = kind(trace, &trace.events[place])?;
+    let step = &trace.events[place];
+    let (kind, server) = (kind(trace, step)?, server(trace, step)?);
     let next = trace.events.iter().enumerate().skip(place + 1).take(NEAR);
-    let mut next = next.take_while(|(_, event)| !matches!(event.what, What::Step { .. }));
-    let announced = next.find(|(_, event)| {
-        matches!(
-            (kind, &event.what),
-            (StepKind::Start, What::Started { .. })
-                | (StepKind::Crash, What::Crashed { .. })
-                | (StepKind::Connect, What::Connected { .. })
-                | (StepKind::Disconnect, What::Disconnected { .. })
-        )
-    });
+    let announced =
+        next.filter(|(_, event)| event.what.server() == Some(server)).find(|(_, event)| {
+            matches!(
+                (kind, &event.what),
+                (StepKind::Start, What::Started { .. })
+                    | (StepKind::Crash, What::Crashed { .. })
+                    | (StepKind::Connect, What::Connected { .. })
+                    | (StepKind::Disconnect, What::Disconnected { .. })
+            )
+        });
     announced.map(|(place, _)| place)
 }
 

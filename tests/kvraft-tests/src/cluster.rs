@@ -3,7 +3,6 @@
 use cluster::{Client, Group, Kind, NetworkMode, Operation, Service, Start};
 use kvraft::{Clerk, KvServer, ServerId};
 use labrpc::{ClientEnd, Server};
-use log::info;
 use std::ops::Deref;
 
 /// A cluster of key/value servers. It has the methods of a [`Group`].
@@ -27,11 +26,10 @@ impl Cluster {
         };
         ::cluster::host(launch, make_clerk);
         let group = Group::alone(servers, network_mode, launch);
-        info!(
-            target: "cluster",
+        network_mode.log_step(format_args!(
             "Setup {{ servers: {servers}, network_mode: {network_mode:?}, max_raft_state: \
              {max_raft_state:?} }}: all are up"
-        );
+        ));
         Cluster(group)
     }
 

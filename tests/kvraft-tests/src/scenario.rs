@@ -3,7 +3,7 @@
 
 use crate::{Client, ClientLinks, Cluster, ELECTION_TIMEOUT, NetworkMode, element};
 use cluster::ClientThreads;
-use harness::{ScenarioResult, think};
+use harness::{ScenarioResult, failure, think};
 use labrt::rand::{random_bool, random_range};
 use labrt::sync::atomic::{AtomicBool, Ordering};
 use labrt::thread::{self, sleep};
@@ -158,8 +158,11 @@ impl Scenario {
             Some(size) => cluster.check_raft_state(size),
             None => {
                 let size = cluster.largest_snapshot();
-                cluster.require(size == 0, || {
-                    format!("a server has a snapshot of {size} bytes, but must take none")
+                cluster.ensure(size == 0, || {
+                    failure!(
+                        UnwantedSnapshot,
+                        "a server has a snapshot of {size} bytes, but must take none"
+                    )
                 });
             }
         }
@@ -202,9 +205,9 @@ pub fn speed(max_raft_state: Option<usize>) -> ScenarioResult {
         // This is checked immediately, because a thousand slow operations would exceed the test's
         // time limit.
         let taken = began.elapsed();
-        cluster.require(taken <= most * TIMED_OPERATIONS, || {
+        cluster.ensure(taken <= most * TIMED_OPERATIONS, || {
             let each = taken / (number + 1);
-            format!("an operation waits for no heartbeat: each takes {each:.1?} (limit {most:.1?})")
+            failure!(OperationSpeed, "each takes {each:.1?} (limit {most:.1?})")
         });
     }
     let value = client.get("x");

@@ -2,7 +2,7 @@
 
 #![forbid(unsafe_code)]
 
-use harness::{graded, proved_wrong};
+use harness::{failure, graded, proved_wrong};
 use kvraft_tests::{Client, Cluster, ELECTION_TIMEOUT, NetworkMode, Scenario, element, speed};
 use labrt::channel::{Receiver, Sender, unbounded};
 use labrt::thread::{self, sleep};
@@ -93,7 +93,7 @@ fn one_partition_3a() {
         start("reader", READ, reader, done, |client| drop(client.get("1")));
         if let Ok(what) = ends.recv_timeout(NO_PROGRESS) {
             proved_wrong();
-            cluster.fail(format!("a minority makes no progress: {what} returned there"));
+            cluster.fail(failure!(MinorityStalls, "{what} returned there"));
         }
         free.check("1", "14");
         free.put("1", "16");
@@ -142,10 +142,7 @@ fn check_all_done(cluster: &Cluster, ends: &Receiver<&'static str>) {
         let left = deadline.saturating_duration_since(Instant::now());
         let Ok(what) = ends.recv_timeout(left) else {
             let (waiting, limit) = (waiting.join(" and "), HEALED.as_secs());
-            cluster.fail(format!(
-                "what waited in a minority is done when the partition has healed: {waiting} did \
-                 not return within {limit} s"
-            ));
+            cluster.fail(failure!(DoneAfterHealing, "{waiting} did not return within {limit} s"));
         };
         waiting.retain(|other| *other != what);
     }

@@ -2,7 +2,7 @@
 
 #![forbid(unsafe_code)]
 
-use harness::graded;
+use harness::{failure, graded};
 use kvraft_tests::{Cluster, ELECTION_TIMEOUT, NetworkMode, Scenario, speed};
 use labrt::thread::sleep;
 
@@ -66,10 +66,10 @@ fn snapshot_size_3b() {
         }
         cluster.check_raft_state(MAX_RAFT_STATE);
         let size = cluster.largest_snapshot();
-        cluster.require(size <= SNAPSHOT_LIMIT, || {
-            format!(
-                "a snapshot holds what is there, not how it came to be: the snapshot of one key \
-                 is {size} bytes long (limit {SNAPSHOT_LIMIT})"
+        cluster.ensure(size <= SNAPSHOT_LIMIT, || {
+            failure!(
+                SnapshotSize,
+                "the snapshot of one key is {size} bytes long (limit {SNAPSHOT_LIMIT})"
             )
         });
         cluster.finish()

@@ -3,11 +3,10 @@
 use crate::cluster::Cluster;
 use crate::node;
 use crate::value::Value;
-use harness::RunningServer;
 use harness::checks::{Suspect, stop_if_failed};
+use harness::{CheckFailure, RunningServer, failure, step};
 use labrt::time::{Duration, Instant};
 use labrt::{thread, world};
-use log::info;
 use raft::{Index, ServerId, Term};
 use trace::What;
 
@@ -43,7 +42,7 @@ impl Cluster {
     #[track_caller]
     pub fn agree_on(&self, value: impl Into<Value>, servers: usize, retry: Retry) -> Index {
         let value = value.into();
-        info!(target: "cluster", "agree on {value} among {servers} servers");
+        step!(AwaitAgreement, "agree on {value} among {servers} servers");
         let (began, since) = (Instant::now(), world::elapsed());
         let mut next = ServerId(0);
         while began.elapsed() < AGREEMENT_LIMIT {
@@ -53,19 +52,17 @@ impl Cluster {
                 continue;
             };
             if self.is_applied_in_time(index, &value, servers) {
-                info!(target: "cluster", "agreed on {value} at index {index}");
+                step!(Agreed, "agreed on {value} at index {index}");
                 return index;
             }
             if retry == Retry::No {
-                let what = self.describe_no_agreement(&value, servers, COMMIT_LIMIT, Some(index));
-                self.fail_since(since, what, Some(index));
+                self.fail_since(
+                    since,
+                    self.no_agreement_failure(&value, servers, COMMIT_LIMIT, Some(index)),
+                );
             }
         }
-        self.fail_since(
-            since,
-            self.describe_no_agreement(&value, servers, AGREEMENT_LIMIT, None),
-            None,
-        )
+        self.fail_since(since, self.no_agreement_failure(&value, servers, AGREEMENT_LIMIT, None))
     }
 
     /// Asks the connected servers in turn until one accepts the command. Server 1 comes first, as
@@ -124,7 +121,7 @@ impl Cluster {
             commands.highest()
         };
         let (index, term) = thread::for_server(server.to_string(), || start(&raft))?;
-        info!(target: "cluster", "{server}, leader of term {term}, took {value} at index {index}");
+        step!("{server}, leader of term {term}, took {value} at index {index}");
         let result = {
             let mut commands = self.services.commands.lock();
             if life.is_over() {
@@ -170,10 +167,11 @@ impl Cluster {
     /// Checks that no server has applied anything at the index.
     #[track_caller]
     pub fn check_nothing_applied_at(&self, index: Index, why: &str) {
-        info!(target: "cluster", "check that nothing is applied at index {index}: {why}");
+        step!("check that nothing is applied at index {index}: {why}");
         let (count, value) = self.applied_at(index);
         if let Some(value) = value {
-            self.fail(format!(
+            self.fail(failure!(
+                AppliedWithoutMajority,
                 "expected nothing at index {index} ({why}), but {count} servers applied {value}"
             ));
         }
@@ -184,10 +182,11 @@ impl Cluster {
     pub fn check_raft_state(&self, limit: usize) {
         let sizes = self.group.disk_sizes().into_iter().map(|(state, _)| state).enumerate();
         let Some((server, size)) = sizes.max_by_key(|(_, size)| *size) else { return };
-        self.require(size < limit, || {
-            format!(
-                "snapshots keep the log short: S{server}'s Raft state is {size} bytes (limit \
-                 {limit}); is the log discarded up to the last index of each snapshot? (7)"
+        self.ensure(size < limit, || {
+            failure!(
+                LogTooLong,
+                "S{server}'s Raft state is {size} bytes (limit {limit}); is the log discarded up \
+                 to the last index of each snapshot? (7)"
             )
         });
     }
@@ -197,7 +196,7 @@ impl Cluster {
     /// has to start over.
     #[track_caller]
     pub fn wait_for(&self, index: Index, servers: usize, term: Option<Term>) -> Option<Value> {
-        info!(target: "cluster", "wait until {servers} servers have applied index {index}");
+        step!("wait until {servers} servers have applied index {index}");
         let since = world::elapsed();
         let mut pause = Duration::from_millis(10);
         for _ in 0..WAIT_ROUNDS {
@@ -216,10 +215,11 @@ impl Cluster {
         match self.applied_at(index) {
             (count, Some(value)) if count >= servers => Some(value),
             (count, _) => {
-                let what = format!(
+                let what = failure!(
+                    NotApplied,
                     "expected {servers} servers to apply index {index}, but only {count} did"
                 );
-                self.fail_since(since, what, Some(index))
+                self.fail_since(since, what.at_index(index.0))
             }
         }
     }
@@ -228,23 +228,27 @@ impl Cluster {
         self.servers().any(|server| self.term_of(server).is_some_and(|now| now.0 > term.0))
     }
 
-    fn describe_no_agreement(
+    fn no_agreement_failure(
         &self,
         value: &Value,
         servers: usize,
         limit: Duration,
         index: Option<Index>,
-    ) -> String {
+    ) -> CheckFailure {
         let limit = limit.as_secs();
-        let wanted = format!("no agreement on {value} within {limit} s among {servers} servers");
+        let wanted = failure!(
+            NoAgreement,
+            "no agreement on {value} within {limit} s among {servers} servers"
+        );
         let Some(index) = index else { return wanted };
-        match self.applied_at(index) {
+        let details = match self.applied_at(index) {
             (_, Some(other)) if other != *value => {
-                format!("{wanted}: `start` returned index {index}, but {other} was applied there")
+                format!("`start` returned index {index}, but {other} was applied there")
             }
             (count, _) => {
-                format!("{wanted}: applied by {count} of {} at index {index}", self.size())
+                format!("applied by {count} of {} at index {index}", self.size())
             }
-        }
+        };
+        wanted.with_details(&details).at_index(index.0)
     }
 }

@@ -4,11 +4,10 @@ use crate::services::{Service, Services};
 use crate::{applier, host};
 use harness::checks::leave;
 use harness::process::Host;
-use harness::{Figures, NetworkMode, ServerGroup, Testbed, Violation, Work};
+use harness::{CheckFailure, Figures, NetworkMode, ServerGroup, Testbed, Violation, Work};
 use labrpc::Network;
 use labrt::time::Duration;
-use log::info;
-use raft::{Index, ServerId};
+use raft::ServerId;
 use std::sync::Arc;
 use trace::What;
 
@@ -50,7 +49,7 @@ impl Cluster {
         cluster.servers().for_each(|server| cluster.connect(server));
         testbed.watch(|| {});
         testbed.begin();
-        info!(target: "cluster", "{servers} servers are up, {network_mode:?}");
+        network_mode.log_step(format_args!("{servers} servers are up, {network_mode:?}"));
         cluster
     }
 
@@ -113,23 +112,29 @@ impl Cluster {
 
     /// Ends the test and the calling thread. `what` says what is wrong.
     #[track_caller]
-    pub fn fail(&self, what: impl Into<Violation>) -> ! {
+    pub fn fail(&self, what: impl Into<CheckFailure>) -> ! {
         self.testbed().report(what);
         leave()
     }
 
     /// Ends the test because something has not happened since `since`, and says what made no
-    /// progress in that time. `index` is the index that the test was waiting for, if any.
+    /// progress in that time.
     #[track_caller]
-    pub(crate) fn fail_since(&self, since: Duration, what: String, index: Option<Index>) -> ! {
-        let joint = if what.contains(": ") { ";" } else { ":" };
-        let text = format!("{what}{joint} {}", self.group.standstill(since));
-        self.fail(Violation { index: index.map(|index| index.0), ..text.into() })
+    pub(crate) fn fail_since(&self, since: Duration, failure: CheckFailure) -> ! {
+        self.fail(failure.with_details(&self.group.standstill(since)))
     }
 
     /// Ends the test unless `held` is true.
     #[track_caller]
     pub fn require(&self, held: bool, otherwise: impl FnOnce() -> String) {
+        if !held {
+            self.fail(otherwise());
+        }
+    }
+
+    /// Like [`Cluster::require`], for a failure with an id, which [`harness::failure!`] creates.
+    #[track_caller]
+    pub fn ensure(&self, held: bool, otherwise: impl FnOnce() -> CheckFailure) {
         if !held {
             self.fail(otherwise());
         }

@@ -3,10 +3,9 @@
 
 use crate::cluster::Cluster;
 use crate::services::Snapshots;
-use harness::{Promise, Slow};
+use harness::{Promise, Slow, step};
 use labrpc::LinkFaults;
 use labrt::time::Duration;
-use log::info;
 use raft::ServerId;
 
 impl Cluster {
@@ -84,13 +83,13 @@ impl Cluster {
 
     /// Sets when the server's service takes snapshots from now on.
     pub fn set_snapshots(&self, server: ServerId, snapshots: Snapshots) {
-        info!(target: "cluster", "{server} takes snapshots: {snapshots:?}");
+        step!("{server} takes snapshots: {snapshots:?}");
         self.services.plans.lock()[server.0].snapshots = snapshots;
     }
 
     /// Sets how slow the server's service is with messages from now on.
     pub fn set_slow_service(&self, server: ServerId, slow: Slow) {
-        info!(target: "cluster", "{server} has a slow service: {slow:?}");
+        step!("{server} has a slow service: {slow:?}");
         self.services.plans.lock()[server.0].slow = slow;
     }
 }

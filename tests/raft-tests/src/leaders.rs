@@ -2,10 +2,10 @@
 
 use crate::cluster::Cluster;
 use harness::checks::stop_if_failed;
+use harness::{failure, step};
 use labrt::rand;
 use labrt::time::Duration;
 use labrt::{thread, world};
-use log::info;
 use raft::{ServerId, Term};
 
 /// How many times a test looks for a leader before it gives up. That takes about 5 seconds, as in
@@ -24,12 +24,15 @@ impl Cluster {
             let latest = self.leaders().max_by_key(|(_, term)| term.0);
             stop_if_failed();
             if let Some((leader, term)) = latest {
-                info!(target: "cluster", "one leader: {leader}, in term {term}");
+                step!(CheckHeld, "one leader: {leader}, in term {term}");
                 return leader;
             }
         }
-        let what = "expected one leader among the connected servers within 5 s, got none";
-        self.fail_since(since, String::from(what), None)
+        let failure = failure!(
+            NoLeader,
+            "expected one leader among the connected servers within 5 s, got none"
+        );
+        self.fail_since(since, failure)
     }
 
     /// Checks that all connected servers are in the same term, and returns it.
@@ -40,14 +43,15 @@ impl Cluster {
             let Some(term) = self.term_of(server) else { continue };
             let (first, expected) = *common.get_or_insert((server, term));
             if term != expected {
-                self.fail(format!(
+                self.fail(failure!(
+                    TermsDiffer,
                     "expected the same term everywhere, but {first} is in term {expected} and \
                      {server} in term {term}"
                 ));
             }
         }
         let term = common.map_or(Term(0), |(_, term)| term);
-        info!(target: "cluster", "all connected servers are in term {term}");
+        step!(CheckHeld, "all connected servers are in term {term}");
         term
     }
 
@@ -55,11 +59,12 @@ impl Cluster {
     #[track_caller]
     pub fn check_no_leader(&self) {
         if let Some((server, term)) = self.leaders().next() {
-            self.fail(format!(
+            self.fail(failure!(
+                LeaderWithoutMajority,
                 "expected no leader without a majority, but {server} leads in term {term}"
             ));
         }
-        info!(target: "cluster", "no leader");
+        step!(CheckHeld, "no leader");
     }
 
     /// The term of the server, if it is up.

@@ -4,9 +4,8 @@
 use crate::SNAPSHOT_INTERVAL;
 use crate::value::Value;
 use harness::checks::{Commands, Redelivery};
-use harness::{Slow, Slowness};
+use harness::{Slow, Slowness, step};
 use labrt::sync::Mutex;
-use log::info;
 use raft::Index;
 
 /// The kind of service that applies the commands.
@@ -53,7 +52,7 @@ impl Services {
     /// Creates services that are all equally slow, with snapshots at the course's indexes.
     pub(crate) fn new(servers: usize, kind: Service) -> Services {
         let slowness = Slowness::of_world();
-        info!(target: "cluster", "slow: {slowness:?}");
+        step!("slow: {slowness:?}");
         let snapshots = Snapshots { interval: SNAPSHOT_INTERVAL, offset: 0 };
         let plans =
             Mutex::internal(vec![ServicePlan { slow: slowness.service, snapshots }; servers]);

@@ -5,13 +5,12 @@
 #![forbid(unsafe_code)]
 
 use harness::checks::stop_if_failed;
-use harness::{Figures, graded};
+use harness::{CheckFailure, Figures, failure, graded, step};
 use labrpc::{Cut, Faults, LinkFaults};
 use labrt::rand::random_range;
 use labrt::sim::set_late_relocks;
 use labrt::thread::sleep;
 use labrt::time::Duration;
-use log::info;
 use raft::{ServerId, Term};
 use raft_tests::beyond::{silent, timers, wait_until};
 use raft_tests::{Cluster, ELECTION_TIMEOUT, ProtocolCounts};
@@ -62,7 +61,7 @@ fn late_votes(cluster: Cluster) -> Figures {
     for _ in 0..4 {
         let leader = cluster.check_one_leader();
         let [candidate, one, other, silent_one] = [1, 2, 3, 4].map(|it| cluster.after(leader, it));
-        info!(target: "cluster", "votes for {candidate} are late");
+        step!(LateMessages, "votes for {candidate} are late");
         deafen(&cluster, candidate);
         let reply_delay = Duration::from_millis(random_range(700..2500));
         for voter in [one, other] {
@@ -91,14 +90,14 @@ fn late_requests(cluster: Cluster) -> Figures {
     for _ in 0..4 {
         let leader = cluster.check_one_leader();
         let [candidate, voter] = [1, 2].map(|steps| cluster.after(leader, steps));
-        info!(target: "cluster", "the requests of {candidate} reach {voter} late");
+        step!("the requests of {candidate} reach {voter} late");
         let request_delay = Duration::from_millis(random_range(3000..4000));
         deafen(&cluster, candidate);
         cluster.set_link(candidate, leader, silent());
         cluster.set_link(candidate, voter, LinkFaults::late_requests(request_delay));
         wait_for_term(&cluster, candidate, 2, 3 * ELECTION_TIMEOUT);
 
-        info!(target: "cluster", "only {candidate} can be elected");
+        step!("only {candidate} can be elected");
         for other in [leader, voter] {
             cluster.servers().for_each(|server| cluster.set_link(other, server, silent()));
             cluster.set_link(candidate, other, LinkFaults::default());
@@ -136,18 +135,18 @@ fn later_term_in_replies(cluster: Cluster) -> Figures {
 fn leader_learns(cluster: &Cluster, replies: &ProtocolCounts) {
     let old = cluster.check_one_leader();
     let Some(term) = cluster.led_by(old) else { return };
-    info!(target: "cluster", "{old} is disconnected");
+    step!("{old} is disconnected");
     let others = || cluster.others(old);
     others().for_each(|other| cluster.cut_link(old, other));
     let later = || others().find_map(|other| cluster.led_by(other)).filter(|led| *led > term);
     wait_until(3 * ELECTION_TIMEOUT, || later().is_some());
     if let Some(later) = later() {
-        info!(target: "cluster", "{old}, leader of term {term}, can reach the others again");
+        step!("{old}, leader of term {term}, can reach the others again");
         others().for_each(|other| cluster.set_link(old, other, LinkFaults::default()));
         wait_until(REPLY_LIMIT, || replies.told_by_replies(old) > term);
         if replies.told_by_replies(old) > term {
             wait_until(REPLY_LIMIT, || cluster.led_by(old) != Some(term));
-            cluster.require(cluster.led_by(old) != Some(term), || {
+            cluster.ensure(cluster.led_by(old) != Some(term), || {
                 not_adopted(&format!("{old} still led term {term}"), later)
             });
         }
@@ -160,13 +159,13 @@ fn leader_learns(cluster: &Cluster, replies: &ProtocolCounts) {
 fn candidate_learns(cluster: &Cluster, replies: &ProtocolCounts) {
     let leader = cluster.check_one_leader();
     let [candidate, ahead] = [1, 2].map(|steps| cluster.after(leader, steps));
-    info!(target: "cluster", "{ahead} is disconnected, its term rises");
+    step!("{ahead} is disconnected, its term rises");
     cluster.cut_link(ahead, leader);
     cluster.cut_link(ahead, candidate);
     sleep(AHEAD);
     let terms = (cluster.term_of(candidate), cluster.term_of(ahead));
     let (Some(term), Some(later)) = terms else { return };
-    info!(target: "cluster", "{candidate} can reach {ahead}, which is in term {later}");
+    step!("{candidate} can reach {ahead}, which is in term {later}");
     cluster.cut_link(candidate, leader);
     cluster.set_link(candidate, ahead, LinkFaults::default());
     wait_for_term(cluster, candidate, 1, 3 * ELECTION_TIMEOUT);
@@ -177,7 +176,7 @@ fn candidate_learns(cluster: &Cluster, replies: &ProtocolCounts) {
     if is_ahead && replies.told_by_replies(candidate) >= later {
         wait_until(REPLY_LIMIT, || cluster.term_of(candidate) >= Some(later));
         let now = cluster.term_of(candidate);
-        cluster.require(now >= Some(later), || {
+        cluster.ensure(now >= Some(later), || {
             let now = now.map_or(0, |term| term.0);
             not_adopted(&format!("{candidate}, a candidate, was still in term {now}"), later)
         });
@@ -185,10 +184,11 @@ fn candidate_learns(cluster: &Cluster, replies: &ProtocolCounts) {
     cluster.fix_links();
 }
 
-fn not_adopted(what: &str, later: Term) -> String {
-    format!(
-        "a later term in a reply is adopted: {what} {} s after a reply with a later term, while \
-         others were in term {later} (5.1; figure 2, rules for all servers)",
+fn not_adopted(what: &str, later: Term) -> CheckFailure {
+    failure!(
+        LaterTermAdopted,
+        "{what} {} s after a reply with a later term, while others were in term {later} (5.1; \
+         figure 2, rules for all servers)",
         REPLY_LIMIT.as_secs()
     )
 }
@@ -215,7 +215,7 @@ fn late_leader(cluster: Cluster) -> Figures {
         wait_until(3 * ELECTION_TIMEOUT, || voter().is_some());
         if let Some(voter) = voter() {
             sleep(VOTE_ARRIVES);
-            info!(target: "cluster", "{voter} has voted, and is disconnected");
+            step!("{voter} has voted, and is disconnected");
             cluster.disconnect(voter);
             sleep(RELOCK.end);
         }
@@ -247,10 +247,11 @@ fn leader_stays(cluster: Cluster) -> Figures {
     sleep(QUIET);
     timers::check_needless_elections(&cluster, &timers);
     let candidacies = counts.elections_of_answered_leaders();
-    cluster.require(candidacies < MANY_CANDIDACIES, || {
-        format!(
-            "a leader that a majority answers does not stand for election: in {} s, a leader did \
-             so {candidacies} times, although no server was in a later term (figure 4)",
+    cluster.ensure(candidacies < MANY_CANDIDACIES, || {
+        failure!(
+            LeaderStays,
+            "in {} s, a leader did so {candidacies} times, although no server was in a later \
+             term (figure 4)",
             QUIET.as_secs()
         )
     });

@@ -6,12 +6,11 @@
 #![forbid(unsafe_code)]
 
 use harness::checks::stop_if_failed;
-use harness::{Figures, graded};
+use harness::{Figures, graded, step};
 use labrpc::{Faults, LinkFaults};
 use labrt::rand::{random_bool, random_range};
 use labrt::thread::{self, sleep};
 use labrt::time::{Duration, Instant};
-use log::info;
 use raft::ServerId;
 use raft_tests::beyond::{agree, agree_all, everything_at_once, figure_8, start_some, wait_until};
 use raft_tests::{Cluster, ELECTION_TIMEOUT, Promise, Service, Value};
@@ -225,7 +224,7 @@ fn candidate_crashes(cluster: Cluster) -> Figures {
         let first = || candidates.into_iter().find(|it| cluster.term_of(*it) > before);
         wait_until(3 * ELECTION_TIMEOUT, || first().is_some());
         if let Some(first) = first() {
-            info!(target: "cluster", "{first} stands for election, and crashes");
+            step!("{first} stands for election, and crashes");
             cluster.restart(first);
             let others = candidates.into_iter().filter(|other| *other != first);
             others.for_each(|other| cluster.set_link(other, first, LinkFaults::default()));
@@ -255,7 +254,7 @@ fn leader_crashes(cluster: Cluster) -> Figures {
         for _ in 0..random_range(1..5) {
             agree(&cluster, 2);
         }
-        info!(target: "cluster", "{leader} crashes, and is to lead {absent}");
+        step!("{leader} crashes, and is to lead {absent}");
         cluster.disconnect(follower);
         cluster.restart(leader);
         cluster.connect(absent);

@@ -2,7 +2,7 @@
 
 #![forbid(unsafe_code)]
 
-use harness::{graded, note};
+use harness::{failure, graded, note};
 use labrt::thread::sleep;
 use labrt::time::Duration;
 use raft_tests::{Cluster, ELECTION_TIMEOUT};
@@ -18,7 +18,9 @@ fn initial_election_2a() {
         // This gives the followers time to learn of the election.
         sleep(Duration::from_millis(50));
         let term = cluster.check_terms();
-        cluster.require(term.0 >= 1, || format!("expected a term of at least 1, got {term}"));
+        cluster.ensure(term.0 >= 1, || {
+            failure!(TermZero, "expected a term of at least 1, got {term}")
+        });
 
         sleep(2 * ELECTION_TIMEOUT);
         let later = cluster.check_terms();

@@ -2,7 +2,7 @@
 
 #![forbid(unsafe_code)]
 
-use harness::graded;
+use harness::{failure, graded};
 use labrt::thread::{self, sleep};
 use labrt::time::Duration;
 use raft::{Index, ServerId, Term};
@@ -53,8 +53,11 @@ fn rpc_bytes_2b() {
         let sent = cluster.network().total_bytes() - before;
         // The course allows three copies, although two suffice, plus some overhead.
         let allowed = 3 * COMMANDS * COMMAND_BYTES + 50_000;
-        cluster.require(sent <= allowed, || {
-            format!("expected at most {allowed} bytes of RPCs for {COMMANDS} commands, got {sent}")
+        cluster.ensure(sent <= allowed, || {
+            failure!(
+                TooManyRpcBytes,
+                "expected at most {allowed} bytes of RPCs for {COMMANDS} commands, got {sent}"
+            )
         });
         cluster.finish()
     });
@@ -150,8 +153,11 @@ fn fail_no_agree_2b() {
         majority.into_iter().for_each(|server| cluster.connect(server));
         let second = cluster.check_one_leader();
         let index = start_on_leader(&cluster, second, 30);
-        cluster.require((2..=3).contains(&index.0), || {
-            format!("expected {second} to put the command at index 2 or 3, got {index}")
+        cluster.ensure((2..=3).contains(&index.0), || {
+            failure!(
+                WrongIndex,
+                "expected {second} to put the command at index 2 or 3, got {index}"
+            )
         });
         cluster.agree_on(1000, 5, Retry::Yes);
         cluster.finish()
@@ -166,8 +172,12 @@ fn concurrent_starts_2b() {
         let agreed = in_one_term(&cluster, start_five_at_once);
         let expected: BTreeSet<Value> = (100..105).map(Value::from).collect();
         let missing: Vec<String> = expected.difference(&agreed).map(Value::to_string).collect();
-        cluster.require(missing.is_empty(), || {
-            format!("expected all of 100 to 104 to be agreed on, but missed {}", missing.join(", "))
+        cluster.ensure(missing.is_empty(), || {
+            failure!(
+                CommandsMissing,
+                "expected all of 100 to 104 to be agreed on, but missed {}",
+                missing.join(", ")
+            )
         });
         cluster.finish()
     });
@@ -263,21 +273,27 @@ fn count_2b() {
         let cluster = Cluster::reliable(3);
         cluster.check_one_leader();
         let elections = received(&cluster);
-        cluster.require((1..=30).contains(&elections), || {
-            format!("expected 1 to 30 RPCs to elect the first leader, got {elections}")
+        cluster.ensure((1..=30).contains(&elections), || {
+            failure!(
+                TooManyElectionRpcs,
+                "expected 1 to 30 RPCs to elect the first leader, got {elections}"
+            )
         });
 
         let agreed = in_one_term(&cluster, count_while_agreeing);
         let allowed = (AGREEMENTS + 1 + 3) * 3;
-        cluster.require(agreed <= allowed, || {
-            format!("expected at most {allowed} RPCs for {AGREEMENTS} agreements, got {agreed}")
+        cluster.ensure(agreed <= allowed, || {
+            failure!(
+                TooManyAgreementRpcs,
+                "expected at most {allowed} RPCs for {AGREEMENTS} agreements, got {agreed}"
+            )
         });
 
         let before = received(&cluster);
         sleep(ELECTION_TIMEOUT);
         let idle = received(&cluster) - before;
-        cluster.require(idle <= 3 * 20, || {
-            format!("expected at most 60 RPCs in an idle second, got {idle}")
+        cluster.ensure(idle <= 3 * 20, || {
+            failure!(TooManyIdleRpcs, "expected at most 60 RPCs in an idle second, got {idle}")
         });
         cluster.finish()
     });
@@ -302,8 +318,8 @@ fn count_while_agreeing(cluster: &Cluster) -> Option<u64> {
     for (number, value) in (1..=AGREEMENTS).zip(&values) {
         let index = Index(start.0 + number);
         let applied = cluster.wait_for(index, 3, Some(term))?;
-        cluster.require(applied == *value, || {
-            format!("expected {value} to be applied at index {index}, got {applied}")
+        cluster.ensure(applied == *value, || {
+            failure!(WrongCommand, "expected {value} to be applied at index {index}, got {applied}")
         });
     }
     let after = received(cluster);
@@ -320,7 +336,10 @@ fn in_one_term<T>(cluster: &Cluster, attempt: impl Fn(&Cluster) -> Option<T>) ->
             return result;
         }
     }
-    cluster.fail(format!("expected a stable term, but the term changed in all {TRIES} tries"))
+    cluster.fail(failure!(
+        UnstableTerm,
+        "expected a stable term, but the term changed in all {TRIES} tries"
+    ))
 }
 
 fn all_in_term(cluster: &Cluster, term: Term) -> bool {
@@ -336,14 +355,16 @@ fn received(cluster: &Cluster) -> u64 {
 fn start_on_leader(cluster: &Cluster, leader: ServerId, value: i32) -> Index {
     match cluster.start_command(leader, &value.into()) {
         Some((index, _)) => index,
-        None => cluster.fail(format!("expected {leader} to still lead and accept {value}")),
+        None => {
+            cluster.fail(failure!(LeaderLost, "expected {leader} to still lead and accept {value}"))
+        }
     }
 }
 
 #[track_caller]
 fn require_index(cluster: &Cluster, index: Index, expected: Index) {
-    cluster.require(index == expected, || {
-        format!("expected the command at index {expected}, got index {index}")
+    cluster.ensure(index == expected, || {
+        failure!(WrongIndex, "expected the command at index {expected}, got index {index}")
     });
 }
 

@@ -4,7 +4,7 @@
 #![forbid(unsafe_code)]
 
 use harness::checks::stop_if_failed;
-use harness::{Figures, graded, think};
+use harness::{Figures, failure, graded, think};
 use labrt::rand::{random_bool, random_range};
 use labrt::sync::atomic::{AtomicBool, Ordering};
 use labrt::thread::{self, sleep};
@@ -253,7 +253,10 @@ fn churn(cluster: Cluster) -> Figures {
     let committed: BTreeSet<Value> =
         (1..=last.0).filter_map(|index| cluster.wait_for(Index(index), 5, None)).collect();
     if let Some(lost) = seen_committed.iter().find(|value| !committed.contains(value)) {
-        cluster.fail(format!("a client saw {lost} committed, but it is missing at the end"));
+        cluster.fail(failure!(
+            CommittedCommandLost,
+            "a client saw {lost} committed, but it is missing at the end"
+        ));
     }
     cluster.finish()
 }

@@ -3,7 +3,7 @@
 
 #![forbid(unsafe_code)]
 
-use harness::{Figures, graded};
+use harness::{Figures, failure, graded};
 use labrt::rand::random_range;
 use raft_tests::beyond::agree;
 use raft_tests::{Cluster, NetworkMode, Retry, SNAPSHOT_INTERVAL, Value};
@@ -64,8 +64,11 @@ fn snapshot_all_crash_2d() {
             let before = cluster.agree_on(Value::random(), 3, Retry::Yes);
             restart_all(&cluster);
             let after = cluster.agree_on(Value::random(), 3, Retry::Yes);
-            cluster.require(after > before, || {
-                format!("expected an index after {before}, before the crash, but got {after}")
+            cluster.ensure(after > before, || {
+                failure!(
+                    IndexReused,
+                    "expected an index after {before}, before the crash, but got {after}"
+                )
             });
         }
         cluster.finish()

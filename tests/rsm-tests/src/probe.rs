@@ -2,6 +2,7 @@
 //! `Servers::ask` asks.
 
 use crate::replicas::Replicas;
+use harness::failure;
 use labrpc::{Rpc, Server};
 use labrt::sync::Mutex;
 use rsm::Servers;
@@ -54,12 +55,9 @@ impl Replicas {
             _ => servers.iter().map(|it| self.server_name(*it)).collect::<Vec<_>>().join(", "),
         };
         if let Some(last) = answered_last {
-            self.require(asked.first() == Some(&last), || {
+            self.ensure(asked.first() == Some(&last), || {
                 let (last, asked) = (self.server_name(last), names(&asked));
-                format!(
-                    "a client first asks who answered last: that was {last}, but the client asked \
-                     {asked}"
-                )
+                failure!(AsksLastLeaderFirst, "that was {last}, but the client asked {asked}")
             });
         }
         let once = asked.iter().collect::<BTreeSet<_>>().len() == asked.len();
@@ -67,11 +65,11 @@ impl Replicas {
             Some(server) => asked.last() == Some(&server) && answer.is_some(),
             None => asked.len() == self.size() && answer.is_none(),
         };
-        self.require(once && expected, || {
+        self.ensure(once && expected, || {
             let found = if answer.is_some() { "an answer" } else { "none" };
-            format!(
-                "a client asks each server once, until one has an answer: {} had one, but the \
-                 client asked {} and got {found}",
+            failure!(
+                AsksEachServerOnce,
+                "{} had one, but the client asked {} and got {found}",
                 names(answers.as_slice()),
                 names(&asked)
             )

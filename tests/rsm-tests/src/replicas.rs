@@ -4,8 +4,8 @@
 use crate::journal::{AppliedAt, Journal};
 use crate::probe::{ProbeLog, serve_probe};
 use cluster::{Group, NetworkMode, SOON, Service, Start};
-use harness::ScenarioResult;
 use harness::checks::stop_if_failed;
+use harness::{CheckFailure, ScenarioResult, failure};
 use labrpc::Server;
 use labrt::channel::{Receiver, unbounded};
 use labrt::sync::Mutex;
@@ -102,8 +102,9 @@ impl Replicas {
             let leader = self.wait_for_leader(among).filter(|_| began.elapsed() < SOON);
             let Some(leader) = leader else {
                 let seconds = SOON.as_secs();
-                self.fail(format!(
-                    "a leader answers: {left} of {count} commands have no answer after {seconds} s"
+                self.fail(failure!(
+                    LeaderAnswers,
+                    "{left} of {count} commands have no answer after {seconds} s"
                 ))
             };
             let submits = self.submit(leader, left);
@@ -140,10 +141,11 @@ impl Replicas {
         for (server, journal) in servers.iter().zip(&journals) {
             if let Some((position, [one, other])) = first_difference(&journals[0], journal) {
                 let names = [0, *server].map(|server| self.server_name(server));
-                self.fail(format!(
-                    "all servers apply the same commands: at position {position}, {} has {one} and \
-                     {} has {other}",
-                    names[0], names[1]
+                self.fail(failure!(
+                    SameCommands,
+                    "at position {position}, {} has {one} and {} has {other}",
+                    names[0],
+                    names[1]
                 ));
             }
         }
@@ -163,10 +165,10 @@ impl Replicas {
             if journal.commands.contains(&command) {
                 return journal;
             }
-            self.require(began.elapsed() < SOON, || {
-                format!(
-                    "every server applies every command: {} lacks command {command} {} s after it \
-                     was answered",
+            self.ensure(began.elapsed() < SOON, || {
+                failure!(
+                    EveryCommandApplied,
+                    "{} lacks command {command} {} s after it was answered",
                     self.server_name(server),
                     SOON.as_secs()
                 )
@@ -204,10 +206,10 @@ impl Submits {
             self.record_return(replicas, command, answer);
         }
         let (answered, count, server) = (self.answered, self.count, &self.server);
-        replicas.require(answered == 0, || {
-            format!(
-                "a minority makes no progress: {server} was disconnected, but answered {answered} \
-                 of {count} commands"
+        replicas.ensure(answered == 0, || {
+            failure!(
+                MinorityStalls,
+                "{server} was disconnected, but answered {answered} of {count} commands"
             )
         });
     }
@@ -223,9 +225,9 @@ impl Submits {
             let Ok((command, answer)) = self.returns.recv_timeout(left) else {
                 stop_if_failed();
                 let (waiting, server) = (self.count - self.returned, &self.server);
-                replicas.fail(format!(
-                    "every submit returns: {waiting} of {} to {server} are still waiting {} s \
-                     after {what}",
+                replicas.fail(failure!(
+                    SubmitReturns,
+                    "{waiting} of {} to {server} are still waiting {} s after {what}",
                     self.count,
                     within.as_secs()
                 ))
@@ -240,11 +242,11 @@ impl Submits {
     fn record_return(&mut self, replicas: &mut Replicas, command: u64, answer: Option<AppliedAt>) {
         self.returned += 1;
         let Some(AppliedAt { command: answered, position }) = answer else { return };
-        replicas.require(answered == command, || {
+        replicas.ensure(answered == command, || {
             let server = &self.server;
-            format!(
-                "a submit returns its own answer: on {server}, command {command} got the answer of \
-                 command {answered}"
+            failure!(
+                SubmitOwnAnswer,
+                "on {server}, command {command} got the answer of command {answered}"
             )
         });
         self.answered += 1;
@@ -266,13 +268,13 @@ fn first_difference(one: &Journal, other: &Journal) -> Option<(usize, [String; 2
 
 /// Checks that each command was applied at most once, and that each answered command is at the
 /// position named in its answer.
-fn check_answers(journal: &Journal, answered: &BTreeMap<u64, usize>) -> Result<(), String> {
+fn check_answers(journal: &Journal, answered: &BTreeMap<u64, usize>) -> Result<(), CheckFailure> {
     let mut positions = BTreeMap::new();
     for (command, position) in journal.commands.iter().zip(1..) {
         if let Some(before) = positions.insert(*command, position) {
-            return Err(format!(
-                "a command is applied once: command {command} is at position {before} and at \
-                 {position}"
+            return Err(failure!(
+                CommandAppliedOnce,
+                "command {command} is at position {before} and at {position}"
             ));
         }
     }
@@ -282,9 +284,9 @@ fn check_answers(journal: &Journal, answered: &BTreeMap<u64, usize>) -> Result<(
             Some(there) => format!("is at {there}"),
             None => "is on no server".to_owned(),
         };
-        return Err(format!(
-            "what was answered was applied: command {command} was answered at position {position}, \
-             but {found}"
+        return Err(failure!(
+            AnsweredIsApplied,
+            "command {command} was answered at position {position}, but {found}"
         ));
     }
     Ok(())

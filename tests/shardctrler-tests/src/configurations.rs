@@ -7,7 +7,7 @@
 //! the course leaves a choice, so do these rules: for example, a Join of an existing group may or
 //! may not make a configuration.
 
-use harness::Violation;
+use harness::{CauseId, CheckFailure, failure};
 use shardctrler::{Config, Gid, SHARDS};
 use std::collections::BTreeMap;
 
@@ -33,7 +33,7 @@ impl Configurations {
     /// # Errors
     /// If the configuration breaks a rule, by itself or together with those seen before. The
     /// error says what must hold, and how the configuration violates it.
-    pub(crate) fn see(&mut self, config: &Config, event: u64) -> Result<(), Violation> {
+    pub(crate) fn see(&mut self, config: &Config, event: u64) -> Result<(), CheckFailure> {
         let number = config.number;
         let beside = |number: Option<u64>| number.and_then(|number| self.seen.get(&number));
         let (same, before) = (beside(Some(number)), beside(number.checked_sub(1)));
@@ -42,26 +42,25 @@ impl Configurations {
             true => Ok(()),
             false => check_change(one, other),
         };
-        let complain = |text: String, other: Option<&(Config, u64)>| {
-            let evidence = other.map(|(_, event)| *event).into_iter().chain([event]).collect();
-            Violation { evidence, ..text.into() }
+        let complain = |failure: CheckFailure, other: Option<&(Config, u64)>| {
+            failure.with_evidence(other.map(|(_, event)| *event).into_iter().chain([event]))
         };
         if let Some((first, _)) = same {
-            return check_same(first, config).map_err(|text| complain(text, same));
+            return check_same(first, config).map_err(|it| complain(it, same));
         }
-        check_members(config).map_err(|text| complain(text, None))?;
+        check_members(config).map_err(|it| complain(it, None))?;
         if let Some((one, _)) = before {
-            check_change(one, config).map_err(|text| complain(text, before))?;
+            check_change(one, config).map_err(|it| complain(it, before))?;
         }
         if let Some((other, _)) = after {
-            check_change(config, other).map_err(|text| complain(text, after))?;
+            check_change(config, other).map_err(|it| complain(it, after))?;
         }
         self.seen.insert(number, (config.clone(), event));
         Ok(())
     }
 }
 
-fn check_same(first: &Config, now: &Config) -> Result<(), String> {
+fn check_same(first: &Config, now: &Config) -> Result<(), CheckFailure> {
     if first == now {
         return Ok(());
     }
@@ -69,27 +68,27 @@ fn check_same(first: &Config, now: &Config) -> Result<(), String> {
         true => (format!("{first:?}"), format!("{now:?}")),
         false => (in_words(first), in_words(now)),
     };
-    Err(format!("a configuration never changes: it was {first}, but is now {now}"))
+    Err(failure!(ConfigurationImmutable, "it was {first}, but is now {now}"))
 }
 
 /// Checks that every shard belongs to an existing group, or to no group if there are none.
-fn check_members(config: &Config) -> Result<(), String> {
+fn check_members(config: &Config) -> Result<(), CheckFailure> {
     if config.number == 0 && *config != Config::default() {
         let config = in_words(config);
-        return Err(format!("configuration 0 has no groups: it is {config}"));
+        return Err(failure!(ConfigurationZeroEmpty, "it is {config}"));
     }
     for (shard, gid) in config.shards.iter().enumerate() {
         let Config { number, groups, .. } = config;
         if groups.is_empty() && *gid != Gid::NONE {
-            return Err(format!(
-                "without groups every shard is with group 0: in configuration {number}, shard \
-                 {shard} belongs to group {gid}"
+            return Err(failure!(
+                ShardsUnassigned,
+                "in configuration {number}, shard {shard} belongs to group {gid}"
             ));
         }
         if !groups.is_empty() && !groups.contains_key(gid) {
-            return Err(format!(
-                "every shard is with a group that is there: in configuration {number}, shard \
-                 {shard} belongs to group {gid}: {}",
+            return Err(failure!(
+                ShardOwnerExists,
+                "in configuration {number}, shard {shard} belongs to group {gid}: {}",
                 in_words(config)
             ));
         }
@@ -98,7 +97,7 @@ fn check_members(config: &Config) -> Result<(), String> {
 }
 
 /// Checks that a Join, a Leave or a Move can turn `before` into `after`.
-fn check_change(before: &Config, after: &Config) -> Result<(), String> {
+fn check_change(before: &Config, after: &Config) -> Result<(), CheckFailure> {
     let moved = before.shards.iter().zip(&after.shards).filter(|(one, other)| one != other).count();
     let the_groups_stay = before.groups.keys().eq(after.groups.keys());
     if the_groups_stay && moved <= 1 || after.groups.is_empty() {
@@ -111,15 +110,15 @@ fn check_change(before: &Config, after: &Config) -> Result<(), String> {
     if is_even && moved == fewest {
         return Ok(());
     }
-    let (claim, found) = match (the_groups_stay, is_even) {
-        (true, _) => ("a Move changes one shard", format!("{moved} moved")),
-        (false, false) => ("shards are divided evenly", format!("{moved} moved")),
+    let (id, found) = match (the_groups_stay, is_even) {
+        (true, _) => (CauseId::MoveChangesOneShard, format!("{moved} moved")),
+        (false, false) => (CauseId::ShardsBalanced, format!("{moved} moved")),
         (false, true) => {
             let found = format!("{moved} moved, but {fewest} would be enough");
-            ("as few shards as possible move", found)
+            (CauseId::FewestMoves, found)
         }
     };
-    Err(format!("{claim}: {found}, from {} to {}", in_words(before), in_words(after)))
+    Err(CheckFailure::new(id, format!("{found}, from {} to {}", in_words(before), in_words(after))))
 }
 
 /// The fewest shards that must move to divide the shards of `before` evenly among the groups of

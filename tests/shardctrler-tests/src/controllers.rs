@@ -4,7 +4,7 @@
 use crate::configurations::{Configurations, list};
 use crate::history::{Operation, check_history, stamped};
 use cluster::{ClientLinks, Cluster, Done, Service, Start};
-use harness::{Figures, NetworkMode, ScenarioResult, Violation, proved_wrong};
+use harness::{CheckFailure, Figures, NetworkMode, ScenarioResult, failure, proved_wrong};
 use labrpc::Server;
 use labrt::rand::rng;
 use labrt::rand::seq::SliceRandom;
@@ -211,9 +211,9 @@ impl Client {
             && done.answer.number > asked
         {
             let (client, answer) = (self.number, done.answer.number);
-            self.fail(format!(
-                "a query is answered with the configuration of that number: client {client} asked \
-                 for {asked} and got {answer}"
+            self.fail(failure!(
+                QueryByNumber,
+                "client {client} asked for {asked} and got {answer}"
             ));
         }
         self.record(&done, Operation::Query(number, done.answer.number));
@@ -231,9 +231,9 @@ impl Client {
         let Config { number, shards, .. } = self.query(None);
         if shards != expected {
             let (expected, found) = (list(&expected), list(&shards));
-            self.fail(format!(
-                "shards are where they were put: in configuration {number}, expected [{expected}], \
-                 got [{found}]"
+            self.fail(failure!(
+                ShardsStayPut,
+                "in configuration {number}, expected [{expected}], got [{found}]"
             ));
         }
     }
@@ -248,9 +248,9 @@ impl Client {
                 true => (format!("{expected:?}"), format!("{groups:?}")),
                 false => (list(expected.keys()), list(groups.keys())),
             };
-            self.fail(format!(
-                "a query sees the changes before it: in configuration {number}, expected the \
-                 groups [{expected}], got [{found}]"
+            self.fail(failure!(
+                QuerySeesChanges,
+                "in configuration {number}, expected the groups [{expected}], got [{found}]"
             ));
         }
     }
@@ -270,9 +270,9 @@ impl Client {
         let config = self.query(Some(number));
         if config.number != number {
             let (client, answer) = (self.number, config.number);
-            self.fail(format!(
-                "every configuration is kept: there are later ones, but client {client} asked for \
-                 {number} and got {answer}"
+            self.fail(failure!(
+                ConfigurationsKept,
+                "there are later ones, but client {client} asked for {number} and got {answer}"
             ));
         }
         config
@@ -285,7 +285,7 @@ impl Client {
     }
 
     #[track_caller]
-    fn fail(&self, what: impl Into<Violation>) -> ! {
+    fn fail(&self, what: impl Into<CheckFailure>) -> ! {
         proved_wrong();
         self.cluster.fail(what)
     }

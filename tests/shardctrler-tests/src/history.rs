@@ -7,8 +7,8 @@
 //! configuration that is the newest at its moment.
 
 use crate::configurations::{in_words, list};
-use cluster::judge;
-use harness::Violation;
+use cluster::check_verdict;
+use harness::{CheckFailure, failure};
 use labrt::time::Duration;
 use labrt::world;
 use linear::{Limits, Model, Stamps, Timed, check};
@@ -46,17 +46,15 @@ pub(crate) fn stamped<T>(stamps: &Stamps, work: impl FnOnce() -> T) -> (T, [Dura
 pub(crate) fn check_history(
     configs: &[Config],
     operations: Vec<(Timed<Operation>, u64)>,
-) -> Result<Option<String>, Violation> {
+) -> Result<Option<String>, CheckFailure> {
     let (operations, events): (Vec<_>, Vec<_>) = operations.into_iter().unzip();
     let changes = operations.iter().filter(|it| !matches!(it.operation, Operation::Query(..)));
     let (all, changes, made) = (operations.len(), changes.count(), configs.len() - 1);
     if made > changes {
-        return Err(Violation::from(format!(
-            "each change is done once: {changes} changes have made {made} configurations"
-        )));
+        return Err(failure!(ChangeDoneOnce, "{changes} changes have made {made} configurations"));
     }
     let checked = check(&ConfigModel::new(configs), &operations, &CHECK_LIMITS);
-    judge(&checked, all, &events, |_| {
+    check_verdict(&checked, all, &events, |_| {
         format!("these {all} and the {made} configurations that they made")
     })
 }

@@ -4,7 +4,7 @@ use cluster::{
     Client, Cluster, Group, Kind, NetworkMode, Operation, RAFT_STATE_SLACK, Service, Start,
     Waiting, await_shrinking,
 };
-use harness::ScenarioResult;
+use harness::{ScenarioResult, failure};
 use labrpc::Server;
 use labrt::time::Duration;
 use shardctrler_tests::{Config, Controllers, Gid};
@@ -142,10 +142,10 @@ impl Groups {
     pub fn check_served(&mut self, gid: u64, waiting: &mut Waiting) {
         let answered = waiting.until_silent(SILENCE_TIMEOUT);
         let served = self.keys_of(gid, waiting.begun());
-        self.require(answered == served, || {
-            format!(
-                "a group serves its own shards: group {gid} has the keys {served:?}, but answered \
-                 requests for {answered:?}"
+        self.ensure(answered == served, || {
+            failure!(
+                ServesOwnShards,
+                "group {gid} has the keys {served:?}, but answered requests for {answered:?}"
             )
         });
     }
@@ -156,11 +156,8 @@ impl Groups {
         let bytes = || self.groups.iter().map(Group::bytes_on_disks).sum::<usize>();
         await_shrinking(|| bytes().saturating_sub(most));
         let bytes = bytes();
-        self.require(bytes <= most, || {
-            format!(
-                "a shard is deleted where it was: the disks hold {bytes} bytes in total (limit \
-                 {most})"
-            )
+        self.ensure(bytes <= most, || {
+            failure!(OldShardDeleted, "the disks hold {bytes} bytes in total (limit {most})")
         });
     }
 
@@ -178,8 +175,9 @@ impl Groups {
         }
         for (group, gid) in self.groups.iter().zip(GIDS) {
             let size = group.largest_snapshot();
-            self.require(size == 0, || {
-                format!(
+            self.ensure(size == 0, || {
+                failure!(
+                    UnwantedSnapshot,
                     "a server of group {gid} has a snapshot of {size} bytes, but must take none"
                 )
             });

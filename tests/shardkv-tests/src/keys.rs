@@ -3,7 +3,7 @@
 
 use crate::groups::Groups;
 use cluster::{Client, ClientThreads, NetworkMode};
-use harness::{random_text, think};
+use harness::{failure, random_text, think};
 use labrt::rand::{random_bool, random_range};
 use labrt::sync::atomic::{AtomicBool, Ordering};
 use labrt::thread::sleep;
@@ -71,10 +71,10 @@ impl Keys {
     pub fn check_not_refused(&self, client: &mut Client, key: usize) {
         let (name, expected) = (key.to_string(), &self.values[key]);
         let found = client.get(&name);
-        client.require(found == *expected, &name, || {
-            format!(
-                "a group refuses what it does not serve: a group that does not have key {key} \
-                 answered {found:?}, expected {expected:?}"
+        client.ensure(found == *expected, &name, || {
+            failure!(
+                RefusesOtherShards,
+                "a group that does not have key {key} answered {found:?}, expected {expected:?}"
             )
         });
     }

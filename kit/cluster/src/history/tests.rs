@@ -27,7 +27,7 @@ fn verdict(steps: u64, operations: &'static str) -> String {
         }
         match history.check_within(&Limits { steps, ..CHECK_LIMITS }) {
             Ok(doubt) => doubt.unwrap_or("linearizable".into()),
-            Err(wrong) => wrong.what,
+            Err(wrong) => wrong.to_string(),
         }
     });
     ended.result.expect("nothing else fails")

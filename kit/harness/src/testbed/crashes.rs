@@ -5,34 +5,33 @@
 //! incarnation starts from the disk as it was at the crash.
 
 use super::ServerGroup;
-use crate::{Promise, ServerLife, Slow};
-use log::info;
+use crate::{Promise, ServerLife, Slow, step};
 
 impl ServerGroup {
     /// Makes the server crash at the first reply that makes this promise. That reply is the last
     /// message that the server sends.
     pub fn crash_at_reply(&self, server: usize, promise: Promise) {
         let name = self.server_name(server);
-        info!(target: "cluster", "{name} is to crash at a reply: {promise:?}");
+        step!("{name} is to crash at a reply: {promise:?}");
         self.life(server).crash_at(promise);
     }
 
     /// Makes the server crash right after the first save that makes its Raft state smaller.
     pub fn crash_at_smaller_save(&self, server: usize) {
         let name = self.server_name(server);
-        info!(target: "cluster", "{name} is to crash at a save that makes its state smaller");
+        step!("{name} is to crash at a save that makes its state smaller");
         self.life(server).crash_at_smaller_save();
     }
 
     /// Makes the server crash right after `saves` saves (at least one).
     pub fn crash_after_saves(&self, server: usize, saves: u32) {
-        info!(target: "cluster", "{} is to crash after {saves} saves", self.server_name(server));
+        step!("{} is to crash after {saves} saves", self.server_name(server));
         self.life(server).crash_after_saves(saves);
     }
 
     /// Sets how slow the server's simulated disk will be from its next start on.
     pub fn set_slow_disk(&self, server: usize, slow: Slow) {
-        info!(target: "cluster", "{} has a slow disk: {slow:?}", self.server_name(server));
+        step!("{} has a slow disk: {slow:?}", self.server_name(server));
         self.lock().slots[server].disk_slowness = slow;
     }
 

@@ -4,10 +4,9 @@
 //! dropping the last handle on a server runs the student's code.
 
 use super::{Boot, ServerGroup};
-use crate::{ServerLife, Slow};
+use crate::{ServerLife, Slow, step};
 use labdisk::Persister;
 use labrt::world;
-use log::info;
 use std::sync::Arc;
 use trace::{Incarnation, What};
 
@@ -15,7 +14,8 @@ impl ServerGroup {
     /// Starts a new incarnation of the server from its disk, after crashing the current one. The
     /// new incarnation is not connected yet.
     pub fn start(&self, server: usize) {
-        info!(target: "cluster", "start {}", self.server_name(server));
+        let name = self.server_name(server);
+        step!(Start(name), "start {name}");
         self.end_incarnation(server, false);
         self.begin_incarnation(server);
     }
@@ -23,7 +23,8 @@ impl ServerGroup {
     /// Ends the server's current incarnation. Everything that it has saved so far stays on its
     /// disk. Saves that it makes while it is ending are lost.
     pub fn crash(&self, server: usize) {
-        info!(target: "cluster", "crash {}", self.server_name(server));
+        let name = self.server_name(server);
+        step!(Crash(name), "crash {name}");
         self.end_incarnation(server, false);
     }
 
@@ -31,7 +32,8 @@ impl ServerGroup {
     /// their receivers, the others' calls to this server continue, and the new incarnation answers
     /// the requests that are still in flight.
     pub fn restart(&self, server: usize) {
-        info!(target: "cluster", "restart {}", self.server_name(server));
+        let name = self.server_name(server);
+        step!(Start(name), "restart {name}");
         self.end_incarnation(server, self.testbed.network.requests_outlive());
         self.begin_incarnation(server);
         self.rejoin(server);

@@ -6,11 +6,10 @@
 
 use super::group::{GroupState, Roster};
 use super::{ServerGroup, Testbed};
-use crate::ServerLife;
+use crate::{ServerLife, step};
 use labrpc::{ClientEnd, Cut, LinkFaults};
 use labrt::thread;
 use labrt::time::{Duration, Instant};
-use log::info;
 use std::mem;
 use trace::{Party, What};
 
@@ -24,7 +23,8 @@ impl ServerGroup {
 
     /// Disconnects the server from all others. It keeps running.
     pub fn isolate(&self, server: usize) {
-        info!(target: "cluster", "disconnect {}", self.server_name(server));
+        let name = self.server_name(server);
+        step!(Disconnect(name), "disconnect {name}");
         self.mark_connected(server, false);
         let ends = self.lock().link(server, self.servers(), false);
         self.enable(&ends, false);
@@ -32,7 +32,8 @@ impl ServerGroup {
 
     /// Connects the server with all others that are connected, in both directions.
     pub fn rejoin(&self, server: usize) {
-        info!(target: "cluster", "connect {}", self.server_name(server));
+        let name = self.server_name(server);
+        step!(Connect(name), "connect {name}");
         self.mark_connected(server, true);
         let others: Vec<usize> = self.servers().filter(|it| self.is_connected(*it)).collect();
         let ends = self.lock().link(server, others, true);
@@ -53,14 +54,14 @@ impl ServerGroup {
     }
 
     pub fn connect_all(&self) {
-        info!(target: "cluster", "connect {}", self.all_servers());
+        step!(NetworkRestored, "connect {}", self.all_servers());
         self.servers().for_each(|server| self.link(server, self.servers(), true));
     }
 
     /// Partitions the servers into two sides. Each server can reach only the servers on its own
     /// side.
     pub fn partition(&self, one: &[usize], other: &[usize]) {
-        info!(target: "cluster", "partition: {} | {}", self.names(one), self.names(other));
+        step!(Partition, "partition: {} | {}", self.names(one), self.names(other));
         for (side, rest) in [(one, other), (other, one)] {
             for server in side {
                 self.link(*server, rest.iter().copied(), false);
@@ -73,7 +74,7 @@ impl ServerGroup {
     /// crashes, until [`ServerGroup::fix_links`] is called.
     pub fn set_link(&self, from: usize, to: usize, faults: LinkFaults) {
         let (caller, receiver) = (self.server_name(from), self.server_name(to));
-        info!(target: "cluster", "link from {caller} to {receiver}: {faults}");
+        step!(FaultyLinks, "link from {caller} to {receiver}: {faults}");
         self.lock().link_faults.insert((from, to), faults.clone());
         self.set_faults(from, to, faults);
     }
@@ -86,7 +87,7 @@ impl ServerGroup {
 
     /// Removes the faults of all links between the servers.
     pub fn fix_links(&self) {
-        info!(target: "cluster", "fix all links between {}", self.all_servers());
+        step!(NetworkRestored, "fix all links between {}", self.all_servers());
         self.lock().link_faults.clear();
         for end in self.end_names() {
             self.testbed.network.set_link(&end, LinkFaults::default());
@@ -103,7 +104,7 @@ impl ServerGroup {
     /// change.
     pub fn pile_up(&self, server: usize, duration: Duration) {
         let name = self.server_name(server);
-        info!(target: "cluster", "messages to {name} pile up for {duration:?}");
+        step!(LateMessages, "messages to {name} pile up for {duration:?}");
         let end = Instant::now() + duration;
         let is_sound = |link: &(usize, usize)| !self.lock().link_faults.contains_key(link);
         let others = || self.others(server);

@@ -2,7 +2,7 @@
 
 use super::group::GroupState;
 use super::{ServerGroup, Testbed};
-use crate::Violation;
+use crate::{CheckFailure, Violation};
 use labrt::channel::unbounded;
 use labrt::time::{Duration, Instant};
 use labrt::{thread, world};
@@ -20,21 +20,21 @@ impl Testbed {
     /// Fails the test. The calling thread goes on, because others may be waiting for it. Any thread
     /// may call this, even a student's: it does not block.
     #[track_caller]
-    pub fn report(&self, violation: impl Into<Violation>) {
-        self.report_with(violation.into(), &Statuses::new());
+    pub fn report(&self, failure: impl Into<CheckFailure>) {
+        self.report_with(failure.into(), &Statuses::new());
     }
 
     /// Like [`Testbed::report`], but first waits briefly for each service's own status line.
     #[track_caller]
-    pub fn report_with_statuses(&self, violation: impl Into<Violation>) {
-        self.report_with(violation.into(), &self.statuses());
+    pub fn report_with_statuses(&self, failure: impl Into<CheckFailure>) {
+        self.report_with(failure.into(), &self.statuses());
     }
 
     /// Fails the test if a property does not hold. Returns whether it holds.
     #[track_caller]
-    pub fn check(&self, result: Result<(), impl Into<Violation>>) -> bool {
-        let Err(violation) = result else { return true };
-        self.report(violation);
+    pub fn check(&self, result: Result<(), impl Into<CheckFailure>>) -> bool {
+        let Err(failure) = result else { return true };
+        self.report(failure);
         false
     }
 
@@ -46,13 +46,14 @@ impl Testbed {
 
     /// Adds the likely cause to a failed check, if the rules know one.
     #[track_caller]
-    fn report_with(&self, mut violation: Violation, statuses: &Statuses) {
-        if let Some(cause) = self.events.suspicion().filter(|_| violation.rule.is_none()) {
-            let _ = write!(violation.what, "; before that, {}", cause.what);
-            violation.evidence.extend(cause.evidence);
+    fn report_with(&self, mut failure: CheckFailure, statuses: &Statuses) {
+        if let Some(suspect) = self.events.suspicion().filter(|_| !failure.names_a_rule()) {
+            failure = failure.with_suspect(suspect);
         }
+        let leaders = self.groups.iter().flat_map(|group| group.leader_statuses(statuses));
         let servers: String = self.groups.iter().map(|group| group.summary(statuses)).collect();
-        self.events.fail(violation, servers.trim_end().to_owned());
+        self.events
+            .fail(failure.with_leader_statuses(leaders.collect()), servers.trim_end().into());
     }
 
     /// Collects the status lines of all services that are up and answer in time.
@@ -106,6 +107,19 @@ impl ServerGroup {
 }
 
 impl GroupState {
+    /// Returns the status lines of the leaders' services: `100.1  configuration 1, waits for [4]`.
+    fn leader_statuses(&self, statuses: &Statuses) -> Vec<String> {
+        let roster = self.lock();
+        let status = |server| {
+            let status = statuses.get(&self.number_in_events(server))?;
+            Some(format!("{}  {status}", self.server_name(server)))
+        };
+        self.servers()
+            .filter(|server| roster.registry.is_leader(*server))
+            .filter_map(status)
+            .collect()
+    }
+
     /// Describes every server as it last reported. Asking the servers now might hang, because the
     /// cause of the failure may be a lock that is never released.
     fn summary(&self, statuses: &Statuses) -> String {

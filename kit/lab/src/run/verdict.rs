@@ -2,7 +2,10 @@
 //! wrote one), the way the process ended, and its output.
 
 use crate::text::is_frame;
-use course::{CANNOT_SET_UP, CANNOT_WRITE, KillReason, ProcessExit, Run, RunVerdict};
+use course::{
+    CANNOT_SET_UP, CANNOT_WRITE, Cause, CauseId, CauseKind, KillReason, ProcessExit, Run,
+    RunVerdict,
+};
 use signal_hook::consts::SIGABRT;
 use signal_hook::low_level::signal_name;
 use std::os::unix::process::ExitStatusExt;
@@ -49,6 +52,11 @@ impl Evidence<'_> {
             None => without_report(self),
         };
         let reported = reported.and_then(Result::ok).unwrap_or_default();
+        let cause = (verdict == RunVerdict::Fail).then(|| match reported.verdict {
+            RunVerdict::Fail => reported.failure_cause(),
+            _ if panic_message(self.output).is_some() => Cause::of_panic(None, &what),
+            _ => Cause::new(CauseKind::Aborted, CauseId::TestProcessExited, &what),
+        });
         let Run { seed, lateness, notes, simulated, failed_at, .. } = reported;
         let ended = Run {
             verdict,
@@ -64,7 +72,7 @@ impl Evidence<'_> {
         }
         let report = Some(reported.report).filter(|report| !report.is_empty());
         let report = report.unwrap_or_else(|| last_output(&what, self.output));
-        Run { what: Some(what), report, failed_at, ..ended }
+        Run { what: Some(what), cause, report, failed_at, ..ended }
     }
 }
 

@@ -88,8 +88,9 @@ fn the_kind_of_a_step_decides_how_it_is_drawn_and_its_text_does_not() {
     let drawn = |[one, two, three]: [&str; 3]| {
         let mut picture = picture(&format!("-- {one}\n-- {two}\n-- {three}\nS1 crashed"));
         let trace = picture.trace.as_mut().expect("the picture has a trace");
-        let kinds = ["partition", "check-held", "crash"].map(String::from);
-        trace.step_kinds = (3..).zip(kinds).collect();
+        let kinds = ["partition", "check-held", "crash"]
+            .map(|kind| trace::file::StepLabel { kind: kind.into(), server: Some("S1".into()) });
+        trace.step_labels = (3..).zip(kinds).collect();
         let data = data(&picture);
         json!([data["runs"][0]["kinds"], data["runs"][0]["bars"]])
     };

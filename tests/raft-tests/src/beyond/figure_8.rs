@@ -7,12 +7,11 @@
 
 use super::{agree, agree_all, silent, start_some, wait_until};
 use crate::{Cluster, ELECTION_TIMEOUT};
-use harness::Figures;
 use harness::checks::stop_if_failed;
+use harness::{Figures, step};
 use labrpc::LinkFaults;
 use labrt::thread::sleep;
 use labrt::time::Duration;
-use log::info;
 use raft::ServerId;
 
 /// Replies among S3, S4 and S5 take this long, so the votes for one of them arrive when it can no
@@ -25,7 +24,7 @@ pub fn step_by_step(cluster: Cluster, between: impl Fn(&Cluster)) -> Figures {
         agree_all(&cluster);
         let first = cluster.check_one_leader();
         let [second, third, fourth, fifth] = [1, 2, 3, 4].map(|steps| cluster.after(first, steps));
-        info!(target: "cluster", "(a) {first} leads; its last command reaches {second} only");
+        step!("(a) {first} leads; its last command reaches {second} only");
         for one in [third, fourth, fifth] {
             cluster.cut_link(first, one);
             cluster.cut_link(second, one);
@@ -35,7 +34,7 @@ pub fn step_by_step(cluster: Cluster, between: impl Fn(&Cluster)) -> Figures {
         cluster.cut_link(first, second);
         between(&cluster);
 
-        info!(target: "cluster", "(b) one of the others leads, and its command reaches no one");
+        step!("(b) one of the others leads, and its command reaches no one");
         let Some(rival) = elect_alone(&cluster, [third, fourth, fifth]) else {
             cluster.fix_links();
             continue;
@@ -49,7 +48,7 @@ pub fn step_by_step(cluster: Cluster, between: impl Fn(&Cluster)) -> Figures {
         isolate(&cluster, away);
         between(&cluster);
 
-        info!(target: "cluster", "(c) {first} or {second} leads {one}, and is given no command");
+        step!("(c) {first} or {second} leads {one}, and is given no command");
         for (from, to) in [(first, second), (first, one), (second, one)] {
             join(&cluster, from, to);
         }
@@ -57,7 +56,7 @@ pub fn step_by_step(cluster: Cluster, between: impl Fn(&Cluster)) -> Figures {
         stop_if_failed();
         between(&cluster);
 
-        info!(target: "cluster", "(d) {rival} can be elected by {one} and {away}");
+        step!("(d) {rival} can be elected by {one} and {away}");
         isolate(&cluster, first);
         isolate(&cluster, second);
         for (from, to) in [(rival, one), (rival, away), (one, away)] {
@@ -67,7 +66,7 @@ pub fn step_by_step(cluster: Cluster, between: impl Fn(&Cluster)) -> Figures {
         stop_if_failed();
         between(&cluster);
 
-        info!(target: "cluster", "the three agree, then all");
+        step!("the three agree, then all");
         [first, second].into_iter().for_each(|server| cluster.disconnect(server));
         agree(&cluster, 3);
         between(&cluster);

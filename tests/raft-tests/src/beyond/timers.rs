@@ -31,13 +31,12 @@
 
 use super::{silent, wait_until};
 use crate::{Cluster, ElectionTimers, Gap, Retry, Since, Value};
-use harness::{Figures, note};
+use harness::{CauseId, CheckFailure, Figures, failure, note, step};
 use labrpc::{Cut, LinkFaults};
 use labrt::rand::random_range;
 use labrt::thread::sleep;
 use labrt::time::Duration;
 use labrt::world;
-use log::info;
 use raft::ServerId;
 use std::cmp::Ordering;
 use std::collections::BTreeSet;
@@ -82,20 +81,19 @@ pub struct Lengths(Vec<Duration>);
 
 /// Checks that a granted vote resets the timer.
 pub fn granted_vote(cluster: Cluster) -> Figures {
-    let what = "an election timer is not reset by a granted vote: after such a vote";
+    let what = (CauseId::TimerNotResetByVote, "after such a vote");
     compare_gaps(cluster, "granted votes", gaps_after_vote, Ordering::Less, what)
 }
 
 /// Checks that a refused request for a vote does not reset the timer.
 pub fn refused_candidates(cluster: Cluster) -> Figures {
-    let what = "an election timer is reset by refused votes: with refused votes in between";
+    let what = (CauseId::TimerResetByRefusal, "with refused votes in between");
     compare_gaps(cluster, "refused votes", gaps_while_refusing, Ordering::Greater, what)
 }
 
 /// Checks that messages from a leader of an earlier term do not reset the timer.
 pub fn old_leader(cluster: Cluster) -> Figures {
-    let what = "an election timer is reset by heartbeats of an earlier term: with such heartbeats \
-                in between";
+    let what = (CauseId::TimerResetByOldLeader, "with such heartbeats in between");
     let situation = "heartbeats of an earlier term";
     compare_gaps(cluster, situation, gaps_with_stale_heartbeats, Ordering::Greater, what)
 }
@@ -108,7 +106,7 @@ fn compare_gaps(
     situation: &str,
     round: fn(&Cluster, &ElectionTimers, &Lengths) -> Vec<Gap>,
     wrong: Ordering,
-    what: &str,
+    what: (CauseId, &str),
 ) -> Figures {
     // This makes calls to a disconnected server fail soon, so that the cluster recovers
     // immediately.
@@ -125,7 +123,7 @@ fn compare_gaps(
         check_not_together(&cluster, &gaps);
     }
     let usual = Lengths::of(&gaps);
-    info!(target: "cluster", "after a heartbeat the next candidacy comes after {usual}");
+    step!("after a heartbeat the next candidacy comes after {usual}");
     let mut lengths = Vec::new();
     for _ in 0..MAX_SITUATION_ROUNDS {
         if usual.0.len() < MIN_USUAL_GAPS
@@ -143,7 +141,7 @@ fn compare_gaps(
     // gap proves anything.
     check_needless_elections(&cluster, &timers);
     let unusual = Lengths::new(lengths);
-    info!(target: "cluster", "{situation}: the next candidacy comes after {unusual}");
+    step!("{situation}: the next candidacy comes after {unusual}");
     if unusual.0.len() < MIN_SITUATION_GAPS {
         note(format!("{situation}: could not measure their effect on the election timer"));
     } else {
@@ -158,7 +156,7 @@ fn check_gap_lengths(
     unusual: &Lengths,
     usual: &Lengths,
     wrong: Ordering,
-    what: &str,
+    what: (CauseId, &str),
 ) {
     let (than, limit) = match wrong {
         Ordering::Less => ("less than", usual.shortest() * 3 / 4),
@@ -166,13 +164,15 @@ fn check_gap_lengths(
     };
     let cases = unusual.0.iter().filter(|length| (**length).cmp(&limit) == wrong).count();
     let (all, limit) = (unusual.0.len(), limit.as_secs_f64());
-    cluster.require(2 * cases < all, || {
-        format!(
-            "{what}, the next candidacy came after {unusual}; otherwise it came after {usual} \
+    cluster.ensure(2 * cases < all, || {
+        let (id, when) = what;
+        let text = format!(
+            "{when}, the next candidacy came after {unusual}; otherwise it came after {usual} \
              (5.2; figure 2, rules for followers)\n  cases      {cases} of {all} took {than} \
              {limit:.3} s; {} ordinary waits were measured for comparison",
             usual.0.len()
-        )
+        );
+        CheckFailure::new(id, text)
     });
 }
 
@@ -222,12 +222,12 @@ fn elapse_together(gaps: &[Gap], enough: usize) -> Option<([ServerId; 2], Length
 
 fn check_not_together(cluster: &Cluster, gaps: &[Gap]) {
     let together = elapse_together(gaps, MIN_GAPS_PER_SERVER);
-    cluster.require(together.is_none(), || {
+    cluster.ensure(together.is_none(), || {
         let ([one, other], lengths) = together.expect("two timers should elapse together");
-        format!(
-            "two election timers always elapse together: {one} and {other} stood for election {} \
-             times, each time {lengths} after the last heartbeat; does each election timer draw a \
-             new timeout? (5.2)",
+        failure!(
+            TimersElapseTogether,
+            "{one} and {other} stood for election {} times, each time {lengths} after the last \
+             heartbeat; does each election timer draw a new timeout? (5.2)",
             lengths.0.len()
         )
     });
@@ -237,7 +237,7 @@ fn check_not_together(cluster: &Cluster, gaps: &[Gap]) {
 #[track_caller]
 pub fn check_needless_elections(cluster: &Cluster, timers: &ElectionTimers) {
     if let Some(needless) = timers.needless_elections() {
-        cluster.fail(format!("needless elections: {needless}"));
+        cluster.fail(failure!(NeedlessElections, "{needless}"));
     }
 }
 

@@ -2,11 +2,10 @@
 //! failover, rounds to resolve a conflict, and RPCs and bytes in an idle second. No cost fails a
 //! test, but the report notes each cost that is at least three times the reference solution's.
 
-use harness::{Figures, note};
+use harness::{Figures, note, step};
 use labrt::thread::sleep;
 use labrt::time::Duration;
 use labrt::world;
-use log::info;
 use raft_tests::beyond::timers::{LAST_ROUND, usual_gaps};
 use raft_tests::beyond::{agree, agree_all, start_some};
 use raft_tests::{Cluster, ProtocolCounts};
@@ -111,7 +110,7 @@ fn mean(most: usize, mut round: impl FnMut() -> usize) -> f64 {
 
 fn compare(what: &str, measured: f64, reference: f64) {
     let text = format!("{what}: {measured:.2} (reference solution: {reference:.2})");
-    info!(target: "cluster", "{text}");
+    step!("{text}");
     if measured >= 3.0 * reference {
         note(text);
     }

@@ -7,12 +7,11 @@
 mod costs;
 
 use harness::checks::stop_if_failed;
-use harness::{Figures, graded, random_text};
+use harness::{Figures, failure, graded, random_text, step};
 use labrpc::{Faults, LinkFaults};
 use labrt::rand::random_range;
 use labrt::thread::{self, sleep};
 use labrt::time::{Duration, Instant};
-use log::info;
 use raft::ServerId;
 use raft_tests::beyond::{agree, agree_all, figure_8, silent, start_some, timers, wait_until};
 use raft_tests::{Cluster, ELECTION_TIMEOUT, Value};
@@ -113,13 +112,13 @@ fn refused_requests(cluster: Cluster) -> Figures {
     for _ in 0..2 {
         agree_all(&cluster);
         let leader = cluster.check_one_leader();
-        info!(target: "cluster", "requests pass to {leader} only");
+        step!(OneWayCuts, "requests pass to {leader} only");
         for (from, to) in pairs(&cluster).filter(|(_, to)| *to != leader) {
             cluster.set_link(from, to, silent());
         }
         let longest = cluster.start_command(leader, &Value::random()).is_some();
         sleep(ELECTION_TIMEOUT);
-        info!(target: "cluster", "the requests of {leader} pass, too");
+        step!("the requests of {leader} pass, too");
         let (counts, led) = (cluster.count_protocol(), cluster.led_by(leader));
         for (from, to) in pairs(&cluster).filter(|(from, _)| *from == leader) {
             cluster.set_link(from, to, LinkFaults::default());
@@ -139,11 +138,12 @@ fn refused_requests(cluster: Cluster) -> Figures {
 fn stands_for_election(cluster: &Cluster, server: ServerId, elections: impl Fn() -> usize) {
     let stood = || elections() > 0 || cluster.led_by(server).is_some();
     wait_until(CANDIDACY_LIMIT, stood);
-    cluster.require(stood(), || {
-        format!(
-            "an election timer is reset by refused votes: {server} has the longest log, so only it \
-             can be elected, and its requests get through; yet it did not stand for election for \
-             {} s, while it refused its vote to all others (5.2; figure 2, rules for followers)",
+    cluster.ensure(stood(), || {
+        failure!(
+            TimerResetByRefusal,
+            "{server} has the longest log, so only it can be elected, and its requests get \
+             through; yet it did not stand for election for {} s, while it refused its vote to \
+             all others (5.2; figure 2, rules for followers)",
             CANDIDACY_LIMIT.as_secs()
         )
     });
@@ -175,7 +175,7 @@ fn overtaken_entries(cluster: Cluster) -> Figures {
         for _ in 0..random_range(1..5) {
             agree(&cluster, cluster.size() - 1);
         }
-        info!(target: "cluster", "{old} comes back, messages overtake each other");
+        step!("{old} comes back, messages overtake each other");
         cluster.network().set_reliable(false);
         cluster.connect(old);
         for _ in 0..8 {
@@ -203,7 +203,7 @@ fn cut_off_leader(cluster: Cluster) -> Figures {
         agree_all(&cluster);
         let old = cluster.check_one_leader();
         let Some(term) = cluster.led_by(old) else { continue };
-        info!(target: "cluster", "{old} is disconnected with commands that reach no one");
+        step!("{old} is disconnected with commands that reach no one");
         let others = || cluster.others(old);
         others().for_each(|other| cluster.cut_link(old, other));
         start_some(&cluster, old, 5..15);
@@ -213,7 +213,7 @@ fn cut_off_leader(cluster: Cluster) -> Figures {
             cluster.fix_links();
             continue;
         };
-        info!(target: "cluster", "{next}, the next leader, can reach {old} only");
+        step!("{next}, the next leader, can reach {old} only");
         others().filter(|other| *other != next).for_each(|other| cluster.cut_link(next, other));
         start_some(&cluster, next, 1..8);
         cluster.set_link(next, old, LinkFaults::default());
@@ -221,7 +221,7 @@ fn cut_off_leader(cluster: Cluster) -> Figures {
         sleep(ELECTION_TIMEOUT / 2);
         stop_if_failed();
         if random_range(0..2) == 0 {
-            info!(target: "cluster", "the others elect a third");
+            step!("the others elect a third");
             others().for_each(|other| cluster.cut_link(old, other));
             wait_until(2 * ELECTION_TIMEOUT, || {
                 others().any(|other| other != next && cluster.led_by(other).is_some())
@@ -250,8 +250,10 @@ fn earlier_acknowledgements(cluster: Cluster) -> Figures {
         let [follower, others @ ..] = [1, 2, 3, 4].map(|steps| cluster.after(leader, steps));
         let late = round % 2 == 0;
         let reply_delay = if late { STORY } else { Duration::ZERO };
-        info!(target: "cluster", "{leader}, {follower} are disconnected, replies {reply_delay:?} \
-                                  late");
+        step!(
+            "{leader}, {follower} are disconnected, replies {reply_delay:?} \
+                                  late"
+        );
         cut_off(&cluster, leader, &others);
         cut_off(&cluster, follower, &others);
         cluster.set_link(leader, follower, LinkFaults::late_replies(reply_delay));
@@ -269,14 +271,14 @@ fn earlier_acknowledgements(cluster: Cluster) -> Figures {
         }
         sleep(ELECTION_TIMEOUT / 2);
 
-        info!(target: "cluster", "only {leader} can be elected");
+        step!("only {leader} can be elected");
         for (from, to) in pairs(&cluster) {
             let faults = if from == leader { LinkFaults::default() } else { silent() };
             cluster.set_link(from, to, faults);
         }
         sleep((STORY - ELECTION_TIMEOUT / 20).saturating_sub(began.elapsed()));
         if late {
-            info!(target: "cluster", "what {leader} takes now reaches {} only", others[0]);
+            step!("what {leader} takes now reaches {} only", others[0]);
             for other in [follower, others[1], others[2]] {
                 cluster.set_link(leader, other, silent());
             }

@@ -9,7 +9,7 @@
 mod signatures;
 mod steps;
 
-use harness::graded;
+use harness::{failure, graded};
 use labrt::rand::random_range;
 use labrt::thread::sleep;
 use labrt::time::Duration;
@@ -40,14 +40,17 @@ fn grow_and_shrink_5a() {
             sleep(ELECTION_TIMEOUT / 2);
             cluster.applied_at(index).0 == 2
         });
-        let failure = "a removed server is sent nothing: not only the members applied a command";
-        check(&cluster, is_sent_nothing, failure);
+        let failure = failure!(RemovedServerSentNothing, "not only the members applied a command");
+        check(&cluster, is_sent_nothing, &failure);
 
         let (all, index, term) = remove_apart(&cluster, &members, 0, 1);
         let is_done = || cluster.applied_at(index).0 > 0 || cluster.led_by(all[0]) != Some(term);
         wait_until(5 * ELECTION_TIMEOUT, is_done);
-        let failure = "no agreement: a leader is the only member left, but did not commit that";
-        check(&cluster, is_done(), failure);
+        let failure = failure!(
+            LastMemberCommits,
+            "a leader is the only member left, but did not commit that"
+        );
+        check(&cluster, is_done(), &failure);
         agree(&cluster, 1);
         cluster.finish()
     });
@@ -67,8 +70,8 @@ fn new_majority_decides_5a() {
             sleep(ELECTION_TIMEOUT / 20);
             is_committed()
         });
-        let failure = "the new members decide on their own change: two of three did not commit it";
-        check(&cluster, is_committed(), failure);
+        let failure = failure!(NewMembersDecide, "two of three did not commit it");
+        check(&cluster, is_committed(), &failure);
         cluster.fix_links();
         agree(&cluster, 3);
         cluster.finish()
@@ -82,8 +85,9 @@ fn one_change_at_a_time_5a() {
         let cluster = group(5, 0);
         let (all, ..) = remove_apart(&cluster, &servers(0..5), 0, 1);
         let second = ask(&cluster, all[0], &without(&without(&servers(0..5), all[1]), all[2]));
-        let failure = "one change at a time: a leader began another before the last was committed";
-        check(&cluster, second.is_none(), failure);
+        let failure =
+            failure!(OneChangeAtATime, "a leader began another before the last was committed");
+        check(&cluster, second.is_none(), &failure);
         cluster.fix_links();
         agree(&cluster, 4);
         cluster.finish()
@@ -105,9 +109,8 @@ fn own_term_first_5a() {
         let must_refuse = cluster.led_by(new) > latest;
         for leaving in (0..120).map(|turn| ServerId(turn % 4)) {
             let begun = ask(&cluster, new, &without(&servers(0..4), leaving));
-            let failure = "a leader commits in its term before it changes the members: a new one \
-                           did not";
-            check(&cluster, begun.is_none() || !must_refuse, failure);
+            let failure = failure!(CommitsBeforeChange, "a new one did not");
+            check(&cluster, begun.is_none() || !must_refuse, &failure);
             sleep(Duration::from_millis(3));
         }
         settle(&cluster, &without(&servers(0..4), old));
@@ -126,8 +129,8 @@ fn overwritten_change_5a() {
         agree(&cluster, 3);
         cluster.fix_links();
         agree_all(&cluster);
-        let failure = "an overwritten change counts no more: some servers still go by it";
-        check_members(&cluster, &servers(0..5), failure);
+        let failure = failure!(OverwrittenChangeUndone, "some servers still go by it");
+        check_members(&cluster, &servers(0..5), &failure);
         cluster.finish()
     });
 }
@@ -145,8 +148,8 @@ fn change_survives_crashes_5a() {
         present().for_each(|server| cluster.restart(server));
         let has_leader = || present().any(|server| cluster.led_by(server).is_some());
         wait_until(3 * ELECTION_TIMEOUT, has_leader);
-        let failure = "a majority of the members elects: only two of four are up, but one leads";
-        check(&cluster, !has_leader(), failure);
+        let failure = failure!(MembersElect, "only two of four are up, but one leads");
+        check(&cluster, !has_leader(), &failure);
         absent.into_iter().for_each(|server| cluster.restart(server));
         agree(&cluster, 4);
         cluster.finish()
@@ -158,16 +161,16 @@ fn change_survives_crashes_5a() {
 fn snapshot_has_members_5a() {
     graded(|| {
         let cluster = snapshotting(NetworkMode::Reliable);
-        let failure = "a snapshot has the members: some servers name others";
+        let failure = failure!(SnapshotHasMembers, "some servers name others");
         for members in [4, 5] {
             settle(&cluster, &servers(0..members));
             for _ in 0..30 {
                 agree(&cluster, members);
             }
-            check_members(&cluster, &servers(0..members), failure);
+            check_members(&cluster, &servers(0..members), &failure);
         }
         cluster.servers().for_each(|server| cluster.restart(server));
-        check_members(&cluster, &servers(0..5), failure);
+        check_members(&cluster, &servers(0..5), &failure);
         agree(&cluster, 5);
         cluster.finish()
     });
@@ -183,9 +186,8 @@ fn joins_when_it_has_the_log_5a() {
         agree(&cluster, 3);
         for server in (0..60).map(|turn| ServerId(turn % 3)) {
             let begun = ask(&cluster, server, &servers(0..4));
-            let failure =
-                "a server joins when it has the log: this one is down, and lacks an entry";
-            check(&cluster, begun.is_none(), failure);
+            let failure = failure!(JoinsWithLog, "this one is down, and lacks an entry");
+            check(&cluster, begun.is_none(), &failure);
             sleep(Duration::from_millis(15));
         }
         let absent = ServerId(random_range(0..3));
@@ -205,8 +207,8 @@ fn leader_leaves_5a() {
         let cluster = group(3, 0);
         let (all, index, _) = remove_apart(&cluster, &servers(0..3), 1, 0);
         sleep(2 * ELECTION_TIMEOUT);
-        let failure = "a leader that leaves does not count itself: one of two committed the change";
-        check(&cluster, cluster.applied_at(index).0 == 0, failure);
+        let failure = failure!(LeavingLeaderNotCounted, "one of two committed the change");
+        check(&cluster, cluster.applied_at(index).0 == 0, &failure);
         cluster.fix_links();
         agree(&cluster, 2);
         // If another leader has overwritten the change, this server is still a member.
@@ -214,8 +216,8 @@ fn leader_leaves_5a() {
         let leads_on = || has_left && cluster.led_by(all[0]).is_some();
         for _ in 0..2 {
             wait_until(5 * ELECTION_TIMEOUT, || !leads_on());
-            let failure = "a leader that leaves steps down: this one still leads after 5 s";
-            check(&cluster, !leads_on(), failure);
+            let failure = failure!(LeavingLeaderStepsDown, "this one still leads after 5 s");
+            check(&cluster, !leads_on(), &failure);
             sleep(2 * ELECTION_TIMEOUT);
         }
         cluster.finish()
@@ -252,9 +254,8 @@ fn removed_server_disturbs_nobody_5a() {
         cluster.connect(removed);
         sleep(10 * ELECTION_TIMEOUT);
         let (its, others) = (counts.elections_of(removed), counts.elections_without(removed));
-        let failure = format!(
-            "a removed server unseats no leader: it began {its} elections, the members {others}"
-        );
+        let failure =
+            failure!(RemovedServerHarmless, "it began {its} elections, the members {others}");
         // If it is heeded, about every second election that it begins costs the members another.
         check(&cluster, its < 4 || others < 3 || 4 * others <= its, &failure);
         agree(&cluster, 3);

@@ -1,6 +1,7 @@
 //! The steps that the tests share.
 
 use crate::signatures::{BOOTSTRAP, CHANGE, MEMBERS};
+use harness::{CheckFailure, failure};
 use labrt::thread::sleep;
 use labrt::time::{Duration, Instant};
 use raft::{Index, ServerId, Term};
@@ -43,13 +44,13 @@ pub fn ask(cluster: &Cluster, server: ServerId, members: &Members) -> Option<(In
 }
 
 #[track_caller]
-pub fn check(cluster: &Cluster, held: bool, otherwise: &str) {
-    cluster.require(held, || otherwise.to_owned());
+pub fn check(cluster: &Cluster, held: bool, otherwise: &CheckFailure) {
+    cluster.ensure(held, || otherwise.clone());
 }
 
 /// Checks that all these members soon name each other.
 #[track_caller]
-pub fn check_members(cluster: &Cluster, members: &Members, otherwise: &str) {
+pub fn check_members(cluster: &Cluster, members: &Members, otherwise: &CheckFailure) {
     wait_until(Duration::from_secs(3), || is_known(cluster, members));
     check(cluster, is_known(cluster, members), otherwise);
 }
@@ -66,7 +67,10 @@ pub fn settle(cluster: &Cluster, members: &Members) {
     let began = Instant::now();
     let connected = || cluster.servers().filter(|server| cluster.is_connected(*server));
     while !is_known(cluster, members) {
-        let failure = format!("no agreement on the members {members:?} within {CHANGE_LIMIT:?}");
+        let failure = failure!(
+            NoAgreementOnMembers,
+            "no agreement on the members {members:?} within {CHANGE_LIMIT:?}"
+        );
         check(cluster, began.elapsed() < CHANGE_LIMIT, &failure);
         // A leader can change the members once it has committed a command.
         agree(cluster, 1);
@@ -104,5 +108,8 @@ pub fn remove_apart(
         }
         cluster.fix_links();
     }
-    cluster.fail(format!("expected a leader to change the members, but none did in {TRIES} tries"))
+    cluster.fail(failure!(
+        MembersNotChanged,
+        "expected a leader to change the members, but none did in {TRIES} tries"
+    ))
 }

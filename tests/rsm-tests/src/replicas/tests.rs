@@ -23,12 +23,14 @@ fn an_answer_is_true_if_its_command_is_where_it_says() {
     assert_eq!(check(&[]), Ok(()));
     assert_eq!(check(&[(5, 1), (7, 3)]), Ok(()));
     let told = "what was answered was applied: command 7 was answered at position 2, but is at 3";
-    assert_eq!(check(&[(7, 2)]).unwrap_err(), told);
-    assert!(check(&[(8, 4)]).unwrap_err().ends_with(" at position 4, but is on no server"));
+    assert_eq!(check(&[(7, 2)]).unwrap_err().to_string(), told);
+    assert!(
+        check(&[(8, 4)]).unwrap_err().to_string().ends_with(" at position 4, but is on no server")
+    );
 }
 
 #[test]
 fn a_command_that_was_applied_twice_is_told() {
-    let told = check_answers(&journal(&[5, 6, 5]), &BTreeMap::new()).unwrap_err();
+    let told = check_answers(&journal(&[5, 6, 5]), &BTreeMap::new()).unwrap_err().to_string();
     assert_eq!(told, "a command is applied once: command 5 is at position 1 and at 3");
 }

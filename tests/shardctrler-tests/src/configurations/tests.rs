@@ -11,7 +11,10 @@ fn config(number: u64, groups: &[u64], shards: [u64; SHARDS]) -> Config {
 fn wrong(configs: &[Config]) -> Option<String> {
     let see = |order: Vec<&Config>| {
         let mut all = Configurations::default();
-        order.into_iter().find_map(|config| all.see(config, config.number).err()).map(|it| it.what)
+        order
+            .into_iter()
+            .find_map(|config| all.see(config, config.number).err())
+            .map(|it| it.to_string())
     };
     let there = see(configs.iter().collect());
     let back = see(configs.iter().rev().collect());
@@ -89,7 +92,7 @@ fn the_tests_of_4b_ask_for_no_even_division() {
     let uneven = config(2, &[1, 2], [1, 1, 1, 1, 1, 1, 1, 1, 1, 2]);
     let stranger = config(3, &[1], [2; SHARDS]);
     let mut all = Configurations::with_any_division();
-    let mut see = |config: &Config| all.see(config, config.number).map_err(|it| it.what);
+    let mut see = |config: &Config| all.see(config, config.number).map_err(|it| it.to_string());
     assert_eq!(see(&config(1, &[1], [1; SHARDS])), Ok(()));
     assert_eq!(see(&uneven), Ok(()));
     assert!(see(&stranger).is_err_and(|text| text.starts_with("every shard is with a group")));

@@ -30,7 +30,7 @@ fn wrong(configs: &[Config], operations: &[(u64, u64, Operation)]) -> Option<Str
         (Timed { client: number, call, returned: Some(returned), operation }, number)
     };
     let checked = check_history(configs, (0..).zip(operations).map(timed).collect());
-    checked.map(|doubt| assert_eq!(doubt, None)).err().map(|violation| violation.what)
+    checked.map(|doubt| assert_eq!(doubt, None)).err().map(|failure| failure.to_string())
 }
 
 #[test]

@@ -10,9 +10,6 @@ use trace::file::{AnnotatedTrace, Header, Trace};
 use trace::{Entries, What};
 use viewer::{Ending, Explained, Moment, Role, Server, Shards, clues};
 
-/// The indent of a line that belongs to the server above it. It is as wide as a server's name.
-const STATUS_INDENT: &str = "        ";
-
 /// Adds the scene, in about `room` lines.
 pub fn describe(
     trace: &AnnotatedTrace,
@@ -38,7 +35,7 @@ pub fn describe(
     list("shards", shards(&ending.shards), lines);
     list("servers", servers(&ending.servers, trace), lines);
     if ending.shards.has_any_group() && !ending.shards.are_told() {
-        list("status", statuses(&failed_at.servers), lines);
+        list("status", failed_at.leader_statuses.clone(), lines);
     }
     let used = lines.lines.len() - before;
     let room = room.saturating_sub(used + 1).clamp(LEAST_EVENTS, EVENTS);
@@ -93,11 +90,9 @@ fn servers(servers: &[Server], trace: &Trace) -> Vec<String> {
         let shown = leader.map_or(numbers.clone(), |leader| leader..leader + 1);
         let mut alike = Vec::new();
         for number in shown {
-            let mut state = servers[number].to_string();
             // A Lab 3 service does not report what it applies.
-            if let (false, Some((known, _))) = (applies, state.rsplit_once(", applied ")) {
-                state.truncate(known.len());
-            }
+            let server = &servers[number];
+            let mut state = if applies { server.to_string() } else { format!("{server:#}") };
             if leader.is_some() && waits_for_an_entry(&servers[number]) {
                 let term = servers[number].term;
                 state += &format!(": it commits nothing until it has an entry of t{term} (5.4.2)");
@@ -108,22 +103,6 @@ fn servers(servers: &[Server], trace: &Trace) -> Vec<String> {
         lines.extend(alike.into_iter().map(line));
     }
     lines
-}
-
-/// Returns the status lines of the leaders' services: `100.1  configuration 1, waits for [4]`. In
-/// `servers`, this text follows the line of each server.
-fn statuses(servers: &str) -> Vec<String> {
-    let mut statuses = Vec::new();
-    let mut leader = None;
-    for line in servers.lines() {
-        match line.trim_start().split_once(' ') {
-            Some((name, state)) if !line.starts_with(STATUS_INDENT) => {
-                leader = state.trim_start().starts_with("leads ").then_some(name);
-            }
-            _ => statuses.extend(leader.map(|name| format!("{name}  {}", line.trim()))),
-        }
-    }
-    statuses
 }
 
 fn leader(servers: &[Server], mut numbers: Range<usize>) -> Option<usize> {
