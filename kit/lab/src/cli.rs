@@ -3,18 +3,20 @@
 pub use arguments::TestArguments;
 use course::Make;
 pub use files::{LogArguments, Viewer};
-use given::Given;
 pub use help::{overview, page};
 use lexopt::prelude::{Long, Short, Value};
+use options::Subcommand;
+use parsed::ParsedArgs;
 use std::ffi::OsString;
 use std::path::PathBuf;
 pub use stress::StressArguments;
 
 mod arguments;
 mod files;
-mod given;
 mod help;
 mod make;
+mod options;
+mod parsed;
 mod stress;
 
 #[derive(Debug, PartialEq)]
@@ -49,7 +51,7 @@ pub enum Command {
 }
 
 /// Says in a sentence what is wrong with the command line.
-pub type Wrong = lexopt::Error;
+pub type UsageError = lexopt::Error;
 
 /// Returns the words after `lab`. If the Makefile started the runner, returns the words that its
 /// target and its settings stand for.
@@ -59,7 +61,7 @@ pub fn words() -> Result<Vec<OsString>, String> {
 }
 
 /// Reads the words after `lab`, and the settings in the environment.
-pub fn parse(words: impl IntoIterator<Item = OsString>) -> Result<Command, Wrong> {
+pub fn parse(words: impl IntoIterator<Item = OsString>) -> Result<Command, UsageError> {
     let words: Vec<OsString> = words.into_iter().collect();
     if let Some(help) = help(&words) {
         return Ok(help);
@@ -68,46 +70,46 @@ pub fn parse(words: impl IntoIterator<Item = OsString>) -> Result<Command, Wrong
     let command = match parser.next()? {
         // `cargo run` shows the next step.
         None => return Ok(Command::Next),
-        Some(Short('V') | Long("version")) => {
-            return Given::read(&mut parser, "")?.nothing().map(|()| Command::Version);
-        }
+        Some(Short('V') | Long("version")) => return without_arguments(parser, Command::Version),
         Some(Value(word)) => word,
         Some(option) => return Err(option.unexpected()),
     };
-    let mut given = |options| Given::read(&mut parser, options);
+    let mut read = |command| ParsedArgs::read(&mut parser, command);
     match command.to_str() {
-        Some("test") => arguments::test(given(arguments::OPTIONS)?).map(Command::Test),
-        Some("replay") => arguments::simulated(given(arguments::OPTIONS)?).map(Command::Replay),
-        Some("shrink") => arguments::simulated(given(arguments::OPTIONS)?).map(Command::Shrink),
-        Some("stress") => stress::stress(given(stress::OPTIONS)?).map(Command::Stress),
-        Some("merge") => stress::merge(given("json=")?),
-        Some("tasks") => given("")?.words().map(Command::Tasks),
+        Some("test") => arguments::test(read(Some(Subcommand::Test))?).map(Command::Test),
+        Some("replay") => arguments::simulated(read(Some(Subcommand::Test))?).map(Command::Replay),
+        Some("shrink") => arguments::simulated(read(Some(Subcommand::Test))?).map(Command::Shrink),
+        Some("stress") => stress::stress(read(Some(Subcommand::Stress))?).map(Command::Stress),
+        Some("merge") => stress::merge(read(Some(Subcommand::Merge))?),
         Some("watch") => {
-            let given = given("part=")?;
-            let part = given.text("part");
-            Ok(Command::Watch(given.words()?, part))
+            let parsed = read(Some(Subcommand::Watch))?;
+            let part = parsed.get(options::PART)?;
+            Ok(Command::Watch(parsed.words()?, part))
         }
-        Some("next") => given("")?.nothing().map(|()| Command::Next),
         Some("hint") => {
-            let given = given("level=")?;
-            let level = given.read_with("level", |text| {
-                text.parse().ok().filter(|level| (1..=3).contains(level)).ok_or("1, 2 or 3")
-            })?;
-            Ok(Command::Hint(given.words()?, level.unwrap_or(1)))
+            let parsed = read(Some(Subcommand::Hint))?;
+            let level = parsed.get(options::LEVEL)?.unwrap_or(1);
+            Ok(Command::Hint(parsed.words()?, level))
         }
-        Some("list") => given("")?.nothing().map(|()| Command::List),
+        Some("events") => files::events(&read(Some(Subcommand::Events))?),
+        Some("log") => files::log(&read(Some(Subcommand::Log))?),
+        Some("tasks") => read(None)?.words().map(Command::Tasks),
+        Some("picture") => read(None)?.file().map(Command::Picture),
+        Some("next") => without_arguments(parser, Command::Next),
+        Some("list") => without_arguments(parser, Command::List),
+        Some("book") => without_arguments(parser, Command::Book),
+        Some("upgrade") => without_arguments(parser, Command::Upgrade),
         Some("linear") => Ok(Command::Linear(parser.raw_args()?.collect())),
         Some("cluster") => Ok(Command::Cluster(parser.raw_args()?.collect())),
-        Some("book") => given("")?.nothing().map(|()| Command::Book),
-        Some("upgrade") => given("")?.nothing().map(|()| Command::Upgrade),
-        Some("events") => files::events(&given("as=")?),
-        Some("log") => files::log(&given("servers= topics= from= to= follow")?),
-        Some("picture") => Ok(Command::Picture(given("")?.file()?)),
         Some(of_staff @ ("handout" | "check-course")) => {
             Err(format!("{of_staff} is a command for staff: make {of_staff}").into())
         }
         _ => Err(format!("no such command: {}", command.display()).into()),
     }
+}
+
+fn without_arguments(mut parser: lexopt::Parser, command: Command) -> Result<Command, UsageError> {
+    ParsedArgs::read(&mut parser, None)?.expect_no_words().map(|()| command)
 }
 
 /// Finds a request for help anywhere in the command line.
@@ -125,7 +127,7 @@ fn help(words: &[OsString]) -> Option<Command> {
     page(first).filter(|_| first != "linear" && first != "cluster" && others.iter().any(is_help))
 }
 
-fn wrong<T>(what: &str) -> Result<T, Wrong> {
+fn usage_error<T>(what: &str) -> Result<T, UsageError> {
     Err(what.into())
 }
 

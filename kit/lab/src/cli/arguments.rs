@@ -1,13 +1,10 @@
 //! The arguments of the commands that run tests: `lab test`, `lab replay` and `lab shrink`.
 
-use super::{Given, Wrong, wrong};
-use course::{MEMORY_MIB, Mode, Role, SETTINGS, Seeds, TIME_LIMIT_SECONDS, TestRequest};
+use super::{ParsedArgs, UsageError, options, usage_error};
+use course::{MEMORY_MIB, Mode, Role, Seeds, TIME_LIMIT_SECONDS, TestRequest};
 use std::env;
 use std::num::NonZeroU32;
 use std::path::PathBuf;
-
-pub const OPTIONS: &str = "mode= seeds= check= runs= choices= seed= keep backend= part= first \
-    jobs= json= time-limit= memory= optimized=";
 
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct TestArguments {
@@ -37,55 +34,53 @@ pub struct TestArguments {
 }
 
 /// Reads the words after `lab test`.
-pub fn test(given: Given) -> Result<TestArguments, Wrong> {
-    if given.has("choices") {
-        return wrong("CHOICES (--choices) works only with make replay (lab replay)");
+pub fn test(parsed: ParsedArgs) -> Result<TestArguments, UsageError> {
+    if parsed.has(options::CHOICES) {
+        return usage_error("CHOICES (--choices) works only with make replay (lab replay)");
     }
-    let mode = given.read_with("mode", str::parse)?;
-    tests(given)?.settle(mode)
+    let mode = parsed.get(options::MODE)?;
+    tests(parsed)?.settle(mode)
 }
 
 /// Reads the words after `lab replay` and `lab shrink`, which only simulate.
-pub fn simulated(given: Given) -> Result<TestArguments, Wrong> {
-    if given.has("part") {
-        return wrong("--part works only with lab test and lab stress");
+pub fn simulated(parsed: ParsedArgs) -> Result<TestArguments, UsageError> {
+    if parsed.has(options::PART) {
+        return usage_error("--part works only with lab test and lab stress");
     }
-    if given.has("first") {
-        return wrong("FIRST (--first) works only with make test, make sim and make stress");
+    if parsed.has(options::FIRST) {
+        return usage_error("FIRST (--first) works only with make test, make sim and make stress");
     }
-    let mode = given.read_with("mode", str::parse)?.unwrap_or(Mode::Sim);
-    let arguments = tests(given)?.settle(Some(mode))?;
+    let mode = parsed.get(options::MODE)?.unwrap_or(Mode::Sim);
+    let arguments = tests(parsed)?.settle(Some(mode))?;
     if mode != Mode::Sim && arguments.seed.is_some() {
-        return wrong(
+        return usage_error(
             "replay and shrink always simulate a seed: leave out --mode, or use lab test",
         );
     }
     Ok(arguments)
 }
 
-fn tests(given: Given) -> Result<TestArguments, Wrong> {
+fn tests(parsed: ParsedArgs) -> Result<TestArguments, UsageError> {
     let mut arguments = TestArguments::from_environment(&[])?;
-    let seed = |text: &str| text.parse().map_err(|_| "a whole number below 2^64");
-    let seed = given.read_with("seed", seed)?;
-    let seeds = given.value("seeds").map(|text| seeds(&text.to_string_lossy())).transpose()?;
+    let seed = parsed.get(options::SEED)?;
+    let seeds = parsed.get(options::SEEDS)?.map(|text| seeds(&text)).transpose()?;
     if seed.is_some() || seeds.is_some() {
         (arguments.seed, arguments.request.seeds) = (seed, seeds);
     }
-    let check = |text: &str| if text == "determinism" { Ok(()) } else { Err("determinism") };
     let arguments = TestArguments {
-        check_determinism: given.read_with("check", check)?.is_some(),
-        runs: given.count("runs")?,
-        choices: given.path("choices"),
-        keep: given.has("keep"),
+        check_determinism: parsed.get(options::CHECK)?.is_some(),
+        runs: parsed.get(options::RUNS)?,
+        choices: parsed.get(options::CHOICES)?,
+        keep: parsed.has(options::KEEP),
         ..arguments
     };
-    arguments.with(given)
+    arguments.with(parsed)
 }
 
 impl TestArguments {
     /// Reads the settings in the environment, without the `ignored` ones. Options override them. No
     /// test is selected yet.
-    pub fn from_environment(ignored: &[&str]) -> Result<TestArguments, Wrong> {
+    pub fn from_environment(ignored: &[&str]) -> Result<TestArguments, UsageError> {
         // If a test started this process, these variables belong to that test.
         let is_of_a_test = |name: &str| ["LAB_CHILD", "LAB_HOST"].contains(&name);
         let is_ignored = |name: &str| ignored.contains(&name) || is_of_a_test(name);
@@ -104,54 +99,50 @@ impl TestArguments {
     }
 
     /// Adds the selected tests, and the options that all commands for running tests share.
-    pub fn with(self, given: Given) -> Result<TestArguments, Wrong> {
+    pub fn with(self, parsed: ParsedArgs) -> Result<TestArguments, UsageError> {
         let mut request = self.request;
-        let backend = SETTINGS.iter().find(|setting| setting.name == "BACKEND");
-        let read = |text: &str| backend.expect("BACKEND is in the table").read(text);
-        if let Some(backend) = given.read_with("backend", read)? {
+        if let Some(backend) = parsed.get(options::BACKEND)? {
             request.simulation = request.simulation.with("BACKEND", &backend);
         }
-        let optimized = given.read_with("optimized", |text| match text {
-            "0" | "1" => Ok(text == "1"),
-            _ => Err("0 or 1"),
-        })?;
-        let jobs = given.count("jobs")?;
-        request.time_limit_seconds = given.count("time-limit")?.or(request.time_limit_seconds);
-        request.memory_mib = given.count("memory")?.or(request.memory_mib);
+        request.time_limit_seconds =
+            parsed.get(options::TIME_LIMIT)?.or(request.time_limit_seconds);
+        request.memory_mib = parsed.get(options::MEMORY)?.or(request.memory_mib);
         Ok(TestArguments {
             request,
-            part: given.text("part"),
-            first: given.has("first"),
-            jobs,
-            optimized,
-            json: given.path("json"),
-            selectors: given.words()?,
+            part: parsed.get(options::PART)?,
+            first: parsed.has(options::FIRST),
+            optimized: parsed.get(options::OPTIMIZED)?,
+            jobs: parsed.get(options::JOBS)?,
+            json: parsed.get(options::JSON)?,
+            selectors: parsed.words()?,
             ..self
         })
     }
 
     /// Determines the mode, and refuses arguments that contradict it or each other. `--seeds` and
     /// `--check` select simulation.
-    fn settle(mut self, mode: Option<Mode>) -> Result<TestArguments, Wrong> {
+    fn settle(mut self, mode: Option<Mode>) -> Result<TestArguments, UsageError> {
         let request = &mut self.request;
         let simulates = request.seeds.is_some() || self.check_determinism;
         request.mode = mode.unwrap_or(if simulates { Mode::Sim } else { request.mode });
         let setting = request.simulation.iter().next().map(|(name, _)| name);
         match (request.mode, request.seeds, self.seed) {
             (Mode::Os | Mode::Process, ..) if simulates => {
-                return wrong("SEEDS (--seeds) and CHECK (--check) need MODE=sim (--mode sim)");
+                return usage_error(
+                    "SEEDS (--seeds) and CHECK (--check) need MODE=sim (--mode sim)",
+                );
             }
             (Mode::Os | Mode::Process, ..) if setting.is_some() => {
                 let setting = setting.unwrap_or_default();
                 return Err(format!("{setting} needs MODE=sim (--mode sim)").into());
             }
             (Mode::Sim, ..) if self.runs.is_some_and(|runs| runs != NonZeroU32::MIN) => {
-                return wrong(
+                return usage_error(
                     "RUNS (--runs) needs real threads; with MODE=sim, use SEEDS (--seeds)",
                 );
             }
             (_, Some(_), Some(_)) => {
-                return wrong(
+                return usage_error(
                     "SEED (--seed) and SEEDS (--seeds) are mutually exclusive: set only one",
                 );
             }
@@ -170,10 +161,10 @@ impl TestArguments {
     }
 }
 
-fn seeds(text: &str) -> Result<Seeds, Wrong> {
+fn seeds(text: &str) -> Result<Seeds, UsageError> {
     match text.parse::<Seeds>() {
         Ok(seeds) if seeds.count().is_some() => Ok(seeds),
-        Ok(_) => wrong("SEEDS (--seeds): at most 4294967295 seeds are possible"),
+        Ok(_) => usage_error("SEEDS (--seeds): at most 4294967295 seeds are possible"),
         Err(problem) => Err(format!("SEEDS (--seeds): {problem}").into()),
     }
 }

@@ -1,6 +1,6 @@
 //! The arguments of the commands that show the files of a run: `lab log`, `lab events`.
 
-use super::{Command, Given, Wrong, wrong};
+use super::{Command, ParsedArgs, UsageError, options, usage_error};
 use std::path::PathBuf;
 use std::time::Duration;
 
@@ -18,43 +18,29 @@ pub struct LogArguments {
     pub follow: bool,
 }
 
-pub fn log(given: &Given) -> Result<Command, Wrong> {
-    // Lists are separated by commas and spaces.
-    let list = |option| {
-        let list = given.value(option)?.to_string_lossy().replace(',', " ");
-        Some(list.split_whitespace().map(String::from).collect::<Vec<_>>())
-    };
+pub fn log(parsed: &ParsedArgs) -> Result<Command, UsageError> {
     let arguments = LogArguments {
-        file: given.file()?,
-        servers: list("servers"),
-        topics: list("topics").unwrap_or_default(),
-        from: given.read_with("from", seconds)?,
-        to: given.read_with("to", seconds)?,
-        follow: given.has("follow"),
+        file: parsed.file()?,
+        servers: parsed.get(options::SERVERS)?,
+        topics: parsed.get(options::TOPICS)?.unwrap_or_default(),
+        from: parsed.get(options::FROM)?,
+        to: parsed.get(options::TO)?,
+        follow: parsed.has(options::FOLLOW),
     };
     if arguments.servers.as_ref().is_some_and(Vec::is_empty) {
-        return wrong("SERVERS (--servers) is empty: list servers, as in 0,2");
+        return usage_error("SERVERS (--servers) is empty: list servers, as in 0,2");
     }
     if arguments.follow && arguments.file.is_some() {
-        return wrong("FOLLOW (--follow) takes no FILE: it follows the tests as they run");
+        return usage_error("FOLLOW (--follow) takes no FILE: it follows the tests as they run");
     }
     Ok(Command::Log(arguments))
 }
 
-fn seconds(text: &str) -> Result<Duration, &'static str> {
-    let seconds = text.parse().ok().and_then(|seconds| Duration::try_from_secs_f64(seconds).ok());
-    seconds.ok_or("a number of seconds, such as 2.35")
-}
-
-pub fn events(given: &Given) -> Result<Command, Wrong> {
-    let viewer = given.read_with("as", |text| match text {
-        "perfetto" => Ok(Viewer::Perfetto),
-        "shiviz" => Ok(Viewer::Shiviz),
-        _ => Err("perfetto or shiviz"),
-    })?;
-    match given.file()? {
+pub fn events(parsed: &ParsedArgs) -> Result<Command, UsageError> {
+    let viewer = parsed.get(options::AS)?;
+    match parsed.file()? {
         Some(file) => Ok(Command::Events(file, viewer)),
-        None => wrong("lab events needs a file, such as target/lab/latest/events.jsonl"),
+        None => usage_error("lab events needs a file, such as target/lab/latest/events.jsonl"),
     }
 }
 

@@ -1,6 +1,8 @@
 //! Turns a target of the Makefile and its settings into a command line of `lab`. `MODE`, `LOG` and
 //! the simulation settings need no option, because the runner reads them from the environment.
 
+use super::options::Subcommand::{Events, Hint, Log, Merge, Stress, Test};
+use super::options::{ALL, BACKEND, MODE, Subcommand};
 use course::Make;
 use std::ffi::OsString;
 
@@ -16,25 +18,20 @@ pub fn line(mut make: Make) -> Result<Vec<OsString>, String> {
         ));
     }
     match command {
-        "test" | "replay" | "shrink" => tests(run_options(make.add([command])), part),
+        "test" | "replay" | "shrink" => tests(forward(make.add([command]), &[Test]), part),
         "sim" => tests(simulation(&mut make), part),
         "beyond" if part.is_empty() => simulation(&mut make).add([&target]),
         "beyond" => tests(simulation(&mut make), &target),
-        "stress" => {
-            // The options that only `lab test` has are passed on too, so that they are refused.
-            run_options(make.add([command])).option("N", "runs").options("FOR SHARD");
-            tests(make.flags("RESUME"), part)
-        }
+        // The options that only `lab test` has are passed on too, so that they are refused.
+        "stress" => tests(forward(make.add([command]), &[Test, Stress]), part),
         "watch" => tests(make.add([command]), part),
         "tasks" => make.add([command]).add((!part.is_empty()).then_some(part)),
-        "hint" => make.add([command]).options("LEVEL").add_words("TEST"),
-        "merge" => make.add([command]).options("JSON").paths("FILES"),
+        "hint" => forward(make.add([command]), &[Hint]).add_words("TEST"),
+        "merge" => forward(make.add([command]), &[Merge]).paths("FILES"),
         // The environment may name an assembler in AS.
-        "events" if make.is_given("AS") => make.add([command]).options("AS").paths("FILE"),
+        "events" if make.is_given("AS") => forward(make.add([command]), &[Events]).paths("FILE"),
         "events" | "linear" | "picture" => make.add([command]).paths("FILE"),
-        "log" => {
-            make.add([command]).options("SERVERS TOPICS FROM TO").flags("FOLLOW").paths("FILE")
-        }
+        "log" => forward(make.add([command]), &[Log]).paths("FILE"),
         "cluster" => make.add([command]).flags("FRESH").options("SPARE"),
         "chaos" => {
             let time = make.value("FOR").unwrap_or("1m".as_ref()).to_owned();
@@ -46,13 +43,23 @@ pub fn line(mut make: Make) -> Result<Vec<OsString>, String> {
     Ok(make.line())
 }
 
-fn run_options(make: &mut Make) -> &mut Make {
-    make.options("JOBS RUNS SEED SEEDS CHECK JSON CHOICES OPTIMIZED").flags("KEEP FIRST")
+/// Adds the options of these commands whose settings are set.
+fn forward<'m>(make: &'m mut Make, commands: &[Subcommand]) -> &'m mut Make {
+    let not_forwarded = ["", MODE.syntax.setting, BACKEND.syntax.setting];
+    let options = ALL.iter().filter(|option| !not_forwarded.contains(&option.setting));
+    for option in options.filter(|option| commands.iter().any(|it| option.commands.contains(it))) {
+        match option.takes_value {
+            true => make.option(option.setting, option.name),
+            false => make.flags(option.setting),
+        };
+    }
+    make
 }
 
 fn simulation(make: &mut Make) -> &mut Make {
     let has_seeds = make.value("SEED").or(make.value("SEEDS")).is_some();
-    run_options(make.add(["test", "--mode=sim"]).add((!has_seeds).then_some("--seeds=100")))
+    make.add(["test", "--mode=sim"]).add((!has_seeds).then_some("--seeds=100"));
+    forward(make, &[Test])
 }
 
 /// Adds a part, or the tests in `TEST`. If both are given, the tests must belong to the part.

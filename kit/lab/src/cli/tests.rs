@@ -1,7 +1,9 @@
 //! Tests the parser alone. `tests/command_line/cases` also runs the commands, in `arguments.txt`
 //! and `mistakes.txt`.
 
+use super::options::{self, Subcommand};
 use super::{Command, help, parse};
+use std::collections::BTreeSet;
 use std::ffi::OsString;
 
 fn parsed(line: &str) -> Result<Command, String> {
@@ -26,6 +28,34 @@ fn the_overview_has_each_command_and_each_simulation_setting() {
     let settings = course::SETTINGS.iter().map(|it| format!("\n  {}={} ", it.name, it.example));
     for line in commands.chain(settings) {
         assert!(help::overview().contains(&line), "kit/lab/help.txt lacks {line}");
+    }
+}
+
+#[test]
+fn the_pages_describe_the_options_of_the_table() {
+    use Subcommand::{Events, Hint, Log, Merge, Stress, Test};
+    for (command, pages, not_described) in [
+        (Test, "test replay", None),
+        (Stress, "stress", Some(options::BACKEND.syntax.name)),
+        (Merge, "merge", None),
+        (Hint, "hint", None),
+        (Events, "events", None),
+        (Log, "log", None),
+    ] {
+        let text: String = pages.split(' ').map(help::page).collect();
+        let words = text.split(|it: char| !it.is_alphabetic() && it != '-');
+        let described = words.filter_map(|word| word.strip_prefix("--")).chain(not_described);
+        // The page of `log` shows an option of make.
+        let described: BTreeSet<&str> = described.filter(|name| *name != "silent").collect();
+        let table = options::ALL.iter().filter(|option| option.commands.contains(&command));
+        assert_eq!(described, table.map(|option| option.name).collect(), "{command:?}");
+    }
+}
+
+#[test]
+fn make_knows_the_setting_of_each_option() {
+    for option in options::ALL.iter().filter(|option| !option.setting.is_empty()) {
+        assert!(course::Make::settings().any(|it| it == option.setting), "{option:?}");
     }
 }
 
