@@ -1,5 +1,5 @@
 //! Detects where the functions of the C library that std calls can be replaced: see
-//! `sim/guard/std_linux.rs`.
+//! `sim/guard/interpose.rs`.
 
 #![forbid(unsafe_code)]
 

@@ -5,7 +5,7 @@
 //! immediately.
 
 use crate::faults::FaultPlan;
-use crate::in_flight::{Counted, EncodedRequest, OTHERS};
+use crate::in_flight::{CounterGuard, EncodedRequest, OTHER_CALLS};
 use crate::life::Life;
 use crate::network::Inner;
 use crate::record::CallRecord;
@@ -70,7 +70,7 @@ impl Call {
 }
 
 /// Ends all calls for which `fails` returns true.
-pub(crate) fn fail(calls: &mut InFlight, fails: impl Fn(&Call) -> bool) {
+pub(crate) fn fail_calls_where(calls: &mut InFlight, fails: impl Fn(&Call) -> bool) {
     calls.retain(|_, call| {
         let failed = fails(call);
         if failed {
@@ -82,14 +82,14 @@ pub(crate) fn fail(calls: &mut InFlight, fails: impl Fn(&Call) -> bool) {
 
 /// The time at which a caller gives up, if it does.
 #[derive(Clone, Copy)]
-pub(crate) struct Patience(Option<Instant>);
+pub(crate) struct CallDeadline(Option<Instant>);
 
-impl Patience {
+impl CallDeadline {
     /// Without a limit, this does not read the clock.
     #[track_caller]
-    pub(crate) fn of(limit: Option<Duration>) -> Patience {
-        let Some(limit) = limit else { return Patience(None) };
-        Patience(Instant::now().checked_add(limit))
+    pub(crate) fn of(limit: Option<Duration>) -> CallDeadline {
+        let Some(limit) = limit else { return CallDeadline(None) };
+        CallDeadline(Instant::now().checked_add(limit))
     }
 
     fn time_left(self) -> Option<Duration> {
@@ -103,9 +103,9 @@ impl Patience {
 
     /// Sleeps for `delay`, or fails as soon as the caller gives up.
     #[track_caller]
-    pub(crate) fn pause(self, delay: Duration) -> Result<(), Failure> {
+    pub(crate) fn sleep_for(self, delay: Duration) -> Result<(), Failure> {
         let left = self.ends_within(delay);
-        pause(left.unwrap_or(delay));
+        sleep_for(left.unwrap_or(delay));
         left.map_or(Ok(()), |_| Err(Failure::GaveUp))
     }
 }
@@ -114,9 +114,9 @@ impl Patience {
 /// then sleeps for the reply's delay. Thousands of calls may be waiting at the same time, so each
 /// one frees its request and its reply as soon as nobody needs them.
 #[track_caller]
-pub(crate) fn carry(
+pub(crate) fn perform_call(
     network: &Arc<Inner>,
-    patience: Patience,
+    deadline: CallDeadline,
     call: PendingCall,
     rpc: &'static str,
     request: Vec<u8>,
@@ -124,12 +124,12 @@ pub(crate) fn carry(
 ) -> Result<Answer, Failure> {
     let PendingCall { id, instance, plan, outcome } = call;
     instance.check_handles(rpc);
-    record.planned(&plan);
-    let _counted = Counted::new(&OTHERS, 1);
+    record.record_plan(&plan);
+    let _counted = CounterGuard::new(&OTHER_CALLS, 1);
     if plan.request_lost {
         drop(request);
         // The call fails earlier if the server is removed or the end disabled.
-        let left = patience.ends_within(plan.request_delay);
+        let left = deadline.ends_within(plan.request_delay);
         outcome.take(Some(left.unwrap_or(plan.request_delay)));
         network.finish_call(id, None);
         return Err(Failure::RequestLost);
@@ -139,7 +139,7 @@ pub(crate) fn carry(
     let delivery = Delivery { network: network.clone(), id, instance, rpc, record };
     let sent = Instant::now_internal();
     if !plan.request_delay.is_zero() {
-        let left = patience.ends_within(plan.request_delay);
+        let left = deadline.ends_within(plan.request_delay);
         let is_gone = outcome.take(Some(left.unwrap_or(plan.request_delay))).is_some();
         if is_gone || left.is_some() {
             // The server was removed, the end was disabled, or the caller gave up. The request
@@ -150,7 +150,7 @@ pub(crate) fn carry(
         }
     }
     delivery.arrive_after(request, Duration::ZERO, &plan);
-    let answer = match outcome.take(patience.time_left()) {
+    let answer = match outcome.take(deadline.time_left()) {
         Some(Some(answer)) => answer,
         None => {
             network.finish_call(id, None);
@@ -160,16 +160,16 @@ pub(crate) fn carry(
     };
     if let Some(delay) = plan.reply_lost {
         drop(answer);
-        patience.pause(delay)?;
+        deadline.sleep_for(delay)?;
         return Err(Failure::ReplyLost);
     }
-    patience.pause(plan.reply_delay)?;
+    deadline.sleep_for(plan.reply_delay)?;
     network.count_bytes(answer.reply.len());
     Ok(answer)
 }
 
 #[track_caller]
-pub(crate) fn pause(delay: Duration) {
+pub(crate) fn sleep_for(delay: Duration) {
     if !delay.is_zero() {
         thread::sleep(delay);
     }
@@ -189,13 +189,13 @@ impl Delivery {
     /// Delivers the request after `delay`, and its duplicate if the plan has one.
     fn arrive_after(self, request: Arc<EncodedRequest>, delay: Duration, plan: &FaultPlan) {
         if let Some(more) = plan.duplicate {
-            self.clone().start(request.clone(), delay + more);
+            self.clone().spawn_handler(request.clone(), delay + more);
         }
-        self.start(request, delay);
+        self.spawn_handler(request, delay);
     }
 
     /// Runs the handler after `delay`, on a thread named after the RPC.
-    fn start(self, request: Arc<EncodedRequest>, delay: Duration) {
+    fn spawn_handler(self, request: Arc<EncodedRequest>, delay: Duration) {
         let rpc = self.rpc;
         let thread = thread::Builder::new().pooled().internal();
         let thread = thread.name(rpc).server(self.instance.name.clone());
@@ -205,7 +205,7 @@ impl Delivery {
                 thread::sleep(delay);
             }
             let receiver = self.network.receiver(self.id, &self.instance);
-            let outcome = receiver.and_then(|receiver| self.reply_of(&receiver, request));
+            let outcome = receiver.and_then(|receiver| self.run_handler(&receiver, request));
             // The server may still crash, or its link be cut, before the reply is on its way.
             sim::scheduling_point();
             self.network.finish_call(self.id, outcome);
@@ -218,16 +218,17 @@ impl Delivery {
     /// Runs the handler. In a simulation, no other thread runs between the handler's return and the
     /// decision whether to send the reply. A server that crashes at this reply has therefore done
     /// nothing else in between.
-    fn reply_of(&self, receiver: &Instance, request: Arc<EncodedRequest>) -> Outcome {
+    fn run_handler(&self, receiver: &Instance, request: Arc<EncodedRequest>) -> Outcome {
         let life = receiver.server.life.as_ref();
-        let arrival = self.network.recorder.arrived(&self.record, life.map(Life::incarnation));
+        let arrival =
+            self.network.recorder.record_arrival(&self.record, life.map(Life::incarnation));
         let answer = receiver.handle(self.rpc, request, self.record.fact())?;
         let fact = answer.fact.as_ref();
         let is_last = life.is_some_and(|life| life.is_last(self.record.fact(), fact));
         if let Some((arrival, by)) = arrival {
             self.record.add(|call| What::Answered { call, arrival, by, fact: fact.cloned() });
         }
-        life.is_none_or(|life| life.reply_leaves(is_last)).then_some(answer)
+        life.is_none_or(|life| life.release_reply(is_last)).then_some(answer)
     }
 }
 

@@ -1,8 +1,8 @@
 //! The caller's side of a network: a client end, which sends to one server.
 
 use crate::Rpc;
-use crate::calls::{Patience, Route, carry, pause};
-use crate::in_flight::{Counted, UNREACHABLE};
+use crate::calls::{CallDeadline, Route, perform_call, sleep_for};
+use crate::in_flight::{CounterGuard, UNREACHABLE_CALLS};
 use crate::network::Inner;
 use crate::record::Parties;
 use crate::transport::{Answer, Transport};
@@ -17,24 +17,24 @@ use trace::{Fact, Failure, What};
 
 /// How long a call over a closed network takes to fail. Without this pause, a caller that retries
 /// in a loop would stop the simulation: no other thread would run, and the clock would stand still.
-const CLOSED: Duration = Duration::from_millis(1);
+const CLOSED_NETWORK_DELAY: Duration = Duration::from_millis(1);
 
 /// Sends calls to one server. Clones are cheap handles. Any number of calls may be in flight at
 /// once, and they may arrive in any order.
 #[derive(Clone)]
 pub struct ClientEnd {
-    way: Way,
+    link: Link,
 }
 
 #[derive(Clone)]
-enum Way {
-    Simulated(Port),
+enum Link {
+    Simulated(SimulatedEnd),
     Other(Arc<dyn Transport>),
 }
 
 /// A client end of the simulated network.
 #[derive(Clone)]
-struct Port {
+struct SimulatedEnd {
     /// Weak, because a server's handlers often own client ends. A strong handle would be a cycle.
     network: Weak<Inner>,
     /// The network's number for this end.
@@ -45,13 +45,13 @@ struct Port {
 
 impl ClientEnd {
     pub(crate) fn new(network: Weak<Inner>, number: usize, parties: Option<Parties>) -> ClientEnd {
-        ClientEnd { way: Way::Simulated(Port { network, number, parties }) }
+        ClientEnd { link: Link::Simulated(SimulatedEnd { network, number, parties }) }
     }
 
     /// Creates a client end that sends its calls over `transport`.
     #[must_use]
     pub fn over(transport: impl Transport) -> ClientEnd {
-        ClientEnd { way: Way::Other(Arc::new(transport)) }
+        ClientEnd { link: Link::Other(Arc::new(transport)) }
     }
 
     /// Sends the request and blocks until the reply arrives. Returns `None` if the request or the
@@ -84,14 +84,14 @@ impl ClientEnd {
     #[track_caller]
     fn send<R: Rpc>(&self, request: &R, limit: Option<Duration>) -> Option<R::Reply> {
         let _call = thread::operation("call", R::NAME);
-        let answer = match (&self.way, limit) {
-            (Way::Simulated(port), _) => {
+        let answer = match (&self.link, limit) {
+            (Link::Simulated(port), _) => {
                 port.call(limit, R::NAME, &|| request.fact(), &|| labgob::encode(request))
             }
-            (Way::Other(transport), None) => {
+            (Link::Other(transport), None) => {
                 transport.call(R::NAME, &labgob::encode(request), request.fact().as_ref())
             }
-            (Way::Other(transport), Some(limit)) => {
+            (Link::Other(transport), Some(limit)) => {
                 let request = (labgob::encode(request), request.fact());
                 call_on_a_thread(transport.clone(), limit, R::NAME, request)
             }
@@ -104,7 +104,7 @@ impl ClientEnd {
         match labgob::decode(&answer.reply) {
             Ok(reply) => Some(reply),
             Err(error) => {
-                self.refuse(R::NAME, &error);
+                self.report_undecodable_reply(R::NAME, &error);
                 None
             }
         }
@@ -112,7 +112,7 @@ impl ClientEnd {
 
     #[cold]
     #[track_caller]
-    fn refuse(&self, rpc: &str, error: &DecodeError) {
+    fn report_undecodable_reply(&self, rpc: &str, error: &DecodeError) {
         let problem = format!("{rpc}: cannot decode the reply: {error}");
         assert!(self.may_differ(), "{problem}");
         error!("{problem}; build all programs from the same sources");
@@ -135,7 +135,7 @@ fn call_on_a_thread(
     if let Err(problem) = calls {
         error!("{rpc} not sent: cannot start a thread: {problem}");
         // Take as long as a lost request would, so that a caller that retries does not spin.
-        pause(limit);
+        sleep_for(limit);
         return None;
     }
     answered.recv_timeout(limit).ok().flatten()
@@ -144,9 +144,9 @@ fn call_on_a_thread(
 /// Sends messages that are already encoded.
 impl Transport for ClientEnd {
     fn call(&self, rpc: &'static str, request: &[u8], fact: Option<&Fact>) -> Option<Answer> {
-        match &self.way {
-            Way::Simulated(port) => port.call(None, rpc, &|| fact.cloned(), &|| request.to_vec()),
-            Way::Other(transport) => transport.call(rpc, request, fact),
+        match &self.link {
+            Link::Simulated(port) => port.call(None, rpc, &|| fact.cloned(), &|| request.to_vec()),
+            Link::Other(transport) => transport.call(rpc, request, fact),
         }
     }
 
@@ -157,23 +157,23 @@ impl Transport for ClientEnd {
         request: &[u8],
         fact: Option<&Fact>,
     ) -> Option<Answer> {
-        match &self.way {
-            Way::Simulated(port) => {
+        match &self.link {
+            Link::Simulated(port) => {
                 port.call(Some(limit), rpc, &|| fact.cloned(), &|| request.to_vec())
             }
-            Way::Other(transport) => transport.call_within(limit, rpc, request, fact),
+            Link::Other(transport) => transport.call_within(limit, rpc, request, fact),
         }
     }
 
     fn may_differ(&self) -> bool {
-        match &self.way {
-            Way::Simulated(_) => false,
-            Way::Other(transport) => transport.may_differ(),
+        match &self.link {
+            Link::Simulated(_) => false,
+            Link::Other(transport) => transport.may_differ(),
         }
     }
 }
 
-impl Port {
+impl SimulatedEnd {
     #[track_caller]
     fn call(
         &self,
@@ -182,25 +182,25 @@ impl Port {
         fact: &dyn Fn() -> Option<Fact>,
         request: &dyn Fn() -> Vec<u8>,
     ) -> Option<Answer> {
-        let patience = Patience::of(limit);
+        let deadline = CallDeadline::of(limit);
         let Some(network) = self.network.upgrade() else {
-            pause(CLOSED);
+            sleep_for(CLOSED_NETWORK_DELAY);
             return None;
         };
-        let record = network.recorder.sent(self.parties, rpc, fact);
+        let record = network.recorder.record_sent(self.parties, rpc, fact);
         let request = request();
         labrt::sim::scheduling_point();
         let outcome = match network.begin_call(self.number, request.len()) {
             Route::Closed => {
-                pause(CLOSED);
+                sleep_for(CLOSED_NETWORK_DELAY);
                 Err(Failure::Closed)
             }
             Route::Unreachable(delay) => {
                 drop(request);
-                let _counted = Counted::new(&UNREACHABLE, 1);
-                patience.pause(delay).and(Err(Failure::Unreachable))
+                let _counted = CounterGuard::new(&UNREACHABLE_CALLS, 1);
+                deadline.sleep_for(delay).and(Err(Failure::Unreachable))
             }
-            Route::Server(call) => carry(&network, patience, call, rpc, request, &record),
+            Route::Server(call) => perform_call(&network, deadline, call, rpc, request, &record),
         };
         // Dropping the last handle shuts down the network's servers. Record their events before the
         // end of this call.
@@ -215,9 +215,9 @@ impl Port {
 
 impl fmt::Debug for ClientEnd {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match &self.way {
-            Way::Simulated(port) => write!(f, "ClientEnd({})", port.number),
-            Way::Other(_) => f.write_str("ClientEnd(another network)"),
+        match &self.link {
+            Link::Simulated(port) => write!(f, "ClientEnd({})", port.number),
+            Link::Other(_) => f.write_str("ClientEnd(another network)"),
         }
     }
 }

@@ -59,7 +59,7 @@ impl Stream for UnixStream {
 }
 
 /// Answers the calls that arrive over a connection.
-pub trait Answering: Send + Sync + 'static {
+pub trait RequestHandler: Send + Sync + 'static {
     /// Answers a call, on its own thread. `to` is the number of the receiver; both sides have
     /// agreed on its meaning. `None`, the default, means that there is no answer.
     fn answer(&self, _to: u32, _request: Request) -> Option<Answer> {
@@ -88,7 +88,7 @@ pub struct Request {
 /// A handle to a connection. Dropping the last clone closes it.
 #[derive(Clone)]
 pub struct Connection {
-    shared: Arc<CloseWithLast>,
+    shared: Arc<CloseOnDrop>,
 }
 
 /// The transport to one receiver on the other side of a connection.
@@ -96,24 +96,24 @@ pub struct Connection {
 pub struct Peer {
     connection: Connection,
     to: u32,
-    patience: Option<Duration>,
+    timeout: Option<Duration>,
 }
 
 /// Closes the connection when the last handle is dropped. The reading thread does not keep it open.
-struct CloseWithLast(Arc<Shared>);
+struct CloseOnDrop(Arc<Shared>);
 
 struct Shared {
     /// A thread holds this lock while it writes a whole frame.
     writer: Mutex<Box<dyn Write + Send>>,
-    calls: Mutex<Calls>,
+    calls: Mutex<PendingCalls>,
     close: Box<dyn Fn() + Send + Sync>,
 }
 
 /// The calls waiting for their replies.
 #[derive(Default)]
-struct Calls {
+struct PendingCalls {
     closed: bool,
-    begun: u64,
+    last_number: u64,
     /// The waiting callers, by number of the call. Each channel has room for one answer, so that
     /// sending never blocks.
     waiting: BTreeMap<u64, Sender<Option<Answer>>>,
@@ -124,7 +124,7 @@ impl Connection {
     ///
     /// # Errors
     /// If the OS cannot start a thread, or two threads cannot share the stream.
-    pub fn begin(stream: impl Stream, answering: impl Answering) -> io::Result<Connection> {
+    pub fn begin(stream: impl Stream, answering: impl RequestHandler) -> io::Result<Connection> {
         let (reader, closer) = (stream.share()?, stream.share()?);
         let shared = Arc::new(Shared {
             writer: Mutex::internal(Box::new(stream)),
@@ -134,17 +134,17 @@ impl Connection {
         let reads = shared.clone();
         let body = move || reads.read_all(reader, &Arc::new(answering));
         thread::Builder::new().name("connection").spawn(body)?;
-        Ok(Connection { shared: Arc::new(CloseWithLast(shared)) })
+        Ok(Connection { shared: Arc::new(CloseOnDrop(shared)) })
     }
 
     /// Returns a transport that carries calls to the receiver `to` on the other side. A call fails
     /// after `patience`. If that is `None`, it fails only when the connection ends.
     #[must_use]
     pub fn to(&self, to: u32, patience: Option<Duration>) -> Peer {
-        Peer { connection: self.clone(), to, patience }
+        Peer { connection: self.clone(), to, timeout: patience }
     }
 
-    /// Sends the other side a message that has no answer ([`Answering::take_note`]). Does nothing
+    /// Sends the other side a message that has no answer ([`RequestHandler::take_note`]). Does nothing
     /// if the connection has ended.
     pub fn note(&self, name: &str, body: &[u8]) {
         self.shared.0.send((Kind::Note, 0), 0, name, None, body);
@@ -162,7 +162,7 @@ impl Connection {
     }
 }
 
-impl Drop for CloseWithLast {
+impl Drop for CloseOnDrop {
     fn drop(&mut self) {
         self.0.end();
     }
@@ -175,10 +175,10 @@ impl Transport for Peer {
         if !shared.send((Kind::Call, number), self.to, rpc, fact, request) {
             shared.finish(number, None);
             // Take as long as a lost request would, so that a caller that retries does not spin.
-            thread::sleep(self.patience.unwrap_or_default());
+            thread::sleep(self.timeout.unwrap_or_default());
             return None;
         }
-        match self.patience {
+        match self.timeout {
             None => answer.recv().ok().flatten(),
             Some(patience) => answer.recv_timeout(patience).unwrap_or_else(|_| {
                 shared.finish(number, None);
@@ -194,7 +194,7 @@ impl Transport for Peer {
         request: &[u8],
         fact: Option<&Fact>,
     ) -> Option<Answer> {
-        let patience = self.patience.map_or(limit, |patience| patience.min(limit));
+        let patience = self.timeout.map_or(limit, |patience| patience.min(limit));
         self.connection.to(self.to, Some(patience)).call(rpc, request, fact)
     }
 }
@@ -229,11 +229,11 @@ impl Shared {
     }
 
     /// Reads until the stream ends.
-    fn read_all<A: Answering>(self: Arc<Shared>, stream: impl Stream, answering: &Arc<A>) {
+    fn read_all<A: RequestHandler>(self: Arc<Shared>, stream: impl Stream, answering: &Arc<A>) {
         let mut stream = BufReader::with_capacity(64 << 10, stream);
         let why = loop {
             match frame::read(&mut stream) {
-                Ok(frame) => self.take(frame, answering),
+                Ok(frame) => self.handle_frame(frame, answering),
                 Err(why) => break why,
             }
         };
@@ -241,14 +241,14 @@ impl Shared {
         answering.ended(&why);
     }
 
-    fn take<A: Answering>(self: &Arc<Shared>, frame: Frame, answering: &Arc<A>) {
+    fn handle_frame<A: RequestHandler>(self: &Arc<Shared>, frame: Frame, answering: &Arc<A>) {
         let Frame { kind, number, to, name, fact, body } = frame;
         match kind {
             Kind::Reply => self.finish(number, Some(Answer { reply: body, fact })),
             Kind::NoReply => self.finish(number, None),
             Kind::Note => answering.take_note(&name, body),
             Kind::Call => {
-                let reply = Reply { shared: self.clone(), number, answer: None };
+                let reply = ReplyOnDrop { shared: self.clone(), number, answer: None };
                 let thread = thread::Builder::new().pooled().name(name.clone());
                 let (answering, request) =
                     (answering.clone(), Request { rpc: name, bytes: body, fact });
@@ -281,28 +281,28 @@ impl Shared {
     }
 }
 
-impl Calls {
+impl PendingCalls {
     /// Registers a call and returns its number. Its answer arrives at the returned receiver.
     /// Returns `None` if the connection is closed.
     fn begin(&mut self) -> Option<(u64, Receiver<Option<Answer>>)> {
         if self.closed {
             return None;
         }
-        self.begun += 1;
+        self.last_number += 1;
         let (caller, answer) = bounded(1);
-        self.waiting.insert(self.begun, caller);
-        Some((self.begun, answer))
+        self.waiting.insert(self.last_number, caller);
+        Some((self.last_number, answer))
     }
 }
 
 /// Sends the answer when dropped, so that the caller does not wait forever if the handler panics.
-struct Reply {
+struct ReplyOnDrop {
     shared: Arc<Shared>,
     number: u64,
     answer: Option<Answer>,
 }
 
-impl Drop for Reply {
+impl Drop for ReplyOnDrop {
     fn drop(&mut self) {
         let is_sent = self.answer.take().is_some_and(|Answer { reply, fact }| {
             self.shared.send((Kind::Reply, self.number), 0, "", fact.as_ref(), &reply)

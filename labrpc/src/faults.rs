@@ -53,10 +53,10 @@ impl Faults {
     /// # Panics
     /// If a fraction is not between 0 and 1.
     pub(crate) fn check(&self) {
-        check_share("request_loss", self.request_loss);
-        check_share("reply_loss", self.reply_loss);
-        check_share("duplication", self.duplication);
-        check_share("reordering", self.reordering);
+        check_fraction("request_loss", self.request_loss);
+        check_fraction("reply_loss", self.reply_loss);
+        check_fraction("duplication", self.duplication);
+        check_fraction("reordering", self.reordering);
     }
 }
 
@@ -125,8 +125,8 @@ impl LinkFaults {
     /// # Panics
     /// If a fraction is not between 0 and 1.
     pub(crate) fn check(&self) {
-        check_share("request_loss", self.request_loss);
-        check_share("reply_loss", self.reply_loss);
+        check_fraction("request_loss", self.request_loss);
+        check_fraction("reply_loss", self.reply_loss);
     }
 }
 
@@ -140,7 +140,7 @@ pub enum Cut {
     Replies,
 }
 
-fn check_share(name: &str, share: f64) {
+fn check_fraction(name: &str, share: f64) {
     assert!((0.0..=1.0).contains(&share), "{name} is {share}: it must be from 0 to 1");
 }
 
@@ -154,7 +154,7 @@ pub(crate) struct Modes {
 
 impl Modes {
     /// Nothing is lost or delayed.
-    pub(crate) const CALM: Modes =
+    pub(crate) const FAULTLESS: Modes =
         Modes { reliable: true, long_delays: false, long_reordering: false };
 }
 
@@ -175,28 +175,26 @@ impl FaultPlan {
         modes: Modes,
         faults: &Faults,
         link: &LinkFaults,
-        dice: &mut Dice,
+        rng: &mut CallRng,
     ) -> FaultPlan {
-        let network_delay = |dice: &mut Dice| match modes.reliable {
+        let network_delay = |rng: &mut CallRng| match modes.reliable {
             true => Duration::ZERO,
-            false => dice.millis_below(faults.request_delay_limit),
+            false => rng.millis_below(faults.request_delay_limit),
         };
         let on_bad = |share| if modes.reliable { 0.0 } else { share };
-        let request_delay = network_delay(dice) + link.request_delay;
-        let request_lost =
-            dice.chance(on_bad(faults.request_loss)) | dice.chance(link.request_loss);
-        let duplicate = dice
-            .chance(on_bad(faults.duplication))
-            .then(|| network_delay(dice) + link.request_delay);
-        let reply_lost = dice.chance(on_bad(faults.reply_loss)) | dice.chance(link.reply_loss);
-        let reordered = modes.long_reordering && dice.chance(faults.reordering);
-        let reorder_delay = if reordered { dice.reorder_delay(faults) } else { Duration::ZERO };
+        let request_delay = network_delay(rng) + link.request_delay;
+        let request_lost = rng.chance(on_bad(faults.request_loss)) | rng.chance(link.request_loss);
+        let duplicate =
+            rng.chance(on_bad(faults.duplication)).then(|| network_delay(rng) + link.request_delay);
+        let reply_lost = rng.chance(on_bad(faults.reply_loss)) | rng.chance(link.reply_loss);
+        let reordered = modes.long_reordering && rng.chance(faults.reordering);
+        let reorder_delay = if reordered { rng.reorder_delay(faults) } else { Duration::ZERO };
         FaultPlan {
             request_delay,
             request_lost,
             duplicate,
             reply_lost: match link.cut {
-                Some(Cut::Replies) => Some(dead_delay(modes, faults, dice)),
+                Some(Cut::Replies) => Some(draw_unreachable_delay(modes, faults, rng)),
                 _ => reply_lost.then_some(Duration::ZERO),
             },
             reply_delay: reorder_delay + link.reply_delay,
@@ -212,25 +210,25 @@ const LATENCY_MICROS: (u64, u64) = (100, 500);
 /// The settings of [`Reorder::Messages`]: `(n, shortest, octaves)`. One message in `n` is delayed,
 /// by at least `shortest` microseconds. The delay lies in one of the first `octaves` octaves above
 /// `shortest`, each equally likely.
-const OVERTAKEN: (u64, u64, u64) = (4, 500, 4);
+const OVERTAKING_DELAYS: (u64, u64, u64) = (4, 500, 4);
 
 /// With [`Reorder::Links`], each direction of a link has an additional latency of less than this,
 /// in microseconds.
-const SLOWER_MICROS: u64 = 3000;
+const MAX_LINK_LATENCY_MICROS: u64 = 3000;
 
 /// Stands in for the number of the call in draws that concern the link itself.
-const OF_THE_LINK: u64 = u64::MAX;
+const LINK_DRAWS: u64 = u64::MAX;
 
 impl FaultPlan {
     /// Adds the delays that let messages overtake each other in a simulation. `link_seed` is the
     /// seed of the call's link.
-    pub(crate) fn add_reordering(&mut self, reorder: Reorder, link_seed: u64, dice: &mut Dice) {
+    pub(crate) fn add_reordering(&mut self, reorder: Reorder, link_seed: u64, rng: &mut CallRng) {
         let [request, reply] = match reorder {
             Reorder::Off => return,
-            Reorder::Messages => [dice.overtaken(), dice.overtaken()],
+            Reorder::Messages => [rng.overtaking_delay_micros(), rng.overtaking_delay_micros()],
             Reorder::Links => {
-                let mut link = Dice::new(link_seed, OF_THE_LINK);
-                [link.below(SLOWER_MICROS), link.below(SLOWER_MICROS)]
+                let mut link = CallRng::new(link_seed, LINK_DRAWS);
+                [link.below(MAX_LINK_LATENCY_MICROS), link.below(MAX_LINK_LATENCY_MICROS)]
             }
         };
         self.request_delay += Duration::from_micros(request);
@@ -238,17 +236,17 @@ impl FaultPlan {
     }
 
     /// Adds the latency that each message has in a simulation.
-    pub(crate) fn add_latency(&mut self, dice: &mut Dice) {
+    pub(crate) fn add_latency(&mut self, rng: &mut CallRng) {
         let (least, most) = LATENCY_MICROS;
-        let mut latency = || Duration::from_micros(least + dice.below(most - least));
+        let mut latency = || Duration::from_micros(least + rng.below(most - least));
         self.request_delay += latency();
         self.reply_delay += latency();
     }
 }
 
 /// Draws how long a call to an unreachable server takes to fail.
-pub(crate) fn dead_delay(modes: Modes, faults: &Faults, dice: &mut Dice) -> Duration {
-    dice.millis_below(match modes.long_delays {
+pub(crate) fn draw_unreachable_delay(modes: Modes, faults: &Faults, rng: &mut CallRng) -> Duration {
+    rng.millis_below(match modes.long_delays {
         true => faults.long_dead_delay_limit,
         false => faults.dead_delay_limit,
     })
@@ -256,19 +254,19 @@ pub(crate) fn dead_delay(modes: Modes, faults: &Faults, dice: &mut Dice) -> Dura
 
 /// A separate stream of random draws per call, so that no call changes another call's plan.
 #[derive(Debug)]
-pub(crate) struct Dice {
+pub(crate) struct CallRng {
     key: u64,
-    drawn: u64,
+    draw_count: u64,
 }
 
-impl Dice {
-    pub(crate) fn new(link_seed: u64, call: u64) -> Dice {
-        Dice { key: mix(link_seed, call), drawn: 0 }
+impl CallRng {
+    pub(crate) fn new(link_seed: u64, call: u64) -> CallRng {
+        CallRng { key: mix(link_seed, call), draw_count: 0 }
     }
 
     fn next(&mut self) -> u64 {
-        self.drawn += 1;
-        mix(self.key, self.drawn)
+        self.draw_count += 1;
+        mix(self.key, self.draw_count)
     }
 
     fn chance(&mut self, probability: f64) -> bool {
@@ -283,8 +281,8 @@ impl Dice {
     }
 
     /// Draws the delay of a message that others may overtake, in microseconds. It is usually 0.
-    fn overtaken(&mut self) -> u64 {
-        let (one_in, least, octaves) = OVERTAKEN;
+    fn overtaking_delay_micros(&mut self) -> u64 {
+        let (one_in, least, octaves) = OVERTAKING_DELAYS;
         if self.below(one_in) > 0 {
             return 0;
         }

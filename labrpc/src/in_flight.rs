@@ -4,9 +4,9 @@
 use std::fmt;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-pub(crate) static UNREACHABLE: AtomicUsize = AtomicUsize::new(0);
-pub(crate) static OTHERS: AtomicUsize = AtomicUsize::new(0);
-static BYTES: AtomicUsize = AtomicUsize::new(0);
+pub(crate) static UNREACHABLE_CALLS: AtomicUsize = AtomicUsize::new(0);
+pub(crate) static OTHER_CALLS: AtomicUsize = AtomicUsize::new(0);
+static REQUEST_BYTES: AtomicUsize = AtomicUsize::new(0);
 
 /// The numbers of calls in flight in this process.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -23,8 +23,8 @@ impl CallsInFlight {
     /// Returns the current numbers.
     #[must_use]
     pub fn now() -> CallsInFlight {
-        let [unreachable, others, bytes] =
-            [&UNREACHABLE, &OTHERS, &BYTES].map(|number| number.load(Ordering::Relaxed));
+        let [unreachable, others, bytes] = [&UNREACHABLE_CALLS, &OTHER_CALLS, &REQUEST_BYTES]
+            .map(|number| number.load(Ordering::Relaxed));
         CallsInFlight { unreachable, others, bytes }
     }
 }
@@ -41,33 +41,33 @@ impl fmt::Display for CallsInFlight {
 }
 
 /// Counts a call until this is dropped, which also happens if its thread panics.
-pub(crate) struct Counted {
+pub(crate) struct CounterGuard {
     number: &'static AtomicUsize,
-    by: usize,
+    amount: usize,
 }
 
-impl Counted {
-    pub(crate) fn new(number: &'static AtomicUsize, by: usize) -> Counted {
+impl CounterGuard {
+    pub(crate) fn new(number: &'static AtomicUsize, by: usize) -> CounterGuard {
         number.fetch_add(by, Ordering::Relaxed);
-        Counted { number, by }
+        CounterGuard { number, amount: by }
     }
 }
 
-impl Drop for Counted {
+impl Drop for CounterGuard {
     fn drop(&mut self) {
-        self.number.fetch_sub(self.by, Ordering::Relaxed);
+        self.number.fetch_sub(self.amount, Ordering::Relaxed);
     }
 }
 
 /// An encoded request on its way. A message and its duplicate share it.
 pub(crate) struct EncodedRequest {
     bytes: Vec<u8>,
-    _counted: Counted,
+    _counted: CounterGuard,
 }
 
 impl EncodedRequest {
     pub(crate) fn new(bytes: Vec<u8>) -> EncodedRequest {
-        let _counted = Counted::new(&BYTES, bytes.len());
+        let _counted = CounterGuard::new(&REQUEST_BYTES, bytes.len());
         EncodedRequest { bytes, _counted }
     }
 

@@ -93,16 +93,20 @@ pub mod tcp;
 mod transport;
 
 pub use client_end::ClientEnd;
-pub use connection::{Answering, Connection, MAX_FRAME_BYTES, Peer, Request, Stream};
+pub use connection::{Connection, MAX_FRAME_BYTES, Peer, Request, RequestHandler, Stream};
 pub use faults::{Cut, Faults, LinkFaults};
 pub use in_flight::CallsInFlight;
 pub use labrt::simulate;
 pub use life::{CrashAtReply, Life};
 pub use network::Network;
-pub use remote::{Hears, Remote};
+pub use remote::{NoteListener, Remote};
 pub use server::Server;
 pub use trace::{EntryTerms, Fact, ShardFact, ShardRecorder};
 pub use transport::{Answer, Transport};
+
+// Names from earlier releases.
+#[doc(hidden)]
+pub use {connection::RequestHandler as Answering, remote::NoteListener as Hears};
 
 use serde::Serialize;
 use serde::de::DeserializeOwned;

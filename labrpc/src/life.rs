@@ -80,7 +80,7 @@ impl Life {
     /// Otherwise the crash has already been recorded.
     #[must_use]
     pub fn end(&self) -> bool {
-        if self.turn(OVER) {
+        if self.leave_up_state(OVER) {
             return true;
         }
         while self.inner.state.load(Ordering::SeqCst) == ENDING {
@@ -97,7 +97,7 @@ impl Life {
 
     /// Decides whether to send a handler's reply, after the handler has returned and its answer has
     /// been recorded. Crashes the server if this reply is its last.
-    pub(crate) fn reply_leaves(&self, is_last: bool) -> bool {
+    pub(crate) fn release_reply(&self, is_last: bool) -> bool {
         is_last && self.crash() || !self.is_over()
     }
 
@@ -105,7 +105,8 @@ impl Life {
     /// point. Returns `false` if the server had already crashed, or if the life has no
     /// [`CrashAtReply`].
     pub fn crash(&self) -> bool {
-        let Some(at_reply) = self.inner.at_reply.as_ref().filter(|_| self.turn(ENDING)) else {
+        let Some(at_reply) = self.inner.at_reply.as_ref().filter(|_| self.leave_up_state(ENDING))
+        else {
             return false;
         };
         at_reply.crash();
@@ -114,7 +115,7 @@ impl Life {
     }
 
     /// Changes the state from `UP` to `to` in one atomic step, so that only one thread can do it.
-    fn turn(&self, to: u8) -> bool {
+    fn leave_up_state(&self, to: u8) -> bool {
         self.inner.state.compare_exchange(UP, to, Ordering::SeqCst, Ordering::SeqCst).is_ok()
     }
 }

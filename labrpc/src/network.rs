@@ -1,8 +1,8 @@
 //! The network: its servers, its client ends and their connections, and the route of each call.
 
-use crate::calls::{Call, CallId, InFlight, Outcome, PendingCall, Route, fail};
+use crate::calls::{Call, CallId, InFlight, Outcome, PendingCall, Route, fail_calls_where};
 use crate::client_end::ClientEnd;
-use crate::faults::{Cut, Dice, FaultPlan, Faults, LinkFaults, Modes, dead_delay};
+use crate::faults::{CallRng, Cut, FaultPlan, Faults, LinkFaults, Modes, draw_unreachable_delay};
 use crate::life::Life;
 use crate::record::{Parties, Recorder};
 use crate::server::{Instance, Server};
@@ -44,7 +44,7 @@ struct NetworkState {
     closed: bool,
     /// The client ends by number. A [`ClientEnd`] knows its number.
     ends: Vec<End>,
-    numbers: BTreeMap<String, usize>,
+    end_numbers: BTreeMap<String, usize>,
     servers: BTreeMap<String, Arc<Instance>>,
 }
 
@@ -84,13 +84,13 @@ impl Network {
     }
 
     fn build(seed: u64, stream: Option<Stream>) -> Network {
-        let modes = Modes::CALM;
+        let modes = Modes::FAULTLESS;
         let state = NetworkState {
             modes,
             faults: Faults::default(),
             closed: false,
             ends: Vec::new(),
-            numbers: BTreeMap::new(),
+            end_numbers: BTreeMap::new(),
             servers: BTreeMap::new(),
         };
         let (total_count, total_bytes) = (AtomicU64::new(0), AtomicU64::new(0));
@@ -135,11 +135,11 @@ impl Network {
         let seed = name.bytes().fold(self.inner.seed, |seed, byte| mix(seed, byte.into()));
         let mut state = self.inner.state.lock();
         let number = state.ends.len();
-        if state.numbers.contains_key(&name) {
+        if state.end_numbers.contains_key(&name) {
             drop(state);
             panic!("a client end {name:?} already exists");
         }
-        state.numbers.insert(name, number);
+        state.end_numbers.insert(name, number);
         state.ends.push(End {
             enabled: false,
             life,
@@ -171,7 +171,7 @@ impl Network {
         self.with_end(end, |end| {
             end.enabled = enabled;
             if !enabled {
-                fail(&mut end.in_flight, |_| true);
+                fail_calls_where(&mut end.in_flight, |_| true);
             }
         });
     }
@@ -180,7 +180,7 @@ impl Network {
     /// and calls in flight to the previous one fail immediately.
     pub fn add_server(&self, name: impl AsRef<str>, server: Server) {
         let name = name.as_ref();
-        let instance = Instance { name: name.into(), server, count: AtomicU64::new(0) };
+        let instance = Instance { name: name.into(), server, request_count: AtomicU64::new(0) };
         let mut state = self.inner.state.lock();
         let previous = state.servers.insert(name.to_owned(), Arc::new(instance));
         let failed = previous.inspect(|previous| state.fail_calls_to(previous));
@@ -265,7 +265,7 @@ impl Network {
     pub fn count(&self, server: &str) -> u64 {
         let instance = self.inner.state.lock().servers.get(server).cloned();
         let Some(instance) = instance else { panic!("there is no server {server:?}") };
-        instance.count.load(Ordering::Relaxed)
+        instance.request_count.load(Ordering::Relaxed)
     }
 
     /// Returns how many calls were made, with or without a reply.
@@ -288,7 +288,7 @@ impl Network {
     #[track_caller]
     fn with_end<T>(&self, name: &str, change: impl FnOnce(&mut End) -> T) -> T {
         let mut state = self.inner.state.lock();
-        let number = state.numbers.get(name).copied();
+        let number = state.end_numbers.get(name).copied();
         match number {
             Some(number) => change(&mut state.ends[number]),
             None => {
@@ -340,22 +340,22 @@ impl Inner {
 
 impl NetworkState {
     fn begin_call(&mut self, number: usize, outlives: bool) -> Route {
-        let modes = if labrt::sim::reliable_network() { Modes::CALM } else { self.modes };
+        let modes = if labrt::sim::reliable_network() { Modes::FAULTLESS } else { self.modes };
         let NetworkState { faults, servers, .. } = self;
         let end = &mut self.ends[number];
         let call = end.calls;
         end.calls += 1;
-        let dice = &mut Dice::new(end.seed, call);
+        let rng = &mut CallRng::new(end.seed, call);
         let is_over = end.life.as_ref().is_some_and(Life::is_over);
         let reachable = end.enabled && !is_over && end.link.cut != Some(Cut::Requests);
         let server = end.server.as_ref().filter(|_| reachable);
         let Some(instance) = server.and_then(|server| servers.get(server)) else {
-            return Route::Unreachable(dead_delay(modes, faults, dice));
+            return Route::Unreachable(draw_unreachable_delay(modes, faults, rng));
         };
-        let mut plan = FaultPlan::draw(modes, faults, &end.link, dice);
+        let mut plan = FaultPlan::draw(modes, faults, &end.link, rng);
         if labrt::world::simulated() {
-            plan.add_latency(dice);
-            plan.add_reordering(labrt::sim::reorder(), end.seed, dice);
+            plan.add_latency(rng);
+            plan.add_reordering(labrt::sim::reorder(), end.seed, rng);
         }
         let (waiting, outcome) = Call::new((!outlives).then(|| instance.clone()));
         end.in_flight.insert(call, waiting);
@@ -366,7 +366,7 @@ impl NetworkState {
     fn fail_calls_to(&mut self, instance: &Arc<Instance>) {
         let is_it = |receiver: &Arc<Instance>| Arc::ptr_eq(receiver, instance);
         for end in &mut self.ends {
-            fail(&mut end.in_flight, |call| call.receiver.as_ref().is_some_and(is_it));
+            fail_calls_where(&mut end.in_flight, |call| call.receiver.as_ref().is_some_and(is_it));
         }
     }
 }

@@ -12,7 +12,7 @@ pub(crate) type Parties = (Party, usize);
 pub(crate) struct Recorder {
     stream: Option<Stream>,
     /// Numbers calls and arrivals. A std atomic, because numbering must not be a scheduling point.
-    numbers: AtomicU64,
+    last_number: AtomicU64,
 }
 
 /// The record of one call. `None` if the call is not recorded.
@@ -21,11 +21,11 @@ pub(crate) struct CallRecord(Option<(Stream, Arc<Call>)>);
 
 impl Recorder {
     pub(crate) fn new(stream: Option<Stream>) -> Recorder {
-        Recorder { stream, numbers: AtomicU64::new(0) }
+        Recorder { stream, last_number: AtomicU64::new(0) }
     }
 
     /// Records that a client end has started a call.
-    pub(crate) fn sent(
+    pub(crate) fn record_sent(
         &self,
         parties: Option<Parties>,
         rpc: &'static str,
@@ -41,7 +41,7 @@ impl Recorder {
 
     /// Records that a request is about to reach its handler. Returns the number of the arrival, and
     /// the server.
-    pub(crate) fn arrived(
+    pub(crate) fn record_arrival(
         &self,
         call: &CallRecord,
         server: Option<Incarnation>,
@@ -53,7 +53,7 @@ impl Recorder {
     }
 
     fn next_number(&self) -> u64 {
-        self.numbers.fetch_add(1, Ordering::Relaxed) + 1
+        self.last_number.fetch_add(1, Ordering::Relaxed) + 1
     }
 }
 
@@ -65,7 +65,7 @@ impl CallRecord {
 
     /// Records the network's decisions about the call. The rules need to know about duplicates. All
     /// other decisions are only for human readers.
-    pub(crate) fn planned(&self, plan: &FaultPlan) {
+    pub(crate) fn record_plan(&self, plan: &FaultPlan) {
         let is_wanted = |stream: &Stream| stream.is_kept() || plan.duplicate.is_some();
         let Some((stream, call)) = self.0.as_ref().filter(|(stream, _)| is_wanted(stream)) else {
             return;

@@ -27,7 +27,7 @@
 //! ```
 
 use crate::ClientEnd;
-use crate::connection::{Answering, Connection, Request, Stream};
+use crate::connection::{Connection, Request, RequestHandler, Stream};
 use crate::server::Server;
 use crate::transport::Answer;
 use labrt::sync::Mutex;
@@ -41,12 +41,12 @@ use std::sync::Arc;
 #[derive(Clone)]
 pub struct Remote {
     connection: Connection,
-    offers: Arc<Offers>,
+    offers: Arc<OfferedServers>,
 }
 
 /// Receives notes from the other process, in order. Neither function may block, because nothing
 /// else is read until it returns.
-pub trait Hears: Send + Sync + 'static {
+pub trait NoteListener: Send + Sync + 'static {
     /// Called when the other process has sent a note ([`Remote::note`]).
     fn note(&self, _name: &str, _body: Vec<u8>) {}
 
@@ -55,14 +55,14 @@ pub trait Hears: Send + Sync + 'static {
 }
 
 /// Ignores everything.
-impl Hears for () {}
+impl NoteListener for () {}
 
 /// The servers that this side offers, by number.
-type Offers = Mutex<BTreeMap<u32, Arc<Server>>>;
+type OfferedServers = Mutex<BTreeMap<u32, Arc<Server>>>;
 
-struct Answers<H> {
-    offers: Arc<Offers>,
-    hears: H,
+struct RemoteHandler<H> {
+    offers: Arc<OfferedServers>,
+    listener: H,
 }
 
 impl Remote {
@@ -73,12 +73,13 @@ impl Remote {
     pub fn begin(
         stream: impl Stream,
         servers: Vec<Server>,
-        hears: impl Hears,
+        hears: impl NoteListener,
     ) -> io::Result<Remote> {
         let offers: BTreeMap<u32, Arc<Server>> =
             (0..).zip(servers.into_iter().map(Arc::new)).collect();
         let offers = Arc::new(Mutex::internal(offers));
-        let connection = Connection::begin(stream, Answers { offers: offers.clone(), hears })?;
+        let connection =
+            Connection::begin(stream, RemoteHandler { offers: offers.clone(), listener: hears })?;
         Ok(Remote { connection, offers })
     }
 
@@ -102,7 +103,7 @@ impl Remote {
         Server::elsewhere(self.connection.to(number, None))
     }
 
-    /// Sends the other side a message that has no answer ([`Hears::note`]).
+    /// Sends the other side a message that has no answer ([`NoteListener::note`]).
     pub fn note(&self, name: &str, body: &[u8]) {
         self.connection.note(name, body);
     }
@@ -117,7 +118,7 @@ impl Remote {
     }
 }
 
-impl<H: Hears> Answering for Answers<H> {
+impl<H: NoteListener> RequestHandler for RemoteHandler<H> {
     fn answer(&self, to: u32, request: Request) -> Option<Answer> {
         let server = self.offers.lock().get(&to).cloned()?;
         // Both processes run the same program, so an unknown request is a bug.
@@ -125,11 +126,11 @@ impl<H: Hears> Answering for Answers<H> {
     }
 
     fn take_note(&self, name: &str, body: Vec<u8>) {
-        self.hears.note(name, body);
+        self.listener.note(name, body);
     }
 
     fn ended(&self, _why: &str) {
-        self.hears.ended();
+        self.listener.ended();
     }
 }
 

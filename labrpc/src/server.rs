@@ -23,7 +23,7 @@ type Handler =
 pub struct Server {
     handlers: BTreeMap<&'static str, Handler>,
     /// The transport to the handlers, if they run elsewhere.
-    elsewhere: Option<Arc<dyn Transport>>,
+    remote_transport: Option<Arc<dyn Transport>>,
     pub(crate) life: Option<Life>,
 }
 
@@ -37,7 +37,7 @@ impl Server {
     /// Creates a server that passes each request on to `transport`.
     #[must_use]
     pub fn elsewhere(transport: impl Transport) -> Server {
-        Server { elsewhere: Some(Arc::new(transport)), ..Server::default() }
+        Server { remote_transport: Some(Arc::new(transport)), ..Server::default() }
     }
 
     /// Sets the server's incarnation, which the network records with each request that arrives.
@@ -85,8 +85,8 @@ impl Server {
     /// If the handler panics.
     pub fn answer(&self, request: Request) -> Result<Option<Answer>, String> {
         let Request { rpc, bytes, fact } = request;
-        let rpc = match (&self.elsewhere, self.handlers.get_key_value(rpc.as_str())) {
-            (Some(_), _) => known(&rpc).ok_or_else(|| format!("{rpc}: too many RPCs"))?,
+        let rpc = match (&self.remote_transport, self.handlers.get_key_value(rpc.as_str())) {
+            (Some(_), _) => intern_rpc_name(&rpc).ok_or_else(|| format!("{rpc}: too many RPCs"))?,
             (None, Some((rpc, _))) => *rpc,
             (None, None) => return Err(format!("{rpc}: this server has no handler for it")),
         };
@@ -99,7 +99,7 @@ impl Server {
         request: Arc<EncodedRequest>,
         fact: Option<&Fact>,
     ) -> Result<Option<Answer>, String> {
-        if let Some(transport) = &self.elsewhere {
+        if let Some(transport) = &self.remote_transport {
             return Ok(transport.call(rpc, request.bytes(), fact));
         }
         let answer = self.handlers[rpc](request, fact).map(Some);
@@ -109,16 +109,16 @@ impl Server {
 
 /// The maximum number of different RPC names. No solution has that many, so a process that sends
 /// more is faulty.
-const MOST_NAMES: usize = 1000;
+const MAX_RPC_NAMES: usize = 1000;
 
 /// The names that have arrived over a connection, kept for as long as the program runs. The
 /// simulated network and the names of threads need `&'static str`.
-static NAMES: Mutex<BTreeSet<&'static str>> = Mutex::new(BTreeSet::new());
+static INTERNED_RPC_NAMES: Mutex<BTreeSet<&'static str>> = Mutex::new(BTreeSet::new());
 
 /// Returns this name as a `&'static str`, or `None` if there are too many names.
-fn known(name: &str) -> Option<&'static str> {
-    let mut names = NAMES.lock().unwrap_or_else(PoisonError::into_inner);
-    if !names.contains(name) && names.len() < MOST_NAMES {
+fn intern_rpc_name(name: &str) -> Option<&'static str> {
+    let mut names = INTERNED_RPC_NAMES.lock().unwrap_or_else(PoisonError::into_inner);
+    if !names.contains(name) && names.len() < MAX_RPC_NAMES {
         names.insert(Box::leak(name.into()));
     }
     names.get(name).copied()
@@ -135,7 +135,7 @@ pub(crate) struct Instance {
     pub(crate) name: Arc<str>,
     pub(crate) server: Server,
     /// The number of requests that have reached a handler.
-    pub(crate) count: AtomicU64,
+    pub(crate) request_count: AtomicU64,
 }
 
 impl Instance {
@@ -143,7 +143,7 @@ impl Instance {
     /// If no handler has this name.
     #[track_caller]
     pub(crate) fn check_handles(&self, rpc: &str) {
-        let Server { handlers, elsewhere, .. } = &self.server;
+        let Server { handlers, remote_transport: elsewhere, .. } = &self.server;
         if handlers.contains_key(rpc) || elsewhere.is_some() {
             return;
         }
@@ -164,7 +164,7 @@ impl Instance {
         request: Arc<EncodedRequest>,
         fact: Option<&Fact>,
     ) -> Option<Answer> {
-        self.count.fetch_add(1, Ordering::Relaxed);
+        self.request_count.fetch_add(1, Ordering::Relaxed);
         self.server.handle(rpc, request, fact).unwrap_or_else(|problem| panic!("{problem}"))
     }
 }

@@ -43,17 +43,17 @@ use std::net::TcpStream;
 use std::sync::Arc;
 
 /// How long the other side may take to accept a connection or to send its greeting.
-const PATIENCE: Duration = Duration::from_secs(5);
+const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The caller asks at this interval whether the server is alive. This also shows the server that
 /// the caller is alive. TCP alone may take 15 minutes to notice that a machine is gone.
-const HEARTBEAT: Duration = Duration::from_secs(1);
+const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(1);
 
 /// The name of the heartbeat call.
-const ALIVE: &str = "alive";
+const HEARTBEAT_RPC: &str = "alive";
 
 /// A peer that is silent for this long counts as dead.
-const SILENCE: Duration = HEARTBEAT.saturating_mul(5);
+const SILENCE_LIMIT: Duration = HEARTBEAT_INTERVAL.saturating_mul(5);
 
 /// Compares what two servers know about their cluster, whenever one of them connects to the other.
 /// The user of this crate decides what they compare.
@@ -112,21 +112,21 @@ impl Identity {
         let host = host.trim_start_matches('[').trim_end_matches(']');
         match &self.encryption {
             None => Ok(Box::new(stream)),
-            Some(encryption) => encryption.connect(stream, host).map_err(explained),
+            Some(encryption) => encryption.connect(stream, host).map_err(explain_tls_error),
         }
     }
 
     fn accept(&self, stream: TcpStream) -> io::Result<Box<dyn Encrypted>> {
         match &self.encryption {
             None => Ok(Box::new(stream)),
-            Some(encryption) => encryption.accept(stream).map_err(explained),
+            Some(encryption) => encryption.accept(stream).map_err(explain_tls_error),
         }
     }
 }
 
 /// Adds an explanation to an error. Keeps the error's kind, which shows whether the peer was
 /// silent.
-fn explained(error: io::Error) -> io::Error {
+fn explain_tls_error(error: io::Error) -> io::Error {
     let text = format!(
         "no encrypted connection ({error}): both sides need [tls] in their configuration files, \
          with certificates from the same authority"

@@ -1,7 +1,7 @@
 //! The file system operations that the journal needs, and their implementation for the OS. The
 //! tests have another implementation, which fails on request and loses unsynced data.
 
-use crate::error::{Failure, OpenError};
+use crate::error::{IoFailure, OpenError};
 use std::fmt::Debug;
 use std::fs::{self, OpenOptions};
 use std::io::{self, ErrorKind, Write};
@@ -56,8 +56,8 @@ impl Drop for OsDirectory {
 impl OsDirectory {
     /// Creates the directory if necessary, and locks it.
     pub(crate) fn create(path: &Path) -> Result<OsDirectory, OpenError> {
-        for made in make(path).map_err(Failure::of("create", path))? {
-            sync_name(made).map_err(Failure::of("sync", &made.join("..")))?;
+        for made in make(path).map_err(IoFailure::of("create", path))? {
+            sync_name(made).map_err(IoFailure::of("sync", &made.join("..")))?;
         }
         OsDirectory::lock(path)
     }
@@ -69,7 +69,7 @@ impl OsDirectory {
         let file = path.join("lock");
         let mut options = OpenOptions::new();
         options.read(true).write(true).create(true).truncate(false);
-        let mut lock = options.open(&file).map_err(Failure::of("open", &file))?;
+        let mut lock = options.open(&file).map_err(IoFailure::of("open", &file))?;
         // SAFETY: the descriptor belongs to an open file.
         if unsafe { libc::flock(lock.as_raw_fd(), libc::LOCK_EX | libc::LOCK_NB) } != 0 {
             let error = io::Error::last_os_error();
@@ -78,7 +78,7 @@ impl OsDirectory {
                     directory: path.to_owned(),
                     process: fs::read_to_string(&file).ok().and_then(|it| it.trim().parse().ok()),
                 },
-                _ => Failure::of("lock", &file)(error).into(),
+                _ => IoFailure::of("lock", &file)(error).into(),
             });
         }
         // Write down the process ID, for the error message of a process that finds the directory

@@ -44,12 +44,12 @@ pub enum OpenError {
         what: &'static str,
     },
     /// An operation of the OS failed.
-    Failed(Failure),
+    Failed(IoFailure),
 }
 
 /// An operation of the OS that failed.
 #[derive(Debug)]
-pub struct Failure {
+pub struct IoFailure {
     /// The operation that failed, as a verb.
     pub action: &'static str,
     /// The file or directory that the operation concerned.
@@ -61,10 +61,10 @@ pub struct Failure {
 /// The exit code of a process that failed to save: `EX_IOERR` of `sysexits.h`.
 pub const CANNOT_SAVE: i32 = 74;
 
-impl Failure {
-    pub(crate) fn of(action: &'static str, path: &Path) -> impl FnOnce(io::Error) -> Failure {
+impl IoFailure {
+    pub(crate) fn of(action: &'static str, path: &Path) -> impl FnOnce(io::Error) -> IoFailure {
         let path = path.to_owned();
-        move |error| Failure { action, path, error }
+        move |error| IoFailure { action, path, error }
     }
 
     /// Ends the process immediately, with all its threads, so that no message can mention unsaved
@@ -95,9 +95,9 @@ impl Failure {
     }
 }
 
-impl fmt::Display for Failure {
+impl fmt::Display for IoFailure {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Failure { action, path, error } = self;
+        let IoFailure { action, path, error } = self;
         write!(formatter, "cannot {action} `{}`: {error}; {}", path.display(), self.what_to_do())
     }
 }
@@ -145,10 +145,10 @@ impl fmt::Display for OpenError {
 }
 
 impl Error for OpenError {}
-impl Error for Failure {}
+impl Error for IoFailure {}
 
-impl From<Failure> for OpenError {
-    fn from(failure: Failure) -> OpenError {
+impl From<IoFailure> for OpenError {
+    fn from(failure: IoFailure) -> OpenError {
         OpenError::Failed(failure)
     }
 }

@@ -12,21 +12,21 @@
 
 use crate::Saved;
 use crate::directory::{Directory, File};
-use crate::error::{Failure, OpenError};
+use crate::error::{IoFailure, OpenError};
 use crate::layout::{Extent, Layout};
 use crate::recovery::{Recovered, recover};
-use crate::sector::{FORMAT, SECTOR, TITLE, seal};
+use crate::sector::{FORMAT, SECTOR_BYTES, TITLE, seal};
 use std::path::PathBuf;
 
-const FILE: &str = "journal";
+const JOURNAL_FILE: &str = "journal";
 /// The name of the replacement file until it is complete.
-const NEXT_FILE: &str = "journal.next";
+const REPLACEMENT_FILE: &str = "journal.next";
 
 /// The file is replaced when it is longer than twice the current save plus this many bytes.
-const SPARE: u64 = if cfg!(test) { 4 << 10 } else { 4 << 20 };
+const STALE_BYTES_ALLOWED: u64 = if cfg!(test) { 4 << 10 } else { 4 << 20 };
 /// The file grows in steps of this many bytes, filled with zeros, so that most syncs do not have to
 /// write a new file length to the disk.
-const GROWTH: u64 = if cfg!(test) { 2 << 10 } else { 256 << 10 };
+const GROWTH_STEP_BYTES: u64 = if cfg!(test) { 2 << 10 } else { 256 << 10 };
 
 #[derive(Debug)]
 pub(crate) struct Journal<D: Directory> {
@@ -49,15 +49,15 @@ struct Records<F> {
     /// The length of the file.
     length: u64,
     /// The total number of bytes that the records contain.
-    brought: u64,
+    payload_bytes: u64,
     /// The location of the bytes of the last save.
     saved: Vec<Extent>,
 }
 
 /// Reads the journal in a directory. Returns `None` if there is none.
 pub(crate) fn read(directory: &impl Directory) -> Result<Option<Recovered>, OpenError> {
-    let path = directory.path().join(FILE);
-    let bytes = directory.read(FILE).map_err(Failure::of("read", &path))?;
+    let path = directory.path().join(JOURNAL_FILE);
+    let bytes = directory.read(JOURNAL_FILE).map_err(IoFailure::of("read", &path))?;
     bytes.map(|bytes| recover(&path, &bytes)).transpose()
 }
 
@@ -77,11 +77,11 @@ impl<D: Directory> Journal<D> {
                 wanted,
             });
         }
-        let next = directory.path().join(NEXT_FILE);
-        directory.remove(NEXT_FILE).map_err(Failure::of("remove", &next))?;
+        let next = directory.path().join(REPLACEMENT_FILE);
+        directory.remove(REPLACEMENT_FILE).map_err(IoFailure::of("remove", &next))?;
         if syncs && found.is_none() {
             let above = directory.path().join("..");
-            directory.sync_own_name().map_err(Failure::of("sync", &above))?;
+            directory.sync_own_name().map_err(IoFailure::of("sync", &above))?;
         }
         let saved = found.as_ref().map(|found| found.saved.clone()).unwrap_or_default();
         // A file with a single record may be new, and the sync of its name may have failed. The
@@ -89,18 +89,18 @@ impl<D: Directory> Journal<D> {
         // replace such a file.
         let records = match found.filter(|found| found.count > 1 && !found.is_torn) {
             Some(found) => Records::resume(&directory, syncs, found)?,
-            None => Records::begin(&directory, owner, syncs, &saved)?,
+            None => Records::create_file(&directory, owner, syncs, &saved)?,
         };
         Ok((Journal { directory, owner: owner.to_owned(), syncs, records }, saved))
     }
 
     /// Replaces the last save. After a failure the content of the disk is unknown, and the caller
     /// must not save again.
-    pub(crate) fn save(&mut self, saved: &Saved) -> Result<(), Failure> {
+    pub(crate) fn save(&mut self, saved: &Saved) -> Result<(), IoFailure> {
         let records = &mut self.records;
-        let layout = Layout::new(&records.saved, saved.pieces(), records.brought);
-        if records.end + layout.new_bytes() > 2 * saved.len() as u64 + SPARE {
-            *records = Records::begin(&self.directory, &self.owner, self.syncs, saved)?;
+        let layout = Layout::new(&records.saved, saved.pieces(), records.payload_bytes);
+        if records.end + layout.new_bytes() > 2 * saved.len() as u64 + STALE_BYTES_ALLOWED {
+            *records = Records::create_file(&self.directory, &self.owner, self.syncs, saved)?;
             return Ok(());
         }
         records.append(layout, saved.state.len(), self.syncs)
@@ -113,68 +113,83 @@ impl<F: File> Records<F> {
         directory: &impl Directory<File = F>,
         syncs: bool,
         found: Recovered,
-    ) -> Result<Records<F>, Failure> {
-        let path = directory.path().join(FILE);
-        let file = directory.open(FILE).map_err(Failure::of("open", &path))?;
-        let Recovered { count, brought, end, extents: saved, last_record, .. } = found;
+    ) -> Result<Records<F>, IoFailure> {
+        let path = directory.path().join(JOURNAL_FILE);
+        let file = directory.open(JOURNAL_FILE).map_err(IoFailure::of("open", &path))?;
+        let Recovered { count, payload_bytes: brought, end, extents: saved, last_record, .. } =
+            found;
         if syncs {
             // After a failed sync, the last save may exist only in the OS's memory, so write it
             // again.
             let start = end - last_record.len() as u64;
-            file.write_at(&last_record, start).map_err(Failure::of("write to", &path))?;
-            file.sync().map_err(Failure::of("sync", &path))?;
-            directory.sync().map_err(Failure::of("sync", directory.path()))?;
+            file.write_at(&last_record, start).map_err(IoFailure::of("write to", &path))?;
+            file.sync().map_err(IoFailure::of("sync", &path))?;
+            directory.sync().map_err(IoFailure::of("sync", directory.path()))?;
         }
-        Ok(Records { file, path, count, end, length: end, brought, saved })
+        Ok(Records { file, path, count, end, length: end, payload_bytes: brought, saved })
     }
 
     /// Writes a new file that contains only this save, and replaces the current file with it.
-    fn begin(
+    fn create_file(
         directory: &impl Directory<File = F>,
         owner: &str,
         syncs: bool,
         saved: &Saved,
-    ) -> Result<Records<F>, Failure> {
-        let path = directory.path().join(NEXT_FILE);
-        let file = directory.create(NEXT_FILE).map_err(Failure::of("create", &path))?;
+    ) -> Result<Records<F>, IoFailure> {
+        let path = directory.path().join(REPLACEMENT_FILE);
+        let file = directory.create(REPLACEMENT_FILE).map_err(IoFailure::of("create", &path))?;
         let title = format!("{TITLE}\nformat {FORMAT}\nowner {owner}\n");
         let title = seal(0, 0, title.as_bytes());
-        file.write_at(&title, 0).map_err(Failure::of("write to", &path))?;
+        file.write_at(&title, 0).map_err(IoFailure::of("write to", &path))?;
         let end = title.len() as u64;
         let saved_before = Vec::new();
-        let mut records =
-            Records { file, path, count: 0, end, length: end, brought: 0, saved: saved_before };
+        let mut records = Records {
+            file,
+            path,
+            count: 0,
+            end,
+            length: end,
+            payload_bytes: 0,
+            saved: saved_before,
+        };
         records.append(Layout::new(&[], saved.pieces(), 0), saved.state.len(), syncs)?;
 
-        directory.rename(NEXT_FILE, FILE).map_err(Failure::of("rename", &records.path))?;
+        directory
+            .rename(REPLACEMENT_FILE, JOURNAL_FILE)
+            .map_err(IoFailure::of("rename", &records.path))?;
         if syncs {
-            directory.sync().map_err(Failure::of("sync", directory.path()))?;
+            directory.sync().map_err(IoFailure::of("sync", directory.path()))?;
         }
-        records.path = directory.path().join(FILE);
+        records.path = directory.path().join(JOURNAL_FILE);
         Ok(records)
     }
 
-    fn append(&mut self, layout: Layout, state_length: usize, syncs: bool) -> Result<(), Failure> {
+    fn append(
+        &mut self,
+        layout: Layout,
+        state_length: usize,
+        syncs: bool,
+    ) -> Result<(), IoFailure> {
         let new_bytes = layout.new_bytes();
-        let extents = layout.extents.iter().flat_map(|it| [it.at, it.bytes.len() as u64]);
+        let extents = layout.extents.iter().flat_map(|it| [it.offset, it.bytes.len() as u64]);
         let numbers = [new_bytes, state_length as u64, layout.extents.len() as u64];
         let numbers = numbers.into_iter().chain(extents);
         let mut record: Vec<u8> = numbers.flat_map(u64::to_le_bytes).collect();
-        layout.new.iter().for_each(|piece| record.extend_from_slice(piece));
-        let mut bytes = seal(self.count + 1, self.end as usize / SECTOR, &record);
+        layout.new_pieces.iter().for_each(|piece| record.extend_from_slice(piece));
+        let mut bytes = seal(self.count + 1, self.end as usize / SECTOR_BYTES, &record);
 
         let start = self.end;
         self.end += bytes.len() as u64;
         if syncs && self.end > self.length {
-            self.length = self.end.next_multiple_of(GROWTH);
+            self.length = self.end.next_multiple_of(GROWTH_STEP_BYTES);
             bytes.resize((self.length - start) as usize, 0);
         }
-        self.file.write_at(&bytes, start).map_err(Failure::of("write to", &self.path))?;
+        self.file.write_at(&bytes, start).map_err(IoFailure::of("write to", &self.path))?;
         if syncs {
-            self.file.sync().map_err(Failure::of("sync", &self.path))?;
+            self.file.sync().map_err(IoFailure::of("sync", &self.path))?;
         }
         self.count += 1;
-        self.brought += new_bytes;
+        self.payload_bytes += new_bytes;
         self.saved = layout.extents;
         Ok(())
     }

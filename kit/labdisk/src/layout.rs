@@ -9,7 +9,7 @@ use std::ops::Range;
 #[derive(Clone, Debug)]
 pub(crate) struct Extent {
     /// The number of bytes that the journal's records contain before this range.
-    pub(crate) at: u64,
+    pub(crate) offset: u64,
     pub(crate) bytes: Bytes,
 }
 
@@ -19,7 +19,7 @@ pub(crate) struct Layout {
     /// All ranges of the save, in order. No range spans two pieces.
     pub(crate) extents: Vec<Extent>,
     /// The bytes that have to be written.
-    pub(crate) new: Vec<Bytes>,
+    pub(crate) new_pieces: Vec<Bytes>,
 }
 
 impl Layout {
@@ -43,7 +43,7 @@ impl Layout {
                     }
                     let new = (end, rest.len());
                     end += rest.len() as u64;
-                    layout.new.push(rest);
+                    layout.new_pieces.push(rest);
                     new
                 });
                 layout.place(first, &piece, placed..placed + length, at);
@@ -54,17 +54,17 @@ impl Layout {
     }
 
     pub(crate) fn new_bytes(&self) -> u64 {
-        self.new.iter().map(|piece| piece.len() as u64).sum()
+        self.new_pieces.iter().map(|piece| piece.len() as u64).sum()
     }
 
     /// Adds a part of a piece whose extents begin at index `first`. Extends the last extent if the
     /// part continues it.
     fn place(&mut self, first: usize, piece: &Bytes, part: Range<usize>, at: u64) {
         match self.extents[first..].last_mut() {
-            Some(last) if last.at + last.bytes.len() as u64 == at => {
+            Some(last) if last.offset + last.bytes.len() as u64 == at => {
                 last.bytes = piece.slice(part.start - last.bytes.len()..part.end);
             }
-            _ => self.extents.push(Extent { at, bytes: piece.slice(part) }),
+            _ => self.extents.push(Extent { offset: at, bytes: piece.slice(part) }),
         }
     }
 }
@@ -97,7 +97,7 @@ impl Search<'_> {
         let length = wanted.len().min(extent.bytes.len() - offset);
         let is_all = offset + length == extent.bytes.len();
         self.next = if is_all { (index + 1, 0) } else { (index, offset + length) };
-        Some((extent.at + offset as u64, length))
+        Some((extent.offset + offset as u64, length))
     }
 
     fn same_memory(&self, wanted: &[u8]) -> Option<(usize, usize)> {

@@ -66,7 +66,11 @@ mod layout;
 mod recovery;
 mod sector;
 
-pub use error::{CANNOT_SAVE, Failure, OpenError};
+pub use error::{CANNOT_SAVE, IoFailure, OpenError};
+
+// The name from earlier releases.
+#[doc(hidden)]
+pub use error::IoFailure as Failure;
 
 use bytes::Bytes;
 use directory::OsDirectory;
@@ -93,7 +97,7 @@ pub struct Persister {
     journal: Option<Mutex<Journal<OsDirectory>>>,
     /// Whether the journal is written only when [`Persister::sync`] is called
     /// ([`Sync::WhenAsked`]).
-    waits: bool,
+    defers_writes: bool,
     /// Whether the journal lacks the last save. Changes only while `saved` is locked.
     is_unwritten: AtomicBool,
     /// The stream that records the saves, and the server that makes them.
@@ -166,7 +170,12 @@ pub fn open(directory: &Path, options: &Options) -> Result<Persister, OpenError>
     let directory = OsDirectory::create(directory)?;
     let (journal, saved) = Journal::open(directory, owner, *sync != Sync::Never)?;
     let (journal, waits) = (Some(Mutex::internal(journal)), *sync == Sync::WhenAsked);
-    Ok(Persister { journal, waits, saved: Mutex::internal(saved), ..Persister::default() })
+    Ok(Persister {
+        journal,
+        defers_writes: waits,
+        saved: Mutex::internal(saved),
+        ..Persister::default()
+    })
 }
 
 /// Reads the disk that a stopped server left in this directory, into a disk in memory. It does not
@@ -195,7 +204,7 @@ impl Persister {
     }
 
     fn replace(&self, saved: Saved) {
-        self.take_time();
+        self.maybe_delay_save();
         // Other threads may run, and the server may crash, right before a save and right after it.
         sim::scheduling_point();
         self.store(saved);
@@ -204,7 +213,7 @@ impl Persister {
 
     fn store(&self, saved: Saved) {
         // Locked until the end, so that the journal and the memory agree on the last save.
-        let _journal = self.journal.as_ref().filter(|_| !self.waits).map(|journal| {
+        let _journal = self.journal.as_ref().filter(|_| !self.defers_writes).map(|journal| {
             let mut journal = journal.lock();
             if !self.cut_off.load(Ordering::SeqCst) {
                 journal.save(&saved).unwrap_or_else(|failure| failure.end_process());
@@ -217,7 +226,7 @@ impl Persister {
             return;
         }
         let bytes_before = mem::replace(&mut *present, saved).state.len();
-        self.is_unwritten.store(self.waits, Ordering::SeqCst);
+        self.is_unwritten.store(self.defers_writes, Ordering::SeqCst);
         if let Some((stream, server)) = &self.recorder {
             stream.record(What::Saved { server: *server, state_bytes, snapshot_bytes });
         }
@@ -233,7 +242,7 @@ impl Persister {
     ///
     /// If the disk fails, the process prints the reason and ends.
     pub fn sync(&self) {
-        let Some(journal) = self.journal.as_ref().filter(|_| self.waits) else { return };
+        let Some(journal) = self.journal.as_ref().filter(|_| self.defers_writes) else { return };
         // The thread that writes holds this lock. Afterwards the others find nothing left to write.
         let mut journal = journal.lock();
         let saved = {
@@ -256,7 +265,7 @@ impl Persister {
         assert!(set.is_ok(), "an after-save callback is already set");
     }
 
-    fn take_time(&self) {
+    fn maybe_delay_save(&self) {
         if let Some((one_in, longest)) = self.slow.filter(|_| world::simulated())
             && random_range(0..one_in.get()) == 0
         {
@@ -333,7 +342,7 @@ impl Default for Persister {
     fn default() -> Persister {
         Persister {
             journal: None,
-            waits: false,
+            defers_writes: false,
             is_unwritten: AtomicBool::new(false),
             recorder: None,
             slow: None,

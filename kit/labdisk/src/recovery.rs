@@ -7,7 +7,7 @@
 
 use crate::error::OpenError;
 use crate::layout::Extent;
-use crate::sector::{FORMAT, PAYLOAD, SECTOR, TITLE, is_written, unseal, unseal_all};
+use crate::sector::{FORMAT, PAYLOAD_BYTES, SECTOR_BYTES, TITLE, is_written, unseal, unseal_all};
 use crate::{RaftState, Saved};
 use bytes::Bytes;
 use std::ops::Range;
@@ -23,7 +23,7 @@ pub(crate) struct Recovered {
     /// The location of the last save in the bytes that all records contain.
     pub(crate) extents: Vec<Extent>,
     /// The total number of bytes that the records contain.
-    pub(crate) brought: u64,
+    pub(crate) payload_bytes: u64,
     /// The number of records.
     pub(crate) count: u64,
     /// The offset at which the last record ends.
@@ -44,7 +44,7 @@ struct Record {
 
 /// Reads the bytes of this file.
 pub(crate) fn recover(path: &Path, file: &[u8]) -> Result<Recovered, OpenError> {
-    let (sectors, _) = file.as_chunks::<SECTOR>();
+    let (sectors, _) = file.as_chunks::<SECTOR_BYTES>();
     let owner = read_title(path, sectors)?;
     let mut brought = Vec::with_capacity(file.len());
     let (mut count, mut end) = (0, 1);
@@ -64,9 +64,9 @@ pub(crate) fn recover(path: &Path, file: &[u8]) -> Result<Recovered, OpenError> 
         owner,
         saved,
         extents,
-        brought: brought.len() as u64,
+        payload_bytes: brought.len() as u64,
         count,
-        end: (end * SECTOR) as u64,
+        end: (end * SECTOR_BYTES) as u64,
         last_record: sectors[last.position].as_flattened().to_vec(),
         is_torn,
     })
@@ -74,14 +74,14 @@ pub(crate) fn recover(path: &Path, file: &[u8]) -> Result<Recovered, OpenError> 
 
 /// `position` is the index of the damaged sector.
 fn damaged(path: &Path, position: usize, what: &'static str) -> OpenError {
-    OpenError::Damaged { file: path.to_owned(), offset: (position * SECTOR) as u64, what }
+    OpenError::Damaged { file: path.to_owned(), offset: (position * SECTOR_BYTES) as u64, what }
 }
 
 /// Whether the file contains a sector of record `number` at or after `start`. Fails if any other
 /// sector there has been written.
 fn is_torn(
     path: &Path,
-    sectors: &[[u8; SECTOR]],
+    sectors: &[[u8; SECTOR_BYTES]],
     number: u64,
     start: usize,
 ) -> Result<bool, OpenError> {
@@ -96,7 +96,7 @@ fn is_torn(
     Ok(is_torn)
 }
 
-fn read_title(path: &Path, sectors: &[[u8; SECTOR]]) -> Result<String, OpenError> {
+fn read_title(path: &Path, sectors: &[[u8; SECTOR_BYTES]]) -> Result<String, OpenError> {
     let title = sectors.first().and_then(|sector| unseal(0, 0, sector));
     let title = title.ok_or_else(|| damaged(path, 0, MISMATCH))?;
     let mut lines = str::from_utf8(title).unwrap_or_default().lines();
@@ -115,7 +115,7 @@ impl Record {
     /// Reads a record and appends its new bytes to `brought`. Returns `None` if the record is
     /// incomplete.
     fn read(
-        sectors: &[[u8; SECTOR]],
+        sectors: &[[u8; SECTOR_BYTES]],
         number: u64,
         position: usize,
         brought: &mut Vec<u8>,
@@ -131,7 +131,7 @@ impl Record {
         let extents = (0..2 * next()?).map(|_| next()).collect::<Option<_>>()?;
         let (new, padding) = rest.split_at_checked(usize::try_from(new_bytes).ok()?)?;
         brought.extend_from_slice(new);
-        let end = position + (record.len() - padding.len()).div_ceil(PAYLOAD);
+        let end = position + (record.len() - padding.len()).div_ceil(PAYLOAD_BYTES);
         Some(Record { state_length, extents, position: position..end })
     }
 
@@ -143,7 +143,7 @@ impl Record {
             let (at, start) = (extent[0], usize::try_from(extent[0]).ok()?);
             let end = start.checked_add(usize::try_from(extent[1]).ok()?)?;
             let bytes = (end <= brought.len()).then(|| brought.slice(start..end))?;
-            extents.push(Extent { at, bytes });
+            extents.push(Extent { offset: at, bytes });
             length += extent[1];
             if length <= self.state_length {
                 state_extents = extents.len();

@@ -29,7 +29,7 @@ pub use sender::Sender;
 
 use receiver::Source;
 use sender::Sink;
-use simulated::{Channel, Receiving, Sending};
+use simulated::{Channel, SimReceiver, SimSender};
 
 /// A channel that holds any number of messages.
 #[must_use]
@@ -49,7 +49,7 @@ pub fn bounded<T>(capacity: usize) -> (Sender<T>, Receiver<T>) {
 #[must_use]
 #[track_caller]
 pub fn after(delay: Duration) -> Receiver<Instant> {
-    time(crossbeam_channel::after, delay, None, Location::caller())
+    timer_channel(crossbeam_channel::after, delay, None, Location::caller())
 }
 
 /// A channel that delivers a single message, the current time, at `when`.
@@ -64,12 +64,12 @@ pub fn at(when: Instant) -> Receiver<Instant> {
 #[must_use]
 #[track_caller]
 pub fn tick(period: Duration) -> Receiver<Instant> {
-    time(crossbeam_channel::tick, period, Some(period), Location::caller())
+    timer_channel(crossbeam_channel::tick, period, Some(period), Location::caller())
 }
 
 /// A channel whose messages come from a timer: the first after `delay`, the others every `period`.
 /// `real` creates the channel on the OS.
-fn time(
+fn timer_channel(
     real: fn(Duration) -> crossbeam_channel::Receiver<std::time::Instant>,
     delay: Duration,
     period: Option<Duration>,
@@ -79,12 +79,12 @@ fn time(
         None => Source::Time(real(delay), Instant::from_os),
         Some(sim) => {
             let deadline = sim.deadline(delay);
-            let channel = Channel::alarm(deadline, period, Instant::of_world);
-            Source::Simulated(Receiving::new(channel))
+            let channel = Channel::with_timer(deadline, period, Instant::of_world);
+            Source::Simulated(SimReceiver::new(channel))
         }
     };
     let info = Some(Arc::new(ChannelInfo::new(made, true)));
-    Receiver { binding: WorldBinding::here(), info, real }
+    Receiver { binding: WorldBinding::to_current_world(), info, source: real }
 }
 
 /// A channel that never delivers anything. It belongs to no world, so it may be a `static`.
@@ -92,21 +92,21 @@ fn time(
 #[track_caller]
 pub const fn never<T>() -> Receiver<T> {
     let real = Source::Never(crossbeam_channel::never(), Location::caller());
-    Receiver { binding: WorldBinding::unbound(), info: None, real }
+    Receiver { binding: WorldBinding::unbound(), info: None, source: real }
 }
 
 /// A channel of the calling thread's world that never delivers anything.
-fn silent<T>(made: Site) -> Receiver<T> {
+fn never_in_this_world<T>(made: Site) -> Receiver<T> {
     let real = match current_sim() {
         None => Source::Messages(crossbeam_channel::never()),
-        Some(_) => Source::Simulated(Receiving::new(Channel::never())),
+        Some(_) => Source::Simulated(SimReceiver::new(Channel::never())),
     };
     let info = Some(Arc::new(ChannelInfo::new(made, false)));
-    Receiver { binding: WorldBinding::here(), info, real }
+    Receiver { binding: WorldBinding::to_current_world(), info, source: real }
 }
 
 fn channel<T>(capacity: Option<usize>, made: Site) -> (Sender<T>, Receiver<T>) {
-    let binding = WorldBinding::here();
+    let binding = WorldBinding::to_current_world();
     let (sender, receiver) = match current_sim() {
         None => {
             let (sender, receiver) = match capacity {
@@ -117,11 +117,11 @@ fn channel<T>(capacity: Option<usize>, made: Site) -> (Sender<T>, Receiver<T>) {
         }
         Some(_) => {
             let channel = Channel::new(capacity);
-            let sender = Sink::Simulated(Sending::new(channel.clone()));
-            (sender, Source::Simulated(Receiving::new(channel)))
+            let sender = Sink::Simulated(SimSender::new(channel.clone()));
+            (sender, Source::Simulated(SimReceiver::new(channel)))
         }
     };
     let info = Arc::new(ChannelInfo::new(made, false));
-    let sender = Sender { binding: binding.clone(), info: info.clone(), real: sender };
-    (sender, Receiver { binding, info: Some(info), real: receiver })
+    let sender = Sender { binding: binding.clone(), info: info.clone(), sink: sender };
+    (sender, Receiver { binding, info: Some(info), source: receiver })
 }

@@ -28,22 +28,22 @@
 
 #![warn(missing_docs)]
 
-mod at_end;
-mod brief_lock;
 pub mod channel;
 #[cfg(unix)]
 mod fork;
 mod limits;
+mod memory_reserve;
 pub mod panic;
 mod pool;
 pub mod rand;
-mod reserve;
 mod runtime;
+mod scope_guard;
 mod seed;
 pub mod sim;
 mod simulate;
 #[doc(hidden)]
 pub mod source;
+mod spin_lock;
 pub mod sync;
 pub mod thread;
 mod thread_info;

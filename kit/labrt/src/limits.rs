@@ -8,7 +8,7 @@ use std::sync::OnceLock;
 /// With std's 2 MiB each, they would exceed a test's memory limit, which counts whole stacks,
 /// including untouched pages. A solution needs about 20 KiB in a debug build, and a panic's
 /// backtrace fits as well.
-pub(crate) const STACK: usize = 256 * 1024;
+pub(crate) const STACK_BYTES: usize = 256 * 1024;
 
 /// The maximum number of OS threads in a process. If there are more, threads are most likely
 /// leaking. Each thread takes four memory maps (its stack, its signal stack, and a guard page below
@@ -21,14 +21,14 @@ pub(crate) const MAX_OS_THREADS: usize = 12_000;
 pub(crate) const MAX_COROUTINES: usize = 24_000;
 
 /// The memory that an OS thread needs in addition to its stack: its signal stack, 8 to 16 KiB.
-const SIGNAL_STACK: usize = 16 * 1024;
+const SIGNAL_STACK_BYTES: usize = 16 * 1024;
 
-/// The stack size of a real thread, in bytes: [`STACK`], or `RUST_MIN_STACK` if that is larger.
+/// The stack size of a real thread, in bytes: [`STACK_BYTES`], or `RUST_MIN_STACK` if that is larger.
 pub(crate) fn stack_size() -> usize {
     static SIZE: OnceLock<usize> = OnceLock::new();
     *SIZE.get_or_init(|| {
         let asked = env::var("RUST_MIN_STACK").ok().and_then(|asked| asked.parse().ok());
-        STACK.max(asked.unwrap_or(0))
+        STACK_BYTES.max(asked.unwrap_or(0))
     })
 }
 
@@ -38,16 +38,16 @@ pub(crate) fn stack_size() -> usize {
 #[must_use]
 pub fn stacks_of_os_threads() -> u64 {
     // `RUST_MIN_STACK` may be any number.
-    (MAX_OS_THREADS as u64).saturating_mul(stack_size().saturating_add(SIGNAL_STACK) as u64)
+    (MAX_OS_THREADS as u64).saturating_mul(stack_size().saturating_add(SIGNAL_STACK_BYTES) as u64)
 }
 
 /// Like [`thread::max_stack_bytes`](crate::thread::max_stack_bytes), for 24,000 simulated threads.
 #[must_use]
 pub fn stacks_of_simulated_threads() -> u64 {
-    let os_threads = MAX_OS_THREADS * (CARRIER_STACK + SIGNAL_STACK);
-    os_threads.max(MAX_COROUTINES * STACK) as u64
+    let os_threads = MAX_OS_THREADS * (BACKEND_THREAD_STACK_BYTES + SIGNAL_STACK_BYTES);
+    os_threads.max(MAX_COROUTINES * STACK_BYTES) as u64
 }
 
 /// The stack of an OS thread that carries a simulated one: twice that of a coroutine, because
 /// debugger calls and the OS's own frames need extra room.
-pub(crate) const CARRIER_STACK: usize = 2 * STACK;
+pub(crate) const BACKEND_THREAD_STACK_BYTES: usize = 2 * STACK_BYTES;

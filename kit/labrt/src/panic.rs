@@ -16,7 +16,7 @@ pub fn catch_unwind<F: FnOnce() -> R + UnwindSafe, R>(f: F) -> thread::Result<R>
     let panicked_before = thread::panicking();
     let result = std::panic::catch_unwind(f);
     if let (Err(_), Some(sim)) = (&result, current_sim()) {
-        sim.catches(panicked_before);
+        sim.on_panic_caught(panicked_before);
     }
     result
 }

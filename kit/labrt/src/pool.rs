@@ -12,9 +12,9 @@ use corosensei::stack::DefaultStack;
 use crossbeam_channel::{Sender, bounded};
 use parking_lot::Mutex;
 
-use crate::at_end::AtEnd;
 use crate::limits::{MAX_OS_THREADS, stack_size};
-use crate::reserve;
+use crate::memory_reserve;
+use crate::scope_guard::ScopeGuard;
 use crate::sim::guard;
 use crate::thread_info::ThreadInfo;
 use crate::wait::refuse_thread;
@@ -23,20 +23,20 @@ pub(crate) type Job = Box<dyn FnOnce() + Send>;
 
 /// The maximum number of threads that stay idle. Any others end. A burst of calls leaves many idle
 /// threads, each of which keeps its stack.
-const MAX_IDLE: usize = 64;
+const MAX_IDLE_WORKERS: usize = 64;
 
-static IDLE: Mutex<Vec<Sender<Job>>> = Mutex::new(Vec::new());
+static IDLE_WORKERS: Mutex<Vec<Sender<Job>>> = Mutex::new(Vec::new());
 
 /// The number of threads in the pool, including idle ones.
-static THREADS: AtomicUsize = AtomicUsize::new(0);
+static WORKER_COUNT: AtomicUsize = AtomicUsize::new(0);
 
-static MACHINES_REFUSAL: OnceLock<String> = OnceLock::new();
+static OS_SPAWN_ERROR: OnceLock<String> = OnceLock::new();
 
 /// Returns the error if the machine has refused a thread that labrt allows, and not for lack of
 /// memory. A Mac allows only a few thousand threads in a process, and so may a container.
 #[must_use]
 pub fn thread_refused_by_machine() -> Option<&'static str> {
-    MACHINES_REFUSAL.get().map(String::as_str)
+    OS_SPAWN_ERROR.get().map(String::as_str)
 }
 
 /// Runs `job` immediately, on an idle thread or a new one, with a stack of at least `stack` bytes.
@@ -46,7 +46,7 @@ pub fn thread_refused_by_machine() -> Option<&'static str> {
 /// alive.
 pub(crate) fn execute(job: Job, stack: usize) -> io::Result<()> {
     let usual = stack_size();
-    let idle = if stack <= usual { IDLE.lock().pop() } else { None };
+    let idle = if stack <= usual { IDLE_WORKERS.lock().pop() } else { None };
     match idle {
         Some(worker) => {
             worker.send(job).expect("an idle worker waits for its next job");
@@ -57,52 +57,52 @@ pub(crate) fn execute(job: Job, stack: usize) -> io::Result<()> {
 }
 
 fn start_worker(job: Job, stack: usize) -> io::Result<()> {
-    let alive = THREADS.fetch_add(1, Ordering::Relaxed);
+    let alive = WORKER_COUNT.fetch_add(1, Ordering::Relaxed);
     // Dropped with the closure if no thread can run it. A thread also ends if something that a job
     // left behind panics when dropped.
-    let counted = AtEnd(|| _ = THREADS.fetch_sub(1, Ordering::Relaxed));
+    let counted = ScopeGuard(|| _ = WORKER_COUNT.fetch_sub(1, Ordering::Relaxed));
     if alive >= MAX_OS_THREADS {
-        return Err(explain(None, alive));
+        return Err(spawn_error(None, alive));
     }
     let builder = std::thread::Builder::new().name("labrt".into()).stack_size(stack);
     let life = move || {
         let _counted = counted;
-        guard::enter_os();
-        work(job);
+        guard::enter_pool_thread();
+        run_worker(job);
     };
-    guard::bypass(|| builder.spawn(life)).map(drop).map_err(|error| explain(Some(error), alive))
+    guard::bypass(|| builder.spawn(life)).map(drop).map_err(|error| spawn_error(Some(error), alive))
 }
 
 /// The error for a refused thread. `error` is the OS's error, or `None` if the limit was reached.
 #[cold]
-fn explain(error: Option<io::Error>, alive: usize) -> io::Error {
+fn spawn_error(error: Option<io::Error>, alive: usize) -> io::Error {
     let by_machine = error.is_some() && DefaultStack::new(2 * stack_size()).is_ok();
-    reserve::release();
+    memory_reserve::release();
     let (kind, why) = match error {
         Some(error) => (error.kind(), format!("{error}; {alive} are alive")),
         None => (io::ErrorKind::Other, format!("{alive} are alive (limit {MAX_OS_THREADS})")),
     };
     let message = refuse_thread(why, &ThreadInfo::all());
     if by_machine {
-        MACHINES_REFUSAL.get_or_init(|| message.clone());
+        OS_SPAWN_ERROR.get_or_init(|| message.clone());
     }
     io::Error::new(kind, message)
 }
 
 /// Runs jobs until there are enough idle threads.
-fn work(first: Job) {
+fn run_worker(first: Job) {
     let (sender, jobs) = bounded(1);
     first();
-    while offer(&sender) {
+    while try_list_as_idle(&sender) {
         let job: Job = jobs.recv().expect("this thread holds a sender of its own channel");
         job();
     }
 }
 
 /// Lists the calling worker as idle, unless there are enough already.
-fn offer(worker: &Sender<Job>) -> bool {
-    let mut idle = IDLE.lock();
-    let wanted = idle.len() < MAX_IDLE;
+fn try_list_as_idle(worker: &Sender<Job>) -> bool {
+    let mut idle = IDLE_WORKERS.lock();
+    let wanted = idle.len() < MAX_IDLE_WORKERS;
     if wanted {
         idle.push(worker.clone());
     }

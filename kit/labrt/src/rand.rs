@@ -16,7 +16,7 @@ pub use rand::seq;
 pub use rand::{Rng, RngExt, SeedableRng};
 
 pub use crate::seed::{entropy, mix};
-use crate::thread_info::Current;
+use crate::thread_info::CurrentThread;
 
 /// A handle to the calling thread's generator, for functions that take an [`Rng`].
 #[derive(Debug, Clone, Copy)]
@@ -74,12 +74,12 @@ pub fn seeded(seed: u64) -> impl Rng + Send {
 /// the thread's other random numbers.
 #[must_use]
 pub fn hash_seed() -> u64 {
-    let info = Current::get();
-    mix(!info.seed, info.hash_maps.fetch_add(1, Ordering::Relaxed))
+    let info = CurrentThread::get();
+    mix(!info.seed, info.hash_map_count.fetch_add(1, Ordering::Relaxed))
 }
 
 fn with_generator<T>(draw: impl FnOnce(&mut dyn Rng) -> T) -> T {
-    let info = Current::get();
+    let info = CurrentThread::get();
     if info.world.is_none() {
         return draw(&mut rand::rng());
     }
@@ -88,7 +88,7 @@ fn with_generator<T>(draw: impl FnOnce(&mut dyn Rng) -> T) -> T {
 }
 
 fn is_in_world() -> bool {
-    Current::get().world.is_some()
+    CurrentThread::get().world.is_some()
 }
 
 impl ThreadRng {

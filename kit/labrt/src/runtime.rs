@@ -16,10 +16,10 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 use parking_lot::Mutex;
 
-use crate::sim::engine::{Engine, Key};
+use crate::sim::engine::{Engine, WaitKey};
 use crate::sim::guard::bypass;
-use crate::sim::terms::Leftovers;
 use crate::sim::trace::{ObjectNumber, Op};
+use crate::sim::world_rules::LeftoverThreads;
 use crate::thread_info::ThreadInfo;
 use crate::wait::{Site, file_line};
 use crate::world::FailureKind;
@@ -39,67 +39,68 @@ impl std::ops::Deref for Sim {
 }
 
 /// The world number of OS threads.
-const OS: u32 = 1;
+const OS_WORLD: u32 = 1;
 /// The number of the first simulated world.
-pub(crate) const FIRST_WORLD: u32 = 2;
+pub(crate) const FIRST_SIMULATED_WORLD: u32 = 2;
 
 thread_local! {
-    static WORLD: Cell<u32> = const { Cell::new(OS) };
-    static ENGINE: Cell<*const Engine> = const { Cell::new(std::ptr::null()) };
+    static CURRENT_WORLD: Cell<u32> = const { Cell::new(OS_WORLD) };
+    static CURRENT_ENGINE: Cell<*const Engine> = const { Cell::new(std::ptr::null()) };
 }
 
 /// Simulated worlds that have not ended.
-static ALIVE: Mutex<BTreeMap<u32, Arc<Engine>>> = Mutex::new(BTreeMap::new());
+static LIVE_WORLDS: Mutex<BTreeMap<u32, Arc<Engine>>> = Mutex::new(BTreeMap::new());
 
 /// Locks the list of worlds that have not ended. This bypasses the guard, because other worlds lock
 /// the list too, and waiting for a lock reads the real clock. Once a world is no longer listed,
 /// other worlds can use its locks.
-pub(crate) fn with_alive<T>(look: impl FnOnce(&mut BTreeMap<u32, Arc<Engine>>) -> T) -> T {
-    bypass(|| look(&mut ALIVE.lock()))
+pub(crate) fn with_live_worlds<T>(look: impl FnOnce(&mut BTreeMap<u32, Arc<Engine>>) -> T) -> T {
+    bypass(|| look(&mut LIVE_WORLDS.lock()))
 }
 
 /// The simulated worlds that have not ended.
-pub(crate) fn worlds() -> Vec<Arc<Engine>> {
-    with_alive(|worlds| worlds.values().cloned().collect())
+pub(crate) fn live_worlds() -> Vec<Arc<Engine>> {
+    with_live_worlds(|worlds| worlds.values().cloned().collect())
 }
 
 /// Called when the calling OS thread starts to run threads of this world.
 pub(crate) fn enter_world(engine: &Arc<Engine>) {
-    ENGINE.set(Arc::as_ptr(engine));
-    WORLD.set(engine.id);
+    CURRENT_ENGINE.set(Arc::as_ptr(engine));
+    CURRENT_WORLD.set(engine.id);
 }
 
 /// Called when the calling OS thread no longer runs threads of this world.
 pub(crate) fn leave_world() {
-    WORLD.set(OS);
-    ENGINE.set(std::ptr::null());
+    CURRENT_WORLD.set(OS_WORLD);
+    CURRENT_ENGINE.set(std::ptr::null());
 }
 
 /// Counts a labrt operation that the calling thread begins. The count shows that the thread is not
 /// stuck in an endless loop.
 #[inline(always)]
 pub(crate) fn count_operation() {
-    if let Some(info) = ThreadInfo::running_here() {
-        info.operations.store(info.operations.load(Ordering::Relaxed) + 1, Ordering::Relaxed);
+    if let Some(info) = ThreadInfo::try_current() {
+        info.operation_count
+            .store(info.operation_count.load(Ordering::Relaxed) + 1, Ordering::Relaxed);
     }
 }
 
 /// The simulated world of the calling thread, if it runs in one.
 #[inline(always)]
 pub(crate) fn current_sim() -> Option<Sim> {
-    let engine = ENGINE.get();
+    let engine = CURRENT_ENGINE.get();
     (!engine.is_null()).then_some(Sim(engine))
 }
 
 /// Does the calling OS thread carry this world?
 #[inline(always)]
-pub(crate) fn runs_in(engine: &Engine) -> bool {
-    std::ptr::eq(ENGINE.get(), engine)
+pub(crate) fn is_running_in(engine: &Engine) -> bool {
+    std::ptr::eq(CURRENT_ENGINE.get(), engine)
 }
 
 /// Does the calling thread run in a world that has its process to itself?
 pub(crate) fn has_own_process() -> bool {
-    current_sim().is_some_and(|sim| sim.terms.leftovers == Leftovers::Exit)
+    current_sim().is_some_and(|sim| sim.rules.leftovers == LeftoverThreads::Exit)
 }
 
 /// The world that an object belongs to, and the object's number there.
@@ -109,9 +110,9 @@ const UNBOUND: u64 = 0;
 
 /// Set in the tag of an object that never changes its world. No world has enough objects to reach
 /// this bit.
-const MADE: u64 = 1 << 31;
+const PERMANENT_BIT: u64 = 1 << 31;
 
-fn tag(world: u32, object: ObjectNumber) -> u64 {
+fn make_tag(world: u32, object: ObjectNumber) -> u64 {
     u64::from(world) << 32 | u64::from(object)
 }
 
@@ -126,13 +127,13 @@ impl WorldBinding {
     }
 
     /// Bound to the calling thread's world, for good.
-    pub(crate) fn here() -> WorldBinding {
-        WorldBinding(AtomicU64::new(WorldBinding::tag_here() | MADE))
+    pub(crate) fn to_current_world() -> WorldBinding {
+        WorldBinding(AtomicU64::new(WorldBinding::new_tag_in_current_world() | PERMANENT_BIT))
     }
 
-    fn tag_here() -> u64 {
-        let object = current_sim().map_or(0, |sim| sim.number_object());
-        tag(WORLD.get(), object)
+    fn new_tag_in_current_world() -> u64 {
+        let object = current_sim().map_or(0, |sim| sim.next_object_number());
+        make_tag(CURRENT_WORLD.get(), object)
     }
 
     /// The simulated world in which to use this object, or `None` on the OS.
@@ -144,7 +145,7 @@ impl WorldBinding {
     pub(crate) fn enter(&self) -> Option<Sim> {
         // Relaxed: the tag guards no data, and threads that share the object have synchronized.
         let found = self.0.load(Ordering::Relaxed);
-        if world_of(found) != WORLD.get() {
+        if world_of(found) != CURRENT_WORLD.get() {
             self.bind(found);
         }
         count_operation();
@@ -154,36 +155,36 @@ impl WorldBinding {
     /// Like [`enter`](WorldBinding::enter). In a simulated world, this is a scheduling point.
     #[inline(always)]
     #[track_caller]
-    pub(crate) fn pass(&self, op: Op, site: Site) -> Option<Sim> {
+    pub(crate) fn enter_at_scheduling_point(&self, op: Op, site: Site) -> Option<Sim> {
         let sim = self.enter()?;
-        sim.scheduling_point(op, self.number(), site);
+        sim.scheduling_point(op, self.object_number(), site);
         Some(sim)
     }
 
     /// In the object's simulated world, passes the scheduling point after an operation.
     #[inline(always)]
-    pub(crate) fn done(&self, site: Site) {
+    pub(crate) fn point_after(&self, site: Site) {
         if let Some(sim) = self.sim() {
-            sim.point_after(self.number(), site);
+            sim.point_after(self.object_number(), site);
         }
     }
 
     /// The object's number in its world.
     #[inline(always)]
-    pub(crate) fn number(&self) -> ObjectNumber {
-        (self.0.load(Ordering::Relaxed) & !MADE) as ObjectNumber
+    pub(crate) fn object_number(&self) -> ObjectNumber {
+        (self.0.load(Ordering::Relaxed) & !PERMANENT_BIT) as ObjectNumber
     }
 
     /// The key for threads that wait for this object.
     #[inline(always)]
-    pub(crate) fn key(&self) -> Key {
-        Key::of(self)
+    pub(crate) fn wait_key(&self) -> WaitKey {
+        WaitKey::of(self)
     }
 
     /// May the calling thread use the object?
     pub(crate) fn is_here(&self) -> bool {
         let found = self.0.load(Ordering::Relaxed);
-        found == UNBOUND || world_of(found) == WORLD.get() || has_own_process()
+        found == UNBOUND || world_of(found) == CURRENT_WORLD.get() || has_own_process()
     }
 
     /// The simulated world of this object, if the calling thread runs in it.
@@ -196,27 +197,27 @@ impl WorldBinding {
     #[track_caller]
     fn bind(&self, found: u64) {
         let world = world_of(found);
-        if world == WORLD.get() {
+        if world == CURRENT_WORLD.get() {
             return;
         }
         let name = |world| match world {
-            OS => "the OS's".to_string(),
+            OS_WORLD => "the OS's".to_string(),
             number => format!("simulated world {number}"),
         };
-        let ended = || world != OS && !with_alive(|worlds| worlds.contains_key(&world));
+        let ended = || world != OS_WORLD && !with_live_worlds(|worlds| worlds.contains_key(&world));
         // In a copy of the process, the threads of all other worlds are gone.
-        if found != UNBOUND && (found & MADE != 0 || !has_own_process() && !ended()) {
-            refuse(format!(
+        if found != UNBOUND && (found & PERMANENT_BIT != 0 || !has_own_process() && !ended()) {
+            fail_cross_world_use(format!(
                 "this object belongs to another world ({}) and cannot be used in this one ({}): it \
                  was created or first used there. Create it in each world",
                 name(world),
-                name(WORLD.get()),
+                name(CURRENT_WORLD.get()),
             ));
         }
         // If two worlds use a `static` for the first time simultaneously, only one gets it.
         let bound = self.0.compare_exchange(
             found,
-            WorldBinding::tag_here(),
+            WorldBinding::new_tag_in_current_world(),
             Ordering::Relaxed,
             Ordering::Relaxed,
         );
@@ -228,11 +229,11 @@ impl WorldBinding {
 
 /// Refuses an operation. It ends the world where waits must not unwind, and panics elsewhere.
 #[track_caller]
-fn refuse(message: String) -> ! {
-    if let Some(sim) = current_sim().filter(|sim| sim.terms.leftovers != Leftovers::Unwind) {
+fn fail_cross_world_use(message: String) -> ! {
+    if let Some(sim) = current_sim().filter(|sim| sim.rules.leftovers != LeftoverThreads::Unwind) {
         let place = Some(file_line(Location::caller()));
         sim.world().fail_here(FailureKind::Misuse, message, place);
-        sim.give_up();
+        sim.suspend_forever();
     }
     panic!("{message}")
 }

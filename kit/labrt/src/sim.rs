@@ -29,11 +29,11 @@ use std::sync::atomic::Ordering;
 use parking_lot::Mutex;
 
 use crate::runtime::{self, current_sim};
-use crate::thread_info::keeping_locals;
+use crate::thread_info::with_thread_locals;
 use crate::time::Duration;
 use crate::world::{Failure, Options, World};
 
-mod carrier;
+mod backend;
 mod choices;
 pub(crate) mod engine;
 pub(crate) mod guard;
@@ -41,26 +41,30 @@ pub(crate) mod lateness;
 pub(crate) mod options;
 mod schedule;
 mod script;
-pub(crate) mod terms;
 pub(crate) mod trace;
+pub(crate) mod world_rules;
 
 pub use crate::limits::stacks_of_simulated_threads as max_stack_bytes;
-use carrier::{Carrier, carrier_for};
+use backend::{BackendDriver, driver_for};
 pub use choices::Choices;
 pub(crate) use engine::Engine;
 pub use guard::on_fatal;
-pub use options::{Backend, LateKind, Lateness, Policy, Reorder, Schedule};
-pub use script::{Follow, Followed, Otherwise};
-use terms::{Leftovers, Terms};
-use trace::{HARNESS, Op};
+pub use options::{Backend, LateKind, LatenessSettings, Policy, Reorder, Schedule};
+pub use script::{Followed, OnDivergence, Replay};
+use trace::{HARNESS_OBJECT, Op};
+use world_rules::{LeftoverThreads, WorldRules};
+
+// Names from earlier releases.
+#[doc(hidden)]
+pub use {LatenessSettings as Lateness, OnDivergence as Otherwise, Replay as Follow};
 
 /// If no thread ends in this many rounds, the remaining threads must be catching the panic that
 /// should unwind them.
-const IDLE_ROUNDS: usize = 1000;
+const MAX_ROUNDS_WITHOUT_EXIT: usize = 1000;
 
 /// Threads that cannot be unwound get this much virtual time to end by themselves, in a hundred
 /// pauses.
-const LAST_PAUSE: Duration = Duration::from_millis(10);
+const SHUTDOWN_PAUSE: Duration = Duration::from_millis(10);
 
 /// How a simulated world ended.
 #[derive(Debug)]
@@ -96,7 +100,7 @@ pub fn simulate<T: Send + 'static>(
     schedule: Schedule,
     body: impl FnOnce() -> T + Send + 'static,
 ) -> Simulated<T> {
-    on_new_thread(move || host_world(&World::simulated(options, schedule, Terms::GRADED), body))
+    on_new_thread(move || run_world(&World::simulated(options, schedule, WorldRules::GRADED), body))
 }
 
 /// Runs worlds on a separate OS thread, which has no thread-locals of the caller, and leaves none
@@ -109,7 +113,7 @@ pub(crate) fn on_new_thread<T: Send + 'static>(host: impl FnOnce() -> T + Send +
 }
 
 /// Runs a world from the calling OS thread, until it has ended.
-pub(crate) fn host_world<T: Send + 'static>(
+pub(crate) fn run_world<T: Send + 'static>(
     world: &Arc<World>,
     body: impl FnOnce() -> T + Send + 'static,
 ) -> Simulated<T> {
@@ -120,11 +124,11 @@ pub(crate) fn host_world<T: Send + 'static>(
     let test = {
         let (engine, value) = (engine.clone(), value.clone());
         move || {
-            let result = keeping_locals(body);
+            let result = with_thread_locals(body);
             // An unused value is dropped here, because it may belong to this world.
-            if !engine.fails_by_misuse() && !engine.is_ending() {
+            if !engine.fail_on_pending_misuse() && !engine.is_ending() {
                 *value.lock() = Some(result);
-                if engine.terms.leftovers == Leftovers::Stay {
+                if engine.rules.leftovers == LeftoverThreads::Stay {
                     let_others_end(&engine);
                 }
                 engine.end();
@@ -136,21 +140,22 @@ pub(crate) fn host_world<T: Send + 'static>(
     engine
         .spawn(Arc::new(world.first_thread()), Box::new(test))
         .expect("a new world has room for its first thread");
-    runtime::with_alive(|worlds| worlds.insert(engine.id, engine.clone()));
-    let mut carrier = carrier_for(engine.clone());
-    carrier.drive(engine.first());
+    runtime::with_live_worlds(|worlds| worlds.insert(engine.id, engine.clone()));
+    let mut backend = driver_for(engine.clone());
+    backend.drive(engine.choose_first_task());
     let (choices, followed) = engine.take_script();
-    let leaked = take_down(engine, &mut *carrier);
-    drop(carrier);
-    let ((points, policy, lateness, hash), threads) = (engine.figures(), engine.take_threads());
+    let leaked = unwind_remaining_threads(engine, &mut *backend);
+    drop(backend);
+    let ((points, policy, lateness, hash), threads) =
+        (engine.take_statistics(), engine.take_threads());
     runtime::leave_world();
-    runtime::with_alive(|worlds| worlds.remove(&engine.id));
-    engine.monitor.idle.store(true, Ordering::Relaxed);
+    runtime::with_live_worlds(|worlds| worlds.remove(&engine.id));
+    engine.monitor.is_idle.store(true, Ordering::Relaxed);
     drop(entered);
     // The context may refer to threads, and so to the world itself.
     let context = world.context.lock().take();
     drop(context);
-    if engine.terms.leftovers == Leftovers::Unwind {
+    if engine.rules.leftovers == LeftoverThreads::Unwind {
         drop(threads);
     } else {
         // The destructors of a thread that never began would run outside its world.
@@ -168,13 +173,13 @@ pub(crate) fn host_world<T: Send + 'static>(
 /// Lets the other threads go on for a moment after the test has passed. Most of them end, because
 /// the test has dropped its channels, and so they release their locks and their memory.
 fn let_others_end(engine: &Engine) {
-    engine.pass();
+    engine.mark_passed();
     let site = Location::caller();
     for _ in 0..100 {
-        if engine.alive().len() == 1 {
+        if engine.live_tasks().len() == 1 {
             return;
         }
-        engine.sleep(LAST_PAUSE, site);
+        engine.sleep(SHUTDOWN_PAUSE, site);
     }
     // A thread that can run may be about to release a lock.
     for _ in (0..1000).take_while(|_| engine.can_others_run()) {
@@ -182,21 +187,21 @@ fn let_others_end(engine: &Engine) {
     }
 }
 
-/// Unwinds all remaining threads if the terms allow it, and returns those that will not end. A
+/// Unwinds all remaining threads if the rules allow it, and returns those that will not end. A
 /// thread whose destructors wait for other threads is resumed after those have had their turn.
-fn take_down(engine: &Engine, carrier: &mut dyn Carrier) -> Vec<String> {
+fn unwind_remaining_threads(engine: &Engine, backend: &mut dyn BackendDriver) -> Vec<String> {
     let mut idle_rounds = 0;
     loop {
-        let alive = engine.alive();
-        let unwinds = engine.terms.leftovers == Leftovers::Unwind;
-        if alive.is_empty() || idle_rounds == IDLE_ROUNDS || !unwinds {
+        let alive = engine.live_tasks();
+        let unwinds = engine.rules.leftovers == LeftoverThreads::Unwind;
+        if alive.is_empty() || idle_rounds == MAX_ROUNDS_WITHOUT_EXIT || !unwinds {
             return engine.thread_infos().iter().map(ToString::to_string).collect();
         }
         for task in &alive {
             engine.set_running(*task);
-            carrier.drive(*task);
+            backend.drive(*task);
         }
-        idle_rounds = if engine.alive().len() < alive.len() { 0 } else { idle_rounds + 1 };
+        idle_rounds = if engine.live_tasks().len() < alive.len() { 0 } else { idle_rounds + 1 };
     }
 }
 
@@ -207,7 +212,7 @@ fn take_down(engine: &Engine, carrier: &mut dyn Carrier) -> Vec<String> {
 #[track_caller]
 pub fn scheduling_point() {
     if let Some(sim) = current_sim() {
-        sim.scheduling_point(Op::Harness, HARNESS, Location::caller());
+        sim.scheduling_point(Op::Harness, HARNESS_OBJECT, Location::caller());
     }
 }
 
@@ -228,7 +233,7 @@ pub fn reliable_network() -> bool {
 /// Whether a wait that std lets end spuriously should do so this time. Always false on the OS.
 #[must_use]
 pub fn wakes_spuriously() -> bool {
-    current_sim().is_some_and(|sim| sim.is_spurious())
+    current_sim().is_some_and(|sim| sim.draw_spurious_wake_up())
 }
 
 /// From now on, whenever a server's thread retakes a lock that it has just released, the thread is

@@ -2,7 +2,7 @@
 
 mod columns;
 #[cfg(unix)]
-mod copy;
+mod fork_server;
 mod report;
 
 use std::mem::needs_drop;
@@ -10,17 +10,17 @@ use std::panic::Location;
 use std::sync::Arc;
 use std::time::Duration;
 
-use crate::limits::STACK;
-use crate::sim::terms::{Leftovers, Terms};
-use crate::sim::{self, Backend, Engine, LateKind, Lateness, Policy, Schedule};
+use crate::limits::STACK_BYTES;
+use crate::sim::world_rules::{LeftoverThreads, WorldRules};
+use crate::sim::{self, Backend, Engine, LateKind, LatenessSettings, Policy, Schedule};
 use crate::world::{Options, World};
-pub(crate) use report::{end_own_process, failed_in, waits_for_outsider};
+pub(crate) use report::{complete_failure, exit_if_own_process, note_foreign_lock_wait};
 
 /// The size of std's stacks.
-const STD_STACK: usize = 2 << 20;
+const STD_STACK_BYTES: usize = 2 << 20;
 
 /// Runs in this process may leave this many threads behind.
-const MAX_LEFT_BEHIND: usize = 10_000;
+const MAX_LEAKED_THREADS: usize = 10_000;
 
 /// Runs `body` once for each seed, on simulated threads and in virtual time. A seed determines the
 /// schedule and all random values, so all runs with the same seed are identical. To replay seed
@@ -63,7 +63,7 @@ pub struct Simulation {
     watchdog: Option<Duration>,
     policy: Option<Policy>,
     late: Option<LateKind>,
-    leftovers: Leftovers,
+    leftovers: LeftoverThreads,
 }
 
 impl Default for Simulation {
@@ -84,7 +84,7 @@ impl Simulation {
             watchdog: (!is_asked).then_some(Duration::from_secs(60)),
             policy: None,
             late: None,
-            leftovers: if cfg!(unix) { Leftovers::Exit } else { Leftovers::Stay },
+            leftovers: if cfg!(unix) { LeftoverThreads::Exit } else { LeftoverThreads::Stay },
         }
     }
 
@@ -125,7 +125,7 @@ impl Simulation {
     /// after a run get a virtual second to end, and then stop for good with all that they hold.
     /// The simulation fails once 10,000 have stopped.
     pub fn in_this_process(self) -> Simulation {
-        Simulation { leftovers: Leftovers::Stay, ..self }
+        Simulation { leftovers: LeftoverThreads::Stay, ..self }
     }
 
     /// Runs on coroutines of this process, which is much faster.
@@ -133,7 +133,7 @@ impl Simulation {
     /// # Safety
     /// The program must be [sound on coroutines](crate::sim#which-programs-are-sound-here).
     pub unsafe fn on_coroutines(self) -> Simulation {
-        Simulation { leftovers: Leftovers::Unwind, ..self }
+        Simulation { leftovers: LeftoverThreads::Unwind, ..self }
     }
 
     /// Runs `body` once for each seed.
@@ -148,26 +148,30 @@ impl Simulation {
     {
         assert!(!crate::world::simulated(), "cannot run a world inside a simulated one");
         let name = Location::caller().to_string();
-        let runs = Runs { settings: self.clone(), name, body };
+        let runs = SeedRunner { settings: self.clone(), name, body };
         let mut seeds = seeds.into_iter().peekable();
         let mut ended = Ok(());
         while ended.is_ok() && seeds.peek().is_some() {
             ended = match runs.settings.leftovers {
                 #[cfg(unix)]
-                Leftovers::Exit => copy::run_each(&mut seeds, &|seed| runs.clone().one(seed)),
-                Leftovers::Stay if Engine::threads_in_process() > MAX_LEFT_BEHIND => panic!(
-                    "runs in this process have left {MAX_LEFT_BEHIND} threads behind: end them \
+                LeftoverThreads::Exit => {
+                    fork_server::run_each(&mut seeds, &|seed| runs.clone().run_seed(seed))
+                }
+                LeftoverThreads::Stay if Engine::threads_in_process() > MAX_LEAKED_THREADS => {
+                    panic!(
+                        "runs in this process have left {MAX_LEAKED_THREADS} threads behind: end them \
                      before each run ends, or use `Simulation::new().run(..)`, whose runs leave \
                      nothing behind, not even results"
-                ),
-                Leftovers::Unwind => runs.clone().on_new_thread(seeds.by_ref().take(1000)),
+                    )
+                }
+                LeftoverThreads::Unwind => runs.clone().on_new_thread(seeds.by_ref().take(1000)),
                 _ => runs.clone().on_new_thread(seeds.by_ref().take(1)),
             };
         }
         if let Err((seed, report)) = ended {
-            if self.leftovers == Leftovers::Stay && Engine::threads_in_process() > 0 {
+            if self.leftovers == LeftoverThreads::Stay && Engine::threads_in_process() > 0 {
                 // A stopped thread may hold the output's lock, and then the report never appears.
-                sim::guard::say(format_args!("{}: seed {seed} fails\n", runs.name));
+                sim::guard::write_to_stderr(format_args!("{}: seed {seed} fails\n", runs.name));
             }
             panic!("seed {seed}: {}", report.trim_end());
         }
@@ -175,44 +179,44 @@ impl Simulation {
 }
 
 /// The first seed that failed, and its report.
-type Ended = Result<(), (u64, String)>;
+type FirstFailure = Result<(), (u64, String)>;
 
 /// All that a run needs but its seed.
 #[derive(Clone)]
-struct Runs<F> {
+struct SeedRunner<F> {
     settings: Simulation,
     name: String,
     body: F,
 }
 
-impl<F: Fn() + Clone + Send + 'static> Runs<F> {
-    fn on_new_thread(self, seeds: impl Iterator<Item = u64>) -> Ended {
+impl<F: Fn() + Clone + Send + 'static> SeedRunner<F> {
+    fn on_new_thread(self, seeds: impl Iterator<Item = u64>) -> FirstFailure {
         let seeds: Vec<u64> = seeds.collect();
-        let one = move |seed| self.one(seed).map_err(|report| (seed, report));
+        let one = move |seed| self.run_seed(seed).map_err(|report| (seed, report));
         sim::on_new_thread(move || seeds.into_iter().try_for_each(one))
     }
 
     /// Runs a seed from the calling thread. The error is the report.
-    fn one(&self, seed: u64) -> Result<(), String> {
-        let world = self.settings.world(self.name.clone(), seed);
-        sim::host_world(&world, self.body.clone()).result.map_err(|failure| failure.to_string())
+    fn run_seed(&self, seed: u64) -> Result<(), String> {
+        let world = self.settings.create_world(self.name.clone(), seed);
+        sim::run_world(&world, self.body.clone()).result.map_err(|failure| failure.to_string())
     }
 }
 
 impl Simulation {
-    fn world(&self, name: String, seed: u64) -> Arc<World> {
+    fn create_world(&self, name: String, seed: u64) -> Arc<World> {
         let Simulation { steps, time_limit, watchdog, policy, late, leftovers, .. } = *self;
         let (backend, stack) = match leftovers {
-            Leftovers::Unwind => (Backend::Coroutines, STACK),
-            _ => (Backend::Threads, STD_STACK.max(crate::limits::stack_size())),
+            LeftoverThreads::Unwind => (Backend::Coroutines, STACK_BYTES),
+            _ => (Backend::Threads, STD_STACK_BYTES.max(crate::limits::stack_size())),
         };
-        let lateness = Some(Lateness { kind: late, severe: false });
+        let lateness = Some(LatenessSettings { kind: late, severe: false });
         // Most tests are short, but PCT must not guess too high for any of them.
         let expected_points = 16 << (crate::seed::mix(seed, 0) % 10);
         let schedule =
             Schedule { backend, policy, lateness, expected_points, ..Schedule::default() };
         let stack = self.stack_size.unwrap_or(stack);
-        let terms = Terms { steps: Some(steps), stack, watchdog, leftovers };
-        World::simulated(Options { name, seed, time_limit }, schedule, terms)
+        let rules = WorldRules { max_steps: Some(steps), stack_bytes: stack, watchdog, leftovers };
+        World::simulated(Options { name, seed, time_limit }, schedule, rules)
     }
 }

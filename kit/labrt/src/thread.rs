@@ -15,22 +15,22 @@ use std::time::Duration;
 
 use crate::pool::{self, Job};
 use crate::runtime::{WorldBinding, count_operation, current_sim};
-use crate::sim::engine::Kill;
+use crate::sim::engine::WorldEndedPanic;
 use crate::sim::guard;
 use crate::sim::trace::{ObjectNumber, Op};
-use crate::thread_info::{ThreadInfo, keeping_locals};
-use crate::wait::{Awaited, Site, WaitKind, file_line, waiting};
+use crate::thread_info::{ThreadInfo, with_thread_locals};
+use crate::wait::{Site, WaitCell, WaitKind, file_line, with_recorded_wait};
 use crate::world;
 
 mod builder;
+mod labels;
 mod local_key;
-mod purpose;
 mod scope;
 pub use crate::limits::stacks_of_os_threads as max_stack_bytes;
 pub use crate::thread_info::AccessError;
 pub use builder::Builder;
+pub use labels::{Operation, for_server, operation};
 pub use local_key::LocalKey;
-pub use purpose::{Operation, for_server, operation};
 pub use scope::{Scope, ScopedJoinHandle, scope};
 
 /// The result of a thread: its value, or the payload of its panic.
@@ -58,19 +58,29 @@ where
     F: FnOnce() -> T + Send + 'static,
     T: Send + 'static,
 {
-    let (binding, thread) = (WorldBinding::here(), Thread(info));
+    let (binding, thread) = (WorldBinding::to_current_world(), Thread(info));
     let outcome = Arc::new(ThreadOutcome::default());
-    let life = Life { body: Some(body), outcome: outcome.clone() };
-    let real = begin(thread.0.clone(), binding.number(), Box::new(move || life.live()), site)?;
-    Ok(JoinHandle { binding, thread, outcome, real })
+    let life = ThreadMain { body: Some(body), outcome: outcome.clone() };
+    let real = launch(
+        thread.0.clone(),
+        binding.object_number(),
+        Box::new(move || life.run_to_end()),
+        site,
+    )?;
+    Ok(JoinHandle { binding, thread, outcome, std_handle: real })
 }
 
 /// Std's handle, if the thread has an OS thread to itself.
-type Real = Option<std::thread::JoinHandle<()>>;
+type StdHandle = Option<std::thread::JoinHandle<()>>;
 
 /// Lets a thread begin, on the OS or in the caller's simulated world. [`start`] is compiled for
 /// every type of body, and this function once.
-fn begin(info: Arc<ThreadInfo>, number: ObjectNumber, life: Job, site: Site) -> io::Result<Real> {
+fn launch(
+    info: Arc<ThreadInfo>,
+    number: ObjectNumber,
+    life: Job,
+    site: Site,
+) -> io::Result<StdHandle> {
     if let Some(sim) = current_sim() {
         if info.is_internal {
             return sim.spawn(info, life).map(|()| None).map_err(io::Error::other);
@@ -83,9 +93,9 @@ fn begin(info: Arc<ThreadInfo>, number: ObjectNumber, life: Job, site: Site) -> 
     if info.is_pooled {
         let stack_size = info.stack_size;
         let life = move || {
-            info.begin();
-            guard::noting(life);
-            ThreadInfo::end();
+            info.register();
+            guard::noting_foreign_threads(life);
+            ThreadInfo::unregister();
         };
         return pool::execute(Box::new(life), stack_size).map(|()| None);
     }
@@ -97,7 +107,7 @@ fn begin(info: Arc<ThreadInfo>, number: ObjectNumber, life: Job, site: Site) -> 
         builder = builder.stack_size(info.stack_size);
     }
     let life = move || {
-        info.begin();
+        info.register();
         life();
     };
     builder.spawn(life).map(Some)
@@ -106,26 +116,26 @@ fn begin(info: Arc<ThreadInfo>, number: ObjectNumber, life: Job, site: Site) -> 
 /// What a thread does. The thread ends when this value is dropped. That may be before it has begun,
 /// because its simulated world may end first, or the OS may refuse the thread. If nobody joins the
 /// thread, its result is dropped here, while the thread still has its name.
-struct Life<T, F: FnOnce() -> T> {
+struct ThreadMain<T, F: FnOnce() -> T> {
     body: Option<F>,
     outcome: Arc<ThreadOutcome<T>>,
 }
 
-impl<T, F: FnOnce() -> T> Life<T, F> {
-    fn live(mut self) {
+impl<T, F: FnOnce() -> T> ThreadMain<T, F> {
+    fn run_to_end(mut self) {
         if let Some(body) = self.body.take() {
             run(body, &self.outcome);
         }
     }
 }
 
-impl<T, F: FnOnce() -> T> Drop for Life<T, F> {
+impl<T, F: FnOnce() -> T> Drop for ThreadMain<T, F> {
     fn drop(&mut self) {
         // The values that the body has captured are dropped first, as after a normal run.
         drop(self.body.take());
         let mut value = self.outcome.value.lock();
         if value.is_none() {
-            *value = Some(Err(Box::new(Kill)));
+            *value = Some(Err(Box::new(WorldEndedPanic)));
         }
         drop(value);
         self.outcome.wake();
@@ -133,11 +143,11 @@ impl<T, F: FnOnce() -> T> Drop for Life<T, F> {
 }
 
 /// The result of a thread, once it has ended.
-type ThreadOutcome<T> = Awaited<Option<Result<T>>>;
+type ThreadOutcome<T> = WaitCell<Option<Result<T>>>;
 
 /// Runs a thread's body until it returns or panics.
 fn run<T>(body: impl FnOnce() -> T, outcome: &ThreadOutcome<T>) {
-    let result = catch_unwind(AssertUnwindSafe(|| keeping_locals(body)));
+    let result = catch_unwind(AssertUnwindSafe(|| with_thread_locals(body)));
     if let Err(payload) = &result {
         world::report_panic_of_spawned(payload.as_ref());
     }
@@ -149,7 +159,7 @@ pub struct JoinHandle<T> {
     binding: WorldBinding,
     thread: Thread,
     outcome: Arc<ThreadOutcome<T>>,
-    real: Real,
+    std_handle: StdHandle,
 }
 
 impl<T> JoinHandle<T> {
@@ -163,15 +173,15 @@ impl<T> JoinHandle<T> {
     #[track_caller]
     pub fn join(self) -> Result<T> {
         let site = Location::caller();
-        self.binding.pass(Op::Join, site);
+        self.binding.enter_at_scheduling_point(Op::Join, site);
         let what = |_: &Option<_>| WaitKind::End(self.thread.0.clone());
         self.outcome.wait(Option::is_some, what, None, site, true);
         // Waits for the destructors of the real thread-locals, too.
-        drop(self.real.map(std::thread::JoinHandle::join));
+        drop(self.std_handle.map(std::thread::JoinHandle::join));
         let result = self.outcome.value.lock().take();
         match (result.expect("a finished thread has stored its result"), current_sim()) {
             // The destructor might unwrap the result, and a panic there would abort the process.
-            (Err(payload), Some(sim)) if payload.is::<Kill>() => sim.give_up(),
+            (Err(payload), Some(sim)) if payload.is::<WorldEndedPanic>() => sim.suspend_forever(),
             (result, _) => result,
         }
     }
@@ -181,7 +191,7 @@ impl<T> JoinHandle<T> {
     #[track_caller]
     pub fn is_finished(&self) -> bool {
         if let Some(sim) = self.binding.sim() {
-            sim.scheduling_point(Op::Join, self.binding.number(), Location::caller());
+            sim.scheduling_point(Op::Join, self.binding.object_number(), Location::caller());
         }
         self.outcome.value.lock().is_some()
     }
@@ -189,7 +199,7 @@ impl<T> JoinHandle<T> {
     /// Std's handle, if the thread runs outside all worlds and is not [pooled](Builder::pooled).
     #[must_use]
     pub fn of_std(&self) -> Option<&std::thread::JoinHandle<()>> {
-        self.real.as_ref()
+        self.std_handle.as_ref()
     }
 
     /// A handle to the thread, for instance to unpark it.
@@ -229,7 +239,7 @@ impl Thread {
     /// The server that the thread is currently working for, if any.
     #[must_use]
     pub fn server(&self) -> Option<Arc<str>> {
-        self.0.serves()
+        self.0.current_server()
     }
 
     /// The source line (`file:line`) where the thread last took a mutex, except those of the kit.
@@ -237,7 +247,8 @@ impl Thread {
     /// this is the line of its current call.
     #[must_use]
     pub fn last_lock(&self) -> Option<String> {
-        let operation = || self.0.waits.lock().operation.as_ref().map(|operation| operation.site);
+        let operation =
+            || self.0.wait_slot.lock().operation.as_ref().map(|operation| operation.site);
         self.0.last_lock.get().or_else(operation).map(file_line)
     }
 
@@ -262,8 +273,8 @@ impl Thread {
             }
             _ => panic!("{} runs in another world and cannot be unparked from this one", self.0),
         }
-        *self.0.permit.value.lock() = true;
-        self.0.permit.wake();
+        *self.0.park_permit.value.lock() = true;
+        self.0.park_permit.wake();
         let site = Location::caller();
         here.inspect(|sim| sim.point_after(0, site));
     }
@@ -299,15 +310,15 @@ fn wait_for_permit(limit: Option<Duration>, site: Site) {
     if let Some(sim) = current_sim() {
         sim.scheduling_point(Op::Park, 0, site);
     }
-    info.permit.wait(|permit| *permit, |_| WaitKind::Permit, limit, site, true);
-    *info.permit.value.lock() = false;
+    info.park_permit.wait(|permit| *permit, |_| WaitKind::Permit, limit, site, true);
+    *info.park_permit.value.lock() = false;
 }
 
 /// Sleeps for `duration`.
 #[track_caller]
 pub fn sleep(duration: Duration) {
     let site = Location::caller();
-    waiting(WaitKind::Sleep, Some(duration), site, || match current_sim() {
+    with_recorded_wait(WaitKind::Sleep, Some(duration), site, || match current_sim() {
         None => std::thread::sleep(duration),
         Some(sim) => sim.sleep(duration, site),
     });

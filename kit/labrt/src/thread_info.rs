@@ -16,21 +16,21 @@ use std::time::Duration;
 use parking_lot::Mutex;
 use rand::rngs::ChaCha8Rng;
 
-use crate::brief_lock::BriefLock;
-use crate::runtime::{current_sim, worlds};
+use crate::runtime::{current_sim, live_worlds};
 use crate::seed::{entropy, mix};
-use crate::sim::guard::host_thread;
+use crate::sim::guard::pool_thread_id;
+use crate::spin_lock::SpinLock;
 use crate::time::Instant;
-use crate::wait::{Awaited, LastSite, Site, WaitSlot};
+use crate::wait::{LastSite, Site, WaitCell, WaitSlot};
 use crate::world::{Failure, World};
 
 mod current;
 mod locals;
 mod name;
 
-pub(crate) use current::Current;
+pub(crate) use current::CurrentThread;
 pub use locals::AccessError;
-pub(crate) use locals::{LocalId, Locals, keeping_locals};
+pub(crate) use locals::{LocalId, Locals, with_thread_locals};
 pub(crate) use name::Name;
 
 /// Identifies a thread for the life of the process; 0 stands for no thread (see `sync::Owner`).
@@ -52,25 +52,25 @@ pub(crate) struct ThreadInfo {
     /// [`for_server`]. Only the thread itself sets it.
     ///
     /// [`for_server`]: crate::thread::for_server
-    pub(crate) on_behalf_of: BriefLock<Option<Arc<str>>>,
+    pub(crate) on_behalf_of: SpinLock<Option<Arc<str>>>,
     /// The world that this thread belongs to; `None` outside `world::run`.
     pub(crate) world: Option<Arc<World>>,
     /// What this thread is currently waiting for.
-    pub(crate) waits: BriefLock<WaitSlot>,
+    pub(crate) wait_slot: SpinLock<WaitSlot>,
     /// Under simulation: the time until which this thread is late (nanoseconds since the world
     /// began).
     pub(crate) late_until: AtomicU64,
     /// Seeds this thread's generator.
     pub(crate) seed: u64,
     /// Created on the first draw. Only the thread itself draws, so the lock is never contended.
-    pub(crate) generator: BriefLock<Option<Box<ChaCha8Rng>>>,
+    pub(crate) generator: SpinLock<Option<Box<ChaCha8Rng>>>,
     /// The number of hash maps that this thread has created.
-    pub(crate) hash_maps: AtomicU64,
+    pub(crate) hash_map_count: AtomicU64,
     /// The number of threads that this one has spawned. It determines the next child's seed, so the
     /// n-th child has the same seed in every run.
-    children: AtomicU64,
+    spawn_count: AtomicU64,
     /// Does this thread only observe others? Then no thread is waiting for it.
-    pub(crate) observes: bool,
+    pub(crate) is_observer: bool,
     /// See [`Builder::internal`](crate::thread::Builder::internal).
     pub(crate) is_internal: bool,
     /// Has this thread tried to spawn one too many?
@@ -80,10 +80,10 @@ pub(crate) struct ThreadInfo {
     /// On the OS: does the thread come from the pool, and not from std?
     pub(crate) is_pooled: bool,
     /// On the OS: the thread's id for signals, or 0.
-    host_thread: AtomicUsize,
+    os_thread: AtomicUsize,
     /// The number of labrt operations that this thread has begun. Only the thread itself updates
     /// it.
-    pub(crate) operations: AtomicU64,
+    pub(crate) operation_count: AtomicU64,
     /// What to report about this thread, if it is in an endless loop.
     pub(crate) endless_loop: OnceLock<String>,
     /// Where this thread last took a mutex that is not internal.
@@ -93,30 +93,30 @@ pub(crate) struct ThreadInfo {
     pub(crate) internal_locks: AtomicU32,
     /// Under simulation: how often this thread has read the clock or yielded since it last rested.
     /// (A thread rests when it waits for something to happen, or for time to pass.)
-    pub(crate) looks: AtomicU32,
+    pub(crate) clock_reads_since_rest: AtomicU32,
     /// The thread's last panic, in a world that goes on after panics.
     pub(crate) last_panic: Mutex<Option<Box<Failure>>>,
     /// The thread-local values.
     pub(crate) locals: Locals,
     /// The token of `park` and `unpark`.
-    pub(crate) permit: Awaited<bool>,
+    pub(crate) park_permit: WaitCell<bool>,
 }
 
-static LISTED: Mutex<BTreeMap<ThreadNumber, Arc<ThreadInfo>>> = Mutex::new(BTreeMap::new());
-static NEXT: AtomicU64 = AtomicU64::new(1);
+static OS_THREADS: Mutex<BTreeMap<ThreadNumber, Arc<ThreadInfo>>> = Mutex::new(BTreeMap::new());
+static NEXT_NUMBER: AtomicU64 = AtomicU64::new(1);
 
 thread_local! {
-    static LISTING: RefCell<Option<Listing>> = const { RefCell::new(None) };
+    static REGISTRATION: RefCell<Option<Registration>> = const { RefCell::new(None) };
 }
 
 /// Keeps a `ThreadInfo` in the list; dropped when its thread ends.
-struct Listing(Arc<ThreadInfo>);
+struct Registration(Arc<ThreadInfo>);
 
-impl Drop for Listing {
+impl Drop for Registration {
     fn drop(&mut self) {
-        self.0.locals.end();
-        ThreadInfo::rest();
-        LISTED.lock().remove(&self.0.number);
+        self.0.locals.drop_all();
+        ThreadInfo::clear_current();
+        OS_THREADS.lock().remove(&self.0.number);
     }
 }
 
@@ -128,16 +128,16 @@ impl ThreadInfo {
         world: Option<Arc<World>>,
         seed: u64,
     ) -> ThreadInfo {
-        let number = NEXT.fetch_add(1, Ordering::Relaxed);
+        let number = NEXT_NUMBER.fetch_add(1, Ordering::Relaxed);
         let engine = world.as_ref().and_then(|world| world.engine());
-        let id = engine.map_or(number, |engine| engine.number_thread());
-        let stack_size = engine.map_or(0, |engine| engine.terms.stack);
+        let id = engine.map_or(number, |engine| engine.next_thread_id());
+        let stack_size = engine.map_or(0, |engine| engine.rules.stack_bytes);
         ThreadInfo { number, id, name, server, world, seed, stack_size, ..ThreadInfo::default() }
     }
 
     /// No thread has this number yet, or a higher one.
     pub(crate) fn next_number() -> ThreadNumber {
-        NEXT.load(Ordering::Relaxed)
+        NEXT_NUMBER.load(Ordering::Relaxed)
     }
 
     /// The `ThreadInfo` of a thread that this one is about to spawn.
@@ -148,30 +148,30 @@ impl ThreadInfo {
         server: Option<Arc<str>>,
         site: Site,
     ) -> ThreadInfo {
-        let seed = mix(self.seed, self.children.fetch_add(1, Ordering::Relaxed));
-        let server = server.or_else(|| self.serves());
-        let name = name.map_or_else(|| self.name.of_child(site), Name::given);
+        let seed = mix(self.seed, self.spawn_count.fetch_add(1, Ordering::Relaxed));
+        let server = server.or_else(|| self.current_server());
+        let name = name.map_or_else(|| self.name.of_child(site), Name::explicit);
         ThreadInfo::new(name, server, self.world.clone(), seed)
     }
 
     /// Makes this the `ThreadInfo` of the calling thread, and lists it.
-    pub(crate) fn begin(self: Arc<ThreadInfo>) {
-        self.host_thread.store(host_thread(), Ordering::Relaxed);
-        LISTED.lock().insert(self.number, self.clone());
-        LISTING.set(Some(Listing(self.clone())));
+    pub(crate) fn register(self: Arc<ThreadInfo>) {
+        self.os_thread.store(pool_thread_id(), Ordering::Relaxed);
+        OS_THREADS.lock().insert(self.number, self.clone());
+        REGISTRATION.set(Some(Registration(self.clone())));
         // SAFETY: the listing keeps it alive, and calls `rest` when it is dropped.
-        unsafe { ThreadInfo::run(&self) };
+        unsafe { ThreadInfo::set_current(&self) };
     }
 
     /// Removes the calling thread, which has no more work, from the list.
-    pub(crate) fn end() {
-        LISTING.set(None);
+    pub(crate) fn unregister() {
+        REGISTRATION.set(None);
     }
 
     /// Records that the calling thread has taken a mutex on this source line.
     #[inline]
     pub(crate) fn record_last_lock(site: Site) {
-        if let Some(info) = ThreadInfo::running_here() {
+        if let Some(info) = ThreadInfo::try_current() {
             info.last_lock.set(site);
         }
     }
@@ -180,7 +180,7 @@ impl ThreadInfo {
     /// released it.
     #[inline]
     pub(crate) fn add_internal_locks(change: i32) {
-        if let Some(info) = ThreadInfo::running_here() {
+        if let Some(info) = ThreadInfo::try_current() {
             let count = info.internal_locks.load(Ordering::Relaxed);
             info.internal_locks.store(count.wrapping_add_signed(change), Ordering::Relaxed);
         }
@@ -189,22 +189,22 @@ impl ThreadInfo {
     /// Counts that this thread, which is the calling one, reads the clock or yields. Returns how
     /// often it has done so since it last rested.
     #[inline]
-    pub(crate) fn counts_look(&self) -> u32 {
-        let looks = self.looks.load(Ordering::Relaxed) + 1;
-        self.looks.store(looks, Ordering::Relaxed);
+    pub(crate) fn count_clock_read(&self) -> u32 {
+        let looks = self.clock_reads_since_rest.load(Ordering::Relaxed) + 1;
+        self.clock_reads_since_rest.store(looks, Ordering::Relaxed);
         looks
     }
 
     /// The listed threads, oldest first.
     pub(crate) fn all() -> Vec<Arc<ThreadInfo>> {
-        LISTED.lock().values().cloned().collect()
+        OS_THREADS.lock().values().cloned().collect()
     }
 
     /// The thread with this number, if it has not ended.
     pub(crate) fn find(number: ThreadNumber) -> Option<Arc<ThreadInfo>> {
         let here = current_sim().and_then(|sim| sim.find(number));
-        here.or_else(|| LISTED.lock().get(&number).cloned())
-            .or_else(|| worlds().iter().find_map(|engine| engine.find(number)))
+        here.or_else(|| OS_THREADS.lock().get(&number).cloned())
+            .or_else(|| live_worlds().iter().find_map(|engine| engine.find(number)))
     }
 
     /// If the thread is late, returns until when, as the time since its world began.
@@ -222,14 +222,14 @@ impl ThreadInfo {
     }
 
     /// The server that this thread is currently working for.
-    pub(crate) fn serves(&self) -> Option<Arc<str>> {
+    pub(crate) fn current_server(&self) -> Option<Arc<str>> {
         self.on_behalf_of.lock().clone().or_else(|| self.server.clone())
     }
 
     /// The thread's id for signals, on the OS.
     #[cfg(target_os = "linux")]
-    pub(crate) fn host_thread(&self) -> usize {
-        self.host_thread.load(Ordering::Relaxed)
+    pub(crate) fn os_thread(&self) -> usize {
+        self.os_thread.load(Ordering::Relaxed)
     }
 
     pub(crate) fn name(&self) -> &str {
@@ -237,25 +237,25 @@ impl ThreadInfo {
     }
 
     pub(crate) fn given_name(&self) -> Option<&str> {
-        self.name.given.then(|| self.name())
+        self.name.is_explicit.then(|| self.name())
     }
 
     /// Is this one of the test's own threads, which feeds a server and waits for it? Unnamed
     /// threads that a server's code spawns while the test starts the server do not count.
-    pub(crate) fn is_the_tests(&self) -> bool {
-        self.name.spawned.is_none() && self.name.root.starts_with("test")
+    pub(crate) fn is_test_thread(&self) -> bool {
+        self.name.spawn_site.is_none() && self.name.root.starts_with("test")
     }
 
     /// Creates a `ThreadInfo` for a thread that the kit did not start (for example a test's main
     /// thread).
     #[cold]
-    fn adopt() -> Arc<ThreadInfo> {
-        let name = std::thread::current().name().map(|name| Name::given(name.to_owned().into()));
+    fn for_foreign_thread() -> Arc<ThreadInfo> {
+        let name = std::thread::current().name().map(|name| Name::explicit(name.to_owned().into()));
         let name = name.unwrap_or_else(Name::unnamed);
         let info = Arc::new(ThreadInfo::new(name, None, None, entropy()));
         // While its thread-locals are being destroyed, a thread is no longer listed.
-        if LISTING.try_with(|_| ()).is_ok() {
-            info.clone().begin();
+        if REGISTRATION.try_with(|_| ()).is_ok() {
+            info.clone().register();
         }
         info
     }

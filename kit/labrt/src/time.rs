@@ -16,7 +16,7 @@ pub struct Instant(Duration);
 
 /// The instant at which the process first reads the clock, or at which the world begins. It is far
 /// from zero, so that "an hour ago" can be computed even then.
-const FIRST_LOOK: Duration = Duration::from_secs(1 << 32);
+const CLOCK_ORIGIN: Duration = Duration::from_secs(1 << 32);
 
 impl Instant {
     /// The current time. Under simulation, reading the clock takes a few microseconds.
@@ -43,13 +43,13 @@ impl Instant {
 
     /// The instant that is this long after the beginning of a simulated world.
     pub(crate) fn of_world(elapsed: Duration) -> Instant {
-        Instant(FIRST_LOOK + elapsed)
+        Instant(CLOCK_ORIGIN + elapsed)
     }
 
     pub(crate) fn from_os(time: std::time::Instant) -> Instant {
         static START: OnceLock<std::time::Instant> = OnceLock::new();
         let start = *START.get_or_init(|| time);
-        Instant(FIRST_LOOK + time.saturating_duration_since(start))
+        Instant(CLOCK_ORIGIN + time.saturating_duration_since(start))
     }
 
     /// The time that has passed since this instant.

@@ -2,9 +2,9 @@
 //! hangs.
 //!
 //! Only an operation that really has to block pays for this. Everything that can block calls
-//! [`waiting`]. Before a thread waits for another one (for a lock that the other thread holds, or
+//! [`with_recorded_wait`]. Before a thread waits for another one (for a lock that the other thread holds, or
 //! for its end), it checks for a deadlock: whether the other thread is also waiting for a thread,
-//! and so on in a [`ring`] back to this thread.
+//! and so on in a [`cycle`] back to this thread.
 
 use std::panic::Location;
 use std::ptr;
@@ -14,31 +14,31 @@ use std::time::Duration;
 
 use crate::runtime::{current_sim, has_own_process};
 use crate::sim::guard::bypass;
-use crate::simulate::waits_for_outsider;
-use crate::thread_info::{Current, ThreadInfo, ThreadNumber};
+use crate::simulate::note_foreign_lock_wait;
+use crate::thread_info::{CurrentThread, ThreadInfo, ThreadNumber};
 use crate::time::Instant;
 use crate::world::ServerThread;
 
-mod awaited;
 mod channel_info;
+mod cycle;
 mod lock;
-mod look;
 mod names;
 mod readers;
-mod resting;
-mod ring;
+mod snapshot;
+mod suspicious;
 mod table;
+mod wait_cell;
 
-pub(crate) use awaited::Awaited;
 pub(crate) use channel_info::ChannelInfo;
-pub(crate) use lock::{Lock, Owner};
-#[cfg(target_os = "linux")]
-pub(crate) use look::count_awaiting;
+pub(crate) use cycle::describe_lasting_cycle;
+pub(crate) use lock::{AwaitedLock, Owner};
 pub(crate) use names::refuse_thread;
 pub(crate) use readers::Readers;
-pub(crate) use ring::standing_ring;
+#[cfg(target_os = "linux")]
+pub(crate) use snapshot::count_awaiting;
 pub use table::largest_group_of_threads;
 pub(crate) use table::{lock_held_in_call, report, report_stuck, threads_of};
+pub(crate) use wait_cell::WaitCell;
 
 /// A source line, from `#[track_caller]`.
 pub(crate) type Site = &'static Location<'static>;
@@ -66,9 +66,9 @@ impl LastSite {
 
 /// What a thread waits for.
 pub(crate) enum WaitKind {
-    Lock(Lock),
+    Lock(AwaitedLock),
     /// The thread releases the mutex while it waits, and takes it again afterwards.
-    Condvar(Lock),
+    Condvar(AwaitedLock),
     Receive(Arc<ChannelInfo>),
     Send(Arc<ChannelInfo>),
     Select {
@@ -84,7 +84,7 @@ pub(crate) enum WaitKind {
 
 /// One wait of one thread.
 pub(crate) struct Wait {
-    what: WaitKind,
+    kind: WaitKind,
     since: Instant,
     /// The time limit of a wait that ends by itself.
     limit: Option<Duration>,
@@ -108,8 +108,8 @@ pub(crate) struct WaitSlot {
     number: u64,
     /// The number of waits that were neither for a lock nor over immediately, and whether the
     /// current wait is such a rest.
-    rests: u64,
-    resting: bool,
+    rest_count: u64,
+    is_resting: bool,
     /// The number of waits that were neither inside the kit nor for a lock.
     rounds: u64,
     wait: Option<Wait>,
@@ -117,13 +117,13 @@ pub(crate) struct WaitSlot {
 }
 
 /// Runs `block`, which may block, with the wait recorded in the thread's slot.
-pub(crate) fn waiting<T>(
+pub(crate) fn with_recorded_wait<T>(
     what: WaitKind,
     limit: Option<Duration>,
     site: Site,
     block: impl FnOnce() -> T,
 ) -> T {
-    let _ends = Recorded::new(what, limit, site);
+    let _ends = RecordedWait::new(what, limit, site);
     match current_sim() {
         // The real waits inside are labrt's own, so the guard must ignore them.
         None => bypass(block),
@@ -133,31 +133,34 @@ pub(crate) fn waiting<T>(
 
 /// A wait that is recorded in the slot of this thread, until it is dropped. A simulated thread may
 /// unwind out of its wait, which must end before the awaited object is dropped.
-struct Recorded(Current);
+struct RecordedWait(CurrentThread);
 
-impl Drop for Recorded {
+impl Drop for RecordedWait {
     fn drop(&mut self) {
-        self.0.waits.lock().wait = None;
+        self.0.wait_slot.lock().wait = None;
     }
 }
 
-impl Recorded {
+impl RecordedWait {
     /// Records that the calling thread is about to wait. Ends the test if the wait can never end.
-    fn new(what: WaitKind, limit: Option<Duration>, site: Site) -> Recorded {
-        let info = Current::get();
+    fn new(what: WaitKind, limit: Option<Duration>, site: Site) -> RecordedWait {
+        let info = CurrentThread::get();
         let rests = !matches!(what, WaitKind::Lock(_)) && limit != Some(Duration::ZERO);
         if rests {
-            info.looks.store(0, Ordering::Relaxed);
+            info.clock_reads_since_rest.store(0, Ordering::Relaxed);
         }
         // In a simulation, another thread is not running now: if it is not waiting, there is no
-        // ring.
-        let waits = |other: &ThreadInfo| other.waits.lock().wait.is_some();
+        // cycle.
+        let waits = |other: &ThreadInfo| other.wait_slot.lock().wait.is_some();
         let for_thread = match (&what, current_sim()) {
             (WaitKind::Lock(lock), Some(sim)) => {
                 if has_own_process()
-                    && lock.awaited(info.number, true).iter().all(|it| *it < sim.first_thread)
+                    && lock
+                        .blocking_threads(info.number, true)
+                        .iter()
+                        .all(|it| *it < sim.first_thread_number)
                 {
-                    waits_for_outsider();
+                    note_foreign_lock_wait();
                 }
                 let owner = lock.owner().and_then(|(owner, _)| sim.find(owner));
                 owner.is_none_or(|owner| owner.number == info.number || waits(&owner))
@@ -167,17 +170,17 @@ impl Recorded {
             _ => false,
         };
         {
-            let mut slot = info.waits.lock();
+            let mut slot = info.wait_slot.lock();
             slot.number += 1;
-            slot.rests += u64::from(rests);
-            slot.resting = rests;
+            slot.rest_count += u64::from(rests);
+            slot.is_resting = rests;
             slot.rounds +=
                 u64::from(slot.operation.is_none() && !matches!(what, WaitKind::Lock(_)));
-            slot.wait = Some(Wait { what, since: info.now(), limit, site });
+            slot.wait = Some(Wait { kind: what, since: info.now(), limit, site });
         }
-        let recorded = Recorded(info);
+        let recorded = RecordedWait(info);
         if for_thread {
-            ring::refuse(&recorded.0);
+            cycle::fail_on_cycle(&recorded.0);
         }
         recorded
     }
@@ -186,13 +189,13 @@ impl Recorded {
 impl ThreadInfo {
     /// The number of the thread's current wait, if only another thread can end it.
     pub(crate) fn endless_wait(&self) -> Option<u64> {
-        let slot = self.waits.lock();
+        let slot = self.wait_slot.lock();
         slot.wait.as_ref().filter(|wait| !wait.is_timed())?;
         Some(slot.number)
     }
 
     pub(crate) fn as_server_thread(&self) -> ServerThread {
-        let slot = self.waits.lock();
+        let slot = self.wait_slot.lock();
         let calls = slot.operation.is_some();
         let waits_for_ever = slot.wait.as_ref().is_some_and(|wait| !wait.is_timed());
         let site = slot.wait.as_ref().map(|wait| format!(" in {}", file_line(wait.site)));
@@ -203,9 +206,9 @@ impl ThreadInfo {
     /// How often the thread has rested, if it is running now, outside the kit's operations.
     #[cfg(target_os = "linux")]
     pub(crate) fn rests_before_running(&self) -> Option<u64> {
-        let slot = self.waits.lock();
-        let rests = slot.wait.is_some() && slot.resting;
-        (!rests && slot.operation.is_none()).then_some(slot.rests)
+        let slot = self.wait_slot.lock();
+        let rests = slot.wait.is_some() && slot.is_resting;
+        (!rests && slot.operation.is_none()).then_some(slot.rest_count)
     }
 }
 
@@ -216,7 +219,7 @@ pub(crate) fn file_line(site: &Location<'_>) -> String {
 
 impl WaitKind {
     /// Describes this kind of wait, without naming the lock or channel.
-    fn in_short(&self) -> &'static str {
+    fn short_description(&self) -> &'static str {
         match self {
             WaitKind::Lock(_) => "wait for a lock",
             WaitKind::Condvar(_) => "wait for a condvar",
@@ -232,16 +235,16 @@ impl WaitKind {
     }
 
     /// Describes what a thread in this wait is doing. `name` gives the names of other threads.
-    fn in_words(&self, name: &dyn Fn(ThreadNumber) -> String) -> String {
+    fn describe(&self, name: &dyn Fn(ThreadNumber) -> String) -> String {
         match self {
-            WaitKind::Lock(lock) => lock.in_words(name),
+            WaitKind::Lock(lock) => lock.describe(name),
             WaitKind::Condvar(_) => "waits for a condvar".into(),
             WaitKind::Receive(from) => {
-                format!("receives from the channel created at {}", file_line(from.made))
+                format!("receives from the channel created at {}", file_line(from.created_at))
             }
-            WaitKind::Send(to) => match to.receiver() {
+            WaitKind::Send(to) => match to.only_receiver() {
                 Some(receiver) => format!("sends to {}", name(receiver)),
-                None => format!("sends to the channel created at {}", file_line(to.made)),
+                None => format!("sends to the channel created at {}", file_line(to.created_at)),
             },
             WaitKind::Select { channels, .. } => format!("selects among {channels} channels"),
             WaitKind::Reply => "waits for a reply".into(),
@@ -262,8 +265,8 @@ impl WaitKind {
 impl Wait {
     /// Does the wait end by itself?
     fn is_timed(&self) -> bool {
-        let timed = match &self.what {
-            WaitKind::Receive(from) => from.timed,
+        let timed = match &self.kind {
+            WaitKind::Receive(from) => from.is_timer,
             WaitKind::Select { timed, .. } => *timed,
             WaitKind::Sleep => true,
             _ => false,

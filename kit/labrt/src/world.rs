@@ -15,28 +15,28 @@ use std::time::{Duration, Instant};
 
 use parking_lot::{Condvar, Mutex};
 
-use crate::reserve;
+use crate::memory_reserve;
 use crate::runtime::current_sim;
 use crate::sim::engine::Engine;
 use crate::sim::options::Schedule;
-use crate::sim::terms::Terms;
-use crate::simulate::failed_in;
+use crate::sim::world_rules::WorldRules;
+use crate::simulate::complete_failure;
 use crate::thread::start;
-use crate::thread_info::{Current, Name, ThreadInfo};
-use crate::wait::{file_line, lock_held_in_call, report, report_stuck, standing_ring};
+use crate::thread_info::{CurrentThread, Name, ThreadInfo};
+use crate::wait::{describe_lasting_cycle, file_line, lock_held_in_call, report, report_stuck};
 
 mod failure;
-mod hook;
-mod patrol;
+mod hang_detector;
+mod panic_hook;
 mod threads;
 
+pub use crate::memory_reserve::release as release_reserve;
 pub use crate::pool::thread_refused_by_machine;
-pub use crate::reserve::release as release_reserve;
 pub use crate::wait::largest_group_of_threads;
 pub use failure::{Failure, FailureClues, FailureKind};
-pub use hook::keep_going_after_panics;
-pub(crate) use hook::{install_hook, report_panic, report_panic_of_spawned};
-use patrol::{LOOK, Patrol};
+use hang_detector::{CHECK_INTERVAL, HangDetector};
+pub use panic_hook::keep_going_after_panics;
+pub(crate) use panic_hook::{install_hook, report_panic, report_panic_of_spawned};
 pub use threads::{ServerThread, oddities, server_threads, threads_report};
 
 /// How to run a test.
@@ -50,38 +50,38 @@ pub struct Options {
     pub time_limit: Duration,
 }
 
-/// A ring through a channel counts as a deadlock after this time.
-const STANDS: Duration = Duration::from_secs(1);
+/// A cycle through a channel counts as a deadlock after this time.
+const CHANNEL_CYCLE_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// A time limit of at most a hundred years keeps each deadline within the clock's range.
-const LONGEST: Duration = Duration::from_secs(100 * 365 * 24 * 3600);
+const MAX_TIME_LIMIT: Duration = Duration::from_secs(100 * 365 * 24 * 3600);
 
 /// One test's world.
 pub(crate) struct World {
     options: Options,
     /// The time on the real clock.
-    began: Instant,
+    started_at: Instant,
     /// What runs the threads, if the world is simulated.
     engine: Option<Arc<Engine>>,
     /// See [`keep_going_after_panics`].
-    keeps_going: AtomicBool,
+    survives_panics: AtomicBool,
     /// See [`context`].
     pub(crate) context: Mutex<Option<Arc<dyn Any + Send + Sync>>>,
     /// See [`failure_clues`].
     clues: Arc<OnceLock<FailureClues>>,
-    end: Mutex<End>,
+    outcome: Mutex<WorldOutcome>,
     /// A condvar, because `run` waits for whichever comes first, the end or a failure.
     ended: Condvar,
 }
 
 #[derive(Default)]
-struct End {
+struct WorldOutcome {
     /// The number of printed panics that happened during another panic's unwinding.
-    printed: usize,
+    printed_panics: usize,
     failure: Option<Failure>,
-    finished: bool,
-    /// See [`proved`].
-    proved: bool,
+    is_finished: bool,
+    /// See [`is_violation_proved`].
+    is_violation_proved: bool,
 }
 
 /// Runs `body` as the thread `test` of a new world. Returns its value, or the first failure in any
@@ -110,7 +110,7 @@ pub fn run<T: Send + 'static>(
                 resume_unwind(payload)
             });
             *value.lock() = Some(result);
-            world.end.lock().finished = true;
+            world.outcome.lock().is_finished = true;
             world.ended.notify_all();
         }
     };
@@ -125,35 +125,39 @@ pub fn run<T: Send + 'static>(
 
 impl World {
     fn new(mut options: Options, engine: Option<Arc<Engine>>) -> World {
-        options.time_limit = options.time_limit.min(LONGEST);
+        options.time_limit = options.time_limit.min(MAX_TIME_LIMIT);
         World {
             options,
-            began: Instant::now(),
+            started_at: Instant::now(),
             engine,
-            keeps_going: AtomicBool::new(false),
+            survives_panics: AtomicBool::new(false),
             context: Mutex::default(),
             clues: Arc::default(),
-            end: Mutex::default(),
+            outcome: Mutex::default(),
             ended: Condvar::new(),
         }
     }
 
     /// Creates a simulated world.
-    pub(crate) fn simulated(mut options: Options, schedule: Schedule, terms: Terms) -> Arc<World> {
-        options.time_limit = options.time_limit.min(LONGEST);
+    pub(crate) fn simulated(
+        mut options: Options,
+        schedule: Schedule,
+        rules: WorldRules,
+    ) -> Arc<World> {
+        options.time_limit = options.time_limit.min(MAX_TIME_LIMIT);
         install_hook();
-        let engine = Arc::new(Engine::new(&options, schedule, terms));
+        let engine = Arc::new(Engine::new(&options, schedule, rules));
         Arc::new(World::new(options, Some(engine)))
     }
 
     /// The world of the calling thread.
     pub(crate) fn current() -> Option<Arc<World>> {
-        Current::get().world.clone()
+        CurrentThread::get().world.clone()
     }
 
     /// The `ThreadInfo` of this world's first thread.
     pub(crate) fn first_thread(self: &Arc<World>) -> ThreadInfo {
-        let (name, seed) = (Name::given("test".into()), self.options.seed);
+        let (name, seed) = (Name::explicit("test".into()), self.options.seed);
         let mut info = ThreadInfo::new(name, None, Some(self.clone()), seed);
         info.is_pooled = true;
         info
@@ -165,7 +169,7 @@ impl World {
     }
 
     pub(crate) fn elapsed(&self) -> Duration {
-        self.engine.as_ref().map_or_else(|| self.began.elapsed(), |engine| engine.elapsed())
+        self.engine.as_ref().map_or_else(|| self.started_at.elapsed(), |engine| engine.elapsed())
     }
 
     /// The threads of this world, oldest first.
@@ -183,46 +187,46 @@ impl World {
 
     /// The failure, if there was one.
     pub(crate) fn failure(&self) -> Option<Failure> {
-        self.end.lock().failure.clone()
+        self.outcome.lock().failure.clone()
     }
 
     fn wait_for_end(self: &Arc<World>) -> Option<Failure> {
-        let deadline = self.began + self.options.time_limit;
-        let mut patrol = Patrol::default();
-        let mut end = self.end.lock();
+        let deadline = self.started_at + self.options.time_limit;
+        let mut hang_detector = HangDetector::default();
+        let mut end = self.outcome.lock();
         loop {
-            if end.failure.is_some() || end.finished {
+            if end.failure.is_some() || end.is_finished {
                 return end.failure.clone();
             }
-            let next_look = Instant::now() + LOOK;
+            let next_look = Instant::now() + CHECK_INTERVAL;
             if self.ended.wait_until(&mut end, deadline.min(next_look)).timed_out() {
                 drop(end);
                 match Instant::now() < deadline {
-                    true => patrol.look(self),
+                    true => hang_detector.check(self),
                     false => {
-                        patrol.look_at_the_end(self);
-                        self.exceed();
+                        hang_detector.check_at_time_limit(self);
+                        self.fail_at_time_limit();
                     }
                 }
-                end = self.end.lock();
+                end = self.outcome.lock();
             }
         }
     }
 
     /// Called when the time limit has passed.
-    pub(crate) fn exceed(self: &Arc<World>) {
+    pub(crate) fn fail_at_time_limit(self: &Arc<World>) {
         let threads = self.threads();
         let endless =
             |info: &Arc<ThreadInfo>| Some(format!("; {info} {}", info.endless_loop.get()?));
         let endless = threads.iter().find_map(endless).unwrap_or_default();
         let Options { name, time_limit, .. } = &self.options;
         let message = format!("{name} took longer than {time_limit:?}{endless}");
-        self.fail_whole(FailureKind::TimeLimit, message);
+        self.fail_without_thread(FailureKind::TimeLimit, message);
     }
 
     /// Records a failure of the world as a whole, not of a particular thread.
-    pub(crate) fn fail_whole(self: &Arc<World>, kind: FailureKind, message: String) {
-        let (kind, message) = self.name_ring(kind, message);
+    pub(crate) fn fail_without_thread(self: &Arc<World>, kind: FailureKind, message: String) {
+        let (kind, message) = self.prepend_cycle(kind, message);
         let failure = Failure::new(kind, message, None, self.elapsed());
         self.fail(Failure { thread: "test".into(), threads: report(Some(self)), ..failure });
     }
@@ -243,18 +247,19 @@ impl World {
         message: String,
         place: Option<String>,
     ) -> Failure {
-        let (info, proved) = (Current::get(), self.end.lock().proved);
+        let (info, proved) = (CurrentThread::get(), self.outcome.lock().is_violation_proved);
         let stuck = kind == FailureKind::Violation && !proved;
         let threads = match kind {
             FailureKind::Livelock => report(Some(self)),
             // The expected event may be missing because a thread is stuck.
             _ if stuck => report_stuck(self),
             // The message says everything: for a deadlock, it has a line for each thread in the
-            // ring.
+            // cycle.
             _ => String::new(),
         };
-        let (kind, message) = if stuck { self.name_ring(kind, message) } else { (kind, message) };
-        let symbolises = kind == FailureKind::Panic && !reserve::is_released();
+        let (kind, message) =
+            if stuck { self.prepend_cycle(kind, message) } else { (kind, message) };
+        let symbolises = kind == FailureKind::Panic && !memory_reserve::is_released();
         let backtrace = symbolises.then(Backtrace::capture);
         let backtrace = backtrace.filter(|it| it.status() == BacktraceStatus::Captured);
         let backtrace = backtrace.map(|backtrace| backtrace.to_string());
@@ -262,15 +267,20 @@ impl World {
         Failure { place, threads, backtrace, ..failure }
     }
 
-    /// If threads wait for each other in a ring through a channel, that is the cause. The message
+    /// If threads wait for each other in a cycle through a channel, that is the cause. The message
     /// names it first, before the event that did not happen.
-    fn name_ring(self: &Arc<World>, kind: FailureKind, message: String) -> (FailureKind, String) {
-        // If no thread can run, none can break the ring.
-        let stands = if kind == FailureKind::Deadlock { Duration::ZERO } else { STANDS };
-        match standing_ring(self, stands) {
-            Some(ring) => {
+    fn prepend_cycle(
+        self: &Arc<World>,
+        kind: FailureKind,
+        message: String,
+    ) -> (FailureKind, String) {
+        // If no thread can run, none can break the cycle.
+        let stands =
+            if kind == FailureKind::Deadlock { Duration::ZERO } else { CHANNEL_CYCLE_TIMEOUT };
+        match describe_lasting_cycle(self, stands) {
+            Some(cycle) => {
                 let rest = message.strip_prefix("deadlock: ").unwrap_or(&message);
-                (FailureKind::Deadlock, format!("{ring}; {rest}"))
+                (FailureKind::Deadlock, format!("{cycle}; {rest}"))
             }
             None => (kind, message),
         }
@@ -281,15 +291,15 @@ impl World {
         match &self.engine {
             None => {
                 self.collect_clues(&failure);
-                self.end.lock().failure.get_or_insert(failure);
+                self.outcome.lock().failure.get_or_insert(failure);
                 self.ended.notify_all();
             }
             // Failures while a world is being shut down are too late to count.
-            Some(engine) if engine.is_decided() => engine.end(),
+            Some(engine) if engine.is_outcome_decided() => engine.end(),
             Some(engine) => {
                 self.collect_clues(&failure);
-                let failure = failed_in(engine, failure);
-                self.end.lock().failure = Some(failure);
+                let failure = complete_failure(engine, failure);
+                self.outcome.lock().failure = Some(failure);
                 engine.end();
             }
         }
@@ -301,7 +311,7 @@ impl World {
         let _ = self.clues.set(FailureClues {
             lock_held_in_call: has_table.then(|| lock_held_in_call(self)).flatten(),
             is_thread_refused: failure.kind == FailureKind::Panic
-                && ThreadInfo::running_here().is_some_and(was_refused),
+                && ThreadInfo::try_current().is_some_and(was_refused),
         });
     }
 }
@@ -315,7 +325,7 @@ impl World {
 #[track_caller]
 pub fn fail(message: impl Into<String>) {
     let message = message.into();
-    match &Current::get().world {
+    match &CurrentThread::get().world {
         Some(world) => {
             world.fail_here(FailureKind::Violation, message, Some(file_line(Location::caller())));
         }
@@ -326,8 +336,8 @@ pub fn fail(message: impl Into<String>) {
 /// Call this before a violation that is proved by events that did happen. Its report then omits the
 /// list of threads, which could only explain why something did *not* happen.
 pub fn proved() {
-    if let Some(world) = &Current::get().world {
-        world.end.lock().proved = true;
+    if let Some(world) = &CurrentThread::get().world {
+        world.outcome.lock().is_violation_proved = true;
     }
 }
 
@@ -338,7 +348,7 @@ pub fn proved() {
 /// If the world's context has another type.
 #[doc(hidden)]
 pub fn context<T: Any + Send + Sync>(create: impl FnOnce() -> Arc<T>) -> Arc<T> {
-    let Some(world) = &Current::get().world else { return create() };
+    let Some(world) = &CurrentThread::get().world else { return create() };
     let context = world.context.lock().get_or_insert_with(|| create()).clone();
     context.downcast().expect("a world has only one context")
 }
@@ -348,25 +358,25 @@ pub fn context<T: Any + Send + Sync>(create: impl FnOnce() -> Arc<T>) -> Arc<T> 
 #[doc(hidden)]
 #[must_use]
 pub fn failure_clues() -> Arc<OnceLock<FailureClues>> {
-    Current::get().world.as_ref().map(|world| world.clues.clone()).unwrap_or_default()
+    CurrentThread::get().world.as_ref().map(|world| world.clues.clone()).unwrap_or_default()
 }
 
 /// Has anything gone wrong in the current world?
 #[must_use]
 pub fn failed() -> bool {
-    Current::get().world.as_ref().is_some_and(|world| world.end.lock().failure.is_some())
+    CurrentThread::get().world.as_ref().is_some_and(|world| world.outcome.lock().failure.is_some())
 }
 
 /// The first failure of the current world.
 #[must_use]
 pub fn failure() -> Option<Failure> {
-    Current::get().world.as_ref().and_then(|world| world.failure())
+    CurrentThread::get().world.as_ref().and_then(|world| world.failure())
 }
 
 /// The time since the current world began; zero outside a world.
 #[must_use]
 pub fn elapsed() -> Duration {
-    Current::get().world.as_ref().map_or(Duration::ZERO, |world| world.elapsed())
+    CurrentThread::get().world.as_ref().map_or(Duration::ZERO, |world| world.elapsed())
 }
 
 /// Is the calling thread in a simulated world?
@@ -378,7 +388,7 @@ pub fn simulated() -> bool {
 /// The current world's seed; outside a world, the calling thread's.
 #[must_use]
 pub fn seed() -> u64 {
-    let info = Current::get();
+    let info = CurrentThread::get();
     info.world.as_ref().map_or(info.seed, |world| world.options.seed)
 }
 

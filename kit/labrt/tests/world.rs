@@ -47,7 +47,7 @@ fn outside_a_world_locking_twice_panics() {
     drop(lock.lock());
 }
 
-/// Many threads lock many pairs, always in the same order: many waits, but never a ring.
+/// Many threads lock many pairs, always in the same order: many waits, but never a cycle.
 #[test]
 fn locks_in_order_are_no_deadlock() {
     let outcome = run(options(Duration::from_secs(60)), || {

@@ -6,7 +6,7 @@ use labrt::time::Instant;
 /// Doubles the text that it receives, and sleeps if the text is empty. Only receiver 7 answers.
 struct Doubles(Sender<String>);
 
-impl Answering for Doubles {
+impl RequestHandler for Doubles {
     fn answer(&self, to: u32, request: Request) -> Option<Answer> {
         if request.bytes.is_empty() {
             // Not every test listens.

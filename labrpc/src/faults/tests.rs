@@ -5,7 +5,9 @@ use super::*;
 const CALLS: u64 = 20_000;
 
 fn plans(modes: Modes, faults: &Faults, link: &LinkFaults) -> Vec<FaultPlan> {
-    (0..CALLS).map(|call| FaultPlan::draw(modes, faults, link, &mut Dice::new(1, call))).collect()
+    (0..CALLS)
+        .map(|call| FaultPlan::draw(modes, faults, link, &mut CallRng::new(1, call)))
+        .collect()
 }
 
 fn share(plans: &[FaultPlan], condition: impl Fn(&FaultPlan) -> bool) -> f64 {
@@ -16,7 +18,7 @@ fn close(found: f64, expected: f64) -> bool {
     (found - expected).abs() < 0.015
 }
 
-const RELIABLE: Modes = Modes::CALM;
+const RELIABLE: Modes = Modes::FAULTLESS;
 const UNRELIABLE: Modes = Modes { reliable: false, ..RELIABLE };
 const REORDERING: Modes = Modes { long_reordering: true, ..RELIABLE };
 
@@ -61,8 +63,11 @@ fn long_reordering_delays_two_replies_in_three_by_200_to_2199_ms() {
 #[test]
 fn calls_to_the_dead_fail_within_100_ms_or_7_s() {
     let faults = Faults::default();
-    let longest =
-        |modes| (0..CALLS).map(|call| dead_delay(modes, &faults, &mut Dice::new(2, call))).max();
+    let longest = |modes| {
+        (0..CALLS)
+            .map(|call| draw_unreachable_delay(modes, &faults, &mut CallRng::new(2, call)))
+            .max()
+    };
     assert_eq!(longest(RELIABLE), Some(Duration::from_millis(99)));
     let long = longest(Modes { long_delays: true, ..RELIABLE }).unwrap();
     assert!((Duration::from_millis(6900)..Duration::from_millis(7000)).contains(&long));
@@ -102,7 +107,7 @@ fn a_share_is_not_a_percentage() {
 fn under_simulation_every_message_takes_a_fraction_of_a_millisecond() {
     let mut plans = plans(RELIABLE, &Faults::default(), &LinkFaults::default());
     for (call, plan) in plans.iter_mut().enumerate() {
-        plan.add_latency(&mut Dice::new(2, call as u64));
+        plan.add_latency(&mut CallRng::new(2, call as u64));
         for delay in [plan.request_delay, plan.reply_delay] {
             assert!((100..500).contains(&delay.as_micros()), "{delay:?}");
         }
@@ -113,9 +118,9 @@ fn under_simulation_every_message_takes_a_fraction_of_a_millisecond() {
 #[test]
 fn reordered_messages_are_late_now_and_then_and_reordered_links_always() {
     let delays = |reorder, link, call| {
-        let dice = &mut Dice::new(link, call);
-        let mut plan = FaultPlan::draw(RELIABLE, &Faults::default(), &LinkFaults::default(), dice);
-        plan.add_reordering(reorder, link, dice);
+        let rng = &mut CallRng::new(link, call);
+        let mut plan = FaultPlan::draw(RELIABLE, &Faults::default(), &LinkFaults::default(), rng);
+        plan.add_reordering(reorder, link, rng);
         [plan.request_delay, plan.reply_delay].map(|delay| delay.as_micros() as u64)
     };
     assert_eq!(delays(Reorder::Off, 7, 1), [0, 0]);

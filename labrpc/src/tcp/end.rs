@@ -1,8 +1,10 @@
 //! The client side of TCP: one connection per server, which reconnects whenever it breaks.
 
 use crate::ClientEnd;
-use crate::connection::{Answering, Connection};
-use crate::tcp::{ALIVE, HEARTBEAT, Identity, PATIENCE, Refusal, SILENCE, hello};
+use crate::connection::{Connection, RequestHandler};
+use crate::tcp::{
+    HANDSHAKE_TIMEOUT, HEARTBEAT_INTERVAL, HEARTBEAT_RPC, Identity, Refusal, SILENCE_LIMIT, hello,
+};
 use crate::transport::{Answer, Transport};
 use labrt::rand::random_range;
 use labrt::sync::{Condvar, Mutex};
@@ -16,7 +18,7 @@ use trace::Fact;
 
 /// A call fails if it has no reply after this time. On the simulated network with long delays, a
 /// call to an unreachable server takes up to the same time to fail.
-const CALL_LIMIT: Duration = Duration::from_secs(7);
+const CALL_TIMEOUT: Duration = Duration::from_secs(7);
 
 /// A call waits this long for a connection before it fails, so a caller that retries in a loop does
 /// not spin.
@@ -24,7 +26,7 @@ const CONNECTION_LIMIT: Duration = Duration::from_millis(100);
 
 /// The first and the longest pause between two attempts to connect. Each pause is twice as long as
 /// the one before.
-const PAUSES: (Duration, Duration) = (Duration::from_millis(20), Duration::from_secs(1));
+const RECONNECT_PAUSES: (Duration, Duration) = (Duration::from_millis(20), Duration::from_secs(1));
 
 /// The longest pause if the machine is up but the server is not running. After the server starts,
 /// the leader must reach it before the server's election timeout expires.
@@ -40,7 +42,7 @@ const LONGEST_TO_A_STOPPED_SERVER: Duration = Duration::from_millis(150);
 pub fn end(address: impl Into<String>, me: &Identity, server: impl Into<String>) -> ClientEnd {
     let shared = Arc::new(Shared {
         address: address.into(),
-        me: me.clone(),
+        identity: me.clone(),
         server: server.into(),
         link: Mutex::internal(Default::default()),
         changed: Condvar::new(),
@@ -60,7 +62,7 @@ struct TcpEnd {
 
 struct Shared {
     address: String,
-    me: Identity,
+    identity: Identity,
     server: String,
     link: Mutex<Link>,
     /// Signals that `link` has changed, to callers waiting for a connection and to the thread that
@@ -75,11 +77,11 @@ struct Link {
 }
 
 /// Answers no calls, because the server never calls back over this connection.
-struct NoticesTheEnd(Arc<Shared>);
+struct DisconnectListener(Arc<Shared>);
 
 impl Transport for TcpEnd {
     fn call(&self, rpc: &'static str, request: &[u8], fact: Option<&Fact>) -> Option<Answer> {
-        self.call_within(CALL_LIMIT, rpc, request, fact)
+        self.call_within(CALL_TIMEOUT, rpc, request, fact)
     }
 
     fn call_within(
@@ -90,7 +92,7 @@ impl Transport for TcpEnd {
         fact: Option<&Fact>,
     ) -> Option<Answer> {
         let connection = self.shared.connection()?;
-        connection.to(0, Some(limit.min(CALL_LIMIT))).call(rpc, request, fact)
+        connection.to(0, Some(limit.min(CALL_TIMEOUT))).call(rpc, request, fact)
     }
 
     fn may_differ(&self) -> bool {
@@ -124,10 +126,10 @@ impl Shared {
 
     /// Connects and reconnects until the end is dropped.
     fn keep_connected(self: Arc<Shared>) {
-        let shortest = PAUSES.0;
+        let shortest = RECONNECT_PAUSES.0;
         let (mut pause, mut told) = (shortest, String::new());
         loop {
-            let mut longest = PAUSES.1;
+            let mut longest = RECONNECT_PAUSES.1;
             match self.connect() {
                 Ok(connection) => {
                     info!("connected to {} at {}", self.server, self.address);
@@ -161,11 +163,11 @@ impl Shared {
     fn connect(self: &Arc<Shared>) -> Result<Connection, Refusal> {
         let socket = connect_to(&self.address)?;
         socket.set_nodelay(true)?;
-        socket.set_read_timeout(Some(PATIENCE))?;
+        socket.set_read_timeout(Some(HANDSHAKE_TIMEOUT))?;
         // A peer that accepts no bytes for this long has stopped, so the connection is closed.
-        socket.set_write_timeout(Some(PATIENCE))?;
-        let mut stream = self.me.connect(socket.try_clone()?, &self.address)?;
-        let Identity { cluster, name, process, membership, .. } = &self.me;
+        socket.set_write_timeout(Some(HANDSHAKE_TIMEOUT))?;
+        let mut stream = self.identity.connect(socket.try_clone()?, &self.address)?;
+        let Identity { cluster, name, process, membership, .. } = &self.identity;
         let told = membership.as_ref().map(|members| members.tell(&self.server));
         let told = told.unwrap_or_default();
         let words = [hello::KIT_VERSION, cluster, &self.server, name, process, &told];
@@ -175,12 +177,12 @@ impl Shared {
             return Err(Refusal::Refused(refused));
         }
         socket.set_read_timeout(None)?;
-        Ok(Connection::begin(stream, NoticesTheEnd(self.clone()))?)
+        Ok(Connection::begin(stream, DisconnectListener(self.clone()))?)
     }
 
     /// Lends the connection to callers until it breaks.
     fn keep(&self, connection: &Connection) {
-        let other_side = connection.to(0, Some(SILENCE));
+        let other_side = connection.to(0, Some(SILENCE_LIMIT));
         let mut link = self.link.lock();
         if link.closed {
             return;
@@ -188,9 +190,9 @@ impl Shared {
         link.connection = Some(connection.clone());
         self.changed.notify_all();
         while !link.closed && connection.is_open() {
-            self.changed.wait_for(&mut link, HEARTBEAT);
+            self.changed.wait_for(&mut link, HEARTBEAT_INTERVAL);
             drop(link);
-            if other_side.call(ALIVE, &[], None).is_none() {
+            if other_side.call(HEARTBEAT_RPC, &[], None).is_none() {
                 connection.close();
             }
             link = self.link.lock();
@@ -203,7 +205,7 @@ impl Shared {
 fn connect_to(address: &str) -> io::Result<TcpStream> {
     let mut last = io::Error::other("the host name has no address");
     for address in address.to_socket_addrs()? {
-        match TcpStream::connect_timeout(&address, PATIENCE) {
+        match TcpStream::connect_timeout(&address, HANDSHAKE_TIMEOUT) {
             Ok(stream) => return Ok(stream),
             Err(error) => last = error,
         }
@@ -211,7 +213,7 @@ fn connect_to(address: &str) -> io::Result<TcpStream> {
     Err(last)
 }
 
-impl Answering for NoticesTheEnd {
+impl RequestHandler for DisconnectListener {
     fn ended(&self, _why: &str) {
         // Take the lock before notifying. Otherwise the connecting thread could miss the signal
         // between its check and its wait.

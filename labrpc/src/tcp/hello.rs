@@ -5,7 +5,7 @@
 //! "raftlab\n" | protocol u16 | count u8 of texts | each text: length u16, UTF-8
 //! ```
 
-use crate::tcp::PATIENCE;
+use crate::tcp::HANDSHAKE_TIMEOUT;
 use std::fmt;
 use std::io::{self, ErrorKind, Read, Write};
 
@@ -20,7 +20,7 @@ const PROTOCOL: u16 = 2;
 pub(super) const KIT_VERSION: &str = env!("CARGO_PKG_VERSION");
 
 /// The maximum length of a string, in bytes.
-pub(super) const MAX_TEXT: usize = 4000;
+pub(super) const MAX_TEXT_BYTES: usize = 4000;
 
 /// Why a connection was not established.
 #[derive(Debug)]
@@ -39,7 +39,7 @@ pub enum Refusal {
     Unreachable(io::Error),
 }
 
-/// Writes the greeting. Each string is at most [`MAX_TEXT`] bytes long.
+/// Writes the greeting. Each string is at most [`MAX_TEXT_BYTES`] bytes long.
 pub(super) fn write(stream: &mut impl Write, texts: &[&str]) -> io::Result<()> {
     let mut bytes = MAGIC.to_vec();
     bytes.extend(PROTOCOL.to_le_bytes());
@@ -69,7 +69,7 @@ pub(super) fn read<const N: usize>(stream: &mut impl Read) -> Result<[String; N]
     let mut texts = [const { String::new() }; N];
     for text in &mut texts {
         let length = u16::from_le_bytes(bytes(stream)?);
-        if usize::from(length) > MAX_TEXT {
+        if usize::from(length) > MAX_TEXT_BYTES {
             return Err(Refusal::Malformed);
         }
         let mut read = vec![0; length.into()];
@@ -129,7 +129,9 @@ impl fmt::Display for Refusal {
             }
             Refusal::Malformed => f.write_str("sent a greeting that cannot be read"),
             Refusal::Refused(why) => write!(f, "refused the connection: {why}"),
-            Refusal::Silent => write!(f, "has not answered within {} s", PATIENCE.as_secs()),
+            Refusal::Silent => {
+                write!(f, "has not answered within {} s", HANDSHAKE_TIMEOUT.as_secs())
+            }
             Refusal::Unreachable(error) => write!(f, "cannot be reached: {error}"),
         }
     }

@@ -1,8 +1,8 @@
 //! The server side of TCP: it accepts connections, refuses unknown peers and runs handlers.
 
-use crate::connection::{Answering, Connection, Request};
+use crate::connection::{Connection, Request, RequestHandler};
 use crate::server::Server;
-use crate::tcp::{ALIVE, Identity, PATIENCE, Refusal, SILENCE, hello};
+use crate::tcp::{HANDSHAKE_TIMEOUT, HEARTBEAT_RPC, Identity, Refusal, SILENCE_LIMIT, hello};
 use crate::transport::Answer;
 use labrt::sync::Mutex;
 use labrt::sync::atomic::{AtomicBool, Ordering};
@@ -19,12 +19,12 @@ use std::sync::Arc;
 pub struct TcpServer {
     shared: Arc<Shared>,
     /// The thread that accepts connections. It owns the listening socket.
-    accepts: Option<JoinHandle<()>>,
+    accept_thread: Option<JoinHandle<()>>,
 }
 
 struct Shared {
     address: SocketAddr,
-    me: Identity,
+    identity: Identity,
     server: Server,
     /// The connected peers by name.
     callers: Mutex<BTreeMap<String, Caller>>,
@@ -34,13 +34,13 @@ struct Shared {
 struct Caller {
     process: String,
     connection: Connection,
-    heard: Arc<Mutex<Instant>>,
+    last_heartbeat: Arc<Mutex<Instant>>,
 }
 
-struct Answers {
+struct CallerHandler {
     shared: Arc<Shared>,
     caller: String,
-    heard: Arc<Mutex<Instant>>,
+    last_heartbeat: Arc<Mutex<Instant>>,
 }
 
 impl TcpServer {
@@ -52,7 +52,7 @@ impl TcpServer {
         let listener = TcpListener::bind(address)?;
         let shared = Arc::new(Shared {
             address: listener.local_addr()?,
-            me,
+            identity: me,
             server,
             callers: Mutex::internal(Default::default()),
             closed: AtomicBool::new(false),
@@ -60,7 +60,7 @@ impl TcpServer {
         let all = shared.clone();
         let accepts = thread::Builder::new().name("accept");
         let accepts = Some(accepts.spawn(move || all.accept_all(&listener))?);
-        Ok(TcpServer { shared, accepts })
+        Ok(TcpServer { shared, accept_thread: accepts })
     }
 
     /// Returns the address on which the server listens.
@@ -75,8 +75,8 @@ impl Drop for TcpServer {
         self.shared.closed.store(true, Ordering::SeqCst);
         self.shared.callers.lock().clear();
         // Wake the accepting thread.
-        let woken = TcpStream::connect_timeout(&self.shared.address, PATIENCE);
-        if let Some(accepts) = self.accepts.take().filter(|_| woken.is_ok()) {
+        let woken = TcpStream::connect_timeout(&self.shared.address, HANDSHAKE_TIMEOUT);
+        if let Some(accepts) = self.accept_thread.take().filter(|_| woken.is_ok()) {
             let _ = accepts.join();
         }
     }
@@ -89,7 +89,7 @@ impl Shared {
                 return;
             }
             match stream {
-                Ok(stream) => self.begin(stream),
+                Ok(stream) => self.spawn_greeter(stream),
                 // Usually, too many files are open. Give other connections time to close.
                 Err(error) => {
                     warn!("cannot accept a connection: {error}");
@@ -100,7 +100,7 @@ impl Shared {
     }
 
     /// Starts a thread for a new connection, because the peer may be slow.
-    fn begin(self: &Arc<Shared>, stream: TcpStream) {
+    fn spawn_greeter(self: &Arc<Shared>, stream: TcpStream) {
         let shared = self.clone();
         let from = stream.peer_addr().map_or_else(|_| "?".to_owned(), |from| from.to_string());
         let greet = move || {
@@ -114,38 +114,43 @@ impl Shared {
     }
 
     fn greet(self: &Arc<Shared>, socket: TcpStream) -> Result<(), Refusal> {
-        socket.set_read_timeout(Some(PATIENCE))?;
-        socket.set_write_timeout(Some(PATIENCE))?;
+        socket.set_read_timeout(Some(HANDSHAKE_TIMEOUT))?;
+        socket.set_write_timeout(Some(HANDSHAKE_TIMEOUT))?;
         socket.set_nodelay(true)?;
-        let mut stream = self.me.accept(socket.try_clone()?)?;
+        let mut stream = self.identity.accept(socket.try_clone()?)?;
         let [version, cluster, to, name, process, told] = hello::read(&mut stream)?;
-        let doubt = self.doubt(&version, &cluster, &to).or_else(|| self.is_taken(&name, &process));
+        let doubt =
+            self.mismatch(&version, &cluster, &to).or_else(|| self.name_conflict(&name, &process));
         // This check comes last because it remembers the caller, and a caller refused above is not
         // a member.
-        let members = self.me.membership.as_ref().filter(|_| !told.is_empty());
+        let members = self.identity.membership.as_ref().filter(|_| !told.is_empty());
         let doubt = doubt.or_else(|| members?.doubt(&name, &told));
         hello::write(&mut stream, &[doubt.as_deref().unwrap_or_default()])?;
         if let Some(doubt) = doubt {
             warn!("refused {name:?}: {doubt}");
             return Ok(());
         }
-        socket.set_read_timeout(Some(2 * SILENCE))?;
+        socket.set_read_timeout(Some(2 * SILENCE_LIMIT))?;
         debug!("{name} is connected");
         let heard = Arc::new(Mutex::internal(Instant::now()));
-        let answers = Answers { shared: self.clone(), caller: name.clone(), heard: heard.clone() };
+        let answers = CallerHandler {
+            shared: self.clone(),
+            caller: name.clone(),
+            last_heartbeat: heard.clone(),
+        };
         // Lock first, so that a caller that has received an answer is always listed.
         let mut callers = self.callers.lock();
         let connection = Connection::begin(stream, answers)?;
         callers.retain(|_, caller| caller.connection.is_open());
-        let previous = callers.insert(name, Caller { process, connection, heard });
+        let previous = callers.insert(name, Caller { process, connection, last_heartbeat: heard });
         drop(callers);
         drop(previous);
         Ok(())
     }
 
     /// Returns the reason to refuse a peer with this version and cluster that wants to reach `to`.
-    fn doubt(&self, version: &str, cluster: &str, to: &str) -> Option<String> {
-        let Identity { cluster: ours, name, .. } = &self.me;
+    fn mismatch(&self, version: &str, cluster: &str, to: &str) -> Option<String> {
+        let Identity { cluster: ours, name, .. } = &self.identity;
         let short = |text: &str| text.chars().take(200).collect::<String>();
         if version != hello::KIT_VERSION {
             let theirs = short(version);
@@ -162,12 +167,12 @@ impl Shared {
     }
 
     /// Returns the reason to refuse a second process with the name of a connected one.
-    fn is_taken(&self, name: &str, process: &str) -> Option<String> {
-        let is_me = name == self.me.name && process != self.me.process;
+    fn name_conflict(&self, name: &str, process: &str) -> Option<String> {
+        let is_me = name == self.identity.name && process != self.identity.process;
         let callers = self.callers.lock();
         let other = callers.get(name).filter(|caller| caller.process != process);
         let lives = other.is_some_and(|caller| {
-            caller.connection.is_open() && caller.heard.lock().elapsed() < SILENCE
+            caller.connection.is_open() && caller.last_heartbeat.lock().elapsed() < SILENCE_LIMIT
         });
         (is_me || lives).then(|| {
             format!(
@@ -177,10 +182,10 @@ impl Shared {
     }
 }
 
-impl Answering for Answers {
+impl RequestHandler for CallerHandler {
     fn answer(&self, _to: u32, request: Request) -> Option<Answer> {
-        if request.rpc == ALIVE {
-            *self.heard.lock() = Instant::now();
+        if request.rpc == HEARTBEAT_RPC {
+            *self.last_heartbeat.lock() = Instant::now();
             return Some(Answer { reply: Vec::new(), fact: None });
         }
         self.shared.server.answer(request).unwrap_or_else(|problem| {
@@ -196,6 +201,6 @@ impl Answering for Answers {
 
 impl fmt::Debug for TcpServer {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "TcpServer({:?} at {})", self.shared.me, self.shared.address)
+        write!(f, "TcpServer({:?} at {})", self.shared.identity, self.shared.address)
     }
 }

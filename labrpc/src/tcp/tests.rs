@@ -2,7 +2,7 @@
 //! connections that a server refuses.
 
 use super::*;
-use crate::connection::{Answering, Connection};
+use crate::connection::{Connection, RequestHandler};
 use crate::{Answer, ClientEnd, Rpc, Server, Transport};
 use labrt::thread;
 use labrt::time::Instant;
@@ -223,9 +223,9 @@ fn who_does_not_answer_any_more_is_given_up() {
     let began = Instant::now();
     let _silent = accept();
     accept();
-    assert!(began.elapsed() >= SILENCE);
+    assert!(began.elapsed() >= SILENCE_LIMIT);
 }
 
 struct Mute;
 
-impl Answering for Mute {}
+impl RequestHandler for Mute {}

@@ -2,7 +2,7 @@
 
 use crate::setup::{Echo, echoes, end};
 use labrpc::Network;
-use labrt::sim::{LateKind, Lateness, Schedule, simulate};
+use labrt::sim::{LateKind, LatenessSettings, Schedule, simulate};
 use labrt::thread;
 use labrt::time::Duration;
 use labrt::world::{self, Options};
@@ -13,7 +13,7 @@ use labrt::world::{self, Options};
 fn longest(kind: LateKind, seed: u64) -> (Duration, Duration) {
     let time_limit = Duration::from_secs(3600);
     let options = Options { name: "late".to_owned(), seed, time_limit };
-    let lateness = Some(Lateness { kind: Some(kind), severe: true });
+    let lateness = Some(LatenessSettings { kind: Some(kind), severe: true });
     let schedule = Schedule { lateness, ..Schedule::default() };
     let ended = simulate(options, schedule, || {
         let network = Network::new();

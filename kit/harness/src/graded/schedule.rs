@@ -4,14 +4,14 @@ use crate::run_context::RunContext;
 use crate::settings::current;
 use crate::slowness;
 use course::Simulation;
-use labrt::sim::{Lateness, Reorder, Schedule, Simulated};
+use labrt::sim::{LatenessSettings, Reorder, Schedule, Simulated};
 
 /// Applies the settings. The seed chooses the rest, but no message overtakes another unless
 /// `REORDER` asks for it. In a test beyond the course, threads may be so late that some correct
 /// solutions would miss the course's time limits.
 pub(super) fn schedule_of(simulation: &Simulation) -> Schedule {
     let (expected_points, severe) = current().map_or((0, false), |it| (it.points, it.beyond));
-    let lateness = Some(Lateness { kind: None, severe });
+    let lateness = Some(LatenessSettings { kind: None, severe });
     let mut schedule = Schedule { expected_points, lateness, ..Schedule::default() };
     let settings = simulation.iter().filter(|(name, _)| *name != slowness::SETTING);
     settings.for_each(|(name, value)| {
@@ -61,7 +61,7 @@ mod tests {
     #[test]
     fn the_seed_chooses_what_is_not_set() {
         let drawn = schedule_of(&Simulation::default());
-        assert_eq!(drawn.lateness, Some(Lateness { kind: None, severe: false }));
+        assert_eq!(drawn.lateness, Some(LatenessSettings { kind: None, severe: false }));
         assert_eq!((drawn.policy, drawn.reorder), (None, Reorder::Off));
     }
 }

@@ -13,7 +13,7 @@ use ::log::LevelFilter;
 use course::{
     CauseId, ChoicesFile, ChoicesHeader, PassedLine, Run, SeedEvent, Seeds, Simulated, TestRequest,
 };
-use labrt::sim::{self, Choices, Follow, Followed, Otherwise, Schedule, simulate};
+use labrt::sim::{self, Choices, Followed, OnDivergence, Replay, Schedule, simulate};
 use labrt::sync::Mutex;
 use labrt::time::{Duration, Instant};
 use labrt::world::{Failure, Options};
@@ -43,7 +43,7 @@ struct Child {
 }
 
 /// Settings for only the last seed: where to write its trace, and which choices to follow.
-type ForTheLast = (Option<File>, Option<Follow>);
+type ForTheLast = (Option<File>, Option<Replay>);
 
 /// Simulates the scenario with as many seeds as there is time for, then ends the process with exit
 /// code 0, whether the seeds passed or not. `settings` is an error if the request could not be
@@ -77,10 +77,10 @@ fn open_events(path: &Path) -> (PathBuf, File) {
 }
 
 /// Reads choices from a file. A run follows them as far as possible.
-fn read_choices(path: &Path) -> Result<Follow, String> {
+fn read_choices(path: &Path) -> Result<Replay, String> {
     let problem = |problem| format!("{}: {problem}", path.display());
     let choices = ChoicesFile::read(path)?.choices.parse().map_err(problem)?;
-    Ok(Follow { choices, otherwise: Otherwise::Depart })
+    Ok(Replay { choices, otherwise: OnDivergence::Depart })
 }
 
 /// Says how far a run followed the choices of another run.

@@ -5,7 +5,7 @@ use crate::failing::first_line;
 use crate::graded::memory;
 use course::{LogFilter, TestRequest};
 use labdisk::{Options, Persister, Sync};
-use labrpc::{ClientEnd, Hears, Remote, Server};
+use labrpc::{ClientEnd, NoteListener, Remote, Server};
 use labrt::thread;
 use labrt::time::Duration;
 use labrt::world;
@@ -154,7 +154,7 @@ fn gone() -> ! {
 
 struct EndsWithTheTest;
 
-impl Hears for EndsWithTheTest {
+impl NoteListener for EndsWithTheTest {
     fn ended(&self) {
         gone();
     }

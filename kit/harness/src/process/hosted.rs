@@ -6,7 +6,7 @@ use crate::settings::{Current, current};
 use crate::{CheckFailure, failing, failure};
 use course::{Mode, Role, Seeds, TestRequest};
 use labdisk::Persister;
-use labrpc::{ClientEnd, Hears, Remote, Server};
+use labrpc::{ClientEnd, NoteListener, Remote, Server};
 use labrt::channel::bounded;
 use labrt::sync::Mutex;
 use labrt::thread::{self, for_server};
@@ -185,7 +185,7 @@ pub(super) fn end_all() {
 
 struct HearsHost(Arc<Watched>);
 
-impl Hears for HearsHost {
+impl NoteListener for HearsHost {
     fn note(&self, name: &str, body: Vec<u8>) {
         let Watched { name: server, killed, stream, .. } = &*self.0;
         match name {

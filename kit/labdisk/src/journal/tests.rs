@@ -162,11 +162,11 @@ fn a_flipped_bit_is_noticed_or_does_not_matter() {
         disk.after_power_loss(coin(seed))
     });
     for disk in [whole.clone()].into_iter().chain(torn) {
-        let mut file = disk.file(FILE);
+        let mut file = disk.file(JOURNAL_FILE);
         let expected = found(&disk);
         for bit in 0..8 * file.len() {
             file[bit / 8] ^= 1 << (bit % 8);
-            if let Ok(found) = recover(Path::new(FILE), &file) {
+            if let Ok(found) = recover(Path::new(JOURNAL_FILE), &file) {
                 assert_eq!(found.owner, "me");
                 assert_eq!(bytes(&found.saved), expected, "bit {bit}");
             }
@@ -186,14 +186,14 @@ fn a_sector_that_is_lost_from_an_earlier_save_is_noticed() {
         saved = change.apply(&saved, number);
         journal.save(&saved).unwrap();
     }
-    for start in (0..start_of_last).step_by(SECTOR) {
-        let mut file = disk.file(FILE);
-        file[start..start + SECTOR].fill(0);
-        let lost = recover(Path::new(FILE), &file);
+    for start in (0..start_of_last).step_by(SECTOR_BYTES) {
+        let mut file = disk.file(JOURNAL_FILE);
+        file[start..start + SECTOR_BYTES].fill(0);
+        let lost = recover(Path::new(JOURNAL_FILE), &file);
         assert!(
             matches!(lost, Err(OpenError::Damaged { .. })),
             "sector {}: {lost:?}",
-            start / SECTOR
+            start / SECTOR_BYTES
         );
     }
 }
@@ -202,14 +202,22 @@ fn a_sector_that_is_lost_from_an_earlier_save_is_noticed() {
 fn a_file_that_is_no_journal_is_refused() {
     let disk = FaultyDisk::default();
     run(&disk, &CHANGES[..2], true);
-    let whole = disk.file(FILE);
-    let title = |text: &str| [&seal(0, 0, text.as_bytes()), &whole[SECTOR..]].concat();
+    let whole = disk.file(JOURNAL_FILE);
+    let title = |text: &str| [&seal(0, 0, text.as_bytes()), &whole[SECTOR_BYTES..]].concat();
     let other_file = title("the notes of a student\nformat 1\nowner me\n");
-    for file in [&[], &whole[..100], &whole[..SECTOR], &whole[SECTOR..], &other_file, &[7; 5000]] {
-        let refused = recover(Path::new(FILE), file);
+    for file in [
+        &[],
+        &whole[..100],
+        &whole[..SECTOR_BYTES],
+        &whole[SECTOR_BYTES..],
+        &other_file,
+        &[7; 5000],
+    ] {
+        let refused = recover(Path::new(JOURNAL_FILE), file);
         assert!(matches!(refused, Err(OpenError::Damaged { .. })), "{refused:?}");
     }
-    let later = recover(Path::new(FILE), &title(&format!("{TITLE}\nformat 2\nsomething else")));
+    let later =
+        recover(Path::new(JOURNAL_FILE), &title(&format!("{TITLE}\nformat 2\nsomething else")));
     assert!(matches!(later, Err(OpenError::LaterFormat { format: 2, .. })), "{later:?}");
 }
 
@@ -217,7 +225,7 @@ fn a_file_that_is_no_journal_is_refused() {
 #[derive(Clone, Copy, Debug)]
 enum End {
     /// The operation with this number fails.
-    Failure(usize),
+    IoFailure(usize),
     /// The operation with the first number fails. If it is a write, this many of its bytes are
     /// written.
     Kill(usize, usize),
@@ -241,7 +249,7 @@ fn change() -> impl Strategy<Value = Change> {
 fn end() -> impl Strategy<Value = End> {
     let operation = 0..40_usize;
     prop_oneof![
-        operation.clone().prop_map(End::Failure),
+        operation.clone().prop_map(End::IoFailure),
         (operation.clone(), 0..4000_usize).prop_map(|(at, written)| End::Kill(at, written)),
         (operation, any::<u64>()).prop_map(|(at, seed)| End::PowerLoss(at, seed)),
     ]
@@ -261,11 +269,11 @@ proptest! {
         let mut disk = FaultyDisk::default();
         let mut expected = <[_; 2]>::default();
         for (changes, end) in lives {
-            let (End::Failure(at) | End::Kill(at, _) | End::PowerLoss(at, _)) = end;
+            let (End::IoFailure(at) | End::Kill(at, _) | End::PowerLoss(at, _)) = end;
             disk.restart(Some(at));
             expected = run(&disk, &changes, true).unwrap_or(expected);
             match end {
-                End::Failure(_) => {}
+                End::IoFailure(_) => {}
                 End::Kill(_, written) => drop(disk.write_more(written)),
                 End::PowerLoss(_, seed) => {
                     disk.write_more(usize::MAX);

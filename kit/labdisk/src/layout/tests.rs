@@ -14,9 +14,9 @@ impl Journal {
     /// Saves these pieces, reads them back, and returns how many bytes had to be written.
     fn save(&mut self, pieces: &[Bytes]) -> u64 {
         let layout = Layout::new(&self.saved, pieces.iter().cloned(), self.brought.len() as u64);
-        self.brought.extend(layout.new.concat());
+        self.brought.extend(layout.new_pieces.concat());
         let parts = layout.extents.iter().map(|extent| {
-            let part = &self.brought[extent.at as usize..][..extent.bytes.len()];
+            let part = &self.brought[extent.offset as usize..][..extent.bytes.len()];
             assert_eq!(part, extent.bytes);
             part
         });

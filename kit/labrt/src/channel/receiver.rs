@@ -6,20 +6,20 @@ use std::panic::{Location, RefUnwindSafe, UnwindSafe};
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::simulated::Receiving;
-use super::{RecvError, RecvTimeoutError, TryRecvError, silent};
-use crate::at_end::AtEnd;
+use super::simulated::SimReceiver;
+use super::{RecvError, RecvTimeoutError, TryRecvError, never_in_this_world};
 use crate::runtime::WorldBinding;
+use crate::scope_guard::ScopeGuard;
 use crate::sim::trace::Op;
 use crate::time::Instant;
-use crate::wait::{ChannelInfo, Site, WaitKind, waiting};
+use crate::wait::{ChannelInfo, Site, WaitKind, with_recorded_wait};
 
 /// The receiving side of a channel. Clones share its messages: each message goes to only one clone.
 pub struct Receiver<T> {
     pub(super) binding: WorldBinding,
     /// `None` for [`never`](super::never), which cannot allocate.
     pub(super) info: Option<Arc<ChannelInfo>>,
-    pub(super) real: Source<T>,
+    pub(super) source: Source<T>,
 }
 
 /// Where a receiver's messages come from.
@@ -28,7 +28,7 @@ pub(super) enum Source<T> {
     /// The OS time at which the message arrived, converted to the lab's `Instant`.
     Time(crossbeam_channel::Receiver<std::time::Instant>, fn(std::time::Instant) -> T),
     /// Messages or times, under simulation.
-    Simulated(Receiving<T>),
+    Simulated(SimReceiver<T>),
     /// Nothing, in any world. The channel was created at this line.
     Never(crossbeam_channel::Receiver<T>, Site),
 }
@@ -38,20 +38,20 @@ impl<T> Receiver<T> {
     #[inline]
     #[track_caller]
     pub fn recv(&self) -> Result<T, RecvError> {
-        self.take(None, Location::caller()).map_err(|_| RecvError)
+        self.receive(None, Location::caller()).map_err(|_| RecvError)
     }
 
     /// Like [`recv`](Receiver::recv), but waits for at most `limit`.
     #[inline]
     #[track_caller]
     pub fn recv_timeout(&self, limit: Duration) -> Result<T, RecvTimeoutError> {
-        self.take(Some(limit), Location::caller())
+        self.receive(Some(limit), Location::caller())
     }
 
     /// Like [`recv`](Receiver::recv), but waits only until `deadline`.
     #[track_caller]
     pub fn recv_deadline(&self, deadline: Instant) -> Result<T, RecvTimeoutError> {
-        self.take(Some(deadline.duration_since(Instant::now())), Location::caller())
+        self.receive(Some(deadline.duration_since(Instant::now())), Location::caller())
     }
 
     /// Do the two receivers belong to the same channel?
@@ -62,20 +62,24 @@ impl<T> Receiver<T> {
 
     #[inline]
     #[track_caller]
-    pub(super) fn take(&self, limit: Option<Duration>, site: Site) -> Result<T, RecvTimeoutError> {
-        if let Source::Never(_, made) = self.real {
-            return silent(made).take(limit, site);
+    pub(super) fn receive(
+        &self,
+        limit: Option<Duration>,
+        site: Site,
+    ) -> Result<T, RecvTimeoutError> {
+        if let Source::Never(_, made) = self.source {
+            return never_in_this_world(made).receive(limit, site);
         }
-        let sim = self.binding.pass(Op::Receive, site);
-        let _done = AtEnd(|| self.binding.done(site));
-        self.info().received_from();
-        match self.real.try_recv() {
+        let sim = self.binding.enter_at_scheduling_point(Op::Receive, site);
+        let _done = ScopeGuard(|| self.binding.point_after(site));
+        self.info().record_receive();
+        match self.source.try_recv() {
             Ok(message) => return Ok(message),
             Err(TryRecvError::Disconnected) => return Err(RecvTimeoutError::Disconnected),
             Err(TryRecvError::Empty) => {}
         }
         let what = WaitKind::Receive(self.info().clone());
-        waiting(what, limit, site, || match (&self.real, sim) {
+        with_recorded_wait(what, limit, site, || match (&self.source, sim) {
             (Source::Messages(receiver), _) => wait_on_os(receiver, limit),
             (Source::Time(receiver, tell), _) => wait_on_os(receiver, limit).map(tell),
             (Source::Simulated(receiving), Some(sim)) => {
@@ -89,12 +93,12 @@ impl<T> Receiver<T> {
     #[inline]
     #[track_caller]
     pub fn try_recv(&self) -> Result<T, TryRecvError> {
-        if let Source::Never(_, made) = self.real {
-            return silent(made).try_recv();
+        if let Source::Never(_, made) = self.source {
+            return never_in_this_world(made).try_recv();
         }
-        self.binding.pass(Op::Receive, Location::caller());
-        self.info().received_from();
-        self.real.try_recv()
+        self.binding.enter_at_scheduling_point(Op::Receive, Location::caller());
+        self.info().record_receive();
+        self.source.try_recv()
     }
 
     #[inline]
@@ -119,9 +123,9 @@ impl<T> Receiver<T> {
     #[track_caller]
     pub fn len(&self) -> usize {
         if let Some(sim) = self.binding.sim() {
-            sim.scheduling_point(Op::Receive, self.binding.number(), Location::caller());
+            sim.scheduling_point(Op::Receive, self.binding.object_number(), Location::caller());
         }
-        match &self.real {
+        match &self.source {
             Source::Messages(receiver) | Source::Never(receiver, _) => receiver.len(),
             Source::Time(receiver, _) => receiver.len(),
             Source::Simulated(receiving) => receiving.0.len(),
@@ -145,7 +149,7 @@ impl<T> Receiver<T> {
     /// The channel's capacity, if it is limited.
     #[must_use]
     pub fn capacity(&self) -> Option<usize> {
-        match &self.real {
+        match &self.source {
             Source::Messages(receiver) | Source::Never(receiver, _) => receiver.capacity(),
             Source::Time(receiver, _) => receiver.capacity(),
             Source::Simulated(receiving) => receiving.0.capacity,
@@ -156,8 +160,8 @@ impl<T> Receiver<T> {
 impl<T> Drop for Receiver<T> {
     /// Other threads see that the last receiver is gone, so they may run first.
     fn drop(&mut self) {
-        if matches!(&self.real, Source::Simulated(receiving) if receiving.is_last()) {
-            self.binding.done(self.info().made);
+        if matches!(&self.source, Source::Simulated(receiving) if receiving.is_last()) {
+            self.binding.point_after(self.info().created_at);
         }
     }
 }
@@ -185,13 +189,13 @@ fn wait_on_os<T>(
 
 impl<T> Clone for Receiver<T> {
     fn clone(&self) -> Receiver<T> {
-        let real = match &self.real {
+        let real = match &self.source {
             Source::Messages(receiver) => Source::Messages(receiver.clone()),
             Source::Time(receiver, tell) => Source::Time(receiver.clone(), *tell),
             Source::Simulated(receiving) => Source::Simulated(receiving.clone()),
             Source::Never(receiver, made) => Source::Never(receiver.clone(), made),
         };
-        Receiver { binding: self.binding.clone(), info: self.info.clone(), real }
+        Receiver { binding: self.binding.clone(), info: self.info.clone(), source: real }
     }
 }
 

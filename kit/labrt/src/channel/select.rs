@@ -12,14 +12,14 @@ use super::{
 use crate::runtime::{WorldBinding, current_sim};
 use crate::sim::trace::Op;
 use crate::time::Instant;
-use crate::wait::{Site, WaitKind, waiting};
+use crate::wait::{Site, WaitKind, with_recorded_wait};
 
 mod selected;
 mod sides;
 
 use selected::Selected;
 pub use selected::SelectedOperation;
-use sides::Sides;
+use sides::SelectOperations;
 
 /// Waits until one of several channels is ready.
 ///
@@ -42,39 +42,44 @@ use sides::Sides;
 #[derive(Clone)]
 pub struct Select<'a> {
     binding: WorldBinding,
-    channels: usize,
+    channel_count: usize,
     /// Does a timer drive any of the channels?
-    timed: bool,
-    real: Real<'a>,
+    has_timer: bool,
+    selector: Selector<'a>,
 }
 
 #[derive(Clone)]
-enum Real<'a> {
+enum Selector<'a> {
     Os(crossbeam_channel::Select<'a>),
-    Simulated(Sides<'a>),
+    Simulated(SelectOperations<'a>),
 }
 
 impl<'a> Select<'a> {
     /// A select without channels.
     #[must_use]
     pub fn new() -> Select<'a> {
-        Select::among(false)
+        Select::with_bias(false)
     }
 
     /// A select without channels. If several operations are ready, it takes the one that was added
     /// first.
     #[must_use]
     pub fn new_biased() -> Select<'a> {
-        Select::among(true)
+        Select::with_bias(true)
     }
 
-    fn among(biased: bool) -> Select<'a> {
+    fn with_bias(biased: bool) -> Select<'a> {
         let real = match current_sim() {
-            None if biased => Real::Os(crossbeam_channel::Select::new_biased()),
-            None => Real::Os(crossbeam_channel::Select::new()),
-            Some(_) => Real::Simulated(Sides::new(biased)),
+            None if biased => Selector::Os(crossbeam_channel::Select::new_biased()),
+            None => Selector::Os(crossbeam_channel::Select::new()),
+            Some(_) => Selector::Simulated(SelectOperations::new(biased)),
         };
-        Select { binding: WorldBinding::here(), channels: 0, timed: false, real }
+        Select {
+            binding: WorldBinding::to_current_world(),
+            channel_count: 0,
+            has_timer: false,
+            selector: real,
+        }
     }
 
     /// Adds a receiver, and returns its index.
@@ -82,15 +87,15 @@ impl<'a> Select<'a> {
     pub fn recv<T>(&mut self, receiver: &'a Receiver<T>) -> usize {
         if let Some(info) = &receiver.info {
             receiver.binding.enter();
-            self.timed |= info.timed;
+            self.has_timer |= info.is_timer;
         }
-        self.channels += 1;
-        match (&mut self.real, &receiver.real) {
-            (Real::Os(select), Source::Messages(receiver)) => select.recv(receiver),
-            (Real::Os(select), Source::Never(receiver, _)) => select.recv(receiver),
-            (Real::Simulated(sides), Source::Never(..)) => sides.add_never(),
-            (Real::Os(select), Source::Time(receiver, _)) => select.recv(receiver),
-            (Real::Simulated(sides), Source::Simulated(receiving)) => sides.add(receiving),
+        self.channel_count += 1;
+        match (&mut self.selector, &receiver.source) {
+            (Selector::Os(select), Source::Messages(receiver)) => select.recv(receiver),
+            (Selector::Os(select), Source::Never(receiver, _)) => select.recv(receiver),
+            (Selector::Simulated(sides), Source::Never(..)) => sides.add_never(),
+            (Selector::Os(select), Source::Time(receiver, _)) => select.recv(receiver),
+            (Selector::Simulated(sides), Source::Simulated(receiving)) => sides.add(receiving),
             _ => panic!("this `Select` and the channel belong to different worlds"),
         }
     }
@@ -99,10 +104,10 @@ impl<'a> Select<'a> {
     #[track_caller]
     pub fn send<T>(&mut self, sender: &'a Sender<T>) -> usize {
         sender.binding.enter();
-        self.channels += 1;
-        match (&mut self.real, &sender.real) {
-            (Real::Os(select), Sink::Os(sender)) => select.send(sender),
-            (Real::Simulated(sides), Sink::Simulated(sending)) => sides.add(sending),
+        self.channel_count += 1;
+        match (&mut self.selector, &sender.sink) {
+            (Selector::Os(select), Sink::Os(sender)) => select.send(sender),
+            (Selector::Simulated(sides), Sink::Simulated(sending)) => sides.add(sending),
             _ => panic!("this `Select` and the channel belong to different worlds"),
         }
     }
@@ -110,21 +115,21 @@ impl<'a> Select<'a> {
     /// Removes the operation with this index, which must exist.
     #[track_caller]
     pub fn remove(&mut self, index: usize) {
-        match &mut self.real {
-            Real::Os(select) => select.remove(index),
-            Real::Simulated(sides) => assert!(
+        match &mut self.selector {
+            Selector::Os(select) => select.remove(index),
+            Selector::Simulated(sides) => assert!(
                 sides.remove(index),
                 "this `Select` has no operation {index}: it was never added, or was removed"
             ),
         }
-        self.channels -= 1;
+        self.channel_count -= 1;
     }
 
     /// Waits until an operation is ready, and selects it (at random if several are). The operation
     /// must then be completed. At least one operation must have been added.
     #[track_caller]
     pub fn select(&mut self) -> SelectedOperation<'a> {
-        self.refuse_to_wait_for_ever();
+        self.assert_has_operations();
         self.choose(None, Location::caller())
             .expect("a select without a time limit always returns an operation")
     }
@@ -150,15 +155,15 @@ impl<'a> Select<'a> {
     /// Selects an operation if one is ready now, without waiting.
     #[track_caller]
     pub fn try_select(&mut self) -> Result<SelectedOperation<'a>, TrySelectError> {
-        let sim = self.binding.pass(Op::Select, Location::caller());
-        let real = match (&mut self.real, sim) {
-            (Real::Os(select), _) => select.try_select().map(Selected::Os)?,
-            (Real::Simulated(sides), Some(sim)) => {
+        let sim = self.binding.enter_at_scheduling_point(Op::Select, Location::caller());
+        let real = match (&mut self.selector, sim) {
+            (Selector::Os(select), _) => select.try_select().map(Selected::Os)?,
+            (Selector::Simulated(sides), Some(sim)) => {
                 Selected::Simulated(sides.ready(sim, None).ok_or(TrySelectError)?)
             }
             _ => unreachable!("the channel's world was checked"),
         };
-        Ok(SelectedOperation { real })
+        Ok(SelectedOperation { selected: real })
     }
 
     /// Waits until an operation is ready, and returns its index (a random one if several are
@@ -166,15 +171,15 @@ impl<'a> Select<'a> {
     /// been added.
     #[track_caller]
     pub fn ready(&mut self) -> usize {
-        self.refuse_to_wait_for_ever();
-        self.watch(None, Location::caller())
+        self.assert_has_operations();
+        self.wait_until_ready(None, Location::caller())
             .expect("a select without a time limit always returns an operation")
     }
 
     /// Like [`ready`](Select::ready), but waits for at most `limit`.
     #[track_caller]
     pub fn ready_timeout(&mut self, limit: Duration) -> Result<usize, ReadyTimeoutError> {
-        self.watch(Some(limit), Location::caller()).ok_or(ReadyTimeoutError)
+        self.wait_until_ready(Some(limit), Location::caller()).ok_or(ReadyTimeoutError)
     }
 
     /// Like [`ready`](Select::ready), but waits only until `deadline`.
@@ -186,22 +191,22 @@ impl<'a> Select<'a> {
     /// The index of an operation that is ready now, if there is one.
     #[track_caller]
     pub fn try_ready(&mut self) -> Result<usize, TryReadyError> {
-        self.watch(Some(Duration::ZERO), Location::caller()).ok_or(TryReadyError)
+        self.wait_until_ready(Some(Duration::ZERO), Location::caller()).ok_or(TryReadyError)
     }
 
     #[track_caller]
-    fn refuse_to_wait_for_ever(&self) {
-        assert!(self.channels > 0, "no operations have been added to `Select`");
+    fn assert_has_operations(&self) {
+        assert!(self.channel_count > 0, "no operations have been added to `Select`");
     }
 
     fn wait<T>(
         &mut self,
         limit: Option<Duration>,
         site: Site,
-        wait: impl FnOnce(&mut Real<'a>) -> T,
+        wait: impl FnOnce(&mut Selector<'a>) -> T,
     ) -> T {
-        let what = WaitKind::Select { channels: self.channels, timed: self.timed };
-        waiting(what, limit, site, || wait(&mut self.real))
+        let what = WaitKind::Select { channels: self.channel_count, timed: self.has_timer };
+        with_recorded_wait(what, limit, site, || wait(&mut self.selector))
     }
 
     #[track_caller]
@@ -211,26 +216,26 @@ impl<'a> Select<'a> {
         }
         let sim = current_sim();
         let real = self.wait(limit, site, |real| match (real, sim, limit) {
-            (Real::Os(select), _, None) => Some(Selected::Os(select.select())),
-            (Real::Os(select), _, Some(limit)) => {
+            (Selector::Os(select), _, None) => Some(Selected::Os(select.select())),
+            (Selector::Os(select), _, Some(limit)) => {
                 select.select_timeout(limit).ok().map(Selected::Os)
             }
-            (Real::Simulated(sides), Some(sim), _) => {
+            (Selector::Simulated(sides), Some(sim), _) => {
                 let deadline = limit.map(|limit| sim.deadline(limit));
                 sides.choose(sim, deadline).map(Selected::Simulated)
             }
             _ => unreachable!("the channel's world was checked"),
         });
-        real.map(|real| SelectedOperation { real })
+        real.map(|real| SelectedOperation { selected: real })
     }
 
     #[track_caller]
-    fn watch(&mut self, limit: Option<Duration>, site: Site) -> Option<usize> {
-        let sim = self.binding.pass(Op::Select, site);
+    fn wait_until_ready(&mut self, limit: Option<Duration>, site: Site) -> Option<usize> {
+        let sim = self.binding.enter_at_scheduling_point(Op::Select, site);
         self.wait(limit, site, |real| match (real, sim, limit) {
-            (Real::Os(select), _, None) => Some(select.ready()),
-            (Real::Os(select), _, Some(limit)) => select.ready_timeout(limit).ok(),
-            (Real::Simulated(sides), Some(sim), _) => {
+            (Selector::Os(select), _, None) => Some(select.ready()),
+            (Selector::Os(select), _, Some(limit)) => select.ready_timeout(limit).ok(),
+            (Selector::Simulated(sides), Some(sim), _) => {
                 sides.watch(sim, limit.map(|limit| sim.deadline(limit)))
             }
             _ => unreachable!("the channel's world was checked"),

@@ -5,25 +5,25 @@ use std::panic::{Location, RefUnwindSafe, UnwindSafe};
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::simulated::Sending;
+use super::simulated::SimSender;
 use super::{SendError, SendTimeoutError, TrySendError};
-use crate::at_end::AtEnd;
 use crate::runtime::WorldBinding;
+use crate::scope_guard::ScopeGuard;
 use crate::sim::trace::Op;
 use crate::time::Instant;
-use crate::wait::{ChannelInfo, Site, WaitKind, waiting};
+use crate::wait::{ChannelInfo, Site, WaitKind, with_recorded_wait};
 
 /// The sending side of a channel. Clones send to the same channel.
 pub struct Sender<T> {
     pub(super) binding: WorldBinding,
     pub(super) info: Arc<ChannelInfo>,
-    pub(super) real: Sink<T>,
+    pub(super) sink: Sink<T>,
 }
 
 /// Where the messages go.
 pub(super) enum Sink<T> {
     Os(crossbeam_channel::Sender<T>),
-    Simulated(Sending<T>),
+    Simulated(SimSender<T>),
 }
 
 impl<T> Sender<T> {
@@ -32,20 +32,20 @@ impl<T> Sender<T> {
     #[inline]
     #[track_caller]
     pub fn send(&self, message: T) -> Result<(), SendError<T>> {
-        let sent = self.offer(message, None, Location::caller());
+        let sent = self.send_until(message, None, Location::caller());
         sent.map_err(|error| SendError(error.into_inner()))
     }
 
     /// Like [`send`](Sender::send), but waits for at most `limit`.
     #[track_caller]
     pub fn send_timeout(&self, message: T, limit: Duration) -> Result<(), SendTimeoutError<T>> {
-        self.offer(message, Some(limit), Location::caller())
+        self.send_until(message, Some(limit), Location::caller())
     }
 
     /// Like [`send`](Sender::send), but waits only until `deadline`.
     #[track_caller]
     pub fn send_deadline(&self, message: T, deadline: Instant) -> Result<(), SendTimeoutError<T>> {
-        self.offer(message, Some(deadline.duration_since(Instant::now())), Location::caller())
+        self.send_until(message, Some(deadline.duration_since(Instant::now())), Location::caller())
     }
 
     /// Do the two senders belong to the same channel?
@@ -56,15 +56,15 @@ impl<T> Sender<T> {
 
     #[inline]
     #[track_caller]
-    fn offer(
+    fn send_until(
         &self,
         message: T,
         limit: Option<Duration>,
         site: Site,
     ) -> Result<(), SendTimeoutError<T>> {
-        let sim = self.binding.pass(Op::Send, site);
-        let _done = AtEnd(|| self.binding.done(site));
-        let message = match self.real.try_send(message) {
+        let sim = self.binding.enter_at_scheduling_point(Op::Send, site);
+        let _done = ScopeGuard(|| self.binding.point_after(site));
+        let message = match self.sink.try_send(message) {
             Ok(()) => return Ok(()),
             Err(TrySendError::Disconnected(message)) => {
                 return Err(SendTimeoutError::Disconnected(message));
@@ -72,7 +72,7 @@ impl<T> Sender<T> {
             Err(TrySendError::Full(message)) => message,
         };
         let what = WaitKind::Send(self.info.clone());
-        waiting(what, limit, site, || match (&self.real, sim, limit) {
+        with_recorded_wait(what, limit, site, || match (&self.sink, sim, limit) {
             (Sink::Os(sender), _, Some(limit)) => sender.send_timeout(message, limit),
             (Sink::Os(sender), _, None) => {
                 sender.send(message).map_err(|SendError(it)| SendTimeoutError::Disconnected(it))
@@ -89,9 +89,9 @@ impl<T> Sender<T> {
     #[track_caller]
     pub fn try_send(&self, message: T) -> Result<(), TrySendError<T>> {
         let site = Location::caller();
-        self.binding.pass(Op::Send, site);
-        let _done = AtEnd(|| self.binding.done(site));
-        self.real.try_send(message)
+        self.binding.enter_at_scheduling_point(Op::Send, site);
+        let _done = ScopeGuard(|| self.binding.point_after(site));
+        self.sink.try_send(message)
     }
 
     /// The number of messages in the channel.
@@ -99,9 +99,9 @@ impl<T> Sender<T> {
     #[track_caller]
     pub fn len(&self) -> usize {
         if let Some(sim) = self.binding.sim() {
-            sim.scheduling_point(Op::Send, self.binding.number(), Location::caller());
+            sim.scheduling_point(Op::Send, self.binding.object_number(), Location::caller());
         }
-        match &self.real {
+        match &self.sink {
             Sink::Os(sender) => sender.len(),
             Sink::Simulated(sending) => sending.0.len(),
         }
@@ -124,7 +124,7 @@ impl<T> Sender<T> {
     /// The channel's capacity, if it is limited.
     #[must_use]
     pub fn capacity(&self) -> Option<usize> {
-        match &self.real {
+        match &self.sink {
             Sink::Os(sender) => sender.capacity(),
             Sink::Simulated(sending) => sending.0.capacity,
         }
@@ -144,19 +144,19 @@ impl<T> Sink<T> {
 impl<T> Drop for Sender<T> {
     /// Other threads see that the last sender is gone, so they may run first.
     fn drop(&mut self) {
-        if matches!(&self.real, Sink::Simulated(sending) if sending.is_last()) {
-            self.binding.done(self.info.made);
+        if matches!(&self.sink, Sink::Simulated(sending) if sending.is_last()) {
+            self.binding.point_after(self.info.created_at);
         }
     }
 }
 
 impl<T> Clone for Sender<T> {
     fn clone(&self) -> Sender<T> {
-        let real = match &self.real {
+        let real = match &self.sink {
             Sink::Os(sender) => Sink::Os(sender.clone()),
             Sink::Simulated(sending) => Sink::Simulated(sending.clone()),
         };
-        Sender { binding: self.binding.clone(), info: self.info.clone(), real }
+        Sender { binding: self.binding.clone(), info: self.info.clone(), sink: real }
     }
 }
 

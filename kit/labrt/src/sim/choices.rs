@@ -17,13 +17,13 @@ use std::time::Duration;
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Choices {
     /// The threads that the choices refer to.
-    pub(super) threads: Arc<Vec<Named>>,
+    pub(super) threads: Arc<Vec<RecordedThread>>,
     pub(super) list: Vec<Choice>,
 }
 
 /// A thread, identified by its place in the tree of spawns.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) struct Named {
+pub(super) struct RecordedThread {
     pub(super) identity: u64,
     pub(super) name: String,
 }
@@ -34,8 +34,8 @@ pub(super) struct Named {
 pub(super) struct Choice {
     /// The thread that reached the point of the choice.
     pub(super) thread: u32,
-    pub(super) place: Place,
-    pub(super) kind: Kind,
+    pub(super) place: ThreadProgress,
+    pub(super) kind: ChoiceKind,
     /// The index of the chosen thread or operation, or the lateness in nanoseconds.
     pub(super) value: u64,
     pub(super) at: u64,
@@ -45,14 +45,14 @@ pub(super) struct Choice {
 /// How far a thread has got: the scheduling points that it has passed, and the choices made since
 /// the last one.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct Place {
+pub(super) struct ThreadProgress {
     pub(super) point: u32,
-    pub(super) turn: u32,
+    pub(super) choice_number: u32,
 }
 
 /// What a choice decides.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Kind {
+pub(super) enum ChoiceKind {
     /// Which thread interrupts this one at a scheduling point.
     Interrupts,
     /// Which thread runs next when this one waits or has ended.
@@ -65,22 +65,22 @@ pub(super) enum Kind {
     Late,
 }
 
-impl Kind {
-    const ALL: [(Kind, &str); 5] = [
-        (Kind::Interrupts, "interrupts"),
-        (Kind::Next, "next"),
-        (Kind::Wakes, "wakes"),
-        (Kind::Takes, "takes"),
-        (Kind::Late, "late"),
+impl ChoiceKind {
+    const ALL: [(ChoiceKind, &str); 5] = [
+        (ChoiceKind::Interrupts, "interrupts"),
+        (ChoiceKind::Next, "next"),
+        (ChoiceKind::Wakes, "wakes"),
+        (ChoiceKind::Takes, "takes"),
+        (ChoiceKind::Late, "late"),
     ];
 
-    fn word(self) -> &'static str {
-        Kind::ALL.into_iter().find(|(kind, _)| *kind == self).map_or("", |(_, word)| word)
+    fn keyword(self) -> &'static str {
+        ChoiceKind::ALL.into_iter().find(|(kind, _)| *kind == self).map_or("", |(_, word)| word)
     }
 
     /// Whether the choice's value is a thread.
-    pub(super) fn names_thread(self) -> bool {
-        matches!(self, Kind::Interrupts | Kind::Next | Kind::Wakes)
+    pub(super) fn has_thread_value(self) -> bool {
+        matches!(self, ChoiceKind::Interrupts | ChoiceKind::Next | ChoiceKind::Wakes)
     }
 }
 
@@ -109,13 +109,13 @@ impl Choices {
     /// How often a thread was interrupted although it could have gone on.
     #[must_use]
     pub fn preemptions(&self) -> usize {
-        self.list.iter().filter(|choice| choice.preempts()).count()
+        self.list.iter().filter(|choice| choice.is_preemption()).count()
     }
 
     /// How often a thread was late.
     #[must_use]
     pub fn late(&self) -> usize {
-        self.list.iter().filter(|choice| choice.kind == Kind::Late).count()
+        self.list.iter().filter(|choice| choice.kind == ChoiceKind::Late).count()
     }
 
     /// Only the choices whose index `keep` accepts.
@@ -131,7 +131,7 @@ impl Choices {
     pub fn without_idle(&self) -> Choices {
         self.retain(|number| {
             let choice = &self.list[number];
-            choice.kind != Kind::Interrupts || choice.preempts()
+            choice.kind != ChoiceKind::Interrupts || choice.is_preemption()
         })
     }
 
@@ -144,24 +144,24 @@ impl Choices {
     /// Describes each choice in words, with its time and source line if it was recorded in this
     /// process.
     pub fn in_words(&self) -> impl Iterator<Item = String> {
-        self.list.iter().map(|choice| self.words_of(choice))
+        self.list.iter().map(|choice| self.describe_choice(choice))
     }
 
-    fn words_of(&self, choice: &Choice) -> String {
+    fn describe_choice(&self, choice: &Choice) -> String {
         let thread = self.name(choice.thread);
         let site = choice.site.map(|site| format!(" at {}:{}", site.file(), site.line()));
         let (site, value) = (site.unwrap_or_default(), choice.value);
-        let other = match choice.kind.names_thread() {
+        let other = match choice.kind.has_thread_value() {
             true if self.name(value as u32) == thread => format!("another {thread}"),
             true => self.name(value as u32).to_owned(),
             false => String::new(),
         };
         let what = match choice.kind {
-            Kind::Interrupts => format!("{thread} is interrupted{site}: {other} runs"),
-            Kind::Next => format!("{thread} stops{site}: {other} runs next"),
-            Kind::Wakes => format!("{thread} wakes {other}{site}"),
-            Kind::Takes => format!("{thread} takes ready operation {value}{site}"),
-            Kind::Late => format!("{thread} is late by {:.3} ms{site}", value as f64 / 1e6),
+            ChoiceKind::Interrupts => format!("{thread} is interrupted{site}: {other} runs"),
+            ChoiceKind::Next => format!("{thread} stops{site}: {other} runs next"),
+            ChoiceKind::Wakes => format!("{thread} wakes {other}{site}"),
+            ChoiceKind::Takes => format!("{thread} takes ready operation {value}{site}"),
+            ChoiceKind::Late => format!("{thread} is late by {:.3} ms{site}", value as f64 / 1e6),
         };
         format!("{:.6} s  {what}", choice.at as f64 / 1e9)
     }
@@ -172,19 +172,26 @@ impl Choices {
 }
 
 impl Choice {
-    fn preempts(&self) -> bool {
-        self.kind == Kind::Interrupts && self.value != u64::from(self.thread)
+    fn is_preemption(&self) -> bool {
+        self.kind == ChoiceKind::Interrupts && self.value != u64::from(self.thread)
     }
 }
 
 /// A line for each thread, then one for each choice: `interrupts 3 812.0 7`.
 impl fmt::Display for Choices {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        for Named { identity, name } in self.threads.iter() {
+        for RecordedThread { identity, name } in self.threads.iter() {
             writeln!(f, "thread {identity:016x} {name}")?;
         }
-        for Choice { thread, place: Place { point, turn }, kind, value, .. } in &self.list {
-            writeln!(f, "{} {thread} {point}.{turn} {value}", kind.word())?;
+        for Choice {
+            thread,
+            place: ThreadProgress { point, choice_number: turn },
+            kind,
+            value,
+            ..
+        } in &self.list
+        {
+            writeln!(f, "{} {thread} {point}.{turn} {value}", kind.keyword())?;
         }
         Ok(())
     }
@@ -197,7 +204,7 @@ impl FromStr for Choices {
     fn from_str(text: &str) -> Result<Choices, String> {
         let mut choices = Choices::default();
         for (number, line) in (1..).zip(text.lines()) {
-            if choices.read(line).is_none() {
+            if choices.parse_line(line).is_none() {
                 let shown: String = line.chars().take(60).collect();
                 return Err(format!("cannot read line {number} of the choices: {shown:?}"));
             }
@@ -207,23 +214,25 @@ impl FromStr for Choices {
 }
 
 impl Choices {
-    fn read(&mut self, line: &str) -> Option<()> {
+    fn parse_line(&mut self, line: &str) -> Option<()> {
         let (word, rest) = line.split_once(' ')?;
         if word == "thread" {
             let (identity, name) = rest.split_once(' ')?;
             let identity = u64::from_str_radix(identity, 16).ok()?;
-            Arc::make_mut(&mut self.threads).push(Named { identity, name: name.to_owned() });
+            Arc::make_mut(&mut self.threads)
+                .push(RecordedThread { identity, name: name.to_owned() });
             return Some(());
         }
-        let (kind, _) = Kind::ALL.into_iter().find(|(_, its)| *its == word)?;
+        let (kind, _) = ChoiceKind::ALL.into_iter().find(|(_, its)| *its == word)?;
         let mut words = rest.split(' ');
         let thread: u32 = words.next()?.parse().ok()?;
         let (point, turn) = words.next()?.split_once('.')?;
-        let place = Place { point: point.parse().ok()?, turn: turn.parse().ok()? };
+        let place =
+            ThreadProgress { point: point.parse().ok()?, choice_number: turn.parse().ok()? };
         let value: u64 = words.next()?.parse().ok()?;
         let known = |thread: u64| thread < self.threads.len() as u64;
         let is_whole = words.next().is_none() && known(thread.into());
-        if !is_whole || kind.names_thread() && !known(value) {
+        if !is_whole || kind.has_thread_value() && !known(value) {
             return None;
         }
         self.list.push(Choice { thread, place, kind, value, at: 0, site: None });

@@ -23,44 +23,44 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU32, AtomicU64, Ordering};
 use std::time::Duration;
 
-use super::carrier::switch;
-use super::choices::Kind;
-use super::guard::Monitor;
-use super::lateness::Occasion;
+use super::backend::switch;
+use super::choices::ChoiceKind;
+use super::guard::WorldMonitor;
+use super::lateness::LateOccasion;
 use super::options::{Backend, Reorder, Schedule};
 use super::schedule::Operation;
-use super::terms::Terms;
 use super::trace::{ObjectNumber, Op};
-use crate::brief_lock::BriefLock;
+use super::world_rules::WorldRules;
 use crate::limits::{MAX_COROUTINES, MAX_OS_THREADS};
-use crate::runtime::runs_in;
+use crate::runtime::is_running_in;
+use crate::spin_lock::SpinLock;
 use crate::thread_info::{ThreadInfo, ThreadNumber};
 use crate::wait::Site;
 use crate::world::Options;
 
 mod allocator;
+mod decisions;
 mod keys;
-mod late;
+mod late_threads;
 mod points;
-mod scripted;
 mod state;
 mod tasks;
 mod teardown;
 
 use allocator::AllocatorAtomics;
-pub(crate) use keys::{Key, Token, Woken};
-use state::{EngineState, Verdict};
-pub(crate) use teardown::Kill;
+pub(crate) use keys::{WaitKey, WaitToken, WakeReason};
+use state::{EngineState, WorldFault};
+pub(crate) use teardown::WorldEndedPanic;
 
 /// A thread's slot in its world. Reused after the thread has ended.
 pub(crate) type TaskId = u32;
 
 /// More scheduling points than this without any virtual time passing count as a livelock.
-const LIVELOCK: u64 = 1_000_000;
+const MAX_POINTS_WITHOUT_TIME: u64 = 1_000_000;
 
 /// In any other program, a step takes a microsecond, which is charged after this many steps. So a
 /// thread may spin while another one sleeps.
-const STEPS_AT_ONCE: u64 = 1000;
+const STEPS_PER_TIME_CHARGE: u64 = 1000;
 
 /// A thread that reads the clock or yields this often without resting is spinning; this takes about
 /// half a second of virtual time. (A thread rests when it waits for anything but a lock, unless the
@@ -71,43 +71,43 @@ const STEPS_AT_ONCE: u64 = 1000;
 /// real threads, which the guide forbids. A busy thread gets its work from other threads, and rests
 /// when it has finished. In these labs, it handles at most a few thousand log entries at a time,
 /// and reads the clock as often. Polling for a short time is allowed.
-const SPINS: u32 = 50_000;
+const MAX_CLOCK_READS_WITHOUT_REST: u32 = 50_000;
 
 /// The virtual time that it takes to read the clock or to yield, in nanoseconds: the minimum, and
 /// the maximum random extra.
-const CLOCK_COST: (u64, usize) = (1_000, 19_000);
+const CLOCK_READ_NANOS: (u64, usize) = (1_000, 19_000);
 
 /// One in this many operations that may return spuriously does so.
-const SPURIOUS: usize = 16;
+const SPURIOUS_ONE_IN: usize = 16;
 
 /// Where control goes next.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Next {
+pub(super) enum SwitchTarget {
     Task(TaskId),
     /// The world has ended, so control returns to the driver.
     Driver,
 }
 
-type Borrowed<'a> = RefMut<'a, EngineState>;
+type StateBorrow<'a> = RefMut<'a, EngineState>;
 
-pub(crate) type Body = Box<dyn FnOnce() + Send>;
+pub(crate) type ThreadBody = Box<dyn FnOnce() + Send>;
 
 pub(crate) struct Engine {
     /// Tags this world's objects.
     pub(crate) id: u32,
-    pub(crate) terms: Terms,
+    pub(crate) rules: WorldRules,
     pub(super) backend: Backend,
     /// The threads with smaller numbers are not of this world.
-    pub(crate) first_thread: ThreadNumber,
+    pub(crate) first_thread_number: ThreadNumber,
     /// After so many scheduling points in all, or without any time passing, something is done.
     max_points: (u64, u64),
-    of_allocator: AllocatorAtomics,
+    allocator_atomics: AllocatorAtomics,
     /// The test has passed, so no failure counts any more.
     has_passed: AtomicBool,
     /// The number of objects numbered so far.
-    objects: AtomicU32,
+    object_count: AtomicU32,
     /// The number of threads numbered so far.
-    threads: AtomicU64,
+    thread_count: AtomicU64,
     /// How the network of this world delivers messages.
     pub(crate) reorder: Reorder,
     /// The network is reliable, even if the test has made it unreliable.
@@ -115,68 +115,70 @@ pub(crate) struct Engine {
     /// The maximum number of simulated threads in the process.
     max_threads: usize,
     /// The world has ended, by success or failure: every thread has to unwind.
-    ending: AtomicBool,
+    is_ending: AtomicBool,
     /// Threads may be late at any point.
     late_at_points: bool,
     /// Threads may be late when they retake a lock that they have just released.
     late_at_relock: AtomicBool,
     /// The part of this world that the watchdog sees.
-    pub(super) monitor: Arc<Monitor>,
+    pub(super) monitor: Arc<WorldMonitor>,
     /// The threads that have not ended, by their slots.
-    listed: BriefLock<Vec<Option<Listed>>>,
-    state: InTurns,
+    live_threads: SpinLock<Vec<Option<LiveThread>>>,
+    state: WorldLocalCell,
 }
 
 /// A thread's number in spawn order, and the thread.
-type Listed = (u64, Arc<ThreadInfo>);
+type LiveThread = (u64, Arc<ThreadInfo>);
 
 /// The state of a world, which its threads use in turns.
-struct InTurns(RefCell<EngineState>);
+struct WorldLocalCell(RefCell<EngineState>);
 
 // SAFETY: only OS threads that carry this world look inside: `Engine::state` checks that. They run
 // one at a time, and pass their turn on through a lock.
-unsafe impl Sync for InTurns {}
+unsafe impl Sync for WorldLocalCell {}
 
 impl Engine {
-    pub(crate) fn new(options: &Options, schedule: Schedule, terms: Terms) -> Engine {
-        static NEXT: AtomicU32 = AtomicU32::new(crate::runtime::FIRST_WORLD);
+    pub(crate) fn new(options: &Options, schedule: Schedule, rules: WorldRules) -> Engine {
+        static NEXT: AtomicU32 = AtomicU32::new(crate::runtime::FIRST_SIMULATED_WORLD);
         let seed = options.seed;
         let max_threads = match schedule.backend {
             Backend::Coroutines => MAX_COROUTINES,
             Backend::Threads => MAX_OS_THREADS,
         };
         let Schedule { backend, reorder, reliable_network, .. } = schedule;
-        let state = EngineState::new(seed, nanos(options.time_limit), schedule, &terms);
+        let state = EngineState::new(seed, nanos(options.time_limit), schedule, &rules);
         Engine {
             id: NEXT.fetch_add(1, Ordering::Relaxed),
-            terms,
+            rules,
             backend,
-            first_thread: ThreadInfo::next_number(),
-            max_points: terms.steps.map_or((u64::MAX, LIVELOCK), |all| (all, STEPS_AT_ONCE)),
-            of_allocator: AllocatorAtomics::default(),
+            first_thread_number: ThreadInfo::next_number(),
+            max_points: rules
+                .max_steps
+                .map_or((u64::MAX, MAX_POINTS_WITHOUT_TIME), |all| (all, STEPS_PER_TIME_CHARGE)),
+            allocator_atomics: AllocatorAtomics::default(),
             has_passed: AtomicBool::new(false),
-            objects: AtomicU32::new(0),
-            threads: AtomicU64::new(0),
+            object_count: AtomicU32::new(0),
+            thread_count: AtomicU64::new(0),
             reorder,
             reliable_network,
             max_threads,
-            ending: AtomicBool::new(false),
-            late_at_points: state.late_threads.has(Occasion::Point),
-            late_at_relock: AtomicBool::new(state.late_threads.has(Occasion::Relock)),
-            monitor: Arc::new(Monitor::new(options.name.clone(), seed).on(&terms)),
-            listed: BriefLock::default(),
-            state: InTurns(RefCell::new(state)),
+            is_ending: AtomicBool::new(false),
+            late_at_points: state.late_threads.applies_to(LateOccasion::Point),
+            late_at_relock: AtomicBool::new(state.late_threads.applies_to(LateOccasion::Relock)),
+            monitor: Arc::new(WorldMonitor::new(options.name.clone(), seed).with_rules(&rules)),
+            live_threads: SpinLock::default(),
+            state: WorldLocalCell(RefCell::new(state)),
         }
     }
 
     #[inline(always)]
-    fn state(&self) -> Borrowed<'_> {
-        self.cell().borrow_mut()
+    fn state(&self) -> StateBorrow<'_> {
+        self.state_cell().borrow_mut()
     }
 
     #[inline(always)]
-    fn cell(&self) -> &RefCell<EngineState> {
-        assert!(runs_in(self), "only a world's own threads use its state");
+    fn state_cell(&self) -> &RefCell<EngineState> {
+        assert!(is_running_in(self), "only a world's own threads use its state");
         &self.state.0
     }
 
@@ -192,13 +194,13 @@ impl Engine {
     }
 
     /// A number for an object that is new to the world.
-    pub(crate) fn number_object(&self) -> ObjectNumber {
-        self.objects.fetch_add(1, Ordering::Relaxed) + 1
+    pub(crate) fn next_object_number(&self) -> ObjectNumber {
+        self.object_count.fetch_add(1, Ordering::Relaxed) + 1
     }
 
     /// A number for a thread that is new to the world.
-    pub(crate) fn number_thread(&self) -> u64 {
-        self.threads.fetch_add(1, Ordering::Relaxed) + 1
+    pub(crate) fn next_thread_id(&self) -> u64 {
+        self.thread_count.fetch_add(1, Ordering::Relaxed) + 1
     }
 
     /// The point in time that is this far from now.
@@ -208,8 +210,8 @@ impl Engine {
 
     /// Lets other runnable threads go first.
     pub(crate) fn yield_now(&self, site: Site) {
-        if self.pass_yield(site) || self.passes_late() {
-            self.stop_here();
+        if self.pass_yield(site) || self.maybe_delay_at_point() {
+            self.stop_at_world_end();
         }
     }
 
@@ -218,36 +220,36 @@ impl Engine {
         let operation = Operation::on(Op::Yield, 0);
         let Some(mut state) = self.begin_scheduling_point(operation, site) else { return true };
         let me = state.running;
-        let EngineState { scheduler, standings, .. } = &mut *state;
-        scheduler.step_back(&mut standings[me as usize]);
-        !self.charge(state, site) || self.give_way(me, self.state())
+        let EngineState { scheduler, scheduler_entries: entries, .. } = &mut *state;
+        scheduler.demote(&mut entries[me as usize]);
+        !self.charge_clock_cost(state, site) || self.preempt(me, self.state())
     }
 
     /// Sleeps for the full time, even if the thread is woken earlier.
     pub(crate) fn sleep(&self, duration: Duration, site: Site) {
         self.scheduling_point(Op::Sleep, 0, site);
         let deadline = self.deadline(duration);
-        while self.wait(&[], Some(deadline)) != Woken::TimedOut {}
+        while self.wait(&[], Some(deadline)) != WakeReason::TimedOut {}
     }
 
     /// Lets another thread run, although the running one could go on. Returns true if the world is
     /// ending.
-    fn give_way(&self, me: TaskId, mut state: Borrowed<'_>) -> bool {
-        state.let_run(me);
-        let next = state.choose(Kind::Interrupts);
+    fn preempt(&self, me: TaskId, mut state: StateBorrow<'_>) -> bool {
+        state.make_runnable(me);
+        let next = state.choose_next_task(ChoiceKind::Interrupts);
         if next == me {
             return false;
         }
         state.note_unwinding(me);
         drop(state);
-        switch(Next::Task(next));
+        switch(SwitchTarget::Task(next));
         self.is_ending()
     }
 
     /// Reads the clock, which takes some time and is a scheduling point.
     pub(crate) fn read_clock(&self, site: Site) -> Duration {
-        if !self.is_ending() && !self.charge(self.state(), site) {
-            self.stop_here();
+        if !self.is_ending() && !self.charge_clock_cost(self.state(), site) {
+            self.stop_at_world_end();
         }
         self.scheduling_point(Op::Clock, 0, site);
         self.elapsed()
@@ -255,28 +257,30 @@ impl Engine {
 
     /// Lets a little time pass for the running thread. Returns false if the world ends because of
     /// that.
-    fn charge(&self, mut state: Borrowed<'_>, site: Site) -> bool {
-        let (least, spread) = CLOCK_COST;
-        let later = state.now + least + state.jitter(spread) as u64;
-        let in_time = state.advance(later);
+    fn charge_clock_cost(&self, mut state: StateBorrow<'_>, site: Site) -> bool {
+        let (least, spread) = CLOCK_READ_NANOS;
+        let later = state.now + least + state.draw_clock_jitter(spread) as u64;
+        let in_time = state.advance_clock(later);
         self.monitor.now.store(state.now, Ordering::Relaxed);
         let info = state.tasks[state.running as usize].info.as_ref();
-        let verdict = match info.map_or(0, |info| info.counts_look()) {
-            _ if !in_time => Verdict::TimeLimit,
-            SPINS.. if !self.terms.is_for_any_program() => Verdict::Spin(site),
+        let verdict = match info.map_or(0, |info| info.count_clock_read()) {
+            _ if !in_time => WorldFault::TimeLimit,
+            MAX_CLOCK_READS_WITHOUT_REST.. if !self.rules.is_for_any_program() => {
+                WorldFault::Spin(site)
+            }
             _ => return true,
         };
         drop(state);
-        self.judge(verdict);
+        self.fail_with(verdict);
         false
     }
 
     /// Blocks the running thread until one of the keys or the thread itself is woken, or until the
     /// deadline. Unwinds if the world ends in the meantime.
     #[inline]
-    pub(crate) fn wait(&self, keys: &[Key], deadline: Option<u64>) -> Woken {
-        match self.wait_masked(keys, deadline) {
-            Woken::Ending => self.unwind_unless_unwinding(deadline.is_some()),
+    pub(crate) fn wait(&self, keys: &[WaitKey], deadline: Option<u64>) -> WakeReason {
+        match self.wait_without_unwinding(keys, deadline) {
+            WakeReason::Ending => self.unwind_unless_unwinding(deadline.is_some()),
             woken => woken,
         }
     }
@@ -284,85 +288,89 @@ impl Engine {
     /// Like [`wait`](Engine::wait), but tells the caller if the world ends, for callers that must
     /// clean up before they unwind. If the caller goes on waiting, other threads run and unwind in
     /// the meantime.
-    pub(crate) fn wait_masked(&self, keys: &[Key], deadline: Option<u64>) -> Woken {
+    pub(crate) fn wait_without_unwinding(
+        &self,
+        keys: &[WaitKey],
+        deadline: Option<u64>,
+    ) -> WakeReason {
         if self.is_ending() {
-            self.pause();
-            return Woken::Ending;
+            self.yield_to_driver();
+            return WakeReason::Ending;
         }
         let mut state = self.state();
         let me = state.running;
         state.block(me, keys, deadline);
         self.run_next(me, state);
         if self.is_ending() {
-            return Woken::Ending;
+            return WakeReason::Ending;
         }
         let mut state = self.state();
-        let woken = state.tasks[me as usize].woken;
-        state.forget(me, keys, woken);
+        let woken = state.tasks[me as usize].wake_reason;
+        state.leave_wait_queues(me, keys, woken);
         woken
     }
 
     /// Runs other threads until the running one can go on, or until the world ends.
     #[inline]
-    fn run_next(&self, me: TaskId, state: Borrowed<'_>) {
-        let next = self.next(state);
-        if next != Next::Task(me) {
+    fn run_next(&self, me: TaskId, state: StateBorrow<'_>) {
+        let next = self.next_target(state);
+        if next != SwitchTarget::Task(me) {
             switch(next);
         }
     }
 
     /// Where control goes now that the running thread stops.
     #[inline]
-    fn next(&self, mut state: Borrowed<'_>) -> Next {
-        let next = state.next();
+    fn next_target(&self, mut state: StateBorrow<'_>) -> SwitchTarget {
+        let next = state.next_task();
         self.monitor.now.store(state.now, Ordering::Relaxed);
         drop(state);
         match next {
-            Ok(next) => Next::Task(next),
+            Ok(next) => SwitchTarget::Task(next),
             Err(verdict) => {
-                self.judge(verdict);
-                Next::Driver
+                self.fail_with(verdict);
+                SwitchTarget::Driver
             }
         }
     }
 
     /// A token for the running thread's next wait. Other threads can use it to end that wait.
-    pub(crate) fn token(&self) -> Token {
+    pub(crate) fn next_wait_token(&self) -> WaitToken {
         let state = self.state();
-        Token { task: state.running, epoch: state.tasks[state.running as usize].epoch }
+        WaitToken { task: state.running, epoch: state.tasks[state.running as usize].epoch }
     }
 
     /// Ends this wait, if it is not over yet.
-    pub(crate) fn wake(&self, token: Token) -> bool {
-        self.state().wake(token, Woken::Directly)
+    pub(crate) fn wake(&self, token: WaitToken) -> bool {
+        self.state().wake(token, WakeReason::Directly)
     }
 
     /// Ends the wait of one thread that is waiting for the key.
     #[inline]
-    pub(crate) fn wake_one(&self, key: Key) -> Option<Token> {
+    pub(crate) fn wake_one(&self, key: WaitKey) -> Option<WaitToken> {
         self.state().wake_one(key)
     }
 
     /// Wakes all threads that are waiting for the key, and returns their number.
     #[inline]
-    pub(crate) fn wake_all(&self, key: Key) -> usize {
+    pub(crate) fn wake_all(&self, key: WaitKey) -> usize {
         self.state().wake_all(key)
     }
 
     /// Is any thread waiting for the key?
-    pub(crate) fn is_awaited(&self, key: Key) -> bool {
-        self.state().is_awaited(key)
+    pub(crate) fn has_waiters(&self, key: WaitKey) -> bool {
+        self.state().has_waiters(key)
     }
 
     /// Does an operation that may return spuriously do so this time?
-    pub(crate) fn is_spurious(&self) -> bool {
+    pub(crate) fn draw_spurious_wake_up(&self) -> bool {
         // A script that leaves this choice out takes 0.
-        !self.is_ending() && self.any_of(SPURIOUS) == 1
+        !self.is_ending() && self.choose_below(SPURIOUS_ONE_IN) == 1
     }
 
     /// A number below `count`, chosen by the seed.
-    pub(crate) fn any_of(&self, count: usize) -> usize {
-        self.state().any_of(count)
+    pub(crate) fn choose_below(&self, count: usize) -> usize {
+        self.state().choose_below(count)
     }
 }
 

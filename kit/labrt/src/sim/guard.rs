@@ -5,10 +5,10 @@
 //!
 //! - [`watchdog`]: a thread that never reaches the next scheduling point;
 //! - [`overflow`]: a stack overflow in a simulated or a real thread;
-//! - [`std_linux`]: the clocks, sleeps, threads, locks and entropy of the real std, used by a
+//! - [`interpose`]: the clocks, sleeps, threads, locks and entropy of the real std, used by a
 //!   library or by a crate whose manifest does not name the lab's std (Linux only).
 //!
-//! On the OS, threads of the real std work, and are only noted ([`notes`]).
+//! On the OS, threads of the real std work, and are only noted ([`foreign_threads`]).
 //!
 //! A misuse that lets the thread go on is recorded, and fails the world at the next scheduling
 //! point ([`take_misuse`]). A misuse that blocks the thread ends the process ([`fatal`]).
@@ -22,54 +22,54 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU32, AtomicU64, AtomicUsize, Ordering};
 use std::time::Duration;
 
-use super::terms::{Leftovers, Terms};
+use super::world_rules::{LeftoverThreads, WorldRules};
 use crate::thread_info::ThreadInfo;
 use crate::world::Failure;
 
+#[cfg(target_os = "linux")]
+pub(crate) mod backtrace_probe;
 mod culprit_frame;
 mod fatal;
-pub(crate) mod notes;
+pub(crate) mod foreign_threads;
+#[cfg(std_guards)]
+mod interpose;
 #[cfg(unix)]
 mod overflow;
-#[cfg(target_os = "linux")]
-pub(crate) mod probe_linux;
-#[cfg(std_guards)]
-mod std_linux;
 mod watchdog;
 
 #[cfg(all(test, target_os = "linux"))]
 mod tests;
 
 #[cfg(target_os = "linux")]
+use backtrace_probe::current_thread_id as os_thread;
+#[cfg(target_os = "linux")]
 pub(crate) use culprit_frame::culprit_frame;
 pub use fatal::on_fatal;
-pub(crate) use fatal::{abort, say};
+pub(crate) use fatal::{abort, write_to_stderr};
 #[cfg(target_os = "linux")]
-use probe_linux::this_thread as os_thread;
-#[cfg(target_os = "linux")]
-pub(crate) use watchdog::asked_limit as watchdog_limit;
+pub(crate) use watchdog::configured_limit as watchdog_limit;
 
 /// This module's file. Reports leave out the frames of the guard.
 pub(crate) const SOURCE_FILE: &str = file!();
 
 /// The part of a world that the watchdog sees.
 #[derive(Default)]
-pub(crate) struct Monitor {
+pub(crate) struct WorldMonitor {
     /// Incremented by the engine at every scheduling point.
     pub(crate) heartbeat: AtomicU64,
     /// Nothing is running or expected to run, so the watchdog ignores this world. It does watch
     /// while the world's threads are being ended, because their destructors run.
-    pub(crate) idle: AtomicBool,
+    pub(crate) is_idle: AtomicBool,
     /// The test's name.
-    name: String,
+    test_name: String,
     seed: u64,
     /// How long a thread may run between two scheduling points, if not the watchdog's default.
-    limit: Option<Duration>,
-    /// Does the process exist for this world? Then its carrier starts the watchdog if needed.
+    watchdog_limit: Option<Duration>,
+    /// Does the process exist for this world? Then its backend starts the watchdog if needed.
     has_own_process: bool,
     /// Does the world share its process with others, and does nobody else know its seed?
     #[cfg_attr(not(unix), expect(dead_code, reason = "only a signal handler reads it"))]
-    tells_abort: bool,
+    prints_seed_on_abort: bool,
     /// Nanoseconds since the world began. Not part of the engine's state, because the watchdog
     /// and reports read it from outside the world.
     pub(crate) now: AtomicU64,
@@ -77,37 +77,42 @@ pub(crate) struct Monitor {
     thread: AtomicU64,
     os_thread: AtomicUsize,
     /// The number of OS threads that carry this world.
-    host_threads: AtomicU32,
+    os_thread_count: AtomicU32,
     /// The number of times that the world has asked for entropy.
     #[cfg_attr(not(std_guards), expect(dead_code, reason = "std's entropy is not intercepted"))]
-    draws: AtomicU64,
+    entropy_requests: AtomicU64,
     /// The heartbeat that the watchdog last saw, and the number of checks since it changed.
-    seen: AtomicU64,
-    looks: AtomicU32,
+    last_seen_heartbeat: AtomicU64,
+    checks_without_heartbeat: AtomicU32,
 }
 
-impl Monitor {
-    pub(crate) fn new(name: String, seed: u64) -> Monitor {
-        Monitor { name, seed, ..Monitor::default() }
+impl WorldMonitor {
+    pub(crate) fn new(name: String, seed: u64) -> WorldMonitor {
+        WorldMonitor { test_name: name, seed, ..WorldMonitor::default() }
     }
 
-    pub(crate) fn on(self, terms: &Terms) -> Monitor {
-        let has_own_process = terms.leftovers == Leftovers::Exit;
-        let tells_abort = terms.is_for_any_program() && !has_own_process;
-        Monitor { limit: terms.watchdog, has_own_process, tells_abort, ..self }
+    pub(crate) fn with_rules(self, rules: &WorldRules) -> WorldMonitor {
+        let has_own_process = rules.leftovers == LeftoverThreads::Exit;
+        let tells_abort = rules.is_for_any_program() && !has_own_process;
+        WorldMonitor {
+            watchdog_limit: rules.watchdog,
+            has_own_process,
+            prints_seed_on_abort: tells_abort,
+            ..self
+        }
     }
 
     /// The world whose simulated threads this OS thread carries. The caller must not keep it.
     #[inline]
-    fn here() -> Option<&'static Monitor> {
-        // SAFETY: while the pointer is not null, `Entered` holds an `Arc` of the world.
-        unsafe { WORLD.get().as_ref() }
+    fn current() -> Option<&'static WorldMonitor> {
+        // SAFETY: while the pointer is not null, `WorldEntryGuard` holds an `Arc` of the world.
+        unsafe { CURRENT_MONITOR.get().as_ref() }
     }
 }
 
 /// Whose code an OS thread is running.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Guarded {
+enum GuardMode {
     /// The kit's code, or code outside all worlds: it may do anything.
     No,
     /// A simulated thread's code: it must follow the simulation's rules.
@@ -119,20 +124,20 @@ enum Guarded {
 // What an OS thread carries. These have no destructor and no `RefCell`, because signal handlers
 // read them, and so do functions that std may call at any moment.
 thread_local! {
-    static GUARDED: Cell<Guarded> = const { Cell::new(Guarded::No) };
-    static WORLD: Cell<*const Monitor> = const { Cell::new(ptr::null()) };
+    static GUARD_MODE: Cell<GuardMode> = const { Cell::new(GuardMode::No) };
+    static CURRENT_MONITOR: Cell<*const WorldMonitor> = const { Cell::new(ptr::null()) };
     /// The guard page below the simulated thread's stack.
     static GUARD_PAGE: Cell<(usize, usize)> = const { Cell::new((0, 0)) };
     /// The guard page below the OS thread's own stack.
     static OWN_GUARD_PAGE: Cell<(usize, usize)> = const { Cell::new((0, 0)) };
     static OS_THREAD: Cell<usize> = const { Cell::new(0) };
     /// A `Box`, or null.
-    static MISUSE: Cell<*mut Failure> = const { Cell::new(ptr::null_mut()) };
+    static PENDING_MISUSE: Cell<*mut Failure> = const { Cell::new(ptr::null_mut()) };
 }
 
 /// While this value exists, the OS thread that created it carries simulated threads of a world.
-pub(crate) struct Entered {
-    world: Arc<Monitor>,
+pub(crate) struct WorldEntryGuard {
+    world: Arc<WorldMonitor>,
     /// Not `Send`: it belongs to one OS thread.
     thread: PhantomData<*const ()>,
 }
@@ -143,14 +148,14 @@ pub(crate) struct Entered {
 ///
 /// # Panics
 /// If the thread already carries a world, or if the OS refuses to start the watchdog's threads.
-pub(crate) fn enter(world: Arc<Monitor>) -> Entered {
+pub(crate) fn enter(world: Arc<WorldMonitor>) -> WorldEntryGuard {
     #[cfg(unix)]
     overflow::install();
     if !world.has_own_process {
         watchdog::start();
     }
-    assert!(WORLD.get().is_null(), "an OS thread carries one world at a time");
-    WORLD.set(Arc::as_ptr(&world));
+    assert!(CURRENT_MONITOR.get().is_null(), "an OS thread carries one world at a time");
+    CURRENT_MONITOR.set(Arc::as_ptr(&world));
     if OS_THREAD.get() == 0 {
         OS_THREAD.set(os_thread());
     }
@@ -158,12 +163,12 @@ pub(crate) fn enter(world: Arc<Monitor>) -> Entered {
     if OWN_GUARD_PAGE.get() == (0, 0) {
         OWN_GUARD_PAGE.set(overflow::own_guard_page());
     }
-    GUARDED.set(Guarded::Simulated);
+    GUARD_MODE.set(GuardMode::Simulated);
     // Makes std draw this thread's hash keys now.
     let _ = RandomState::new();
-    GUARDED.set(Guarded::No);
+    GUARD_MODE.set(GuardMode::No);
     watchdog::watch(&world);
-    Entered { world, thread: PhantomData }
+    WorldEntryGuard { world, thread: PhantomData }
 }
 
 /// Starts the watchdog for all worlds, unless it is running.
@@ -176,7 +181,7 @@ pub(crate) fn start_watchdog() {
 
 /// Called when the calling OS thread joins the pool. From then on, a stack overflow in it is
 /// reported with the name of the thread that it runs.
-pub(crate) fn enter_os() {
+pub(crate) fn enter_pool_thread() {
     #[cfg(unix)]
     {
         overflow::install();
@@ -186,23 +191,23 @@ pub(crate) fn enter_os() {
 }
 
 /// The calling OS thread's id for signals if it belongs to the pool, otherwise 0.
-pub(crate) fn host_thread() -> usize {
+pub(crate) fn pool_thread_id() -> usize {
     OS_THREAD.get()
 }
 
 /// Runs the body of a thread on the OS. If it belongs to a world, notes the threads that it starts
 /// without labrt.
-pub(crate) fn noting<R>(body: impl FnOnce() -> R) -> R {
+pub(crate) fn noting_foreign_threads<R>(body: impl FnOnce() -> R) -> R {
     let of_a_world = ThreadInfo::current().world.is_some();
-    guarded_as(if of_a_world { Guarded::Noted } else { Guarded::No }, body)
+    with_guard_mode(if of_a_world { GuardMode::Noted } else { GuardMode::No }, body)
 }
 
-impl Drop for Entered {
+impl Drop for WorldEntryGuard {
     fn drop(&mut self) {
         watchdog::unwatch(&self.world);
         drop(take_misuse());
-        GUARDED.set(Guarded::No);
-        WORLD.set(ptr::null());
+        GUARD_MODE.set(GuardMode::No);
+        CURRENT_MONITOR.set(ptr::null());
         GUARD_PAGE.set((0, 0));
     }
 }
@@ -214,15 +219,15 @@ impl Drop for Entered {
 /// # Safety
 /// The `ThreadInfo` must live until the next call on this OS thread, or until it leaves the world.
 #[inline]
-pub(crate) unsafe fn running(info: Option<&Arc<ThreadInfo>>, guard_page: Range<usize>) {
+pub(crate) unsafe fn set_running_thread(info: Option<&Arc<ThreadInfo>>, guard_page: Range<usize>) {
     match info {
         // SAFETY: the caller keeps it alive.
-        Some(info) => unsafe { ThreadInfo::run(info) },
-        None => ThreadInfo::rest(),
+        Some(info) => unsafe { ThreadInfo::set_current(info) },
+        None => ThreadInfo::clear_current(),
     }
     GUARD_PAGE.set((guard_page.start, guard_page.end));
-    GUARDED.set(if info.is_some() { Guarded::Simulated } else { Guarded::No });
-    if let Some(world) = Monitor::here() {
+    GUARD_MODE.set(if info.is_some() { GuardMode::Simulated } else { GuardMode::No });
+    if let Some(world) = WorldMonitor::current() {
         // Relaxed: the watchdog reads these only after they have not changed for seconds.
         world.thread.store(info.map_or(0, |info| info.number), Ordering::Relaxed);
         world.os_thread.store(OS_THREAD.get(), Ordering::Relaxed);
@@ -232,46 +237,46 @@ pub(crate) unsafe fn running(info: Option<&Arc<ThreadInfo>>, guard_page: Range<u
 /// Is the calling OS thread running a simulated thread, and not the kit's code around it?
 #[inline]
 pub(crate) fn runs_simulated_code() -> bool {
-    GUARDED.get() == Guarded::Simulated
+    GUARD_MODE.get() == GuardMode::Simulated
 }
 
 /// Takes the guard's global locks once, and forgets the worlds whose threads are not in this copy
 /// of a process.
 #[cfg(unix)]
 pub(crate) fn forget_other_worlds() {
-    watchdog::forget();
+    watchdog::reset_after_fork();
 }
 
 /// Runs kit code that may sleep, block, or ask the OS for time and entropy. `f` must not switch to
 /// another simulated thread on the same OS thread.
 pub(crate) fn bypass<R>(f: impl FnOnce() -> R) -> R {
-    guarded_as(Guarded::No, f)
+    with_guard_mode(GuardMode::No, f)
 }
 
-fn guarded_as<R>(guarded: Guarded, f: impl FnOnce() -> R) -> R {
-    let _restores = Restores(GUARDED.replace(guarded));
+fn with_guard_mode<R>(guarded: GuardMode, f: impl FnOnce() -> R) -> R {
+    let _restores = GuardModeRestorer(GUARD_MODE.replace(guarded));
     f()
 }
 
 /// How the calling thread was guarded, and will be again.
-struct Restores(Guarded);
+struct GuardModeRestorer(GuardMode);
 
-impl Drop for Restores {
+impl Drop for GuardModeRestorer {
     fn drop(&mut self) {
-        GUARDED.set(self.0);
+        GUARD_MODE.set(self.0);
     }
 }
 
 /// How the running thread has bypassed the simulation since its last scheduling point.
 #[inline]
 pub(crate) fn take_misuse() -> Option<Box<Failure>> {
-    // SAFETY: made by `Box::into_raw` in `std_linux`, and taken only here.
-    is_misused().then(|| unsafe { Box::from_raw(MISUSE.replace(ptr::null_mut())) })
+    // SAFETY: made by `Box::into_raw` in `interpose`, and taken only here.
+    has_pending_misuse().then(|| unsafe { Box::from_raw(PENDING_MISUSE.replace(ptr::null_mut())) })
 }
 
 #[inline(always)]
-pub(crate) fn is_misused() -> bool {
-    !MISUSE.get().is_null()
+pub(crate) fn has_pending_misuse() -> bool {
+    !PENDING_MISUSE.get().is_null()
 }
 
 /// The id for signals to this OS thread. The guard sends them only on Linux.

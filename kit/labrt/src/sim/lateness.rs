@@ -8,20 +8,20 @@ use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
 use super::engine::TaskId;
-use super::options::{LateKind, Lateness};
-use super::schedule::Dice;
+use super::options::{LateKind, LatenessSettings};
+use super::schedule::SplitMix;
 
 /// A lock counts as just released for this many nanoseconds.
-pub(crate) const JUST_NOW: u64 = 20_000;
+pub(crate) const RELOCK_WINDOW_NANOS: u64 = 20_000;
 
 /// The shortest and the longest lateness, in nanoseconds.
-const MODERATE: (u64, u64) = (20_000, 10_000_000);
-const SEVERE: (u64, u64) = (20_000, 30_000_000);
-const SEVERE_RELOCK: (u64, u64) = (500_000, 30_000_000);
+const MODERATE_DELAY_NANOS: (u64, u64) = (20_000, 10_000_000);
+const SEVERE_DELAY_NANOS: (u64, u64) = (20_000, 30_000_000);
+const SEVERE_RELOCK_DELAY_NANOS: (u64, u64) = (500_000, 30_000_000);
 
 /// What a thread is doing when it may be late.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Occasion {
+pub(crate) enum LateOccasion {
     /// The thread begins.
     Spawned,
     /// The thread's wait is over.
@@ -32,7 +32,7 @@ pub(crate) enum Occasion {
     Point,
 }
 
-/// How often a thread is late on each [`Occasion`]: one time in this many, or never (0).
+/// How often a thread is late on each [`LateOccasion`]: one time in this many, or never (0).
 type Odds = [u32; 4];
 
 fn odds(kind: LateKind, severe: bool) -> Odds {
@@ -54,51 +54,60 @@ pub(super) struct LateThreads {
     /// No thread may be late, whatever the test asks for.
     is_ruled_out: bool,
     /// The shortest and the longest lateness, in nanoseconds.
-    lengths: (u64, u64),
+    delay_range: (u64, u64),
     /// Set if threads are always late when they retake a lock that they have just released: the
     /// shortest and the longest lateness.
-    relocks: Option<(u64, u64)>,
-    dice: Dice,
+    forced_relock_delays: Option<(u64, u64)>,
+    rng: SplitMix,
     /// The number of scheduling points until a thread is late again. It is drawn in advance,
     /// because rolling a die at each point would cost too much.
-    points_left: u64,
+    points_until_delay: u64,
     /// The threads that are late now: until when, their number, and their task.
     late: BinaryHeap<Reverse<(u64, u64, TaskId)>>,
 }
 
 impl LateThreads {
-    pub(super) fn new(seed: u64, lateness: Option<Lateness>) -> LateThreads {
-        let mut dice = Dice::new(seed, "lateness");
-        let none = Lateness { kind: Some(LateKind::Off), severe: false };
-        let Lateness { kind, severe } = lateness.unwrap_or(none);
+    pub(super) fn new(seed: u64, lateness: Option<LatenessSettings>) -> LateThreads {
+        let mut rng = SplitMix::new(seed, "lateness");
+        let none = LatenessSettings { kind: Some(LateKind::Off), severe: false };
+        let LatenessSettings { kind, severe } = lateness.unwrap_or(none);
         let is_ruled_out = kind == Some(LateKind::Off);
-        let drawn = LateThreads::draw_kind(&mut dice, severe);
+        let drawn = LateThreads::draw_kind(&mut rng, severe);
         let kind = kind.unwrap_or(drawn);
         let lengths = match (kind, severe) {
-            (_, false) => MODERATE,
-            (LateKind::Relock, true) => SEVERE_RELOCK,
-            (_, true) => SEVERE,
+            (_, false) => MODERATE_DELAY_NANOS,
+            (LateKind::Relock, true) => SEVERE_RELOCK_DELAY_NANOS,
+            (_, true) => SEVERE_DELAY_NANOS,
         };
         let odds = odds(kind, severe);
-        let points_left = LateThreads::draw_gap(&mut dice, odds);
+        let points_left = LateThreads::draw_points_until_delay(&mut rng, odds);
         let late = BinaryHeap::new();
-        LateThreads { kind, odds, is_ruled_out, lengths, relocks: None, dice, points_left, late }
+        LateThreads {
+            kind,
+            odds,
+            is_ruled_out,
+            delay_range: lengths,
+            forced_relock_delays: None,
+            rng,
+            points_until_delay: points_left,
+            late,
+        }
     }
 
     /// One kind per seed: each kind finds bugs that the others miss, and together they interfere
     /// with each other.
-    fn draw_kind(dice: &mut Dice, severe: bool) -> LateKind {
+    fn draw_kind(rng: &mut SplitMix, severe: bool) -> LateKind {
         use LateKind::{Mixed, Off, Points, Relock, Spawned, Woken};
         const KINDS: [LateKind; 8] = [Off, Off, Off, Spawned, Woken, Relock, Points, Mixed];
         const SEVERE_KINDS: [LateKind; 8] =
             [Off, Off, Spawned, Woken, Relock, Relock, Points, Mixed];
         let kinds = if severe { SEVERE_KINDS } else { KINDS };
-        kinds[dice.below(kinds.len())]
+        kinds[rng.below(kinds.len())]
     }
 
     /// Draws a gap that is on average as long as the odds say.
-    fn draw_gap(dice: &mut Dice, odds: Odds) -> u64 {
-        dice.below((2 * odds[Occasion::Point as usize] as usize).saturating_sub(1)) as u64
+    fn draw_points_until_delay(rng: &mut SplitMix, odds: Odds) -> u64 {
+        rng.below((2 * odds[LateOccasion::Point as usize] as usize).saturating_sub(1)) as u64
     }
 
     pub(super) fn kind(&self) -> LateKind {
@@ -107,38 +116,42 @@ impl LateThreads {
 
     /// From now on, makes every thread that retakes a just released lock late, by a time between
     /// these two. `None` lets the seed decide.
-    pub(super) fn set_relocks(&mut self, lengths: Option<(u64, u64)>) {
-        self.relocks = lengths.filter(|_| !self.is_ruled_out);
+    pub(super) fn force_relock_delays(&mut self, lengths: Option<(u64, u64)>) {
+        self.forced_relock_delays = lengths.filter(|_| !self.is_ruled_out);
     }
 
     /// From now on, no thread is late.
     pub(super) fn stop(&mut self) {
-        (self.odds, self.relocks) = (odds(LateKind::Off, false), None);
+        (self.odds, self.forced_relock_delays) = (odds(LateKind::Off, false), None);
     }
 
     /// May a thread in this world be late on this occasion?
     #[inline]
-    pub(super) fn has(&self, occasion: Occasion) -> bool {
-        self.odds[occasion as usize] > 0 || occasion == Occasion::Relock && self.relocks.is_some()
+    pub(super) fn applies_to(&self, occasion: LateOccasion) -> bool {
+        self.odds[occasion as usize] > 0
+            || occasion == LateOccasion::Relock && self.forced_relock_delays.is_some()
     }
 
     /// How late the thread is on this occasion, or `None` if it is not late.
     #[inline]
-    pub(super) fn draw(&mut self, occasion: Occasion) -> Option<u64> {
-        if let Some((shortest, longest)) = self.relocks.filter(|_| occasion == Occasion::Relock) {
-            return Some(shortest + self.dice.below((longest - shortest) as usize) as u64);
+    pub(super) fn draw_delay(&mut self, occasion: LateOccasion) -> Option<u64> {
+        if let Some((shortest, longest)) =
+            self.forced_relock_delays.filter(|_| occasion == LateOccasion::Relock)
+        {
+            return Some(shortest + self.rng.below((longest - shortest) as usize) as u64);
         }
         let odds = self.odds[occasion as usize];
         let late = match occasion {
-            Occasion::Point if self.points_left > 0 => {
-                self.points_left -= 1;
+            LateOccasion::Point if self.points_until_delay > 0 => {
+                self.points_until_delay -= 1;
                 false
             }
-            Occasion::Point => {
-                self.points_left = LateThreads::draw_gap(&mut self.dice, self.odds);
+            LateOccasion::Point => {
+                self.points_until_delay =
+                    LateThreads::draw_points_until_delay(&mut self.rng, self.odds);
                 true
             }
-            _ => self.dice.below(odds as usize) == 0,
+            _ => self.rng.below(odds as usize) == 0,
         };
         late.then(|| self.draw_length())
     }
@@ -146,11 +159,11 @@ impl LateThreads {
     /// All orders of magnitude are equally likely: a bug may need a delay as short as a message or
     /// as long as an election.
     fn draw_length(&mut self) -> u64 {
-        let (shortest, longest) = self.lengths;
+        let (shortest, longest) = self.delay_range;
         let octaves = (longest.div_ceil(shortest)).next_power_of_two().ilog2();
-        let from = shortest << self.dice.below(octaves as usize);
+        let from = shortest << self.rng.below(octaves as usize);
         let to = longest.min(2 * from);
-        from + self.dice.below((to - from) as usize) as u64
+        from + self.rng.below((to - from) as usize) as u64
     }
 
     pub(super) fn add(&mut self, until: u64, number: u64, task: TaskId) {
@@ -159,7 +172,7 @@ impl LateThreads {
 
     /// The time at which the first late thread can run again.
     #[inline]
-    pub(super) fn soonest(&self) -> Option<u64> {
+    pub(super) fn soonest_release(&self) -> Option<u64> {
         self.late.peek().map(|Reverse((until, ..))| *until)
     }
 

@@ -3,7 +3,7 @@
 use std::fmt;
 use std::io::Write;
 
-use super::script::Follow;
+use super::script::Replay;
 
 /// What carries the simulated threads.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
@@ -74,7 +74,7 @@ pub enum LateKind {
 /// Late threads. As on a busy machine, a thread that could run does not run for a while, and time
 /// passes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
-pub struct Lateness {
+pub struct LatenessSettings {
     /// Which threads are late. If `None`, the seed chooses, possibly [`LateKind::Off`].
     pub kind: Option<LateKind>,
     /// Threads are late by up to 30 ms instead of 10, and with more seeds.
@@ -82,11 +82,11 @@ pub struct Lateness {
 }
 
 /// The names of the values in settings.
-const BACKENDS: [(&str, Backend); 2] =
+const BACKEND_NAMES: [(&str, Backend); 2] =
     [("coroutines", Backend::Coroutines), ("threads", Backend::Threads)];
-const ORDERS: [(&str, Reorder); 3] =
+const REORDER_NAMES: [(&str, Reorder); 3] =
     [("off", Reorder::Off), ("messages", Reorder::Messages), ("links", Reorder::Links)];
-pub(super) const LATE: [(&str, LateKind); 6] = [
+pub(super) const LATE_KIND_NAMES: [(&str, LateKind); 6] = [
     ("off", LateKind::Off),
     ("spawned", LateKind::Spawned),
     ("woken", LateKind::Woken),
@@ -95,7 +95,7 @@ pub(super) const LATE: [(&str, LateKind); 6] = [
     ("mixed", LateKind::Mixed),
 ];
 
-fn named<T: Copy>(names: &[(&str, T)], name: &str) -> Option<T> {
+fn value_named<T: Copy>(names: &[(&str, T)], name: &str) -> Option<T> {
     names.iter().find(|(known, _)| *known == name).map(|(_, value)| *value)
 }
 
@@ -117,13 +117,13 @@ impl fmt::Display for Policy {
 
 impl fmt::Display for Reorder {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(name_of(&ORDERS, self))
+        f.write_str(name_of(&REORDER_NAMES, self))
     }
 }
 
 impl fmt::Display for LateKind {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(name_of(&LATE, self))
+        f.write_str(name_of(&LATE_KIND_NAMES, self))
     }
 }
 
@@ -136,7 +136,7 @@ pub struct Schedule {
     /// How to choose the next thread. If `None`, the seed decides.
     pub policy: Option<Policy>,
     /// Which threads are late, and how late. If `None`, no thread is late.
-    pub lateness: Option<Lateness>,
+    pub lateness: Option<LatenessSettings>,
     /// The order in which messages arrive.
     pub reorder: Reorder,
     /// Whether the network is reliable, even if the test has made it unreliable.
@@ -149,7 +149,7 @@ pub struct Schedule {
     /// all later times.
     pub steady_clock: bool,
     /// The choices to follow: all or some of those from an earlier run.
-    pub follow: Option<Follow>,
+    pub follow: Option<Replay>,
     /// Whether to record this run's choices.
     pub records: bool,
     /// Where to write every event, one per line, to compare two runs.
@@ -157,12 +157,12 @@ pub struct Schedule {
 }
 
 impl Schedule {
-    /// Changes a setting, such as `LATE` to `relock`. Returns `None` if the name or the value is
+    /// Changes a setting, such as `LATE_KIND_NAMES` to `relock`. Returns `None` if the name or the value is
     /// invalid.
     pub fn set(&mut self, name: &str, value: &str) -> Option<()> {
         let number = || value.parse().ok().filter(|number| *number > 0);
         match (name, value) {
-            ("BACKEND", _) => self.backend = named(&BACKENDS, value)?,
+            ("BACKEND", _) => self.backend = value_named(&BACKEND_NAMES, value)?,
             ("PREEMPT", _) => {
                 let preemption = value.parse().ok().filter(|it| (0.0..=1.0).contains(it))?;
                 self.policy = Some(Policy::Random { preemption });
@@ -171,9 +171,10 @@ impl Schedule {
             ("POS", "1") => self.policy = Some(Policy::Pos),
             ("SURW", _) => self.policy = Some(Policy::Surw { one_in: number()? }),
             ("LATE", _) => {
-                self.lateness.get_or_insert_default().kind = Some(named(&LATE, value)?);
+                self.lateness.get_or_insert_default().kind =
+                    Some(value_named(&LATE_KIND_NAMES, value)?);
             }
-            ("REORDER", _) => self.reorder = named(&ORDERS, value)?,
+            ("REORDER", _) => self.reorder = value_named(&REORDER_NAMES, value)?,
             ("NETWORK", "reliable") => self.reliable_network = true,
             ("CLOCK", "steady") => self.steady_clock = true,
             _ => return None,

@@ -9,30 +9,30 @@ use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::choices::{Choice, Choices, Kind, Named, Place};
+use super::choices::{Choice, ChoiceKind, Choices, RecordedThread, ThreadProgress};
 use super::engine::TaskId;
 use super::options::Schedule;
-use super::schedule::PATIENCE;
+use super::schedule::STARVATION_LIMIT;
 use crate::seed::mix;
 use crate::thread_info::ThreadInfo;
 use crate::wait::Site;
 
 /// The maximum length of a record. Beyond that, recording stops, because the record would be
 /// useless.
-const MOST_CHOICES: usize = 1_000_000;
+const MAX_RECORDED_CHOICES: usize = 1_000_000;
 
 /// Choices to follow.
 #[derive(Debug, Clone)]
-pub struct Follow {
+pub struct Replay {
     /// The choices. Everything else follows the plain order.
     pub choices: Choices,
     /// What to do if a choice cannot be followed.
-    pub otherwise: Otherwise,
+    pub otherwise: OnDivergence,
 }
 
 /// What to do if a choice cannot be followed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Otherwise {
+pub enum OnDivergence {
     /// The run departs from the recorded one: from then on, the world's own policy decides.
     Depart,
     /// The choice is skipped.
@@ -52,7 +52,7 @@ pub struct Followed {
 
 /// What the script says about a choice.
 #[derive(Debug, Clone, Copy)]
-enum Plan {
+enum PlannedChoice {
     /// The script says nothing: the policy decides.
     Free,
     /// Follow the plain order.
@@ -65,12 +65,12 @@ pub(super) struct Script {
     /// Indexed by the threads' slots in the engine.
     threads: Vec<Thread>,
     /// Incremented whenever a thread becomes runnable or starts to wait.
-    clock: u64,
+    sequence_number: u64,
     steady_clock: bool,
     recorded: Option<Choices>,
-    following: Option<Following>,
+    replay: Option<ReplayState>,
     /// The running thread is being interrupted: the place, and the plan for it.
-    interrupting: Option<(Place, Plan)>,
+    pending_preemption: Option<(ThreadProgress, PlannedChoice)>,
 }
 
 struct Thread {
@@ -79,82 +79,97 @@ struct Thread {
     number: Option<u32>,
     point: u32,
     site: Option<Site>,
-    since: u64,
+    queued_at: u64,
     /// How many times the thread took one of several ready operations.
-    taken: usize,
+    select_count: usize,
     /// How many choices and delays the thread has had since the last scheduling point.
-    turns: [u32; 2],
-    ahead: Ahead,
+    choices_since_point: [u32; 2],
+    remaining_choices: RemainingChoices,
 }
 
 /// The remaining choices of a thread, with their numbers in the record. Lateness is separate, so
 /// that the places of the other choices do not depend on it.
-type Ahead = [VecDeque<(usize, Choice)>; 2];
+type RemainingChoices = [VecDeque<(usize, Choice)>; 2];
 
-struct Following {
-    threads: Arc<Vec<Named>>,
+struct ReplayState {
+    threads: Arc<Vec<RecordedThread>>,
     /// The choices of threads that have not begun.
-    unbegun: BTreeMap<u64, Ahead>,
-    otherwise: Otherwise,
+    choices_of_unstarted: BTreeMap<u64, RemainingChoices>,
+    otherwise: OnDivergence,
     /// The number of consecutive scheduling points that one thread has passed although another
     /// could run.
-    in_a_row: u32,
+    contended_points: u32,
     followed: Followed,
 }
 
-impl Following {
-    fn new(Follow { choices, otherwise }: Follow) -> Following {
+impl ReplayState {
+    fn new(Replay { choices, otherwise }: Replay) -> ReplayState {
         let Choices { threads, list } = choices;
         let followed = Followed { choices: 0, of: list.len(), departure: None };
-        let mut unbegun: BTreeMap<u64, Ahead> = BTreeMap::new();
+        let mut unbegun: BTreeMap<u64, RemainingChoices> = BTreeMap::new();
         for (number, choice) in list.into_iter().enumerate() {
             let ahead = unbegun.entry(threads[choice.thread as usize].identity).or_default();
-            ahead[track(choice.kind)].push_back((number, choice));
+            ahead[queue_index(choice.kind)].push_back((number, choice));
         }
-        Following { threads, unbegun, otherwise, in_a_row: 0, followed }
+        ReplayState {
+            threads,
+            choices_of_unstarted: unbegun,
+            otherwise,
+            contended_points: 0,
+            followed,
+        }
     }
 
-    fn departs(&mut self, now: u64, why: String) {
-        if self.otherwise == Otherwise::Depart && self.followed.departure.is_none() {
+    fn diverge(&mut self, now: u64, why: String) {
+        if self.otherwise == OnDivergence::Depart && self.followed.departure.is_none() {
             self.followed.departure = Some((Duration::from_nanos(now), why));
         }
     }
 
-    fn plan(&mut self, thread: &mut Thread, place: Place, kind: Kind, now: u64) -> Plan {
-        let ahead = &mut thread.ahead[track(kind)];
+    fn plan(
+        &mut self,
+        thread: &mut Thread,
+        place: ThreadProgress,
+        kind: ChoiceKind,
+        now: u64,
+    ) -> PlannedChoice {
+        let ahead = &mut thread.remaining_choices[queue_index(kind)];
         while self.followed.departure.is_none() {
-            let Some((number, choice)) = ahead.front().copied() else { return Plan::Plain };
+            let Some((number, choice)) = ahead.front().copied() else {
+                return PlannedChoice::Plain;
+            };
             if choice.place > place {
-                return Plan::Plain;
+                return PlannedChoice::Plain;
             }
             ahead.pop_front();
             let is_meant = choice.place == place && choice.kind == kind;
-            let in_order = self.otherwise == Otherwise::LeaveOut || number == self.followed.choices;
+            let in_order =
+                self.otherwise == OnDivergence::LeaveOut || number == self.followed.choices;
             if is_meant && in_order {
                 self.followed.choices += 1;
-                return Plan::Given(match kind.names_thread() {
+                return PlannedChoice::Given(match kind.has_thread_value() {
                     true => self.threads[choice.value as usize].identity,
                     false => choice.value,
                 });
             }
-            self.departs(now, format!("{} behaves differently from the recorded run", thread.info));
+            self.diverge(now, format!("{} behaves differently from the recorded run", thread.info));
         }
-        Plan::Free
+        PlannedChoice::Free
     }
 
     /// Called when the thread with this identity cannot be chosen.
-    fn misses(&mut self, identity: u64, kind: Kind, now: u64) -> Plan {
+    fn on_missing_thread(&mut self, identity: u64, kind: ChoiceKind, now: u64) -> PlannedChoice {
         let named = self.threads.iter().find(|named| named.identity == identity);
         let name = named.map_or("a thread", |named| &named.name);
-        let what = if kind == Kind::Wakes { "be woken" } else { "run next" };
+        let what = if kind == ChoiceKind::Wakes { "be woken" } else { "run next" };
         self.followed.choices -= 1;
-        self.departs(now, format!("{name} should {what}, but cannot"));
-        if self.followed.departure.is_some() { Plan::Free } else { Plan::Plain }
+        self.diverge(now, format!("{name} should {what}, but cannot"));
+        if self.followed.departure.is_some() { PlannedChoice::Free } else { PlannedChoice::Plain }
     }
 }
 
-fn track(kind: Kind) -> usize {
-    usize::from(kind == Kind::Late)
+fn queue_index(kind: ChoiceKind) -> usize {
+    usize::from(kind == ChoiceKind::Late)
 }
 
 impl Script {
@@ -166,33 +181,34 @@ impl Script {
             Box::new(Script {
                 steady_clock,
                 threads: Vec::new(),
-                clock: 0,
+                sequence_number: 0,
                 recorded: records.then(Choices::default),
-                following: follow.map(Following::new),
-                interrupting: None,
+                replay: follow.map(ReplayState::new),
+                pending_preemption: None,
             })
         })
     }
 
     pub(super) fn finish(self) -> (Option<Choices>, Option<Followed>) {
-        let complete = |choices: &Choices| choices.len() < MOST_CHOICES;
-        let followed = self.following.map(|following| following.followed);
+        let complete = |choices: &Choices| choices.len() < MAX_RECORDED_CHOICES;
+        let followed = self.replay.map(|following| following.followed);
         (self.recorded.filter(complete), followed)
     }
 
     /// Called when a thread begins in this slot.
-    pub(super) fn begins(&mut self, task: TaskId, info: &Arc<ThreadInfo>) {
-        let following = self.following.as_mut();
-        let ahead = following.and_then(|following| following.unbegun.remove(&info.seed));
+    pub(super) fn on_thread_start(&mut self, task: TaskId, info: &Arc<ThreadInfo>) {
+        let following = self.replay.as_mut();
+        let ahead =
+            following.and_then(|following| following.choices_of_unstarted.remove(&info.seed));
         let thread = Thread {
             info: info.clone(),
             number: None,
             point: 0,
             site: None,
-            since: 0,
-            taken: 0,
-            turns: [0, 0],
-            ahead: ahead.unwrap_or_default(),
+            queued_at: 0,
+            select_count: 0,
+            choices_since_point: [0, 0],
+            remaining_choices: ahead.unwrap_or_default(),
         };
         match self.threads.get_mut(task as usize) {
             Some(place) => *place = thread,
@@ -201,65 +217,70 @@ impl Script {
     }
 
     /// Called when the thread passes a scheduling point.
-    pub(super) fn passes(&mut self, task: TaskId, site: Site) {
+    pub(super) fn on_scheduling_point(&mut self, task: TaskId, site: Site) {
         let thread = &mut self.threads[task as usize];
         thread.point += 1;
         thread.site = Some(site);
-        thread.turns = [0, 0];
+        thread.choices_since_point = [0, 0];
     }
 
     /// Called when the thread becomes runnable, or starts to wait.
-    pub(super) fn stands(&mut self, task: TaskId) {
-        self.clock += 1;
-        self.threads[task as usize].since = self.clock;
+    pub(super) fn mark_queued(&mut self, task: TaskId) {
+        self.sequence_number += 1;
+        self.threads[task as usize].queued_at = self.sequence_number;
     }
 
     /// A number below `spread` that depends only on this thread and how far it has got, if the
     /// options ask for that.
-    pub(super) fn steady(&self, task: TaskId, spread: usize) -> Option<usize> {
+    pub(super) fn steady_jitter(&self, task: TaskId, spread: usize) -> Option<usize> {
         let Thread { info, point, .. } = &self.threads[task as usize];
         let drawn = || mix(!info.seed, (*point).into()) % spread as u64;
         self.steady_clock.then(|| drawn() as usize)
     }
 
     /// Where the thread is, and the plan for that place.
-    fn plan(&mut self, task: TaskId, kind: Kind, now: u64) -> (Place, Plan) {
+    fn plan(
+        &mut self,
+        task: TaskId,
+        kind: ChoiceKind,
+        now: u64,
+    ) -> (ThreadProgress, PlannedChoice) {
         let thread = &mut self.threads[task as usize];
-        let turn = &mut thread.turns[track(kind)];
-        let place = Place { point: thread.point, turn: *turn };
+        let turn = &mut thread.choices_since_point[queue_index(kind)];
+        let place = ThreadProgress { point: thread.point, choice_number: *turn };
         *turn += 1;
-        let plan = match &mut self.following {
+        let plan = match &mut self.replay {
             Some(following) => following.plan(thread, place, kind, now),
-            None => Plan::Free,
+            None => PlannedChoice::Free,
         };
         (place, plan)
     }
 
     /// May another thread run instead of the running one, at this scheduling point?
-    pub(super) fn preempts(
+    pub(super) fn decide_preemption(
         &mut self,
         task: TaskId,
         now: u64,
         by_policy: impl FnOnce() -> bool,
     ) -> bool {
-        let (place, plan) = self.plan(task, Kind::Interrupts, now);
+        let (place, plan) = self.plan(task, ChoiceKind::Interrupts, now);
         let preempts = match plan {
-            Plan::Free => by_policy(),
-            Plan::Plain => self.is_impatient(),
-            Plan::Given(_) => true,
+            PlannedChoice::Free => by_policy(),
+            PlannedChoice::Plain => self.count_contended_point(),
+            PlannedChoice::Given(_) => true,
         };
-        self.interrupting = preempts.then_some((place, plan));
+        self.pending_preemption = preempts.then_some((place, plan));
         preempts
     }
 
     /// Must another thread run now? A thread that spins while it waits for another thread must not
     /// starve it.
-    fn is_impatient(&mut self) -> bool {
-        let Some(following) = &mut self.following else { return false };
-        following.in_a_row += 1;
-        let impatient = following.in_a_row > PATIENCE;
+    fn count_contended_point(&mut self) -> bool {
+        let Some(following) = &mut self.replay else { return false };
+        following.contended_points += 1;
+        let impatient = following.contended_points > STARVATION_LIMIT;
         if impatient {
-            following.in_a_row = 0;
+            following.contended_points = 0;
         }
         impatient
     }
@@ -269,32 +290,36 @@ impl Script {
     pub(super) fn choose(
         &mut self,
         task: TaskId,
-        kind: Kind,
+        kind: ChoiceKind,
         tasks: &[TaskId],
         now: u64,
         by_policy: impl FnOnce() -> usize,
     ) -> usize {
-        if let Some(following) = self.following.as_mut().filter(|_| kind != Kind::Wakes) {
-            following.in_a_row = 0;
+        if let Some(following) = self.replay.as_mut().filter(|_| kind != ChoiceKind::Wakes) {
+            following.contended_points = 0;
         }
-        let interrupting = self.interrupting.take();
+        let interrupting = self.pending_preemption.take();
         let (place, plan) = interrupting.unwrap_or_else(|| self.plan(task, kind, now));
         let thread = |at: &usize| &self.threads[tasks[*at] as usize];
-        let plain = (0..tasks.len()).min_by_key(|at| thread(at).since).expect("a thread");
+        let plain = (0..tasks.len()).min_by_key(|at| thread(at).queued_at).expect("a thread");
         let given = match plan {
-            Plan::Given(identity) => (0..tasks.len()).find(|at| thread(at).info.seed == identity),
+            PlannedChoice::Given(identity) => {
+                (0..tasks.len()).find(|at| thread(at).info.seed == identity)
+            }
             _ => None,
         };
-        let plan = match (plan, given, &mut self.following) {
-            (Plan::Given(identity), None, Some(following)) => following.misses(identity, kind, now),
+        let plan = match (plan, given, &mut self.replay) {
+            (PlannedChoice::Given(identity), None, Some(following)) => {
+                following.on_missing_thread(identity, kind, now)
+            }
             _ => plan,
         };
         let chosen = match plan {
-            Plan::Free => by_policy(),
-            Plan::Plain | Plan::Given(_) => given.unwrap_or(plain),
+            PlannedChoice::Free => by_policy(),
+            PlannedChoice::Plain | PlannedChoice::Given(_) => given.unwrap_or(plain),
         };
         if interrupting.is_some() || chosen != plain {
-            let value = self.number(tasks[chosen]);
+            let value = self.record_thread(tasks[chosen]);
             self.record(task, place, kind, value.into(), now);
         }
         chosen
@@ -302,61 +327,69 @@ impl Script {
 
     /// Chooses which of `count` ready operations the thread takes. The plain order takes turns,
     /// because a closed channel is always ready.
-    pub(super) fn takes(
+    pub(super) fn choose_ready_operation(
         &mut self,
         task: TaskId,
         count: usize,
         now: u64,
         by_policy: impl FnOnce() -> usize,
     ) -> usize {
-        let (place, plan) = self.plan(task, Kind::Takes, now);
-        let taken = &mut self.threads[task as usize].taken;
+        let (place, plan) = self.plan(task, ChoiceKind::Takes, now);
+        let taken = &mut self.threads[task as usize].select_count;
         let plain = *taken % count;
         *taken += 1;
         let chosen = match plan {
-            Plan::Free => by_policy(),
-            Plan::Plain => plain,
-            Plan::Given(number) => (number as usize).min(count - 1),
+            PlannedChoice::Free => by_policy(),
+            PlannedChoice::Plain => plain,
+            PlannedChoice::Given(number) => (number as usize).min(count - 1),
         };
         if chosen != plain {
-            self.record(task, place, Kind::Takes, chosen as u64, now);
+            self.record(task, place, ChoiceKind::Takes, chosen as u64, now);
         }
         chosen
     }
 
     /// How late the thread is, if at all.
-    pub(super) fn is_late(
+    pub(super) fn decide_lateness(
         &mut self,
         task: TaskId,
         now: u64,
         by_policy: impl FnOnce() -> Option<u64>,
     ) -> Option<u64> {
-        let (place, plan) = self.plan(task, Kind::Late, now);
+        let (place, plan) = self.plan(task, ChoiceKind::Late, now);
         let late = match plan {
-            Plan::Free => by_policy(),
-            Plan::Plain => None,
-            Plan::Given(nanos) => Some(nanos),
+            PlannedChoice::Free => by_policy(),
+            PlannedChoice::Plain => None,
+            PlannedChoice::Given(nanos) => Some(nanos),
         };
         if let Some(nanos) = late {
-            self.record(task, place, Kind::Late, nanos, now);
+            self.record(task, place, ChoiceKind::Late, nanos, now);
         }
         late
     }
 
     /// The thread's number in the record. Adds the thread if it is new.
-    fn number(&mut self, task: TaskId) -> u32 {
+    fn record_thread(&mut self, task: TaskId) -> u32 {
         let Thread { info, number, .. } = &mut self.threads[task as usize];
         *number.get_or_insert_with(|| {
             let Some(Choices { threads, .. }) = &mut self.recorded else { return 0 };
-            Arc::make_mut(threads).push(Named { identity: info.seed, name: info.to_string() });
+            Arc::make_mut(threads)
+                .push(RecordedThread { identity: info.seed, name: info.to_string() });
             (threads.len() - 1) as u32
         })
     }
 
-    fn record(&mut self, task: TaskId, place: Place, kind: Kind, value: u64, at: u64) {
-        let (thread, site) = (self.number(task), self.threads[task as usize].site);
+    fn record(
+        &mut self,
+        task: TaskId,
+        place: ThreadProgress,
+        kind: ChoiceKind,
+        value: u64,
+        at: u64,
+    ) {
+        let (thread, site) = (self.record_thread(task), self.threads[task as usize].site);
         if let Some(Choices { list, .. }) = &mut self.recorded
-            && list.len() < MOST_CHOICES
+            && list.len() < MAX_RECORDED_CHOICES
         {
             list.push(Choice { thread, place, kind, value, at, site });
         }

@@ -47,10 +47,10 @@ pub(crate) enum Op {
 pub(crate) type ObjectNumber = u32;
 
 /// The object that all operations of the test harness touch, so that their order counts.
-pub(crate) const HARNESS: ObjectNumber = ObjectNumber::MAX;
+pub(crate) const HARNESS_OBJECT: ObjectNumber = ObjectNumber::MAX;
 
 /// The number of events that a report shows.
-const LAST: usize = 30;
+const EVENTS_IN_REPORT: usize = 30;
 
 /// What a thread did, when (in nanoseconds) and where.
 #[derive(Debug, Clone, Copy)]
@@ -63,9 +63,9 @@ pub(crate) struct Event {
 
 pub(super) struct Trace {
     hash: u64,
-    events: u64,
+    event_count: u64,
     text: Option<Box<dyn Write + Send>>,
-    last: Option<VecDeque<Event>>,
+    recent_events: Option<VecDeque<Event>>,
     /// Is there a `text` or a `last`?
     is_kept: bool,
 }
@@ -73,17 +73,17 @@ pub(super) struct Trace {
 impl Trace {
     pub(super) fn new(text: Option<Box<dyn Write + Send>>, keeps_last: bool) -> Trace {
         let is_kept = keeps_last || text.is_some();
-        let last = keeps_last.then(|| VecDeque::with_capacity(LAST));
+        let last = keeps_last.then(|| VecDeque::with_capacity(EVENTS_IN_REPORT));
         // The offset basis of FNV-1a.
-        Trace { hash: 0xcbf2_9ce4_8422_2325, events: 0, text, last, is_kept }
+        Trace { hash: 0xcbf2_9ce4_8422_2325, event_count: 0, text, recent_events: last, is_kept }
     }
 
-    pub(super) fn last(&self) -> Vec<Event> {
-        self.last.iter().flatten().copied().collect()
+    pub(super) fn recent_events(&self) -> Vec<Event> {
+        self.recent_events.iter().flatten().copied().collect()
     }
 
     #[inline]
-    pub(super) fn event(
+    pub(super) fn record_event(
         &mut self,
         now: u64,
         thread: u64,
@@ -91,7 +91,7 @@ impl Trace {
         object: ObjectNumber,
         site: Option<Site>,
     ) {
-        self.events += 1;
+        self.event_count += 1;
         let event = (op as u64) << 56 ^ u64::from(object) << 24 ^ thread;
         // A multiplication and a rotation for each half. This is enough to distinguish runs,
         // because nobody tries to forge collisions.
@@ -105,17 +105,17 @@ impl Trace {
 
     #[cold]
     fn write(&mut self, now: u64, thread: u64, op: Op, object: ObjectNumber, site: Option<Site>) {
-        if let (Some(last), Some(site)) = (&mut self.last, site)
+        if let (Some(last), Some(site)) = (&mut self.recent_events, site)
             && !matches!(op, Op::Unlock | Op::Done)
         {
-            if last.len() == LAST {
+            if last.len() == EVENTS_IN_REPORT {
                 last.pop_front();
             }
             last.push_back(Event { now, thread, op, site });
         }
         let Some(text) = &mut self.text else { return };
         let at = site.map(file_line).unwrap_or_default();
-        let (event, seconds, nanos) = (self.events, now / 1_000_000_000, now % 1_000_000_000);
+        let (event, seconds, nanos) = (self.event_count, now / 1_000_000_000, now % 1_000_000_000);
         // If writing fails, the trace is incomplete, but the run goes on.
         if writeln!(text, "{event} {seconds}.{nanos:09} thread {thread} {op:?} {object} {at}")
             .is_err()

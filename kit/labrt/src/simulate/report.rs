@@ -5,10 +5,10 @@ use std::io::Write;
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use super::columns::columns;
+use super::columns::events_in_columns;
 use crate::sim::Engine;
 use crate::sim::guard::bypass;
-use crate::sim::terms::Leftovers;
+use crate::sim::world_rules::LeftoverThreads;
 use crate::world::{Failure, FailureKind};
 
 /// The first byte of a report's file. A run that has not written it has not ended by itself.
@@ -21,52 +21,56 @@ pub(super) enum Verdict {
     Doubtful,
 }
 
-const SHARED: &str = "  note     this run shares its statics with other runs and tests; \
+const SHARED_STATICS_NOTE: &str = "  note     this run shares its statics with other runs and tests; \
                       `Simulation::new().run(..)` gives it its own\n";
 
 /// Where the report goes, if this process exists for one run.
-static REPORT: OnceLock<File> = OnceLock::new();
+static REPORT_FILE: OnceLock<File> = OnceLock::new();
 
-static WAITED_FOR_OUTSIDER: AtomicBool = AtomicBool::new(false);
+static WAITED_FOR_FOREIGN_LOCK: AtomicBool = AtomicBool::new(false);
 
 /// Called when a simulated thread waits for a lock that no thread of its world may hold.
-pub(crate) fn waits_for_outsider() {
-    WAITED_FOR_OUTSIDER.fetch_or(REPORT.get().is_some(), Ordering::Relaxed);
+pub(crate) fn note_foreign_lock_wait() {
+    WAITED_FOR_FOREIGN_LOCK.fetch_or(REPORT_FILE.get().is_some(), Ordering::Relaxed);
 }
 
 /// Adds the last events to a world's first failure. If the process exists only for this world, it
 /// ends here, before a destructor can abort it.
-pub(crate) fn failed_in(engine: &Engine, mut failure: Failure) -> Failure {
-    if engine.terms.is_for_any_program() {
+pub(crate) fn complete_failure(engine: &Engine, mut failure: Failure) -> Failure {
+    if engine.rules.is_for_any_program() {
         let mut backtrace = failure.backtrace.unwrap_or_default();
         let may_be_shared = matches!(failure.kind, FailureKind::Deadlock | FailureKind::Misuse);
-        if may_be_shared && engine.terms.leftovers == Leftovers::Stay {
-            backtrace += SHARED;
+        if may_be_shared && engine.rules.leftovers == LeftoverThreads::Stay {
+            backtrace += SHARED_STATICS_NOTE;
         }
-        failure.backtrace = Some(format!("{backtrace}\n{}", columns(&engine.last_events())));
+        failure.backtrace =
+            Some(format!("{backtrace}\n{}", events_in_columns(&engine.last_events())));
     }
-    end_own_process(&failure);
+    exit_if_own_process(&failure);
     failure
 }
 
 /// Reports the failure and ends the process, if it exists only for this run.
-pub(crate) fn end_own_process(failure: &Failure) {
-    let is_doubtful = WAITED_FOR_OUTSIDER.load(Ordering::Relaxed);
-    if REPORT.get().is_some() {
-        leave(if is_doubtful { Verdict::Doubtful } else { Verdict::Failed }, &failure.to_string());
+pub(crate) fn exit_if_own_process(failure: &Failure) {
+    let is_doubtful = WAITED_FOR_FOREIGN_LOCK.load(Ordering::Relaxed);
+    if REPORT_FILE.get().is_some() {
+        report_and_exit(
+            if is_doubtful { Verdict::Doubtful } else { Verdict::Failed },
+            &failure.to_string(),
+        );
     }
 }
 
 /// From now on, this process exists only for one run.
 #[cfg(unix)]
-pub(super) fn goes_to(file: File) {
-    REPORT.get_or_init(|| file);
+pub(super) fn set_report_file(file: File) {
+    REPORT_FILE.get_or_init(|| file);
 }
 
 /// Writes the report, and ends the process without unwinding any thread.
-pub(super) fn leave(verdict: Verdict, report: &str) -> ! {
+pub(super) fn report_and_exit(verdict: Verdict, report: &str) -> ! {
     bypass(|| {
-        let mut file = REPORT.get().expect("this process exists for one run");
+        let mut file = REPORT_FILE.get().expect("this process exists for one run");
         // If this fails, the reader finds no verdict, and says so.
         let _ = file.write_all(&[&[verdict as u8], report.as_bytes()].concat());
         // `exit` prints an unfinished line, but it also drops the thread-locals of its caller.

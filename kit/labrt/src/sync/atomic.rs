@@ -8,7 +8,7 @@ use std::panic::Location;
 pub use std::sync::atomic::{Ordering, compiler_fence, fence};
 
 use crate::runtime::{count_operation, current_sim};
-use crate::sim::engine::Key;
+use crate::sim::engine::WaitKey;
 use crate::sim::trace::Op;
 
 /// Called before every operation. An atomic belongs to no world, because threads do not wait for
@@ -17,7 +17,7 @@ use crate::sim::trace::Op;
 #[track_caller]
 pub(super) fn scheduling_point<T>(op: Op, atomic: &T) {
     match current_sim() {
-        Some(sim) => sim.atomic_point(op, Key::of(atomic), Location::caller()),
+        Some(sim) => sim.atomic_point(op, WaitKey::of(atomic), Location::caller()),
         None => count_operation(),
     }
 }
@@ -25,9 +25,9 @@ pub(super) fn scheduling_point<T>(op: Op, atomic: &T) {
 /// Changes an atomic, between two scheduling points.
 #[inline(always)]
 #[track_caller]
-fn changing<T, R>(atomic: &T, change: impl FnOnce() -> R) -> R {
+fn with_scheduling_points<T, R>(atomic: &T, change: impl FnOnce() -> R) -> R {
     // The atomic may be freed as soon as it has changed, so only its address is kept.
-    let key = Key::of(atomic);
+    let key = WaitKey::of(atomic);
     scheduling_point(Op::Atomic, atomic);
     let result = change();
     if let Some(sim) = current_sim() {
@@ -89,7 +89,7 @@ macro_rules! atomic {
             #[inline]
             #[track_caller]
             pub fn store(&self, value: $value, order: Ordering) {
-                changing(self, || self.0.store(value, order));
+                with_scheduling_points(self, || self.0.store(value, order));
             }
 
             atomic!(@change $value, swap, $($arithmetic),*);
@@ -104,7 +104,7 @@ macro_rules! atomic {
                 success: Ordering,
                 failure: Ordering,
             ) -> Result<$value, $value> {
-                changing(self, || self.0.compare_exchange(current, new, success, failure))
+                with_scheduling_points(self, || self.0.compare_exchange(current, new, success, failure))
             }
 
             /// Like [`compare_exchange`](Self::compare_exchange), but may fail spuriously.
@@ -122,7 +122,7 @@ macro_rules! atomic {
                     return self.0.compare_exchange_weak(current, new, success, failure);
                 };
                 // The seed decides when it fails, so that it behaves the same on every machine.
-                match !sim.is_of_allocator(Key::of(self)) && sim.is_spurious() {
+                match !sim.recognize_allocator_atomic(WaitKey::of(self)) && sim.draw_spurious_wake_up() {
                     true => Err(self.load(failure)),
                     false => self.compare_exchange(current, new, success, failure),
                 }
@@ -215,7 +215,7 @@ macro_rules! atomic {
         #[inline]
         #[track_caller]
         pub fn $change(&self, value: $value, order: Ordering) -> $value {
-            changing(self, || self.0.$change(value, order))
+            with_scheduling_points(self, || self.0.$change(value, order))
         }
     )*};
 }
@@ -256,7 +256,7 @@ macro_rules! pointer_changes {
                 let change: fn(*mut T, usize) -> *mut T = $change;
                 let change = |pointer| Some(change(pointer, value));
                 let (Ok(before) | Err(before)) =
-                    changing(self, || self.0.fetch_update(order, Ordering::Relaxed, change));
+                    with_scheduling_points(self, || self.0.fetch_update(order, Ordering::Relaxed, change));
                 before
             }
         )*}

@@ -10,10 +10,10 @@ use std::time::Duration;
 use super::mutex::MutexGuard;
 use super::raw_mutex::RawMutex;
 use crate::runtime::{Sim, WorldBinding, current_sim};
-use crate::sim::engine::Woken;
+use crate::sim::engine::WakeReason;
 use crate::sim::trace::Op;
 use crate::time::Instant;
-use crate::wait::{Site, WaitKind, waiting};
+use crate::wait::{Site, WaitKind, with_recorded_wait};
 
 /// Lets threads wait until another thread notifies them that something may have changed.
 pub struct Condvar {
@@ -137,7 +137,7 @@ impl Condvar {
     pub fn notify_one(&self) -> bool {
         self.notify(|sim| match sim {
             None => self.real.notify_one(),
-            Some(sim) => sim.wake_one(self.binding.key()).is_some(),
+            Some(sim) => sim.wake_one(self.binding.wait_key()).is_some(),
         })
     }
 
@@ -146,19 +146,19 @@ impl Condvar {
     pub fn notify_all(&self) -> usize {
         self.notify(|sim| match sim {
             None => self.real.notify_all(),
-            Some(sim) => sim.wake_all(self.binding.key()),
+            Some(sim) => sim.wake_all(self.binding.wait_key()),
         })
     }
 
     #[track_caller]
     fn notify<T>(&self, wake: impl FnOnce(Option<Sim>) -> T) -> T {
         let site = Location::caller();
-        let sim = self.binding.pass(Op::Notify, site);
+        let sim = self.binding.enter_at_scheduling_point(Op::Notify, site);
         if let (None, Some(gate)) = (sim, &self.gate) {
             // A thread that has released its mutex is waiting once the gate is free.
             drop(gate.lock());
         }
-        let (number, woken) = (self.binding.number(), wake(sim));
+        let (number, woken) = (self.binding.object_number(), wake(sim));
         sim.inspect(|sim| sim.point_after(number, site));
         woken
     }
@@ -185,7 +185,7 @@ impl Condvar {
 
     fn wait_on_os(&self, mutex: &RawMutex, limit: Option<Duration>, site: Site) -> bool {
         // SAFETY: on the OS, the thread has the real lock. This guard is never dropped.
-        let mut real = ManuallyDrop::new(unsafe { mutex.real.make_guard_unchecked() });
+        let mut real = ManuallyDrop::new(unsafe { mutex.os_lock.make_guard_unchecked() });
         mutex.owner.clear();
         let wait = |guard: &mut parking_lot::MutexGuard<'_, ()>| match limit {
             Some(limit) => self.real.wait_for(guard, limit).timed_out(),
@@ -194,7 +194,7 @@ impl Condvar {
                 false
             }
         };
-        waiting(WaitKind::Condvar(mutex.wanted()), limit, site, || match &self.gate {
+        with_recorded_wait(WaitKind::Condvar(mutex.lock_info()), limit, site, || match &self.gate {
             None => wait(&mut real),
             Some(gate) => {
                 let gate = gate.lock();
@@ -213,30 +213,33 @@ impl Condvar {
         limit: Option<Duration>,
         site: Site,
     ) -> bool {
-        sim.scheduling_point(Op::Wait, self.binding.number(), site);
-        let (before, here) = (self.mutex.load(Ordering::Relaxed), mutex.binding.key().address());
+        sim.scheduling_point(Op::Wait, self.binding.object_number(), site);
+        let (before, here) =
+            (self.mutex.load(Ordering::Relaxed), mutex.binding.wait_key().address());
         assert!(
             self.gate.is_some()
                 || before == here
                 || before == 0
-                || !sim.is_awaited(self.binding.key()),
+                || !sim.has_waiters(self.binding.wait_key()),
             "attempted to use a condition variable with more than one mutex"
         );
         self.mutex.store(here, Ordering::Relaxed);
         mutex.owner.clear();
         // A spurious wake-up comes at once, but other threads may run first.
-        let is_spurious = self.gate.is_some() && limit != Some(Duration::ZERO) && sim.is_spurious();
+        let is_spurious =
+            self.gate.is_some() && limit != Some(Duration::ZERO) && sim.draw_spurious_wake_up();
         let deadline = if is_spurious { Some(0) } else { limit.map(|limit| sim.deadline(limit)) };
-        sim.locks_after_wait(mutex.binding.number());
-        let taken = mutex.taken.get();
+        sim.announce_lock_after_wait(mutex.binding.object_number());
+        let taken = mutex.acquired_at.get();
         mutex.release_to_wait();
-        sim.wake_one(mutex.binding.key());
-        let wait = || sim.wait_masked(&[self.binding.key()], deadline);
-        let woken = waiting(WaitKind::Condvar(mutex.wanted()), limit, site, wait);
-        mutex.take_simulated(site, |unlocked| sim.wait_masked(unlocked, None));
-        mutex.taken.set(taken.unwrap_or(site));
+        sim.wake_one(mutex.binding.wait_key());
+        let wait = || sim.wait_without_unwinding(&[self.binding.wait_key()], deadline);
+        let woken = with_recorded_wait(WaitKind::Condvar(mutex.lock_info()), limit, site, wait);
+        mutex.acquire_simulated(site, |unlocked| sim.wait_without_unwinding(unlocked, None));
+        mutex.acquired_at.set(taken.unwrap_or(site));
         // In a world that is ending, time stands still, so a timed wait is over.
-        (woken == Woken::TimedOut && !is_spurious) || (woken == Woken::Ending && limit.is_some())
+        (woken == WakeReason::TimedOut && !is_spurious)
+            || (woken == WakeReason::Ending && limit.is_some())
     }
 }
 

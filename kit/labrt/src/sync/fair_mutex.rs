@@ -43,7 +43,7 @@ impl<T: ?Sized> FairMutex<T> {
     pub fn lock(&self) -> FairMutexGuard<'_, T> {
         // SAFETY: the lock is not released here, and it is held whenever there is a guard for it.
         unsafe {
-            self.0.raw().0.take(Location::caller());
+            self.0.raw().0.acquire(Location::caller());
             self.0.make_guard_unchecked()
         }
     }

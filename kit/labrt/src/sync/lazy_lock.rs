@@ -24,7 +24,7 @@ pub struct LazyLock<T, F = fn() -> T> {
     /// Set before the value is created. If this is set but there is no value, the function has
     /// panicked.
     begun: OnceLock<()>,
-    make: Mutex<Option<F>>,
+    init: Mutex<Option<F>>,
 }
 
 // std's type has these implementations, too.
@@ -34,7 +34,7 @@ impl<T: RefUnwindSafe + UnwindSafe, F: UnwindSafe> RefUnwindSafe for LazyLock<T,
 impl<T, F: FnOnce() -> T> LazyLock<T, F> {
     /// A value that `make` creates when it is first needed.
     pub const fn new(make: F) -> LazyLock<T, F> {
-        LazyLock { value: OnceLock::new(), begun: OnceLock::new(), make: Mutex::new(Some(make)) }
+        LazyLock { value: OnceLock::new(), begun: OnceLock::new(), init: Mutex::new(Some(make)) }
     }
 
     /// The value. Creates it first if necessary.
@@ -73,7 +73,7 @@ impl<T, F: FnOnce() -> T> LazyLock<T, F> {
 
     /// Takes `make`, or copies it if it may run again in another world.
     fn take_function(&self) -> Option<F> {
-        let mut make = bypass(|| self.make.lock());
+        let mut make = bypass(|| self.init.lock());
         if is_function::<T, F>() {
             // SAFETY: the value is a `fn`, which can be copied.
             make.as_ref().map(|make| unsafe { std::ptr::read(make) })

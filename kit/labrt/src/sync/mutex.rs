@@ -52,7 +52,7 @@ impl<T: ?Sized> Mutex<T> {
     pub fn lock(&self) -> MutexGuard<'_, T> {
         // SAFETY: the lock is not released here, and it is held whenever there is a guard for it.
         unsafe {
-            self.0.raw().take(Location::caller());
+            self.0.raw().acquire(Location::caller());
             self.0.make_guard_unchecked()
         }
     }

@@ -8,8 +8,8 @@ use super::atomic::scheduling_point;
 use super::mutex::Mutex;
 use super::poison::poisons;
 use crate::runtime::current_sim;
-use crate::sim::terms::Leftovers;
 use crate::sim::trace::Op;
+use crate::sim::world_rules::LeftoverThreads;
 
 /// Runs a function once. Other threads that call it in the meantime wait until it is done.
 ///
@@ -133,7 +133,7 @@ impl Once {
 
 /// The number of the calling thread's world if a `Once` starts afresh there, and otherwise 0.
 fn this_world() -> u64 {
-    let sim = current_sim().filter(|sim| sim.terms.leftovers == Leftovers::Unwind);
+    let sim = current_sim().filter(|sim| sim.rules.leftovers == LeftoverThreads::Unwind);
     sim.map_or(0, |sim| sim.id.into())
 }
 

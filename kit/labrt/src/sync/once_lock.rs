@@ -12,8 +12,8 @@ use super::condvar::Condvar;
 use super::mutex::Mutex;
 use crate::runtime::{Sim, current_sim};
 use crate::sim::guard::bypass;
-use crate::sim::terms::Leftovers;
 use crate::sim::trace::Op;
+use crate::sim::world_rules::LeftoverThreads;
 
 /// A value that one thread sets, once, like `std::sync::OnceLock`.
 ///
@@ -44,7 +44,7 @@ struct Slot<T> {
 
 /// The calling thread's world, if the lock starts afresh there.
 fn separate_world() -> Option<Sim> {
-    current_sim().filter(|sim| sim.terms.leftovers == Leftovers::Unwind)
+    current_sim().filter(|sim| sim.rules.leftovers == LeftoverThreads::Unwind)
 }
 
 /// The name that reports use for the lock that is held while a value is created.

@@ -7,11 +7,11 @@ use std::time::Duration;
 use parking_lot::lock_api::{self, GuardNoSend};
 
 use crate::runtime::{Sim, WorldBinding};
-use crate::sim::engine::{Key, Woken};
+use crate::sim::engine::{WaitKey, WakeReason};
 use crate::sim::trace::Op;
 use crate::thread_info::ThreadInfo;
 use crate::time::Instant;
-use crate::wait::{LastSite, Lock, Owner, Site, WaitKind, waiting};
+use crate::wait::{AwaitedLock, LastSite, Owner, Site, WaitKind, with_recorded_wait};
 
 /// A lock that knows its holder. It works with all features of `lock_api`'s guards.
 ///
@@ -21,19 +21,19 @@ pub struct RawMutex {
     pub(super) binding: WorldBinding,
     pub(super) owner: Owner,
     /// Under simulation: where the current holder took the lock.
-    pub(super) taken: LastSite,
+    pub(super) acquired_at: LastSite,
     /// Under simulation: which thread last released the lock, and when, in nanoseconds since the
     /// world began. (Relaxed ordering is enough, because these guard no data.)
-    given_back_by: AtomicU64,
-    given_back: AtomicU64,
+    released_by: AtomicU64,
+    released_at: AtomicU64,
     /// The type name of the data, for reports.
-    data: fn() -> &'static str,
+    data_type_name: fn() -> &'static str,
     /// Is the lock held by a simulated thread? Only the lock's world uses the flag, and another
     /// world can take over only after that one has ended.
     is_held: AtomicBool,
     /// See [`Mutex::internal`](super::Mutex::internal).
     is_internal: bool,
-    pub(super) real: parking_lot::Mutex<()>,
+    pub(super) os_lock: parking_lot::Mutex<()>,
 }
 
 // The real lock guards no data.
@@ -44,13 +44,13 @@ impl RawMutex {
         RawMutex {
             binding: WorldBinding::unbound(),
             owner: Owner::none(),
-            taken: LastSite::none(),
-            given_back_by: AtomicU64::new(0),
-            given_back: AtomicU64::new(0),
-            data,
+            acquired_at: LastSite::none(),
+            released_by: AtomicU64::new(0),
+            released_at: AtomicU64::new(0),
+            data_type_name: data,
             is_held: AtomicBool::new(false),
             is_internal: false,
-            real: parking_lot::Mutex::new(()),
+            os_lock: parking_lot::Mutex::new(()),
         }
     }
 
@@ -64,21 +64,21 @@ impl RawMutex {
     }
 
     /// Describes the lock in reports about threads that wait for it.
-    pub(super) fn wanted(&self) -> Lock {
-        Lock::new((self.data)(), &self.owner, None, true)
+    pub(super) fn lock_info(&self) -> AwaitedLock {
+        AwaitedLock::new((self.data_type_name)(), &self.owner, None, true)
     }
 
     #[inline]
-    fn try_real(&self) -> bool {
+    fn try_os_lock(&self) -> bool {
         // `unlock` releases the real lock. If a world ended without releasing the simulated one,
         // the real one takes its place, and stays locked.
-        self.real.try_lock().map(std::mem::forget).is_some() && !self.release_simulated()
+        self.os_lock.try_lock().map(std::mem::forget).is_some() && !self.release_simulated()
     }
 
     #[inline]
     fn try_simulated(&self) -> bool {
         // In a copy of a process, a thread that was not copied may have the real lock.
-        let is_free = !self.is_held.load(Ordering::Relaxed) && !self.real.is_locked();
+        let is_free = !self.is_held.load(Ordering::Relaxed) && !self.os_lock.is_locked();
         if is_free {
             self.is_held.store(true, Ordering::Relaxed);
         }
@@ -86,8 +86,8 @@ impl RawMutex {
     }
 
     #[inline]
-    fn try_in(&self, sim: Option<Sim>) -> bool {
-        if sim.is_some() { self.try_simulated() } else { self.try_real() }
+    fn try_lock_in(&self, sim: Option<Sim>) -> bool {
+        if sim.is_some() { self.try_simulated() } else { self.try_os_lock() }
     }
 
     /// Releases the simulated lock. Returns false if no simulated thread held it.
@@ -103,52 +103,52 @@ impl RawMutex {
     /// Waits for the lock and takes it. Unwinds if the world ends in the meantime.
     #[inline]
     #[track_caller]
-    pub(super) fn take(&self, site: Site) {
+    pub(super) fn acquire(&self, site: Site) {
         match self.binding.enter() {
             None => {
-                if !self.try_real() {
-                    self.refuse_holder();
-                    self.wait(site);
+                if !self.try_os_lock() {
+                    self.panic_if_already_held();
+                    self.wait_on_os(site);
                 }
             }
             Some(sim) => {
                 if self.is_internal {
                     ThreadInfo::add_internal_locks(1);
                 } else {
-                    if let Some(at) = self.given_back_here() {
-                        sim.relock(at);
+                    if let Some(at) = self.own_release_time() {
+                        sim.maybe_delay_at_relock(at);
                     }
-                    sim.scheduling_point(Op::Lock, self.binding.number(), site);
+                    sim.scheduling_point(Op::Lock, self.binding.object_number(), site);
                 }
-                self.take_simulated(site, |unlocked| sim.wait(unlocked, None));
-                self.taken.set(site);
+                self.acquire_simulated(site, |unlocked| sim.wait(unlocked, None));
+                self.acquired_at.set(site);
             }
         }
         self.record_acquire(site);
     }
 
     #[inline]
-    pub(super) fn take_simulated(&self, site: Site, wait: impl Fn(&[Key]) -> Woken) {
+    pub(super) fn acquire_simulated(&self, site: Site, wait: impl Fn(&[WaitKey]) -> WakeReason) {
         while !self.try_simulated() {
-            let unlocked = [self.binding.key()];
-            waiting(WaitKind::Lock(self.wanted()), None, site, || wait(&unlocked));
+            let unlocked = [self.binding.wait_key()];
+            with_recorded_wait(WaitKind::Lock(self.lock_info()), None, site, || wait(&unlocked));
         }
     }
 
     /// Outside a world, panics if the calling thread has the lock already, as std's mutex may.
     #[cold]
     #[track_caller]
-    fn refuse_holder(&self) {
+    fn panic_if_already_held(&self) {
         let me = ThreadInfo::current();
-        if me.world.is_none() && self.wanted().is_held_by(me.number) {
+        if me.world.is_none() && self.lock_info().is_held_by(me.number) {
             panic!("deadlock: {me} waits for a lock that it already holds");
         }
     }
 
     #[cold]
-    fn wait(&self, site: Site) {
-        let lock = WaitKind::Lock(self.wanted());
-        waiting(lock, None, site, || std::mem::forget(self.real.lock()));
+    fn wait_on_os(&self, site: Site) {
+        let lock = WaitKind::Lock(self.lock_info());
+        with_recorded_wait(lock, None, site, || std::mem::forget(self.os_lock.lock()));
     }
 
     #[inline]
@@ -156,7 +156,7 @@ impl RawMutex {
         self.owner.set(site);
         if !self.is_internal {
             ThreadInfo::record_last_lock(site);
-            self.binding.done(site);
+            self.binding.point_after(site);
         }
     }
 
@@ -165,20 +165,20 @@ impl RawMutex {
     fn record_acquire_after_attempt(&self, sim: Option<Sim>, site: Site) {
         if sim.is_some() {
             ThreadInfo::add_internal_locks(self.is_internal.into());
-            self.taken.set(site);
+            self.acquired_at.set(site);
         }
         self.record_acquire(site);
     }
 
     /// Takes the lock again for a guard that still exists. Does not unwind before it has the lock.
-    fn retake(&self, site: Site) {
+    fn reacquire(&self, site: Site) {
         let sim = self.binding.enter();
         match sim {
-            None if self.try_real() => {}
-            None => self.wait(site),
+            None if self.try_os_lock() => {}
+            None => self.wait_on_os(site),
             Some(sim) => {
-                sim.scheduling_point_in_drop(Op::Lock, self.binding.number(), site);
-                self.take_simulated(site, |unlocked| sim.wait_masked(unlocked, None));
+                sim.scheduling_point_in_drop(Op::Lock, self.binding.object_number(), site);
+                self.acquire_simulated(site, |unlocked| sim.wait_without_unwinding(unlocked, None));
             }
         }
         self.record_acquire_after_attempt(sim, site);
@@ -187,9 +187,9 @@ impl RawMutex {
     /// Waits until the lock is free, or until the deadline.
     fn wait_simulated(&self, sim: Sim, deadline: u64) -> bool {
         loop {
-            let woken = sim.wait(&[self.binding.key()], Some(deadline));
+            let woken = sim.wait(&[self.binding.wait_key()], Some(deadline));
             let taken = self.try_simulated();
-            if taken || woken == Woken::TimedOut {
+            if taken || woken == WakeReason::TimedOut {
                 return taken;
             }
         }
@@ -200,14 +200,15 @@ impl RawMutex {
     #[inline]
     fn on_release(&self, sim: Sim) -> bool {
         // If another thread takes the lock first, the woken thread waits again.
-        let woken = sim.wake_one(self.binding.key()).is_some();
+        let woken = sim.wake_one(self.binding.wait_key()).is_some();
         if self.is_internal {
             ThreadInfo::add_internal_locks(-1);
         } else {
-            let site = self.taken.get().expect("the thread that releases a lock has taken it");
-            self.given_back_by.store(ThreadInfo::current_number(), Ordering::Relaxed);
-            self.given_back.store(sim.now(), Ordering::Relaxed);
-            sim.scheduling_point_in_drop(Op::Unlock, self.binding.number(), site);
+            let site =
+                self.acquired_at.get().expect("the thread that releases a lock has taken it");
+            self.released_by.store(ThreadInfo::current_number(), Ordering::Relaxed);
+            self.released_at.store(sim.now(), Ordering::Relaxed);
+            sim.scheduling_point_in_drop(Op::Unlock, self.binding.object_number(), site);
         }
         woken
     }
@@ -216,22 +217,22 @@ impl RawMutex {
     pub(super) fn release_to_wait(&self) {
         self.release_simulated();
         // Forget the previous holder, because the calling thread has had the lock since.
-        self.given_back_by.store(0, Ordering::Relaxed);
+        self.released_by.store(0, Ordering::Relaxed);
     }
 
     /// When the calling thread released the lock, if no other thread has done so since.
     #[inline]
-    fn given_back_here(&self) -> Option<u64> {
-        let by = self.given_back_by.load(Ordering::Relaxed);
-        (by == ThreadInfo::current_number()).then(|| self.given_back.load(Ordering::Relaxed))
+    fn own_release_time(&self) -> Option<u64> {
+        let by = self.released_by.load(Ordering::Relaxed);
+        (by == ThreadInfo::current_number()).then(|| self.released_at.load(Ordering::Relaxed))
     }
 
     /// Waits until another thread has the lock, or has had it.
-    fn pass_on(&self, sim: Sim) {
+    fn wait_for_handover(&self, sim: Sim) {
         let mut pause = Duration::from_micros(1);
-        let is_free = || !self.is_held.load(Ordering::Relaxed) && self.given_back_here().is_some();
+        let is_free = || !self.is_held.load(Ordering::Relaxed) && self.own_release_time().is_some();
         while is_free() && !sim.is_ending() {
-            sim.wait_masked(&[], Some(sim.deadline(pause)));
+            sim.wait_without_unwinding(&[], Some(sim.deadline(pause)));
             pause *= 2;
         }
     }
@@ -257,15 +258,15 @@ unsafe impl lock_api::RawMutex for RawMutex {
     /// [`Mutex::lock`](super::Mutex::lock) does not use it.
     #[track_caller]
     fn lock(&self) {
-        self.retake(site_of_guard(Location::caller()));
+        self.reacquire(site_of_guard(Location::caller()));
     }
 
     #[inline]
     #[track_caller]
     fn try_lock(&self) -> bool {
         let site = Location::caller();
-        let sim = self.binding.pass(Op::TryLock, site);
-        let taken = self.try_in(sim);
+        let sim = self.binding.enter_at_scheduling_point(Op::TryLock, site);
+        let taken = self.try_lock_in(sim);
         if taken {
             self.record_acquire_after_attempt(sim, site);
         }
@@ -277,7 +278,7 @@ unsafe impl lock_api::RawMutex for RawMutex {
         self.owner.clear();
         if !self.release_simulated() {
             // SAFETY: the caller guarantees that the thread has the lock.
-            unsafe { self.real.force_unlock() };
+            unsafe { self.os_lock.force_unlock() };
         } else if let Some(sim) = self.binding.sim() {
             self.on_release(sim);
         }
@@ -285,8 +286,8 @@ unsafe impl lock_api::RawMutex for RawMutex {
 
     #[track_caller]
     fn is_locked(&self) -> bool {
-        self.binding.pass(Op::TryLock, Location::caller());
-        self.is_held.load(Ordering::Relaxed) || self.real.is_locked()
+        self.binding.enter_at_scheduling_point(Op::TryLock, Location::caller());
+        self.is_held.load(Ordering::Relaxed) || self.os_lock.is_locked()
     }
 }
 
@@ -296,11 +297,11 @@ unsafe impl lock_api::RawMutexFair for RawMutex {
         self.owner.clear();
         if !self.release_simulated() {
             // SAFETY: the caller guarantees that the thread has the lock.
-            unsafe { self.real.force_unlock_fair() };
+            unsafe { self.os_lock.force_unlock_fair() };
         } else if let Some(sim) = self.binding.sim()
             && self.on_release(sim)
         {
-            self.pass_on(sim);
+            self.wait_for_handover(sim);
         }
     }
 
@@ -308,7 +309,7 @@ unsafe impl lock_api::RawMutexFair for RawMutex {
     unsafe fn bump(&self) {
         // SAFETY: the caller guarantees that the thread has the lock.
         unsafe { self.unlock_fair() };
-        self.retake(Location::caller());
+        self.reacquire(Location::caller());
     }
 }
 
@@ -321,16 +322,16 @@ unsafe impl lock_api::RawMutexTimed for RawMutex {
     fn try_lock_for(&self, limit: Duration) -> bool {
         let site = site_of_guard(Location::caller());
         if limit == Duration::MAX {
-            self.take(site);
+            self.acquire(site);
             return true;
         }
-        let sim = self.binding.pass(Op::Lock, site);
+        let sim = self.binding.enter_at_scheduling_point(Op::Lock, site);
         let wait = || match sim {
-            None => self.real.try_lock_for(limit).map(std::mem::forget).is_some(),
+            None => self.os_lock.try_lock_for(limit).map(std::mem::forget).is_some(),
             Some(sim) => self.wait_simulated(sim, sim.deadline(limit)),
         };
-        let taken =
-            self.try_in(sim) || waiting(WaitKind::Lock(self.wanted()), Some(limit), site, wait);
+        let taken = self.try_lock_in(sim)
+            || with_recorded_wait(WaitKind::Lock(self.lock_info()), Some(limit), site, wait);
         if taken {
             self.record_acquire_after_attempt(sim, site);
         }

@@ -10,10 +10,10 @@ use parking_lot::lock_api::{
 };
 
 use crate::runtime::{Sim, WorldBinding};
-use crate::sim::engine::Woken;
+use crate::sim::engine::WakeReason;
 use crate::sim::trace::Op;
 use crate::time::Instant;
-use crate::wait::{Lock, Owner, Readers, Site, WaitKind, waiting};
+use crate::wait::{AwaitedLock, Owner, Readers, Site, WaitKind, with_recorded_wait};
 
 mod traits;
 
@@ -28,8 +28,8 @@ pub struct RawRwLock {
     /// Under simulation: how often the lock was taken. (Relaxed, because this guards no data.)
     times_taken: AtomicU64,
     /// The type name of the data, for reports.
-    data: fn() -> &'static str,
-    real: parking_lot::RawRwLock,
+    data_type_name: fn() -> &'static str,
+    os_lock: parking_lot::RawRwLock,
 }
 
 // A panic cannot leave the list of readers half changed.
@@ -49,11 +49,11 @@ pub(super) enum Access {
 }
 
 /// Longer than any process runs.
-const EVER: Duration = Duration::from_secs(100 * 365 * 24 * 3600);
+const FOREVER: Duration = Duration::from_secs(100 * 365 * 24 * 3600);
 
 /// The time left until the deadline.
 #[track_caller]
-pub(super) fn time_to(deadline: Instant) -> Option<Duration> {
+pub(super) fn time_until(deadline: Instant) -> Option<Duration> {
     Some(deadline.duration_since(Instant::now()))
 }
 
@@ -65,8 +65,8 @@ impl RawRwLock {
             upgrader: Owner::none(),
             readers: Readers::none(),
             times_taken: AtomicU64::new(0),
-            data,
-            real: parking_lot::RawRwLock::INIT,
+            data_type_name: data,
+            os_lock: parking_lot::RawRwLock::INIT,
         }
     }
 
@@ -74,77 +74,82 @@ impl RawRwLock {
     /// meantime.
     #[inline]
     #[track_caller]
-    pub(super) fn take(&self, access: Access, limit: Option<Duration>) -> bool {
-        self.wait_and_take(access, limit, true)
+    pub(super) fn acquire(&self, access: Access, limit: Option<Duration>) -> bool {
+        self.wait_and_acquire(access, limit, true)
     }
 
-    /// Like [`take`](RawRwLock::take). If `unwinds` is false, it does not unwind before it has the
+    /// Like [`acquire`](RawRwLock::acquire). If `unwinds` is false, it does not unwind before it has the
     /// lock, because a guard for the lock still exists.
     #[inline]
     #[track_caller]
-    fn wait_and_take(&self, access: Access, limit: Option<Duration>, unwinds: bool) -> bool {
+    fn wait_and_acquire(&self, access: Access, limit: Option<Duration>, unwinds: bool) -> bool {
         let site = Location::caller();
         let taken = match self.binding.enter() {
-            None => self.try_real(access) || self.wait(access, limit, site),
+            None => self.try_os_lock(access) || self.wait(access, limit, site),
             Some(sim) => {
                 match unwinds {
-                    true => sim.scheduling_point(access.op(), self.binding.number(), site),
-                    false => sim.scheduling_point_in_drop(access.op(), self.binding.number(), site),
+                    true => sim.scheduling_point(access.op(), self.binding.object_number(), site),
+                    false => sim.scheduling_point_in_drop(
+                        access.op(),
+                        self.binding.object_number(),
+                        site,
+                    ),
                 }
-                self.take_simulated(sim, access, limit, site, unwinds)
+                self.acquire_simulated(sim, access, limit, site, unwinds)
             }
         };
         if taken {
-            self.is_taken(access, site);
+            self.record_acquire(access, site);
         }
         taken
     }
 
     /// Takes the lock if it is free, without waiting.
     #[track_caller]
-    pub(super) fn try_take(&self, access: Access) -> bool {
+    pub(super) fn try_acquire(&self, access: Access) -> bool {
         let site = Location::caller();
-        let taken = match self.binding.pass(Op::TryLock, site) {
-            None => self.try_real(access),
+        let taken = match self.binding.enter_at_scheduling_point(Op::TryLock, site) {
+            None => self.try_os_lock(access),
             Some(_) => self.try_simulated(access),
         };
         if taken {
-            self.is_taken(access, site);
+            self.record_acquire(access, site);
         }
         taken
     }
 
     #[inline]
-    fn try_real(&self, access: Access) -> bool {
+    fn try_os_lock(&self, access: Access) -> bool {
         match access {
-            Access::Read => self.real.try_lock_shared(),
-            Access::ReadRecursively => self.real.try_lock_shared_recursive(),
-            Access::ReadUpgradably => self.real.try_lock_upgradable(),
+            Access::Read => self.os_lock.try_lock_shared(),
+            Access::ReadRecursively => self.os_lock.try_lock_shared_recursive(),
+            Access::ReadUpgradably => self.os_lock.try_lock_upgradable(),
             // SAFETY: only unsafe methods ask for this, whose caller has the upgradable lock.
-            Access::Upgrade => unsafe { self.real.try_upgrade() },
-            Access::Write => self.real.try_lock_exclusive(),
+            Access::Upgrade => unsafe { self.os_lock.try_upgrade() },
+            Access::Write => self.os_lock.try_lock_exclusive(),
         }
     }
 
     #[cold]
     fn wait(&self, access: Access, limit: Option<Duration>, site: Site) -> bool {
-        let _holds_off = access.writes().then(|| self.readers.hold_off(site));
-        let time = limit.unwrap_or(EVER);
-        waiting(self.wanted(access), limit, site, || match access {
-            Access::Read => self.real.try_lock_shared_for(time),
-            Access::ReadRecursively => self.real.try_lock_shared_recursive_for(time),
-            Access::ReadUpgradably => self.real.try_lock_upgradable_for(time),
-            // SAFETY: as in `try_real`.
-            Access::Upgrade => unsafe { self.real.try_upgrade_for(time) },
-            Access::Write => self.real.try_lock_exclusive_for(time),
+        let _holds_off = access.is_exclusive().then(|| self.readers.add_waiting_writer(site));
+        let time = limit.unwrap_or(FOREVER);
+        with_recorded_wait(self.lock_info(access), limit, site, || match access {
+            Access::Read => self.os_lock.try_lock_shared_for(time),
+            Access::ReadRecursively => self.os_lock.try_lock_shared_recursive_for(time),
+            Access::ReadUpgradably => self.os_lock.try_lock_upgradable_for(time),
+            // SAFETY: as in `try_os_lock`.
+            Access::Upgrade => unsafe { self.os_lock.try_upgrade_for(time) },
+            Access::Write => self.os_lock.try_lock_exclusive_for(time),
         })
     }
 
     /// One thread runs at a time, so no thread ever waits for the real lock. The real lock
     /// therefore does not know about waiting writers.
     fn try_simulated(&self, access: Access) -> bool {
-        let passes = access.writes() || access == Access::ReadRecursively && self.real.is_locked();
-        let is_taken = (passes || !self.readers.are_held_off()) && self.try_real(access);
+        let passes =
+            access.is_exclusive() || access == Access::ReadRecursively && self.os_lock.is_locked();
+        let is_taken = (passes || !self.readers.has_waiting_writer()) && self.try_os_lock(access);
         let times = self.times_taken.load(Ordering::Relaxed) + u64::from(is_taken);
         self.times_taken.store(times, Ordering::Relaxed);
         is_taken
@@ -152,7 +157,7 @@ impl RawRwLock {
 
     /// Like parking_lot: a writer waits for other writers and for an upgradable reader. Then it
     /// holds off new readers and waits for the current ones.
-    fn take_simulated(
+    fn acquire_simulated(
         &self,
         sim: Sim,
         access: Access,
@@ -160,27 +165,29 @@ impl RawRwLock {
         site: Site,
         unwinds: bool,
     ) -> bool {
-        let (key, deadline) = ([self.binding.key()], limit.map(|limit| sim.deadline(limit)));
+        let (key, deadline) = ([self.binding.wait_key()], limit.map(|limit| sim.deadline(limit)));
         let mut holds_off = None;
         loop {
             let waits_for_writers = access == Access::Write
-                && (self.real.is_locked_exclusive()
+                && (self.os_lock.is_locked_exclusive()
                     || self.upgrader.is_set()
-                    || holds_off.is_none() && self.readers.are_held_off());
+                    || holds_off.is_none() && self.readers.has_waiting_writer());
             if !waits_for_writers {
                 if self.try_simulated(access) {
                     return true;
                 }
-                if access.writes() {
-                    holds_off.get_or_insert_with(|| self.readers.hold_off(site));
+                if access.is_exclusive() {
+                    holds_off.get_or_insert_with(|| self.readers.add_waiting_writer(site));
                 }
             }
-            let woken = waiting(self.wanted(access), limit, site, || match unwinds {
+            let woken = with_recorded_wait(self.lock_info(access), limit, site, || match unwinds {
                 true => sim.wait(&key, deadline),
-                false => sim.wait_masked(&key, deadline),
+                false => sim.wait_without_unwinding(&key, deadline),
             });
             // In a world that is ending, time stands still, so a timed wait is over.
-            if woken == Woken::TimedOut || (woken == Woken::Ending && limit.is_some() && !unwinds) {
+            if woken == WakeReason::TimedOut
+                || (woken == WakeReason::Ending && limit.is_some() && !unwinds)
+            {
                 let taken = self.try_simulated(access);
                 if holds_off.take().is_some() && !taken {
                     // The readers that this writer held off can read now.
@@ -191,23 +198,28 @@ impl RawRwLock {
         }
     }
 
-    fn wanted(&self, access: Access) -> WaitKind {
+    fn lock_info(&self, access: Access) -> WaitKind {
         let is_second = access == Access::ReadUpgradably && self.upgrader.is_set();
         let owner = if is_second { &self.upgrader } else { &self.writer };
-        WaitKind::Lock(Lock::new((self.data)(), owner, Some(&self.readers), access.writes()))
+        WaitKind::Lock(AwaitedLock::new(
+            (self.data_type_name)(),
+            owner,
+            Some(&self.readers),
+            access.is_exclusive(),
+        ))
     }
 
-    fn is_taken(&self, access: Access, site: Site) {
+    fn record_acquire(&self, access: Access, site: Site) {
         match access {
             Access::Write | Access::Upgrade => self.writer.set(site),
-            _ => self.readers.enter(site),
+            _ => self.readers.add_reader(site),
         }
         match access {
             Access::ReadUpgradably => self.upgrader.set(site),
             Access::Upgrade => self.upgrader.clear(),
             _ => {}
         }
-        self.binding.done(site);
+        self.binding.point_after(site);
     }
 
     /// Upgrades the calling thread's lock; returns false on timeout. In the meantime, the thread is
@@ -217,33 +229,33 @@ impl RawRwLock {
     /// The calling thread must have the upgradable lock.
     #[track_caller]
     unsafe fn try_to_upgrade(&self, limit: Option<Duration>) -> bool {
-        let taken = self.readers.leave();
-        let is_upgraded = self.wait_and_take(Access::Upgrade, limit, false);
+        let taken = self.readers.remove_reader();
+        let is_upgraded = self.wait_and_acquire(Access::Upgrade, limit, false);
         if !is_upgraded {
-            self.readers.enter(taken.unwrap_or(Location::caller()));
+            self.readers.add_reader(taken.unwrap_or(Location::caller()));
         }
         is_upgraded
     }
 
     /// Under simulation, wakes the waiting threads. Those that cannot take the lock wait again. If
     /// the release `is_fair`, one of them takes the lock before the calling thread goes on.
-    fn is_given_back(&self, taken: Option<Site>, is_fair: bool) {
+    fn on_release(&self, taken: Option<Site>, is_fair: bool) {
         let Some(sim) = self.binding.sim() else { return };
         let times_taken = self.times_taken.load(Ordering::Relaxed);
-        let is_awaited = sim.wake_all(self.binding.key()) > 0;
+        let is_awaited = sim.wake_all(self.binding.wait_key()) > 0;
         let site = taken.unwrap_or(Location::caller());
-        sim.scheduling_point_in_drop(Op::Unlock, self.binding.number(), site);
+        sim.scheduling_point_in_drop(Op::Unlock, self.binding.object_number(), site);
         if is_fair && is_awaited {
-            self.pass_on(sim, times_taken);
+            self.wait_for_handover(sim, times_taken);
         }
     }
 
     /// Waits until another thread has the lock, or has had it.
-    fn pass_on(&self, sim: Sim, times_taken: u64) {
+    fn wait_for_handover(&self, sim: Sim, times_taken: u64) {
         let mut pause = Duration::from_micros(1);
         let is_untouched = || self.times_taken.load(Ordering::Relaxed) == times_taken;
-        while !self.real.is_locked() && is_untouched() && !sim.is_ending() {
-            sim.wait_masked(&[], Some(sim.deadline(pause)));
+        while !self.os_lock.is_locked() && is_untouched() && !sim.is_ending() {
+            sim.wait_without_unwinding(&[], Some(sim.deadline(pause)));
             pause *= 2;
         }
     }
@@ -251,10 +263,10 @@ impl RawRwLock {
 
 impl Access {
     fn op(self) -> Op {
-        if self.writes() { Op::Write } else { Op::Read }
+        if self.is_exclusive() { Op::Write } else { Op::Read }
     }
 
-    fn writes(self) -> bool {
+    fn is_exclusive(self) -> bool {
         matches!(self, Access::Write | Access::Upgrade)
     }
 }

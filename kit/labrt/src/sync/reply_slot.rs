@@ -6,7 +6,7 @@ use std::time::Duration;
 use crossbeam_channel::{Receiver, Sender, bounded};
 
 use crate::runtime::current_sim;
-use crate::wait::{Awaited, WaitKind, waiting};
+use crate::wait::{WaitCell, WaitKind, with_recorded_wait};
 
 /// Carries one value to a waiting thread, for a test harness. Unlike a channel, it has no
 /// scheduling points. It must be used only in the world that created it.
@@ -16,7 +16,7 @@ pub struct ReplySlot<T>(Slot<T>);
 enum Slot<T> {
     /// A receiver of this channel spins for a moment, which often saves it from sleeping.
     Os(Sender<T>, Receiver<T>),
-    Simulated(Awaited<Option<T>>),
+    Simulated(WaitCell<Option<T>>),
 }
 
 impl<T> ReplySlot<T> {
@@ -24,7 +24,7 @@ impl<T> ReplySlot<T> {
     #[must_use]
     pub fn empty() -> ReplySlot<T> {
         if current_sim().is_some() {
-            return ReplySlot(Slot::Simulated(Awaited::default()));
+            return ReplySlot(Slot::Simulated(WaitCell::default()));
         }
         let (sender, receiver) = bounded(1);
         ReplySlot(Slot::Os(sender, receiver))
@@ -46,10 +46,12 @@ impl<T> ReplySlot<T> {
     pub fn take(&self, limit: Option<Duration>) -> Option<T> {
         let site = Location::caller();
         match &self.0 {
-            Slot::Os(_, receiver) => waiting(WaitKind::Reply, limit, site, || match limit {
-                None => receiver.recv().ok(),
-                Some(limit) => receiver.recv_timeout(limit).ok(),
-            }),
+            Slot::Os(_, receiver) => {
+                with_recorded_wait(WaitKind::Reply, limit, site, || match limit {
+                    None => receiver.recv().ok(),
+                    Some(limit) => receiver.recv_timeout(limit).ok(),
+                })
+            }
             Slot::Simulated(slot) => {
                 slot.wait(Option::is_some, |_| WaitKind::Reply, limit, site, true);
                 slot.value.lock().take()

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use parking_lot::lock_api;
 
-use super::raw_rwlock::{Access, RawRwLock, time_to};
+use super::raw_rwlock::{Access, RawRwLock, time_until};
 use crate::time::Instant;
 
 /// Data that either many threads can read or one thread can change at a time.
@@ -59,7 +59,7 @@ impl<T: ?Sized> RwLock<T> {
     #[inline]
     #[track_caller]
     pub fn read(&self) -> RwLockReadGuard<'_, T> {
-        self.lock().take(Access::Read, None);
+        self.lock().acquire(Access::Read, None);
         self.reader()
     }
 
@@ -67,7 +67,7 @@ impl<T: ?Sized> RwLock<T> {
     /// thread that is already reading never waits.
     #[track_caller]
     pub fn read_recursive(&self) -> RwLockReadGuard<'_, T> {
-        self.lock().take(Access::ReadRecursively, None);
+        self.lock().acquire(Access::ReadRecursively, None);
         self.reader()
     }
 
@@ -75,79 +75,79 @@ impl<T: ?Sized> RwLock<T> {
     #[inline]
     #[track_caller]
     pub fn write(&self) -> RwLockWriteGuard<'_, T> {
-        self.lock().take(Access::Write, None);
+        self.lock().acquire(Access::Write, None);
         self.writer()
     }
 
     /// Takes the lock to read if no thread is writing or waiting to write.
     #[track_caller]
     pub fn try_read(&self) -> Option<RwLockReadGuard<'_, T>> {
-        self.lock().try_take(Access::Read).then(|| self.reader())
+        self.lock().try_acquire(Access::Read).then(|| self.reader())
     }
 
     /// Like [`try_read`](RwLock::try_read), but ignores waiting writers while any thread is
     /// reading.
     #[track_caller]
     pub fn try_read_recursive(&self) -> Option<RwLockReadGuard<'_, T>> {
-        self.lock().try_take(Access::ReadRecursively).then(|| self.reader())
+        self.lock().try_acquire(Access::ReadRecursively).then(|| self.reader())
     }
 
     /// Takes the lock to write if no thread is reading or writing.
     #[track_caller]
     pub fn try_write(&self) -> Option<RwLockWriteGuard<'_, T>> {
-        self.lock().try_take(Access::Write).then(|| self.writer())
+        self.lock().try_acquire(Access::Write).then(|| self.writer())
     }
 
     /// Like [`read`](RwLock::read), but waits for at most `limit`; returns `None` on timeout.
     #[track_caller]
     pub fn try_read_for(&self, limit: Duration) -> Option<RwLockReadGuard<'_, T>> {
-        self.lock().take(Access::Read, Some(limit)).then(|| self.reader())
+        self.lock().acquire(Access::Read, Some(limit)).then(|| self.reader())
     }
 
     /// Like [`read`](RwLock::read), but waits only until `deadline`; returns `None` on timeout.
     #[track_caller]
     pub fn try_read_until(&self, deadline: Instant) -> Option<RwLockReadGuard<'_, T>> {
-        self.lock().take(Access::Read, time_to(deadline)).then(|| self.reader())
+        self.lock().acquire(Access::Read, time_until(deadline)).then(|| self.reader())
     }
 
     /// Like [`read_recursive`](RwLock::read_recursive), but waits for at most `limit`; returns
     /// `None` on timeout.
     #[track_caller]
     pub fn try_read_recursive_for(&self, limit: Duration) -> Option<RwLockReadGuard<'_, T>> {
-        self.lock().take(Access::ReadRecursively, Some(limit)).then(|| self.reader())
+        self.lock().acquire(Access::ReadRecursively, Some(limit)).then(|| self.reader())
     }
 
     /// Like [`read_recursive`](RwLock::read_recursive), but waits only until `deadline`; returns
     /// `None` on timeout.
     #[track_caller]
     pub fn try_read_recursive_until(&self, deadline: Instant) -> Option<RwLockReadGuard<'_, T>> {
-        self.lock().take(Access::ReadRecursively, time_to(deadline)).then(|| self.reader())
+        self.lock().acquire(Access::ReadRecursively, time_until(deadline)).then(|| self.reader())
     }
 
     /// Like [`write`](RwLock::write), but waits for at most `limit`; returns `None` on timeout.
     #[track_caller]
     pub fn try_write_for(&self, limit: Duration) -> Option<RwLockWriteGuard<'_, T>> {
-        self.lock().take(Access::Write, Some(limit)).then(|| self.writer())
+        self.lock().acquire(Access::Write, Some(limit)).then(|| self.writer())
     }
 
     /// Like [`write`](RwLock::write), but waits only until `deadline`; returns `None` on timeout.
     #[track_caller]
     pub fn try_write_until(&self, deadline: Instant) -> Option<RwLockWriteGuard<'_, T>> {
-        self.lock().take(Access::Write, time_to(deadline)).then(|| self.writer())
+        self.lock().acquire(Access::Write, time_until(deadline)).then(|| self.writer())
     }
 
     /// Takes the lock to read, and keeps other threads from writing until the guard is dropped or
     /// upgraded. Only one thread can read in this way at a time.
     #[track_caller]
     pub fn upgradable_read(&self) -> RwLockUpgradableReadGuard<'_, T> {
-        self.lock().take(Access::ReadUpgradably, None);
+        self.lock().acquire(Access::ReadUpgradably, None);
         self.upgrader()
     }
 
     /// Like [`upgradable_read`](RwLock::upgradable_read), but returns `None` instead of waiting.
     #[track_caller]
     pub fn try_upgradable_read(&self) -> Option<RwLockUpgradableReadGuard<'_, T>> {
-        self.lock().try_take(Access::ReadUpgradably).then(|| self.upgrader())
+        self.lock().try_acquire(Access::ReadUpgradably).then(|| self.upgrader())
     }
 
     /// Like [`upgradable_read`](RwLock::upgradable_read), but waits for at most `limit`; returns
@@ -157,7 +157,7 @@ impl<T: ?Sized> RwLock<T> {
         &self,
         limit: Duration,
     ) -> Option<RwLockUpgradableReadGuard<'_, T>> {
-        self.lock().take(Access::ReadUpgradably, Some(limit)).then(|| self.upgrader())
+        self.lock().acquire(Access::ReadUpgradably, Some(limit)).then(|| self.upgrader())
     }
 
     /// Like [`upgradable_read`](RwLock::upgradable_read), but waits only until `deadline`; returns
@@ -167,7 +167,7 @@ impl<T: ?Sized> RwLock<T> {
         &self,
         deadline: Instant,
     ) -> Option<RwLockUpgradableReadGuard<'_, T>> {
-        self.lock().take(Access::ReadUpgradably, time_to(deadline)).then(|| self.upgrader())
+        self.lock().acquire(Access::ReadUpgradably, time_until(deadline)).then(|| self.upgrader())
     }
 
     /// Is any thread reading or writing? The answer may already be outdated when this returns.

@@ -5,10 +5,10 @@ use std::io;
 use std::panic::Location;
 use std::sync::Arc;
 
-use super::{JoinHandle, Life, Thread, ThreadOutcome, begin, start};
+use super::{JoinHandle, Thread, ThreadMain, ThreadOutcome, launch, start};
 use crate::pool::Job;
 use crate::runtime::WorldBinding;
-use crate::thread_info::{Current, ThreadInfo};
+use crate::thread_info::{CurrentThread, ThreadInfo};
 use crate::wait::Site;
 
 /// Starts a thread with a given name.
@@ -16,7 +16,7 @@ use crate::wait::Site;
 pub struct Builder {
     name: Option<Cow<'static, str>>,
     server: Option<Arc<str>>,
-    observes: bool,
+    is_observer: bool,
     stack_size: usize,
     is_pooled: bool,
     is_internal: bool,
@@ -47,7 +47,7 @@ impl Builder {
     /// are still running, the test is deadlocked.
     #[must_use]
     pub fn observer(mut self) -> Builder {
-        self.observes = true;
+        self.is_observer = true;
         self
     }
 
@@ -84,7 +84,7 @@ impl Builder {
         T: Send + 'static,
     {
         let site = Location::caller();
-        start(self.describe(site), body, site)
+        start(self.into_thread_info(site), body, site)
     }
 
     /// Like [`spawn`](Builder::spawn), but the thread may borrow anything.
@@ -99,21 +99,22 @@ impl Builder {
         T: Send,
     {
         let site = Location::caller();
-        let (thread, binding) = (Thread(self.describe(site)), WorldBinding::here());
+        let (thread, binding) =
+            (Thread(self.into_thread_info(site)), WorldBinding::to_current_world());
         let outcome = Arc::new(ThreadOutcome::default());
-        let life = Life { body: Some(body), outcome: outcome.clone() };
-        let life: Box<dyn FnOnce() + Send + '_> = Box::new(move || life.live());
+        let life = ThreadMain { body: Some(body), outcome: outcome.clone() };
+        let life: Box<dyn FnOnce() + Send + '_> = Box::new(move || life.run_to_end());
         // SAFETY: only the lifetime changes, and the caller guarantees that the borrows last.
         let life: Job = unsafe { std::mem::transmute(life) };
-        let real = begin(thread.0.clone(), binding.number(), life, site)?;
-        Ok(JoinHandle { binding, thread, outcome, real })
+        let real = launch(thread.0.clone(), binding.object_number(), life, site)?;
+        Ok(JoinHandle { binding, thread, outcome, std_handle: real })
     }
 
     /// The `ThreadInfo` for the thread that the calling thread is about to spawn.
-    pub(super) fn describe(self, site: Site) -> Arc<ThreadInfo> {
-        let mut child = Current::get().child(self.name, self.server, site);
+    pub(super) fn into_thread_info(self, site: Site) -> Arc<ThreadInfo> {
+        let mut child = CurrentThread::get().child(self.name, self.server, site);
         child.is_internal = self.is_internal;
-        child.observes = self.observes;
+        child.is_observer = self.is_observer;
         child.stack_size = child.stack_size.max(self.stack_size);
         child.is_pooled = self.is_pooled || child.world.is_some();
         Arc::new(child)
@@ -124,6 +125,6 @@ impl<T> JoinHandle<T> {
     /// Like [`of_std`](JoinHandle::of_std), but gives up this handle.
     #[must_use]
     pub fn into_std(self) -> Option<std::thread::JoinHandle<()>> {
-        self.real
+        self.std_handle
     }
 }

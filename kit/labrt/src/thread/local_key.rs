@@ -12,14 +12,14 @@ use crate::thread_info::{AccessError, LocalId, ThreadInfo};
 /// All methods but [`try_with`](LocalKey::try_with) panic if the thread is ending and has already
 /// dropped the value, and those for a `RefCell` panic if it is borrowed.
 pub struct LocalKey<T: 'static> {
-    make: fn() -> T,
+    init: fn() -> T,
 }
 
 impl<T> LocalKey<T> {
     /// A value that each thread creates with this function.
     #[must_use]
     pub const fn new(make: fn() -> T) -> LocalKey<T> {
-        LocalKey { make }
+        LocalKey { init: make }
     }
 
     /// Calls `f` with the calling thread's value.
@@ -42,7 +42,7 @@ impl<T> LocalKey<T> {
         let value = match info.locals.get(id)? {
             Some(value) => value,
             None => {
-                info.locals.put(id, (self.make)());
+                info.locals.put(id, (self.init)());
                 info.locals.get(id)?.expect("the value was just stored")
             }
         };

@@ -12,12 +12,12 @@ use parking_lot::Mutex;
 use super::{Builder, JoinHandle, Result, Thread, start};
 use crate::runtime::current_sim;
 use crate::thread_info::ThreadInfo;
-use crate::wait::{Awaited, WaitKind};
+use crate::wait::{WaitCell, WaitKind};
 use crate::world;
 
 /// A scope to spawn threads in; see [`scope`].
 pub struct Scope<'scope, 'env: 'scope> {
-    threads: Arc<Awaited<ScopedThreads>>,
+    threads: Arc<WaitCell<ScopedThreads>>,
     // Invariant in both lifetimes, so that neither can be shortened to smuggle a borrow out.
     scope: PhantomData<&'scope mut &'scope ()>,
     env: PhantomData<&'env mut &'env ()>,
@@ -61,14 +61,14 @@ where
 
 /// What a thread of the scope runs and borrows. The order of the fields matters, because they are
 /// dropped in this order if the world ends before the thread begins.
-struct Work<F, T> {
+struct ScopedBody<F, T> {
     body: Option<F>,
     result: Arc<Mutex<Option<Result<T>>>>,
     /// Always dropped last, even after a panic: nothing that lives for 'scope is used after that.
-    end: EndInScope,
+    end: ScopeExitGuard,
 }
 
-impl<F: FnOnce() -> T, T> Work<F, T> {
+impl<F: FnOnce() -> T, T> ScopedBody<F, T> {
     fn run(mut self) {
         let Some(body) = self.body.take() else { return };
         let value = catch_unwind(AssertUnwindSafe(body));
@@ -81,9 +81,9 @@ impl<F: FnOnce() -> T, T> Work<F, T> {
 }
 
 /// Reports to the scope that one of its threads is done.
-struct EndInScope(Arc<Awaited<ScopedThreads>>);
+struct ScopeExitGuard(Arc<WaitCell<ScopedThreads>>);
 
-impl Drop for EndInScope {
+impl Drop for ScopeExitGuard {
     fn drop(&mut self) {
         self.0.value.lock().running -= 1;
         self.0.wake();
@@ -119,13 +119,13 @@ impl Builder {
         T: Send + 'scope,
     {
         let site = Location::caller();
-        let (info, result) = (self.describe(site), Arc::new(Mutex::new(None)));
+        let (info, result) = (self.into_thread_info(site), Arc::new(Mutex::new(None)));
         let threads = scope.threads.clone();
         threads.value.lock().running += 1;
-        let end = EndInScope(threads.clone());
-        let work = Work { body: Some(body), result: result.clone(), end };
+        let end = ScopeExitGuard(threads.clone());
+        let work = ScopedBody { body: Some(body), result: result.clone(), end };
         let body: Box<dyn FnOnce() + Send + 'scope> = Box::new(move || work.run());
-        // SAFETY: `scope()` returns only after every thread has dropped its `EndInScope`. Then the
+        // SAFETY: `scope()` returns only after every thread has dropped its `ScopeExitGuard`. Then the
         // closure holds nothing of 'scope: whether it has run or not, `end` is dropped last.
         let body: Box<dyn FnOnce() + Send + 'static> = unsafe { std::mem::transmute(body) };
         let thread = start(info, body, site)?;
@@ -138,7 +138,7 @@ impl Builder {
 pub struct ScopedJoinHandle<'scope, T> {
     thread: JoinHandle<()>,
     result: Arc<Mutex<Option<Result<T>>>>,
-    threads: Arc<Awaited<ScopedThreads>>,
+    threads: Arc<WaitCell<ScopedThreads>>,
     scope: PhantomData<&'scope ()>,
 }
 

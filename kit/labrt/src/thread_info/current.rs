@@ -9,16 +9,16 @@ use std::sync::Arc;
 use super::{ThreadInfo, ThreadNumber};
 
 thread_local! {
-    /// The `ThreadInfo` of the thread that runs here. Kept alive by `LISTING`, or by the carrier of
+    /// The `ThreadInfo` of the thread that runs here. Kept alive by `REGISTRATION`, or by the backend of
     /// the simulated thread.
     static CURRENT: Cell<*const ThreadInfo> = const { Cell::new(std::ptr::null()) };
     // Separate from CURRENT, and cheaper to read, because locks need only the number.
-    static NUMBER: Cell<ThreadNumber> = const { Cell::new(0) };
+    static CURRENT_NUMBER: Cell<ThreadNumber> = const { Cell::new(0) };
 }
 
 /// The `ThreadInfo` of the calling thread, borrowed without changing its reference count. It must
 /// not outlive the operation that asked for it. To keep it longer, use [`ThreadInfo::current`].
-pub(crate) struct Current {
+pub(crate) struct CurrentThread {
     info: ManuallyDrop<Arc<ThreadInfo>>,
     /// The `ThreadInfo` was created for this value, which therefore counts as a reference.
     is_counted: bool,
@@ -26,19 +26,23 @@ pub(crate) struct Current {
     thread: PhantomData<*const ()>,
 }
 
-impl Current {
+impl CurrentThread {
     #[inline]
-    pub(crate) fn get() -> Current {
+    pub(crate) fn get() -> CurrentThread {
         let current = CURRENT.get();
         let is_counted = current.is_null();
         // SAFETY: the pointer came from an `Arc`, which lives as long as the thread (see `run`).
         // The `Arc` made from it here is never dropped, so the reference count stays correct.
-        let info = if is_counted { ThreadInfo::adopt() } else { unsafe { Arc::from_raw(current) } };
-        Current { info: ManuallyDrop::new(info), is_counted, thread: PhantomData }
+        let info = if is_counted {
+            ThreadInfo::for_foreign_thread()
+        } else {
+            unsafe { Arc::from_raw(current) }
+        };
+        CurrentThread { info: ManuallyDrop::new(info), is_counted, thread: PhantomData }
     }
 }
 
-impl Deref for Current {
+impl Deref for CurrentThread {
     type Target = Arc<ThreadInfo>;
 
     #[inline]
@@ -47,7 +51,7 @@ impl Deref for Current {
     }
 }
 
-impl Drop for Current {
+impl Drop for CurrentThread {
     #[inline]
     fn drop(&mut self) {
         if self.is_counted {
@@ -61,29 +65,29 @@ impl ThreadInfo {
     /// Makes this the `ThreadInfo` of the calling OS thread.
     ///
     /// # Safety
-    /// It must live until [`rest`](ThreadInfo::rest), or until another takes its place.
+    /// It must live until [`clear_current`](ThreadInfo::clear_current), or until another takes its place.
     #[inline]
-    pub(crate) unsafe fn run(info: &Arc<ThreadInfo>) {
-        NUMBER.set(info.number);
+    pub(crate) unsafe fn set_current(info: &Arc<ThreadInfo>) {
+        CURRENT_NUMBER.set(info.number);
         CURRENT.set(Arc::as_ptr(info));
     }
 
     /// Records that the calling OS thread is no longer running a thread of the lab.
-    pub(crate) fn rest() {
-        NUMBER.set(0);
+    pub(crate) fn clear_current() {
+        CURRENT_NUMBER.set(0);
         CURRENT.set(std::ptr::null());
     }
 
     /// A counted reference to the `ThreadInfo` of the calling thread.
     #[inline]
     pub(crate) fn current() -> Arc<ThreadInfo> {
-        Arc::clone(&Current::get())
+        Arc::clone(&CurrentThread::get())
     }
 
     /// Like [`current`](ThreadInfo::current), but creates no `ThreadInfo` and changes no reference
     /// count. The caller must not keep it: the `ThreadInfo` may end with its thread.
     #[inline]
-    pub(crate) fn running_here() -> Option<&'static ThreadInfo> {
+    pub(crate) fn try_current() -> Option<&'static ThreadInfo> {
         // SAFETY: the pointer is null, or came from an `Arc` that is alive as long as the thread
         // (see `run`).
         unsafe { CURRENT.get().as_ref() }
@@ -92,7 +96,7 @@ impl ThreadInfo {
     /// The number of the calling thread.
     #[inline]
     pub(crate) fn current_number() -> ThreadNumber {
-        match NUMBER.get() {
+        match CURRENT_NUMBER.get() {
             0 => ThreadInfo::current().number,
             number => number,
         }

@@ -8,15 +8,15 @@ use std::error::Error;
 use std::fmt;
 use std::mem;
 
-use super::Current;
-use crate::brief_lock::BriefLock;
+use super::CurrentThread;
+use crate::spin_lock::SpinLock;
 
 /// Identifies a thread-local: the address of its `LocalKey`.
 pub(crate) type LocalId = usize;
 
 /// A thread's own values. The lock is never contended: only the thread itself takes it.
 #[derive(Default)]
-pub(crate) struct Locals(BriefLock<Values>);
+pub(crate) struct Locals(SpinLock<Values>);
 
 #[derive(Default)]
 struct Values {
@@ -80,7 +80,7 @@ impl Locals {
     /// Drops the locals of the calling thread, which is ending. The last one created is dropped
     /// first. Their destructors may use other locals, and even create new ones. Locals without a
     /// destructor are dropped last.
-    pub(crate) fn end(&self) {
+    pub(crate) fn drop_all(&self) {
         let mut state = self.0.lock();
         while let Some(last) = state.values.iter().rposition(|local| local.has_destructor) {
             let local = state.values.remove(last);
@@ -103,15 +103,15 @@ impl Drop for Locals {
 
 /// Runs the body of the calling thread, and drops its thread-locals before any thread that is
 /// waiting for it to end goes on.
-pub(crate) fn keeping_locals<T>(body: impl FnOnce() -> T) -> T {
-    let _ends = EndsLocals;
+pub(crate) fn with_thread_locals<T>(body: impl FnOnce() -> T) -> T {
+    let _ends = DropLocalsGuard;
     body()
 }
 
-struct EndsLocals;
+struct DropLocalsGuard;
 
-impl Drop for EndsLocals {
+impl Drop for DropLocalsGuard {
     fn drop(&mut self) {
-        Current::get().locals.end();
+        CurrentThread::get().locals.drop_all();
     }
 }

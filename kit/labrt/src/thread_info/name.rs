@@ -12,16 +12,16 @@ pub(crate) struct Name {
     /// The name that was given to this thread, or to its nearest named ancestor.
     pub(crate) root: Cow<'static, str>,
     /// Where the thread was spawned, if it was given no name itself.
-    pub(super) spawned: Option<Site>,
+    pub(super) spawn_site: Option<Site>,
     /// Was the thread itself given this name?
-    pub(super) given: bool,
+    pub(super) is_explicit: bool,
     /// Formatted on first use, because most threads end before that.
     text: OnceLock<String>,
 }
 
 impl Name {
-    pub(crate) fn given(name: Cow<'static, str>) -> Name {
-        Name { root: name, given: true, ..Name::default() }
+    pub(crate) fn explicit(name: Cow<'static, str>) -> Name {
+        Name { root: name, is_explicit: true, ..Name::default() }
     }
 
     /// The name of a thread that has no name in the kit or the OS.
@@ -32,11 +32,15 @@ impl Name {
     /// The name of a thread that this one spawns, such as `ticker/spawn@election.rs:41`. The names
     /// of its descendants have only one such suffix, too.
     pub(super) fn of_child(&self, site: Site) -> Name {
-        Name { root: self.root.clone(), spawned: Some(site), ..Name::default() }
+        Name { root: self.root.clone(), spawn_site: Some(site), ..Name::default() }
     }
 
     pub(super) fn text(&self) -> &str {
-        if self.spawned.is_none() { &self.root } else { self.text.get_or_init(|| self.to_string()) }
+        if self.spawn_site.is_none() {
+            &self.root
+        } else {
+            self.text.get_or_init(|| self.to_string())
+        }
     }
 }
 
@@ -44,7 +48,7 @@ impl Name {
 impl fmt::Display for Name {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.root)?;
-        let Some(site) = self.spawned else { return Ok(()) };
+        let Some(site) = self.spawn_site else { return Ok(()) };
         let file = site.file().rsplit(['/', '\\']).next().unwrap_or_default();
         write!(f, "/spawn@{file}:{}", site.line())
     }

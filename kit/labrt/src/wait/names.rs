@@ -9,18 +9,18 @@ use crate::thread_info::{ThreadInfo, ThreadNumber};
 
 /// The names of the threads in one report. Threads with the same name are distinguished by their
 /// ids, as in `S1/replicator #17`. Under simulation, the ids are the same in every run.
-pub(super) struct Names {
+pub(super) struct ThreadNames {
     threads: BTreeMap<ThreadNumber, Arc<ThreadInfo>>,
     /// The number of threads with each name.
     counts: BTreeMap<String, usize>,
 }
 
-impl Names {
-    pub(super) fn of(threads: &[Arc<ThreadInfo>]) -> Names {
+impl ThreadNames {
+    pub(super) fn of(threads: &[Arc<ThreadInfo>]) -> ThreadNames {
         let mut counts = BTreeMap::new();
         threads.iter().for_each(|info| *counts.entry(info.to_string()).or_default() += 1);
         let threads = threads.iter().map(|info| (info.number, info.clone())).collect();
-        Names { threads, counts }
+        ThreadNames { threads, counts }
     }
 
     /// The thread's name, with its id if the name is not unique.
@@ -33,9 +33,9 @@ impl Names {
 
     /// The name without the server if both threads belong to the same server, so that it is the
     /// same on each server.
-    pub(super) fn name_beside(&self, number: ThreadNumber, beside: &ThreadInfo) -> String {
+    pub(super) fn name_relative_to(&self, number: ThreadNumber, beside: &ThreadInfo) -> String {
         match self.find(number) {
-            Some(info) if info.server == beside.server => role(info.name()),
+            Some(info) if info.server == beside.server => name_without_server(info.name()),
             Some(info) => info.to_string(),
             None => self.name(number),
         }
@@ -49,7 +49,7 @@ impl Names {
 
 /// The common part of the names of similar threads: `replicator` for `replicator S1` and
 /// `replicator S2`.
-pub(super) fn role(name: &str) -> String {
+pub(super) fn name_without_server(name: &str) -> String {
     let mut parts = name.split(" S");
     let mut role = parts.next().unwrap_or_default().to_string();
     for part in parts {
@@ -65,8 +65,8 @@ pub(super) fn role(name: &str) -> String {
 }
 
 /// The most frequent name among these threads, and how many have it.
-pub(super) fn most_frequent(threads: &[Arc<ThreadInfo>]) -> Option<(String, usize)> {
-    Names::of(threads).counts.into_iter().max_by_key(|(_, count)| *count)
+pub(super) fn most_frequent_name(threads: &[Arc<ThreadInfo>]) -> Option<(String, usize)> {
+    ThreadNames::of(threads).counts.into_iter().max_by_key(|(_, count)| *count)
 }
 
 /// The message for a refused thread: the reason, and the most frequent name among the existing
@@ -74,14 +74,14 @@ pub(super) fn most_frequent(threads: &[Arc<ThreadInfo>]) -> Option<(String, usiz
 #[cold]
 pub(crate) fn refuse_thread(why: impl fmt::Display, threads: &[Arc<ThreadInfo>]) -> String {
     ThreadInfo::current().was_refused_thread.store(true, Ordering::Relaxed);
-    let most = most_frequent(threads);
+    let most = most_frequent_name(threads);
     let most = most.map(|(name, count)| format!(": {count} of them are {name}"));
     format!("cannot spawn a thread: {why}{}", most.unwrap_or_default())
 }
 
 #[cfg(test)]
 mod tests {
-    use super::role;
+    use super::name_without_server;
 
     #[test]
     fn a_role_is_a_name_without_the_server_it_is_about() {
@@ -92,7 +92,7 @@ mod tests {
             ("thread S1b", "thread S1b"),
             ("ticker", "ticker"),
         ] {
-            assert_eq!(role(name), expected);
+            assert_eq!(name_without_server(name), expected);
         }
     }
 }

@@ -6,45 +6,45 @@
 use parking_lot::Mutex;
 
 use super::Site;
-use super::lock::Taken;
-use crate::at_end::AtEnd;
+use super::lock::Acquisition;
+use crate::scope_guard::ScopeGuard;
 use crate::thread_info::{ThreadInfo, ThreadNumber};
 
 /// The readers of a lock, and its waiting writers.
 ///
 /// A thread is listed as a reader only while it holds the lock, and as a writer whenever it may
 /// hold off readers.
-pub(crate) struct Readers(Mutex<Lists>);
+pub(crate) struct Readers(Mutex<ReadersAndWriters>);
 
-struct Lists {
-    readers: Vec<Taken>,
-    writers: Vec<Taken>,
+struct ReadersAndWriters {
+    readers: Vec<Acquisition>,
+    writers: Vec<Acquisition>,
 }
 
 impl Readers {
     pub(crate) const fn none() -> Readers {
-        Readers(Mutex::new(Lists { readers: Vec::new(), writers: Vec::new() }))
+        Readers(Mutex::new(ReadersAndWriters { readers: Vec::new(), writers: Vec::new() }))
     }
 
     /// Called when the calling thread has taken a read lock.
-    pub(crate) fn enter(&self, site: Site) {
+    pub(crate) fn add_reader(&self, site: Site) {
         self.0.lock().readers.push((ThreadInfo::current_number(), Some(site)));
     }
 
     /// Called when the calling thread is about to release a read lock. Returns where the thread
     /// took it.
-    pub(crate) fn leave(&self) -> Option<Site> {
-        remove(&mut self.0.lock().readers)?.1
+    pub(crate) fn remove_reader(&self) -> Option<Site> {
+        remove_current_thread(&mut self.0.lock().readers)?.1
     }
 
     /// Counts the calling thread as a waiting writer until the returned value is dropped.
-    pub(crate) fn hold_off(&self, site: Site) -> AtEnd<impl FnMut()> {
+    pub(crate) fn add_waiting_writer(&self, site: Site) -> ScopeGuard<impl FnMut()> {
         self.0.lock().writers.push((ThreadInfo::current_number(), Some(site)));
-        AtEnd(|| _ = remove(&mut self.0.lock().writers))
+        ScopeGuard(|| _ = remove_current_thread(&mut self.0.lock().writers))
     }
 
     /// Is a writer waiting?
-    pub(crate) fn are_held_off(&self) -> bool {
+    pub(crate) fn has_waiting_writer(&self) -> bool {
         !self.0.lock().writers.is_empty()
     }
 
@@ -55,7 +55,7 @@ impl Readers {
     /// `stood` for a while, that writer may only be about to wait, and the lock may already be
     /// free. If the thread already holds a read lock, this cannot happen, because no other writer
     /// can have taken and released the lock in the meantime.
-    pub(super) fn awaited(
+    pub(super) fn blocking_threads(
         &self,
         thread: ThreadNumber,
         writes: bool,
@@ -72,14 +72,14 @@ impl Readers {
     }
 
     /// A thread that keeps others from writing, or from reading although no thread is writing.
-    pub(super) fn in_the_way(&self, writes: bool) -> Option<Taken> {
+    pub(super) fn first_blocker(&self, writes: bool) -> Option<Acquisition> {
         let lists = self.0.lock();
         if writes { lists.readers.last().copied() } else { lists.writers.first().copied() }
     }
 }
 
 /// Removes one entry of the calling thread from a list.
-fn remove(list: &mut Vec<Taken>) -> Option<Taken> {
+fn remove_current_thread(list: &mut Vec<Acquisition>) -> Option<Acquisition> {
     let here = ThreadInfo::current_number();
     let at = list.iter().rposition(|(thread, _)| *thread == here)?;
     Some(list.remove(at))

@@ -7,23 +7,23 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::look::{Activity, Look, Wanted, look_at};
-use super::names::most_frequent;
-use super::resting::{LONG, telling};
+use super::names::most_frequent_name;
+use super::snapshot::{Activity, ThreadSnapshot, WantedLock, snapshot_threads};
+use super::suspicious::{LONG_WAIT, suspicious_waits};
 use super::{Site, file_line};
-use crate::runtime::worlds;
+use crate::runtime::live_worlds;
 use crate::thread_info::ThreadInfo;
 use crate::world::World;
 
 /// The approximate maximum number of lines in a table; the remaining threads are only counted.
-const LINES: usize = 12;
+const MAX_LINES: usize = 12;
 
 /// The maximum number of lines for threads that only wait for a lock whose holder is listed above.
-const VICTIMS: usize = 3;
+const MAX_BLOCKED_LINES: usize = 3;
 
 /// With more threads than this, a report says which kind is the most frequent, because it may be a
 /// leak.
-const MANY: usize = 300;
+const MANY_THREADS: usize = 300;
 
 /// Shorter names are padded to this width, so that the descriptions line up.
 const NAME_WIDTH: usize = 18;
@@ -33,9 +33,9 @@ const NAME_WIDTH: usize = 18;
 /// deadline, then the rest; longer waits come first.
 pub(crate) fn report(world: Option<&Arc<World>>) -> String {
     let threads = threads_of(world);
-    let looks = look_at(&threads);
-    let all = (0..looks.len()).collect();
-    table(&looks, &all) + &many(&threads)
+    let snapshots = snapshot_threads(&threads);
+    let all = (0..snapshots.len()).collect();
+    format_table(&snapshots, &all) + &thread_leak_line(&threads)
 }
 
 /// The threads of `world` that may be the reason why something did not happen in time: threads that
@@ -43,28 +43,32 @@ pub(crate) fn report(world: Option<&Arc<World>>) -> String {
 /// deadline.
 pub(crate) fn report_stuck(world: &Arc<World>) -> String {
     let threads = world.threads();
-    let looks = look_at(&threads);
-    let mut told = telling(&looks);
+    let snapshots = snapshot_threads(&threads);
+    let mut told = suspicious_waits(&snapshots);
     let mut holders = BTreeSet::new();
-    for (index, look) in looks.iter().enumerate().filter(|(_, look)| look.lasting > LONG) {
-        if let Some(Wanted { holder, .. }) = &look.wants {
+    for (index, thread) in
+        snapshots.iter().enumerate().filter(|(_, thread)| thread.duration > LONG_WAIT)
+    {
+        if let Some(WantedLock { holder, .. }) = &thread.wanted_lock {
             holders.insert(*holder);
             told.insert(index);
         }
     }
-    let matters =
-        |look: &Look| holders.contains(&look.info.number) || look.info.endless_loop.get().is_some();
-    told.extend((0..looks.len()).filter(|index| matters(&looks[*index])));
-    table(&looks, &told) + &many(&threads)
+    let matters = |thread: &ThreadSnapshot| {
+        holders.contains(&thread.info.number) || thread.info.endless_loop.get().is_some()
+    };
+    told.extend((0..snapshots.len()).filter(|index| matters(&snapshots[*index])));
+    format_table(&snapshots, &told) + &thread_leak_line(&threads)
 }
 
 /// The table's line about a lock that its holder keeps during a call or a send, while other threads
 /// wait for it.
 pub(crate) fn lock_held_in_call(world: &Arc<World>) -> Option<String> {
-    let looks = look_at(&world.threads());
-    let mut holders: Vec<&Look> = looks.iter().filter(|look| look.is_communicating).collect();
-    holders.sort_by_key(|look| Reverse((look.awaited_by, look.lasting)));
-    let lock_of = |holder| Group(vec![holder]).locks(&looks).into_iter().next();
+    let snapshots = snapshot_threads(&world.threads());
+    let mut holders: Vec<&ThreadSnapshot> =
+        snapshots.iter().filter(|thread| thread.is_communicating).collect();
+    holders.sort_by_key(|thread| Reverse((thread.awaited_by, thread.duration)));
+    let lock_of = |holder| ThreadGroup(vec![holder]).held_lock_lines(&snapshots).into_iter().next();
     holders.into_iter().find_map(lock_of).map(|line| line.trim().to_owned())
 }
 
@@ -74,33 +78,40 @@ pub(crate) fn threads_of(world: Option<&Arc<World>>) -> Vec<Arc<ThreadInfo>> {
         Some(world) => world.threads(),
         None => {
             let listed = ThreadInfo::all().into_iter().filter(|info| info.world.is_some());
-            listed.chain(worlds().iter().flat_map(|engine| engine.thread_infos())).collect()
+            listed.chain(live_worlds().iter().flat_map(|engine| engine.thread_infos())).collect()
         }
     }
 }
 
-fn many(threads: &[Arc<ThreadInfo>]) -> String {
-    let most = most_frequent(threads).filter(|_| threads.len() > MANY);
+fn thread_leak_line(threads: &[Arc<ThreadInfo>]) -> String {
+    let most = most_frequent_name(threads).filter(|_| threads.len() > MANY_THREADS);
     let text =
         |(name, count)| format!("  {} threads are alive: {count} are {name}\n", threads.len());
     most.map(text).unwrap_or_default()
 }
 
 /// The table of the threads in `told`. Similar threads share a line.
-fn table(looks: &[Look], told: &BTreeSet<usize>) -> String {
-    let mut groups: BTreeMap<_, Vec<&Look>> = BTreeMap::new();
-    for look in told.iter().map(|index| &looks[*index]) {
-        let Look { state, role, alike, site, awaited_by, .. } = look;
-        groups.entry((state, *awaited_by > 0, role, alike, site)).or_default().push(look);
+fn format_table(snapshots: &[ThreadSnapshot], told: &BTreeSet<usize>) -> String {
+    let mut groups: BTreeMap<_, Vec<&ThreadSnapshot>> = BTreeMap::new();
+    for thread in told.iter().map(|index| &snapshots[*index]) {
+        let ThreadSnapshot {
+            activity: state,
+            role,
+            generic_description: alike,
+            site,
+            awaited_by,
+            ..
+        } = thread;
+        groups.entry((state, *awaited_by > 0, role, alike, site)).or_default().push(thread);
     }
-    let mut groups: Vec<Group<'_>> = groups.into_values().map(Group).collect();
-    groups.sort_by_cached_key(|group| group.order(looks));
+    let mut groups: Vec<ThreadGroup<'_>> = groups.into_values().map(ThreadGroup).collect();
+    groups.sort_by_cached_key(|group| group.sort_key(snapshots));
     let (mut text, mut lines, mut victims, mut left) = (String::new(), 0, 0, 0);
     for group in groups {
-        let locks = group.locks(looks);
-        victims += usize::from(group.is_victim());
-        let too_many = group.is_victim() && victims > VICTIMS;
-        if too_many || lines + 1 + locks.len() > LINES {
+        let locks = group.held_lock_lines(snapshots);
+        victims += usize::from(group.only_waits_for_lock());
+        let too_many = group.only_waits_for_lock() && victims > MAX_BLOCKED_LINES;
+        if too_many || lines + 1 + locks.len() > MAX_LINES {
             left += group.0.len();
             continue;
         }
@@ -115,66 +126,66 @@ fn table(looks: &[Look], told: &BTreeSet<usize>) -> String {
 }
 
 /// Threads that do the same thing.
-struct Group<'a>(Vec<&'a Look>);
+struct ThreadGroup<'a>(Vec<&'a ThreadSnapshot>);
 
-impl Group<'_> {
+impl ThreadGroup<'_> {
     /// Groups are sorted by this value.
-    fn order(&self, looks: &[Look]) -> impl Ord + use<> {
-        let awaited_by = self.0.iter().map(|look| look.awaited_by).max().unwrap_or(0);
-        let tenths = self.longest().lasting.as_millis() / 100;
-        let holds_nothing = awaited_by > 0 && self.locks(looks).is_empty();
+    fn sort_key(&self, snapshots: &[ThreadSnapshot]) -> impl Ord + use<> {
+        let awaited_by = self.0.iter().map(|thread| thread.awaited_by).max().unwrap_or(0);
+        let tenths = self.longest_waiting().duration.as_millis() / 100;
+        let holds_nothing = awaited_by > 0 && self.held_lock_lines(snapshots).is_empty();
         // The test's own thread comes first: it shows what never happened.
         let of_a_server = self.0[0].info.name() != "test";
-        let (state, count) = (self.0[0].state, self.0.len());
+        let (state, count) = (self.0[0].activity, self.0.len());
         (Reverse(awaited_by), holds_nothing, of_a_server, state, Reverse(tenths), Reverse(count))
     }
 
-    fn is_victim(&self) -> bool {
-        self.0[0].state == Activity::WantsLock && self.0[0].awaited_by == 0
+    fn only_waits_for_lock(&self) -> bool {
+        self.0[0].activity == Activity::WantsLock && self.0[0].awaited_by == 0
     }
 
-    fn longest(&self) -> &Look {
-        self.0.iter().max_by_key(|look| look.lasting).expect("a group has a thread")
+    fn longest_waiting(&self) -> &ThreadSnapshot {
+        self.0.iter().max_by_key(|thread| thread.duration).expect("a group has a thread")
     }
 
     fn line(&self) -> String {
-        let (first, who) = (self.0[0], self.who());
-        let same = self.0.iter().all(|look| look.what == first.what);
-        let what = if same { &first.what } else { &first.alike };
-        let limit = self.0.iter().map(|look| look.limit).max().flatten();
+        let (first, who) = (self.0[0], self.label());
+        let same = self.0.iter().all(|thread| thread.description == first.description);
+        let what = if same { &first.description } else { &first.generic_description };
+        let limit = self.0.iter().map(|thread| thread.limit).max().flatten();
         let limit = limit.map(|limit| format!(" up to {:.3} s", limit.as_secs_f64()));
         let site = first.site.map(|site| format!(", in {}", file_line(site)));
         let (limit, site) = (limit.unwrap_or_default(), site.unwrap_or_default());
-        format!("  {who:<NAME_WIDTH$} {what}{limit}{site}{}\n", self.how_long())
+        format!("  {who:<NAME_WIDTH$} {what}{limit}{site}{}\n", self.duration_text())
     }
 
     /// The group's name, such as `S1/ticker`, `S1/replicator (x4)` or `S0 to S6/replicator (x42)`.
-    fn who(&self) -> String {
+    fn label(&self) -> String {
         let first = self.0[0];
         if let [one] = &self.0[..] {
             return one.name.clone();
         }
         let servers: BTreeSet<&str> =
-            self.0.iter().filter_map(|look| look.info.server.as_deref()).collect();
-        let servers = in_words(servers.into_iter().collect());
+            self.0.iter().filter_map(|thread| thread.info.server.as_deref()).collect();
+        let servers = list_servers(servers.into_iter().collect());
         let slash = if servers.is_empty() { "" } else { "/" };
         format!("{servers}{slash}{} (x{})", first.role, self.0.len())
     }
 
     /// How long the threads have been doing this, such as `, for 2.300 s`. For several threads,
     /// this gives the shortest and the longest time, and the server with the longest.
-    fn how_long(&self) -> String {
-        let longest = self.longest();
-        if longest.state == Activity::Runs {
+    fn duration_text(&self) -> String {
+        let longest = self.longest_waiting();
+        if longest.activity == Activity::Runs {
             return String::new();
         }
         let seconds = |time: Duration| match time.as_secs_f64() {
             long @ 10.0.. => format!("{long:.1}"),
             short => format!("{short:.3}"),
         };
-        let most = seconds(longest.lasting);
-        let least = self.0.iter().map(|look| look.lasting).min().map_or(most.clone(), seconds);
-        let servers: BTreeSet<_> = self.0.iter().map(|look| &look.info.server).collect();
+        let most = seconds(longest.duration);
+        let least = self.0.iter().map(|thread| thread.duration).min().map_or(most.clone(), seconds);
+        let servers: BTreeSet<_> = self.0.iter().map(|thread| &thread.info.server).collect();
         match &longest.info.server {
             _ if least == most => format!(", for {most} s"),
             Some(server) if servers.len() > 1 => {
@@ -185,15 +196,15 @@ impl Group<'_> {
     }
 
     /// A line for each lock that this group holds and other threads are waiting for.
-    fn locks(&self, looks: &[Look]) -> Vec<String> {
+    fn held_lock_lines(&self, snapshots: &[ThreadSnapshot]) -> Vec<String> {
         if self.0[0].awaited_by == 0 {
             return Vec::new();
         }
-        let ours = |wanted: &&Wanted| self.0.iter().any(|it| it.info.number == wanted.holder);
+        let ours = |wanted: &&WantedLock| self.0.iter().any(|it| it.info.number == wanted.holder);
         let mut waiting: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
-        for look in looks {
-            if let Some(wanted) = look.wants.as_ref().filter(ours) {
-                waiting.entry(&wanted.what).or_default().push(&look.name);
+        for thread in snapshots {
+            if let Some(wanted) = thread.wanted_lock.as_ref().filter(ours) {
+                waiting.entry(&wanted.description).or_default().push(&thread.name);
             }
         }
         let line = |(what, names): (&str, Vec<&str>)| match &names[..] {
@@ -205,7 +216,7 @@ impl Group<'_> {
 }
 
 /// Lists servers, such as `S0 to S6` or `S0, S2`.
-fn in_words(mut servers: Vec<&str>) -> String {
+fn list_servers(mut servers: Vec<&str>) -> String {
     // S10 comes after S9.
     servers.sort_by_key(|server| (server.len(), *server));
     let number = |server: &str| server.strip_prefix('S')?.parse::<usize>().ok();
@@ -227,9 +238,9 @@ pub fn largest_group_of_threads() -> String {
     let threads = threads_of(ThreadInfo::current().world.as_ref());
     let mut groups: BTreeMap<(Option<&str>, &str, Option<Site>), usize> = BTreeMap::new();
     for info in &threads {
-        let slot = info.waits.lock();
+        let slot = info.wait_slot.lock();
         let (doing, site) = match &slot.wait {
-            Some(wait) => (wait.what.in_short(), Some(wait.site)),
+            Some(wait) => (wait.kind.short_description(), Some(wait.site)),
             None => ("run", None),
         };
         *groups.entry((info.server.as_deref(), doing, site)).or_default() += 1;

@@ -12,7 +12,7 @@ pub enum FailureKind {
     Panic,
     /// A required property does not hold; see [`fail`](super::fail).
     Violation,
-    /// Threads wait for each other in a ring, or all threads are waiting.
+    /// Threads wait for each other in a cycle, or all threads are waiting.
     Deadlock,
     /// A simulated thread loops while no virtual time passes.
     Livelock,

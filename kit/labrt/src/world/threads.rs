@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::sim::guard::notes;
+use crate::sim::guard::foreign_threads;
 use crate::thread_info::ThreadInfo;
 use crate::wait::{report, threads_of};
 
@@ -35,7 +35,7 @@ pub struct ServerThread {
 pub fn server_threads() -> Vec<ServerThread> {
     let Some(world) = &ThreadInfo::current().world else { return Vec::new() };
     let threads = world.threads();
-    let servers = threads.iter().filter(|it| it.server.is_some() && !it.is_the_tests());
+    let servers = threads.iter().filter(|it| it.server.is_some() && !it.is_test_thread());
     servers.map(|it| it.as_server_thread()).collect()
 }
 
@@ -47,5 +47,8 @@ pub fn server_threads() -> Vec<ServerThread> {
 pub fn oddities(these: impl Fn(&str) -> bool) -> Vec<String> {
     let endless = |info: &Arc<ThreadInfo>| Some(format!("{info} {}", info.endless_loop.get()?));
     let threads = threads_of(ThreadInfo::current().world.as_ref());
-    notes::take(these).into_iter().chain(threads.iter().filter_map(endless)).collect()
+    foreign_threads::take_warning(these)
+        .into_iter()
+        .chain(threads.iter().filter_map(endless))
+        .collect()
 }

@@ -116,7 +116,7 @@ fn a_violation_is_told_with_the_threads_that_are_stuck() {
 }
 
 #[test]
-fn a_ring_of_locks_is_found_at_once_though_others_run() {
+fn a_cycle_of_locks_is_found_at_once_though_others_run() {
     for failure in failures(FailureKind::Deadlock, || {
         tick();
         let locks: [_; 3] = std::array::from_fn(|_| Arc::new(Mutex::new(())));
@@ -143,7 +143,7 @@ fn a_ring_of_locks_is_found_at_once_though_others_run() {
             let took = format!("philosopher {index} took at kit/labrt/");
             assert!(message.contains(&waits) && message.contains(&took), "{message}");
         }
-        assert_eq!(failure.threads, "", "the message already names all threads of the ring");
+        assert_eq!(failure.threads, "", "the message already names all threads of the cycle");
     }
 }
 

@@ -1,7 +1,7 @@
 //! What a failure says about the threads, on the OS and in simulation: the thread that matters
 //! comes first, and threads that only rest are not blamed.
 
-mod rings;
+mod cycles;
 
 use std::sync::Arc;
 

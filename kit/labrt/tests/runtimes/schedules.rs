@@ -1,6 +1,6 @@
 //! Simulated worlds for tests: a body, a seed, and every kind of schedule.
 
-use labrt::sim::{Backend, LateKind, Lateness, Policy, Schedule, Simulated, simulate};
+use labrt::sim::{Backend, LateKind, LatenessSettings, Policy, Schedule, Simulated, simulate};
 use labrt::thread;
 use labrt::time::Duration;
 use labrt::world::{Failure, FailureKind, Options, run, threads_report};
@@ -47,7 +47,7 @@ pub fn world<T: Send + 'static>(
 pub fn late_world<T: Send + 'static>(
     seed: u64,
     backend: Backend,
-    lateness: Lateness,
+    lateness: LatenessSettings,
     body: impl FnOnce() -> T + Send + 'static,
 ) -> Simulated<T> {
     scheduled(seed, Schedule { backend, lateness: Some(lateness), ..Schedule::default() }, body)

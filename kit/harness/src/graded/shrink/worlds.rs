@@ -8,7 +8,7 @@ use crate::graded::schedule::{context_of, schedule_of};
 use crate::graded::test::Test;
 use crate::run_context::RunContext;
 use course::{Cause, ChoicesFile, ChoicesHeader, Shrunk, Size, TestRequest};
-use labrt::sim::{Choices, Follow, Otherwise, Schedule, Simulated, simulate};
+use labrt::sim::{Choices, OnDivergence, Replay, Schedule, Simulated, simulate};
 use labrt::time::{Duration, Instant};
 use labrt::world::{Failure, FailureKind, Options};
 use std::fs;
@@ -71,7 +71,7 @@ pub(in crate::graded) fn search(
         from,
         milestones,
     };
-    let ended = search.simulate(&trial, Otherwise::Depart);
+    let ended = search.simulate(&trial, OnDivergence::Depart);
     search.wanted = search.cause.as_ref().map(Cause::key);
     let ran = search.judge(ended, false);
     if ran.ended != Ended::Alike {
@@ -109,11 +109,11 @@ fn size_of(failing: &Failing) -> Size {
 }
 
 impl Search<'_> {
-    fn simulate(&mut self, trial: &Trial, otherwise: Otherwise) -> Simulated<ScenarioResult> {
+    fn simulate(&mut self, trial: &Trial, otherwise: OnDivergence) -> Simulated<ScenarioResult> {
         let Test { name, limits, scenario, .. } = self.test;
         let time_limit = trial.until.map_or(limits.time, |until| until.min(limits.time));
         let options = Options { name: name.clone(), seed: trial.seed, time_limit };
-        let follow = trial.choices.clone().map(|choices| Follow { choices, otherwise });
+        let follow = trial.choices.clone().map(|choices| Replay { choices, otherwise });
         let schedule = Schedule { follow, records: true, ..schedule_of(&trial.simulation) };
         let scenario = scenario.clone();
         let milestones = Arc::new(Mutex::default());
@@ -197,7 +197,7 @@ impl Search<'_> {
 impl Runs for Search<'_> {
     fn run(&mut self, trial: &Trial) -> Ran {
         self.count += 1;
-        let ended = self.simulate(trial, Otherwise::LeaveOut);
+        let ended = self.simulate(trial, OnDivergence::LeaveOut);
         let cut = trial.until.is_some_and(|until| until < self.test.limits.time);
         self.judge(ended, cut)
     }

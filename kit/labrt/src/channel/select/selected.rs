@@ -5,16 +5,16 @@ use std::panic::{RefUnwindSafe, UnwindSafe};
 
 use super::super::receiver::Source;
 use super::super::sender::Sink;
-use super::super::simulated::Side;
+use super::super::simulated::SelectSide;
 use super::super::{Receiver, RecvError, SendError, Sender, TryRecvError, TrySendError};
 use crate::runtime::{Sim, current_sim};
-use crate::sim::engine::{Key, Token};
+use crate::sim::engine::{WaitKey, WaitToken};
 
 /// The operation that a select has chosen. It must be completed with the channel that was selected;
 /// anything else panics.
 #[must_use = "a selected operation must be completed"]
 pub struct SelectedOperation<'a> {
-    pub(super) real: Selected<'a>,
+    pub(super) selected: Selected<'a>,
 }
 
 // A panic cannot leave an operation half done.
@@ -23,41 +23,46 @@ impl RefUnwindSafe for SelectedOperation<'_> {}
 
 pub(super) enum Selected<'a> {
     Os(crossbeam_channel::SelectedOperation<'a>),
-    Simulated(Pending<'a>),
+    Simulated(ClaimedOperation<'a>),
 }
 
 /// A simulated operation. Its message, or its slot in the channel, is reserved.
-pub(super) struct Pending<'a> {
+pub(super) struct ClaimedOperation<'a> {
     index: usize,
-    side: &'a dyn Side,
+    side: &'a dyn SelectSide,
     /// `None` once the operation is completed.
-    claim: Option<Token>,
+    claim: Option<WaitToken>,
 }
 
-impl<'a> Pending<'a> {
-    pub(super) fn new(sim: Sim, index: usize, side: &'a dyn Side, select: Token) -> Pending<'a> {
-        Pending { index, side, claim: Some(side.claim(sim, select)) }
+impl<'a> ClaimedOperation<'a> {
+    pub(super) fn new(
+        sim: Sim,
+        index: usize,
+        side: &'a dyn SelectSide,
+        select: WaitToken,
+    ) -> ClaimedOperation<'a> {
+        ClaimedOperation { index, side, claim: Some(side.claim(sim, select)) }
     }
 
-    pub(super) fn key(&self) -> Key {
-        self.side.key()
+    pub(super) fn key(&self) -> WaitKey {
+        self.side.wait_key()
     }
 
     /// Returns the claim that completes the operation. Panics if `side` is not the one that was
     /// selected.
     #[track_caller]
-    fn complete(mut self, side: &dyn Side) -> (Sim, Token) {
-        assert!(self.key() == side.key(), "this channel is not the one that was selected");
+    fn complete(mut self, side: &dyn SelectSide) -> (Sim, WaitToken) {
+        assert!(self.key() == side.wait_key(), "this channel is not the one that was selected");
         let claim = self.claim.take().expect("an operation is completed only once");
         (current_sim().expect("only a simulated thread has a pending operation"), claim)
     }
 }
 
-impl Drop for Pending<'_> {
+impl Drop for ClaimedOperation<'_> {
     fn drop(&mut self) {
         let Some(claim) = self.claim.take() else { return };
         if let Some(sim) = current_sim() {
-            self.side.renounce(sim, claim);
+            self.side.cancel_claim(sim, claim);
         }
         if !crate::thread::panicking() {
             panic!("a selected operation was dropped without being completed");
@@ -69,7 +74,7 @@ impl SelectedOperation<'_> {
     /// The index of the operation.
     #[must_use]
     pub fn index(&self) -> usize {
-        match &self.real {
+        match &self.selected {
             Selected::Os(selected) => selected.index(),
             Selected::Simulated(pending) => pending.index,
         }
@@ -79,9 +84,9 @@ impl SelectedOperation<'_> {
     #[track_caller]
     pub fn recv<T>(self, receiver: &Receiver<T>) -> Result<T, RecvError> {
         if let Some(info) = &receiver.info {
-            info.received_from();
+            info.record_receive();
         }
-        match (self.real, &receiver.real) {
+        match (self.selected, &receiver.source) {
             (Selected::Os(selected), Source::Messages(receiver)) => selected.recv(receiver),
             (Selected::Os(selected), Source::Time(receiver, tell)) => {
                 selected.recv(receiver).map(tell)
@@ -101,7 +106,7 @@ impl SelectedOperation<'_> {
     /// Completes a send. Returns the message if all receivers are gone.
     #[track_caller]
     pub fn send<T>(self, sender: &Sender<T>, message: T) -> Result<(), SendError<T>> {
-        match (self.real, &sender.real) {
+        match (self.selected, &sender.sink) {
             (Selected::Os(selected), Sink::Os(sender)) => selected.send(sender, message),
             (Selected::Simulated(pending), Sink::Simulated(sending)) => {
                 let (sim, claim) = pending.complete(sending);

@@ -1,27 +1,27 @@
 //! The two sides of a simulated channel, behind one trait, for `Select`.
 
-use super::{Receiving, Sending, TryRecvError, TrySendError, is_over};
+use super::{SimReceiver, SimSender, TryRecvError, TrySendError, has_deadline_passed};
 use crate::runtime::Sim;
-use crate::sim::engine::{Key, Token};
+use crate::sim::engine::{WaitKey, WaitToken};
 
 /// One side of a channel, as a select sees it.
-pub(in crate::channel) trait Side {
+pub(in crate::channel) trait SelectSide {
     /// Can the operation go on without waiting?
     fn is_ready(&self, sim: Sim) -> bool;
 
     /// Was the thread woken by its partner in this operation? `last` is the thread's previous wait.
-    fn is_partner(&self, last: Token) -> bool;
+    fn was_woken_by_partner(&self, last: WaitToken) -> bool;
 
     /// Reserves the message, or the room for it, after the select has chosen this operation.
     /// `select` is the previous wait if the partner woke the thread, and the next one otherwise.
     /// Returns the claim that completes the operation.
-    fn claim(&self, sim: Sim, select: Token) -> Token;
+    fn claim(&self, sim: Sim, select: WaitToken) -> WaitToken;
 
     /// Gives up a claim, which will not be completed.
-    fn renounce(&self, sim: Sim, claim: Token);
+    fn cancel_claim(&self, sim: Sim, claim: WaitToken);
 
     /// The key that a thread waits for.
-    fn key(&self) -> Key;
+    fn wait_key(&self) -> WaitKey;
 
     /// The time at which this side becomes ready by itself.
     fn deadline(&self) -> Option<u64> {
@@ -29,143 +29,147 @@ pub(in crate::channel) trait Side {
     }
 
     /// Called when a thread is about to wait for this side.
-    fn announce(&self, sim: Sim);
+    fn announce_waiter(&self, sim: Sim);
 
     /// The key for threads that wait until the operation is ready, but do not perform it.
-    fn watch(&self) -> Key;
+    fn watch_readiness(&self) -> WaitKey;
 }
 
-impl<T> Side for Receiving<T> {
+impl<T> SelectSide for SimReceiver<T> {
     fn is_ready(&self, sim: Sim) -> bool {
         let state = self.0.state.lock();
         !state.messages.0.is_empty()
-            || !state.offered.is_empty()
+            || !state.offered_messages.is_empty()
             || state.senders == 0
-            || self.0.is_rendezvous() && sim.is_awaited(self.0.departure())
-            || is_over(sim, state.alarm.as_ref().map(|alarm| alarm.deadline))
+            || self.0.is_rendezvous() && sim.has_waiters(self.0.senders_key())
+            || has_deadline_passed(sim, state.timer.as_ref().map(|alarm| alarm.deadline))
     }
 
-    fn is_partner(&self, last: Token) -> bool {
-        self.0.state.lock().handed.iter().any(|(token, _)| *token == last)
+    fn was_woken_by_partner(&self, last: WaitToken) -> bool {
+        self.0.state.lock().reserved_messages.iter().any(|(token, _)| *token == last)
     }
 
-    fn claim(&self, sim: Sim, select: Token) -> Token {
-        if !self.is_partner(select) {
+    fn claim(&self, sim: Sim, select: WaitToken) -> WaitToken {
+        if !self.was_woken_by_partner(select) {
             match self.take(sim) {
-                Ok(message) => self.0.state.lock().handed.push((select, Some(message))),
-                Err(TryRecvError::Empty) => drop(self.0.ask_select(sim)),
+                Ok(message) => self.0.state.lock().reserved_messages.push((select, Some(message))),
+                Err(TryRecvError::Empty) => drop(self.0.wake_sending_select(sim)),
                 Err(TryRecvError::Disconnected) => {}
             }
         }
         select
     }
 
-    fn renounce(&self, _: Sim, claim: Token) {
+    fn cancel_claim(&self, _: Sim, claim: WaitToken) {
         let mut state = self.0.state.lock();
-        let at = state.handed.iter().position(|(token, _)| *token == claim);
-        let message = at.and_then(|at| state.handed.swap_remove(at).1);
-        state.lost.extend(message);
+        let at = state.reserved_messages.iter().position(|(token, _)| *token == claim);
+        let message = at.and_then(|at| state.reserved_messages.swap_remove(at).1);
+        state.abandoned_messages.extend(message);
     }
 
-    fn key(&self) -> Key {
-        self.0.arrival()
+    fn wait_key(&self) -> WaitKey {
+        self.0.receivers_key()
     }
 
     fn deadline(&self) -> Option<u64> {
-        self.0.next_alarm()
+        self.0.timer_deadline()
     }
 
-    fn announce(&self, sim: Sim) {
-        self.0.announce(sim);
+    fn announce_waiter(&self, sim: Sim) {
+        self.0.announce_waiter(sim);
     }
 
-    fn watch(&self) -> Key {
-        self.0.watch()
+    fn watch_readiness(&self) -> WaitKey {
+        self.0.watch_readiness()
     }
 }
 
-impl<T> Receiving<T> {
+impl<T> SimReceiver<T> {
     /// Completes a select's receive.
-    pub(in crate::channel) fn complete(&self, sim: Sim, claim: Token) -> Result<T, TryRecvError> {
-        self.0.handed_to(sim, claim).map_or_else(|| self.try_recv(), Ok)
+    pub(in crate::channel) fn complete(
+        &self,
+        sim: Sim,
+        claim: WaitToken,
+    ) -> Result<T, TryRecvError> {
+        self.0.take_reserved_message(sim, claim).map_or_else(|| self.try_recv(), Ok)
     }
 }
 
-impl<T> Side for Sending<T> {
+impl<T> SelectSide for SimSender<T> {
     fn is_ready(&self, sim: Sim) -> bool {
         let state = self.0.state.lock();
         state.receivers == 0
             || match self.0.capacity {
-                Some(0) => sim.is_awaited(self.0.arrival()),
-                Some(capacity) => state.messages.0.len() + state.promised < capacity,
+                Some(0) => sim.has_waiters(self.0.receivers_key()),
+                Some(capacity) => state.messages.0.len() + state.reserved_room < capacity,
                 None => true,
             }
     }
 
-    fn is_partner(&self, last: Token) -> bool {
-        self.0.state.lock().asked.iter().any(|(select, _)| *select == last)
+    fn was_woken_by_partner(&self, last: WaitToken) -> bool {
+        self.0.state.lock().woken_selects.iter().any(|(select, _)| *select == last)
     }
 
-    fn claim(&self, sim: Sim, select: Token) -> Token {
+    fn claim(&self, sim: Sim, select: WaitToken) -> WaitToken {
         let mut state = self.0.state.lock();
-        if let Some(at) = state.asked.iter().position(|(asked, _)| *asked == select) {
-            return state.asked.swap_remove(at).1;
+        if let Some(at) = state.woken_selects.iter().position(|(asked, _)| *asked == select) {
+            return state.woken_selects.swap_remove(at).1;
         }
         if !self.0.is_rendezvous() {
-            state.promised += 1;
+            state.reserved_room += 1;
             return select;
         }
-        let Some(receiver) = sim.wake_one(self.0.arrival()) else { return select };
-        state.handed.push((receiver, None));
+        let Some(receiver) = sim.wake_one(self.0.receivers_key()) else { return select };
+        state.reserved_messages.push((receiver, None));
         receiver
     }
 
-    fn renounce(&self, sim: Sim, claim: Token) {
+    fn cancel_claim(&self, sim: Sim, claim: WaitToken) {
         let mut state = self.0.state.lock();
         if !self.0.is_rendezvous() {
-            state.promised -= 1;
-            sim.wake_one(self.0.departure());
+            state.reserved_room -= 1;
+            sim.wake_one(self.0.senders_key());
             return;
         }
-        state.handed.retain(|(receiver, _)| *receiver != claim);
-        sim.wake_all(self.0.promise());
+        state.reserved_messages.retain(|(receiver, _)| *receiver != claim);
+        sim.wake_all(self.0.promised_message_key());
     }
 
-    fn key(&self) -> Key {
-        self.0.departure()
+    fn wait_key(&self) -> WaitKey {
+        self.0.senders_key()
     }
 
-    fn announce(&self, sim: Sim) {
-        self.0.announce(sim);
+    fn announce_waiter(&self, sim: Sim) {
+        self.0.announce_waiter(sim);
     }
 
-    fn watch(&self) -> Key {
-        self.0.watch()
+    fn watch_readiness(&self) -> WaitKey {
+        self.0.watch_readiness()
     }
 }
 
-impl<T> Sending<T> {
+impl<T> SimSender<T> {
     /// Completes a select's send.
     pub(in crate::channel) fn complete(
         &self,
         sim: Sim,
-        claim: Token,
+        claim: WaitToken,
         message: T,
     ) -> Result<(), TrySendError<T>> {
         let mut state = self.0.state.lock();
         if !self.0.is_rendezvous() {
-            state.promised -= 1;
+            state.reserved_room -= 1;
             drop(state);
             return self.try_send(message);
         }
         let receivers = state.receivers;
-        match state.handed.iter_mut().find(|(receiver, _)| *receiver == claim) {
+        match state.reserved_messages.iter_mut().find(|(receiver, _)| *receiver == claim) {
             Some((_, promised)) => *promised = Some(message),
             None if receivers == 0 => return Err(TrySendError::Disconnected(message)),
             // The world is ending, and the receiver has already ended.
             None => return Err(TrySendError::Full(message)),
         }
-        sim.wake_all(self.0.promise());
+        sim.wake_all(self.0.promised_message_key());
         Ok(())
     }
 }

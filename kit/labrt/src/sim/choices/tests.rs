@@ -1,6 +1,6 @@
 //! The text format of a record, and its methods.
 
-use super::{Choices, Kind};
+use super::{ChoiceKind, Choices};
 
 const RECORD: &str = "\
 thread 00000000000000ff S1/ticker
@@ -29,7 +29,12 @@ fn a_record_is_read_as_it_was_written() {
 fn a_thread_that_went_on_when_it_was_its_turn_again_changes_nothing() {
     let choices = read(RECORD).without_idle();
     assert_eq!(choices.len(), 5);
-    assert!(choices.list.iter().all(|choice| choice.kind != Kind::Interrupts || choice.preempts()));
+    assert!(
+        choices
+            .list
+            .iter()
+            .all(|choice| choice.kind != ChoiceKind::Interrupts || choice.is_preemption())
+    );
     assert_eq!(choices.retain(|number| number > 2).to_string().lines().count(), 4);
 }
 

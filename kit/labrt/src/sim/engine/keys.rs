@@ -5,11 +5,11 @@ use super::TaskId;
 /// What a thread waits for: the address of an object, which lives as long as any thread waits for
 /// it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
-pub(crate) struct Key(pub(super) usize);
+pub(crate) struct WaitKey(pub(super) usize);
 
-impl Key {
-    pub(crate) fn of<T: ?Sized>(object: &T) -> Key {
-        Key(std::ptr::from_ref(object).cast::<u8>() as usize)
+impl WaitKey {
+    pub(crate) fn of<T: ?Sized>(object: &T) -> WaitKey {
+        WaitKey(std::ptr::from_ref(object).cast::<u8>() as usize)
     }
 
     /// The object's address, which no other object has at the same time.
@@ -18,23 +18,23 @@ impl Key {
     }
 
     /// A second key for an object that is larger than one byte.
-    pub(crate) fn second(self) -> Key {
-        Key(self.0 + 1)
+    pub(crate) fn successor(self) -> WaitKey {
+        WaitKey(self.0 + 1)
     }
 }
 
 /// One wait of one thread.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) struct Token {
+pub(crate) struct WaitToken {
     pub(super) task: TaskId,
     pub(super) epoch: u64,
 }
 
 /// Why a wait ended.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
-pub(crate) enum Woken {
+pub(crate) enum WakeReason {
     /// This key was woken.
-    By(Key),
+    By(WaitKey),
     /// The thread itself was woken, by its token.
     #[default]
     Directly,

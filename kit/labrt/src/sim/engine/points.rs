@@ -3,9 +3,9 @@
 use std::sync::atomic::Ordering;
 use std::thread::panicking;
 
-use super::state::{EngineState, Verdict};
-use super::{Borrowed, Engine, Key, STEPS_AT_ONCE};
-use crate::sim::guard::{is_misused, take_misuse};
+use super::state::{EngineState, WorldFault};
+use super::{Engine, STEPS_PER_TIME_CHARGE, StateBorrow, WaitKey};
+use crate::sim::guard::{has_pending_misuse, take_misuse};
 use crate::sim::schedule::Operation;
 use crate::sim::trace::{ObjectNumber, Op};
 use crate::wait::Site;
@@ -15,14 +15,14 @@ impl Engine {
     /// threads can see. Unwinds if the world ends.
     #[inline]
     pub(crate) fn scheduling_point(&self, op: Op, object: ObjectNumber, site: Site) {
-        self.pass_or_stop(Operation::on(op, object), site);
+        self.pass_point_or_unwind(Operation::on(op, object), site);
     }
 
     /// A scheduling point at an atomic, which has no number in the world.
     #[inline]
-    pub(crate) fn atomic_point(&self, op: Op, atomic: Key, site: Site) {
-        if !self.is_of_allocator(atomic) {
-            self.pass_or_stop(Operation::on_atomic(op, atomic.0), site);
+    pub(crate) fn atomic_point(&self, op: Op, atomic: WaitKey, site: Site) {
+        if !self.recognize_allocator_atomic(atomic) {
+            self.pass_point_or_unwind(Operation::on_atomic(op, atomic.0), site);
         }
     }
 
@@ -31,23 +31,23 @@ impl Engine {
     #[inline]
     pub(crate) fn point_after(&self, object: ObjectNumber, site: Site) {
         let operation = Operation::on(Op::Done, object);
-        if !self.pass_scheduling_point(operation, site) && self.terms.is_for_any_program() {
-            self.passes_late();
+        if !self.pass_scheduling_point(operation, site) && self.rules.is_for_any_program() {
+            self.maybe_delay_at_point();
         }
     }
 
     /// Like [`point_after`](Engine::point_after), for an atomic that was changed.
     #[inline]
-    pub(crate) fn point_after_atomic(&self, atomic: Key, site: Site) {
-        if !self.is_of_allocator(atomic) {
+    pub(crate) fn point_after_atomic(&self, atomic: WaitKey, site: Site) {
+        if !self.recognize_allocator_atomic(atomic) {
             self.point_after(0, site);
         }
     }
 
     #[inline]
-    fn pass_or_stop(&self, operation: Operation, site: Site) {
-        if self.pass_scheduling_point(operation, site) || self.passes_late() {
-            self.stop_here();
+    fn pass_point_or_unwind(&self, operation: Operation, site: Site) {
+        if self.pass_scheduling_point(operation, site) || self.maybe_delay_at_point() {
+            self.stop_at_world_end();
         }
     }
 
@@ -63,17 +63,17 @@ impl Engine {
     fn pass_scheduling_point(&self, operation: Operation, site: Site) -> bool {
         let Some(mut state) = self.begin_scheduling_point(operation, site) else { return true };
         if state.runnable.is_empty() {
-            state.scheduler.none_waits();
+            state.scheduler.reset_starvation_count();
             return false;
         }
         let (me, point) = (state.running, state.points);
         // The panic handler formats a panic's message before it calls any hook, and another panic
         // must not happen in the meantime. So no other thread runs now, even if formatting takes a
         // lock.
-        if panicking() && state.unwinds(me) {
+        if panicking() && state.is_task_unwinding(me) {
             return false;
         }
-        state.preempts(point) && self.give_way(me, state)
+        state.decide_preemption(point) && self.preempt(me, state)
     }
 
     /// The common beginning of every scheduling point. Returns `None` if the world is ending.
@@ -82,45 +82,49 @@ impl Engine {
         &self,
         operation: Operation,
         site: Site,
-    ) -> Option<Borrowed<'_>> {
-        if self.is_ending() || is_misused() && self.fails_by_misuse() {
+    ) -> Option<StateBorrow<'_>> {
+        if self.is_ending() || has_pending_misuse() && self.fail_on_pending_misuse() {
             return None;
         }
         let mut state = self.state();
         self.monitor.heartbeat.store(state.points, Ordering::Relaxed);
-        state.pass(operation, site);
+        state.record_point(operation, site);
         let (in_all, at_once) = self.max_points;
         if state.points > in_all || state.points_without_progress > at_once {
-            return self.has_many_points(state, site);
+            return self.on_point_limit(state, site);
         }
         Some(state)
     }
 
     /// Lets time pass after many scheduling points, or ends the world.
     #[cold]
-    fn has_many_points<'e>(&self, mut state: Borrowed<'e>, site: Site) -> Option<Borrowed<'e>> {
-        let later = state.now.saturating_add(STEPS_AT_ONCE * 1000);
-        let verdict = match self.terms.steps {
-            None => Verdict::Livelock(site),
-            Some(steps) if state.points > steps => Verdict::Steps(steps, site),
-            Some(_) if !state.advance(later) => Verdict::TimeLimit,
+    fn on_point_limit<'e>(
+        &self,
+        mut state: StateBorrow<'e>,
+        site: Site,
+    ) -> Option<StateBorrow<'e>> {
+        let later = state.now.saturating_add(STEPS_PER_TIME_CHARGE * 1000);
+        let verdict = match self.rules.max_steps {
+            None => WorldFault::Livelock(site),
+            Some(steps) if state.points > steps => WorldFault::Steps(steps, site),
+            Some(_) if !state.advance_clock(later) => WorldFault::TimeLimit,
             Some(_) => {
                 self.monitor.now.store(state.now, Ordering::Relaxed);
                 return Some(state);
             }
         };
         drop(state);
-        self.judge(verdict);
+        self.fail_with(verdict);
         None
     }
 
     /// Lets other threads run for this long, while the running one waits for a lock of the real
     /// std. Returns false if the thread is inside the engine, where no other one may run.
     #[cfg(std_guards)]
-    pub(in crate::sim) fn step_aside(&self, time: std::time::Duration) -> bool {
-        let is_outside = self.cell().try_borrow_mut().is_ok();
+    pub(in crate::sim) fn sleep_if_outside_engine(&self, time: std::time::Duration) -> bool {
+        let is_outside = self.state_cell().try_borrow_mut().is_ok();
         if is_outside {
-            self.wait_masked(&[], Some(self.deadline(time)));
+            self.wait_without_unwinding(&[], Some(self.deadline(time)));
         }
         is_outside
     }
@@ -128,7 +132,7 @@ impl Engine {
     /// Fails the world if the running thread has bypassed the simulation, and returns whether it
     /// has.
     #[cold]
-    pub(in crate::sim) fn fails_by_misuse(&self) -> bool {
+    pub(in crate::sim) fn fail_on_pending_misuse(&self) -> bool {
         let Some(misuse) = take_misuse() else { return false };
         self.world().fail(*misuse);
         true
@@ -136,8 +140,8 @@ impl Engine {
 
     /// Called when the running thread is about to wait for a condvar. Its next operation is to lock
     /// this mutex.
-    pub(crate) fn locks_after_wait(&self, mutex: ObjectNumber) {
-        let EngineState { scheduler, standings, running, .. } = &mut *self.state();
-        scheduler.locks_after_wait(&mut standings[*running as usize], mutex);
+    pub(crate) fn announce_lock_after_wait(&self, mutex: ObjectNumber) {
+        let EngineState { scheduler, scheduler_entries: entries, running, .. } = &mut *self.state();
+        scheduler.announce_lock_after_wait(&mut entries[*running as usize], mutex);
     }
 }

@@ -11,14 +11,14 @@ use std::hash::{BuildHasherDefault, Hasher};
 use std::sync::Arc;
 use std::thread::panicking;
 
-use super::{Body, Key, TaskId, Token, Woken};
-use crate::sim::choices::Kind;
-use crate::sim::lateness::{LateThreads, Occasion};
+use super::{TaskId, ThreadBody, WaitKey, WaitToken, WakeReason};
+use crate::sim::choices::ChoiceKind;
+use crate::sim::lateness::{LateOccasion, LateThreads};
 use crate::sim::options::Schedule;
-use crate::sim::schedule::{Dice, Operation, PATIENCE, Scheduler, Standing};
+use crate::sim::schedule::{Operation, STARVATION_LIMIT, Scheduler, SchedulerEntry, SplitMix};
 use crate::sim::script::Script;
-use crate::sim::terms::Terms;
 use crate::sim::trace::Trace;
+use crate::sim::world_rules::WorldRules;
 use crate::thread_info::ThreadInfo;
 use crate::wait::Site;
 
@@ -26,30 +26,30 @@ use crate::wait::Site;
 pub(super) struct EngineState {
     pub(super) now: u64,
     /// The world fails when its clock reaches this time.
-    limit: u64,
+    time_limit: u64,
     pub(super) tasks: Vec<Task>,
     /// What the scheduler knows about each task.
-    pub(super) standings: Vec<Standing>,
-    free: Vec<TaskId>,
+    pub(super) scheduler_entries: Vec<SchedulerEntry>,
+    free_slots: Vec<TaskId>,
     /// The number of threads spawned so far.
-    spawned: u64,
+    spawn_count: u64,
     pub(super) running: TaskId,
     /// Threads that could run but are not running, in no particular order.
     pub(super) runnable: Vec<TaskId>,
     /// The waits with a deadline, by deadline. Threads with the same deadline wake together, in any
     /// order.
-    timers: BinaryHeap<Reverse<(u64, Token)>>,
+    timers: BinaryHeap<Reverse<(u64, WaitToken)>>,
     /// Threads that are neither blocked nor runnable until some time has passed.
     pub(super) late_threads: LateThreads,
     /// If any thread may be late: the sum of all lateness, in nanoseconds.
-    pub(super) late_so_far: Option<u64>,
-    pub(super) waiting: HashMap<Key, Vec<Token>, BuildHasherDefault<AddressHasher>>,
+    pub(super) total_lateness: Option<u64>,
+    pub(super) wait_queues: HashMap<WaitKey, Vec<WaitToken>, BuildHasherDefault<AddressHasher>>,
     /// Vectors for `waiting` to reuse.
-    spare: Vec<Vec<Token>>,
+    spare_queues: Vec<Vec<WaitToken>>,
     pub(super) scheduler: Scheduler,
-    /// Records or replays choices: see `scripted.rs`.
+    /// Records or replays choices: see `decisions.rs`.
     pub(super) script: Option<Box<Script>>,
-    pub(super) clock_jitter: Dice,
+    pub(super) clock_jitter: SplitMix,
     pub(super) trace: Trace,
     pub(super) points: u64,
     /// The number of scheduling points since the clock last moved.
@@ -64,17 +64,17 @@ pub(super) struct Task {
     /// The thread's number, in spawn order.
     pub(super) number: u64,
     pub(super) epoch: u64,
-    pub(super) blocked: bool,
-    pub(super) woken: Woken,
-    pub(super) body: Option<Body>,
+    pub(super) is_blocked: bool,
+    pub(super) wake_reason: WakeReason,
+    pub(super) body: Option<ThreadBody>,
     /// The thread is unwinding, because its world is ending or because it has panicked.
-    pub(super) unwinding: bool,
+    pub(super) is_unwinding: bool,
     /// The world ended before the thread began, so its body is only dropped.
-    pub(super) unbegun: bool,
+    pub(super) never_started: bool,
 }
 
 /// What went wrong with the world as a whole.
-pub(super) enum Verdict {
+pub(super) enum WorldFault {
     Deadlock,
     /// Where the looping thread was.
     Livelock(Site),
@@ -86,107 +86,124 @@ pub(super) enum Verdict {
 }
 
 impl EngineState {
-    pub(super) fn new(seed: u64, limit: u64, mut schedule: Schedule, terms: &Terms) -> EngineState {
+    pub(super) fn new(
+        seed: u64,
+        limit: u64,
+        mut schedule: Schedule,
+        rules: &WorldRules,
+    ) -> EngineState {
         let script = Script::new(&mut schedule);
         let Schedule { policy, lateness, expected_points, trace, .. } = schedule;
         EngineState {
             now: 0,
-            limit,
+            time_limit: limit,
             tasks: Vec::new(),
-            standings: Vec::new(),
-            free: Vec::new(),
-            spawned: 0,
+            scheduler_entries: Vec::new(),
+            free_slots: Vec::new(),
+            spawn_count: 0,
             running: 0,
             runnable: Vec::new(),
             timers: BinaryHeap::new(),
             late_threads: LateThreads::new(seed, lateness),
-            waiting: HashMap::default(),
-            spare: Vec::new(),
+            wait_queues: HashMap::default(),
+            spare_queues: Vec::new(),
             scheduler: Scheduler::new(seed, policy, expected_points),
             script,
-            clock_jitter: Dice::new(seed, "costs"),
-            trace: Trace::new(trace, terms.is_for_any_program()),
-            late_so_far: terms.is_for_any_program().then_some(0),
+            clock_jitter: SplitMix::new(seed, "costs"),
+            trace: Trace::new(trace, rules.is_for_any_program()),
+            total_lateness: rules.is_for_any_program().then_some(0),
             points: 0,
             points_without_progress: 0,
         }
     }
 
     #[inline(always)]
-    pub(super) fn pass(&mut self, operation: Operation, site: Site) {
+    pub(super) fn record_point(&mut self, operation: Operation, site: Site) {
         self.points += 1;
         self.points_without_progress += 1;
         let running = self.running as usize;
         if self.scheduler.looks_ahead() {
-            self.scheduler.announce(&mut self.standings[running], operation, site);
+            self.scheduler.announce_operation(
+                &mut self.scheduler_entries[running],
+                operation,
+                site,
+            );
         }
         let number = self.tasks[running].number;
-        self.trace.event(self.now, number, operation.op, operation.object, Some(site));
+        self.trace.record_event(self.now, number, operation.op, operation.object, Some(site));
         if let Some(script) = &mut self.script {
-            script.passes(self.running, site);
+            script.on_scheduling_point(self.running, site);
         }
         // A thread that loops without any time passing may be waiting for a late thread.
-        if self.points_without_progress.is_multiple_of(u64::from(PATIENCE)) {
-            self.let_soonest_go();
+        if self.points_without_progress.is_multiple_of(u64::from(STARVATION_LIMIT)) {
+            self.release_soonest_late_thread();
         }
     }
 
-    pub(super) fn spawn(&mut self, info: Arc<ThreadInfo>, body: Body) -> TaskId {
-        self.spawned += 1;
-        let (number, standing) = (self.spawned, self.scheduler.new_standing(&info));
+    pub(super) fn spawn(&mut self, info: Arc<ThreadInfo>, body: ThreadBody) -> TaskId {
+        self.spawn_count += 1;
+        let (number, entry) = (self.spawn_count, self.scheduler.new_entry(&info));
         let (info, body) = (Some(info), Some(body));
         let fresh = Task { info, number, body, ..Task::default() };
-        let task = match self.free.pop() {
+        let task = match self.free_slots.pop() {
             Some(free) => {
                 let slot = &mut self.tasks[free as usize];
                 // Incremented, so that tokens of the slot's last thread stay stale.
                 *slot = Task { epoch: slot.epoch + 1, ..fresh };
-                self.standings[free as usize] = standing;
+                self.scheduler_entries[free as usize] = entry;
                 free
             }
             None => {
                 self.tasks.push(fresh);
-                self.standings.push(standing);
+                self.scheduler_entries.push(entry);
                 (self.tasks.len() - 1) as TaskId
             }
         };
         if let (Some(script), Some(info)) = (&mut self.script, &self.tasks[task as usize].info) {
-            script.begins(task, info);
+            script.on_thread_start(task, info);
         }
         match number {
-            1 => self.let_run(task),
-            _ => self.can_run(task, Occasion::Spawned, self.now),
+            1 => self.make_runnable(task),
+            _ => self.make_runnable_or_late(task, LateOccasion::Spawned, self.now),
         }
         task
     }
 
     pub(super) fn end(&mut self, task: TaskId) {
-        self.scheduler.ends(&mut self.standings[task as usize]);
+        self.scheduler.on_thread_end(&mut self.scheduler_entries[task as usize]);
         let slot = &mut self.tasks[task as usize];
         slot.info = None;
         slot.epoch += 1;
-        self.free.push(task);
+        self.free_slots.push(task);
     }
 
     #[inline]
-    pub(super) fn block(&mut self, me: TaskId, keys: &[Key], deadline: Option<u64>) {
+    pub(super) fn block(&mut self, me: TaskId, keys: &[WaitKey], deadline: Option<u64>) {
         self.note_unwinding(me);
         let EngineState {
-            tasks, standings, waiting, spare, timers, now, scheduler, script, ..
+            tasks,
+            scheduler_entries: entries,
+            wait_queues: waiting,
+            spare_queues: spare,
+            timers,
+            now,
+            scheduler,
+            script,
+            ..
         } = self;
         let task = &mut tasks[me as usize];
-        task.blocked = true;
+        task.is_blocked = true;
         if let Some(script) = script {
-            script.stands(me);
+            script.mark_queued(me);
         }
-        scheduler.waits(&mut standings[me as usize]);
-        let token = Token { task: me, epoch: task.epoch };
+        scheduler.on_wait(&mut entries[me as usize]);
+        let token = WaitToken { task: me, epoch: task.epoch };
         for key in keys {
             waiting.entry(*key).or_insert_with(|| spare.pop().unwrap_or_default()).push(token);
         }
         match deadline {
             // The thread can go on immediately, but other runnable threads may go first.
-            Some(deadline) if deadline <= *now => drop(self.wake(token, Woken::TimedOut)),
+            Some(deadline) if deadline <= *now => drop(self.wake(token, WakeReason::TimedOut)),
             Some(deadline) => timers.push(Reverse((deadline, token))),
             None => {}
         }
@@ -196,40 +213,40 @@ impl EngineState {
     /// because with coroutines std only knows whether any of them is unwinding.
     #[inline]
     pub(super) fn note_unwinding(&mut self, me: TaskId) {
-        if self.tasks[me as usize].unwinding != panicking() {
-            self.tasks[me as usize].unwinding = self.unwinds_unnoted(me);
+        if self.tasks[me as usize].is_unwinding != panicking() {
+            self.tasks[me as usize].is_unwinding = self.is_unwinding_unrecorded(me);
         }
     }
 
     /// Is this thread unwinding?
-    pub(super) fn unwinds(&self, me: TaskId) -> bool {
+    pub(super) fn is_task_unwinding(&self, me: TaskId) -> bool {
         let task = &self.tasks[me as usize];
-        task.unwinding || task.unbegun || self.unwinds_unnoted(me)
+        task.is_unwinding || task.never_started || self.is_unwinding_unrecorded(me)
     }
 
     /// Is this thread unwinding, although this has not been recorded? If std reports an unwinding
     /// thread and no other one is known, it is this one. (If two threads unwind without calling a
     /// panic hook, only one is found.)
     #[cold]
-    fn unwinds_unnoted(&self, me: TaskId) -> bool {
-        let noted = |task: &Task| task.unwinding && task.info.is_some();
+    fn is_unwinding_unrecorded(&self, me: TaskId) -> bool {
+        let noted = |task: &Task| task.is_unwinding && task.info.is_some();
         let others = self.tasks.iter().enumerate().filter(|(at, _)| *at != me as usize);
         panicking() && !others.into_iter().any(|(_, task)| noted(task))
     }
 
-    pub(super) fn is_awaited(&self, key: Key) -> bool {
-        let tokens = self.waiting.get(&key);
+    pub(super) fn has_waiters(&self, key: WaitKey) -> bool {
+        let tokens = self.wait_queues.get(&key);
         tokens.is_some_and(|tokens| tokens.iter().any(|token| self.is_waiting(*token)))
     }
 
     /// Removes a woken thread from the other queues that it was in.
     #[inline]
-    pub(super) fn forget(&mut self, me: TaskId, keys: &[Key], woken: Woken) {
-        for key in keys.iter().filter(|key| woken != Woken::By(**key)) {
-            if let Entry::Occupied(mut queue) = self.waiting.entry(*key) {
+    pub(super) fn leave_wait_queues(&mut self, me: TaskId, keys: &[WaitKey], woken: WakeReason) {
+        for key in keys.iter().filter(|key| woken != WakeReason::By(**key)) {
+            if let Entry::Occupied(mut queue) = self.wait_queues.entry(*key) {
                 queue.get_mut().retain(|token| token.task != me);
                 if queue.get().is_empty() {
-                    self.spare.push(queue.remove());
+                    self.spare_queues.push(queue.remove());
                 }
             }
         }
@@ -237,100 +254,100 @@ impl EngineState {
 
     /// Removes a key that no thread is waiting for.
     #[inline]
-    pub(super) fn tidy(&mut self, key: Key) {
-        if self.waiting.get(&key).is_some_and(Vec::is_empty) {
-            self.spare.extend(self.waiting.remove(&key));
+    pub(super) fn remove_queue_if_empty(&mut self, key: WaitKey) {
+        if self.wait_queues.get(&key).is_some_and(Vec::is_empty) {
+            self.spare_queues.extend(self.wait_queues.remove(&key));
         }
     }
 
     #[inline]
-    pub(super) fn is_waiting(&self, token: Token) -> bool {
+    pub(super) fn is_waiting(&self, token: WaitToken) -> bool {
         let task = &self.tasks[token.task as usize];
-        task.blocked && task.epoch == token.epoch
+        task.is_blocked && task.epoch == token.epoch
     }
 
     #[inline]
-    pub(super) fn wake(&mut self, token: Token, woken: Woken) -> bool {
+    pub(super) fn wake(&mut self, token: WaitToken, woken: WakeReason) -> bool {
         self.wake_at(token, woken, self.now)
     }
 
     /// Ends a wait at this time, which the clock may be about to reach.
     #[inline]
-    fn wake_at(&mut self, token: Token, woken: Woken, now: u64) -> bool {
+    fn wake_at(&mut self, token: WaitToken, woken: WakeReason, now: u64) -> bool {
         let waits = self.is_waiting(token);
         if waits {
             let task = &mut self.tasks[token.task as usize];
-            task.blocked = false;
+            task.is_blocked = false;
             task.epoch += 1;
-            task.woken = woken;
-            self.scheduler.woken(&mut self.standings[token.task as usize]);
-            self.can_run(token.task, Occasion::Woken, now);
+            task.wake_reason = woken;
+            self.scheduler.on_wake(&mut self.scheduler_entries[token.task as usize]);
+            self.make_runnable_or_late(token.task, LateOccasion::Woken, now);
         }
         waits
     }
 
     /// Most locks are released while no thread is waiting for them.
     #[inline(always)]
-    pub(super) fn wake_one(&mut self, key: Key) -> Option<Token> {
-        if self.waiting.contains_key(&key) { self.wake_one_of_queue(key) } else { None }
+    pub(super) fn wake_one(&mut self, key: WaitKey) -> Option<WaitToken> {
+        if self.wait_queues.contains_key(&key) { self.wake_one_of_queue(key) } else { None }
     }
 
     #[inline(never)]
-    fn wake_one_of_queue(&mut self, key: Key) -> Option<Token> {
+    fn wake_one_of_queue(&mut self, key: WaitKey) -> Option<WaitToken> {
         if self.script.is_some() {
             return self.wake_one_by_script(key);
         }
         let found = loop {
-            let tokens = self.waiting.get_mut(&key)?;
+            let tokens = self.wait_queues.get_mut(&key)?;
             if tokens.is_empty() {
                 break None;
             }
-            let token = tokens.swap_remove(self.scheduler.any_of(tokens.len()));
-            if self.wake(token, Woken::By(key)) {
+            let token = tokens.swap_remove(self.scheduler.choose_below(tokens.len()));
+            if self.wake(token, WakeReason::By(key)) {
                 break Some(token);
             }
         };
-        self.tidy(key);
+        self.remove_queue_if_empty(key);
         found
     }
 
     #[inline]
-    pub(super) fn wake_all(&mut self, key: Key) -> usize {
-        let Some(mut tokens) = self.waiting.remove(&key) else { return 0 };
-        let woken = tokens.drain(..).filter(|token| self.wake(*token, Woken::By(key))).count();
-        self.spare.push(tokens);
+    pub(super) fn wake_all(&mut self, key: WaitKey) -> usize {
+        let Some(mut tokens) = self.wait_queues.remove(&key) else { return 0 };
+        let woken = tokens.drain(..).filter(|token| self.wake(*token, WakeReason::By(key))).count();
+        self.spare_queues.push(tokens);
         woken
     }
 
     /// The thread that runs next, now that the running one stops. Time passes if none can run.
     #[inline]
-    pub(super) fn next(&mut self) -> Result<TaskId, Verdict> {
+    pub(super) fn next_task(&mut self) -> Result<TaskId, WorldFault> {
         while self.runnable.is_empty() {
-            self.scheduler.none_waits();
-            let to = match (self.late_threads.soonest(), self.timers.peek()) {
-                (None, None) => return Err(Verdict::Deadlock),
+            self.scheduler.reset_starvation_count();
+            let to = match (self.late_threads.soonest_release(), self.timers.peek()) {
+                (None, None) => return Err(WorldFault::Deadlock),
                 (Some(until), timer) if timer.is_none_or(|timer| until < timer.0.0) => until,
                 _ => {
                     let Some(Reverse((deadline, token))) = self.timers.pop() else { continue };
-                    if !self.wake_at(token, Woken::TimedOut, deadline) {
+                    if !self.wake_at(token, WakeReason::TimedOut, deadline) {
                         continue;
                     }
                     deadline
                 }
             };
-            if !self.advance(to) {
-                return Err(Verdict::TimeLimit);
+            if !self.advance_clock(to) {
+                return Err(WorldFault::TimeLimit);
             }
         }
-        Ok(self.choose(Kind::Next))
+        Ok(self.choose_next_task(ChoiceKind::Next))
     }
 
     /// Advances the clock, and wakes the threads whose deadlines it reaches. Returns false if the
     /// world has no time left. Its clock then stops at the limit.
     #[inline]
-    pub(super) fn advance(&mut self, to: u64) -> bool {
-        let in_time = to <= self.limit;
-        let to = to.min(self.limit);
+    pub(super) fn advance_clock(&mut self, to: u64) -> bool {
+        let in_time = to <= self.time_limit;
+        let to = to.min(self.time_limit);
         if to > self.now {
             self.now = to;
             self.points_without_progress = 0;
@@ -339,10 +356,10 @@ impl EngineState {
             && deadline <= self.now
         {
             self.timers.pop();
-            self.wake(token, Woken::TimedOut);
+            self.wake(token, WakeReason::TimedOut);
         }
-        while self.late_threads.soonest().is_some_and(|until| until <= self.now) {
-            self.let_soonest_go();
+        while self.late_threads.soonest_release().is_some_and(|until| until <= self.now) {
+            self.release_soonest_late_thread();
         }
         in_time
     }

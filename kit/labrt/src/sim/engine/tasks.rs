@@ -5,8 +5,8 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-use super::{Body, Engine, Next, TaskId};
-use crate::sim::choices::{Choices, Kind};
+use super::{Engine, SwitchTarget, TaskId, ThreadBody};
+use crate::sim::choices::{ChoiceKind, Choices};
 use crate::sim::options::{LateKind, Policy};
 use crate::sim::script::Followed;
 use crate::sim::trace::Event;
@@ -16,44 +16,44 @@ use crate::world::report_panic;
 
 /// The number of simulated threads in all worlds. A thread that could not be ended keeps its stack,
 /// and still counts.
-static THREADS: AtomicUsize = AtomicUsize::new(0);
+static THREADS_IN_PROCESS: AtomicUsize = AtomicUsize::new(0);
 
 impl Engine {
     /// The number of simulated threads in this process.
     pub(crate) fn threads_in_process() -> usize {
-        THREADS.load(Ordering::Relaxed)
+        THREADS_IN_PROCESS.load(Ordering::Relaxed)
     }
 
-    /// The last events, if the terms ask for them. Only the world's own threads, and its driver,
+    /// The last events, if the rules ask for them. Only the world's own threads, and its driver,
     /// may call this.
     pub(crate) fn last_events(&self) -> Vec<Event> {
-        self.cell().try_borrow().map(|state| state.trace.last()).unwrap_or_default()
+        self.state_cell().try_borrow().map(|state| state.trace.recent_events()).unwrap_or_default()
     }
 
     /// Adds a new thread, which can run from now on.
     ///
     /// # Errors
     /// If there are already too many threads. The error is the message for the user.
-    pub(crate) fn spawn(&self, info: Arc<ThreadInfo>, body: Body) -> Result<(), String> {
-        if THREADS.load(Ordering::Relaxed) >= self.max_threads {
+    pub(crate) fn spawn(&self, info: Arc<ThreadInfo>, body: ThreadBody) -> Result<(), String> {
+        if THREADS_IN_PROCESS.load(Ordering::Relaxed) >= self.max_threads {
             let limit = self.max_threads;
             let why = format!("{limit} simulated threads are alive (limit {limit})");
             return Err(refuse_thread(why, &self.thread_infos()));
         }
-        THREADS.fetch_add(1, Ordering::Relaxed);
-        let (mut state, mut listed) = (self.state(), self.listed.lock());
+        THREADS_IN_PROCESS.fetch_add(1, Ordering::Relaxed);
+        let (mut state, mut listed) = (self.state(), self.live_threads.lock());
         let slot = state.spawn(info.clone(), body) as usize;
         listed.resize_with(state.tasks.len(), || None);
         listed[slot] = Some((state.tasks[slot].number, info));
         Ok(())
     }
 
-    /// Runs a simulated thread from start to end, on its carrier. Returns where control goes next.
-    pub(in crate::sim) fn run_task(&self, task: TaskId, body: Body) -> Next {
+    /// Runs a simulated thread from start to end, on its backend. Returns where control goes next.
+    pub(in crate::sim) fn run_task(&self, task: TaskId, body: ThreadBody) -> SwitchTarget {
         let unbegun = self.is_ending();
         if unbegun {
             // The body is dropped as if the thread were unwinding.
-            self.state().tasks[task as usize].unbegun = true;
+            self.state().tasks[task as usize].never_started = true;
         }
         let run = move || if unbegun { drop(body) } else { body() };
         if let Err(payload) = catch_unwind(AssertUnwindSafe(run)) {
@@ -63,21 +63,21 @@ impl Engine {
                 std::mem::forget(again);
             }
         }
-        self.fails_by_misuse();
-        THREADS.fetch_sub(1, Ordering::Relaxed);
-        self.listed.lock()[task as usize] = None;
+        self.fail_on_pending_misuse();
+        THREADS_IN_PROCESS.fetch_sub(1, Ordering::Relaxed);
+        self.live_threads.lock()[task as usize] = None;
         let mut state = self.state();
         state.end(task);
-        if self.is_ending() { Next::Driver } else { self.next(state) }
+        if self.is_ending() { SwitchTarget::Driver } else { self.next_target(state) }
     }
 
     /// The first thread to run.
-    pub(in crate::sim) fn first(&self) -> TaskId {
-        self.state().choose(Kind::Next)
+    pub(in crate::sim) fn choose_first_task(&self) -> TaskId {
+        self.state().choose_next_task(ChoiceKind::Next)
     }
 
     /// Returns the `ThreadInfo` and the body of a thread that is about to start.
-    pub(in crate::sim) fn begin(&self, task: TaskId) -> (Arc<ThreadInfo>, Body) {
+    pub(in crate::sim) fn take_thread_body(&self, task: TaskId) -> (Arc<ThreadInfo>, ThreadBody) {
         let mut state = self.state();
         let task = &mut state.tasks[task as usize];
         let info = task.info.clone().expect("a thread that starts has not ended");
@@ -86,19 +86,19 @@ impl Engine {
 
     /// The threads that have not ended, oldest first.
     pub(crate) fn thread_infos(&self) -> Vec<Arc<ThreadInfo>> {
-        let mut threads: Vec<_> = self.listed.lock().iter().flatten().cloned().collect();
+        let mut threads: Vec<_> = self.live_threads.lock().iter().flatten().cloned().collect();
         threads.sort_by_key(|(number, _)| *number);
         threads.into_iter().map(|(_, info)| info).collect()
     }
 
     /// The thread with this number, if it has not ended.
     pub(crate) fn find(&self, number: ThreadNumber) -> Option<Arc<ThreadInfo>> {
-        let listed = self.listed.lock();
+        let listed = self.live_threads.lock();
         listed.iter().flatten().map(|(_, info)| info).find(|info| info.number == number).cloned()
     }
 
     /// Like [`thread_infos`](Engine::thread_infos), but returns their slots.
-    pub(in crate::sim) fn alive(&self) -> Vec<TaskId> {
+    pub(in crate::sim) fn live_tasks(&self) -> Vec<TaskId> {
         let tasks = &self.state().tasks;
         let is_alive = |task: &TaskId| tasks[*task as usize].info.is_some();
         let mut alive: Vec<_> = (0..tasks.len() as TaskId).filter(is_alive).collect();
@@ -123,7 +123,7 @@ impl Engine {
     }
 
     /// The number of points, the policy, the kind of lateness and the hash.
-    pub(in crate::sim) fn figures(&self) -> (u64, Policy, LateKind, u64) {
+    pub(in crate::sim) fn take_statistics(&self) -> (u64, Policy, LateKind, u64) {
         let mut state = self.state();
         let (policy, lateness) = (state.scheduler.policy(), state.late_threads.kind());
         (state.points, policy, lateness, state.trace.finish())
@@ -132,6 +132,6 @@ impl Engine {
     /// Takes out the threads that could not be ended. Each of them refers to the world, which
     /// refers to this engine, so they would keep each other alive.
     pub(in crate::sim) fn take_threads(&self) -> impl Sized {
-        (take(&mut self.state().tasks), take(&mut *self.listed.lock()))
+        (take(&mut self.state().tasks), take(&mut *self.live_threads.lock()))
     }
 }

@@ -5,42 +5,44 @@
 //! Its destructors run, and may wait for threads that have not unwound yet. In that case the driver
 //! resumes it again after those threads.
 //!
-//! If the terms do not allow unwinding, the driver resumes no thread, so each stops for good.
+//! If the rules do not allow unwinding, the driver resumes no thread, so each stops for good.
 
 use std::panic::resume_unwind;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::thread::panicking;
 
-use super::state::Verdict;
-use super::{Engine, LIVELOCK, Next, SPINS, Woken};
-use crate::sim::carrier::switch;
-use crate::sim::terms::Leftovers;
+use super::state::WorldFault;
+use super::{
+    Engine, MAX_CLOCK_READS_WITHOUT_REST, MAX_POINTS_WITHOUT_TIME, SwitchTarget, WakeReason,
+};
+use crate::sim::backend::switch;
+use crate::sim::world_rules::LeftoverThreads;
 use crate::thread_info::ThreadInfo;
 use crate::wait::file_line;
 use crate::world::{FailureKind, World};
 
 /// The panic payload that unwinds a thread when its world ends.
-pub(crate) struct Kill;
+pub(crate) struct WorldEndedPanic;
 
 /// In a world that is ending, the number of scheduling points that a thread may pass before others
 /// have a turn.
-const LOOKS: u64 = 1000;
+const POINTS_PER_TEARDOWN_TURN: u64 = 1000;
 
 impl Engine {
     #[inline]
     pub(crate) fn is_ending(&self) -> bool {
         // Relaxed: the threads that use it run one at a time.
-        self.ending.load(Ordering::Relaxed)
+        self.is_ending.load(Ordering::Relaxed)
     }
 
     /// Begins the end of the world. From here on threads only unwind.
     pub(crate) fn end(&self) {
-        self.ending.store(true, Ordering::Relaxed);
+        self.is_ending.store(true, Ordering::Relaxed);
     }
 
     /// Records that the test has passed, although the world goes on.
-    pub(in crate::sim) fn pass(&self) {
+    pub(in crate::sim) fn mark_passed(&self) {
         self.has_passed.store(true, Ordering::Relaxed);
         self.state().late_threads.stop();
     }
@@ -50,26 +52,26 @@ impl Engine {
     }
 
     /// Is it too late for a failure to count?
-    pub(crate) fn is_decided(&self) -> bool {
+    pub(crate) fn is_outcome_decided(&self) -> bool {
         self.is_ending() || self.has_passed.load(Ordering::Relaxed)
     }
 
     /// Records that the running thread is panicking or otherwise unwinding, so it no longer
     /// switches of its own accord. Returns whether it was already unwinding.
-    pub(crate) fn unwinds(&self) -> bool {
+    pub(crate) fn mark_unwinding(&self) -> bool {
         let mut state = self.state();
         let me = state.running as usize;
-        std::mem::replace(&mut state.tasks[me].unwinding, true)
+        std::mem::replace(&mut state.tasks[me].is_unwinding, true)
     }
 
     /// Records that the running thread has caught a panic. It may still be unwinding from an
     /// earlier one. (A thread that catches the end of its world is treated as if it were still
-    /// unwinding: see `stop_here`.)
-    pub(crate) fn catches(&self, still_unwinds: bool) {
+    /// unwinding: see `stop_at_world_end`.)
+    pub(crate) fn on_panic_caught(&self, still_unwinds: bool) {
         if !self.is_ending() {
             let mut state = self.state();
             let me = state.running as usize;
-            state.tasks[me].unwinding = still_unwinds;
+            state.tasks[me].is_unwinding = still_unwinds;
         }
     }
 
@@ -81,17 +83,17 @@ impl Engine {
             return false;
         }
         let state = self.state();
-        state.unwinds(state.running)
+        state.is_task_unwinding(state.running)
     }
 
     /// Gives control back to the driver, in a world that is ending.
-    pub(super) fn pause(&self) {
+    pub(super) fn yield_to_driver(&self) {
         {
             let mut state = self.state();
             let me = state.running;
             state.note_unwinding(me);
         }
-        switch(Next::Driver);
+        switch(SwitchTarget::Driver);
     }
 
     /// Called when the running thread reaches a scheduling point although its world has ended. If
@@ -99,9 +101,9 @@ impl Engine {
     /// destructors may be polling for them. This also lets the driver notice a thread that has
     /// caught the panic that should unwind it.
     #[cold]
-    pub(super) fn stop_here(&self) {
+    pub(super) fn stop_at_world_end(&self) {
         if !self.is_unwinding() {
-            self.pause();
+            self.yield_to_driver();
             self.unwind();
         }
         let turns = {
@@ -109,8 +111,8 @@ impl Engine {
             state.points_without_progress += 1;
             state.points_without_progress
         };
-        if turns % LOOKS == 0 {
-            self.pause();
+        if turns % POINTS_PER_TEARDOWN_TURN == 0 {
+            self.yield_to_driver();
         }
     }
 
@@ -122,48 +124,56 @@ impl Engine {
     }
 
     #[cold]
-    pub(super) fn unwind_unless_unwinding(&self, timed: bool) -> Woken {
+    pub(super) fn unwind_unless_unwinding(&self, timed: bool) -> WakeReason {
         if !self.is_unwinding() {
             self.unwind();
         }
         // A destructor is running. Time no longer passes, so a timed wait is over.
-        if timed { Woken::TimedOut } else { Woken::Ending }
+        if timed { WakeReason::TimedOut } else { WakeReason::Ending }
     }
 
     /// Stops the running thread for good, because it can neither go on nor be unwound.
-    pub(crate) fn give_up(&self) -> ! {
+    pub(crate) fn suspend_forever(&self) -> ! {
         loop {
-            self.pause();
+            self.yield_to_driver();
         }
     }
 
     pub(super) fn unwind(&self) -> ! {
-        if self.terms.leftovers != Leftovers::Unwind {
-            self.give_up();
+        if self.rules.leftovers != LeftoverThreads::Unwind {
+            self.suspend_forever();
         }
-        self.unwinds();
-        resume_unwind(Box::new(Kill))
+        self.mark_unwinding();
+        resume_unwind(Box::new(WorldEndedPanic))
     }
 
     #[cold]
-    pub(super) fn judge(&self, verdict: Verdict) {
+    pub(super) fn fail_with(&self, verdict: WorldFault) {
         let world = self.world();
         let (message, site) = match verdict {
-            Verdict::Deadlock => {
+            WorldFault::Deadlock => {
                 let message = "deadlock: no thread can run, and none waits for a timeout";
-                return world.fail_whole(FailureKind::Deadlock, message.into());
+                return world.fail_without_thread(FailureKind::Deadlock, message.into());
             }
-            Verdict::TimeLimit => return world.exceed(),
-            Verdict::Livelock(site) => {
-                (format!("livelock: {LIVELOCK} scheduling points without time passing"), site)
-            }
-            Verdict::Steps(steps, site) => {
+            WorldFault::TimeLimit => return world.fail_at_time_limit(),
+            WorldFault::Livelock(site) => (
+                format!(
+                    "livelock: {MAX_POINTS_WITHOUT_TIME} scheduling points without time passing"
+                ),
+                site,
+            ),
+            WorldFault::Steps(steps, site) => {
                 let advice = "if it needs more, raise the limit with `Simulation::steps`";
                 (format!("livelock: the run has not ended after {steps} steps; {advice}"), site)
             }
-            Verdict::Spin(site) => {
+            WorldFault::Spin(site) => {
                 let who = ThreadInfo::current();
-                (format!("livelock: {who} read the clock {SPINS} times without waiting"), site)
+                (
+                    format!(
+                        "livelock: {who} read the clock {MAX_CLOCK_READS_WITHOUT_REST} times without waiting"
+                    ),
+                    site,
+                )
             }
         };
         world.fail_here(FailureKind::Livelock, message, Some(file_line(site)));

@@ -55,9 +55,9 @@ pub(crate) fn culprit_frame(backtrace: &impl Display) -> Culprit {
 }
 
 fn culprit_in(text: &str) -> Culprit {
-    let frames = frames(text);
+    let frames = parse_frames(text);
     // A coroutine's backtrace continues with the frames that resumed it.
-    let end = frames.iter().position(Frame::switches).unwrap_or(frames.len());
+    let end = frames.iter().position(Frame::is_coroutine_entry).unwrap_or(frames.len());
     let frames = &frames[..end];
     let is_user = |frame: &Frame<'_>| matches!(frame.owner(), Owner::User | Owner::Framework);
     let Some(first) = frames.iter().position(is_user) else {
@@ -77,7 +77,7 @@ fn culprit_in(text: &str) -> Culprit {
     }
 }
 
-fn frames(text: &str) -> Vec<Frame<'_>> {
+fn parse_frames(text: &str) -> Vec<Frame<'_>> {
     let mut frames: Vec<Frame<'_>> = Vec::new();
     for line in text.lines() {
         match (line.trim_start().strip_prefix("at "), frames.last_mut()) {
@@ -114,7 +114,7 @@ impl Frame<'_> {
     }
 
     /// Is this the first frame of a coroutine?
-    fn switches(&self) -> bool {
+    fn is_coroutine_entry(&self) -> bool {
         self.place.as_ref().is_some_and(|(file, _)| file.to_string_lossy().contains("/corosensei-"))
     }
 }

@@ -14,25 +14,25 @@ use std::thread;
 use std::time::Duration;
 
 use super::culprit_frame::{Culprit, culprit_frame};
-use super::{Monitor, bypass};
+use super::{WorldMonitor, bypass};
 use crate::thread_info::ThreadInfo;
 use crate::world::{Failure, FailureKind};
 
 /// The time limit for reporting a failure: finding source lines in a large binary takes a second.
-const REPORT_TIME: Duration = Duration::from_secs(5);
+const REPORT_TIME_LIMIT: Duration = Duration::from_secs(5);
 
 /// The failure that ends the process.
-pub(super) struct Alarm {
-    pub(super) world: Arc<Monitor>,
+pub(super) struct FatalFailure {
+    pub(super) world: Arc<WorldMonitor>,
     /// What the thread is doing.
-    pub(super) what: Fault,
+    pub(super) cause: FatalCause,
     pub(super) info: Option<Arc<ThreadInfo>>,
     /// The backtrace, if the thread itself has raised the alarm.
     pub(super) backtrace: Option<Backtrace>,
 }
 
 /// This contains no message, because it is created where allocating may block forever.
-pub(super) enum Fault {
+pub(super) enum FatalCause {
     /// For this many seconds, without reaching a scheduling point. The backtrace is the probe's.
     Runs { seconds: f64, backtrace: Option<String> },
     #[cfg_attr(not(std_guards), expect(dead_code, reason = "std's locks are not intercepted"))]
@@ -42,7 +42,7 @@ pub(super) enum Fault {
 type Handler = Box<dyn Fn(&Failure) + Send + Sync>;
 
 static HANDLER: OnceLock<Handler> = OnceLock::new();
-static ALARM: OnceLock<Alarm> = OnceLock::new();
+static FATAL_FAILURE: OnceLock<FatalFailure> = OnceLock::new();
 
 /// Sets the handler that is called when a simulated world has to abort the process, because a
 /// thread never reaches a scheduling point or blocks forever in an OS lock. The process aborts when
@@ -56,24 +56,27 @@ pub fn on_fatal(handler: impl Fn(&Failure) + Send + Sync + 'static) {
 }
 
 /// Starts the thread that writes the report. Called once.
-pub(super) fn start() {
+pub(super) fn start_reporter() {
     let builder = thread::Builder::new().name("labrt-fatal".into());
-    let reporter = builder.spawn(|| report(ALARM.wait()));
+    let reporter = builder.spawn(|| report(FATAL_FAILURE.wait()));
     reporter.expect("cannot spawn the thread that reports fatal failures");
 }
 
 /// Has the failure reported, then aborts the process. If there are several failures, only the first
 /// is reported.
-pub(super) fn fatal(alarm: Alarm) -> ! {
+pub(super) fn report_and_abort(alarm: FatalFailure) -> ! {
     bypass(|| {
         // A second failure is not freed, because the allocator may be locked.
-        if let Err(second) = ALARM.set(alarm) {
+        if let Err(second) = FATAL_FAILURE.set(alarm) {
             std::mem::forget(second);
         }
-        thread::sleep(REPORT_TIME);
-        if let Some(Alarm { world, what, info, .. }) = ALARM.get() {
-            let name = name(info.as_deref());
-            say(format_args!("{}, seed {}: thread {name} {what}\n", world.name, world.seed));
+        thread::sleep(REPORT_TIME_LIMIT);
+        if let Some(FatalFailure { world, cause: what, info, .. }) = FATAL_FAILURE.get() {
+            let name = thread_name(info.as_deref());
+            write_to_stderr(format_args!(
+                "{}, seed {}: thread {name} {what}\n",
+                world.test_name, world.seed
+            ));
         }
         process::abort()
     })
@@ -81,7 +84,7 @@ pub(super) fn fatal(alarm: Alarm) -> ! {
 
 /// Writes `text` to stderr, truncated to a few lines. It neither allocates nor locks, because
 /// signal handlers call it, and because other threads may hold any lock forever, even stderr's.
-pub(crate) fn say(text: fmt::Arguments<'_>) {
+pub(crate) fn write_to_stderr(text: fmt::Arguments<'_>) {
     let mut words = Cursor::new([0; 512]);
     let _ = words.write_fmt(text);
     let words = &words.get_ref()[..words.position() as usize];
@@ -97,17 +100,17 @@ pub(crate) fn say(text: fmt::Arguments<'_>) {
 
 /// Prints `text`, and aborts the process.
 pub(crate) fn abort(text: fmt::Arguments<'_>) -> ! {
-    say(text);
+    write_to_stderr(text);
     process::abort()
 }
 
-fn report(alarm: &Alarm) -> ! {
+fn report(alarm: &FatalFailure) -> ! {
     let failure = alarm.failure();
-    crate::simulate::end_own_process(&failure);
+    crate::simulate::exit_if_own_process(&failure);
     match HANDLER.get() {
         Some(handler) => handler(&failure),
         None => {
-            let Monitor { name, seed, .. } = &*alarm.world;
+            let WorldMonitor { test_name: name, seed, .. } = &*alarm.world;
             // Not `eprintln`, because the test framework would capture the output.
             let _ = writeln!(io::stderr(), "{failure}{name}, seed {seed}: {}", failure.message);
         }
@@ -115,31 +118,31 @@ fn report(alarm: &Alarm) -> ! {
     process::abort()
 }
 
-impl Alarm {
+impl FatalFailure {
     fn failure(&self) -> Failure {
         let info = self.info.as_deref();
-        let culprit = match &self.what {
-            Fault::Runs { backtrace, .. } => backtrace.as_ref().map(culprit_frame),
-            Fault::Blocks => self.backtrace.as_ref().map(culprit_frame),
+        let culprit = match &self.cause {
+            FatalCause::Runs { backtrace, .. } => backtrace.as_ref().map(culprit_frame),
+            FatalCause::Blocks => self.backtrace.as_ref().map(culprit_frame),
         };
         let culprit = culprit.unwrap_or_default();
-        let (kind, advice) = match self.what {
-            Fault::Runs { .. } => (FailureKind::Stuck, String::new()),
-            Fault::Blocks => (FailureKind::Misuse, format!("; {}", culprit.advice())),
+        let (kind, advice) = match self.cause {
+            FatalCause::Runs { .. } => (FailureKind::Stuck, String::new()),
+            FatalCause::Blocks => (FailureKind::Misuse, format!("; {}", culprit.advice())),
         };
-        let message = format!("thread {} {}{advice}", name(info), self.what);
+        let message = format!("thread {} {}{advice}", thread_name(info), self.cause);
         failure(&self.world, kind, message, info, culprit)
     }
 }
 
 /// What the thread is doing. Printed after the thread's name.
-impl fmt::Display for Fault {
+impl fmt::Display for FatalCause {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Fault::Runs { seconds, .. } => {
+            FatalCause::Runs { seconds, .. } => {
                 write!(f, "has run for {seconds} s without reaching a scheduling point")
             }
-            Fault::Blocks => f.write_str(
+            FatalCause::Blocks => f.write_str(
                 "blocks in a real lock, channel or wait inside the simulation, which stops all its \
                  threads",
             ),
@@ -148,7 +151,7 @@ impl fmt::Display for Fault {
 }
 
 /// A thread's name. Without a `ThreadInfo`, the engine is running, or the thread is unknown.
-fn name(info: Option<&ThreadInfo>) -> &dyn fmt::Display {
+fn thread_name(info: Option<&ThreadInfo>) -> &dyn fmt::Display {
     match info {
         Some(info) => info,
         None => &"(unknown)",
@@ -157,7 +160,7 @@ fn name(info: Option<&ThreadInfo>) -> &dyn fmt::Display {
 
 /// A failure in the thread `info` of `world`.
 pub(super) fn failure(
-    world: &Monitor,
+    world: &WorldMonitor,
     kind: FailureKind,
     message: String,
     info: Option<&ThreadInfo>,

@@ -11,15 +11,15 @@ use std::process;
 use std::ptr;
 use std::sync::OnceLock;
 
-use super::fatal::say;
-use super::{GUARD_PAGE, Monitor, OWN_GUARD_PAGE};
-use crate::limits::{STACK, stack_size};
+use super::fatal::write_to_stderr;
+use super::{GUARD_PAGE, OWN_GUARD_PAGE, WorldMonitor};
+use crate::limits::{STACK_BYTES, stack_size};
 use crate::thread_info::ThreadInfo;
 
 const SIGNALS: [libc::c_int; 3] = [libc::SIGSEGV, libc::SIGBUS, libc::SIGABRT];
 
 /// The previous handlers of these signals.
-static PREVIOUS: OnceLock<[libc::sigaction; 3]> = OnceLock::new();
+static PREVIOUS_HANDLERS: OnceLock<[libc::sigaction; 3]> = OnceLock::new();
 
 /// Installs the handler. Std has already installed its own, before `main`.
 pub(super) fn install() {
@@ -28,29 +28,33 @@ pub(super) fn install() {
         // on the alternate stack that std gives to each of its threads.
         unsafe {
             let (mut action, mut previous): (libc::sigaction, _) = std::mem::zeroed();
-            action.sa_sigaction = handle as *const () as usize;
+            action.sa_sigaction = handle_signal as *const () as usize;
             action.sa_flags = libc::SA_SIGINFO | libc::SA_ONSTACK;
             libc::sigaction(signal, &action, &mut previous);
             previous
         }
     };
-    PREVIOUS.get_or_init(|| SIGNALS.map(install));
+    PREVIOUS_HANDLERS.get_or_init(|| SIGNALS.map(install));
 }
 
-extern "C" fn handle(signal: libc::c_int, info: *mut libc::siginfo_t, _: *mut c_void) {
+extern "C" fn handle_signal(signal: libc::c_int, info: *mut libc::siginfo_t, _: *mut c_void) {
     // SAFETY: the kernel passes a valid description of the fault.
     let address = unsafe { (*info).si_addr() } as usize;
-    if signal != libc::SIGABRT && tell_overflow(address) {
+    if signal != libc::SIGABRT && report_if_overflow(address) {
         // SAFETY: the default action is valid. This handler has no room to run once more.
         unsafe { libc::signal(libc::SIGABRT, libc::SIG_DFL) };
         process::abort();
     }
-    if let Some(Monitor { name, seed, tells_abort: true, .. }) = Monitor::here() {
-        say(format_args!("{name}, seed {seed}: the process ends with signal {signal}\n"));
+    if let Some(WorldMonitor { test_name: name, seed, prints_seed_on_abort: true, .. }) =
+        WorldMonitor::current()
+    {
+        write_to_stderr(format_args!(
+            "{name}, seed {seed}: the process ends with signal {signal}\n"
+        ));
     }
     // The faulting instruction runs again, and this time the previous handler gets the signal.
     let index = SIGNALS.iter().position(|other| *other == signal);
-    if let (Some(previous), Some(index)) = (PREVIOUS.get(), index) {
+    if let (Some(previous), Some(index)) = (PREVIOUS_HANDLERS.get(), index) {
         // SAFETY: `install` got this action from the same function.
         unsafe { libc::sigaction(signal, &previous[index], ptr::null_mut()) };
     }
@@ -61,17 +65,17 @@ extern "C" fn handle(signal: libc::c_int, info: *mut libc::siginfo_t, _: *mut c_
 }
 
 /// Prints which thread's stack has overflowed, if the address is in a guard page.
-fn tell_overflow(address: usize) -> bool {
+fn report_if_overflow(address: usize) -> bool {
     let within = |(start, end): (usize, usize)| (start..end).contains(&address);
     let (coroutine, own) = (within(GUARD_PAGE.get()), within(OWN_GUARD_PAGE.get()));
-    match (ThreadInfo::running_here(), Monitor::here()) {
-        (Some(info), Some(world)) if coroutine || own => say(format_args!(
+    match (ThreadInfo::try_current(), WorldMonitor::current()) {
+        (Some(info), Some(world)) if coroutine || own => write_to_stderr(format_args!(
             "simulated thread {info} has overflowed its stack of {} KiB (seed {}): does a function \
              call itself endlessly?\n",
-            STACK.max(info.stack_size) / 1024,
+            STACK_BYTES.max(info.stack_size) / 1024,
             world.seed
         )),
-        (Some(info), None) if own => say(format_args!(
+        (Some(info), None) if own => write_to_stderr(format_args!(
             "thread {info} has overflowed its stack of {} KiB: does a function call itself \
              endlessly? (RUST_MIN_STACK=1048576 would make it 1024 KiB)\n",
             stack_size().max(info.stack_size) / 1024,

@@ -12,14 +12,14 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 use std::{env, thread};
 
-use super::{Monitor, enter, running, take_misuse};
+use super::{WorldMonitor, enter, set_running_thread, take_misuse};
 use crate::thread_info::{Name, ThreadInfo};
 use crate::world::{Failure, FailureKind};
 
 const CHILD: &str = "LABRT_GUARD_TEST";
 
-fn monitor(seed: u64) -> Arc<Monitor> {
-    let monitor = Monitor::new("figure_8_2c".into(), seed);
+fn monitor(seed: u64) -> Arc<WorldMonitor> {
+    let monitor = WorldMonitor::new("figure_8_2c".into(), seed);
     monitor.now.store(1_500_000_000, Ordering::Relaxed);
     Arc::new(monitor)
 }
@@ -29,14 +29,14 @@ type Carried<T> = (T, Option<Box<Failure>>);
 /// Runs `body` as the simulated thread S2/applier, on the stack of an OS thread.
 pub(super) fn carried<T: Send>(seed: u64, body: impl FnOnce() -> T + Send) -> Carried<T> {
     let life = || {
-        let name = Name::given("applier".into());
+        let name = Name::explicit("applier".into());
         let info = Arc::new(ThreadInfo::new(name, Some("S2".into()), None, 7));
         let _entered = enter(monitor(seed));
         // SAFETY: the `ThreadInfo` outlives the thread.
-        unsafe { running(Some(&info), 0..0) };
+        unsafe { set_running_thread(Some(&info), 0..0) };
         let value = body();
         // SAFETY: as above.
-        unsafe { running(None, 0..0) };
+        unsafe { set_running_thread(None, 0..0) };
         (value, take_misuse())
     };
     thread::scope(|scope| {
@@ -149,7 +149,7 @@ fn a_thread_that_holds_stderr_ends_the_process() {
 fn a_world_that_idles_is_left_alone() {
     let output = in_child(WATCHDOG, || {
         let world = monitor(1);
-        world.idle.store(true, Ordering::Relaxed);
+        world.is_idle.store(true, Ordering::Relaxed);
         let _entered = enter(world);
         thread::sleep(Duration::from_millis(1500));
     });
@@ -162,9 +162,9 @@ fn a_world_that_reaches_points_is_left_alone() {
     let (world, limit) = (monitor(1), Duration::from_secs(1));
     for _ in 0..15 {
         world.heartbeat.fetch_add(1, Ordering::Relaxed);
-        assert!((0..4).all(|_| !world.is_late(limit)));
+        assert!((0..4).all(|_| !world.check_if_stuck(limit)));
     }
-    assert!(world.is_late(limit), "the fourth check without a new point");
+    assert!(world.check_if_stuck(limit), "the fourth check without a new point");
 }
 
 #[test]

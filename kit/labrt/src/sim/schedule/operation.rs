@@ -11,15 +11,16 @@ pub(crate) struct Operation {
     pub(crate) object: ObjectNumber,
     /// Distinguishes the object from all others that exist now; 0 if the operation concerns no
     /// other thread.
-    touches: u64,
+    conflict_key: u64,
 }
 
 /// Distinguishes the address of an atomic from the number of an object.
-const ADDRESS: u64 = 1 << 63;
+const ADDRESS_BIT: u64 = 1 << 63;
 
 impl Operation {
     /// A thread's first operation, which concerns no other thread.
-    pub(super) const BEGIN: Operation = Operation { op: Op::Yield, object: 0, touches: 0 };
+    pub(super) const THREAD_START: Operation =
+        Operation { op: Op::Yield, object: 0, conflict_key: 0 };
 
     #[inline]
     pub(crate) fn on(op: Op, object: ObjectNumber) -> Operation {
@@ -28,20 +29,20 @@ impl Operation {
             Op::Unlock | Op::Done | Op::Spawn | Op::Join => 0,
             _ => object.into(),
         };
-        Operation { op, object, touches }
+        Operation { op, object, conflict_key: touches }
     }
 
     /// An operation on an atomic. The atomic lives as long as the operation is pending, so no other
     /// object can have its address. Addresses may only be compared for equality.
     #[inline]
     pub(crate) fn on_atomic(op: Op, address: usize) -> Operation {
-        Operation { op, object: 0, touches: address as u64 | ADDRESS }
+        Operation { op, object: 0, conflict_key: address as u64 | ADDRESS_BIT }
     }
 
     /// Does the operation concern no other thread?
     #[inline]
-    pub(super) fn is_private(self) -> bool {
-        self.touches == 0
+    pub(super) fn is_thread_local(self) -> bool {
+        self.conflict_key == 0
     }
 
     /// Does the order of the two operations matter? It does if they touch the same object and at
@@ -49,13 +50,15 @@ impl Operation {
     #[inline]
     pub(super) fn conflicts_with(self, other: Operation) -> bool {
         let reads = |op| matches!(op, Op::Read | Op::Load);
-        !self.is_private() && self.touches == other.touches && !(reads(self.op) && reads(other.op))
+        !self.is_thread_local()
+            && self.conflict_key == other.conflict_key
+            && !(reads(self.op) && reads(other.op))
     }
 
     /// Does a thread that waits in this operation wait for a lock? Then it simply goes on once it
     /// has the lock.
     #[inline]
-    pub(super) fn locks(self) -> bool {
+    pub(super) fn acquires_lock(self) -> bool {
         matches!(self.op, Op::Lock | Op::Read | Op::Write)
     }
 

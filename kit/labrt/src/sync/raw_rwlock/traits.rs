@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use parking_lot::lock_api::{self, GuardNoSend};
 
-use super::{Access, RawRwLock, time_to};
+use super::{Access, RawRwLock, time_until};
 use crate::sim::trace::Op;
 use crate::time::Instant;
 
@@ -19,67 +19,67 @@ unsafe impl lock_api::RawRwLock for RawRwLock {
 
     #[track_caller]
     fn lock_shared(&self) {
-        self.wait_and_take(Access::Read, None, false);
+        self.wait_and_acquire(Access::Read, None, false);
     }
 
     #[track_caller]
     fn try_lock_shared(&self) -> bool {
-        self.try_take(Access::Read)
+        self.try_acquire(Access::Read)
     }
 
     unsafe fn unlock_shared(&self) {
-        let taken = self.readers.leave();
+        let taken = self.readers.remove_reader();
         // SAFETY: the caller guarantees that the thread has a read lock.
-        unsafe { self.real.unlock_shared() };
-        self.is_given_back(taken, false);
+        unsafe { self.os_lock.unlock_shared() };
+        self.on_release(taken, false);
     }
 
     #[track_caller]
     fn lock_exclusive(&self) {
-        self.wait_and_take(Access::Write, None, false);
+        self.wait_and_acquire(Access::Write, None, false);
     }
 
     #[track_caller]
     fn try_lock_exclusive(&self) -> bool {
-        self.try_take(Access::Write)
+        self.try_acquire(Access::Write)
     }
 
     unsafe fn unlock_exclusive(&self) {
         let taken = self.writer.site.get();
         self.writer.clear();
         // SAFETY: the caller guarantees that the thread has the write lock.
-        unsafe { self.real.unlock_exclusive() };
-        self.is_given_back(taken, false);
+        unsafe { self.os_lock.unlock_exclusive() };
+        self.on_release(taken, false);
     }
 
     #[track_caller]
     fn is_locked(&self) -> bool {
-        self.is_locked_exclusive() || self.real.is_locked()
+        self.is_locked_exclusive() || self.os_lock.is_locked()
     }
 
     #[track_caller]
     fn is_locked_exclusive(&self) -> bool {
-        let sim = self.binding.pass(Op::TryLock, Location::caller());
-        let waits = sim.is_some() && self.readers.are_held_off();
-        waits || self.real.is_locked_exclusive()
+        let sim = self.binding.enter_at_scheduling_point(Op::TryLock, Location::caller());
+        let waits = sim.is_some() && self.readers.has_waiting_writer();
+        waits || self.os_lock.is_locked_exclusive()
     }
 }
 
 // SAFETY: as above.
 unsafe impl lock_api::RawRwLockFair for RawRwLock {
     unsafe fn unlock_shared_fair(&self) {
-        let taken = self.readers.leave();
+        let taken = self.readers.remove_reader();
         // SAFETY: the caller guarantees that the thread has a read lock.
-        unsafe { self.real.unlock_shared_fair() };
-        self.is_given_back(taken, true);
+        unsafe { self.os_lock.unlock_shared_fair() };
+        self.on_release(taken, true);
     }
 
     unsafe fn unlock_exclusive_fair(&self) {
         let taken = self.writer.site.get();
         self.writer.clear();
         // SAFETY: the caller guarantees that the thread has the write lock.
-        unsafe { self.real.unlock_exclusive_fair() };
-        self.is_given_back(taken, true);
+        unsafe { self.os_lock.unlock_exclusive_fair() };
+        self.on_release(taken, true);
     }
 }
 
@@ -87,11 +87,11 @@ unsafe impl lock_api::RawRwLockFair for RawRwLock {
 unsafe impl lock_api::RawRwLockDowngrade for RawRwLock {
     unsafe fn downgrade(&self) {
         let taken = self.writer.site.get();
-        self.readers.enter(taken.unwrap_or(Location::caller()));
+        self.readers.add_reader(taken.unwrap_or(Location::caller()));
         self.writer.clear();
         // SAFETY: the caller guarantees that the thread has the write lock.
-        unsafe { self.real.downgrade() };
-        self.is_given_back(taken, false);
+        unsafe { self.os_lock.downgrade() };
+        self.on_release(taken, false);
     }
 }
 
@@ -102,22 +102,22 @@ unsafe impl lock_api::RawRwLockTimed for RawRwLock {
 
     #[track_caller]
     fn try_lock_shared_for(&self, limit: Duration) -> bool {
-        self.take(Access::Read, Some(limit))
+        self.acquire(Access::Read, Some(limit))
     }
 
     #[track_caller]
     fn try_lock_shared_until(&self, deadline: Instant) -> bool {
-        self.take(Access::Read, time_to(deadline))
+        self.acquire(Access::Read, time_until(deadline))
     }
 
     #[track_caller]
     fn try_lock_exclusive_for(&self, limit: Duration) -> bool {
-        self.take(Access::Write, Some(limit))
+        self.acquire(Access::Write, Some(limit))
     }
 
     #[track_caller]
     fn try_lock_exclusive_until(&self, deadline: Instant) -> bool {
-        self.take(Access::Write, time_to(deadline))
+        self.acquire(Access::Write, time_until(deadline))
     }
 }
 
@@ -125,12 +125,12 @@ unsafe impl lock_api::RawRwLockTimed for RawRwLock {
 unsafe impl lock_api::RawRwLockRecursive for RawRwLock {
     #[track_caller]
     fn lock_shared_recursive(&self) {
-        self.wait_and_take(Access::ReadRecursively, None, false);
+        self.wait_and_acquire(Access::ReadRecursively, None, false);
     }
 
     #[track_caller]
     fn try_lock_shared_recursive(&self) -> bool {
-        self.try_take(Access::ReadRecursively)
+        self.try_acquire(Access::ReadRecursively)
     }
 }
 
@@ -138,12 +138,12 @@ unsafe impl lock_api::RawRwLockRecursive for RawRwLock {
 unsafe impl lock_api::RawRwLockRecursiveTimed for RawRwLock {
     #[track_caller]
     fn try_lock_shared_recursive_for(&self, limit: Duration) -> bool {
-        self.take(Access::ReadRecursively, Some(limit))
+        self.acquire(Access::ReadRecursively, Some(limit))
     }
 
     #[track_caller]
     fn try_lock_shared_recursive_until(&self, deadline: Instant) -> bool {
-        self.take(Access::ReadRecursively, time_to(deadline))
+        self.acquire(Access::ReadRecursively, time_until(deadline))
     }
 }
 
@@ -151,20 +151,20 @@ unsafe impl lock_api::RawRwLockRecursiveTimed for RawRwLock {
 unsafe impl lock_api::RawRwLockUpgrade for RawRwLock {
     #[track_caller]
     fn lock_upgradable(&self) {
-        self.wait_and_take(Access::ReadUpgradably, None, false);
+        self.wait_and_acquire(Access::ReadUpgradably, None, false);
     }
 
     #[track_caller]
     fn try_lock_upgradable(&self) -> bool {
-        self.try_take(Access::ReadUpgradably)
+        self.try_acquire(Access::ReadUpgradably)
     }
 
     unsafe fn unlock_upgradable(&self) {
-        let taken = self.readers.leave();
+        let taken = self.readers.remove_reader();
         self.upgrader.clear();
         // SAFETY: the caller guarantees that the thread has the upgradable lock.
-        unsafe { self.real.unlock_upgradable() };
-        self.is_given_back(taken, false);
+        unsafe { self.os_lock.unlock_upgradable() };
+        self.on_release(taken, false);
     }
 
     #[track_caller]
@@ -176,13 +176,13 @@ unsafe impl lock_api::RawRwLockUpgrade for RawRwLock {
     #[track_caller]
     unsafe fn try_upgrade(&self) -> bool {
         let site = Location::caller();
-        let is_upgraded = match self.binding.pass(Op::TryLock, site) {
-            None => self.try_real(Access::Upgrade),
+        let is_upgraded = match self.binding.enter_at_scheduling_point(Op::TryLock, site) {
+            None => self.try_os_lock(Access::Upgrade),
             Some(_) => self.try_simulated(Access::Upgrade),
         };
         if is_upgraded {
-            self.readers.leave();
-            self.is_taken(Access::Upgrade, site);
+            self.readers.remove_reader();
+            self.record_acquire(Access::Upgrade, site);
         }
         is_upgraded
     }
@@ -191,11 +191,11 @@ unsafe impl lock_api::RawRwLockUpgrade for RawRwLock {
 // SAFETY: as above.
 unsafe impl lock_api::RawRwLockUpgradeFair for RawRwLock {
     unsafe fn unlock_upgradable_fair(&self) {
-        let taken = self.readers.leave();
+        let taken = self.readers.remove_reader();
         self.upgrader.clear();
         // SAFETY: the caller guarantees that the thread has the upgradable lock.
-        unsafe { self.real.unlock_upgradable_fair() };
-        self.is_given_back(taken, true);
+        unsafe { self.os_lock.unlock_upgradable_fair() };
+        self.on_release(taken, true);
     }
 }
 
@@ -205,18 +205,18 @@ unsafe impl lock_api::RawRwLockUpgradeDowngrade for RawRwLock {
         let taken = self.upgrader.site.get();
         self.upgrader.clear();
         // SAFETY: the caller guarantees that the thread has the upgradable lock.
-        unsafe { self.real.downgrade_upgradable() };
-        self.is_given_back(taken, false);
+        unsafe { self.os_lock.downgrade_upgradable() };
+        self.on_release(taken, false);
     }
 
     unsafe fn downgrade_to_upgradable(&self) {
         let taken = self.writer.site.get().unwrap_or(Location::caller());
-        self.readers.enter(taken);
+        self.readers.add_reader(taken);
         self.upgrader.set(taken);
         self.writer.clear();
         // SAFETY: the caller guarantees that the thread has the write lock.
-        unsafe { self.real.downgrade_to_upgradable() };
-        self.is_given_back(Some(taken), false);
+        unsafe { self.os_lock.downgrade_to_upgradable() };
+        self.on_release(Some(taken), false);
     }
 }
 
@@ -224,12 +224,12 @@ unsafe impl lock_api::RawRwLockUpgradeDowngrade for RawRwLock {
 unsafe impl lock_api::RawRwLockUpgradeTimed for RawRwLock {
     #[track_caller]
     fn try_lock_upgradable_for(&self, limit: Duration) -> bool {
-        self.take(Access::ReadUpgradably, Some(limit))
+        self.acquire(Access::ReadUpgradably, Some(limit))
     }
 
     #[track_caller]
     fn try_lock_upgradable_until(&self, deadline: Instant) -> bool {
-        self.take(Access::ReadUpgradably, time_to(deadline))
+        self.acquire(Access::ReadUpgradably, time_until(deadline))
     }
 
     #[track_caller]
@@ -241,6 +241,6 @@ unsafe impl lock_api::RawRwLockUpgradeTimed for RawRwLock {
     #[track_caller]
     unsafe fn try_upgrade_until(&self, deadline: Instant) -> bool {
         // SAFETY: the caller guarantees that the thread has the upgradable lock.
-        unsafe { self.try_to_upgrade(time_to(deadline)) }
+        unsafe { self.try_to_upgrade(time_until(deadline)) }
     }
 }

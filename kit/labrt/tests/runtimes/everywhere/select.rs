@@ -22,7 +22,7 @@ fn a_select_takes_the_time_too() {
         assert!(told <= Instant::now());
         select! {
             recv(number) -> it => panic!("{it:?}"),
-            recv(alarm) -> it => panic!("it rings once: {it:?}"),
+            recv(alarm) -> it => panic!("it cycles once: {it:?}"),
             default(SHORT) => {}
         }
     });

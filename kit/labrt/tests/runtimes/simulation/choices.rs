@@ -5,7 +5,9 @@ use std::sync::Arc;
 
 use labrt::channel::{bounded, select, unbounded};
 use labrt::rand::{random, random_range};
-use labrt::sim::{Choices, Follow, LateKind, Lateness, Otherwise, Policy, Schedule, Simulated};
+use labrt::sim::{
+    Choices, LateKind, LatenessSettings, OnDivergence, Policy, Replay, Schedule, Simulated,
+};
 use labrt::sync::{Condvar, Mutex};
 use labrt::thread;
 use labrt::time::{Duration, Instant};
@@ -72,19 +74,19 @@ fn run(seed: u64, schedule: Schedule) -> Simulated<Vec<usize>> {
 
 /// A run in which some threads are late, and its choices.
 fn recorded(seed: u64, policy: Policy, kind: LateKind) -> (Simulated<Vec<usize>>, Choices) {
-    let lateness = Some(Lateness { kind: Some(kind), severe: false });
+    let lateness = Some(LatenessSettings { kind: Some(kind), severe: false });
     let schedule = Schedule { policy: Some(policy), lateness, ..Schedule::default() };
     let mut ended = run(seed, Schedule { records: true, ..schedule });
     let choices = ended.choices.take().expect("the run records its choices");
     (ended, choices)
 }
 
-fn following(choices: &Choices, otherwise: Otherwise, kind: LateKind) -> Schedule {
+fn following(choices: &Choices, otherwise: OnDivergence, kind: LateKind) -> Schedule {
     Schedule {
         // This need not be the recorded policy. It has no influence on choices that are followed.
         policy: Some(Policy::Random { preemption: 0.5 }),
-        lateness: Some(Lateness { kind: Some(kind), severe: false }),
-        follow: Some(Follow { choices: choices.clone(), otherwise }),
+        lateness: Some(LatenessSettings { kind: Some(kind), severe: false }),
+        follow: Some(Replay { choices: choices.clone(), otherwise }),
         records: true,
         ..Schedule::default()
     }
@@ -106,7 +108,7 @@ fn who_follows_all_choices_does_the_same() {
             let (ended, choices) = recorded(seed, policy, kind);
             let text = choices.to_string().parse().expect("printed choices can be parsed");
             assert_eq!(choices, text);
-            let again = run(seed, following(&text, Otherwise::Depart, kind));
+            let again = run(seed, following(&text, OnDivergence::Depart, kind));
             let followed = again.followed.expect("the run was given choices to follow");
             assert_eq!(followed.departure, None, "seed {seed} {policy:?} {kind:?}");
             assert_eq!((followed.choices, followed.of), (choices.len(), choices.len()));
@@ -134,11 +136,11 @@ fn ends_early() {
 
 #[test]
 fn threads_that_the_end_wakes_are_not_late() {
-    let lateness = Some(Lateness { kind: Some(LateKind::Woken), severe: false });
+    let lateness = Some(LatenessSettings { kind: Some(LateKind::Woken), severe: false });
     let records = Schedule { lateness, records: true, ..Schedule::default() };
     let ended = scheduled(1, records, ends_early);
     let choices = ended.choices.expect("the run records its choices");
-    let follows = following(&choices, Otherwise::Depart, LateKind::Woken);
+    let follows = following(&choices, OnDivergence::Depart, LateKind::Woken);
     assert_eq!(scheduled(1, follows, ends_early).hash, ended.hash);
 }
 
@@ -146,7 +148,7 @@ fn threads_that_the_end_wakes_are_not_late() {
 fn both_back_ends_follow_alike() {
     let (ended, choices) = recorded(3, Policy::Random { preemption: 0.3 }, LateKind::Mixed);
     for backend in BACKENDS {
-        let schedule = following(&choices, Otherwise::Depart, LateKind::Mixed);
+        let schedule = following(&choices, OnDivergence::Depart, LateKind::Mixed);
         assert_eq!(run(3, Schedule { backend, ..schedule }).hash, ended.hash);
     }
 }
@@ -154,7 +156,7 @@ fn both_back_ends_follow_alike() {
 #[test]
 fn without_choices_no_thread_is_interrupted_and_the_first_to_wait_is_the_first_to_go() {
     let none = Choices::default();
-    let ended = run(1, following(&none, Otherwise::LeaveOut, LateKind::Off));
+    let ended = run(1, following(&none, OnDivergence::LeaveOut, LateKind::Off));
     assert_eq!(ended.choices, Some(none));
     assert_eq!(ended.result.expect("nothing goes wrong").len(), 48);
 }
@@ -165,11 +167,11 @@ fn some_of_the_choices_can_be_followed_and_what_was_done_is_noted() {
     assert!(choices.preemptions() > 10 && choices.late() > 3, "{choices}");
     for part in 2..8 {
         let some = choices.without_idle().retain(|number| number % part == 0);
-        let ended = run(5, following(&some, Otherwise::LeaveOut, LateKind::Woken));
+        let ended = run(5, following(&some, OnDivergence::LeaveOut, LateKind::Woken));
         assert!(ended.result.is_ok());
         let done = ended.choices.expect("the run records its choices");
         assert!(done.preemptions() <= some.preemptions());
-        let again = run(5, following(&done, Otherwise::Depart, LateKind::Woken));
+        let again = run(5, following(&done, OnDivergence::Depart, LateKind::Woken));
         assert_eq!((again.hash, again.choices), (ended.hash, Some(done)));
     }
 }
@@ -179,7 +181,7 @@ fn who_cannot_follow_says_where_and_goes_on_by_its_own_policy() {
     let mut departed = 0;
     for seed in 0..20 {
         let (_, choices) = recorded(seed, Policy::Random { preemption: 0.6 }, LateKind::Off);
-        let schedule = following(&choices, Otherwise::Depart, LateKind::Off);
+        let schedule = following(&choices, OnDivergence::Depart, LateKind::Off);
         let edited = scheduled(seed, schedule, || program(Beside::Sleeps));
         assert_eq!(edited.result.expect("nothing goes wrong").len(), 48);
         let followed = edited.followed.expect("the run was given choices to follow");
@@ -199,7 +201,7 @@ fn a_thread_that_goes_round_until_another_acts_starves_none() {
         thread::spawn(move || *other.lock() = true);
         while !*done.lock() {}
     };
-    for otherwise in [Otherwise::Depart, Otherwise::LeaveOut] {
+    for otherwise in [OnDivergence::Depart, OnDivergence::LeaveOut] {
         let schedule = following(&Choices::default(), otherwise, LateKind::Off);
         assert!(scheduled(1, schedule, spins).result.is_ok());
     }

@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use labrt::channel::unbounded;
-use labrt::sim::{Backend, LateKind, Lateness, Schedule};
+use labrt::sim::{Backend, LateKind, LatenessSettings, Schedule};
 use labrt::sync::atomic::{AtomicBool, Ordering};
 use labrt::sync::{Condvar, Mutex};
 use labrt::thread;
@@ -17,8 +17,8 @@ use crate::schedules::{BACKENDS, LATE_KINDS, late_world, scheduled};
 const COROUTINES: Backend = Backend::Coroutines;
 const SEEDS: u64 = 200;
 
-fn moderate(kind: LateKind) -> Lateness {
-    Lateness { kind: Some(kind), severe: false }
+fn moderate(kind: LateKind) -> LatenessSettings {
+    LatenessSettings { kind: Some(kind), severe: false }
 }
 
 fn of_server<T: Send + 'static>(
@@ -60,7 +60,7 @@ fn measure() -> Latest {
 
 fn latest_of(kind: LateKind, severe: bool) -> Latest {
     let runs = (0..20).map(|seed| {
-        let lateness = Lateness { kind: Some(kind), severe };
+        let lateness = LatenessSettings { kind: Some(kind), severe };
         let body = || of_server(measure).join().unwrap();
         late_world(seed, COROUTINES, lateness, body).result.unwrap()
     });
@@ -307,7 +307,7 @@ fn a_world_ends_with_late_threads_in_it() {
 #[test]
 fn a_report_says_who_is_late_and_until_when() {
     let report = |kind| {
-        let lateness = Lateness { kind: Some(kind), severe: true };
+        let lateness = LatenessSettings { kind: Some(kind), severe: true };
         let reports = (0..20).map(move |seed| {
             let body = || {
                 drop(of_server(|| thread::sleep(Duration::from_millis(1))));
