@@ -169,7 +169,7 @@ impl Events {
             seed: world::seed(),
             servers,
             groups,
-            persistence: current.is_none_or(|current| current.persistence),
+            persistence: current.is_none_or(|current| current.requires_persistence),
             simulated: world::simulated(),
             kit: VERSION.to_owned(),
         };

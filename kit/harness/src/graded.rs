@@ -105,7 +105,7 @@ fn run(
         Ok(request) => (request, Ok(())),
         Err(Unreadable { problem, rest }) => (*rest, Err(problem)),
     };
-    let test = Test { name: test_name(), titles, limits: limits.or_those_of(&request), scenario };
+    let test = Test { name: test_name(), titles, limits: limits.overridden_by(&request), scenario };
     match (request.role, request.mode) {
         (Role::Parent, _) => parent::run(&test, request, settings),
         (Role::Host, _) => {

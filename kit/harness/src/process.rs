@@ -29,17 +29,17 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// The number that identifies the kit's own handlers, on each side.
-const KIT: u32 = 0;
+const KIT_HANDLERS: u32 = 0;
 /// The number that identifies the student's handlers, on the server's side.
-const STUDENTS: u32 = 1;
+const STUDENT_HANDLERS: u32 = 1;
 /// The number of the first client end, on the test's side.
-const ENDS: u32 = 1;
+const FIRST_CLIENT_END: u32 = 1;
 
 /// The names of the messages that a host sends: an event; the level, topic and text of a line of
 /// its log; the server's failure.
-const EVENT: &str = "event";
-const LOG: &str = "log";
-const FAILED: &str = "failed";
+const EVENT_NOTE: &str = "event";
+const LOG_NOTE: &str = "log";
+const FAILURE_NOTE: &str = "failed";
 
 /// A host's request to learn which server it should become.
 #[derive(Serialize, Deserialize)]

@@ -28,7 +28,7 @@ pub(crate) struct RunContext {
     /// The milestones of the run, if they are wanted.
     pub(crate) milestones: Option<Arc<Mutex<Vec<What>>>>,
     /// When the last check passed, as the time since the world began, and the scenario's result.
-    pub(crate) passed: Mutex<Option<(Duration, ScenarioResult)>>,
+    pub(crate) passed_checks: Mutex<Option<(Duration, ScenarioResult)>>,
     /// Where the run's world leaves its clues when it fails.
     pub(crate) clues: OnceLock<Arc<OnceLock<FailureClues>>>,
 }
@@ -45,7 +45,7 @@ impl RunContext {
     }
 
     /// Returns the body of a world that runs `scenario` in this context.
-    pub(crate) fn around<T, S: FnOnce() -> T>(
+    pub(crate) fn attach_to<T, S: FnOnce() -> T>(
         self: &Arc<RunContext>,
         scenario: S,
     ) -> impl FnOnce() -> T + use<T, S> {
@@ -68,7 +68,7 @@ mod tests {
         let run = |warning: &'static str| {
             let context = Arc::new(RunContext::default());
             let scenario = move || thread::spawn(move || note(warning)).join().unwrap();
-            simulated(1, context.around(scenario)).result.expect("nothing fails");
+            simulated(1, context.attach_to(scenario)).result.expect("nothing fails");
             context
         };
         let (first, second) = (run("first"), run("second"));

@@ -5,15 +5,15 @@ use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
 
 /// The settings of the test that this process runs. A host has none.
-static CURRENT: OnceLock<Current> = OnceLock::new();
+static CURRENT: OnceLock<TestSettings> = OnceLock::new();
 
-pub(crate) struct Current {
+pub(crate) struct TestSettings {
     pub(crate) test: String,
     pub(crate) request: TestRequest,
-    pub(crate) persistence: bool,
+    pub(crate) requires_persistence: bool,
     /// The approximate number of scheduling points of the test, or 0 if it is not in course.toml.
-    pub(crate) points: u64,
-    pub(crate) beyond: bool,
+    pub(crate) expected_points: u64,
+    pub(crate) is_beyond_course: bool,
 }
 
 /// Sets the test that this process runs, and its settings.
@@ -25,10 +25,16 @@ pub(crate) fn install(test: &str, request: &TestRequest) {
     let persistence = asks_for_persistence(listed.map(|(part, _)| part));
     let test = test.to_owned();
     // A process runs one test. The harness's own tests run several, which need no settings.
-    let _ = CURRENT.set(Current { test, request: request.clone(), persistence, points, beyond });
+    let _ = CURRENT.set(TestSettings {
+        test,
+        request: request.clone(),
+        requires_persistence: persistence,
+        expected_points: points,
+        is_beyond_course: beyond,
+    });
 }
 
-pub(crate) fn current() -> Option<&'static Current> {
+pub(crate) fn current() -> Option<&'static TestSettings> {
     CURRENT.get()
 }
 

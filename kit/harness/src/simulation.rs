@@ -21,7 +21,7 @@ pub fn simulated_cause<T: Send + 'static>(
     scenario: impl FnOnce() -> T + Send + 'static,
 ) -> Option<Cause> {
     let context = Arc::new(RunContext::default());
-    let failure = simulated(seed, context.around(scenario)).result.err()?;
+    let failure = simulated(seed, context.attach_to(scenario)).result.err()?;
     Some(context.cause_of(&failure))
 }
 

@@ -12,8 +12,8 @@ use labrt::time::Duration;
 use labrt::world;
 
 /// The longest delays: for a slow message to a service, and for a slow save to a disk.
-const SERVICE: Duration = Duration::from_millis(60);
-const DISK: Duration = Duration::from_millis(10);
+const MAX_SERVICE_DELAY: Duration = Duration::from_millis(60);
+const MAX_DISK_DELAY: Duration = Duration::from_millis(10);
 
 /// The simulation setting that turns slowness off.
 pub(crate) const SETTING: &str = "SLOW";
@@ -43,7 +43,7 @@ impl Slowness {
             let (is_slow, one_in) = (dice.random_bool(0.5), dice.random_range(one_in));
             if is_slow { Slow { one_in, longest } } else { Slow::default() }
         };
-        Slowness { service: slow(10..=50, SERVICE), disk: slow(20..=100, DISK) }
+        Slowness { service: slow(10..=50, MAX_SERVICE_DELAY), disk: slow(20..=100, MAX_DISK_DELAY) }
     }
 }
 
@@ -84,18 +84,21 @@ mod tests {
     #[test]
     fn a_share_of_messages_is_slow() {
         let ended = simulated(1, || {
-            let slow = Slow { one_in: 10, longest: SERVICE };
+            let slow = Slow { one_in: 10, longest: MAX_SERVICE_DELAY };
             let pauses = (0..10_000).map(|_| {
                 let before = Instant::now();
                 slow.pause();
                 before.elapsed()
             });
             // Reading the clock takes a few microseconds.
-            let pauses: Vec<_> = pauses.filter(|pause| *pause > SERVICE / 1000).collect();
+            let pauses: Vec<_> = pauses.filter(|pause| *pause > MAX_SERVICE_DELAY / 1000).collect();
             (pauses.len(), pauses.into_iter().max().expect("some are slow"))
         });
         let (count, longest) = ended.result.expect("nothing fails");
         assert!((850..1150).contains(&count), "{count}");
-        assert!(longest > SERVICE / 2 && longest < SERVICE * 11 / 10, "{longest:?}");
+        assert!(
+            longest > MAX_SERVICE_DELAY / 2 && longest < MAX_SERVICE_DELAY * 11 / 10,
+            "{longest:?}"
+        );
     }
 }

@@ -20,18 +20,18 @@ use labrt::world;
 /// The mean time from the end of an operation to the beginning of the next, over all clients, on a
 /// reliable network. It results in about 250 operations per second, which is between the course's
 /// sample and what Go solutions reach on two cores.
-const SHARE: Duration = Duration::from_millis(4);
+const MEAN_PAUSE_PER_CLIENT: Duration = Duration::from_millis(4);
 
 /// The share of operations that follow without a pause. They reveal bugs in the work that a server
 /// still has to do for the previous operation.
-const AT_ONCE: f64 = 0.25;
+const SHARE_WITHOUT_PAUSE: f64 = 0.25;
 
 /// Pauses between two operations of a simulated client, if this many clients share the machine. On
 /// the OS, returns immediately.
 pub fn think(clients: usize) {
     // Twice the mean pause.
-    let longest = (SHARE * clients as u32 * 2).div_f64(1.0 - AT_ONCE);
-    if world::simulated() && !random_bool(AT_ONCE) {
+    let longest = (MEAN_PAUSE_PER_CLIENT * clients as u32 * 2).div_f64(1.0 - SHARE_WITHOUT_PAUSE);
+    if world::simulated() && !random_bool(SHARE_WITHOUT_PAUSE) {
         sleep(random_range(Duration::ZERO..=longest));
     }
 }
@@ -46,7 +46,7 @@ mod tests {
     fn on_the_os_no_client_pauses() {
         let began = Instant::now();
         (0..1000).for_each(|_| think(1000));
-        assert!(began.elapsed() < SHARE * 1000);
+        assert!(began.elapsed() < MEAN_PAUSE_PER_CLIENT * 1000);
     }
 
     #[test]
@@ -57,6 +57,6 @@ mod tests {
             began.elapsed() / 10_000
         });
         let mean = ended.result.expect("nothing fails");
-        assert!(mean.abs_diff(SHARE * 5) < SHARE, "{mean:?}");
+        assert!(mean.abs_diff(MEAN_PAUSE_PER_CLIENT * 5) < MEAN_PAUSE_PER_CLIENT, "{mean:?}");
     }
 }

@@ -1,7 +1,7 @@
 //! The child: the process that runs the scenario, here on real threads. A simulating child uses
-//! [`Begun`], too.
+//! [`RunReporter`], too.
 
-use super::lateness::Watch;
+use super::lateness::LatenessMonitor;
 use super::memory;
 use super::test::{Limits, ScenarioResult, Test};
 use crate::process as own_process;
@@ -20,100 +20,121 @@ use std::path::{Path, PathBuf};
 use std::process;
 use std::sync::Arc;
 
-pub(super) const FAILED: i32 = 1;
+pub(super) const EXIT_FAILED: i32 = 1;
 
-const UNDECIDED: i32 = 2;
+const EXIT_UNDECIDED: i32 = 2;
 
 /// A run that has begun, and prints and reports how it ends.
-pub(super) struct Begun {
+pub(super) struct RunReporter {
     name: String,
     titles: Titles,
-    at: Instant,
+    started_at: Instant,
     seed: u64,
     /// The file for the report, if the run has a separate file for it.
-    result: Option<PathBuf>,
+    result_file: Option<PathBuf>,
     pub(super) context: Arc<RunContext>,
 }
 
 /// Runs the scenario and reports the run. Returns only if the scenario passed. `settings` is an
 /// error if the request could not be read.
 pub(super) fn run(test: Test, request: &TestRequest, settings: Result<(), String>) -> Run {
-    end_with_whoever_started_us();
+    exit_when_stdin_closes();
     let Test { name, titles, limits, scenario } = test;
     let seed = request.seeds.map_or_else(labrt::rand::entropy, Seeds::first);
     let result = request.result.clone();
-    let begun = Arc::new(Begun { result, ..Begun::now(&name, titles, seed, Arc::default()) });
-    settings.unwrap_or_else(|problem| {
-        begun.end(&begun.aborted(CauseId::BadSettings, &problem, &problem))
+    let begun = Arc::new(RunReporter {
+        result_file: result,
+        ..RunReporter::start(&name, titles, seed, Arc::default())
     });
-    let watch = set_up(begun.prepare(limits, request).and_then(|()| Watch::start()));
+    settings.unwrap_or_else(|problem| {
+        begun.report_and_exit(&begun.aborted(CauseId::BadSettings, &problem, &problem))
+    });
+    let watch =
+        expect_set_up(begun.prepare(limits, request).and_then(|()| LatenessMonitor::start()));
     println!("{}", PassedLine::heading(&begun.titles.test));
     let options = Options { name, seed, time_limit: limits.time };
     let context = &begun.context;
-    let ended = world::run(options, context.around(move || scenario()));
+    let ended = world::run(options, context.attach_to(move || scenario()));
     if let (Err(_), Some(refusal)) = (&ended, world::thread_refused_by_machine()) {
         own_process::end_all();
-        set_up(Err::<(), _>(format!("this machine allows too few threads ({refusal})")));
+        expect_set_up(Err::<(), _>(format!("this machine allows too few threads ({refusal})")));
     }
     let oddities = world::oddities(|place| students_place(place).is_some());
     oddities.into_iter().for_each(|oddity| context.note(oddity));
     let run = match context.result_of(ended) {
-        Ok(held) => begun.held(&held),
+        Ok(held) => begun.report_result(&held),
         Err(failure) => {
             context.record_failure(&failure);
-            let lateness = watch.lateness(context).filter(|_| may_come_of_lateness(failure.kind));
-            begun.broke_by(&failure, lateness)
+            let lateness = watch.lateness(context).filter(|_| lateness_may_cause(failure.kind));
+            begun.report_failure(&failure, lateness)
         }
     };
     if run.verdict != RunVerdict::Pass {
-        begun.end(&run);
+        begun.report_and_exit(&run);
     }
-    begun.leave(&run);
+    begun.write_result(&run);
     run
 }
 
 /// Whether late threads can make a correct solution fail like this. They never make a correct
 /// solution panic or deadlock.
-fn may_come_of_lateness(kind: FailureKind) -> bool {
+fn lateness_may_cause(kind: FailureKind) -> bool {
     matches!(kind, FailureKind::Violation | FailureKind::TimeLimit)
 }
 
-impl Begun {
-    pub(super) fn now(name: &str, titles: Titles, seed: u64, context: Arc<RunContext>) -> Begun {
-        Begun { name: name.to_owned(), titles, at: Instant::now(), seed, result: None, context }
+impl RunReporter {
+    pub(super) fn start(
+        name: &str,
+        titles: Titles,
+        seed: u64,
+        context: Arc<RunContext>,
+    ) -> RunReporter {
+        RunReporter {
+            name: name.to_owned(),
+            titles,
+            started_at: Instant::now(),
+            seed,
+            result_file: None,
+            context,
+        }
     }
 
     /// Applies the settings to this process.
-    fn prepare(self: &Arc<Begun>, limits: Limits, request: &TestRequest) -> Result<(), String> {
+    fn prepare(
+        self: &Arc<RunReporter>,
+        limits: Limits,
+        request: &TestRequest,
+    ) -> Result<(), String> {
         let begun = self.clone();
-        let exceeded =
-            move |problem: &str, report: &str| begun.end(&begun.over_memory(problem, report));
-        memory::cap(limits.memory_mib, thread::max_stack_bytes(), exceeded)?;
+        let exceeded = move |problem: &str, report: &str| {
+            begun.report_and_exit(&begun.report_memory_exceeded(problem, report))
+        };
+        memory::enforce_cap(limits.memory_mib, thread::max_stack_bytes(), exceeded)?;
         settings::install(&self.name, request);
         log::install(request)
     }
 
     /// Reports the run, and ends the process without waiting for its threads, because some may
     /// never end.
-    fn end(&self, run: &Run) -> ! {
-        self.leave(run);
+    fn report_and_exit(&self, run: &Run) -> ! {
+        self.write_result(run);
         let code = match run.verdict {
             RunVerdict::Pass => 0,
-            RunVerdict::Undecided => UNDECIDED,
+            RunVerdict::Undecided => EXIT_UNDECIDED,
             _ => {
                 self.context.write_kept_events();
-                FAILED
+                EXIT_FAILED
             }
         };
         self.context.flush_events();
-        flush();
+        flush_log();
         process::exit(code)
     }
 
-    fn leave(&self, run: &Run) {
+    fn write_result(&self, run: &Run) {
         // The server processes end first, because their end might change the outcome.
         own_process::end_all();
-        if let Some(path) = &self.result
+        if let Some(path) = &self.result_file
             && let Err(error) = SeedEvent::Ended(run.clone()).replace(path)
         {
             end_without_outcome(path, &error);
@@ -122,15 +143,15 @@ impl Begun {
 
     /// Prints and returns the record of a scenario that passed or is undecided. The heading of the
     /// first passed line has usually been printed already.
-    pub(super) fn held(&self, held: &ScenarioResult) -> Run {
+    pub(super) fn report_result(&self, held: &ScenarioResult) -> Run {
         let figures = match held.lines(&self.titles) {
             Ok(lines) => lines,
             Err(doubt) => {
                 let what = doubt.lines().next().unwrap_or("undecided without a reason");
-                return self.not_passed(RunVerdict::Undecided, what, &doubt);
+                return self.report_not_passed(RunVerdict::Undecided, what, &doubt);
             }
         };
-        let run = Run { figures, ..self.ended(RunVerdict::Pass) };
+        let run = Run { figures, ..self.run_with_verdict(RunVerdict::Pass) };
         run.notes.iter().for_each(|note| println!("  note   {note}"));
         for line in &run.figures {
             if line.title != self.titles.test {
@@ -143,19 +164,19 @@ impl Begun {
 
     /// Prints and returns the record of a scenario that failed. `lateness` is given if the machine
     /// woke threads late.
-    pub(super) fn broke_by(&self, failure: &Failure, lateness: Option<Lateness>) -> Run {
+    pub(super) fn report_failure(&self, failure: &Failure, lateness: Option<Lateness>) -> Run {
         let late = lateness.map(|late| format!("\n  late     {late}")).unwrap_or_default();
         let report = format!("{}{late}", failure.to_string().trim_end());
-        let run = self.not_passed(RunVerdict::Fail, &failing::first_line(failure), &report);
+        let run = self.report_not_passed(RunVerdict::Fail, &failing::first_line(failure), &report);
         let cause = Some(self.context.cause_of(failure));
         Run { cause, lateness, failed_at: Some(failing::failed_at(&self.context, failure)), ..run }
     }
 
     /// Prints and returns the record of a run that exceeded its memory limit, perhaps after its
     /// story.
-    pub(super) fn over_memory(&self, problem: &str, report: &str) -> Run {
+    pub(super) fn report_memory_exceeded(&self, problem: &str, report: &str) -> Run {
         match self.context.excuse_memory(problem) {
-            Some(held) => self.held(&held),
+            Some(held) => self.report_result(&held),
             None => self.aborted(CauseId::MemoryLimit, problem, report),
         }
     }
@@ -163,19 +184,19 @@ impl Begun {
     /// Prints and returns the record of a test that could not go on.
     pub(super) fn aborted(&self, id: CauseId, what: &str, report: &str) -> Run {
         let cause = Some(Cause::new(CauseKind::Aborted, id, what));
-        Run { cause, ..self.not_passed(RunVerdict::Fail, what, report) }
+        Run { cause, ..self.report_not_passed(RunVerdict::Fail, what, report) }
     }
 
-    fn not_passed(&self, verdict: RunVerdict, what: &str, report: &str) -> Run {
+    fn report_not_passed(&self, verdict: RunVerdict, what: &str, report: &str) -> Run {
         let word = if verdict == RunVerdict::Fail { "FAILED" } else { "UNDECIDED" };
         let seed = seed_with_version(self.seed);
         let report = format!("{}\n  seed     {seed}\n", report.trim_end());
         eprintln!("{} {word}: {report}", self.name);
-        Run { what: Some(what.to_owned()), report, ..self.ended(verdict) }
+        Run { what: Some(what.to_owned()), report, ..self.run_with_verdict(verdict) }
     }
 
-    fn ended(&self, verdict: RunVerdict) -> Run {
-        let (notes, wall) = (self.context.take_warnings(), self.at.elapsed());
+    fn run_with_verdict(&self, verdict: RunVerdict) -> Run {
+        let (notes, wall) = (self.context.take_warnings(), self.started_at.elapsed());
         Run { verdict, notes, seed: self.seed, wall, ..Run::default() }
     }
 }
@@ -184,13 +205,13 @@ impl Begun {
 /// missing outcome would count as a failure of the solution.
 pub(super) fn end_without_outcome(path: &Path, error: &io::Error) -> ! {
     eprintln!("cannot write {}: {error}", path.display());
-    flush();
+    flush_log();
     process::exit(CANNOT_WRITE)
 }
 
 /// Ends this process if the machine has refused something that the test needs before it starts. The
 /// exit code says that the solution is not at fault.
-pub(super) fn set_up<T>(ready: Result<T, String>) -> T {
+pub(super) fn expect_set_up<T>(ready: Result<T, String>) -> T {
     ready.unwrap_or_else(|problem| {
         eprintln!("{problem}");
         process::exit(CANNOT_SET_UP)
@@ -199,14 +220,14 @@ pub(super) fn set_up<T>(ready: Result<T, String>) -> T {
 
 /// Ends this process when the pipe on its standard input closes. This happens when the process that
 /// started the test stops it or dies. No process may be left behind.
-pub(super) fn end_with_whoever_started_us() {
+pub(super) fn exit_when_stdin_closes() {
     let watch = || {
         let mut ignored = [0; 64];
         while matches!(io::stdin().read(&mut ignored), Ok(1..)) {}
         // The process that reads this may be gone.
         let _ = writeln!(io::stderr(), "stopped; the threads:\n{}", world::threads_report());
         own_process::end_all();
-        process::exit(FAILED);
+        process::exit(EXIT_FAILED);
     };
     thread::Builder::new()
         .name("stdin")
@@ -214,6 +235,6 @@ pub(super) fn end_with_whoever_started_us() {
         .expect("cannot start the thread that watches standard input");
 }
 
-pub(super) fn flush() {
+pub(super) fn flush_log() {
     ::log::logger().flush();
 }

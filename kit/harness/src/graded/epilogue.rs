@@ -16,13 +16,13 @@ use labrt::world::{self, Failure, FailureKind};
 /// Ends the story of the test: all checks have passed, and the servers are about to be killed.
 pub fn end_story(result: impl Into<ScenarioResult>) {
     stop_if_failed();
-    *lock(&RunContext::current().passed) = Some((world::elapsed(), result.into()));
+    *lock(&RunContext::current().passed_checks) = Some((world::elapsed(), result.into()));
 }
 
 impl RunContext {
     /// Makes failures count again, because the scenario starts another cluster.
     pub(crate) fn resume_checks(&self) {
-        *lock(&self.passed) = None;
+        *lock(&self.passed_checks) = None;
     }
 
     /// The result of a run that has ended. A failure after its story becomes a note.
@@ -36,26 +36,26 @@ impl RunContext {
 
     /// If this failure came after the story, notes it and returns the scenario's result.
     pub(super) fn excuse_failure(&self, failure: &Failure) -> Option<ScenarioResult> {
-        let (at, result) = lock(&self.passed).clone()?;
+        let (at, result) = lock(&self.passed_checks).clone()?;
         if failure.elapsed < at {
             return None;
         }
         // Threads that are only slow might have ended by themselves.
         if failure.kind != FailureKind::TimeLimit {
-            self.note(in_words(failure));
+            self.note(describe_late_failure(failure));
         }
         Some(result)
     }
 
     /// The same for a run that exceeded its memory limit.
     pub(super) fn excuse_memory(&self, problem: &str) -> Option<ScenarioResult> {
-        let result = lock(&self.passed).clone()?.1;
+        let result = lock(&self.passed_checks).clone()?.1;
         self.note(format!("after every server was killed, {problem}"));
         Some(result)
     }
 }
 
-fn in_words(failure: &Failure) -> String {
+fn describe_late_failure(failure: &Failure) -> String {
     let server = failure.server.as_ref().map(|server| format!("{server}/")).unwrap_or_default();
     let place = failure.place.as_ref().filter(|_| failure.kind != FailureKind::Panic);
     let place = place.map(|place| format!(", in {place}")).unwrap_or_default();

@@ -9,7 +9,7 @@
 mod cores;
 
 use crate::run_context::RunContext;
-use cores::Cores;
+use cores::CpuUsage;
 use course::{LATE, Lateness};
 use labrt::sync::Mutex;
 use labrt::thread;
@@ -17,37 +17,37 @@ use labrt::time::{Duration, Instant};
 use std::sync::Arc;
 
 /// How long the watching thread sleeps. Waking it 50 times a second costs 0.05 % of a core.
-const SLEEP: Duration = Duration::from_millis(20);
+const SLEEP_INTERVAL: Duration = Duration::from_millis(20);
 
 /// How often the CPU usage is read. The system counts it in hundredths of a second.
-const PERIOD: Duration = Duration::from_secs(1);
+const CPU_SAMPLE_PERIOD: Duration = Duration::from_secs(1);
 
 #[derive(Clone, Default)]
-pub(super) struct Watch {
-    measured: Arc<Mutex<Measured>>,
+pub(super) struct LatenessMonitor {
+    statistics: Arc<Mutex<WakeUpStatistics>>,
 }
 
 #[derive(Default)]
-struct Measured {
+struct WakeUpStatistics {
     worst: Duration,
     late_wakeups: u64,
     /// When the current period began, and the CPU usage up to then. `None` before the first period.
-    period: Option<(Instant, Option<Cores>)>,
+    period: Option<(Instant, Option<CpuUsage>)>,
     late_in_period: bool,
     /// The CPU usage during the periods with late wake-ups.
-    late_periods: Cores,
+    late_periods: CpuUsage,
 }
 
-impl Watch {
-    pub(super) fn start() -> Result<Watch, String> {
-        let watch = Watch::default();
-        watch.measured.lock().end_period(Instant::now(), Cores::now());
-        let measured = watch.measured.clone();
+impl LatenessMonitor {
+    pub(super) fn start() -> Result<LatenessMonitor, String> {
+        let watch = LatenessMonitor::default();
+        watch.statistics.lock().end_period(Instant::now(), CpuUsage::now());
+        let measured = watch.statistics.clone();
         let measure = move || {
             loop {
-                let due = Instant::now() + SLEEP;
-                thread::sleep(SLEEP);
-                measured.lock().woke(Instant::now(), due, Cores::now);
+                let due = Instant::now() + SLEEP_INTERVAL;
+                thread::sleep(SLEEP_INTERVAL);
+                measured.lock().record_wake_up(Instant::now(), due, CpuUsage::now);
             }
         };
         let started = thread::Builder::new().name("lateness").spawn(measure);
@@ -61,15 +61,15 @@ impl Watch {
         if context.is_proved_wrong() {
             return None;
         }
-        let mut measured = self.measured.lock();
-        measured.end_period(Instant::now(), Cores::now());
+        let mut measured = self.statistics.lock();
+        measured.end_period(Instant::now(), CpuUsage::now());
         Some(measured.lateness()).filter(Lateness::matters)
     }
 }
 
-impl Measured {
+impl WakeUpStatistics {
     /// Records a wake-up that was due at `due`.
-    fn woke(&mut self, now: Instant, due: Instant, cores: impl Fn() -> Option<Cores>) {
+    fn record_wake_up(&mut self, now: Instant, due: Instant, cores: impl Fn() -> Option<CpuUsage>) {
         let late = now.saturating_duration_since(due);
         self.worst = self.worst.max(late);
         if late > LATE {
@@ -77,12 +77,12 @@ impl Measured {
             self.late_in_period = true;
         }
         match self.period {
-            Some((began, _)) if now.duration_since(began) < PERIOD => {}
+            Some((began, _)) if now.duration_since(began) < CPU_SAMPLE_PERIOD => {}
             _ => self.end_period(now, cores()),
         }
     }
 
-    fn end_period(&mut self, now: Instant, cores: Option<Cores>) {
+    fn end_period(&mut self, now: Instant, cores: Option<CpuUsage>) {
         if let (true, Some((_, Some(before))), Some(after)) =
             (self.late_in_period, self.period, cores)
         {

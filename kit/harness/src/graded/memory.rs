@@ -20,15 +20,15 @@ use std::io::{self, Read};
 
 /// How often the memory in use is read. A process that allocates at full speed can get a few
 /// hundred MiB in between.
-const INTERVAL: Duration = Duration::from_millis(50);
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
 /// The memory that a report may use beyond the outer limit, in bytes. A backtrace with source lines
 /// takes about 20 MiB.
-const RESERVE: u64 = 64 << 20;
+const REPORT_RESERVE_BYTES: u64 = 64 << 20;
 
 /// Calls `exceeded` with the problem and its report when this process uses more than `mebibytes`
 /// MiB of memory. `stacks` is the maximum size of all thread stacks together, in bytes.
-pub(crate) fn cap(
+pub(crate) fn enforce_cap(
     mebibytes: u64,
     stacks: u64,
     exceeded: impl FnOnce(&str, &str) + Send + 'static,
@@ -37,9 +37,9 @@ pub(crate) fn cap(
     let _ = limit_data(mebibytes.saturating_mul(1 << 20).saturating_add(stacks));
     let watch = move || {
         let problem = loop {
-            match problem(mebibytes) {
+            match cap_violation(mebibytes) {
                 Some(problem) => break problem,
-                None => thread::sleep(INTERVAL),
+                None => thread::sleep(POLL_INTERVAL),
             }
         };
         // Memory may be short, and the report's allocations must not be refused.
@@ -53,7 +53,7 @@ pub(crate) fn cap(
 }
 
 /// Describes the problem with the memory of this process, if there is one.
-fn problem(cap: u64) -> Option<String> {
+fn cap_violation(cap: u64) -> Option<String> {
     let used = resident_mebibytes().or_else(peak_mebibytes).filter(|used| *used > cap)?;
     Some(format!("the test uses {used} MiB of memory, and its limit is {cap} MiB"))
 }
@@ -82,8 +82,8 @@ fn peak_mebibytes() -> Option<u64> {
 
 fn limit_data(bytes: u64) -> io::Result<()> {
     let (_, highest) = rlimit::getrlimit(rlimit::Resource::DATA)?;
-    let hard = bytes.saturating_add(RESERVE).min(highest);
-    let soft = bytes.min(hard.saturating_sub(RESERVE));
+    let hard = bytes.saturating_add(REPORT_RESERVE_BYTES).min(highest);
+    let soft = bytes.min(hard.saturating_sub(REPORT_RESERVE_BYTES));
     rlimit::setrlimit(rlimit::Resource::DATA, soft, hard)
 }
 

@@ -10,7 +10,8 @@ use labrt::sim::{LatenessSettings, Reorder, Schedule, Simulated};
 /// `REORDER` asks for it. In a test beyond the course, threads may be so late that some correct
 /// solutions would miss the course's time limits.
 pub(super) fn schedule_of(simulation: &Simulation) -> Schedule {
-    let (expected_points, severe) = current().map_or((0, false), |it| (it.points, it.beyond));
+    let (expected_points, severe) =
+        current().map_or((0, false), |it| (it.expected_points, it.is_beyond_course));
     let lateness = Some(LatenessSettings { kind: None, severe });
     let mut schedule = Schedule { expected_points, lateness, ..Schedule::default() };
     let settings = simulation.iter().filter(|(name, _)| *name != slowness::SETTING);
@@ -28,7 +29,7 @@ pub(super) fn context_of(simulation: &Simulation) -> RunContext {
 
 /// The policy, the lateness and the order of messages (unless it is off), as settings: `PREEMPT=0.3
 /// LATE=off REORDER=links`.
-pub(super) fn in_words<T>(simulated: &Simulated<T>, reorder: Reorder) -> String {
+pub(super) fn describe_schedule<T>(simulated: &Simulated<T>, reorder: Reorder) -> String {
     let words = format!("{} LATE={}", simulated.policy, simulated.lateness);
     if reorder == Reorder::Off { words } else { format!("{words} REORDER={reorder}") }
 }

@@ -1,10 +1,10 @@
 //! The simulating child: runs one test with one seed after the other, each in its own world.
 
 use super::child::{
-    Begun, FAILED, end_with_whoever_started_us, end_without_outcome, flush, set_up,
+    EXIT_FAILED, RunReporter, end_without_outcome, exit_when_stdin_closes, expect_set_up, flush_log,
 };
 use super::memory;
-use super::schedule::{context_of, in_words, schedule_of};
+use super::schedule::{context_of, describe_schedule, schedule_of};
 use super::shrink::search;
 use super::test::Test;
 use crate::run_context::RunContext;
@@ -25,35 +25,35 @@ use std::sync::Arc;
 
 /// How long a child keeps starting seeds. The remaining seeds go to another child. So if a process
 /// is killed at its time limit, it was stuck on a single seed.
-pub(super) const SLICE: Duration = Duration::from_secs(10);
+pub(super) const TIME_PER_PROCESS: Duration = Duration::from_secs(10);
 
 /// The maximum number of threads that a process may leave behind because they could not be ended.
 /// Such threads keep their stacks, so the process ends if there are more.
-const LEFT_BEHIND: usize = 1000;
+const MAX_LEAKED_THREADS: usize = 1000;
 
 /// The test, and the seed that is running.
-struct Child {
+struct SeedRunner {
     test: Test,
     seeds: Seeds,
     /// The current run, or `None` between two seeds. Either the loop or a guard that ends the
     /// process takes the run out, and reports how it ended.
-    running: Mutex<Option<Begun>>,
+    running: Mutex<Option<RunReporter>>,
     /// The file for the seeds' events, if the request names one, with its path for error messages.
     events: Mutex<Option<(PathBuf, File)>>,
 }
 
 /// Settings for only the last seed: where to write its trace, and which choices to follow.
-type ForTheLast = (Option<File>, Option<Replay>);
+type LastSeedOptions = (Option<File>, Option<Replay>);
 
 /// Simulates the scenario with as many seeds as there is time for, then ends the process with exit
 /// code 0, whether the seeds passed or not. `settings` is an error if the request could not be
 /// read.
 pub(super) fn run(test: Test, request: TestRequest, settings: Result<(), String>) -> ! {
-    end_with_whoever_started_us();
+    exit_when_stdin_closes();
     let seeds = request.seeds.unwrap_or_else(|| Seeds::one(labrt::rand::entropy()));
     let events = request.result.as_deref().map(open_events);
     let (running, events) = (Mutex::new(None), Mutex::new(events));
-    let child = Arc::new(Child { test, seeds, running, events });
+    let child = Arc::new(SeedRunner { test, seeds, running, events });
     match settings.and_then(|()| child.prepare(&request)) {
         Ok(given) => {
             let followed = given.1.as_ref().filter(|_| request.shrink.is_some());
@@ -63,9 +63,9 @@ pub(super) fn run(test: Test, request: TestRequest, settings: Result<(), String>
                 search(&child.test, &request, directory, seeds.last(), choices);
             }
         }
-        Err(problem) => child.refuse(&problem),
+        Err(problem) => child.report_bad_settings(&problem),
     }
-    flush();
+    flush_log();
     process::exit(0)
 }
 
@@ -84,7 +84,7 @@ fn read_choices(path: &Path) -> Result<Replay, String> {
 }
 
 /// Says how far a run followed the choices of another run.
-fn how_far(followed: &Followed) -> String {
+fn describe_replay(followed: &Followed) -> String {
     let Followed { choices, of, departure } = followed;
     match departure {
         None => String::from("followed to its end"),
@@ -96,26 +96,30 @@ fn how_far(followed: &Followed) -> String {
     }
 }
 
-impl Child {
+impl SeedRunner {
     /// Applies the settings, and opens the files for the last seed.
-    fn prepare(self: &Arc<Child>, request: &TestRequest) -> Result<ForTheLast, String> {
+    fn prepare(self: &Arc<SeedRunner>, request: &TestRequest) -> Result<LastSeedOptions, String> {
         let create = |path: &PathBuf| {
             let cannot = |error| format!("cannot write the trace to {}: {error}", path.display());
             File::create(path).map_err(cannot)
         };
-        let trace = request.trace.as_ref().map(create).map(set_up);
+        let trace = request.trace.as_ref().map(create).map(expect_set_up);
         let follow = request.follow.as_deref().map(read_choices).transpose()?;
         settings::install(&self.test.name, request);
-        set_up(log::install(request));
+        expect_set_up(log::install(request));
         let child = self.clone();
         let exceeded = move |problem: &str, report: &str| child.end_over_memory(problem, report);
-        set_up(memory::cap(self.test.limits.memory_mib, sim::max_stack_bytes(), exceeded));
+        expect_set_up(memory::enforce_cap(
+            self.test.limits.memory_mib,
+            sim::max_stack_bytes(),
+            exceeded,
+        ));
         let child = self.clone();
         sim::on_fatal(move |failure| child.end_fatally(failure));
         Ok((trace, follow))
     }
 
-    fn run_all(&self, request: &TestRequest, (mut trace, mut follow): ForTheLast) {
+    fn run_all(&self, request: &TestRequest, (mut trace, mut follow): LastSeedOptions) {
         let TestRequest { simulation, only_last, .. } = request;
         let began = Instant::now();
         let mut left_behind = 0;
@@ -137,7 +141,9 @@ impl Child {
                 // If the file cannot be written, the seed alone reproduces the run.
                 let _ = file.write(path);
             }
-            if !*only_last && (began.elapsed() > SLICE || left_behind > LEFT_BEHIND) {
+            if !*only_last
+                && (began.elapsed() > TIME_PER_PROCESS || left_behind > MAX_LEAKED_THREADS)
+            {
                 break;
             }
         }
@@ -152,51 +158,51 @@ impl Child {
         context: RunContext,
     ) -> (usize, Option<Choices>) {
         let context = Arc::new(context);
-        self.begin(seed, context.clone());
+        self.begin_seed(seed, context.clone());
         let Test { name, limits, scenario, .. } = &self.test;
         let options = Options { name: name.clone(), seed, time_limit: limits.time };
         let (scenario, reorder) = (scenario.clone(), schedule.reorder);
-        let simulated = simulate(options, schedule, context.around(move || scenario()));
+        let simulated = simulate(options, schedule, context.attach_to(move || scenario()));
         let figures = Simulated {
             virtual_seconds: Some(simulated.elapsed.as_secs_f64()),
             points: Some(simulated.points),
             hash: Some(simulated.hash),
-            policy: Some(in_words(&simulated, reorder)),
-            followed: simulated.followed.as_ref().map(how_far),
+            policy: Some(describe_schedule(&simulated, reorder)),
+            followed: simulated.followed.as_ref().map(describe_replay),
             reached: context.reached(),
         };
         let (leaked, choices) = (simulated.leaked, simulated.choices);
         let left_behind = leaked.len();
-        self.end(figures, move |begun| {
+        self.end_seed(figures, move |begun| {
             if !leaked.is_empty() {
                 context.note(format!("threads that cannot be ended: {}", leaked.join(", ")));
             }
             match context.result_of(simulated.result) {
-                Ok(held) => begun.held(&held),
-                Err(failure) => begun.broke_by(&failure, None),
+                Ok(held) => begun.report_result(&held),
+                Err(failure) => begun.report_failure(&failure, None),
             }
         });
         (left_behind, choices)
     }
 
-    fn begin(&self, seed: u64, context: Arc<RunContext>) {
-        self.leave(&SeedEvent::Began(seed));
+    fn begin_seed(&self, seed: u64, context: Arc<RunContext>) {
+        self.write_event(&SeedEvent::Began(seed));
         println!("{}", PassedLine::heading(&self.test.titles.test));
         *self.running.lock() =
-            Some(Begun::now(&self.test.name, self.test.titles.clone(), seed, context));
+            Some(RunReporter::start(&self.test.name, self.test.titles.clone(), seed, context));
     }
 
     /// Ends the current seed as `judge` says, unless the seed has already ended.
-    fn end(&self, figures: Simulated, judge: impl FnOnce(&Begun) -> Run) {
+    fn end_seed(&self, figures: Simulated, judge: impl FnOnce(&RunReporter) -> Run) {
         let mut running = self.running.lock();
         if let Some(begun) = running.take() {
             let run = Run { simulated: Some(figures), ..judge(&begun) };
             begun.context.flush_events();
-            self.leave(&SeedEvent::Ended(run));
+            self.write_event(&SeedEvent::Ended(run));
         }
     }
 
-    fn leave(&self, event: &SeedEvent) {
+    fn write_event(&self, event: &SeedEvent) {
         if let Some((path, file)) = &mut *self.events.lock()
             && let Err(error) = event.append(file)
         {
@@ -209,23 +215,23 @@ impl Child {
     fn end_fatally(&self, failure: &Failure) {
         let virtual_seconds = Some(failure.elapsed.as_secs_f64());
         let figures = Simulated { virtual_seconds, ..Simulated::default() };
-        self.end(figures, |begun| match begun.context.excuse_failure(failure) {
-            Some(held) => begun.held(&held),
-            None => begun.broke_by(failure, None),
+        self.end_seed(figures, |begun| match begun.context.excuse_failure(failure) {
+            Some(held) => begun.report_result(&held),
+            None => begun.report_failure(failure, None),
         });
-        flush();
+        flush_log();
     }
 
     fn end_over_memory(&self, problem: &str, report: &str) {
-        self.end(Simulated::default(), |begun| begun.over_memory(problem, report));
-        flush();
-        process::exit(FAILED)
+        self.end_seed(Simulated::default(), |begun| begun.report_memory_exceeded(problem, report));
+        flush_log();
+        process::exit(EXIT_FAILED)
     }
 
     /// Reports that the settings cannot be used, as the outcome of the first seed.
-    fn refuse(&self, problem: &str) {
-        self.begin(self.seeds.first(), Arc::default());
-        self.end(Simulated::default(), |begun| {
+    fn report_bad_settings(&self, problem: &str) {
+        self.begin_seed(self.seeds.first(), Arc::default());
+        self.end_seed(Simulated::default(), |begun| {
             begun.aborted(CauseId::BadSettings, problem, problem)
         });
     }

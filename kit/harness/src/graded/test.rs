@@ -31,7 +31,7 @@ impl Default for Limits {
 }
 
 impl Limits {
-    pub(super) fn or_those_of(self, request: &TestRequest) -> Limits {
+    pub(super) fn overridden_by(self, request: &TestRequest) -> Limits {
         let seconds = |seconds: NonZeroU32| Duration::from_secs(seconds.get().into());
         let mebibytes = |count: NonZeroU32| u64::from(count.get());
         Limits {
@@ -47,14 +47,14 @@ pub struct ScenarioResult {
     /// The figures of each passed line, in the order of the test's titles.
     figures: Vec<Figures>,
     /// The reason why the test is undecided, if it is.
-    doubt: Option<String>,
+    undecided_reason: Option<String>,
 }
 
 impl ScenarioResult {
     /// Makes the test undecided (neither passed nor failed) if there is a doubt, which is printed
     /// as the reason.
     pub fn unless(self, doubt: Option<String>) -> ScenarioResult {
-        ScenarioResult { doubt: self.doubt.or(doubt), ..self }
+        ScenarioResult { undecided_reason: self.undecided_reason.or(doubt), ..self }
     }
 
     /// The passed lines, or the reason why the test is undecided.
@@ -63,7 +63,7 @@ impl ScenarioResult {
     /// If the number of figures differs from the number of titles, because the scenario and the
     /// table disagree.
     pub(super) fn lines(&self, titles: &Titles) -> Result<Vec<PassedLine>, String> {
-        if let Some(doubt) = &self.doubt {
+        if let Some(doubt) = &self.undecided_reason {
             return Err(doubt.clone());
         }
         let (given, listed) = (self.figures.len(), titles.lines.len());
@@ -84,6 +84,6 @@ impl From<Figures> for ScenarioResult {
 
 impl From<Vec<Figures>> for ScenarioResult {
     fn from(figures: Vec<Figures>) -> ScenarioResult {
-        ScenarioResult { figures, doubt: None }
+        ScenarioResult { figures, undecided_reason: None }
     }
 }

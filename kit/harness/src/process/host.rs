@@ -1,6 +1,9 @@
 //! The process of one server. Its standard input connects it to the test's process.
 
-use super::{Assignment, ENDS, EVENT, FAILED, KIT, LOG, Ready, STUDENTS};
+use super::{
+    Assignment, EVENT_NOTE, FAILURE_NOTE, FIRST_CLIENT_END, KIT_HANDLERS, LOG_NOTE, Ready,
+    STUDENT_HANDLERS,
+};
 use crate::failing::first_line;
 use crate::graded::memory;
 use course::{LogFilter, TestRequest};
@@ -20,7 +23,7 @@ use std::sync::OnceLock;
 use trace::{Event, Reaction, Source, Stream, Watcher};
 
 /// This process as a host, once it is connected to the test's process.
-static TEST: OnceLock<Host> = OnceLock::new();
+static THIS_HOST: OnceLock<Host> = OnceLock::new();
 
 /// The process of one server, as the server itself sees it.
 #[derive(Debug, Clone)]
@@ -46,18 +49,18 @@ pub(crate) fn run(
         let host = Host::connect(name).and_then(|host| {
             let tells = host.clone();
             let exceeded = move |problem: &str, report: &str| tells.fail(problem, report);
-            memory::cap(memory_mib, thread::max_stack_bytes(), exceeded)?;
+            memory::enforce_cap(memory_mib, thread::max_stack_bytes(), exceeded)?;
             host.log(filter);
             Ok(host)
         });
         match host {
-            Ok(host) => assert!(TEST.set(host).is_ok(), "a process hosts one server"),
+            Ok(host) => assert!(THIS_HOST.set(host).is_ok(), "a process hosts one server"),
             Err(problem) => panic!("cannot run a server in this process: {problem}"),
         }
         scenario();
         panic!("the scenario starts no cluster, so it has no servers");
     });
-    match (ended, TEST.get()) {
+    match (ended, THIS_HOST.get()) {
         (Err(failure), Some(host)) => host.fail(&first_line(&failure), &failure.to_string()),
         (Err(failure), None) => eprintln!("{failure}"),
         (Ok(()), _) => {}
@@ -69,12 +72,12 @@ impl Host {
     /// Returns this process if it is a server's own process. The cluster must then become this
     /// server and start no others.
     pub fn present() -> Option<Host> {
-        TEST.get().cloned()
+        THIS_HOST.get().cloned()
     }
 
     fn connect(name: String) -> Result<Host, String> {
         let stream = io::stdin().as_fd().try_clone_to_owned().map(UnixStream::from);
-        let begun = stream.and_then(|stream| Remote::begin(stream, Vec::new(), EndsWithTheTest));
+        let begun = stream.and_then(|stream| Remote::begin(stream, Vec::new(), ExitOnDisconnect));
         let test = begun.map_err(|error| format!("standard input is not a socket: {error}"))?;
         Ok(Host { name, test })
     }
@@ -85,16 +88,16 @@ impl Host {
 
     /// The assignment that the cluster passed to [`Hosted::start`](super::Hosted::start).
     pub fn assignment<T: DeserializeOwned>(&self) -> T {
-        labgob::decode(&self.assigned().1).expect("both processes run the same program")
+        labgob::decode(&self.request_assignment().1).expect("both processes run the same program")
     }
 
     /// The cluster's own handlers, which the test offers in addition to the client ends.
     pub fn kit(&self) -> ClientEnd {
-        self.test.end(KIT)
+        self.test.end(KIT_HANDLERS)
     }
 
     pub fn end(&self, number: usize) -> ClientEnd {
-        self.test.end(ENDS + number as u32)
+        self.test.end(FIRST_CLIENT_END + number as u32)
     }
 
     /// The server's disk: a directory, which outlives the process.
@@ -104,27 +107,28 @@ impl Host {
     pub fn disk(&self) -> Persister {
         // The disk has to survive the process, not the machine.
         let options = Options { owner: self.name.clone(), sync: Sync::Never };
-        labdisk::open(&self.assigned().0, &options).unwrap_or_else(|error| panic!("{error}"))
+        labdisk::open(&self.request_assignment().0, &options)
+            .unwrap_or_else(|error| panic!("{error}"))
     }
 
-    fn assigned(&self) -> (PathBuf, Vec<u8>) {
-        self.kit().call(&Assignment).unwrap_or_else(|| gone())
+    fn request_assignment(&self) -> (PathBuf, Vec<u8>) {
+        self.kit().call(&Assignment).unwrap_or_else(|| exit_with_test())
     }
 
     /// A stream whose events are recorded in the test's stream.
     pub fn stream(&self) -> Stream {
         let stream = Stream::new(Source { now: world::elapsed, thread: String::new });
-        stream.watch(Forwards(self.clone()));
+        stream.watch(EventForwarder(self.clone()));
         stream
     }
 
     /// Offers the handlers of the student and of the kit, and tells the test that the server has
     /// started. Never returns: the process ends with the test, or is killed.
     pub fn serve(&self, kit: Server, students: Server) -> ! {
-        self.test.offer(KIT, kit);
-        self.test.offer(STUDENTS, students);
+        self.test.offer(KIT_HANDLERS, kit);
+        self.test.offer(STUDENT_HANDLERS, students);
         if self.kit().call(&Ready).is_none() {
-            gone();
+            exit_with_test();
         }
         loop {
             thread::park();
@@ -134,7 +138,7 @@ impl Host {
     /// Tells the test that the server has failed, and ends this process.
     fn fail(&self, what: &str, report: &str) -> ! {
         let both = labgob::encode(&(what.to_owned(), report.to_owned()));
-        self.test.note(FAILED, &both);
+        self.test.note(FAILURE_NOTE, &both);
         exit(1)
     }
 
@@ -148,23 +152,23 @@ impl Host {
 }
 
 /// Ends this process, because the test has ended.
-fn gone() -> ! {
+fn exit_with_test() -> ! {
     exit(0)
 }
 
-struct EndsWithTheTest;
+struct ExitOnDisconnect;
 
-impl NoteListener for EndsWithTheTest {
+impl NoteListener for ExitOnDisconnect {
     fn ended(&self) {
-        gone();
+        exit_with_test();
     }
 }
 
-struct Forwards(Host);
+struct EventForwarder(Host);
 
-impl Watcher for Forwards {
+impl Watcher for EventForwarder {
     fn see(&mut self, event: &Event) -> Option<Reaction> {
-        self.0.test.note(EVENT, &event.what.to_json());
+        self.0.test.note(EVENT_NOTE, &event.what.to_json());
         None
     }
 }
@@ -183,7 +187,7 @@ impl Log for ForwardedLog {
         if self.enabled(record.metadata()) {
             let (level, topic) = (record.level() as usize, record.target().to_owned());
             let message = format!("{}  [{}]", record.args(), thread::current().name());
-            self.test.note(LOG, &labgob::encode(&(level, topic, message)));
+            self.test.note(LOG_NOTE, &labgob::encode(&(level, topic, message)));
         }
     }
 

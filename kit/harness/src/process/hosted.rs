@@ -1,8 +1,10 @@
 //! A server that runs in its own process, as the test sees it.
 
 use super::host::level;
-use super::{Assignment, EVENT, FAILED, KIT, LOG, Ready, STUDENTS, disk_of};
-use crate::settings::{Current, current};
+use super::{
+    Assignment, EVENT_NOTE, FAILURE_NOTE, KIT_HANDLERS, LOG_NOTE, Ready, STUDENT_HANDLERS, disk_of,
+};
+use crate::settings::{TestSettings, current};
 use crate::{CheckFailure, failing, failure};
 use course::{Mode, Role, Seeds, TestRequest};
 use labdisk::Persister;
@@ -22,13 +24,13 @@ use std::sync::{Arc, Weak};
 use trace::{Stream, What};
 
 /// How long a process may take to start its server.
-const START_LIMIT: Duration = Duration::from_secs(30);
+const START_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// How long a process may live on after its connection has ended.
-const END_LIMIT: Duration = Duration::from_secs(1);
+const EXIT_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// The processes that this test has started. They end with the test.
-static RUNNING: Mutex<Vec<Weak<Process>>> = Mutex::internal(Vec::new());
+static RUNNING_HOSTS: Mutex<Vec<Weak<Process>>> = Mutex::internal(Vec::new());
 
 /// A server that runs in its own process. Clones are handles to the same server. Dropping the last
 /// handle kills the server.
@@ -39,11 +41,11 @@ pub struct Hosted {
 
 struct Process {
     remote: Remote,
-    watched: Arc<Watched>,
+    state: Arc<HostState>,
 }
 
 /// The state that is shared with the connection's thread, which receives messages from the process.
-struct Watched {
+struct HostState {
     name: String,
     child: Mutex<Child>,
     /// Set before the process is killed, so that its end does not count as a failure.
@@ -91,35 +93,35 @@ impl Hosted {
             Mutex::internal(child.unwrap_or_else(|error| panic!("cannot start {name}: {error}")));
         let (name, killed) = (name.to_owned(), AtomicBool::new(false));
         let saved_bytes = Mutex::internal(Default::default());
-        let watched = Arc::new(Watched { name, child, killed, stream, saved_bytes });
+        let watched = Arc::new(HostState { name, child, killed, stream, saved_bytes });
         let ends = ends.into_iter().map(Server::elsewhere);
         let offers = [kit].into_iter().chain(ends).collect();
-        let remote = Remote::begin(ours, offers, HearsHost(watched.clone()));
+        let remote = Remote::begin(ours, offers, HostListener(watched.clone()));
         let remote = remote.expect("cannot start the threads that talk to the server's process");
-        let hosted = Hosted { process: Arc::new(Process { remote, watched }) };
-        let mut running = RUNNING.lock();
+        let hosted = Hosted { process: Arc::new(Process { remote, state: watched }) };
+        let mut running = RUNNING_HOSTS.lock();
         running.retain(|process| process.strong_count() > 0);
         running.push(Arc::downgrade(&hosted.process));
         drop(running);
-        if has_started.recv_timeout(START_LIMIT).is_err() {
-            let limit = START_LIMIT.as_secs();
+        if has_started.recv_timeout(START_TIMEOUT).is_err() {
+            let limit = START_TIMEOUT.as_secs();
             fail(failure!(ServerProcessLate, "{} did not start within {limit} s", hosted.name()));
         }
         hosted
     }
 
     pub fn name(&self) -> &str {
-        &self.process.watched.name
+        &self.process.state.name
     }
 
     /// The handlers for the cluster's own calls, which the server offers in
     /// [`Host::serve`](super::Host::serve).
     pub fn kit(&self) -> ClientEnd {
-        self.process.remote.end(KIT)
+        self.process.remote.end(KIT_HANDLERS)
     }
 
     pub fn students(&self) -> Server {
-        self.process.remote.server(STUDENTS)
+        self.process.remote.server(STUDENT_HANDLERS)
     }
 
     /// Kills the process (SIGKILL) and waits until it is gone.
@@ -137,14 +139,14 @@ impl Hosted {
 
     /// The sizes of the Raft state and of the snapshot that the server saved last, in bytes.
     pub fn saved_bytes(&self) -> (usize, usize) {
-        *self.process.watched.saved_bytes.lock()
+        *self.process.state.saved_bytes.lock()
     }
 }
 
 impl Process {
     fn kill(&self) {
-        self.watched.killed.store(true, Ordering::SeqCst);
-        let mut child = self.watched.child.lock();
+        self.state.killed.store(true, Ordering::SeqCst);
+        let mut child = self.state.child.lock();
         // The process may have ended by itself.
         let _ = child.kill();
         let _ = child.wait();
@@ -160,7 +162,7 @@ impl Drop for Process {
 
 /// The command that starts the test's own executable as the host of a server.
 fn command(name: &str, stdin: OwnedFd) -> Command {
-    let Current { test, request, .. } = current().expect("only a test starts hosts");
+    let TestSettings { test, request, .. } = current().expect("only a test starts hosts");
     let seed = request.seeds.map(|_| Seeds::one(labrt::rand::random()));
     let request = TestRequest {
         role: Role::Host,
@@ -179,15 +181,15 @@ fn command(name: &str, stdin: OwnedFd) -> Command {
 }
 
 pub(super) fn end_all() {
-    let running = std::mem::take(&mut *RUNNING.lock());
+    let running = std::mem::take(&mut *RUNNING_HOSTS.lock());
     running.iter().filter_map(Weak::upgrade).for_each(|process| process.kill());
 }
 
-struct HearsHost(Arc<Watched>);
+struct HostListener(Arc<HostState>);
 
-impl NoteListener for HearsHost {
+impl NoteListener for HostListener {
     fn note(&self, name: &str, body: Vec<u8>) {
-        let Watched { name: server, killed, stream, .. } = &*self.0;
+        let HostState { name: server, killed, stream, .. } = &*self.0;
         match name {
             EVENT => {
                 if let Ok(what) = What::from_json(&body) {
@@ -212,22 +214,22 @@ impl NoteListener for HearsHost {
 
     fn ended(&self) {
         let watched = self.0.clone();
-        let tell = move || watched.tell_the_end();
+        let tell = move || watched.fail_if_not_killed();
         // If the thread cannot be started, that fails the test.
         let _ = thread::Builder::new().name("end of a server").spawn(tell);
     }
 }
 
-impl Watched {
+impl HostState {
     /// Fails the test if the process has ended without being killed.
-    fn tell_the_end(&self) {
+    fn fail_if_not_killed(&self) {
         let began = Instant::now();
         let how = loop {
             // The lock is released between two checks, because killing the process needs the lock.
             let ended = self.child.lock().try_wait();
             match ended {
                 Ok(Some(status)) => break status.to_string(),
-                _ if began.elapsed() > END_LIMIT => {
+                _ if began.elapsed() > EXIT_TIMEOUT => {
                     break "it closed its standard input".into();
                 }
                 _ => thread::sleep(Duration::from_millis(5)),

@@ -4,7 +4,7 @@ use std::fs;
 
 /// Time on the cores that this process may run on, in the system's ticks.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
-pub(super) struct Cores {
+pub(super) struct CpuUsage {
     /// All time, including idle time.
     pub(super) total: u64,
     /// Time used by any process, or taken from this machine by its host.
@@ -13,17 +13,17 @@ pub(super) struct Cores {
     pub(super) own: u64,
 }
 
-impl Cores {
+impl CpuUsage {
     /// The times up to now, or `None` if the system does not report them.
-    pub(super) fn now() -> Option<Cores> {
+    pub(super) fn now() -> Option<CpuUsage> {
         let read = |path| fs::read_to_string(path).ok();
         let [stat, status, own] = ["/proc/stat", "/proc/self/status", "/proc/self/stat"].map(read);
-        Cores::of(&stat?, &status?, &own?)
+        CpuUsage::of(&stat?, &status?, &own?)
     }
 
-    fn of(stat: &str, status: &str, own: &str) -> Option<Cores> {
+    fn of(stat: &str, status: &str, own: &str) -> Option<CpuUsage> {
         let allowed = status.lines().find_map(|line| line.strip_prefix("Cpus_allowed_list:"))?;
-        let mut cores = Cores { own: own_time(own)?, ..Cores::default() };
+        let mut cores = CpuUsage { own: own_time(own)?, ..CpuUsage::default() };
         for line in stat.lines() {
             let mut words = line.split_whitespace();
             let number = words.next().and_then(|name| name.strip_prefix("cpu")?.parse().ok());
@@ -41,7 +41,7 @@ impl Cores {
     }
 
     /// Adds the time between two readings. The system's counts of idle time may go back a little.
-    pub(super) fn add(&mut self, before: &Cores, after: &Cores) {
+    pub(super) fn add(&mut self, before: &CpuUsage, after: &CpuUsage) {
         self.total += after.total.saturating_sub(before.total);
         self.busy += after.busy.saturating_sub(before.busy);
         self.own += after.own.saturating_sub(before.own);
@@ -84,25 +84,25 @@ mod tests {
 
     #[test]
     fn cores_that_the_process_may_not_use_do_not_count() {
-        let one = Cores::of(STAT, "Name:\tx\nCpus_allowed_list:\t0\n", OWN).unwrap();
-        assert_eq!(one, Cores { total: 471, busy: 66, own: 16 });
+        let one = CpuUsage::of(STAT, "Name:\tx\nCpus_allowed_list:\t0\n", OWN).unwrap();
+        assert_eq!(one, CpuUsage { total: 471, busy: 66, own: 16 });
         assert_eq!(one.others_share(), Some(50.0 / 471.0));
-        let both = Cores::of(STAT, "Cpus_allowed_list:\t0-1\n", OWN).unwrap();
-        assert_eq!(both, Cores { total: 2471, busy: 1066, own: 16 });
+        let both = CpuUsage::of(STAT, "Cpus_allowed_list:\t0-1\n", OWN).unwrap();
+        assert_eq!(both, CpuUsage { total: 2471, busy: 1066, own: 16 });
     }
 
     #[test]
     fn what_cannot_be_read_is_not_known() {
-        assert_eq!(Cores::of("", "Cpus_allowed_list:\t0\n", OWN), None);
-        assert_eq!(Cores::of(STAT, "", OWN), None);
-        assert_eq!(Cores::of(STAT, "Cpus_allowed_list:\t0\n", "42 (x"), None);
-        assert_eq!(Cores::default().others_share(), None);
+        assert_eq!(CpuUsage::of("", "Cpus_allowed_list:\t0\n", OWN), None);
+        assert_eq!(CpuUsage::of(STAT, "", OWN), None);
+        assert_eq!(CpuUsage::of(STAT, "Cpus_allowed_list:\t0\n", "42 (x"), None);
+        assert_eq!(CpuUsage::default().others_share(), None);
     }
 
     #[test]
     #[cfg(target_os = "linux")]
     fn this_system_tells() {
-        let cores = Cores::now().unwrap();
+        let cores = CpuUsage::now().unwrap();
         assert!(cores.total >= cores.busy, "{cores:?}");
     }
 

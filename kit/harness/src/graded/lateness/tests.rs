@@ -4,15 +4,15 @@ const MS: Duration = Duration::from_millis(1);
 
 /// Measures wake-ups that are late by `lates`, in milliseconds. `cores` gives the CPU usage at a
 /// time.
-fn measured(lates: &[u32], cores: impl Fn(Duration) -> Option<Cores>) -> Lateness {
+fn measured(lates: &[u32], cores: impl Fn(Duration) -> Option<CpuUsage>) -> Lateness {
     let began = Instant::now();
-    let mut measured = Measured::default();
+    let mut measured = WakeUpStatistics::default();
     measured.end_period(began, cores(Duration::ZERO));
     let mut now = began;
     for late in lates {
-        let due = now + SLEEP;
+        let due = now + SLEEP_INTERVAL;
         now = due + MS * *late;
-        measured.woke(now, due, || cores(now - began));
+        measured.record_wake_up(now, due, || cores(now - began));
     }
     measured.end_period(now, cores(now - began));
     measured.lateness()
@@ -31,7 +31,7 @@ fn only_seconds_with_late_wakeups_are_judged() {
     // Others use the core for the first two seconds, and this process afterwards.
     let cores = |time: Duration| {
         let ticks = time.as_millis() as u64;
-        Some(Cores { total: ticks, busy: ticks, own: ticks.saturating_sub(2000) })
+        Some(CpuUsage { total: ticks, busy: ticks, own: ticks.saturating_sub(2000) })
     };
     let late_first: Vec<u32> = (0..900).map(|wakeup| if wakeup < 30 { 30 } else { 0 }).collect();
     let share = measured(&late_first, cores).others_share.unwrap();
@@ -43,11 +43,11 @@ fn only_seconds_with_late_wakeups_are_judged() {
 
 #[test]
 fn lateness_is_no_excuse_for_what_is_proved_wrong() {
-    let watch = Watch::default();
-    let mut measured = Measured { late_wakeups: 100, ..Measured::default() };
-    measured.late_periods = Cores { total: 100, busy: 100, own: 0 };
+    let watch = LatenessMonitor::default();
+    let mut measured = WakeUpStatistics { late_wakeups: 100, ..WakeUpStatistics::default() };
+    measured.late_periods = CpuUsage { total: 100, busy: 100, own: 0 };
     assert!(measured.lateness().blames_the_machine());
-    *watch.measured.lock() = measured;
+    *watch.statistics.lock() = measured;
     let context = RunContext::default();
     context.mark_proved_wrong();
     assert_eq!(watch.lateness(&context), None);

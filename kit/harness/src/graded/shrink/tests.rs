@@ -1,6 +1,6 @@
 //! Shrinks made-up failures whose causes are known.
 
-use super::{Ended, Failing, Ran, Runs, Trial, shrink};
+use super::{FailingTrial, Trial, TrialOutcome, TrialResult, TrialRunner, shrink};
 use course::Simulation;
 use labrt::sim::Choices;
 use labrt::time::Duration;
@@ -35,33 +35,38 @@ fn numbers(choices: &Choices) -> Vec<u64> {
     values.map(|value| value.parse().expect("a number")).collect()
 }
 
-impl Runs for Made {
-    fn run(&mut self, trial: &Trial) -> Ran {
+impl TrialRunner for Made {
+    fn run(&mut self, trial: &Trial) -> TrialResult {
         self.runs += 1;
         let made = trial.choices.clone().unwrap_or_else(|| choices(0..ALL));
         let numbers = numbers(&made);
         let fails = (self.fails_with)(trial) && self.needed.iter().all(|it| numbers.contains(it));
         // Seed 7 fails soonest.
         let elapsed = Duration::from_secs(if trial.seed == 7 { 2 } else { 10 });
-        let ended = if fails { Ended::Alike } else { Ended::Passed };
-        let in_time = trial.until.is_none_or(|until| elapsed <= until);
-        Ran { ended: if in_time { ended } else { Ended::Otherwise }, elapsed, choices: made }
+        let ended = if fails { TrialOutcome::Alike } else { TrialOutcome::Passed };
+        let in_time = trial.give_up_at.is_none_or(|until| elapsed <= until);
+        TrialResult {
+            outcome: if in_time { ended } else { TrialOutcome::Otherwise },
+            elapsed,
+            choices: made,
+        }
     }
 
-    fn spent(&self) -> f64 {
+    fn share_of_time_spent(&self) -> f64 {
         f64::from(self.runs) / f64::from(self.most)
     }
 
-    fn tell(&mut self, _: &str, _: &Failing) {}
+    fn report_progress(&mut self, _: &str, _: &FailingTrial) {}
 }
 
 fn made(needed: &'static [u64], fails_with: fn(&Trial) -> bool) -> Made {
     Made { needed, fails_with, runs: 0, most: 2000 }
 }
 
-fn shrunk(made: &mut Made) -> (Failing, Option<Trial>) {
-    let trial = Trial { seed: 417, simulation: Simulation::default(), choices: None, until: None };
-    let given = made.failing(trial).expect("the first run fails");
+fn shrunk(made: &mut Made) -> (FailingTrial, Option<Trial>) {
+    let trial =
+        Trial { seed: 417, simulation: Simulation::default(), choices: None, give_up_at: None };
+    let given = made.run_if_failing(trial).expect("the first run fails");
     shrink(made, given)
 }
 
@@ -85,7 +90,7 @@ fn what_needs_no_choice_is_left_with_none() {
 #[test]
 fn faults_are_left_out_unless_they_are_needed() {
     let (smallest, _) = shrunk(&mut made(&[], |_| true));
-    let left_out = |failing: &Failing| {
+    let left_out = |failing: &FailingTrial| {
         let names = ["NETWORK", "SLOW", "LATE"];
         names.map(|name| failing.trial.simulation.get(name).is_some())
     };
@@ -100,7 +105,7 @@ fn another_seed_is_taken_if_it_fails_with_less_or_much_sooner() {
     let only_7_without_faults =
         |trial: &Trial| trial.simulation.get("NETWORK").is_none() || trial.seed == 7;
     let (smallest, _) = shrunk(&mut made(&[], only_7_without_faults));
-    assert_eq!((smallest.trial.seed, smallest.ran.elapsed), (7, Duration::from_secs(2)));
+    assert_eq!((smallest.trial.seed, smallest.result.elapsed), (7, Duration::from_secs(2)));
     let (smallest, _) = shrunk(&mut made(&[], |trial| trial.seed != 7));
     assert_eq!(smallest.trial.seed, 417, "none is better than the given one");
 }
@@ -110,6 +115,6 @@ fn when_the_time_is_over_the_smallest_so_far_counts() {
     let mut hurried = Made { most: 300, ..made(&[20, 70], |trial| trial.seed == 417) };
     let (smallest, _) = shrunk(&mut hurried);
     assert!(hurried.runs < 400, "{}", hurried.runs);
-    let left = numbers(&smallest.ran.choices);
+    let left = numbers(&smallest.result.choices);
     assert!(left.contains(&20) && left.contains(&70) && left.len() <= 100);
 }

@@ -1,7 +1,9 @@
 //! Runs trials in simulated worlds, one after the other in this process. Leaves the result in files
 //! for the runner, which simulates it once more with a log.
 
-use super::{Ended, Failing, LONGER, Ran, Runs, Trial, shrink};
+use super::{
+    FailingTrial, TIME_SLACK_FACTOR, Trial, TrialOutcome, TrialResult, TrialRunner, shrink,
+};
 use crate::failing::{self, lock};
 use crate::graded::ScenarioResult;
 use crate::graded::schedule::{context_of, schedule_of};
@@ -18,31 +20,31 @@ use std::sync::{Arc, Mutex};
 use trace::What;
 
 /// How long to search. The runner's limit for the whole process is far longer.
-const PATIENCE: Duration = Duration::from_secs(20);
+const SEARCH_TIME_LIMIT: Duration = Duration::from_secs(20);
 
 /// How often to report progress.
-const TELLING: Duration = Duration::from_millis(500);
+const PROGRESS_INTERVAL: Duration = Duration::from_millis(500);
 
 /// The maximum number of choices of a schedule that are described in words.
-const TOLD: usize = 20;
+const MAX_DESCRIBED_CHOICES: usize = 20;
 
 /// How many seeds are searched for the passing run that is nearest to the failure.
-const NEAR: u64 = 100;
+const PASSING_SEEDS_TO_TRY: u64 = 100;
 
 struct Search<'s> {
     test: &'s Test,
     request: &'s TestRequest,
     directory: &'s Path,
     began: Instant,
-    told: Instant,
-    count: u32,
+    last_progress_at: Instant,
+    run_count: u32,
     /// The key of the cause to keep. Runs with the same key fail in the same way.
     wanted: Option<String>,
     /// The cause of the latest trial's failure.
     cause: Option<Cause>,
     /// The message of the last trial that failed in the same way.
     what: String,
-    from: Size,
+    original_size: Size,
     /// The milestones of the latest trial.
     milestones: Vec<What>,
 }
@@ -55,7 +57,7 @@ pub(in crate::graded) fn search(
     seed: u64,
     choices: Option<Choices>,
 ) {
-    let trial = Trial { seed, simulation: request.simulation.clone(), choices, until: None };
+    let trial = Trial { seed, simulation: request.simulation.clone(), choices, give_up_at: None };
     let (began, told) = (Instant::now(), Instant::now());
     let (what, from, milestones) = Default::default();
     let mut search = Search {
@@ -63,30 +65,31 @@ pub(in crate::graded) fn search(
         request,
         directory,
         began,
-        told,
-        count: 1,
+        last_progress_at: told,
+        run_count: 1,
         wanted: None,
         cause: None,
         what,
-        from,
+        original_size: from,
         milestones,
     };
     let ended = search.simulate(&trial, OnDivergence::Depart);
     search.wanted = search.cause.as_ref().map(Cause::key);
     let ran = search.judge(ended, false);
-    if ran.ended != Ended::Alike {
+    if ran.outcome != TrialOutcome::Alike {
         return;
     }
-    let until = Some(ran.elapsed.mul_f64(LONGER));
-    let given = Failing { trial: Trial { choices: None, until, ..trial }, ran };
-    search.from = size_of(&given);
+    let until = Some(ran.elapsed.mul_f64(TIME_SLACK_FACTOR));
+    let given =
+        FailingTrial { trial: Trial { choices: None, give_up_at: until, ..trial }, result: ran };
+    search.original_size = size_of(&given);
     let (smallest, passing) = shrink(&mut search, given);
     let passing = passing.or_else(|| search.nearest_seed(&smallest.trial));
     if let Some(passing) = &passing {
         let ran = search.run(passing);
-        search.leave_choices("passing.txt", passing, &ran.choices);
+        search.write_choices("passing.txt", passing, &ran.choices);
     }
-    search.leave(&smallest, passing.map(|passing| passing.seed));
+    search.write_smallest(&smallest, passing.map(|passing| passing.seed));
 }
 
 /// Why a run failed, in one line. An undecided run has not failed.
@@ -94,12 +97,12 @@ fn failure(ended: &Simulated<ScenarioResult>) -> Option<String> {
     ended.result.as_ref().err().map(failing::first_line)
 }
 
-fn size_of(failing: &Failing) -> Size {
-    let choices = failing.ran.choices.without_idle();
+fn size_of(failing: &FailingTrial) -> Size {
+    let choices = failing.result.choices.without_idle();
     let (preemptions, late) = (choices.preemptions(), choices.late());
     Size {
         seed: failing.trial.seed,
-        virtual_seconds: failing.ran.elapsed.as_secs_f64(),
+        virtual_seconds: failing.result.elapsed.as_secs_f64(),
         preemptions,
         late,
         other_choices: choices.len() - preemptions - late,
@@ -111,7 +114,7 @@ fn size_of(failing: &Failing) -> Size {
 impl Search<'_> {
     fn simulate(&mut self, trial: &Trial, otherwise: OnDivergence) -> Simulated<ScenarioResult> {
         let Test { name, limits, scenario, .. } = self.test;
-        let time_limit = trial.until.map_or(limits.time, |until| until.min(limits.time));
+        let time_limit = trial.give_up_at.map_or(limits.time, |until| until.min(limits.time));
         let options = Options { name: name.clone(), seed: trial.seed, time_limit };
         let follow = trial.choices.clone().map(|choices| Replay { choices, otherwise });
         let schedule = Schedule { follow, records: true, ..schedule_of(&trial.simulation) };
@@ -119,32 +122,37 @@ impl Search<'_> {
         let milestones = Arc::new(Mutex::default());
         let context = context_of(&trial.simulation);
         let context = Arc::new(RunContext { milestones: Some(milestones.clone()), ..context });
-        let ended = simulate(options, schedule, context.around(move || scenario()));
+        let ended = simulate(options, schedule, context.attach_to(move || scenario()));
         self.milestones = mem::take(&mut *lock(&milestones));
         let result = context.result_of(ended.result);
         self.cause = result.as_ref().err().map(|failure| context.cause_of(failure));
         Simulated { result, ..ended }
     }
 
-    fn leave_choices(&self, file: &str, trial: &Trial, choices: &Choices) {
+    fn write_choices(&self, file: &str, trial: &Trial, choices: &Choices) {
         let request = TestRequest { simulation: trial.simulation.clone(), ..self.request.clone() };
         let header = ChoicesHeader::new(&self.test.name, trial.seed, &request);
-        let header = ChoicesHeader { shrunk_from: Some(self.from.seed), ..header };
+        let header = ChoicesHeader { shrunk_from: Some(self.original_size.seed), ..header };
         let choices = choices.to_string();
         let _ = ChoicesFile { header, choices }.write(&self.directory.join(file));
     }
 
     /// Writes the smallest run so far to files. This happens after each step, because a later trial
     /// may take the process down.
-    fn leave(&self, smallest: &Failing, passing_seed: Option<u64>) {
-        let Failing { trial, ran } = smallest;
-        self.leave_choices("choices.txt", trial, &ran.choices);
+    fn write_smallest(&self, smallest: &FailingTrial, passing_seed: Option<u64>) {
+        let FailingTrial { trial, result: ran } = smallest;
+        self.write_choices("choices.txt", trial, &ran.choices);
         let shrunk = Shrunk {
             what: self.what.clone(),
-            from: self.from.clone(),
+            from: self.original_size.clone(),
             to: size_of(smallest),
-            schedule: ran.choices.without_idle().in_words().take(TOLD + 1).collect(),
-            runs: self.count,
+            schedule: ran
+                .choices
+                .without_idle()
+                .in_words()
+                .take(MAX_DESCRIBED_CHOICES + 1)
+                .collect(),
+            runs: self.run_count,
             passing_seed,
             parting: None,
         };
@@ -154,7 +162,7 @@ impl Search<'_> {
 
     /// Judges how a run ended. `cut` means that the run had less time than the test's limit, so
     /// running out of time is not a failure.
-    fn judge(&mut self, ended: Simulated<ScenarioResult>, cut: bool) -> Ran {
+    fn judge(&mut self, ended: Simulated<ScenarioResult>, cut: bool) -> TrialResult {
         let is_late = |failure: &Failure| failure.kind == FailureKind::TimeLimit;
         let is_cut = cut && ended.result.as_ref().is_err_and(is_late);
         let failure = failure(&ended).filter(|_| !is_cut);
@@ -164,12 +172,12 @@ impl Search<'_> {
         }
         let ended_as = match (alike, ended.result.is_ok()) {
             // A run with too many choices to record can be neither followed nor made smaller.
-            (true, _) if ended.choices.is_some() => Ended::Alike,
-            (false, true) => Ended::Passed,
-            _ => Ended::Otherwise,
+            (true, _) if ended.choices.is_some() => TrialOutcome::Alike,
+            (false, true) => TrialOutcome::Passed,
+            _ => TrialOutcome::Otherwise,
         };
         let choices = ended.choices.unwrap_or_default();
-        Ran { ended: ended_as, elapsed: ended.elapsed, choices }
+        TrialResult { outcome: ended_as, elapsed: ended.elapsed, choices }
     }
 
     /// Returns the passing seed whose story matches the failure's story for longest.
@@ -177,16 +185,16 @@ impl Search<'_> {
         self.run(trial);
         let failing = mem::take(&mut self.milestones);
         let mut nearest: Option<(usize, Trial)> = None;
-        for seed in (0..NEAR).filter(|seed| *seed != trial.seed) {
-            if self.spent() > 1.5 {
+        for seed in (0..PASSING_SEEDS_TO_TRY).filter(|seed| *seed != trial.seed) {
+            if self.share_of_time_spent() > 1.5 {
                 break;
             }
-            let other = Trial { seed, until: None, ..trial.clone() };
-            let ended = self.run(&other).ended;
+            let other = Trial { seed, give_up_at: None, ..trial.clone() };
+            let ended = self.run(&other).outcome;
             let story = &self.milestones;
             let same = failing.iter().zip(story).take_while(|(one, other)| one == other).count();
             let is_nearer = nearest.as_ref().is_none_or(|(most, _)| same > *most);
-            if ended == Ended::Passed && is_nearer {
+            if ended == TrialOutcome::Passed && is_nearer {
                 nearest = Some((same, other));
             }
         }
@@ -194,30 +202,30 @@ impl Search<'_> {
     }
 }
 
-impl Runs for Search<'_> {
-    fn run(&mut self, trial: &Trial) -> Ran {
-        self.count += 1;
+impl TrialRunner for Search<'_> {
+    fn run(&mut self, trial: &Trial) -> TrialResult {
+        self.run_count += 1;
         let ended = self.simulate(trial, OnDivergence::LeaveOut);
-        let cut = trial.until.is_some_and(|until| until < self.test.limits.time);
+        let cut = trial.give_up_at.is_some_and(|until| until < self.test.limits.time);
         self.judge(ended, cut)
     }
 
-    fn spent(&self) -> f64 {
-        self.began.elapsed().as_secs_f64() / PATIENCE.as_secs_f64()
+    fn share_of_time_spent(&self) -> f64 {
+        self.began.elapsed().as_secs_f64() / SEARCH_TIME_LIMIT.as_secs_f64()
     }
 
-    fn tell(&mut self, doing: &str, smallest: &Failing) {
-        if self.told.elapsed() < TELLING {
+    fn report_progress(&mut self, doing: &str, smallest: &FailingTrial) {
+        if self.last_progress_at.elapsed() < PROGRESS_INTERVAL {
             return;
         }
-        self.told = Instant::now();
+        self.last_progress_at = Instant::now();
         let Size { virtual_seconds, preemptions, .. } = size_of(smallest);
         let text = format!(
             "{doing}: {} runs; {preemptions} preemptions, {virtual_seconds:.1} s so far",
-            self.count
+            self.run_count
         );
         // The search goes on if progress cannot be written.
         let _ = fs::write(self.directory.join("progress.txt"), text);
-        self.leave(smallest, None);
+        self.write_smallest(smallest, None);
     }
 }
