@@ -23,21 +23,22 @@ const CONFIGURATION: Configuration = standard();
 
 #[inline]
 pub(crate) fn write<P: Primitive>(value: P, bytes: &mut Vec<u8>) {
-    bincode::encode_into_writer(value, Appender(bytes), CONFIGURATION)
+    bincode::encode_into_writer(value, VecWriter(bytes), CONFIGURATION)
         .expect("a primitive can always be appended to memory");
 }
 
 /// Reads a value at the start of `bytes` and advances past it. A failure leaves `bytes` unchanged.
 #[inline]
 pub(crate) fn read<P: Primitive>(bytes: &mut &[u8]) -> Result<P, Problem> {
-    let (value, length) = bincode::decode_from_slice(bytes, CONFIGURATION).map_err(problem)?;
+    let (value, length) =
+        bincode::decode_from_slice(bytes, CONFIGURATION).map_err(convert_error)?;
     *bytes = &bytes[length..];
     Ok(value)
 }
 
-struct Appender<'a>(&'a mut Vec<u8>);
+struct VecWriter<'a>(&'a mut Vec<u8>);
 
-impl Writer for Appender<'_> {
+impl Writer for VecWriter<'_> {
     #[inline]
     fn write(&mut self, bytes: &[u8]) -> Result<(), EncodeError> {
         match bytes {
@@ -51,7 +52,7 @@ impl Writer for Appender<'_> {
 }
 
 #[cold]
-fn problem(error: DecodeError) -> Problem {
+fn convert_error(error: DecodeError) -> Problem {
     match error {
         DecodeError::UnexpectedEnd { additional } => Problem::Truncated { missing: additional },
         DecodeError::InvalidBooleanValue(found) => {

@@ -2,9 +2,9 @@
 
 use crate::deserializer::Deserializer;
 use crate::error::{DecodeError, Problem};
-use crate::former;
 use crate::input::Input;
-use crate::shape::{Fingerprint, MARK, Shape};
+use crate::legacy_fingerprint;
+use crate::shape::{FINGERPRINT_MARKER, Fingerprint, Shape};
 use serde::de::DeserializeOwned;
 use std::any::type_name;
 
@@ -25,27 +25,28 @@ impl<'de> Decoder<'de> {
     pub fn decode<T: DeserializeOwned>(&mut self) -> Result<T, DecodeError> {
         let name = type_name::<T>();
         let mut ahead = self.input;
-        let found = ahead.fingerprint().map_err(|problem| error(name, ahead, problem))?;
+        let found =
+            ahead.read_fingerprint().map_err(|problem| decode_error(name, ahead, problem))?;
         match T::deserialize(Deserializer::new(&mut ahead)) {
-            Ok(value) if fits(name, found, ahead.shape) => {
+            Ok(value) if fingerprint_matches(name, found, ahead.shape) => {
                 self.input = ahead;
                 Ok(value)
             }
             other => {
                 let reads = |zeros: Deserializer<'_, '_>| T::deserialize(zeros).is_ok();
-                Err(refusal(name, found, other.err(), [self.input, ahead], reads))
+                Err(diagnose_mismatch(name, found, other.err(), [self.input, ahead], reads))
             }
         }
     }
 
     /// Whether every byte has been decoded.
     pub fn is_empty(&self) -> bool {
-        self.input.rest.is_empty()
+        self.input.unread.is_empty()
     }
 
     /// Returns the bytes that have not been decoded yet.
     pub fn remaining(&self) -> &'de [u8] {
-        self.input.rest
+        self.input.unread
     }
 
     /// Returns the number of bytes decoded so far.
@@ -55,26 +56,30 @@ impl<'de> Decoder<'de> {
 
     /// Checks that every byte has been decoded.
     pub fn finish(self) -> Result<(), DecodeError> {
-        self.finish_after("the end of the input")
+        self.finish_expecting("the end of the input")
     }
 
     /// Like `finish`, for an input that should consist of a single value of type `expected`.
-    pub(crate) fn finish_after(self, expected: &'static str) -> Result<(), DecodeError> {
-        if self.is_empty() { Ok(()) } else { Err(error(expected, self.input, Problem::Trailing)) }
+    pub(crate) fn finish_expecting(self, expected: &'static str) -> Result<(), DecodeError> {
+        if self.is_empty() {
+            Ok(())
+        } else {
+            Err(decode_error(expected, self.input, Problem::Trailing))
+        }
     }
 }
 
 /// Whether a value was written as the type with this name, given its fingerprint and the shape in
 /// which it was read.
 #[inline]
-fn fits(name: &str, found: Fingerprint, shape: Shape) -> bool {
-    found == shape.fingerprint() || former::fits(name, found)
+fn fingerprint_matches(name: &str, found: Fingerprint, shape: Shape) -> bool {
+    found == shape.fingerprint() || legacy_fingerprint::is_legacy_fingerprint(name, found)
 }
 
 /// Returns the error for a value that could not be read, or that was written as another type.
 /// `reads` reads a value of the expected type.
 #[cold]
-fn refusal(
+fn diagnose_mismatch(
     name: &'static str,
     found: Fingerprint,
     problem: Option<Problem>,
@@ -83,24 +88,25 @@ fn refusal(
 ) -> DecodeError {
     let [mark, frame, ..] = found;
     let may_fit = || {
-        former::fits(name, found)
-            || mark == MARK && frame_read_by(reads).is_none_or(|expected| expected == frame)
+        legacy_fingerprint::is_legacy_fingerprint(name, found)
+            || mark == FINGERPRINT_MARKER
+                && frame_of_zero_value(reads).is_none_or(|expected| expected == frame)
     };
     match problem {
-        Some(problem) if may_fit() => error(name, stopped, problem),
-        _ => error(name, start, Problem::ForeignType),
+        Some(problem) if may_fit() => decode_error(name, stopped, problem),
+        _ => decode_error(name, start, Problem::ForeignType),
     }
 }
 
 /// Returns the frame of a type, taken from the value whose bytes are all zero. Some types have no
 /// such value. `reads` tries to read a value of the type, and returns whether it could.
-fn frame_read_by(reads: fn(Deserializer<'_, '_>) -> bool) -> Option<u8> {
+fn frame_of_zero_value(reads: fn(Deserializer<'_, '_>) -> bool) -> Option<u8> {
     let mut zeros = Input::new(&[0; 1024]);
     reads(Deserializer::new(&mut zeros)).then(|| zeros.shape.frame())
 }
 
 #[cold]
-fn error(expected: &'static str, stopped: Input<'_>, problem: Problem) -> DecodeError {
+fn decode_error(expected: &'static str, stopped: Input<'_>, problem: Problem) -> DecodeError {
     DecodeError { expected, position: stopped.position(), length: stopped.length, problem }
 }
 

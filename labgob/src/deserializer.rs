@@ -27,14 +27,14 @@ impl<'a, 'de> Deserializer<'a, 'de> {
 
     /// Passes the parts of a compound value to `visit`. `left` is the number of parts, or of pairs.
     #[inline]
-    fn compound<T>(
+    fn read_compound<T>(
         self,
-        left: usize,
-        mut shapes: shape::Parts,
-        visit: impl FnOnce(Parts<'_, 'de>) -> Result<T, Problem>,
+        parts_left: usize,
+        mut shapes: shape::ShapeBuilder,
+        visit: impl FnOnce(PartsAccess<'_, 'de>) -> Result<T, Problem>,
     ) -> Result<T, Problem> {
         let Self { input, levels_left } = self.one_level_deeper()?;
-        let value = visit(Parts { input, levels_left, left, shapes: &mut shapes })?;
+        let value = visit(PartsAccess { input, levels_left, parts_left, shapes: &mut shapes })?;
         input.shape = shapes.shape();
         Ok(value)
     }
@@ -45,7 +45,7 @@ macro_rules! primitives {
         #[inline]
         fn $method<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Problem> {
             self.input.shape = Shape::$shape;
-            visitor.$visit(self.input.primitive()?)
+            visitor.$visit(self.input.read_primitive()?)
         }
     )*};
 }
@@ -65,7 +65,7 @@ impl<'de> de::Deserializer<'de> for Deserializer<'_, 'de> {
 
     #[inline]
     fn deserialize_str<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Problem> {
-        let text = self.input.text()?;
+        let text = self.input.read_text()?;
         self.input.shape = Shape::TEXT;
         visitor.visit_borrowed_str(text)
     }
@@ -77,7 +77,7 @@ impl<'de> de::Deserializer<'de> for Deserializer<'_, 'de> {
 
     #[inline]
     fn deserialize_bytes<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Problem> {
-        let bytes = self.input.byte_string()?;
+        let bytes = self.input.read_byte_string()?;
         self.input.shape = Shape::of_bytes(bytes);
         visitor.visit_borrowed_bytes(bytes)
     }
@@ -89,13 +89,13 @@ impl<'de> de::Deserializer<'de> for Deserializer<'_, 'de> {
 
     #[inline]
     fn deserialize_option<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Problem> {
-        if !self.input.primitive()? {
+        if !self.input.read_primitive()? {
             self.input.shape = Shape::OPTION;
             return visitor.visit_none();
         }
         let Self { input, levels_left } = self.one_level_deeper()?;
         let value = visitor.visit_some(Deserializer { input, levels_left })?;
-        input.shape = Shape::OPTION.holding(input.shape);
+        input.shape = Shape::OPTION.wrapping(input.shape);
         Ok(value)
     }
 
@@ -126,9 +126,9 @@ impl<'de> de::Deserializer<'de> for Deserializer<'_, 'de> {
 
     #[inline]
     fn deserialize_seq<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Problem> {
-        let length = self.input.claim_elements()?;
-        let shapes = shape::Parts::of_collection();
-        self.compound(length, shapes, |parts| visitor.visit_seq(parts))
+        let length = self.input.read_collection_length()?;
+        let shapes = shape::ShapeBuilder::of_collection();
+        self.read_compound(length, shapes, |parts| visitor.visit_seq(parts))
     }
 
     #[inline]
@@ -137,7 +137,9 @@ impl<'de> de::Deserializer<'de> for Deserializer<'_, 'de> {
         length: usize,
         visitor: V,
     ) -> Result<V::Value, Problem> {
-        self.compound(length, shape::Parts::of_fields(length), |parts| visitor.visit_seq(parts))
+        self.read_compound(length, shape::ShapeBuilder::of_fields(length), |parts| {
+            visitor.visit_seq(parts)
+        })
     }
 
     #[inline]
@@ -152,9 +154,9 @@ impl<'de> de::Deserializer<'de> for Deserializer<'_, 'de> {
 
     #[inline]
     fn deserialize_map<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Problem> {
-        let length = self.input.claim_elements()?;
-        let shapes = shape::Parts::of_collection();
-        self.compound(length, shapes, |parts| visitor.visit_map(parts))
+        let length = self.input.read_collection_length()?;
+        let shapes = shape::ShapeBuilder::of_collection();
+        self.read_compound(length, shapes, |parts| visitor.visit_map(parts))
     }
 
     #[inline]
@@ -191,28 +193,31 @@ impl<'de> de::Deserializer<'de> for Deserializer<'_, 'de> {
 }
 
 /// The elements of a sequence, the fields of a struct, or the pairs of a map.
-struct Parts<'a, 'de> {
+struct PartsAccess<'a, 'de> {
     input: &'a mut Input<'de>,
     levels_left: usize,
-    left: usize,
-    shapes: &'a mut shape::Parts,
+    parts_left: usize,
+    shapes: &'a mut shape::ShapeBuilder,
 }
 
-impl<'de> Parts<'_, 'de> {
+impl<'de> PartsAccess<'_, 'de> {
     #[inline]
-    fn part<S: DeserializeSeed<'de>>(&mut self, seed: S) -> Result<S::Value, Problem> {
+    fn read_part<S: DeserializeSeed<'de>>(&mut self, seed: S) -> Result<S::Value, Problem> {
         seed.deserialize(Deserializer { input: self.input, levels_left: self.levels_left })
     }
 
     #[inline]
-    fn next<S: DeserializeSeed<'de>>(&mut self, seed: S) -> Result<Option<S::Value>, Problem> {
-        let Some(left) = self.left.checked_sub(1) else { return Ok(None) };
-        self.left = left;
-        self.part(seed).map(Some)
+    fn read_next_part<S: DeserializeSeed<'de>>(
+        &mut self,
+        seed: S,
+    ) -> Result<Option<S::Value>, Problem> {
+        let Some(left) = self.parts_left.checked_sub(1) else { return Ok(None) };
+        self.parts_left = left;
+        self.read_part(seed).map(Some)
     }
 }
 
-impl<'de> de::SeqAccess<'de> for Parts<'_, 'de> {
+impl<'de> de::SeqAccess<'de> for PartsAccess<'_, 'de> {
     type Error = Problem;
 
     #[inline]
@@ -220,7 +225,7 @@ impl<'de> de::SeqAccess<'de> for Parts<'_, 'de> {
         &mut self,
         seed: S,
     ) -> Result<Option<S::Value>, Problem> {
-        let element = self.next(seed)?;
+        let element = self.read_next_part(seed)?;
         if element.is_some() {
             self.shapes.add(self.input.shape);
         }
@@ -229,11 +234,11 @@ impl<'de> de::SeqAccess<'de> for Parts<'_, 'de> {
 
     #[inline]
     fn size_hint(&self) -> Option<usize> {
-        Some(self.left)
+        Some(self.parts_left)
     }
 }
 
-impl<'de> de::MapAccess<'de> for Parts<'_, 'de> {
+impl<'de> de::MapAccess<'de> for PartsAccess<'_, 'de> {
     type Error = Problem;
 
     #[inline]
@@ -241,21 +246,21 @@ impl<'de> de::MapAccess<'de> for Parts<'_, 'de> {
         &mut self,
         seed: S,
     ) -> Result<Option<S::Value>, Problem> {
-        let key = self.next(seed)?;
+        let key = self.read_next_part(seed)?;
         self.shapes.add_key(self.input.shape);
         Ok(key)
     }
 
     #[inline]
     fn next_value_seed<S: DeserializeSeed<'de>>(&mut self, seed: S) -> Result<S::Value, Problem> {
-        let value = self.part(seed)?;
+        let value = self.read_part(seed)?;
         self.shapes.add_value(self.input.shape);
         Ok(value)
     }
 
     #[inline]
     fn size_hint(&self) -> Option<usize> {
-        Some(self.left)
+        Some(self.parts_left)
     }
 }
 
@@ -265,7 +270,8 @@ impl<'de> de::EnumAccess<'de> for Deserializer<'_, 'de> {
 
     #[inline]
     fn variant_seed<S: DeserializeSeed<'de>>(self, seed: S) -> Result<(S::Value, Self), Problem> {
-        let index: U32Deserializer<Problem> = self.input.primitive::<u32>()?.into_deserializer();
+        let index: U32Deserializer<Problem> =
+            self.input.read_primitive::<u32>()?.into_deserializer();
         Ok((seed.deserialize(index)?, self))
     }
 }
@@ -283,7 +289,7 @@ impl<'de> de::VariantAccess<'de> for Deserializer<'_, 'de> {
     fn newtype_variant_seed<S: DeserializeSeed<'de>>(self, seed: S) -> Result<S::Value, Problem> {
         let Self { input, levels_left } = self.one_level_deeper()?;
         let value = seed.deserialize(Deserializer { input, levels_left })?;
-        input.shape = Shape::VARIANT.holding(input.shape);
+        input.shape = Shape::VARIANT.wrapping(input.shape);
         Ok(value)
     }
 
@@ -293,8 +299,8 @@ impl<'de> de::VariantAccess<'de> for Deserializer<'_, 'de> {
         length: usize,
         visitor: V,
     ) -> Result<V::Value, Problem> {
-        let shapes = shape::Parts::of_variant(length);
-        self.compound(length, shapes, |parts| visitor.visit_seq(parts))
+        let shapes = shape::ShapeBuilder::of_variant(length);
+        self.read_compound(length, shapes, |parts| visitor.visit_seq(parts))
     }
 
     #[inline]

@@ -20,9 +20,9 @@ impl Encoder {
 
     /// Creates an encoder with room for `value`. Without the data that it points to, a value takes
     /// about as many bytes encoded as in memory.
-    pub(crate) fn for_value<T: ?Sized>(value: &T) -> Self {
-        const SLACK: usize = 16;
-        Self { bytes: Vec::with_capacity(size_of_val(value) + SLACK) }
+    pub(crate) fn with_capacity_for<T: ?Sized>(value: &T) -> Self {
+        const EXTRA_CAPACITY: usize = 16;
+        Self { bytes: Vec::with_capacity(size_of_val(value) + EXTRA_CAPACITY) }
     }
 
     /// Appends a value.
@@ -37,12 +37,18 @@ impl Encoder {
         self.bytes.extend_from_slice(&Fingerprint::default());
         let mut elements = 0;
         let shape = value.serialize(Serializer::new(&mut self.bytes, &mut elements));
-        self.finish(start, type_name::<T>(), shape, elements);
+        self.write_fingerprint(start, type_name::<T>(), shape, elements);
     }
 
     /// Writes the fingerprint of the value that begins at `start`, or refuses the value.
     #[track_caller]
-    fn finish(&mut self, start: usize, name: &str, shape: Result<Shape, Problem>, elements: usize) {
+    fn write_fingerprint(
+        &mut self,
+        start: usize,
+        name: &str,
+        shape: Result<Shape, Problem>,
+        elements: usize,
+    ) {
         let shape = match shape {
             Ok(shape) => shape,
             Err(problem) => panic!("labgob cannot encode {name}: {problem}"),

@@ -22,7 +22,7 @@ use crate::shape::{Fingerprint, Shape};
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Input<'de> {
     /// The unread bytes. After a failure they begin with those that could not be read.
-    pub(crate) rest: &'de [u8],
+    pub(crate) unread: &'de [u8],
     /// The length of the whole input.
     pub(crate) length: usize,
     /// The number of elements that further collections may claim.
@@ -33,53 +33,54 @@ pub(crate) struct Input<'de> {
 
 impl<'de> Input<'de> {
     pub(crate) fn new(bytes: &'de [u8]) -> Self {
-        Self { rest: bytes, length: bytes.len(), elements_left: bytes.len(), shape: Shape::UNIT }
+        Self { unread: bytes, length: bytes.len(), elements_left: bytes.len(), shape: Shape::UNIT }
     }
 
     pub(crate) fn position(&self) -> usize {
-        self.length - self.rest.len()
+        self.length - self.unread.len()
     }
 
     /// Reads a number, a bool or a char.
     #[inline]
-    pub(crate) fn primitive<P: Primitive>(&mut self) -> Result<P, Problem> {
-        codec::read(&mut self.rest)
+    pub(crate) fn read_primitive<P: Primitive>(&mut self) -> Result<P, Problem> {
+        codec::read(&mut self.unread)
     }
 
     /// Reads the fingerprint that precedes a value.
     #[inline]
-    pub(crate) fn fingerprint(&mut self) -> Result<Fingerprint, Problem> {
-        let missing = size_of::<Fingerprint>().saturating_sub(self.rest.len());
-        let (found, rest) = self.rest.split_first_chunk().ok_or(Problem::Truncated { missing })?;
-        self.rest = rest;
+    pub(crate) fn read_fingerprint(&mut self) -> Result<Fingerprint, Problem> {
+        let missing = size_of::<Fingerprint>().saturating_sub(self.unread.len());
+        let (found, rest) =
+            self.unread.split_first_chunk().ok_or(Problem::Truncated { missing })?;
+        self.unread = rest;
         Ok(*found)
     }
 
     /// Reads the length of a collection and takes it from the allowance.
     #[inline]
-    pub(crate) fn claim_elements(&mut self) -> Result<usize, Problem> {
-        let mut rest = self.rest;
-        let elements = at_most(self.elements_left, codec::read(&mut rest)?)?;
+    pub(crate) fn read_collection_length(&mut self) -> Result<usize, Problem> {
+        let mut rest = self.unread;
+        let elements = checked_length(self.elements_left, codec::read(&mut rest)?)?;
         self.elements_left -= elements;
-        self.rest = rest;
+        self.unread = rest;
         Ok(elements)
     }
 
     /// Reads a length and that many bytes.
     #[inline]
-    pub(crate) fn byte_string(&mut self) -> Result<&'de [u8], Problem> {
-        let mut rest = self.rest;
+    pub(crate) fn read_byte_string(&mut self) -> Result<&'de [u8], Problem> {
+        let mut rest = self.unread;
         let length = codec::read(&mut rest)?;
-        let (bytes, rest) = rest.split_at(at_most(rest.len(), length)?);
-        self.rest = rest;
+        let (bytes, rest) = rest.split_at(checked_length(rest.len(), length)?);
+        self.unread = rest;
         Ok(bytes)
     }
 
     /// Reads a byte string that must be text.
     #[inline]
-    pub(crate) fn text(&mut self) -> Result<&'de str, Problem> {
+    pub(crate) fn read_text(&mut self) -> Result<&'de str, Problem> {
         let mut ahead = *self;
-        let text = str::from_utf8(ahead.byte_string()?)
+        let text = str::from_utf8(ahead.read_byte_string()?)
             .map_err(|error| Problem::Invalid(format!("this string is not UTF-8: {error}")))?;
         *self = ahead;
         Ok(text)
@@ -88,7 +89,7 @@ impl<'de> Input<'de> {
 
 /// Returns the claimed length if it is at most `limit`.
 #[inline]
-fn at_most(limit: usize, claimed: u64) -> Result<usize, Problem> {
+fn checked_length(limit: usize, claimed: u64) -> Result<usize, Problem> {
     let length = usize::try_from(claimed).ok().filter(|length| *length <= limit);
     length.ok_or(Problem::Oversized { claimed })
 }

@@ -62,15 +62,15 @@ mod decoder;
 mod deserializer;
 mod encoder;
 mod error;
-mod former;
 mod input;
+mod legacy_fingerprint;
 mod serializer;
 mod shape;
 
 pub use decoder::Decoder;
 pub use encoder::Encoder;
 pub use error::{DecodeError, Problem};
-pub use former::read_renamed_types;
+pub use legacy_fingerprint::read_renamed_types;
 
 use serde::{Serialize, de::DeserializeOwned};
 
@@ -87,7 +87,7 @@ pub const MAX_DEPTH: usize = 128;
 /// If the value could not be decoded again (see the rules at the crate's root).
 #[track_caller]
 pub fn encode<T: Serialize + ?Sized>(value: &T) -> Vec<u8> {
-    let mut encoder = Encoder::for_value(value);
+    let mut encoder = Encoder::with_capacity_for(value);
     encoder.encode(value);
     encoder.into_bytes()
 }
@@ -96,6 +96,6 @@ pub fn encode<T: Serialize + ?Sized>(value: &T) -> Vec<u8> {
 pub fn decode<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, DecodeError> {
     let mut decoder = Decoder::new(bytes);
     let value = decoder.decode()?;
-    decoder.finish_after(std::any::type_name::<T>())?;
+    decoder.finish_expecting(std::any::type_name::<T>())?;
     Ok(value)
 }

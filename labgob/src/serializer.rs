@@ -2,21 +2,21 @@
 
 use crate::codec;
 use crate::error::Problem;
-use crate::shape::{Parts, Shape};
+use crate::shape::{Shape, ShapeBuilder};
 use serde::ser::{self, Serialize};
 
 /// Appends a value or a part of one, and returns its shape.
 pub(crate) struct Serializer<'a> {
     bytes: &'a mut Vec<u8>,
     /// The number of elements of all collections so far, which the decoder limits (`input.rs`).
-    elements: &'a mut usize,
+    element_count: &'a mut usize,
     levels_left: usize,
 }
 
 impl<'a> Serializer<'a> {
     #[inline]
-    pub(crate) fn new(bytes: &'a mut Vec<u8>, elements: &'a mut usize) -> Self {
-        Self { bytes, elements, levels_left: crate::MAX_DEPTH }
+    pub(crate) fn new(bytes: &'a mut Vec<u8>, element_count: &'a mut usize) -> Self {
+        Self { bytes, element_count, levels_left: crate::MAX_DEPTH }
     }
 
     #[inline]
@@ -26,15 +26,15 @@ impl<'a> Serializer<'a> {
     }
 
     #[inline]
-    fn byte_string(self, bytes: &[u8]) {
+    fn write_byte_string(self, bytes: &[u8]) {
         codec::write(bytes.len() as u64, self.bytes);
         self.bytes.extend_from_slice(bytes);
     }
 
     /// Starts a value that consists of these parts.
     #[inline]
-    fn compound(self, parts: Parts) -> Result<Compound<'a>, Problem> {
-        Ok(Compound { whole: self.one_level_deeper()?, parts })
+    fn begin_compound(self, parts: ShapeBuilder) -> Result<CompoundSerializer<'a>, Problem> {
+        Ok(CompoundSerializer { serializer: self.one_level_deeper()?, parts })
     }
 }
 
@@ -51,13 +51,13 @@ macro_rules! primitives {
 impl<'a> ser::Serializer for Serializer<'a> {
     type Ok = Shape;
     type Error = Problem;
-    type SerializeSeq = Compound<'a>;
-    type SerializeTuple = Compound<'a>;
-    type SerializeTupleStruct = Compound<'a>;
-    type SerializeTupleVariant = Compound<'a>;
-    type SerializeMap = Compound<'a>;
-    type SerializeStruct = Compound<'a>;
-    type SerializeStructVariant = Compound<'a>;
+    type SerializeSeq = CompoundSerializer<'a>;
+    type SerializeTuple = CompoundSerializer<'a>;
+    type SerializeTupleStruct = CompoundSerializer<'a>;
+    type SerializeTupleVariant = CompoundSerializer<'a>;
+    type SerializeMap = CompoundSerializer<'a>;
+    type SerializeStruct = CompoundSerializer<'a>;
+    type SerializeStructVariant = CompoundSerializer<'a>;
 
     primitives! {
         serialize_bool(bool): BOOL, serialize_char(char): CHAR,
@@ -71,13 +71,13 @@ impl<'a> ser::Serializer for Serializer<'a> {
 
     #[inline]
     fn serialize_str(self, value: &str) -> Result<Shape, Problem> {
-        self.byte_string(value.as_bytes());
+        self.write_byte_string(value.as_bytes());
         Ok(Shape::TEXT)
     }
 
     #[inline]
     fn serialize_bytes(self, value: &[u8]) -> Result<Shape, Problem> {
-        self.byte_string(value);
+        self.write_byte_string(value);
         Ok(Shape::of_bytes(value))
     }
 
@@ -90,7 +90,7 @@ impl<'a> ser::Serializer for Serializer<'a> {
     #[inline]
     fn serialize_some<T: Serialize + ?Sized>(self, value: &T) -> Result<Shape, Problem> {
         codec::write(1_u8, self.bytes);
-        Ok(Shape::OPTION.holding(value.serialize(self.one_level_deeper()?)?))
+        Ok(Shape::OPTION.wrapping(value.serialize(self.one_level_deeper()?)?))
     }
 
     #[inline]
@@ -132,25 +132,25 @@ impl<'a> ser::Serializer for Serializer<'a> {
         value: &T,
     ) -> Result<Shape, Problem> {
         codec::write(index, self.bytes);
-        Ok(Shape::VARIANT.holding(value.serialize(self.one_level_deeper()?)?))
+        Ok(Shape::VARIANT.wrapping(value.serialize(self.one_level_deeper()?)?))
     }
 
     #[inline]
-    fn serialize_seq(self, length: Option<usize>) -> Result<Compound<'a>, Problem> {
+    fn serialize_seq(self, length: Option<usize>) -> Result<CompoundSerializer<'a>, Problem> {
         let length = length.ok_or_else(|| {
             Problem::Invalid(String::from(
                 "the length of a collection is not known in advance (does the type use \
                  #[serde(flatten)]?)",
             ))
         })?;
-        *self.elements = self.elements.saturating_add(length);
+        *self.element_count = self.element_count.saturating_add(length);
         codec::write(length as u64, self.bytes);
-        self.compound(Parts::of_collection())
+        self.begin_compound(ShapeBuilder::of_collection())
     }
 
     #[inline]
-    fn serialize_tuple(self, length: usize) -> Result<Compound<'a>, Problem> {
-        self.compound(Parts::of_fields(length))
+    fn serialize_tuple(self, length: usize) -> Result<CompoundSerializer<'a>, Problem> {
+        self.begin_compound(ShapeBuilder::of_fields(length))
     }
 
     #[inline]
@@ -158,8 +158,8 @@ impl<'a> ser::Serializer for Serializer<'a> {
         self,
         _name: &'static str,
         length: usize,
-    ) -> Result<Compound<'a>, Problem> {
-        self.compound(Parts::of_fields(length))
+    ) -> Result<CompoundSerializer<'a>, Problem> {
+        self.begin_compound(ShapeBuilder::of_fields(length))
     }
 
     #[inline]
@@ -169,19 +169,23 @@ impl<'a> ser::Serializer for Serializer<'a> {
         index: u32,
         _variant: &'static str,
         length: usize,
-    ) -> Result<Compound<'a>, Problem> {
+    ) -> Result<CompoundSerializer<'a>, Problem> {
         codec::write(index, self.bytes);
-        self.compound(Parts::of_variant(length))
+        self.begin_compound(ShapeBuilder::of_variant(length))
     }
 
     #[inline]
-    fn serialize_map(self, length: Option<usize>) -> Result<Compound<'a>, Problem> {
+    fn serialize_map(self, length: Option<usize>) -> Result<CompoundSerializer<'a>, Problem> {
         self.serialize_seq(length)
     }
 
     #[inline]
-    fn serialize_struct(self, _name: &'static str, length: usize) -> Result<Compound<'a>, Problem> {
-        self.compound(Parts::of_fields(length))
+    fn serialize_struct(
+        self,
+        _name: &'static str,
+        length: usize,
+    ) -> Result<CompoundSerializer<'a>, Problem> {
+        self.begin_compound(ShapeBuilder::of_fields(length))
     }
 
     #[inline]
@@ -191,7 +195,7 @@ impl<'a> ser::Serializer for Serializer<'a> {
         index: u32,
         variant: &'static str,
         length: usize,
-    ) -> Result<Compound<'a>, Problem> {
+    ) -> Result<CompoundSerializer<'a>, Problem> {
         self.serialize_tuple_variant(name, index, variant, length)
     }
 
@@ -202,29 +206,29 @@ impl<'a> ser::Serializer for Serializer<'a> {
 }
 
 /// A value whose parts follow each other, with nothing between or after them.
-pub(crate) struct Compound<'a> {
-    whole: Serializer<'a>,
-    parts: Parts,
+pub(crate) struct CompoundSerializer<'a> {
+    serializer: Serializer<'a>,
+    parts: ShapeBuilder,
 }
 
-impl Compound<'_> {
+impl CompoundSerializer<'_> {
     #[inline]
-    fn part<T: Serialize + ?Sized>(&mut self, value: &T) -> Result<Shape, Problem> {
-        let Serializer { bytes, elements, levels_left } = &mut self.whole;
-        value.serialize(Serializer { bytes, elements, levels_left: *levels_left })
+    fn write_part<T: Serialize + ?Sized>(&mut self, value: &T) -> Result<Shape, Problem> {
+        let Serializer { bytes, element_count, levels_left } = &mut self.serializer;
+        value.serialize(Serializer { bytes, element_count, levels_left: *levels_left })
     }
 }
 
 macro_rules! compounds {
     ($($compound:ident: $($part:ident => $add:ident),+;)*) => {$(
-        impl ser::$compound for Compound<'_> {
+        impl ser::$compound for CompoundSerializer<'_> {
             type Ok = Shape;
             type Error = Problem;
 
             $(
                 #[inline]
                 fn $part<T: Serialize + ?Sized>(&mut self, value: &T) -> Result<(), Problem> {
-                    let shape = self.part(value)?;
+                    let shape = self.write_part(value)?;
                     self.parts.$add(shape);
                     Ok(())
                 }
@@ -249,7 +253,7 @@ compounds! {
 /// Structs have named fields, and serde lets a struct omit one. Such a struct is refused.
 macro_rules! structs {
     ($($compound:ident),*) => {$(
-        impl ser::$compound for Compound<'_> {
+        impl ser::$compound for CompoundSerializer<'_> {
             type Ok = Shape;
             type Error = Problem;
 
@@ -259,7 +263,7 @@ macro_rules! structs {
                 _name: &'static str,
                 value: &T,
             ) -> Result<(), Problem> {
-                let shape = self.part(value)?;
+                let shape = self.write_part(value)?;
                 self.parts.add(shape);
                 Ok(())
             }

@@ -21,24 +21,24 @@
 //! same frame, as two lists do, the probability is 2^-16. If a value cannot be read at all, its
 //! frame still distinguishes another type from damaged bytes.
 //!
-//! Kit 2026.2 wrote a hash of the type's name instead. Its disks must still open (`former.rs`).
+//! Kit 2026.2 wrote a hash of the type's name instead. Its disks must still open (`legacy_fingerprint.rs`).
 
 /// The bytes that precede each value.
 pub(crate) type Fingerprint = [u8; 4];
 
 /// The first byte of every fingerprint of a shape.
-pub(crate) const MARK: u8 = 0xb7;
+pub(crate) const FINGERPRINT_MARKER: u8 = 0xb7;
 
 /// A hash of the kinds of a value's parts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Shape(u64);
 
 /// The bits of the frame.
-const FRAME: u64 = 0xffff_ffff;
+const FRAME_MASK: u64 = 0xffff_ffff;
 
 macro_rules! shapes {
     ($($name:ident = $kind:literal),* $(,)?) => {
-        $(pub(crate) const $name: Self = Self::of($kind);)*
+        $(pub(crate) const $name: Self = Self::from_kind($kind);)*
     };
 }
 
@@ -52,25 +52,25 @@ impl Shape {
         TEXT = 16, OPTION = 17, VARIANT = 18, COLLECTION = 19, FIELDS = 20,
     }
 
-    const fn of(kind: u64) -> Self {
-        Self(0xcbf2_9ce4_8422_2325).then(Self(kind * 0x0001_0001_0001_0001))
+    const fn from_kind(kind: u64) -> Self {
+        Self(0xcbf2_9ce4_8422_2325).followed_by(Self(kind * 0x0001_0001_0001_0001))
     }
 
     /// Adds a part that all values of the type have.
     #[inline]
-    const fn then(self, part: Self) -> Self {
+    const fn followed_by(self, part: Self) -> Self {
         Self((self.0 ^ part.0).wrapping_mul(0x9e37_79b9_7f4a_7c15))
     }
 
     /// Adds a part that other values of the type may lack.
     #[inline]
-    pub(crate) const fn holding(self, part: Self) -> Self {
-        Self(self.0 & FRAME | self.then(part).0 & !FRAME)
+    pub(crate) const fn wrapping(self, part: Self) -> Self {
+        Self(self.0 & FRAME_MASK | self.followed_by(part).0 & !FRAME_MASK)
     }
 
     #[inline]
     pub(crate) fn of_bytes(bytes: &[u8]) -> Self {
-        let mut parts = Parts::of_collection();
+        let mut parts = ShapeBuilder::of_collection();
         if !bytes.is_empty() {
             parts.add(Self::U8);
         }
@@ -86,13 +86,13 @@ impl Shape {
     #[inline]
     pub(crate) fn fingerprint(self) -> Fingerprint {
         let [.., low, high] = self.0.to_le_bytes();
-        [MARK, self.frame(), low, high]
+        [FINGERPRINT_MARKER, self.frame(), low, high]
     }
 }
 
 /// Computes the shape of a compound value from its parts, one after another.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Parts {
+pub(crate) struct ShapeBuilder {
     so_far: Shape,
     role: Role,
     last: Shape,
@@ -110,7 +110,7 @@ enum Role {
     Elements,
 }
 
-impl Parts {
+impl ShapeBuilder {
     #[inline]
     fn new(role: Role, so_far: Shape) -> Self {
         Self { so_far, role, last: so_far, key: so_far }
@@ -119,13 +119,13 @@ impl Parts {
     /// Starts the shape of a struct, a tuple or an array.
     #[inline]
     pub(crate) fn of_fields(count: usize) -> Self {
-        Self::new(Role::Fields, Shape::FIELDS.then(Shape(count as u64)))
+        Self::new(Role::Fields, Shape::FIELDS.followed_by(Shape(count as u64)))
     }
 
     /// Starts the shape of an enum's variant.
     #[inline]
     pub(crate) fn of_variant(count: usize) -> Self {
-        Self::new(Role::FieldsOfVariant, Shape::VARIANT.holding(Self::of_fields(count).so_far))
+        Self::new(Role::FieldsOfVariant, Shape::VARIANT.wrapping(Self::of_fields(count).so_far))
     }
 
     /// Starts the shape of a collection.
@@ -137,11 +137,11 @@ impl Parts {
     #[inline]
     pub(crate) fn add(&mut self, part: Shape) {
         match self.role {
-            Role::Fields => self.so_far = self.so_far.then(part),
-            Role::FieldsOfVariant => self.so_far = self.so_far.holding(part),
+            Role::Fields => self.so_far = self.so_far.followed_by(part),
+            Role::FieldsOfVariant => self.so_far = self.so_far.wrapping(part),
             Role::Elements if part == self.last => {}
             Role::Elements => {
-                self.so_far = self.so_far.holding(part);
+                self.so_far = self.so_far.wrapping(part);
                 self.last = part;
             }
         }
@@ -156,7 +156,7 @@ impl Parts {
     /// Adds the entry of the last key and this value. A map has the bytes of a list of pairs.
     #[inline]
     pub(crate) fn add_value(&mut self, value: Shape) {
-        self.add(Self::of_fields(2).so_far.then(self.key).then(value));
+        self.add(Self::of_fields(2).so_far.followed_by(self.key).followed_by(value));
     }
 
     /// Returns the shape of the whole value. Call it after the last part.

@@ -3,18 +3,18 @@
 //! The steps run one after the other, and the first failure ends the check. No step runs beside
 //! another, because a compiler would disturb the tests on real threads.
 
+mod compatibility;
 mod grading;
-mod memory;
 mod originals;
 mod packages;
 mod platforms;
 pub mod programs;
-mod promises;
 mod reference;
 mod seed_hashes;
 mod sources;
 mod stand_ins;
 mod test_programs;
+mod valgrind;
 
 use crate::check_course::check_course;
 use crate::cli::{Arguments, Command};
@@ -26,47 +26,47 @@ use std::cell::{Cell, RefCell};
 use std::time::Instant;
 
 /// The name of a step, the command that runs it, and the step itself.
-type Step = (&'static str, Option<Command>, fn(&Check) -> Result<(), Problem>);
+type Step = (&'static str, Option<Command>, fn(&CheckRun) -> Result<(), Problem>);
 
-const CHECK: Option<Command> = Some(Command::Check);
-const CHECK_ALL: Option<Command> = Some(Command::CheckAll);
+const IN_CHECK: Option<Command> = Some(Command::Check);
+const IN_CHECK_ALL: Option<Command> = Some(Command::CheckAll);
 
 /// All steps. Within a command, those that are quick and fail most often come first.
 const STEPS: [Step; 30] = [
-    ("unit-tests", CHECK, test_programs::all),
-    ("simulated", CHECK, reference::each_test_once),
-    ("short-real-threads", CHECK, reference::short_on_real_threads),
-    ("format", CHECK_ALL, sources::format),
-    ("patches", CHECK_ALL, |check| check.zoo(Command::ZooCheck, None)),
-    ("clippy", CHECK_ALL, sources::clippy),
-    ("rustdoc", CHECK_ALL, sources::rustdoc),
-    ("other-targets", CHECK_ALL, platforms::other_targets),
-    ("no-data-limit", CHECK_ALL, platforms::without_data_limit),
-    ("oldest-rust", CHECK_ALL, platforms::oldest_rust),
-    ("book", CHECK_ALL, |_| programs::run(&mut programs::lab(&["book"]))),
-    ("browser", CHECK_ALL, test_programs::in_browser),
-    ("editor", CHECK_ALL, test_programs::in_editor),
-    ("stand-ins", CHECK_ALL, stand_ins::items),
-    ("originals", CHECK_ALL, originals::their_tests),
-    ("valgrind", CHECK_ALL, memory::under_valgrind),
-    ("seeds", CHECK_ALL, reference::many_seeds),
-    ("chaos", CHECK_ALL, reference::chaos),
-    ("processes", CHECK_ALL, reference::between_processes),
-    ("real-threads", CHECK_ALL, reference::on_real_threads),
-    ("handouts", CHECK_ALL, |check| check.handouts()),
-    ("grading", CHECK_ALL, grading::small_class),
-    ("old-programs", CHECK_ALL, promises::old_programs),
-    ("api", CHECK_ALL, promises::api),
-    ("selftest", CHECK_ALL, |check| check.zoo(Command::Selftest, None)),
-    ("variations", CHECK_ALL, |check| check.zoo(Command::ZooCorrect, Some(10))),
-    ("bugs", CHECK_ALL, |check| check.zoo(Command::ZooBugs, None)),
-    ("packages", CHECK_ALL, packages::packages),
-    ("example", CHECK_ALL, packages::example),
-    ("quick-tests", None, test_programs::quick),
+    ("unit-tests", IN_CHECK, test_programs::run_unit_tests),
+    ("simulated", IN_CHECK, reference::simulate_each_test_once),
+    ("short-real-threads", IN_CHECK, reference::test_short_on_real_threads),
+    ("format", IN_CHECK_ALL, sources::check_formatting),
+    ("patches", IN_CHECK_ALL, |check| check.run_zoo(Command::ZooCheck, None)),
+    ("clippy", IN_CHECK_ALL, sources::lint_workspace),
+    ("rustdoc", IN_CHECK_ALL, sources::check_rustdoc),
+    ("other-targets", IN_CHECK_ALL, platforms::lint_other_targets),
+    ("no-data-limit", IN_CHECK_ALL, platforms::test_without_data_limit),
+    ("oldest-rust", IN_CHECK_ALL, platforms::test_with_oldest_rust),
+    ("book", IN_CHECK_ALL, |_| programs::run(&mut programs::lab(&["book"]))),
+    ("browser", IN_CHECK_ALL, test_programs::run_browser_tests),
+    ("editor", IN_CHECK_ALL, test_programs::run_editor_tests),
+    ("stand-ins", IN_CHECK_ALL, stand_ins::compare_with_originals),
+    ("originals", IN_CHECK_ALL, originals::run_upstream_tests),
+    ("valgrind", IN_CHECK_ALL, valgrind::under_valgrind),
+    ("seeds", IN_CHECK_ALL, reference::simulate_many_seeds),
+    ("chaos", IN_CHECK_ALL, reference::run_chaos),
+    ("processes", IN_CHECK_ALL, reference::test_in_processes),
+    ("real-threads", IN_CHECK_ALL, reference::test_on_real_threads),
+    ("handouts", IN_CHECK_ALL, |check| check.check_handouts()),
+    ("grading", IN_CHECK_ALL, grading::grade_sample_class),
+    ("old-programs", IN_CHECK_ALL, compatibility::check_old_programs),
+    ("api", IN_CHECK_ALL, compatibility::check_api),
+    ("selftest", IN_CHECK_ALL, |check| check.run_zoo(Command::Selftest, None)),
+    ("variations", IN_CHECK_ALL, |check| check.run_zoo(Command::ZooCorrect, Some(10))),
+    ("bugs", IN_CHECK_ALL, |check| check.run_zoo(Command::ZooBugs, None)),
+    ("packages", IN_CHECK_ALL, packages::check_packages),
+    ("example", IN_CHECK_ALL, packages::check_example),
+    ("quick-tests", None, test_programs::run_quick_tests),
 ];
 
 /// A running check, with its totals.
-pub struct Check<'c> {
+pub struct CheckRun<'c> {
     course: &'c Course,
     arguments: &'c Arguments,
     /// The number of unit tests and runs of graded tests that have passed.
@@ -83,13 +83,13 @@ pub fn check(course: &Course, arguments: &Arguments) -> Result<String, Problem> 
             steps.extend(steps_named(&[String::from("handouts")])?);
         }
     }
-    let check = Check { course, arguments, passed: Cell::new(0), skipped: RefCell::default() };
+    let check = CheckRun { course, arguments, passed: Cell::new(0), skipped: RefCell::default() };
     let began = Instant::now();
     for (done, (name, of, step)) in steps.iter().enumerate() {
         println!("\n[{}/{}] {name}, after {} s", done + 1, steps.len(), began.elapsed().as_secs());
         step(&check).map_err(|problem| {
-            let command = if *of == CHECK_ALL { "check-all" } else { "check" };
-            let totals = check.totals((done, steps.len()), began);
+            let command = if *of == IN_CHECK_ALL { "check-all" } else { "check" };
+            let totals = check.format_totals((done, steps.len()), began);
             course::full_disk_message(&target_directory())
                 .map_or(problem, Problem::from)
                 .at(name)
@@ -97,7 +97,7 @@ pub fn check(course: &Course, arguments: &Arguments) -> Result<String, Problem> 
         })?;
     }
     println!();
-    Ok(check.totals((steps.len(), steps.len()), began))
+    Ok(check.format_totals((steps.len(), steps.len()), began))
 }
 
 /// Returns the steps with these names. The error lists all steps.
@@ -111,8 +111,8 @@ pub fn steps_named(names: &[String]) -> Result<Vec<&'static Step>, Problem> {
     names.iter().map(step).collect()
 }
 
-impl Check<'_> {
-    fn totals(&self, (steps, of): (usize, usize), began: Instant) -> String {
+impl CheckRun<'_> {
+    fn format_totals(&self, (steps, of): (usize, usize), began: Instant) -> String {
         let (tests, seconds) = (self.passed.get(), began.elapsed().as_secs());
         let skipped = self.skipped.borrow().join(", ");
         let skipped =
@@ -120,7 +120,7 @@ impl Check<'_> {
         format!("{tests} tests passed, {steps} of {of} steps done, in {seconds} s{skipped}")
     }
 
-    fn count(&self, passed: usize) {
+    fn add_passed(&self, passed: usize) {
         self.passed.set(self.passed.get() + passed);
     }
 
@@ -131,19 +131,19 @@ impl Check<'_> {
     }
 
     /// Returns the arguments with which a command checks a sample, or everything in a full check.
-    fn sampled(&self, command: Command) -> Arguments {
+    fn sample_arguments(&self, command: Command) -> Arguments {
         let full = self.arguments.full;
         Arguments { command, full, sample: !full, ..Arguments::default() }
     }
 
-    fn handouts(&self) -> Result<(), Problem> {
-        println!("{}", check_course(self.course, &self.sampled(Command::CheckCourse))?);
+    fn check_handouts(&self) -> Result<(), Problem> {
+        println!("{}", check_course(self.course, &self.sample_arguments(Command::CheckCourse))?);
         Ok(())
     }
 
-    fn zoo(&self, command: Command, seeds: Option<u32>) -> Result<(), Problem> {
+    fn run_zoo(&self, command: Command, seeds: Option<u32>) -> Result<(), Problem> {
         let seeds = seeds.and_then(|seeds| seeds.try_into().ok());
-        println!("{}", zoo(self.course, &Arguments { seeds, ..self.sampled(command) })?);
+        println!("{}", zoo(self.course, &Arguments { seeds, ..self.sample_arguments(command) })?);
         Ok(())
     }
 }

@@ -14,12 +14,12 @@ mod earlier;
 mod verdicts;
 
 use crate::cli::Arguments;
-use crate::handout::{leak_check::Solutions, through::Through, tree::tree};
+use crate::handout::{leak_check::SolutionLines, through::Through, tree::tree};
 use crate::problem::Problem;
 use crate::turns;
 use crate::work_tree::{WorkTree, target_directory};
 use course::{Course, Part};
-use earlier::Earlier;
+use earlier::EarlierSolution;
 use staff::links::dead_links;
 use staff::tree::root;
 use std::collections::BTreeSet;
@@ -28,7 +28,7 @@ use std::time::Instant;
 use verdicts::Expected;
 
 /// How many trees a sample has, besides the one with nothing filled in.
-const SAMPLE: usize = 1;
+const SAMPLED_TREES: usize = 1;
 
 /// Seeds for each test of Lab 2 or 5 that must pass.
 const SEEDS_OF_LAB_2: u32 = 20;
@@ -42,34 +42,34 @@ const SEEDS_TO_FAIL: u32 = 2;
 /// Checks every tree, or only those that the arguments select.
 pub fn check_course(course: &Course, arguments: &Arguments) -> Result<String, Problem> {
     let began = Instant::now();
-    let mut trees = subjects(course, arguments.through.as_deref())?;
+    let mut trees = trees_to_check(course, arguments.through.as_deref())?;
     if arguments.sample {
         let filled = trees.split_off(1);
-        trees.extend(turns::sample(filled, SAMPLE, |tree| tree.name.clone()));
+        trees.extend(turns::sample(filled, SAMPLED_TREES, |tree| tree.name.clone()));
     }
     let work_tree = WorkTree::in_folder(&target_directory().join("course"))?;
     for subject in &trees {
-        let check = Check { course, arguments, work_tree: &work_tree, subject };
+        let check = TreeCheck { course, arguments, work_tree: &work_tree, tree: subject };
         check.run().map_err(|problem| problem.at(&subject.name))?;
     }
     let checked = match trees.as_slice() {
         [tree] => format!("the tree {}", tree.name),
         trees => format!("the handout and {} more tree(s)", trees.len() - 1),
     };
-    Ok(format!("{checked}, {}", seconds(began)))
+    Ok(format!("{checked}, {}", format_elapsed(began)))
 }
 
-struct Subject {
+struct TreeToCheck {
     name: String,
     through: Through,
     /// The solution from an earlier handout, if the tree contains one.
-    earlier: Option<Earlier>,
+    earlier: Option<EarlierSolution>,
 }
 
 /// Returns the tree that `THROUGH` names. Without `THROUGH`, returns all trees, the handout first.
-fn subjects(course: &Course, named: Option<&str>) -> Result<Vec<Subject>, Problem> {
-    let mut earlier = Earlier::all()?;
-    earlier.retain(|earlier| named.is_none_or(|word| word == earlier.kit));
+fn trees_to_check(course: &Course, named: Option<&str>) -> Result<Vec<TreeToCheck>, Problem> {
+    let mut earlier = EarlierSolution::all()?;
+    earlier.retain(|earlier| named.is_none_or(|word| word == earlier.kit_version));
     let handouts = match named {
         Some(_) if !earlier.is_empty() => Vec::new(),
         Some(part) => vec![Through::part(course, part).map_err(Problem::Usage)?],
@@ -77,52 +77,52 @@ fn subjects(course: &Course, named: Option<&str>) -> Result<Vec<Subject>, Proble
     };
     let handouts = handouts.into_iter();
     let handouts =
-        handouts.map(|through| Subject { name: through.to_string(), through, earlier: None });
-    let earlier = earlier.into_iter().map(|earlier| Subject {
-        name: format!("with a solution from kit {}", earlier.kit),
+        handouts.map(|through| TreeToCheck { name: through.to_string(), through, earlier: None });
+    let earlier = earlier.into_iter().map(|earlier| TreeToCheck {
+        name: format!("with a solution from kit {}", earlier.kit_version),
         through: Through::nothing(course),
         earlier: Some(earlier),
     });
     Ok(handouts.chain(earlier).collect())
 }
 
-fn seconds(since: Instant) -> String {
+fn format_elapsed(since: Instant) -> String {
     format!("{:.1} s", since.elapsed().as_secs_f64())
 }
 
-struct Check<'c> {
+struct TreeCheck<'c> {
     course: &'c Course,
     arguments: &'c Arguments,
     work_tree: &'c WorkTree,
-    subject: &'c Subject,
+    tree: &'c TreeToCheck,
 }
 
-impl Check<'_> {
+impl TreeCheck<'_> {
     fn run(&self) -> Result<(), Problem> {
-        if let Some(earlier) = &self.subject.earlier {
-            return self.run_earlier(earlier);
+        if let Some(earlier) = &self.tree.earlier {
+            return self.check_earlier_solution(earlier);
         }
-        let through = &self.subject.through;
-        self.step("can be made", || Ok(self.work_tree.make(&tree(&root(), through)?)?))?;
-        self.step("is formatted", || self.work_tree.is_formatted())?;
-        self.step("contains no line of a solution", || {
-            let solutions = Solutions::read(through)?;
+        let through = &self.tree.through;
+        self.run_step("can be made", || Ok(self.work_tree.make(&tree(&root(), through)?)?))?;
+        self.run_step("is formatted", || self.work_tree.is_formatted())?;
+        self.run_step("contains no line of a solution", || {
+            let solutions = SolutionLines::read(through)?;
             Problem::of(&solutions.leaks_in(&self.work_tree.read()?, through.open()))
         })?;
-        self.step("compiles without warnings", || {
+        self.run_step("compiles without warnings", || {
             self.work_tree.compiles_without_warnings(&["--workspace", "--all-targets"])
         })?;
         if through.filled().is_empty() {
             // Some pages of the guide are not handed out, and no other page may link to them.
-            self.step("has no dead links", || Problem::of(&dead_links(&self.work_tree.tree)))?;
+            self.run_step("has no dead links", || Problem::of(&dead_links(&self.work_tree.tree)))?;
         }
-        self.test(&self.to_pass(), Expected::Passes)?;
-        self.step("works with plain Cargo", || self.plain_cargo())?;
-        self.test(&self.to_fail(), Expected::FailsByName)
+        self.test_parts(&self.parts_that_must_pass(), Expected::Passes)?;
+        self.run_step("works with plain Cargo", || self.check_plain_cargo())?;
+        self.test_parts(&self.parts_that_must_fail(), Expected::FailsByName)
     }
 
     /// Checks that `cargo run` shows the next step, and that `cargo test NAME` runs a graded test.
-    fn plain_cargo(&self) -> Result<(), Problem> {
+    fn check_plain_cargo(&self) -> Result<(), Problem> {
         let (has_passed, said) = self.work_tree.cargo(&["run"])?;
         if !has_passed || !said.contains("\nnext  ") {
             return Err(Problem::Found(format!("cargo run does not show the next step:\n{said}")));
@@ -132,7 +132,7 @@ impl Check<'_> {
         }
         let name = &self.course.parts[0].tests[0].name;
         let (has_passed, said) = self.work_tree.cargo(&["test", name])?;
-        let must_pass = !self.subject.through.filled().is_empty();
+        let must_pass = !self.tree.through.filled().is_empty();
         let line = format!("test {name} ... {}", if must_pass { "ok" } else { "FAILED" });
         if has_passed != must_pass || !said.contains(&line) {
             return Err(Problem::Found(format!("cargo test does not print {line:?}:\n{said}")));
@@ -142,24 +142,30 @@ impl Check<'_> {
 
     /// Does what students do to move to a new handout: they keep their own crates, and run `make
     /// upgrade`.
-    fn run_earlier(&self, earlier: &Earlier) -> Result<(), Problem> {
-        self.step("can be made", || Ok(self.work_tree.make(&earlier.tree(self.course)?)?))?;
-        self.step("can be upgraded", || Ok(self.work_tree.upgrade()?))?;
-        self.test(&earlier.parts(self.course), Expected::Passes)
+    fn check_earlier_solution(&self, earlier: &EarlierSolution) -> Result<(), Problem> {
+        self.run_step("can be made", || {
+            Ok(self.work_tree.make(&earlier.in_current_handout(self.course)?)?)
+        })?;
+        self.run_step("can be upgraded", || Ok(self.work_tree.upgrade()?))?;
+        self.test_parts(&earlier.solved_parts(self.course), Expected::Passes)
     }
 
-    fn step(&self, what: &str, check: impl FnOnce() -> Result<(), Problem>) -> Result<(), Problem> {
+    fn run_step(
+        &self,
+        what: &str,
+        check: impl FnOnce() -> Result<(), Problem>,
+    ) -> Result<(), Problem> {
         let began = Instant::now();
         check().map_err(|problem| problem.at(&format!("the check {what:?} failed")))?;
-        println!("{}: {what}, {}", self.subject.name, seconds(began));
+        println!("{}: {what}, {}", self.tree.name, format_elapsed(began));
         Ok(())
     }
 
     /// Returns the filled-in parts of the last lab, and those that test the same crates. The other
     /// labs are not tested again, because their crates are the same as in the trees that end with
     /// those labs.
-    fn to_pass(&self) -> Vec<String> {
-        let filled = self.subject.through.filled();
+    fn parts_that_must_pass(&self) -> Vec<String> {
+        let filled = self.tree.through.filled();
         let is_filled = |part: &&Part| filled.iter().any(|it| it == part.in_course());
         let filled = self.course.parts.iter().filter(is_filled);
         let last = filled.clone().map(Part::lab).max();
@@ -170,17 +176,17 @@ impl Check<'_> {
     }
 
     /// Returns the next part, or every part if nothing is filled in.
-    fn to_fail(&self) -> Vec<String> {
-        match self.subject.through.filled() {
+    fn parts_that_must_fail(&self) -> Vec<String> {
+        match self.tree.through.filled() {
             [] => self.course.parts.iter().map(|part| part.name.clone()).collect(),
-            _ => self.subject.through.open().first().cloned().into_iter().collect(),
+            _ => self.tree.through.open().first().cloned().into_iter().collect(),
         }
     }
 
     /// Runs the tests of these parts in simulation, and in a full check also on real threads.
-    fn test(&self, parts: &[String], expected: Expected) -> Result<(), Problem> {
+    fn test_parts(&self, parts: &[String], expected: Expected) -> Result<(), Problem> {
         let Some(first) = parts.first() else { return Ok(()) };
-        let is_earlier = self.subject.earlier.is_some();
+        let is_earlier = self.tree.earlier.is_some();
         let names = parts.join(" ");
         let (what, seeds, with_seeds) = match expected {
             Expected::Passes => {
@@ -196,18 +202,23 @@ impl Check<'_> {
             ),
         };
         let seeds = format!("SEEDS={seeds}");
-        let simulate = || self.judge(&["sim", &seeds], parts, expected);
-        self.step(&format!("{what}{with_seeds}"), simulate)?;
+        let simulate = || self.run_make_and_judge(&["sim", &seeds], parts, expected);
+        self.run_step(&format!("{what}{with_seeds}"), simulate)?;
         if self.arguments.full && !is_earlier {
             let what = format!("{what} on real threads");
-            self.step(&what, || self.judge(&["test"], parts, expected))?;
+            self.run_step(&what, || self.run_make_and_judge(&["test"], parts, expected))?;
         }
         Ok(())
     }
 
-    fn judge(&self, make: &[&str], parts: &[String], expected: Expected) -> Result<(), Problem> {
+    fn run_make_and_judge(
+        &self,
+        make: &[&str],
+        parts: &[String],
+        expected: Expected,
+    ) -> Result<(), Problem> {
         let (results, _) = self.work_tree.make_target(make, parts, &[])?;
-        let open = self.subject.through.open();
+        let open = self.tree.through.open();
         let mut tests = self.course.tests().filter(|(part, _)| parts.contains(&part.name));
         let judged = tests.try_for_each(|(part, test)| results.judge(part, test, expected, open));
         judged.map_err(Problem::Found)

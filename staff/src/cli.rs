@@ -78,35 +78,39 @@ enum Setter {
     Number(&'static str, fn(&mut Arguments, &str) -> Result<(), ParseIntError>),
 }
 
-const CHECKS: &[Command] = &[Check, CheckAll];
-const SAMPLING: &[Command] = &[CheckCourse, Selftest, ZooCheck];
-const SEEDED: &[Command] = &[CheckCourse, Selftest, Reached, ZooCheck];
+const CHECK_COMMANDS: &[Command] = &[Check, CheckAll];
+const SAMPLING_COMMANDS: &[Command] = &[CheckCourse, Selftest, ZooCheck];
+const SEEDED_COMMANDS: &[Command] = &[CheckCourse, Selftest, Reached, ZooCheck];
 const SEED_COUNT: &str = "a whole number from 1 to 4294967295";
 
 /// The name of each option, the commands that accept it, and its effect.
 const OPTIONS: [(&str, &[Command], Setter); 19] = [
-    ("bug", &[Exercise], Number("the number of a bug", |to, it| set(&mut to.bug, it))),
+    ("bug", &[Exercise], Number("the number of a bug", |to, it| parse_into(&mut to.bug, it))),
     ("course", &[Bench], Path(|to, it| to.go_kit = Some(it))),
     ("full", &[Check, CheckAll, CheckCourse], Flag(|to| to.full = true)),
     ("git", &[Handout], Flag(|to| to.git = true)),
     ("histories", &[Bench], Path(|to, it| to.histories = Some(it))),
-    ("jobs", &[Check, CheckAll, Grade], Number("at least 1", |to, it| set(&mut to.jobs, it))),
-    ("json", CHECKS, Path(|to, it| to.json = Some(it))),
-    ("keep", CHECKS, Flag(|to| to.for_runner.push("--keep".into()))),
+    (
+        "jobs",
+        &[Check, CheckAll, Grade],
+        Number("at least 1", |to, it| parse_into(&mut to.jobs, it)),
+    ),
+    ("json", CHECK_COMMANDS, Path(|to, it| to.json = Some(it))),
+    ("keep", CHECK_COMMANDS, Flag(|to| to.runner_options.push("--keep".into()))),
     ("kept", &[ZooCheck], Flag(|to| to.kept = true)),
-    ("optimized", CHECKS, Flag(|to| to.optimized = true)),
+    ("optimized", CHECK_COMMANDS, Flag(|to| to.optimized = true)),
     ("out", &[Grade], Path(|to, it| to.out = Some(it))),
     ("part", &[Grade], Text(|to, it| to.parts.push(it))),
     ("rules", &[Grade], Path(|to, it| to.rules = Some(it))),
-    ("runs", CHECKS, Text(|to, it| to.for_runner.push(format!("--runs={it}")))),
-    ("sample", SAMPLING, Flag(|to| to.sample = true)),
-    ("seed", CHECKS, Text(|to, it| to.for_runner.push(format!("--seed={it}")))),
-    ("seeds", SEEDED, Number(SEED_COUNT, |to, it| set(&mut to.seeds, it))),
+    ("runs", CHECK_COMMANDS, Text(|to, it| to.runner_options.push(format!("--runs={it}")))),
+    ("sample", SAMPLING_COMMANDS, Flag(|to| to.sample = true)),
+    ("seed", CHECK_COMMANDS, Text(|to, it| to.runner_options.push(format!("--seed={it}")))),
+    ("seeds", SEEDED_COMMANDS, Number(SEED_COUNT, |to, it| parse_into(&mut to.seeds, it))),
     ("through", &[Handout, CheckCourse], Text(|to, it| to.through = Some(it))),
-    ("today", SAMPLING, Flag(|to| to.sample = true)),
+    ("today", SAMPLING_COMMANDS, Flag(|to| to.sample = true)),
 ];
 
-fn set<N: FromStr>(field: &mut Option<N>, value: &str) -> Result<(), N::Err> {
+fn parse_into<N: FromStr>(field: &mut Option<N>, value: &str) -> Result<(), N::Err> {
     value.parse().map(|number| *field = Some(number))
 }
 
@@ -131,7 +135,7 @@ pub struct Arguments {
     /// Whether to run the unit tests in the optimized build.
     pub optimized: bool,
     /// The options that a check passes to the runner, for the tests on real threads.
-    pub for_runner: Vec<String>,
+    pub runner_options: Vec<String>,
     /// The file for the results of those tests.
     pub json: Option<PathBuf>,
     /// The folders with the course's Go kit and with histories, for the benchmarks.
@@ -154,18 +158,18 @@ pub struct Arguments {
 
 /// Returns the words after `staff`. If the Makefile started this program, returns the words that
 /// its target and its settings stand for.
-pub fn words() -> Vec<OsString> {
+pub fn command_line_words() -> Vec<OsString> {
     let words: Vec<OsString> = std::env::args_os().skip(1).collect();
-    Make::forwarded(&words).map_or(words, make::line)
+    Make::forwarded(&words).map_or(words, make::to_command_line)
 }
 
 /// Reads a command line. The error says what is wrong with it.
 pub fn parse(words: impl IntoIterator<Item = OsString>) -> Result<Arguments, String> {
-    arguments(&mut Parser::from_args(words))
+    parse_arguments(&mut Parser::from_args(words))
         .map_err(|wrong| format!("{wrong}\n`make help` lists the commands and their settings"))
 }
 
-fn arguments(parser: &mut Parser) -> Result<Arguments, Error> {
+fn parse_arguments(parser: &mut Parser) -> Result<Arguments, Error> {
     let word = match parser.next()? {
         None => {
             let all = COMMANDS.map(|(name, ..)| name).join(", ");
@@ -197,14 +201,14 @@ fn arguments(parser: &mut Parser) -> Result<Arguments, Error> {
     }
     if command == Command::ZooCheck {
         let mut words = words.into_iter();
-        given.command = zoo_command(words.next().unwrap_or_default())?;
+        given.command = parse_zoo_command(words.next().unwrap_or_default())?;
         given.names = words.map(ValueExt::string).collect::<Result<_, _>>()?;
     } else if matches!(command, Command::Check | Command::CheckAll) {
         given.names = words.into_iter().map(ValueExt::string).collect::<Result<_, _>>()?;
     } else {
         given.paths = words.into_iter().map(PathBuf::from).collect();
     }
-    given.check()?;
+    given.validate()?;
     Ok(given)
 }
 
@@ -227,7 +231,7 @@ impl Arguments {
     }
 
     /// Refuses arguments if something is missing, or if they do not fit together.
-    fn check(&self) -> Result<(), Error> {
+    fn validate(&self) -> Result<(), Error> {
         let has_directory = self.paths.first().is_some_and(|path| !path.as_os_str().is_empty());
         let (has_parts, has_rules) = (!self.parts.is_empty(), self.rules.is_some());
         let problem = match self.command {
@@ -253,7 +257,7 @@ impl Arguments {
     }
 }
 
-fn zoo_command(word: OsString) -> Result<Command, Error> {
+fn parse_zoo_command(word: OsString) -> Result<Command, Error> {
     const USE: &str = "use staff zoo check, correct, bugs or schedules";
     match word.string()?.as_str() {
         "check" => Ok(Command::ZooCheck),

@@ -5,9 +5,9 @@
 //! [`leak_check`] looks for lines of a solution that are left. [`build`](mod@build) writes the
 //! tree, after all files have been read without an error.
 
+mod allow_list;
 pub mod build;
 mod kit_tests;
-mod known;
 pub mod leak_check;
 pub mod manifests;
 mod marks;
@@ -18,7 +18,7 @@ use crate::cli::Arguments;
 use crate::problem::Problem;
 use build::build;
 use course::Course;
-use leak_check::Solutions;
+use leak_check::SolutionLines;
 use staff::tree::root;
 use std::fs;
 use std::io;
@@ -35,7 +35,7 @@ pub fn handout(course: &Course, arguments: &Arguments) -> Result<String, Problem
     refuse_if_taken(directory).map_err(Problem::Usage)?;
     let tree = tree(&root(), &through)?;
     // Lines of open solutions may come from a stray file, such as an editor's copy.
-    if let Some(first) = Solutions::read(&through)?.leaks_in(&tree, through.open()).first() {
+    if let Some(first) = SolutionLines::read(&through)?.leaks_in(&tree, through.open()).first() {
         let advice = "delete it, or cover it with a TASK or FROM mark";
         return Err(Problem::NotChecked(format!(
             "the handout would contain a line of a solution: {first}; {advice}"

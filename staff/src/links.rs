@@ -17,7 +17,8 @@ fn dead_links_among(sources: &[Source], exists: impl Fn(&Path) -> bool) -> Vec<S
     let mut findings = Vec::new();
     for page in sources.iter().filter(|source| source.is("md")) {
         for (line, text) in page.text_lines() {
-            let dead = links(text).filter_map(|link| why_dead(page, link, sources, &exists));
+            let dead = link_targets(text)
+                .filter_map(|link| dead_link_reason(page, link, sources, &exists));
             findings.extend(dead.map(|what| page.finding(line, what)));
         }
     }
@@ -25,13 +26,13 @@ fn dead_links_among(sources: &[Source], exists: impl Fn(&Path) -> bool) -> Vec<S
 }
 
 /// Returns the targets of the links in a line: `[text](target)` or `[text]: target`.
-fn links(line: &str) -> impl Iterator<Item = &str> {
+fn link_targets(line: &str) -> impl Iterator<Item = &str> {
     let inline = line.split("](").skip(1).filter_map(|rest| rest.split_once(')'));
     let reference = line.strip_prefix('[').and_then(|rest| rest.split_once("]: "));
     inline.map(|(target, _)| target).chain(reference.map(|(_, target)| target.trim()))
 }
 
-fn why_dead(
+fn dead_link_reason(
     page: &Source,
     link: &str,
     sources: &[Source],

@@ -29,18 +29,18 @@ mod zoo;
 
 use cli::Command;
 use course::Course;
-use problem::{KIT_FAULT, Problem, say};
+use problem::{KIT_FAULT, Problem, print_outcome};
 use std::panic::catch_unwind;
 use std::process::ExitCode;
 
 fn main() -> ExitCode {
     // If this program itself panics, the exit code reports a fault of the kit.
-    ExitCode::from(catch_unwind(|| say(run_command_line())).unwrap_or(KIT_FAULT))
+    ExitCode::from(catch_unwind(|| print_outcome(run_command_line())).unwrap_or(KIT_FAULT))
 }
 
 /// Returns what the command did. If a check found no problem, this begins with PASS.
 fn run_command_line() -> Result<String, Problem> {
-    let arguments = cli::parse(cli::words()).map_err(Problem::Usage)?;
+    let arguments = cli::parse(cli::command_line_words()).map_err(Problem::Usage)?;
     let course = Course::try_load()?;
     let passed = match arguments.command {
         Command::Help => return Ok(cli::HELP.to_owned()),
@@ -50,7 +50,7 @@ fn run_command_line() -> Result<String, Problem> {
         Command::Bench => return bench::bench(&arguments),
         Command::Check | Command::CheckAll => check::check(&course, &arguments)?,
         Command::CheckCourse => check_course::check_course(&course, &arguments)?,
-        Command::Reached => reached::reached(&course, arguments.seeds)?,
+        Command::Reached => reached::record_reached(&course, arguments.seeds)?,
         _ => zoo::zoo(&course, &arguments)?,
     };
     Ok(format!("PASS  {passed}"))

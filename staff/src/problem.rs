@@ -42,7 +42,7 @@ impl From<String> for Problem {
 }
 
 /// Prints what a command did, or why it failed. Returns the exit code.
-pub fn say(result: Result<String, Problem>) -> u8 {
+pub fn print_outcome(result: Result<String, Problem>) -> u8 {
     match result {
         Ok(done) => {
             println!("{done}");

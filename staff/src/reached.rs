@@ -12,23 +12,23 @@ use std::fs;
 use std::num::NonZeroU32;
 
 /// The default number of seeds per test.
-const SEEDS: u32 = 200;
+const DEFAULT_SEEDS: u32 = 200;
 
 /// The divisor of the number of seeds for each lab. A seed of Labs 3 and 4 takes at least ten times
 /// as long as one of the Raft labs.
 pub const SHARES: [(&str, u32); 4] = [("2", 1), ("3", 4), ("4", 10), ("5", 1)];
 
-const TABLE: &str = "tests/reached.toml";
+const TABLE_FILE: &str = "tests/reached.toml";
 
-const HEADING: &str = "\
+const FILE_HEADER: &str = "\
 # For each test, the number of simulated runs in which the reference solution reached each
 # situation. `make reached` writes this file, and the runner compares a student's seeds with it.
 # `Situation` (kit/course/src/reached.rs) defines the names.
 ";
 
-pub fn reached(course: &Course, seeds: Option<NonZeroU32>) -> Result<String, Problem> {
-    let seeds = seeds.map_or(SEEDS, NonZeroU32::get);
-    let mut text = HEADING.to_owned();
+pub fn record_reached(course: &Course, seeds: Option<NonZeroU32>) -> Result<String, Problem> {
+    let seeds = seeds.map_or(DEFAULT_SEEDS, NonZeroU32::get);
+    let mut text = FILE_HEADER.to_owned();
     for (lab, share) in SHARES {
         let parts = course.parts.iter().filter(|part| part.lab() == lab);
         let names: Vec<&str> = parts.map(|part| part.name.as_str()).collect();
@@ -37,17 +37,17 @@ pub fn reached(course: &Course, seeds: Option<NonZeroU32>) -> Result<String, Pro
             return Err(Problem::Found(format!("{test}: {}", run.summary())));
         }
         for (_, test) in course.tests().filter(|(part, _)| part.lab() == lab) {
-            text += &table_of(&test.name, &results)?;
+            text += &format_test_counts(&test.name, &results)?;
         }
     }
-    let table = root().join(TABLE);
+    let table = root().join(TABLE_FILE);
     fs::write(&table, text).map_err(about(&table))?;
     let others = "and fewer for the other labs";
-    Ok(format!("wrote {TABLE}, with {seeds} seeds for each Lab 2 test, {others}"))
+    Ok(format!("wrote {TABLE_FILE}, with {seeds} seeds for each Lab 2 test, {others}"))
 }
 
 /// Returns the rows of one test.
-fn table_of(test: &str, results: &Results) -> Result<String, String> {
+fn format_test_counts(test: &str, results: &Results) -> Result<String, String> {
     let of_runs: Option<Vec<_>> = results.runs(test).iter().map(|run| run.reached()).collect();
     let of_runs =
         of_runs.ok_or_else(|| format!("{test}: a run has no record of what it reached"))?;

@@ -5,7 +5,7 @@ use std::process::Command;
 
 /// The names of Chromium on Linux and macOS. Chrome comes first, because Ubuntu lets it use a
 /// sandbox, but not the Chromium on GitHub's runners.
-const BROWSERS: [&str; 5] = [
+const BROWSER_PROGRAMS: [&str; 5] = [
     "google-chrome",
     "google-chrome-stable",
     "chromium",
@@ -14,8 +14,8 @@ const BROWSERS: [&str; 5] = [
 ];
 
 /// Returns the program of a browser that can show the picture, if one is installed.
-pub fn browser() -> Option<&'static str> {
-    BROWSERS.into_iter().find(|name| answer(Command::new(name).arg("--version")).is_some())
+pub fn find_browser() -> Option<&'static str> {
+    BROWSER_PROGRAMS.into_iter().find(|name| answer(Command::new(name).arg("--version")).is_some())
 }
 
 /// Whether rust-analyzer is installed, with std's sources. Without them, it knows none of the names

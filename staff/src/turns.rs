@@ -7,8 +7,8 @@ use std::process::Command;
 
 /// Returns `count` items, and prints their names.
 pub fn sample<T>(all: Vec<T>, count: usize, name: impl Fn(&T) -> String) -> Vec<T> {
-    let (of, turn) = (all.len(), turn());
-    let sample = share(all, count, turn.unwrap_or_default() as usize);
+    let (of, turn) = (all.len(), turn_of_commit());
+    let sample = items_for_turn(all, count, turn.unwrap_or_default() as usize);
     let why = turn.map_or("no commit found".to_owned(), |turn| format!("Git tree {turn:07x}"));
     let names: Vec<String> = sample.iter().map(name).collect();
     println!("sample of {} in {of} ({why}): {}", names.len(), names.join(", "));
@@ -16,7 +16,7 @@ pub fn sample<T>(all: Vec<T>, count: usize, name: impl Fn(&T) -> String) -> Vec<
 }
 
 /// Returns the items of a turn.
-fn share<T>(mut all: Vec<T>, count: usize, turn: usize) -> Vec<T> {
+fn items_for_turn<T>(mut all: Vec<T>, count: usize, turn: usize) -> Vec<T> {
     let of = all.len().max(1);
     all.rotate_left(turn % of * count % of);
     all.truncate(count);
@@ -25,7 +25,7 @@ fn share<T>(mut all: Vec<T>, count: usize, turn: usize) -> Vec<T> {
 
 /// Returns the start of the hash of the last commit's files. A commit that is reworded or merged
 /// without a change keeps this hash.
-fn turn() -> Option<u32> {
+fn turn_of_commit() -> Option<u32> {
     let mut git = Command::new("git");
     let hash = answer(git.args(["rev-parse", "HEAD^{tree}"]).current_dir(root()))?;
     u32::from_str_radix(hash.get(..7)?, 16).ok()
@@ -43,10 +43,10 @@ mod tests {
             let begin = 20_000;
             let turns = begin..begin + of.div_ceil(count);
             let seen: BTreeSet<usize> =
-                turns.flat_map(|turn| share(all.clone(), count, turn)).collect();
+                turns.flat_map(|turn| items_for_turn(all.clone(), count, turn)).collect();
             assert_eq!(seen.len(), of, "{of} items, {count} per turn");
-            assert_eq!(share(all, count, begin).len(), count.min(of));
+            assert_eq!(items_for_turn(all, count, begin).len(), count.min(of));
         }
-        assert!(share(Vec::<usize>::new(), 3, 20_000).is_empty());
+        assert!(items_for_turn(Vec::<usize>::new(), 3, 20_000).is_empty());
     }
 }

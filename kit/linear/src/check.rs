@@ -6,26 +6,26 @@
 
 use crate::explain::explain;
 use crate::limits::Limits;
-use crate::partition::{Partition, Question};
-use crate::search::{Progress, Search};
+use crate::partition::{OrderingProblem, Partition};
+use crate::search::{Search, SearchStatus};
 use crate::search_state::SearchState;
 use crate::sole_writers::Decision;
 use crate::verdict::{Checked, Verdict};
 
 /// The number of steps in a partition's first turn.
-const FIRST_SLICE: u64 = 1 << 14;
+const FIRST_ROUND_STEPS: u64 = 1 << 14;
 
 /// The number of steps between two checks of the time limit.
-const STEPS_PER_LOOK: u64 = 1 << 16;
+const STEPS_PER_TIME_CHECK: u64 = 1 << 16;
 
 /// Decides whether every partition has an order. If one has none, explains why.
-pub(crate) fn judge<P: Partition>(partitions: &[P], limits: &Limits<'_>) -> Checked {
-    let mut turns = Turns { limits, steps: 0, dead_ends: 0 };
-    let verdict = turns.verdict(partitions);
+pub(crate) fn check_partitions<P: Partition>(partitions: &[P], limits: &Limits<'_>) -> Checked {
+    let mut turns = RoundRobin { limits, steps: 0, dead_ends: 0 };
+    let verdict = turns.run_rounds(partitions);
     Checked { verdict, steps: turns.steps, dead_ends: turns.dead_ends }
 }
 
-struct Turns<'a> {
+struct RoundRobin<'a> {
     limits: &'a Limits<'a>,
     /// The steps taken by all searches together.
     steps: u64,
@@ -33,22 +33,22 @@ struct Turns<'a> {
     dead_ends: usize,
 }
 
-impl Turns<'_> {
-    fn verdict<P: Partition>(&mut self, partitions: &[P]) -> Verdict {
+impl RoundRobin<'_> {
+    fn run_rounds<P: Partition>(&mut self, partitions: &[P]) -> Verdict {
         let mut open: Vec<(&P, Option<Search<P::State>>)> =
             partitions.iter().map(|partition| (partition, None)).collect();
-        let mut slice = FIRST_SLICE;
+        let mut slice = FIRST_ROUND_STEPS;
         while !open.is_empty() {
             let mut still_open = Vec::new();
             for (partition, begun) in open {
-                let longest = match begun.map_or_else(|| self.begin(partition), Ok) {
+                let longest = match begun.map_or_else(|| self.start_search(partition), Ok) {
                     Err(Decision::Order(_)) => continue,
                     Err(Decision::NoOrder) => Vec::new(),
-                    Ok(mut search) => match self.run(&mut search, slice) {
+                    Ok(mut search) => match self.run_slice(&mut search, slice) {
                         None => return Verdict::Unknown,
-                        Some(Progress::Linearized) => continue,
-                        Some(Progress::Exhausted) => search.longest(),
-                        Some(Progress::Paused) => {
+                        Some(SearchStatus::Linearized) => continue,
+                        Some(SearchStatus::Exhausted) => search.longest_order(),
+                        Some(SearchStatus::Paused) => {
                             still_open.push((partition, Some(search)));
                             continue;
                         }
@@ -64,11 +64,11 @@ impl Turns<'_> {
 
     /// Starts a search. If no search is needed and enough steps are left, returns the decision
     /// instead.
-    fn begin<P: Partition>(&mut self, partition: &P) -> Result<Search<P::State>, Decision> {
-        let question = Question::about_all(partition, self.limits.prunes);
+    fn start_search<P: Partition>(&mut self, partition: &P) -> Result<Search<P::State>, Decision> {
+        let question = OrderingProblem::for_partition(partition, self.limits.prunes);
         let (took, left) = (partition.len() as u64, self.limits.steps.saturating_sub(self.steps));
-        let may_decide = self.limits.may_decide() && took <= left;
-        let Some(decision) = may_decide.then(|| question.decide()).flatten() else {
+        let may_decide = self.limits.may_skip_search() && took <= left;
+        let Some(decision) = may_decide.then(|| question.decide_without_search()).flatten() else {
             return Ok(question.search(self.limits.is_exact));
         };
         self.steps += took;
@@ -76,25 +76,29 @@ impl Turns<'_> {
     }
 
     /// Continues a search for a slice of steps. Returns `None` if it reaches the limits.
-    fn run<S: SearchState>(&mut self, search: &mut Search<S>, slice: u64) -> Option<Progress> {
+    fn run_slice<S: SearchState>(
+        &mut self,
+        search: &mut Search<S>,
+        slice: u64,
+    ) -> Option<SearchStatus> {
         let slice_end = search.steps.saturating_add(slice);
         loop {
-            let (steps_before, dead_ends_before) = (search.steps, search.remembered());
+            let (steps_before, dead_ends_before) = (search.steps, search.dead_end_count());
             let left = self.limits.steps.saturating_sub(self.steps);
-            let until = slice_end.min(steps_before + left.min(STEPS_PER_LOOK));
+            let until = slice_end.min(steps_before + left.min(STEPS_PER_TIME_CHECK));
             let memory = dead_ends_before + self.limits.dead_ends.saturating_sub(self.dead_ends);
             let progress = search.run(until, memory);
             self.steps += search.steps - steps_before;
-            self.dead_ends += search.remembered() - dead_ends_before;
+            self.dead_ends += search.dead_end_count() - dead_ends_before;
             match progress {
-                Progress::Paused if self.is_over() => return None,
-                Progress::Paused if search.steps < slice_end => {}
+                SearchStatus::Paused if self.is_limit_reached() => return None,
+                SearchStatus::Paused if search.steps < slice_end => {}
                 _ => return Some(progress),
             }
         }
     }
 
-    fn is_over(&self) -> bool {
+    fn is_limit_reached(&self) -> bool {
         self.steps >= self.limits.steps || self.limits.is_time_up.is_some_and(|is_up| is_up())
     }
 }

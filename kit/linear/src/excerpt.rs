@@ -3,22 +3,26 @@
 use std::borrow::Cow;
 
 /// The number of bytes shown before the point of interest.
-const BEFORE: usize = 24;
-const AFTER: usize = 40;
+const BYTES_BEFORE: usize = 24;
+const BYTES_AFTER: usize = 40;
 
 /// The length up to which a value is shown in full.
-const WHOLE: usize = 72;
+const MAX_UNABRIDGED_BYTES: usize = 72;
 
 /// Quotes a value. If the value is long, shows only the bytes around `point`, and says how many
 /// bytes are omitted.
 pub(crate) fn excerpt(value: &[u8], point: usize) -> String {
-    if value.len() <= WHOLE {
+    if value.len() <= MAX_UNABRIDGED_BYTES {
         return quoted(value);
     }
     let point = point.min(value.len());
-    let from =
-        boundary(value, point.saturating_sub(BEFORE.max(WHOLE - (value.len() - point).min(AFTER))));
-    let to = boundary(value, (point + AFTER).min(value.len()));
+    let from = floor_char_boundary(
+        value,
+        point.saturating_sub(
+            BYTES_BEFORE.max(MAX_UNABRIDGED_BYTES - (value.len() - point).min(BYTES_AFTER)),
+        ),
+    );
+    let to = floor_char_boundary(value, (point + BYTES_AFTER).min(value.len()));
     let (before, after) = (from, value.len() - to);
     let mut text = String::new();
     if before > 0 {
@@ -32,11 +36,11 @@ pub(crate) fn excerpt(value: &[u8], point: usize) -> String {
 }
 
 /// The maximum number of characters that the viewer shows of a state.
-const TAIL: usize = 60;
+const MAX_TAIL_CHARS: usize = 60;
 
 /// Returns the end of a value, because that is the part that changed last.
 pub(crate) fn tail(value: &str) -> Cow<'_, str> {
-    match value.char_indices().rev().nth(TAIL - 1) {
+    match value.char_indices().rev().nth(MAX_TAIL_CHARS - 1) {
         None | Some((0, _)) => Cow::Borrowed(value),
         Some((from, first)) => Cow::Owned(format!("…{}", &value[from + first.len_utf8()..])),
     }
@@ -47,7 +51,7 @@ fn quoted(bytes: &[u8]) -> String {
 }
 
 /// Moves `at` back to the nearest start of a character.
-fn boundary(value: &[u8], mut at: usize) -> usize {
+fn floor_char_boundary(value: &[u8], mut at: usize) -> usize {
     while at > 0 && at < value.len() && value[at] & 0xC0 == 0x80 {
         at -= 1;
     }

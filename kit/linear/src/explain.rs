@@ -1,11 +1,11 @@
 //! Explains why a partition has no order, in a form that a person can check.
 
 use crate::limits::Limits;
-use crate::partition::{Partition, Question};
+use crate::partition::{OrderingProblem, Partition};
 use crate::report;
 use crate::shrink::shrink;
 use crate::sole_writers::{Decision, Writers, decide};
-use crate::timeline::{NEVER, Times};
+use crate::timeline::{Interval, NEVER};
 use crate::verdict::Violation;
 use std::collections::BTreeSet;
 
@@ -21,20 +21,20 @@ pub(crate) fn explain<P: Partition>(
     longest: Vec<usize>,
     limits: &Limits<'_>,
 ) -> Violation {
-    let prefix = order_before(partition, limits)
+    let prefix = longest_orderable_prefix(partition, limits)
         .unwrap_or_else(|| extend_prefix(partition, longest, limits));
-    let stuck = first_returned_outside(partition, &prefix);
+    let stuck = first_returned_unplaced(partition, &prefix);
     let witness = shrink(partition, stuck, limits);
-    let reason = partition.reason(&prefix, stuck);
-    let report = report::report(partition, &witness, stuck, &reason);
+    let reason = partition.explain_stuck(&prefix, stuck);
+    let report = report::format_report(partition, &witness, stuck, &reason);
     let numbers = |operations: Vec<usize>| {
-        operations.into_iter().map(|operation| partition.number(operation)).collect()
+        operations.into_iter().map(|operation| partition.index_in_history(operation)).collect()
     };
     Violation {
         key: partition.key().to_owned(),
         operations: partition.len(),
         prefix: numbers(prefix),
-        stuck: partition.number(stuck),
+        stuck: partition.index_in_history(stuck),
         reason,
         is_confirmed: witness.is_confirmed,
         witness: numbers(witness.operations),
@@ -49,12 +49,15 @@ pub(crate) fn explain<P: Partition>(
 /// the first moment at which no order exists any more. For each moment that it tries, it considers
 /// the operations that had returned by then. An operation that is the only writer of a value in the
 /// whole history is also the only one in every part.
-fn order_before<P: Partition>(partition: &P, limits: &Limits<'_>) -> Option<Vec<usize>> {
+fn longest_orderable_prefix<P: Partition>(
+    partition: &P,
+    limits: &Limits<'_>,
+) -> Option<Vec<usize>> {
     let rounds = u64::from(partition.len().ilog2() + 1);
-    if !limits.may_decide() || partition.len() as u64 * rounds > limits.report_steps {
+    if !limits.may_skip_search() || partition.len() as u64 * rounds > limits.report_steps {
         return None;
     }
-    let question = Question::about_all(partition, limits.prunes);
+    let question = OrderingProblem::for_partition(partition, limits.prunes);
     let mut returns: Vec<u64> = question.times.iter().map(|times| times.returned).collect();
     returns.retain(|&returned| returned != NEVER);
     returns.sort_unstable();
@@ -76,11 +79,13 @@ fn order_before<P: Partition>(partition: &P, limits: &Limits<'_>) -> Option<Vec<
 /// Decides whether the operations that had returned by `moment` have an order. Operations called
 /// later count as pending. This changes nothing, because no read that had returned can have seen
 /// their effect.
-fn decide_until(times: &[Times], writers: &Writers, moment: u64) -> Option<Decision> {
-    let times: Vec<Times> = times.iter().map(|times| times.until(moment)).collect();
-    let shown = |(&shown, times): (&Option<u32>, &Times)| shown.filter(|_| !times.is_pending());
-    let shown = writers.shown.iter().zip(&times).map(shown).collect();
-    decide(&times, &Writers { of: writers.of.clone(), shown })
+fn decide_until(times: &[Interval], writers: &Writers, moment: u64) -> Option<Decision> {
+    let times: Vec<Interval> = times.iter().map(|times| times.as_known_at(moment)).collect();
+    let observed_values = |(&observed_values, times): (&Option<u32>, &Interval)| {
+        observed_values.filter(|_| !times.is_pending())
+    };
+    let observed_values = writers.observed_values.iter().zip(&times).map(observed_values).collect();
+    decide(&times, &Writers { by_value: writers.by_value.clone(), observed_values })
 }
 
 /// Extends a prefix until no operation can be placed. It does not prune, because a search that
@@ -93,14 +98,14 @@ fn extend_prefix<P: Partition>(
     if !P::CAN_PRUNE || limits.report_steps == 0 {
         return longest;
     }
-    let mut search = Question::about_all(partition, false).search(false);
-    search.begin_with(&longest);
+    let mut search = OrderingProblem::for_partition(partition, false).search(false);
+    search.place_prefix(&longest);
     search.run(STEPS_TO_EXTEND.min(limits.report_steps), DEAD_ENDS_TO_EXTEND);
-    search.longest()
+    search.longest_order()
 }
 
 /// Returns the operation that returned first among those that are not in the order.
-fn first_returned_outside<P: Partition>(partition: &P, order: &[usize]) -> usize {
+fn first_returned_unplaced<P: Partition>(partition: &P, order: &[usize]) -> usize {
     let placed: BTreeSet<usize> = order.iter().copied().collect();
     (0..partition.len())
         .filter(|operation| !placed.contains(operation))

@@ -11,12 +11,12 @@
 
 mod edn;
 mod encoding;
+mod event_maps;
 mod events;
 mod file;
 mod jepsen;
 mod json;
 mod log;
-mod maps;
 mod recording;
 
 pub use file::File;
@@ -68,38 +68,38 @@ pub fn read(bytes: &[u8], cas: FailedCas) -> Result<Recording, Malformed> {
 
 fn read_file(bytes: &[u8], cas: FailedCas) -> Result<File, Malformed> {
     let (text, damage) = encoding::decode(bytes)?;
-    let kind = Kind::of(&text).map_err(|unknown| damage.clone().unwrap_or(unknown))?;
-    let within = |malformed: Malformed| malformed.within(&text, kind);
+    let kind = Syntax::detect(&text).map_err(|unknown| damage.clone().unwrap_or(unknown))?;
+    let within = |malformed: Malformed| malformed.refine_for_file(&text, kind);
     let entries = match kind {
-        Kind::Json if maps::is_json_event(&text) => maps::read_json(&text),
-        Kind::Json => return damage.map_or_else(|| json::read(&text).map_err(within), Err),
-        Kind::Edn => maps::read(&text),
-        Kind::Jepsen => jepsen::read(&text),
+        Syntax::Json if event_maps::is_json_event(&text) => event_maps::read_json(&text),
+        Syntax::Json => return damage.map_or_else(|| json::read(&text).map_err(within), Err),
+        Syntax::Edn => event_maps::read(&text),
+        Syntax::Jepsen => jepsen::read(&text),
     };
     let entries = entries.map_err(within)?;
     if damage.is_some() {
-        encoding::refuse_replaced(&entries)?;
+        encoding::reject_undecodable_operations(&entries)?;
     }
     match kind {
-        Kind::Jepsen => jepsen::history(&text, &entries, cas).map_err(within),
-        Kind::Json | Kind::Edn => log::history(&entries, cas).map_err(within),
+        Syntax::Jepsen => jepsen::build_history(&text, &entries, cas).map_err(within),
+        Syntax::Json | Syntax::Edn => log::build_history(&entries, cas).map_err(within),
     }
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Kind {
+enum Syntax {
     Json,
     Edn,
     Jepsen,
 }
 
-impl Kind {
+impl Syntax {
     /// Recognizes the format of a file from its beginning. A log may begin with other lines. A file
     /// without text is a history without operations.
-    fn of(text: &str) -> Result<Kind, Malformed> {
-        let Some((number, _)) = lines(text).next() else { return Ok(Kind::Json) };
-        let is_log = || lines(text).any(|(_, line)| jepsen::is_line(line));
-        Kind::beginning(text).or_else(|| is_log().then_some(Kind::Jepsen)).ok_or_else(|| {
+    fn detect(text: &str) -> Result<Syntax, Malformed> {
+        let Some((number, _)) = non_blank_lines(text).next() else { return Ok(Syntax::Json) };
+        let is_log = || non_blank_lines(text).any(|(_, line)| jepsen::is_log_or_event_line(line));
+        Syntax::detect_from_start(text).or_else(|| is_log().then_some(Syntax::Jepsen)).ok_or_else(|| {
             let problem = "unknown format: json begins with {\", edn and porcupine begin with {: \
                            or [, and jepsen has lines with events such as 0 :invoke :write 1";
             Malformed::at(number, problem)
@@ -107,23 +107,25 @@ impl Kind {
     }
 
     /// Returns the format of a file or a line that begins with this text.
-    fn beginning(text: &str) -> Option<Kind> {
+    fn detect_from_start(text: &str) -> Option<Syntax> {
         // The beginning may contain the brackets of open lists.
         let first =
             text.trim_start_matches(|next: char| next.is_whitespace() || "[(".contains(next));
         match first.strip_prefix('{').map(str::trim_start) {
-            Some(rest) if rest.starts_with('"') => Some(Kind::Json),
-            Some(_) => Some(Kind::Edn),
-            None if first.is_empty() || first.starts_with(['#', ';', ']', ')']) => Some(Kind::Edn),
-            None => jepsen::is_line(text).then_some(Kind::Jepsen),
+            Some(rest) if rest.starts_with('"') => Some(Syntax::Json),
+            Some(_) => Some(Syntax::Edn),
+            None if first.is_empty() || first.starts_with(['#', ';', ']', ')']) => {
+                Some(Syntax::Edn)
+            }
+            None => jepsen::is_log_or_event_line(text).then_some(Syntax::Jepsen),
         }
     }
 
     fn name(self) -> &'static str {
         match self {
-            Kind::Json => "json",
-            Kind::Edn => "edn",
-            Kind::Jepsen => "jepsen",
+            Syntax::Json => "json",
+            Syntax::Edn => "edn",
+            Syntax::Jepsen => "jepsen",
         }
     }
 }
@@ -142,7 +144,7 @@ impl FromStr for Format {
 }
 
 /// Returns the lines that are not blank, with their numbers from 1.
-fn lines(text: &str) -> impl Iterator<Item = (u64, &str)> {
+fn non_blank_lines(text: &str) -> impl Iterator<Item = (u64, &str)> {
     (1..).zip(text.lines()).filter(|(_, line)| !line.trim().is_empty())
 }
 
@@ -153,11 +155,12 @@ impl Malformed {
 
     /// Improves the message of an error in this format. An error at the end of the file is reported
     /// for its last line. If that line is in another format, the message says so.
-    fn within(self, text: &str, kind: Kind) -> Malformed {
+    fn refine_for_file(self, text: &str, kind: Syntax) -> Malformed {
         let numbered = (1..).zip(text.lines()).take(self.line as usize);
         let Some((line, found)) = numbered.last() else { return self };
         // A bracket alone does not identify a format.
-        let found = Some(found).filter(|line| line.contains(':')).and_then(Kind::beginning);
+        let found =
+            Some(found).filter(|line| line.contains(':')).and_then(Syntax::detect_from_start);
         match found.filter(|&other| other != kind) {
             None => Malformed { line, ..self },
             Some(other) => {

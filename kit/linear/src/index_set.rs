@@ -4,7 +4,7 @@
 
 use std::ops::Range;
 
-const BITS: usize = u64::BITS as usize;
+const WORD_BITS: usize = u64::BITS as usize;
 
 /// A set of numbers below a limit.
 pub(crate) struct IndexSet {
@@ -18,7 +18,7 @@ impl IndexSet {
         let mut levels = Vec::new();
         let mut count = bound;
         loop {
-            count = count.div_ceil(BITS).max(1);
+            count = count.div_ceil(WORD_BITS).max(1);
             levels.push(vec![0; count]);
             if count == 1 {
                 return IndexSet { levels };
@@ -28,24 +28,24 @@ impl IndexSet {
 
     pub fn insert(&mut self, mut number: usize) {
         for level in &mut self.levels {
-            level[number / BITS] |= 1 << (number % BITS);
-            number /= BITS;
+            level[number / WORD_BITS] |= 1 << (number % WORD_BITS);
+            number /= WORD_BITS;
         }
     }
 
     pub fn remove(&mut self, mut number: usize) {
         for level in &mut self.levels {
-            let word = &mut level[number / BITS];
-            *word &= !(1 << (number % BITS));
+            let word = &mut level[number / WORD_BITS];
+            *word &= !(1 << (number % WORD_BITS));
             if *word != 0 {
                 return;
             }
-            number /= BITS;
+            number /= WORD_BITS;
         }
     }
 
     pub fn contains(&self, number: usize) -> bool {
-        self.levels[0][number / BITS] & (1 << (number % BITS)) != 0
+        self.levels[0][number / WORD_BITS] & (1 << (number % WORD_BITS)) != 0
     }
 
     pub fn is_empty(&self) -> bool {
@@ -59,7 +59,7 @@ impl IndexSet {
     pub fn last(&self) -> Option<usize> {
         (!self.is_empty()).then(|| {
             self.levels.iter().rev().fold(0, |word, level| {
-                word * BITS + (BITS - 1 - level[word].leading_zeros() as usize)
+                word * WORD_BITS + (WORD_BITS - 1 - level[word].leading_zeros() as usize)
             })
         })
     }
@@ -68,27 +68,27 @@ impl IndexSet {
     pub fn next_from(&self, number: usize) -> Option<usize> {
         let mut from = number;
         for (height, level) in self.levels.iter().enumerate() {
-            let word = level.get(from / BITS)? & (u64::MAX << (from % BITS));
+            let word = level.get(from / WORD_BITS)? & (u64::MAX << (from % WORD_BITS));
             if word != 0 {
-                let found = from / BITS * BITS + word.trailing_zeros() as usize;
+                let found = from / WORD_BITS * WORD_BITS + word.trailing_zeros() as usize;
                 // Descend to the smallest member below this bit.
                 let below = self.levels[..height].iter().rev();
                 return Some(below.fold(found, |word, level| {
-                    word * BITS + level[word].trailing_zeros() as usize
+                    word * WORD_BITS + level[word].trailing_zeros() as usize
                 }));
             }
-            from = from / BITS + 1;
+            from = from / WORD_BITS + 1;
         }
         None
     }
 
     /// Whether the set has a member in this range.
-    pub fn has_within(&self, range: Range<usize>) -> bool {
+    pub fn has_member_in(&self, range: Range<usize>) -> bool {
         self.next_from(range.start).is_some_and(|found| found < range.end)
     }
 
     /// Whether all members are in this range.
-    pub fn is_within(&self, range: Range<usize>) -> bool {
+    pub fn is_subset_of_range(&self, range: Range<usize>) -> bool {
         self.first().is_none_or(|first| first >= range.start)
             && self.last().is_none_or(|last| last < range.end)
     }

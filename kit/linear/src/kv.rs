@@ -14,7 +14,7 @@ mod state;
 mod visible_values;
 
 #[cfg(feature = "files")]
-pub(crate) use json::{VERSION, add_line};
+pub(crate) use json::{VERSION, append_json_line};
 
 pub use history::{Action, History, Operation};
 pub use plain::{Plain, PlainAction, PlainOperation};

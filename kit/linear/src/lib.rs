@@ -68,10 +68,10 @@ pub mod format;
 mod index_set;
 pub mod kv;
 mod limits;
-mod lists;
 mod memo;
 mod model;
 mod model_state;
+mod packed_lists;
 mod partition;
 #[cfg(feature = "files")]
 pub mod register;

@@ -28,7 +28,7 @@ pub struct Limits<'a> {
 impl Limits<'_> {
     /// Whether the check may decide without a search. It may not if dead ends are remembered in
     /// full, because tests compare the two methods.
-    pub(crate) fn may_decide(&self) -> bool {
+    pub(crate) fn may_skip_search(&self) -> bool {
         self.prunes && !self.is_exact
     }
 

@@ -11,13 +11,13 @@ use std::hash::{BuildHasherDefault, Hash, Hasher};
 
 /// The hashes of dead ends.
 #[expect(clippy::disallowed_types, reason = "nothing depends on its order")]
-pub(crate) type Hashes = std::collections::HashSet<u128, BuildHasherDefault<LowBits>>;
+pub(crate) type DeadEndHashes = std::collections::HashSet<u128, BuildHasherDefault<LowBitsHasher>>;
 
 /// Uses the low bits of a number as its hash, because the number is already random.
 #[derive(Default)]
-pub(crate) struct LowBits(u64);
+pub(crate) struct LowBitsHasher(u64);
 
-impl Hasher for LowBits {
+impl Hasher for LowBitsHasher {
     fn finish(&self) -> u64 {
         self.0
     }
@@ -32,14 +32,14 @@ impl Hasher for LowBits {
 }
 
 /// Returns a pseudorandom number that depends only on `number`.
-pub(crate) fn random(number: u64) -> u128 {
-    let high = scrambled(number.wrapping_mul(2).wrapping_add(1));
-    let low = scrambled(!high ^ number);
+pub(crate) fn zobrist_key(number: u64) -> u128 {
+    let high = mix_bits(number.wrapping_mul(2).wrapping_add(1));
+    let low = mix_bits(!high ^ number);
     (u128::from(high) << 64) | u128::from(low)
 }
 
 /// Permutes the 64-bit numbers. Every bit of the result depends on every bit of `number`.
-fn scrambled(number: u64) -> u64 {
+fn mix_bits(number: u64) -> u64 {
     let number = number.wrapping_mul(0xD6E8_FEB8_6659_FD93);
     let number = (number ^ (number >> 32)).wrapping_mul(0xD6E8_FEB8_6659_FD93);
     let number = (number ^ (number >> 32)).wrapping_mul(0xD6E8_FEB8_6659_FD93);
@@ -49,21 +49,22 @@ fn scrambled(number: u64) -> u64 {
 /// Hashes a value to 128 bits, with the same result on every machine. Two different values are as
 /// unlikely to have the same hash as two random numbers are to be equal.
 pub(crate) fn fingerprint(value: &impl Hash) -> u128 {
-    let mut mixer = Mixer(1);
+    let mut mixer = FingerprintHasher(1);
     value.hash(&mut mixer);
     mixer.0
 }
 
-struct Mixer(u128);
+struct FingerprintHasher(u128);
 
-impl Mixer {
+impl FingerprintHasher {
     fn mix(&mut self, word: u64) {
-        let mixed = (self.0 ^ random(word)).wrapping_mul(0x0DA9_42FC_1B4C_6D5E_9F3B_27A1_83C7_5E35);
+        let mixed =
+            (self.0 ^ zobrist_key(word)).wrapping_mul(0x0DA9_42FC_1B4C_6D5E_9F3B_27A1_83C7_5E35);
         self.0 = mixed ^ (mixed >> 61);
     }
 }
 
-impl Hasher for Mixer {
+impl Hasher for FingerprintHasher {
     fn finish(&self) -> u64 {
         self.0 as u64
     }
@@ -84,10 +85,10 @@ impl Hasher for Mixer {
 
 #[test]
 fn random_numbers_differ_in_about_half_their_bits() {
-    let numbers: std::collections::BTreeSet<u128> = (0..10_000).map(random).collect();
+    let numbers: std::collections::BTreeSet<u128> = (0..10_000).map(zobrist_key).collect();
     assert_eq!(numbers.len(), 10_000);
     for number in 0..1000 {
-        let different = (random(number) ^ random(number + 1)).count_ones();
+        let different = (zobrist_key(number) ^ zobrist_key(number + 1)).count_ones();
         assert!((30..98).contains(&different), "{number}: {different}");
     }
 }

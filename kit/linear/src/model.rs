@@ -58,7 +58,7 @@ pub trait Model {
 
     /// Formats a time for reports.
     fn moment(&self, nanoseconds: u64) -> String {
-        crate::report::Unit::Time.moment(nanoseconds)
+        crate::report::Unit::Time.format_time(nanoseconds)
     }
 }
 

@@ -1,13 +1,13 @@
 //! Checks a history against any [`Model`]. The search state consists of the model's states after
 //! each placed operation.
 
-use crate::check::judge;
+use crate::check::check_partitions;
 use crate::limits::Limits;
 use crate::model::{Effect, Model, Timed};
 use crate::partition::Partition;
-use crate::search_state::{CanPlace, SearchState};
-use crate::sole_writers::{Writer, Writers, begins_alone};
-use crate::timeline::Times;
+use crate::search_state::{Placement, SearchState};
+use crate::sole_writers::{Writer, Writers, starts_with_isolated_write};
+use crate::timeline::Interval;
 use crate::verdict::Checked;
 use std::collections::BTreeMap;
 use std::fmt::Display;
@@ -15,7 +15,7 @@ use std::fmt::Display;
 /// Checks whether a history is linearizable with respect to a model.
 pub fn check<M: Model>(model: &M, history: &[Timed<M::Operation>], limits: &Limits<'_>) -> Checked {
     let key = |number: usize| model.key(&history[number].operation);
-    judge(&partitions(model, history, key, |timed| timed.returned.is_some()), limits)
+    check_partitions(&partitions(model, history, key, |timed| timed.returned.is_some()), limits)
 }
 
 /// Divides a history by its keys. Leaves out reads for which `is_known` is false, because they
@@ -50,13 +50,13 @@ pub(crate) struct ModelHistory<'a, M: Model> {
 }
 
 impl<'a, M: Model> ModelHistory<'a, M> {
-    fn timed(&self, operation: usize) -> &'a Timed<M::Operation> {
+    fn timed_operation(&self, operation: usize) -> &'a Timed<M::Operation> {
         &self.history[self.numbers[operation]]
     }
 
     /// Returns the state after an operation that is possible in `state`.
-    fn after(&self, state: &M::State, operation: usize) -> M::State {
-        let timed = self.timed(operation);
+    fn state_after(&self, state: &M::State, operation: usize) -> M::State {
+        let timed = self.timed_operation(operation);
         let next = match timed.returned {
             Some(_) => self.model.apply(state, &timed.operation),
             None => self.model.apply_pending(state, &timed.operation),
@@ -74,19 +74,24 @@ impl<'a, M: Model> Partition for ModelHistory<'a, M> {
         self.numbers.len()
     }
 
-    fn times(&self, operation: usize) -> Times {
-        let timed = self.timed(operation);
-        Times::new(timed.call, timed.returned)
+    fn times(&self, operation: usize) -> Interval {
+        let timed = self.timed_operation(operation);
+        Interval::new(timed.call, timed.returned)
     }
 
     fn is_read_only(&self, operation: usize) -> bool {
-        let timed = self.timed(operation);
+        let timed = self.timed_operation(operation);
         self.model.is_read_only(&timed.operation, timed.returned.is_some())
     }
 
-    fn initial_state(&self, operations: &[usize], times: &[Times], _: bool) -> ModelState<'a, M> {
+    fn initial_state(
+        &self,
+        operations: &[usize],
+        times: &[Interval],
+        _: bool,
+    ) -> ModelState<'a, M> {
         let operations = operations.iter().zip(times).map(|(&operation, times)| {
-            let timed = self.timed(operation);
+            let timed = self.timed_operation(operation);
             (&timed.operation, times.is_pending())
         });
         let states = vec![self.model.initial()];
@@ -97,35 +102,36 @@ impl<'a, M: Model> Partition for ModelHistory<'a, M> {
         &self.key
     }
 
-    fn number(&self, operation: usize) -> usize {
+    fn index_in_history(&self, operation: usize) -> usize {
         self.numbers[operation]
     }
 
     fn client(&self, operation: usize) -> u64 {
-        self.timed(operation).client
+        self.timed_operation(operation).client
     }
 
     fn describe(&self, operation: usize, _: &[usize]) -> String {
-        let timed = self.timed(operation);
+        let timed = self.timed_operation(operation);
         self.model.describe(&timed.operation, timed.returned.is_some())
     }
 
-    fn moment(&self, nanoseconds: u64) -> String {
+    fn format_time(&self, nanoseconds: u64) -> String {
         self.model.moment(nanoseconds)
     }
 
-    fn states(&self, order: &[usize]) -> Vec<String> {
+    fn describe_states(&self, order: &[usize]) -> Vec<String> {
         let mut state = self.model.initial();
         let mut after = |&operation: &usize| {
-            state = self.after(&state, operation);
+            state = self.state_after(&state, operation);
             self.model.describe_state(&state)
         };
         order.iter().map(&mut after).collect()
     }
 
-    fn reason(&self, order: &[usize], stuck: usize) -> String {
+    fn explain_stuck(&self, order: &[usize], stuck: usize) -> String {
         let start = self.model.initial();
-        let state = order.iter().fold(start, |state, &operation| self.after(&state, operation));
+        let state =
+            order.iter().fold(start, |state, &operation| self.state_after(&state, operation));
         let state = self.model.describe_state(&state);
         format!("{}, where the state could only be {state}", self.describe(stuck, &[]))
     }
@@ -141,7 +147,7 @@ pub(crate) struct ModelState<'a, M: Model> {
 }
 
 impl<M: Model> ModelState<'_, M> {
-    fn next(&self, operation: usize) -> Option<M::State> {
+    fn next_state(&self, operation: usize) -> Option<M::State> {
         match self.operations[operation] {
             (operation, true) => self.model.apply_pending(self.value(), operation),
             (operation, false) => self.model.apply(self.value(), operation),
@@ -152,7 +158,7 @@ impl<M: Model> ModelState<'_, M> {
 impl<M: Model> SearchState for ModelState<'_, M> {
     type Value = M::State;
 
-    fn writers(&self, times: &[Times]) -> Option<Writers> {
+    fn writers(&self, times: &[Interval]) -> Option<Writers> {
         let effect = |&(operation, is_pending): &(&M::Operation, bool)| {
             self.model.effect(operation, !is_pending)
         };
@@ -160,23 +166,23 @@ impl<M: Model> SearchState for ModelState<'_, M> {
         writers(self.model.initial(), &effects, times)
     }
 
-    fn begin(&mut self, _: &[Times]) {}
+    fn begin(&mut self, _: &[Interval]) {}
 
     fn is_droppable(&self, operation: usize) -> bool {
         let (operation, is_pending) = self.operations[operation];
         self.model.is_read_only(operation, !is_pending)
     }
 
-    fn can_place(&self, operation: usize) -> CanPlace {
-        match self.next(operation) {
-            None => CanPlace::No,
-            Some(_) if self.is_droppable(operation) => CanPlace::Greedily,
-            Some(_) => CanPlace::Yes,
+    fn can_place(&self, operation: usize) -> Placement {
+        match self.next_state(operation) {
+            None => Placement::No,
+            Some(_) if self.is_droppable(operation) => Placement::Greedily,
+            Some(_) => Placement::Yes,
         }
     }
 
     fn place(&mut self, operation: usize) -> bool {
-        let next = self.next(operation);
+        let next = self.next_state(operation);
         next.map(|state| self.states.push(state)).is_some()
     }
 
@@ -194,7 +200,7 @@ impl<M: Model> SearchState for ModelState<'_, M> {
 fn writers<State: Ord>(
     start: State,
     effects: &[Effect<State>],
-    times: &[Times],
+    times: &[Interval],
 ) -> Option<Writers> {
     let mut states = vec![&start];
     for effect in effects {
@@ -208,18 +214,20 @@ fn writers<State: Ord>(
     states.dedup();
     let number = |state| states.binary_search(&state).expect("a listed state") as u32;
     let is_write = |operation: usize| matches!(effects[operation], Effect::Write(_));
-    let start = (!begins_alone(times, is_write)).then(|| number(&start));
+    let start = (!starts_with_isolated_write(times, is_write)).then(|| number(&start));
     let mut writers = Writers::new(states.len(), start, effects.len());
     for (operation, effect) in (0..).zip(effects) {
-        let writer = Writer::of(operation);
+        let writer = Writer::single(operation);
         let is_pending = times[operation as usize].is_pending();
         match effect {
-            Effect::Read(state) => writers.shown[operation as usize] = Some(number(state)),
-            Effect::Write(state) => writers.of[number(state) as usize].add(writer),
+            Effect::Read(state) => {
+                writers.observed_values[operation as usize] = Some(number(state))
+            }
+            Effect::Write(state) => writers.by_value[number(state) as usize].add(writer),
             Effect::Change { from, to } => {
                 let to = number(to);
-                writers.of[to as usize].add(writer.from(number(from)));
-                writers.shown[operation as usize] = (!is_pending).then_some(to);
+                writers.by_value[to as usize].add(writer.requiring(number(from)));
+                writers.observed_values[operation as usize] = (!is_pending).then_some(to);
             }
             Effect::Other => return None,
         }

@@ -1,16 +1,16 @@
 //! The model of a register with read, write and compare-and-set, as in Jepsen's logs of etcd. A
 //! register holds integers. Strings are replaced by integers (`Texts`).
 
-use crate::check::judge;
+use crate::check::check_partitions;
 use crate::limits::Limits;
 use crate::model::{Effect, Model, Timed};
 use crate::model_state::{self, ModelHistory};
 use crate::report::Unit;
 use crate::verdict::Checked;
 
-mod texts;
+mod string_table;
 
-pub(crate) use texts::Texts;
+pub(crate) use string_table::StringTable;
 
 /// An operation on a register, with its answer.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -59,48 +59,49 @@ impl History {
 
     /// Checks whether the history is linearizable.
     pub fn check(&self, limits: &Limits<'_>) -> Checked {
-        self.check_with(&PLAIN, limits)
+        self.check_with(&INTEGER_SEMANTICS, limits)
     }
 
     /// Checks whether the history is linearizable, for registers with these values.
-    pub(crate) fn check_with(&self, values: &Values, limits: &Limits<'_>) -> Checked {
-        judge(&self.partitions(&self.model(values)), limits)
+    pub(crate) fn check_with(&self, values: &ValueSemantics, limits: &Limits<'_>) -> Checked {
+        check_partitions(&self.partitions(&self.model(values)), limits)
     }
 
     /// Returns the model of registers with these values.
-    pub(crate) fn model<'a>(&self, values: &'a Values) -> Holding<'a> {
-        Holding { unit: self.unit, values }
+    pub(crate) fn model<'a>(&self, values: &'a ValueSemantics) -> RegisterModel<'a> {
+        RegisterModel { unit: self.unit, values }
     }
 
     /// Returns the operations by register, without reads whose value is unknown.
     pub(crate) fn partitions<'a>(
         &'a self,
-        model: &'a Holding<'a>,
-    ) -> Vec<ModelHistory<'a, Holding<'a>>> {
-        let is_known =
-            |timed: &Timed<Operation>| timed.returned.is_some() && !model.values.is_silent(timed);
+        model: &'a RegisterModel<'a>,
+    ) -> Vec<ModelHistory<'a, RegisterModel<'a>>> {
+        let is_known = |timed: &Timed<Operation>| {
+            timed.returned.is_some() && !model.values.is_read_without_value(timed)
+        };
         model_state::partitions(model, &self.operations, |number| self.key(number), is_known)
     }
 }
 
 /// How to interpret the values in the operations of a history, if it comes from a file.
 #[derive(Debug, Default, Clone, PartialEq, Eq)]
-pub(crate) struct Values {
+pub(crate) struct ValueSemantics {
     /// The initial value of every register. `None` if registers start out empty.
     pub initial: Option<i64>,
     /// The strings that are replaced by integers.
-    pub texts: Texts,
+    pub texts: StringTable,
     /// Whether a read of `None` means that its value is unknown, not that the register was empty.
     pub none_is_unknown: bool,
 }
 
 /// The values of registers that contain only integers and start out empty.
-pub(crate) static PLAIN: Values =
-    Values { initial: None, texts: Texts::NONE, none_is_unknown: false };
+pub(crate) static INTEGER_SEMANTICS: ValueSemantics =
+    ValueSemantics { initial: None, texts: StringTable::EMPTY, none_is_unknown: false };
 
-impl Values {
+impl ValueSemantics {
     /// Whether an operation is a read that returned without reporting its value.
-    pub fn is_silent(&self, timed: &Timed<Operation>) -> bool {
+    pub fn is_read_without_value(&self, timed: &Timed<Operation>) -> bool {
         self.none_is_unknown && timed.returned.is_some() && timed.operation == Operation::Read(None)
     }
 }
@@ -114,29 +115,29 @@ pub struct Register {
 
 /// The model of registers with these values.
 #[derive(Clone, Copy)]
-pub(crate) struct Holding<'a> {
+pub(crate) struct RegisterModel<'a> {
     unit: Unit,
-    values: &'a Values,
+    values: &'a ValueSemantics,
 }
 
-/// A model of registers: [`Register`], or [`Holding`] for those of a file.
-pub(crate) trait Registers {
-    fn holding(&self) -> Holding<'_>;
+/// A model of registers: [`Register`], or [`RegisterModel`] for those of a file.
+pub(crate) trait AsRegisterModel {
+    fn register_model(&self) -> RegisterModel<'_>;
 }
 
-impl Registers for Register {
-    fn holding(&self) -> Holding<'_> {
-        Holding { unit: self.unit, values: &PLAIN }
+impl AsRegisterModel for Register {
+    fn register_model(&self) -> RegisterModel<'_> {
+        RegisterModel { unit: self.unit, values: &INTEGER_SEMANTICS }
     }
 }
 
-impl Registers for Holding<'_> {
-    fn holding(&self) -> Holding<'_> {
+impl AsRegisterModel for RegisterModel<'_> {
+    fn register_model(&self) -> RegisterModel<'_> {
         *self
     }
 }
 
-impl<R: Registers> Model for R {
+impl<R: AsRegisterModel> Model for R {
     type Key = &'static str;
     type Operation = Operation;
     type State = Option<i64>;
@@ -146,7 +147,7 @@ impl<R: Registers> Model for R {
     }
 
     fn initial(&self) -> Option<i64> {
-        self.holding().values.initial
+        self.register_model().values.initial
     }
 
     fn apply(&self, state: &Option<i64>, operation: &Operation) -> Option<Option<i64>> {
@@ -189,22 +190,22 @@ impl<R: Registers> Model for R {
     }
 
     fn describe(&self, operation: &Operation, has_returned: bool) -> String {
-        operation.describe(has_returned, &self.holding().values.texts)
+        operation.describe(has_returned, &self.register_model().values.texts)
     }
 
     fn describe_state(&self, state: &Option<i64>) -> String {
-        self.holding().values.texts.shown(*state)
+        self.register_model().values.texts.format_value(*state)
     }
 
     fn moment(&self, nanoseconds: u64) -> String {
-        self.holding().unit.moment(nanoseconds)
+        self.register_model().unit.format_time(nanoseconds)
     }
 }
 
 impl Operation {
     /// Returns the value that the register must have contained for this answer. `None` if it was
     /// empty, or if any value would do.
-    pub(crate) fn found(self) -> Option<i64> {
+    pub(crate) fn observed_value(self) -> Option<i64> {
         match self {
             Operation::Read(value) => value,
             Operation::CompareAndSet { from, .. } => from,
@@ -213,7 +214,7 @@ impl Operation {
     }
 
     /// Returns the values in the operation.
-    pub(crate) fn numbers(&mut self) -> impl Iterator<Item = &mut i64> {
+    pub(crate) fn values_mut(&mut self) -> impl Iterator<Item = &mut i64> {
         let (one, other) = match self {
             Operation::Read(value) => (value.as_mut(), None),
             Operation::Write(value) => (Some(value), None),
@@ -223,8 +224,8 @@ impl Operation {
     }
 
     /// Describes the operation and its answer for reports.
-    pub(crate) fn describe(self, has_returned: bool, texts: &Texts) -> String {
-        let shown = |value: Option<i64>| texts.shown(value);
+    pub(crate) fn describe(self, has_returned: bool, texts: &StringTable) -> String {
+        let shown = |value: Option<i64>| texts.format_value(value);
         match self {
             Operation::Read(_) if !has_returned => String::from("read"),
             Operation::Read(value) => format!("read -> {}", shown(value)),

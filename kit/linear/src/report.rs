@@ -6,7 +6,7 @@ use crate::timeline::NEVER;
 use std::fmt::Write;
 
 /// Returns the report. Its lines are about as wide as a terminal.
-pub(crate) fn report<P: Partition>(
+pub(crate) fn format_report<P: Partition>(
     partition: &P,
     witness: &Witness,
     stuck: usize,
@@ -27,38 +27,38 @@ pub(crate) fn report<P: Partition>(
         }
         (_, until) => format!(
             "By {}, these could no longer be ordered, no matter when the other writes took effect:",
-            partition.moment(until)
+            partition.format_time(until)
         ),
     };
     let _ = writeln!(report, "  {others}");
-    table(partition, &witness.operations, &mut report);
+    write_table(partition, &witness.operations, &mut report);
     report
 }
 
 fn client_and_times<P: Partition>(partition: &P, operation: usize) -> String {
     let times = partition.times(operation);
-    let call = partition.moment(times.call);
+    let call = partition.format_time(times.call);
     if times.is_pending() {
         format!("Client {}, since {call}:", partition.client(operation))
     } else {
-        let returned = partition.moment(times.returned);
+        let returned = partition.format_time(times.returned);
         format!("Client {}, {call} to {returned}:", partition.client(operation))
     }
 }
 
 /// The largest number of operations in the table. If there are more, the last ones are shown.
-const MOST_ROWS: usize = 40;
+const MAX_TABLE_ROWS: usize = 40;
 
-fn table<P: Partition>(partition: &P, witness: &[usize], report: &mut String) {
-    let shown = &witness[witness.len().saturating_sub(MOST_ROWS)..];
+fn write_table<P: Partition>(partition: &P, witness: &[usize], report: &mut String) {
+    let shown = &witness[witness.len().saturating_sub(MAX_TABLE_ROWS)..];
     let row = |&operation: &usize| {
         let times = partition.times(operation);
         let returned = match times.is_pending() {
             true => String::from("pending"),
-            false => partition.moment(times.returned),
+            false => partition.format_time(times.returned),
         };
         let client = partition.client(operation).to_string();
-        [partition.moment(times.call), returned, client, partition.describe(operation, shown)]
+        [partition.format_time(times.call), returned, client, partition.describe(operation, shown)]
     };
     let heading = ["called", "returned", "client", "operation"].map(String::from);
     let rows: Vec<_> = [heading].into_iter().chain(shown.iter().map(row)).collect();
@@ -89,9 +89,9 @@ pub enum Unit {
 
 impl Unit {
     /// Formats a moment for reports.
-    pub(crate) fn moment(self, nanoseconds: u64) -> String {
+    pub(crate) fn format_time(self, nanoseconds: u64) -> String {
         match self {
-            Unit::Time => milliseconds(nanoseconds),
+            Unit::Time => format_milliseconds(nanoseconds),
             Unit::Line => format!("line {nanoseconds}"),
             Unit::Event => format!("event {nanoseconds}"),
         }
@@ -99,7 +99,7 @@ impl Unit {
 }
 
 /// Formats a time in milliseconds, exact to the nanosecond and without trailing zeros.
-fn milliseconds(nanoseconds: u64) -> String {
+fn format_milliseconds(nanoseconds: u64) -> String {
     let text = format!("{}.{:06}", nanoseconds / 1_000_000, nanoseconds % 1_000_000);
     let short = text.trim_end_matches('0');
     let least = text.len() - 3;

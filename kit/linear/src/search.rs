@@ -10,14 +10,14 @@
 //!
 //! A search can be stopped after any step and resumed.
 
-use crate::memo::{Hashes, fingerprint, random};
-use crate::search_state::{CanPlace, SearchState};
-use crate::timeline::{Timeline, Times};
+use crate::memo::{DeadEndHashes, fingerprint, zobrist_key};
+use crate::search_state::{Placement, SearchState};
+use crate::timeline::{Interval, Timeline};
 use std::collections::BTreeSet;
 
 /// The result of running a search for some steps.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Progress {
+pub(crate) enum SearchStatus {
     /// All operations that returned have been placed.
     Linearized,
     /// All possibilities were tried, and there is no order.
@@ -30,17 +30,17 @@ pub(crate) struct Search<S: SearchState> {
     timeline: Timeline,
     path: Vec<Move>,
     /// The set of placed operations, as the exclusive or of a random number for each.
-    placed: u128,
+    placed_hash: u128,
     /// Whether dead ends are remembered in `exact` and not in `hashes`.
     is_exact: bool,
-    hashes: Hashes,
+    hashed_dead_ends: DeadEndHashes,
     /// Dead ends in full: one bit per operation, and the value.
-    exact: BTreeSet<(Vec<u64>, S::Value)>,
+    exact_dead_ends: BTreeSet<(Vec<u64>, S::Value)>,
     /// Candidates are tried in the order of their returns. This is the rank of the last one tried
     /// here, or 0 if none has been tried.
-    tried: u32,
+    last_tried_rank: u32,
     /// The longest order found so far.
-    longest: Vec<usize>,
+    longest_order: Vec<usize>,
     /// The number of candidates considered so far.
     pub steps: u64,
 }
@@ -54,7 +54,7 @@ struct Move {
 
 impl<S: SearchState> Search<S> {
     /// Starts a search with nothing placed. If `is_exact` is true, it remembers dead ends in full.
-    pub fn new(mut state: S, times: Vec<Times>, is_exact: bool) -> Search<S> {
+    pub fn new(mut state: S, times: Vec<Interval>, is_exact: bool) -> Search<S> {
         state.begin(&times);
         let mut timeline = Timeline::new(times);
         for operation in 0..timeline.times.len() {
@@ -66,71 +66,71 @@ impl<S: SearchState> Search<S> {
             state,
             timeline,
             path: Vec::new(),
-            placed: 0,
+            placed_hash: 0,
             is_exact,
-            hashes: Hashes::default(),
-            exact: BTreeSet::new(),
-            tried: 0,
-            longest: Vec::new(),
+            hashed_dead_ends: DeadEndHashes::default(),
+            exact_dead_ends: BTreeSet::new(),
+            last_tried_rank: 0,
+            longest_order: Vec::new(),
             steps: 0,
         }
     }
 
     /// Returns the number of remembered dead ends.
-    pub fn remembered(&self) -> usize {
-        self.hashes.len() + self.exact.len()
+    pub fn dead_end_count(&self) -> usize {
+        self.hashed_dead_ends.len() + self.exact_dead_ends.len()
     }
 
     /// Searches until there is a result, or until the total number of steps reaches `until`.
     /// Remembers up to `memory` dead ends.
-    pub fn run(&mut self, until: u64, memory: usize) -> Progress {
+    pub fn run(&mut self, until: u64, memory: usize) -> SearchStatus {
         loop {
-            if self.timeline.most_urgent().is_none() {
-                return Progress::Linearized;
+            if self.timeline.first_to_return().is_none() {
+                return SearchStatus::Linearized;
             }
             if self.steps >= until {
-                return Progress::Paused;
+                return SearchStatus::Paused;
             }
-            let is_open = match self.next() {
+            let is_open = match self.next_candidate() {
                 Some(next) => self.try_next(next),
                 None => {
-                    self.remember(memory);
+                    self.remember_dead_end(memory);
                     false
                 }
             };
-            if !is_open && !self.back() {
-                return Progress::Exhausted;
+            if !is_open && !self.backtrack() {
+                return SearchStatus::Exhausted;
             }
         }
     }
 
     /// Returns the longest order found.
-    pub fn longest(&mut self) -> Vec<usize> {
-        self.note_longest();
-        self.longest.clone()
+    pub fn longest_order(&mut self) -> Vec<usize> {
+        self.update_longest();
+        self.longest_order.clone()
     }
 
     /// Places these operations first. The search never undoes them.
-    pub fn begin_with(&mut self, order: &[usize]) {
+    pub fn place_prefix(&mut self, order: &[usize]) {
         for &operation in order {
             let next = Move { operation, is_greedy: true };
-            if self.state.can_place(operation) == CanPlace::No || !self.place(next) {
+            if self.state.can_place(operation) == Placement::No || !self.place(next) {
                 return;
             }
         }
     }
 
     /// Returns the next candidate to try, or `None` if this is a dead end.
-    fn next(&mut self) -> Option<Move> {
+    fn next_candidate(&mut self) -> Option<Move> {
         let mut best = (u32::MAX, None);
         for operation in self.timeline.candidates() {
             self.steps += 1;
             match self.state.can_place(operation) {
-                CanPlace::Greedily => return Some(Move { operation, is_greedy: true }),
-                CanPlace::No => {}
-                CanPlace::Yes => {
+                Placement::Greedily => return Some(Move { operation, is_greedy: true }),
+                Placement::No => {}
+                Placement::Yes => {
                     let rank = self.timeline.deadline_rank(operation);
-                    if rank > self.tried && rank < best.0 {
+                    if rank > self.last_tried_rank && rank < best.0 {
                         best = (rank, Some(Move { operation, is_greedy: false }));
                     }
                 }
@@ -141,12 +141,12 @@ impl<S: SearchState> Search<S> {
 
     /// Tries a candidate. Returns `false` if it leads to a known dead end.
     fn try_next(&mut self, next: Move) -> bool {
-        if !next.is_greedy && self.tried == 0 && self.is_known() {
+        if !next.is_greedy && self.last_tried_rank == 0 && self.is_known_dead_end() {
             return false;
         }
         if !self.place(next) {
             debug_assert!(!next.is_greedy, "a greedily chosen operation can be placed");
-            self.tried = self.timeline.deadline_rank(next.operation);
+            self.last_tried_rank = self.timeline.deadline_rank(next.operation);
         }
         true
     }
@@ -155,58 +155,60 @@ impl<S: SearchState> Search<S> {
         let is_placed = self.state.place(next.operation);
         if is_placed {
             self.timeline.remove(next.operation);
-            self.placed ^= random(next.operation as u64);
+            self.placed_hash ^= zobrist_key(next.operation as u64);
             self.path.push(next);
-            self.tried = 0;
+            self.last_tried_rank = 0;
         }
         is_placed
     }
 
     /// Goes back to the last choice. Returns `false` if there is none.
-    fn back(&mut self) -> bool {
-        self.note_longest();
+    fn backtrack(&mut self) -> bool {
+        self.update_longest();
         while let Some(Move { operation, is_greedy }) = self.path.pop() {
             self.state.undo(operation);
             self.timeline.put_back(operation);
-            self.placed ^= random(operation as u64);
+            self.placed_hash ^= zobrist_key(operation as u64);
             if !is_greedy {
-                self.tried = self.timeline.deadline_rank(operation);
+                self.last_tried_rank = self.timeline.deadline_rank(operation);
                 return true;
             }
         }
         false
     }
 
-    fn note_longest(&mut self) {
-        if self.path.len() > self.longest.len() {
-            self.longest.clear();
-            self.longest.extend(self.path.iter().map(|step| step.operation));
+    fn update_longest(&mut self) {
+        if self.path.len() > self.longest_order.len() {
+            self.longest_order.clear();
+            self.longest_order.extend(self.path.iter().map(|step| step.operation));
         }
     }
 
-    fn is_known(&self) -> bool {
+    fn is_known_dead_end(&self) -> bool {
         match self.is_exact {
-            true => !self.exact.is_empty() && self.exact.contains(&self.exact_key()),
-            false => self.hashes.contains(&self.key()),
+            true => {
+                !self.exact_dead_ends.is_empty() && self.exact_dead_ends.contains(&self.exact_key())
+            }
+            false => self.hashed_dead_ends.contains(&self.dead_end_hash()),
         }
     }
 
     /// Remembers this dead end if the limit allows it.
-    fn remember(&mut self, memory: usize) {
+    fn remember_dead_end(&mut self, memory: usize) {
         // If no operation is placed, this dead end ends the search, so there is no need to remember
         // it.
-        if self.remembered() >= memory || self.path.is_empty() {
+        if self.dead_end_count() >= memory || self.path.is_empty() {
             return;
         }
         if self.is_exact {
-            self.exact.insert(self.exact_key());
+            self.exact_dead_ends.insert(self.exact_key());
         } else {
-            self.hashes.insert(self.key());
+            self.hashed_dead_ends.insert(self.dead_end_hash());
         }
     }
 
-    fn key(&self) -> u128 {
-        self.placed ^ fingerprint(self.state.value())
+    fn dead_end_hash(&self) -> u128 {
+        self.placed_hash ^ fingerprint(self.state.value())
     }
 
     fn exact_key(&self) -> (Vec<u64>, S::Value) {

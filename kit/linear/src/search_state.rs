@@ -2,12 +2,12 @@
 //! and undoes them in reverse order.
 
 use crate::sole_writers::Writers;
-use crate::timeline::Times;
+use crate::timeline::Interval;
 use std::hash::Hash;
 
 /// Whether an operation can be placed next in the order.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum CanPlace {
+pub(crate) enum Placement {
     /// The operation cannot come next, or no order of all operations begins this way.
     No,
     /// The operation may come next, and so may others. The search undoes this choice if it leads to
@@ -26,18 +26,18 @@ pub(crate) trait SearchState {
 
     /// Returns the operations that could have made each value, given the times of all operations.
     /// Returns `None` if the values do not determine them.
-    fn writers(&self, times: &[Times]) -> Option<Writers>;
+    fn writers(&self, times: &[Interval]) -> Option<Writers>;
 
     /// Prepares for a search among operations with these times. Called once, before all methods
     /// below.
-    fn begin(&mut self, times: &[Times]);
+    fn begin(&mut self, times: &[Interval]);
 
     /// Whether a pending operation can be omitted: if there is an order, there is one in which the
     /// operation never takes effect.
     fn is_droppable(&self, operation: usize) -> bool;
 
     /// Decides whether an operation can come next, without placing it.
-    fn can_place(&self, operation: usize) -> CanPlace;
+    fn can_place(&self, operation: usize) -> Placement;
 
     /// Places an operation for which [`SearchState::can_place`] returned `Yes` or `Greedily`.
     /// Returns `false`, and changes nothing, if the operation cannot come next after all. This

@@ -10,10 +10,10 @@
 //! collision misled the first search.
 
 use crate::limits::Limits;
-use crate::partition::{Partition, Question};
-use crate::search::Progress;
+use crate::partition::{OrderingProblem, Partition};
+use crate::search::SearchStatus;
 use crate::sole_writers::Decision;
-use crate::timeline::{NEVER, Times};
+use crate::timeline::{Interval, NEVER};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Witness {
@@ -28,7 +28,7 @@ pub(crate) struct Witness {
 }
 
 /// A number of operations that a person can look through.
-const FEW: usize = 12;
+const SMALL_WITNESS: usize = 12;
 
 /// The step limit of a trial, so that no trial uses up the steps of the others. Most trials that
 /// find an order find it immediately. Without pruning the rest would take forever.
@@ -37,24 +37,24 @@ const STEPS_PER_PRUNING_TRIAL: u64 = 1 << 22;
 
 /// The number of dead ends that a trial may remember. Each takes one bit per operation, because
 /// they are remembered in full.
-const DEAD_ENDS: usize = 1 << 14;
+const DEAD_ENDS_PER_TRIAL: usize = 1 << 14;
 
 /// Returns a few operations that cannot be ordered, usually including the operation `stuck`.
 /// Returns all operations if the steps run out.
 pub(crate) fn shrink<P: Partition>(partition: &P, stuck: usize, limits: &Limits<'_>) -> Witness {
     let half = limits.report_steps / 2;
-    let may_decide = limits.may_decide();
-    let trial = |until| Trial { partition, stuck, until, steps_left: half, may_decide };
+    let may_decide = limits.may_skip_search();
+    let trial = |until| Shrinker { partition, stuck, until, steps_left: half, may_decide };
     let whole = trial(NEVER).shrink();
     let returned = partition.times(stuck).returned;
-    if whole.operations.len() <= FEW || returned == NEVER {
+    if whole.operations.len() <= SMALL_WITNESS || returned == NEVER {
         return whole;
     }
     let cut = trial(returned).shrink();
     if cut.operations.len() < whole.operations.len() { cut } else { whole }
 }
 
-struct Trial<'a, P> {
+struct Shrinker<'a, P> {
     partition: &'a P,
     stuck: usize,
     until: u64,
@@ -62,7 +62,7 @@ struct Trial<'a, P> {
     may_decide: bool,
 }
 
-impl<P: Partition> Trial<'_, P> {
+impl<P: Partition> Shrinker<'_, P> {
     fn shrink(mut self) -> Witness {
         let mut kept = self.window_around_stuck();
         kept.sort_by_key(|&operation| (self.partition.times(operation).call, operation));
@@ -72,7 +72,7 @@ impl<P: Partition> Trial<'_, P> {
             return Witness { operations, until: NEVER, is_confirmed: false };
         }
         let until = self.until;
-        let operations = self.drop_pieces(kept);
+        let operations = self.remove_chunks(kept);
         Witness { operations, until, is_confirmed: true }
     }
 
@@ -97,7 +97,7 @@ impl<P: Partition> Trial<'_, P> {
     }
 
     /// Removes pieces of decreasing size, as long as the remaining operations are illegal.
-    fn drop_pieces(&mut self, mut kept: Vec<usize>) -> Vec<usize> {
+    fn remove_chunks(&mut self, mut kept: Vec<usize>) -> Vec<usize> {
         let mut size = kept.len().div_ceil(2);
         while size > 0 && self.steps_left > 0 {
             let (count, mut start) = (kept.len(), 0);
@@ -126,23 +126,27 @@ impl<P: Partition> Trial<'_, P> {
         kept.iter().for_each(|&operation| is_kept[operation] = true);
         let relaxed = |operation| {
             let own = self.partition.times(operation);
-            let times = if is_kept[operation] { own.until(self.until) } else { Times::ANY };
+            let times = if is_kept[operation] {
+                own.as_known_at(self.until)
+            } else {
+                Interval::UNCONSTRAINED
+            };
             let constrains_nothing = self.partition.is_read_only(operation) && times.is_pending();
             (own.call <= self.until && !constrains_nothing).then_some((operation, times))
         };
         let operations = (0..self.partition.len()).filter_map(relaxed);
-        let question = Question::about(self.partition, operations, true);
+        let question = OrderingProblem::for_operations(self.partition, operations, true);
         // Preparing a search counts as work, too.
         let mut took = question.times.len() as u64;
-        let decided = if self.may_decide { question.decide() } else { None };
+        let decided = if self.may_decide { question.decide_without_search() } else { None };
         let steps = if P::CAN_PRUNE { STEPS_PER_PRUNING_TRIAL } else { STEPS_PER_TRIAL };
         let is_illegal = match decided {
             Some(decision) => decision == Decision::NoOrder,
             None => {
                 let mut search = question.search(true);
-                let progress = search.run(self.steps_left.min(steps), DEAD_ENDS);
+                let progress = search.run(self.steps_left.min(steps), DEAD_ENDS_PER_TRIAL);
                 took = took.max(search.steps);
-                progress == Progress::Exhausted
+                progress == SearchStatus::Exhausted
             }
         };
         self.steps_left = self.steps_left.saturating_sub(took);

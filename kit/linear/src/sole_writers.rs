@@ -32,7 +32,7 @@
 //! has an order, even if the argument above were wrong. The tests compare the decisions with those
 //! of a search that tries every order (`tests/oracle`).
 
-use crate::timeline::{NEVER, Times};
+use crate::timeline::{Interval, NEVER};
 
 /// The operation that could have made a value.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -49,7 +49,7 @@ pub(crate) enum Writer {
 
 impl Writer {
     /// Returns the writer for an operation that works with any previous value.
-    pub fn of(operation: u32) -> Writer {
+    pub fn single(operation: u32) -> Writer {
         Writer::One { operation, from: None }
     }
 
@@ -59,7 +59,7 @@ impl Writer {
     }
 
     /// Restricts the writer to making the value from this one.
-    pub fn from(self, value: u32) -> Writer {
+    pub fn requiring(self, value: u32) -> Writer {
         match self {
             Writer::One { operation, .. } => Writer::One { operation, from: Some(value) },
             other => other,
@@ -70,27 +70,30 @@ impl Writer {
 /// The operations that made the values of a partition, as far as the values alone determine them.
 pub(crate) struct Writers {
     /// The writer of each value.
-    pub of: Vec<Writer>,
+    pub by_value: Vec<Writer>,
     /// For each operation, the value that is known to exist when it takes effect or right after it:
     /// the value that a read returned, or that a successful compare-and-set wrote.
-    pub shown: Vec<Option<u32>>,
+    pub observed_values: Vec<Option<u32>>,
 }
 
 impl Writers {
     /// Creates the writers before any operation is added. `start` is the value that exists at the
     /// start.
     pub fn new(values: usize, start: Option<u32>, operations: usize) -> Writers {
-        let mut of = vec![Writer::Nobody; values];
+        let mut by_value = vec![Writer::Nobody; values];
         if let Some(start) = start {
-            of[start as usize] = Writer::Start;
+            by_value[start as usize] = Writer::Start;
         }
-        Writers { of, shown: vec![None; operations] }
+        Writers { by_value, observed_values: vec![None; operations] }
     }
 }
 
 /// Whether a write of a whole value had returned before any other operation was called. Then no
 /// operation can have seen the initial value.
-pub(crate) fn begins_alone(times: &[Times], is_whole_write: impl Fn(usize) -> bool) -> bool {
+pub(crate) fn starts_with_isolated_write(
+    times: &[Interval],
+    is_whole_write: impl Fn(usize) -> bool,
+) -> bool {
     let first = (0..times.len()).min_by_key(|&operation| times[operation].returned);
     first.is_some_and(|first| {
         let mut others = times.iter().enumerate().filter(|&(other, _)| other != first);
@@ -106,55 +109,56 @@ pub(crate) enum Decision {
 }
 
 /// Decides whether there is an order. Returns `None` if a needed value has several writers.
-pub(crate) fn decide(times: &[Times], writers: &Writers) -> Option<Decision> {
-    let Some(values) = Needed::of(writers)? else { return Some(Decision::NoOrder) };
-    let places = values.places(times, writers);
-    let order = in_order(times, places);
-    let is_order = stands(times, &order);
+pub(crate) fn decide(times: &[Interval], writers: &Writers) -> Option<Decision> {
+    let Some(values) = NeededValues::find(writers)? else { return Some(Decision::NoOrder) };
+    let places = values.operation_positions(times, writers);
+    let order = sort_by_blocks(times, places);
+    let is_order = respects_real_time(times, &order);
     Some(if is_order { Decision::Order(order) } else { Decision::NoOrder })
 }
 
 /// The needed values, and the place of each in a block.
-struct Needed {
+struct NeededValues {
     /// For each operation, the needed value that it made.
-    made: Vec<Option<u32>>,
+    value_written_by: Vec<Option<u32>>,
     /// For each value, its block and the number of values before it in the block.
-    places: Vec<(u32, u32)>,
-    blocks: u32,
+    value_positions: Vec<(u32, u32)>,
+    block_count: u32,
 }
 
 /// Marks the absence of a value.
-const NONE: u32 = u32::MAX;
+const NO_VALUE: u32 = u32::MAX;
 
 /// The block of the initial value.
-const START: u32 = 0;
+const INITIAL_BLOCK: u32 = 0;
 
-impl Needed {
+impl NeededValues {
     /// Finds the needed values and their blocks. The outer `None` means that a needed value has
     /// several writers. The inner `None` means that there is no order, because a value has no
     /// writer or an operation would have to take effect twice.
-    fn of(writers: &Writers) -> Option<Option<Needed>> {
-        let mut made = vec![None; writers.shown.len()];
-        let mut next = vec![NONE; writers.of.len()];
-        let mut is_needed = vec![false; writers.of.len()];
+    fn find(writers: &Writers) -> Option<Option<NeededValues>> {
+        let mut value_written_by = vec![None; writers.observed_values.len()];
+        let mut next = vec![NO_VALUE; writers.by_value.len()];
+        let mut is_needed = vec![false; writers.by_value.len()];
         let mut roots = Vec::new();
         let (mut needed, mut is_possible) = (0, true);
-        for &shown in writers.shown.iter().flatten() {
+        for &shown in writers.observed_values.iter().flatten() {
             let mut open = Some(shown);
             while let Some(value) = open.take().filter(|&value| !is_needed[value as usize]) {
                 is_needed[value as usize] = true;
                 needed += 1;
-                match writers.of[value as usize] {
+                match writers.by_value[value as usize] {
                     Writer::Several => return None,
                     Writer::Nobody => is_possible = false,
-                    Writer::Start => roots.push((START, value)),
+                    Writer::Start => roots.push((INITIAL_BLOCK, value)),
                     Writer::One { operation, from } => {
-                        is_possible &= made[operation as usize].replace(value).is_none();
+                        is_possible &=
+                            value_written_by[operation as usize].replace(value).is_none();
                         match from {
                             None => roots.push((roots.len() as u32 + 1, value)),
                             Some(from) => {
                                 let after = std::mem::replace(&mut next[from as usize], value);
-                                is_possible &= after == NONE;
+                                is_possible &= after == NO_VALUE;
                             }
                         }
                         open = from;
@@ -165,33 +169,38 @@ impl Needed {
         if !is_possible {
             return Some(None);
         }
-        let mut places = vec![(NONE, 0); writers.of.len()];
-        let blocks = roots.len() as u32 + 1;
+        let mut value_positions = vec![(NO_VALUE, 0); writers.by_value.len()];
+        let block_count = roots.len() as u32 + 1;
         for (block, root) in roots {
             let chain = std::iter::successors(Some(root), |&value| {
-                Some(next[value as usize]).filter(|&value| value != NONE)
+                Some(next[value as usize]).filter(|&value| value != NO_VALUE)
             });
             for (place, value) in (0..).zip(chain) {
-                places[value as usize] = (block, place);
+                value_positions[value as usize] = (block, place);
                 needed -= 1;
             }
         }
         // The remaining values are made from each other in a cycle.
-        Some((needed == 0).then_some(Needed { made, places, blocks }))
+        Some((needed == 0).then_some(NeededValues {
+            value_written_by,
+            value_positions,
+            block_count,
+        }))
     }
 
     /// Returns the place of each operation that takes effect.
-    fn places(&self, times: &[Times], writers: &Writers) -> Vec<Place> {
-        let mut blocks = self.blocks;
+    fn operation_positions(&self, times: &[Interval], writers: &Writers) -> Vec<BlockPosition> {
+        let mut blocks = self.block_count;
         let mut places = Vec::with_capacity(times.len());
         for (operation, times) in times.iter().enumerate() {
-            let (value, is_read) = match (self.made[operation], writers.shown[operation]) {
-                (Some(value), _) => (Some(value), false),
-                (None, shown) => (shown, true),
-            };
+            let (value, is_read) =
+                match (self.value_written_by[operation], writers.observed_values[operation]) {
+                    (Some(value), _) => (Some(value), false),
+                    (None, shown) => (shown, true),
+                };
             let (block, step) = match value {
                 Some(value) => {
-                    let (block, step) = self.places[value as usize];
+                    let (block, step) = self.value_positions[value as usize];
                     (block, 2 * step + u32::from(is_read))
                 }
                 None if times.is_pending() => continue,
@@ -200,7 +209,12 @@ impl Needed {
                     (blocks - 1, 0)
                 }
             };
-            places.push(Place { block, step, call: times.call, operation: operation as u32 });
+            places.push(BlockPosition {
+                block,
+                step,
+                call: times.call,
+                operation: operation as u32,
+            });
         }
         places
     }
@@ -208,7 +222,7 @@ impl Needed {
 
 /// An operation's place. Places are ordered by block, then by step, then by call.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-struct Place {
+struct BlockPosition {
     block: u32,
     /// Twice the number of earlier values in the block, plus one if the operation reads.
     step: u32,
@@ -217,7 +231,7 @@ struct Place {
 }
 
 /// Returns the operations, with the blocks sorted by their sums.
-fn in_order(times: &[Times], mut places: Vec<Place>) -> Vec<u32> {
+fn sort_by_blocks(times: &[Interval], mut places: Vec<BlockPosition>) -> Vec<u32> {
     let blocks = places.iter().map(|place| place.block as usize + 1).max().unwrap_or(0);
     let mut spans = vec![(NEVER, 0); blocks];
     for place in &places {
@@ -226,8 +240,9 @@ fn in_order(times: &[Times], mut places: Vec<Place>) -> Vec<u32> {
         *last_call = place.call.max(*last_call);
     }
     let sum = |block: usize| u128::from(spans[block].0) + u128::from(spans[block].1);
-    let mut by_sum: Vec<(bool, u128, u32)> =
-        (0..blocks).map(|block| (block as u32 != START, sum(block), block as u32)).collect();
+    let mut by_sum: Vec<(bool, u128, u32)> = (0..blocks)
+        .map(|block| (block as u32 != INITIAL_BLOCK, sum(block), block as u32))
+        .collect();
     by_sum.sort_unstable();
     let mut ranks = vec![0; blocks];
     (0..).zip(by_sum).for_each(|(rank, (.., block))| ranks[block as usize] = rank);
@@ -237,7 +252,7 @@ fn in_order(times: &[Times], mut places: Vec<Place>) -> Vec<u32> {
 }
 
 /// Whether the order respects the times: no operation returned before an earlier one was called.
-fn stands(times: &[Times], order: &[u32]) -> bool {
+fn respects_real_time(times: &[Interval], order: &[u32]) -> bool {
     let mut first_return = NEVER;
     order.iter().rev().all(|&operation| {
         let times = times[operation as usize];

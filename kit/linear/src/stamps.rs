@@ -18,15 +18,15 @@ use std::time::Duration;
 pub struct Stamps {
     /// The smallest stamp that is still free, in nanoseconds. This is the atomic type of `std`, so
     /// a stamp is not a scheduling point of a simulation.
-    free: AtomicU64,
+    next_free_nanos: AtomicU64,
 }
 
 impl Stamps {
     /// Returns `now`, or one nanosecond after the previous stamp if that is later.
     pub fn next(&self, now: Duration) -> Duration {
         let now = u64::try_from(now.as_nanos()).unwrap_or(u64::MAX);
-        self.free.fetch_max(now.min(u64::MAX / 2), Ordering::SeqCst);
-        Duration::from_nanos(self.free.fetch_add(1, Ordering::SeqCst))
+        self.next_free_nanos.fetch_max(now.min(u64::MAX / 2), Ordering::SeqCst);
+        Duration::from_nanos(self.next_free_nanos.fetch_add(1, Ordering::SeqCst))
     }
 }
 

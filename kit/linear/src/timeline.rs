@@ -9,23 +9,23 @@ pub(crate) const NEVER: u64 = u64::MAX;
 
 /// The times at which an operation was called and returned. Both moments belong to its interval.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct Times {
+pub(crate) struct Interval {
     pub call: u64,
     /// The time of the return, or [`NEVER`] if the operation is pending.
     pub returned: u64,
 }
 
-impl Times {
+impl Interval {
     /// The times of an operation that may take effect at any time or never.
-    pub const ANY: Times = Times { call: 0, returned: NEVER };
+    pub const UNCONSTRAINED: Interval = Interval { call: 0, returned: NEVER };
 
     /// Converts times to nanoseconds.
-    pub fn new(call: Duration, returned: Option<Duration>) -> Times {
+    pub fn new(call: Duration, returned: Option<Duration>) -> Interval {
         // 64 bits of nanoseconds cover 584 years. A later return counts as the last moment before
         // [`NEVER`].
         let nanoseconds =
             |time: Duration| u64::try_from(time.as_nanos()).unwrap_or(NEVER).min(NEVER - 1);
-        Times { call: nanoseconds(call), returned: returned.map_or(NEVER, nanoseconds) }
+        Interval { call: nanoseconds(call), returned: returned.map_or(NEVER, nanoseconds) }
     }
 
     pub fn is_pending(self) -> bool {
@@ -34,38 +34,38 @@ impl Times {
 
     /// Returns the times as known at a moment. An operation that had not returned by then is
     /// pending.
-    pub fn until(self, moment: u64) -> Times {
-        Times { returned: if self.returned > moment { NEVER } else { self.returned }, ..self }
+    pub fn as_known_at(self, moment: u64) -> Interval {
+        Interval { returned: if self.returned > moment { NEVER } else { self.returned }, ..self }
     }
 }
 
 pub(crate) struct Timeline {
     /// The times of all operations, whether placed or not.
-    pub times: Vec<Times>,
-    by_call: Order,
-    by_return: Order,
+    pub times: Vec<Interval>,
+    by_call: SortedOperations,
+    by_return: SortedOperations,
 }
 
 impl Timeline {
     /// Creates a timeline on which no operation is placed.
-    pub fn new(times: Vec<Times>) -> Timeline {
-        let by_call = Order::new(&times, |times| times.call);
-        let by_return = Order::new(&times, |times| times.returned);
+    pub fn new(times: Vec<Interval>) -> Timeline {
+        let by_call = SortedOperations::new(&times, |times| times.call);
+        let by_return = SortedOperations::new(&times, |times| times.returned);
         Timeline { times, by_call, by_return }
     }
 
     /// Returns the unplaced operation that returned first. It must be placed before all operations
     /// that were called after its return.
-    pub fn most_urgent(&self) -> Option<usize> {
-        self.by_return.left().next().filter(|&operation| !self.times[operation].is_pending())
+    pub fn first_to_return(&self) -> Option<usize> {
+        self.by_return.unplaced().next().filter(|&operation| !self.times[operation].is_pending())
     }
 
     /// Returns the operations that may be placed next, in the order of their calls. They were
     /// called before any unplaced operation had returned.
     pub fn candidates(&self) -> impl Iterator<Item = usize> {
-        let first = self.by_return.left().next();
+        let first = self.by_return.unplaced().next();
         let deadline = first.map_or(NEVER, |first| self.times[first].returned);
-        self.by_call.left().take_while(move |&operation| self.times[operation].call <= deadline)
+        self.by_call.unplaced().take_while(move |&operation| self.times[operation].call <= deadline)
     }
 
     /// Returns the rank of an operation by its return, from 1.
@@ -86,38 +86,40 @@ impl Timeline {
 }
 
 /// All operations in some order, and those of them that are left.
-struct Order {
+struct SortedOperations {
     operations: Vec<u32>,
     /// The place of each operation in the order.
     ranks: Vec<u32>,
     /// The ranks of the operations that are left.
-    left: IndexSet,
+    unplaced_ranks: IndexSet,
 }
 
-impl Order {
+impl SortedOperations {
     /// Orders the operations by a moment. Ties are broken by the operation's number.
-    fn new(times: &[Times], moment: impl Fn(&Times) -> u64) -> Order {
+    fn new(times: &[Interval], moment: impl Fn(&Interval) -> u64) -> SortedOperations {
         let count = u32::try_from(times.len()).expect("fewer than 2^32 operations");
         let mut operations: Vec<u32> = (0..count).collect();
         operations.sort_by_key(|&operation| moment(&times[operation as usize]));
-        let (mut ranks, mut left) = (vec![0; times.len()], IndexSet::new(times.len()));
+        let (mut ranks, mut unplaced_ranks) = (vec![0; times.len()], IndexSet::new(times.len()));
         for (rank, &operation) in (0..).zip(&operations) {
             ranks[operation as usize] = rank;
-            left.insert(rank as usize);
+            unplaced_ranks.insert(rank as usize);
         }
-        Order { operations, ranks, left }
+        SortedOperations { operations, ranks, unplaced_ranks }
     }
 
-    fn left(&self) -> impl Iterator<Item = usize> {
-        let ranks = std::iter::successors(self.left.first(), |&rank| self.left.next_from(rank + 1));
+    fn unplaced(&self) -> impl Iterator<Item = usize> {
+        let ranks = std::iter::successors(self.unplaced_ranks.first(), |&rank| {
+            self.unplaced_ranks.next_from(rank + 1)
+        });
         ranks.map(|rank| self.operations[rank] as usize)
     }
 
     fn remove(&mut self, operation: usize) {
-        self.left.remove(self.ranks[operation] as usize);
+        self.unplaced_ranks.remove(self.ranks[operation] as usize);
     }
 
     fn put_back(&mut self, operation: usize) {
-        self.left.insert(self.ranks[operation] as usize);
+        self.unplaced_ranks.insert(self.ranks[operation] as usize);
     }
 }

@@ -24,7 +24,7 @@ impl Position {
 struct Segment {
     /// The position at which the segment branches off. Its length is the offset at which the
     /// segment begins.
-    from: Position,
+    branch_point: Position,
     bytes: Vec<u8>,
     /// The branches in order. Each one leaves before the segment's end.
     branches: Vec<Branch>,
@@ -62,23 +62,23 @@ impl Trie {
 
     /// Adds `text` and returns its position.
     pub fn insert(&mut self, text: &[u8]) -> Position {
-        let (end, left_over) = self.walk(text);
+        let (end, left_over) = self.longest_match(text);
         if left_over.is_empty() {
             return end;
         }
-        let length = narrow(text.len());
+        let length = to_u32(text.len());
         let segment = &mut self.segments[end.segment as usize];
         if end.length == segment.end() {
             segment.bytes.extend_from_slice(left_over);
             return Position { segment: end.segment, length };
         }
         self.branch_off(end, left_over);
-        Position { segment: narrow(self.segments.len() - 1), length }
+        Position { segment: to_u32(self.segments.len() - 1), length }
     }
 
     /// Returns the position of `text`, if the trie contains it or a string that begins with it.
     pub fn find(&self, text: &[u8]) -> Option<Position> {
-        let (end, left_over) = self.walk(text);
+        let (end, left_over) = self.longest_match(text);
         left_over.is_empty().then_some(end)
     }
 
@@ -88,11 +88,11 @@ impl Trie {
         let mut end = position;
         loop {
             let segment = &self.segments[end.segment as usize];
-            pieces.push(&segment.bytes[..(end.length - segment.from.length) as usize]);
+            pieces.push(&segment.bytes[..(end.length - segment.branch_point.length) as usize]);
             if end.segment == 0 {
                 break;
             }
-            end = segment.from;
+            end = segment.branch_point;
         }
         pieces.into_iter().rev().flatten().copied().collect()
     }
@@ -104,39 +104,39 @@ impl Trie {
 
     /// Calls `each` with every piece below `from` that matches the beginning of a string in
     /// `texts`, or continues such a piece.
-    pub fn overlaps(&self, from: Position, texts: &Trie, mut each: impl FnMut(Overlap)) {
+    pub fn for_each_overlap(&self, from: Position, texts: &Trie, mut each: impl FnMut(Overlap)) {
         let mut open = vec![(from, Position::ROOT)];
         while let Some((value, text)) = open.pop() {
-            let (ours, theirs) = (self.rest(value), texts.rest(text));
+            let (ours, theirs) = (self.bytes_after(value), texts.bytes_after(text));
             let common = common_prefix(ours, theirs);
-            let length = narrow(common);
+            let length = to_u32(common);
             if common > 0 {
                 each(Overlap { value, text, length });
             }
-            let (value_end, text_end) = (value.longer(length), text.longer(length));
+            let (value_end, text_end) = (value.advanced_by(length), text.advanced_by(length));
             if let Some(&byte) = ours.get(common) {
-                open.extend(texts.branch(text_end, byte).map(|next| (value_end, next)));
+                open.extend(texts.find_branch(text_end, byte).map(|next| (value_end, next)));
             }
             for branch in self.branches_within(value, length) {
-                let text_there = text.longer(branch.length - value.length);
+                let text_there = text.advanced_by(branch.length - value.length);
                 let next = Position { segment: branch.segment, length: branch.length };
                 if theirs.get((branch.length - value.length) as usize) == Some(&branch.byte) {
                     open.push((next, text_there));
                 }
-                open.extend(texts.branch(text_there, branch.byte).map(|text| (next, text)));
+                open.extend(texts.find_branch(text_there, branch.byte).map(|text| (next, text)));
             }
         }
     }
 
     /// Returns the position of the longest prefix of `text` in the trie, and the rest of `text`.
-    fn walk<'a>(&self, text: &'a [u8]) -> (Position, &'a [u8]) {
+    fn longest_match<'a>(&self, text: &'a [u8]) -> (Position, &'a [u8]) {
         let mut position = Position::ROOT;
         let mut left_over = text;
         loop {
-            let common = common_prefix(self.rest(position), left_over);
-            position = position.longer(narrow(common));
+            let common = common_prefix(self.bytes_after(position), left_over);
+            position = position.advanced_by(to_u32(common));
             left_over = &left_over[common..];
-            match left_over.first().and_then(|&byte| self.branch(position, byte)) {
+            match left_over.first().and_then(|&byte| self.find_branch(position, byte)) {
                 Some(next) => position = next,
                 None => return (position, left_over),
             }
@@ -144,13 +144,13 @@ impl Trie {
     }
 
     /// Returns the segment's bytes after the position.
-    fn rest(&self, position: Position) -> &[u8] {
+    fn bytes_after(&self, position: Position) -> &[u8] {
         let segment = &self.segments[position.segment as usize];
-        &segment.bytes[(position.length - segment.from.length) as usize..]
+        &segment.bytes[(position.length - segment.branch_point.length) as usize..]
     }
 
     /// Returns the start of the segment that branches off at `position` with `byte`.
-    fn branch(&self, position: Position, byte: u8) -> Option<Position> {
+    fn find_branch(&self, position: Position, byte: u8) -> Option<Position> {
         let branches = &self.segments[position.segment as usize].branches;
         let found = branches
             .binary_search_by(|branch| (branch.length, branch.byte).cmp(&(position.length, byte)));
@@ -167,7 +167,7 @@ impl Trie {
     }
 
     fn branch_off(&mut self, from: Position, bytes: &[u8]) {
-        let segment = narrow(self.segments.len());
+        let segment = to_u32(self.segments.len());
         self.segments.push(Segment::new(from, bytes));
         let branch = Branch { length: from.length, byte: bytes[0], segment };
         let branches = &mut self.segments[from.segment as usize].branches;
@@ -177,22 +177,22 @@ impl Trie {
 }
 
 impl Segment {
-    fn new(from: Position, bytes: &[u8]) -> Segment {
-        Segment { from, bytes: bytes.to_vec(), branches: Vec::new() }
+    fn new(branch_point: Position, bytes: &[u8]) -> Segment {
+        Segment { branch_point, bytes: bytes.to_vec(), branches: Vec::new() }
     }
 
     fn end(&self) -> u32 {
-        self.from.length + narrow(self.bytes.len())
+        self.branch_point.length + to_u32(self.bytes.len())
     }
 }
 
 impl Position {
-    fn longer(self, bytes: u32) -> Position {
+    fn advanced_by(self, bytes: u32) -> Position {
         Position { length: self.length + bytes, ..self }
     }
 }
 
-fn narrow(length: usize) -> u32 {
+fn to_u32(length: usize) -> u32 {
     u32::try_from(length).expect("value too long (limit 4 GiB)")
 }
 

@@ -4,7 +4,7 @@
 use crate::excerpt::tail;
 use crate::kv::{self, Action};
 use crate::model::Timed;
-use crate::partition::{Partition, Question};
+use crate::partition::{OrderingProblem, Partition};
 use crate::report::Unit;
 use crate::sole_writers::Decision;
 use crate::verdict::{Checked, Verdict, Violation};
@@ -14,11 +14,11 @@ use std::time::Duration;
 
 /// The size limit of the list of operations. A longer list keeps only the operations nearest to the
 /// one that cannot be placed, and prefers those on the same key.
-const MOST_BYTES: usize = 1_400_000;
+const MAX_OPERATIONS_BYTES: usize = 1_400_000;
 
 /// The step limit of the search for a key's order, if the check did not find one.
-const STEPS: u64 = 200_000;
-const DEAD_ENDS: usize = 1 << 14;
+const ORDER_SEARCH_STEPS: u64 = 200_000;
+const ORDER_SEARCH_DEAD_ENDS: usize = 1 << 14;
 
 #[cfg(feature = "files")]
 mod files;
@@ -30,7 +30,7 @@ pub(crate) use files::view_with;
 
 /// All fields except the operations.
 #[derive(Serialize)]
-struct Head {
+struct ViewHeader {
     raftlab_history: u8,
     verdict: &'static str,
     reason: Option<String>,
@@ -66,11 +66,11 @@ struct ShownOperation {
 impl kv::History {
     /// Returns the history in the format of the viewer, given the result of its check.
     pub fn view(&self, checked: &Checked) -> String {
-        write(of_keys(self, checked), Vec::new(), &[], self.unit, checked)
+        render_view(key_operations(self, checked), Vec::new(), &[], self.unit, checked)
     }
 }
 
-fn write(
+fn render_view(
     mut operations: Vec<ShownOperation>,
     events: Vec<ShownEvent>,
     remarks: &[String],
@@ -81,14 +81,14 @@ fn write(
     let reason = violation.map(|violation| {
         operations[violation.stuck].stuck = true;
         let ShownOperation { client, called, .. } = &operations[violation.stuck];
-        let at = unit.moment(called.as_nanos() as u64);
+        let at = unit.format_time(called.as_nanos() as u64);
         let reason = violation.reason.replace("\n  but", ", but").replace("\n  ", "; ");
         let sentence = format!("Client {client}, {at}: {reason}");
         [&[sentence][..], remarks].concat().join(". ")
     });
     let all = operations.len();
-    let lines = nearest(operations, violation);
-    let head = Head {
+    let lines = operations_near_violation(operations, violation);
+    let head = ViewHeader {
         raftlab_history: 1,
         verdict: match checked.verdict {
             Verdict::Ok => "linearizable",
@@ -96,7 +96,7 @@ fn write(
             Verdict::Unknown => "unknown",
         },
         reason,
-        key: violation.and_then(|violation| named(&violation.key)),
+        key: violation.and_then(|violation| non_empty_key(&violation.key)),
         unit: match unit {
             Unit::Time => "s",
             Unit::Line => "line",
@@ -105,16 +105,19 @@ fn write(
         events,
         left_out: all - lines.len(),
     };
-    let head = json(&head);
+    let head = to_json(&head);
     let head = head.strip_suffix('}').unwrap_or(&head);
     format!("{head},\"operations\":[\n{}\n]}}\n", lines.join(",\n"))
 }
 
 /// Returns the operations as JSON, in the order of their calls. If there are too many, returns the
 /// operations nearest to the one that cannot be placed, or the first ones.
-fn nearest(mut operations: Vec<ShownOperation>, violation: Option<&Violation>) -> Vec<String> {
-    let stuck =
-        violation.map(|violation| (named(&violation.key), operations[violation.stuck].called));
+fn operations_near_violation(
+    mut operations: Vec<ShownOperation>,
+    violation: Option<&Violation>,
+) -> Vec<String> {
+    let stuck = violation
+        .map(|violation| (non_empty_key(&violation.key), operations[violation.stuck].called));
     let (key, moment) = stuck.unwrap_or_default();
     operations.sort_by_key(|operation| {
         (operation.key != key, operation.called.abs_diff(moment), operation.called)
@@ -122,33 +125,33 @@ fn nearest(mut operations: Vec<ShownOperation>, violation: Option<&Violation>) -
     let mut bytes = 0;
     let mut kept: Vec<(Duration, String)> = operations
         .iter()
-        .map(|operation| (operation.called, json(operation)))
+        .map(|operation| (operation.called, to_json(operation)))
         .take_while(|(_, line)| {
             bytes += line.len() + 2;
-            bytes <= MOST_BYTES
+            bytes <= MAX_OPERATIONS_BYTES
         })
         .collect();
     kept.sort_by_key(|(called, _)| *called);
     kept.into_iter().map(|(_, line)| line).collect()
 }
 
-fn json(value: &impl Serialize) -> String {
+fn to_json(value: &impl Serialize) -> String {
     serde_json::to_string(value).expect("numbers and texts can be written as JSON")
 }
 
-fn time(unit: Unit, time: Duration) -> Value {
+fn time_as_json(unit: Unit, time: Duration) -> Value {
     match unit {
         Unit::Time => time.as_secs_f64().into(),
         Unit::Line | Unit::Event => (time.as_nanos() as u64).into(),
     }
 }
 
-fn named(key: &str) -> Option<String> {
+fn non_empty_key(key: &str) -> Option<String> {
     (!key.is_empty()).then(|| key.to_owned())
 }
 
-fn of_keys(history: &kv::History, checked: &Checked) -> Vec<ShownOperation> {
-    let mut places = places(&history.partitions(), history.len(), checked);
+fn key_operations(history: &kv::History, checked: &Checked) -> Vec<ShownOperation> {
+    let mut places = order_positions(&history.partitions(), history.len(), checked);
     let mut operations = Vec::with_capacity(history.len());
     history.for_each(|operation| {
         let kv::Operation { client, key, action, call, returned } = operation;
@@ -160,23 +163,28 @@ fn of_keys(history: &kv::History, checked: &Checked) -> Vec<ShownOperation> {
         };
         let timed = Timed { client, call, returned, operation: says };
         let place = places[operations.len()].take();
-        operations.push(entry(history.unit, Some(key.to_owned()), timed, place));
+        operations.push(shown_operation(history.unit, Some(key.to_owned()), timed, place));
     });
     operations
 }
 
 /// An operation's place in the order of its key, and the state after it.
-type Place = Option<(usize, String)>;
+type OrderPosition = Option<(usize, String)>;
 
-fn entry(unit: Unit, key: Option<String>, timed: Timed<String>, place: Place) -> ShownOperation {
+fn shown_operation(
+    unit: Unit,
+    key: Option<String>,
+    timed: Timed<String>,
+    place: OrderPosition,
+) -> ShownOperation {
     let Timed { client, call, returned, operation: says } = timed;
     let (place, state) = place.unzip();
     ShownOperation {
         client,
         process: client.to_string(),
         key,
-        call: time(unit, call),
-        returned: returned.map(|returned| time(unit, returned)),
+        call: time_as_json(unit, call),
+        returned: returned.map(|returned| time_as_json(unit, returned)),
         says,
         place,
         state,
@@ -185,22 +193,26 @@ fn entry(unit: Unit, key: Option<String>, timed: Timed<String>, place: Place) ->
     }
 }
 
-fn places<P: Partition>(partitions: &[P], operations: usize, checked: &Checked) -> Vec<Place> {
+fn order_positions<P: Partition>(
+    partitions: &[P],
+    operations: usize,
+    checked: &Checked,
+) -> Vec<OrderPosition> {
     let mut places = vec![None; operations];
     let violation = checked.verdict.violation();
     for partition in partitions.iter().filter(|partition| partition.len() > 0) {
         let order = match violation.filter(|violation| violation.key == partition.key()) {
             Some(violation) => {
                 let all: Vec<usize> =
-                    (0..partition.len()).map(|own| partition.number(own)).collect();
+                    (0..partition.len()).map(|own| partition.index_in_history(own)).collect();
                 let own = |number: &usize| all.partition_point(|other| other < number);
                 violation.prefix.iter().map(own).collect()
             }
             None => longest_order(partition),
         };
-        let states = partition.states(&order);
+        let states = partition.describe_states(&order);
         for (place, (operation, state)) in order.into_iter().zip(states).enumerate() {
-            places[partition.number(operation)] = Some((place, state));
+            places[partition.index_in_history(operation)] = Some((place, state));
         }
     }
     places
@@ -208,13 +220,13 @@ fn places<P: Partition>(partitions: &[P], operations: usize, checked: &Checked) 
 
 /// Returns an order of a partition's operations, or of as many as a short search can place.
 fn longest_order<P: Partition>(partition: &P) -> Vec<usize> {
-    let question = Question::about_all(partition, true);
-    if let Some(Decision::Order(order)) = question.decide() {
+    let question = OrderingProblem::for_partition(partition, true);
+    if let Some(Decision::Order(order)) = question.decide_without_search() {
         return order.into_iter().map(|operation| operation as usize).collect();
     }
     let mut search = question.search(false);
-    search.run(STEPS, DEAD_ENDS);
-    search.longest()
+    search.run(ORDER_SEARCH_STEPS, ORDER_SEARCH_DEAD_ENDS);
+    search.longest_order()
 }
 
 #[cfg(all(test, feature = "files"))]

@@ -3,8 +3,8 @@
 
 mod etcd;
 
-use crate::client::Servers;
-use crate::local::Local;
+use crate::client::ClusterClient;
+use crate::local_cluster::LocalCluster;
 use crate::program::MAX_WRITE_BYTES;
 use labrt::channel::unbounded;
 use labrt::rand::random_range;
@@ -19,12 +19,12 @@ pub struct Load {
     /// The number of clients that write at the same time.
     pub clients: usize,
     /// The duration of the measurement.
-    pub time: Duration,
+    pub duration: Duration,
     /// The length of each value in bytes.
     pub value_bytes: usize,
 }
 
-const KEYS: u32 = 10_000;
+const KEY_COUNT: u32 = 10_000;
 
 /// The most clients of a measurement. Each has its own thread.
 const MAX_CLIENTS: usize = 10_000;
@@ -34,14 +34,14 @@ impl Load {
     ///
     /// # Errors
     /// The option that is out of range, and its limits.
-    pub fn check(&self) -> Result<(), String> {
-        let Load { clients, time, value_bytes } = *self;
-        let most = MAX_WRITE_BYTES - format!("key-{}", KEYS - 1).len();
+    pub fn validate(&self) -> Result<(), String> {
+        let Load { clients, duration, value_bytes } = *self;
+        let most = MAX_WRITE_BYTES - format!("key-{}", KEY_COUNT - 1).len();
         if !(1..=MAX_CLIENTS).contains(&clients) {
             Err(format!("--clients is {clients}: it must be from 1 to {MAX_CLIENTS}"))
         } else if value_bytes > most {
             Err(format!("--bytes is {value_bytes}: it must be at most {most}"))
-        } else if time.is_zero() {
+        } else if duration.is_zero() {
             Err("--seconds is 0: it must be at least 1".into())
         } else {
             Ok(())
@@ -54,7 +54,7 @@ impl Load {
 /// # Panics
 /// If no write was answered.
 #[must_use]
-pub fn measure(servers: &Servers, load: Load) -> String {
+pub fn measure(servers: &ClusterClient, load: Load) -> String {
     let began = Instant::now();
     let (sender, took) = unbounded();
     for _ in 0..load.clients {
@@ -62,9 +62,9 @@ pub fn measure(servers: &Servers, load: Load) -> String {
         thread::spawn(move || {
             let value = "x".repeat(load.value_bytes);
             let mut took = Vec::new();
-            while began.elapsed() < load.time {
+            while began.elapsed() < load.duration {
                 let called = Instant::now();
-                clerk.put(&format!("key-{}", random_range(0..KEYS)), &value);
+                clerk.put(&format!("key-{}", random_range(0..KEY_COUNT)), &value);
                 took.push(called.elapsed());
             }
             let _ = sender.send(took);
@@ -82,14 +82,14 @@ pub fn measure(servers: &Servers, load: Load) -> String {
 }
 
 /// The numbers of clients to measure with, in this order.
-const CLIENTS: [usize; 3] = [1, 15, 50];
+const CLIENT_COUNTS: [usize; 3] = [1, 15, 50];
 
 /// The number of times that the leader is killed.
-const KILLS: usize = 7;
+const FAILOVER_COUNT: usize = 7;
 
 /// The size of the log on the disk of a restarted server, in MB, and the size of each value in
 /// bytes.
-const LOG: (usize, usize) = (100, 500_000);
+const RESTART_LOG_SIZE: (usize, usize) = (100, 500_000);
 
 /// Measures new clusters of `servers` servers and prints the results. Uses the directory `data`,
 /// and removes its old content first.
@@ -102,21 +102,21 @@ pub fn run(data: &Path, servers: usize) -> Result<(), String> {
         [("", "each save is synced to disk"), ("sync = false\n", "saves are not synced")]
     {
         println!("{what}:");
-        let (_cluster, clients) = begin(data, servers, settings)?;
-        for count in CLIENTS {
-            let load = Load { clients: count, time: Duration::from_secs(8), value_bytes: 100 };
+        let (_cluster, clients) = start_new_cluster(data, servers, settings)?;
+        for count in CLIENT_COUNTS {
+            let load = Load { clients: count, duration: Duration::from_secs(8), value_bytes: 100 };
             println!("  {count:2} clients: {}", measure(&clients, load));
         }
     }
-    beside_etcd(data, servers)?;
-    let (mut cluster, clients) = begin(data, servers, "max_log_bytes = 1000000000\n")?;
-    let times = (0..KILLS).map(|_| fail_over(&mut cluster, &clients));
+    compare_with_etcd(data, servers)?;
+    let (mut cluster, clients) = start_new_cluster(data, servers, "max_log_bytes = 1000000000\n")?;
+    let times = (0..FAILOVER_COUNT).map(|_| measure_failover(&mut cluster, &clients));
     let mut times = times.collect::<Result<Vec<f64>, String>>()?;
     times.sort_by(f64::total_cmp);
-    let (least, median, most) = (times[0], times[KILLS / 2], times[KILLS - 1]);
+    let (least, median, most) = (times[0], times[FAILOVER_COUNT / 2], times[FAILOVER_COUNT - 1]);
     println!("the first write after the leader is killed: {median:.2} s [{least:.2} to {most:.2}]");
     let mut clerk = clients.clerk();
-    let (megabytes, value_bytes) = LOG;
+    let (megabytes, value_bytes) = RESTART_LOG_SIZE;
     let value = "x".repeat(value_bytes);
     let values = megabytes * 1_000_000 / value_bytes;
     (0..values).for_each(|number| clerk.put(&format!("large {}", number % 10), &value));
@@ -131,9 +131,9 @@ pub fn run(data: &Path, servers: usize) -> Result<(), String> {
 }
 
 /// Compares the cluster with etcd, under the load of etcd's own benchmark.
-fn beside_etcd(data: &Path, servers: usize) -> Result<(), String> {
-    let (cluster, clients) = begin(data, servers, "")?;
-    let load = Load { clients: 500, time: Duration::from_secs(20), value_bytes: 1024 };
+fn compare_with_etcd(data: &Path, servers: usize) -> Result<(), String> {
+    let (cluster, clients) = start_new_cluster(data, servers, "")?;
+    let load = Load { clients: 500, duration: Duration::from_secs(20), value_bytes: 1024 };
     println!("500 clients, 1,024-byte values, synced: {}", measure(&clients, load));
     drop(cluster);
     match etcd::measure(data, servers) {
@@ -143,16 +143,20 @@ fn beside_etcd(data: &Path, servers: usize) -> Result<(), String> {
     Ok(())
 }
 
-fn begin(data: &Path, servers: usize, settings: &str) -> Result<(Local, Servers), String> {
+fn start_new_cluster(
+    data: &Path,
+    servers: usize,
+    settings: &str,
+) -> Result<(LocalCluster, ClusterClient), String> {
     // The directory may not exist.
     let _ = fs::remove_dir_all(data);
-    let mut cluster = Local::open(data, servers, settings)?;
+    let mut cluster = LocalCluster::open(data, servers, settings)?;
     let clients = cluster.start_all()?;
     Ok((cluster, clients))
 }
 
 /// Kills the leader and starts it again. Returns how many seconds the next write took.
-fn fail_over(cluster: &mut Local, clients: &Servers) -> Result<f64, String> {
+fn measure_failover(cluster: &mut LocalCluster, clients: &ClusterClient) -> Result<f64, String> {
     let mut clerk = clients.clerk();
     clerk.put("k", "before");
     let leader = clients.leader().map_or(0, |(place, _)| place);
@@ -165,10 +169,14 @@ fn fail_over(cluster: &mut Local, clients: &Servers) -> Result<f64, String> {
 }
 
 /// Starts a server and waits until it answers. Fails if it cannot start or ends by itself.
-fn restart(cluster: &mut Local, clients: &Servers, place: usize) -> Result<(), String> {
+fn restart(
+    cluster: &mut LocalCluster,
+    clients: &ClusterClient,
+    place: usize,
+) -> Result<(), String> {
     cluster.start(place).map_err(|error| format!("cannot start a server: {error}"))?;
     while clients.statuses()[place].is_none() {
-        cluster.ended_by_itself().map_or(Ok(()), Err)?;
+        cluster.unexpected_exit().map_or(Ok(()), Err)?;
     }
     Ok(())
 }

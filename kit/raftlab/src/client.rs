@@ -12,25 +12,25 @@ use labrt::time::Duration;
 use std::sync::Arc;
 
 /// The time limit for a server's status.
-const ANSWERED_WITHIN: Duration = Duration::from_secs(1);
+const STATUS_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// The connections to all servers of a cluster, in the order of the servers. Any number of clerks
 /// may share them.
 #[derive(Clone)]
-pub struct Servers {
+pub struct ClusterClient {
     pub(crate) ends: Vec<ClientEnd>,
 }
 
-impl Servers {
+impl ClusterClient {
     /// Connects to the servers. If a server is down, connects to it when it starts.
     ///
     /// # Errors
     /// If a file for encryption cannot be used.
-    pub fn of(config: &Config) -> Result<Servers, String> {
+    pub fn connect(config: &Config) -> Result<ClusterClient, String> {
         let name = format!("client {:016x}", labrt::rand::entropy());
         let me = config.identity(name)?;
         let ends = config.servers.iter().map(|to| tcp::end(&to.address, &me, to.name()));
-        Ok(Servers { ends: ends.collect() })
+        Ok(ClusterClient { ends: ends.collect() })
     }
 
     /// Returns a student's clerk, which acts as one client.
@@ -92,7 +92,7 @@ impl Servers {
         // All servers are asked at the same time, because one may hang.
         let ask = |end: &ClientEnd| {
             let end = end.clone();
-            thread::spawn(move || end.call_within(&Admin::Status, ANSWERED_WITHIN))
+            thread::spawn(move || end.call_within(&Admin::Status, STATUS_TIMEOUT))
         };
         let asked: Vec<_> = self.ends.iter().map(ask).collect();
         asked.into_iter().map(|status| status.join().ok().flatten().flatten()).collect()
@@ -111,7 +111,7 @@ impl Servers {
     /// Disconnects the server `place`, or connects it again. Returns whether the server has
     /// answered.
     #[must_use]
-    pub fn cut(&self, place: usize, cut: bool) -> bool {
+    pub fn set_disconnected(&self, place: usize, cut: bool) -> bool {
         self.ends[place].call(&Admin::Cut(cut)).is_some()
     }
 }

@@ -1,6 +1,6 @@
 //! The file that describes a cluster. All servers and clients read the same file.
 
-use crate::tls::{Tls, encryption};
+use crate::tls::{TlsFiles, load_encryption};
 use labrpc::tcp::Identity;
 use serde::Deserialize;
 use std::collections::BTreeSet;
@@ -25,7 +25,7 @@ pub struct Config {
     /// How many servers, from the first on, are the members of a new cluster (default: all).
     pub founders: Option<usize>,
     /// The files for encrypted connections. Without them, nothing is encrypted.
-    pub tls: Option<Tls>,
+    pub tls: Option<TlsFiles>,
     #[serde(rename = "server")]
     pub servers: Vec<ServerEntry>,
 }
@@ -43,7 +43,7 @@ pub struct ServerEntry {
 
 /// The maximum length of a cluster's name, in bytes. Every first message and every disk contain the
 /// name.
-const MAX_NAME: usize = 100;
+const MAX_NAME_BYTES: usize = 100;
 
 fn data() -> PathBuf {
     PathBuf::from("data")
@@ -67,12 +67,12 @@ impl Config {
         let text =
             fs::read_to_string(path).map_err(|error| format!("cannot read {shown}: {error}"))?;
         let mut config = Config::parse(&text).map_err(|problem| format!("{shown}: {problem}"))?;
-        if let Some(doubt) = config.doubt() {
+        if let Some(doubt) = config.address_warning() {
             eprintln!("warning: {shown}: {doubt}");
         }
         let folder = path.parent().unwrap_or(Path::new(""));
         config.data = folder.join(&config.data);
-        if let Some(Tls { certificate, key, authority }) = &mut config.tls {
+        if let Some(TlsFiles { certificate, key, authority }) = &mut config.tls {
             [certificate, key, authority].into_iter().for_each(|it| *it = folder.join(&*it));
         }
         Ok(config)
@@ -84,11 +84,11 @@ impl Config {
             return Err("no [[server]]: a cluster needs at least one".into());
         }
         if config.name.is_empty()
-            || config.name.len() > MAX_NAME
+            || config.name.len() > MAX_NAME_BYTES
             || config.name.contains(char::is_control)
         {
             return Err(format!(
-                "name is {:?}: it must be one line of 1 to {MAX_NAME} bytes",
+                "name is {:?}: it must be one line of 1 to {MAX_NAME_BYTES} bytes",
                 config.name
             ));
         }
@@ -105,13 +105,13 @@ impl Config {
             if !addresses.insert(address) {
                 return Err(format!("two servers have address {address}"));
             }
-            host(address).map_err(|problem| {
+            parse_host(address).map_err(|problem| {
                 format!(
                     "address {address:?} of server {id} {problem}: give the host:port at which \
                      the other servers reach it, such as 10.0.0.1:7001"
                 )
             })?;
-            if let Some((listen, Err(problem))) = listen.as_deref().map(|it| (it, host(it))) {
+            if let Some((listen, Err(problem))) = listen.as_deref().map(|it| (it, parse_host(it))) {
                 return Err(format!(
                     "listen {listen:?} of server {id} {problem}: give host:port, such as \
                      0.0.0.0:7001"
@@ -123,8 +123,8 @@ impl Config {
 
     /// Returns a warning if the configuration works only with all servers and clients on one
     /// machine.
-    fn doubt(&self) -> Option<String> {
-        let is_any = |entry: &&ServerEntry| host(&entry.address).is_ok_and(is_any);
+    fn address_warning(&self) -> Option<String> {
+        let is_any = |entry: &&ServerEntry| parse_host(&entry.address).is_ok_and(is_wildcard);
         let ServerEntry { id, address, .. } = self.servers.iter().find(is_any)?;
         (self.servers.len() > 1).then(|| {
             format!(
@@ -143,7 +143,7 @@ impl Config {
         let identity = Identity::new(&self.name, name);
         match &self.tls {
             None => Ok(identity),
-            Some(files) => Ok(identity.encrypted(encryption(files)?)),
+            Some(files) => Ok(identity.encrypted(load_encryption(files)?)),
         }
     }
 
@@ -151,7 +151,7 @@ impl Config {
     ///
     /// # Errors
     /// If `founders` is not set. Only with it do servers refuse to return without their data.
-    pub fn check_changeable(&self) -> Result<(), &'static str> {
+    pub fn require_founders(&self) -> Result<(), &'static str> {
         let missing = "first set `founders` in all configuration files, and restart the servers";
         self.founders.map(drop).ok_or(missing)
     }
@@ -179,7 +179,7 @@ impl Config {
 }
 
 /// Returns the host in `host:port`, or the reason why the address is invalid.
-fn host(address: &str) -> Result<&str, &'static str> {
+fn parse_host(address: &str) -> Result<&str, &'static str> {
     if address.contains('/') {
         return Err("is a URL");
     }
@@ -193,7 +193,7 @@ fn host(address: &str) -> Result<&str, &'static str> {
 }
 
 /// Whether this address stands for all addresses of a machine: `0.0.0.0` or `[::]`.
-fn is_any(host: &str) -> bool {
+fn is_wildcard(host: &str) -> bool {
     let host = host.trim_start_matches('[').trim_end_matches(']');
     host.parse().is_ok_and(|address: IpAddr| address.is_unspecified())
 }

@@ -5,11 +5,11 @@ use labrt::time::Duration;
 
 /// Receives the request's fact and a function that makes the call. Returns the answer for the
 /// caller, and need not make the call.
-type Hook = dyn Fn(Option<&Fact>, &dyn Fn() -> Option<Answer>) -> Option<Answer> + Send + Sync;
+type CallHook = dyn Fn(Option<&Fact>, &dyn Fn() -> Option<Answer>) -> Option<Answer> + Send + Sync;
 
 struct Interceptor {
     end: ClientEnd,
-    hook: Box<Hook>,
+    hook: Box<CallHook>,
 }
 
 /// Wraps `end`: each call goes to `hook`, which decides whether to make it.

@@ -12,33 +12,33 @@
 #![forbid(unsafe_code)]
 
 mod admin;
-mod after_loss;
 pub mod bench;
-mod change;
 pub mod chaos;
 mod client;
 pub mod command_line;
 mod config;
+mod first_leader_filter;
 mod interceptor;
-pub mod local;
+pub mod local_cluster;
 pub mod maelstrom;
 mod members;
-mod part_5a;
+mod membership_change;
+mod membership_fallback;
 mod pre_vote;
 pub mod program;
 mod rejoin;
-pub mod screen;
 mod server;
+pub mod status_screen;
 mod tls;
 
 pub use admin::{Status, Statuses};
-pub use client::Servers;
+pub use client::ClusterClient;
 pub use config::{Config, ServerEntry};
 pub use server::run;
-pub use tls::Tls;
+pub use tls::TlsFiles;
 
 /// Returns the reason why a history is not known to be linearizable.
-fn doubt(verdict: &linear::Verdict) -> Option<String> {
+fn linearizability_problem(verdict: &linear::Verdict) -> Option<String> {
     match verdict {
         linear::Verdict::Ok => None,
         linear::Verdict::Illegal(violation) => Some(violation.to_string()),

@@ -12,5 +12,5 @@ mod wire;
 pub mod workbench;
 
 pub use node::run;
-pub use nodes::end_all;
-pub use wire::{Body, Content, Message, code};
+pub use nodes::kill_all_nodes;
+pub use wire::{Body, Message, Payload, code};

@@ -24,9 +24,9 @@ mod file;
 mod history;
 
 use crate::program::exit_with_error;
-pub(crate) use file::{end_if_full, forget, is_recorded, is_replacement};
-use file::{read, write};
-use history::{History, Start};
+pub(crate) use file::{delete_record, exit_if_disk_full, has_record, is_replacement};
+use file::{read_record, write_record};
+use history::{StartHistory, StartId};
 use labrpc::tcp::Membership;
 use labrt::rand::entropy;
 use labrt::sync::Mutex;
@@ -36,27 +36,27 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 /// The name of the file beside the server's journal.
-const FILE: &str = "members.json";
+const RECORD_FILE: &str = "members.json";
 
-const VERSION: u32 = 1;
+const RECORD_VERSION: u32 = 1;
 
-const ADVICE: &str = "\"When a server has lost its data\" in docs/real-machines.md";
+const LOST_DATA_GUIDE: &str = "\"When a server has lost its data\" in docs/real-machines.md";
 
 /// The number of outgrown journals that a server remembers.
-const OUTGROWN: usize = 1000;
+const MAX_OUTGROWN_JOURNALS: usize = 1000;
 
 /// The number of replaced directories that a server remembers per server. They must fit into its
 /// greeting.
-const REPLACED: usize = 20;
+const MAX_REPLACED_DIRECTORIES: usize = 20;
 
-pub(crate) struct Members {
+pub(crate) struct MembershipGuard {
     directory: PathBuf,
     id: usize,
-    known: Mutex<Known>,
+    record: Mutex<ClusterRecord>,
 }
 
 #[derive(Debug, Serialize, Deserialize)]
-struct Known {
+struct ClusterRecord {
     version: u32,
     /// The random number of this server's data directory.
     data: String,
@@ -66,17 +66,17 @@ struct Known {
     /// it.
     met: Vec<Option<String>>,
     #[serde(flatten)]
-    past: Past,
+    past: DataHistory,
 }
 
 /// The part of the record that earlier kits did not write.
 #[derive(Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
-struct Past {
-    origin: Origin,
-    starts: History,
+struct DataHistory {
+    origin: JournalOrigin,
+    starts: StartHistory,
     /// The last start of each other server that this server has seen, by name.
-    seen: BTreeMap<String, Start>,
+    seen: BTreeMap<String, StartId>,
     /// The numbers of each other server's data directories that have been replaced, by name.
     replaced: BTreeMap<String, Vec<String>>,
     /// The fingerprints of the journal at earlier starts, if the server saved more afterwards.
@@ -90,7 +90,7 @@ struct Past {
 
 /// The state of the journal when the record was created.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) enum Origin {
+pub(crate) enum JournalOrigin {
     #[default]
     Unknown,
     Empty,
@@ -100,35 +100,35 @@ pub(crate) enum Origin {
 
 /// The circumstances of a server's start.
 #[derive(Default)]
-pub(crate) struct Opening {
+pub(crate) struct StartConditions {
     /// Whether the operator confirms that the old data is lost.
     pub(crate) replaces: bool,
     /// The term in which the cluster confirmed that it has removed this server.
     pub(crate) removed_in: Option<u64>,
     /// The fingerprint of the journal, or `None` if the journal is empty.
-    pub(crate) journal: Option<u64>,
+    pub(crate) journal_fingerprint: Option<u64>,
 }
 
 /// The information that one server sends another when they connect.
 #[derive(Serialize, Deserialize)]
-struct Told {
+struct Greeting {
     servers: usize,
     data: String,
     replaces: bool,
     /// The number of the receiver's data directory, if the sender has seen it.
     yours: Option<String>,
     #[serde(default)]
-    origin: Origin,
+    origin: JournalOrigin,
     #[serde(default)]
-    starts: History,
+    starts: StartHistory,
     /// The last start of the receiver that the sender has seen.
-    your_start: Option<Start>,
+    your_start: Option<StartId>,
     /// The numbers of the receiver's last data directories that have been replaced.
     #[serde(default)]
     replaced: Vec<String>,
 }
 
-impl Members {
+impl MembershipGuard {
     /// Reads the record of the server with this ID, or creates it, and adds this start.
     ///
     /// # Errors
@@ -138,12 +138,13 @@ impl Members {
         directory: &Path,
         id: usize,
         servers: usize,
-        opening: &Opening,
-    ) -> Result<Members, String> {
-        let mut known = read(directory)?.unwrap_or_else(|| Known::new(servers, opening));
+        opening: &StartConditions,
+    ) -> Result<MembershipGuard, String> {
+        let mut known =
+            read_record(directory)?.unwrap_or_else(|| ClusterRecord::new(servers, opening));
         // The size of an inherited cluster came from the cluster's file, so it may be corrected.
         let are_unseen = |extra: &[Option<String>]| extra.iter().all(Option::is_none);
-        if known.past.origin == Origin::Inherited
+        if known.past.origin == JournalOrigin::Inherited
             && known.met.get(servers..).is_some_and(are_unseen)
         {
             known.met.truncate(servers);
@@ -154,103 +155,126 @@ impl Members {
                  number cannot change. List the same servers as before (docs/real-machines.md says \
                  how to move to a larger cluster)",
                 directory.display(),
-                count(known.met.len())
+                format_server_count(known.met.len())
             ));
         }
         let past = &mut known.past;
-        if past.is_outdated || opening.journal.is_some_and(|it| past.outgrown.contains(&it)) {
-            return Err(outdated(directory));
+        if past.is_outdated
+            || opening.journal_fingerprint.is_some_and(|it| past.outgrown.contains(&it))
+        {
+            return Err(outdated_copy_message(directory));
         }
         past.starts.add_start();
         past.removed_in = opening.removed_in.or(past.removed_in);
         known.replaces |= opening.replaces;
-        write(directory, &known)?;
-        Ok(Members { directory: directory.to_owned(), id, known: Mutex::new(known) })
+        write_record(directory, &known)?;
+        Ok(MembershipGuard { directory: directory.to_owned(), id, record: Mutex::new(known) })
     }
 
     /// Returns the term in which this server's removal was confirmed, until it has caught up.
     pub(crate) fn removed_in(&self) -> Option<u64> {
-        self.known.lock().past.removed_in
+        self.record.lock().past.removed_in
     }
 
     /// Records that this server, which returned without its data, has the committed log.
-    pub(crate) fn note_caught_up(&self) {
+    pub(crate) fn record_caught_up(&self) {
         self.update(|past| past.removed_in = None);
     }
 
     /// Records that the disk contains more than the journal with this fingerprint did.
-    pub(crate) fn note_outgrown(&self, journal: u64) {
+    pub(crate) fn record_outgrown_journal(&self, journal: u64) {
         self.update(|past| {
             past.outgrown.push(journal);
-            past.outgrown.drain(..past.outgrown.len().saturating_sub(OUTGROWN));
+            past.outgrown.drain(..past.outgrown.len().saturating_sub(MAX_OUTGROWN_JOURNALS));
         });
     }
 
-    fn update(&self, change: impl FnOnce(&mut Past)) {
-        let mut known = self.known.lock();
+    fn update(&self, change: impl FnOnce(&mut DataHistory)) {
+        let mut known = self.record.lock();
         change(&mut known.past);
-        write(&self.directory, &known).unwrap_or_else(|problem| exit_with_error(problem));
+        write_record(&self.directory, &known).unwrap_or_else(|problem| exit_with_error(problem));
     }
 
     /// Returns the reason to refuse the caller, if there is one. Returns an error if `told` shows
     /// that this server itself has lost its data.
-    fn judge(&self, caller: usize, told: &Told) -> Result<Option<String>, String> {
-        let mut known = self.known.lock();
+    fn check_greeting(&self, caller: usize, told: &Greeting) -> Result<Option<String>, String> {
+        let mut known = self.record.lock();
         let servers = known.met.len();
         if told.servers != servers {
             return Ok(Some(format!(
                 "this cluster has {}, but your file lists {}: all servers need the same list",
-                count(servers),
+                format_server_count(servers),
                 told.servers
             )));
         }
         self.check_own_data(&mut known, caller, told)?;
-        let refusal = known.refusal(caller, told);
-        if refusal.is_none() && known.note(caller, told) {
+        let refusal = known.reason_to_refuse(caller, told);
+        if refusal.is_none() && known.record_greeting(caller, told) {
             // Write this before any call. Otherwise a crash could make this server forget the other
             // server's number.
-            write(&self.directory, &known)?;
+            write_record(&self.directory, &known)?;
         }
         Ok(refusal)
     }
 
     /// Returns an error if `told` shows that this server must not run on its data.
-    fn check_own_data(&self, known: &mut Known, caller: usize, told: &Told) -> Result<(), String> {
+    fn check_own_data(
+        &self,
+        known: &mut ClusterRecord,
+        caller: usize,
+        told: &Greeting,
+    ) -> Result<(), String> {
         let (id, directory) = (self.id, self.directory.display());
         match &told.yours {
-            _ if told.replaced.contains(&known.data) => Err(outdated(&self.directory)),
+            _ if told.replaced.contains(&known.data) => Err(outdated_copy_message(&self.directory)),
             Some(yours) if *yours != known.data && !known.replaces => Err(format!(
                 "S{id} has lost its data: S{caller} remembers data that `{directory}` does not \
-                 contain. Read {ADVICE} before you start this server with --data-is-lost"
+                 contain. Read {LOST_DATA_GUIDE} before you start this server with --data-is-lost"
             )),
             Some(yours) if *yours == known.data && known.past.starts.lacks(told.your_start) => {
                 // Otherwise enough restarts would push the missing start out of the history.
                 known.past.is_outdated = true;
-                write(&self.directory, known)?;
-                Err(outdated(&self.directory))
+                write_record(&self.directory, known)?;
+                Err(outdated_copy_message(&self.directory))
             }
-            None if is_stranger(known.past.origin, told.origin) && !known.replaces => Err(format!(
-                "S{id} has no data, but S{caller} has data from an earlier kit: list the same \
-                 servers as before the upgrade. If S{id} was one of them, read {ADVICE}"
-            )),
+            None if joined_after_upgrade(known.past.origin, told.origin) && !known.replaces => {
+                Err(format!(
+                    "S{id} has no data, but S{caller} has data from an earlier kit: list the same \
+                 servers as before the upgrade. If S{id} was one of them, read {LOST_DATA_GUIDE}"
+                ))
+            }
             _ => Ok(()),
         }
     }
 }
 
-impl Known {
-    fn new(servers: usize, opening: &Opening) -> Known {
-        let origin = if opening.journal.is_some() { Origin::Inherited } else { Origin::Empty };
-        if origin == Origin::Inherited {
-            warn!("the data does not record its cluster's size: assuming {}", count(servers));
+impl ClusterRecord {
+    fn new(servers: usize, opening: &StartConditions) -> ClusterRecord {
+        let origin = if opening.journal_fingerprint.is_some() {
+            JournalOrigin::Inherited
+        } else {
+            JournalOrigin::Empty
+        };
+        if origin == JournalOrigin::Inherited {
+            warn!(
+                "the data does not record its cluster's size: assuming {}",
+                format_server_count(servers)
+            );
         }
-        info!("recording in {FILE} that the cluster has {}", count(servers));
-        let (data, past) = (format!("{:016x}", entropy()), Past { origin, ..Past::default() });
-        Known { version: VERSION, data, replaces: false, met: vec![None; servers], past }
+        info!("recording in {RECORD_FILE} that the cluster has {}", format_server_count(servers));
+        let (data, past) =
+            (format!("{:016x}", entropy()), DataHistory { origin, ..DataHistory::default() });
+        ClusterRecord {
+            version: RECORD_VERSION,
+            data,
+            replaces: false,
+            met: vec![None; servers],
+            past,
+        }
     }
 
     /// Returns the reason to refuse the caller's data, if there is one.
-    fn refusal(&self, caller: usize, told: &Told) -> Option<String> {
+    fn reason_to_refuse(&self, caller: usize, told: &Greeting) -> Option<String> {
         let name = format!("S{caller}");
         let seen = self.past.seen.get(&name).copied();
         let is_replaced = self.past.replaced.get(&name).is_some_and(|it| it.contains(&told.data));
@@ -263,7 +287,7 @@ impl Known {
             Some(Some(noted)) if *noted == told.data && told.starts.lacks(seen) => {
                 "uses an older copy of its data: it has lost votes and entries"
             }
-            Some(None) if is_stranger(told.origin, self.past.origin) && !told.replaces => {
+            Some(None) if joined_after_upgrade(told.origin, self.past.origin) && !told.replaces => {
                 "has no data from before the upgrade: list the same servers as before"
             }
             Some(_) => return None,
@@ -272,14 +296,14 @@ impl Known {
     }
 
     /// Records the caller's data and its last start. Returns whether the record has changed.
-    fn note(&mut self, caller: usize, told: &Told) -> bool {
+    fn record_greeting(&mut self, caller: usize, told: &Greeting) -> bool {
         let before = self.met[caller].replace(told.data.clone());
         let is_other = before.as_ref() != Some(&told.data);
         let (name, start) = (format!("S{caller}"), told.starts.last());
         if let Some(before) = before.filter(|_| is_other) {
             let replaced = self.past.replaced.entry(name.clone()).or_default();
             replaced.insert(0, before);
-            replaced.truncate(REPLACED);
+            replaced.truncate(MAX_REPLACED_DIRECTORIES);
         }
         let seen = self.past.seen.remove(&name);
         self.past.seen.extend(start.map(|start| (name, start)));
@@ -288,46 +312,47 @@ impl Known {
 }
 
 /// Whether a server began without data, although another one had data from an earlier kit.
-fn is_stranger(server: Origin, other: Origin) -> bool {
-    (server, other) == (Origin::Empty, Origin::Inherited)
+fn joined_after_upgrade(server: JournalOrigin, other: JournalOrigin) -> bool {
+    (server, other) == (JournalOrigin::Empty, JournalOrigin::Inherited)
 }
 
-fn outdated(directory: &Path) -> String {
+fn outdated_copy_message(directory: &Path) -> String {
     format!(
         "`{}` contains an older copy of this server's data, which may lack acknowledged writes: \
-         move the directory away, and read {ADVICE}",
+         move the directory away, and read {LOST_DATA_GUIDE}",
         directory.display()
     )
 }
 
-impl Membership for Members {
+impl Membership for MembershipGuard {
     fn tell(&self, to: &str) -> String {
-        let known = self.known.lock();
-        let yours = id(to).and_then(|to| known.met.get(to).cloned().flatten());
+        let known = self.record.lock();
+        let yours = parse_server_id(to).and_then(|to| known.met.get(to).cloned().flatten());
         let (servers, data, replaces) = (known.met.len(), known.data.clone(), known.replaces);
         let (origin, starts) = (known.past.origin, known.past.starts.clone());
         let your_start = known.past.seen.get(to).copied();
         let replaced = known.past.replaced.get(to).cloned().unwrap_or_default();
-        let told = Told { servers, data, replaces, yours, origin, starts, your_start, replaced };
+        let told =
+            Greeting { servers, data, replaces, yours, origin, starts, your_start, replaced };
         serde_json::to_string(&told).expect("plain data")
     }
 
     fn doubt(&self, caller: &str, told: &str) -> Option<String> {
-        let understood = id(caller).zip(serde_json::from_str(told).ok());
+        let understood = parse_server_id(caller).zip(serde_json::from_str(told).ok());
         let Some((caller, told)) = understood else {
             return Some("your greeting does not come from a server of this cluster".to_owned());
         };
         // Ends the process immediately, as after a disk failure, so that it sends no more messages.
-        self.judge(caller, &told).unwrap_or_else(|problem| exit_with_error(problem))
+        self.check_greeting(caller, &told).unwrap_or_else(|problem| exit_with_error(problem))
     }
 }
 
 /// Parses the ID in a server's name, such as 3 in `S3`.
-fn id(name: &str) -> Option<usize> {
+fn parse_server_id(name: &str) -> Option<usize> {
     name.strip_prefix('S')?.parse().ok()
 }
 
-fn count(servers: usize) -> String {
+fn format_server_count(servers: usize) -> String {
     format!("{servers} server{}", if servers == 1 { "" } else { "s" })
 }
 

@@ -10,7 +10,7 @@
 //!   The copy has the current term, or the Raft ignores it.
 //! - Elections still happen, because only original messages from a leader count, and not the
 //!   copies. When a leader is gone, all servers that can reach each other miss it within
-//!   [`MISSED_AFTER`], and say so. Then no more copies are delivered, and the first server whose
+//!   [`LEADER_MISSED_AFTER`], and say so. Then no more copies are delivered, and the first server whose
 //!   timeout expires starts an election.
 //!
 //! For an even number of servers, half of them are enough. If two of four servers miss the leader,
@@ -22,7 +22,7 @@
 //! starts elections, it deposes the new leader once when it returns.
 
 #[allow(unused_imports, reason = "a complete Raft does not need it")]
-use crate::part_5a::Without5a as _;
+use crate::membership_fallback::MembershipFallback as _;
 use kvraft::{KvServer, ServerId};
 use labrpc::{Answer, ClientEnd, Fact, Request, Rpc, Server};
 use labrt::sync::Mutex;
@@ -32,14 +32,14 @@ use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
 /// A server misses the leader after this silence, which is one and a half heartbeats.
-const MISSED_AFTER: Duration = Duration::from_millis(150);
+const LEADER_MISSED_AFTER: Duration = Duration::from_millis(150);
 
 /// The silence after which the first copy is delivered, unless enough other servers miss the leader
 /// too. It is well below the election timeouts of the labs.
-const REPEATED_AFTER: Duration = Duration::from_millis(200);
+const REPEAT_HEARTBEAT_AFTER: Duration = Duration::from_millis(200);
 
 /// The interval for asking the other servers, and for delivering copies.
-const INTERVAL: Duration = Duration::from_millis(50);
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
 /// Asks whether a server misses the leader.
 #[derive(Serialize, Deserialize)]
@@ -51,33 +51,41 @@ impl Rpc for MissesLeader {
 }
 
 /// What a server knows about the current leader.
-pub(crate) struct Heard {
+pub(crate) struct PreVoteGuard {
     service: KvServer,
-    leader: Mutex<Leader>,
+    leader: Mutex<LeaderContact>,
     /// The time at which each other server last said that it misses the leader, by ID. `None` if
     /// its last answer was that it does not.
-    missed: Mutex<Vec<Option<Instant>>>,
+    peers_missed_leader_at: Mutex<Vec<Option<Instant>>>,
 }
 
-struct Leader {
-    heard: Instant,
+struct LeaderContact {
+    last_heard: Instant,
     heartbeat: Option<Request>,
 }
 
-impl Heard {
+impl PreVoteGuard {
     /// Creates the record for a server in a cluster of `servers` servers. Registers a handler for
     /// the other servers' questions in `students`, which also handles the RPCs of the student's
     /// Raft.
-    pub(crate) fn new(service: KvServer, servers: usize, students: &mut Server) -> Arc<Heard> {
-        let leader = Mutex::new(Leader { heard: Instant::now(), heartbeat: None });
-        let heard = Arc::new(Heard { service, leader, missed: Mutex::new(vec![None; servers]) });
+    pub(crate) fn new(
+        service: KvServer,
+        servers: usize,
+        students: &mut Server,
+    ) -> Arc<PreVoteGuard> {
+        let leader = Mutex::new(LeaderContact { last_heard: Instant::now(), heartbeat: None });
+        let heard = Arc::new(PreVoteGuard {
+            service,
+            leader,
+            peers_missed_leader_at: Mutex::new(vec![None; servers]),
+        });
         let asked = heard.clone();
-        students.on(move |MissesLeader| asked.is_missed());
+        students.on(move |MissesLeader| asked.misses_leader());
         heard
     }
 
     /// Records a request from a leader, if the answer shows that this server accepted it.
-    pub(crate) fn note(
+    pub(crate) fn record_leader_request(
         &self,
         (rpc, bytes, fact): (&str, &[u8], Option<&Fact>),
         answer: Option<&Answer>,
@@ -91,7 +99,7 @@ impl Heard {
         };
         if sent.term() == reply.term() {
             let mut leader = self.leader.lock();
-            leader.heard = Instant::now();
+            leader.last_heard = Instant::now();
             if is_heartbeat {
                 let (rpc, bytes) = (rpc.to_owned(), bytes.to_vec());
                 leader.heartbeat = Some(Request { rpc, bytes, fact: None });
@@ -101,8 +109,8 @@ impl Heard {
 
     /// Starts the threads that ask the other servers while the leader is silent, and that repeat
     /// its heartbeat.
-    pub(crate) fn watch(
-        self: &Arc<Heard>,
+    pub(crate) fn spawn_threads(
+        self: &Arc<PreVoteGuard>,
         others: Vec<(usize, ClientEnd)>,
         students: &Arc<Server>,
     ) {
@@ -111,11 +119,11 @@ impl Heard {
             // Each server has its own thread, because a call may take a long time to fail.
             thread::spawn(move || {
                 loop {
-                    thread::sleep(INTERVAL);
-                    if heard.is_missed()
+                    thread::sleep(POLL_INTERVAL);
+                    if heard.misses_leader()
                         && let Some(misses) = end.call(&MissesLeader)
                     {
-                        heard.missed.lock()[id] = misses.then(Instant::now);
+                        heard.peers_missed_leader_at.lock()[id] = misses.then(Instant::now);
                     }
                 }
             });
@@ -123,8 +131,8 @@ impl Heard {
         let (heard, students) = (self.clone(), students.clone());
         thread::spawn(move || {
             loop {
-                thread::sleep(INTERVAL);
-                if let Some(heartbeat) = heard.to_repeat() {
+                thread::sleep(POLL_INTERVAL);
+                if let Some(heartbeat) = heard.heartbeat_to_repeat() {
                     // The copy has no caller, so its answer is dropped.
                     let _ = students.answer(heartbeat);
                 }
@@ -132,26 +140,28 @@ impl Heard {
         });
     }
 
-    fn is_missed(&self) -> bool {
-        self.leader.lock().heard.elapsed() >= MISSED_AFTER && !self.service.raft().state().1
+    fn misses_leader(&self) -> bool {
+        self.leader.lock().last_heard.elapsed() >= LEADER_MISSED_AFTER
+            && !self.service.raft().state().1
     }
 
-    fn to_repeat(&self) -> Option<Request> {
-        if !self.is_missed() {
+    fn heartbeat_to_repeat(&self) -> Option<Request> {
+        if !self.misses_leader() {
             return None;
         }
         let leader = self.leader.lock();
-        let missed = self.missed.lock();
+        let missed = self.peers_missed_leader_at.lock();
         // An answer counts as long as the silence lasts, because the next one may take a long time
         // on a slow machine.
         let members = self.service.raft().members();
         let counts = |server| members.is_empty() || members.contains(&ServerId(server));
         let said = missed.iter().enumerate().filter(|(server, _)| counts(*server));
         let said: Vec<_> = said.map(|(_, said)| said).collect();
-        let others = said.iter().filter(|said| said.is_some_and(|at| at > leader.heard)).count();
+        let others =
+            said.iter().filter(|said| said.is_some_and(|at| at > leader.last_heard)).count();
         // The remaining members are not a majority, so the leader cannot commit anything.
         let is_enough = 2 * (others + 1) >= said.len();
-        let is_time = leader.heard.elapsed() >= REPEATED_AFTER;
+        let is_time = leader.last_heard.elapsed() >= REPEAT_HEARTBEAT_AFTER;
         leader.heartbeat.clone().filter(|_| is_time && !is_enough)
     }
 }

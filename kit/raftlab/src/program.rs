@@ -11,7 +11,7 @@ use std::io;
 use std::process::exit;
 
 /// The default time limit for a client's command.
-pub const TIME_LIMIT: Duration = Duration::from_secs(8);
+pub const DEFAULT_TIMEOUT: Duration = Duration::from_secs(8);
 
 /// The most bytes of key and value that a clerk accepts in one write.
 pub const MAX_WRITE_BYTES: usize = 1 << 20;
@@ -21,7 +21,7 @@ pub const MAX_WRITE_BYTES: usize = 1 << 20;
 ///
 /// # Panics
 /// If `work` panics.
-pub fn within<T: Send + 'static>(
+pub fn run_with_timeout<T: Send + 'static>(
     limit: Duration,
     work: impl FnOnce() -> T + Send + 'static,
 ) -> Option<T> {
@@ -52,7 +52,7 @@ pub fn log_to_stderr(level: LevelFilter, with_time: bool) {
 }
 
 /// Ends the process at the first of these signals, with the exit code that `end` returns.
-pub fn end_at(signals: &[i32], end: impl FnOnce(i32) -> i32 + Send + 'static) {
+pub fn exit_on_signal(signals: &[i32], end: impl FnOnce(i32) -> i32 + Send + 'static) {
     let mut signals = Signals::new(signals)
         .unwrap_or_else(|error| exit_with_error(format!("cannot wait for signals: {error}")));
     thread::spawn(move || {

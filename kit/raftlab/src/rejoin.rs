@@ -4,11 +4,11 @@
 //! counts it, and the two could form a majority of earlier members. So the returning server ignores
 //! leaders from before its removal. It also stays out of elections until it has the committed log.
 
-use crate::client::Servers;
+use crate::client::ClusterClient;
 use crate::config::Config;
 use crate::interceptor::intercept;
-use crate::members::Members;
-use crate::program::TIME_LIMIT;
+use crate::members::MembershipGuard;
+use crate::program::DEFAULT_TIMEOUT;
 use kvraft::ServerId;
 use labrpc::{ClientEnd, Fact};
 use labrt::thread;
@@ -16,12 +16,12 @@ use labrt::time::Duration;
 use std::sync::Arc;
 
 /// A leader forgets how far a removed server's log went once the server has been silent this long.
-const FORGOTTEN_AFTER: Duration = Duration::from_secs(2);
+const LEADER_FORGETS_AFTER: Duration = Duration::from_secs(2);
 
 /// Asks the cluster whether server `id` has been removed. Returns the term in which a leader
 /// confirmed that.
 pub(crate) fn confirm_removal(config: &Config, id: usize) -> Result<u64, String> {
-    let Some(now) = Servers::of(config)?.settled(TIME_LIMIT) else {
+    let Some(now) = ClusterClient::connect(config)?.committed_members(DEFAULT_TIMEOUT) else {
         return Err(format!("no leader confirms that S{id} was removed: start the members first"));
     };
     if now.members.is_empty() || now.members.contains(&ServerId(id)) {
@@ -30,12 +30,12 @@ pub(crate) fn confirm_removal(config: &Config, id: usize) -> Result<u64, String>
              --data-is-lost, and then run `raftlab-client add {id}`"
         ));
     }
-    thread::sleep(FORGOTTEN_AFTER);
+    thread::sleep(LEADER_FORGETS_AFTER);
     Ok(now.term)
 }
 
 /// Filters the requests from or to a returning server. Other servers' requests all pass.
-pub(crate) fn filter_until_caught_up(end: ClientEnd, members: Arc<Members>) -> ClientEnd {
+pub(crate) fn filter_until_caught_up(end: ClientEnd, members: Arc<MembershipGuard>) -> ClientEnd {
     if members.removed_in().is_none() {
         return end;
     }
@@ -47,7 +47,7 @@ pub(crate) fn filter_until_caught_up(end: ClientEnd, members: Arc<Members>) -> C
         }
         let answer = call()?;
         if answer.fact.as_ref().is_some_and(|reply| completes_log(sent, reply)) {
-            members.note_caught_up();
+            members.record_caught_up();
         }
         Some(answer)
     })

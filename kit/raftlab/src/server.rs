@@ -1,13 +1,13 @@
 //! One server of a cluster: the student's server on a real network and a real disk.
 
 use crate::admin::{Admin, Status};
-use crate::after_loss::AfterLoss;
 use crate::config::Config;
+use crate::first_leader_filter::FirstLeaderFilter;
 use crate::interceptor::intercept;
-use crate::members::{self, Members, Opening};
+use crate::members::{self, MembershipGuard, StartConditions};
 #[allow(unused_imports, reason = "a complete Raft does not need it")]
-use crate::part_5a::Without5a as _;
-use crate::pre_vote::Heard;
+use crate::membership_fallback::MembershipFallback as _;
+use crate::pre_vote::PreVoteGuard;
 use crate::rejoin;
 use kvraft::{KvServer, Raft, ServerId};
 use labdisk::{OpenError, Options, Persister, Sync};
@@ -20,7 +20,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 /// The file that [`labdisk::open`] creates in a new data directory.
-const JOURNAL: &str = "journal";
+const JOURNAL_FILE: &str = "journal";
 
 /// Starts the server with this ID. It runs until the process ends. If another server remembers
 /// different data, this server has lost its data, and ends the process with exit code 2.
@@ -54,11 +54,11 @@ pub fn run(config: &Config, id: usize, after_loss: bool) -> Result<tcp::TcpServe
     let filtered = |end| rejoin::filter_until_caught_up(end, members.clone());
     let ends = config.servers.iter().map(|to| match to.id == id {
         // A server does not send to itself.
-        true => ClientEnd::over(Nobody),
+        true => ClientEnd::over(NullTransport),
         false => filtered(tcp::end(&to.address, &me, to.name())),
     });
-    let after_loss = (after_loss && config.founders.is_none()).then(AfterLoss::default);
-    let doorman = assemble(ends.collect(), id, disk, config.max_log_bytes, after_loss);
+    let after_loss = (after_loss && config.founders.is_none()).then(FirstLeaderFilter::default);
+    let doorman = build_server(ends.collect(), id, disk, config.max_log_bytes, after_loss);
     let server = Server::elsewhere(filtered(ClientEnd::over(doorman)));
     let address = entry.listen.as_ref().unwrap_or(&entry.address);
     let listening = tcp::TcpServer::listen(address, me, server)
@@ -72,11 +72,11 @@ fn open_disk(config: &Config, id: usize, directory: &Path) -> Result<Persister, 
         owner: format!("server {id} of cluster {}", config.name),
         sync: if config.sync { Sync::WhenAsked } else { Sync::Never },
     };
-    if !directory.join(JOURNAL).exists() {
-        members::forget(directory)?;
+    if !directory.join(JOURNAL_FILE).exists() {
+        members::delete_record(directory)?;
     }
     labdisk::open(directory, &options).map_err(|error| match &error {
-        OpenError::Failed(failure) => members::end_if_full(&failure.error, error.to_string()),
+        OpenError::Failed(failure) => members::exit_if_disk_full(&failure.error, error.to_string()),
         _ => error.to_string(),
     })
 }
@@ -88,11 +88,12 @@ fn open_members(
     directory: &Path,
     disk: &Persister,
     replaces: bool,
-) -> Result<Members, String> {
-    let (servers, journal, shown) = (config.servers.len(), fingerprint(disk), directory.display());
+) -> Result<MembershipGuard, String> {
+    let (servers, journal_fingerprint, shown) =
+        (config.servers.len(), journal_fingerprint(disk), directory.display());
     if let Some(founders) = config.founders.filter(|founders| *founders < servers)
-        && journal.is_some()
-        && !members::is_recorded(directory)
+        && journal_fingerprint.is_some()
+        && !members::has_record(directory)
         && counts_all_servers(disk, id, servers)
     {
         return Err(format!(
@@ -101,7 +102,7 @@ fn open_members(
              upgrade, and no spare ones"
         ));
     }
-    let removed_in = match (replaces && config.founders.is_some(), journal) {
+    let removed_in = match (replaces && config.founders.is_some(), journal_fingerprint) {
         (true, None) => Some(rejoin::confirm_removal(config, id)?),
         (true, Some(_)) if !members::is_replacement(directory)? => {
             return Err(format!(
@@ -111,12 +112,17 @@ fn open_members(
         }
         _ => None,
     };
-    Members::open(directory, id, servers, &Opening { replaces, removed_in, journal })
+    MembershipGuard::open(
+        directory,
+        id,
+        servers,
+        &StartConditions { replaces, removed_in, journal_fingerprint },
+    )
 }
 
 /// Whether a Raft on this disk takes all listed servers for members. The disk stays unchanged.
 fn counts_all_servers(disk: &Persister, id: usize, servers: usize) -> bool {
-    let ends = (0..servers).map(|_| ClientEnd::over(Nobody)).collect();
+    let ends = (0..servers).map(|_| ClientEnd::over(NullTransport)).collect();
     let trial = KvServer::new(ends, ServerId(id), Arc::new(disk.copy()), None);
     let members = trial.raft().members().len();
     trial.kill();
@@ -125,7 +131,7 @@ fn counts_all_servers(disk: &Persister, id: usize, servers: usize) -> bool {
 
 /// Returns a hash (FNV-1a) of the saved state, or `None` if nothing was saved. It covers only the
 /// sizes and both ends of the state and the snapshot, so that a long log does not delay the start.
-fn fingerprint(disk: &Persister) -> Option<u64> {
+fn journal_fingerprint(disk: &Persister) -> Option<u64> {
     let (state, snapshot) = (disk.state(), disk.snapshot());
     let sample = |bytes: &[u8]| {
         let (size, end) = (bytes.len(), bytes.len().min(4096));
@@ -138,31 +144,31 @@ fn fingerprint(disk: &Persister) -> Option<u64> {
 
 /// Waits in a thread until the server has saved more than it started with. From then on, a copy of
 /// the journal from before this start is refused.
-fn watch_journal(disk: Arc<Persister>, members: Arc<Members>) {
-    let (Some(journal), sizes) = (fingerprint(&disk), disk.sizes()) else { return };
+fn watch_journal(disk: Arc<Persister>, members: Arc<MembershipGuard>) {
+    let (Some(journal), sizes) = (journal_fingerprint(&disk), disk.sizes()) else { return };
     thread::spawn(move || {
         while disk.sizes() == sizes {
             thread::sleep(Duration::from_millis(20));
         }
         disk.sync();
-        members.note_outgrown(journal);
+        members.record_outgrown_journal(journal);
     });
 }
 
 /// Builds the student's server with the additions for a real cluster. `ends` may belong to any
 /// network.
-pub(crate) fn assemble(
+pub(crate) fn build_server(
     ends: Vec<ClientEnd>,
     id: usize,
     disk: Arc<Persister>,
     max_log_bytes: usize,
-    after_loss: Option<AfterLoss>,
+    first_leader_filter: Option<FirstLeaderFilter>,
 ) -> impl Transport + use<> {
-    let cut = Arc::new(AtomicBool::new(false));
+    let is_disconnected = Arc::new(AtomicBool::new(false));
     let guarded = |end| {
-        let (disk, cut) = (disk.clone(), cut.clone());
+        let (disk, is_disconnected) = (disk.clone(), is_disconnected.clone());
         intercept(end, move |_, call| {
-            let passes = || !cut.load(Ordering::SeqCst);
+            let passes = || !is_disconnected.load(Ordering::SeqCst);
             // Everything that the message may mention must be on the disk before the message is
             // sent. This also writes what other threads have saved, so they need not wait for the
             // disk again.
@@ -174,16 +180,19 @@ pub(crate) fn assemble(
     };
     let ends: Vec<ClientEnd> = ends.into_iter().map(guarded).collect();
     let service = KvServer::new(ends.clone(), ServerId(id), disk.clone(), Some(max_log_bytes));
-    let mut students = Server::new();
-    service.serve(&mut students);
-    let heard = Heard::new(service.clone(), ends.len(), &mut students);
-    let students = Arc::new(students);
-    heard.watch(ends.into_iter().enumerate().filter(|(to, _)| *to != id).collect(), &students);
-    let admin = admin(service, disk.clone(), cut.clone());
-    Doorman { after_loss, students, heard, admin, disk, cut }
+    let mut student_handlers = Server::new();
+    service.serve(&mut student_handlers);
+    let pre_vote = PreVoteGuard::new(service.clone(), ends.len(), &mut student_handlers);
+    let student_handlers = Arc::new(student_handlers);
+    pre_vote.spawn_threads(
+        ends.into_iter().enumerate().filter(|(to, _)| *to != id).collect(),
+        &student_handlers,
+    );
+    let admin = admin_handlers(service, disk.clone(), is_disconnected.clone());
+    RequestRouter { first_leader_filter, student_handlers, pre_vote, admin, disk, is_disconnected }
 }
 
-fn admin(service: KvServer, disk: Arc<Persister>, cut: Arc<AtomicBool>) -> Server {
+fn admin_handlers(service: KvServer, disk: Arc<Persister>, cut: Arc<AtomicBool>) -> Server {
     let mut admin = Server::new();
     admin.on(move |request: Admin| match request {
         Admin::Status => {
@@ -208,29 +217,31 @@ fn admin(service: KvServer, disk: Arc<Persister>, cut: Arc<AtomicBool>) -> Serve
 
 /// Receives all requests. Requests from the cluster's operator always pass. All others pass only
 /// while the server is connected.
-struct Doorman {
-    after_loss: Option<AfterLoss>,
-    students: Arc<Server>,
-    heard: Arc<Heard>,
+struct RequestRouter {
+    first_leader_filter: Option<FirstLeaderFilter>,
+    student_handlers: Arc<Server>,
+    pre_vote: Arc<PreVoteGuard>,
     admin: Server,
     disk: Arc<Persister>,
-    cut: Arc<AtomicBool>,
+    is_disconnected: Arc<AtomicBool>,
 }
 
-impl Transport for Doorman {
+impl Transport for RequestRouter {
     fn call(&self, rpc: &'static str, request: &[u8], fact: Option<&Fact>) -> Option<Answer> {
-        let is_ignored = |filter: &AfterLoss| fact.is_some_and(|sent| filter.ignores(sent));
-        if self.after_loss.as_ref().is_some_and(is_ignored) {
+        let is_ignored = |filter: &FirstLeaderFilter| {
+            fact.is_some_and(|sent| filter.observe_and_should_drop(sent))
+        };
+        if self.first_leader_filter.as_ref().is_some_and(is_ignored) {
             return None;
         }
         let bytes = request;
         let request = Request { rpc: rpc.to_owned(), bytes: bytes.to_vec(), fact: fact.cloned() };
         if rpc == Admin::NAME {
-            return answer_of(&self.admin, request);
+            return answer_or_warn(&self.admin, request);
         }
-        let passes = || !self.cut.load(Ordering::SeqCst);
-        let answer = passes().then(|| answer_of(&self.students, request))?;
-        self.heard.note((rpc, bytes, fact), answer.as_ref());
+        let passes = || !self.is_disconnected.load(Ordering::SeqCst);
+        let answer = passes().then(|| answer_or_warn(&self.student_handlers, request))?;
+        self.pre_vote.record_leader_request((rpc, bytes, fact), answer.as_ref());
         self.disk.sync();
         answer.filter(|_| passes())
     }
@@ -238,16 +249,16 @@ impl Transport for Doorman {
 
 /// Answers a request. Returns `None` for an unknown request, because a client built from different
 /// sources must not be able to crash the server.
-fn answer_of(server: &Server, request: Request) -> Option<Answer> {
+fn answer_or_warn(server: &Server, request: Request) -> Option<Answer> {
     server.answer(request).unwrap_or_else(|problem| {
         warn!("refused a call: {problem}; all programs must be built from the same sources");
         None
     })
 }
 
-struct Nobody;
+struct NullTransport;
 
-impl Transport for Nobody {
+impl Transport for NullTransport {
     fn call(&self, _rpc: &'static str, _request: &[u8], _fact: Option<&Fact>) -> Option<Answer> {
         None
     }

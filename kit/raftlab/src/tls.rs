@@ -20,7 +20,7 @@ use std::sync::Arc;
 /// The files for TLS, in PEM format. Paths are relative to the cluster's file.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Tls {
+pub struct TlsFiles {
     /// The program's own certificate. A server's certificate contains its host name or address.
     pub certificate: PathBuf,
     /// The private key of the certificate.
@@ -30,13 +30,13 @@ pub struct Tls {
 }
 
 /// The settings for both sides of a connection.
-struct OwnAuthority {
-    connects: Arc<ClientConfig>,
-    accepts: Arc<ServerConfig>,
+struct MutualTls {
+    client_config: Arc<ClientConfig>,
+    server_config: Arc<ServerConfig>,
 }
 
 /// Reads the files for TLS.
-pub(crate) fn encryption(files: &Tls) -> Result<Arc<dyn Encryption>, String> {
+pub(crate) fn load_encryption(files: &TlsFiles) -> Result<Arc<dyn Encryption>, String> {
     let read = |path: &Path| {
         let certificates = CertificateDer::pem_file_iter(path).and_then(Iterator::collect);
         certificates.map_err(|error| format!("no certificate in {}: {error}", path.display()))
@@ -83,28 +83,28 @@ pub(crate) fn encryption(files: &Tls) -> Result<Arc<dyn Encryption>, String> {
         .with_client_cert_verifier(verifier)
         .with_single_cert(own, key()?)
         .map_err(does_not_fit)?;
-    Ok(Arc::new(OwnAuthority { connects: Arc::new(connects), accepts: Arc::new(accepts) }))
+    Ok(Arc::new(MutualTls { client_config: Arc::new(connects), server_config: Arc::new(accepts) }))
 }
 
-impl Encryption for OwnAuthority {
+impl Encryption for MutualTls {
     fn connect(&self, stream: TcpStream, host: &str) -> io::Result<Box<dyn Encrypted>> {
         let name = ServerName::try_from(host.to_owned()).map_err(io::Error::other)?;
-        let connection = ClientConnection::new(self.connects.clone(), name);
-        begin(stream, Connection::Client(connection.map_err(io::Error::other)?))
+        let connection = ClientConnection::new(self.client_config.clone(), name);
+        handshake(stream, Connection::Client(connection.map_err(io::Error::other)?))
     }
 
     fn accept(&self, stream: TcpStream) -> io::Result<Box<dyn Encrypted>> {
-        let connection = ServerConnection::new(self.accepts.clone());
-        begin(stream, Connection::Server(connection.map_err(io::Error::other)?))
+        let connection = ServerConnection::new(self.server_config.clone());
+        handshake(stream, Connection::Server(connection.map_err(io::Error::other)?))
     }
 }
 
 /// Completes the handshake, in which both sides authenticate.
-fn begin(mut socket: TcpStream, mut tls: Connection) -> io::Result<Box<dyn Encrypted>> {
+fn handshake(mut socket: TcpStream, mut tls: Connection) -> io::Result<Box<dyn Encrypted>> {
     while tls.is_handshaking() {
         tls.complete_io(&mut socket)?;
     }
-    let session = Session { tls, received: VecDeque::new() };
+    let session = Session { tls, undecrypted: VecDeque::new() };
     Ok(Box::new(TlsStream { socket, session: Arc::new(Mutex::new(session)) }))
 }
 
@@ -120,7 +120,7 @@ struct Session {
     tls: Connection,
     /// The bytes that are not yet decrypted. `tls` accepts more only after its decrypted data has
     /// been read.
-    received: VecDeque<u8>,
+    undecrypted: VecDeque<u8>,
 }
 
 impl Read for TlsStream {
@@ -128,13 +128,13 @@ impl Read for TlsStream {
         let mut encrypted = [0; 16 << 10];
         loop {
             let mut session = self.session.lock();
-            let Session { tls, received } = &mut *session;
+            let Session { tls, undecrypted } = &mut *session;
             match tls.reader().read(buffer) {
                 Err(error) if error.kind() == ErrorKind::WouldBlock => {}
                 read => return read,
             }
-            if !received.is_empty() {
-                tls.read_tls(received)?;
+            if !undecrypted.is_empty() {
+                tls.read_tls(undecrypted)?;
                 tls.process_new_packets().map_err(io::Error::other)?;
                 continue;
             }
@@ -143,7 +143,7 @@ impl Read for TlsStream {
             if count == 0 {
                 return Ok(0);
             }
-            self.session.lock().received.extend(&encrypted[..count]);
+            self.session.lock().undecrypted.extend(&encrypted[..count]);
         }
     }
 }

@@ -5,24 +5,25 @@
 use labrt::time::Duration;
 use labrt::world::{self, Options};
 use linear::Verdict;
-use raftlab::maelstrom::workbench::{Test, TestOutcome, run};
+use raftlab::maelstrom::workbench::{TestOptions, TestOutcome, run};
 use std::io::{BufRead, BufReader, Write};
 use std::process::{Command, Stdio};
 
 /// Runs the workbench in a world, whose seed fixes the partitions and the clients' operations.
-fn outcome(seconds: u64, each_alone: bool) -> TestOutcome {
+fn outcome(seconds: u64, isolate_nodes: bool) -> TestOutcome {
     let program = env!("CARGO_BIN_EXE_raftlab-maelstrom").into();
-    let time = Duration::from_secs(seconds);
-    let test = Test { program, nodes: 3, time, rate: 300.0, each_alone };
+    let duration = Duration::from_secs(seconds);
+    let test =
+        TestOptions { program, nodes: 3, duration, requests_per_second: 300.0, isolate_nodes };
     let options = Options { name: "workbench".into(), seed: 1, time_limit: Duration::MAX };
     world::run(options, move || run(&test)).expect("no thread fails").expect("the nodes start")
 }
 
 #[test]
 fn what_clients_see_is_linearizable() {
-    let TestOutcome { history, unknown, verdict } = outcome(8, false);
+    let TestOutcome { history, unanswered, verdict } = outcome(8, false);
     assert!(matches!(verdict, Verdict::Ok), "{verdict:?}");
-    let answered = history.operations.len() - unknown;
+    let answered = history.operations.len() - unanswered;
     assert!(answered > 200, "only {answered} operations were answered");
 }
 

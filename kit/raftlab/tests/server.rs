@@ -5,8 +5,8 @@
 use kvraft::ServerId;
 use labrt::thread;
 use labrt::time::{Duration, Instant};
-use raftlab::local::Local;
-use raftlab::{Config, Servers};
+use raftlab::local_cluster::LocalCluster;
+use raftlab::{ClusterClient, Config};
 use rustix::process::{Pid, Signal, kill_process};
 use std::fs;
 use std::io::Read;
@@ -37,7 +37,7 @@ impl ServerProcesses {
     fn with(servers: usize, settings: &str) -> ServerProcesses {
         let folder = TempDir::new().unwrap();
         // This finds free ports and writes `cluster.toml`. It starts nothing.
-        Local::open(folder.path(), servers, settings).unwrap();
+        LocalCluster::open(folder.path(), servers, settings).unwrap();
         ServerProcesses { folder, servers: Vec::new() }
     }
 
@@ -55,8 +55,8 @@ impl ServerProcesses {
         self.servers.len() - 1
     }
 
-    fn clients(&self) -> Servers {
-        Servers::of(&Config::read(&self.file()).unwrap()).unwrap()
+    fn clients(&self) -> ClusterClient {
+        ClusterClient::connect(&Config::read(&self.file()).unwrap()).unwrap()
     }
 
     /// Waits until a server ends by itself. Returns its exit status and its output.
@@ -208,8 +208,8 @@ fn a_cluster_of_an_earlier_release_changes_its_members() {
     let expected = Some("after-the-snapshot".to_owned());
     assert_eq!(clients.get("x"), expected);
     for (joins, refused) in [(false, "S2 is not a member"), (true, "S2 is already a member")] {
-        assert_eq!(clients.change(2, joins), Ok(()));
-        assert_eq!(clients.change(2, joins), Err(refused.to_owned()));
+        assert_eq!(clients.change_members(2, joins), Ok(()));
+        assert_eq!(clients.change_members(2, joins), Err(refused.to_owned()));
     }
     assert_eq!(clients.get("x"), expected);
 }
@@ -301,14 +301,14 @@ fn a_lost_disk_is_replaced_again_and_again_despite_wrong_commands() {
         }
         fs::remove_dir_all(cluster.data(2)).unwrap();
         if round == 0 {
-            let refused = clients.change_within(1, false, AMPLE).unwrap_err();
+            let refused = clients.change_members_within(1, false, AMPLE).unwrap_err();
             assert!(refused.starts_with("cannot remove S1: the members S0 S2 would"), "{refused}");
             cluster.assert_refused(2, &["--data-is-lost"], "S2 is still a member");
         }
-        assert_eq!(clients.change_within(2, false, AMPLE), Ok(()));
+        assert_eq!(clients.change_members_within(2, false, AMPLE), Ok(()));
         server = cluster.start(2, &["--data-is-lost"]);
         wait_until("S2 answers", || clients.statuses()[2].is_some());
-        assert_eq!(clients.change_within(2, true, AMPLE), Ok(()));
+        assert_eq!(clients.change_members_within(2, true, AMPLE), Ok(()));
     }
     // The majority now needs the server that returned.
     cluster.kill(first);

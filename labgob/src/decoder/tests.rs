@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 /// Returns the fingerprint of type `T`, followed by `bytes`.
 fn claimed_to_be<T>(bytes: &[u8]) -> Vec<u8> {
-    [&crate::former::of(type_name::<T>()), bytes].concat()
+    [&crate::legacy_fingerprint::legacy_fingerprint(type_name::<T>()), bytes].concat()
 }
 
 /// Checks that `bytes` do not decode as `T`, and that the error has this position and problem.

@@ -73,7 +73,7 @@ fn different_shapes_have_different_fingerprints() {
     let (mut fingerprints, mut frames, mut types) = (BTreeSet::new(), BTreeSet::new(), 0);
     for count in 2..=4_u32 {
         for number in 0..10_usize.pow(count) {
-            let mut fields = super::Parts::of_fields(count as usize);
+            let mut fields = super::ShapeBuilder::of_fields(count as usize);
             (0..count).for_each(|place| fields.add(kinds[number / 10_usize.pow(place) % 10]));
             fingerprints.insert(fields.shape().fingerprint());
             frames.insert(fields.shape().frame());

@@ -4,13 +4,13 @@
 //! The tests are simulated, so the points do not depend on the speed of the machine. All commands
 //! share the build of the kit that `make grade` keeps.
 
-use super::Check;
+use super::CheckRun;
 use super::programs::{cannot_start, empty_folder};
 use crate::handout::{build, tree};
 use crate::isolation::{cargo_home, rustup_home};
 use crate::problem::Problem;
 use crate::work_tree::remove;
-use course::{Make, root};
+use course::{CauseId, Make, root};
 use serde_json::Value;
 use staff::tools::answer;
 use staff::tree::{about, read_text, write_file, write_script};
@@ -21,28 +21,28 @@ use std::os::unix::fs::symlink;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-const RULES: &str = "parts = [\"2A\"]\nseeds = \"7000..7003\"\n";
+const GRADING_RULES: &str = "parts = [\"2A\"]\nseeds = \"7000..7003\"\n";
 
 /// Each student hands in the reference's Raft, with another text in place of this one.
-const MAJORITY: &str = "granted < quorum(self.members().count())";
+const MAJORITY_CONDITION: &str = "granted < quorum(self.members().count())";
 
 /// The name of each student, the text, and the start of the row in `grades.csv`.
-const CLASS: [(&str, &str, &str); 3] = [
+const SAMPLE_CLASS: [(&str, &str, &str); 3] = [
     ("broken", "granted < \"half\"", "0,100,0,it does not compile: error[E0308]: mismatched types"),
-    ("correct", MAJORITY, "100,100,100,\n"),
+    ("correct", MAJORITY_CONDITION, "100,100,100,\n"),
     // Only the last test of 2A has more than three servers.
     ("wrong", "granted < quorum(3)", "65,100,65,\n"),
 ];
 
 /// The scripts that replace programs. Nothing is installed, and there is no sandbox.
-const MOCKS: [(&str, &str); 3] = [
+const MOCK_PROGRAMS: [(&str, &str); 3] = [
     ("apt-get", "echo \"mock: apt-get $*\""),
     ("curl", "echo 'echo \"mock: rustup-init $*\"'"),
     ("bwrap", "echo 'mock: bwrap makes no sandbox' >&2; exit 1"),
 ];
 
 /// The only changes to the scripts of the page: their paths, and simulated tests.
-const CHANGES: [(&str, &str); 5] = [
+const SCRIPT_REPLACEMENTS: [(&str, &str); 5] = [
     ("/autograder", "\"$TOP\"/autograder"),
     ("/tmp/grades", "\"$TOP\"/grades"),
     ("/opt/cargo", "\"$OUR_CARGO\""),
@@ -50,19 +50,19 @@ const CHANGES: [(&str, &str); 5] = [
     ("PARTS=2", "RULES=\"$TOP\"/grade.toml"),
 ];
 
-const NO_SANDBOX: &str = "NOTICE: submissions run without a sandbox";
+const NO_SANDBOX_NOTICE: &str = "NOTICE: submissions run without a sandbox";
 
-pub fn small_class(check: &Check) -> Result<(), Problem> {
+pub fn grade_sample_class(check: &CheckRun) -> Result<(), Problem> {
     // The mocks must be executable, and the system's temporary folder may forbid that.
-    let scratch = Scratch::new(empty_folder("grading")?)?;
+    let scratch = GradingFolder::new(empty_folder("grading")?)?;
     if can_make_sandbox() {
         scratch.grade_class(true)?;
     } else {
         check.skip("grading in a sandbox", "install bubblewrap, and allow user namespaces");
     }
     scratch.grade_class(false)?;
-    scratch.gradescope()?;
-    Ok(remove(&scratch.top)?)
+    scratch.check_gradescope_scripts()?;
+    Ok(remove(&scratch.path)?)
 }
 
 /// Asks bubblewrap directly, so that a mistake in our own sandbox fails the step.
@@ -72,32 +72,32 @@ fn can_make_sandbox() -> bool {
 }
 
 /// A temporary folder with the class, the rules and the mocks. It remains if the step fails.
-struct Scratch {
-    top: PathBuf,
+struct GradingFolder {
+    path: PathBuf,
 }
 
-impl Scratch {
-    fn new(top: PathBuf) -> Result<Scratch, Problem> {
-        write_file(&top.join("grade.toml"), RULES)?;
-        for (name, script) in MOCKS {
-            write_script(&top.join("mocks").join(name), &format!("#!/bin/sh\n{script}\n"))?;
+impl GradingFolder {
+    fn new(path: PathBuf) -> Result<GradingFolder, Problem> {
+        write_file(&path.join("grade.toml"), GRADING_RULES)?;
+        for (name, script) in MOCK_PROGRAMS {
+            write_script(&path.join("mocks").join(name), &format!("#!/bin/sh\n{script}\n"))?;
         }
-        let scratch = Scratch { top };
-        for (name, text, _) in CLASS {
-            scratch.hand_in(&format!("class/{name}"), text)?;
+        let scratch = GradingFolder { path };
+        for (name, text, _) in SAMPLE_CLASS {
+            scratch.write_submission(&format!("class/{name}"), text)?;
         }
         Ok(scratch)
     }
 
-    /// Writes the reference's Raft into a folder, with this text in place of [`MAJORITY`].
-    fn hand_in(&self, folder: &str, text: &str) -> Result<(), Problem> {
+    /// Writes the reference's Raft into a folder, with this text in place of [`MAJORITY_CONDITION`].
+    fn write_submission(&self, folder: &str, text: &str) -> Result<(), Problem> {
         let mut files = tree::files(root())?;
         files.retain(|path, _| path.starts_with("raft"));
-        build::write(&self.top.join(folder), &files)?;
+        build::write(&self.path.join(folder), &files)?;
         let file = format!("{folder}/raft/src/election.rs");
         let election = self.read(&file)?;
-        contains(&file, &election, MAJORITY)?;
-        Ok(write_file(&self.top.join(&file), election.replace(MAJORITY, text))?)
+        require_text(&file, &election, MAJORITY_CONDITION)?;
+        Ok(write_file(&self.path.join(&file), election.replace(MAJORITY_CONDITION, text))?)
     }
 
     fn grade_class(&self, in_sandbox: bool) -> Result<(), Problem> {
@@ -106,45 +106,51 @@ impl Scratch {
         let mut make = Command::new("make");
         make.arg("grade").current_dir(root());
         for (name, path) in [("DIRS", "class"), ("RULES", "grade.toml"), ("OUT", out)] {
-            make.arg(format!("{name}={}", self.top.join(path).display()));
+            make.arg(format!("{name}={}", self.path.join(path).display()));
         }
         if !in_sandbox {
-            self.mock(&mut make)?;
+            self.put_mocks_on_path(&mut make)?;
         }
-        if printed(&mut make)?.contains(NO_SANDBOX) == in_sandbox {
+        if run_and_echo(&mut make)?.contains(NO_SANDBOX_NOTICE) == in_sandbox {
             let verb = if in_sandbox { "prints" } else { "does not print" };
-            return Err(Problem::Found(format!("{out}: `make grade` {verb} {NO_SANDBOX:?}")));
+            return Err(Problem::Found(format!(
+                "{out}: `make grade` {verb} {NO_SANDBOX_NOTICE:?}"
+            )));
         }
         let file = format!("{out}/grades.csv");
         let table = self.read(&file)?;
-        CLASS
+        SAMPLE_CLASS
             .iter()
-            .try_for_each(|(name, _, row)| contains(&file, &table, &format!("\n{name},{row}")))
+            .try_for_each(|(name, _, row)| require_text(&file, &table, &format!("\n{name},{row}")))
     }
 
     /// Runs the scripts in folders like those of Gradescope.
-    fn gradescope(&self) -> Result<(), Problem> {
-        let [setup, run] = scripts(&read_text(&root().join("docs/for-staff.md"))?)?;
-        write_script(&self.top.join("autograder/source/setup.sh"), &setup)?;
-        write_script(&self.top.join("autograder/run_autograder"), &run)?;
+    fn check_gradescope_scripts(&self) -> Result<(), Problem> {
+        let [setup, run] = gradescope_scripts(&read_text(&root().join("docs/for-staff.md"))?)?;
+        write_script(&self.path.join("autograder/source/setup.sh"), &setup)?;
+        write_script(&self.path.join("autograder/run_autograder"), &run)?;
         let [tree, results] = ["source/raftlab", "results"].map(|it| format!("autograder/{it}"));
-        symlink(root(), self.top.join(&tree)).map_err(about(tree.as_ref()))?;
-        fs::create_dir(self.top.join(&results)).map_err(about(results.as_ref()))?;
+        symlink(root(), self.path.join(&tree)).map_err(about(tree.as_ref()))?;
+        fs::create_dir(self.path.join(&results)).map_err(about(results.as_ref()))?;
 
-        contains("the output of setup.sh", &self.run("source/setup.sh")?, "mock: rustup-init -y")?;
-        contains("grades/grades.csv", &self.read("grades/grades.csv")?, ",100,100,100,\n")?;
+        require_text(
+            "the output of setup.sh",
+            &self.run("source/setup.sh")?,
+            "mock: rustup-init -y",
+        )?;
+        require_text("grades/grades.csv", &self.read("grades/grades.csv")?, ",100,100,100,\n")?;
 
-        let [_, (_, correct, _), (_, wrong, _)] = CLASS;
-        self.hand_in("autograder/submission/my-raft", wrong)?;
-        self.hand_in("autograder/submission/my-raft copy", wrong)?;
-        self.submit(65.0, "a leader has the votes of a majority")?;
+        let [_, (_, correct, _), (_, wrong, _)] = SAMPLE_CLASS;
+        self.write_submission("autograder/submission/my-raft", wrong)?;
+        self.write_submission("autograder/submission/my-raft copy", wrong)?;
+        self.expect_autograder_score(65.0, CauseId::ElectedByMajority.claim())?;
         // `make grade` fails here, but the student must still get the reason.
-        self.hand_in("autograder/submission/my-raft copy", correct)?;
-        self.submit(0.0, "it has two versions of raft")
+        self.write_submission("autograder/submission/my-raft copy", correct)?;
+        self.expect_autograder_score(0.0, "it has two versions of raft")
     }
 
     /// Checks the result of `run_autograder`, because that script succeeds even if grading fails.
-    fn submit(&self, score: f64, words: &str) -> Result<(), Problem> {
+    fn expect_autograder_score(&self, score: f64, words: &str) -> Result<(), Problem> {
         self.run("run_autograder")?;
         let file = "autograder/results/results.json";
         let text = self.read(file)?;
@@ -152,47 +158,47 @@ impl Scratch {
         if results["score"].as_f64() != Some(score) {
             return Err(Problem::Found(format!("{file} should have the score {score}:\n{text}")));
         }
-        contains(file, &text, words)
+        require_text(file, &text, words)
     }
 
     fn run(&self, script: &str) -> Result<String, Problem> {
         println!("Gradescope's {script}");
-        let autograder = self.top.join("autograder");
+        let autograder = self.path.join("autograder");
         let mut command = Command::new(autograder.join(script));
-        command.current_dir(autograder).env("TOP", &self.top);
+        command.current_dir(autograder).env("TOP", &self.path);
         command.env("OUR_CARGO", cargo_home()).env("OUR_RUSTUP", rustup_home());
-        self.mock(&mut command)?;
-        printed(&mut command)
+        self.put_mocks_on_path(&mut command)?;
+        run_and_echo(&mut command)
     }
 
     /// Puts the mocks first on the path of a command.
-    fn mock(&self, command: &mut Command) -> Result<(), String> {
-        let (mocks, path) = (self.top.join("mocks"), env::var_os("PATH").unwrap_or_default());
+    fn put_mocks_on_path(&self, command: &mut Command) -> Result<(), String> {
+        let (mocks, path) = (self.path.join("mocks"), env::var_os("PATH").unwrap_or_default());
         let folders = iter::once(mocks.clone()).chain(env::split_paths(&path));
         command.env("PATH", env::join_paths(folders).map_err(about(&mocks))?);
         Ok(())
     }
 
     fn read(&self, name: &str) -> Result<String, String> {
-        read_text(&self.top.join(name))
+        read_text(&self.path.join(name))
     }
 }
 
-/// Returns `setup.sh` and `run_autograder` from the staff's page, with the [`CHANGES`].
-fn scripts(page: &str) -> Result<[String; 2], Problem> {
+/// Returns `setup.sh` and `run_autograder` from the staff's page, with the [`SCRIPT_REPLACEMENTS`].
+fn gradescope_scripts(page: &str) -> Result<[String; 2], Problem> {
     let section = page.split("\n### ").find(|it| it.starts_with("Gradescope\n"));
     let blocks =
         section.unwrap_or_default().split("```").filter_map(|it| it.strip_prefix("bash\n"));
-    let scripts: Vec<String> = blocks.map(changed).collect::<Result<_, _>>()?;
+    let scripts: Vec<String> = blocks.map(adapt_script).collect::<Result<_, _>>()?;
     let not_two = |_| String::from("the staff's page must have two scripts under \"Gradescope\"");
     scripts.try_into().map_err(not_two).map_err(Problem::Found)
 }
 
-/// Applies the [`CHANGES`]. Refuses a script that would still name a path of this machine.
-fn changed(script: &str) -> Result<String, Problem> {
+/// Applies the [`SCRIPT_REPLACEMENTS`]. Refuses a script that would still name a path of this machine.
+fn adapt_script(script: &str) -> Result<String, Problem> {
     let mut script = script.to_owned();
-    for (old, new) in CHANGES {
-        contains("a script for Gradescope", &script, old)?;
+    for (old, new) in SCRIPT_REPLACEMENTS {
+        require_text("a script for Gradescope", &script, old)?;
         script = script.replace(old, new);
     }
     let mut words = script.split([' ', '\n', '=', '>', '<']);
@@ -206,7 +212,7 @@ fn changed(script: &str) -> Result<String, Problem> {
 }
 
 /// Runs a program, which must succeed. Shows its output, and returns it.
-fn printed(command: &mut Command) -> Result<String, Problem> {
+fn run_and_echo(command: &mut Command) -> Result<String, Problem> {
     Make::clear(command);
     let output = command.output().map_err(cannot_start(command))?;
     let text = String::from_utf8_lossy(&[output.stderr, output.stdout].concat()).into_owned();
@@ -216,7 +222,7 @@ fn printed(command: &mut Command) -> Result<String, Problem> {
     output.status.success().then_some(text).ok_or_else(failed)
 }
 
-fn contains(name: &str, text: &str, expected: &str) -> Result<(), Problem> {
+fn require_text(name: &str, text: &str, expected: &str) -> Result<(), Problem> {
     let missing = || Problem::Found(format!("{name} does not contain {expected:?}:\n{text}"));
     text.contains(expected).then_some(()).ok_or_else(missing)
 }
@@ -224,8 +230,8 @@ fn contains(name: &str, text: &str, expected: &str) -> Result<(), Problem> {
 #[test]
 fn the_scripts_of_the_page_name_no_path_of_this_machine() {
     let page = fs::read_to_string(root().join("docs/for-staff.md")).expect("readable");
-    let [setup, run] = scripts(&page).expect("the page has both scripts");
+    let [setup, run] = gradescope_scripts(&page).expect("the page has both scripts");
     assert!(setup.contains("apt-get") && run.contains("results.json"), "{setup}{run}");
-    let refused = scripts(&page.replace("rm -rf /tmp/grades/", "rm -rf /var/grades/"));
+    let refused = gradescope_scripts(&page.replace("rm -rf /tmp/grades/", "rm -rf /var/grades/"));
     assert!(matches!(refused, Err(Problem::Found(why)) if why.contains("uses /var/grades/")));
 }

@@ -7,32 +7,32 @@ mod rewrite;
 mod runs;
 mod suites;
 
-use super::Check;
+use super::CheckRun;
 use crate::parallel;
 use crate::problem::Problem;
 use course::root;
-use expected::{Expected, Fails};
-use runs::{Comparison, Outcome, PAIRS, Test, compare};
+use expected::{ExpectedFailures, FailureMode};
+use runs::{Comparison, MAX_COMPARISONS, TestResult, UpstreamTest, compare_with_original};
 use staff::tree::{about, read_text};
 use std::time::Instant;
 use suites::Suite;
 
-const LIST: &str = "staff/originals.toml";
+const EXPECTED_FAILURES_FILE: &str = "staff/originals.toml";
 
 /// On real threads, this many tests share a core, unless they are long. They mostly sleep.
-const SLEEPERS_PER_CORE: usize = 12;
+const SHORT_TESTS_PER_CORE: usize = 12;
 
 /// The failures so far.
-struct Verdicts {
-    expected: Expected,
+struct FailureTally {
+    expected: ExpectedFailures,
     /// With another version of Rust, std has other tests than the list describes.
     is_other_rust: bool,
-    failed: Vec<(String, Fails)>,
+    failed: Vec<(String, FailureMode)>,
     unexpected: Vec<String>,
 }
 
-pub fn their_tests(check: &Check) -> Result<(), Problem> {
-    let (mut verdicts, mut suites) = (Verdicts::new()?, suites::all(check)?);
+pub fn run_upstream_tests(check: &CheckRun) -> Result<(), Problem> {
+    let (mut verdicts, mut suites) = (FailureTally::new()?, suites::load_suites(check)?);
     let began = Instant::now();
     let done = |what| println!("{what}, after {} s", began.elapsed().as_secs());
     let found = package::build(&suites, package::STAND_INS).or_else(|error| {
@@ -45,66 +45,80 @@ pub fn their_tests(check: &Check) -> Result<(), Problem> {
     let mut tests = Vec::new();
     for (name, program) in &found {
         match program {
-            Ok(program) => tests.push(Test { name, program }),
-            Err(errors) => verdicts.fail(name, Fails::ToCompile, errors),
+            Ok(program) => tests.push(UpstreamTest { name, program }),
+            Err(errors) => verdicts.record_failure(name, FailureMode::ToCompile, errors),
         }
     }
     let cores = parallel::cores();
     let (mut long, mut short) = (Vec::new(), Vec::new());
     for (test, (outcome, is_long)) in
-        tests.iter().zip(parallel::map(&tests, cores, |it| it.simulated()))
+        tests.iter().zip(parallel::map(&tests, cores, |it| it.run_simulated()))
     {
         if is_long { &mut long } else { &mut short }.push(*test);
-        outcome.unwrap_or_else(|output| verdicts.fail(test.name, Fails::Simulated, &output));
+        outcome.unwrap_or_else(|output| {
+            verdicts.record_failure(test.name, FailureMode::Simulated, &output)
+        });
     }
     done("simulated");
-    let mut doubtful = failures(&short, SLEEPERS_PER_CORE * cores);
-    doubtful.extend(failures(&long, 2 * cores));
+    let mut doubtful = failures_on_real_threads(&short, SHORT_TESTS_PER_CORE * cores);
+    doubtful.extend(failures_on_real_threads(&long, 2 * cores));
     done("run on real threads");
     verdicts.judge_real_threads(check, &suites, doubtful)?;
 
     let passed = |how| tests.len() - verdicts.failed.iter().filter(|it| it.1 == how).count();
-    let (real, simulated) = (passed(Fails::OnRealThreads), passed(Fails::Simulated));
+    let (real, simulated) = (passed(FailureMode::OnRealThreads), passed(FailureMode::Simulated));
     let (all, compiled) = (found.len(), tests.len());
     verdicts.report_outdated(&found.keys().map(String::as_str).collect::<Vec<_>>());
     print!("{all} tests found, {compiled} compile, ");
     println!("{real} pass on real threads, {simulated} pass simulated");
-    check.count(real + simulated);
-    let advice = format!(" (see above); fix the stand-in, or add the test and a reason to {LIST}");
+    check.add_passed(real + simulated);
+    let advice = format!(
+        " (see above); fix the stand-in, or add the test and a reason to {EXPECTED_FAILURES_FILE}"
+    );
     Problem::of(&verdicts.unexpected).map_err(|problem| problem.and(&advice))
 }
 
 /// Runs tests on real threads, this many at a time. Returns those that fail, with their output.
-fn failures<'t>(tests: &[Test<'t>], at_once: usize) -> Vec<(Test<'t>, String)> {
-    let outcomes: Vec<Outcome> = parallel::map(tests, at_once, |test| test.on_real_threads());
+fn failures_on_real_threads<'t>(
+    tests: &[UpstreamTest<'t>],
+    at_once: usize,
+) -> Vec<(UpstreamTest<'t>, String)> {
+    let outcomes: Vec<TestResult> =
+        parallel::map(tests, at_once, |test| test.run_on_real_threads());
     tests.iter().zip(outcomes).filter_map(|(test, it)| Some((*test, it.err()?))).collect()
 }
 
-impl Verdicts {
-    fn new() -> Result<Verdicts, String> {
-        let path = root().join(LIST);
-        let expected: Expected = toml::from_str(&read_text(&path)?).map_err(about(&path))?;
-        let version = suites::ask_rustc("--version");
+impl FailureTally {
+    fn new() -> Result<FailureTally, String> {
+        let path = root().join(EXPECTED_FAILURES_FILE);
+        let expected: ExpectedFailures =
+            toml::from_str(&read_text(&path)?).map_err(about(&path))?;
+        let version = suites::query_rustc("--version");
         let is_other_rust = !version.starts_with(&format!("rustc {}.", expected.rust));
-        Ok(Verdicts { expected, is_other_rust, failed: Vec::new(), unexpected: Vec::new() })
+        Ok(FailureTally { expected, is_other_rust, failed: Vec::new(), unexpected: Vec::new() })
     }
 
-    fn is_excused(&self, test: &str) -> bool {
+    fn is_from_other_rust(&self, test: &str) -> bool {
         self.is_other_rust && test.starts_with("std::")
     }
 
-    fn fail(&mut self, test: &str, how: Fails, output: &str) {
+    fn record_failure(&mut self, test: &str, how: FailureMode, output: &str) {
         self.failed.push((test.to_owned(), how));
         if self.expected.contains(test, how) {
             return;
         }
         let what = match how {
-            Fails::ToCompile => format!("{test} does not compile"),
-            Fails::OnRealThreads => format!("{test} fails on real threads"),
-            Fails::Simulated | Fails::WithSomeSeeds => format!("{test} fails simulated"),
+            FailureMode::ToCompile => format!("{test} does not compile"),
+            FailureMode::OnRealThreads => format!("{test} fails on real threads"),
+            FailureMode::Simulated | FailureMode::WithSomeSeeds => {
+                format!("{test} fails simulated")
+            }
         };
-        if self.is_excused(test) {
-            println!("NOTICE: {what}, but {LIST} describes Rust {}", self.expected.rust);
+        if self.is_from_other_rust(test) {
+            println!(
+                "NOTICE: {what}, but {EXPECTED_FAILURES_FILE} describes Rust {}",
+                self.expected.rust
+            );
         } else {
             println!("\n{what}: {output}\n");
             self.unexpected.push(what);
@@ -115,37 +129,40 @@ impl Verdicts {
     /// only if a test also fails twice when it runs alone.
     fn judge_real_threads(
         &mut self,
-        check: &Check,
+        check: &CheckRun,
         suites: &[Suite],
-        doubtful: Vec<(Test, String)>,
+        doubtful: Vec<(UpstreamTest, String)>,
     ) -> Result<(), String> {
         let mut originals = None;
         for (test, output) in doubtful {
-            let (name, passes) = (test.name, || test.on_real_threads().is_ok());
+            let (name, passes) = (test.name, || test.run_on_real_threads().is_ok());
             let mut comparison = Comparison::OnlyOursFails;
             // A comparison can take long, so it is left out if it cannot change the step's verdict.
-            if self.expected.contains(name, Fails::OnRealThreads) {
+            if self.expected.contains(name, FailureMode::OnRealThreads) {
                 // One failure confirms the list.
             } else if passes() || passes() {
                 comparison = Comparison::Passed;
-            } else if self.unexpected.is_empty() && !self.is_excused(name) {
-                println!("comparing {name} with the original, up to {PAIRS} times");
+            } else if self.unexpected.is_empty() && !self.is_from_other_rust(name) {
+                println!("comparing {name} with the original, up to {MAX_COMPARISONS} times");
                 if originals.is_none() {
                     originals = Some(package::build(suites, package::ORIGINALS)?);
                 }
                 let program = originals.as_ref().and_then(|it| it.get(name)?.as_ref().ok());
-                let original = program.map(|program| Test { name, program });
-                comparison =
-                    compare(passes, || original.is_some_and(|it| it.on_real_threads().is_ok()));
+                let original = program.map(|program| UpstreamTest { name, program });
+                comparison = compare_with_original(passes, || {
+                    original.is_some_and(|it| it.run_on_real_threads().is_ok())
+                });
             }
             match comparison {
                 Comparison::Passed => {
                     let start: Vec<&str> = output.lines().skip(1).take(3).collect();
                     println!("NOTICE: {name} passed only when repeated:{}", start.join(" "));
                 }
-                Comparison::OnlyOursFails => self.fail(name, Fails::OnRealThreads, &output),
+                Comparison::OnlyOursFails => {
+                    self.record_failure(name, FailureMode::OnRealThreads, &output)
+                }
                 Comparison::BothFail => {
-                    self.failed.push((name.to_owned(), Fails::OnRealThreads));
+                    self.failed.push((name.to_owned(), FailureMode::OnRealThreads));
                     check.skip(name, "it also fails with the original; is the machine busy?");
                 }
             }
@@ -156,9 +173,9 @@ impl Verdicts {
     fn report_outdated(&self, tests: &[&str]) {
         let has_std = tests.iter().any(|test| test.starts_with("std::"));
         let failed = |test: &str, how| self.failed.contains(&(test.to_owned(), how));
-        let notices = self.expected.outdated(tests, failed).into_iter();
+        let notices = self.expected.outdated_entries(tests, failed).into_iter();
         for notice in notices.filter(|it| has_std || !it.contains("std::")) {
-            println!("NOTICE: {notice}; update {LIST}");
+            println!("NOTICE: {notice}; update {EXPECTED_FAILURES_FILE}");
         }
     }
 }

@@ -1,6 +1,6 @@
 //! The steps that use the kit as another project would: as packages, and from its repository.
 
-use super::Check;
+use super::CheckRun;
 use super::programs::{cannot_start, cargo, empty_folder, run};
 use crate::handout::manifests;
 use crate::problem::Problem;
@@ -13,16 +13,16 @@ use std::process::Command;
 use std::time::UNIX_EPOCH;
 
 /// The packages that others may want to use, with all packages of the kit that they depend on.
-const PACKAGED: [&str; 6] = ["labdisk", "labgob", "labrpc", "labrt", "linear", "trace"];
+const LIBRARY_PACKAGES: [&str; 6] = ["labdisk", "labgob", "labrpc", "labrt", "linear", "trace"];
 
 /// The packages with programs. raftlab is not packaged, because it depends on the students' crates.
-const INSTALLED: [&str; 2] = ["linear", "raftlab"];
+const PROGRAM_PACKAGES: [&str; 2] = ["linear", "raftlab"];
 
 /// The exit code with which `threadpool.sh` says that it cannot fetch the crate.
-const NOT_FETCHED: i32 = 3;
+const FETCH_FAILED_EXIT_CODE: i32 = 3;
 
 /// Builds each package from its own contents, and installs the programs of the last commit.
-pub fn packages(check: &Check) -> Result<(), Problem> {
+pub fn check_packages(check: &CheckRun) -> Result<(), Problem> {
     // Cargo unpacks each package once per build folder, into its own home. If the folder had the
     // same path as before, Cargo would build the files of an earlier run.
     let folder = empty_folder("packages/elsewhere")?;
@@ -33,11 +33,13 @@ pub fn packages(check: &Check) -> Result<(), Problem> {
         check.skip("packaging", "packages that depend on each other need Cargo 1.90");
     } else {
         let mut package = cargo(&["package", "--quiet", "--allow-dirty", "--target-dir"]);
-        run(package.arg(&build).args(PACKAGED.map(|name| format!("--package={name}"))))?;
+        run(package.arg(&build).args(LIBRARY_PACKAGES.map(|name| format!("--package={name}"))))?;
     }
     let mut install = cargo(&["install", "--quiet", "--locked", "--debug", "--root=."]);
-    install.args(["--git", &url(), "--rev", &commit()?, "--target-dir"]).arg(&build);
-    run(install.args(INSTALLED).current_dir(&folder))?;
+    install
+        .args(["--git", &repository_url(), "--rev", &head_commit()?, "--target-dir"])
+        .arg(&build);
+    run(install.args(PROGRAM_PACKAGES).current_dir(&folder))?;
     remove(&build)?;
     let programs = folder.join("bin");
     for program in fs::read_dir(&programs).map_err(about(&programs))?.flatten() {
@@ -47,13 +49,13 @@ pub fn packages(check: &Check) -> Result<(), Problem> {
 }
 
 /// Tests the example of docs/any-threads.md in its own folder, with the kit of the last commit.
-pub fn example(check: &Check) -> Result<(), Problem> {
-    let (folder, commit) = (empty_folder("packages/example")?, commit()?);
+pub fn check_example(check: &CheckRun) -> Result<(), Problem> {
+    let (folder, commit) = (empty_folder("packages/example")?, head_commit()?);
     let mut git = Command::new("git");
     let archive = git.args(["archive", "HEAD:kit/plain/example"]).current_dir(root()).output();
     let archive = archive.map_err(cannot_start(&git))?.stdout;
     tar::Archive::new(archive.as_slice()).unpack(&folder).map_err(about(&folder))?;
-    let kit = format!("git = \"{}\", rev = \"{commit}\"", url());
+    let kit = format!("git = \"{}\", rev = \"{commit}\"", repository_url());
     let manifest = folder.join("Cargo.toml");
     let text = manifests::edit(&read_text(&manifest)?, |entry| match entry.path {
         [.., "dependencies" | "dev-dependencies", _, "path"]
@@ -68,17 +70,19 @@ pub fn example(check: &Check) -> Result<(), Problem> {
     let status = fetch.args(["threadpool.sh", &kit]).current_dir(&folder).status();
     match status.map_err(cannot_start(&fetch))?.code() {
         Some(0) => return run(cargo(&["test", "--quiet"]).current_dir(&folder)),
-        Some(NOT_FETCHED) => check.skip("the example", "the crate threadpool cannot be fetched"),
+        Some(FETCH_FAILED_EXIT_CODE) => {
+            check.skip("the example", "the crate threadpool cannot be fetched")
+        }
         _ => return Err(Problem::Found(String::from("threadpool.sh failed (see above)"))),
     }
     Ok(())
 }
 
-fn url() -> String {
+fn repository_url() -> String {
     format!("file://{}", root().display())
 }
 
-fn commit() -> Result<String, String> {
+fn head_commit() -> Result<String, String> {
     let commit = answer(Command::new("git").args(["rev-parse", "HEAD"]).current_dir(root()));
     commit.ok_or_else(|| String::from("this tree has no commit: run this step in a Git clone"))
 }

@@ -1,6 +1,6 @@
 //! The steps that check what the README says about platforms and versions of Rust.
 
-use super::Check;
+use super::CheckRun;
 use super::programs::{cannot_start, lab, run};
 use super::sources::lint;
 use crate::problem::Problem;
@@ -13,11 +13,11 @@ use std::fs;
 use std::path::PathBuf;
 use std::process::Command;
 
-const OLDEST: &str = env!("CARGO_PKG_RUST_VERSION");
+const OLDEST_RUST: &str = env!("CARGO_PKG_RUST_VERSION");
 
 /// Refuses the limit on data, as macOS does. With `THREADS`, it also refuses the threads of a test
 /// beyond that number; a Mac does so at a few thousand.
-const LIKE_MACOS: &str = r#"#define _GNU_SOURCE
+const MACOS_LIMITS_SHIM: &str = r#"#define _GNU_SOURCE
 #include <dlfcn.h>
 #include <errno.h>
 #include <stdlib.h>
@@ -38,7 +38,7 @@ const KIT_FAULT: i32 = 4;
 
 /// Checks the students' side of the tree for Apple Silicon, and labrt for Windows. (raftlab is left
 /// out, because its TLS needs Apple's C compiler.)
-pub fn other_targets(check: &Check) -> Result<(), Problem> {
+pub fn lint_other_targets(check: &CheckRun) -> Result<(), Problem> {
     let of_students = vec!["--package=lab", "--package=*-tests", "--lib", "--bins", "--test=part*"];
     let targets = [
         ("aarch64-apple-darwin", of_students),
@@ -54,12 +54,12 @@ pub fn other_targets(check: &Check) -> Result<(), Problem> {
 }
 
 /// Runs 2A on a system that refuses the outer limit on memory, and then also some threads.
-pub fn without_data_limit(_: &Check) -> Result<(), Problem> {
+pub fn test_without_data_limit(_: &CheckRun) -> Result<(), Problem> {
     if !cfg!(target_os = "linux") {
         return Ok(());
     }
     let [source, library] = ["c", "so"].map(|it| target_directory().join(format!("refuse.{it}")));
-    fs::write(&source, LIKE_MACOS).map_err(about(&source))?;
+    fs::write(&source, MACOS_LIMITS_SHIM).map_err(about(&source))?;
     run(Command::new("cc").args(["-shared", "-fPIC", "-o"]).args([&library, &source]).arg("-w"))?;
     for mode in ["--mode=os", "--seeds=2"] {
         run(lab(&["test", "2A", mode]).env("LD_PRELOAD", &library))?;
@@ -76,8 +76,10 @@ pub fn without_data_limit(_: &Check) -> Result<(), Problem> {
 }
 
 /// Runs 2A with the oldest supported Rust, and checks that everything else compiles with it.
-pub fn oldest_rust(check: &Check) -> Result<(), Problem> {
-    let Some(programs) = oldest_programs(check, &format!("Rust {OLDEST}")) else { return Ok(()) };
+pub fn test_with_oldest_rust(check: &CheckRun) -> Result<(), Problem> {
+    let Some(programs) = oldest_toolchain(check, &format!("Rust {OLDEST_RUST}")) else {
+        return Ok(());
+    };
     let with_oldest = |program: &str, arguments: &[&str]| {
         let mut command = Command::new(program);
         command.args(arguments).current_dir(root());
@@ -92,19 +94,22 @@ pub fn oldest_rust(check: &Check) -> Result<(), Problem> {
 
 /// Returns the folder with the oldest `cargo` and `rustc`: `RUST_OLDEST`, or that of rustup. If
 /// there is none, reports that `what` is not checked.
-pub fn oldest_programs(check: &Check, what: &str) -> Option<PathBuf> {
+pub fn oldest_toolchain(check: &CheckRun, what: &str) -> Option<PathBuf> {
     let of_rustup = || {
         let mut rustup = Command::new("rustup");
-        rustup.args(["which", "--toolchain", OLDEST, "rustc"]).env("RUSTUP_AUTO_INSTALL", "0");
+        rustup.args(["which", "--toolchain", OLDEST_RUST, "rustc"]).env("RUSTUP_AUTO_INSTALL", "0");
         Some(PathBuf::from(answer(&mut rustup)?).with_file_name(""))
     };
     let is_oldest = |folder: &PathBuf| {
         let version = answer(Command::new(folder.join("rustc")).arg("--version"));
-        version.is_some_and(|version| version.starts_with(&format!("rustc {OLDEST}.")))
+        version.is_some_and(|version| version.starts_with(&format!("rustc {OLDEST_RUST}.")))
     };
     let folder = env::var_os("RUST_OLDEST").map(PathBuf::from).or_else(of_rustup).filter(is_oldest);
     if folder.is_none() {
-        check.skip(what, &format!("run `rustup toolchain install {OLDEST}`, or set RUST_OLDEST"));
+        check.skip(
+            what,
+            &format!("run `rustup toolchain install {OLDEST_RUST}`, or set RUST_OLDEST"),
+        );
     }
     folder
 }

@@ -77,13 +77,13 @@ pub fn empty_folder(name: &str) -> Result<PathBuf, String> {
 }
 
 /// Checks that a component of Rust is installed. `command` is its command in Cargo.
-pub fn needs(component: &str, command: &str) -> Result<(), Problem> {
+pub fn require_component(component: &str, command: &str) -> Result<(), Problem> {
     let missing =
         || format!("{component} is not installed: run `rustup component add {component}`");
     Ok(answer(&mut cargo(&[command, "--version"])).map(drop).ok_or_else(missing)?)
 }
 
-pub fn needs_git() -> Result<(), Problem> {
+pub fn require_git() -> Result<(), Problem> {
     let missing = || String::from("Git is not installed: run `sudo apt install git`");
     Ok(answer(Command::new("git").arg("--version")).map(drop).ok_or_else(missing)?)
 }

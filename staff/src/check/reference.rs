@@ -4,7 +4,7 @@
 //! pass every such run, so a failure there is a bug and not bad luck.
 
 use super::programs::{lab, run};
-use super::{Check, seed_hashes};
+use super::{CheckRun, seed_hashes};
 use crate::problem::Problem;
 use crate::results::Results;
 use crate::work_tree::target_directory;
@@ -14,16 +14,16 @@ use std::fs;
 use std::path::Path;
 
 /// Tests that take a few seconds each, and do not measure speed. Each crate has at least one.
-const SHORT: &str = "2A basic_agree_2b persist_1_2c snapshot_basic_2d ask_servers_3r \
+const SHORT_TESTS: &str = "2A basic_agree_2b persist_1_2c snapshot_basic_2d ask_servers_3r \
     one_partition_3a snapshot_rpc_3b basic_4a join_leave_4b grow_and_shrink_5a";
 
 /// Tests with crashes and snapshots, for Raft and for a service.
-const BETWEEN_PROCESSES: &str =
+const MULTI_PROCESS_TESTS: &str =
     "persist_1_2c snapshot_install_crash_2d one_partition_3a snapshot_rpc_3b";
 
 /// The seeds are few, because they are the same each time. `make sim-2 SEEDS=1000` looks for rare
 /// failures.
-const SEEDS: [&str; 6] = [
+const SEED_BATCHES: [&str; 6] = [
     "--seeds=10 2 5 beyond-2",
     "--seeds=5 3 beyond-3",
     "--seeds=3 4 beyond-4",
@@ -34,55 +34,57 @@ const SEEDS: [&str; 6] = [
 
 /// Leaves the tests beyond the course to [`many_seeds`]. Without optimization, they would take as
 /// long as all others.
-pub fn each_test_once(check: &Check) -> Result<(), Problem> {
+pub fn simulate_each_test_once(check: &CheckRun) -> Result<(), Problem> {
     let parts = check.course.parts.iter().filter(|part| !part.is_beyond());
     let parts: Vec<&str> = parts.map(|part| part.name.as_str()).collect();
     simulate(check, &format!("--optimized=0 --seeds=1 {}", parts.join(" ")))
 }
 
-pub fn few_seeds(check: &Check) -> Result<(), Problem> {
+pub fn simulate_few_seeds(check: &CheckRun) -> Result<(), Problem> {
     let seeds = ["--seeds=5 2 5 beyond-2", "--seeds=2 3", "--seeds=1 4"];
     seeds.iter().try_for_each(|seeds| simulate(check, seeds))
 }
 
-pub fn many_seeds(check: &Check) -> Result<(), Problem> {
-    SEEDS.iter().try_for_each(|seeds| simulate(check, &format!("--optimized=1 {seeds}")))
+pub fn simulate_many_seeds(check: &CheckRun) -> Result<(), Problem> {
+    SEED_BATCHES.iter().try_for_each(|seeds| simulate(check, &format!("--optimized=1 {seeds}")))
 }
 
-pub fn short_on_real_threads(check: &Check) -> Result<(), Problem> {
-    in_real_time(check, &format!("--mode=os --optimized=0 --jobs=6 {SHORT}"))
+pub fn test_short_on_real_threads(check: &CheckRun) -> Result<(), Problem> {
+    test_in_real_time(check, &format!("--mode=os --optimized=0 --jobs=6 {SHORT_TESTS}"))
 }
 
-pub fn on_real_threads(check: &Check) -> Result<(), Problem> {
-    ["2 5", "3", "4"].iter().try_for_each(|labs| in_real_time(check, &format!("--mode=os {labs}")))
+pub fn test_on_real_threads(check: &CheckRun) -> Result<(), Problem> {
+    ["2 5", "3", "4"]
+        .iter()
+        .try_for_each(|labs| test_in_real_time(check, &format!("--mode=os {labs}")))
 }
 
-pub fn between_processes(check: &Check) -> Result<(), Problem> {
-    in_real_time(check, &format!("--mode=process {BETWEEN_PROCESSES}"))
+pub fn test_in_processes(check: &CheckRun) -> Result<(), Problem> {
+    test_in_real_time(check, &format!("--mode=process {MULTI_PROCESS_TESTS}"))
 }
 
-pub fn chaos(_: &Check) -> Result<(), Problem> {
+pub fn run_chaos(_: &CheckRun) -> Result<(), Problem> {
     run(&mut lab(&["cluster", "--data=target/chaos", "--fresh", "--chaos=1m"]))
 }
 
-fn simulate(check: &Check, arguments: &str) -> Result<(), Problem> {
-    let results = test(check, arguments, &[], &target_directory().join("check.json"))?;
+fn simulate(check: &CheckRun, arguments: &str) -> Result<(), Problem> {
+    let results = run_lab_test(check, arguments, &[], &target_directory().join("check.json"))?;
     // Settings such as PCT change what a seed does.
     let request = TestRequest::from_environment();
     let is_default = request.is_ok_and(|request| request.variables_of_a_seed().next().is_none());
-    if is_default { seed_hashes::compare(&results) } else { Ok(()) }
+    if is_default { seed_hashes::compare_with_record(&results) } else { Ok(()) }
 }
 
-fn in_real_time(check: &Check, arguments: &str) -> Result<(), Problem> {
+fn test_in_real_time(check: &CheckRun, arguments: &str) -> Result<(), Problem> {
     let given = check.arguments;
     let jobs = given.jobs.map(|jobs| format!("--jobs={jobs}"));
-    let options: Vec<String> = given.for_runner.iter().cloned().chain(jobs).collect();
+    let options: Vec<String> = given.runner_options.iter().cloned().chain(jobs).collect();
     let json = given.json.clone().unwrap_or_else(|| target_directory().join("check.json"));
-    test(check, arguments, &options, &json).map(drop)
+    run_lab_test(check, arguments, &options, &json).map(drop)
 }
 
-fn test(
-    check: &Check,
+fn run_lab_test(
+    check: &CheckRun,
     arguments: &str,
     options: &[String],
     json: &Path,
@@ -94,6 +96,6 @@ fn test(
     if let Some((test, _)) = results.all().find(|(_, run)| run.verdict == RunVerdict::Busy) {
         return Err(Problem::Found(format!("{test} passed only when it ran again (BUSY above)")));
     }
-    check.count(results.all().count());
+    check.add_passed(results.all().count());
     Ok(results)
 }

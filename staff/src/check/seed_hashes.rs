@@ -8,7 +8,7 @@ use staff::tree::about;
 use std::fs;
 
 /// Compares the runs with seed 0 with this version's record. Writes the record if there is none.
-pub fn compare(results: &Results) -> Result<(), Problem> {
+pub fn compare_with_record(results: &Results) -> Result<(), Problem> {
     let first = results.all().filter(|(_, run)| run.seed == 0);
     let hashes = first.filter_map(|(test, run)| Some((test, run.simulated.as_ref()?.hash?)));
     let lines: Vec<String> = hashes.map(|(test, hash)| format!("{test} {hash:016x}")).collect();
@@ -18,7 +18,7 @@ pub fn compare(results: &Results) -> Result<(), Problem> {
         fs::write(&file, lines.join("\n") + "\n").map_err(about(&file))?;
         return Err(Problem::Found(format!("{path} was missing, and has been written: commit it")));
     };
-    let Some(test) = first_changed(&record, &lines) else { return Ok(()) };
+    let Some(test) = first_changed_test(&record, &lines) else { return Ok(()) };
     Err(Problem::Found(format!(
         "seed 0 of {test} differs from {path}: increase the version in Cargo.toml, or delete \
          that file if {VERSION} is not released yet"
@@ -26,7 +26,7 @@ pub fn compare(results: &Results) -> Result<(), Problem> {
 }
 
 /// Returns a test whose line differs from the record. Tests that the record lacks do not count.
-fn first_changed<'r>(record: &'r str, lines: &[String]) -> Option<&'r str> {
+fn first_changed_test<'r>(record: &'r str, lines: &[String]) -> Option<&'r str> {
     record.lines().find_map(|recorded| {
         let (test, _) = recorded.split_once(' ')?;
         let line = lines.iter().find(|line| line.split(' ').next() == Some(test))?;
@@ -36,7 +36,7 @@ fn first_changed<'r>(record: &'r str, lines: &[String]) -> Option<&'r str> {
 
 #[test]
 fn only_another_hash_of_a_recorded_test_is_a_change() {
-    let changed = |lines: [&str; 2]| first_changed("a 01\nb 02\n", &lines.map(String::from));
+    let changed = |lines: [&str; 2]| first_changed_test("a 01\nb 02\n", &lines.map(String::from));
     assert_eq!(changed(["a 01", "b 03"]), Some("b"));
     assert_eq!(changed(["a 01", "ab 03"]), None);
 }

@@ -8,36 +8,36 @@
 mod header;
 mod pages;
 
-use super::Check;
+use super::CheckRun;
 use super::programs::{build_artifacts, cargo, empty_folder, run};
 use crate::problem::Problem;
 use course::root;
-use pages::{Api, Entry};
+use pages::{Api, ApiEntry};
 use staff::tree::{read_text, write_file};
 use std::collections::BTreeMap;
 use std::env;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-const PAGE: &str = "docs/stand-ins.md";
+const DIFFERENCES_PAGE: &str = "docs/stand-ins.md";
 
 /// The stand-ins are complete up to this minor version of Rust. Later additions to std only get a
 /// notice, so that a commit keeps its verdict.
-const COMPLETE_UP_TO: u32 = 95;
+const COMPLETE_UP_TO_RUST: u32 = 95;
 
 /// The crates that are replaced as a whole. The library of each stand-in has the prefix `plain_`.
-const CRATES: [&str; 3] = ["crossbeam_channel", "parking_lot", "rand"];
+const REPLACED_CRATES: [&str; 3] = ["crossbeam_channel", "parking_lot", "rand"];
 
-pub fn items(check: &Check) -> Result<(), Problem> {
-    let (libraries, modules) = (libraries()?, replaced_modules()?);
-    let original = document("", &modules, &libraries)?;
-    let ours = document("plain_", &modules, &libraries)?;
-    pages::check_understood(&original)?;
-    let page = read_text(&root().join(PAGE))?;
+pub fn compare_with_originals(check: &CheckRun) -> Result<(), Problem> {
+    let (libraries, modules) = (build_libraries()?, replaced_modules()?);
+    let original = document_api("", &modules, &libraries)?;
+    let ours = document_api("plain_", &modules, &libraries)?;
+    pages::require_known_format(&original)?;
+    let page = read_text(&root().join(DIFFERENCES_PAGE))?;
     let (lacking, newer) = differences(&original, &ours, &page);
     if !newer.is_empty() {
         let advice = format!("add {}, and raise COMPLETE_UP_TO in {}", newer.join(", "), file!());
-        check.skip(&format!("what std has gained since Rust 1.{COMPLETE_UP_TO}"), &advice);
+        check.skip(&format!("what std has gained since Rust 1.{COMPLETE_UP_TO_RUST}"), &advice);
     }
     println!("compared {} items, methods and trait implementations", original.len());
     if lacking.is_empty() {
@@ -46,7 +46,7 @@ pub fn items(check: &Check) -> Result<(), Problem> {
     println!("{}", lacking.join("\n"));
     Err(Problem::Found(format!(
         "the stand-ins differ from the originals in {} places (see above); fix each of them, or \
-         list it in {PAGE}",
+         list it in {DIFFERENCES_PAGE}",
         lacking.len()
     )))
 }
@@ -56,13 +56,13 @@ fn differences(original: &Api, ours: &Api, page: &str) -> (Vec<String>, Vec<Stri
     let (mut lacking, mut newer) = (Vec::new(), Vec::new());
     for (name, entry) in original.iter().filter(|(name, _)| !page.contains(&format!("`{name}`"))) {
         let Some(difference) = difference(entry, ours.get(name)) else { continue };
-        let list = if entry.since > COMPLETE_UP_TO { &mut newer } else { &mut lacking };
+        let list = if entry.stable_since > COMPLETE_UP_TO_RUST { &mut newer } else { &mut lacking };
         list.push(format!("`{name}` {difference}"));
     }
     (lacking, newer)
 }
 
-fn difference(original: &Entry, ours: Option<&Entry>) -> Option<String> {
+fn difference(original: &ApiEntry, ours: Option<&ApiEntry>) -> Option<String> {
     let Some(ours) = ours else { return Some(String::from("is missing")) };
     let stricter = ours.bounds.difference(&original.bounds).map(String::as_str);
     let stricter = stricter.collect::<Vec<_>>().join(", ");
@@ -77,9 +77,9 @@ fn replaced_modules() -> Result<Vec<String>, Problem> {
 }
 
 /// Compiles the stand-ins, which depend on the originals. Returns the file of each library.
-fn libraries() -> Result<BTreeMap<String, PathBuf>, Problem> {
+fn build_libraries() -> Result<BTreeMap<String, PathBuf>, Problem> {
     let mut command = cargo(&["check", "--quiet"]);
-    for name in CRATES.iter().chain(&["std"]) {
+    for name in REPLACED_CRATES.iter().chain(&["std"]) {
         command.arg(format!("--package=plain-{}", name.replace('_', "-")));
     }
     let built = build_artifacts(&mut command)?.into_iter();
@@ -87,14 +87,14 @@ fn libraries() -> Result<BTreeMap<String, PathBuf>, Problem> {
 }
 
 /// Documents the libraries whose names have this prefix, and reads their pages.
-fn document(
+fn document_api(
     prefix: &str,
     modules: &[String],
     libraries: &BTreeMap<String, PathBuf>,
 ) -> Result<Api, Problem> {
     let folder = empty_folder(&format!("stand-ins/{prefix}docs"))?;
     let source = folder.join("probe.rs");
-    write_file(&source, probe(prefix, modules))?;
+    write_file(&source, reexporting_source(prefix, modules))?;
     let mut rustdoc = Command::new(env::var_os("RUSTDOC").unwrap_or("rustdoc".into()));
     rustdoc.args(["--edition=2024", "--cap-lints=allow", "--out-dir"]).args([&folder, &source]);
     let is_used = |name: &str| name.strip_prefix(prefix).is_some_and(is_replaced);
@@ -108,26 +108,26 @@ fn document(
 }
 
 fn is_replaced(name: &str) -> bool {
-    name == "std" || CRATES.contains(&name)
+    name == "std" || REPLACED_CRATES.contains(&name)
 }
 
 /// Returns the source of a crate that re-exports the libraries under the originals' names.
-fn probe(prefix: &str, modules: &[String]) -> String {
+fn reexporting_source(prefix: &str, modules: &[String]) -> String {
     let module = |name: &str, items: &str| {
         format!("pub mod {name} {{ #[doc(inline)] pub use ::{prefix}{name}::{items}; }}\n")
     };
     let std = module("std", &format!("{{{}}}", modules.join(", ")));
-    CRATES.iter().fold(std, |source, name| source + &module(name, "*"))
+    REPLACED_CRATES.iter().fold(std, |source, name| source + &module(name, "*"))
 }
 
 #[cfg(test)]
 mod tests {
-    use super::{Api, COMPLETE_UP_TO, Entry, differences};
+    use super::{Api, ApiEntry, COMPLETE_UP_TO_RUST, differences};
 
     fn api(entries: &[(&str, u32, &[&str])]) -> Api {
-        let entry = |&(name, since, bounds): &(&str, u32, &[&str])| {
+        let entry = |&(name, stable_since, bounds): &(&str, u32, &[&str])| {
             let bounds = bounds.iter().map(|bound| bound.to_string()).collect();
-            (name.to_owned(), Entry { since, bounds })
+            (name.to_owned(), ApiEntry { stable_since, bounds })
         };
         entries.iter().map(entry).collect()
     }
@@ -135,7 +135,7 @@ mod tests {
     #[test]
     fn a_missing_method_fails_unless_it_is_listed_or_newer() {
         let original =
-            api(&[("A::a", 0, &[]), ("A::ab", 0, &[]), ("A::c", COMPLETE_UP_TO + 1, &[])]);
+            api(&[("A::a", 0, &[]), ("A::ab", 0, &[]), ("A::c", COMPLETE_UP_TO_RUST + 1, &[])]);
         let (lacking, newer) = differences(&original, &api(&[]), "| `A::ab` | why |");
         assert_eq!(lacking, ["`A::a` is missing"]);
         assert_eq!(newer, ["`A::c` is missing"]);

@@ -3,8 +3,10 @@
 //! `cargo test` runs one test program at a time. Many of them mostly wait, so this module lets
 //! Cargo build them, and runs one program per core.
 
-use super::programs::{build_artifacts, cannot_start, cargo, count_passed, needs, needs_git};
-use super::{Check, reference};
+use super::programs::{
+    build_artifacts, cannot_start, cargo, count_passed, require_component, require_git,
+};
+use super::{CheckRun, reference};
 use crate::parallel;
 use crate::problem::Problem;
 use course::{CargoArtifact, Make};
@@ -16,56 +18,59 @@ use std::process::{Command, Stdio};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Instant;
 
-pub fn all(check: &Check) -> Result<(), Problem> {
+pub fn run_unit_tests(check: &CheckRun) -> Result<(), Problem> {
     // The tests of handouts and of the zoo use these tools.
-    needs("rustfmt", "fmt")?;
-    needs_git()?;
+    require_component("rustfmt", "fmt")?;
+    require_git()?;
     let examples = ("doc tests".to_owned(), cargo_test(check, &["--quiet", "--doc"]));
-    run_all(check, iter::once(examples).chain(build(check, &["--tests"])?).collect())
+    run_all(check, iter::once(examples).chain(build_test_programs(check, &["--tests"])?).collect())
 }
 
 /// Leaves out most programs in `tests` folders, because they take longer.
-pub fn quick(check: &Check) -> Result<(), Problem> {
-    run_all(check, build(check, &["--lib", "--bin=lab", "--bin=staff", "--test=tidy"])?)?;
-    reference::few_seeds(check)
+pub fn run_quick_tests(check: &CheckRun) -> Result<(), Problem> {
+    run_all(
+        check,
+        build_test_programs(check, &["--lib", "--bin=lab", "--bin=staff", "--test=tidy"])?,
+    )?;
+    reference::simulate_few_seeds(check)
 }
 
-pub fn in_browser(check: &Check) -> Result<(), Problem> {
-    if tools::browser().is_none() {
+pub fn run_browser_tests(check: &CheckRun) -> Result<(), Problem> {
+    if tools::find_browser().is_none() {
         check.skip("the picture in a browser", "install Chromium or Chrome");
     }
     // One of these tests needs no browser.
-    run_all(check, build(check, &["--test=picture"])?)
+    run_all(check, build_test_programs(check, &["--test=picture"])?)
 }
 
-pub fn in_editor(check: &Check) -> Result<(), Problem> {
+pub fn run_editor_tests(check: &CheckRun) -> Result<(), Problem> {
     if !tools::has_rust_analyzer() {
         check.skip("the editor", "run `rustup component add rust-analyzer rust-src`");
         return Ok(());
     }
-    run_all(check, build(check, &["--test=editor"])?)
+    run_all(check, build_test_programs(check, &["--test=editor"])?)
 }
 
-fn cargo_test(check: &Check, what: &[&str]) -> Command {
+fn cargo_test(check: &CheckRun, what: &[&str]) -> Command {
     let mut cargo = cargo(&["test", "--workspace"]);
     cargo.args(what).args(check.arguments.optimized.then_some("--profile=optimized"));
     cargo
 }
 
 /// Runs test programs. After a failure, no further program starts.
-fn run_all(check: &Check, programs: Vec<(String, Command)>) -> Result<(), Problem> {
+fn run_all(check: &CheckRun, programs: Vec<(String, Command)>) -> Result<(), Problem> {
     let has_failed = AtomicBool::new(false);
     let counts = parallel::map(programs, parallel::cores(), |(name, command)| {
         if has_failed.load(Ordering::Relaxed) {
             return Ok(0);
         }
-        passed(&name, command).inspect_err(|_| has_failed.store(true, Ordering::Relaxed))
+        run_test_program(&name, command).inspect_err(|_| has_failed.store(true, Ordering::Relaxed))
     });
-    counts.into_iter().try_for_each(|count| count.map(|count| check.count(count)))
+    counts.into_iter().try_for_each(|count| count.map(|count| check.add_passed(count)))
 }
 
 /// Builds test programs. Returns the name and the command of each one that is not graded.
-fn build(check: &Check, what: &[&str]) -> Result<Vec<(String, Command)>, Problem> {
+fn build_test_programs(check: &CheckRun, what: &[&str]) -> Result<Vec<(String, Command)>, Problem> {
     let mut built = build_artifacts(cargo_test(check, what).arg("--no-run"))?;
     built.retain(|it| check.course.parts.iter().all(|part| part.binary != it.name));
     // Integration tests take longer. If they came last, the other cores would wait for them.
@@ -84,7 +89,7 @@ fn named_command(artifact: CargoArtifact) -> Option<(String, Command)> {
 }
 
 /// Runs tests, and returns their number. Prints one line, or all their output if they fail.
-fn passed(name: &str, mut command: Command) -> Result<usize, Problem> {
+fn run_test_program(name: &str, mut command: Command) -> Result<usize, Problem> {
     let began = Instant::now();
     let cannot_start = cannot_start(&command);
     let run = move || {

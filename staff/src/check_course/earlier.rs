@@ -12,41 +12,41 @@ use staff::tree::{about, files_below, root};
 use std::fs;
 use std::path::Path;
 
-const FOLDER: &str = "staff/earlier";
+const SOLUTIONS_FOLDER: &str = "staff/earlier";
 
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Earlier {
+pub struct EarlierSolution {
     /// The version of the kit whose handout this solution was written for.
-    pub kit: String,
+    pub kit_version: String,
     files: Tree,
 }
 
-impl Earlier {
-    pub fn all() -> Result<Vec<Earlier>, String> {
-        let folder = root().join(FOLDER);
+impl EarlierSolution {
+    pub fn all() -> Result<Vec<EarlierSolution>, String> {
+        let folder = root().join(SOLUTIONS_FOLDER);
         let mut all = Vec::new();
         for entry in fs::read_dir(&folder).map_err(about(&folder))? {
             let entry = entry.map_err(about(&folder))?;
-            let kit = entry.file_name().to_string_lossy().into_owned();
+            let kit_version = entry.file_name().to_string_lossy().into_owned();
             // The rest belongs to the steps `old-programs` and `api`.
-            if !entry.path().is_dir() || kit == "programs" {
+            if !entry.path().is_dir() || kit_version == "programs" {
                 continue;
             }
             let files = files_below(&entry.path(), Path::is_dir, |_| false)?;
-            all.push(Earlier { kit, files: read(&entry.path(), files)? });
+            all.push(EarlierSolution { kit_version, files: read(&entry.path(), files)? });
         }
-        all.sort_by(|one, other| one.kit.cmp(&other.kit));
+        all.sort_by(|one, other| one.kit_version.cmp(&other.kit_version));
         Ok(all)
     }
 
     /// Returns the current handout with this solution in it.
-    pub fn tree(&self, course: &Course) -> Result<Tree, String> {
+    pub fn in_current_handout(&self, course: &Course) -> Result<Tree, String> {
         Ok(with_crates(&tree(&root(), &Through::nothing(course))?, &self.files))
     }
 
     /// Returns the names of the parts that this solution solves. Before there was a part 5A, `raft`
     /// had no file `members.rs`.
-    pub fn parts(&self, course: &Course) -> Vec<String> {
+    pub fn solved_parts(&self, course: &Course) -> Vec<String> {
         let is_there = |name: &&&str| self.files.contains_key(&Path::new(name).join("src/lib.rs"));
         let packages: Vec<String> =
             STUDENT_CRATES.iter().filter(is_there).map(|name| format!("{name}-tests")).collect();
@@ -67,11 +67,11 @@ mod tests {
     #[test]
     fn a_solution_takes_the_place_of_the_tasks() {
         let course = Course::load();
-        let all = Earlier::all().expect("the earlier versions are readable");
+        let all = EarlierSolution::all().expect("the earlier versions are readable");
         let first = &all[0];
-        assert_eq!(first.kit, "2026.1");
-        assert_eq!(first.parts(&course), ["2A", "2B", "2C", "2D", "3A", "3B"]);
-        let tree = first.tree(&course).expect("the handout can be made");
+        assert_eq!(first.kit_version, "2026.1");
+        assert_eq!(first.solved_parts(&course), ["2A", "2B", "2C", "2D", "3A", "3B"]);
+        let tree = first.in_current_handout(&course).expect("the handout can be made");
         let text = |path: &str| tree.get(Path::new(path)).map(|text| String::from_utf8_lossy(text));
         assert!(text("raft/src/vocabulary.rs").is_some(), "a file of its own");
         assert!(text("raft/src/types.rs").is_none(), "a file of today's");

@@ -4,7 +4,7 @@ use course::Make;
 use std::ffi::OsString;
 
 /// The targets that run some steps of the checks.
-const STEPS: [(&str, &str); 9] = [
+const STEP_TARGETS: [(&str, &str); 9] = [
     ("quick", "format clippy quick-tests"),
     ("unit-tests", "unit-tests"),
     ("packages", "packages example"),
@@ -16,7 +16,7 @@ const STEPS: [(&str, &str); 9] = [
     ("check-zoo", "patches selftest variations bugs"),
 ];
 
-pub fn line(mut make: Make) -> Vec<OsString> {
+pub fn to_command_line(mut make: Make) -> Vec<OsString> {
     let target = make.target.clone();
     match target.as_str() {
         "handout" => make.add(["handout"]).options("THROUGH").flags("GIT").path("DIR"),
@@ -32,16 +32,16 @@ pub fn line(mut make: Make) -> Vec<OsString> {
             make.add(target.split('-')).options("SEEDS").add_words("NAMES")
         }
         "bench" => make.add(["bench"]).options("COURSE HISTORIES"),
-        "check" | "check-all" => check(&mut make, &target).add_words("STEPS"),
-        _ => match STEPS.iter().find(|(name, _)| *name == target) {
-            Some((_, steps)) => check(&mut make, "check").add(steps.split(' ')),
+        "check" | "check-all" => add_check_options(&mut make, &target).add_words("STEPS"),
+        _ => match STEP_TARGETS.iter().find(|(name, _)| *name == target) {
+            Some((_, steps)) => add_check_options(&mut make, "check").add(steps.split(' ')),
             None => make.add([&target]),
         },
     };
     make.line()
 }
 
-fn check<'m>(make: &'m mut Make, command: &str) -> &'m mut Make {
+fn add_check_options<'m>(make: &'m mut Make, command: &str) -> &'m mut Make {
     // `UNOPTIMIZED=`, without a value, is an earlier name of `OPTIMIZED=1`.
     let is_optimized = make.is_given("UNOPTIMIZED") && make.value("UNOPTIMIZED").is_none();
     make.add([command]).add(is_optimized.then_some("--optimized"));
@@ -74,7 +74,7 @@ mod tests {
             let words = [target].into_iter().chain(settings.clone().map(|(name, _)| name));
             let words: Vec<OsString> = words.map(OsString::from).collect();
             let variables = settings.map(|(name, it)| (name.into(), it.replace('+', " ").into()));
-            let line = line(Make::new(&words, variables.collect()));
+            let line = to_command_line(Make::new(&words, variables.collect()));
             assert_eq!(line, expected.split('|').collect::<Vec<_>>());
             assert!(parse(line).is_ok(), "{expected}");
         }
@@ -82,7 +82,7 @@ mod tests {
 
     #[test]
     fn each_target_names_steps_that_exist() {
-        for (target, steps) in STEPS {
+        for (target, steps) in STEP_TARGETS {
             let names: Vec<String> = steps.split(' ').map(String::from).collect();
             assert!(steps_named(&names).is_ok(), "{target}");
         }

@@ -10,10 +10,10 @@ use std::fmt::Write;
 
 /// Returns a row for each submission: name, points, points of each part, and the reason if some
 /// tests were not run. A part that was not graded has no points.
-pub fn csv(course: &Course, grades: &[Grade]) -> Result<String, String> {
+pub fn to_csv(course: &Course, grades: &[Grade]) -> Result<String, String> {
     let mut writer = csv::Writer::from_writer(Vec::new());
     let graded = |grade: &Grade, name: &str| {
-        grade.parts.iter().find(|part| part.part == name).map(|part| points(part.score))
+        grade.parts.iter().find(|part| part.part == name).map(|part| format_points(part.score))
     };
     let is_graded = |name: &&str| grades.iter().any(|grade| graded(grade, name).is_some());
     let parts = course.parts.iter().map(|part| part.name.as_str());
@@ -21,7 +21,8 @@ pub fn csv(course: &Course, grades: &[Grade]) -> Result<String, String> {
     let head = [&["name", "points", "possible"][..], &parts, &["reason"]].concat();
     writer.write_record(head).map_err(|error| error.to_string())?;
     for grade in grades {
-        let known = |sum: f64| if grade.is_unknown() { String::new() } else { points(sum) };
+        let known =
+            |sum: f64| if grade.is_unreadable() { String::new() } else { format_points(sum) };
         let mut row =
             vec![spreadsheet_text(&grade.name), known(grade.score), known(grade.possible)];
         row.extend(parts.iter().map(|name| graded(grade, name).unwrap_or_default()));
@@ -39,32 +40,41 @@ fn spreadsheet_text(text: &str) -> String {
     format!("{}{text}", if is_formula { "'" } else { "" })
 }
 
-pub fn markdown(grade: &Grade) -> String {
-    let mut text = format!("# {}: {}\n", literal(&grade.name), sum(grade.score, grade.possible));
+pub fn to_markdown(grade: &Grade) -> String {
+    let mut text = format!(
+        "# {}: {}\n",
+        escape_markdown(&grade.name),
+        format_score(grade.score, grade.possible)
+    );
     if let Some(reason) = &grade.reason {
-        let _ = write!(text, "\nNo test was run: {}\n", literal(reason));
+        let _ = write!(text, "\nNo test was run: {}\n", escape_markdown(reason));
         return text;
     }
     for part in &grade.parts {
         let (name, title) = (&part.part, &part.title);
-        let _ = write!(text, "\n## {name}, {title}: {}\n\n", sum(part.score, part.possible));
+        let _ =
+            write!(text, "\n## {name}, {title}: {}\n\n", format_score(part.score, part.possible));
         if let Some(reason) = &part.reason {
-            let _ = writeln!(text, "No test was run: {}", literal(reason));
+            let _ = writeln!(text, "No test was run: {}", escape_markdown(reason));
             continue;
         }
         text += "| test | points | runs that passed | what went wrong |\n|---|---:|---:|---|\n";
         for test in &part.tests {
             let TestGrade { title, passed, runs, what, .. } = test;
-            let what = cell(what.as_deref().unwrap_or_default());
-            let score = points(test.score);
-            let _ = writeln!(text, "| {} | {score} | {passed} of {runs} | {what} |", cell(title));
+            let what = escape_table_cell(what.as_deref().unwrap_or_default());
+            let score = format_points(test.score);
+            let _ = writeln!(
+                text,
+                "| {} | {score} | {passed} of {runs} | {what} |",
+                escape_table_cell(title)
+            );
         }
     }
     text
 }
 
 /// JUnit XML, with a suite for each part.
-pub fn junit(grade: &Grade) -> Result<String, String> {
+pub fn to_junit(grade: &Grade) -> Result<String, String> {
     let mut report = Report::new(grade.name.clone());
     for part in &grade.parts {
         let mut suite = TestSuite::new(part.part.clone());
@@ -74,7 +84,7 @@ pub fn junit(grade: &Grade) -> Result<String, String> {
                 status = TestCaseStatus::non_success(NonSuccessKind::Failure);
                 // GitLab shows the text of the element, and other programs show its `message`
                 // attribute.
-                let why = why(part, test);
+                let why = explain_test(part, test);
                 status.set_message(why.clone()).set_description(why);
             }
             let mut case = TestCase::new(test.test.clone(), status);
@@ -87,14 +97,14 @@ pub fn junit(grade: &Grade) -> Result<String, String> {
 }
 
 /// `results.json` of a Gradescope autograder.
-pub fn gradescope(grade: &Grade) -> Value {
-    let test = |entry: Entry| {
+pub fn to_gradescope(grade: &Grade) -> Value {
+    let test = |entry: ScoreEntry| {
         json!({
             "name": entry.name,
             "score": entry.score,
             "max_score": entry.possible,
             "status": if entry.passed { "passed" } else { "failed" },
-            "output": entry.why,
+            "output": entry.explanation,
             "output_format": "text",
         })
     };
@@ -104,19 +114,19 @@ pub fn gradescope(grade: &Grade) -> Value {
         // Otherwise, text in angle brackets would disappear like an HTML tag.
         "output_format": "text",
         "test_output_format": "text",
-        "tests": entries(grade).map(test).collect::<Vec<_>>(),
+        "tests": score_entries(grade).map(test).collect::<Vec<_>>(),
     })
 }
 
 /// The `result` of a GitHub Classroom grader. Classroom adds up the tests' scores.
-pub fn classroom(grade: &Grade) -> String {
+pub fn to_classroom(grade: &Grade) -> String {
     let status = |has_passed| if has_passed { "pass" } else { "fail" };
-    let test = |entry: Entry| {
+    let test = |entry: ScoreEntry| {
         json!({
             "name": entry.name,
             "status": status(entry.passed),
             "score": entry.score,
-            "message": entry.why,
+            "message": entry.explanation,
             "test_code": "",
             "filename": "",
             "line_no": 0,
@@ -127,36 +137,36 @@ pub fn classroom(grade: &Grade) -> String {
         "version": 1,
         "status": status(grade.parts.iter().all(PartGrade::has_passed)),
         "max_score": grade.possible,
-        "tests": entries(grade).map(test).collect::<Vec<_>>(),
+        "tests": score_entries(grade).map(test).collect::<Vec<_>>(),
     });
     BASE64_STANDARD.encode(result.to_string())
 }
 
 /// A test, or a part that counts as a whole.
-struct Entry {
+struct ScoreEntry {
     name: String,
     score: f64,
     possible: f64,
     passed: bool,
-    why: String,
+    explanation: String,
 }
 
 /// Returns an entry for each test. A part that counts as a whole has a single entry.
-fn entries(grade: &Grade) -> impl Iterator<Item = Entry> {
+fn score_entries(grade: &Grade) -> impl Iterator<Item = ScoreEntry> {
     grade.parts.iter().flat_map(|part| {
-        let whole = Entry {
+        let whole = ScoreEntry {
             name: format!("{}: {}", part.part, part.title),
             score: part.score,
             possible: part.possible,
             passed: part.has_passed(),
-            why: why_of_part(part),
+            explanation: explain_part(part),
         };
-        let entry = |test: &TestGrade| Entry {
+        let entry = |test: &TestGrade| ScoreEntry {
             name: test.title.clone(),
             score: test.score,
             possible: test.possible,
             passed: test.has_passed(),
-            why: why(part, test),
+            explanation: explain_test(part, test),
         };
         match part.tests.iter().all(|test| test.possible == 0.0) {
             true => vec![whole],
@@ -166,13 +176,13 @@ fn entries(grade: &Grade) -> impl Iterator<Item = Entry> {
 }
 
 /// Explains why a part did not pass, using its first test that failed.
-fn why_of_part(part: &PartGrade) -> String {
+fn explain_part(part: &PartGrade) -> String {
     let first = part.tests.iter().find(|test| !test.has_passed());
-    first.map(|test| format!("{}: {}", test.title, why(part, test))).unwrap_or_default()
+    first.map(|test| format!("{}: {}", test.title, explain_test(part, test))).unwrap_or_default()
 }
 
 /// Explains in one line why some runs of a test did not pass.
-fn why(part: &PartGrade, test: &TestGrade) -> String {
+fn explain_test(part: &PartGrade, test: &TestGrade) -> String {
     let TestGrade { passed, runs, what, .. } = test;
     match (&part.reason, what) {
         (Some(reason), _) => reason.clone(),
@@ -181,23 +191,23 @@ fn why(part: &PartGrade, test: &TestGrade) -> String {
     }
 }
 
-fn sum(score: f64, possible: f64) -> String {
-    format!("{} of {} points", points(score), points(possible))
+fn format_score(score: f64, possible: f64) -> String {
+    format!("{} of {} points", format_points(score), format_points(possible))
 }
 
 /// Formats points without trailing zeros.
-pub fn points(points: f64) -> String {
+pub fn format_points(points: f64) -> String {
     let text = format!("{points:.2}");
     text.trim_end_matches('0').trim_end_matches('.').to_owned()
 }
 
-fn cell(text: &str) -> String {
-    literal(text).replace('|', "\\|")
+fn escape_table_cell(text: &str) -> String {
+    escape_markdown(text).replace('|', "\\|")
 }
 
 /// Escapes text for a line of Markdown. Text that could be taken for HTML or Markdown syntax, such
 /// as a generic type in a compiler error, becomes code, where every character is literal.
-fn literal(text: &str) -> String {
+fn escape_markdown(text: &str) -> String {
     let text = text.replace(['\n', '\r'], " ");
     if !["<", "&", "*", "](", "\\"].iter().any(|sign| text.contains(sign)) {
         return text;

@@ -12,7 +12,7 @@ use std::path::Path;
 
 #[derive(Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Rules {
+pub struct GradingRules {
     /// Which parts or labs are graded: `["2A", "2B"]`.
     pub parts: Vec<String>,
     /// How often each test runs on real threads.
@@ -27,15 +27,15 @@ pub struct Rules {
     pub time_limit: Option<NonZeroU32>,
     /// The scoring of every part that has no scoring of its own.
     #[serde(default)]
-    pub score: Score,
+    pub score: Scoring,
     #[serde(default)]
-    pub part: BTreeMap<String, Score>,
+    pub part: BTreeMap<String, Scoring>,
 }
 
 /// How passing runs become points.
 #[derive(Debug, Clone, Copy, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields, default)]
-pub struct Score {
+pub struct Scoring {
     /// The points that the part is worth. `None` means those in the course's table.
     pub points: Option<f64>,
     /// If no more than this share of the runs passes, there are no points. With 1, all runs must
@@ -44,27 +44,27 @@ pub struct Score {
     /// Above that share, the points grow with this power: evenly with 1, slowly at first with 2.
     pub power: f64,
     /// What passes or fails in a run: each test by itself, or the part as a whole.
-    pub each: Each,
+    pub each: ScoringUnit,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "lowercase")]
-pub enum Each {
+pub enum ScoringUnit {
     Test,
     /// A run of the part passes if all its tests do.
     Part,
 }
 
-impl Default for Score {
+impl Default for Scoring {
     /// The course's own scoring: a test earns its points if all its runs passed.
-    fn default() -> Score {
-        Score { points: None, above: 1.0, power: 1.0, each: Each::Test }
+    fn default() -> Scoring {
+        Scoring { points: None, above: 1.0, power: 1.0, each: ScoringUnit::Test }
     }
 }
 
-impl Score {
+impl Scoring {
     /// Returns the share of the points for a share of passing runs, both from 0 to 1.
-    pub fn of(&self, passing: f64) -> f64 {
+    pub fn share_of_points(&self, passing: f64) -> f64 {
         match self.above < 1.0 {
             true => ((passing - self.above) / (1.0 - self.above)).max(0.0).powf(self.power),
             false => f64::from(u8::from(passing >= 1.0)),
@@ -72,21 +72,21 @@ impl Score {
     }
 }
 
-impl Rules {
+impl GradingRules {
     /// The course's own rules: one run of each test on real threads.
-    pub fn of_the_course(parts: Vec<String>) -> Rules {
-        Rules { parts, runs: 1, ..Rules::default() }
+    pub fn course_default(parts: Vec<String>) -> GradingRules {
+        GradingRules { parts, runs: 1, ..GradingRules::default() }
     }
 
     /// Reads and checks a file. The error says what is wrong in it, with the line.
-    pub fn read(file: &Path, course: &Course) -> Result<Rules, String> {
+    pub fn read(file: &Path, course: &Course) -> Result<GradingRules, String> {
         let text = fs::read_to_string(file).map_err(about(file))?;
-        let rules: Rules = toml::from_str(&text).map_err(about(file))?;
-        rules.checked(course).map_err(about(file))
+        let rules: GradingRules = toml::from_str(&text).map_err(about(file))?;
+        rules.validated(course).map_err(about(file))
     }
 
     /// Refuses rules that do not fit the course, or that are impossible.
-    pub fn checked(self, course: &Course) -> Result<Rules, String> {
+    pub fn validated(self, course: &Course) -> Result<GradingRules, String> {
         for name in &self.parts {
             if course.parts_named(name).is_empty() {
                 let known = course.part_names().join(" ");
@@ -96,7 +96,7 @@ impl Rules {
         if self.parts.is_empty() {
             return Err(String::from("no parts to grade: set `parts`, for example to [\"2A\"]"));
         }
-        let graded = self.graded(course);
+        let graded = self.graded_parts(course);
         let names: Vec<&str> = graded.iter().map(|part| part.name.as_str()).collect();
         let has_effect = |name: &&String| names.iter().any(|it| it.eq_ignore_ascii_case(name));
         if let Some(name) = self.part.keys().find(|name| !has_effect(name)) {
@@ -130,7 +130,7 @@ impl Rules {
     }
 
     /// The parts that are graded, in course order.
-    pub fn graded<'c>(&self, course: &'c Course) -> Vec<&'c Part> {
+    pub fn graded_parts<'c>(&self, course: &'c Course) -> Vec<&'c Part> {
         let named: Vec<_> = self.parts.iter().flat_map(|name| course.parts_named(name)).collect();
         let is_named = |part: &&Part| named.iter().any(|it| it.name == part.name);
         course.parts.iter().filter(is_named).collect()
@@ -138,8 +138,8 @@ impl Rules {
 
     /// Returns the settings of make for each batch of runs of these parts. If all runs must pass,
     /// one run of each kind comes first, because a test that fails it has already lost its points.
-    pub fn batches(&self, parts: &[&Part]) -> Vec<String> {
-        let all_must_pass = parts.iter().all(|part| self.score(part).above >= 1.0);
+    pub fn run_batches(&self, parts: &[&Part]) -> Vec<String> {
+        let all_must_pass = parts.iter().all(|part| self.scoring_for(part).above >= 1.0);
         let simulated = |seeds: Seeds| format!("MODE=sim SEEDS={seeds}");
         let mode = if self.processes { "MODE=process " } else { "" };
         let on_real_threads = |runs: u32| format!("{mode}RUNS={runs}");
@@ -164,9 +164,9 @@ impl Rules {
 
     /// Returns a notice if `points` replaces the points of the course, because a reader of the
     /// rules may take it for a bonus.
-    pub fn notice(&self, course: &Course) -> Option<String> {
-        let replaced = self.graded(course).into_iter().filter_map(|part| {
-            let (ours, theirs) = (self.score(part).points?, f64::from(part.points()));
+    pub fn replaced_points_notice(&self, course: &Course) -> Option<String> {
+        let replaced = self.graded_parts(course).into_iter().filter_map(|part| {
+            let (ours, theirs) = (self.scoring_for(part).points?, f64::from(part.points()));
             let name = &part.name;
             (theirs > 0.0 && ours != theirs)
                 .then(|| format!("{name} is worth {ours} instead of {theirs}"))
@@ -179,7 +179,7 @@ impl Rules {
         self.seeds.as_ref()?.parse().ok()
     }
 
-    pub fn score(&self, part: &Part) -> Score {
+    pub fn scoring_for(&self, part: &Part) -> Scoring {
         let own = self.part.iter().find(|(name, _)| name.eq_ignore_ascii_case(&part.name));
         own.map_or(self.score, |(_, score)| *score)
     }

@@ -1,8 +1,8 @@
 //! The grade of a submission: points for the parts and their tests, and the reasons for lost
 //! points.
 
-use crate::grade::rules::{Each, Rules};
-use crate::grade::text::{printable, without_seeds};
+use crate::grade::rules::{GradingRules, ScoringUnit};
+use crate::grade::sanitize::{escape_control_characters, mask_seeds};
 use crate::results::{Results, has_passed};
 use course::{Course, Part, Test};
 use serde::{Deserialize, Serialize};
@@ -49,11 +49,11 @@ pub struct TestGrade {
 
 /// The results of a part's tests on real threads, in simulation or both, or the reason why the
 /// tests were not run.
-pub type Found = Result<Vec<Results>, String>;
+pub type PartResults = Result<Vec<Results>, String>;
 
 impl Grade {
     /// Whether the points are unknown, because the saved grade cannot be read.
-    pub fn is_unknown(&self) -> bool {
+    pub fn is_unreadable(&self) -> bool {
         self.parts.is_empty()
     }
 
@@ -62,10 +62,10 @@ impl Grade {
     pub fn new<'f>(
         name: &str,
         course: &Course,
-        rules: &Rules,
-        found: impl Fn(&Part) -> &'f Found,
+        rules: &GradingRules,
+        found: impl Fn(&Part) -> &'f PartResults,
     ) -> Grade {
-        let graded = rules.graded(course).into_iter();
+        let graded = rules.graded_parts(course).into_iter();
         let parts: Vec<PartGrade> =
             graded.map(|part| PartGrade::new(part, rules, found(part))).collect();
         Grade {
@@ -79,8 +79,8 @@ impl Grade {
     }
 
     /// Returns the grade of a submission that was not run, with the reason.
-    pub fn nothing(name: &str, course: &Course, rules: &Rules, reason: String) -> Grade {
-        let (reason, found) = (Some(printable(&reason)), Err(reason));
+    pub fn not_run(name: &str, course: &Course, rules: &GradingRules, reason: String) -> Grade {
+        let (reason, found) = (Some(escape_control_characters(&reason)), Err(reason));
         Grade { reason, ..Grade::new(name, course, rules, |_| &found) }
     }
 
@@ -105,14 +105,14 @@ impl Grade {
 }
 
 /// Returns the tests of a part that can still earn points after these results.
-pub fn still_open(part: &Part, rules: &Rules, found: &[Results]) -> Vec<String> {
-    let score = rules.score(part);
+pub fn tests_that_can_score(part: &Part, rules: &GradingRules, found: &[Results]) -> Vec<String> {
+    let score = rules.scoring_for(part);
     let is_open = |test: &&Test| {
         let share = |results: &Results| match score.each {
-            Each::Test => share(&passes(results, test), results),
-            Each::Part => share_of_whole(part, results),
+            ScoringUnit::Test => pass_rate(&passed_by_run(results, test), results),
+            ScoringUnit::Part => part_pass_rate(part, results),
         };
-        found.is_empty() || score.of(lowest(found.iter().map(share))) > 0.0
+        found.is_empty() || score.share_of_points(lowest_rate(found.iter().map(share))) > 0.0
     };
     part.tests.iter().filter(is_open).map(|test| test.name.clone()).collect()
 }
@@ -123,10 +123,10 @@ impl PartGrade {
         self.reason.is_none() && self.tests.iter().all(TestGrade::has_passed)
     }
 
-    fn new(part: &Part, rules: &Rules, found: &Found) -> PartGrade {
-        let reason = found.as_ref().err().map(|reason| printable(reason));
+    fn new(part: &Part, rules: &GradingRules, found: &PartResults) -> PartGrade {
+        let reason = found.as_ref().err().map(|reason| escape_control_characters(reason));
         let found = found.as_deref().unwrap_or_default();
-        let score = rules.score(part);
+        let score = rules.scoring_for(part);
         let possible = score.points.unwrap_or(part.points().into());
         let mut tests: Vec<TestGrade> =
             part.tests.iter().map(|test| TestGrade::new(part, test, rules, found)).collect();
@@ -134,17 +134,18 @@ impl PartGrade {
             0 => 1.0 / part.tests.len() as f64,
             points => f64::from(test.points) / f64::from(points),
         };
-        if score.each == Each::Test {
+        if score.each == ScoringUnit::Test {
             for (grade, test) in tests.iter_mut().zip(&part.tests) {
-                let share = |results: &Results| share(&passes(results, test), results);
+                let share = |results: &Results| pass_rate(&passed_by_run(results, test), results);
                 grade.possible = possible * share_of(test);
-                grade.score = grade.possible * score.of(lowest(found.iter().map(share)));
+                grade.score =
+                    grade.possible * score.share_of_points(lowest_rate(found.iter().map(share)));
             }
         }
-        let of_whole = || lowest(found.iter().map(|results| share_of_whole(part, results)));
+        let of_whole = || lowest_rate(found.iter().map(|results| part_pass_rate(part, results)));
         let sum = match score.each {
-            Each::Test => tests.iter().map(|test| test.score).sum(),
-            Each::Part => possible * score.of(of_whole()),
+            ScoringUnit::Test => tests.iter().map(|test| test.score).sum(),
+            ScoringUnit::Part => possible * score.share_of_points(of_whole()),
         };
         let (part, title) = (part.name.clone(), part.title.clone());
         PartGrade { part, title, score: sum, possible, reason, tests }
@@ -156,11 +157,11 @@ impl TestGrade {
         self.runs > 0 && self.passed == self.runs
     }
 
-    fn new(part: &Part, test: &Test, rules: &Rules, found: &[Results]) -> TestGrade {
+    fn new(part: &Part, test: &Test, rules: &GradingRules, found: &[Results]) -> TestGrade {
         let mut runs = found.iter().flat_map(|results| results.runs(&test.name));
         let what = runs.find(|run| !has_passed(run)).and_then(|run| run.what.clone());
         let all: Vec<bool> =
-            found.iter().flat_map(|results| passes(results, test).into_values()).collect();
+            found.iter().flat_map(|results| passed_by_run(results, test).into_values()).collect();
         TestGrade {
             test: test.name.clone(),
             title: part.full_title(test),
@@ -169,34 +170,37 @@ impl TestGrade {
             passed: all.iter().filter(|passed| **passed).count(),
             runs: all.len(),
             what: what.map(|what| match rules.seeds {
-                Some(_) => printable(&without_seeds(&what)),
-                None => printable(&what),
+                Some(_) => escape_control_characters(&mask_seeds(&what)),
+                None => escape_control_characters(&what),
             }),
         }
     }
 }
 
 /// Returns whether each run of a test passed, by its number.
-fn passes(results: &Results, test: &Test) -> BTreeMap<u32, bool> {
+fn passed_by_run(results: &Results, test: &Test) -> BTreeMap<u32, bool> {
     let runs = results.runs(&test.name).iter().filter(|run| !run.again);
     runs.map(|run| (run.number, has_passed(run))).collect()
 }
 
 /// Returns the share of runs in which all tests of a part passed.
-fn share_of_whole(part: &Part, results: &Results) -> f64 {
-    let each: Vec<_> = part.tests.iter().map(|test| passes(results, test)).collect();
+fn part_pass_rate(part: &Part, results: &Results) -> f64 {
+    let each: Vec<_> = part.tests.iter().map(|test| passed_by_run(results, test)).collect();
     let passed = |run: &u32| each.iter().all(|test| test.get(run) == Some(&true));
-    share(&each.iter().flat_map(BTreeMap::keys).map(|run| (*run, passed(run))).collect(), results)
+    pass_rate(
+        &each.iter().flat_map(BTreeMap::keys).map(|run| (*run, passed(run))).collect(),
+        results,
+    )
 }
 
 /// Returns the share of all planned runs that passed.
-fn share(passes: &BTreeMap<u32, bool>, results: &Results) -> f64 {
+fn pass_rate(passes: &BTreeMap<u32, bool>, results: &Results) -> f64 {
     let passed = passes.values().filter(|passed| **passed).count();
     passed as f64 / passes.len().max(results.runs as usize).max(1) as f64
 }
 
 /// Returns the lowest share, or 0 if there are none.
-fn lowest(shares: impl Iterator<Item = f64>) -> f64 {
+fn lowest_rate(shares: impl Iterator<Item = f64>) -> f64 {
     shares.reduce(f64::min).unwrap_or(0.0)
 }
 

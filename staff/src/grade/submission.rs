@@ -2,7 +2,7 @@
 //! else. Students hand in the whole tree, one crate, or only its `src` folder. These may be in any
 //! folder, next to older copies.
 
-use crate::grade::files::{File, Files, is_archive, within};
+use crate::grade::files::{SubmittedFile, SubmittedFiles, entries_within, is_archive};
 use crate::handout::tree::Tree;
 use course::STUDENT_CRATES;
 use std::collections::{BTreeMap, BTreeSet};
@@ -11,8 +11,8 @@ use std::path::{Path, PathBuf};
 
 /// The maximum number of source files, and of bytes in them: ten times as much as the reference
 /// has.
-const FILES: usize = 1000;
-const BYTES: u64 = 10 * 1024 * 1024;
+const MAX_SOURCE_FILES: usize = 1000;
+const MAX_SOURCE_BYTES: u64 = 10 * 1024 * 1024;
 
 #[derive(Debug, Default, PartialEq)]
 pub struct Submission {
@@ -23,30 +23,30 @@ pub struct Submission {
 }
 
 #[derive(Debug, PartialEq)]
-pub enum Nothing {
+pub enum SubmissionError {
     /// The student handed in no solution. That is 0 points.
-    HandedIn(String),
+    NoSolution(String),
     /// There may be a solution, but a person must look for it.
-    Readable(String),
+    NeedsReview(String),
 }
 
-pub fn read(files: &Files) -> Result<Submission, Nothing> {
-    let found = crates(files);
+pub fn read(files: &SubmittedFiles) -> Result<Submission, SubmissionError> {
+    let found = find_crates(files);
     let mut submission = Submission::default();
     for name in STUDENT_CRATES {
         let mut copies = found.iter().filter(|found| found.name == name);
         // If a crate is missing, the student has not begun its lab.
         let Some(first) = copies.next() else { continue };
-        let sources = sources(files, first)?;
+        let sources = read_sources(files, first)?;
         for other in copies {
-            if self::sources(files, other)? != sources {
+            if self::read_sources(files, other)? != sources {
                 let [one, other] = [first, other].map(|it| it.sources.display());
                 let why = format!("it has two versions of {name}, {one} and {other}: remove one");
-                return Err(Nothing::Readable(why));
+                return Err(SubmissionError::NeedsReview(why));
             }
         }
         submission.sources.extend(sources);
-        let manifest = first.manifest().and_then(|path| files.get(&path)?.text().ok());
+        let manifest = first.manifest().and_then(|path| files.get(&path)?.read_contents().ok());
         if let Some(manifest) = manifest {
             let manifest = String::from_utf8_lossy(&manifest).into_owned();
             submission.manifests.insert(name.to_owned(), manifest);
@@ -54,15 +54,17 @@ pub fn read(files: &Files) -> Result<Submission, Nothing> {
     }
     let bytes: usize = submission.sources.values().map(Vec::len).sum();
     match submission.sources.is_empty() {
-        true => Err(nothing(files)),
-        false if submission.sources.len() > FILES || bytes as u64 > BYTES => Err(too_much()),
+        true => Err(explain_no_sources(files)),
+        false if submission.sources.len() > MAX_SOURCE_FILES || bytes as u64 > MAX_SOURCE_BYTES => {
+            Err(too_large_error())
+        }
         false => Ok(submission),
     }
 }
 
-fn nothing(files: &Files) -> Nothing {
+fn explain_no_sources(files: &SubmittedFiles) -> SubmissionError {
     let unread = files.iter().find_map(|(path, file)| match file {
-        File::Refused(why) => Some(format!("{} {why}", path.display())),
+        SubmittedFile::Unreadable(why) => Some(format!("{} {why}", path.display())),
         // Canvas renames a file that is uploaded again: `lib-1.rs`.
         _ if path.iter().count() == 1 && path.extension().is_some_and(|it| it == "rs") => {
             Some(format!("{} belongs to no crate: put it into its crate's src", path.display()))
@@ -71,44 +73,46 @@ fn nothing(files: &Files) -> Nothing {
     });
     let wanted = STUDENT_CRATES.join("/src, ");
     match unread {
-        Some(why) => Nothing::Readable(why),
-        None => Nothing::HandedIn(format!("it has no sources: there is no {wanted}/src")),
+        Some(why) => SubmissionError::NeedsReview(why),
+        None => SubmissionError::NoSolution(format!("it has no sources: there is no {wanted}/src")),
     }
 }
 
-fn too_much() -> Nothing {
-    let mib = BYTES >> 20;
-    Nothing::HandedIn(format!("it has more than {FILES} source files, or over {mib} MiB of them"))
+fn too_large_error() -> SubmissionError {
+    let mib = MAX_SOURCE_BYTES >> 20;
+    SubmissionError::NoSolution(format!(
+        "it has more than {MAX_SOURCE_FILES} source files, or over {mib} MiB of them"
+    ))
 }
 
-fn sources(files: &Files, of: &Crate) -> Result<Tree, Nothing> {
+fn read_sources(files: &SubmittedFiles, of: &SubmittedCrate) -> Result<Tree, SubmissionError> {
     let place = Path::new(of.name).join("src");
     let mut sources = Tree::new();
     let mut bytes = 0;
-    for (path, file) in within(files, &of.sources) {
+    for (path, file) in entries_within(files, &of.sources) {
         let within = path.strip_prefix(&of.sources).expect("the path is not in the crate");
         let path = if within == Path::new("") { place.clone() } else { place.join(within) };
-        let refuse = |why: &str| Nothing::HandedIn(format!("{} {why}", path.display()));
+        let refuse = |why: &str| SubmissionError::NoSolution(format!("{} {why}", path.display()));
         // Only the library of a crate counts. Everything else that Cargo would build is left out.
         let is_extra = ["main.rs", "bin"].iter().any(|extra| within.starts_with(extra));
         bytes += match file {
             // An archive among the sources is ignored, like any other file that is not a source.
-            File::Refused(_) if is_archive(&path) => continue,
-            File::Refused(why) => return Err(refuse(why)),
+            SubmittedFile::Unreadable(_) if is_archive(&path) => continue,
+            SubmittedFile::Unreadable(why) => return Err(refuse(why)),
             _ if is_extra || path.extension().is_none_or(|extension| extension != "rs") => continue,
-            File::Folder | File::Other | File::Skipped => continue,
-            File::Text(text) => text.len() as u64,
-            File::OnDisk(_, size) => *size,
+            SubmittedFile::Folder | SubmittedFile::Other | SubmittedFile::Skipped => continue,
+            SubmittedFile::Text(text) => text.len() as u64,
+            SubmittedFile::OnDisk(_, size) => *size,
         };
-        if sources.len() >= FILES || bytes > BYTES {
-            return Err(too_much());
+        if sources.len() >= MAX_SOURCE_FILES || bytes > MAX_SOURCE_BYTES {
+            return Err(too_large_error());
         }
-        let text = file.text().map_err(|error| refuse(&error.to_string()))?;
+        let text = file.read_contents().map_err(|error| refuse(&error.to_string()))?;
         sources.insert(path, text);
     }
     if !sources.contains_key(&place.join("lib.rs")) {
         let why = format!("{} has no lib.rs: hand in the whole crate", place.display());
-        return Err(Nothing::HandedIn(why));
+        return Err(SubmissionError::NoSolution(why));
     }
     Ok(sources)
 }
@@ -116,7 +120,7 @@ fn sources(files: &Files, of: &Crate) -> Result<Tree, Nothing> {
 /// For each crate, a name that the tests need and that no other crate exports. It identifies a
 /// `src` folder without a manifest. Later crates may mention the names of earlier ones, so the last
 /// match counts.
-const EXPORTS: [(&str, &str); 5] = [
+const IDENTIFYING_EXPORTS: [(&str, &str); 5] = [
     ("raft", "ApplyMsg"),
     ("rsm", "StateMachine"),
     ("kvraft", "KvServer"),
@@ -125,15 +129,15 @@ const EXPORTS: [(&str, &str); 5] = [
 ];
 
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Crate {
+pub struct SubmittedCrate {
     pub name: &'static str,
     pub sources: PathBuf,
     /// The folder that contains all crates of the solution, or the crate's own folder if it was
     /// handed in alone.
-    pub solution: PathBuf,
+    pub solution_folder: PathBuf,
 }
 
-impl Crate {
+impl SubmittedCrate {
     pub fn manifest(&self) -> Option<PathBuf> {
         let is_src = self.sources.file_name() == Some(OsStr::new("src"));
         is_src.then(|| self.sources.with_file_name("Cargo.toml"))
@@ -141,19 +145,22 @@ impl Crate {
 }
 
 /// Finds all students' crates. A copy inside a solution, such as a backup, does not count.
-pub fn crates(files: &Files) -> Vec<Crate> {
+pub fn find_crates(files: &SubmittedFiles) -> Vec<SubmittedCrate> {
     let mut seen = BTreeSet::new();
-    let found = files.keys().filter_map(|path| by_folder(path).or_else(|| by_library(path, files)));
-    let found: Vec<Crate> = found.filter(|it| seen.insert(it.clone())).collect();
-    let mut by_solution: BTreeMap<&Path, Vec<&Crate>> = BTreeMap::new();
+    let found = files.keys().filter_map(|path| {
+        crate_by_folder_name(path).or_else(|| crate_by_library_file(path, files))
+    });
+    let found: Vec<SubmittedCrate> = found.filter(|it| seen.insert(it.clone())).collect();
+    let mut by_solution: BTreeMap<&Path, Vec<&SubmittedCrate>> = BTreeMap::new();
     for it in &found {
-        by_solution.entry(&it.solution).or_default().push(it);
+        by_solution.entry(&it.solution_folder).or_default().push(it);
     }
-    let is_copy = |it: &Crate| {
-        let around = it.solution.ancestors().filter_map(|folder| by_solution.get(folder));
+    let is_copy = |it: &SubmittedCrate| {
+        let around = it.solution_folder.ancestors().filter_map(|folder| by_solution.get(folder));
         around.flatten().copied().any(|other| {
             it.name == other.name
-                && (it.solution != other.solution || other.sources.starts_with(&it.sources))
+                && (it.solution_folder != other.solution_folder
+                    || other.sources.starts_with(&it.sources))
                 && it != other
         })
     };
@@ -161,39 +168,45 @@ pub fn crates(files: &Files) -> Vec<Crate> {
 }
 
 /// Finds a crate by the name of its folder: `my-raft/raft/src/log.rs`.
-fn by_folder(path: &Path) -> Option<Crate> {
+fn crate_by_folder_name(path: &Path) -> Option<SubmittedCrate> {
     let names: Vec<&OsStr> = path.iter().collect();
-    let place = names.windows(2).position(|pair| known(pair[0]).is_some() && pair[1] == "src")?;
+    let place = names
+        .windows(2)
+        .position(|pair| student_crate_named(pair[0]).is_some() && pair[1] == "src")?;
     let folder = |length: usize| names[..length].iter().collect();
-    Some(Crate { name: known(names[place])?, sources: folder(place + 2), solution: folder(place) })
+    Some(SubmittedCrate {
+        name: student_crate_named(names[place])?,
+        sources: folder(place + 2),
+        solution_folder: folder(place),
+    })
 }
 
 /// Finds a crate in another folder by its library: `my-raft/src/lib.rs`, `raft/lib.rs` or only
 /// `lib.rs`.
-fn by_library(path: &Path, files: &Files) -> Option<Crate> {
+fn crate_by_library_file(path: &Path, files: &SubmittedFiles) -> Option<SubmittedCrate> {
     let sources = path.parent().filter(|_| path.ends_with("lib.rs"))?;
     let is_src = sources.file_name() == Some(OsStr::new("src"));
     let folder = if is_src { sources.parent()? } else { sources };
     let manifest = files.get(&folder.join("Cargo.toml"));
-    let name = match (sources.file_name().and_then(known), manifest) {
+    let name = match (sources.file_name().and_then(student_crate_named), manifest) {
         (Some(name), _) => name,
         (None, Some(manifest)) => {
-            let manifest: toml::Table = toml::from_slice(&manifest.text().ok()?).ok()?;
-            known(OsStr::new(manifest.get("package")?.get("name")?.as_str()?))?
+            let manifest: toml::Table = toml::from_slice(&manifest.read_contents().ok()?).ok()?;
+            student_crate_named(OsStr::new(manifest.get("package")?.get("name")?.as_str()?))?
         }
         (None, None) => {
-            let library = files.get(path)?.text().ok()?;
+            let library = files.get(path)?.read_contents().ok()?;
             let library = String::from_utf8_lossy(&library);
             let exports = |name: &str| {
                 library.split(|it: char| !it.is_alphanumeric() && it != '_').any(|it| it == name)
             };
-            EXPORTS.iter().rfind(|(_, name)| exports(name))?.0
+            IDENTIFYING_EXPORTS.iter().rfind(|(_, name)| exports(name))?.0
         }
     };
-    Some(Crate { name, sources: sources.to_owned(), solution: folder.to_owned() })
+    Some(SubmittedCrate { name, sources: sources.to_owned(), solution_folder: folder.to_owned() })
 }
 
-fn known(name: &OsStr) -> Option<&'static str> {
+fn student_crate_named(name: &OsStr) -> Option<&'static str> {
     STUDENT_CRATES.into_iter().find(|it| name == *it)
 }
 

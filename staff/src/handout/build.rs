@@ -22,8 +22,8 @@ pub fn build(directory: &Path, tree: &Tree, git: bool) -> Result<(), String> {
     let unfinished = directory.with_file_name(hidden);
     let built = write(&unfinished, tree)
         .and_then(|()| finish(&unfinished))
-        .and_then(|()| same_time(&unfinished, SystemTime::now()))
-        .and_then(|()| if git { commit(&unfinished) } else { Ok(()) })
+        .and_then(|()| set_modified_recursively(&unfinished, SystemTime::now()))
+        .and_then(|()| if git { create_git_repository(&unfinished) } else { Ok(()) })
         .and_then(|()| fs::rename(&unfinished, directory).map_err(about(directory)));
     if built.is_err() {
         // An error here is ignored, because the first error is the one to report.
@@ -40,14 +40,14 @@ pub fn write(directory: &Path, tree: &Tree) -> Result<(), String> {
         let parent = file.parent().expect("a file is in a directory");
         fs::create_dir_all(parent)
             .and_then(|()| fs::write(&file, text))
-            .and_then(|()| make_executable_as(&workspace.join(path), &file))
+            .and_then(|()| copy_executable_bit(&workspace.join(path), &file))
             .map_err(about(&file))?;
     }
     Ok(())
 }
 
 /// Makes a file executable if its source is executable.
-fn make_executable_as(source: &Path, file: &Path) -> io::Result<()> {
+fn copy_executable_bit(source: &Path, file: &Path) -> io::Result<()> {
     const EXECUTE: u32 = 0o111;
     let may_be_executed = |source: &fs::Metadata| source.permissions().mode() & EXECUTE != 0;
     if fs::metadata(source).is_ok_and(|source| may_be_executed(&source)) {
@@ -66,16 +66,16 @@ pub fn finish(directory: &Path) -> Result<(), String> {
 
 /// Gives everything below a path the same time, so that files that rustfmt changed do not stand
 /// out.
-fn same_time(path: &Path, time: SystemTime) -> Result<(), String> {
+fn set_modified_recursively(path: &Path, time: SystemTime) -> Result<(), String> {
     if path.is_dir() {
         for entry in fs::read_dir(path).map_err(about(path))? {
-            same_time(&entry.map_err(about(path))?.path(), time)?;
+            set_modified_recursively(&entry.map_err(about(path))?.path(), time)?;
         }
     }
     fs::File::open(path).and_then(|file| file.set_modified(time)).map_err(about(path))
 }
 
-fn commit(directory: &Path) -> Result<(), String> {
+fn create_git_repository(directory: &Path) -> Result<(), String> {
     let git = || Command::new("git");
     // The user's own Git settings (author, signing, hooks) must not affect this commit.
     let author = ["user.name=raftlab", "user.email=raftlab@localhost"];

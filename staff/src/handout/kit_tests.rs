@@ -1,7 +1,7 @@
 //! Removes the kit's own tests from a handout: test programs, test modules, `#[test]` functions,
 //! and the files that only they include. The graded tests stay.
 
-use super::tree::{Tree, belongs_to, file_of_module, in_student_crate};
+use super::tree::{Tree, file_of_module, in_student_crate, is_in_module};
 use proc_macro2::{Delimiter, TokenStream, TokenTree};
 use staff::tree::normalize;
 use std::collections::BTreeSet;
@@ -20,22 +20,25 @@ pub fn is_test_program(path: &Path) -> bool {
     }
 }
 
-pub fn remove(tree: &mut Tree) -> Result<(), String> {
+pub fn remove_kit_tests(tree: &mut Tree) -> Result<(), String> {
     let is_rust = |path: &Path| path.extension().is_some_and(|extension| extension == "rs");
     let (mut modules, mut included) = (Vec::new(), Vec::new());
     for (path, text) in tree.iter_mut().filter(|(path, _)| is_in_kit(path) && is_rust(path)) {
         let source = String::from_utf8_lossy(text).into_owned();
-        let tokens = relevant_end(&source).parse().or_else(|_| source.parse());
+        let tokens = blank_irrelevant_start(&source).parse().or_else(|_| source.parse());
         let tokens = tokens.map_err(|error| format!("{}: {error}", path.display()))?;
-        let mut found = Found::default();
-        found.search(tokens);
-        modules.extend(found.modules.iter().map(|name| file_of_module(path, name)));
+        let mut found = SourceScan::default();
+        found.scan(tokens);
+        modules.extend(found.test_modules.iter().map(|name| file_of_module(path, name)));
         included.extend(
-            found.included.iter().map(|file| (path.clone(), normalize(&path.with_file_name(file)))),
+            found
+                .included_files
+                .iter()
+                .map(|file| (path.clone(), normalize(&path.with_file_name(file)))),
         );
         *text = found.without_tests(&source).into_bytes();
     }
-    let is_of_tests = |path: &Path| modules.iter().any(|module| belongs_to(path, module));
+    let is_of_tests = |path: &Path| modules.iter().any(|module| is_in_module(path, module));
     let included = included.into_iter().filter(|(source, _)| !is_of_tests(source));
     let included: BTreeSet<PathBuf> = included.map(|(_, file)| file).collect();
     let is_needed = |path: &Path| is_rust(path) || included.contains(path);
@@ -45,7 +48,7 @@ pub fn remove(tree: &mut Tree) -> Result<(), String> {
 
 /// Returns a source with empty lines in place of the items before the first one that may matter.
 /// Parsing all of the kit would take seconds.
-fn relevant_end(source: &str) -> String {
+fn blank_irrelevant_start(source: &str) -> String {
     let words = ["test]", "(test", "include_"].into_iter().filter_map(|word| source.find(word));
     let items = source[..words.min().unwrap_or(source.len())].rmatch_indices("\n\n");
     let mut items = items.map(|(at, _)| at).filter(|at| !source[at + 2..].starts_with(' '));
@@ -60,17 +63,17 @@ fn is_in_kit(path: &Path) -> bool {
 
 /// What a source contains.
 #[derive(Default)]
-struct Found {
+struct SourceScan {
     /// The lines of the items that only tests compile, from 1.
-    tests: Vec<RangeInclusive<usize>>,
+    test_lines: Vec<RangeInclusive<usize>>,
     /// The names of those items that are modules with their own files.
-    modules: Vec<String>,
+    test_modules: Vec<String>,
     /// The files that the other items include.
-    included: Vec<String>,
+    included_files: Vec<String>,
 }
 
-impl Found {
-    fn search(&mut self, tokens: TokenStream) {
+impl SourceScan {
+    fn scan(&mut self, tokens: TokenStream) {
         let tokens: Vec<TokenTree> = tokens.into_iter().collect();
         let mut rest = tokens.as_slice();
         while let [first, after @ ..] = rest {
@@ -81,11 +84,12 @@ impl Found {
                 continue;
             }
             match (first, after) {
-                (TokenTree::Group(group), _) => self.search(group.stream()),
+                (TokenTree::Group(group), _) => self.scan(group.stream()),
                 (TokenTree::Ident(name), [_, TokenTree::Group(file), ..])
                     if name == "include_str" || name == "include_bytes" =>
                 {
-                    self.included.push(file.stream().to_string().trim_matches('"').to_owned());
+                    self.included_files
+                        .push(file.stream().to_string().trim_matches('"').to_owned());
                 }
                 _ => {}
             }
@@ -94,11 +98,11 @@ impl Found {
     }
 
     fn add_test(&mut self, item: &[TokenTree]) {
-        self.tests.push(item[0].span().start().line..=item[item.len() - 1].span().end().line);
+        self.test_lines.push(item[0].span().start().line..=item[item.len() - 1].span().end().line);
         if let [.., TokenTree::Ident(keyword), name, TokenTree::Punct(_)] = item
             && keyword == "mod"
         {
-            self.modules.push(name.to_string());
+            self.test_modules.push(name.to_string());
         }
     }
 
@@ -107,7 +111,7 @@ impl Found {
         let mut kept: Vec<&str> = Vec::new();
         let mut is_after_test = false;
         for (line, number) in source.lines().zip(1..) {
-            if self.tests.iter().any(|lines| lines.contains(&number)) {
+            if self.test_lines.iter().any(|lines| lines.contains(&number)) {
                 is_after_test = true;
                 continue;
             }
@@ -196,7 +200,7 @@ fn c() {
         ];
         let in_crate = |name| Path::new("kit/a/src").join(name);
         let mut tree: Tree = files.map(|(name, text)| (in_crate(name), text.into())).into();
-        remove(&mut tree).expect("the sources are valid");
+        remove_kit_tests(&mut tree).expect("the sources are valid");
         assert_eq!(tree.keys().cloned().collect::<Vec<_>>(), ["help.txt", "lib.rs"].map(in_crate));
         assert_eq!(
             String::from_utf8_lossy(&tree[&in_crate("lib.rs")]),

@@ -12,40 +12,41 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 #[derive(Debug, Default)]
-pub struct Solutions {
+pub struct SolutionLines {
     /// The lines of solutions, with the part of each mark that covers them.
-    solutions: BTreeMap<String, BTreeSet<String>>,
+    parts_by_line: BTreeMap<String, BTreeSet<String>>,
     /// The lines that no mark covers.
-    given: BTreeSet<String>,
+    given_lines: BTreeSet<String>,
 }
 
 /// The minimum length of a line that can reveal a solution. Shorter lines, such as `return None;`
 /// and `} else {`, reveal nothing.
-const TELLING: usize = 13;
+const MIN_LEAK_LENGTH: usize = 13;
 
 /// The minimum length in the guide. It is higher, because examples in the guide share common lines
 /// with solutions, such as `thread::spawn(move || {`.
-const TELLING_IN_THE_GUIDE: usize = 30;
+const MIN_LEAK_LENGTH_IN_GUIDE: usize = 30;
 
-impl Solutions {
+impl SolutionLines {
     /// Reads the sources of the student's crates that a completely filled-in handout contains.
-    pub fn read(through: &Through) -> Result<Solutions, String> {
-        let mut solutions = Solutions::default();
+    pub fn read(through: &Through) -> Result<SolutionLines, String> {
+        let mut solutions = SolutionLines::default();
         let whole = tree::tree(&root(), &through.everything())?;
         let sources = tree::take_sources(&mut tree::files(&root())?);
         for (path, text) in sources.iter().filter(|(path, _)| whole.contains_key(*path)) {
             let about = |problem| format!("{}:{problem}", path.display());
-            solutions.add(text, through).map_err(about)?;
+            solutions.add_source(text, through).map_err(about)?;
         }
         Ok(solutions)
     }
 
-    fn add(&mut self, text: &str, through: &Through) -> Result<(), String> {
-        for (line, part) in text.lines().zip(MarkedSource::read(text, through)?.parts()) {
-            let line = words(line).to_owned();
+    fn add_source(&mut self, text: &str, through: &Through) -> Result<(), String> {
+        for (line, part) in text.lines().zip(MarkedSource::read(text, through)?.part_of_each_line())
+        {
+            let line = without_comment_marker(line).to_owned();
             let _ = match part {
-                Some(part) => self.solutions.entry(line).or_default().insert(part.to_owned()),
-                None => self.given.insert(line),
+                Some(part) => self.parts_by_line.entry(line).or_default().insert(part.to_owned()),
+                None => self.given_lines.insert(line),
             };
         }
         Ok(())
@@ -58,8 +59,10 @@ impl Solutions {
     }
 
     fn leaks_in_file(&self, path: &Path, text: &[u8], open: &[String]) -> Vec<String> {
-        let tells = |line: &str| telling(path).is_some_and(|length| words(line).len() >= length);
-        let is_leak = |line: &str| tells(line) && self.is_closed(line, open);
+        let tells = |line: &str| {
+            min_leak_length(path).is_some_and(|length| without_comment_marker(line).len() >= length)
+        };
+        let is_leak = |line: &str| tells(line) && self.is_secret(line, open);
         let text = String::from_utf8_lossy(text);
         let leaks = text.lines().zip(1..).filter(|(line, _)| is_leak(line));
         let place = path.display();
@@ -67,27 +70,27 @@ impl Solutions {
     }
 
     /// Whether a line appears only in solutions that are all still open.
-    fn is_closed(&self, line: &str, open: &[String]) -> bool {
-        let line = words(line);
+    fn is_secret(&self, line: &str, open: &[String]) -> bool {
+        let line = without_comment_marker(line);
         let is_open = |part: &String| open.contains(part);
-        self.solutions.get(line).is_some_and(|parts| parts.iter().all(is_open))
-            && !self.given.contains(line)
+        self.parts_by_line.get(line).is_some_and(|parts| parts.iter().all(is_open))
+            && !self.given_lines.contains(line)
     }
 }
 
 /// Returns the text of a line without a comment marker.
-fn words(line: &str) -> &str {
+fn without_comment_marker(line: &str) -> &str {
     line.trim().trim_start_matches(['/', '!']).trim()
 }
 
 /// Returns how long a line must be to count as a leak, or `None` for a file that is not checked.
 /// The check covers the students' crates, the guide, and files at the root of the tree.
-fn telling(path: &Path) -> Option<usize> {
+fn min_leak_length(path: &Path) -> Option<usize> {
     if in_student_crate(path) {
-        return Some(TELLING);
+        return Some(MIN_LEAK_LENGTH);
     }
     let is_at_root = path.parent() == Some(Path::new(""));
-    (is_at_root || path.starts_with("docs")).then_some(TELLING_IN_THE_GUIDE)
+    (is_at_root || path.starts_with("docs")).then_some(MIN_LEAK_LENGTH_IN_GUIDE)
 }
 
 #[cfg(test)]

@@ -4,7 +4,7 @@
 //! Edits use the positions that `toml` reports, so comments and layout stay. toml_edit would turn
 //! on features of winnow, and every student's first build would have to compile them.
 
-use super::marks::joined;
+use super::marks::join_collapsing_blanks;
 use course::STUDENT_CRATES;
 use std::ops::Range;
 use std::path::Path;
@@ -20,7 +20,10 @@ pub struct Entry<'e> {
 }
 
 /// Returns the manifest of the workspace. `is_left_out` says whether a folder is left out.
-pub fn of_workspace(text: &str, is_left_out: impl Fn(&Path) -> bool) -> Result<String, String> {
+pub fn adapt_workspace_manifest(
+    text: &str,
+    is_left_out: impl Fn(&Path) -> bool,
+) -> Result<String, String> {
     let text = edit(text, |entry| {
         let folder = match entry.path {
             ["workspace", "members", folder] | ["profile", _, "package", folder] => folder,
@@ -35,7 +38,7 @@ pub fn of_workspace(text: &str, is_left_out: impl Fn(&Path) -> bool) -> Result<S
 }
 
 /// Returns the manifest of a package, without the dependencies of tests that are not handed out.
-pub fn of_package(path: &Path, text: &str) -> Result<String, String> {
+pub fn adapt_package_manifest(path: &Path, text: &str) -> Result<String, String> {
     let text = edit(text, |entry| (entry.path == ["dev-dependencies"]).then(String::new))?;
     // `cargo test` would compile these a second time, to find no test in them.
     Ok(match path {
@@ -62,7 +65,7 @@ pub fn edit(text: &str, replacement: impl Fn(&Entry) -> Option<String>) -> Resul
     edits.sort_by_key(|(span, _)| span.start);
     let mut text = text.to_owned();
     edits.into_iter().rev().for_each(|(span, new)| text.replace_range(span, &new));
-    Ok(joined(text.lines()))
+    Ok(join_collapsing_blanks(text.lines()))
 }
 
 /// Returns the entries in a table or an array, each with its key and its whole source.

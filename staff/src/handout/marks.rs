@@ -20,19 +20,20 @@
 //! the FROM. If a blank line follows the FROM, it heads a section, and blank lines do not end the
 //! section. Among the lines that a mark covers, there may be marks of later parts.
 
-mod words;
+mod task_text;
 
 use super::through::Through;
 use std::collections::BTreeSet;
 use std::iter;
 use std::ops::Range;
 
-pub use words::joined;
+pub use task_text::join_collapsing_blanks;
 
-const MISSPELT: &str =
+const MISSPELT_MARK_MESSAGE: &str =
     "this looks like a mark: write `// TASK 2A: sentence` or `// FROM 2A` on a line of its own";
 
-const MISPLACED: &str = "a TASK needs a sentence, and must be first in its function's body";
+const MISPLACED_TASK_MESSAGE: &str =
+    "a TASK needs a sentence, and must be first in its function's body";
 
 /// A mark. Its lines are counted from 0.
 #[derive(Debug)]
@@ -40,12 +41,12 @@ struct Mark<'t> {
     is_task: bool,
     part: &'t str,
     /// The index of the part in the course.
-    position: usize,
+    part_index: usize,
     sentence: String,
     /// The lines of the mark itself.
-    own: Range<usize>,
+    own_lines: Range<usize>,
     /// The lines that it covers.
-    covered: Range<usize>,
+    covered_lines: Range<usize>,
 }
 
 /// A source of the reference, with its marks.
@@ -62,7 +63,7 @@ pub fn first_mark(text: &str) -> Option<usize> {
 }
 
 /// Like [`first_mark`], for a file that is not Rust. There, `## Task 2A: vote` is a heading.
-pub fn first_mark_elsewhere(text: &str) -> Option<usize> {
+pub fn first_mark_in_non_rust(text: &str) -> Option<usize> {
     let is_shouted = |line: &str| line.contains("TASK ") || line.contains("FROM ");
     let is_mark = |line: &str| is_shouted(line) && reads_like_a_mark(line);
     text.lines().position(is_mark).map(|line| line + 1)
@@ -76,9 +77,10 @@ impl<'t> MarkedSource<'t> {
         for at in (0..lines.len()).filter(|at| reads_like_a_mark(lines[*at])) {
             let about = |problem| format!("{}: {problem}", at + 1);
             let mark = Mark::read(&lines, at, through).map_err(about)?;
-            let is_inside = |it: &&Mark| it.covered.contains(&at) && it.position >= mark.position;
+            let is_inside =
+                |it: &&Mark| it.covered_lines.contains(&at) && it.part_index >= mark.part_index;
             if let Some(outer) = marks.iter().find(is_inside) {
-                let place = format!("whose mark in line {} covers this", outer.own.start + 1);
+                let place = format!("whose mark in line {} covers this", outer.own_lines.start + 1);
                 return Err(about(format!(
                     "{} is not later than {}, {place}",
                     mark.part, outer.part
@@ -91,13 +93,13 @@ impl<'t> MarkedSource<'t> {
 
     /// Whether the whole file belongs to a part that is still open.
     pub fn is_open(&self, through: &Through) -> bool {
-        self.marks.first().is_some_and(|mark| mark.own.start == 0 && !mark.is_filled(through))
+        self.marks.first().is_some_and(|mark| mark.own_lines.start == 0 && !mark.is_filled(through))
     }
 
     /// Returns the names of the modules that have their own files and are compiled only for tests.
     pub fn test_modules(&self) -> Vec<&'t str> {
         let is_test = |(at, _): &(usize, &str)| {
-            self.lines[self.attributes_of(*at)..*at].contains(&"#[cfg(test)]")
+            self.lines[self.attributes_start(*at)..*at].contains(&"#[cfg(test)]")
         };
         self.modules().filter(is_test).map(|(_, name)| name).collect()
     }
@@ -113,17 +115,20 @@ impl<'t> MarkedSource<'t> {
         let mut kept: Vec<String> = Vec::new();
         let mut gone = vec![false; self.lines.len()];
         for (at, _) in self.modules().filter(|(_, name)| left_behind.contains(*name)) {
-            gone[self.attributes_of(at)..=at].fill(true);
+            gone[self.attributes_start(at)..=at].fill(true);
         }
         let mut at = 0;
         while at < self.lines.len() {
-            match self.marks.iter().find(|mark| mark.own.start == at) {
-                Some(mark) if mark.is_filled(through) => at = mark.own.end,
+            match self.marks.iter().find(|mark| mark.own_lines.start == at) {
+                Some(mark) if mark.is_filled(through) => at = mark.own_lines.end,
                 Some(open) => {
-                    let inner = self.marks.iter().filter(|it| open.covered.contains(&it.own.start));
-                    kept.extend(open.left(open.is_task, &self.lines));
-                    kept.extend(inner.flat_map(|mark| mark.left(false, &self.lines)));
-                    at = open.covered.end;
+                    let inner = self
+                        .marks
+                        .iter()
+                        .filter(|it| open.covered_lines.contains(&it.own_lines.start));
+                    kept.extend(open.placeholder_lines(open.is_task, &self.lines));
+                    kept.extend(inner.flat_map(|mark| mark.placeholder_lines(false, &self.lines)));
+                    at = open.covered_lines.end;
                 }
                 None => {
                     kept.extend((!gone[at]).then(|| self.lines[at].to_owned()));
@@ -131,15 +136,15 @@ impl<'t> MarkedSource<'t> {
                 }
             }
         }
-        joined(kept.iter().map(String::as_str))
+        join_collapsing_blanks(kept.iter().map(String::as_str))
     }
 
     /// Returns the part that each line belongs to. The lines of marks belong to none.
-    pub fn parts(&self) -> Vec<Option<&'t str>> {
+    pub fn part_of_each_line(&self) -> Vec<Option<&'t str>> {
         let mut parts = vec![None; self.lines.len()];
         for mark in &self.marks {
-            parts[mark.own.clone()].fill(None);
-            parts[mark.covered.clone()].fill(Some(mark.part));
+            parts[mark.own_lines.clone()].fill(None);
+            parts[mark.covered_lines.clone()].fill(Some(mark.part));
         }
         parts
     }
@@ -153,7 +158,7 @@ impl<'t> MarkedSource<'t> {
     }
 
     /// Returns the first line of the attributes and doc comments of the item at a line.
-    fn attributes_of(&self, at: usize) -> usize {
+    fn attributes_start(&self, at: usize) -> usize {
         let is_attribute = |line: &&&str| line.starts_with("#[") || line.starts_with("///");
         at - self.lines[..at].iter().rev().take_while(is_attribute).count()
     }
@@ -161,9 +166,9 @@ impl<'t> MarkedSource<'t> {
 
 impl<'t> Mark<'t> {
     fn read(lines: &[&'t str], at: usize, through: &Through) -> Result<Mark<'t>, String> {
-        let (is_task, words) = words_of(lines[at]).ok_or(MISSPELT)?;
+        let (is_task, words) = parse_mark_keyword(lines[at]).ok_or(MISSPELT_MARK_MESSAGE)?;
         let (part, sentence) = words.split_once(':').unwrap_or((words, ""));
-        let position = through.position(part)?;
+        let part_index = through.position(part)?;
         let here = indent(lines[at]);
         let goes_on = |line: &&&str| indent(line) == here && line.trim().starts_with("//   ");
         let end = at + 1 + lines[at + 1..].iter().take_while(goes_on).count();
@@ -171,35 +176,35 @@ impl<'t> Mark<'t> {
         let sentence = iter::once(sentence.trim()).chain(more).collect::<Vec<_>>().join(" ");
         let before = lines[..at].iter().rfind(|line| !is_blank(line));
         if is_task && (sentence.is_empty() || !before.is_some_and(|line| line.ends_with('{'))) {
-            return Err(MISPLACED.to_owned());
+            return Err(MISPLACED_TASK_MESSAGE.to_owned());
         }
-        let covered = end..covered_until(lines, at, end, is_task)?;
+        let covered_lines = end..covered_end(lines, at, end, is_task)?;
         let is_code = |line: &&str| !is_blank(line) && !line.trim().starts_with("//");
-        if !lines[covered.clone()].iter().any(is_code) {
+        if !lines[covered_lines.clone()].iter().any(is_code) {
             return Err("the mark covers nothing".to_owned());
         }
-        Ok(Mark { is_task, part, position, sentence, own: at..end, covered })
+        Ok(Mark { is_task, part, part_index, sentence, own_lines: at..end, covered_lines })
     }
 
     fn is_filled(&self, through: &Through) -> bool {
-        self.position < through.filled().len()
+        self.part_index < through.filled().len()
     }
 
     /// Returns the lines that replace the mark while it is open.
-    fn left(&self, in_body: bool, lines: &[&str]) -> Vec<String> {
+    fn placeholder_lines(&self, in_body: bool, lines: &[&str]) -> Vec<String> {
         let task = format!("{}: {}", self.part, self.sentence);
-        let indent = indent(lines[self.own.start]);
+        let indent = indent(lines[self.own_lines.start]);
         match (self.sentence.is_empty(), in_body) {
             (true, _) => Vec::new(),
-            (false, true) => words::todo(&task, indent),
-            (false, false) => words::comment(&task, indent),
+            (false, true) => task_text::task_as_todo(&task, indent),
+            (false, false) => task_text::task_as_comment(&task, indent),
         }
     }
 }
 
 /// Returns the line after the last one that a mark covers. The mark is at line `at`, and the lines
 /// that it covers begin at `begin`.
-fn covered_until(lines: &[&str], at: usize, begin: usize, is_task: bool) -> Result<usize, String> {
+fn covered_end(lines: &[&str], at: usize, begin: usize, is_task: bool) -> Result<usize, String> {
     if at == 0 {
         return Ok(lines.len());
     }
@@ -210,7 +215,7 @@ fn covered_until(lines: &[&str], at: usize, begin: usize, is_task: bool) -> Resu
     let ends = |place: &usize| {
         let depth = next(*place).map_or(0, indent);
         let is_gap = is_blank(lines[*place]) && !heads_section;
-        let is_end = is_gap || words_of(lines[*place]).is_some();
+        let is_end = is_gap || parse_mark_keyword(lines[*place]).is_some();
         depth < here || (!is_task && depth == here && is_end)
     };
     let mut end = (begin..lines.len()).find(ends).unwrap_or(lines.len());
@@ -228,7 +233,7 @@ fn covered_until(lines: &[&str], at: usize, begin: usize, is_task: bool) -> Resu
 }
 
 /// If a line is a mark, returns whether it is a TASK, and the words after TASK or FROM.
-fn words_of(line: &str) -> Option<(bool, &str)> {
+fn parse_mark_keyword(line: &str) -> Option<(bool, &str)> {
     let comment = line.trim().strip_prefix("// ")?;
     let task = comment.strip_prefix("TASK ").map(|words| (true, words));
     task.or_else(|| Some((false, comment.strip_prefix("FROM ")?)))
@@ -243,7 +248,8 @@ fn reads_like_a_mark(line: &str) -> bool {
     let words = words.to_ascii_uppercase();
     let part = ["TASK", "FROM"].iter().find_map(|word| words.strip_prefix(word));
     let part = part.and_then(|part| part.split([':', '-', '*']).next()).unwrap_or_default().trim();
-    words_of(line).is_some() || (part.len() == 2 && part.starts_with(|c: char| c.is_ascii_digit()))
+    parse_mark_keyword(line).is_some()
+        || (part.len() == 2 && part.starts_with(|c: char| c.is_ascii_digit()))
 }
 
 fn is_blank(line: &str) -> bool {

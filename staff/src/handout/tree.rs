@@ -1,14 +1,14 @@
 //! Chooses the files of a handout, and turns each into the file that the student receives.
 //!
-//! The [`known`] files of the workspace are handed out, except the files for staff, all tests that
+//! The [`allow_list`] files of the workspace are handed out, except the files for staff, all tests that
 //! are not graded, and the pages about the reference. In the students' crates, marks say which code
 //! belongs to a part that is still open ([`marks`](super::marks)). The lines that name left-out
 //! files (`mod` lines, members of the workspace, links in the summary) are removed as well. They
 //! need no marks, because the list of files determines them.
 
-use super::marks::{MarkedSource, first_mark, first_mark_elsewhere};
+use super::marks::{MarkedSource, first_mark, first_mark_in_non_rust};
 use super::through::Through;
-use super::{kit_tests, known, manifests};
+use super::{allow_list, kit_tests, manifests};
 use course::STUDENT_CRATES;
 use staff::tree::{about, files_below};
 use std::cell::RefCell;
@@ -37,7 +37,7 @@ const LEFT_OUT: [&str; 14] = [
 ];
 
 /// The pages in `docs` and `docs/zh` that only keep old links working.
-const REDIRECTS: [&str; 6] = [
+const REDIRECT_PAGES: [&str; 6] = [
     "find-the-bug.md",
     "linearizability.md",
     "reading-a-picture.md",
@@ -48,14 +48,14 @@ const REDIRECTS: [&str; 6] = [
 
 /// The hidden names in the workspace that are handed out. The others belong to Git, the staff or an
 /// editor.
-const HIDDEN: [&str; 3] = [".cargo", ".gitattributes", ".gitignore"];
+const HANDED_OUT_DOTFILES: [&str; 3] = [".cargo", ".gitattributes", ".gitignore"];
 
 /// The README of the handouts, which replaces the one of this tree.
 const README: &str = "staff/handout/README.md";
 
 /// The first lines of a student's crate. Until all tasks are done, some of the given code is
 /// unused.
-const ALLOW: &str = "\
+const ALLOW_UNUSED_ATTRIBUTE: &str = "\
 #![allow(
     unused,
     unreachable_code,
@@ -72,8 +72,8 @@ fn is_left_out(path: &Path) -> bool {
     let is_hidden = name.to_string_lossy().starts_with('.');
     LEFT_OUT.iter().any(|left_out| path.starts_with(left_out))
         || kit_tests::is_test_program(path)
-        || (path.starts_with("docs") && REDIRECTS.iter().any(|redirect| name == *redirect))
-        || (is_hidden && !HIDDEN.iter().any(|name| path == Path::new(name)))
+        || (path.starts_with("docs") && REDIRECT_PAGES.iter().any(|redirect| name == *redirect))
+        || (is_hidden && !HANDED_OUT_DOTFILES.iter().any(|name| path == Path::new(name)))
         || path.ends_with("target")
 }
 
@@ -100,11 +100,11 @@ pub fn handed_out(workspace: &Path, files: Tree, through: &Through) -> Result<Tr
         let crates = STUDENT_CRATES.join(", ");
         return Err(format!("no task is marked in {crates}: is this a handout already?"));
     }
-    kit_tests::remove(&mut tree)?;
-    tree.extend(filtered(&sources, through)?);
+    kit_tests::remove_kit_tests(&mut tree)?;
+    tree.extend(strip_open_solutions(&sources, through)?);
     for (path, text) in &mut tree {
         if let Ok(whole) = str::from_utf8(text) {
-            *text = without_left_out(path, whole).map_err(about(path))?.into_bytes();
+            *text = adapt_for_handout(path, whole).map_err(about(path))?.into_bytes();
         }
     }
     let readme = workspace.join(README);
@@ -114,7 +114,10 @@ pub fn handed_out(workspace: &Path, files: Tree, through: &Through) -> Result<Tr
 }
 
 /// Returns the sources of the students' crates that are handed out, without the code of open parts.
-fn filtered(texts: &BTreeMap<PathBuf, String>, through: &Through) -> Result<Tree, String> {
+fn strip_open_solutions(
+    texts: &BTreeMap<PathBuf, String>,
+    through: &Through,
+) -> Result<Tree, String> {
     let mut sources = BTreeMap::new();
     for (path, text) in texts {
         let source = MarkedSource::read(text, through)
@@ -129,7 +132,7 @@ fn filtered(texts: &BTreeMap<PathBuf, String>, through: &Through) -> Result<Tree
         let tests = source.test_modules().into_iter();
         left_behind.extend(tests.map(|name| file_of_module(path, name)));
     }
-    let is_left = |path: &Path| left_behind.iter().any(|left| belongs_to(path, left));
+    let is_left = |path: &Path| left_behind.iter().any(|left| is_in_module(path, left));
     let kept = sources.iter().filter(|(path, _)| !is_left(path));
     let hand_out = |(path, source): (&&PathBuf, &MarkedSource)| {
         let modules = source.module_names().into_iter();
@@ -153,7 +156,7 @@ pub fn with_crates(tree: &Tree, crates: &Tree) -> Tree {
 fn refuse_marks_elsewhere(tree: &Tree) -> Result<(), String> {
     for (path, text) in tree {
         let is_rust = path.extension().is_some_and(|extension| extension == "rs");
-        let first = if is_rust { first_mark } else { first_mark_elsewhere };
+        let first = if is_rust { first_mark } else { first_mark_in_non_rust };
         if let Some(line) = str::from_utf8(text).ok().and_then(first) {
             let crates = STUDENT_CRATES.join(", ");
             let problem =
@@ -166,19 +169,19 @@ fn refuse_marks_elsewhere(tree: &Tree) -> Result<(), String> {
 
 /// Returns the unchanged files of a workspace that may be handed out.
 pub fn files(workspace: &Path) -> Result<Tree, String> {
-    read(workspace, list(workspace)?.0)
+    read(workspace, list_known_and_unknown(workspace)?.0)
 }
 
 /// Returns a notice that names the unknown files and folders of a workspace, if it has any.
 pub fn notice_of_unknown(workspace: &Path) -> Result<Option<String>, String> {
-    Ok(known::notice(&list(workspace)?.1))
+    Ok(allow_list::unknown_files_notice(&list_known_and_unknown(workspace)?.1))
 }
 
 /// Returns the files that may be handed out, and the unknown files and folders.
-fn list(workspace: &Path) -> Result<(Vec<PathBuf>, Vec<PathBuf>), String> {
+fn list_known_and_unknown(workspace: &Path) -> Result<(Vec<PathBuf>, Vec<PathBuf>), String> {
     let unknown = RefCell::new(BTreeSet::new());
     let is_unknown = |path: &Path| {
-        let is_known = known::is_known(path, workspace.join(path).is_dir());
+        let is_known = allow_list::is_known(path, workspace.join(path).is_dir());
         if !is_known {
             unknown.borrow_mut().insert(path.to_owned());
         }
@@ -213,15 +216,15 @@ pub fn file_of_module(source: &Path, name: &str) -> PathBuf {
 }
 
 /// Whether a source is the file of this module, or of a module inside it.
-pub fn belongs_to(source: &Path, module: &Path) -> bool {
+pub fn is_in_module(source: &Path, module: &Path) -> bool {
     source == module || source.starts_with(module.with_extension(""))
 }
 
 /// Removes the lines that name left-out files: members of the workspace, makefiles and pages.
-fn without_left_out(path: &Path, text: &str) -> Result<String, String> {
+fn adapt_for_handout(path: &Path, text: &str) -> Result<String, String> {
     let is_student = |file: &str| STUDENT_CRATES.iter().any(|it| path == Path::new(it).join(file));
     let named: fn(&str) -> Option<PathBuf> = match path.to_str() {
-        Some("Cargo.toml") => return manifests::of_workspace(text, is_left_out),
+        Some("Cargo.toml") => return manifests::adapt_workspace_manifest(text, is_left_out),
         // `-include staff/staff.mk`
         Some("Makefile") => {
             |line| Some(line.trim().trim_start_matches('-').strip_prefix("include ")?.into())
@@ -230,8 +233,8 @@ fn without_left_out(path: &Path, text: &str) -> Result<String, String> {
         Some("docs/SUMMARY.md") => {
             |line| Some(Path::new("docs").join(line.split_once("](")?.1.split_once(')')?.0))
         }
-        _ if path.ends_with("Cargo.toml") => return manifests::of_package(path, text),
-        _ if is_student("src/lib.rs") => return Ok(with_allow(&with_example_not_run(text))),
+        _ if path.ends_with("Cargo.toml") => return manifests::adapt_package_manifest(path, text),
+        _ if is_student("src/lib.rs") => return Ok(with_allow_unused(&with_example_not_run(text))),
         _ => return Ok(text.to_owned()),
     };
     let is_left = |line: &str| named(line).is_some_and(|it| it.ancestors().any(is_left_out));
@@ -253,11 +256,11 @@ fn with_example_not_run(text: &str) -> String {
 }
 
 /// Adds the attribute to the crate's root, after the crate's documentation.
-fn with_allow(text: &str) -> String {
+fn with_allow_unused(text: &str) -> String {
     let is_head = |line: &&str| line.starts_with("//!");
     let head: usize = text.split_inclusive('\n').take_while(is_head).map(str::len).sum();
     let (head, rest) = text.split_at(head);
-    format!("{head}\n{ALLOW}\n{}", rest.trim_start())
+    format!("{head}\n{ALLOW_UNUSED_ATTRIBUTE}\n{}", rest.trim_start())
 }
 
 #[cfg(test)]

@@ -1,6 +1,6 @@
 //! `Reference` reads the table that `staff reached` writes.
 
-use super::{HEADING, table_of};
+use super::{FILE_HEADER, format_test_counts};
 use crate::results::Results;
 use course::{Reached, Reference, Run, Simulated, Situation};
 use staff::tree::root;
@@ -13,14 +13,14 @@ fn rows(of_runs: &[Option<&[Situation]>]) -> Result<String, String> {
         Run { simulated, ..Run::default() }
     };
     let runs: Vec<Run> = of_runs.iter().map(run).collect();
-    table_of("count_2b", &Results::of(&[("count_2b", &runs)]))
+    format_test_counts("count_2b", &Results::of(&[("count_2b", &runs)]))
 }
 
 #[test]
 fn the_table_is_read_as_written() {
     let both = [Situation::SplitVotes, Situation::Conflicts];
     let rows = rows(&[Some(&both[1..]), Some(&both), Some(&[]), Some(&both[1..])]);
-    let table = HEADING.to_owned() + &rows.expect("complete runs");
+    let table = FILE_HEADER.to_owned() + &rows.expect("complete runs");
     let reference = Reference::read(&table).expect("a valid table");
     assert_eq!(reference.tests().collect::<Vec<_>>(), ["count_2b"]);
     assert_eq!(reference.share("count_2b", Situation::Conflicts), 0.75);

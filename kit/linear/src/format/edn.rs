@@ -62,16 +62,16 @@ pub(super) fn escaped(text: &str) -> String {
 }
 
 /// The maximum depth of nested lists and maps.
-const DEEPEST: usize = 64;
+const MAX_DEPTH: usize = 64;
 
 #[derive(Clone)]
 pub(super) struct Reader<'a> {
     text: &'a str,
-    at: usize,
+    offset: usize,
     /// The last line number that was computed, and the offset to which it belongs.
     line: (u64, usize),
     /// The number of open lists at the top level. Their items count as values at the top level.
-    open: usize,
+    open_lists: usize,
     /// Whether the text is JSON, where a colon separates a key from its value and `null` is nil.
     /// Otherwise it is EDN.
     is_json: bool,
@@ -80,11 +80,11 @@ pub(super) struct Reader<'a> {
 impl<'a> Reader<'a> {
     /// Creates a reader for EDN that begins in this line of its file.
     pub fn new(text: &'a str, line: u64) -> Reader<'a> {
-        Reader { text, at: 0, line: (line, 0), open: 0, is_json: false }
+        Reader { text, offset: 0, line: (line, 0), open_lists: 0, is_json: false }
     }
 
     /// Creates a reader for a file in JSON.
-    pub fn of_json(text: &'a str) -> Reader<'a> {
+    pub fn for_json(text: &'a str) -> Reader<'a> {
         Reader { is_json: true, ..Reader::new(text, 1) }
     }
 
@@ -93,24 +93,24 @@ impl<'a> Reader<'a> {
     pub fn next_item(&mut self) -> Result<Option<(u64, Value<'a>)>, Malformed> {
         loop {
             self.skip_blanks();
-            let line = self.line();
+            let line = self.current_line();
             match self.peek() {
-                None if self.open == 0 => return Ok(None),
-                None => return Err(cut_off(line, "a list is not closed")),
+                None if self.open_lists == 0 => return Ok(None),
+                None => return Err(truncation_error(line, "a list is not closed")),
                 Some('[' | '(') => {
-                    self.at += 1;
-                    self.open += 1;
+                    self.offset += 1;
+                    self.open_lists += 1;
                 }
-                Some(']' | ')') if self.open > 0 => {
-                    self.at += 1;
-                    self.open -= 1;
+                Some(']' | ')') if self.open_lists > 0 => {
+                    self.offset += 1;
+                    self.open_lists -= 1;
                 }
                 Some('#') if self.skip_tag(0)? => {}
                 Some(_) => {
-                    let from = self.at;
-                    let value = self.value(0)?;
+                    let from = self.offset;
+                    let value = self.read_value(0)?;
                     if self.is_json {
-                        json::refuse_other(&self.text[from..self.at], line)?;
+                        json::require_valid_json(&self.text[from..self.offset], line)?;
                     }
                     return Ok(Some((line, value)));
                 }
@@ -118,30 +118,30 @@ impl<'a> Reader<'a> {
         }
     }
 
-    pub fn value(&mut self, depth: usize) -> Result<Value<'a>, Malformed> {
+    pub fn read_value(&mut self, depth: usize) -> Result<Value<'a>, Malformed> {
         self.skip_blanks();
-        let line = self.line();
-        if depth > DEEPEST {
-            return Err(Malformed::at(line, format!("nested too deeply (limit {DEEPEST})")));
+        let line = self.current_line();
+        if depth > MAX_DEPTH {
+            return Err(Malformed::at(line, format!("nested too deeply (limit {MAX_DEPTH})")));
         }
         match self.peek() {
-            None => Err(cut_off(line, "a value is missing")),
-            Some('"') => self.quoted(line),
-            Some('[') => self.items(']', depth, line).map(Value::List),
-            Some('(') => self.items(')', depth, line).map(Value::List),
-            Some('{') => match self.items('}', depth, line)? {
+            None => Err(truncation_error(line, "a value is missing")),
+            Some('"') => self.read_string(line),
+            Some('[') => self.read_items(']', depth, line).map(Value::List),
+            Some('(') => self.read_items(')', depth, line).map(Value::List),
+            Some('{') => match self.read_items('}', depth, line)? {
                 items if items.len() % 2 == 0 => Ok(Value::Map(items)),
                 _ => Err(Malformed::at(line, "a map has a key without a value")),
             },
-            Some('#') if self.text[self.at..].starts_with("#{") => {
-                self.at += 1;
-                self.items('}', depth, line).map(Value::List)
+            Some('#') if self.text[self.offset..].starts_with("#{") => {
+                self.offset += 1;
+                self.read_items('}', depth, line).map(Value::List)
             }
-            Some('#') if self.skip_tag(depth)? => self.value(depth + 1),
+            Some('#') if self.skip_tag(depth)? => self.read_value(depth + 1),
             Some(closer @ (']' | ')' | '}')) => {
                 Err(Malformed::at(line, format!("unexpected {closer:?}")))
             }
-            Some(_) => match self.word() {
+            Some(_) => match self.read_word() {
                 "null" if self.is_json => Ok(NIL),
                 word => Ok(Value::Atom(word)),
             },
@@ -150,75 +150,80 @@ impl<'a> Reader<'a> {
 
     /// Returns the text that has not been read.
     pub fn rest(&self) -> &'a str {
-        &self.text[self.at..]
+        &self.text[self.offset..]
     }
 
     /// Reads the items up to the closing bracket.
-    fn items(&mut self, close: char, depth: usize, line: u64) -> Result<Vec<Value<'a>>, Malformed> {
-        self.at += 1;
+    fn read_items(
+        &mut self,
+        close: char,
+        depth: usize,
+        line: u64,
+    ) -> Result<Vec<Value<'a>>, Malformed> {
+        self.offset += 1;
         let mut items = Vec::new();
         loop {
             self.skip_blanks();
             match self.peek() {
-                None => return Err(cut_off(line, &format!("{close:?} is missing"))),
+                None => return Err(truncation_error(line, &format!("{close:?} is missing"))),
                 Some(character) if character == close => {
-                    self.at += 1;
+                    self.offset += 1;
                     return Ok(items);
                 }
                 Some('#') if self.skip_tag(depth)? => {}
-                Some(_) => items.push(self.value(depth + 1)?),
+                Some(_) => items.push(self.read_value(depth + 1)?),
             }
         }
     }
 
-    fn quoted(&mut self, line: u64) -> Result<Value<'a>, Malformed> {
-        self.at += 1;
-        let rest = &self.text[self.at..];
+    fn read_string(&mut self, line: u64) -> Result<Value<'a>, Malformed> {
+        self.offset += 1;
+        let rest = &self.text[self.offset..];
         let mut is_escaped = false;
         let end = rest.bytes().position(|byte| {
             let ends = byte == b'"' && !is_escaped;
             is_escaped = byte == b'\\' && !is_escaped;
             ends
         });
-        let end = end.ok_or_else(|| cut_off(line, "a string has no closing quote"))?;
-        self.at += end + 1;
+        let end = end.ok_or_else(|| truncation_error(line, "a string has no closing quote"))?;
+        self.offset += end + 1;
         Ok(Value::Text(unescaped(&rest[..end])))
     }
 
     /// Skips a tag or a discarded value. Returns `false` if there is neither.
     fn skip_tag(&mut self, depth: usize) -> Result<bool, Malformed> {
-        let rest = &self.text[self.at + 1..];
+        let rest = &self.text[self.offset + 1..];
         if rest.starts_with('_') {
-            self.at += 2;
-            self.value(depth + 1)?;
+            self.offset += 2;
+            self.read_value(depth + 1)?;
             return Ok(true);
         }
         let is_tag = rest.starts_with(|next: char| next.is_alphabetic() || next == ':');
         if is_tag {
-            self.word();
+            self.read_word();
         }
         Ok(is_tag)
     }
 
-    fn word(&mut self) -> &'a str {
-        let rest = &self.text[self.at..];
+    fn read_word(&mut self) -> &'a str {
+        let rest = &self.text[self.offset..];
         let ends = |next: char| self.is_blank(next) || "()[]{}\";".contains(next);
         // Take at least one character, so that the reader always advances.
         let first = rest.chars().next().map_or(0, char::len_utf8);
         let end = rest[first..].find(ends).map_or(rest.len(), |end| first + end);
-        self.at += end;
+        self.offset += end;
         &rest[..end]
     }
 
     fn skip_blanks(&mut self) {
         loop {
-            let rest = &self.text[self.at..];
+            let rest = &self.text[self.offset..];
             let blanks = rest.len() - rest.trim_start_matches(|next| self.is_blank(next)).len();
-            self.at += blanks;
+            self.offset += blanks;
             if !rest[blanks..].starts_with(';') {
                 return;
             }
-            self.at += rest[blanks..].find('\n').unwrap_or(rest.len() - blanks);
+            self.offset += rest[blanks..].find('\n').unwrap_or(rest.len() - blanks);
         }
     }
 
@@ -227,18 +232,18 @@ impl<'a> Reader<'a> {
     }
 
     fn peek(&self) -> Option<char> {
-        self.text[self.at..].chars().next()
+        self.text[self.offset..].chars().next()
     }
 
-    fn line(&mut self) -> u64 {
+    fn current_line(&mut self) -> u64 {
         let (line, from) = self.line;
-        let passed = self.text[from..self.at].bytes().filter(|&byte| byte == b'\n').count();
-        self.line = (line + passed as u64, self.at);
+        let passed = self.text[from..self.offset].bytes().filter(|&byte| byte == b'\n').count();
+        self.line = (line + passed as u64, self.offset);
         self.line.0
     }
 }
 
-fn cut_off(line: u64, problem: &str) -> Malformed {
+fn truncation_error(line: u64, problem: &str) -> Malformed {
     Malformed::at(line, format!("{problem}: is the file truncated?"))
 }
 
@@ -256,7 +261,7 @@ fn unescaped(text: &str) -> Cow<'_, str> {
                 Some('t') => '\t',
                 Some('b') => '\u{8}',
                 Some('f') => '\u{c}',
-                Some('u') => coded(&mut characters).unwrap_or('u'),
+                Some('u') => read_unicode_escape(&mut characters).unwrap_or('u'),
                 Some(other) => other,
                 None => '\\',
             },
@@ -268,7 +273,7 @@ fn unescaped(text: &str) -> Cow<'_, str> {
 
 /// Decodes the next four hexadecimal digits as a character. Beyond 16 bits, JSON writes a character
 /// as two such codes.
-fn coded(characters: &mut Chars<'_>) -> Option<char> {
+fn read_unicode_escape(characters: &mut Chars<'_>) -> Option<char> {
     let text = characters.as_str();
     let code = |from: usize| u16::from_str_radix(text.get(from..from + 4)?, 16).ok();
     let second = (text.get(4..6) == Some("\\u")).then(|| code(6)).flatten();

@@ -1,7 +1,7 @@
 //! Decodes a file to text, in the encodings that editors and other systems use.
 
 use super::Malformed;
-use super::log::Entry;
+use super::log::LogEvent;
 use std::borrow::Cow;
 use std::char::REPLACEMENT_CHARACTER;
 
@@ -10,15 +10,15 @@ use std::char::REPLACEMENT_CHARACTER;
 pub(super) fn decode(bytes: &[u8]) -> Result<(Cow<'_, str>, Option<Malformed>), Malformed> {
     let mut damage = None;
     let text = match bytes {
-        [0xFF, 0xFE, rest @ ..] => utf_16(rest, u16::from_le_bytes)?,
-        [0xFE, 0xFF, rest @ ..] => utf_16(rest, u16::from_be_bytes)?,
+        [0xFF, 0xFE, rest @ ..] => decode_utf_16(rest, u16::from_le_bytes)?,
+        [0xFE, 0xFF, rest @ ..] => decode_utf_16(rest, u16::from_be_bytes)?,
         // A history begins with an ASCII character, so the position of the zero byte shows the byte
         // order.
-        [first, 0, ..] if *first != 0 => utf_16(bytes, u16::from_le_bytes)?,
-        [0, second, ..] if *second != 0 => utf_16(bytes, u16::from_be_bytes)?,
+        [first, 0, ..] if *first != 0 => decode_utf_16(bytes, u16::from_le_bytes)?,
+        [0, second, ..] if *second != 0 => decode_utf_16(bytes, u16::from_be_bytes)?,
         _ => {
             let bytes = bytes.strip_prefix(b"\xEF\xBB\xBF").unwrap_or(bytes);
-            utf_8(bytes).unwrap_or_else(|malformed| {
+            decode_utf_8(bytes).unwrap_or_else(|malformed| {
                 damage = Some(malformed);
                 String::from_utf8_lossy(bytes)
             })
@@ -30,8 +30,8 @@ pub(super) fn decode(bytes: &[u8]) -> Result<(Cow<'_, str>, Option<Malformed>), 
 
 /// Refuses an operation in which [`decode`] has replaced bytes, because different values would then
 /// look equal. Replaced bytes do no harm in errors, in other messages or in a nemesis's events.
-pub(super) fn refuse_replaced(entries: &[Entry<'_>]) -> Result<(), Malformed> {
-    let is_replaced = |entry: &&Entry<'_>| {
+pub(super) fn reject_undecodable_operations(entries: &[LogEvent<'_>]) -> Result<(), Malformed> {
+    let is_replaced = |entry: &&LogEvent<'_>| {
         let mut values = entry.key.iter().chain([&entry.value]);
         let is_used = entry.process.parse::<u64>().is_ok()
             && matches!(entry.outcome.trim_start_matches(':'), "invoke" | "ok");
@@ -42,7 +42,7 @@ pub(super) fn refuse_replaced(entries: &[Entry<'_>]) -> Result<(), Malformed> {
     entries.iter().find(is_replaced).map_or(Ok(()), |entry| Err(Malformed::at(entry.line, problem)))
 }
 
-fn utf_8(bytes: &[u8]) -> Result<Cow<'_, str>, Malformed> {
+fn decode_utf_8(bytes: &[u8]) -> Result<Cow<'_, str>, Malformed> {
     std::str::from_utf8(bytes).map(Cow::Borrowed).map_err(|error| {
         let before = &bytes[..error.valid_up_to()];
         let line = 1 + before.iter().filter(|&&byte| byte == b'\n').count() as u64;
@@ -52,7 +52,7 @@ fn utf_8(bytes: &[u8]) -> Result<Cow<'_, str>, Malformed> {
     })
 }
 
-fn utf_16(bytes: &[u8], unit: fn([u8; 2]) -> u16) -> Result<Cow<'static, str>, Malformed> {
+fn decode_utf_16(bytes: &[u8], unit: fn([u8; 2]) -> u16) -> Result<Cow<'static, str>, Malformed> {
     let units = bytes.chunks_exact(2).map(|pair| unit([pair[0], pair[1]]));
     let mut text = String::with_capacity(bytes.len() / 2);
     for decoded in char::decode_utf16(units) {

@@ -9,13 +9,13 @@ pub(super) struct EventLine {
     /// The process that the line names.
     pub process: u64,
     /// Whether this is the return of the operation and not its call.
-    pub returns: bool,
+    pub is_return: bool,
 }
 
 /// Returns the events of operations in chronological order. Calls come before returns of the same
 /// moment, so that touching intervals stay concurrent. If a client has two open calls, one of them
 /// gets another process.
-pub(super) fn entries(times: &[(u64, Duration, Option<Duration>)]) -> Vec<EventLine> {
+pub(super) fn chronological_events(times: &[(u64, Duration, Option<Duration>)]) -> Vec<EventLine> {
     let mut events: Vec<(Duration, bool, usize)> = Vec::new();
     for (operation, &(_, call, returned)) in times.iter().enumerate() {
         events.push((call, false, operation));
@@ -27,9 +27,9 @@ pub(super) fn entries(times: &[(u64, Duration, Option<Duration>)]) -> Vec<EventL
     // The numbers of all clients and of the added processes.
     let mut known: BTreeSet<u64> = processes.iter().copied().collect();
     let mut added_last = known.last().copied().unwrap_or(0);
-    let entry = |(_, returns, operation): (Duration, bool, usize)| {
+    let entry = |(_, is_return, operation): (Duration, bool, usize)| {
         let mut process = processes[operation];
-        if returns {
+        if is_return {
             busy.remove(&process);
         } else if !busy.insert(process) {
             // The next number that no client has. After the largest number comes 0.
@@ -40,7 +40,7 @@ pub(super) fn entries(times: &[(u64, Duration, Option<Duration>)]) -> Vec<EventL
             busy.insert(process);
             processes[operation] = process;
         }
-        EventLine { operation, process, returns }
+        EventLine { operation, process, is_return }
     };
     events.into_iter().map(entry).collect()
 }

@@ -2,13 +2,13 @@
 
 use super::{AnyHistory, FailedCas, Format, Malformed, NotRepresentable, Recording, Written};
 use crate::limits::Limits;
-use crate::register::Values;
+use crate::register::ValueSemantics;
 use crate::verdict::{Checked, Violation};
 
 /// The content of a file: a recording whose registers may contain strings and an initial value.
 pub struct File {
     pub(super) recording: Recording,
-    pub(super) values: Values,
+    pub(super) values: ValueSemantics,
 }
 
 impl File {
@@ -55,7 +55,7 @@ impl File {
     /// Returns the number of reads that returned without reporting a value. These are not checked.
     pub fn silent_reads(&self) -> usize {
         let AnyHistory::Register(history) = &self.recording.history else { return 0 };
-        history.operations.iter().filter(|timed| self.values.is_silent(timed)).count()
+        history.operations.iter().filter(|timed| self.values.is_read_without_value(timed)).count()
     }
 
     /// Whether any operation returned with a known result. Otherwise a check proves nothing.
@@ -64,7 +64,7 @@ impl File {
             AnyHistory::KeyValue(history) => history.has_answers(),
             AnyHistory::Register(history) => {
                 let mut returned = history.operations.iter().filter(|it| it.returned.is_some());
-                returned.any(|timed| !self.values.is_silent(timed))
+                returned.any(|timed| !self.values.is_read_without_value(timed))
             }
         }
     }
@@ -88,11 +88,11 @@ impl File {
         };
         let texts = &mut self.values.texts;
         let quoted = value.strip_prefix('"').and_then(|rest| rest.strip_suffix('"'));
-        self.values.initial = Some(match (quoted, texts.known(value), value.parse()) {
-            (Some(text), ..) => texts.number(text),
+        self.values.initial = Some(match (quoted, texts.lookup(value), value.parse()) {
+            (Some(text), ..) => texts.intern(text),
             (None, Some(known), _) => known,
-            (None, None, Ok(number)) => texts.whole(number),
-            (None, None, Err(_)) => texts.number(value),
+            (None, None, Ok(number)) => texts.encode_integer(number),
+            (None, None, Err(_)) => texts.intern(value),
         });
         Ok(())
     }
@@ -100,25 +100,31 @@ impl File {
     /// Returns the initial value of every register as reports show it, or `None` if registers begin
     /// empty.
     pub fn initial(&self) -> Option<String> {
-        self.values.initial.map(|_| self.values.texts.shown(self.values.initial))
+        self.values.initial.map(|_| self.values.texts.format_value(self.values.initial))
     }
 
     /// Returns the recording. Fails if it contains strings, which a recording alone cannot
     /// represent.
     pub(super) fn into_recording(mut self) -> Result<Recording, Malformed> {
-        if let Some(line) = self.values.texts.first_line {
+        if let Some(line) = self.values.texts.first_string_line {
             let problem = "this register holds a string: read the file with format::File::read";
             return Err(Malformed::at(line, problem));
         }
         if let AnyHistory::Register(history) = &mut self.recording.history {
-            let silent = history.operations.iter_mut().filter(|timed| self.values.is_silent(timed));
+            let silent = history
+                .operations
+                .iter_mut()
+                .filter(|timed| self.values.is_read_without_value(timed));
             silent.for_each(|timed| timed.returned = None);
-            let numbers = history.operations.iter_mut().flat_map(|timed| timed.operation.numbers());
+            let numbers =
+                history.operations.iter_mut().flat_map(|timed| timed.operation.values_mut());
             let failed = self.recording.failed.iter_mut().filter_map(|it| match &mut it.written {
                 Written::Number(number) => Some(number),
                 Written::Text(_) => None,
             });
-            numbers.chain(failed).for_each(|number| *number = self.values.texts.meant(*number));
+            numbers
+                .chain(failed)
+                .for_each(|number| *number = self.values.texts.decode_integer(*number));
         }
         Ok(self.recording)
     }

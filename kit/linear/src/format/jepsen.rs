@@ -7,11 +7,11 @@
 //! The text of an error may follow the value, and may continue on any number of lines.
 
 use super::edn::{Reader, Value, escaped};
-use super::events::entries;
-use super::log::{self, Entry};
-use super::{FailedCas, File, Malformed, lines};
+use super::events::chronological_events;
+use super::log::{self, LogEvent};
+use super::{FailedCas, File, Malformed, non_blank_lines};
 use crate::model::Timed;
-use crate::register::{History, Operation, Texts, Values};
+use crate::register::{History, Operation, StringTable, ValueSemantics};
 use std::collections::BTreeSet;
 use std::fmt::Write;
 
@@ -20,32 +20,32 @@ const LOGGERS: [&str; 2] = ["jepsen.util", "jepsen.print"];
 
 /// The lines with which a written log states what its events mean, if Jepsen's meanings would
 /// change the verdict. Other programs skip them, because they come from another logger.
-const NIL_IS_EMPTY: &str = "INFO  linear - a read of nil found the register empty";
-const CAS_COMPARED: &str = "INFO  linear - a failed cas did not find the expected value";
+const NIL_IS_EMPTY_MARKER: &str = "INFO  linear - a read of nil found the register empty";
+const CAS_COMPARED_MARKER: &str = "INFO  linear - a failed cas did not find the expected value";
 
 /// Builds the history of a log's events, with the meanings that the log states.
-pub(super) fn history(
+pub(super) fn build_history(
     text: &str,
-    entries: &[Entry<'_>],
+    entries: &[LogEvent<'_>],
     cas: FailedCas,
 ) -> Result<File, Malformed> {
     let states = |meaning| text.lines().any(|line| line.trim_end() == meaning);
-    let cas = if states(CAS_COMPARED) { FailedCas::Compared } else { cas };
-    let mut file = log::history(entries, cas)?;
-    if states(NIL_IS_EMPTY) {
+    let cas = if states(CAS_COMPARED_MARKER) { FailedCas::Compared } else { cas };
+    let mut file = log::build_history(entries, cas)?;
+    if states(NIL_IS_EMPTY_MARKER) {
         file.treat_nil_as_empty();
     }
     Ok(file)
 }
 
 /// Whether a line belongs to a log, or contains an event.
-pub(super) fn is_line(line: &str) -> bool {
-    logged(line).is_some() || is_event(line)
+pub(super) fn is_log_or_event_line(line: &str) -> bool {
+    logged_message(line).is_some() || is_event(line)
 }
 
 /// Returns the message if the line comes from a logger of operations. After the logger's name comes
 /// a colon, a dash between blanks, or a single blank.
-fn logged(line: &str) -> Option<&str> {
+fn logged_message(line: &str) -> Option<&str> {
     // The first name counts, because an error in the message may mention the other logger.
     let names = LOGGERS.iter().filter_map(|logger| line.split_once(logger));
     let (_, said) = names.min_by_key(|(before, _)| before.len())?;
@@ -56,32 +56,32 @@ fn logged(line: &str) -> Option<&str> {
 
 /// The content of the previous line. It decides whether a line without an event is an error.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Previous {
+enum PreviousLine {
     /// An event that ends with its value, or the start of the file.
     Event,
     /// The text of an error, or another message in a log.
     Text,
 }
 
-pub(super) fn read(text: &str) -> Result<Vec<Entry<'_>>, Malformed> {
-    let first_logged = lines(text).find(|(_, line)| logged(line).is_some());
-    let is_log = first_logged.is_some() && !is_plain(text);
-    let (mut entries, mut previous) = (Vec::new(), Previous::Event);
-    for (number, line) in lines(text) {
-        let event = match logged(line).filter(|_| is_log) {
+pub(super) fn read(text: &str) -> Result<Vec<LogEvent<'_>>, Malformed> {
+    let first_logged = non_blank_lines(text).find(|(_, line)| logged_message(line).is_some());
+    let is_log = first_logged.is_some() && !is_history_txt(text);
+    let (mut entries, mut previous) = (Vec::new(), PreviousLine::Event);
+    for (number, line) in non_blank_lines(text) {
+        let event = match logged_message(line).filter(|_| is_log) {
             // The loggers also write other messages.
             Some(said) => Some(said).filter(|said| is_event(said)),
-            None if is_log && (previous == Previous::Text || !is_of_other_format(line)) => None,
-            None if previous == Previous::Text && !is_surely_event(line) => None,
+            None if is_log && (previous == PreviousLine::Text || !is_of_other_format(line)) => None,
+            None if previous == PreviousLine::Text && !is_surely_event(line) => None,
             None => Some(line.trim_start()),
         };
-        previous = Previous::Text;
+        previous = PreviousLine::Text;
         if let Some(event) = event {
-            let (entry, rest) = entry(event, number)?;
+            let (entry, rest) = parse_event(event, number)?;
             entries.push(entry);
             // Jepsen writes a tab before an error, whose first line may be empty.
             if rest.trim_matches(' ').is_empty() {
-                previous = Previous::Event;
+                previous = PreviousLine::Event;
             }
         }
     }
@@ -96,10 +96,11 @@ pub(super) fn read(text: &str) -> Result<Vec<Entry<'_>>, Malformed> {
 }
 
 /// Whether a file is a history.txt, although its values or errors may mention a logger.
-fn is_plain(text: &str) -> bool {
-    let is_logged = |line| !is_surely_event(line) && logged(line).is_some_and(is_surely_event);
-    lines(text).next().is_some_and(|(_, line)| is_surely_event(line))
-        && !lines(text).any(|(_, line)| is_logged(line))
+fn is_history_txt(text: &str) -> bool {
+    let is_logged =
+        |line| !is_surely_event(line) && logged_message(line).is_some_and(is_surely_event);
+    non_blank_lines(text).next().is_some_and(|(_, line)| is_surely_event(line))
+        && !non_blank_lines(text).any(|(_, line)| is_logged(line))
 }
 
 /// Whether a line is an event even in the middle of an error's text. A client's number and any
@@ -108,7 +109,7 @@ fn is_surely_event(line: &str) -> bool {
     let mut words = line.split_whitespace();
     match (words.next(), words.next()) {
         (Some(process), Some(word)) if process.parse::<u64>().is_ok() => word.starts_with(':'),
-        (Some(_), Some(":info" | ":invoke")) => entry(line.trim_start(), 1).is_ok(),
+        (Some(_), Some(":info" | ":invoke")) => parse_event(line.trim_start(), 1).is_ok(),
         _ => false,
     }
 }
@@ -128,7 +129,7 @@ fn is_event(text: &str) -> bool {
 }
 
 /// Parses an event. Also returns the rest of its line, after the value.
-fn entry(event: &str, line: u64) -> Result<(Entry<'_>, &str), Malformed> {
+fn parse_event(event: &str, line: u64) -> Result<(LogEvent<'_>, &str), Malformed> {
     let parts = || {
         let event = Some(event).filter(|event| is_event(event))?;
         let (process, rest) = event.split_once(char::is_whitespace)?;
@@ -139,49 +140,52 @@ fn entry(event: &str, line: u64) -> Result<(Entry<'_>, &str), Malformed> {
     let expected = "expected process, event, operation and value, as in 0 :invoke :write 1";
     let (process, outcome, verb, value) = parts().ok_or_else(|| Malformed::at(line, expected))?;
     let mut reader = Reader::new(value, line);
-    let (value, rest) = match reader.value(0) {
+    let (value, rest) = match reader.read_value(0) {
         Ok(value) => (value, reader.rest()),
         // The value of a nemesis is only shown, so it may be any text.
         Err(_) if process.starts_with(':') => (Value::Atom(value.trim()), value),
         Err(malformed) => return Err(malformed),
     };
     let (process, outcome, verb) = (process.into(), outcome.into(), verb.into());
-    Ok((Entry { line, process, outcome, verb, key: None, value }, rest))
+    Ok((LogEvent { line, process, outcome, verb, key: None, value }, rest))
 }
 
 /// Writes a log with one line per event.
-pub(super) fn write(history: &History, values: &Values) -> String {
+pub(super) fn write(history: &History, values: &ValueSemantics) -> String {
     // A read without a value is written as pending, because Porcupine takes nil for "empty".
-    let returned = |timed: &Timed<Operation>| timed.returned.filter(|_| !values.is_silent(timed));
+    let returned =
+        |timed: &Timed<Operation>| timed.returned.filter(|_| !values.is_read_without_value(timed));
     let times: Vec<_> = history
         .operations
         .iter()
         .map(|timed| (timed.client, timed.call, returned(timed)))
         .collect();
     let mut text = String::new();
-    for entry in entries(&times) {
+    for entry in chronological_events(&times) {
         let process = entry.process;
         let operation = history.operations[entry.operation].operation;
-        let line = event(history.key(entry.operation), operation, entry.returns, &values.texts);
+        let line =
+            format_event(history.key(entry.operation), operation, entry.is_return, &values.texts);
         let _ = writeln!(text, "INFO  {} - {process}\t{line}", LOGGERS[0]);
     }
     // These lines come last, so that they do not shift the line numbers, which serve as times.
     let answered = history.operations.iter().filter(|timed| returned(timed).is_some());
-    let meanings: BTreeSet<&str> = answered.filter_map(|timed| meaning(timed.operation)).collect();
+    let meanings: BTreeSet<&str> =
+        answered.filter_map(|timed| required_marker_line(timed.operation)).collect();
     text.extend(meanings.into_iter().flat_map(|meaning| [meaning, "\n"]));
     text
 }
 
 /// Returns the line that a log needs if the answer of this operation is to be checked.
-fn meaning(operation: Operation) -> Option<&'static str> {
+fn required_marker_line(operation: Operation) -> Option<&'static str> {
     match operation {
-        Operation::Read(None) => Some(NIL_IS_EMPTY),
-        Operation::CompareAndSet { succeeded: false, .. } => Some(CAS_COMPARED),
+        Operation::Read(None) => Some(NIL_IS_EMPTY_MARKER),
+        Operation::CompareAndSet { succeeded: false, .. } => Some(CAS_COMPARED_MARKER),
         _ => None,
     }
 }
 
-fn event(key: &str, operation: Operation, returns: bool, texts: &Texts) -> String {
+fn format_event(key: &str, operation: Operation, returns: bool, texts: &StringTable) -> String {
     let held = |value: i64| match texts.text(value) {
         Some(text) => format!("\"{}\"", escaped(text)),
         None => value.to_string(),
@@ -201,13 +205,13 @@ fn event(key: &str, operation: Operation, returns: bool, texts: &Texts) -> Strin
     };
     match key {
         "" => format!(":{outcome}\t:{verb}\t{value}"),
-        key => format!(":{outcome}\t:{verb}\t[{} {value}]", written(key)),
+        key => format!(":{outcome}\t:{verb}\t[{} {value}]", format_key(key)),
     }
 }
 
 /// Writes a key in EDN: without quotes if it is a single word.
-fn written(key: &str) -> String {
-    match Reader::new(key, 1).value(0) {
+fn format_key(key: &str) -> String {
+    match Reader::new(key, 1).read_value(0) {
         Ok(Value::Atom(word)) if word == key => key.to_owned(),
         _ => format!("\"{}\"", escaped(key)),
     }

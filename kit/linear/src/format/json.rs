@@ -13,11 +13,11 @@
 //!
 //! The first object also has the `version` of this format. A file without one has version 1.
 
-use super::recording::{Call, Operations};
+use super::recording::{KeyedOperation, MixedHistory};
 use super::{File, Malformed, Recording};
-use crate::kv::{PlainAction, PlainOperation, VERSION, add_line};
+use crate::kv::{PlainAction, PlainOperation, VERSION, append_json_line};
 use crate::model::Timed;
-use crate::register::{self, Texts, Values};
+use crate::register::{self, StringTable, ValueSemantics};
 use crate::report::Unit;
 use serde::de::IgnoredAny;
 use serde::{Deserialize, Serialize};
@@ -25,7 +25,7 @@ use std::borrow::Cow;
 use std::time::Duration;
 
 #[derive(Deserialize)]
-struct Line<'a> {
+struct OperationLine<'a> {
     /// [`refuse_other_version`] checks the version in the first object. Elsewhere, any number will
     /// do.
     #[serde(default, rename = "version")]
@@ -58,18 +58,18 @@ enum Op<'a> {
         #[serde(default, skip_serializing_if = "str::is_empty")]
         key: Cow<'a, str>,
         #[serde(default)]
-        value: Option<Held<'a>>,
+        value: Option<RegisterValue<'a>>,
     },
     Write {
         #[serde(default, skip_serializing_if = "str::is_empty")]
         key: Cow<'a, str>,
-        value: Held<'a>,
+        value: RegisterValue<'a>,
     },
     Cas {
         #[serde(default, skip_serializing_if = "str::is_empty")]
         key: Cow<'a, str>,
-        from: Option<Held<'a>>,
-        to: Held<'a>,
+        from: Option<RegisterValue<'a>>,
+        to: RegisterValue<'a>,
         #[serde(default)]
         ok: bool,
     },
@@ -78,23 +78,23 @@ enum Op<'a> {
 /// The value of a register.
 #[derive(Serialize, Deserialize)]
 #[serde(untagged, expecting = "a register holds an integer or a string")]
-enum Held<'a> {
+enum RegisterValue<'a> {
     Number(i64),
     Text(Cow<'a, str>),
 }
 
 pub(super) fn read(text: &str) -> Result<File, Malformed> {
-    let (mut operations, mut values) = (Operations::default(), Values::default());
+    let (mut operations, mut values) = (MixedHistory::default(), ValueSemantics::default());
     refuse_other_version(text)?;
-    let mut objects = Objects { rest: text, line: 1, column: 0, is_array: false };
+    let mut objects = ObjectReader { rest: text, line: 1, column: 0, is_array: false };
     while let Some((number, line)) = objects.next()? {
         if line.returned.is_some_and(|returned| returned < line.call) {
             return Err(Malformed::at(number, "the operation returns before it is called"));
         }
         let (client, call) = (line.client, Duration::from_nanos(line.call));
         let returned = line.returned.map(Duration::from_nanos);
-        values.texts.line = number;
-        let operation = line.op.call(&mut values.texts);
+        values.texts.current_line = number;
+        let operation = line.op.into_call(&mut values.texts);
         operations.record(number, Timed { client, call, returned, operation })?;
     }
     Ok(File { recording: Recording::from(operations.into_history(Unit::Time)), values })
@@ -104,12 +104,12 @@ pub(super) fn read(text: &str) -> Result<File, Malformed> {
 /// may differ.
 fn refuse_other_version(text: &str) -> Result<(), Malformed> {
     #[derive(Deserialize)]
-    struct First {
+    struct VersionHeader {
         version: u64,
     }
     let begin = text.trim_start_matches(|it: char| it == '[' || it.is_whitespace());
     match serde_json::Deserializer::from_str(begin).into_iter().next() {
-        Some(Ok(First { version })) if version != VERSION => {
+        Some(Ok(VersionHeader { version })) if version != VERSION => {
             let line = text[..text.len() - begin.len()].matches('\n').count() as u64 + 1;
             let problem = format!(
                 "the history has version {version}, but this program reads version {VERSION}: use \
@@ -122,7 +122,7 @@ fn refuse_other_version(text: &str) -> Result<(), Malformed> {
 }
 
 /// Reads the objects of a file one by one, each with its line.
-struct Objects<'a> {
+struct ObjectReader<'a> {
     rest: &'a str,
     /// The line in which the rest begins.
     line: u64,
@@ -131,11 +131,11 @@ struct Objects<'a> {
     is_array: bool,
 }
 
-impl<'a> Objects<'a> {
-    fn next(&mut self) -> Result<Option<(u64, Line<'a>)>, Malformed> {
+impl<'a> ObjectReader<'a> {
+    fn next(&mut self) -> Result<Option<(u64, OperationLine<'a>)>, Malformed> {
         loop {
             let blanks = self.rest.len() - self.rest.trim_start().len();
-            self.pass(blanks);
+            self.advance(blanks);
             match (self.rest.chars().next(), self.is_array) {
                 (None, false) => return Ok(None),
                 (None, true) => {
@@ -146,29 +146,29 @@ impl<'a> Objects<'a> {
                 (Some(','), true) => {}
                 (Some(_), _) => break,
             }
-            self.pass(1);
+            self.advance(1);
         }
         let (object, length) =
-            self.object().map_err(|error| malformed(&error, self.line, self.column))?;
+            self.parse_object().map_err(|error| convert_error(&error, self.line, self.column))?;
         let line = self.line;
-        self.pass(length);
+        self.advance(length);
         Ok(Some((line, object)))
     }
 
     /// Returns the next object and its length. If a line is incomplete, the error refers to that
     /// line and not to the next one.
-    fn object(&self) -> serde_json::Result<(Line<'a>, usize)> {
+    fn parse_object(&self) -> serde_json::Result<(OperationLine<'a>, usize)> {
         let line = self.rest.split('\n').next().unwrap_or_default();
         if self.is_array || line.trim_end() == "{" {
-            return first(self.rest);
+            return parse_first_object(self.rest);
         }
-        first(line).or_else(|error| match error.is_eof() {
-            true => first(self.rest).map_err(|_| error),
+        parse_first_object(line).or_else(|error| match error.is_eof() {
+            true => parse_first_object(self.rest).map_err(|_| error),
             false => Err(error),
         })
     }
 
-    fn pass(&mut self, length: usize) {
+    fn advance(&mut self, length: usize) {
         let (passed, rest) = self.rest.split_at(length);
         self.line += passed.bytes().filter(|&byte| byte == b'\n').count() as u64;
         self.column = match passed.rfind('\n') {
@@ -181,7 +181,7 @@ impl<'a> Objects<'a> {
 
 /// Converts serde's error about JSON that begins in this line and column. serde counts lines from
 /// the start of the JSON.
-fn malformed(error: &serde_json::Error, line: u64, column: usize) -> Malformed {
+fn convert_error(error: &serde_json::Error, line: u64, column: usize) -> Malformed {
     let said = error.to_string();
     let said = said.split(" at line ").next().unwrap_or(&said);
     let before = if error.line() > 1 { 0 } else { column };
@@ -190,28 +190,28 @@ fn malformed(error: &serde_json::Error, line: u64, column: usize) -> Malformed {
 }
 
 /// Refuses text that is not a JSON value. The text begins in this line.
-pub(super) fn refuse_other(text: &str, line: u64) -> Result<(), Malformed> {
+pub(super) fn require_valid_json(text: &str, line: u64) -> Result<(), Malformed> {
     let value = serde_json::from_str::<IgnoredAny>(text);
-    value.map(drop).map_err(|error| malformed(&error, line, 0))
+    value.map(drop).map_err(|error| convert_error(&error, line, 0))
 }
 
 /// Reads the object at the start of the text, and returns its length.
-fn first(text: &str) -> serde_json::Result<(Line<'_>, usize)> {
+fn parse_first_object(text: &str) -> serde_json::Result<(OperationLine<'_>, usize)> {
     let mut objects = serde_json::Deserializer::from_str(text).into_iter();
     let object = objects.next().expect("the text is not blank")?;
     Ok((object, objects.byte_offset()))
 }
 
 impl Op<'_> {
-    fn call(self, texts: &mut Texts) -> Call {
-        let mut number = |held: Held<'_>| match held {
-            Held::Number(number) => texts.whole(number),
-            Held::Text(text) => texts.number(&text),
+    fn into_call(self, texts: &mut StringTable) -> KeyedOperation {
+        let mut number = |held: RegisterValue<'_>| match held {
+            RegisterValue::Number(number) => texts.encode_integer(number),
+            RegisterValue::Text(text) => texts.intern(&text),
         };
         let (key, operation) = match self {
-            Op::Get { key, value } => return on_key(key, PlainAction::Get(value.into())),
-            Op::Put { key, value } => return on_key(key, PlainAction::Put(value.into())),
-            Op::Append { key, value } => return on_key(key, PlainAction::Append(value.into())),
+            Op::Get { key, value } => return key_call(key, PlainAction::Get(value.into())),
+            Op::Put { key, value } => return key_call(key, PlainAction::Put(value.into())),
+            Op::Append { key, value } => return key_call(key, PlainAction::Append(value.into())),
             Op::Read { key, value } => (key, register::Operation::Read(value.map(number))),
             Op::Write { key, value } => (key, register::Operation::Write(number(value))),
             Op::Cas { key, from, to, ok } => {
@@ -219,23 +219,23 @@ impl Op<'_> {
                 (key, register::Operation::CompareAndSet { from, to, succeeded: ok })
             }
         };
-        Call::Register(key.into(), operation)
+        KeyedOperation::Register(key.into(), operation)
     }
 }
 
-fn on_key(key: Cow<'_, str>, action: PlainAction) -> Call {
-    Call::Key(PlainOperation { key: key.into(), action })
+fn key_call(key: Cow<'_, str>, action: PlainAction) -> KeyedOperation {
+    KeyedOperation::Key(PlainOperation { key: key.into(), action })
 }
 
-pub(super) fn write(history: &register::History, values: &Values) -> String {
+pub(super) fn write(history: &register::History, values: &ValueSemantics) -> String {
     let mut text = String::new();
     for (number, timed) in history.operations.iter().enumerate() {
         let Timed { client, call, returned, operation } = *timed;
         // In this format null means that the register was empty.
-        let returned = returned.filter(|_| !values.is_silent(timed));
+        let returned = returned.filter(|_| !values.is_read_without_value(timed));
         let held = |number: i64| match values.texts.text(number) {
-            Some(text) => Held::Text(Cow::Borrowed(text)),
-            None => Held::Number(number),
+            Some(text) => RegisterValue::Text(Cow::Borrowed(text)),
+            None => RegisterValue::Number(number),
         };
         let key = Cow::Borrowed(history.key(number));
         let op = match operation {
@@ -245,7 +245,7 @@ pub(super) fn write(history: &register::History, values: &Values) -> String {
                 Op::Cas { key, from: from.map(held), to: held(to), ok: succeeded }
             }
         };
-        add_line(&mut text, client, (call, returned), op);
+        append_json_line(&mut text, client, (call, returned), op);
     }
     text
 }

@@ -6,11 +6,11 @@
 //! report its value, as in Knossos's registers.
 
 use super::edn::Value;
-use super::recording::{Call, Operations};
+use super::recording::{KeyedOperation, MixedHistory};
 use super::{Event, FailedCas, FailedWrite, File, Malformed, Recording, Written};
 use crate::kv::{PlainAction, PlainOperation};
 use crate::model::Timed;
-use crate::register::{self, Texts, Values};
+use crate::register::{self, StringTable, ValueSemantics};
 use crate::report::Unit;
 use std::borrow::Cow;
 use std::collections::BTreeMap;
@@ -18,7 +18,7 @@ use std::time::Duration;
 
 /// An event as its line describes it.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) struct Entry<'a> {
+pub(super) struct LogEvent<'a> {
     pub line: u64,
     /// The number of a client, or the name of another process.
     pub process: Cow<'a, str>,
@@ -32,11 +32,12 @@ pub(super) struct Entry<'a> {
 }
 
 /// Builds the history of these events, which must be in chronological order.
-pub(super) fn history(entries: &[Entry<'_>], cas: FailedCas) -> Result<File, Malformed> {
+pub(super) fn build_history(entries: &[LogEvent<'_>], cas: FailedCas) -> Result<File, Malformed> {
     // If several events share a line, line numbers cannot serve as times.
     let has_lines = entries.is_sorted_by(|one, next| one.line < next.line);
     let unit = if has_lines { Unit::Line } else { Unit::Event };
-    let mut log = Log { open: BTreeMap::new(), cas, unit, ..Log::default() };
+    let mut log =
+        HistoryBuilder { open_calls: BTreeMap::new(), cas, unit, ..HistoryBuilder::default() };
     for (entry, number) in entries.iter().zip(1..) {
         log.add(entry, if has_lines { entry.line } else { number })?;
     }
@@ -44,19 +45,19 @@ pub(super) fn history(entries: &[Entry<'_>], cas: FailedCas) -> Result<File, Mal
 }
 
 #[derive(Default)]
-struct Log<'a> {
+struct HistoryBuilder<'a> {
     /// The calls that have not returned, with their times, by process.
-    open: BTreeMap<u64, (u64, &'a Entry<'a>)>,
-    operations: Operations,
-    values: Values,
+    open_calls: BTreeMap<u64, (u64, &'a LogEvent<'a>)>,
+    operations: MixedHistory,
+    values: ValueSemantics,
     failed: Vec<FailedWrite>,
     events: Vec<Event>,
     cas: FailedCas,
     unit: Unit,
 }
 
-impl<'a> Log<'a> {
-    fn add(&mut self, entry: &'a Entry<'a>, time: u64) -> Result<(), Malformed> {
+impl<'a> HistoryBuilder<'a> {
+    fn add(&mut self, entry: &'a LogEvent<'a>, time: u64) -> Result<(), Malformed> {
         let Ok(process) = entry.process.parse::<u64>() else {
             let name = entry.process.trim_start_matches(':');
             let says = format!("{name}: {} {}", entry.verb, entry.value);
@@ -64,8 +65,8 @@ impl<'a> Log<'a> {
             return Ok(());
         };
         match entry.outcome.trim_start_matches(':') {
-            "invoke" => self.call(process, entry, time),
-            outcome @ ("ok" | "fail" | "info") => self.end(process, entry, time, outcome),
+            "invoke" => self.add_call(process, entry, time),
+            outcome @ ("ok" | "fail" | "info") => self.add_return(process, entry, time, outcome),
             _ => {
                 let other = &entry.outcome;
                 let problem =
@@ -75,8 +76,15 @@ impl<'a> Log<'a> {
         }
     }
 
-    fn call(&mut self, process: u64, entry: &'a Entry<'a>, time: u64) -> Result<(), Malformed> {
-        let Some((_, earlier)) = self.open.insert(process, (time, entry)) else { return Ok(()) };
+    fn add_call(
+        &mut self,
+        process: u64,
+        entry: &'a LogEvent<'a>,
+        time: u64,
+    ) -> Result<(), Malformed> {
+        let Some((_, earlier)) = self.open_calls.insert(process, (time, entry)) else {
+            return Ok(());
+        };
         let earlier = earlier.line;
         let problem = format!(
             "process {process} makes a call before its call in line {earlier} has returned"
@@ -84,14 +92,14 @@ impl<'a> Log<'a> {
         Err(Malformed::at(entry.line, problem))
     }
 
-    fn end(
+    fn add_return(
         &mut self,
         process: u64,
-        entry: &Entry<'_>,
+        entry: &LogEvent<'_>,
         time: u64,
         outcome: &str,
     ) -> Result<(), Malformed> {
-        let (called, call) = self.open.remove(&process).ok_or_else(|| {
+        let (called, call) = self.open_calls.remove(&process).ok_or_else(|| {
             Malformed::at(entry.line, format!("process {process} returns without a call"))
         })?;
         if call.verb != entry.verb || call.key != entry.key {
@@ -103,10 +111,10 @@ impl<'a> Log<'a> {
             call.verb == "cas" && call.value == entry.value && self.cas == FailedCas::Compared;
         // Only the return of a read contains its value.
         let telling = if outcome == "ok" && is_read { entry } else { call };
-        let done = telling.call(outcome == "ok", &mut self.values.texts)?;
+        let done = telling.parse_call(outcome == "ok", &mut self.values.texts)?;
         if outcome == "fail" && !was_compared {
             let called = Duration::from_nanos(called);
-            self.failed.extend(done.failed(called, &self.values.texts));
+            self.failed.extend(done.into_failed_write(called, &self.values.texts));
             return Ok(());
         }
         let returned = Some(time).filter(|_| outcome != "info");
@@ -117,7 +125,7 @@ impl<'a> Log<'a> {
         &mut self,
         line: u64,
         client: u64,
-        operation: Call,
+        operation: KeyedOperation,
         (called, returned): (u64, Option<u64>),
     ) -> Result<(), Malformed> {
         let (call, returned) = (Duration::from_nanos(called), returned.map(Duration::from_nanos));
@@ -126,8 +134,8 @@ impl<'a> Log<'a> {
 
     /// Adds the calls that never returned as pending operations.
     fn finish(mut self) -> Result<File, Malformed> {
-        for (process, (called, entry)) in std::mem::take(&mut self.open) {
-            let call = entry.call(false, &mut self.values.texts)?;
+        for (process, (called, entry)) in std::mem::take(&mut self.open_calls) {
+            let call = entry.parse_call(false, &mut self.values.texts)?;
             self.record(entry.line, process, call, (called, None))?;
         }
         self.values.none_is_unknown = true;
@@ -137,10 +145,14 @@ impl<'a> Log<'a> {
     }
 }
 
-impl Entry<'_> {
+impl LogEvent<'_> {
     /// Parses the operation in this line.
-    fn call(&self, succeeded: bool, texts: &mut Texts) -> Result<Call, Malformed> {
-        texts.line = self.line;
+    fn parse_call(
+        &self,
+        succeeded: bool,
+        texts: &mut StringTable,
+    ) -> Result<KeyedOperation, Malformed> {
+        texts.current_line = self.line;
         let on_key: Option<fn(String) -> PlainAction> = match &*self.verb {
             "get" => Some(PlainAction::Get),
             "put" => Some(PlainAction::Put),
@@ -155,8 +167,8 @@ impl Entry<'_> {
             }
         };
         let call = match on_key {
-            Some(action) => self.of_key(action),
-            None => self.of_register(succeeded, texts),
+            Some(action) => self.parse_key_call(action),
+            None => self.parse_register_call(succeeded, texts),
         };
         call.ok_or_else(|| {
             let mut problem =
@@ -168,7 +180,7 @@ impl Entry<'_> {
         })
     }
 
-    fn of_key(&self, action: fn(String) -> PlainAction) -> Option<Call> {
+    fn parse_key_call(&self, action: fn(String) -> PlainAction) -> Option<KeyedOperation> {
         let (key, value) = match (&self.key, &self.value) {
             (Some(key), value) => (key, value),
             (None, Value::List(pair)) => (pair.first()?, pair.get(1)?),
@@ -179,12 +191,16 @@ impl Entry<'_> {
             Value::Atom("nil") if self.verb == "get" => String::new(),
             _ => return None,
         };
-        Some(Call::Key(PlainOperation { key: name(key), action: action(text) }))
+        Some(KeyedOperation::Key(PlainOperation { key: key_name(key), action: action(text) }))
     }
 
     /// Parses an operation on a register. Jepsen's independent keys are part of the value: `[key
     /// value]` or `[key [from to]]`. Some logs have `[key from to]`.
-    fn of_register(&self, succeeded: bool, texts: &mut Texts) -> Option<Call> {
+    fn parse_register_call(
+        &self,
+        succeeded: bool,
+        texts: &mut StringTable,
+    ) -> Option<KeyedOperation> {
         let items = match &self.value {
             Value::List(items) => items.as_slice(),
             _ => &[],
@@ -200,19 +216,20 @@ impl Entry<'_> {
             (None, _, false) => (None, whole),
         };
         let operation = match (&*self.verb, values) {
-            ("read", [value]) => register::Operation::Read(held(value, texts)?),
-            ("write", [value]) => register::Operation::Write(held(value, texts)??),
+            ("read", [value]) => register::Operation::Read(parse_register_value(value, texts)?),
+            ("write", [value]) => register::Operation::Write(parse_register_value(value, texts)??),
             ("cas", [from, to]) => {
-                let (from, to) = (held(from, texts)?, held(to, texts)??);
+                let (from, to) =
+                    (parse_register_value(from, texts)?, parse_register_value(to, texts)??);
                 register::Operation::CompareAndSet { from, to, succeeded }
             }
             _ => return None,
         };
-        Some(Call::Register(key.map(name).unwrap_or_default(), operation))
+        Some(KeyedOperation::Register(key.map(key_name).unwrap_or_default(), operation))
     }
 }
 
-fn name(key: &Value<'_>) -> String {
+fn key_name(key: &Value<'_>) -> String {
     match key {
         Value::Text(text) => text.to_string(),
         other => other.to_string(),
@@ -221,30 +238,30 @@ fn name(key: &Value<'_>) -> String {
 
 /// Parses the value of a register: nothing for `nil`, an integer, or a string. Any other word
 /// counts as a string.
-fn held(value: &Value<'_>, texts: &mut Texts) -> Option<Option<i64>> {
+fn parse_register_value(value: &Value<'_>, texts: &mut StringTable) -> Option<Option<i64>> {
     match value {
         Value::Atom("nil") => Some(None),
         // A large integer may end with N, which does not change its value.
         Value::Atom(word) => Some(Some(match word.strip_suffix('N').unwrap_or(word).parse() {
-            Ok(number) => texts.whole(number),
-            Err(_) => texts.number(word),
+            Ok(number) => texts.encode_integer(number),
+            Err(_) => texts.intern(word),
         })),
-        Value::Text(text) => Some(Some(texts.number(text))),
+        Value::Text(text) => Some(Some(texts.intern(text))),
         Value::List(_) | Value::Map(_) => None,
     }
 }
 
-impl Call {
+impl KeyedOperation {
     /// Returns this operation as a failed write, or `None` if it only reads.
-    fn failed(self, call: Duration, texts: &Texts) -> Option<FailedWrite> {
+    fn into_failed_write(self, call: Duration, texts: &StringTable) -> Option<FailedWrite> {
         let (key, says, written) = match self {
-            Call::Register(key, operation) => match operation {
+            KeyedOperation::Register(key, operation) => match operation {
                 register::Operation::Read(_) => return None,
                 register::Operation::Write(to) | register::Operation::CompareAndSet { to, .. } => {
                     (key, operation.describe(false, texts), Written::Number(to))
                 }
             },
-            Call::Key(PlainOperation { key, action }) => {
+            KeyedOperation::Key(PlainOperation { key, action }) => {
                 let (verb, text) = match action {
                     PlainAction::Get(_) => return None,
                     PlainAction::Put(text) => ("put", text),

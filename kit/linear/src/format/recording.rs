@@ -1,10 +1,10 @@
 //! The content of a file: a history, and other events that the file contains.
 
-use super::{FailedCas, Format, Malformed, NotRepresentable, jepsen, json, maps, read};
+use super::{FailedCas, Format, Malformed, NotRepresentable, event_maps, jepsen, json, read};
 use crate::kv::{self, PlainOperation};
 use crate::limits::Limits;
 use crate::model::Timed;
-use crate::register::{self, PLAIN, Values};
+use crate::register::{self, INTEGER_SEMANTICS, ValueSemantics};
 use crate::report::Unit;
 use crate::verdict::{Checked, Violation};
 use std::time::Duration;
@@ -59,27 +59,27 @@ pub struct Event {
 }
 
 /// An operation with its key or register.
-pub(super) enum Call {
+pub(super) enum KeyedOperation {
     Register(String, register::Operation),
     Key(PlainOperation),
 }
 
 /// The history of a file that is being read.
 #[derive(Default)]
-pub(super) struct Operations {
+pub(super) struct MixedHistory {
     keys: kv::History,
     registers: register::History,
 }
 
-impl Operations {
+impl MixedHistory {
     /// Records the operation that this line describes.
-    pub fn record(&mut self, line: u64, timed: Timed<Call>) -> Result<(), Malformed> {
+    pub fn record(&mut self, line: u64, timed: Timed<KeyedOperation>) -> Result<(), Malformed> {
         let Timed { client, call, returned, operation } = timed;
         match operation {
-            Call::Register(key, operation) => {
+            KeyedOperation::Register(key, operation) => {
                 self.registers.record(&key, Timed { client, call, returned, operation });
             }
-            Call::Key(operation) => {
+            KeyedOperation::Key(operation) => {
                 self.keys.record((&Timed { client, call, returned, operation }).into());
             }
         }
@@ -107,30 +107,37 @@ impl From<AnyHistory> for Recording {
 }
 
 /// The number of failed writes that a remark names. If there are more, it names the last ones.
-const MOST_NAMED: usize = 3;
+const MAX_FAILED_WRITES_SHOWN: usize = 3;
 
 /// The limits for checking whether another initial value makes a history linearizable.
-const INITIAL: Limits<'static> = Limits { steps: 1_000_000, report_steps: 0, ..Limits::DEFAULT };
+const INITIAL_VALUE_LIMITS: Limits<'static> =
+    Limits { steps: 1_000_000, report_steps: 0, ..Limits::DEFAULT };
 
 impl Recording {
     /// Returns possible explanations of a violation other than a bug in the service, one sentence
     /// each. Either failed writes took effect after all, or the registers had an initial value.
     pub fn remarks(&self, violation: &Violation) -> Vec<String> {
-        self.remarks_with(&PLAIN, violation)
+        self.remarks_with(&INTEGER_SEMANTICS, violation)
     }
 
-    pub(crate) fn remarks_with(&self, values: &Values, violation: &Violation) -> Vec<String> {
+    pub(crate) fn remarks_with(
+        &self,
+        values: &ValueSemantics,
+        violation: &Violation,
+    ) -> Vec<String> {
         let is_read = |failed: &&FailedWrite| {
-            failed.key == violation.key && self.history.has_read(violation.stuck, failed)
+            failed.key == violation.key
+                && self.history.observed_failed_write(violation.stuck, failed)
         };
         let mut named: Vec<&FailedWrite> = self.failed.iter().filter(is_read).collect();
         named.sort_by_key(|failed| failed.call);
         let sentence = |failed: &&FailedWrite| {
-            let at = self.history.unit().moment(failed.call.as_nanos() as u64);
+            let at = self.history.unit().format_time(failed.call.as_nanos() as u64);
             format!("{} ({at}) is recorded as failed, so it counts as not done", failed.says)
         };
-        let failed = named[named.len().saturating_sub(MOST_NAMED)..].iter().map(sentence);
-        let initial = || self.history.likely_initial(values, violation);
+        let failed =
+            named[named.len().saturating_sub(MAX_FAILED_WRITES_SHOWN)..].iter().map(sentence);
+        let initial = || self.history.suggest_initial_value(values, violation);
         failed.chain(named.is_empty().then(initial).flatten()).collect()
     }
 }
@@ -143,19 +150,19 @@ impl AnyHistory {
 
     /// Writes the history in the given format.
     pub fn write(&self, format: Format) -> Result<String, NotRepresentable> {
-        self.write_with(&PLAIN, format)
+        self.write_with(&INTEGER_SEMANTICS, format)
     }
 
     pub(super) fn write_with(
         &self,
-        values: &Values,
+        values: &ValueSemantics,
         format: Format,
     ) -> Result<String, NotRepresentable> {
         let refuse = |problem: &str| Err(NotRepresentable(problem.to_owned()));
         match (self, format) {
             (AnyHistory::KeyValue(history), Format::Json) => Ok(history.to_json()),
             (AnyHistory::Register(history), Format::Json) => Ok(json::write(history, values)),
-            (AnyHistory::KeyValue(history), Format::Porcupine) => Ok(maps::write(history)),
+            (AnyHistory::KeyValue(history), Format::Porcupine) => Ok(event_maps::write(history)),
             (AnyHistory::KeyValue(_), Format::Jepsen) => {
                 refuse("a Jepsen log contains registers, but this history has keys")
             }
@@ -182,10 +189,10 @@ impl AnyHistory {
 
     /// Checks whether the history is linearizable.
     pub fn check(&self, limits: &Limits<'_>) -> Checked {
-        self.check_with(&PLAIN, limits)
+        self.check_with(&INTEGER_SEMANTICS, limits)
     }
 
-    pub(super) fn check_with(&self, values: &Values, limits: &Limits<'_>) -> Checked {
+    pub(super) fn check_with(&self, values: &ValueSemantics, limits: &Limits<'_>) -> Checked {
         match self {
             AnyHistory::KeyValue(history) => history.check(limits),
             AnyHistory::Register(history) => history.check_with(values, limits),
@@ -194,18 +201,22 @@ impl AnyHistory {
 
     /// Returns a remark if another initial value would make the history linearizable: the value
     /// that the impossible operation found.
-    fn likely_initial(&self, values: &Values, violation: &Violation) -> Option<String> {
+    fn suggest_initial_value(
+        &self,
+        values: &ValueSemantics,
+        violation: &Violation,
+    ) -> Option<String> {
         let AnyHistory::Register(history) = self else { return None };
-        let initial = history.operations[violation.stuck].operation.found();
+        let initial = history.operations[violation.stuck].operation.observed_value();
         if initial.is_none() || values.initial.is_some() {
             return None;
         }
-        let values = Values { initial, ..values.clone() };
-        let value = values.texts.shown(initial);
+        let values = ValueSemantics { initial, ..values.clone() };
+        let value = values.texts.format_value(initial);
         let says = format!(
             "the history is linearizable if registers begin with {value}: --initial {value}"
         );
-        history.check_with(&values, &INITIAL).verdict.is_ok().then_some(says)
+        history.check_with(&values, &INITIAL_VALUE_LIMITS).verdict.is_ok().then_some(says)
     }
 
     /// Returns the unit of the operations' times.
@@ -218,16 +229,16 @@ impl AnyHistory {
 
     /// Whether an operation read the value of this failed write, and did not return before the
     /// write was called.
-    fn has_read(&self, operation: usize, failed: &FailedWrite) -> bool {
+    fn observed_failed_write(&self, operation: usize, failed: &FailedWrite) -> bool {
         match (self, &failed.written) {
             (AnyHistory::Register(history), Written::Number(written)) => {
                 let timed = &history.operations[operation];
-                timed.operation.found() == Some(*written)
+                timed.operation.observed_value() == Some(*written)
                     && timed.returned.is_none_or(|end| end >= failed.call)
             }
             (AnyHistory::KeyValue(history), Written::Text(written)) => {
                 let mut is_read = false;
-                history.with(operation, |found| {
+                history.with_operation(operation, |found| {
                     is_read = matches!(found.action, kv::Action::Get(value)
                         if !written.is_empty() && value.contains(written.as_str()))
                         && found.returned.is_none_or(|end| end >= failed.call);

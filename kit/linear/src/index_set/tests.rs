@@ -30,8 +30,8 @@ proptest! {
         prop_assert_eq!(ours.next_from(from), model.range(from..).next().copied());
         let range = from..from + width;
         let is_within = |number: &usize| range.contains(number);
-        prop_assert_eq!(ours.has_within(range.clone()), model.iter().any(is_within));
-        prop_assert_eq!(ours.is_within(range.clone()), model.iter().all(is_within));
+        prop_assert_eq!(ours.has_member_in(range.clone()), model.iter().any(is_within));
+        prop_assert_eq!(ours.is_subset_of_range(range.clone()), model.iter().all(is_within));
     }
 }
 

@@ -1,7 +1,7 @@
 //! Records the operations of a key/value service's clients, and their results.
 
 use crate::report::Unit;
-use crate::timeline::Times;
+use crate::timeline::Interval;
 use crate::trie::{Position, Trie};
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -37,27 +37,27 @@ pub enum Action<'a> {
 /// The operations of all clients, in the order in which they were recorded.
 #[derive(Default)]
 pub struct History {
-    numbers: BTreeMap<String, u32>,
-    pub(super) keys: Vec<Key>,
+    key_numbers: BTreeMap<String, u32>,
+    pub(super) keys: Vec<KeyRecord>,
     /// For each operation, the number of its key and its index among the operations of that key.
-    order: Vec<(u32, u32)>,
+    operation_locations: Vec<(u32, u32)>,
     /// The unit of the operations' times.
     pub unit: Unit,
 }
 
-pub(super) struct Key {
+pub(super) struct KeyRecord {
     pub name: String,
     pub values: Trie,
     /// The strings of all puts and appends, joined.
-    written: Vec<u8>,
-    pub operations: Vec<Stored>,
+    written_bytes: Vec<u8>,
+    pub operations: Vec<StoredOperation>,
 }
 
 /// An operation in its compact form.
-pub(super) struct Stored {
+pub(super) struct StoredOperation {
     pub number: u32,
     pub client: u64,
-    pub times: Times,
+    pub times: Interval,
     /// The texts are ranges of the joined strings.
     effect: Effect<Range<u32>>,
 }
@@ -82,29 +82,30 @@ impl History {
             operation.returned.is_none_or(|returned| returned >= operation.call),
             "an operation cannot return before its call: {operation:?}"
         );
-        let number = u32::try_from(self.order.len()).expect("fewer than 2^32 operations");
-        let key_number = self.key_number(operation.key);
+        let number =
+            u32::try_from(self.operation_locations.len()).expect("fewer than 2^32 operations");
+        let key_number = self.intern_key(operation.key);
         let key = &mut self.keys[key_number as usize];
         let effect = match operation.action {
             // The value of a pending get is unknown.
             Action::Get(_) if operation.returned.is_none() => Effect::Get(Position::ROOT),
             Action::Get(value) => Effect::Get(key.values.insert(value.as_bytes())),
-            Action::Put(text) => Effect::Put(key.write(text)),
-            Action::Append(text) => Effect::Append(key.write(text)),
+            Action::Put(text) => Effect::Put(key.store_text(text)),
+            Action::Append(text) => Effect::Append(key.store_text(text)),
         };
-        self.order.push((key_number, key.operations.len() as u32));
-        let times = Times::new(operation.call, operation.returned);
-        key.operations.push(Stored { number, client: operation.client, times, effect });
+        self.operation_locations.push((key_number, key.operations.len() as u32));
+        let times = Interval::new(operation.call, operation.returned);
+        key.operations.push(StoredOperation { number, client: operation.client, times, effect });
     }
 
     /// Returns the number of operations.
     pub fn len(&self) -> usize {
-        self.order.len()
+        self.operation_locations.len()
     }
 
     /// Whether the history has no operations.
     pub fn is_empty(&self) -> bool {
-        self.order.is_empty()
+        self.operation_locations.is_empty()
     }
 
     /// Whether any operation has returned.
@@ -126,14 +127,15 @@ impl History {
 
     /// Calls `each` with every operation, in the order in which they were recorded.
     pub fn for_each(&self, mut each: impl FnMut(Operation<'_>)) {
-        (0..self.order.len()).for_each(|number| self.with(number, &mut each));
+        (0..self.operation_locations.len())
+            .for_each(|number| self.with_operation(number, &mut each));
     }
 
     /// Calls `each` with the operation with this number, counted from 0.
-    pub(crate) fn with(&self, number: usize, each: impl FnOnce(Operation<'_>)) {
-        let (key, place) = self.order[number];
+    pub(crate) fn with_operation(&self, number: usize, each: impl FnOnce(Operation<'_>)) {
+        let (key, place) = self.operation_locations[number];
         let key = &self.keys[key as usize];
-        let Stored { client, times, .. } = key.operations[place as usize];
+        let StoredOperation { client, times, .. } = key.operations[place as usize];
         let effect = key.effect(&key.operations[place as usize]);
         let text = match effect {
             Effect::Get(position) => key.values.text(position),
@@ -155,32 +157,33 @@ impl History {
         });
     }
 
-    fn key_number(&mut self, name: &str) -> u32 {
-        if let Some(&number) = self.numbers.get(name) {
+    fn intern_key(&mut self, name: &str) -> u32 {
+        if let Some(&number) = self.key_numbers.get(name) {
             return number;
         }
         let number = self.keys.len() as u32;
-        self.numbers.insert(name.to_owned(), number);
-        self.keys.push(Key {
+        self.key_numbers.insert(name.to_owned(), number);
+        self.keys.push(KeyRecord {
             name: name.to_owned(),
             values: Trie::new(),
-            written: Vec::new(),
+            written_bytes: Vec::new(),
             operations: Vec::new(),
         });
         number
     }
 }
 
-impl Key {
-    fn write(&mut self, text: &str) -> Range<u32> {
+impl KeyRecord {
+    fn store_text(&mut self, text: &str) -> Range<u32> {
         let narrow = |length| u32::try_from(length).expect("less than 4 GiB is written to a key");
-        let start = narrow(self.written.len());
-        self.written.extend_from_slice(text.as_bytes());
-        start..narrow(self.written.len())
+        let start = narrow(self.written_bytes.len());
+        self.written_bytes.extend_from_slice(text.as_bytes());
+        start..narrow(self.written_bytes.len())
     }
 
-    pub fn effect(&self, stored: &Stored) -> Effect<&[u8]> {
-        let text = |range: &Range<u32>| &self.written[range.start as usize..range.end as usize];
+    pub fn effect(&self, stored: &StoredOperation) -> Effect<&[u8]> {
+        let text =
+            |range: &Range<u32>| &self.written_bytes[range.start as usize..range.end as usize];
         match &stored.effect {
             Effect::Get(position) => Effect::Get(*position),
             Effect::Put(range) => Effect::Put(text(range)),
@@ -189,7 +192,7 @@ impl Key {
     }
 }
 
-impl Stored {
+impl StoredOperation {
     pub fn is_read(&self) -> bool {
         matches!(self.effect, Effect::Get(_))
     }

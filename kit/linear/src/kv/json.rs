@@ -9,7 +9,7 @@ use std::time::Duration;
 pub(crate) const VERSION: u64 = 1;
 
 #[derive(Serialize)]
-struct Line<Fields> {
+struct OperationLine<Fields> {
     #[serde(skip_serializing_if = "Option::is_none")]
     version: Option<u64>,
     client: u64,
@@ -22,14 +22,14 @@ struct Line<Fields> {
 
 /// The fields of an operation on a key.
 #[derive(Serialize)]
-struct OnKey<'a> {
+struct KeyFields<'a> {
     op: &'static str,
     key: &'a str,
     value: &'a str,
 }
 
 /// Adds the line of an operation. `fields` contains everything except the client and the times.
-pub(crate) fn add_line(
+pub(crate) fn append_json_line(
     text: &mut String,
     client: u64,
     (call, returned): (Duration, Option<Duration>),
@@ -38,7 +38,7 @@ pub(crate) fn add_line(
     let nanoseconds = |time: Duration| u64::try_from(time.as_nanos()).unwrap_or(u64::MAX);
     let (call, returned) = (nanoseconds(call), returned.map(nanoseconds));
     let version = text.is_empty().then_some(VERSION);
-    let line = serde_json::to_string(&Line { version, client, call, returned, fields });
+    let line = serde_json::to_string(&OperationLine { version, client, call, returned, fields });
     *text += &line.expect("numbers and texts can be written as JSON");
     text.push('\n');
 }
@@ -54,7 +54,12 @@ impl History {
                 Action::Append(value) => ("append", value),
             };
             let times = (operation.call, operation.returned);
-            add_line(&mut text, operation.client, times, OnKey { op, key: operation.key, value });
+            append_json_line(
+                &mut text,
+                operation.client,
+                times,
+                KeyFields { op, key: operation.key, value },
+            );
         });
         text
     }

@@ -1,27 +1,28 @@
 //! The operations of one key: how a search sees them, and how reports describe them. A report also
 //! shows where a read differs from the value.
 
-use super::history::{Effect, History, Key, Stored};
+use super::history::{Effect, History, KeyRecord, StoredOperation};
 use super::layout::Layout;
 use super::state::KvState;
-use crate::check::judge;
+use crate::check::check_partitions;
 use crate::excerpt::{excerpt, tail};
 use crate::limits::Limits;
 use crate::partition::Partition;
 use crate::report::Unit;
-use crate::timeline::Times;
+use crate::timeline::Interval;
 use crate::trie::common_prefix;
 use crate::verdict::Checked;
 
 impl History {
     /// Checks whether the history is linearizable.
     pub fn check(&self, limits: &Limits<'_>) -> Checked {
-        judge(&self.partitions(), limits)
+        check_partitions(&self.partitions(), limits)
     }
 
     /// Returns the operations by key, without pending gets.
     pub(crate) fn partitions(&self) -> Vec<KeyHistory<'_>> {
-        let is_relevant = |stored: &&Stored| !(stored.is_read() && stored.times.is_pending());
+        let is_relevant =
+            |stored: &&StoredOperation| !(stored.is_read() && stored.times.is_pending());
         let partitions = self.keys.iter().map(|key| KeyHistory {
             key,
             operations: key.operations.iter().filter(is_relevant).collect(),
@@ -33,8 +34,8 @@ impl History {
 
 /// The operations of one key, without pending gets.
 pub(crate) struct KeyHistory<'a> {
-    key: &'a Key,
-    operations: Vec<&'a Stored>,
+    key: &'a KeyRecord,
+    operations: Vec<&'a StoredOperation>,
     unit: Unit,
 }
 
@@ -47,7 +48,7 @@ impl Partition for KeyHistory<'_> {
         self.operations.len()
     }
 
-    fn times(&self, operation: usize) -> Times {
+    fn times(&self, operation: usize) -> Interval {
         self.operations[operation].times
     }
 
@@ -55,7 +56,7 @@ impl Partition for KeyHistory<'_> {
         self.operations[operation].is_read()
     }
 
-    fn initial_state(&self, operations: &[usize], _: &[Times], prunes: bool) -> KvState {
+    fn initial_state(&self, operations: &[usize], _: &[Interval], prunes: bool) -> KvState {
         let effects: Vec<_> = operations.iter().map(|&operation| self.effect(operation)).collect();
         KvState::new(Layout::new(&self.key.values, &effects, prunes))
     }
@@ -64,7 +65,7 @@ impl Partition for KeyHistory<'_> {
         &self.key.name
     }
 
-    fn number(&self, operation: usize) -> usize {
+    fn index_in_history(&self, operation: usize) -> usize {
         self.operations[operation].number as usize
     }
 
@@ -78,13 +79,13 @@ impl Partition for KeyHistory<'_> {
             Effect::Append(text) => format!("append {}", excerpt(text, 0)),
             Effect::Get(position) => {
                 let value = self.key.values.text(position);
-                let point = self.difference(operation, &value, shown);
+                let point = self.first_difference(operation, &value, shown);
                 format!("get -> {}", excerpt(&value, point))
             }
         }
     }
 
-    fn states(&self, order: &[usize]) -> Vec<String> {
+    fn describe_states(&self, order: &[usize]) -> Vec<String> {
         let mut value = String::new();
         let mut after = |&operation: &usize| {
             match self.effect(operation) {
@@ -97,13 +98,13 @@ impl Partition for KeyHistory<'_> {
         order.iter().map(&mut after).collect()
     }
 
-    fn reason(&self, order: &[usize], stuck: usize) -> String {
+    fn explain_stuck(&self, order: &[usize], stuck: usize) -> String {
         let Effect::Get(position) = self.effect(stuck) else {
             return String::from("no time is left for it to take effect");
         };
         let value = self.key.values.text(position);
-        let present = Present::after(self, order);
-        let common = present.common(&value);
+        let present = AttributedValue::after_operations(self, order);
+        let common = present.common_prefix_length(&value);
         let returned = format!("get returned {}", excerpt(&value, common));
         if present.text.is_empty() {
             return format!("{returned}, but the value was \"\" then");
@@ -111,12 +112,12 @@ impl Partition for KeyHistory<'_> {
         format!(
             "{returned}\n  but the value was {}\n  {}",
             excerpt(&present.text, common),
-            self.at_the_difference(&value, &present, common, self.times(stuck).returned)
+            self.describe_difference(&value, &present, common, self.times(stuck).returned)
         )
     }
 
-    fn moment(&self, nanoseconds: u64) -> String {
-        self.unit.moment(nanoseconds)
+    fn format_time(&self, nanoseconds: u64) -> String {
+        self.unit.format_time(nanoseconds)
     }
 }
 
@@ -127,7 +128,7 @@ impl<'a> KeyHistory<'a> {
 
     /// Returns the offset at which a value first differs from another one in the report, or its
     /// length.
-    fn difference(&self, operation: usize, value: &[u8], shown: &[usize]) -> usize {
+    fn first_difference(&self, operation: usize, value: &[u8], shown: &[usize]) -> usize {
         let others = shown.iter().filter(|&&other| other != operation);
         let differences = others.filter_map(|&other| match self.effect(other) {
             Effect::Get(position) => {
@@ -140,20 +141,22 @@ impl<'a> KeyHistory<'a> {
     }
 
     /// Shows how both values continue after their common prefix.
-    fn at_the_difference(
+    fn describe_difference(
         &self,
         value: &[u8],
-        present: &Present,
+        present: &AttributedValue,
         common: usize,
         returned: u64,
     ) -> String {
-        let expected = match present.piece_at(common) {
-            Some(operation) => format!("the value continues with {}", self.named(operation)),
+        let expected = match present.writer_at(common) {
+            Some(operation) => {
+                format!("the value continues with {}", self.describe_write(operation))
+            }
             None => String::from("the value ends"),
         };
         let found = match self.writer_of(&value[common..], returned) {
             _ if common == value.len() => String::from("the get ends"),
-            Some(operation) => format!("the get continues with {}", self.named(operation)),
+            Some(operation) => format!("the get continues with {}", self.describe_write(operation)),
             None => {
                 format!(
                     "the get continues with {}, which no operation wrote",
@@ -182,29 +185,29 @@ impl<'a> KeyHistory<'a> {
     }
 
     /// Names an operation within a sentence.
-    fn named(&self, operation: usize) -> String {
+    fn describe_write(&self, operation: usize) -> String {
         let stored = self.operations[operation];
         let (verb, text) = match self.effect(operation) {
             Effect::Append(text) => ("append", text),
             Effect::Put(text) => ("put", text),
             Effect::Get(_) => ("get", &b""[..]),
         };
-        let call = self.moment(stored.times.call);
+        let call = self.format_time(stored.times.call);
         format!("client {}'s {verb} {}, called at {call}", stored.client, excerpt(text, 0))
     }
 }
 
 /// A value, and the operation that wrote each piece of it.
-struct Present {
+struct AttributedValue {
     text: Vec<u8>,
     /// The writer and the end of each piece.
     pieces: Vec<(usize, usize)>,
 }
 
-impl Present {
+impl AttributedValue {
     /// Returns the value after these operations.
-    fn after(history: &KeyHistory<'_>, order: &[usize]) -> Present {
-        let mut present = Present { text: Vec::new(), pieces: Vec::new() };
+    fn after_operations(history: &KeyHistory<'_>, order: &[usize]) -> AttributedValue {
+        let mut present = AttributedValue { text: Vec::new(), pieces: Vec::new() };
         for &operation in order {
             let text = match history.effect(operation) {
                 Effect::Get(_) => continue,
@@ -222,14 +225,14 @@ impl Present {
     }
 
     /// Returns the length of the common prefix with `value`, rounded down to whole pieces.
-    fn common(&self, value: &[u8]) -> usize {
+    fn common_prefix_length(&self, value: &[u8]) -> usize {
         let bytes = common_prefix(&self.text, value);
         let ends = self.pieces.iter().map(|&(_, end)| end);
         ends.take_while(|&end| end <= bytes).last().unwrap_or(0)
     }
 
     /// Returns the operation that wrote this byte.
-    fn piece_at(&self, byte: usize) -> Option<usize> {
+    fn writer_at(&self, byte: usize) -> Option<usize> {
         self.pieces.iter().find(|&&(_, end)| end > byte).map(|&(operation, _)| operation)
     }
 }

@@ -3,19 +3,19 @@
 //! the counts that the pruning rules of [`super::state`] need.
 
 use super::history::Effect;
-use super::visible_values::{INITIAL, InternedTexts, VisibleValues};
-use crate::lists::{Lists, count_smaller};
-use crate::sole_writers::{Writer, Writers, begins_alone};
-use crate::timeline::{NEVER, Times};
+use super::visible_values::{INITIAL_VALUE, InternedTexts, VisibleValues};
+use crate::packed_lists::{PackedLists, count_smaller};
+use crate::sole_writers::{Writer, Writers, starts_with_isolated_write};
+use crate::timeline::{Interval, NEVER};
 use crate::trie::{Position, Trie};
 use std::ops::Range;
 
 /// The sources of a read are counted only up to this number of puts. Rule 2 never applies to a read
 /// with more.
-const MOST_SOURCES: i64 = 16;
+const MAX_COUNTED_SOURCES: i64 = 16;
 
 /// Rule 3 never applies to the values that a string leads to if there are more than this.
-const MOST_TARGETS: usize = 16;
+const MAX_APPEND_TARGETS: usize = 16;
 
 /// Stands for all values that no read can observe.
 pub(crate) const INVISIBLE: u32 = u32::MAX;
@@ -25,7 +25,7 @@ const UNCOUNTED: u32 = u32::MAX;
 
 /// An operation as the search sees it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Kind {
+pub(crate) enum SearchOperation {
     /// Reads this value, which may be invisible. `read` is the number of the read.
     Get { value: u32, read: u32 },
     /// Puts this value, which may be invisible.
@@ -39,9 +39,9 @@ pub(crate) enum Kind {
 /// The fields after `prunes` are computed when a search starts.
 #[derive(Default)]
 pub(crate) struct Layout {
-    pub kinds: Vec<Kind>,
+    pub operations: Vec<SearchOperation>,
     /// The number of different strings that are appended.
-    texts: usize,
+    text_count: usize,
     pub visible: VisibleValues,
     pub prunes: bool,
     pub is_pending: Vec<bool>,
@@ -49,11 +49,11 @@ pub(crate) struct Layout {
     /// are numbered in the order of their values.
     reads_before: Vec<u32>,
     /// For each string, the values that appending it leads to.
-    pub targets: Lists<u32>,
+    pub append_targets: PackedLists<u32>,
     /// For each value, whether it can be exhausted (rule 3).
     pub is_exhaustible: Vec<bool>,
     /// For each put, the reads that count it among their sources (rule 2).
-    pub dependents: Lists<u32>,
+    pub dependent_reads: PackedLists<u32>,
 }
 
 impl Layout {
@@ -74,61 +74,72 @@ impl Layout {
         let visible = VisibleValues::new(values, &texts, positions.iter().flatten().copied());
         let mut text_positions = text_positions.into_iter();
         let kind = |(effect, position): (&Effect<&[u8]>, Option<Position>)| {
-            let value = position.and_then(|position| visible.at(position)).unwrap_or(INVISIBLE);
+            let value =
+                position.and_then(|position| visible.value_at(position)).unwrap_or(INVISIBLE);
             match effect {
-                Effect::Get(_) => Kind::Get { value, read: 0 },
-                Effect::Put(_) => Kind::Put { value },
-                Effect::Append([]) => Kind::NoOp,
+                Effect::Get(_) => SearchOperation::Get { value, read: 0 },
+                Effect::Put(_) => SearchOperation::Put { value },
+                Effect::Append([]) => SearchOperation::NoOp,
                 Effect::Append(_) => {
                     let position = text_positions.next().expect("each text has a position");
-                    Kind::Append { text: texts.number(position) }
+                    SearchOperation::Append { text: texts.number(position) }
                 }
             }
         };
-        let kinds = effects.iter().zip(positions).map(kind).collect();
-        Layout { kinds, texts: texts.ends.len(), visible, prunes, ..Layout::default() }
+        let operations = effects.iter().zip(positions).map(kind).collect();
+        Layout { operations, text_count: texts.ends.len(), visible, prunes, ..Layout::default() }
     }
 
     /// Finds the operations that could have made each value: a put, or an append to another value.
     /// Returns `None` if an append of an empty string has returned, because it may be placed
     /// anywhere.
-    pub fn writers(&self, times: &[Times]) -> Option<Writers> {
-        let is_put = |operation: usize| matches!(self.kinds[operation], Kind::Put { .. });
-        let start = (!begins_alone(times, is_put)).then_some(INITIAL);
-        let mut writers = Writers::new(self.visible.count(), start, self.kinds.len());
-        let mut appends = vec![Writer::Nobody; self.texts];
-        for (operation, kind) in (0..).zip(&self.kinds) {
+    pub fn writers(&self, times: &[Interval]) -> Option<Writers> {
+        let is_put =
+            |operation: usize| matches!(self.operations[operation], SearchOperation::Put { .. });
+        let start = (!starts_with_isolated_write(times, is_put)).then_some(INITIAL_VALUE);
+        let mut writers = Writers::new(self.visible.count(), start, self.operations.len());
+        let mut appends = vec![Writer::Nobody; self.text_count];
+        for (operation, kind) in (0..).zip(&self.operations) {
             match *kind {
-                Kind::Get { value: INVISIBLE, .. } => return None,
-                Kind::Get { value, .. } => writers.shown[operation as usize] = Some(value),
-                Kind::Put { value: INVISIBLE } => {}
-                Kind::Put { value } => writers.of[value as usize].add(Writer::of(operation)),
-                Kind::Append { text } => appends[text as usize].add(Writer::of(operation)),
-                Kind::NoOp if times[operation as usize].is_pending() => {}
-                Kind::NoOp => return None,
+                SearchOperation::Get { value: INVISIBLE, .. } => return None,
+                SearchOperation::Get { value, .. } => {
+                    writers.observed_values[operation as usize] = Some(value)
+                }
+                SearchOperation::Put { value: INVISIBLE } => {}
+                SearchOperation::Put { value } => {
+                    writers.by_value[value as usize].add(Writer::single(operation))
+                }
+                SearchOperation::Append { text } => {
+                    appends[text as usize].add(Writer::single(operation))
+                }
+                SearchOperation::NoOp if times[operation as usize].is_pending() => {}
+                SearchOperation::NoOp => return None,
             }
         }
-        for (from, step) in self.visible.steps() {
-            writers.of[step.to as usize].add(appends[step.text as usize].from(from));
+        for (from, step) in self.visible.append_edges() {
+            writers.by_value[step.to as usize].add(appends[step.text as usize].requiring(from));
         }
         Some(writers)
     }
 
     /// Counts what the pruning rules need. Returns the number of sources of each read, and for each
     /// value the number of appends that lead to it.
-    pub fn count(&mut self, times: &[Times]) -> (Vec<u32>, Vec<u32>) {
+    pub fn prepare_pruning(&mut self, times: &[Interval]) -> (Vec<u32>, Vec<u32>) {
         self.is_pending = times.iter().map(|times| times.is_pending()).collect();
-        let steps = self.visible.steps();
+        let steps = self.visible.append_edges();
         let mut targets: Vec<(u32, u32)> = steps.map(|(_, step)| (step.text, step.to)).collect();
         targets.sort_unstable();
         targets.dedup();
-        self.targets = Lists::new(self.texts, targets);
+        self.append_targets = PackedLists::new(self.text_count, targets);
         self.reads_before = self.number_reads();
         self.is_exhaustible = self.exhaustible_values();
         let mut supply = vec![0; self.visible.count()];
-        for kind in &self.kinds {
-            if let Kind::Append { text } = *kind {
-                self.targets.of(text).iter().for_each(|&target| supply[target as usize] += 1);
+        for kind in &self.operations {
+            if let SearchOperation::Append { text } = *kind {
+                self.append_targets
+                    .list(text)
+                    .iter()
+                    .for_each(|&target| supply[target as usize] += 1);
             }
         }
         (self.count_sources(times), supply)
@@ -136,14 +147,14 @@ impl Layout {
 
     /// Numbers the reads in the order of their values, and returns [`Layout::reads_before`].
     fn number_reads(&mut self) -> Vec<u32> {
-        let values = self.kinds.iter().filter_map(|kind| match kind {
-            Kind::Get { value, .. } => Some(*value),
+        let values = self.operations.iter().filter_map(|kind| match kind {
+            SearchOperation::Get { value, .. } => Some(*value),
             _ => None,
         });
         let before = count_smaller(self.visible.count(), values);
         let mut next = before.clone();
-        for kind in &mut self.kinds {
-            if let Kind::Get { value, read } = kind {
+        for kind in &mut self.operations {
+            if let SearchOperation::Get { value, read } = kind {
                 *read = next[*value as usize];
                 next[*value as usize] += 1;
             }
@@ -152,15 +163,15 @@ impl Layout {
     }
 
     /// Returns the reads of this value, and of those that extend it.
-    pub fn reads_below(&self, value: u32) -> Range<usize> {
+    pub fn reads_extending(&self, value: u32) -> Range<usize> {
         let before = |value: u32| self.reads_before[value as usize] as usize;
-        before(value)..before(self.visible.end(value))
+        before(value)..before(self.visible.subtree_end(value))
     }
 
     /// Returns the puts of visible values, each with its value.
     fn puts(&self) -> impl Iterator<Item = (u32, u32)> {
-        (0..).zip(&self.kinds).filter_map(|(put, kind)| match *kind {
-            Kind::Put { value } if value != INVISIBLE => Some((put, value)),
+        (0..).zip(&self.operations).filter_map(|(put, kind)| match *kind {
+            SearchOperation::Put { value } if value != INVISIBLE => Some((put, value)),
             _ => None,
         })
     }
@@ -171,26 +182,26 @@ impl Layout {
         let visible = &self.visible;
         let mut exhaustible: Vec<bool> =
             visible.jumped_over().iter().map(|jumped| !jumped).collect();
-        for text in 0..self.texts as u32 {
-            let targets = self.targets.of(text);
-            if targets.len() > MOST_TARGETS {
+        for text in 0..self.text_count as u32 {
+            let targets = self.append_targets.list(text);
+            if targets.len() > MAX_APPEND_TARGETS {
                 targets.iter().for_each(|&target| exhaustible[target as usize] = false);
             }
         }
         let puts = count_smaller(visible.count(), self.puts().map(|(_, value)| value));
         for value in 0..visible.count() {
-            let end = visible.end(value as u32) as usize;
+            let end = visible.subtree_end(value as u32) as usize;
             exhaustible[value] &= puts[value] == puts[end];
         }
         exhaustible
     }
 
     /// For each read, counts the puts that could precede it. Also sets the dependents of each put.
-    fn count_sources(&mut self, times: &[Times]) -> Vec<u32> {
-        let count = self.reads_below(INITIAL).end;
+    fn count_sources(&mut self, times: &[Interval]) -> Vec<u32> {
+        let count = self.reads_extending(INITIAL_VALUE).end;
         let mut returned = vec![NEVER; count];
-        for (times, kind) in times.iter().zip(&self.kinds) {
-            if let Kind::Get { read, .. } = kind {
+        for (times, kind) in times.iter().zip(&self.operations) {
+            if let SearchOperation::Get { read, .. } = kind {
                 returned[*read as usize] = times.returned;
             }
         }
@@ -198,21 +209,21 @@ impl Layout {
         // read.
         let mut changes = vec![0; count + 1];
         for (_, value) in self.puts() {
-            let reads = self.reads_below(value);
+            let reads = self.reads_extending(value);
             changes[reads.start] += 1;
             changes[reads.end] -= 1;
         }
         let mut puts = 0;
         let has_few = |&read: &usize| {
             puts += changes[read];
-            puts <= MOST_SOURCES
+            puts <= MAX_COUNTED_SOURCES
         };
         let countable: Vec<usize> = (0..count).filter(has_few).collect();
         let mut sources = vec![UNCOUNTED; count];
         countable.iter().for_each(|&read| sources[read] = 0);
         let mut dependents = Vec::new();
         for (put, value) in self.puts() {
-            let reads = self.reads_below(value);
+            let reads = self.reads_extending(value);
             let start = countable.partition_point(|&read| read < reads.start);
             for &read in countable[start..].iter().take_while(|&&read| read < reads.end) {
                 if times[put as usize].call <= returned[read] {
@@ -221,7 +232,7 @@ impl Layout {
                 }
             }
         }
-        self.dependents = Lists::new(self.kinds.len(), dependents);
+        self.dependent_reads = PackedLists::new(self.operations.len(), dependents);
         sources
     }
 }

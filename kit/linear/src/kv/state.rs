@@ -23,29 +23,29 @@
 //!    the remaining operations, no read comes between such an operation and the next put, so the
 //!    operation can be moved to the front. If it is pending, it is dropped.
 
-use super::layout::{INVISIBLE, Kind, Layout};
-use super::visible_values::INITIAL;
+use super::layout::{INVISIBLE, Layout, SearchOperation};
+use super::visible_values::INITIAL_VALUE;
 use crate::index_set::IndexSet;
-use crate::search_state::{CanPlace, SearchState};
+use crate::search_state::{Placement, SearchState};
 use crate::sole_writers::Writers;
-use crate::timeline::Times;
+use crate::timeline::Interval;
 
 /// The state of one key after the operations placed so far.
 pub(crate) struct KvState {
     layout: Layout,
     /// The current value.
-    at: u32,
+    current_value: u32,
     /// The value before each placed operation.
-    trail: Vec<u32>,
+    previous_values: Vec<u32>,
     /// The reads that are not yet placed.
-    unread: IndexSet,
+    unplaced_reads: IndexSet,
     /// For each read, the number of unplaced puts that could precede it (rule 2). It never reaches
     /// zero if there were many.
-    sources: Vec<u32>,
+    source_counts: Vec<u32>,
     /// The unplaced reads without such a put. Their values must extend the current value.
     must_extend: IndexSet,
     /// For each value, the number of unplaced appends that lead to it (rule 3).
-    supply: Vec<u32>,
+    appends_left: Vec<u32>,
 }
 
 impl KvState {
@@ -53,93 +53,98 @@ impl KvState {
     pub fn new(layout: Layout) -> KvState {
         KvState {
             layout,
-            at: INITIAL,
-            trail: Vec::new(),
-            unread: IndexSet::new(0),
-            sources: Vec::new(),
+            current_value: INITIAL_VALUE,
+            previous_values: Vec::new(),
+            unplaced_reads: IndexSet::new(0),
+            source_counts: Vec::new(),
             must_extend: IndexSet::new(0),
-            supply: Vec::new(),
+            appends_left: Vec::new(),
         }
     }
 
     /// Returns the value, or [`INVISIBLE`] if no unplaced read can observe it any more (rule 1).
-    fn visible_or_not(&self, value: u32) -> u32 {
+    fn visible_or_invisible(&self, value: u32) -> u32 {
         if value != INVISIBLE && self.has_readers(value) { value } else { INVISIBLE }
     }
 
     /// Whether the value of an unplaced read is this value or extends it.
     fn has_readers(&self, value: u32) -> bool {
-        self.unread.has_within(self.layout.reads_below(value))
+        self.unplaced_reads.has_member_in(self.layout.reads_extending(value))
     }
 
     /// Returns the value after appending a string to the current one.
-    fn appended(&self, text: u32) -> u32 {
-        match self.at {
+    fn value_after_append(&self, text: u32) -> u32 {
+        match self.current_value {
             INVISIBLE => INVISIBLE,
-            value => self.layout.visible.step(value, text).unwrap_or(INVISIBLE),
+            value => self.layout.visible.after_append(value, text).unwrap_or(INVISIBLE),
         }
     }
 
     /// Whether all reads that must extend the current value can extend `next` instead (rule 2).
     fn can_extend(&self, next: u32) -> bool {
         self.must_extend.is_empty()
-            || next != INVISIBLE && self.must_extend.is_within(self.layout.reads_below(next))
+            || next != INVISIBLE
+                && self.must_extend.is_subset_of_range(self.layout.reads_extending(next))
     }
 
     /// Whether no read can observe the effect of this operation if it is placed at an invisible
     /// value (rule 4).
-    fn is_useless(&self, operation: usize) -> bool {
-        match self.layout.kinds[operation] {
-            Kind::Get { .. } | Kind::NoOp => false,
-            Kind::Put { value } => self.visible_or_not(value) == INVISIBLE,
-            Kind::Append { text } => {
-                !self.layout.targets.of(text).iter().any(|&target| self.has_readers(target))
-            }
+    fn is_unobservable(&self, operation: usize) -> bool {
+        match self.layout.operations[operation] {
+            SearchOperation::Get { .. } | SearchOperation::NoOp => false,
+            SearchOperation::Put { value } => self.visible_or_invisible(value) == INVISIBLE,
+            SearchOperation::Append { text } => !self
+                .layout
+                .append_targets
+                .list(text)
+                .iter()
+                .any(|&target| self.has_readers(target)),
         }
     }
 
     /// Decides whether an operation that changes the value to `next` can be placed.
-    fn change(&self, operation: usize, next: u32) -> CanPlace {
+    fn can_place_write(&self, operation: usize, next: u32) -> Placement {
         if !self.layout.prunes {
-            return CanPlace::Yes;
+            return Placement::Yes;
         }
         if !self.can_extend(next) {
-            return CanPlace::No;
+            return Placement::No;
         }
         let is_pending = self.layout.is_pending[operation];
-        if (self.at == INVISIBLE || is_pending) && self.is_useless(operation) {
-            return if is_pending { CanPlace::No } else { CanPlace::Greedily };
+        if (self.current_value == INVISIBLE || is_pending) && self.is_unobservable(operation) {
+            return if is_pending { Placement::No } else { Placement::Greedily };
         }
-        CanPlace::Yes
+        Placement::Yes
     }
 
     /// Places an append. Returns `false` if that exhausts a value which a read needs (rule 3).
-    fn append(&mut self, text: u32, next: u32) -> bool {
-        self.at = self.visible_or_not(next);
+    fn place_append(&mut self, text: u32, next: u32) -> bool {
+        self.current_value = self.visible_or_invisible(next);
         let mut is_exhausted = false;
-        for &target in self.layout.targets.of(text) {
-            let supply = &mut self.supply[target as usize];
+        for &target in self.layout.append_targets.list(text) {
+            let supply = &mut self.appends_left[target as usize];
             *supply -= 1;
             is_exhausted |= *supply == 0
                 && self.layout.prunes
                 && self.layout.is_exhaustible[target as usize]
-                && (self.at == INVISIBLE || !self.layout.visible.leads_to(target, self.at))
+                && (self.current_value == INVISIBLE
+                    || !self.layout.visible.is_prefix_of(target, self.current_value))
                 && self.has_readers(target);
         }
         !is_exhausted
     }
 
     /// Places a put. Returns `false` if a read would have to extend another value (rule 2).
-    fn put(&mut self, operation: usize, next: u32) -> bool {
-        for &read in self.layout.dependents.of(operation as u32) {
+    fn place_put(&mut self, operation: usize, next: u32) -> bool {
+        for &read in self.layout.dependent_reads.list(operation as u32) {
             let read = read as usize;
-            self.sources[read] -= 1;
-            if self.sources[read] == 0 && self.unread.contains(read) {
+            self.source_counts[read] -= 1;
+            if self.source_counts[read] == 0 && self.unplaced_reads.contains(read) {
                 self.must_extend.insert(read);
             }
         }
         let can_extend = !self.layout.prunes || self.can_extend(next);
-        self.at = self.visible_or_not(next);
+        self.current_value = self.visible_or_invisible(next);
         can_extend
     }
 }
@@ -147,48 +152,52 @@ impl KvState {
 impl SearchState for KvState {
     type Value = u32;
 
-    fn writers(&self, times: &[Times]) -> Option<Writers> {
+    fn writers(&self, times: &[Interval]) -> Option<Writers> {
         self.layout.writers(times)
     }
 
-    fn begin(&mut self, times: &[Times]) {
-        (self.sources, self.supply) = self.layout.count(times);
-        self.unread = IndexSet::new(self.sources.len());
-        self.must_extend = IndexSet::new(self.sources.len());
-        for (read, &count) in self.sources.iter().enumerate() {
-            self.unread.insert(read);
+    fn begin(&mut self, times: &[Interval]) {
+        (self.source_counts, self.appends_left) = self.layout.prepare_pruning(times);
+        self.unplaced_reads = IndexSet::new(self.source_counts.len());
+        self.must_extend = IndexSet::new(self.source_counts.len());
+        for (read, &count) in self.source_counts.iter().enumerate() {
+            self.unplaced_reads.insert(read);
             if count == 0 {
                 self.must_extend.insert(read);
             }
         }
-        self.at = self.visible_or_not(INITIAL);
+        self.current_value = self.visible_or_invisible(INITIAL_VALUE);
     }
 
     fn is_droppable(&self, operation: usize) -> bool {
-        self.layout.prunes && self.is_useless(operation)
+        self.layout.prunes && self.is_unobservable(operation)
     }
 
-    fn can_place(&self, operation: usize) -> CanPlace {
-        match self.layout.kinds[operation] {
-            Kind::Get { value, .. } if value != self.at => CanPlace::No,
-            Kind::Get { .. } | Kind::NoOp => CanPlace::Greedily,
-            Kind::Put { value } => self.change(operation, value),
-            Kind::Append { text } => self.change(operation, self.appended(text)),
+    fn can_place(&self, operation: usize) -> Placement {
+        match self.layout.operations[operation] {
+            SearchOperation::Get { value, .. } if value != self.current_value => Placement::No,
+            SearchOperation::Get { .. } | SearchOperation::NoOp => Placement::Greedily,
+            SearchOperation::Put { value } => self.can_place_write(operation, value),
+            SearchOperation::Append { text } => {
+                self.can_place_write(operation, self.value_after_append(text))
+            }
         }
     }
 
     fn place(&mut self, operation: usize) -> bool {
-        self.trail.push(self.at);
-        let is_placed = match self.layout.kinds[operation] {
-            Kind::NoOp => true,
-            Kind::Get { read, .. } => {
-                self.unread.remove(read as usize);
+        self.previous_values.push(self.current_value);
+        let is_placed = match self.layout.operations[operation] {
+            SearchOperation::NoOp => true,
+            SearchOperation::Get { read, .. } => {
+                self.unplaced_reads.remove(read as usize);
                 self.must_extend.remove(read as usize);
-                self.at = self.visible_or_not(self.at);
+                self.current_value = self.visible_or_invisible(self.current_value);
                 true
             }
-            Kind::Put { value } => self.put(operation, value),
-            Kind::Append { text } => self.append(text, self.appended(text)),
+            SearchOperation::Put { value } => self.place_put(operation, value),
+            SearchOperation::Append { text } => {
+                self.place_append(text, self.value_after_append(text))
+            }
         };
         if !is_placed {
             self.undo(operation);
@@ -197,33 +206,33 @@ impl SearchState for KvState {
     }
 
     fn undo(&mut self, operation: usize) {
-        match self.layout.kinds[operation] {
-            Kind::NoOp => {}
-            Kind::Get { read, .. } => {
-                self.unread.insert(read as usize);
-                if self.sources[read as usize] == 0 {
+        match self.layout.operations[operation] {
+            SearchOperation::NoOp => {}
+            SearchOperation::Get { read, .. } => {
+                self.unplaced_reads.insert(read as usize);
+                if self.source_counts[read as usize] == 0 {
                     self.must_extend.insert(read as usize);
                 }
             }
-            Kind::Put { .. } => {
-                for &read in self.layout.dependents.of(operation as u32) {
+            SearchOperation::Put { .. } => {
+                for &read in self.layout.dependent_reads.list(operation as u32) {
                     let read = read as usize;
-                    if self.sources[read] == 0 {
+                    if self.source_counts[read] == 0 {
                         self.must_extend.remove(read);
                     }
-                    self.sources[read] += 1;
+                    self.source_counts[read] += 1;
                 }
             }
-            Kind::Append { text } => {
-                for &target in self.layout.targets.of(text) {
-                    self.supply[target as usize] += 1;
+            SearchOperation::Append { text } => {
+                for &target in self.layout.append_targets.list(text) {
+                    self.appends_left[target as usize] += 1;
                 }
             }
         }
-        self.at = self.trail.pop().expect("an operation was placed");
+        self.current_value = self.previous_values.pop().expect("an operation was placed");
     }
 
     fn value(&self) -> &u32 {
-        &self.at
+        &self.current_value
     }
 }

@@ -6,12 +6,12 @@
 //! value that appends make of it, so the search need not distinguish those. Visible values are
 //! numbered in preorder: the values that extend value `v` are those from `v` to `end(v)`.
 
-use crate::lists::Lists;
+use crate::packed_lists::PackedLists;
 use crate::trie::{Position, Trie};
 use std::collections::BTreeMap;
 
 /// The number of the empty value.
-pub(crate) const INITIAL: u32 = 0;
+pub(crate) const INITIAL_VALUE: u32 = 0;
 
 #[derive(Default)]
 pub(crate) struct VisibleValues {
@@ -21,11 +21,11 @@ pub(crate) struct VisibleValues {
     /// For each value, its longest proper prefix among them. The initial value is its own parent.
     parents: Vec<u32>,
     /// For each value, the appends that lead to other visible values.
-    steps: Lists<Step>,
+    edges: PackedLists<AppendEdge>,
 }
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) struct Step {
+pub(crate) struct AppendEdge {
     /// The number of the appended string.
     pub text: u32,
     /// The value that the append leads to.
@@ -40,13 +40,15 @@ impl VisibleValues {
         texts: &InternedTexts,
         starts: impl Iterator<Item = Position>,
     ) -> VisibleValues {
-        let Found { mut numbers, steps } = explore(values, texts, starts);
+        let Exploration { mut numbers, edges } = explore_values(values, texts, starts);
         let order = Preorder::of(values, &numbers);
         numbers.values_mut().for_each(|number| *number = order.ranks[*number as usize]);
         let rank = |found: u32| order.ranks[found as usize];
-        let ranked = |(from, step): (u32, Step)| (rank(from), Step { to: rank(step.to), ..step });
-        let steps = Lists::new(numbers.len(), steps.into_iter().map(ranked).collect());
-        VisibleValues { numbers, ends: order.ends(), parents: order.parents, steps }
+        let ranked = |(from, step): (u32, AppendEdge)| {
+            (rank(from), AppendEdge { to: rank(step.to), ..step })
+        };
+        let edges = PackedLists::new(numbers.len(), edges.into_iter().map(ranked).collect());
+        VisibleValues { numbers, ends: order.subtree_ends(), parents: order.parents, edges }
     }
 
     pub fn count(&self) -> usize {
@@ -54,29 +56,29 @@ impl VisibleValues {
     }
 
     /// Returns the value at a position.
-    pub fn at(&self, position: Position) -> Option<u32> {
+    pub fn value_at(&self, position: Position) -> Option<u32> {
         self.numbers.get(&position).copied()
     }
 
     /// Returns the next value that does not extend this one.
-    pub fn end(&self, value: u32) -> u32 {
+    pub fn subtree_end(&self, value: u32) -> u32 {
         self.ends[value as usize]
     }
 
     /// Whether `later` is this value or extends it.
-    pub fn leads_to(&self, value: u32, later: u32) -> bool {
-        (value..self.end(value)).contains(&later)
+    pub fn is_prefix_of(&self, value: u32, later: u32) -> bool {
+        (value..self.subtree_end(value)).contains(&later)
     }
 
     /// Returns the value after appending a string, if that value is visible.
-    pub fn step(&self, value: u32, text: u32) -> Option<u32> {
-        let steps = self.steps.of(value);
+    pub fn after_append(&self, value: u32, text: u32) -> Option<u32> {
+        let steps = self.edges.list(value);
         steps.iter().find(|step| step.text == text).map(|step| step.to)
     }
 
     /// Returns all appends, each with the value to which it is applied.
-    pub fn steps(&self) -> impl Iterator<Item = (u32, Step)> {
-        let at = |value| self.steps.of(value).iter().map(move |&step| (value, step));
+    pub fn append_edges(&self) -> impl Iterator<Item = (u32, AppendEdge)> {
+        let at = |value| self.edges.list(value).iter().map(move |&step| (value, step));
         (0..self.ends.len() as u32).flat_map(at)
     }
 
@@ -85,7 +87,7 @@ impl VisibleValues {
     pub fn jumped_over(&self) -> Vec<bool> {
         let mut jumped = vec![false; self.ends.len()];
         for value in 0..self.ends.len() as u32 {
-            for step in self.steps.of(value) {
+            for step in self.edges.list(value) {
                 let mut between = self.parents[step.to as usize];
                 while between != value {
                     jumped[between as usize] = true;
@@ -98,32 +100,36 @@ impl VisibleValues {
 }
 
 /// The values in the order in which they were found, and the appends that lead from one to another.
-struct Found {
+struct Exploration {
     numbers: BTreeMap<Position, u32>,
-    steps: Vec<(u32, Step)>,
+    edges: Vec<(u32, AppendEdge)>,
 }
 
-fn explore(values: &Trie, texts: &InternedTexts, starts: impl Iterator<Item = Position>) -> Found {
-    let mut found = Found { numbers: BTreeMap::new(), steps: Vec::new() };
+fn explore_values(
+    values: &Trie,
+    texts: &InternedTexts,
+    starts: impl Iterator<Item = Position>,
+) -> Exploration {
+    let mut found = Exploration { numbers: BTreeMap::new(), edges: Vec::new() };
     let mut open = Vec::new();
-    found.number(Position::ROOT, &mut open);
+    found.discover(Position::ROOT, &mut open);
     for start in starts {
-        found.number(start, &mut open);
+        found.discover(start, &mut open);
     }
     while let Some((position, from)) = open.pop() {
-        values.overlaps(position, &texts.trie, |overlap| {
+        values.for_each_overlap(position, &texts.trie, |overlap| {
             for (text, length) in texts.ending_in(overlap.text, overlap.length) {
                 let reached = Position { length: overlap.value.length + length, ..overlap.value };
-                let to = found.number(reached, &mut open);
-                found.steps.push((from, Step { text, to }));
+                let to = found.discover(reached, &mut open);
+                found.edges.push((from, AppendEdge { text, to }));
             }
         });
     }
     found
 }
 
-impl Found {
-    fn number(&mut self, position: Position, open: &mut Vec<(Position, u32)>) -> u32 {
+impl Exploration {
+    fn discover(&mut self, position: Position, open: &mut Vec<(Position, u32)>) -> u32 {
         let next = self.numbers.len() as u32;
         *self.numbers.entry(position).or_insert_with(|| {
             open.push((position, next));
@@ -145,7 +151,7 @@ impl Preorder {
     /// the segment's end to its beginning. So nothing comes between a value and its extensions.
     fn of(values: &Trie, found: &BTreeMap<Position, u32>) -> Preorder {
         let mut order = Preorder { ranks: vec![0; found.len()], parents: Vec::new() };
-        let mut open = vec![(Position::ROOT.segment, INITIAL)];
+        let mut open = vec![(Position::ROOT.segment, INITIAL_VALUE)];
         while let Some((segment, above)) = open.pop() {
             let all = Position { segment, length: 0 }..=Position { segment, length: u32::MAX };
             let mut own = found.range(all).peekable();
@@ -170,7 +176,7 @@ impl Preorder {
         rank
     }
 
-    fn ends(&self) -> Vec<u32> {
+    fn subtree_ends(&self) -> Vec<u32> {
         let mut ends: Vec<u32> = (1..=self.parents.len() as u32).collect();
         for value in (1..ends.len()).rev() {
             let parent = self.parents[value] as usize;

@@ -26,12 +26,12 @@ proptest! {
         let (others, ends) = trie_of(&texts);
         let Some(start) = trie.find(&from) else { return Ok(()) };
         let mut found = Vec::new();
-        trie.overlaps(start, &others, |overlap| {
+        trie.for_each_overlap(start, &others, |overlap| {
             for (text, end) in texts.iter().zip(&ends) {
                 let past = end.length.checked_sub(overlap.text.length);
                 let past = past.filter(|past| (1..=overlap.length).contains(past));
                 if let Some(past) = past.filter(|_| end.segment == overlap.text.segment) {
-                    found.push((text.clone(), trie.text(overlap.value.longer(past))));
+                    found.push((text.clone(), trie.text(overlap.value.advanced_by(past))));
                 }
             }
         });

@@ -1,15 +1,15 @@
 //! etcd under the load of its own benchmark, for comparison.
 
-use crate::local::{ELECTED_WITHIN, free_addresses};
+use crate::local_cluster::{ELECTION_WAIT, free_addresses};
 use labrt::thread;
 use labrt::time::{Duration, Instant};
 use std::path::Path;
 use std::process::{Child, Command, Output, Stdio};
 
 /// The servers of a cluster. They end with this value.
-struct Cluster(Vec<Child>);
+struct EtcdProcesses(Vec<Child>);
 
-impl Drop for Cluster {
+impl Drop for EtcdProcesses {
     fn drop(&mut self) {
         for server in &mut self.0 {
             // It may have ended by itself.
@@ -27,7 +27,7 @@ pub fn measure(directory: &Path, servers: usize) -> Result<f64, String> {
     let (for_clients, for_servers) = urls.split_at(servers);
     let named = for_servers.iter().enumerate().map(|(place, url)| format!("{place}={url}"));
     let all = named.collect::<Vec<_>>().join(",");
-    let mut cluster = Cluster(Vec::new());
+    let mut cluster = EtcdProcesses(Vec::new());
     for (place, (client, server)) in for_clients.iter().zip(for_servers).enumerate() {
         let mut etcd = Command::new("etcd");
         etcd.args(["--name", &place.to_string(), "--initial-cluster", &all]);
@@ -45,8 +45,8 @@ pub fn measure(directory: &Path, servers: usize) -> Result<f64, String> {
     };
     let began = Instant::now();
     while !run(&["endpoint", "health"])?.status.success() {
-        if began.elapsed() > ELECTED_WITHIN {
-            return Err(format!("etcd did not answer within {} s", ELECTED_WITHIN.as_secs()));
+        if began.elapsed() > ELECTION_WAIT {
+            return Err(format!("etcd did not answer within {} s", ELECTION_WAIT.as_secs()));
         }
         thread::sleep(Duration::from_millis(100));
     }

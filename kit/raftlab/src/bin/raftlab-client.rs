@@ -7,8 +7,8 @@ use lexopt::ValueExt;
 use log::LevelFilter;
 use raftlab::bench::{self, Load};
 use raftlab::command_line::{CommandLine, Setter::WithValue};
-use raftlab::program::{TIME_LIMIT, exit_with_error, log_to_stderr, within};
-use raftlab::{Config, Servers, screen};
+use raftlab::program::{DEFAULT_TIMEOUT, exit_with_error, log_to_stderr, run_with_timeout};
+use raftlab::{ClusterClient, Config, status_screen};
 use std::path::PathBuf;
 use std::process::exit;
 
@@ -26,12 +26,14 @@ const COMMAND_LINE: CommandLine<Arguments> = CommandLine {
         ("clients", WithValue(|to, value| value.parse().map(|it| to.load.clients = it))),
         (
             "seconds",
-            WithValue(|to, value| value.parse().map(|it| to.load.time = Duration::from_secs(it))),
+            WithValue(|to, value| {
+                value.parse().map(|it| to.load.duration = Duration::from_secs(it))
+            }),
         ),
         ("bytes", WithValue(|to, value| value.parse().map(|it| to.load.value_bytes = it))),
         (
             "timeout",
-            WithValue(|to, value| value.parse().map(|it| to.limit = Duration::from_secs(it))),
+            WithValue(|to, value| value.parse().map(|it| to.timeout = Duration::from_secs(it))),
         ),
     ],
 };
@@ -39,12 +41,12 @@ const COMMAND_LINE: CommandLine<Arguments> = CommandLine {
 struct Arguments {
     config: Option<PathBuf>,
     load: Load,
-    limit: Duration,
+    timeout: Duration,
 }
 
 fn main() {
-    let load = Load { clients: 50, time: Duration::from_secs(10), value_bytes: 100 };
-    let defaults = Arguments { config: None, load, limit: TIME_LIMIT };
+    let load = Load { clients: 50, duration: Duration::from_secs(10), value_bytes: 100 };
+    let defaults = Arguments { config: None, load, timeout: DEFAULT_TIMEOUT };
     let (arguments, words) = COMMAND_LINE.parse_with_operands(defaults, is_key_or_value);
     run(arguments, &words).unwrap_or_else(|problem| exit_with_error(problem));
 }
@@ -60,19 +62,19 @@ fn is_key_or_value(before: &[String], word: &str) -> bool {
     is_needed && !word.starts_with("--")
 }
 
-fn run(Arguments { config, load, limit }: Arguments, words: &[String]) -> Result<(), String> {
+fn run(Arguments { config, load, timeout }: Arguments, words: &[String]) -> Result<(), String> {
     let config = config.unwrap_or_else(|| COMMAND_LINE.exit_with_usage("missing --config FILE"));
-    let limit = if limit.is_zero() { Duration::MAX } else { limit };
-    load.check()?;
+    let timeout = if timeout.is_zero() { Duration::MAX } else { timeout };
+    load.validate()?;
     let config = Config::read(&config)?;
     // The log shows why a server does not answer. For example, it may refuse this client.
     log_to_stderr(LevelFilter::Warn, false);
-    let servers = Servers::of(&config)?;
+    let servers = ClusterClient::connect(&config)?;
     let words: Vec<&str> = words.iter().map(String::as_str).collect();
     match *words.as_slice() {
         ["get", key] => {
             let owned = key.to_owned();
-            let value = answered(limit, "", move || servers.get(&owned));
+            let value = wait_or_exit(timeout, "", move || servers.get(&owned));
             println!("{}", value.as_deref().unwrap_or_default());
             if value.is_none() {
                 eprintln!("{key:?} has no value");
@@ -80,19 +82,21 @@ fn run(Arguments { config, load, limit }: Arguments, words: &[String]) -> Result
         }
         [command @ ("put" | "append"), key, value] => {
             let write = servers.prepare_write(command == "append", key, value)?;
-            answered(limit, ". The write may still take effect", write);
+            wait_or_exit(timeout, ". The write may still take effect", write);
         }
         [command @ ("add" | "remove"), id] => {
-            config.check_changeable()?;
-            servers.change_within(config.server_named(id)?, command == "add", limit)?;
+            config.require_founders()?;
+            servers.change_members_within(config.server_named(id)?, command == "add", timeout)?;
         }
         ["status"] => {
-            let statuses = answered(limit, "", move || servers.statuses());
-            screen::lines(&config, &statuses, &[]).iter().for_each(|line| println!("{line}"));
+            let statuses = wait_or_exit(timeout, "", move || servers.statuses());
+            status_screen::status_lines(&config, &statuses, &[])
+                .iter()
+                .for_each(|line| println!("{line}"));
         }
         ["bench"] => {
-            let limit = limit.saturating_add(load.time);
-            let speed = answered(limit, "", move || bench::measure(&servers, load));
+            let timeout = timeout.saturating_add(load.duration);
+            let speed = wait_or_exit(timeout, "", move || bench::measure(&servers, load));
             println!("{} clients: {speed}", load.clients);
         }
         [] => COMMAND_LINE.exit_with_usage("missing command"),
@@ -103,12 +107,12 @@ fn run(Arguments { config, load, limit }: Arguments, words: &[String]) -> Result
 
 /// Returns the result of `work`. If that takes longer than `limit`, ends the process with a message
 /// that ends in `note`.
-fn answered<T: Send + 'static>(
+fn wait_or_exit<T: Send + 'static>(
     limit: Duration,
     note: &str,
     work: impl FnOnce() -> T + Send + 'static,
 ) -> T {
-    within(limit, work).unwrap_or_else(|| {
+    run_with_timeout(limit, work).unwrap_or_else(|| {
         let limit = limit.as_secs();
         eprintln!("error: no answer within {limit} s: a majority must be up and connected{note}");
         exit(1)

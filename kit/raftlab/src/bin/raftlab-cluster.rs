@@ -12,10 +12,10 @@ use raftlab::command_line::{
     CommandLine,
     Setter::{Flag, WithValue},
 };
-use raftlab::local::Local;
-use raftlab::program::{end_at, exit_with_error, within};
-use raftlab::screen::{self, Pinned};
-use raftlab::{Config, Servers, bench, chaos};
+use raftlab::local_cluster::LocalCluster;
+use raftlab::program::{exit_on_signal, exit_with_error, run_with_timeout};
+use raftlab::status_screen::{self, PinnedLines};
+use raftlab::{ClusterClient, Config, bench, chaos};
 use rustix::process::{Signal, kill_current_process_group};
 use signal_hook::consts::{SIGHUP, SIGINT, SIGTERM};
 use std::fs;
@@ -28,7 +28,10 @@ const COMMAND_LINE: CommandLine<Arguments> = CommandLine {
     program: env!("CARGO_BIN_NAME"),
     help: include_str!("../help/cluster.txt"),
     options: &[
-        ("chaos", WithValue(|to, value| value.parse_with(length).map(|it| to.chaos = Some(it)))),
+        (
+            "chaos",
+            WithValue(|to, value| value.parse_with(parse_duration).map(|it| to.chaos = Some(it))),
+        ),
         ("servers", WithValue(|to, value| value.parse().map(|it| to.servers = it))),
         ("spare", WithValue(|to, value| value.parse().map(|it| to.spare = it))),
         (
@@ -43,7 +46,7 @@ const COMMAND_LINE: CommandLine<Arguments> = CommandLine {
     ],
 };
 
-const COMMANDS: &str = "\
+const PROMPT_HELP: &str = "\
 put KEY VALUE, append KEY VALUE, get KEY
 kill N      kills server N (SIGKILL), as in a crash; start N starts it again
 stop N      pauses server N (SIGSTOP), as if it hangs; go N resumes it
@@ -52,13 +55,14 @@ chaos 1m    injects all these faults at random, and checks what clients see
 status, help, quit";
 
 /// Only a cluster with spare servers lists this command.
-const ADD: &str = "add N       makes server N a member; remove N removes it from the members\n";
+const MEMBERSHIP_HELP: &str =
+    "add N       makes server N a member; remove N removes it from the members\n";
 
 /// The interval at which the lines at the top are updated.
-const REFRESH: Duration = Duration::from_millis(500);
+const REFRESH_INTERVAL: Duration = Duration::from_millis(500);
 
 /// The time limit for a typed operation.
-const ANSWERED_WITHIN: Duration = Duration::from_secs(5);
+const OPERATION_TIMEOUT: Duration = Duration::from_secs(5);
 
 #[derive(Default)]
 struct Arguments {
@@ -71,11 +75,12 @@ struct Arguments {
 }
 
 fn main() {
-    let arguments = arguments().unwrap_or_else(|problem| COMMAND_LINE.exit_with_usage(problem));
+    let arguments =
+        parse_arguments().unwrap_or_else(|problem| COMMAND_LINE.exit_with_usage(problem));
     // The servers end with this program, because their standard input closes.
-    end_at(&[SIGHUP, SIGINT, SIGTERM], |signal| {
+    exit_on_signal(&[SIGHUP, SIGINT, SIGTERM], |signal| {
         if io::stdout().is_terminal() {
-            Pinned::release();
+            PinnedLines::release();
         }
         // Resume stopped servers, so that they notice the end of their input.
         let _ = kill_current_process_group(Signal::CONT);
@@ -86,7 +91,7 @@ fn main() {
     }
 }
 
-fn arguments() -> Result<Arguments, String> {
+fn parse_arguments() -> Result<Arguments, String> {
     let data = PathBuf::from("target/cluster");
     let arguments = COMMAND_LINE.parse(Arguments { servers: 3, data, ..Arguments::default() });
     match arguments.servers {
@@ -97,7 +102,7 @@ fn arguments() -> Result<Arguments, String> {
 }
 
 /// Parses a duration such as `90`, `90s`, `10m` or `1h`.
-fn length(text: &str) -> Result<Duration, String> {
+fn parse_duration(text: &str) -> Result<Duration, String> {
     let digits = text.trim_end_matches(|unit: char| unit.is_ascii_alphabetic());
     let seconds = match &text[digits.len()..] {
         "" | "s" => 1,
@@ -116,7 +121,7 @@ fn length(text: &str) -> Result<Duration, String> {
 fn run(arguments: &Arguments) -> Result<bool, String> {
     let Arguments { data, servers, spare, .. } = arguments;
     if arguments.fresh {
-        Local::delete(data)
+        LocalCluster::delete(data)
             .map_err(|error| format!("cannot delete the cluster in {}: {error}", data.display()))?;
     }
     if arguments.bench {
@@ -130,7 +135,7 @@ fn run(arguments: &Arguments) -> Result<bool, String> {
         return measured.map(|()| true);
     }
     let founders = if *spare > 0 { format!("founders = {servers}\n") } else { String::new() };
-    let mut cluster = Local::open(data, servers + spare, &founders)?;
+    let mut cluster = LocalCluster::open(data, servers + spare, &founders)?;
     if *spare > 0 && cluster.config.servers.len() != servers + spare {
         let data = data.display();
         return Err(format!("{data} has another cluster: --fresh (FRESH=1) starts a new one"));
@@ -139,17 +144,17 @@ fn run(arguments: &Arguments) -> Result<bool, String> {
     match arguments.chaos {
         Some(time) => Ok(chaos::run(&mut cluster, time)),
         None => {
-            play(cluster, &clients);
+            run_prompt(cluster, &clients);
             Ok(true)
         }
     }
 }
 
 /// Executes the typed commands until the end of the input.
-fn play(cluster: Local, clients: &Servers) {
+fn run_prompt(cluster: LocalCluster, clients: &ClusterClient) {
     let config = cluster.config.clone();
     let cluster = Arc::new(Mutex::new(cluster));
-    let pinned = Pinned::open(config.servers.len()).map(Arc::new);
+    let pinned = PinnedLines::open(config.servers.len()).map(Arc::new);
     let lines = {
         let (cluster, clients, config) = (cluster.clone(), clients.clone(), config.clone());
         move || {
@@ -158,7 +163,7 @@ fn play(cluster: Local, clients: &Servers) {
             let states = cluster.try_lock().map(|mut cluster| {
                 (0..config.servers.len()).map(|place| cluster.state(place)).collect::<Vec<_>>()
             });
-            screen::lines(&config, &statuses, &states.unwrap_or_default())
+            status_screen::status_lines(&config, &statuses, &states.unwrap_or_default())
         }
     };
     if let Some(pinned) = &pinned {
@@ -167,12 +172,12 @@ fn play(cluster: Local, clients: &Servers) {
             while let Some(pinned) = pinned.upgrade() {
                 pinned.show(&lines());
                 drop(pinned);
-                thread::sleep(REFRESH);
+                thread::sleep(REFRESH_INTERVAL);
             }
         });
     }
-    let add = config.founders.map_or("", |_| ADD);
-    println!("{add}{COMMANDS}");
+    let add = config.founders.map_or("", |_| MEMBERSHIP_HELP);
+    println!("{add}{PROMPT_HELP}");
     let mut input = io::stdin().lock().lines();
     loop {
         print!("> ");
@@ -185,10 +190,10 @@ fn play(cluster: Local, clients: &Servers) {
         match words.as_slice() {
             [] => {}
             ["quit" | "exit"] => break,
-            ["help"] => println!("{add}{COMMANDS}"),
+            ["help"] => println!("{add}{PROMPT_HELP}"),
             ["status"] => lines().iter().for_each(|line| println!("{line}")),
             words => {
-                if let Err(problem) = perform(&cluster, &config, clients, words) {
+                if let Err(problem) = run_prompt_command(&cluster, &config, clients, words) {
                     println!("{problem}");
                 }
             }
@@ -196,21 +201,21 @@ fn play(cluster: Local, clients: &Servers) {
     }
 }
 
-fn perform(
-    cluster: &Mutex<Local>,
+fn run_prompt_command(
+    cluster: &Mutex<LocalCluster>,
     config: &Config,
-    clients: &Servers,
+    clients: &ClusterClient,
     words: &[&str],
 ) -> Result<(), String> {
     let server = |name: &str| config.server_named(name);
     match *words {
         ["get", key] => {
             let (clients, owned) = (clients.clone(), key.to_owned());
-            let value = answered(move || clients.get(&owned))?;
+            let value = wait_for_answer(move || clients.get(&owned))?;
             println!("{}", value.unwrap_or_else(|| format!("({key} has no value)")));
         }
         [command @ ("put" | "append"), key, value] => {
-            answered(clients.prepare_write(command == "append", key, value)?)?;
+            wait_for_answer(clients.prepare_write(command == "append", key, value)?)?;
             println!("done");
         }
         ["kill", id] => cluster.lock().kill(server(id)?),
@@ -218,27 +223,29 @@ fn perform(
             let id = server(id)?;
             cluster.lock().start(id).map_err(|error| error.to_string())?;
         }
-        ["stop", id] => cluster.lock().stop(server(id)?, true),
-        ["go", id] => cluster.lock().stop(server(id)?, false),
-        ["cut", id] => told(clients.cut(server(id)?, true))?,
-        ["join", id] => told(clients.cut(server(id)?, false))?,
+        ["stop", id] => cluster.lock().set_stopped(server(id)?, true),
+        ["go", id] => cluster.lock().set_stopped(server(id)?, false),
+        ["cut", id] => require_answer(clients.set_disconnected(server(id)?, true))?,
+        ["join", id] => require_answer(clients.set_disconnected(server(id)?, false))?,
         ["add" | "remove", id] => {
-            config.check_changeable()?;
-            clients.change(server(id)?, words[0] == "add")?;
+            config.require_founders()?;
+            clients.change_members(server(id)?, words[0] == "add")?;
             println!("done");
         }
         ["chaos", time] => {
-            chaos::run(&mut cluster.lock(), length(time)?);
+            chaos::run(&mut cluster.lock(), parse_duration(time)?);
         }
-        _ => return Err(format!("unknown command: {}\n{COMMANDS}", words.join(" "))),
+        _ => return Err(format!("unknown command: {}\n{PROMPT_HELP}", words.join(" "))),
     }
     Ok(())
 }
 
 /// Stops waiting if no majority answers, but the operation may still take effect.
-fn answered<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> Result<T, String> {
-    within(ANSWERED_WITHIN, work).ok_or_else(|| {
-        let limit = ANSWERED_WITHIN.as_secs();
+fn wait_for_answer<T: Send + 'static>(
+    work: impl FnOnce() -> T + Send + 'static,
+) -> Result<T, String> {
+    run_with_timeout(OPERATION_TIMEOUT, work).ok_or_else(|| {
+        let limit = OPERATION_TIMEOUT.as_secs();
         format!(
             "no answer within {limit} s: a majority must be up and connected. The operation may \
              still take effect later"
@@ -246,6 +253,6 @@ fn answered<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> Res
     })
 }
 
-fn told(has_heard: bool) -> Result<(), String> {
+fn require_answer(has_heard: bool) -> Result<(), String> {
     has_heard.then_some(()).ok_or_else(|| "the server does not answer: is it running?".to_owned())
 }

@@ -10,7 +10,7 @@ use lexopt::ValueExt;
 use log::LevelFilter;
 use raftlab::command_line::{CommandLine, Setter::WithValue};
 use raftlab::maelstrom::{self, workbench};
-use raftlab::program::{end_at, exit_with_error, log_to_stderr};
+use raftlab::program::{exit_on_signal, exit_with_error, log_to_stderr};
 use signal_hook::consts::{SIGHUP, SIGINT, SIGTERM};
 use std::env;
 use std::fs::File;
@@ -18,13 +18,16 @@ use std::io;
 use std::os::fd::AsFd;
 use std::process::exit;
 
-const COMMAND_LINE: CommandLine<workbench::Test> = CommandLine {
+const COMMAND_LINE: CommandLine<workbench::TestOptions> = CommandLine {
     program: env!("CARGO_BIN_NAME"),
     help: include_str!("../help/maelstrom.txt"),
     options: &[
-        ("test", WithValue(|to, value| value.parse().map(|it| to.time = Duration::from_secs(it)))),
+        (
+            "test",
+            WithValue(|to, value| value.parse().map(|it| to.duration = Duration::from_secs(it))),
+        ),
         ("nodes", WithValue(|to, value| value.parse().map(|it| to.nodes = it))),
-        ("rate", WithValue(|to, value| value.parse().map(|it| to.rate = it))),
+        ("rate", WithValue(|to, value| value.parse().map(|it| to.requests_per_second = it))),
     ],
 };
 
@@ -32,8 +35,8 @@ fn main() {
     let test = test_to_run();
     log_to_stderr(LevelFilter::Info, true);
     if test.is_some() {
-        end_at(&[SIGHUP, SIGINT, SIGTERM], |signal| {
-            maelstrom::end_all();
+        exit_on_signal(&[SIGHUP, SIGINT, SIGTERM], |signal| {
+            maelstrom::kill_all_nodes();
             128 + signal
         });
     }
@@ -43,20 +46,20 @@ fn main() {
     let ended = world::run(options, move || match test {
         None => {
             let output =
-                own_output().map_err(|error| format!("cannot use standard output: {error}"))?;
+                reserve_stdout().map_err(|error| format!("cannot use standard output: {error}"))?;
             maelstrom::run(io::stdin().lock(), output)
         }
         Some(test) => {
             let outcome = workbench::run(&test).map_err(|error| error.to_string())?;
-            let (all, unknown) = (outcome.history.operations.len(), outcome.unknown);
+            let (all, unknown) = (outcome.history.operations.len(), outcome.unanswered);
             println!("{all} operations, {unknown} of them without an answer");
-            outcome.judge()?;
+            outcome.require_linearizable()?;
             println!("linearizable");
             Ok(())
         }
     });
     // After a panic, the nodes are still running.
-    maelstrom::end_all();
+    maelstrom::kill_all_nodes();
     match ended {
         Ok(Ok(())) => {}
         Ok(Err(problem)) => {
@@ -72,20 +75,25 @@ fn main() {
 
 /// Reserves standard output for messages. Other output, such as that of a student's `println!`,
 /// goes to standard error from now on.
-fn own_output() -> io::Result<File> {
+fn reserve_stdout() -> io::Result<File> {
     let output = io::stdout().as_fd().try_clone_to_owned()?;
     rustix::stdio::dup2_stdout(io::stderr())?;
     Ok(File::from(output))
 }
 
 /// Returns the test that the command line asks for, or `None` if this program is a node.
-fn test_to_run() -> Option<workbench::Test> {
+fn test_to_run() -> Option<workbench::TestOptions> {
     let program = env::current_exe().unwrap_or_else(|error| exit_with_error(error));
-    let (nodes, time, rate) = (3, Duration::ZERO, 100.0);
-    let test =
-        COMMAND_LINE.parse(workbench::Test { program, nodes, time, rate, each_alone: false });
-    if test.nodes == 0 || test.rate <= 0.0 {
+    let (nodes, duration, requests_per_second) = (3, Duration::ZERO, 100.0);
+    let test = COMMAND_LINE.parse(workbench::TestOptions {
+        program,
+        nodes,
+        duration,
+        requests_per_second,
+        isolate_nodes: false,
+    });
+    if test.nodes == 0 || test.requests_per_second <= 0.0 {
         COMMAND_LINE.exit_with_usage("--nodes and --rate must be more than 0");
     }
-    (!test.time.is_zero()).then_some(test)
+    (!test.duration.is_zero()).then_some(test)
 }

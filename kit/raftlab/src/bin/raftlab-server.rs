@@ -12,7 +12,7 @@ use raftlab::command_line::{
     CommandLine,
     Setter::{Flag, WithValue},
 };
-use raftlab::program::{end_at, exit_with_error, log_to_stderr};
+use raftlab::program::{exit_on_signal, exit_with_error, log_to_stderr};
 use signal_hook::consts::{SIGINT, SIGTERM};
 use std::io;
 use std::path::PathBuf;
@@ -31,7 +31,7 @@ const COMMAND_LINE: CommandLine<Arguments> = CommandLine {
             }),
         ),
         ("log", WithValue(|to, value| value.parse().map(|it| to.log_level = Some(it)))),
-        ("data-is-lost", Flag(|to| to.after_loss = true)),
+        ("data-is-lost", Flag(|to| to.data_is_lost = true)),
         ("end-with-input", Flag(|to| to.ends_with_input = true)),
     ],
 };
@@ -41,12 +41,12 @@ struct Arguments {
     id: Option<usize>,
     config: Option<PathBuf>,
     log_level: Option<LevelFilter>,
-    after_loss: bool,
+    data_is_lost: bool,
     ends_with_input: bool,
 }
 
 fn main() {
-    let Arguments { id, config, log_level, after_loss, ends_with_input } =
+    let Arguments { id, config, log_level, data_is_lost, ends_with_input } =
         COMMAND_LINE.parse(Arguments::default());
     let id = id.unwrap_or_else(|| COMMAND_LINE.exit_with_usage("missing --id N"));
     let config = config.unwrap_or_else(|| COMMAND_LINE.exit_with_usage("missing --config FILE"));
@@ -61,7 +61,7 @@ fn main() {
     // other process leaves Ctrl-C (SIGINT) to its parent. For example, a shell keeps its background
     // processes running.
     let signals: &[i32] = if process::id() == 1 { &[SIGTERM, SIGINT] } else { &[SIGTERM] };
-    end_at(signals, |signal| {
+    exit_on_signal(signals, |signal| {
         // Saved data is on the disk before any message mentions it, so there is nothing left to do.
         info!("exiting: received signal {signal}");
         0
@@ -72,7 +72,7 @@ fn main() {
     let options = Options { name: format!("server {id}"), seed, time_limit: Duration::MAX };
     let ended = world::run(options, move || {
         let started = Config::read(&config);
-        let started = started.and_then(|config| raftlab::run(&config, id, after_loss));
+        let started = started.and_then(|config| raftlab::run(&config, id, data_is_lost));
         let _listening = started.unwrap_or_else(|problem| exit_with_error(problem));
         loop {
             thread::park();

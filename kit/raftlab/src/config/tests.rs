@@ -71,22 +71,22 @@ fn where_a_server_listens_may_be_any_address_of_its_machine() {
 fn servers_of_one_machine_may_have_the_address_of_every_machine() {
     for host in ["0.0.0.0", "[::]"] {
         let config = Config::parse(&TWO.replace("127.0.0.1", host)).unwrap();
-        let doubt = config.doubt().unwrap();
+        let doubt = config.address_warning().unwrap();
         let expected =
             format!("address \"{host}:7001\" of server 0 always means the local machine. If ");
         assert!(doubt.starts_with(&expected), "{doubt}");
         assert!(doubt.ends_with(&format!("listen = \"{host}:7001\"")), "{doubt}");
     }
-    assert_eq!(Config::parse(TWO).unwrap().doubt(), None);
+    assert_eq!(Config::parse(TWO).unwrap().address_warning(), None);
     // A cluster of one server may use this address, because no other server connects to it.
     let alone = "name = \"a\"\n[[server]]\nid = 0\naddress = \"0.0.0.0:7001\"";
-    assert_eq!(Config::parse(alone).unwrap().doubt(), None);
+    assert_eq!(Config::parse(alone).unwrap().address_warning(), None);
 }
 
 #[test]
 fn members_change_only_if_founders_is_set() {
     let server = "[[server]]\nid = 0\naddress = \"127.0.0.1:7001\"";
     let config = |more| Config::parse(&format!("name = \"play\"\n{more}{server}")).unwrap();
-    assert!(config("founders = 1\n").check_changeable().is_ok());
-    assert!(config("").check_changeable().is_err());
+    assert!(config("founders = 1\n").require_founders().is_ok());
+    assert!(config("").require_founders().is_err());
 }

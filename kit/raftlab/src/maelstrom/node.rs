@@ -1,7 +1,7 @@
 //! The node: it answers Maelstrom's clients, and carries the calls of its Raft.
 
 use super::registers::Registers;
-use super::wire::{Body, Content, Message, code};
+use super::wire::{Body, Message, Payload, code};
 use labdisk::Persister;
 use labrpc::{Answer, ClientEnd, Fact, Request, Rpc, Server, Transport};
 use labrt::channel::{Sender, bounded};
@@ -16,13 +16,13 @@ use std::io::{BufRead, Write};
 use std::sync::Arc;
 
 /// The time limit of a call to another node. Maelstrom loses messages without notice.
-const CALL_LIMIT: Duration = Duration::from_secs(1);
+const CALL_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// The time limit for finding a leader. After this time, the node refuses the request.
-const LEADER_LIMIT: Duration = Duration::from_secs(3);
+const FIND_LEADER_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// The pause after a round in which no node was the leader.
-const PAUSE: Duration = Duration::from_millis(50);
+const RETRY_PAUSE: Duration = Duration::from_millis(50);
 
 /// A client's request that is forwarded to the leader, as JSON.
 #[derive(Serialize, Deserialize)]
@@ -30,12 +30,12 @@ struct Forward(String);
 
 impl Rpc for Forward {
     const NAME: &'static str = "Registers.Forward";
-    type Reply = Submitted;
+    type Reply = SubmitResult;
 }
 
 /// The result of submitting a command.
 #[derive(Debug, Serialize, Deserialize)]
-enum Submitted {
+enum SubmitResult {
     /// The command is not in the log, and never will be.
     NotLeader,
     /// The command may or may not take effect.
@@ -47,12 +47,12 @@ enum Submitted {
 /// The connection to Maelstrom.
 struct Network {
     output: Mutex<Box<dyn Write + Send>>,
-    calls: Mutex<Calls>,
+    calls: Mutex<PendingCalls>,
 }
 
 #[derive(Default)]
-struct Calls {
-    made: u64,
+struct PendingCalls {
+    last_id: u64,
     waiting: BTreeMap<u64, Sender<Vec<u8>>>,
 }
 
@@ -62,7 +62,7 @@ struct Node {
     network: Arc<Network>,
     registers: Rsm<Registers>,
     /// The client ends to the other nodes.
-    others: Vec<ClientEnd>,
+    peers: Vec<ClientEnd>,
     handlers: Server,
 }
 
@@ -79,18 +79,20 @@ pub fn run(input: impl BufRead, output: impl Write + Send + 'static) -> Result<(
         let message: Message = serde_json::from_str(&line)
             .map_err(|error| format!("this is not a Maelstrom message: {error}: {line}"))?;
         match (&message.body.content, &node) {
-            (Content::RaftlabOk { data }, _) => network.deliver(message.body.in_reply_to, data),
-            (Content::Init { node_id, node_ids }, None) => {
-                node = Some(Arc::new(Node::begin(node_id, node_ids, network.clone())?));
+            (Payload::RaftlabOk { data }, _) => {
+                network.deliver_reply(message.body.in_reply_to, data)
+            }
+            (Payload::Init { node_id, node_ids }, None) => {
+                node = Some(Arc::new(Node::start(node_id, node_ids, network.clone())?));
                 info!("{node_id} started; the nodes are {}", node_ids.join(", "));
-                network.reply(&message, Content::InitOk);
+                network.reply(&message, Payload::InitOk);
             }
             // Another node may have received its `init` message earlier.
             (_, None) => warn!("dropped a message that arrived before init: {line}"),
             // The request may have to wait for other nodes.
             (_, Some(node)) => {
                 let node = node.clone();
-                thread::spawn(move || node.answer(&message));
+                thread::spawn(move || node.handle_message(&message));
             }
         }
     }
@@ -98,52 +100,52 @@ pub fn run(input: impl BufRead, output: impl Write + Send + 'static) -> Result<(
 }
 
 impl Node {
-    fn begin(me: &str, all: &[String], network: Arc<Network>) -> Result<Node, String> {
+    fn start(me: &str, all: &[String], network: Arc<Network>) -> Result<Node, String> {
         let place = all.iter().position(|node| node == me);
         let place = place
             .ok_or_else(|| format!("init: {me} is not one of the nodes {}", all.join(", ")))?;
         let end = |to: &String| {
             let (network, me, to) = (network.clone(), me.to_owned(), to.clone());
-            ClientEnd::over(Way { network, me, to })
+            ClientEnd::over(PeerTransport { network, me, to })
         };
         let ends: Vec<ClientEnd> = all.iter().map(end).collect();
-        let mut others = ends.clone();
-        others.remove(place);
+        let mut peers = ends.clone();
+        peers.remove(place);
         // Maelstrom does not restart nodes, so the disk is in memory.
         let disk = Arc::new(Persister::new());
         let registers = Rsm::new(ends, ServerId(place), disk, Some(1 << 20), Registers::default());
         let mut handlers = Server::new();
         registers.serve(&mut handlers);
         let leads = registers.clone();
-        handlers.on(move |Forward(command)| submit(&leads, command));
-        Ok(Node { me: me.to_owned(), network, registers, others, handlers })
+        handlers.on(move |Forward(command)| submit_locally(&leads, command));
+        Ok(Node { me: me.to_owned(), network, registers, peers, handlers })
     }
 
-    fn answer(&self, message: &Message) {
-        let error = |code, text: &str| Content::Error { code, text: text.to_owned() };
+    fn handle_message(&self, message: &Message) {
+        let error = |code, text: &str| Payload::Error { code, text: text.to_owned() };
         let reply = match &message.body.content {
-            Content::Raftlab { rpc, data } => {
+            Payload::Raftlab { rpc, data } => {
                 let request = Request { rpc: rpc.clone(), bytes: data.clone(), fact: None };
                 let Ok(Some(Answer { reply, .. })) = self.handlers.answer(request) else { return };
-                Content::RaftlabOk { data: reply }
+                Payload::RaftlabOk { data: reply }
             }
-            request @ (Content::Read { .. } | Content::Write { .. } | Content::Cas { .. }) => {
+            request @ (Payload::Read { .. } | Payload::Write { .. } | Payload::Cas { .. }) => {
                 let request = serde_json::to_string(request).expect("a request can be written");
-                match self.submit(&request) {
-                    Submitted::NotLeader => {
+                match self.submit_to_leader(&request) {
+                    SubmitResult::NotLeader => {
                         error(code::TEMPORARILY_UNAVAILABLE, "no node is the leader")
                     }
-                    Submitted::Unknown => {
+                    SubmitResult::Unknown => {
                         error(code::TIMEOUT, "it is unknown whether this took effect")
                     }
-                    Submitted::Done(reply) => {
+                    SubmitResult::Done(reply) => {
                         serde_json::from_str(&reply).expect("every reply is written as JSON")
                     }
                 }
             }
             _ => {
                 let text = format!("{} does not know this type of message", self.me);
-                Content::Error { code: code::NOT_SUPPORTED, text }
+                Payload::Error { code: code::NOT_SUPPORTED, text }
             }
         };
         self.network.reply(message, reply);
@@ -151,33 +153,33 @@ impl Node {
 
     /// Asks one node after another until one is the leader. Once the command may be in a log, it is
     /// not submitted again, because it could take effect twice.
-    fn submit(&self, command: &str) -> Submitted {
+    fn submit_to_leader(&self, command: &str) -> SubmitResult {
         let began = Instant::now();
-        while began.elapsed() < LEADER_LIMIT {
-            match submit(&self.registers, command.to_owned()) {
-                Submitted::NotLeader => {}
+        while began.elapsed() < FIND_LEADER_TIMEOUT {
+            match submit_locally(&self.registers, command.to_owned()) {
+                SubmitResult::NotLeader => {}
                 submitted => return submitted,
             }
-            for other in &self.others {
+            for other in &self.peers {
                 match other.call(&Forward(command.to_owned())) {
-                    Some(Submitted::NotLeader) => {}
+                    Some(SubmitResult::NotLeader) => {}
                     Some(submitted) => return submitted,
                     // The request may have arrived.
-                    None => return Submitted::Unknown,
+                    None => return SubmitResult::Unknown,
                 }
             }
-            thread::sleep(PAUSE);
+            thread::sleep(RETRY_PAUSE);
         }
-        Submitted::NotLeader
+        SubmitResult::NotLeader
     }
 }
 
 /// Submits the command to this node, if it is the leader.
-fn submit(registers: &Rsm<Registers>, command: String) -> Submitted {
+fn submit_locally(registers: &Rsm<Registers>, command: String) -> SubmitResult {
     if !registers.raft().state().1 {
-        return Submitted::NotLeader;
+        return SubmitResult::NotLeader;
     }
-    registers.submit(command).map_or(Submitted::Unknown, Submitted::Done)
+    registers.submit(command).map_or(SubmitResult::Unknown, SubmitResult::Done)
 }
 
 impl Network {
@@ -189,13 +191,13 @@ impl Network {
         let _ = output.write_all(line.as_bytes()).and_then(|()| output.flush());
     }
 
-    fn reply(&self, to: &Message, content: Content) {
+    fn reply(&self, to: &Message, content: Payload) {
         let body = Body { content, msg_id: None, in_reply_to: to.body.msg_id };
         self.send(&Message { src: to.dest.clone(), dest: to.src.clone(), body });
     }
 
     /// Passes the reply to the waiting call.
-    fn deliver(&self, call: Option<u64>, reply: &[u8]) {
+    fn deliver_reply(&self, call: Option<u64>, reply: &[u8]) {
         let caller = call.and_then(|call| self.calls.lock().waiting.remove(&call));
         if let Some(caller) = caller {
             let _ = caller.try_send(reply.to_vec());
@@ -204,15 +206,15 @@ impl Network {
 }
 
 /// Carries calls to another node.
-struct Way {
+struct PeerTransport {
     network: Arc<Network>,
     me: String,
     to: String,
 }
 
-impl Transport for Way {
+impl Transport for PeerTransport {
     fn call(&self, rpc: &'static str, request: &[u8], fact: Option<&Fact>) -> Option<Answer> {
-        self.call_within(CALL_LIMIT, rpc, request, fact)
+        self.call_within(CALL_TIMEOUT, rpc, request, fact)
     }
 
     fn call_within(
@@ -225,16 +227,16 @@ impl Transport for Way {
         let (caller, reply) = bounded(1);
         let call = {
             let mut calls = self.network.calls.lock();
-            calls.made += 1;
-            let call = calls.made;
+            calls.last_id += 1;
+            let call = calls.last_id;
             calls.waiting.insert(call, caller);
             call
         };
-        let content = Content::Raftlab { rpc: rpc.to_owned(), data: request.to_vec() };
+        let content = Payload::Raftlab { rpc: rpc.to_owned(), data: request.to_vec() };
         let body = Body { content, msg_id: Some(call), in_reply_to: None };
         let (src, dest) = (self.me.clone(), self.to.clone());
         self.network.send(&Message { src, dest, body });
-        let reply = reply.recv_timeout(limit.min(CALL_LIMIT)).ok();
+        let reply = reply.recv_timeout(limit.min(CALL_TIMEOUT)).ok();
         self.network.calls.lock().waiting.remove(&call);
         Some(Answer { reply: reply?, fact: None })
     }

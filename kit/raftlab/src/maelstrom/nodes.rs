@@ -9,40 +9,40 @@ use std::os::unix::process::CommandExt;
 use std::process::{Child, ChildStdin, ChildStdout, Command, Stdio};
 
 /// The process groups of all running nodes, for [`end_all`].
-static GROUPS: Mutex<Vec<Pid>> = Mutex::new(Vec::new());
+static PROCESS_GROUPS: Mutex<Vec<Pid>> = Mutex::new(Vec::new());
 
 /// The running nodes. Dropping this ends them.
 #[derive(Default)]
-pub(super) struct Nodes(Vec<Child>);
+pub(super) struct NodeProcesses(Vec<Child>);
 
-impl Nodes {
+impl NodeProcesses {
     pub(super) fn start(&mut self, mut command: Command) -> io::Result<(ChildStdin, ChildStdout)> {
         let command = command.stdin(Stdio::piped()).stdout(Stdio::piped()).process_group(0);
         let mut child = command.spawn()?;
-        GROUPS.lock().push(Pid::from_child(&child));
+        PROCESS_GROUPS.lock().push(Pid::from_child(&child));
         let pipes = child.stdin.take().zip(child.stdout.take());
         self.0.push(child);
         Ok(pipes.expect("both are pipes"))
     }
 }
 
-impl Drop for Nodes {
+impl Drop for NodeProcesses {
     fn drop(&mut self) {
         for node in &mut self.0 {
             let group = Pid::from_child(node);
-            end(group);
+            kill_group(group);
             let _ = node.wait();
-            GROUPS.lock().retain(|other| *other != group);
+            PROCESS_GROUPS.lock().retain(|other| *other != group);
         }
     }
 }
 
 /// Ends all nodes of this process. Call it before the process exits, because exiting drops nothing.
-pub fn end_all() {
-    GROUPS.lock().drain(..).for_each(end);
+pub fn kill_all_nodes() {
+    PROCESS_GROUPS.lock().drain(..).for_each(kill_group);
 }
 
-fn end(group: Pid) {
+fn kill_group(group: Pid) {
     // All processes of the group may have ended already.
     let _ = kill_process_group(group, Signal::KILL);
 }
@@ -56,7 +56,7 @@ mod tests {
     fn what_a_node_has_started_ends_with_it() {
         let mut shell = Command::new("sh");
         shell.args(["-c", "sleep 1000 & echo started; wait"]);
-        let mut nodes = Nodes::default();
+        let mut nodes = NodeProcesses::default();
         let (_input, mut output) = nodes.start(shell).unwrap();
         let mut said = [0; 8];
         output.read_exact(&mut said).unwrap();

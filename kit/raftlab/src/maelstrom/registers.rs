@@ -1,7 +1,7 @@
 //! The state machine of the node: registers with read, write and compare-and-set, replicated by a
 //! student's Raft.
 
-use super::wire::{Content, code};
+use super::wire::{Payload, code};
 use labgob::DecodeError;
 use rsm::StateMachine;
 use serde::{Deserialize, Serialize};
@@ -23,29 +23,29 @@ impl StateMachine for Registers {
     fn apply(&mut self, request: String) -> String {
         let request = serde_json::from_str(&request).expect("nodes submit only requests");
         let no_such_key =
-            || Content::Error { code: code::KEY_DOES_NOT_EXIST, text: "no such key".to_owned() };
+            || Payload::Error { code: code::KEY_DOES_NOT_EXIST, text: "no such key".to_owned() };
         let reply = match request {
-            Content::Read { key } => {
+            Payload::Read { key } => {
                 self.values.get(&key.to_string()).map_or_else(no_such_key, |value| {
                     let value = serde_json::from_str(value).expect("values are stored as JSON");
-                    Content::ReadOk { value }
+                    Payload::ReadOk { value }
                 })
             }
-            Content::Write { key, value } => {
+            Payload::Write { key, value } => {
                 self.values.insert(key.to_string(), value.to_string());
-                Content::WriteOk
+                Payload::WriteOk
             }
-            Content::Cas { key, from, to, create_if_not_exists } => {
+            Payload::Cas { key, from, to, create_if_not_exists } => {
                 let from = from.to_string();
                 match self.values.get(&key.to_string()) {
                     None if !create_if_not_exists => no_such_key(),
                     Some(value) if *value != from => {
                         let text = format!("the key has the value {value}");
-                        Content::Error { code: code::PRECONDITION_FAILED, text }
+                        Payload::Error { code: code::PRECONDITION_FAILED, text }
                     }
                     _ => {
                         self.values.insert(key.to_string(), to.to_string());
-                        Content::CasOk
+                        Payload::CasOk
                     }
                 }
             }

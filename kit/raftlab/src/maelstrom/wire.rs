@@ -18,7 +18,7 @@ pub struct Message {
 pub struct Body {
     /// The type of the message, with its fields.
     #[serde(flatten)]
-    pub content: Content,
+    pub content: Payload,
     /// The number that the sender gave the message. Only messages that expect a reply have one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub msg_id: Option<u64>,
@@ -30,7 +30,7 @@ pub struct Body {
 /// The types of messages in the lin-kv workload.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(tag = "type", rename_all = "snake_case")]
-pub enum Content {
+pub enum Payload {
     /// The first message to a node. It contains the names of all nodes.
     Init {
         /// The name of the receiving node.

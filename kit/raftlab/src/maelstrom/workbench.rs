@@ -5,9 +5,9 @@
 //! network between the nodes, and partitions it from time to time. Its clients read, write, and
 //! compare and set registers. Each register has twice as many clients as there are nodes.
 
-use super::nodes::Nodes;
-use super::wire::{Body, Content, Message, code};
-use crate::doubt;
+use super::nodes::NodeProcesses;
+use super::wire::{Body, Message, Payload, code};
+use crate::linearizability_problem;
 use labrt::channel::{Sender, bounded};
 use labrt::rand::{random_bool, random_range};
 use labrt::sync::Mutex;
@@ -26,38 +26,38 @@ use std::sync::Arc;
 
 /// The time limit for a client's request, as in Maelstrom. After this time, the result of the
 /// request is unknown.
-const CLIENT_LIMIT: Duration = Duration::from_secs(1);
+const CLIENT_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// The time limit for the answer to `init`. It includes the start of the node's process.
-const INIT_LIMIT: Duration = Duration::from_secs(20);
+const INIT_TIMEOUT: Duration = Duration::from_secs(20);
 
 /// The number of operations that a client performs on a register before it moves on to the next.
-const OPERATIONS_A_KEY: usize = 20;
+const OPERATIONS_PER_KEY: usize = 20;
 
 /// The values of the registers. There are only a few, so that a compare-and-set succeeds from time
 /// to time.
-const VALUES: std::ops::Range<i64> = 0..5;
+const VALUE_RANGE: std::ops::Range<i64> = 0..5;
 
 /// The duration of each partition, and of the time between two partitions.
-const PARTITION: Duration = Duration::from_secs(2);
+const PARTITION_DURATION: Duration = Duration::from_secs(2);
 
 /// The longest time that the clients continue after the last partition.
-const OVERTIME: Duration = Duration::from_secs(60);
+const MAX_EXTRA_TIME: Duration = Duration::from_secs(60);
 
 /// The options of a test.
 #[derive(Debug, Clone)]
-pub struct Test {
+pub struct TestOptions {
     /// The program that each node runs.
     pub program: PathBuf,
     pub nodes: usize,
     /// How long the clients use the nodes. If less than a tenth of the planned requests is answered
     /// by then, the clients continue without partitions, for up to a minute.
-    pub time: Duration,
+    pub duration: Duration,
     /// The total number of requests per second.
-    pub rate: f64,
+    pub requests_per_second: f64,
     /// Whether to tell each node that it is the only one. Then the registers of the nodes differ,
     /// and the clients must notice. This tests the workbench itself.
-    pub each_alone: bool,
+    pub isolate_nodes: bool,
 }
 
 #[derive(Debug)]
@@ -65,7 +65,7 @@ pub struct TestOutcome {
     /// All operations of the clients.
     pub history: History,
     /// The number of operations whose result is unknown.
-    pub unknown: usize,
+    pub unanswered: usize,
     pub verdict: Verdict,
 }
 
@@ -74,14 +74,14 @@ impl TestOutcome {
     ///
     /// # Errors
     /// A description of the violation, or the reason why the history cannot be judged.
-    pub fn judge(&self) -> Result<(), String> {
-        if self.history.operations.len() == self.unknown {
+    pub fn require_linearizable(&self) -> Result<(), String> {
+        if self.history.operations.len() == self.unanswered {
             return Err(
                 "no client got an answer, so there is nothing to check: read the nodes' logs"
                     .to_owned(),
             );
         }
-        doubt(&self.verdict).map_or(Ok(()), Err)
+        linearizability_problem(&self.verdict).map_or(Ok(()), Err)
     }
 }
 
@@ -92,19 +92,19 @@ struct Envelope {
     dest: String,
 }
 
-struct Bench {
+struct Workbench {
     began: Instant,
     stamps: Stamps,
-    inputs: BTreeMap<String, Mutex<ChildStdin>>,
+    node_inputs: BTreeMap<String, Mutex<ChildStdin>>,
     /// The side of each node during a partition.
-    sides: Mutex<Option<Vec<bool>>>,
+    partition_sides: Mutex<Option<Vec<bool>>>,
     /// The waiting clients by name.
-    clients: Mutex<BTreeMap<String, Sender<Content>>>,
+    clients: Mutex<BTreeMap<String, Sender<Payload>>>,
     is_over: AtomicBool,
     history: Mutex<History>,
 }
 
-fn name(node: usize) -> String {
+fn node_name(node: usize) -> String {
     format!("n{node}")
 }
 
@@ -112,71 +112,74 @@ fn name(node: usize) -> String {
 ///
 /// # Errors
 /// If a node cannot be started, or does not answer `init`.
-pub fn run(test: &Test) -> io::Result<TestOutcome> {
-    let (mut nodes, mut inputs, mut outputs) = (Nodes::default(), BTreeMap::new(), Vec::new());
+pub fn run(test: &TestOptions) -> io::Result<TestOutcome> {
+    let (mut nodes, mut inputs, mut outputs) =
+        (NodeProcesses::default(), BTreeMap::new(), Vec::new());
     for node in 0..test.nodes {
         let (input, output) = nodes.start(Command::new(&test.program))?;
-        inputs.insert(name(node), Mutex::new(input));
+        inputs.insert(node_name(node), Mutex::new(input));
         outputs.push(output);
     }
-    let bench = Arc::new(Bench::new(inputs));
+    let bench = Arc::new(Workbench::new(inputs));
     for output in outputs {
         let bench = bench.clone();
         thread::spawn(move || {
             for line in BufReader::new(output).lines().map_while(Result::ok) {
-                if let Err(error) = bench.carry(&line) {
+                if let Err(error) = bench.route_message(&line) {
                     panic!("a node printed something other than a message: {error}: {line}");
                 }
             }
         });
     }
-    let node_ids: Vec<String> = (0..test.nodes).map(name).collect();
+    let node_ids: Vec<String> = (0..test.nodes).map(node_name).collect();
     for node in &node_ids {
-        let node_ids = if test.each_alone { vec![node.clone()] } else { node_ids.clone() };
-        let init = Content::Init { node_id: node.clone(), node_ids };
-        let answer = bench.ask("c0", node, init, INIT_LIMIT);
-        if answer != Some(Content::InitOk) {
+        let node_ids = if test.isolate_nodes { vec![node.clone()] } else { node_ids.clone() };
+        let init = Payload::Init { node_id: node.clone(), node_ids };
+        let answer = bench.send_request("c0", node, init, INIT_TIMEOUT);
+        if answer != Some(Payload::InitOk) {
             let problem = format!("expected {node} to answer init with init_ok, got {answer:?}");
             return Err(io::Error::other(problem));
         }
     }
-    bench.use_nodes(test);
+    bench.run_workload(test);
     let history = std::mem::take(&mut *bench.history.lock());
-    let unknown = history.operations.iter().filter(|timed| timed.returned.is_none()).count();
+    let unanswered = history.operations.iter().filter(|timed| timed.returned.is_none()).count();
     let verdict = history.check(&Limits::default()).verdict;
-    Ok(TestOutcome { history, unknown, verdict })
+    Ok(TestOutcome { history, unanswered, verdict })
 }
 
-impl Bench {
-    fn new(inputs: BTreeMap<String, Mutex<ChildStdin>>) -> Bench {
-        Bench {
+impl Workbench {
+    fn new(node_inputs: BTreeMap<String, Mutex<ChildStdin>>) -> Workbench {
+        Workbench {
             began: Instant::now(),
             stamps: Stamps::default(),
-            inputs,
-            sides: Mutex::default(),
+            node_inputs,
+            partition_sides: Mutex::default(),
             clients: Mutex::default(),
             is_over: AtomicBool::new(false),
             history: Mutex::default(),
         }
     }
 
-    fn use_nodes(self: &Arc<Bench>, test: &Test) {
+    fn run_workload(self: &Arc<Workbench>, test: &TestOptions) {
         let group = 2 * test.nodes;
-        let pause = Duration::from_secs_f64(group as f64 / test.rate);
+        let pause = Duration::from_secs_f64(group as f64 / test.requests_per_second);
         let clients = (0..group).map(|client| {
             let bench = self.clone();
             let nodes = test.nodes;
             thread::spawn(move || bench.run_client(client, nodes, pause))
         });
         let clients: Vec<_> = clients.collect();
-        while self.began.elapsed() < test.time {
-            thread::sleep(PARTITION);
+        while self.began.elapsed() < test.duration {
+            thread::sleep(PARTITION_DURATION);
             let sides = (0..test.nodes).map(|_| random_bool(0.5)).collect();
-            *self.sides.lock() = Some(sides);
-            thread::sleep(PARTITION);
-            *self.sides.lock() = None;
+            *self.partition_sides.lock() = Some(sides);
+            thread::sleep(PARTITION_DURATION);
+            *self.partition_sides.lock() = None;
         }
-        self.await_answers((test.rate * test.time.as_secs_f64() / 10.0) as usize);
+        self.await_answers(
+            (test.requests_per_second * test.duration.as_secs_f64() / 10.0) as usize,
+        );
         self.is_over.store(true, Ordering::Relaxed);
         clients.into_iter().for_each(|client| client.join().expect("a client does not panic"));
     }
@@ -189,7 +192,7 @@ impl Bench {
             history.operations.iter().filter(|timed| timed.returned.is_some()).count()
         };
         let began = Instant::now();
-        while (1..wanted).contains(&answered()) && began.elapsed() < OVERTIME {
+        while (1..wanted).contains(&answered()) && began.elapsed() < MAX_EXTRA_TIME {
             thread::sleep(Duration::from_millis(100));
         }
     }
@@ -198,7 +201,7 @@ impl Bench {
     fn run_client(&self, client: usize, nodes: usize, pause: Duration) {
         let mut crashes = 0;
         for key in 0.. {
-            for _ in 0..OPERATIONS_A_KEY {
+            for _ in 0..OPERATIONS_PER_KEY {
                 if self.is_over.load(Ordering::Relaxed) {
                     return;
                 }
@@ -206,47 +209,47 @@ impl Bench {
                 let name = format!("c{client}.{crashes}");
                 let node = format!("n{}", random_range(0..nodes));
                 let number = (client + crashes * 2 * nodes) as u64;
-                crashes += usize::from(!self.operate((number, &name), &node, key));
+                crashes += usize::from(!self.perform_operation((number, &name), &node, key));
                 thread::sleep(pause.mul_f64(random_range(0.5..1.5)));
             }
         }
     }
 
     /// Performs one operation. Returns whether its result is known.
-    fn operate(&self, (client, name): (u64, &str), node: &str, key: i64) -> bool {
-        let (from, to) = (random_range(VALUES), random_range(VALUES));
+    fn perform_operation(&self, (client, name): (u64, &str), node: &str, key: i64) -> bool {
+        let (from, to) = (random_range(VALUE_RANGE), random_range(VALUE_RANGE));
         let keyed = json!(key);
         let request = match random_range(0..3) {
-            0 => Content::Read { key: keyed },
-            1 => Content::Write { key: keyed, value: json!(to) },
-            _ => Content::Cas {
+            0 => Payload::Read { key: keyed },
+            1 => Payload::Write { key: keyed, value: json!(to) },
+            _ => Payload::Cas {
                 key: keyed,
                 from: json!(from),
                 to: json!(to),
                 create_if_not_exists: false,
             },
         };
-        let call = self.stamp();
-        let answer = self.ask(name, node, request.clone(), CLIENT_LIMIT);
-        let returned = Some(self.stamp());
-        let is_cas = matches!(request, Content::Cas { .. });
+        let call = self.next_timestamp();
+        let answer = self.send_request(name, node, request.clone(), CLIENT_TIMEOUT);
+        let returned = Some(self.next_timestamp());
+        let is_cas = matches!(request, Payload::Cas { .. });
         let cas = |succeeded| Operation::CompareAndSet { from: Some(from), to, succeeded };
         let (operation, returned) = match answer {
-            Some(Content::ReadOk { value }) => (Operation::Read(value.as_i64()), returned),
-            Some(Content::WriteOk) => (Operation::Write(to), returned),
-            Some(Content::CasOk) => (cas(true), returned),
-            Some(Content::Error {
+            Some(Payload::ReadOk { value }) => (Operation::Read(value.as_i64()), returned),
+            Some(Payload::WriteOk) => (Operation::Write(to), returned),
+            Some(Payload::CasOk) => (cas(true), returned),
+            Some(Payload::Error {
                 code: code::KEY_DOES_NOT_EXIST | code::PRECONDITION_FAILED,
                 ..
             }) if is_cas => (cas(false), returned),
-            Some(Content::Error { code: code::KEY_DOES_NOT_EXIST, .. }) => {
+            Some(Payload::Error { code: code::KEY_DOES_NOT_EXIST, .. }) => {
                 (Operation::Read(None), returned)
             }
             // The operation did not take effect.
-            Some(Content::Error { code: code::TEMPORARILY_UNAVAILABLE, .. }) => return true,
-            Some(Content::Error { code: code::TIMEOUT, .. }) | None => match request {
-                Content::Read { .. } => return false,
-                Content::Write { .. } => (Operation::Write(to), None),
+            Some(Payload::Error { code: code::TEMPORARILY_UNAVAILABLE, .. }) => return true,
+            Some(Payload::Error { code: code::TIMEOUT, .. }) | None => match request {
+                Payload::Read { .. } => return false,
+                Payload::Write { .. } => (Operation::Write(to), None),
                 _ => (cas(true), None),
             },
             Some(other) => panic!("{other:?} is not an answer to {request:?}"),
@@ -257,26 +260,32 @@ impl Bench {
     }
 
     /// Returns the time of a call or a return. A coarse clock alone could hide a stale read.
-    fn stamp(&self) -> Duration {
+    fn next_timestamp(&self) -> Duration {
         self.stamps.next(self.began.elapsed())
     }
 
-    fn ask(&self, client: &str, node: &str, content: Content, limit: Duration) -> Option<Content> {
+    fn send_request(
+        &self,
+        client: &str,
+        node: &str,
+        content: Payload,
+        limit: Duration,
+    ) -> Option<Payload> {
         let (sender, answer) = bounded(1);
         self.clients.lock().insert(client.to_owned(), sender);
         let body = Body { content, msg_id: Some(1), in_reply_to: None };
         let message = Message { src: client.to_owned(), dest: node.to_owned(), body };
         let line = serde_json::to_string(&message).expect("a message can be written");
-        self.carry(&line).expect("the line was serialized from a message");
+        self.route_message(&line).expect("the line was serialized from a message");
         let answer = answer.recv_timeout(limit).ok();
         self.clients.lock().remove(client);
         answer
     }
 
     /// Delivers a message, unless a partition separates its sender from its receiver.
-    fn carry(&self, line: &str) -> serde_json::Result<()> {
+    fn route_message(&self, line: &str) -> serde_json::Result<()> {
         let Envelope { src, dest } = serde_json::from_str(line)?;
-        let Some(input) = self.inputs.get(&dest) else {
+        let Some(input) = self.node_inputs.get(&dest) else {
             let message: Message = serde_json::from_str(line)?;
             // The client may have stopped waiting.
             if let Some(client) = self.clients.lock().get(&dest) {
@@ -284,15 +293,15 @@ impl Bench {
             }
             return Ok(());
         };
-        if !self.is_cut(&src, &dest) {
+        if !self.is_partitioned(&src, &dest) {
             // A node that has ended receives nothing.
             let _ = input.lock().write_all(format!("{line}\n").as_bytes());
         }
         Ok(())
     }
 
-    fn is_cut(&self, from: &str, to: &str) -> bool {
-        let sides = self.sides.lock();
+    fn is_partitioned(&self, from: &str, to: &str) -> bool {
+        let sides = self.partition_sides.lock();
         let Some(sides) = &*sides else { return false };
         let side = |node: &str| node.strip_prefix('n')?.parse().ok().map(|node: usize| sides[node]);
         side(from).is_some_and(|from| Some(from) != side(to))

@@ -7,29 +7,29 @@ use labrt::rand::entropy;
 use serde::{Deserialize, Serialize};
 
 /// The number of starts that a server keeps. They must fit into its greeting.
-const KEPT: usize = 40;
+const MAX_STARTS: usize = 40;
 
 /// One start of a server: how many starts there have been, and the random number of this one.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct Start(u64, u32);
+pub(super) struct StartId(u64, u32);
 
 /// The last starts of a server, oldest first.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
-pub(super) struct History(Vec<Start>);
+pub(super) struct StartHistory(Vec<StartId>);
 
-impl History {
+impl StartHistory {
     pub(super) fn add_start(&mut self) {
-        let count = self.last().map_or(1, |Start(count, _)| count + 1);
-        self.0.push(Start(count, entropy() as u32));
-        self.0.drain(..self.0.len().saturating_sub(KEPT));
+        let count = self.last().map_or(1, |StartId(count, _)| count + 1);
+        self.0.push(StartId(count, entropy() as u32));
+        self.0.drain(..self.0.len().saturating_sub(MAX_STARTS));
     }
 
-    pub(super) fn last(&self) -> Option<Start> {
+    pub(super) fn last(&self) -> Option<StartId> {
         self.0.last().copied()
     }
 
     /// Whether this history lacks a start that is recent enough to be in it.
-    pub(super) fn lacks(&self, seen: Option<Start>) -> bool {
+    pub(super) fn lacks(&self, seen: Option<StartId>) -> bool {
         let both = seen.zip(self.0.first());
         both.is_some_and(|(seen, oldest)| seen.0 >= oldest.0 && !self.0.contains(&seen))
     }

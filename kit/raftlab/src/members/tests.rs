@@ -19,19 +19,19 @@ impl Directories {
     }
 
     /// Starts a server with a journal, or without one if `is_new` is true.
-    fn start(&self, id: usize, servers: usize, is_new: bool) -> Members {
+    fn start(&self, id: usize, servers: usize, is_new: bool) -> MembershipGuard {
         let directory = self.directory(id);
         if is_new {
-            forget(&directory).unwrap();
+            delete_record(&directory).unwrap();
         }
-        Members::open(&directory, id, servers, &Opening::default()).unwrap()
+        MembershipGuard::open(&directory, id, servers, &StartConditions::default()).unwrap()
     }
 }
 
 /// Connects one server to another, and returns the second server's answer.
-fn connect(from: &Members, to: &Members) -> Result<Option<String>, String> {
+fn connect(from: &MembershipGuard, to: &MembershipGuard) -> Result<Option<String>, String> {
     let told = serde_json::from_str(&from.tell(&format!("S{}", to.id))).unwrap();
-    to.judge(from.id, &told)
+    to.check_greeting(from.id, &told)
 }
 
 #[test]
@@ -69,8 +69,13 @@ fn a_server_that_lost_its_data_is_noticed_until_that_is_known() {
     let lost = connect(&one, &other).unwrap_err();
     assert!(lost.starts_with("S1 has lost its data: S0 remembers data"), "{lost}");
     // The operator confirms the loss once.
-    Members::open(&cluster.directory(1), 1, 2, &Opening { replaces: true, ..Opening::default() })
-        .unwrap();
+    MembershipGuard::open(
+        &cluster.directory(1),
+        1,
+        2,
+        &StartConditions { replaces: true, ..StartConditions::default() },
+    )
+    .unwrap();
     let other = cluster.start(1, 2, false);
     assert_eq!((connect(&one, &other), connect(&other, &one)), (Ok(None), Ok(None)));
     // The next loss is detected again.
@@ -81,15 +86,19 @@ fn a_server_that_lost_its_data_is_noticed_until_that_is_known() {
 #[test]
 fn a_file_of_a_later_version_is_refused() {
     let cluster = Directories::new();
-    let file = cluster.directory(0).join(FILE);
+    let file = cluster.directory(0).join(RECORD_FILE);
     fs::write(&file, r#"{"version": 2, "other": true}"#).unwrap();
-    let problem = Members::open(&cluster.directory(0), 0, 3, &Opening::default()).err().unwrap();
+    let problem = MembershipGuard::open(&cluster.directory(0), 0, 3, &StartConditions::default())
+        .err()
+        .unwrap();
     assert!(
         problem.contains("has version 2, but this program reads versions up to 1"),
         "{problem}"
     );
     fs::write(&file, "{").unwrap();
-    let problem = Members::open(&cluster.directory(0), 0, 3, &Opening::default()).err().unwrap();
+    let problem = MembershipGuard::open(&cluster.directory(0), 0, 3, &StartConditions::default())
+        .err()
+        .unwrap();
     assert!(problem.contains("is damaged"), "{problem}");
 }
 
@@ -97,7 +106,7 @@ fn a_file_of_a_later_version_is_refused() {
 fn an_older_copy_of_a_directory_is_refused_at_every_start() {
     let cluster = Directories::new();
     let [one, _] = [0, 1].map(|id| cluster.start(id, 2, true));
-    let file = cluster.directory(1).join(FILE);
+    let file = cluster.directory(1).join(RECORD_FILE);
     let copy = fs::read(&file).unwrap();
     assert_eq!(connect(&cluster.start(1, 2, false), &one), Ok(None));
     fs::write(&file, copy).unwrap();
@@ -106,7 +115,7 @@ fn an_older_copy_of_a_directory_is_refused_at_every_start() {
     let restored = cluster.start(1, 2, false);
     assert!(connect(&restored, &one).unwrap().unwrap().starts_with("S1 uses an older copy"));
     assert!(connect(&one, &restored).unwrap_err().contains("contains an older copy"));
-    let again = Members::open(&cluster.directory(1), 1, 2, &Opening::default());
+    let again = MembershipGuard::open(&cluster.directory(1), 1, 2, &StartConditions::default());
     assert!(again.err().unwrap().contains("contains an older copy"));
 }
 
@@ -123,8 +132,9 @@ fn a_server_may_start_many_times_unseen() {
 #[test]
 fn inherited_data_refuses_additional_servers() {
     let cluster = Directories::new();
-    let opening = Opening { journal: Some(1), ..Opening::default() };
-    let inherit = |id, servers| Members::open(&cluster.directory(id), id, servers, &opening);
+    let opening = StartConditions { journal_fingerprint: Some(1), ..StartConditions::default() };
+    let inherit =
+        |id, servers| MembershipGuard::open(&cluster.directory(id), id, servers, &opening);
     let (one, other, added) =
         (inherit(0, 5).unwrap(), inherit(2, 5).unwrap(), cluster.start(3, 5, true));
     assert!(connect(&added, &one).unwrap().unwrap().starts_with("S3 has no data from before"));
@@ -139,9 +149,9 @@ fn replaced_data_does_not_return() {
     let cluster = Directories::new();
     let one = cluster.start(0, 2, true);
     let [earlier, later] = [(); 2].map(|()| {
-        forget(&cluster.directory(1)).unwrap();
-        let opening = Opening { replaces: true, ..Opening::default() };
-        let replacement = Members::open(&cluster.directory(1), 1, 2, &opening).unwrap();
+        delete_record(&cluster.directory(1)).unwrap();
+        let opening = StartConditions { replaces: true, ..StartConditions::default() };
+        let replacement = MembershipGuard::open(&cluster.directory(1), 1, 2, &opening).unwrap();
         assert_eq!(connect(&replacement, &one), Ok(None));
         replacement
     });

@@ -1,7 +1,7 @@
 //! The messages that a returning server must not take part in.
 
 use super::*;
-use crate::members::Opening;
+use crate::members::StartConditions;
 use labrpc::{Answer, Transport};
 
 struct Accepts;
@@ -18,8 +18,8 @@ fn a_returning_server_votes_only_once_it_has_the_log() {
     let folder = tempfile::tempdir().unwrap();
     let passes = |removed_in, sent: Fact| {
         // Each message follows a restart, which must not end the restrictions.
-        let opening = Opening { replaces: true, removed_in, journal: None };
-        let members = Arc::new(Members::open(folder.path(), 2, 3, &opening).unwrap());
+        let opening = StartConditions { replaces: true, removed_in, journal_fingerprint: None };
+        let members = Arc::new(MembershipGuard::open(folder.path(), 2, 3, &opening).unwrap());
         let end = filter_until_caught_up(ClientEnd::over(Accepts), members);
         Transport::call(&end, "", &[], Some(&sent)).is_some()
     };

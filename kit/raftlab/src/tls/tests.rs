@@ -18,7 +18,7 @@ impl Rpc for Echo {
 }
 
 /// Creates a certificate for this host, and a new authority that signs it.
-fn files(folder: &Path, host: &str) -> Tls {
+fn files(folder: &Path, host: &str) -> TlsFiles {
     let authority_key = KeyPair::generate().unwrap();
     let mut authority = CertificateParams::new(Vec::new()).unwrap();
     authority.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
@@ -31,18 +31,18 @@ fn files(folder: &Path, host: &str) -> Tls {
         fs::write(&path, text).unwrap();
         path
     };
-    Tls {
+    TlsFiles {
         certificate: write("own.pem", own.pem()),
         key: write("own.key", key.serialize_pem()),
         authority: write("authority.pem", certificate.pem()),
     }
 }
 
-fn identity(name: &str, files: &Tls) -> tcp::Identity {
-    tcp::Identity::new("test", name).encrypted(encryption(files).unwrap())
+fn identity(name: &str, files: &TlsFiles) -> tcp::Identity {
+    tcp::Identity::new("test", name).encrypted(load_encryption(files).unwrap())
 }
 
-fn listen(files: &Tls) -> tcp::TcpServer {
+fn listen(files: &TlsFiles) -> tcp::TcpServer {
     let mut server = Server::new();
     server.on(|Echo(text)| text);
     tcp::TcpServer::listen("127.0.0.1:0", identity("S0", files), server).unwrap()
@@ -89,7 +89,7 @@ fn a_file_that_is_no_certificate_is_named() {
     let folder = TempDir::new().unwrap();
     let known = files(folder.path(), "127.0.0.1");
     fs::write(&known.authority, "nothing").unwrap();
-    let problem = encryption(&known).err().unwrap();
+    let problem = load_encryption(&known).err().unwrap();
     assert!(problem.starts_with("no certificate in ") && problem.contains("authority.pem"));
 }
 

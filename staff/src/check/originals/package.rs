@@ -11,9 +11,9 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 /// The program of each test, or the compiler's error. Each name starts with that of a suite.
-pub type Tests = BTreeMap<String, Result<PathBuf, String>>;
+pub type CompiledTests = BTreeMap<String, Result<PathBuf, String>>;
 
-const MANIFEST: &str = r#"[workspace]
+const MANIFEST_TEMPLATE: &str = r#"[workspace]
 [package]
 name = "{side}"
 edition = "2024"
@@ -37,23 +37,25 @@ crossbeam-channel = { package = "plain-crossbeam-channel", path = "{kit}/plain/c
 pub const ORIGINALS: (&str, &str) = ("originals", "parking_lot = '*'\ncrossbeam-channel = '*'\n");
 
 /// Builds the tests with [`STAND_INS`] or [`ORIGINALS`].
-pub fn build(suites: &[Suite], side: (&str, &str)) -> Result<Tests, String> {
+pub fn build(suites: &[Suite], side: (&str, &str)) -> Result<CompiledTests, String> {
     let folder = target_directory().join("originals").join(side.0);
     write_package(&folder, suites, side)?;
-    let mut tests = Tests::new();
+    let mut tests = CompiledTests::new();
     // The compiler reports errors in phases, and removing a helper breaks the tests that call it.
     loop {
         let mut build = cargo(&["build", "--tests", "--keep-going", "--message-format=json"]);
         build.args(["--offline", "--target-dir"]).arg(folder.with_file_name("build"));
         let output = build.current_dir(&folder).output().map_err(cannot_start(&build))?;
         if output.status.success() {
-            CargoArtifact::all_in(&output.stdout).iter().try_for_each(|it| list(it, &mut tests))?;
+            CargoArtifact::all_in(&output.stdout)
+                .iter()
+                .try_for_each(|it| add_listed_tests(it, &mut tests))?;
             return Ok(tests);
         }
         let messages: Vec<Value> = cargo_messages(&output.stdout).collect();
         let errors = messages.iter().map(|it| &it["message"]).filter(|it| it["level"] == "error");
         let errors: Vec<&Value> = errors.collect();
-        if !remove_wrong_items(&folder, &errors, &mut tests)? {
+        if !remove_uncompilable_items(&folder, &errors, &mut tests)? {
             errors.iter().for_each(|it| eprint!("{}", it["rendered"].as_str().unwrap_or("")));
             eprint!("{}", String::from_utf8_lossy(&output.stderr));
             return Err(format!("the package in {} does not build (see above)", folder.display()));
@@ -63,32 +65,38 @@ pub fn build(suites: &[Suite], side: (&str, &str)) -> Result<Tests, String> {
 
 fn write_package(folder: &Path, suites: &[Suite], side: (&str, &str)) -> Result<(), String> {
     let kit = root().join("kit").display().to_string();
-    let mut manifest = [MANIFEST, side.1].concat().replace("{side}", side.0).replace("{kit}", &kit);
+    let mut manifest =
+        [MANIFEST_TEMPLATE, side.1].concat().replace("{side}", side.0).replace("{kit}", &kit);
     for Suite { name, edition, modules } in suites {
         manifest += &format!("[[test]]\nname = '{name}'\nedition = '{edition}'\n");
         manifest += &format!("path = '{name}/main.rs'\n");
         let mut main = include_str!("support/main.rs").to_owned();
         for (module, text) in modules {
             main += &format!("mod {module};\n");
-            write(&folder.join(format!("{name}/{module}.rs")), &wrap_tests(text)?)?;
+            write_if_changed(&folder.join(format!("{name}/{module}.rs")), &wrap_tests(text)?)?;
         }
-        write(&folder.join(name).join("main.rs"), &main)?;
+        write_if_changed(&folder.join(name).join("main.rs"), &main)?;
     }
-    write(&folder.join("Cargo.lock"), &read_text(&root().join("Cargo.lock"))?)?;
-    write(&folder.join("Cargo.toml"), &manifest)
+    write_if_changed(&folder.join("Cargo.lock"), &read_text(&root().join("Cargo.lock"))?)?;
+    write_if_changed(&folder.join("Cargo.toml"), &manifest)
 }
 
 /// Leaves an equal file alone, so that Cargo does not build it again.
-fn write(path: &Path, text: &str) -> Result<(), String> {
+fn write_if_changed(path: &Path, text: &str) -> Result<(), String> {
     if read_text(path).is_ok_and(|old| old == text) { Ok(()) } else { write_file(path, text) }
 }
 
 /// Returns whether it has removed anything.
-fn remove_wrong_items(folder: &Path, errors: &[&Value], tests: &mut Tests) -> Result<bool, String> {
+fn remove_uncompilable_items(
+    folder: &Path,
+    errors: &[&Value],
+    tests: &mut CompiledTests,
+) -> Result<bool, String> {
     let mut places: BTreeMap<&str, Vec<(usize, &str)>> = BTreeMap::new();
     for error in errors {
         let spans = error["spans"].as_array().into_iter().flatten();
-        for (file, at) in spans.filter(|span| span["is_primary"] == true).filter_map(place) {
+        for (file, at) in spans.filter(|span| span["is_primary"] == true).filter_map(error_location)
+        {
             places.entry(file).or_default().push((at, error["rendered"].as_str().unwrap_or("")));
         }
     }
@@ -100,13 +108,13 @@ fn remove_wrong_items(folder: &Path, errors: &[&Value], tests: &mut Tests) -> Re
             tests.entry(format!("{module}::{test}")).or_insert_with(|| Err(error.to_owned()));
         }
         has_changed |= text != old;
-        write(&folder.join(file), &text)?;
+        write_if_changed(&folder.join(file), &text)?;
     }
     Ok(has_changed)
 }
 
 /// Returns the place of an error, or of the outermost macro call, if that is in a file of tests.
-fn place(mut span: &Value) -> Option<(&str, usize)> {
+fn error_location(mut span: &Value) -> Option<(&str, usize)> {
     while span["expansion"].is_object() {
         span = &span["expansion"]["span"];
     }
@@ -115,7 +123,7 @@ fn place(mut span: &Value) -> Option<(&str, usize)> {
 }
 
 /// If Cargo has built a test program, adds its tests, except those that it ignores on this system.
-fn list(artifact: &CargoArtifact, tests: &mut Tests) -> Result<(), String> {
+fn add_listed_tests(artifact: &CargoArtifact, tests: &mut CompiledTests) -> Result<(), String> {
     let Some(program) = &artifact.test_program else { return Ok(()) };
     for name in &list_tests(program, &[])? - &list_tests(program, &["--ignored"])? {
         tests.insert(format!("{}::{name}", artifact.name), Ok(program.clone()));

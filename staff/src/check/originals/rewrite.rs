@@ -7,7 +7,7 @@ use std::ops::Range;
 /// Makes each test pass its body to `run` in `support/main.rs`.
 pub fn wrap_tests(text: &str) -> Result<String, String> {
     let mut edits = Vec::new();
-    wrap_in(tokens(text)?, &mut edits);
+    collect_wrapping_edits(tokenize(text)?, &mut edits);
     let mut text = text.to_owned();
     for (range, new) in edits.into_iter().rev() {
         text.replace_range(range, &new);
@@ -16,35 +16,35 @@ pub fn wrap_tests(text: &str) -> Result<String, String> {
 }
 
 /// Also looks into macros, because some of them define tests.
-fn wrap_in(tokens: Vec<TokenTree>, edits: &mut Vec<(Range<usize>, String)>) {
+fn collect_wrapping_edits(tokens: Vec<TokenTree>, edits: &mut Vec<(Range<usize>, String)>) {
     let (mut is_test, mut panics) = (false, None);
     for token in &tokens {
         let TokenTree::Group(group) = token else { continue };
-        let (Range { start, end }, inside) = (token.span().byte_range(), inside(token));
+        let (Range { start, end }, inside) = (token.span().byte_range(), group_contents(token));
         match (group.delimiter(), inside.as_slice()) {
-            (Delimiter::Bracket, [only]) if is(only, "test") => is_test = true,
-            (Delimiter::Bracket, [first, rest @ ..]) if is(first, "should_panic") => {
-                let part = rest.first().and_then(|it| self::inside(it).pop());
+            (Delimiter::Bracket, [only]) if is_token(only, "test") => is_test = true,
+            (Delimiter::Bracket, [first, rest @ ..]) if is_token(first, "should_panic") => {
+                let part = rest.first().and_then(|it| self::group_contents(it).pop());
                 panics = Some(part.map_or(String::from("\"\""), |it| it.to_string()));
                 edits.push((start..end, String::from("[allow()]")));
             }
-            (Delimiter::Parenthesis, []) if is_test && !is_open(edits) => {
-                edits.push((end..end, OPENING.to_owned()));
+            (Delimiter::Parenthesis, []) if is_test && !is_wrapper_open(edits) => {
+                edits.push((end..end, WRAPPER_OPENING.to_owned()));
             }
             (Delimiter::Brace, _) if is_test => {
                 let panics = panics.take().map_or(String::from("None"), |it| format!("Some({it})"));
                 edits.push((end..end, format!(" crate::run(their_test, {panics}) }}")));
                 is_test = false;
             }
-            _ => wrap_in(inside, edits),
+            _ => collect_wrapping_edits(inside, edits),
         }
     }
 }
 
-const OPENING: &str = " { fn their_test()";
+const WRAPPER_OPENING: &str = " { fn their_test()";
 
-fn is_open(edits: &[(Range<usize>, String)]) -> bool {
-    edits.last().is_some_and(|(_, new)| new == OPENING)
+fn is_wrapper_open(edits: &[(Range<usize>, String)]) -> bool {
+    edits.last().is_some_and(|(_, new)| new == WRAPPER_OPENING)
 }
 
 /// Replaces the items that contain these offsets with spaces. Returns the paths of the tests among
@@ -53,7 +53,7 @@ pub fn remove_items<E: Copy>(
     text: &mut String,
     errors: &[(usize, E)],
 ) -> Result<Vec<(String, E)>, String> {
-    let (tokens, mut tests) = (tokens(text)?, Vec::new());
+    let (tokens, mut tests) = (tokenize(text)?, Vec::new());
     for &(at, error) in errors {
         let Some((range, test)) = item_at(&tokens, at) else { continue };
         let blank = |byte| if byte == b'\n' { '\n' } else { ' ' };
@@ -70,42 +70,44 @@ fn item_at(tokens: &[TokenTree], error: usize) -> Option<(Range<usize>, Option<S
     let range = |item: &[TokenTree]| {
         item[0].span().byte_range().start..item[item.len() - 1].span().byte_range().end
     };
-    let is_last =
-        |token: &TokenTree, next: &TokenTree| is(token, ";") || is_block(token) && !is(next, ";");
+    let is_last = |token: &TokenTree, next: &TokenTree| {
+        is_token(token, ";") || is_block(token) && !is_token(next, ";")
+    };
     let mut items = tokens.chunk_by(|token, next| !is_last(token, next));
     let item = items.find(|item| range(item).contains(&error))?;
-    let after = |word| item.iter().skip_while(|it| !is(it, word)).nth(1);
+    let after = |word| item.iter().skip_while(|it| !is_token(it, word)).nth(1);
     if let Some(module) = after("mod") {
-        let (range, test) = item_at(&inside(item.last()?), error)?;
+        let (range, test) = item_at(&group_contents(item.last()?), error)?;
         return Some((range, test.map(|test| format!("{module}::{test}"))));
     }
     if after("use").is_some() {
-        let list = item.iter().find(|it| is_block(it)).map(inside).unwrap_or_default();
-        let mut imports = list.split_inclusive(|it| is(it, ",")).map(range);
+        let list = item.iter().find(|it| is_block(it)).map(group_contents).unwrap_or_default();
+        let mut imports = list.split_inclusive(|it| is_token(it, ",")).map(range);
         return Some((imports.find(|it| it.contains(&error)).unwrap_or(range(item)), None));
     }
-    let is_test = item.iter().any(|it| is(it, "[test]"));
+    let is_test = item.iter().any(|it| is_token(it, "[test]"));
     // A macro that defines tests starts with the name of one.
     let in_macro = || {
-        let call = item.iter().rev().skip_while(|it| is(it, ";")).take(2).collect::<Vec<_>>();
-        let arguments = call.get(1).filter(|it| is(it, "!")).map(|_| inside(call[0]))?;
-        arguments.into_iter().find(|it| !is(it, "name") && !is(it, ":"))
+        let call = item.iter().rev().skip_while(|it| is_token(it, ";")).take(2).collect::<Vec<_>>();
+        let arguments =
+            call.get(1).filter(|it| is_token(it, "!")).map(|_| group_contents(call[0]))?;
+        arguments.into_iter().find(|it| !is_token(it, "name") && !is_token(it, ":"))
     };
     let name = if is_test { after("fn").cloned() } else { in_macro() };
     Some((range(item), name.map(|it| it.to_string())))
 }
 
-fn tokens(text: &str) -> Result<Vec<TokenTree>, String> {
+fn tokenize(text: &str) -> Result<Vec<TokenTree>, String> {
     let stream: TokenStream = text.parse().map_err(|error| format!("not Rust: {error}"))?;
     Ok(stream.into_iter().collect())
 }
 
-fn inside(token: &TokenTree) -> Vec<TokenTree> {
+fn group_contents(token: &TokenTree) -> Vec<TokenTree> {
     let TokenTree::Group(group) = token else { return Vec::new() };
     group.stream().into_iter().collect()
 }
 
-fn is(token: &TokenTree, text: &str) -> bool {
+fn is_token(token: &TokenTree, text: &str) -> bool {
     !is_block(token) && token.to_string() == text
 }
 

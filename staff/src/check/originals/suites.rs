@@ -1,6 +1,6 @@
 //! Finds the files with the originals' tests, and adapts them to a crate of their own.
 
-use crate::check::Check;
+use crate::check::CheckRun;
 use crate::check::programs::{package_metadata, rustc};
 use serde_json::Value;
 use staff::tools::answer;
@@ -17,16 +17,17 @@ pub struct Suite {
 }
 
 /// The modules of parking_lot with tests of its default features.
-const PARKING_LOT: [&str; 6] = ["condvar", "fair_mutex", "mutex", "once", "remutex", "rwlock"];
+const PARKING_LOT_MODULES: [&str; 6] =
+    ["condvar", "fair_mutex", "mutex", "once", "remutex", "rwlock"];
 
 /// The files in std's `tests/sync` that test no stable type.
-const UNSTABLE: [&str; 3] = ["mpmc", "oneshot", "reentrant_lock"];
+const UNSTABLE_STD_TESTS: [&str; 3] = ["mpmc", "oneshot", "reentrant_lock"];
 
 /// The private macro behind crossbeam-channel's `select!`, which has the same syntax.
 const PRIVATE_SELECT: &str = "crossbeam_channel_internal!";
 
 /// The words in std's tests that are private or unstable, and their stable equivalents.
-const STD_WORDS: [(&str, &str); 11] = [
+const STD_REPLACEMENTS: [(&str, &str); 11] = [
     ("#![feature(", "// #![feature("),
     ("#[cfg(target_thread_local)]", ""),
     ("Duration::SECOND", "Duration::from_secs(1)"),
@@ -40,18 +41,19 @@ const STD_WORDS: [(&str, &str); 11] = [
     ("super::sleep", "std::thread::sleep"),
 ];
 
-pub fn all(check: &Check) -> Result<Vec<Suite>, String> {
+pub fn load_suites(check: &CheckRun) -> Result<Vec<Suite>, String> {
     let metadata = package_metadata(course::root(), "--locked")?;
-    let mut channel = modules_in(&source_of(&metadata, "crossbeam-channel")?.join("tests"))?;
+    let mut channel =
+        modules_in(&package_directory(&metadata, "crossbeam-channel")?.join("tests"))?;
     channel.iter_mut().for_each(|(_, text)| *text = text.replace(PRIVATE_SELECT, "select!"));
     // golang.rs replaces the allocator, which would slow down the other tests.
     let (golang, channel) = channel.into_iter().partition(|(name, _)| name == "golang");
-    let parking_lot = of_parking_lot(&source_of(&metadata, "parking_lot")?)?;
+    let parking_lot = parking_lot_modules(&package_directory(&metadata, "parking_lot")?)?;
     let suites = [("channel", channel), ("go", golang), ("parking_lot", parking_lot)];
     let mut suites =
         Vec::from(suites.map(|(name, modules)| Suite { name, edition: "2021", modules }));
-    let std = Path::new(&ask_rustc("--print=sysroot")).join("lib/rustlib/src/rust/library/std");
-    match of_std(&std) {
+    let std = Path::new(&query_rustc("--print=sysroot")).join("lib/rustlib/src/rust/library/std");
+    match std_modules(&std) {
         Ok(modules) => suites.push(Suite { name: "std", edition: "2024", modules }),
         Err(error) => {
             check.skip("std's test suite", &format!("{error}; run `rustup component add rust-src`"))
@@ -61,20 +63,20 @@ pub fn all(check: &Check) -> Result<Vec<Suite>, String> {
 }
 
 /// Asks the compiler that Cargo uses.
-pub fn ask_rustc(option: &str) -> String {
+pub fn query_rustc(option: &str) -> String {
     answer(rustc().arg(option)).unwrap_or_default()
 }
 
-fn source_of(packages: &[Value], name: &str) -> Result<PathBuf, String> {
+fn package_directory(packages: &[Value], name: &str) -> Result<PathBuf, String> {
     let package = packages.iter().find(|it| it["name"] == name);
     let manifest = package.and_then(|it| it["manifest_path"].as_str());
     let missing = || format!("`cargo metadata --locked` does not list {name}");
     Ok(Path::new(manifest.ok_or_else(missing)?).with_file_name(""))
 }
 
-fn of_parking_lot(folder: &Path) -> Result<Vec<(String, String)>, String> {
+fn parking_lot_modules(folder: &Path) -> Result<Vec<(String, String)>, String> {
     let mut modules = modules_in(&folder.join("tests"))?;
-    for name in PARKING_LOT {
+    for name in PARKING_LOT_MODULES {
         let text = read_text(&folder.join(format!("src/{name}.rs")))?;
         let (code, tests) = text.split_at(text.find("#[cfg(test)]\nmod ").unwrap_or(text.len()));
         let tests = "\n".repeat(code.lines().count()) + &tests.replace("crate::", "parking_lot::");
@@ -83,9 +85,9 @@ fn of_parking_lot(folder: &Path) -> Result<Vec<(String, String)>, String> {
     Ok(modules)
 }
 
-fn of_std(folder: &Path) -> Result<Vec<(String, String)>, String> {
+fn std_modules(folder: &Path) -> Result<Vec<(String, String)>, String> {
     let mut modules = modules_in(&folder.join("tests/sync"))?;
-    modules.retain(|(name, _)| name != "lib" && !UNSTABLE.contains(&name.as_str()));
+    modules.retain(|(name, _)| name != "lib" && !UNSTABLE_STD_TESTS.contains(&name.as_str()));
     let others = [
         ("threads", "src/thread/tests.rs"),
         ("more_threads", "tests/thread.rs"),
@@ -105,7 +107,8 @@ fn of_std(folder: &Path) -> Result<Vec<(String, String)>, String> {
             // At its full size, one test computes for about ten seconds per seed.
             *text = text.replace("cfg!(miri)", "true");
         }
-        *text = STD_WORDS.iter().fold(text.clone(), |text, (old, new)| text.replace(old, new));
+        *text =
+            STD_REPLACEMENTS.iter().fold(text.clone(), |text, (old, new)| text.replace(old, new));
     }
     Ok(modules)
 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 #[derive(Debug, PartialEq)]
-pub struct Header {
+pub struct ImplHeader {
     /// The trait, such as `From<_>`. If it is not implemented for the page's type itself, the name
     /// says for what: `IntoIterator for &Self`.
     pub name: String,
@@ -11,29 +11,33 @@ pub struct Header {
     pub bounds: BTreeSet<String>,
 }
 
-impl Header {
+impl ImplHeader {
     /// Parses a header on the page of the type `own`. Returns `None` unless it implements a trait.
-    pub fn of_trait(code: &str, own: &str) -> Option<Header> {
-        let (generics, rest) = generics(code.strip_prefix("impl")?);
+    pub fn parse_trait_impl(code: &str, own: &str) -> Option<ImplHeader> {
+        let (generics, rest) = split_generics(code.strip_prefix("impl")?);
         let (head, clauses) = rest.split_once(" where").unwrap_or((rest, ""));
         let (name, target) = head.split_once(" for ").filter(|(name, _)| !name.contains('!'))?;
-        let declared = split(generics, ',').into_iter().filter(|it| !it.starts_with('\''));
+        let declared =
+            split_top_level(generics, ',').into_iter().filter(|it| !it.starts_with('\''));
         let parameters: Vec<_> = declared.map(|it| it.split(':').next().unwrap_or(it)).collect();
-        let [name, target] = [name, target].map(|it| without_names(it, own, &parameters));
+        let [name, target] = [name, target].map(|it| normalize_type(it, own, &parameters));
         let name = if target == "Self" { name } else { format!("{name} for {target}") };
-        Some(Header { name, bounds: bounds(&parameters, &format!("{generics},{clauses}")) })
+        Some(ImplHeader {
+            name,
+            bounds: parse_bounds(&parameters, &format!("{generics},{clauses}")),
+        })
     }
 }
 
 /// Splits `<generics> rest`. The generics are optional.
-fn generics(code: &str) -> (&str, &str) {
+fn split_generics(code: &str) -> (&str, &str) {
     let Some(inside) = code.strip_prefix('<') else { return ("", code) };
-    let end = outermost(inside, '>').next().unwrap_or(inside.len());
+    let end = top_level_positions(inside, '>').next().unwrap_or(inside.len());
     (&inside[..end], inside.get(end + 1..).unwrap_or_default())
 }
 
 /// Returns the positions of `wanted` outside all brackets.
-fn outermost(code: &str, wanted: char) -> impl Iterator<Item = usize> {
+fn top_level_positions(code: &str, wanted: char) -> impl Iterator<Item = usize> {
     let mut depth = 0;
     code.char_indices().filter_map(move |(at, character)| {
         let is_arrow = code[..at].ends_with('-');
@@ -44,9 +48,9 @@ fn outermost(code: &str, wanted: char) -> impl Iterator<Item = usize> {
     })
 }
 
-fn split(code: &str, separator: char) -> Vec<&str> {
+fn split_top_level(code: &str, separator: char) -> Vec<&str> {
     let (mut parts, mut start) = (Vec::new(), 0);
-    for end in outermost(code, separator).chain([code.len()]) {
+    for end in top_level_positions(code, separator).chain([code.len()]) {
         parts.push(code[start..end].trim());
         start = end + 1;
     }
@@ -54,7 +58,7 @@ fn split(code: &str, separator: char) -> Vec<&str> {
 }
 
 /// Drops lifetimes, and writes `_` for each parameter and `Self` for the page's type.
-fn without_names(mut code: &str, own: &str, parameters: &[&str]) -> String {
+fn normalize_type(mut code: &str, own: &str, parameters: &[&str]) -> String {
     let mut plain = String::new();
     while let Some(first) = code.chars().next() {
         let is_of_word = |character: char| character.is_alphanumeric() || "_'".contains(character);
@@ -63,7 +67,7 @@ fn without_names(mut code: &str, own: &str, parameters: &[&str]) -> String {
         let is_parameter = |it: &&str| it.trim_start_matches("const ") == word;
         let (word, rest) = match word {
             _ if first == '\'' => ("", rest.trim_start_matches([',', ' '])),
-            _ if word == own => ("Self", generics(rest).1),
+            _ if word == own => ("Self", split_generics(rest).1),
             _ if parameters.iter().any(is_parameter) => ("_", rest),
             _ => (word, rest),
         };
@@ -73,12 +77,13 @@ fn without_names(mut code: &str, own: &str, parameters: &[&str]) -> String {
     plain.trim().to_owned()
 }
 
-fn bounds(parameters: &[&str], clauses: &str) -> BTreeSet<String> {
+fn parse_bounds(parameters: &[&str], clauses: &str) -> BTreeSet<String> {
     let types = parameters.iter().filter(|it| !it.starts_with("const "));
     let mut bounds: BTreeSet<_> = types.map(|name| format!("{name}: Sized")).collect();
-    let clauses = split(clauses, ',').into_iter().filter_map(|clause| clause.split_once(": "));
+    let clauses =
+        split_top_level(clauses, ',').into_iter().filter_map(|clause| clause.split_once(": "));
     for (name, traits) in clauses.filter(|(name, _)| !name.starts_with("const ")) {
-        for bound in split(traits, '+').into_iter().filter(|it| !it.starts_with('\'')) {
+        for bound in split_top_level(traits, '+').into_iter().filter(|it| !it.starts_with('\'')) {
             match bound {
                 "?Sized" => bounds.remove(&format!("{name}: Sized")),
                 _ => bounds.insert(format!("{name}: {bound}")),
@@ -94,10 +99,10 @@ fn bounds(parameters: &[&str], clauses: &str) -> BTreeSet<String> {
 
 #[cfg(test)]
 mod tests {
-    use super::Header;
+    use super::ImplHeader;
 
-    fn parsed(code: &str) -> Option<Header> {
-        Header::of_trait(code, "Map")
+    fn parsed(code: &str) -> Option<ImplHeader> {
+        ImplHeader::parse_trait_impl(code, "Map")
     }
 
     #[test]

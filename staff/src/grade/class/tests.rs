@@ -1,8 +1,8 @@
 //! Every student of a class has a name and a submission, however the paths are given.
 
-use super::{Student, names, read};
+use super::{Student, read, student_names};
 use crate::grade::sample::{raw_tar_gz, zip};
-use crate::grade::submission::Nothing;
+use crate::grade::submission::SubmissionError;
 use crate::sample::Folder;
 use std::path::PathBuf;
 
@@ -21,7 +21,8 @@ fn summary(students: &[Student]) -> Vec<(&str, bool)> {
 
 #[test]
 fn submissions_are_told_apart_by_what_differs_in_their_paths() {
-    let names = |paths: &[&str]| names(&paths.iter().map(PathBuf::from).collect::<Vec<_>>());
+    let names =
+        |paths: &[&str]| student_names(&paths.iter().map(PathBuf::from).collect::<Vec<_>>());
     let of = |paths: &[&str]| names(paths).expect("the paths differ");
     assert_eq!(of(&["/b/carol", "/a/bob.tar.gz"]), ["carol", "bob"]);
     assert_eq!(of(&["/c/alice/my-raft", "/c/bob/my-raft", "/c/eve"]), ["alice", "bob", "eve"]);
@@ -70,7 +71,9 @@ fn one_path_may_hold_the_whole_class() {
         [("Ann Li_1_file_", true), ("Bob Lee_2_file_", false), ("eve", true), ("zoe.rar", false)];
     assert_eq!(summary(&students), expected);
     let why = students[3].submission.as_ref().expect_err("the submission is unreadable");
-    assert!(matches!(why, Nothing::Readable(why) if why.starts_with("zoe.rar is an archive")));
+    assert!(
+        matches!(why, SubmissionError::NeedsReview(why) if why.starts_with("zoe.rar is an archive"))
+    );
     let export = zip(&[("2026/Ann/my-raft.zip", &archive), ("2026/Eve/raft/src/lib.rs", source)]);
     folder.write("export.zip", &export);
     let students = class(&folder, &["export.zip"]).expect("the archive exists");
@@ -125,7 +128,10 @@ fn an_upload_with_copies_is_one_student() {
         write(copy, "other");
         let students = class(&folder, &[upload]).expect(copy);
         let why = students[0].submission.as_ref().expect_err("the copies differ");
-        assert!(matches!(why, Nothing::Readable(why) if why.contains("two versions")), "{why:?}");
+        assert!(
+            matches!(why, SubmissionError::NeedsReview(why) if why.contains("two versions")),
+            "{why:?}"
+        );
     }
 }
 

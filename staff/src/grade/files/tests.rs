@@ -1,16 +1,18 @@
 //! The format of an archive does not depend on its name. No path can lead out of an archive, and no
 //! archive can use too much memory.
 
-use super::{File, Files, Limits, inside, unpack, within};
+use super::{
+    SubmittedFile, SubmittedFiles, UnpackBudget, entries_within, sanitize_archive_path, unpack,
+};
+use crate::grade::name_encoding::decode_or_escape;
 use crate::grade::sample::{tar_gz, zip};
-use crate::grade::spelling::text;
 use std::io::Cursor;
 use std::path::{Path, PathBuf};
 
 const SOURCE: (&str, &[u8]) = ("my raft/raft/src/lib.rs", b"mod log;");
 
-fn unpacked(bytes: Vec<u8>, limits: &Limits) -> Result<Files, String> {
-    let mut files = Files::new();
+fn unpacked(bytes: Vec<u8>, limits: &UnpackBudget) -> Result<SubmittedFiles, String> {
+    let mut files = SubmittedFiles::new();
     unpack(Cursor::new(bytes), Path::new(""), limits, &mut files).map(|()| files)
 }
 
@@ -18,22 +20,29 @@ fn unpacked(bytes: Vec<u8>, limits: &Limits) -> Result<Files, String> {
 fn a_zip_and_a_tar_are_read_and_archives_in_them() {
     let inner = tar_gz(&[SOURCE, ("__MACOSX/._lib.rs", b""), ("report.pdf", b"%PDF")]);
     let archive = zip(&[("eve.zip", &inner), ("bob\\raft\\Cargo.toml", b"[package]")]);
-    let files = unpacked(archive, &Limits::default()).expect("a valid archive");
+    let files = unpacked(archive, &UnpackBudget::default()).expect("a valid archive");
     let expected = [
-        ("bob/raft/Cargo.toml", File::Text(b"[package]".into())),
-        ("eve.zip", File::Folder),
-        ("eve.zip/my raft/raft/src/lib.rs", File::Text(b"mod log;".into())),
-        ("eve.zip/report.pdf", File::Other),
+        ("bob/raft/Cargo.toml", SubmittedFile::Text(b"[package]".into())),
+        ("eve.zip", SubmittedFile::Folder),
+        ("eve.zip/my raft/raft/src/lib.rs", SubmittedFile::Text(b"mod log;".into())),
+        ("eve.zip/report.pdf", SubmittedFile::Other),
     ];
-    assert_eq!(files, Files::from(expected.map(|(path, file)| (PathBuf::from(path), file))));
+    assert_eq!(
+        files,
+        SubmittedFiles::from(expected.map(|(path, file)| (PathBuf::from(path), file)))
+    );
 }
 
 #[test]
 fn no_path_leads_out() {
     for path in ["../../raft/src/lib.rs", "/raft/src/lib.rs", "a/../raft/./src/lib.rs"] {
-        assert_eq!(inside(path.as_bytes(), text), Path::new("raft/src/lib.rs"), "{path}");
+        assert_eq!(
+            sanitize_archive_path(path.as_bytes(), decode_or_escape),
+            Path::new("raft/src/lib.rs"),
+            "{path}"
+        );
         for archive in [zip(&[(path, b"")]), tar_gz(&[(path, b"")])] {
-            let files = unpacked(archive, &Limits::default()).expect("a valid archive");
+            let files = unpacked(archive, &UnpackBudget::default()).expect("a valid archive");
             assert_eq!(files.keys().collect::<Vec<_>>(), [Path::new("raft/src/lib.rs")], "{path}");
         }
     }
@@ -46,13 +55,13 @@ fn an_archive_that_unpacks_to_too_much_is_refused_with_the_limit() {
     let skipped = tar_gz(&[SOURCE, ("target/debug/raft", &much)]);
     assert!(skipped.len() < MIB / 10);
     let problem = |archive: &[u8], (unpacked_mib, kept_mib): (usize, usize)| {
-        let limits = Limits::new((unpacked_mib * MIB) as u64, (kept_mib * MIB) as u64);
+        let limits = UnpackBudget::new((unpacked_mib * MIB) as u64, (kept_mib * MIB) as u64);
         unpacked(archive.to_vec(), &limits).expect_err("the archive is too large")
     };
     let all = "cannot be unpacked: it has more than 2 MiB of files";
     assert_eq!(problem(&skipped, (2, 2)), all);
-    let files = unpacked(skipped, &Limits::default()).expect("a valid archive");
-    assert_eq!((files.len(), &files[Path::new("target")]), (2, &File::Skipped));
+    let files = unpacked(skipped, &UnpackBudget::default()).expect("a valid archive");
+    assert_eq!((files.len(), &files[Path::new("target")]), (2, &SubmittedFile::Skipped));
     let sources = zip(&[("raft/src/lib.rs", &much)]);
     assert_eq!(problem(&sources, (9, 2)), "cannot be unpacked: it has more than 2 MiB of sources");
 }
@@ -61,24 +70,31 @@ fn an_archive_that_unpacks_to_too_much_is_refused_with_the_limit() {
 fn what_is_damaged_or_no_archive_is_refused_whole() {
     let mut half = tar_gz(&[SOURCE, ("raft/src/log.rs", b"fn")]);
     half.truncate(half.len() / 2);
-    let why = unpacked(half.clone(), &Limits::default()).expect_err("the archive is damaged");
+    let why = unpacked(half.clone(), &UnpackBudget::default()).expect_err("the archive is damaged");
     assert!(why.starts_with("cannot be unpacked: "), "{why}");
-    let files = unpacked(zip(&[("a.tgz", &half)]), &Limits::default()).expect("a valid zip");
-    assert!(matches!(files.values().collect::<Vec<_>>()[..], [File::Refused(_)]), "{files:?}");
-    let why = unpacked(b"Rar!\x1a\x07".to_vec(), &Limits::default()).expect_err("unsupported");
+    let files = unpacked(zip(&[("a.tgz", &half)]), &UnpackBudget::default()).expect("a valid zip");
+    assert!(
+        matches!(files.values().collect::<Vec<_>>()[..], [SubmittedFile::Unreadable(_)]),
+        "{files:?}"
+    );
+    let why =
+        unpacked(b"Rar!\x1a\x07".to_vec(), &UnpackBudget::default()).expect_err("unsupported");
     assert!(why.starts_with("is an archive in an unsupported format: unpack it"), "{why}");
 }
 
 #[test]
 fn a_backslash_within_a_character_is_not_a_separator() {
-    assert_eq!(inside(b"\xd5\\\xc8\xfd/src", text), Path::new("%D5%5C%C8%FD/src"));
-    assert_eq!(inside(b"\xd5\xc5\\src", text), Path::new("%D5%C5/src"));
+    assert_eq!(
+        sanitize_archive_path(b"\xd5\\\xc8\xfd/src", decode_or_escape),
+        Path::new("%D5%5C%C8%FD/src")
+    );
+    assert_eq!(sanitize_archive_path(b"\xd5\xc5\\src", decode_or_escape), Path::new("%D5%C5/src"));
 }
 
 #[test]
 fn a_folder_is_listed_without_its_neighbors() {
     let paths = ["al", "al/a", "al/z/z", "al b/a", "al.zip/a", "ak/a", "alice/a"];
-    let files = Files::from(paths.map(|path| (PathBuf::from(path), File::Other)));
-    let found: Vec<_> = within(&files, Path::new("al")).map(|(path, _)| path).collect();
+    let files = SubmittedFiles::from(paths.map(|path| (PathBuf::from(path), SubmittedFile::Other)));
+    let found: Vec<_> = entries_within(&files, Path::new("al")).map(|(path, _)| path).collect();
     assert_eq!(found, paths[..3].iter().map(Path::new).collect::<Vec<_>>());
 }

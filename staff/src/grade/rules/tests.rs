@@ -1,37 +1,41 @@
 //! A file of rules decides what counts. The error for a mistake shows where it is.
 
-use super::{Rules, Score};
+use super::{GradingRules, Scoring};
 use crate::sample::Folder;
 use course::Course;
 
-fn read(text: &str) -> Result<Rules, String> {
+fn read(text: &str) -> Result<GradingRules, String> {
     let folder = Folder::with(&[]);
     folder.write("grade.toml", text);
-    Rules::read(&folder.at("grade.toml"), &Course::load())
+    GradingRules::read(&folder.at("grade.toml"), &Course::load())
 }
 
 #[test]
 fn by_itself_a_test_must_always_pass() {
     let rules = read("parts = [\"2\"]\nruns = 5").expect("valid rules");
     let course = Course::load();
-    let parts: Vec<&str> = rules.graded(&course).iter().map(|part| part.name.as_str()).collect();
+    let parts: Vec<&str> =
+        rules.graded_parts(&course).iter().map(|part| part.name.as_str()).collect();
     assert_eq!(parts, ["2A", "2B", "2C", "2D"]);
-    let score = rules.score(rules.graded(&course)[0]);
-    assert_eq!([0.0, 0.8, 0.999, 1.0].map(|share| score.of(share)), [0.0, 0.0, 0.0, 1.0]);
+    let score = rules.scoring_for(rules.graded_parts(&course)[0]);
+    assert_eq!(
+        [0.0, 0.8, 0.999, 1.0].map(|share| score.share_of_points(share)),
+        [0.0, 0.0, 0.0, 1.0]
+    );
 }
 
 /// The rules of the ACM Class at SJTU, 2023. If t of 400 runs pass, a required lab earns (t-200)/2
 /// per cent, and a bonus lab (t-380)²/4 per cent.
 #[test]
 fn other_courses_formulas_can_be_written() {
-    let required = Score { above: 0.5, ..Score::default() };
-    let bonus = Score { above: 0.95, power: 2.0, ..Score::default() };
+    let required = Scoring { above: 0.5, ..Scoring::default() };
+    let bonus = Scoring { above: 0.95, power: 2.0, ..Scoring::default() };
     for passed in [0_u32, 200, 201, 300, 380, 390, 399, 400] {
         let share = f64::from(passed) / 400.0;
         let theirs = f64::from(passed.saturating_sub(200)) / 2.0 * 0.01;
-        assert!((required.of(share) - theirs).abs() < 1e-9, "{passed}");
+        assert!((required.share_of_points(share) - theirs).abs() < 1e-9, "{passed}");
         let theirs = f64::from(passed.saturating_sub(380)).powi(2) * 0.0025;
-        assert!((bonus.of(share) - theirs).abs() < 1e-9, "{passed}");
+        assert!((bonus.share_of_points(share) - theirs).abs() < 1e-9, "{passed}");
     }
 }
 
@@ -62,7 +66,7 @@ fn one_run_comes_first_where_all_must_pass() {
     let course = Course::load();
     let batches = |text: &str| {
         let rules = read(text).expect("valid rules");
-        rules.batches(&rules.graded(&course))
+        rules.run_batches(&rules.graded_parts(&course))
     };
     let both = "parts = [\"2\"]\nruns = 5\nseeds = \"7..9\"";
     assert_eq!(batches(both), ["MODE=sim SEEDS=7..8", "MODE=sim SEEDS=8..9", "RUNS=1", "RUNS=4"]);
@@ -80,7 +84,7 @@ fn one_run_comes_first_where_all_must_pass() {
 fn points_that_replace_those_of_the_course_are_announced() {
     let notice = |more: &str| {
         let rules = read(&format!("parts = [\"2\"]\nruns = 1\n{more}")).expect("valid rules");
-        rules.notice(&Course::load())
+        rules.replaced_points_notice(&Course::load())
     };
     let expected = "`points` replaces the course's points: 2D is worth 5 instead of 100";
     assert_eq!(notice("[part.2D]\npoints = 5").as_deref(), Some(expected));

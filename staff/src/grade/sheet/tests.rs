@@ -1,7 +1,7 @@
 //! The rules turn the share of passing runs into points.
 
-use super::{Grade, still_open};
-use crate::grade::rules::{Each, Rules, Score};
+use super::{Grade, tests_that_can_score};
+use crate::grade::rules::{GradingRules, Scoring, ScoringUnit};
 use crate::results::Results;
 use course::{Course, Run, RunVerdict};
 
@@ -21,19 +21,20 @@ fn results(failed: &[u32]) -> Results {
     Results::of(&tests.iter().map(|(test, runs)| (*test, &runs[..])).collect::<Vec<_>>())
 }
 
-fn graded(score: Score, found: Vec<Results>) -> Grade {
-    let rules = Rules { score, ..Rules::of_the_course(vec![String::from("2A")]) };
+fn graded(score: Scoring, found: Vec<Results>) -> Grade {
+    let rules = GradingRules { score, ..GradingRules::course_default(vec![String::from("2A")]) };
     let found = Ok(found);
     Grade::new("alice", &Course::load(), &rules, |_| &found)
 }
 
-const ALL_MUST_PASS: Score = Score { points: None, above: 1.0, power: 1.0, each: Each::Test };
-const EVENLY: Score = Score { above: 0.0, ..ALL_MUST_PASS };
+const ALL_MUST_PASS: Scoring =
+    Scoring { points: None, above: 1.0, power: 1.0, each: ScoringUnit::Test };
+const EVENLY: Scoring = Scoring { above: 0.0, ..ALL_MUST_PASS };
 
 #[test]
 fn points_follow_the_passing_runs() {
-    assert_eq!(Score::default(), ALL_MUST_PASS);
-    let whole = Score { each: Each::Part, points: Some(20.0), ..EVENLY };
+    assert_eq!(Scoring::default(), ALL_MUST_PASS);
+    let whole = Scoring { each: ScoringUnit::Part, points: Some(20.0), ..EVENLY };
     let mut of_eight = results(&[]);
     of_eight.runs = 8;
     for (score, found, expected) in [
@@ -56,8 +57,8 @@ fn points_follow_the_passing_runs() {
 
 #[test]
 fn what_was_not_run_has_a_reason_and_no_points() {
-    let rules = Rules::of_the_course(vec![String::from("2")]);
-    let none = Grade::nothing("bob", &Course::load(), &rules, String::from("it is a link"));
+    let rules = GradingRules::course_default(vec![String::from("2")]);
+    let none = Grade::not_run("bob", &Course::load(), &rules, String::from("it is a link"));
     assert_eq!((none.score, none.possible), (0.0, 400.0));
 }
 
@@ -65,15 +66,16 @@ fn what_was_not_run_has_a_reason_and_no_points() {
 fn what_can_get_nothing_any_more_is_not_run_again() {
     let course = Course::load();
     let part = course.parts_named("2A")[0];
-    let open = |score: Score, found: &[Results]| {
-        let rules = Rules { score, ..Rules::of_the_course(vec![String::from("2A")]) };
-        still_open(part, &rules, found).len()
+    let open = |score: Scoring, found: &[Results]| {
+        let rules =
+            GradingRules { score, ..GradingRules::course_default(vec![String::from("2A")]) };
+        tests_that_can_score(part, &rules, found).len()
     };
     let all = part.tests.len();
     assert_eq!(open(ALL_MUST_PASS, &[]), all);
     assert_eq!(open(ALL_MUST_PASS, &[results(&[]), results(&[2])]), all - 1);
     assert_eq!(open(EVENLY, &[results(&[2])]), all);
-    assert_eq!(open(Score { each: Each::Part, ..ALL_MUST_PASS }, &[results(&[2])]), 0);
+    assert_eq!(open(Scoring { each: ScoringUnit::Part, ..ALL_MUST_PASS }, &[results(&[2])]), 0);
 }
 
 #[test]
@@ -82,11 +84,11 @@ fn a_grade_keeps_its_numbers_but_no_seed_and_no_control_character() {
     let run = Run { verdict: RunVerdict::Fail, what, ..Run::default() };
     let found = Ok(vec![Results::of(&[("initial_election_2a", &[run])])]);
     let seeds = Some(String::from("7000..7003"));
-    let rules = Rules { seeds, ..Rules::of_the_course(vec![String::from("2A")]) };
+    let rules = GradingRules { seeds, ..GradingRules::course_default(vec![String::from("2A")]) };
     let grade = Grade::new("alice", &Course::load(), &rules, |_| &found);
     let expected = r"not yet implemented: 2A \u{1b}[2J\0 (seed #)";
     assert_eq!(grade.parts[0].tests[0].what.as_deref(), Some(expected));
-    let none = Grade::nothing("bob", &Course::load(), &rules, String::from("error: \u{7}"));
+    let none = Grade::not_run("bob", &Course::load(), &rules, String::from("error: \u{7}"));
     assert_eq!(none.reason.as_deref(), Some(r"error: \u{7}"));
     assert_eq!(none.parts[0].reason, none.reason);
 }

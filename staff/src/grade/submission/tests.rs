@@ -1,8 +1,8 @@
 //! A solution is found in any folder. Only its sources are read, and nothing outside the
 //! submission.
 
-use super::{EXPORTS, Nothing, Submission, crates, read};
-use crate::grade::files::{self, File, Files};
+use super::{IDENTIFYING_EXPORTS, Submission, SubmissionError, find_crates, read};
+use crate::grade::files::{self, SubmittedFile, SubmittedFiles};
 use crate::grade::sample::zip;
 use crate::sample::Folder;
 use course::STUDENT_CRATES;
@@ -12,12 +12,12 @@ use std::os::unix::fs::symlink;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-fn submission(folder: &Folder, path: &str) -> Result<Submission, Nothing> {
+fn submission(folder: &Folder, path: &str) -> Result<Submission, SubmissionError> {
     read(&files::read(&folder.at(path)).expect("the submission exists"))
 }
 
-fn handed_in(why: &str) -> Result<Submission, Nothing> {
-    Err(Nothing::HandedIn(why.to_owned()))
+fn handed_in(why: &str) -> Result<Submission, SubmissionError> {
+    Err(SubmissionError::NoSolution(why.to_owned()))
 }
 
 #[test]
@@ -84,7 +84,7 @@ fn what_is_no_solution_has_its_reason_and_a_person_looks_at_what_may_be_one() {
     assert_eq!(submission(&folder, "linked"), handed_in("raft/src/etc is a link"));
     symlink("/", folder.at("other/raft")).expect("writable");
     let to_look_at = |path| match submission(&folder, path) {
-        Err(Nothing::Readable(why)) => why,
+        Err(SubmissionError::NeedsReview(why)) => why,
         other => panic!("{other:?}"),
     };
     assert_eq!(to_look_at("other"), "raft is a link");
@@ -117,11 +117,12 @@ fn too_much_is_refused() {
 
 #[test]
 fn a_library_without_a_manifest_is_known_by_what_it_exports() {
-    assert_eq!(EXPORTS.map(|(name, _)| name), STUDENT_CRATES);
+    assert_eq!(IDENTIFYING_EXPORTS.map(|(name, _)| name), STUDENT_CRATES);
     for name in STUDENT_CRATES {
         let text = fs::read(root().join(name).join("src/lib.rs")).expect("readable");
-        let files = Files::from([(PathBuf::from("src/lib.rs"), File::Text(text))]);
-        let found = crates(&files).into_iter().map(|found| found.name);
+        let files =
+            SubmittedFiles::from([(PathBuf::from("src/lib.rs"), SubmittedFile::Text(text))]);
+        let found = find_crates(&files).into_iter().map(|found| found.name);
         assert_eq!(found.collect::<Vec<_>>(), [name]);
     }
 }

@@ -23,8 +23,8 @@ fn vote(&mut self) {
 /// Returns the leaks in a file while these parts are open. `source` is the reference with its
 /// marks.
 fn leaks(source: &str, path: &str, text: &str, open: &[&str]) -> Vec<String> {
-    let mut solutions = Solutions::default();
-    solutions.add(source, &sample::nothing()).expect("valid marks");
+    let mut solutions = SolutionLines::default();
+    solutions.add_source(source, &sample::nothing()).expect("valid marks");
     let tree = Tree::from([(PathBuf::from(path), text.into())]);
     solutions.leaks_in(&tree, &open.iter().map(|part| (*part).to_owned()).collect::<Vec<_>>())
 }

@@ -125,13 +125,13 @@ fn a_wrong_mark_is_refused_with_its_line() {
     let unknown = |part| format!("there is no part {part:?}; the parts are 2A, 2B, 3A");
     let later = "2A is not later than 2B, whose mark in line 2 covers this";
     for (text, line, problem) in [
-        ("fn a() {\n    // Task 2A: b\n    c();\n}\n", 2, MISSPELT),
-        ("// FROM2B: a\nfn a() {}\n", 1, MISSPELT),
-        ("a\nfn b() {} // FROM 2A\n", 2, MISSPELT),
-        ("a\n/// FROM 2A\nfn b() {}\n", 2, MISSPELT),
-        ("a;\n/* FROM 2A: b */\nfn b() {}\n", 2, MISSPELT),
-        ("fn a() {\n    b();\n    // TASK 2A: c\n    d();\n}\n", 3, MISPLACED),
-        ("fn a() {\n    // TASK 2A\n    d();\n}\n", 2, MISPLACED),
+        ("fn a() {\n    // Task 2A: b\n    c();\n}\n", 2, MISSPELT_MARK_MESSAGE),
+        ("// FROM2B: a\nfn a() {}\n", 1, MISSPELT_MARK_MESSAGE),
+        ("a\nfn b() {} // FROM 2A\n", 2, MISSPELT_MARK_MESSAGE),
+        ("a\n/// FROM 2A\nfn b() {}\n", 2, MISSPELT_MARK_MESSAGE),
+        ("a;\n/* FROM 2A: b */\nfn b() {}\n", 2, MISSPELT_MARK_MESSAGE),
+        ("fn a() {\n    b();\n    // TASK 2A: c\n    d();\n}\n", 3, MISPLACED_TASK_MESSAGE),
+        ("fn a() {\n    // TASK 2A\n    d();\n}\n", 2, MISPLACED_TASK_MESSAGE),
         ("fn a() {\n    // TASK 2B: c\n    b();\n    // FROM 2A\n    d();\n}\n", 4, later),
         ("struct A {\n    b: u8,\n    // FROM 2A\n}\n", 3, "the mark covers nothing"),
         ("\n// FROM 2A\n// only a comment\n\nfn a() {}\n", 2, "the mark covers nothing"),

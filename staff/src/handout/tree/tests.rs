@@ -174,7 +174,7 @@ fn the_tasks_of_a_crate_are_of_one_lab_and_of_lab_5() {
         let of_crate = sources.iter().filter(|(path, _)| path.starts_with(name));
         let parts = of_crate.flat_map(|(_, text)| {
             let source = MarkedSource::read(text, &through).expect("valid marks");
-            source.parts().into_iter().flatten().collect::<Vec<_>>()
+            source.part_of_each_line().into_iter().flatten().collect::<Vec<_>>()
         });
         let labs: BTreeSet<&str> = parts.map(|part| &part[..1]).filter(|lab| *lab != "5").collect();
         assert_eq!(labs.len(), 1, "{name}: {labs:?}");
@@ -182,7 +182,7 @@ fn the_tasks_of_a_crate_are_of_one_lab_and_of_lab_5() {
 }
 
 fn without(path: &str, text: &str) -> String {
-    without_left_out(Path::new(path), text).expect("the file is valid")
+    adapt_for_handout(Path::new(path), text).expect("the file is valid")
 }
 
 #[test]
@@ -232,7 +232,7 @@ fn a_module_has_a_file_and_modules_within() {
     let file = |source: &str| file_of_module(Path::new(source), "tests");
     assert_eq!(file("raft/src/lib.rs"), Path::new("raft/src/tests.rs"));
     assert_eq!(file("raft/src/log.rs"), Path::new("raft/src/log/tests.rs"));
-    let belongs = |source: &str| belongs_to(Path::new(source), Path::new("raft/src/log.rs"));
+    let belongs = |source: &str| is_in_module(Path::new(source), Path::new("raft/src/log.rs"));
     assert!(belongs("raft/src/log.rs") && belongs("raft/src/log/tests.rs"));
     assert!(!belongs("raft/src/logs.rs") && !belongs("raft/src/lib.rs"));
 }

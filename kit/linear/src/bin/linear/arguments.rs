@@ -16,9 +16,9 @@ pub struct Arguments {
     /// Files of histories, and directories that contain such files.
     pub files: Vec<PathBuf>,
     /// The number of steps after which to give up. `None` means the checker's default.
-    pub steps: Option<u64>,
+    pub step_limit: Option<u64>,
     /// The time after which to give up. `None` means no time limit.
-    pub time: Option<Duration>,
+    pub time_limit: Option<Duration>,
     /// The initial value of registers. `None` means that they are empty.
     pub initial: Option<String>,
     /// The meaning of a failed compare-and-set.
@@ -26,34 +26,36 @@ pub struct Arguments {
     /// Whether a read of `nil` found the register empty. Otherwise its value is unknown.
     pub nil_is_empty: bool,
     /// Print the history in this format instead of checking it.
-    pub format: Option<Format>,
+    pub output_format: Option<Format>,
     /// Write the history to this file, in the format of the viewer.
-    pub view: Option<PathBuf>,
+    pub view_file: Option<PathBuf>,
 }
 
 /// Stores the value of an option, or returns `None` if the value is invalid.
 type Setter = fn(&mut Arguments, &OsStr) -> Option<()>;
 
-const COUNT: &str = "a number from 1 to 4294967295";
+const COUNT_RANGE: &str = "a number from 1 to 4294967295";
 
 /// The name of each option, what its value must be, and where the value goes.
 const OPTIONS: [(&str, &str, Setter); 7] = [
-    ("steps", COUNT, |to, value| count(value).map(|it| to.steps = Some(it))),
-    ("seconds", COUNT, |to, value| count(value).map(|it| to.time = Some(Duration::from_secs(it)))),
+    ("steps", COUNT_RANGE, |to, value| parse_count(value).map(|it| to.step_limit = Some(it))),
+    ("seconds", COUNT_RANGE, |to, value| {
+        parse_count(value).map(|it| to.time_limit = Some(Duration::from_secs(it)))
+    }),
     ("initial", "UTF-8", |to, value| value.to_str().map(|it| to.initial = Some(it.into()))),
     ("failed-cas", "compared or not-done", |to, value| {
         let choices = [("compared", FailedCas::Compared), ("not-done", FailedCas::NotDone)];
-        choose(value, choices).map(|it| to.failed_cas = it)
+        parse_choice(value, choices).map(|it| to.failed_cas = it)
     }),
     ("nil-read", "empty or unknown", |to, value| {
-        choose(value, [("empty", true), ("unknown", false)]).map(|it| to.nil_is_empty = it)
+        parse_choice(value, [("empty", true), ("unknown", false)]).map(|it| to.nil_is_empty = it)
     }),
     ("view", "a path", |to, value| {
-        to.view = Some(value.into());
+        to.view_file = Some(value.into());
         Some(())
     }),
     ("as", "json, porcupine or jepsen", |to, value| {
-        value.to_str()?.parse().ok().map(|it| to.format = Some(it))
+        value.to_str()?.parse().ok().map(|it| to.output_format = Some(it))
     }),
 ];
 
@@ -67,10 +69,10 @@ pub fn parse() -> Result<Arguments, lexopt::Error> {
     while let Some(argument) = parser.next()? {
         match argument {
             Value(file) => arguments.files.push(PathBuf::from(file)),
-            Short('h') | Long("help") => end_with(HELP),
+            Short('h') | Long("help") => print_and_exit(HELP),
             Short('V') | Long("version") => {
                 let version = env!("CARGO_PKG_VERSION").rsplit_once('.').unwrap_or_default().0;
-                end_with(&format!("linear {version}\n"))
+                print_and_exit(&format!("linear {version}\n"))
             }
             other => {
                 let option = OPTIONS.iter().find(|(name, ..)| other == Long(name));
@@ -81,28 +83,28 @@ pub fn parse() -> Result<Arguments, lexopt::Error> {
             }
         }
     }
-    let format = arguments.format;
+    let format = arguments.output_format;
     let problem = match arguments.files.len() {
         0 => "no file given: make linear FILE=path, or cargo lab linear FILE...",
         _ if format.is_some() && arguments.initial.is_some() => {
             "--as cannot print an initial value: omit --initial"
         }
         2.. if format.is_some() => "--as prints one history: give only one file",
-        2.. if arguments.view.is_some() => "--view writes one history: give only one file",
+        2.. if arguments.view_file.is_some() => "--view writes one history: give only one file",
         _ => return Ok(arguments),
     };
     Err(problem.into())
 }
 
-fn end_with(text: &str) -> ! {
-    crate::print(text);
+fn print_and_exit(text: &str) -> ! {
+    crate::print_ignoring_errors(text);
     exit(0)
 }
 
-fn choose<T>(value: &OsStr, choices: [(&str, T); 2]) -> Option<T> {
+fn parse_choice<T>(value: &OsStr, choices: [(&str, T); 2]) -> Option<T> {
     choices.into_iter().find(|(name, _)| value == *name).map(|(_, choice)| choice)
 }
 
-fn count(value: &OsStr) -> Option<u64> {
+fn parse_count(value: &OsStr) -> Option<u64> {
     value.to_str()?.parse::<NonZeroU32>().ok().map(|count| count.get().into())
 }

@@ -6,7 +6,8 @@ use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 
 /// The names under which Jepsen, Maelstrom and the kit keep the history of a run.
-const HISTORIES: [&str; 4] = ["history.edn", "history.txt", "history.json", "history.jsonl"];
+const HISTORY_FILE_NAMES: [&str; 4] =
+    ["history.edn", "history.txt", "history.json", "history.jsonl"];
 
 /// Returns the file itself, or the files in a directory, sorted by name.
 pub fn files_at(path: &Path) -> io::Result<Vec<PathBuf>> {
@@ -22,8 +23,8 @@ pub fn files_at(path: &Path) -> io::Result<Vec<PathBuf>> {
 
 /// Whether `file`, which is one of `files`, may be something other than a history. This holds only
 /// in the folder of a run. A damaged history is an error even there.
-pub fn may_be_other(file: &Path, files: &[PathBuf]) -> bool {
-    let is_history = |file: &Path| HISTORIES.iter().any(|name| file.ends_with(name));
+pub fn may_be_non_history(file: &Path, files: &[PathBuf]) -> bool {
+    let is_history = |file: &Path| HISTORY_FILE_NAMES.iter().any(|name| file.ends_with(name));
     // The results of a failed run quote operations.
     let is_other = || file.ends_with("results.edn") || !begins_with_operation(file);
     !is_history(file) && files.iter().any(|file| is_history(file)) && is_other()

@@ -7,13 +7,13 @@
 
 mod arguments;
 mod folder;
-mod notice;
+mod progress;
 
 use arguments::Arguments;
-use folder::{files_at, may_be_other};
+use folder::{files_at, may_be_non_history};
 use linear::format::{self, Format};
 use linear::{Checked, Limits, Verdict};
-use notice::with_notices;
+use progress::with_progress_notices;
 use std::fs;
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
@@ -23,7 +23,7 @@ use std::time::{Duration, Instant};
 /// The result of checking some histories. For several histories, the worst result counts. The exit
 /// codes are the same as those of `lab`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Exit {
+enum ExitStatus {
     Linearizable,
     /// No history is known to be illegal, but at least one could not be decided.
     Undecided,
@@ -36,55 +36,62 @@ fn main() -> ExitCode {
         Ok(arguments) => check_all(&arguments),
         Err(problem) => {
             eprintln!("error: {problem}");
-            Exit::Usage
+            ExitStatus::Usage
         }
     };
     ExitCode::from(match exit {
-        Exit::Linearizable => 0,
-        Exit::Illegal => 1,
-        Exit::Undecided => 2,
-        Exit::Usage => 64,
+        ExitStatus::Linearizable => 0,
+        ExitStatus::Illegal => 1,
+        ExitStatus::Undecided => 2,
+        ExitStatus::Usage => 64,
     })
 }
 
 /// Checks every file, or prints a single file in another format. It reports and skips a file that
 /// it cannot read. The exit code then shows the error, because the other files alone prove nothing.
-fn check_all(arguments: &Arguments) -> Exit {
+fn check_all(arguments: &Arguments) -> ExitStatus {
     let mut exits = Vec::new();
     for path in &arguments.files {
         match files_at(path) {
-            Err(problem) => exits.push(refuse(path, &problem.to_string())),
+            Err(problem) => exits.push(report_file_error(path, &problem.to_string())),
             Ok(files) if files.is_empty() => {
-                exits.push(refuse(path, "this directory contains no files"));
+                exits.push(report_file_error(path, "this directory contains no files"));
             }
-            Ok(files) if files.len() > 1 && arguments.format.is_some() => {
-                exits.push(refuse(path, "--as prints one history: name a file in this directory"));
+            Ok(files) if files.len() > 1 && arguments.output_format.is_some() => {
+                exits.push(report_file_error(
+                    path,
+                    "--as prints one history: name a file in this directory",
+                ));
             }
             Ok(files) => {
                 exits.extend(files.iter().map(|file| check_or_print(file, &files, arguments)));
             }
         }
     }
-    exits.into_iter().max().unwrap_or(Exit::Linearizable)
+    exits.into_iter().max().unwrap_or(ExitStatus::Linearizable)
 }
 
 /// Handles `file`, which is one of `files`.
-fn check_or_print(file: &Path, files: &[PathBuf], arguments: &Arguments) -> Exit {
-    with_notices(&file.display().to_string(), || match (read(file, arguments), arguments.format) {
-        (Err(_), _) if may_be_other(file, files) => {
-            eprintln!("note: skipped {}, which cannot be read as a history", file.display());
-            Exit::Linearizable
+fn check_or_print(file: &Path, files: &[PathBuf], arguments: &Arguments) -> ExitStatus {
+    with_progress_notices(&file.display().to_string(), || {
+        match (read_history(file, arguments), arguments.output_format) {
+            (Err(_), _) if may_be_non_history(file, files) => {
+                eprintln!("note: skipped {}, which cannot be read as a history", file.display());
+                ExitStatus::Linearizable
+            }
+            (Err(problem), _) => report_file_error(file, &problem),
+            (Ok(read), Some(format)) => print_as(file, &read, format),
+            (Ok(read), None) if !read.has_answers() => {
+                report_file_error(file, &no_answers_message(&read))
+            }
+            (Ok(read), None) => check(file, &read, arguments),
         }
-        (Err(problem), _) => refuse(file, &problem),
-        (Ok(read), Some(format)) => print_as(file, &read, format),
-        (Ok(read), None) if !read.has_answers() => refuse(file, &without_answers(&read)),
-        (Ok(read), None) => check(file, &read, arguments),
     })
 }
 
 /// Explains why a history without answers is refused. It would count as linearizable whatever the
 /// service did.
-fn without_answers(read: &format::File) -> String {
+fn no_answers_message(read: &format::File) -> String {
     let problem = "no operation succeeded with a known result, so there is nothing to check";
     match read.silent_reads() {
         0 => problem.to_owned(),
@@ -94,7 +101,7 @@ fn without_answers(read: &format::File) -> String {
 
 /// Reads a history. Refuses a history without operations: it would count as linearizable, but most
 /// likely the program that recorded it failed.
-fn read(file: &Path, arguments: &Arguments) -> Result<format::File, String> {
+fn read_history(file: &Path, arguments: &Arguments) -> Result<format::File, String> {
     let bytes = fs::read(file).map_err(|error| error.to_string())?;
     let mut read =
         format::File::read(&bytes, arguments.failed_cas).map_err(|error| error.to_string())?;
@@ -114,38 +121,38 @@ fn read(file: &Path, arguments: &Arguments) -> Result<format::File, String> {
     Ok(read)
 }
 
-fn refuse(file: &Path, problem: &str) -> Exit {
+fn report_file_error(file: &Path, problem: &str) -> ExitStatus {
     eprintln!("error: {}: {problem}", file.display());
-    Exit::Usage
+    ExitStatus::Usage
 }
 
-fn print_as(file: &Path, read: &format::File, format: Format) -> Exit {
+fn print_as(file: &Path, read: &format::File, format: Format) -> ExitStatus {
     match read.write(format) {
         Ok(text) => {
-            print(&text);
-            Exit::Linearizable
+            print_ignoring_errors(&text);
+            ExitStatus::Linearizable
         }
-        Err(problem) => refuse(file, &problem.to_string()),
+        Err(problem) => report_file_error(file, &problem.to_string()),
     }
 }
 
-fn check(file: &Path, read: &format::File, arguments: &Arguments) -> Exit {
+fn check(file: &Path, read: &format::File, arguments: &Arguments) -> ExitStatus {
     let began = Instant::now();
-    let is_time_up = || arguments.time.is_some_and(|limit| began.elapsed() >= limit);
+    let is_time_up = || arguments.time_limit.is_some_and(|limit| began.elapsed() >= limit);
     let default = Limits::default();
-    let steps = arguments.steps.unwrap_or(default.steps);
+    let steps = arguments.step_limit.unwrap_or(default.steps);
     let limits = Limits { steps, is_time_up: Some(&is_time_up), ..default };
     let checked = read.check(&limits);
-    print(&verdict_lines(file, read, &checked, began.elapsed()));
-    if let Some(view) = &arguments.view
+    print_ignoring_errors(&verdict_lines(file, read, &checked, began.elapsed()));
+    if let Some(view) = &arguments.view_file
         && let Err(error) = fs::write(view, read.view(&checked))
     {
-        return refuse(view, &error.to_string());
+        return report_file_error(view, &error.to_string());
     }
     match checked.verdict {
-        Verdict::Ok => Exit::Linearizable,
-        Verdict::Illegal(_) => Exit::Illegal,
-        Verdict::Unknown => Exit::Undecided,
+        Verdict::Ok => ExitStatus::Linearizable,
+        Verdict::Illegal(_) => ExitStatus::Illegal,
+        Verdict::Unknown => ExitStatus::Undecided,
     }
 }
 
@@ -189,7 +196,7 @@ fn verdict_lines(file: &Path, read: &format::File, checked: &Checked, time: Dura
 }
 
 /// Prints text. Ignores a closed output (`linear ... | head`), because the exit code still counts.
-fn print(text: &str) {
+fn print_ignoring_errors(text: &str) {
     let mut stdout = io::stdout().lock();
     let _ = stdout.write_all(text.as_bytes()).and_then(|()| stdout.flush());
 }

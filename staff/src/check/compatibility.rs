@@ -1,0 +1,66 @@
+//! The steps that check that programs for earlier releases still work (docs/api.md).
+//!
+//! Each release has an archive in `staff/earlier`, with its solution, its scenario files and the
+//! record of its API. The steps therefore need no Git history.
+
+mod api;
+mod old_programs;
+
+pub use api::check_api;
+pub use old_programs::check_old_programs;
+
+use crate::work_tree::{remove, target_directory};
+use course::root;
+use flate2::read::GzDecoder;
+use serde_json::Value;
+use staff::tree::{about, files_below};
+use std::fs::File;
+use std::path::{Path, PathBuf};
+
+const RELEASES_FOLDER: &str = "staff/earlier";
+
+struct Release {
+    name: String,
+    /// The folder with the contents of the archive.
+    folder: PathBuf,
+}
+
+/// Unpacks the archives of all releases.
+fn unpack_releases() -> Result<Vec<Release>, String> {
+    let mut releases = Vec::new();
+    for archive in sorted_entries(&root().join(RELEASES_FOLDER))? {
+        let name = archive.file_name().unwrap_or_default().to_string_lossy();
+        let Some(name) = name.strip_suffix(".tar.gz") else { continue };
+        let folder = target_directory().join("releases").join(name);
+        remove(&folder)?;
+        let archive_file = File::open(&archive).map_err(about(&archive))?;
+        tar::Archive::new(GzDecoder::new(archive_file)).unpack(&folder).map_err(about(&archive))?;
+        releases.push(Release { name: name.to_owned(), folder });
+    }
+    if releases.is_empty() {
+        return Err(format!("{RELEASES_FOLDER} contains no archive of a release; see docs/api.md"));
+    }
+    Ok(releases)
+}
+
+/// Returns the sorted paths in a folder, or none if the folder does not exist.
+fn sorted_entries(folder: &Path) -> Result<Vec<PathBuf>, String> {
+    if !folder.exists() {
+        return Ok(Vec::new());
+    }
+    let mut names = files_below(folder, |_| false, |_| false)?;
+    names.sort();
+    Ok(names.iter().map(|name| folder.join(name)).collect())
+}
+
+fn crate_name(package: &Value) -> String {
+    json_str(package).replace('-', "_")
+}
+
+fn json_str(value: &Value) -> &str {
+    value.as_str().unwrap_or_default()
+}
+
+fn json_array(value: &Value) -> &[Value] {
+    value.as_array().map_or(&[], Vec::as_slice)
+}

@@ -1,0 +1,190 @@
+//! The step `old-programs`: compiles the solutions, scenario files and programs of earlier releases
+//! against this tree, and runs the programs.
+//!
+//! The step calls the compiler itself, with the libraries that Cargo has built for the graded
+//! tests. A workspace per release would build the whole kit again.
+
+use super::{RELEASES_FOLDER, Release, crate_name, json_array, sorted_entries, unpack_releases};
+use crate::check::CheckRun;
+use crate::check::programs::{build_artifacts, cargo, package_metadata, run, rustc};
+use crate::problem::Problem;
+use course::{CargoArtifact, STUDENT_CRATES, root};
+use serde_json::Value;
+use staff::tools::answer;
+use staff::tree::{about, files_below, read_text, write_file};
+use std::collections::BTreeMap;
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+/// The crates that a program may use.
+const PUBLIC_CRATES: [&str; 9] =
+    ["cluster", "harness", "labdisk", "labgob", "labrpc", "labrt", "linear", "serde", "trace"];
+
+/// The start of the line in which a program states its output.
+const EXPECTED_OUTPUT_PREFIX: &str = "//! Prints: ";
+
+pub fn check_old_programs(check: &CheckRun) -> Result<(), Problem> {
+    let compiler = Compiler::new()?;
+    for release in unpack_releases()? {
+        let check_release = || {
+            copy_programs(&release)?;
+            let edits = apply_changelog_edits(&release)?;
+            compiler.clone().compile_solution(&release)?;
+            let (scenarios, programs) =
+                (compiler.compile_scenarios(&release)?, compiler.run_programs(&release)?);
+            println!(
+                "{}: compiled the solution and {scenarios} test programs, and ran {programs} small \
+                 program(s), with {edits} edits from CHANGELOG.md",
+                release.name
+            );
+            check.add_passed(programs);
+            Ok::<(), Problem>(())
+        };
+        check_release().map_err(|problem| problem.at(&release.name))?;
+    }
+    Ok(())
+}
+
+fn copy_programs(release: &Release) -> Result<(), String> {
+    let folder = release.folder.join("programs");
+    fs::create_dir(&folder).map_err(about(&folder))?;
+    for program in
+        sorted_entries(&root().join(RELEASES_FOLDER).join("programs").join(&release.name))?
+    {
+        let copy = folder.join(program.file_name().unwrap_or_default());
+        fs::copy(&program, copy).map_err(about(&program))?;
+    }
+    Ok(())
+}
+
+/// Makes the edits that the changelog asks of this release's users, and returns their number. They
+/// are rows of a table there, so the check cannot make an edit that users are not told about.
+fn apply_changelog_edits(release: &Release) -> Result<usize, String> {
+    let changelog = read_text(&root().join("CHANGELOG.md"))?;
+    let start = format!("| {} | `", release.name);
+    let rows = changelog.lines().filter_map(|row| row.strip_prefix(&start)?.strip_suffix("` |"));
+    let edits: Vec<_> = rows.filter_map(|row| row.split_once("` | `")).collect();
+    for file in files_below(&release.folder, Path::is_dir, |_| false)? {
+        // A solution must compile as it is.
+        if file.starts_with("tests") || file.starts_with("programs") {
+            let file = release.folder.join(file);
+            let apply = |source: String, (old, new): &(&str, &str)| {
+                source.replace(old, &new.replace("\\|", "|"))
+            };
+            write_file(&file, edits.iter().fold(read_text(&file)?, apply))?;
+        }
+    }
+    Ok(edits.len())
+}
+
+#[derive(Clone)]
+struct Compiler {
+    packages: Vec<Value>,
+    /// The file of each compiled crate.
+    crates: BTreeMap<String, PathBuf>,
+}
+
+impl Compiler {
+    fn new() -> Result<Compiler, Problem> {
+        let built =
+            build_artifacts(&mut cargo(&["build", "--quiet", "--package=*-tests", "--lib"]))?;
+        let library = |artifact: CargoArtifact| {
+            // Unlike the copy of an archive, the metadata is next to the crate's dependencies.
+            let file = artifact.files.iter().find(|it| it.extension() == Some("rmeta".as_ref()))?;
+            Some((artifact.name.replace('-', "_"), file.with_extension("rlib")))
+        };
+        let crates = built.into_iter().filter_map(library).collect();
+        Ok(Compiler { packages: package_metadata(root(), "--no-deps")?, crates })
+    }
+
+    /// Compiles a release's solution, and the libraries of this tree's tests against it. These
+    /// libraries contain the signatures that the tests call.
+    fn compile_solution(mut self, release: &Release) -> Result<(), Problem> {
+        let solution = STUDENT_CRATES.map(|name| (name.to_owned(), release.folder.join(name)));
+        let tests = STUDENT_CRATES.map(|name| format!("{name}-tests"));
+        let tests = tests.map(|package| (package.clone(), root().join("tests").join(package)));
+        for (package, folder) in solution.into_iter().chain(tests) {
+            let name = package.replace('-', "_");
+            let output = release.folder.join(format!("lib{name}.rmeta"));
+            let mut rustc =
+                self.rustc_command(&folder.join("src/lib.rs"), self.dependencies(&package));
+            rustc.args(["--crate-type=lib", "--emit=metadata", "--crate-name", &name]);
+            compile(rustc.arg("-L").arg(&release.folder), &output)?;
+            self.crates.insert(name, output);
+        }
+        Ok(())
+    }
+
+    /// Compiles a release's scenario files as if they were in this tree's packages of tests.
+    fn compile_scenarios(&self, release: &Release) -> Result<usize, Problem> {
+        let mut compiled = 0;
+        for folder in sorted_entries(&release.folder.join("tests"))? {
+            let package = folder.file_name().unwrap_or_default().to_string_lossy();
+            let own = package.replace('-', "_");
+            for path in sorted_entries(&folder.join("tests"))? {
+                let source = if path.is_dir() { path.join("main.rs") } else { path };
+                let crates = self.dependencies(&package).chain([(own.clone(), own.clone())]);
+                let mut rustc = self.rustc_command(&source, crates);
+                compile(rustc.args(["--test", "--emit=metadata"]), &release.folder.join("out"))?;
+                compiled += 1;
+            }
+        }
+        Ok(compiled)
+    }
+
+    /// Compiles and runs a release's programs. Each gets the path of a file of events.
+    fn run_programs(&self, release: &Release) -> Result<usize, Problem> {
+        let folder = release.folder.join("programs");
+        let mut sources = sorted_entries(&folder)?;
+        sources.retain(|source| source.extension().is_some_and(|extension| extension == "rs"));
+        for source in &sources {
+            let program = source.with_extension("");
+            let crates = PUBLIC_CRATES.map(|name| (name.to_owned(), name.to_owned()));
+            compile(self.rustc_command(source, crates).arg("-Cstrip=debuginfo"), &program)?;
+            let code = read_text(source)?;
+            let expected = code.lines().find_map(|line| line.strip_prefix(EXPECTED_OUTPUT_PREFIX));
+            let printed = answer(Command::new(&program).arg(folder.join("events.jsonl")));
+            if printed.is_none() || printed.as_deref() != expected {
+                let printed = printed.map_or("fails".into(), |text| format!("prints {text:?}"));
+                let (program, expected) = (program.display(), expected.unwrap_or_default());
+                return Err(Problem::Found(format!("{program} {printed}; expected {expected:?}")));
+            }
+        }
+        Ok(sources.len())
+    }
+
+    /// Returns the crates that a package of this tree depends on, each after its name there.
+    fn dependencies(&self, package: &str) -> impl Iterator<Item = (String, String)> {
+        let package = self.packages.iter().find(|known| known["name"] == package);
+        let all = package.into_iter().flat_map(|package| json_array(&package["dependencies"]));
+        all.filter(|dependency| dependency["kind"].is_null()).map(|dependency| {
+            let name = if dependency["rename"].is_null() { "name" } else { "rename" };
+            (crate_name(&dependency[name]), crate_name(&dependency["name"]))
+        })
+    }
+
+    fn rustc_command(
+        &self,
+        source: &Path,
+        crates: impl IntoIterator<Item = (String, String)>,
+    ) -> Command {
+        let mut rustc = rustc();
+        rustc.arg(source).args(["--edition=2024", "--cap-lints=allow"]).current_dir(root());
+        let built = self.crates.get("labrt").and_then(|file| file.parent()).unwrap_or(root());
+        rustc.arg(format!("-Ldependency={}", built.display()));
+        for (name, file) in
+            crates.into_iter().filter_map(|(name, of)| Some((name, self.crates.get(&of)?)))
+        {
+            rustc.arg(format!("--extern={name}={}", file.display()));
+        }
+        rustc
+    }
+}
+
+fn compile(rustc: &mut Command, output: &Path) -> Result<(), Problem> {
+    let source = Path::new(rustc.get_args().next().unwrap_or_default()).display().to_string();
+    let advice = "restore what it uses (docs/api.md)";
+    let problem = Problem::Found(format!("{source} does not compile (see above): {advice}"));
+    run(rustc.arg("-o").arg(output)).map_err(|_| problem)
+}

@@ -1,0 +1,51 @@
+//! Makes the tree in which submissions are compiled: a handout in which restricted crates
+//! (`staff/grade`) replace some of the kit's, and in which the students' crates may not use
+//! `unsafe`. The compiler therefore refuses all code that could reach the machine, even if a macro
+//! generates it.
+
+use crate::handout::manifests::{self, Entry};
+use crate::handout::tree::{self, Tree};
+use course::STUDENT_CRATES;
+use staff::tree::{about, root};
+use std::path::Path;
+
+/// The crates that restricted ones in `staff/grade` replace.
+const RESTRICTED_CRATES: [&str; 5] = ["labdisk", "labrpc", "labrt", "log", "std"];
+
+pub fn restrict_handout(mut handout: Tree) -> Result<Tree, String> {
+    for name in STUDENT_CRATES {
+        edit_manifest(&mut handout, &Path::new(name).join("Cargo.toml"), restrict_manifest_entry)?;
+    }
+    // Nothing is compiled twice in the same place, so incremental compilation would not help.
+    edit_manifest(&mut handout, Path::new("Cargo.toml"), |entry| {
+        entry.path.ends_with(&["incremental"]).then(|| "incremental = false".to_owned())
+    })?;
+    let folders = RESTRICTED_CRATES.iter().map(|name| Path::new("grade").join(name));
+    let files = folders.flat_map(|it| ["Cargo.toml", "src/lib.rs"].map(|file| it.join(file)));
+    handout.extend(tree::read(&root().join("staff"), files.collect())?);
+    Ok(handout)
+}
+
+/// Returns the replacement for an entry of a student's manifest, or `None` if the entry stays.
+fn restrict_manifest_entry(entry: &Entry) -> Option<String> {
+    match entry.path {
+        ["lints"] => Some(String::from("[lints.rust]\nunsafe_code = \"forbid\"")),
+        ["dependencies", name] if RESTRICTED_CRATES.contains(name) => Some(format!(
+            "{name} = {{ path = \"../grade/{name}\", package = \"submission-{name}\" }}"
+        )),
+        _ => None,
+    }
+}
+
+fn edit_manifest(
+    tree: &mut Tree,
+    path: &Path,
+    change: fn(&Entry) -> Option<String>,
+) -> Result<(), String> {
+    let file = tree.get_mut(path).ok_or_else(|| format!("there is no {}", path.display()))?;
+    *file = manifests::edit(&String::from_utf8_lossy(file), change).map_err(about(path))?.into();
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests;

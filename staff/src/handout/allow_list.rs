@@ -1,0 +1,67 @@
+//! The names and kinds of files that a handout may contain. The staff keep their own files in this
+//! tree too, such as secret seeds and submissions, so a file is handed out only if it is known.
+
+use course::STUDENT_CRATES;
+use std::path::{Path, PathBuf};
+
+/// The names at the top of the workspace, besides the students' crates.
+const TOP_LEVEL_NAMES: [&str; 15] = [
+    ".cargo",
+    ".gitattributes",
+    ".gitignore",
+    "Cargo.lock",
+    "Cargo.toml",
+    "LICENSE",
+    "Makefile",
+    "README.md",
+    "clippy.toml",
+    "docs",
+    "kit",
+    "labgob",
+    "labrpc",
+    "rustfmt.toml",
+    "tests",
+];
+
+/// The files at the top of a package.
+const PACKAGE_FILES: [&str; 6] =
+    ["Cargo.toml", "README.md", "build.rs", "help.txt", "needs.sh", "settings.toml"];
+
+/// The extensions of the kit's sources, and of the files that they include.
+const SOURCE_EXTENSIONS: [&str; 7] = ["css", "html", "js", "jsonl", "md", "rs", "txt"];
+
+const PICTURE_EXTENSIONS: [&str; 4] = ["jpg", "png", "svg", "webp"];
+
+/// Whether a file or folder may be handed out. The folder that contains it must be known.
+pub fn is_known(path: &Path, is_folder: bool) -> bool {
+    let Some(text) = path.to_str() else { return false };
+    let extension = path.extension().unwrap_or_default();
+    let is_file = |kinds: &[&str]| !is_folder && kinds.iter().any(|kind| extension == *kind);
+    let in_package = |names: &[&str], kinds: &[&str]| match names {
+        ["benches" | "examples" | "src" | "tests", ..] => is_folder || is_file(kinds),
+        [name] => !is_folder && PACKAGE_FILES.contains(name),
+        _ => false,
+    };
+    match text.split('/').collect::<Vec<_>>().as_slice() {
+        [name] => TOP_LEVEL_NAMES.contains(name) || STUDENT_CRATES.contains(name),
+        [".cargo", "config.toml"] | ["tests", "course.toml" | "reached.toml"] => true,
+        ["docs", "book.toml" | "pictures" | "zh"] => true,
+        ["docs", _] | ["docs", "zh", _] => is_file(&["md"]),
+        ["docs", "pictures", _] => is_file(&PICTURE_EXTENSIONS),
+        ["kit", "plain", _] | ["kit" | "tests", _] => is_folder,
+        ["kit", "plain", _, rest @ ..]
+        | ["kit" | "tests", _, rest @ ..]
+        | ["labgob" | "labrpc", rest @ ..] => in_package(rest, &SOURCE_EXTENSIONS),
+        // Marks hide a solution only in a Rust source, not in a copy that an editor left.
+        [name, rest @ ..] => STUDENT_CRATES.contains(name) && in_package(rest, &["rs"]),
+        [] => false,
+    }
+}
+
+/// Returns the notice that names these unknown files and folders, if there are any.
+pub fn unknown_files_notice(unknown: &[PathBuf]) -> Option<String> {
+    let names: Vec<String> = unknown.iter().map(|path| path.display().to_string()).collect();
+    let advice = "If students need one of them, add it to staff/src/handout/allow_list.rs.";
+    let notice = format!("NOTICE: unknown files were left out: {}. {advice}", names.join(", "));
+    (!names.is_empty()).then_some(notice)
+}
