@@ -7,7 +7,6 @@ use crate::isolation::Isolation;
 use crate::problem::Problem;
 use crate::results::Results;
 use course::{Make, Part, Supervisor, limit_resources};
-use serde_json::Value;
 use staff::tree::{about, files_below, root};
 use std::collections::BTreeSet;
 use std::env;
@@ -294,8 +293,8 @@ fn said(output: &Output) -> String {
 
 /// Returns the first warning or error among Cargo's messages, as the compiler would print it.
 fn first_warning(messages: &[u8]) -> Option<String> {
-    messages.split(|byte| *byte == b'\n').find_map(|line| {
-        let message = &serde_json::from_slice::<Value>(line).ok()?["message"];
+    course::cargo_messages(messages).find_map(|line| {
+        let message = &line["message"];
         let rendered = message["rendered"].as_str().filter(|_| message["level"] != "note")?;
         Some(rendered.to_owned())
     })

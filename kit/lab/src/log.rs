@@ -109,17 +109,26 @@ struct Servers {
 }
 
 impl Servers {
-    /// Adds the server that an entry belongs to, or that the test started according to the entry.
+    /// Adds the server that an entry belongs to, and those that a step of the test names. A server
+    /// then has a column even if it logs nothing.
     fn add(&mut self, entry: &Entry) {
-        let started = entry.text.strip_prefix("start ").filter(|it| name_parts(it).is_some());
-        if let Some(name) = entry.server.as_deref().or(started) {
-            self.known.insert((name.len(), String::from(name)));
-        }
+        let step = if entry.topic == "test" { entry.text.as_str() } else { "" };
+        let named = step.split([' ', ',', ':']).filter(|word| is_server_name(word));
+        let names = entry.server.as_deref().into_iter().chain(named);
+        self.known.extend(names.map(|name| (name.len(), String::from(name))));
     }
 
     fn names(&self) -> Vec<String> {
         self.known.iter().map(|(_, name)| name.clone()).collect()
     }
+}
+
+/// Whether a word looks like `S1` or `100.1`, and not like `key1` or `2.5`.
+fn is_server_name(word: &str) -> bool {
+    name_parts(word).is_some_and(|(group, _)| match group.parse::<u32>() {
+        Ok(number) => number >= 100,
+        Err(_) => matches!(group.as_bytes(), [b'A'..=b'Z']),
+    })
 }
 
 fn print(log: Log, arguments: &LogArguments) -> Result<io::Result<()>, Refusal> {
@@ -207,4 +216,11 @@ impl LogArguments {
     fn shows_all(&self) -> bool {
         self.topics.iter().any(|topic| topic == "all")
     }
+}
+
+#[test]
+fn servers_are_found_however_a_step_is_worded() {
+    let steps = ["start S0", "S10 boots after 2.5 s", "crash 100.1, C2", "put key1"];
+    let log: String = steps.map(|step| format!("0.1 -- cluster {step}  [test]\n")).concat();
+    assert_eq!(lines(log.as_bytes()).servers, ["C2", "S0", "S10", "100.1"]);
 }

@@ -30,7 +30,7 @@ pub fn stress(course: &Course, arguments: &StressArguments) -> Result<Exit, Refu
     let session = Session::begin(tests, selected)?;
     let mut built = session.build(Profile::of_search(tests))?;
     // The student may rebuild the tests in the meantime, so the runs use copies of the binaries.
-    built.executables = built.executables.copied_to(&built.artifacts.running)?;
+    built.executables.copy_to(&built.artifacts.running)?;
     let _locked = locked(&built.artifacts.root, *share)?;
     // Several shares may use the same folder, so a share does not remove any files.
     if !resume && *share == Share::WHOLE {

@@ -8,12 +8,12 @@ use crate::run::artifacts::cannot_write;
 use crate::run::interrupt::Interrupt;
 use crate::run::profile::Profile;
 use crate::select::SelectedTest;
+use course::CargoArtifact;
 use serde::Deserialize;
-use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Display;
 use std::fs;
-use std::io::{self, BufRead, BufReader};
+use std::io;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
@@ -30,22 +30,14 @@ pub struct Executables {
 }
 
 impl Executables {
-    pub fn insert(&mut self, package: &str, binary: &str, executable: Executable) {
-        self.built.insert((package.to_owned(), binary.to_owned()), executable);
-    }
-
     /// Copies the binaries to a folder, so that later builds do not change them.
-    pub fn copied_to(&self, folder: &Path) -> io::Result<Executables> {
-        let copy = |((package, binary), Executable { file, directory }): (
-            &(String, String),
-            &Executable,
-        )| {
+    pub fn copy_to(&mut self, folder: &Path) -> io::Result<()> {
+        for ((_, binary), executable) in &mut self.built {
             let copy = folder.join(binary);
-            fs::copy(file, &copy).map_err(|error| cannot_write(&copy, &error))?;
-            let directory = directory.clone();
-            Ok(((package.clone(), binary.clone()), Executable { file: copy, directory }))
-        };
-        Ok(Executables { built: self.built.iter().map(copy).collect::<io::Result<_>>()? })
+            fs::copy(&executable.file, &copy).map_err(|error| cannot_write(&copy, &error))?;
+            executable.file = copy;
+        }
+        Ok(())
     }
 
     pub fn of(&self, selected: &SelectedTest) -> Option<&Executable> {
@@ -89,7 +81,7 @@ impl Cargo<'_> {
             let built = executables_in(&messages.map_err(|it| blame_full_disk(it, target))?);
             for binary in binaries {
                 let executable = built.get(binary).ok_or_else(|| not_built(package, binary))?;
-                executables.insert(package, binary, executable.clone());
+                executables.built.insert((package.into(), binary.into()), executable.clone());
             }
         }
         Ok(executables)
@@ -174,16 +166,11 @@ struct Metadata {
     target_directory: PathBuf,
 }
 
-/// Returns the test binaries that cargo's messages name. Each line is a JSON document. Only a
-/// message about a finished artifact has all of these fields.
+/// Returns the test binaries that cargo's messages name.
 fn executables_in(messages: &[u8]) -> BTreeMap<String, Executable> {
-    let executable = |line: String| {
-        let message: Value = serde_json::from_str(&line).ok()?;
-        let text = |field: &str| message.pointer(field)?.as_str();
-        let (name, file) = (text("/target/name")?, text("/executable")?);
-        let directory = Path::new(text("/manifest_path")?).parent()?.to_path_buf();
-        let is_test = message["target"]["kind"].as_array()?.iter().any(|kind| kind == "test");
-        is_test.then(|| (name.to_owned(), Executable { file: PathBuf::from(file), directory }))
+    let tests = CargoArtifact::all_in(messages).into_iter().filter(|it| it.is_integration_test);
+    let executable = |CargoArtifact { name, directory, test_program, .. }| {
+        Some((name, Executable { file: test_program?, directory }))
     };
-    BufReader::new(messages).lines().map_while(Result::ok).filter_map(executable).collect()
+    tests.filter_map(executable).collect()
 }

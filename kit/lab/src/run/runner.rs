@@ -50,6 +50,7 @@ pub struct Runner<'r> {
 /// Simulated runs of a test that ended in the same way.
 #[derive(Debug, Default)]
 pub struct Kind {
+    pub is_pass: bool,
     pub kept: usize,
     /// The length of the shortest run, if only that one is kept.
     pub shortest: (u64, u64),

@@ -18,9 +18,6 @@ const LAST_LINES: usize = 30;
 /// Part of the runtime's message about a stack overflow.
 const OVERFLOW_SIZE: &str = " has overflowed its stack of ";
 
-/// Part of the harness's message about memory that the system refused.
-const REFUSED: &str = " bytes refused: ";
-
 /// The facts that determine the verdict on a run, together with what its process reports.
 #[derive(Debug)]
 pub struct Evidence<'e> {
@@ -120,7 +117,11 @@ fn without_report(evidence: &Evidence) -> Judgement {
             (RunVerdict::Stopped, format!("after {:.1} s", ended.wall.as_secs_f64()))
         }
         (None, Some(SIGABRT), Some(bytes)) => {
-            (RunVerdict::Memory, over_memory(limits, output, bytes))
+            let cap = limits.memory_mib;
+            (
+                RunVerdict::Memory,
+                format!("memory allocation of {bytes} bytes failed (cap {cap} MiB)"),
+            )
         }
         (None, Some(signal), _) => (RunVerdict::Crash, crashed(signal, output)),
         (None, None, _) => ended_by_itself(ended.status, output),
@@ -133,14 +134,6 @@ fn killed_overdue(limits: &Limits) -> String {
         "killed: did not end within {} s, and reported nothing within another {} s",
         time.as_secs(),
         grace.as_secs()
-    )
-}
-
-fn over_memory(limits: &Limits, output: &str, bytes: u64) -> String {
-    let cap = limits.memory_mib;
-    refused_allocation(output).map_or_else(
-        || format!("memory allocation of {bytes} bytes failed (cap {cap} MiB)"),
-        String::from,
     )
 }
 
@@ -183,18 +176,9 @@ fn ended_by_itself(status: ExitStatus, output: &str) -> Judgement {
     (RunVerdict::Fail, what)
 }
 
-/// Whether the harness ended the test because it used too much memory. It does so when the test
-/// exceeds its limit, or when the system refuses an allocation.
+/// Whether the harness ended the test because it exceeded its memory limit.
 fn ran_out_of_memory(evidence: &Evidence) -> bool {
     evidence.ended.peak_memory > evidence.limits.memory_mib.saturating_mul(1 << 20)
-        || refused_allocation(evidence.output).is_some()
-}
-
-/// Returns the harness's line about memory that the system refused. It says how much was refused,
-/// and how much is in use.
-fn refused_allocation(output: &str) -> Option<&str> {
-    let refused = |line: &&str| line.starts_with("memory allocation of ") && line.contains(REFUSED);
-    output.lines().find(refused)
 }
 
 /// Returns the size in the message of Rust's allocator: "memory allocation of 1024 bytes failed".

@@ -59,14 +59,14 @@ impl Runner<'_> {
         let mut kinds = self.kinds.lock().unwrap_or_else(PoisonError::into_inner);
         let kinds = kinds.entry(selected.test.name.clone()).or_default();
         // Runs that passed are counted separately, so that they leave room for the failures.
-        let passed = |kind: &str| kind.starts_with("PASS ");
         let (passes, limit) = match result.verdict {
             RunVerdict::Pass => (true, KEPT_RUNS),
             _ => (false, KEPT_OF_A_KIND),
         };
-        let alike = kinds.iter().filter(|(kind, _)| passed(kind) == passes);
-        let all: usize = alike.map(|(_, kind)| kind.kept).sum();
+        let alike = kinds.values().filter(|kind| kind.is_pass == passes);
+        let all: usize = alike.map(|kind| kind.kept).sum();
         let of_this_kind = kinds.entry(result.cause()).or_default();
+        of_this_kind.is_pass = passes;
         if self.is_stress && of_this_kind.kept > 0 {
             let is_shorter = result.length() < of_this_kind.shortest;
             of_this_kind.shortest = of_this_kind.shortest.min(result.length());
