@@ -30,8 +30,8 @@ impl Instant {
         }
     }
 
-    /// Like [`now`](Instant::now), for a test harness. Under simulation, this takes no time and is
-    /// not a scheduling point.
+    /// Like [`now`](Instant::now), for labrt and test harnesses. Under simulation, this takes no
+    /// time and is not a scheduling point.
     #[doc(hidden)]
     #[must_use]
     pub fn now_internal() -> Instant {

@@ -86,7 +86,7 @@ impl Condvar {
         guard: &mut MutexGuard<'_, T>,
         deadline: Instant,
     ) -> WaitTimeoutResult {
-        self.wait_for(guard, deadline.duration_since(Instant::now()))
+        self.wait_for(guard, deadline.duration_since(Instant::now_internal()))
     }
 
     /// Waits while `condition` is true.
@@ -129,16 +129,16 @@ impl Condvar {
         condition: impl FnMut(&mut T) -> bool,
         deadline: Instant,
     ) -> WaitTimeoutResult {
-        self.wait_while_for(guard, condition, deadline.duration_since(Instant::now()))
+        self.wait_while_for(guard, condition, deadline.duration_since(Instant::now_internal()))
     }
 
     /// Wakes one waiting thread. Returns whether there was one.
     #[track_caller]
     pub fn notify_one(&self) -> bool {
         self.notify(|sim| match sim {
-            None => self.real.notify_one(),
-            Some(sim) => sim.wake_one(self.binding.wait_key()).is_some(),
-        })
+            None => self.real.notify_one().into(),
+            Some(sim) => sim.wake_one(self.binding.wait_key()).is_some().into(),
+        }) > 0
     }
 
     /// Wakes all waiting threads, and returns their number.
@@ -151,7 +151,7 @@ impl Condvar {
     }
 
     #[track_caller]
-    fn notify<T>(&self, wake: impl FnOnce(Option<Sim>) -> T) -> T {
+    fn notify(&self, wake: impl FnOnce(Option<Sim>) -> usize) -> usize {
         let site = Location::caller();
         let sim = self.binding.enter_at_scheduling_point(Op::Notify, site);
         if let (None, Some(gate)) = (sim, &self.gate) {
@@ -159,7 +159,10 @@ impl Condvar {
             drop(gate.lock());
         }
         let (number, woken) = (self.binding.object_number(), wake(sim));
-        sim.inspect(|sim| sim.point_after(number, site));
+        // A notification that nobody hears has changed nothing since the point before it.
+        if let Some(sim) = sim.filter(|sim| woken > 0 || sim.rules.is_for_any_program()) {
+            sim.point_after(number, site);
+        }
         woken
     }
 
@@ -232,7 +235,7 @@ impl Condvar {
         sim.announce_lock_after_wait(mutex.binding.object_number());
         let taken = mutex.acquired_at.get();
         mutex.release_to_wait();
-        sim.wake_one(mutex.binding.wait_key());
+        mutex.wake_waiter(sim);
         let wait = || sim.wait_without_unwinding(&[self.binding.wait_key()], deadline);
         let woken = with_recorded_wait(WaitKind::Condvar(mutex.lock_info()), limit, site, wait);
         mutex.acquire_simulated(site, |unlocked| sim.wait_without_unwinding(unlocked, None));

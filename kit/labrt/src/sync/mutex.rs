@@ -26,9 +26,9 @@ impl<T> Mutex<T> {
     }
 
     /// Creates a mutex of a test harness, whose critical sections are not under test. In a
-    /// simulation, `lock` and unlocking are not scheduling points, and a thread is never late while
-    /// it holds the mutex or waits for it. If the holder is suspended, other threads wait as usual.
-    /// Reports do not count the mutex as a thread's last lock.
+    /// simulation, `lock` and unlocking are not scheduling points, unless a thread spins on them. A
+    /// thread is never late while it holds the mutex or waits for it. If the holder is suspended,
+    /// other threads wait as usual. Reports do not count the mutex as a thread's last lock.
     #[doc(hidden)]
     pub const fn internal(data: T) -> Mutex<T> {
         Mutex::from_raw(RawMutex::internal(type_name::<T>), data)

@@ -1,7 +1,7 @@
 //! The lock of a [`Mutex`](super::Mutex), without the data.
 
 use std::panic::{Location, RefUnwindSafe};
-use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU32, AtomicU64, Ordering};
 use std::time::Duration;
 
 use parking_lot::lock_api::{self, GuardNoSend};
@@ -33,6 +33,10 @@ pub struct RawMutex {
     is_held: AtomicBool,
     /// See [`Mutex::internal`](super::Mutex::internal).
     is_internal: bool,
+    /// Under simulation: has a thread ever asked whether the lock is free, as `try_lock` does?
+    is_polled: AtomicBool,
+    /// Under simulation: at least the number of threads that wait for the lock.
+    waiters: AtomicU32,
     pub(super) os_lock: parking_lot::Mutex<()>,
 }
 
@@ -50,6 +54,8 @@ impl RawMutex {
             data_type_name: data,
             is_held: AtomicBool::new(false),
             is_internal: false,
+            is_polled: AtomicBool::new(false),
+            waiters: AtomicU32::new(0),
             os_lock: parking_lot::Mutex::new(()),
         }
     }
@@ -113,6 +119,7 @@ impl RawMutex {
             }
             Some(sim) => {
                 if self.is_internal {
+                    sim.count_internal_lock(site);
                     ThreadInfo::add_internal_locks(1);
                 } else {
                     if let Some(at) = self.own_release_time() {
@@ -131,8 +138,32 @@ impl RawMutex {
     pub(super) fn acquire_simulated(&self, site: Site, wait: impl Fn(&[WaitKey]) -> WakeReason) {
         while !self.try_simulated() {
             let unlocked = [self.binding.wait_key()];
-            with_recorded_wait(WaitKind::Lock(self.lock_info()), None, site, || wait(&unlocked));
+            let wait = || self.as_waiter(|| wait(&unlocked));
+            with_recorded_wait(WaitKind::Lock(self.lock_info()), None, site, wait);
         }
+    }
+
+    /// Counts the calling simulated thread as a waiter during `wait`, and for good if it unwinds.
+    fn as_waiter(&self, wait: impl FnOnce() -> WakeReason) -> WakeReason {
+        self.waiters.fetch_add(1, Ordering::Relaxed);
+        let reason = wait();
+        self.waiters.fetch_sub(1, Ordering::Relaxed);
+        reason
+    }
+
+    /// Wakes a simulated thread that waits for the lock. Returns whether there was one.
+    #[inline]
+    pub(super) fn wake_waiter(&self, sim: Sim) -> bool {
+        self.waiters.load(Ordering::Relaxed) > 0 && sim.wake_one(self.binding.wait_key()).is_some()
+    }
+
+    /// The scheduling point of an operation that finds out whether the lock is free.
+    #[inline]
+    #[track_caller]
+    fn poll(&self, op: Op, site: Site) -> Option<Sim> {
+        let sim = self.binding.enter_at_scheduling_point(op, site)?;
+        self.is_polled.store(true, Ordering::Relaxed);
+        Some(sim)
     }
 
     /// Outside a world, panics if the calling thread has the lock already, as std's mutex may.
@@ -156,7 +187,13 @@ impl RawMutex {
         self.owner.set(site);
         if !self.is_internal {
             ThreadInfo::record_last_lock(site);
-            self.binding.point_after(site);
+            // A thread that runs now might as well have run before the lock was taken, unless it
+            // polls the lock.
+            if let Some(sim) = self.binding.sim()
+                && (self.is_polled.load(Ordering::Relaxed) || sim.rules.is_for_any_program())
+            {
+                sim.point_after(self.binding.object_number(), site);
+            }
         }
     }
 
@@ -187,7 +224,7 @@ impl RawMutex {
     /// Waits until the lock is free, or until the deadline.
     fn wait_simulated(&self, sim: Sim, deadline: u64) -> bool {
         loop {
-            let woken = sim.wait(&[self.binding.wait_key()], Some(deadline));
+            let woken = self.as_waiter(|| sim.wait(&[self.binding.wait_key()], Some(deadline)));
             let taken = self.try_simulated();
             if taken || woken == WakeReason::TimedOut {
                 return taken;
@@ -200,7 +237,7 @@ impl RawMutex {
     #[inline]
     fn on_release(&self, sim: Sim) -> bool {
         // If another thread takes the lock first, the woken thread waits again.
-        let woken = sim.wake_one(self.binding.wait_key()).is_some();
+        let woken = self.wake_waiter(sim);
         if self.is_internal {
             ThreadInfo::add_internal_locks(-1);
         } else {
@@ -265,7 +302,7 @@ unsafe impl lock_api::RawMutex for RawMutex {
     #[track_caller]
     fn try_lock(&self) -> bool {
         let site = Location::caller();
-        let sim = self.binding.enter_at_scheduling_point(Op::TryLock, site);
+        let sim = self.poll(Op::TryLock, site);
         let taken = self.try_lock_in(sim);
         if taken {
             self.record_acquire_after_attempt(sim, site);
@@ -286,7 +323,7 @@ unsafe impl lock_api::RawMutex for RawMutex {
 
     #[track_caller]
     fn is_locked(&self) -> bool {
-        self.binding.enter_at_scheduling_point(Op::TryLock, Location::caller());
+        self.poll(Op::TryLock, Location::caller());
         self.is_held.load(Ordering::Relaxed) || self.os_lock.is_locked()
     }
 }
@@ -325,7 +362,7 @@ unsafe impl lock_api::RawMutexTimed for RawMutex {
             self.acquire(site);
             return true;
         }
-        let sim = self.binding.enter_at_scheduling_point(Op::Lock, site);
+        let sim = self.poll(Op::Lock, site);
         let wait = || match sim {
             None => self.os_lock.try_lock_for(limit).map(std::mem::forget).is_some(),
             Some(sim) => self.wait_simulated(sim, sim.deadline(limit)),

@@ -7,8 +7,11 @@ use super::state::{EngineState, WorldFault};
 use super::{Engine, STEPS_PER_TIME_CHARGE, StateBorrow, WaitKey};
 use crate::sim::guard::{has_pending_misuse, take_misuse};
 use crate::sim::schedule::Operation;
-use crate::sim::trace::{ObjectNumber, Op};
+use crate::sim::trace::{HARNESS_OBJECT, ObjectNumber, Op};
 use crate::wait::Site;
+
+/// A thread that takes this many internal locks without any scheduling point is spinning.
+const MAX_INTERNAL_LOCKS_IN_A_ROW: u32 = 10_000;
 
 impl Engine {
     /// A scheduling point: the running thread has done, or is about to do, something that other
@@ -16,6 +19,20 @@ impl Engine {
     #[inline]
     pub(crate) fn scheduling_point(&self, op: Op, object: ObjectNumber, site: Site) {
         self.pass_point_or_unwind(Operation::on(op, object), site);
+    }
+
+    /// Called before the running thread takes an internal lock. That is a scheduling point only if
+    /// the thread spins on such locks, because it may be waiting for another thread.
+    #[inline]
+    pub(crate) fn count_internal_lock(&self, site: Site) {
+        let mut state = self.state();
+        state.internal_locks_in_a_row += 1;
+        let in_a_row = state.internal_locks_in_a_row;
+        drop(state);
+        if in_a_row > MAX_INTERNAL_LOCKS_IN_A_ROW {
+            self.scheduling_point(Op::Harness, HARNESS_OBJECT, site);
+            self.state().internal_locks_in_a_row = MAX_INTERNAL_LOCKS_IN_A_ROW;
+        }
     }
 
     /// A scheduling point at an atomic, which has no number in the world.

@@ -54,6 +54,8 @@ pub(super) struct EngineState {
     pub(super) points: u64,
     /// The number of scheduling points since the clock last moved.
     pub(super) points_without_progress: u64,
+    /// The number of internal locks that were taken since the last scheduling point.
+    pub(super) internal_locks_in_a_row: u32,
 }
 
 /// One simulated thread.
@@ -114,12 +116,14 @@ impl EngineState {
             total_lateness: rules.is_for_any_program().then_some(0),
             points: 0,
             points_without_progress: 0,
+            internal_locks_in_a_row: 0,
         }
     }
 
     #[inline(always)]
     pub(super) fn record_point(&mut self, operation: Operation, site: Site) {
         self.points += 1;
+        self.internal_locks_in_a_row = 0;
         self.points_without_progress += 1;
         let running = self.running as usize;
         if self.scheduler.looks_ahead() {

@@ -75,3 +75,28 @@ fn an_internal_lock_blocks_while_its_holder_sleeps() {
         assert_eq!(ended.result.unwrap(), 3);
     }
 }
+
+#[test]
+fn a_thread_that_spins_on_an_internal_lock_lets_others_run() {
+    let ended = run(1, || {
+        let is_set = Mutex::internal(false);
+        thread::scope(|scope| {
+            scope.spawn(|| while !*is_set.lock() {});
+            scope.spawn(|| *is_set.lock() = true);
+            while !*is_set.lock() {}
+        });
+    });
+    ended.result.unwrap();
+}
+
+#[test]
+fn a_thread_that_polls_a_lock_can_find_it_taken() {
+    let finds_it_taken = || {
+        let lock = Mutex::new(());
+        thread::scope(|scope| {
+            scope.spawn(|| (0..3).for_each(|_| drop(lock.lock())));
+            (0..3).any(|_| lock.try_lock().is_none())
+        })
+    };
+    assert!((0..50).any(|seed| run(seed, finds_it_taken).result.unwrap()));
+}
