@@ -144,8 +144,8 @@ impl Connection {
         Peer { connection: self.clone(), to, timeout: patience }
     }
 
-    /// Sends the other side a message that has no answer ([`RequestHandler::take_note`]). Does nothing
-    /// if the connection has ended.
+    /// Sends the other side a message that has no answer ([`RequestHandler::take_note`]). Does
+    /// nothing if the connection has ended.
     pub fn note(&self, name: &str, body: &[u8]) {
         self.shared.0.send((Kind::Note, 0), 0, name, None, body);
     }

@@ -196,6 +196,4 @@ impl<F: File> Records<F> {
 }
 
 #[cfg(test)]
-mod faulty_disk;
-#[cfg(test)]
 mod tests;

@@ -23,7 +23,8 @@ pub(crate) const MAX_COROUTINES: usize = 24_000;
 /// The memory that an OS thread needs in addition to its stack: its signal stack, 8 to 16 KiB.
 const SIGNAL_STACK_BYTES: usize = 16 * 1024;
 
-/// The stack size of a real thread, in bytes: [`STACK_BYTES`], or `RUST_MIN_STACK` if that is larger.
+/// The stack size of a real thread, in bytes: [`STACK_BYTES`], or `RUST_MIN_STACK` if that is
+/// larger.
 pub(crate) fn stack_size() -> usize {
     static SIZE: OnceLock<usize> = OnceLock::new();
     *SIZE.get_or_init(|| {

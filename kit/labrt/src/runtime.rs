@@ -98,6 +98,11 @@ pub(crate) fn is_running_in(engine: &Engine) -> bool {
     std::ptr::eq(CURRENT_ENGINE.get(), engine)
 }
 
+/// The calling thread's world, if a `static` `Once` or `OnceLock` starts afresh there.
+pub(crate) fn separate_world() -> Option<Sim> {
+    current_sim().filter(|sim| sim.rules.leftovers == LeftoverThreads::Unwind)
+}
+
 /// Does the calling thread run in a world that has its process to itself?
 pub(crate) fn has_own_process() -> bool {
     current_sim().is_some_and(|sim| sim.rules.leftovers == LeftoverThreads::Exit)
@@ -155,9 +160,9 @@ impl WorldBinding {
     /// Like [`enter`](WorldBinding::enter). In a simulated world, this is a scheduling point.
     #[inline(always)]
     #[track_caller]
-    pub(crate) fn enter_at_scheduling_point(&self, op: Op, site: Site) -> Option<Sim> {
+    pub(crate) fn enter_with_point(&self, op: Op, site: Site) -> Option<Sim> {
         let sim = self.enter()?;
-        sim.scheduling_point(op, self.object_number(), site);
+        sim.scheduling_point(op, self.number(), site);
         Some(sim)
     }
 
@@ -165,13 +170,13 @@ impl WorldBinding {
     #[inline(always)]
     pub(crate) fn point_after(&self, site: Site) {
         if let Some(sim) = self.sim() {
-            sim.point_after(self.object_number(), site);
+            sim.point_after(self.number(), site);
         }
     }
 
     /// The object's number in its world.
     #[inline(always)]
-    pub(crate) fn object_number(&self) -> ObjectNumber {
+    pub(crate) fn number(&self) -> ObjectNumber {
         (self.0.load(Ordering::Relaxed) & !PERMANENT_BIT) as ObjectNumber
     }
 

@@ -233,7 +233,7 @@ pub fn reliable_network() -> bool {
 /// Whether a wait that std lets end spuriously should do so this time. Always false on the OS.
 #[must_use]
 pub fn wakes_spuriously() -> bool {
-    current_sim().is_some_and(|sim| sim.draw_spurious_wake_up())
+    current_sim().is_some_and(|sim| sim.draw_spurious())
 }
 
 /// From now on, whenever a server's thread retakes a lock that it has just released, the thread is

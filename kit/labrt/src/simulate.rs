@@ -159,9 +159,9 @@ impl Simulation {
                 }
                 LeftoverThreads::Stay if Engine::threads_in_process() > MAX_LEAKED_THREADS => {
                     panic!(
-                        "runs in this process have left {MAX_LEAKED_THREADS} threads behind: end them \
-                     before each run ends, or use `Simulation::new().run(..)`, whose runs leave \
-                     nothing behind, not even results"
+                        "runs in this process have left {MAX_LEAKED_THREADS} threads behind: end \
+                     them before each run ends, or use `Simulation::new().run(..)`, whose runs \
+                     leave nothing behind, not even results"
                     )
                 }
                 LeftoverThreads::Unwind => runs.clone().on_new_thread(seeds.by_ref().take(1000)),

@@ -61,12 +61,8 @@ where
     let (binding, thread) = (WorldBinding::to_current_world(), Thread(info));
     let outcome = Arc::new(ThreadOutcome::default());
     let life = ThreadMain { body: Some(body), outcome: outcome.clone() };
-    let real = launch(
-        thread.0.clone(),
-        binding.object_number(),
-        Box::new(move || life.run_to_end()),
-        site,
-    )?;
+    let real =
+        launch(thread.0.clone(), binding.number(), Box::new(move || life.run_to_end()), site)?;
     Ok(JoinHandle { binding, thread, outcome, std_handle: real })
 }
 
@@ -173,7 +169,7 @@ impl<T> JoinHandle<T> {
     #[track_caller]
     pub fn join(self) -> Result<T> {
         let site = Location::caller();
-        self.binding.enter_at_scheduling_point(Op::Join, site);
+        self.binding.enter_with_point(Op::Join, site);
         let what = |_: &Option<_>| WaitKind::End(self.thread.0.clone());
         self.outcome.wait(Option::is_some, what, None, site, true);
         // Waits for the destructors of the real thread-locals, too.
@@ -191,7 +187,7 @@ impl<T> JoinHandle<T> {
     #[track_caller]
     pub fn is_finished(&self) -> bool {
         if let Some(sim) = self.binding.sim() {
-            sim.scheduling_point(Op::Join, self.binding.object_number(), Location::caller());
+            sim.scheduling_point(Op::Join, self.binding.number(), Location::caller());
         }
         self.outcome.value.lock().is_some()
     }

@@ -159,7 +159,7 @@ impl ThreadInfo {
         self.os_thread.store(pool_thread_id(), Ordering::Relaxed);
         OS_THREADS.lock().insert(self.number, self.clone());
         REGISTRATION.set(Some(Registration(self.clone())));
-        // SAFETY: the listing keeps it alive, and calls `rest` when it is dropped.
+        // SAFETY: the registration keeps it alive, and calls `clear_current` when it is dropped.
         unsafe { ThreadInfo::set_current(&self) };
     }
 

@@ -2,9 +2,9 @@
 //! hangs.
 //!
 //! Only an operation that really has to block pays for this. Everything that can block calls
-//! [`with_recorded_wait`]. Before a thread waits for another one (for a lock that the other thread holds, or
-//! for its end), it checks for a deadlock: whether the other thread is also waiting for a thread,
-//! and so on in a [`cycle`] back to this thread.
+//! [`with_recorded_wait`]. Before a thread waits for another one (for a lock that the other thread
+//! holds, or for its end), it checks for a deadlock: whether the other thread is also waiting for a
+//! thread, and so on in a [`cycle`] back to this thread.
 
 use std::panic::Location;
 use std::ptr;

@@ -1,10 +1,12 @@
 //! Whichever operation fails, the journal contains the last completed save or the one in progress.
 //! A damaged file is either refused or read correctly.
 
-use super::faulty_disk::FaultyDisk;
+mod faulty_disk;
+
 use super::*;
 use crate::RaftState;
 use bytes::Bytes;
+use faulty_disk::FaultyDisk;
 use labrt::rand::mix;
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;

@@ -70,7 +70,7 @@ impl<T> Receiver<T> {
         if let Source::Never(_, made) = self.source {
             return never_in_this_world(made).receive(limit, site);
         }
-        let sim = self.binding.enter_at_scheduling_point(Op::Receive, site);
+        let sim = self.binding.enter_with_point(Op::Receive, site);
         let _done = ScopeGuard(|| self.binding.point_after(site));
         self.info().record_receive();
         match self.source.try_recv() {
@@ -96,7 +96,7 @@ impl<T> Receiver<T> {
         if let Source::Never(_, made) = self.source {
             return never_in_this_world(made).try_recv();
         }
-        self.binding.enter_at_scheduling_point(Op::Receive, Location::caller());
+        self.binding.enter_with_point(Op::Receive, Location::caller());
         self.info().record_receive();
         self.source.try_recv()
     }
@@ -123,7 +123,7 @@ impl<T> Receiver<T> {
     #[track_caller]
     pub fn len(&self) -> usize {
         if let Some(sim) = self.binding.sim() {
-            sim.scheduling_point(Op::Receive, self.binding.object_number(), Location::caller());
+            sim.scheduling_point(Op::Receive, self.binding.number(), Location::caller());
         }
         match &self.source {
             Source::Messages(receiver) | Source::Never(receiver, _) => receiver.len(),

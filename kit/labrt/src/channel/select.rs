@@ -155,7 +155,7 @@ impl<'a> Select<'a> {
     /// Selects an operation if one is ready now, without waiting.
     #[track_caller]
     pub fn try_select(&mut self) -> Result<SelectedOperation<'a>, TrySelectError> {
-        let sim = self.binding.enter_at_scheduling_point(Op::Select, Location::caller());
+        let sim = self.binding.enter_with_point(Op::Select, Location::caller());
         let real = match (&mut self.selector, sim) {
             (Selector::Os(select), _) => select.try_select().map(Selected::Os)?,
             (Selector::Simulated(sides), Some(sim)) => {
@@ -231,7 +231,7 @@ impl<'a> Select<'a> {
 
     #[track_caller]
     fn wait_until_ready(&mut self, limit: Option<Duration>, site: Site) -> Option<usize> {
-        let sim = self.binding.enter_at_scheduling_point(Op::Select, site);
+        let sim = self.binding.enter_with_point(Op::Select, site);
         self.wait(limit, site, |real| match (real, sim, limit) {
             (Selector::Os(select), _, None) => Some(select.ready()),
             (Selector::Os(select), _, Some(limit)) => select.ready_timeout(limit).ok(),

@@ -62,7 +62,7 @@ impl<T> Sender<T> {
         limit: Option<Duration>,
         site: Site,
     ) -> Result<(), SendTimeoutError<T>> {
-        let sim = self.binding.enter_at_scheduling_point(Op::Send, site);
+        let sim = self.binding.enter_with_point(Op::Send, site);
         let _done = ScopeGuard(|| self.binding.point_after(site));
         let message = match self.sink.try_send(message) {
             Ok(()) => return Ok(()),
@@ -89,7 +89,7 @@ impl<T> Sender<T> {
     #[track_caller]
     pub fn try_send(&self, message: T) -> Result<(), TrySendError<T>> {
         let site = Location::caller();
-        self.binding.enter_at_scheduling_point(Op::Send, site);
+        self.binding.enter_with_point(Op::Send, site);
         let _done = ScopeGuard(|| self.binding.point_after(site));
         self.sink.try_send(message)
     }
@@ -99,7 +99,7 @@ impl<T> Sender<T> {
     #[track_caller]
     pub fn len(&self) -> usize {
         if let Some(sim) = self.binding.sim() {
-            sim.scheduling_point(Op::Send, self.binding.object_number(), Location::caller());
+            sim.scheduling_point(Op::Send, self.binding.number(), Location::caller());
         }
         match &self.sink {
             Sink::Os(sender) => sender.len(),

@@ -111,7 +111,7 @@ impl<T> Channel<T> {
         self.senders_key().successor()
     }
 
-    /// Returns the [`readiness_key`](Channel::readiness_key) key, and from now on wakes the threads that wait for it.
+    /// Returns the readiness key, and from now on wakes the threads that wait for it.
     fn watch_readiness(&self) -> WaitKey {
         self.state.lock().has_ready_watchers = true;
         self.readiness_key()

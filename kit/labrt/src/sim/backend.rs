@@ -18,7 +18,8 @@ use coroutines::CoroutineBackend;
 use threads::ThreadBackend;
 
 /// The driver's side: the OS thread that starts the world and finally unwinds its threads. Dropping
-/// a `BackendDriver` ends the carrying threads or coroutines, except those that could not be unwound.
+/// a `BackendDriver` ends the carrying threads or coroutines, except those that could not be
+/// unwound.
 pub(super) trait BackendDriver {
     /// Gives control to a thread, and returns when a thread gives control back.
     fn drive(&mut self, first: TaskId);

@@ -11,7 +11,7 @@
 //!   can run again. Another thread may be faster, so a woken thread checks again and may wait
 //!   again.
 //!
-//! A [`Token`] names one wait of one thread. A thread that waits for several things leaves its
+//! A [`WaitToken`] names one wait of one thread. A thread that waits for several things leaves its
 //! token with each of them; the first one to wake the thread makes the other tokens stale.
 //!
 //! Only the world's own threads use its state, so the state needs no lock. (A lock would take a
@@ -56,7 +56,7 @@ pub(crate) use teardown::WorldEndedPanic;
 pub(crate) type TaskId = u32;
 
 /// More scheduling points than this without any virtual time passing count as a livelock.
-const MAX_POINTS_WITHOUT_TIME: u64 = 1_000_000;
+const LIVELOCK_POINTS: u64 = 1_000_000;
 
 /// In any other program, a step takes a microsecond, which is charged after this many steps. So a
 /// thread may spin while another one sleeps.
@@ -71,7 +71,7 @@ const STEPS_PER_TIME_CHARGE: u64 = 1000;
 /// real threads, which the guide forbids. A busy thread gets its work from other threads, and rests
 /// when it has finished. In these labs, it handles at most a few thousand log entries at a time,
 /// and reads the clock as often. Polling for a short time is allowed.
-const MAX_CLOCK_READS_WITHOUT_REST: u32 = 50_000;
+const SPIN_LIMIT: u32 = 50_000;
 
 /// The virtual time that it takes to read the clock or to yield, in nanoseconds: the minimum, and
 /// the maximum random extra.
@@ -154,7 +154,7 @@ impl Engine {
             first_thread_number: ThreadInfo::next_number(),
             max_points: rules
                 .max_steps
-                .map_or((u64::MAX, MAX_POINTS_WITHOUT_TIME), |all| (all, STEPS_PER_TIME_CHARGE)),
+                .map_or((u64::MAX, LIVELOCK_POINTS), |all| (all, STEPS_PER_TIME_CHARGE)),
             allocator_atomics: AllocatorAtomics::default(),
             has_passed: AtomicBool::new(false),
             object_count: AtomicU32::new(0),
@@ -220,7 +220,7 @@ impl Engine {
         let operation = Operation::on(Op::Yield, 0);
         let Some(mut state) = self.begin_scheduling_point(operation, site) else { return true };
         let me = state.running;
-        let EngineState { scheduler, scheduler_entries: entries, .. } = &mut *state;
+        let EngineState { scheduler, entries, .. } = &mut *state;
         scheduler.demote(&mut entries[me as usize]);
         !self.charge_clock_cost(state, site) || self.preempt(me, self.state())
     }
@@ -265,9 +265,7 @@ impl Engine {
         let info = state.tasks[state.running as usize].info.as_ref();
         let verdict = match info.map_or(0, |info| info.count_clock_read()) {
             _ if !in_time => WorldFault::TimeLimit,
-            MAX_CLOCK_READS_WITHOUT_REST.. if !self.rules.is_for_any_program() => {
-                WorldFault::Spin(site)
-            }
+            SPIN_LIMIT.. if !self.rules.is_for_any_program() => WorldFault::Spin(site),
             _ => return true,
         };
         drop(state);
@@ -279,7 +277,7 @@ impl Engine {
     /// deadline. Unwinds if the world ends in the meantime.
     #[inline]
     pub(crate) fn wait(&self, keys: &[WaitKey], deadline: Option<u64>) -> WakeReason {
-        match self.wait_without_unwinding(keys, deadline) {
+        match self.wait_no_unwind(keys, deadline) {
             WakeReason::Ending => self.unwind_unless_unwinding(deadline.is_some()),
             woken => woken,
         }
@@ -288,11 +286,7 @@ impl Engine {
     /// Like [`wait`](Engine::wait), but tells the caller if the world ends, for callers that must
     /// clean up before they unwind. If the caller goes on waiting, other threads run and unwind in
     /// the meantime.
-    pub(crate) fn wait_without_unwinding(
-        &self,
-        keys: &[WaitKey],
-        deadline: Option<u64>,
-    ) -> WakeReason {
+    pub(crate) fn wait_no_unwind(&self, keys: &[WaitKey], deadline: Option<u64>) -> WakeReason {
         if self.is_ending() {
             self.yield_to_driver();
             return WakeReason::Ending;
@@ -308,6 +302,20 @@ impl Engine {
         let woken = state.tasks[me as usize].wake_reason;
         state.leave_wait_queues(me, keys, woken);
         woken
+    }
+
+    /// [`wait`](Engine::wait) or [`wait_no_unwind`](Engine::wait_no_unwind).
+    pub(crate) fn wait_as(&self, unwinds: bool, key: WaitKey, deadline: Option<u64>) -> WakeReason {
+        if unwinds { self.wait(&[key], deadline) } else { self.wait_no_unwind(&[key], deadline) }
+    }
+
+    /// Lets other threads run, for longer and longer, while `condition` holds. Never unwinds.
+    pub(crate) fn back_off_while(&self, condition: impl Fn() -> bool) {
+        let mut pause = Duration::from_micros(1);
+        while condition() && !self.is_ending() {
+            self.wait_no_unwind(&[], Some(self.deadline(pause)));
+            pause *= 2;
+        }
     }
 
     /// Runs other threads until the running one can go on, or until the world ends.
@@ -363,7 +371,7 @@ impl Engine {
     }
 
     /// Does an operation that may return spuriously do so this time?
-    pub(crate) fn draw_spurious_wake_up(&self) -> bool {
+    pub(crate) fn draw_spurious(&self) -> bool {
         // A script that leaves this choice out takes 0.
         !self.is_ending() && self.choose_below(SPURIOUS_ONE_IN) == 1
     }

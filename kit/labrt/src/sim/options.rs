@@ -157,7 +157,7 @@ pub struct Schedule {
 }
 
 impl Schedule {
-    /// Changes a setting, such as `LATE_KIND_NAMES` to `relock`. Returns `None` if the name or the value is
+    /// Changes a setting, such as `LATE` to `relock`. Returns `None` if the name or the value is
     /// invalid.
     pub fn set(&mut self, name: &str, value: &str) -> Option<()> {
         let number = || value.parse().ok().filter(|number| *number > 0);

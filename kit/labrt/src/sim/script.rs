@@ -1,9 +1,9 @@
 //! Records the choices of a run, and follows those of another.
 //!
 //! On request, a script works alongside the [`Scheduler`](super::schedule::Scheduler), which
-//! decides from the seed. For each thread, the script knows how far it has got ([`Place`]), so that
-//! it can find a choice again. It also knows since when the thread has been runnable or waiting,
-//! which determines the plain order.
+//! decides from the seed. For each thread, the script knows how far it has got
+//! ([`ThreadProgress`]), so that it can find a choice again. It also knows since when the thread
+//! has been runnable or waiting, which determines the plain order.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;

@@ -66,7 +66,7 @@ pub(super) struct Trace {
     event_count: u64,
     text: Option<Box<dyn Write + Send>>,
     recent_events: Option<VecDeque<Event>>,
-    /// Is there a `text` or a `last`?
+    /// Is there a `text` or `recent_events`?
     is_kept: bool,
 }
 

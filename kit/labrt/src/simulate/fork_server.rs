@@ -9,8 +9,8 @@
 //!
 //! Other tests may be running while the fork server is made. In the fork server, their threads have
 //! stopped for good, which may happen to any thread. So their locks stay locked, but nothing that
-//! they guard can be reached. The fork server tries the locks that every run needs before it says that
-//! it is ready. A run that fails after waiting for another such lock is repeated from a new
+//! they guard can be reached. The fork server tries the locks that every run needs before it says
+//! that it is ready. A run that fails after waiting for another such lock is repeated from a new
 //! fork server.
 
 mod system;

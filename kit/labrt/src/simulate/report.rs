@@ -21,8 +21,8 @@ pub(super) enum Verdict {
     Doubtful,
 }
 
-const SHARED_STATICS_NOTE: &str = "  note     this run shares its statics with other runs and tests; \
-                      `Simulation::new().run(..)` gives it its own\n";
+const STATICS_NOTE: &str = "  note     this run shares its statics with other runs and tests; \
+                            `Simulation::new().run(..)` gives it its own\n";
 
 /// Where the report goes, if this process exists for one run.
 static REPORT_FILE: OnceLock<File> = OnceLock::new();
@@ -41,7 +41,7 @@ pub(crate) fn complete_failure(engine: &Engine, mut failure: Failure) -> Failure
         let mut backtrace = failure.backtrace.unwrap_or_default();
         let may_be_shared = matches!(failure.kind, FailureKind::Deadlock | FailureKind::Misuse);
         if may_be_shared && engine.rules.leftovers == LeftoverThreads::Stay {
-            backtrace += SHARED_STATICS_NOTE;
+            backtrace += STATICS_NOTE;
         }
         failure.backtrace =
             Some(format!("{backtrace}\n{}", events_in_columns(&engine.last_events())));

@@ -25,7 +25,7 @@ pub(super) fn scheduling_point<T>(op: Op, atomic: &T) {
 /// Changes an atomic, between two scheduling points.
 #[inline(always)]
 #[track_caller]
-fn with_scheduling_points<T, R>(atomic: &T, change: impl FnOnce() -> R) -> R {
+fn between_points<T, R>(atomic: &T, change: impl FnOnce() -> R) -> R {
     // The atomic may be freed as soon as it has changed, so only its address is kept.
     let key = WaitKey::of(atomic);
     scheduling_point(Op::Atomic, atomic);
@@ -89,7 +89,7 @@ macro_rules! atomic {
             #[inline]
             #[track_caller]
             pub fn store(&self, value: $value, order: Ordering) {
-                with_scheduling_points(self, || self.0.store(value, order));
+                between_points(self, || self.0.store(value, order));
             }
 
             atomic!(@change $value, swap, $($arithmetic),*);
@@ -104,7 +104,7 @@ macro_rules! atomic {
                 success: Ordering,
                 failure: Ordering,
             ) -> Result<$value, $value> {
-                with_scheduling_points(self, || self.0.compare_exchange(current, new, success, failure))
+                between_points(self, || self.0.compare_exchange(current, new, success, failure))
             }
 
             /// Like [`compare_exchange`](Self::compare_exchange), but may fail spuriously.
@@ -122,7 +122,7 @@ macro_rules! atomic {
                     return self.0.compare_exchange_weak(current, new, success, failure);
                 };
                 // The seed decides when it fails, so that it behaves the same on every machine.
-                match !sim.recognize_allocator_atomic(WaitKey::of(self)) && sim.draw_spurious_wake_up() {
+                match !sim.detect_allocator(WaitKey::of(self)) && sim.draw_spurious() {
                     true => Err(self.load(failure)),
                     false => self.compare_exchange(current, new, success, failure),
                 }
@@ -215,7 +215,7 @@ macro_rules! atomic {
         #[inline]
         #[track_caller]
         pub fn $change(&self, value: $value, order: Ordering) -> $value {
-            with_scheduling_points(self, || self.0.$change(value, order))
+            between_points(self, || self.0.$change(value, order))
         }
     )*};
 }
@@ -256,7 +256,7 @@ macro_rules! pointer_changes {
                 let change: fn(*mut T, usize) -> *mut T = $change;
                 let change = |pointer| Some(change(pointer, value));
                 let (Ok(before) | Err(before)) =
-                    with_scheduling_points(self, || self.0.fetch_update(order, Ordering::Relaxed, change));
+                    between_points(self, || self.0.fetch_update(order, Ordering::Relaxed, change));
                 before
             }
         )*}

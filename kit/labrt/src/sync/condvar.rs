@@ -153,12 +153,12 @@ impl Condvar {
     #[track_caller]
     fn notify(&self, wake: impl FnOnce(Option<Sim>) -> usize) -> usize {
         let site = Location::caller();
-        let sim = self.binding.enter_at_scheduling_point(Op::Notify, site);
+        let sim = self.binding.enter_with_point(Op::Notify, site);
         if let (None, Some(gate)) = (sim, &self.gate) {
             // A thread that has released its mutex is waiting once the gate is free.
             drop(gate.lock());
         }
-        let (number, woken) = (self.binding.object_number(), wake(sim));
+        let (number, woken) = (self.binding.number(), wake(sim));
         // A notification that nobody hears has changed nothing since the point before it.
         if let Some(sim) = sim.filter(|sim| woken > 0 || sim.rules.is_for_any_program()) {
             sim.point_after(number, site);
@@ -216,7 +216,7 @@ impl Condvar {
         limit: Option<Duration>,
         site: Site,
     ) -> bool {
-        sim.scheduling_point(Op::Wait, self.binding.object_number(), site);
+        sim.scheduling_point(Op::Wait, self.binding.number(), site);
         let (before, here) =
             (self.mutex.load(Ordering::Relaxed), mutex.binding.wait_key().address());
         assert!(
@@ -230,15 +230,15 @@ impl Condvar {
         mutex.owner.clear();
         // A spurious wake-up comes at once, but other threads may run first.
         let is_spurious =
-            self.gate.is_some() && limit != Some(Duration::ZERO) && sim.draw_spurious_wake_up();
+            self.gate.is_some() && limit != Some(Duration::ZERO) && sim.draw_spurious();
         let deadline = if is_spurious { Some(0) } else { limit.map(|limit| sim.deadline(limit)) };
-        sim.announce_lock_after_wait(mutex.binding.object_number());
+        sim.announce_lock_after_wait(mutex.binding.number());
         let taken = mutex.acquired_at.get();
         mutex.release_to_wait();
         mutex.wake_waiter(sim);
-        let wait = || sim.wait_without_unwinding(&[self.binding.wait_key()], deadline);
+        let wait = || sim.wait_no_unwind(&[self.binding.wait_key()], deadline);
         let woken = with_recorded_wait(WaitKind::Condvar(mutex.lock_info()), limit, site, wait);
-        mutex.acquire_simulated(site, |unlocked| sim.wait_without_unwinding(unlocked, None));
+        mutex.acquire_simulated(site, |unlocked| sim.wait_no_unwind(unlocked, None));
         mutex.acquired_at.set(taken.unwrap_or(site));
         // In a world that is ending, time stands still, so a timed wait is over.
         (woken == WakeReason::TimedOut && !is_spurious)

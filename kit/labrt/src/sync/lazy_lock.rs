@@ -9,7 +9,7 @@ use std::panic::{RefUnwindSafe, UnwindSafe};
 
 use parking_lot::Mutex;
 
-use super::once_lock::{OnceLock, print};
+use super::once_lock::{OnceLock, fmt_cell};
 use crate::sim::guard::bypass;
 
 /// A value that is created by the first thread that needs it, like `std::sync::LazyLock`.
@@ -23,7 +23,7 @@ pub struct LazyLock<T, F = fn() -> T> {
     value: OnceLock<T>,
     /// Set before the value is created. If this is set but there is no value, the function has
     /// panicked.
-    begun: OnceLock<()>,
+    init_started: OnceLock<()>,
     init: Mutex<Option<F>>,
 }
 
@@ -34,7 +34,11 @@ impl<T: RefUnwindSafe + UnwindSafe, F: UnwindSafe> RefUnwindSafe for LazyLock<T,
 impl<T, F: FnOnce() -> T> LazyLock<T, F> {
     /// A value that `make` creates when it is first needed.
     pub const fn new(make: F) -> LazyLock<T, F> {
-        LazyLock { value: OnceLock::new(), begun: OnceLock::new(), init: Mutex::new(Some(make)) }
+        LazyLock {
+            value: OnceLock::new(),
+            init_started: OnceLock::new(),
+            init: Mutex::new(Some(make)),
+        }
     }
 
     /// The value. Creates it first if necessary.
@@ -46,7 +50,7 @@ impl<T, F: FnOnce() -> T> LazyLock<T, F> {
         let mut is_used_up = false;
         let value = this.value.get_or_init(|| {
             let mut is_first = false;
-            this.begun.get_or_init(|| is_first = true);
+            this.init_started.get_or_init(|| is_first = true);
             assert!(is_first, "LazyLock instance has previously been poisoned");
             let make = this.take_function();
             is_used_up = !is_function::<T, F>();
@@ -56,7 +60,7 @@ impl<T, F: FnOnce() -> T> LazyLock<T, F> {
             )()
         });
         if is_used_up {
-            this.value.give();
+            this.value.share_with_worlds();
         }
         value
     }
@@ -103,12 +107,12 @@ fn is_function<T, F>() -> bool {
 
 /// Distinguishes types, but not their lifetimes.
 fn type_id<T>() -> TypeId {
-    trait Typed {
+    trait HasTypeId {
         fn id(&self) -> TypeId
         where
             Self: 'static;
     }
-    impl<T> Typed for PhantomData<T> {
+    impl<T> HasTypeId for PhantomData<T> {
         fn id(&self) -> TypeId
         where
             Self: 'static,
@@ -116,9 +120,9 @@ fn type_id<T>() -> TypeId {
             TypeId::of::<T>()
         }
     }
-    let typed: &dyn Typed = &PhantomData::<T>;
+    let typed: &dyn HasTypeId = &PhantomData::<T>;
     // SAFETY: no value of the type is accessed, so no lifetime matters.
-    unsafe { transmute::<&dyn Typed, &(dyn Typed + 'static)>(typed) }.id()
+    unsafe { transmute::<&dyn HasTypeId, &(dyn HasTypeId + 'static)>(typed) }.id()
 }
 
 impl<T, F: FnOnce() -> T> Deref for LazyLock<T, F> {
@@ -145,6 +149,6 @@ impl<T: Default> Default for LazyLock<T> {
 impl<T: fmt::Debug, F> fmt::Debug for LazyLock<T, F> {
     #[track_caller]
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        print("LazyLock", self.value.get(), f)
+        fmt_cell("LazyLock", self.value.get(), f)
     }
 }

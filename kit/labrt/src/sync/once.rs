@@ -7,9 +7,8 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use super::atomic::scheduling_point;
 use super::mutex::Mutex;
 use super::poison::poisons;
-use crate::runtime::current_sim;
+use crate::runtime::separate_world;
 use crate::sim::trace::Op;
-use crate::sim::world_rules::LeftoverThreads;
 
 /// Runs a function once. Other threads that call it in the meantime wait until it is done.
 ///
@@ -30,7 +29,7 @@ use crate::sim::world_rules::LeftoverThreads;
 pub struct Once {
     /// Locked while the function runs, so that reports can say which thread runs it, and since
     /// when.
-    turn: Mutex<Running>,
+    init_lock: Mutex<Running>,
     /// The state as one number: the world that wrote it (see `this_world`), and its place in
     /// `STATES`. Any world may read it without the lock.
     state: AtomicU64,
@@ -76,7 +75,7 @@ impl Once {
     /// Creates a `Once` whose function has not run.
     #[must_use]
     pub const fn new() -> Once {
-        Once { turn: Mutex::new(Running), state: AtomicU64::new(0) }
+        Once { init_lock: Mutex::new(Running), state: AtomicU64::new(0) }
     }
 
     /// The current state.
@@ -84,11 +83,11 @@ impl Once {
     #[track_caller]
     pub fn state(&self) -> OnceState {
         scheduling_point(Op::Load, self);
-        self.here()
+        self.local_state()
     }
 
     /// The state in the calling thread's world.
-    fn here(&self) -> OnceState {
+    fn local_state(&self) -> OnceState {
         let found = self.state.load(Ordering::Acquire);
         let (world, state) = (found >> 32, STATES[found as usize % STATES.len()]);
         if world == 0 || world == this_world() { state } else { OnceState::New }
@@ -120,8 +119,8 @@ impl Once {
         if self.state().done() {
             return;
         }
-        let _turn = self.turn.lock();
-        let seen = self.here();
+        let _turn = self.init_lock.lock();
+        let seen = self.local_state();
         if !seen.done() {
             self.set(OnceState::InProgress);
             let _attempt = Attempt(self);
@@ -133,8 +132,7 @@ impl Once {
 
 /// The number of the calling thread's world if a `Once` starts afresh there, and otherwise 0.
 fn this_world() -> u64 {
-    let sim = current_sim().filter(|sim| sim.rules.leftovers == LeftoverThreads::Unwind);
-    sim.map_or(0, |sim| sim.id.into())
+    separate_world().map_or(0, |sim| sim.id.into())
 }
 
 /// A running function. If this is dropped before the function is done, the function has panicked.
@@ -142,7 +140,7 @@ struct Attempt<'a>(&'a Once);
 
 impl Drop for Attempt<'_> {
     fn drop(&mut self) {
-        if !self.0.here().done() {
+        if !self.0.local_state().done() {
             self.0.set(if poisons() { OnceState::Poisoned } else { OnceState::New });
         }
     }

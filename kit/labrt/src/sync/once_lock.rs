@@ -10,10 +10,9 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use super::atomic::scheduling_point;
 use super::condvar::Condvar;
 use super::mutex::Mutex;
-use crate::runtime::{Sim, current_sim};
+use crate::runtime::separate_world;
 use crate::sim::guard::bypass;
 use crate::sim::trace::Op;
-use crate::sim::world_rules::LeftoverThreads;
 
 /// A value that one thread sets, once, like `std::sync::OnceLock`.
 ///
@@ -27,7 +26,7 @@ pub struct OnceLock<T> {
     outside: Slot<T>,
     /// Is the value of `outside` visible in all worlds? Not if it was created by a function that
     /// every world can call itself.
-    is_given: AtomicBool,
+    is_shared: AtomicBool,
     /// The values of the simulated worlds, by number. They live as long as the lock, because
     /// references to the value of a `static` may be kept forever.
     simulated: parking_lot::Mutex<BTreeMap<u32, Arc<Slot<T>>>>,
@@ -40,11 +39,6 @@ struct Slot<T> {
     turn: Mutex<Initialising<T>>,
     /// A condvar, because threads may wait for a value that no thread is creating yet.
     is_set: Condvar,
-}
-
-/// The calling thread's world, if the lock starts afresh there.
-fn separate_world() -> Option<Sim> {
-    current_sim().filter(|sim| sim.rules.leftovers == LeftoverThreads::Unwind)
 }
 
 /// The name that reports use for the lock that is held while a value is created.
@@ -69,7 +63,7 @@ impl<T> OnceLock<T> {
     #[must_use]
     pub const fn new() -> OnceLock<T> {
         let simulated = parking_lot::Mutex::new(BTreeMap::new());
-        OnceLock { outside: Slot::new(), is_given: AtomicBool::new(false), simulated }
+        OnceLock { outside: Slot::new(), is_shared: AtomicBool::new(false), simulated }
     }
 
     /// The value, if it is set.
@@ -77,14 +71,14 @@ impl<T> OnceLock<T> {
     #[track_caller]
     pub fn get(&self) -> Option<&T> {
         scheduling_point(Op::Load, self);
-        self.slot().value.get().or_else(|| self.given())
+        self.slot().value.get().or_else(|| self.shared_value())
     }
 
     /// The value, if it is set.
     pub fn get_mut(&mut self) -> Option<&mut T> {
         let slot = separate_world().and_then(|sim| self.simulated.get_mut().get_mut(&sim.id));
         match slot.and_then(Arc::get_mut).and_then(|slot| slot.value.get_mut()) {
-            None if separate_world().is_none() || *self.is_given.get_mut() => {
+            None if separate_world().is_none() || *self.is_shared.get_mut() => {
                 self.outside.value.get_mut()
             }
             here => here,
@@ -102,15 +96,15 @@ impl<T> OnceLock<T> {
         match value {
             Some(value) => Err(value),
             None => {
-                self.give();
+                self.share_with_worlds();
                 Ok(())
             }
         }
     }
 
     /// Makes a value from outside the simulated worlds visible in all of them.
-    pub(super) fn give(&self) {
-        self.is_given.fetch_or(separate_world().is_none(), Ordering::Relaxed);
+    pub(super) fn share_with_worlds(&self) {
+        self.is_shared.fetch_or(separate_world().is_none(), Ordering::Relaxed);
     }
 
     /// The value. Creates it first if it is not set; only one thread at a time does so, while
@@ -158,8 +152,8 @@ impl<T> OnceLock<T> {
     pub fn take(&mut self) -> Option<T> {
         let here = separate_world().and_then(|sim| self.simulated.get_mut().remove(&sim.id));
         match here.and_then(Arc::into_inner).and_then(|slot| slot.value.into_inner()) {
-            None if separate_world().is_none() || *self.is_given.get_mut() => {
-                *self.is_given.get_mut() = false;
+            None if separate_world().is_none() || *self.is_shared.get_mut() => {
+                *self.is_shared.get_mut() = false;
                 self.outside.value.take()
             }
             here => here,
@@ -167,8 +161,8 @@ impl<T> OnceLock<T> {
     }
 
     /// The value that all worlds see.
-    fn given(&self) -> Option<&T> {
-        self.outside.value.get().filter(|_| self.is_given.load(Ordering::Relaxed))
+    fn shared_value(&self) -> Option<&T> {
+        self.outside.value.get().filter(|_| self.is_shared.load(Ordering::Relaxed))
     }
 
     /// The slot for the value in the calling thread's world.
@@ -193,7 +187,7 @@ impl<T> Default for OnceLock<T> {
 
 impl<T> From<T> for OnceLock<T> {
     fn from(value: T) -> OnceLock<T> {
-        let lock = OnceLock { is_given: AtomicBool::new(true), ..OnceLock::new() };
+        let lock = OnceLock { is_shared: AtomicBool::new(true), ..OnceLock::new() };
         lock.outside.value.get_or_init(|| value);
         lock
     }
@@ -218,12 +212,12 @@ impl<T: Eq> Eq for OnceLock<T> {}
 impl<T: fmt::Debug> fmt::Debug for OnceLock<T> {
     #[track_caller]
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        print("OnceLock", self.get(), f)
+        fmt_cell("OnceLock", self.get(), f)
     }
 }
 
 /// Prints the value, if there is one.
-pub(super) fn print<T: fmt::Debug>(
+pub(super) fn fmt_cell<T: fmt::Debug>(
     name: &str,
     value: Option<&T>,
     f: &mut fmt::Formatter<'_>,

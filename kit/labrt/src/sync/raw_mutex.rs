@@ -125,7 +125,7 @@ impl RawMutex {
                     if let Some(at) = self.own_release_time() {
                         sim.maybe_delay_at_relock(at);
                     }
-                    sim.scheduling_point(Op::Lock, self.binding.object_number(), site);
+                    sim.scheduling_point(Op::Lock, self.binding.number(), site);
                 }
                 self.acquire_simulated(site, |unlocked| sim.wait(unlocked, None));
                 self.acquired_at.set(site);
@@ -161,7 +161,7 @@ impl RawMutex {
     #[inline]
     #[track_caller]
     fn poll(&self, op: Op, site: Site) -> Option<Sim> {
-        let sim = self.binding.enter_at_scheduling_point(op, site)?;
+        let sim = self.binding.enter_with_point(op, site)?;
         self.is_polled.store(true, Ordering::Relaxed);
         Some(sim)
     }
@@ -192,7 +192,7 @@ impl RawMutex {
             if let Some(sim) = self.binding.sim()
                 && (self.is_polled.load(Ordering::Relaxed) || sim.rules.is_for_any_program())
             {
-                sim.point_after(self.binding.object_number(), site);
+                sim.point_after(self.binding.number(), site);
             }
         }
     }
@@ -214,8 +214,8 @@ impl RawMutex {
             None if self.try_os_lock() => {}
             None => self.wait_on_os(site),
             Some(sim) => {
-                sim.scheduling_point_in_drop(Op::Lock, self.binding.object_number(), site);
-                self.acquire_simulated(site, |unlocked| sim.wait_without_unwinding(unlocked, None));
+                sim.scheduling_point_in_drop(Op::Lock, self.binding.number(), site);
+                self.acquire_simulated(site, |unlocked| sim.wait_no_unwind(unlocked, None));
             }
         }
         self.record_acquire_after_attempt(sim, site);
@@ -245,7 +245,7 @@ impl RawMutex {
                 self.acquired_at.get().expect("the thread that releases a lock has taken it");
             self.released_by.store(ThreadInfo::current_number(), Ordering::Relaxed);
             self.released_at.store(sim.now(), Ordering::Relaxed);
-            sim.scheduling_point_in_drop(Op::Unlock, self.binding.object_number(), site);
+            sim.scheduling_point_in_drop(Op::Unlock, self.binding.number(), site);
         }
         woken
     }
@@ -262,16 +262,6 @@ impl RawMutex {
     fn own_release_time(&self) -> Option<u64> {
         let by = self.released_by.load(Ordering::Relaxed);
         (by == ThreadInfo::current_number()).then(|| self.released_at.load(Ordering::Relaxed))
-    }
-
-    /// Waits until another thread has the lock, or has had it.
-    fn wait_for_handover(&self, sim: Sim) {
-        let mut pause = Duration::from_micros(1);
-        let is_free = || !self.is_held.load(Ordering::Relaxed) && self.own_release_time().is_some();
-        while is_free() && !sim.is_ending() {
-            sim.wait_without_unwinding(&[], Some(sim.deadline(pause)));
-            pause *= 2;
-        }
     }
 }
 
@@ -338,7 +328,9 @@ unsafe impl lock_api::RawMutexFair for RawMutex {
         } else if let Some(sim) = self.binding.sim()
             && self.on_release(sim)
         {
-            self.wait_for_handover(sim);
+            // Waits until another thread has the lock, or has had it.
+            let is_free = || !self.is_held.load(Ordering::Relaxed);
+            sim.back_off_while(|| is_free() && self.own_release_time().is_some());
         }
     }
 

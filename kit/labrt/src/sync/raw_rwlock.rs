@@ -78,8 +78,8 @@ impl RawRwLock {
         self.wait_and_acquire(access, limit, true)
     }
 
-    /// Like [`acquire`](RawRwLock::acquire). If `unwinds` is false, it does not unwind before it has the
-    /// lock, because a guard for the lock still exists.
+    /// Like [`acquire`](RawRwLock::acquire). If `unwinds` is false, it does not unwind before it
+    /// has the lock, because a guard for the lock still exists.
     #[inline]
     #[track_caller]
     fn wait_and_acquire(&self, access: Access, limit: Option<Duration>, unwinds: bool) -> bool {
@@ -88,12 +88,8 @@ impl RawRwLock {
             None => self.try_os_lock(access) || self.wait(access, limit, site),
             Some(sim) => {
                 match unwinds {
-                    true => sim.scheduling_point(access.op(), self.binding.object_number(), site),
-                    false => sim.scheduling_point_in_drop(
-                        access.op(),
-                        self.binding.object_number(),
-                        site,
-                    ),
+                    true => sim.scheduling_point(access.op(), self.binding.number(), site),
+                    false => sim.scheduling_point_in_drop(access.op(), self.binding.number(), site),
                 }
                 self.acquire_simulated(sim, access, limit, site, unwinds)
             }
@@ -108,7 +104,7 @@ impl RawRwLock {
     #[track_caller]
     pub(super) fn try_acquire(&self, access: Access) -> bool {
         let site = Location::caller();
-        let taken = match self.binding.enter_at_scheduling_point(Op::TryLock, site) {
+        let taken = match self.binding.enter_with_point(Op::TryLock, site) {
             None => self.try_os_lock(access),
             Some(_) => self.try_simulated(access),
         };
@@ -165,7 +161,7 @@ impl RawRwLock {
         site: Site,
         unwinds: bool,
     ) -> bool {
-        let (key, deadline) = ([self.binding.wait_key()], limit.map(|limit| sim.deadline(limit)));
+        let (key, deadline) = (self.binding.wait_key(), limit.map(|limit| sim.deadline(limit)));
         let mut holds_off = None;
         loop {
             let waits_for_writers = access == Access::Write
@@ -180,10 +176,8 @@ impl RawRwLock {
                     holds_off.get_or_insert_with(|| self.readers.add_waiting_writer(site));
                 }
             }
-            let woken = with_recorded_wait(self.lock_info(access), limit, site, || match unwinds {
-                true => sim.wait(&key, deadline),
-                false => sim.wait_without_unwinding(&key, deadline),
-            });
+            let wait = || sim.wait_as(unwinds, key, deadline);
+            let woken = with_recorded_wait(self.lock_info(access), limit, site, wait);
             // In a world that is ending, time stands still, so a timed wait is over.
             if woken == WakeReason::TimedOut
                 || (woken == WakeReason::Ending && limit.is_some() && !unwinds)
@@ -191,7 +185,7 @@ impl RawRwLock {
                 let taken = self.try_simulated(access);
                 if holds_off.take().is_some() && !taken {
                     // The readers that this writer held off can read now.
-                    sim.wake_all(key[0]);
+                    sim.wake_all(key);
                 }
                 return taken;
             }
@@ -201,12 +195,8 @@ impl RawRwLock {
     fn lock_info(&self, access: Access) -> WaitKind {
         let is_second = access == Access::ReadUpgradably && self.upgrader.is_set();
         let owner = if is_second { &self.upgrader } else { &self.writer };
-        WaitKind::Lock(AwaitedLock::new(
-            (self.data_type_name)(),
-            owner,
-            Some(&self.readers),
-            access.is_exclusive(),
-        ))
+        let (name, readers) = ((self.data_type_name)(), Some(&self.readers));
+        WaitKind::Lock(AwaitedLock::new(name, owner, readers, access.is_exclusive()))
     }
 
     fn record_acquire(&self, access: Access, site: Site) {
@@ -244,19 +234,10 @@ impl RawRwLock {
         let times_taken = self.times_taken.load(Ordering::Relaxed);
         let is_awaited = sim.wake_all(self.binding.wait_key()) > 0;
         let site = taken.unwrap_or(Location::caller());
-        sim.scheduling_point_in_drop(Op::Unlock, self.binding.object_number(), site);
+        sim.scheduling_point_in_drop(Op::Unlock, self.binding.number(), site);
         if is_fair && is_awaited {
-            self.wait_for_handover(sim, times_taken);
-        }
-    }
-
-    /// Waits until another thread has the lock, or has had it.
-    fn wait_for_handover(&self, sim: Sim, times_taken: u64) {
-        let mut pause = Duration::from_micros(1);
-        let is_untouched = || self.times_taken.load(Ordering::Relaxed) == times_taken;
-        while !self.os_lock.is_locked() && is_untouched() && !sim.is_ending() {
-            sim.wait_without_unwinding(&[], Some(sim.deadline(pause)));
-            pause *= 2;
+            let is_untouched = || self.times_taken.load(Ordering::Relaxed) == times_taken;
+            sim.back_off_while(|| !self.os_lock.is_locked() && is_untouched());
         }
     }
 }

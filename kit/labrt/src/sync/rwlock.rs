@@ -60,7 +60,7 @@ impl<T: ?Sized> RwLock<T> {
     #[track_caller]
     pub fn read(&self) -> RwLockReadGuard<'_, T> {
         self.lock().acquire(Access::Read, None);
-        self.reader()
+        self.read_guard()
     }
 
     /// Like [`read`](RwLock::read), but ignores waiting writers while any thread is reading. So a
@@ -68,7 +68,7 @@ impl<T: ?Sized> RwLock<T> {
     #[track_caller]
     pub fn read_recursive(&self) -> RwLockReadGuard<'_, T> {
         self.lock().acquire(Access::ReadRecursively, None);
-        self.reader()
+        self.read_guard()
     }
 
     /// Waits until no thread is reading or writing, then takes the lock to write.
@@ -76,64 +76,66 @@ impl<T: ?Sized> RwLock<T> {
     #[track_caller]
     pub fn write(&self) -> RwLockWriteGuard<'_, T> {
         self.lock().acquire(Access::Write, None);
-        self.writer()
+        self.write_guard()
     }
 
     /// Takes the lock to read if no thread is writing or waiting to write.
     #[track_caller]
     pub fn try_read(&self) -> Option<RwLockReadGuard<'_, T>> {
-        self.lock().try_acquire(Access::Read).then(|| self.reader())
+        self.lock().try_acquire(Access::Read).then(|| self.read_guard())
     }
 
     /// Like [`try_read`](RwLock::try_read), but ignores waiting writers while any thread is
     /// reading.
     #[track_caller]
     pub fn try_read_recursive(&self) -> Option<RwLockReadGuard<'_, T>> {
-        self.lock().try_acquire(Access::ReadRecursively).then(|| self.reader())
+        self.lock().try_acquire(Access::ReadRecursively).then(|| self.read_guard())
     }
 
     /// Takes the lock to write if no thread is reading or writing.
     #[track_caller]
     pub fn try_write(&self) -> Option<RwLockWriteGuard<'_, T>> {
-        self.lock().try_acquire(Access::Write).then(|| self.writer())
+        self.lock().try_acquire(Access::Write).then(|| self.write_guard())
     }
 
     /// Like [`read`](RwLock::read), but waits for at most `limit`; returns `None` on timeout.
     #[track_caller]
     pub fn try_read_for(&self, limit: Duration) -> Option<RwLockReadGuard<'_, T>> {
-        self.lock().acquire(Access::Read, Some(limit)).then(|| self.reader())
+        self.lock().acquire(Access::Read, Some(limit)).then(|| self.read_guard())
     }
 
     /// Like [`read`](RwLock::read), but waits only until `deadline`; returns `None` on timeout.
     #[track_caller]
     pub fn try_read_until(&self, deadline: Instant) -> Option<RwLockReadGuard<'_, T>> {
-        self.lock().acquire(Access::Read, time_until(deadline)).then(|| self.reader())
+        self.lock().acquire(Access::Read, time_until(deadline)).then(|| self.read_guard())
     }
 
     /// Like [`read_recursive`](RwLock::read_recursive), but waits for at most `limit`; returns
     /// `None` on timeout.
     #[track_caller]
     pub fn try_read_recursive_for(&self, limit: Duration) -> Option<RwLockReadGuard<'_, T>> {
-        self.lock().acquire(Access::ReadRecursively, Some(limit)).then(|| self.reader())
+        self.lock().acquire(Access::ReadRecursively, Some(limit)).then(|| self.read_guard())
     }
 
     /// Like [`read_recursive`](RwLock::read_recursive), but waits only until `deadline`; returns
     /// `None` on timeout.
     #[track_caller]
     pub fn try_read_recursive_until(&self, deadline: Instant) -> Option<RwLockReadGuard<'_, T>> {
-        self.lock().acquire(Access::ReadRecursively, time_until(deadline)).then(|| self.reader())
+        self.lock()
+            .acquire(Access::ReadRecursively, time_until(deadline))
+            .then(|| self.read_guard())
     }
 
     /// Like [`write`](RwLock::write), but waits for at most `limit`; returns `None` on timeout.
     #[track_caller]
     pub fn try_write_for(&self, limit: Duration) -> Option<RwLockWriteGuard<'_, T>> {
-        self.lock().acquire(Access::Write, Some(limit)).then(|| self.writer())
+        self.lock().acquire(Access::Write, Some(limit)).then(|| self.write_guard())
     }
 
     /// Like [`write`](RwLock::write), but waits only until `deadline`; returns `None` on timeout.
     #[track_caller]
     pub fn try_write_until(&self, deadline: Instant) -> Option<RwLockWriteGuard<'_, T>> {
-        self.lock().acquire(Access::Write, time_until(deadline)).then(|| self.writer())
+        self.lock().acquire(Access::Write, time_until(deadline)).then(|| self.write_guard())
     }
 
     /// Takes the lock to read, and keeps other threads from writing until the guard is dropped or
@@ -141,13 +143,13 @@ impl<T: ?Sized> RwLock<T> {
     #[track_caller]
     pub fn upgradable_read(&self) -> RwLockUpgradableReadGuard<'_, T> {
         self.lock().acquire(Access::ReadUpgradably, None);
-        self.upgrader()
+        self.upgrade_guard()
     }
 
     /// Like [`upgradable_read`](RwLock::upgradable_read), but returns `None` instead of waiting.
     #[track_caller]
     pub fn try_upgradable_read(&self) -> Option<RwLockUpgradableReadGuard<'_, T>> {
-        self.lock().try_acquire(Access::ReadUpgradably).then(|| self.upgrader())
+        self.lock().try_acquire(Access::ReadUpgradably).then(|| self.upgrade_guard())
     }
 
     /// Like [`upgradable_read`](RwLock::upgradable_read), but waits for at most `limit`; returns
@@ -157,7 +159,7 @@ impl<T: ?Sized> RwLock<T> {
         &self,
         limit: Duration,
     ) -> Option<RwLockUpgradableReadGuard<'_, T>> {
-        self.lock().acquire(Access::ReadUpgradably, Some(limit)).then(|| self.upgrader())
+        self.lock().acquire(Access::ReadUpgradably, Some(limit)).then(|| self.upgrade_guard())
     }
 
     /// Like [`upgradable_read`](RwLock::upgradable_read), but waits only until `deadline`; returns
@@ -167,7 +169,9 @@ impl<T: ?Sized> RwLock<T> {
         &self,
         deadline: Instant,
     ) -> Option<RwLockUpgradableReadGuard<'_, T>> {
-        self.lock().acquire(Access::ReadUpgradably, time_until(deadline)).then(|| self.upgrader())
+        self.lock()
+            .acquire(Access::ReadUpgradably, time_until(deadline))
+            .then(|| self.upgrade_guard())
     }
 
     /// Is any thread reading or writing? The answer may already be outdated when this returns.
@@ -202,19 +206,19 @@ impl<T: ?Sized> RwLock<T> {
     }
 
     /// Creates the guard for a read lock that the thread has just taken.
-    fn reader(&self) -> RwLockReadGuard<'_, T> {
+    fn read_guard(&self) -> RwLockReadGuard<'_, T> {
         // SAFETY: each caller has taken the lock in this way, and creates one guard.
         unsafe { self.0.make_read_guard_unchecked() }
     }
 
     /// Creates the guard for an upgradable lock that the thread has just taken.
-    fn upgrader(&self) -> RwLockUpgradableReadGuard<'_, T> {
+    fn upgrade_guard(&self) -> RwLockUpgradableReadGuard<'_, T> {
         // SAFETY: each caller has taken the lock in this way, and creates one guard.
         unsafe { self.0.make_upgradable_guard_unchecked() }
     }
 
     /// Creates the guard for a write lock that the thread has just taken.
-    fn writer(&self) -> RwLockWriteGuard<'_, T> {
+    fn write_guard(&self) -> RwLockWriteGuard<'_, T> {
         // SAFETY: each caller has taken the lock in this way, and creates one guard.
         unsafe { self.0.make_write_guard_unchecked() }
     }

@@ -106,7 +106,7 @@ impl Builder {
         let life: Box<dyn FnOnce() + Send + '_> = Box::new(move || life.run_to_end());
         // SAFETY: only the lifetime changes, and the caller guarantees that the borrows last.
         let life: Job = unsafe { std::mem::transmute(life) };
-        let real = launch(thread.0.clone(), binding.object_number(), life, site)?;
+        let real = launch(thread.0.clone(), binding.number(), life, site)?;
         Ok(JoinHandle { binding, thread, outcome, std_handle: real })
     }
 

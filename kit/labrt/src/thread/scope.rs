@@ -125,8 +125,8 @@ impl Builder {
         let end = ScopeExitGuard(threads.clone());
         let work = ScopedBody { body: Some(body), result: result.clone(), end };
         let body: Box<dyn FnOnce() + Send + 'scope> = Box::new(move || work.run());
-        // SAFETY: `scope()` returns only after every thread has dropped its `ScopeExitGuard`. Then the
-        // closure holds nothing of 'scope: whether it has run or not, `end` is dropped last.
+        // SAFETY: `scope()` returns only after every thread has dropped its `ScopeExitGuard`. Then
+        // the closure holds nothing of 'scope: whether it has run or not, `end` is dropped last.
         let body: Box<dyn FnOnce() + Send + 'static> = unsafe { std::mem::transmute(body) };
         let thread = start(info, body, site)?;
         threads.value.lock().started.push(thread.thread().0.clone());

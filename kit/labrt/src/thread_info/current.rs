@@ -9,8 +9,8 @@ use std::sync::Arc;
 use super::{ThreadInfo, ThreadNumber};
 
 thread_local! {
-    /// The `ThreadInfo` of the thread that runs here. Kept alive by `REGISTRATION`, or by the backend of
-    /// the simulated thread.
+    /// The `ThreadInfo` of the thread that runs here. Kept alive by `REGISTRATION`, or by the
+    /// backend of the simulated thread.
     static CURRENT: Cell<*const ThreadInfo> = const { Cell::new(std::ptr::null()) };
     // Separate from CURRENT, and cheaper to read, because locks need only the number.
     static CURRENT_NUMBER: Cell<ThreadNumber> = const { Cell::new(0) };
@@ -31,12 +31,11 @@ impl CurrentThread {
     pub(crate) fn get() -> CurrentThread {
         let current = CURRENT.get();
         let is_counted = current.is_null();
-        // SAFETY: the pointer came from an `Arc`, which lives as long as the thread (see `run`).
-        // The `Arc` made from it here is never dropped, so the reference count stays correct.
-        let info = if is_counted {
-            ThreadInfo::for_foreign_thread()
-        } else {
-            unsafe { Arc::from_raw(current) }
+        let info = match is_counted {
+            true => ThreadInfo::for_foreign_thread(),
+            // SAFETY: the pointer came from an `Arc`, which lives as long as the thread (see
+            // `set_current`). This `Arc` is never dropped, so the reference count stays correct.
+            false => unsafe { Arc::from_raw(current) },
         };
         CurrentThread { info: ManuallyDrop::new(info), is_counted, thread: PhantomData }
     }
@@ -65,7 +64,8 @@ impl ThreadInfo {
     /// Makes this the `ThreadInfo` of the calling OS thread.
     ///
     /// # Safety
-    /// It must live until [`clear_current`](ThreadInfo::clear_current), or until another takes its place.
+    /// It must live until [`clear_current`](ThreadInfo::clear_current), or until another takes its
+    /// place.
     #[inline]
     pub(crate) unsafe fn set_current(info: &Arc<ThreadInfo>) {
         CURRENT_NUMBER.set(info.number);
@@ -89,7 +89,7 @@ impl ThreadInfo {
     #[inline]
     pub(crate) fn try_current() -> Option<&'static ThreadInfo> {
         // SAFETY: the pointer is null, or came from an `Arc` that is alive as long as the thread
-        // (see `run`).
+        // (see `set_current`).
         unsafe { CURRENT.get().as_ref() }
     }
 

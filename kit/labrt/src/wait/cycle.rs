@@ -29,7 +29,8 @@ type Cycle = Vec<CycleMember>;
 /// aborts: a panic would leave a scope, or release a lock that the thread does not hold.
 #[cold]
 pub(super) fn fail_on_cycle(info: &Arc<ThreadInfo>) {
-    // If several threads close a cycle at the same time, the last to get here sees them all waiting.
+    // If several threads close a cycle at the same time, the last to get here sees them all
+    // waiting.
     fence(Ordering::SeqCst);
     let Some(cycle) = find_cycle(info, None) else { return };
     let threads = match &info.world {
@@ -75,11 +76,11 @@ pub(crate) fn describe_lasting_cycle(world: &Arc<World>, at_least: Duration) -> 
 }
 
 /// The cycle of threads, each waiting for the next, that begins and ends with `start`; `None` if
-/// there is none. With `standing`, the cycle may include channels, if every wait has lasted at least
-/// that long.
+/// there is none. With `standing`, the cycle may include channels, if every wait has lasted at
+/// least that long.
 ///
-/// Walks the cycle twice. The first walk may see a state that never existed, because threads move in
-/// the meantime. If the second walk sees the same waits, none of these threads has moved in
+/// Walks the cycle twice. The first walk may see a state that never existed, because threads move
+/// in the meantime. If the second walk sees the same waits, none of these threads has moved in
 /// between, so each held its locks all the time.
 fn find_cycle(start: &Arc<ThreadInfo>, standing: Option<Duration>) -> Option<Cycle> {
     let cycle = walk_wait_graph(start, standing)?;

@@ -47,10 +47,10 @@ impl AwaitedLock {
     }
 
     pub(super) fn owner(&self) -> Option<Acquisition> {
-        // SAFETY: the owner is part of the real lock. A `AwaitedLock` exists only while its thread borrows
-        // the real lock in `waiting`. Other threads read it only while they hold the lock of its
-        // `WaitSlot`, which the thread must take to end its wait. So the real lock and its owner
-        // still exist.
+        // SAFETY: the owner is part of the real lock. An `AwaitedLock` exists only while its thread
+        // borrows the real lock in `with_recorded_wait`. Other threads read it only while they hold
+        // the lock of its `WaitSlot`, which the thread must take to end its wait. So the real lock
+        // and its owner still exist.
         unsafe { self.owner.as_ref() }?.get()
     }
 

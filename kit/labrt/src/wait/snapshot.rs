@@ -24,7 +24,7 @@ pub(super) struct ThreadSnapshot {
     pub(super) activity: Activity,
     /// What the thread is doing.
     pub(super) description: String,
-    /// `what`, in words that also fit the corresponding threads of other servers.
+    /// `description`, in words that also fit the corresponding threads of other servers.
     pub(super) generic_description: String,
     pub(super) site: Option<Site>,
     pub(super) duration: Duration,

@@ -39,7 +39,7 @@ pub(crate) fn report(world: Option<&Arc<World>>) -> String {
 }
 
 /// The threads of `world` that may be the reason why something did not happen in time: threads that
-/// have waited a long time for a lock, its holder, and [some](telling) that wait without a
+/// have waited a long time for a lock, its holder, and [some](suspicious_waits) that wait without a
 /// deadline.
 pub(crate) fn report_stuck(world: &Arc<World>) -> String {
     let threads = world.threads();

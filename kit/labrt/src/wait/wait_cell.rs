@@ -47,15 +47,12 @@ impl<T> WaitCell<T> {
             }
             return;
         };
-        let (key, deadline) = ([WaitKey::of(self)], limit.map(|limit| sim.deadline(limit)));
+        let (key, deadline) = (WaitKey::of(self), limit.map(|limit| sim.deadline(limit)));
         let mut woken = WakeReason::Directly;
         while !is_there(&value) && woken != WakeReason::TimedOut {
             let what = what(&value);
             drop(value);
-            woken = with_recorded_wait(what, limit, site, || match unwinds {
-                true => sim.wait(&key, deadline),
-                false => sim.wait_without_unwinding(&key, deadline),
-            });
+            woken = with_recorded_wait(what, limit, site, || sim.wait_as(unwinds, key, deadline));
             value = self.value.lock();
         }
     }

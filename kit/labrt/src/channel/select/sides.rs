@@ -21,8 +21,8 @@ enum Operation<'a> {
     Never,
 }
 
-// SAFETY: a `Side` moves messages within their channel, but never reads or drops one, and only
-// messages could be bound to a thread.
+// SAFETY: a `SelectSide` moves messages within their channel, but never reads or drops one, and
+// only messages could be bound to a thread.
 unsafe impl Send for SelectOperations<'_> {}
 // SAFETY: as above.
 unsafe impl Sync for SelectOperations<'_> {}
@@ -128,7 +128,8 @@ impl<'a> SelectOperations<'a> {
         }
     }
 
-    /// Like [`choose`](Sides::choose), but only reports which side is ready, and completes nothing.
+    /// Like [`choose`](SelectOperations::choose), but only reports which side is ready, and
+    /// completes nothing.
     pub(super) fn watch(&self, sim: Sim, deadline: Option<u64>) -> Option<usize> {
         let keys = self.keys(|side| side.watch_readiness());
         loop {

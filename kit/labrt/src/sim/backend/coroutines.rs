@@ -1,7 +1,7 @@
 //! Simulated threads as stackful coroutines, all on one OS thread.
 //!
-//! A switch suspends the running coroutine, which returns to [`Coroutines::drive`], and resumes the
-//! next one there. A coroutine never moves to another OS thread.
+//! A switch suspends the running coroutine, which returns to [`CoroutineBackend::drive`], and
+//! resumes the next one there. A coroutine never moves to another OS thread.
 
 use std::mem;
 use std::ops::Range;
@@ -80,7 +80,7 @@ impl BackendDriver for CoroutineBackend {
             }
             let carried = self.fibers[slot].as_mut().expect("the coroutine was just created");
             // SAFETY: `self.fibers` keeps the `ThreadInfo` alive until the coroutine has ended, and
-            // `running` is called again before it is dropped.
+            // `set_running_thread` is called again before it is dropped.
             unsafe { guard::set_running_thread(Some(&carried.info), carried.guard_page.clone()) };
             let next = match carried.fiber.resume(()) {
                 CoroutineResult::Yield(next) => next,

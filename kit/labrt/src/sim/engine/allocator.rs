@@ -46,7 +46,7 @@ impl Engine {
     /// Is this an atomic of the allocator? Those that the search has missed show up when the engine
     /// itself allocates.
     #[inline]
-    pub(crate) fn recognize_allocator_atomic(&self, atomic: WaitKey) -> bool {
+    pub(crate) fn detect_allocator(&self, atomic: WaitKey) -> bool {
         let AllocatorAtomics { is_searching, count, addresses } = &self.allocator_atomics;
         let known = count.load(Relaxed);
         if addresses[..known].iter().any(|address| address.load(Relaxed) == atomic.0) {

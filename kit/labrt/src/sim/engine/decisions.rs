@@ -18,7 +18,7 @@ impl EngineState {
     /// May another thread run instead of the running one, which could go on?
     #[inline(always)]
     pub(super) fn decide_preemption(&mut self, point: u64) -> bool {
-        let EngineState { script, scheduler, scheduler_entries: entries, running, now, .. } = self;
+        let EngineState { script, scheduler, entries, running, now, .. } = self;
         let entry = &mut entries[*running as usize];
         match script {
             None => scheduler.decide_preemption(point, entry),
@@ -30,15 +30,7 @@ impl EngineState {
     /// Chooses the thread that runs next, now that the running one is interrupted or stops.
     #[inline]
     pub(super) fn choose_next_task(&mut self, kind: ChoiceKind) -> TaskId {
-        let EngineState {
-            script,
-            scheduler,
-            runnable,
-            scheduler_entries: entries,
-            running,
-            now,
-            ..
-        } = self;
+        let EngineState { script, scheduler, runnable, entries, running, now, .. } = self;
         let mut by_policy = || scheduler.choose(runnable, entries);
         let at = match script {
             None => by_policy(),

@@ -77,7 +77,7 @@ impl EngineState {
         if let Some(info) = &self.tasks[task as usize].info {
             info.late_until.store(NOT_LATE, Ordering::Relaxed);
         }
-        self.scheduler.on_wake(&mut self.scheduler_entries[task as usize]);
+        self.scheduler.on_wake(&mut self.entries[task as usize]);
         self.make_runnable(task);
     }
 }

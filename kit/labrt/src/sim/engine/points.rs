@@ -38,7 +38,7 @@ impl Engine {
     /// A scheduling point at an atomic, which has no number in the world.
     #[inline]
     pub(crate) fn atomic_point(&self, op: Op, atomic: WaitKey, site: Site) {
-        if !self.recognize_allocator_atomic(atomic) {
+        if !self.detect_allocator(atomic) {
             self.pass_point_or_unwind(Operation::on_atomic(op, atomic.0), site);
         }
     }
@@ -56,7 +56,7 @@ impl Engine {
     /// Like [`point_after`](Engine::point_after), for an atomic that was changed.
     #[inline]
     pub(crate) fn point_after_atomic(&self, atomic: WaitKey, site: Site) {
-        if !self.recognize_allocator_atomic(atomic) {
+        if !self.detect_allocator(atomic) {
             self.point_after(0, site);
         }
     }
@@ -141,7 +141,7 @@ impl Engine {
     pub(in crate::sim) fn sleep_if_outside_engine(&self, time: std::time::Duration) -> bool {
         let is_outside = self.state_cell().try_borrow_mut().is_ok();
         if is_outside {
-            self.wait_without_unwinding(&[], Some(self.deadline(time)));
+            self.wait_no_unwind(&[], Some(self.deadline(time)));
         }
         is_outside
     }
@@ -158,7 +158,7 @@ impl Engine {
     /// Called when the running thread is about to wait for a condvar. Its next operation is to lock
     /// this mutex.
     pub(crate) fn announce_lock_after_wait(&self, mutex: ObjectNumber) {
-        let EngineState { scheduler, scheduler_entries: entries, running, .. } = &mut *self.state();
+        let EngineState { scheduler, entries, running, .. } = &mut *self.state();
         scheduler.announce_lock_after_wait(&mut entries[*running as usize], mutex);
     }
 }

@@ -29,7 +29,7 @@ pub(super) struct EngineState {
     time_limit: u64,
     pub(super) tasks: Vec<Task>,
     /// What the scheduler knows about each task.
-    pub(super) scheduler_entries: Vec<SchedulerEntry>,
+    pub(super) entries: Vec<SchedulerEntry>,
     free_slots: Vec<TaskId>,
     /// The number of threads spawned so far.
     spawn_count: u64,
@@ -44,7 +44,7 @@ pub(super) struct EngineState {
     /// If any thread may be late: the sum of all lateness, in nanoseconds.
     pub(super) total_lateness: Option<u64>,
     pub(super) wait_queues: HashMap<WaitKey, Vec<WaitToken>, BuildHasherDefault<AddressHasher>>,
-    /// Vectors for `waiting` to reuse.
+    /// Vectors for `wait_queues` to reuse.
     spare_queues: Vec<Vec<WaitToken>>,
     pub(super) scheduler: Scheduler,
     /// Records or replays choices: see `decisions.rs`.
@@ -100,7 +100,7 @@ impl EngineState {
             now: 0,
             time_limit: limit,
             tasks: Vec::new(),
-            scheduler_entries: Vec::new(),
+            entries: Vec::new(),
             free_slots: Vec::new(),
             spawn_count: 0,
             running: 0,
@@ -127,11 +127,7 @@ impl EngineState {
         self.points_without_progress += 1;
         let running = self.running as usize;
         if self.scheduler.looks_ahead() {
-            self.scheduler.announce_operation(
-                &mut self.scheduler_entries[running],
-                operation,
-                site,
-            );
+            self.scheduler.announce_operation(&mut self.entries[running], operation, site);
         }
         let number = self.tasks[running].number;
         self.trace.record_event(self.now, number, operation.op, operation.object, Some(site));
@@ -154,12 +150,12 @@ impl EngineState {
                 let slot = &mut self.tasks[free as usize];
                 // Incremented, so that tokens of the slot's last thread stay stale.
                 *slot = Task { epoch: slot.epoch + 1, ..fresh };
-                self.scheduler_entries[free as usize] = entry;
+                self.entries[free as usize] = entry;
                 free
             }
             None => {
                 self.tasks.push(fresh);
-                self.scheduler_entries.push(entry);
+                self.entries.push(entry);
                 (self.tasks.len() - 1) as TaskId
             }
         };
@@ -174,7 +170,7 @@ impl EngineState {
     }
 
     pub(super) fn end(&mut self, task: TaskId) {
-        self.scheduler.on_thread_end(&mut self.scheduler_entries[task as usize]);
+        self.scheduler.on_thread_end(&mut self.entries[task as usize]);
         let slot = &mut self.tasks[task as usize];
         slot.info = None;
         slot.epoch += 1;
@@ -186,7 +182,7 @@ impl EngineState {
         self.note_unwinding(me);
         let EngineState {
             tasks,
-            scheduler_entries: entries,
+            entries,
             wait_queues: waiting,
             spare_queues: spare,
             timers,
@@ -284,7 +280,7 @@ impl EngineState {
             task.is_blocked = false;
             task.epoch += 1;
             task.wake_reason = woken;
-            self.scheduler.on_wake(&mut self.scheduler_entries[token.task as usize]);
+            self.scheduler.on_wake(&mut self.entries[token.task as usize]);
             self.make_runnable_or_late(token.task, LateOccasion::Woken, now);
         }
         waits

@@ -13,9 +13,7 @@ use std::sync::atomic::Ordering;
 use std::thread::panicking;
 
 use super::state::WorldFault;
-use super::{
-    Engine, MAX_CLOCK_READS_WITHOUT_REST, MAX_POINTS_WITHOUT_TIME, SwitchTarget, WakeReason,
-};
+use super::{Engine, LIVELOCK_POINTS, SPIN_LIMIT, SwitchTarget, WakeReason};
 use crate::sim::backend::switch;
 use crate::sim::world_rules::LeftoverThreads;
 use crate::thread_info::ThreadInfo;
@@ -157,9 +155,7 @@ impl Engine {
             }
             WorldFault::TimeLimit => return world.fail_at_time_limit(),
             WorldFault::Livelock(site) => (
-                format!(
-                    "livelock: {MAX_POINTS_WITHOUT_TIME} scheduling points without time passing"
-                ),
+                format!("livelock: {LIVELOCK_POINTS} scheduling points without time passing"),
                 site,
             ),
             WorldFault::Steps(steps, site) => {
@@ -168,12 +164,7 @@ impl Engine {
             }
             WorldFault::Spin(site) => {
                 let who = ThreadInfo::current();
-                (
-                    format!(
-                        "livelock: {who} read the clock {MAX_CLOCK_READS_WITHOUT_REST} times without waiting"
-                    ),
-                    site,
-                )
+                (format!("livelock: {who} read the clock {SPIN_LIMIT} times without waiting"), site)
             }
         };
         world.fail_here(FailureKind::Livelock, message, Some(file_line(site)));

@@ -1,7 +1,7 @@
 //! The traits through which `lock_api`'s guards use the lock.
 //!
 //! A guard that has released its lock temporarily calls a method such as `lock_shared`, and it
-//! still exists during an upgrade. These waits therefore never unwind. `RwLock` calls `take`.
+//! still exists during an upgrade. These waits therefore never unwind. `RwLock` calls `acquire`.
 
 use std::panic::Location;
 use std::time::Duration;
@@ -59,7 +59,7 @@ unsafe impl lock_api::RawRwLock for RawRwLock {
 
     #[track_caller]
     fn is_locked_exclusive(&self) -> bool {
-        let sim = self.binding.enter_at_scheduling_point(Op::TryLock, Location::caller());
+        let sim = self.binding.enter_with_point(Op::TryLock, Location::caller());
         let waits = sim.is_some() && self.readers.has_waiting_writer();
         waits || self.os_lock.is_locked_exclusive()
     }
@@ -176,7 +176,7 @@ unsafe impl lock_api::RawRwLockUpgrade for RawRwLock {
     #[track_caller]
     unsafe fn try_upgrade(&self) -> bool {
         let site = Location::caller();
-        let is_upgraded = match self.binding.enter_at_scheduling_point(Op::TryLock, site) {
+        let is_upgraded = match self.binding.enter_with_point(Op::TryLock, site) {
             None => self.try_os_lock(Access::Upgrade),
             Some(_) => self.try_simulated(Access::Upgrade),
         };

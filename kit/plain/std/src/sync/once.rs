@@ -32,9 +32,9 @@ impl OnceState {
 }
 
 /// Dropped after the function has run or panicked, when other threads can see the result.
-struct Ran<'a>(&'a Once);
+struct NotifyOnDrop<'a>(&'a Once);
 
-impl Drop for Ran<'_> {
+impl Drop for NotifyOnDrop<'_> {
     fn drop(&mut self) {
         drop(self.0.waits.lock());
         self.0.ran.notify_all();
@@ -56,7 +56,7 @@ impl Once {
     pub fn call_once<F: FnOnce()>(&self, f: F) {
         let mut ran = None;
         self.inner.call_once(|| {
-            ran = Some(Ran(self));
+            ran = Some(NotifyOnDrop(self));
             f();
         });
     }
@@ -70,7 +70,7 @@ impl Once {
     pub fn call_once_force<F: FnOnce(&OnceState)>(&self, f: F) {
         let mut ran = None;
         self.inner.call_once_force(|state| {
-            ran = Some(Ran(self));
+            ran = Some(NotifyOnDrop(self));
             f(&OnceState(state));
         });
     }

@@ -16,12 +16,12 @@ pub(super) struct Store<T>(Mutex<Contents<T>>);
 
 struct Contents<T> {
     /// Sorted by ticket.
-    parcels: VecDeque<Parcel<T>>,
+    messages: VecDeque<StoredMessage<T>>,
     next: Ticket,
     has_receiver: bool,
 }
 
-struct Parcel<T> {
+struct StoredMessage<T> {
     ticket: Ticket,
     /// False as long as the sender may want the message back.
     is_sent: bool,
@@ -30,13 +30,13 @@ struct Parcel<T> {
 
 impl<T> Contents<T> {
     fn find(&self, ticket: Ticket) -> Option<usize> {
-        self.parcels.binary_search_by_key(&ticket, |parcel| parcel.ticket).ok()
+        self.messages.binary_search_by_key(&ticket, |stored| stored.ticket).ok()
     }
 }
 
 impl<T> Store<T> {
     pub(super) fn new() -> Store<T> {
-        Store(Mutex::new(Contents { parcels: VecDeque::new(), next: 0, has_receiver: true }))
+        Store(Mutex::new(Contents { messages: VecDeque::new(), next: 0, has_receiver: true }))
     }
 
     fn lock(&self) -> MutexGuard<'_, Contents<T>> {
@@ -48,24 +48,24 @@ impl<T> Store<T> {
         let mut contents = self.lock();
         let ticket = contents.next;
         contents.next += 1;
-        contents.parcels.push_back(Parcel { ticket, is_sent: false, message });
+        contents.messages.push_back(StoredMessage { ticket, is_sent: false, message });
         ticket
     }
 
     /// Records that the ticket was sent. Drops the message if the receiver has gone since then.
-    pub(super) fn sent(&self, ticket: Ticket) {
+    pub(super) fn mark_sent(&self, ticket: Ticket) {
         let mut contents = self.lock();
         let Some(at) = contents.find(ticket) else { return };
-        contents.parcels[at].is_sent = true;
-        let unwanted = if contents.has_receiver { None } else { contents.parcels.remove(at) };
+        contents.messages[at].is_sent = true;
+        let unwanted = if contents.has_receiver { None } else { contents.messages.remove(at) };
         drop((contents, unwanted));
     }
 
     /// Removes the message of a ticket that was received, or that could not be sent.
     pub(super) fn take(&self, ticket: Ticket) -> T {
         let mut contents = self.lock();
-        let parcel = contents.find(ticket).and_then(|at| contents.parcels.remove(at));
-        parcel.expect("each ticket has a message").message
+        let stored = contents.find(ticket).and_then(|at| contents.messages.remove(at));
+        stored.expect("each ticket has a message").message
     }
 }
 
@@ -76,7 +76,7 @@ impl<T> Drop for Inbox<T> {
     fn drop(&mut self) {
         let mut contents = self.0.lock();
         let sent: VecDeque<_>;
-        (sent, contents.parcels) = contents.parcels.drain(..).partition(|parcel| parcel.is_sent);
+        (sent, contents.messages) = contents.messages.drain(..).partition(|stored| stored.is_sent);
         contents.has_receiver = false;
         drop((contents, sent));
     }

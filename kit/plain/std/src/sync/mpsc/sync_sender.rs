@@ -29,7 +29,7 @@ impl<T> SyncSender<T> {
             Sink::Stored(tickets, store) => {
                 let ticket = store.put(t);
                 tickets.send(ticket).map_err(|_| SendError(store.take(ticket)))?;
-                store.sent(ticket);
+                store.mark_sent(ticket);
                 Ok(())
             }
         }
@@ -42,11 +42,13 @@ impl<T> SyncSender<T> {
     #[track_caller]
     pub fn try_send(&self, t: T) -> Result<(), TrySendError<T>> {
         match &self.0 {
-            Sink::Rendezvous(real) => real.try_send(t).map_err(|error| refusal(error, |t| t)),
+            Sink::Rendezvous(real) => real.try_send(t).map_err(|error| to_std_error(error, |t| t)),
             Sink::Stored(tickets, store) => {
                 let ticket = store.put(t);
-                tickets.try_send(ticket).map_err(|error| refusal(error, |it| store.take(it)))?;
-                store.sent(ticket);
+                tickets
+                    .try_send(ticket)
+                    .map_err(|error| to_std_error(error, |it| store.take(it)))?;
+                store.mark_sent(ticket);
                 Ok(())
             }
         }
@@ -54,7 +56,10 @@ impl<T> SyncSender<T> {
 }
 
 /// Converts the error to std's. `message` returns the message for the value that was refused.
-fn refusal<U, T>(error: channel::TrySendError<U>, message: impl FnOnce(U) -> T) -> TrySendError<T> {
+fn to_std_error<U, T>(
+    error: channel::TrySendError<U>,
+    message: impl FnOnce(U) -> T,
+) -> TrySendError<T> {
     match error {
         channel::TrySendError::Full(value) => TrySendError::Full(message(value)),
         channel::TrySendError::Disconnected(value) => TrySendError::Disconnected(message(value)),
