@@ -104,13 +104,13 @@ impl TreeCheck<'_> {
         }
         let through = &self.tree.through;
         self.run_step("can be made", || Ok(self.work_tree.make(&tree(&root(), through)?)?))?;
-        self.run_step("is formatted", || self.work_tree.is_formatted())?;
+        self.run_step("is formatted", || self.work_tree.check_formatting())?;
         self.run_step("contains no line of a solution", || {
             let solutions = SolutionLines::read(through)?;
             Problem::of(&solutions.leaks_in(&self.work_tree.read()?, through.open()))
         })?;
         self.run_step("compiles without warnings", || {
-            self.work_tree.compiles_without_warnings(&["--workspace", "--all-targets"])
+            self.work_tree.check_no_warnings(&["--workspace", "--all-targets"])
         })?;
         if through.filled().is_empty() {
             // Some pages of the guide are not handed out, and no other page may link to them.
@@ -217,7 +217,7 @@ impl TreeCheck<'_> {
         parts: &[String],
         expected: Expected,
     ) -> Result<(), Problem> {
-        let (results, _) = self.work_tree.make_target(make, parts, &[])?;
+        let (results, _) = self.work_tree.run_make_tests(make, parts, &[])?;
         let open = self.tree.through.open();
         let mut tests = self.course.tests().filter(|(part, _)| parts.contains(&part.name));
         let judged = tests.try_for_each(|(part, test)| results.judge(part, test, expected, open));

@@ -93,7 +93,7 @@ fn without_hints(text: &str, before: &str) -> String {
 /// Checks that the tree compiles without the statements that count firings.
 fn compiles(planter: &Planter, tree: &Tree) -> Result<(), String> {
     let packages: Vec<&str> = STUDENT_CRATES.iter().flat_map(|it| ["--package", it]).collect();
-    let compiled = planter.make(tree)?.compiles_without_warnings(&packages);
+    let compiled = planter.make(tree)?.check_no_warnings(&packages);
     compiled.map_err(|problem| {
         let (Problem::Found(said) | Problem::NotChecked(said) | Problem::Usage(said)) = problem;
         format!("the exercise does not compile without warnings:\n{said}")

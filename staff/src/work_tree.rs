@@ -30,12 +30,12 @@ pub struct CompileLimits {
     pub time: Duration,
     /// The limit on the CPU time of each process. CPU time does not depend on what else the machine
     /// is doing.
-    pub processor: Duration,
+    pub cpu_time: Duration,
     pub memory_mib: u32,
 }
 
 /// Selects the build in which submissions are graded.
-const OPTIMIZED: &str = "--profile=optimized";
+const OPTIMIZED_PROFILE: &str = "--profile=optimized";
 
 /// The size of the largest file that a compiler may write.
 const MAX_FILE_MIB: u64 = 1024;
@@ -69,17 +69,19 @@ impl WorkTree {
         Ok(why)
     }
 
-    /// Keeps the current build, without these packages, for [`build_anew`](WorkTree::build_anew).
+    /// Keeps the current build, without these packages, for [`reset_build`](WorkTree::build_anew).
     pub fn keep_build<'p>(&self, without: impl Iterator<Item = &'p str>) -> Result<(), String> {
         let packages = without.flat_map(|name| ["--package", name]);
-        self.succeed(self.command(cargo()).args(["clean", "--quiet", OPTIMIZED]).args(packages))?;
+        self.succeed(
+            self.command(cargo()).args(["clean", "--quiet", OPTIMIZED_PROFILE]).args(packages),
+        )?;
         let kept = self.kept_build();
         remove(&kept)?;
         fs::rename(&self.build, &kept).map_err(about(&kept))
     }
 
     /// Removes everything that was built. If a build was kept, starts again from a copy of it.
-    pub fn build_anew(&self) -> Result<(), String> {
+    pub fn reset_build(&self) -> Result<(), String> {
         remove(&self.build)?;
         let kept = self.kept_build();
         if !kept.exists() {
@@ -124,21 +126,21 @@ impl WorkTree {
     }
 
     /// Checks that rustfmt would change nothing.
-    pub fn is_formatted(&self) -> Result<(), Problem> {
+    pub fn check_formatting(&self) -> Result<(), Problem> {
         let output = self.output(self.command(cargo()).args(["fmt", "--all", "--check"]))?;
-        if output.status.success() { Ok(()) } else { Err(Problem::Found(said(&output))) }
+        if output.status.success() { Ok(()) } else { Err(Problem::Found(combined_output(&output))) }
     }
 
     /// Checks that code compiles without a warning. `what` has the options that select the code,
     /// such as `--workspace`.
-    pub fn compiles_without_warnings(&self, what: &[&str]) -> Result<(), Problem> {
+    pub fn check_no_warnings(&self, what: &[&str]) -> Result<(), Problem> {
         let mut cargo = self.command(cargo());
         cargo.args(["check", "--quiet", "--message-format=json"]).args(what);
         let output = self.output(&mut cargo)?;
         match first_warning(&output.stdout) {
             Some(warning) => Err(Problem::Found(warning)),
             None if output.status.success() => Ok(()),
-            None => Err(Problem::Found(said(&output))),
+            None => Err(Problem::Found(combined_output(&output))),
         }
     }
 
@@ -150,9 +152,16 @@ impl WorkTree {
         limits: &CompileLimits,
     ) -> Result<Result<(), String>, String> {
         let mut command = self.command(cargo());
-        command.args(["test", "--quiet", "--no-run", OPTIMIZED, "--package", &parts[0].package]);
+        command.args([
+            "test",
+            "--quiet",
+            "--no-run",
+            OPTIMIZED_PROFILE,
+            "--package",
+            &parts[0].package,
+        ]);
         command.args(parts.iter().flat_map(|part| ["--test", &part.binary]));
-        limit_resources(&mut command, limits.processor, limits.memory_mib.into(), MAX_FILE_MIB);
+        limit_resources(&mut command, limits.cpu_time, limits.memory_mib.into(), MAX_FILE_MIB);
         let ran = Supervisor::with_watchdog().run(command, limits.time);
         let ran = ran.map_err(|error| format!("cargo cannot be started: {error}"))?;
         let (exit, messages) = ran.expect(NEVER_STOPPED);
@@ -166,11 +175,11 @@ impl WorkTree {
     /// Runs Cargo with a fixed seed. Returns whether it succeeded, and its output.
     pub fn cargo(&self, arguments: &[&str]) -> Result<(bool, String), String> {
         let output = self.output(self.command(cargo()).args(arguments).env("LAB_SEED", "0"))?;
-        Ok((output.status.success(), said(&output)))
+        Ok((output.status.success(), combined_output(&output)))
     }
 
     /// Compiles the runner that make starts.
-    pub fn make_runner(&self) -> Result<(), String> {
+    pub fn build_runner(&self) -> Result<(), String> {
         self.succeed(self.command("make").arg("list"))
     }
 
@@ -180,7 +189,7 @@ impl WorkTree {
     }
 
     /// Returns the files that the compiler read for a crate.
-    pub fn read_for(&self, name: &str) -> Result<BTreeSet<PathBuf>, String> {
+    pub fn files_compiled_for(&self, name: &str) -> Result<BTreeSet<PathBuf>, String> {
         let folder = self.build.join("optimized/deps");
         let is_other = |path: &Path| path.extension().is_none_or(|extension| extension != "d");
         let mut read = BTreeSet::new();
@@ -190,7 +199,7 @@ impl WorkTree {
             if stem.rsplit_once('-').is_some_and(|(of, _)| of == name) {
                 let file = folder.join(&file);
                 let list = fs::read(&file).map_err(about(&file))?;
-                read.extend(files_in(&String::from_utf8_lossy(&list)));
+                read.extend(files_in_dependency_list(&String::from_utf8_lossy(&list)));
             }
         }
         Ok(read)
@@ -198,7 +207,7 @@ impl WorkTree {
 
     /// Runs tests with make, as a student does. Returns the results, and the output of make.
     /// The variables are set in the environment of the tests.
-    pub fn make_target(
+    pub fn run_make_tests(
         &self,
         arguments: &[&str],
         tests: &[String],
@@ -210,7 +219,7 @@ impl WorkTree {
         let mut make = self.command("make");
         make.args(arguments).arg(format!("TEST={}", tests.join(" ")));
         make.arg(format!("JSON={}", json.display())).envs(variables.iter().cloned());
-        let said = said(&self.output(&mut make)?);
+        let said = combined_output(&self.output(&mut make)?);
         match fs::read(&json) {
             Ok(json) => Ok((Results::read(&json)?, said)),
             Err(_) => Err(format!("make ended without results:\n{said}")),
@@ -247,7 +256,7 @@ impl WorkTree {
     /// Runs a program. If it fails, its output is the error.
     fn succeed(&self, command: &mut Command) -> Result<(), String> {
         let output = self.output(command)?;
-        if output.status.success() { Ok(()) } else { Err(said(&output)) }
+        if output.status.success() { Ok(()) } else { Err(combined_output(&output)) }
     }
 }
 
@@ -272,7 +281,7 @@ fn copy_with_times(from: &Path, to: &Path) -> io::Result<()> {
 
 /// Returns the files in a dependency list that the compiler writes for make. Each file has its own
 /// line, which ends with a colon.
-fn files_in(list: &str) -> impl Iterator<Item = PathBuf> {
+fn files_in_dependency_list(list: &str) -> impl Iterator<Item = PathBuf> {
     let files = list.lines().filter(|line| !line.starts_with('#'));
     files.filter_map(|line| Some(PathBuf::from(line.strip_suffix(':')?.replace("\\ ", " "))))
 }
@@ -286,7 +295,7 @@ pub fn remove(folder: &Path) -> Result<(), String> {
 }
 
 /// Returns the output of a program: its standard output, then its standard error.
-fn said(output: &Output) -> String {
+fn combined_output(output: &Output) -> String {
     let [out, err] = [&output.stdout, &output.stderr].map(|said| String::from_utf8_lossy(said));
     format!("{out}{err}").trim_end().to_owned()
 }

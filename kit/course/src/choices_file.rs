@@ -9,11 +9,11 @@ use std::fs;
 use std::io;
 use std::path::Path;
 
-const FORMAT: u32 = 1;
+const FORMAT_VERSION: u32 = 1;
 
 /// The maximum size of a file, in bytes. A longer file is not written, because the seed alone is
 /// enough to reproduce the run.
-const MOST_BYTES: usize = 16 << 20;
+const MAX_BYTES: usize = 16 << 20;
 
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub struct ChoicesHeader {
@@ -38,10 +38,10 @@ pub struct ChoicesFile {
 impl ChoicesHeader {
     pub fn new(test: &str, seed: u64, request: &TestRequest) -> ChoicesHeader {
         let settings = request
-            .variables_of_a_seed()
+            .seed_affecting_variables()
             .map(|(name, value)| (name.to_owned(), value.to_string_lossy().into_owned()));
         ChoicesHeader {
-            raftlab_choices: FORMAT,
+            raftlab_choices: FORMAT_VERSION,
             test: test.to_owned(),
             seed,
             kit: VERSION.to_owned(),
@@ -64,7 +64,7 @@ impl ChoicesFile {
         let mut text = serde_json::to_string(&self.header).map_err(io::Error::other)?;
         text.push('\n');
         text += &self.choices;
-        if text.len() > MOST_BYTES {
+        if text.len() > MAX_BYTES {
             return Ok(false);
         }
         fs::write(path, text).map(|()| true)
@@ -75,10 +75,10 @@ impl ChoicesFile {
     pub fn read(path: &Path) -> Result<ChoicesFile, String> {
         let problem = |what: String| format!("{}: {what}", path.display());
         let text = fs::read_to_string(path).map_err(|error| problem(error.to_string()))?;
-        ChoicesFile::of(&text).map_err(problem)
+        ChoicesFile::parse(&text).map_err(problem)
     }
 
-    fn of(text: &str) -> Result<ChoicesFile, String> {
+    fn parse(text: &str) -> Result<ChoicesFile, String> {
         #[derive(Deserialize)]
         struct Version {
             raftlab_choices: u32,
@@ -87,10 +87,10 @@ impl ChoicesFile {
         let (first, choices) = text.split_once('\n').unwrap_or((text, ""));
         let no_record = |error| format!("this is not a choices file: line 1: {error}");
         let Version { raftlab_choices, kit } = serde_json::from_str(first).map_err(no_record)?;
-        if raftlab_choices != FORMAT || kit != VERSION {
+        if raftlab_choices != FORMAT_VERSION || kit != VERSION {
             return Err(format!(
                 "choices of version {kit} (format {raftlab_choices}), but this kit has version \
-                 {VERSION} (format {FORMAT}) and may order events differently: replay them with \
+                 {VERSION} (format {FORMAT_VERSION}) and may order events differently: replay them with \
                  version {kit}"
             ));
         }
@@ -108,5 +108,5 @@ fn a_file_is_read_as_it_was_written() {
     assert_eq!(header.simulation(), Ok(simulation));
     let file = ChoicesFile { header, choices: String::from("thread 1 test\nlate 0 1.0 5\n") };
     let text = format!("{}\n{}", serde_json::to_string(&file.header).unwrap(), file.choices);
-    assert_eq!(ChoicesFile::of(&text), Ok(file));
+    assert_eq!(ChoicesFile::parse(&text), Ok(file));
 }

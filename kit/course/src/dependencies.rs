@@ -2,7 +2,7 @@
 //! Solutions are graded with these manifests, so a crate that a student adds is not available.
 
 /// The dependencies that every student's crate may use.
-const OF_ALL: [&str; 10] = [
+const COMMON_DEPENDENCIES: [&str; 10] = [
     "bytes",
     "crossbeam-channel",
     "labdisk",
@@ -17,10 +17,10 @@ const OF_ALL: [&str; 10] = [
 
 /// Solutions for earlier handouts use this crate. The manifests contain it, but messages do not
 /// list it among the allowed crates.
-const EARLIER: &str = "labrt";
+const LEGACY_DEPENDENCY: &str = "labrt";
 
 /// The other student crates that each student crate may use.
-const BELOW: [(&str, &[&str]); 4] = [
+const STUDENT_DEPENDENCIES: [(&str, &[&str]); 4] = [
     ("rsm", &["raft"]),
     ("kvraft", &["raft", "rsm"]),
     ("shardctrler", &["rsm"]),
@@ -29,7 +29,7 @@ const BELOW: [(&str, &[&str]); 4] = [
 
 /// Crates that the kit replaces with its own crates of the same name, each with the reason why the
 /// real crate does not work in simulation.
-const REPLACED: [(&str, &str); 3] = [
+const REPLACED_CRATES: [(&str, &str); 3] = [
     ("crossbeam-channel", "its channels block the simulation"),
     ("parking_lot", "its locks block the simulation"),
     ("rand", "its numbers depend on the seed only on Linux"),
@@ -37,8 +37,9 @@ const REPLACED: [(&str, &str); 3] = [
 
 /// The dependencies that the student's crate of this name may use.
 pub fn dependencies(name: &str) -> Vec<&'static str> {
-    let below = BELOW.iter().find(|(it, _)| *it == name).map_or(&[][..], |(_, below)| below);
-    let mut all: Vec<&str> = OF_ALL.iter().chain(below).copied().collect();
+    let below =
+        STUDENT_DEPENDENCIES.iter().find(|(it, _)| *it == name).map_or(&[][..], |(_, below)| below);
+    let mut all: Vec<&str> = COMMON_DEPENDENCIES.iter().chain(below).copied().collect();
     all.sort_unstable();
     all
 }
@@ -47,25 +48,25 @@ pub fn dependencies(name: &str) -> Vec<&'static str> {
 /// manifest cannot be parsed. Dev-dependencies are not checked, because unit tests may use any
 /// crate.
 pub fn added_dependencies(name: &str, manifest: &str) -> Vec<String> {
-    let named = named(manifest).into_iter().map(|(named, _)| named);
-    let is_known = |it: &str| it == EARLIER || dependencies(name).contains(&it);
+    let named = declared_dependencies(manifest).into_iter().map(|(named, _)| named);
+    let is_known = |it: &str| it == LEGACY_DEPENDENCY || dependencies(name).contains(&it);
     named.filter(|added| !is_known(added)).collect()
 }
 
 /// Returns the real crates that a manifest uses instead of the kit's replacements, each with the
 /// reason why it does not work and how to fix it.
 pub fn real_dependencies(manifest: &str) -> Vec<(&'static str, String)> {
-    let named = named(manifest);
+    let named = declared_dependencies(manifest);
     let is_real = |name: &str| {
         let found = named.iter().find(|(it, _)| it == name);
         found.is_some_and(|(_, from)| from.is_str() || from.get("version").is_some())
     };
-    let real = REPLACED.into_iter().filter(|(name, _)| is_real(name));
+    let real = REPLACED_CRATES.into_iter().filter(|(name, _)| is_real(name));
     real.map(|(name, why)| (name, format!("{why}: write `{name}.workspace = true`"))).collect()
 }
 
 /// The dependencies in a manifest, each with its source.
-fn named(manifest: &str) -> Vec<(String, toml::Value)> {
+fn declared_dependencies(manifest: &str) -> Vec<(String, toml::Value)> {
     let manifest: toml::Table = manifest.parse().unwrap_or_default();
     let named = manifest.get("dependencies").and_then(|it| it.as_table()).cloned();
     named.into_iter().flatten().collect()

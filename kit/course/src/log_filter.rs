@@ -11,36 +11,36 @@ use std::str::FromStr;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct LogFilter {
     /// The level of topics that no rule covers.
-    otherwise: LevelFilter,
+    default_level: LevelFilter,
     rules: Vec<(String, LevelFilter)>,
 }
 
 /// By default, the log shows the steps of the test.
 impl Default for LogFilter {
     fn default() -> LogFilter {
-        LogFilter { otherwise: LevelFilter::Info, rules: Vec::new() }
+        LogFilter { default_level: LevelFilter::Info, rules: Vec::new() }
     }
 }
 
 impl LogFilter {
     /// A filter that accepts all lines of all topics.
     pub fn everything() -> LogFilter {
-        LogFilter { otherwise: LevelFilter::Trace, rules: Vec::new() }
+        LogFilter { default_level: LevelFilter::Trace, rules: Vec::new() }
     }
 
     /// The level of the longest rule that covers `topic`.
     pub fn level_for(&self, topic: &str) -> LevelFilter {
         let covering = self.rules.iter().filter(|(rule, _)| covers(rule, topic));
-        covering.max_by_key(|(rule, _)| rule.len()).map_or(self.otherwise, |(_, level)| *level)
+        covering.max_by_key(|(rule, _)| rule.len()).map_or(self.default_level, |(_, level)| *level)
     }
 
-    pub fn idle_rule(&self, topics: &BTreeSet<String>) -> Option<&str> {
+    pub fn unmatched_topic(&self, topics: &BTreeSet<String>) -> Option<&str> {
         let is_idle = |rule: &&str| !topics.iter().any(|topic| covers(rule, topic));
         self.rules.iter().map(|(rule, _)| rule.as_str()).find(is_idle)
     }
 
     pub fn most_verbose(&self) -> LevelFilter {
-        self.rules.iter().map(|(_, level)| *level).fold(self.otherwise, Ord::max)
+        self.rules.iter().map(|(_, level)| *level).fold(self.default_level, Ord::max)
     }
 }
 
@@ -60,7 +60,7 @@ impl FromStr for LogFilter {
                 Some((topic, level)) => {
                     filter.rules.push((topic.trim().to_string(), level_named(level, text)?));
                 }
-                None => filter.otherwise = level_named(rule, text)?,
+                None => filter.default_level = level_named(rule, text)?,
             }
         }
         Ok(filter)
@@ -74,8 +74,8 @@ impl fmt::Display for LogFilter {
         let level = |level: LevelFilter| level.as_str().to_lowercase();
         let rules = self.rules.iter().map(|(topic, rule)| format!("{topic}={}", level(*rule)));
         let other_topics =
-            self.otherwise != LogFilter::default().otherwise || self.rules.is_empty();
-        let other_topics = other_topics.then(|| level(self.otherwise));
+            self.default_level != LogFilter::default().default_level || self.rules.is_empty();
+        let other_topics = other_topics.then(|| level(self.default_level));
         let all: Vec<String> = other_topics.into_iter().chain(rules).collect();
         formatter.write_str(&all.join(","))
     }

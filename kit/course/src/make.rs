@@ -11,22 +11,23 @@ use std::path::Path;
 use std::process::Command;
 
 /// The settings that become arguments of `lab` or `staff`.
-const FORWARDED: &str = "AS BUG CHECK CHOICES COURSE DIR DIRS FILE FILES FIRST FOLLOW FOR FRESH \
+const FORWARDED_SETTINGS: &str = "AS BUG CHECK CHOICES COURSE DIR DIRS FILE FILES FIRST FOLLOW FOR FRESH \
     FROM FULL GIT HISTORIES JOBS JSON KEEP KEPT LEVEL N NAMES OPTIMIZED OUT PARTS RESUME RUNS SEED \
     SEEDS SERVERS SHARD SPARE STEPS TEST THROUGH TO TOPICS UNOPTIMIZED";
 
 /// The variables in which make passes its own command line on.
-const OF_MAKE: [&str; 4] = ["MAKEFLAGS", "MAKELEVEL", "MAKEOVERRIDES", "MFLAGS"];
+const MAKE_VARIABLES: [&str; 4] = ["MAKEFLAGS", "MAKELEVEL", "MAKEOVERRIDES", "MFLAGS"];
 
 /// The starts of the names of variables that other programs read.
-const OF_OTHERS: &str = "CARGO CC CLICOLOR COLUMNS GUIDE LAB_ NO_COLOR PATH PROPTEST_ RUST TMPDIR";
+const FOREIGN_PREFIXES: &str =
+    "CARGO CC CLICOLOR COLUMNS GUIDE LAB_ NO_COLOR PATH PROPTEST_ RUST TMPDIR";
 
 /// A target with its settings, and the command line that has been made of them so far.
 #[derive(Debug)]
 pub struct Make {
     pub target: String,
     /// The names of the settings on make's command line.
-    given: Vec<String>,
+    command_line_settings: Vec<String>,
     variables: BTreeMap<OsString, OsString>,
     line: Vec<OsString>,
 }
@@ -36,7 +37,10 @@ impl Make {
     pub fn forwarded(arguments: &[OsString]) -> Option<Make> {
         let (_, words) = arguments.split_first().filter(|(first, _)| *first == "make")?;
         let make = Make::new(words, env::vars_os().collect());
-        make.given.iter().filter_map(|name| notice(name)).for_each(|notice| eprintln!("{notice}"));
+        make.command_line_settings
+            .iter()
+            .filter_map(|name| unknown_setting_notice(name))
+            .for_each(|notice| eprintln!("{notice}"));
         Some(make)
     }
 
@@ -44,26 +48,26 @@ impl Make {
     pub fn new(words: &[OsString], variables: BTreeMap<OsString, OsString>) -> Make {
         let mut words = words.iter().map(|word| word.to_string_lossy().into_owned());
         let target = words.next().unwrap_or_default();
-        Make { target, given: words.collect(), variables, line: Vec::new() }
+        Make { target, command_line_settings: words.collect(), variables, line: Vec::new() }
     }
 
     /// Removes all settings from the environment of a command, so that they do not change how it
     /// runs tests.
     pub fn clear(command: &mut Command) {
         TestRequest::default().apply_to(command);
-        for name in FORWARDED.split(' ').chain(OF_MAKE) {
+        for name in FORWARDED_SETTINGS.split(' ').chain(MAKE_VARIABLES) {
             command.env_remove(name);
         }
     }
 
     /// The names of all settings.
     pub fn settings() -> impl Iterator<Item = &'static str> {
-        FORWARDED.split(' ').chain(TestRequest::names())
+        FORWARDED_SETTINGS.split(' ').chain(TestRequest::names())
     }
 
     /// Whether make's command line has this setting, even without a value.
     pub fn is_given(&self, name: &str) -> bool {
-        self.given.iter().any(|given| given == name)
+        self.command_line_settings.iter().any(|command_line_settings| command_line_settings == name)
     }
 
     /// The value of a setting. An empty setting counts as not set.
@@ -123,7 +127,7 @@ impl Make {
     /// or a pattern.
     pub fn paths(&mut self, name: &str) -> &mut Make {
         let several = self.value(name).filter(|value| !Path::new(value).exists());
-        match several.and_then(expanded) {
+        match several.and_then(shell_expanded) {
             Some(paths) => self.add(paths),
             None => self.path(name),
         }
@@ -137,8 +141,8 @@ impl Make {
 
 /// Returns the notice about a setting, if it is unknown. That is not an error, because the setting
 /// may be meant for a student's own code or makefile.
-fn notice(name: &str) -> Option<String> {
-    let is_of_others = OF_OTHERS.split(' ').any(|start| name.starts_with(start));
+fn unknown_setting_notice(name: &str) -> Option<String> {
+    let is_of_others = FOREIGN_PREFIXES.split(' ').any(|start| name.starts_with(start));
     if is_of_others || Make::settings().any(|known| known == name) {
         return None;
     }
@@ -153,7 +157,7 @@ fn notice(name: &str) -> Option<String> {
 }
 
 /// Returns the words that the shell makes of a text, or `None` if the shell cannot read it.
-fn expanded(text: &OsStr) -> Option<Vec<OsString>> {
+fn shell_expanded(text: &OsStr) -> Option<Vec<OsString>> {
     let script = OsString::from_iter([OsStr::new("printf '%s\\0' "), text]);
     let output = Command::new("sh").arg("-c").arg(script).output().ok()?;
     let words = output.stdout.strip_suffix(b"\0").filter(|_| output.status.success())?;

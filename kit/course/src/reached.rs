@@ -6,7 +6,7 @@
 
 mod reference;
 
-pub use reference::Reference;
+pub use reference::ReferenceCoverage;
 
 use serde::de::Error;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
@@ -93,7 +93,7 @@ pub enum Situation {
 }
 
 /// The situations with their names, in the order of the enum.
-const NAMES: [(Situation, &str); 29] = [
+const SITUATION_NAMES: [(Situation, &str); 29] = [
     (Situation::SplitVotes, "split votes"),
     (Situation::VotesRefusedForLog, "votes refused for an old log"),
     (Situation::LateVotes, "votes of an earlier term"),
@@ -131,20 +131,23 @@ impl Situation {
         let mut all = [Situation::SplitVotes; 29];
         let mut place = 0;
         while place < all.len() {
-            assert!(NAMES[place].0 as usize == place, "`NAMES` is not in the order of the enum");
-            all[place] = NAMES[place].0;
+            assert!(
+                SITUATION_NAMES[place].0 as usize == place,
+                "`NAMES` is not in the order of the enum"
+            );
+            all[place] = SITUATION_NAMES[place].0;
             place += 1;
         }
         all
     };
 
     pub fn name(self) -> &'static str {
-        NAMES[self as usize].1
+        SITUATION_NAMES[self as usize].1
     }
 
     /// A possible reason why a solution never reaches the situation. The reason may be a deliberate
     /// choice.
-    pub fn why_never(self) -> Option<&'static str> {
+    pub fn likely_reason_if_missing(self) -> Option<&'static str> {
         match self {
             Situation::SplitVotes => Some("your election timeouts may leave no room for it"),
             Situation::LateVotes => {

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use std::sync::LazyLock;
 
 /// Every tree contains this folder.
-const MARK: &str = "kit/course";
+const MARKER_FOLDER: &str = "kit/course";
 
 /// The root of the tree: the folder with the Makefile and the students' crates.
 pub fn root() -> &'static Path {
@@ -25,7 +25,7 @@ pub fn root() -> &'static Path {
 
 /// Returns the innermost tree around the first place that is in a tree.
 fn first_root(mut places: impl Iterator<Item = PathBuf>) -> Option<PathBuf> {
-    let is_root = |folder: &&Path| folder.join(MARK).is_dir();
+    let is_root = |folder: &&Path| folder.join(MARKER_FOLDER).is_dir();
     places.find_map(|place| place.ancestors().find(is_root).map(Path::to_owned))
 }
 
@@ -40,7 +40,7 @@ fn the_innermost_tree_around_the_first_place_in_a_tree_is_the_root() {
     let outside = env::temp_dir().join(format!("raftlab-root-{}", std::process::id()));
     let (outer, inner) = (outside.join("outer"), outside.join("outer/target/inner"));
     for tree in [&outer, &inner] {
-        fs::create_dir_all(tree.join(MARK)).expect("writable");
+        fs::create_dir_all(tree.join(MARKER_FOLDER)).expect("writable");
     }
     let places = [outside.clone(), inner.join("kit/lab"), outer.join("target/debug/lab")];
     let found = [0, 2, 3].map(|skipped| first_root(places.iter().skip(skipped).cloned()));

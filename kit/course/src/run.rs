@@ -2,7 +2,7 @@
 //! to its results (`--json`), and `staff` reads it from there.
 
 use crate::legacy;
-use crate::{Cause, CauseKind, FailedAt, Lateness, PassedLine, Reached, Seeds, Simulated};
+use crate::{Cause, CauseKind, FailedAt, PassedLine, Reached, Seeds, Simulated, WakeupDelays};
 use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::ops::Not;
@@ -26,7 +26,7 @@ pub struct Run {
     pub again: bool,
     /// How late threads woke, if the run failed on real threads and this may be the reason.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub lateness: Option<Lateness>,
+    pub lateness: Option<WakeupDelays>,
     #[serde(rename = "wall_seconds", default, with = "crate::outcome::seconds")]
     pub wall: Duration,
     #[serde(rename = "cpu_seconds", default, with = "crate::outcome::seconds")]
@@ -195,7 +195,7 @@ impl Run {
     /// its memory is not repeated, because lateness does not excuse that.
     pub fn why_again(&self) -> Option<String> {
         let may_be_why = matches!(self.verdict, RunVerdict::Fail | RunVerdict::Timeout);
-        let lateness = self.lateness.filter(|it| may_be_why && it.blames_the_machine())?;
+        let lateness = self.lateness.filter(|it| may_be_why && it.is_machine_busy())?;
         Some(lateness.to_string())
     }
 

@@ -50,13 +50,13 @@ impl SeedLog {
     /// empty. An incomplete last line does not count, because the process died while writing it.
     pub fn read(path: &Path) -> io::Result<SeedLog> {
         match fs::read(path) {
-            Ok(bytes) => SeedLog::of(&bytes),
+            Ok(bytes) => SeedLog::parse(&bytes),
             Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(SeedLog::default()),
             Err(error) => Err(error),
         }
     }
 
-    fn of(bytes: &[u8]) -> io::Result<SeedLog> {
+    fn parse(bytes: &[u8]) -> io::Result<SeedLog> {
         let mut log = SeedLog::default();
         for line in bytes.split_inclusive(|byte| *byte == b'\n') {
             if !line.ends_with(b"\n") {
@@ -114,9 +114,9 @@ fn a_log_is_read_as_it_was_written() {
     assert!(text.contains("\"hash\":\"ffffffffffffffff\""), "{text}");
     // The process died while it wrote the last line.
     bytes.pop();
-    assert_eq!(SeedLog::of(&bytes).unwrap().open, None);
+    assert_eq!(SeedLog::parse(&bytes).unwrap().open, None);
     let began = "{\"began\":6}".len();
-    assert_eq!(SeedLog::of(&bytes[..bytes.len() - began - 1]).unwrap().open, Some(5));
-    assert!(SeedLog::of(b"{\"began\":5}\nfive\n").is_err());
+    assert_eq!(SeedLog::parse(&bytes[..bytes.len() - began - 1]).unwrap().open, Some(5));
+    assert!(SeedLog::parse(b"{\"began\":5}\nfive\n").is_err());
     assert!(SeedLog::read(Path::new("/no/such/file")).unwrap().ended.is_empty());
 }

@@ -3,10 +3,10 @@
 use crate::root;
 use serde::Deserialize;
 
-const TABLE: &str = "tests/course.toml";
+const TABLE_FILE: &str = "tests/course.toml";
 
 /// The line in the table with which a part begins.
-const PART: &str = "\n[[part]]\n";
+const PART_HEADER: &str = "\n[[part]]\n";
 
 /// The crates that students complete, each in a folder with the same name. No crate depends on a
 /// later one. The kit marks tasks in these crates, names their lines in failures, and uses their
@@ -14,7 +14,7 @@ const PART: &str = "\n[[part]]\n";
 pub const STUDENT_CRATES: [&str; 5] = ["raft", "rsm", "kvraft", "shardctrler", "shardkv"];
 
 /// The prefix of the names of parts beyond the course.
-const BEYOND: &str = "beyond-";
+const BEYOND_PREFIX: &str = "beyond-";
 
 /// All parts of the course, in the order in which they are taught.
 #[derive(Debug, Clone, Deserialize)]
@@ -86,16 +86,17 @@ impl Course {
 
     /// Loads the course. The error says what is wrong with `course.toml`.
     pub fn try_load() -> Result<Course, String> {
-        toml::from_str(&root::read(TABLE)?).map_err(|error| format!("cannot read {TABLE}: {error}"))
+        toml::from_str(&root::read(TABLE_FILE)?)
+            .map_err(|error| format!("cannot read {TABLE_FILE}: {error}"))
     }
 
     /// Loads only the part with this test, if there is one. A test's process needs no other part,
     /// and would spend more time on them than on a simulated seed.
     pub fn with_test(name: &str) -> Course {
         let line = format!("\nname = \"{name}\"\n");
-        let table = root::read(TABLE).unwrap_or_default();
-        let part = table.split(PART).find(|part| part.contains(&line));
-        let course = part.and_then(|part| toml::from_str(&format!("{PART}{part}")).ok());
+        let table = root::read(TABLE_FILE).unwrap_or_default();
+        let part = table.split(PART_HEADER).find(|part| part.contains(&line));
+        let course = part.and_then(|part| toml::from_str(&format!("{PART_HEADER}{part}")).ok());
         course.unwrap_or_else(Course::load)
     }
 
@@ -139,7 +140,7 @@ impl Part {
     /// The name of the part itself or, if it goes beyond the course, of the part that it extends:
     /// "2A" for "beyond-2A".
     pub fn in_course(&self) -> &str {
-        self.name.strip_prefix(BEYOND).unwrap_or(&self.name)
+        self.name.strip_prefix(BEYOND_PREFIX).unwrap_or(&self.name)
     }
 
     /// The number of the part's lab: "2" for "2A" and for "beyond-2A".
@@ -154,7 +155,7 @@ impl Part {
 
     /// Whether the part goes beyond the course. Students do not have to do it.
     pub fn is_beyond(&self) -> bool {
-        self.name.starts_with(BEYOND)
+        self.name.starts_with(BEYOND_PREFIX)
     }
 
     /// The points for the whole part: the sum of its tests' points.
@@ -164,7 +165,7 @@ impl Part {
 
     /// The title of a test as the course prints it: "Test (2A): initial election".
     pub fn full_title(&self, test: &Test) -> String {
-        self.in_full(&test.title)
+        self.apply_heading(&test.title)
     }
 
     /// The titles of a test and of its passed lines.
@@ -173,10 +174,13 @@ impl Part {
         if test.lines.is_empty() {
             return titles;
         }
-        Titles { lines: test.lines.iter().map(|title| self.in_full(title)).collect(), ..titles }
+        Titles {
+            lines: test.lines.iter().map(|title| self.apply_heading(title)).collect(),
+            ..titles
+        }
     }
 
-    fn in_full(&self, title: &str) -> String {
+    fn apply_heading(&self, title: &str) -> String {
         self.heading.replace("{part}", &self.name).replace("{title}", title)
     }
 }

@@ -21,7 +21,7 @@ const RESULT: &str = "LAB_RESULT";
 const LOG_FILE: &str = "LAB_LOG_FILE";
 const SEED: &str = "LAB_SEED";
 const SEEDS: &str = "LAB_SEEDS";
-const LAST: &str = "LAB_LAST";
+const ONLY_LAST: &str = "LAB_LAST";
 const TRACE: &str = "LAB_TRACE";
 const TIME_LIMIT: &str = "LAB_TIME_LIMIT";
 const MEMORY: &str = "LAB_MEMORY_MIB";
@@ -94,7 +94,7 @@ pub enum Role {
 
 /// A request with a variable that cannot be read.
 #[derive(Debug, Clone, PartialEq)]
-pub struct Unreadable {
+pub struct InvalidRequest {
     /// The variable, its value, and what the value must be. If there are several such variables,
     /// this is the first.
     pub problem: String,
@@ -103,21 +103,21 @@ pub struct Unreadable {
 }
 
 impl TestRequest {
-    pub fn from_environment() -> Result<TestRequest, Unreadable> {
+    pub fn from_environment() -> Result<TestRequest, InvalidRequest> {
         TestRequest::from_variables(|name| env::var_os(name))
     }
 
     /// Like [`from_environment`](Self::from_environment), but a parent uses this mode if `MODE` is
     /// not set.
-    pub fn from_environment_or(mode: Mode) -> Result<TestRequest, Unreadable> {
-        Reader { variable: |name: &str| env::var_os(name), problem: None }.request(mode)
+    pub fn from_environment_or(mode: Mode) -> Result<TestRequest, InvalidRequest> {
+        VariableReader { variable: |name: &str| env::var_os(name), problem: None }.request(mode)
     }
 
     /// Reads the request from an environment. `variable` looks up a name in it.
     pub fn from_variables(
         variable: impl Fn(&str) -> Option<OsString>,
-    ) -> Result<TestRequest, Unreadable> {
-        Reader { variable, problem: None }.request(Mode::default())
+    ) -> Result<TestRequest, InvalidRequest> {
+        VariableReader { variable, problem: None }.request(Mode::default())
     }
 
     /// Puts this request into the environment of `command`. The request that the current process
@@ -151,7 +151,7 @@ impl TestRequest {
 
     /// The user's settings that affect a simulated run. A seed reproduces a failure only with the
     /// same settings.
-    pub fn variables_of_a_seed(&self) -> impl Iterator<Item = (&'static str, OsString)> {
+    pub fn seed_affecting_variables(&self) -> impl Iterator<Item = (&'static str, OsString)> {
         let counts =
             |name: &str| [TIME_LIMIT, MEMORY, RULES].contains(&name) || changes_a_seed(name);
         self.variables().filter(move |(name, _)| counts(name))
@@ -175,8 +175,8 @@ impl TestRequest {
             (MEMORY, text(self.memory_mib)),
             (SEED, text(seed)),
             (SEEDS, text(seeds)),
-            (LAST, flag(self.only_last)),
-            (RULES, self.rules_required.then(|| OsString::from(REQUIRED))),
+            (ONLY_LAST, flag(self.only_last)),
+            (RULES, self.rules_required.then(|| OsString::from(RULES_REQUIRED))),
             (EVENTS, flag(self.events)),
         ];
         let after = [
@@ -192,13 +192,13 @@ impl TestRequest {
     }
 }
 
-const REQUIRED: &str = "required";
+const RULES_REQUIRED: &str = "required";
 
 /// The value of variables that only need to be set.
-const SET: &str = "1";
+const FLAG_VALUE: &str = "1";
 
 fn flag(is_set: bool) -> Option<OsString> {
-    is_set.then(|| OsString::from(SET))
+    is_set.then(|| OsString::from(FLAG_VALUE))
 }
 
 fn text(value: Option<impl ToString>) -> Option<OsString> {
@@ -206,22 +206,23 @@ fn text(value: Option<impl ToString>) -> Option<OsString> {
 }
 
 /// An environment, and the first problem that was found in it.
-struct Reader<V> {
+struct VariableReader<V> {
     variable: V,
     problem: Option<String>,
 }
 
-impl<V: Fn(&str) -> Option<OsString>> Reader<V> {
+impl<V: Fn(&str) -> Option<OsString>> VariableReader<V> {
     /// Reads the request. Only a child reads the variables for a child. Any other process has
     /// inherited them from a child that started it, and ignores them.
-    fn request(mut self, mode_of_parent: Mode) -> Result<TestRequest, Unreadable> {
+    fn request(mut self, mode_of_parent: Mode) -> Result<TestRequest, InvalidRequest> {
         let count = |text: &str| text.parse().map_err(|_| "a whole number from 1 to 4294967295");
         let seed = |text: &str| text.parse().map_err(|_| "a whole number below 2^64");
-        let required = |text: &str| if text == REQUIRED { Ok(()) } else { Err(REQUIRED) };
+        let required =
+            |text: &str| if text == RULES_REQUIRED { Ok(()) } else { Err(RULES_REQUIRED) };
         let (is_child, hosts) = (self.raw(CHILD).is_some(), self.text(HOST));
         let unset = if is_child || hosts.is_some() { Mode::default() } else { mode_of_parent };
         let mode = self.value(MODE, str::parse).unwrap_or(unset);
-        let by_hand = TestRequest {
+        let from_user = TestRequest {
             mode,
             seeds: self.value(SEED, seed).map(Seeds::one),
             time_limit_seconds: self.value(TIME_LIMIT, count),
@@ -229,28 +230,28 @@ impl<V: Fn(&str) -> Option<OsString>> Reader<V> {
             simulation: self.simulation(),
             rules_required: self.value(RULES, required).is_some(),
             events: self.raw(EVENTS).is_some(),
-            log_filter: self.text(LOG).and_then(|text| self.or_problem(text.parse())),
+            log_filter: self.text(LOG).and_then(|text| self.record_problem(text.parse())),
             log_file: self.path(LOG_FILE),
             ..TestRequest::default()
         };
         let request = match (hosts, is_child) {
-            (Some(name), _) => TestRequest { role: Role::Host, hosts: Some(name), ..by_hand },
-            (None, false) => by_hand,
+            (Some(name), _) => TestRequest { role: Role::Host, hosts: Some(name), ..from_user },
+            (None, false) => from_user,
             (None, true) => TestRequest {
                 role: Role::Child,
-                seeds: self.seeds(mode).or(by_hand.seeds),
+                seeds: self.seeds(mode).or(from_user.seeds),
                 result: self.path(RESULT),
-                only_last: self.raw(LAST).is_some(),
+                only_last: self.raw(ONLY_LAST).is_some(),
                 trace: self.path(TRACE),
                 choices: self.path(CHOICES),
                 follow: self.path(FOLLOW),
                 shrink: self.path(SHRINK),
-                ..by_hand
+                ..from_user
             },
         };
         match self.problem {
             None => Ok(request),
-            Some(problem) => Err(Unreadable { problem, rest: Box::new(request) }),
+            Some(problem) => Err(InvalidRequest { problem, rest: Box::new(request) }),
         }
     }
 
@@ -267,7 +268,7 @@ impl<V: Fn(&str) -> Option<OsString>> Reader<V> {
     }
 
     /// Returns the value if there is one. Remembers only the first problem.
-    fn or_problem<T>(&mut self, read: Result<T, String>) -> Option<T> {
+    fn record_problem<T>(&mut self, read: Result<T, String>) -> Option<T> {
         if let Err(problem) = &read {
             self.problem.get_or_insert_with(|| problem.clone());
         }
@@ -282,12 +283,12 @@ impl<V: Fn(&str) -> Option<OsString>> Reader<V> {
     ) -> Option<T> {
         let text = self.text(name)?;
         let must_be = |wanted| format!("{name} is {text:?}, but must be {wanted}");
-        self.or_problem(read(&text).map_err(must_be))
+        self.record_problem(read(&text).map_err(must_be))
     }
 
     fn seeds(&mut self, mode: Mode) -> Option<Seeds> {
         let text = self.text(SEEDS).filter(|_| mode == Mode::Sim)?;
-        self.or_problem(text.parse().map_err(|problem| format!("{SEEDS}: {problem}")))
+        self.record_problem(text.parse().map_err(|problem| format!("{SEEDS}: {problem}")))
     }
 
     fn simulation(&mut self) -> Simulation {
@@ -297,7 +298,7 @@ impl<V: Fn(&str) -> Option<OsString>> Reader<V> {
             let value = match simulation.excludes(name).filter(|_| self.text(name).is_some()) {
                 Some(other) => {
                     let both = format!("{other} and {name} are mutually exclusive: set only one");
-                    self.or_problem(Err(both))
+                    self.record_problem(Err(both))
                 }
                 None => self.value(name, |text| setting.read(text)),
             };

@@ -34,7 +34,7 @@ pub use course::{Figures, Work};
 pub use test::{Limits, ScenarioResult};
 
 use crate::process;
-use course::{Course, Mode, Role, Run, RunVerdict, TestRequest, Titles, Unreadable};
+use course::{Course, InvalidRequest, Mode, Role, Run, RunVerdict, TestRequest, Titles};
 use std::sync::Arc;
 use test::{Scenario, Test};
 
@@ -96,14 +96,14 @@ pub fn outcome_of<H: Into<ScenarioResult>>(
 }
 
 fn run(
-    request: Result<TestRequest, Unreadable>,
+    request: Result<TestRequest, InvalidRequest>,
     titles: Titles,
     limits: Limits,
     scenario: Scenario,
 ) -> Run {
     let (request, settings) = match request {
         Ok(request) => (request, Ok(())),
-        Err(Unreadable { problem, rest }) => (*rest, Err(problem)),
+        Err(InvalidRequest { problem, rest }) => (*rest, Err(problem)),
     };
     let test = Test { name: test_name(), titles, limits: limits.overridden_by(&request), scenario };
     match (request.role, request.mode) {

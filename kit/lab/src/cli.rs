@@ -2,7 +2,7 @@
 
 pub use arguments::TestArguments;
 use course::Make;
-pub use files::{LogArguments, Viewer};
+pub use files::{ExportFormat, LogArguments};
 pub use help::{overview, page};
 use lexopt::prelude::{Long, Short, Value};
 use options::Subcommand;
@@ -42,11 +42,11 @@ pub enum Command {
     Cluster(Vec<OsString>),
     Book,
     Upgrade,
-    Events(PathBuf, Option<Viewer>),
+    Events(PathBuf, Option<ExportFormat>),
     Log(LogArguments),
     Picture(Option<PathBuf>),
     Help,
-    HelpOf(&'static str),
+    HelpPage(&'static str),
     Version,
 }
 
@@ -118,7 +118,7 @@ fn help(words: &[OsString]) -> Option<Command> {
     let (first, others) = words.split_first()?;
     let page = |word: &OsString| {
         let (name, _) = help::pages().find(|(name, _)| word == name)?;
-        Some(Command::HelpOf(name))
+        Some(Command::HelpPage(name))
     };
     if first == "help" || is_help(first) {
         return Some(others.first().and_then(page).unwrap_or(Command::Help));

@@ -1,8 +1,8 @@
 //! `lab events`: summarizes a file of events and checks it against the paper's rules, as the test
 //! that wrote it did. It can also convert the file for another viewer.
 
-use crate::cli::Viewer;
-use crate::exit::{Exit, Refusal};
+use crate::cli::ExportFormat;
+use crate::exit::{CommandError, Exit};
 use crate::report::console::Console;
 use crate::run::artifacts::cannot_write;
 use crate::text::{printable, short};
@@ -17,22 +17,24 @@ use viewer::{perfetto, shiviz};
 
 /// The first event that breaks a rule, with the violation. If the file lacks some events, the rules
 /// cannot be applied, and the error says why.
-type Judgement<'t> = Result<Option<(&'t Event, Violation)>, String>;
+type FirstViolation<'t> = Result<Option<(&'t Event, Violation)>, String>;
 
 /// Reads the file and prints a summary. The exit code reports a failure if a rule is broken.
-pub fn events(path: &Path) -> Result<Exit, Refusal> {
+pub fn events(path: &Path) -> Result<Exit, CommandError> {
     let trace = read(path)?;
-    let judgement = judge(&trace);
-    Console::open().print(&describe(&trace, &judgement));
-    Ok(if let Ok(Some(_)) = judgement { Exit::Failed } else { Exit::Passed })
+    let violation = find_violation(&trace);
+    Console::open().print(&describe(&trace, &violation));
+    Ok(if let Ok(Some(_)) = violation { Exit::Failed } else { Exit::Passed })
 }
 
 /// Writes the events for another viewer next to the file, and explains how to open them there.
-pub fn export(path: &Path, viewer: Viewer) -> Result<String, Refusal> {
+pub fn export(path: &Path, viewer: ExportFormat) -> Result<String, CommandError> {
     let trace = read(path)?;
     let (text, name, address) = match viewer {
-        Viewer::Perfetto => (perfetto::json(&trace), "perfetto.json", "https://ui.perfetto.dev"),
-        Viewer::Shiviz => {
+        ExportFormat::Perfetto => {
+            (perfetto::json(&trace), "perfetto.json", "https://ui.perfetto.dev")
+        }
+        ExportFormat::Shiviz => {
             let address = "https://bestchai.bitbucket.io/shiviz/";
             (shiviz::log(&trace), "shiviz.log", address)
         }
@@ -43,11 +45,11 @@ pub fn export(path: &Path, viewer: Viewer) -> Result<String, Refusal> {
     Ok(format!("{}: open it at {address}\n{cut_off}", short(&written).display()))
 }
 
-fn read(path: &Path) -> Result<Trace, Refusal> {
+fn read(path: &Path) -> Result<Trace, CommandError> {
     Ok(file::read(path).map_err(|error| format!("{}: {error}", path.display()))?)
 }
 
-fn judge(trace: &Trace) -> Judgement<'_> {
+fn find_violation(trace: &Trace) -> FirstViolation<'_> {
     let first = trace.events.first().map_or(1, |event| event.number);
     if first > 1 {
         let why = format!("the first {} events are missing (EVENTS=1 writes all)", trace.missing());
@@ -60,7 +62,7 @@ fn judge(trace: &Trace) -> Judgement<'_> {
     Ok(trace.events.iter().find_map(|event| Some((event, rules.see(event)?))))
 }
 
-fn describe(trace: &Trace, judgement: &Judgement<'_>) -> String {
+fn describe(trace: &Trace, violation: &FirstViolation<'_>) -> String {
     let file::Header { test, seed, servers, simulated, kit, .. } = &trace.header;
     let test = printable(test);
     let mode = if *simulated { "simulated" } else { "real threads" };
@@ -70,14 +72,14 @@ fn describe(trace: &Trace, judgement: &Judgement<'_>) -> String {
         "{test}, seed {seed}, {servers} servers, {mode}, version {kit}: {count} events up to \
          {seconds:.3} s\n"
     );
-    for (rpc, [sent, arrived, delivered]) in calls(trace) {
+    for (rpc, [sent, arrived, delivered]) in count_calls(trace) {
         let rpc = printable(rpc);
         let _ = writeln!(text, "  {rpc:<24} {sent} sent, {arrived} arrived, {delivered} replies");
     }
     if let Some(problem) = &trace.cut_off {
         let _ = writeln!(text, "  {problem}");
     }
-    let _ = match judgement {
+    let _ = match violation {
         Ok(None) => writeln!(text, "  no rule is broken in these {count} events"),
         Err(why) => writeln!(text, "  not checked against the rules: {why}"),
         Ok(Some((event, violation))) => {
@@ -89,7 +91,7 @@ fn describe(trace: &Trace, judgement: &Judgement<'_>) -> String {
 }
 
 /// Counts the requests of each RPC that were sent and that arrived, and its delivered replies.
-fn calls(trace: &Trace) -> BTreeMap<&str, [u64; 3]> {
+fn count_calls(trace: &Trace) -> BTreeMap<&str, [u64; 3]> {
     let mut calls: BTreeMap<&str, [u64; 3]> = BTreeMap::new();
     for event in &trace.events {
         let (call, place) = match &event.what {

@@ -65,28 +65,28 @@ impl Exit {
 
 /// The reason why nothing was run, with the exit code for it.
 #[derive(Debug)]
-pub struct Refusal {
+pub struct CommandError {
     pub exit: Exit,
     pub message: String,
 }
 
-impl Refusal {
-    pub fn kit_fault(message: String) -> Refusal {
-        Refusal { exit: Exit::KitFault, message }
+impl CommandError {
+    pub fn kit_fault(message: String) -> CommandError {
+        CommandError { exit: Exit::KitFault, message }
     }
 }
 
 /// A message without an exit code reports a mistake on the command line.
-impl From<String> for Refusal {
-    fn from(message: String) -> Refusal {
-        Refusal { exit: Exit::Usage, message }
+impl From<String> for CommandError {
+    fn from(message: String) -> CommandError {
+        CommandError { exit: Exit::Usage, message }
     }
 }
 
 /// An I/O error is not the solution's fault.
-impl From<io::Error> for Refusal {
-    fn from(error: io::Error) -> Refusal {
-        Refusal { exit: Exit::KitFault, message: error.to_string() }
+impl From<io::Error> for CommandError {
+    fn from(error: io::Error) -> CommandError {
+        CommandError { exit: Exit::KitFault, message: error.to_string() }
     }
 }
 

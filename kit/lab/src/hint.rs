@@ -1,9 +1,9 @@
 //! `lab hint` prints what the guide says about a test, in three levels: what the test does, the
 //! hints of its part, and common mistakes. No level reveals anything from the next one.
 
-use crate::exit::{Exit, Refusal};
+use crate::exit::{CommandError, Exit};
 use crate::guide::{Language, Page, Row};
-use crate::kept;
+use crate::kept_runs;
 use crate::progress::Progress;
 use crate::report::terminal;
 use crate::select::{SelectedTest, select};
@@ -13,15 +13,15 @@ use course::{Cause, Course, Part, Test};
 use trace::file;
 
 /// Returns the hint for the test that the words name, or else for the test that failed last.
-pub fn of(course: &Course, words: &[String], level: u32) -> Result<String, Refusal> {
+pub fn of(course: &Course, words: &[String], level: u32) -> Result<String, CommandError> {
     let nothing = "no test has failed yet: name one, as in make hint TEST=figure_8_2c";
     let words = match words {
-        [] => vec![kept::latest_names().ok_or_else(|| String::from(nothing))?.0],
+        [] => vec![kept_runs::latest_test_and_run().ok_or_else(|| String::from(nothing))?.0],
         words => words.to_vec(),
     };
     let tests = select(course, &words)?;
     let progress = Progress::kept();
-    let texts: Result<Vec<String>, Refusal> =
+    let texts: Result<Vec<String>, CommandError> =
         tests.iter().map(|it| hint(course, it, level, &progress, Language::of_user())).collect();
     Ok(texts?.join("\n"))
 }
@@ -32,11 +32,11 @@ fn hint(
     level: u32,
     progress: &Progress,
     language: Language,
-) -> Result<String, Refusal> {
+) -> Result<String, CommandError> {
     let pages = pages(course, part, language);
     let Some(page) = pages.first() else {
         let message = format!("the guide has no page for {}", part.name);
-        return Err(Refusal { exit: Exit::KitFault, message });
+        return Err(CommandError { exit: Exit::KitFault, message });
     };
     let name = &test.name;
     let failure = progress.failure_of(name).unwrap_or_default();
@@ -87,7 +87,7 @@ fn hints(page: &Page) -> String {
 
 /// Returns the ids of the clues in the last kept failure of this test.
 fn clues_of(test: &str, failure: &Cause) -> Vec<&'static str> {
-    let trace = kept::newest(test, file::NAME).and_then(|path| file::read(&path).ok());
+    let trace = kept_runs::newest(test, file::NAME).and_then(|path| file::read(&path).ok());
     let clues = trace.map(|trace| viewer::clues(&trace, failure)).unwrap_or_default();
     clues.iter().map(|clue| clue.id.as_str()).collect()
 }

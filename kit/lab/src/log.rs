@@ -2,8 +2,8 @@
 //! the run that failed last.
 
 use crate::cli::LogArguments;
-use crate::exit::{Exit, Refusal};
-use crate::kept::{folder, latest};
+use crate::exit::{CommandError, Exit};
+use crate::kept_runs::{folder, latest};
 use crate::report::{color, terminal};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Display;
@@ -17,7 +17,7 @@ use viewer::{Columns, Entry};
 
 mod follow;
 
-pub fn log(arguments: &LogArguments) -> Result<Exit, Refusal> {
+pub fn log(arguments: &LogArguments) -> Result<Exit, CommandError> {
     // If the reader closes the pipe (`lab log | head`), printing stops. This is not an error.
     let printed = match arguments.follow {
         true => follow::follow(&folder()?, arguments),
@@ -42,8 +42,8 @@ struct Log {
     problem: Option<String>,
 }
 
-fn read(path: &Path) -> Result<Log, Refusal> {
-    let problem = |what: &dyn Display| Refusal::from(format!("{}: {what}", path.display()));
+fn read(path: &Path) -> Result<Log, CommandError> {
+    let problem = |what: &dyn Display| CommandError::from(format!("{}: {what}", path.display()));
     if path == Path::new("-") {
         let log = lines(stdin().lock());
         return match &log.problem {
@@ -54,7 +54,7 @@ fn read(path: &Path) -> Result<Log, Refusal> {
     let file = match path.is_dir() {
         true => {
             let neither = format!("the folder has neither {} nor log.txt", file::NAME);
-            in_folder(path).ok_or_else(|| problem(&neither))?
+            log_file_in(path).ok_or_else(|| problem(&neither))?
         }
         false => path.to_owned(),
     };
@@ -76,7 +76,7 @@ fn read(path: &Path) -> Result<Log, Refusal> {
 
 /// Returns the file of events, because it also contains the messages. If there is none, returns the
 /// log.
-fn in_folder(folder: &Path) -> Option<PathBuf> {
+fn log_file_in(folder: &Path) -> Option<PathBuf> {
     let files = [file::NAME, "log.txt"].map(|name| folder.join(name));
     files.into_iter().find(|file| file.exists())
 }
@@ -97,18 +97,18 @@ fn lines(text: impl BufRead) -> Log {
             Err(error) => problem = Some(format!("{error}, so the rest of the file was not read")),
         }
     }
-    let mut servers = Servers::default();
+    let mut servers = ServerNames::default();
     entries.iter().for_each(|entry| servers.add(entry));
     Log { entries, servers: servers.names(), problem }
 }
 
 #[derive(Default)]
-struct Servers {
+struct ServerNames {
     /// The names, shortest first, so that `S10` comes after `S9`, and `100.0` after `C0`.
     known: BTreeSet<(usize, String)>,
 }
 
-impl Servers {
+impl ServerNames {
     /// Adds the server that an entry belongs to, and those that a step of the test names. A server
     /// then has a column even if it logs nothing.
     fn add(&mut self, entry: &Entry) {
@@ -131,7 +131,7 @@ fn is_server_name(word: &str) -> bool {
     })
 }
 
-fn print(log: Log, arguments: &LogArguments) -> Result<io::Result<()>, Refusal> {
+fn print(log: Log, arguments: &LogArguments) -> Result<io::Result<()>, CommandError> {
     arguments.check(&log)?;
     // Entries after the failure only show how the servers are stopped.
     let failure = log.entries.iter().position(|entry| entry.topic == "violation");
@@ -170,7 +170,7 @@ fn print(log: Log, arguments: &LogArguments) -> Result<io::Result<()>, Refusal> 
 impl LogArguments {
     fn columns(&self, mut servers: Vec<String>) -> Columns {
         servers.retain(|server| self.has_server(server));
-        Columns::new(servers, terminal::width(), color::has_colour())
+        Columns::new(servers, terminal::width(), color::use_colors())
     }
 
     fn has_server(&self, name: &str) -> bool {

@@ -8,12 +8,12 @@ use std::fs;
 use std::iter;
 use std::path::Path;
 
-const OF_THE_TESTS: [&str; 4] = ["applier", "client", "cluster", "history"];
+const TOPICS_OF_TESTS: [&str; 4] = ["applier", "client", "cluster", "history"];
 
 /// Refuses a topic that no log line can have.
 pub fn check(filter: &LogFilter, workspace: &Path) -> Result<(), String> {
     let known = topics(workspace);
-    let Some(wrong) = filter.idle_rule(&known) else { return Ok(()) };
+    let Some(wrong) = filter.unmatched_topic(&known) else { return Ok(()) };
     let known: Vec<&str> = known.iter().map(String::as_str).collect();
     Err(format!(
         "LOG={filter}: unknown topic {wrong:?}. The topics are {} (raft includes all that begin \
@@ -23,7 +23,7 @@ pub fn check(filter: &LogFilter, workspace: &Path) -> Result<(), String> {
 }
 
 fn topics(workspace: &Path) -> BTreeSet<String> {
-    let mut topics: BTreeSet<String> = OF_THE_TESTS.map(String::from).into();
+    let mut topics: BTreeSet<String> = TOPICS_OF_TESTS.map(String::from).into();
     for name in STUDENT_CRATES {
         let folder = workspace.join(name).join("src");
         for source in sources(&folder) {

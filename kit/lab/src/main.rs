@@ -16,7 +16,7 @@
 //! [`run::schedule`] to workers. A worker runs one [`run::process`] at a time, under the
 //! [`course::Supervisor`] of all running processes. The worker collects the output, finds the
 //! [`run::verdict`], and keeps or discards the files in [`run::artifacts`]. In simulation, one
-//! process is given a [`run::batch`] of seeds of one test ([`run::simulate`]). The
+//! process is given a [`run::seed_batch`] of seeds of one test ([`run::simulate`]). The
 //! [`report::console`] prints the [`run::results`], with text from [`report::one_run`],
 //! [`report::summary`] and [`report::table`]. [`report::failures`] describes what failed.
 //! [`report::json`] writes the results to a file.
@@ -32,13 +32,13 @@ mod events;
 mod exit;
 mod guide;
 mod hint;
-mod kept;
+mod kept_runs;
 mod log;
 mod log_topics;
 mod merge;
 mod next;
+mod other_programs;
 mod picture;
-mod programs;
 mod progress;
 mod replay;
 mod report;
@@ -57,7 +57,7 @@ mod watch;
 
 use cli::Command;
 use course::{Course, VERSION};
-use exit::{Exit, Refusal};
+use exit::{CommandError, Exit};
 use report::console::Console;
 use std::panic::catch_unwind;
 use std::process::ExitCode;
@@ -66,7 +66,7 @@ fn main() -> ExitCode {
     // If the runner itself panics, the exit code says that the kit is at fault.
     let exit = match catch_unwind(run_command_line) {
         Ok(Ok(exit)) => exit,
-        Ok(Err(Refusal { exit, message })) => {
+        Ok(Err(CommandError { exit, message })) => {
             eprintln!("error: {message}");
             exit
         }
@@ -75,14 +75,14 @@ fn main() -> ExitCode {
     ExitCode::from(exit.code())
 }
 
-fn run_command_line() -> Result<Exit, Refusal> {
+fn run_command_line() -> Result<Exit, CommandError> {
     let command = cli::parse(cli::words()?);
     let help = "`make help` or `cargo lab help` lists the commands and options";
     let command = command.map_err(|wrong| format!("{wrong}\n{help}"))?;
-    let course = Course::try_load().map_err(Refusal::kit_fault)?;
+    let course = Course::try_load().map_err(CommandError::kit_fault)?;
     let text = match command {
         Command::Help => cli::overview(),
-        Command::HelpOf(command) => cli::page(command),
+        Command::HelpPage(command) => cli::page(command),
         Command::Version => format!("lab {VERSION}\n"),
         Command::List => tasks::list(&course),
         Command::Tasks(words) => tasks::tasks(&course, &words)?,
@@ -94,8 +94,8 @@ fn run_command_line() -> Result<Exit, Refusal> {
         Command::Events(file, Some(viewer)) => events::export(&file, viewer)?,
         Command::Events(file, None) => return events::events(&file),
         Command::Watch(words, part) => return watch::watch(&course, &words, part.as_deref()),
-        Command::Linear(words) => return programs::linear(&words),
-        Command::Cluster(words) => return programs::cluster(&words),
+        Command::Linear(words) => return other_programs::linear(&words),
+        Command::Cluster(words) => return other_programs::cluster(&words),
         Command::Log(arguments) => return log::log(&arguments),
         Command::Test(arguments) => return test::test(&course, &arguments),
         Command::Replay(arguments) => return replay::replay(&course, &arguments),

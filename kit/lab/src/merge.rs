@@ -1,48 +1,48 @@
 //! `lab merge`: merges the results of `lab stress` from several machines, each of which ran one
 //! share, and lists the missing shares.
 
-use crate::exit::{Exit, Refusal};
+use crate::exit::{CommandError, Exit};
 use crate::report::color::Colors;
 use crate::report::console::Console;
 use crate::report::json::open_json;
 use crate::report::table::table;
 use crate::report::{stress as report, terminal};
-use crate::run::results::{Results, Setup, TestResults};
-use crate::run::share::Share;
+use crate::run::results::{Results, RunSetup, TestResults};
+use crate::run::share::RunShare;
 use course::Mode;
 use std::path::{Path, PathBuf};
 
-const LISTED_SHARES: usize = 20;
+const MAX_LISTED_SHARES: usize = 20;
 
-pub fn merge(files: &[PathBuf], json: Option<&Path>) -> Result<Exit, Refusal> {
+pub fn merge(files: &[PathBuf], json: Option<&Path>) -> Result<Exit, CommandError> {
     let shares = files.iter().map(|file| Ok((file.as_path(), Results::read(file)?)));
-    let whole = add_up(shares.collect::<Result<_, String>>()?)?;
+    let whole = merge_all(shares.collect::<Result<_, String>>()?)?;
     if let Some(json) = open_json(json)? {
         json.write(&whole)?;
     }
     let colors = Colors::for_stdout();
-    let unfinished = unfinished(&whole);
-    let exit = if unfinished.is_empty() { whole.exit_of_search() } else { Exit::KitFault };
+    let unfinished = unfinished_share_lines(&whole);
+    let exit = if unfinished.is_empty() { whole.exit_by_failures() } else { Exit::KitFault };
     let table = table(&whole.tests, colors, terminal::width());
-    let mut text = table + "\n" + &report::closing(&whole, exit, colors);
+    let mut text = table + "\n" + &report::final_summary(&whole, exit, colors);
     unfinished.iter().for_each(|line| text += &format!("{line}\n"));
     Console::open().print(&text);
     Ok(exit)
 }
 
 /// Merges the results. The error names two files that do not belong together.
-fn add_up<'c>(shares: Vec<(&Path, Results<'c>)>) -> Result<Results<'c>, String> {
+fn merge_all<'c>(shares: Vec<(&Path, Results<'c>)>) -> Result<Results<'c>, String> {
     let mut shares = shares.into_iter();
     let (first, mut whole) = shares.next().expect("the command line names a file");
     let mut added = vec![(first, whole.clone())];
     for (file, results) in shares {
-        if let Some(difference) = difference(&whole, &results) {
+        if let Some(difference) = first_mismatch(&whole, &results) {
             let (one, other) = (first.display(), file.display());
             return Err(format!("cannot merge {one} and {other}: {difference}"));
         }
         for (earlier, other) in &added {
             for (one, other) in results.tests.iter().zip(&other.tests) {
-                if let Some(runs) = one.done.in_common(&other.done) {
+                if let Some(runs) = one.done.first_overlap(&other.done) {
                     return Err(format!(
                         "cannot merge {} and {}: both have runs {}..{} of {} (is a share listed \
                          twice?)",
@@ -62,9 +62,9 @@ fn add_up<'c>(shares: Vec<(&Path, Results<'c>)>) -> Result<Results<'c>, String> 
 }
 
 /// Describes the first difference that prevents two results from being merged.
-fn difference(one: &Results, other: &Results) -> Option<String> {
+fn first_mismatch(one: &Results, other: &Results) -> Option<String> {
     let facts = |results: &Results| {
-        let Setup { kit_version, code, settings, runs, .. } = &results.setup;
+        let RunSetup { kit_version, code, settings, runs, .. } = &results.setup;
         let tests = results.tests.iter().map(|test| format!("{} ({})", test.name, test.mode));
         [
             ("versions of the kit", kit_version.clone()),
@@ -81,13 +81,13 @@ fn difference(one: &Results, other: &Results) -> Option<String> {
 }
 
 /// Returns a line for each unfinished share, with the command that finishes it.
-fn unfinished(whole: &Results) -> Vec<String> {
-    let Setup { asked, runs, settings, .. } = &whole.setup;
+fn unfinished_share_lines(whole: &Results) -> Vec<String> {
+    let RunSetup { asked, runs, settings, .. } = &whole.setup;
     // If the number of runs is unlimited, a share is missing only if it has no run at all.
-    let is_unfinished = |share: &Share| {
-        let part = share.part(runs.unwrap_or(u32::MAX));
+    let is_unfinished = |share: &RunShare| {
+        let part = share.run_numbers(runs.unwrap_or(u32::MAX));
         let mut tests = whole.tests.iter().filter(|test| !test.given_up);
-        let is_missing = |test: &TestResults| test.done.missing_in(part.clone());
+        let is_missing = |test: &TestResults| test.done.gaps_within(part.clone());
         match runs {
             Some(_) => tests.any(|test| !is_missing(test).is_empty()),
             None => tests.all(|test| is_missing(test) == [part.clone()]),
@@ -108,9 +108,9 @@ fn unfinished(whole: &Results) -> Vec<String> {
         )
     };
     let mut lines: Vec<String> =
-        whole.share.all().filter(is_unfinished).take(LISTED_SHARES + 1).map(line).collect();
-    if lines.len() > LISTED_SHARES {
-        lines[LISTED_SHARES] = String::from("... and more shares");
+        whole.share.all().filter(is_unfinished).take(MAX_LISTED_SHARES + 1).map(line).collect();
+    if lines.len() > MAX_LISTED_SHARES {
+        lines[MAX_LISTED_SHARES] = String::from("... and more shares");
     }
     lines
 }

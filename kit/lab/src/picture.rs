@@ -1,18 +1,18 @@
 //! `lab picture`: draws a kept failure, a file of events or a history as a page for the browser.
 //! The runner does this for every failure that it reports.
 
-use crate::exit::Refusal;
-use crate::kept::latest;
+use crate::exit::CommandError;
+use crate::kept_runs::latest;
 use crate::text::short;
 use std::fs;
 use std::path::{Path, PathBuf};
 use viewer::Picture;
 
-const FILE: &str = "picture.html";
+const PICTURE_FILE: &str = "picture.html";
 
 /// Draws the file at the path, or the last failure. Returns the path of the page, as a line of
 /// text.
-pub fn picture(path: Option<PathBuf>) -> Result<String, Refusal> {
+pub fn picture(path: Option<PathBuf>) -> Result<String, CommandError> {
     let page = draw(&path.map_or_else(latest, Ok)?)?;
     Ok(format!("{}\n", short(&page).display()))
 }
@@ -21,7 +21,7 @@ pub fn picture(path: Option<PathBuf>) -> Result<String, Refusal> {
 pub fn draw(path: &Path) -> Result<PathBuf, String> {
     let mut picture = Picture::read(path)?;
     let page = match path.is_dir() {
-        true => path.join(FILE),
+        true => path.join(PICTURE_FILE),
         false => path.with_extension("html"),
     };
     picture.failure = fs::read_to_string(path.join("report.txt")).ok().and_then(first_line);
@@ -35,7 +35,7 @@ fn first_line(report: String) -> Option<String> {
 
 #[test]
 fn a_file_that_does_not_fit_in_memory_is_refused() {
-    let directory = crate::sample::Directory::new("large-picture");
+    let directory = crate::sample::TempDirectory::new("large-picture");
     let large = directory.join("large.jsonl");
     let file = fs::File::create(&large).expect("the directory is writable");
     file.set_len(2 << 30).expect("a file may have holes");
@@ -45,7 +45,7 @@ fn a_file_that_does_not_fit_in_memory_is_refused() {
 
 #[test]
 fn a_history_without_an_end_is_refused() {
-    let directory = crate::sample::Directory::new("endless-picture");
+    let directory = crate::sample::TempDirectory::new("endless-picture");
     let endless = directory.join("endless.json");
     std::os::unix::fs::symlink("/dev/zero", &endless).expect("the directory is writable");
     let refused = draw(&endless).expect_err("the history is too large");

@@ -1,7 +1,7 @@
 //! Stores the latest result of each test in `target/lab/progress.json`, for `lab next` and `lab
 //! hint`.
 
-use crate::kept;
+use crate::kept_runs;
 use crate::report::failures;
 use crate::report::json::JsonFile;
 use crate::run::reproduce::command_to_reproduce;
@@ -44,7 +44,7 @@ pub enum Last {
 impl Progress {
     /// Reads the stored progress. If there is no file, no test has run yet.
     pub fn kept() -> Progress {
-        kept::folder().map(|folder| Progress::read(&folder)).unwrap_or_default()
+        kept_runs::folder().map(|folder| Progress::read(&folder)).unwrap_or_default()
     }
 
     pub fn read(folder: &Path) -> Progress {

@@ -3,19 +3,19 @@
 //! other seeds in the same process, `--seeds` lists them all.
 
 use crate::cli::TestArguments;
-use crate::exit::{Exit, Refusal};
-use crate::kept;
+use crate::exit::{CommandError, Exit};
+use crate::kept_runs;
 use crate::progress::Progress;
 use crate::report::color::Colors;
 use crate::report::console::Console;
 use crate::report::failure::Failure;
-use crate::report::json::{Document, open_json};
+use crate::report::json::{TestReportJson, open_json};
 use crate::report::{one_run, terminal};
-use crate::run::artifacts::{CHOICES, OUTCOME, RunFiles, RunId};
+use crate::run::artifacts::{CHOICES_FILE, OUTCOME_FILE, RunFiles, RunId};
 use crate::run::profile::Profile;
 use crate::run::results::Results;
 use crate::run::runner::Runner;
-use crate::run::simulate::Played;
+use crate::run::simulate::LoggedRun;
 use crate::select::{SelectedTest, select};
 use crate::session::Session;
 use crate::test::test;
@@ -29,17 +29,17 @@ use std::path::{Path, PathBuf};
 use std::time::Instant;
 use viewer::PASSING_FILE;
 
-const NEEDED: &str = "replay needs one test and its seed: make replay TEST=figure_8_2c SEED=417 \
+const USAGE_MESSAGE: &str = "replay needs one test and its seed: make replay TEST=figure_8_2c SEED=417 \
     (without them, it replays the last failure)";
 
 /// The files that are kept next to the log of a smaller run.
-const COMPANIONS: [&str; 2] = [SHRUNK, PASSING_FILE];
-pub const SHRUNK: &str = "shrunk.json";
+const SHRINK_RESULT_FILES: [&str; 2] = [SHRUNK_FILE, PASSING_FILE];
+pub const SHRUNK_FILE: &str = "shrunk.json";
 
-const NOTHING: &str = "there is no recorded failure to replay: run tests first, as in make sim-2A, \
+const NO_FAILURE_MESSAGE: &str = "there is no recorded failure to replay: run tests first, as in make sim-2A, \
     or name a test and its seed, as in make replay TEST=figure_8_2c SEED=417";
 
-pub fn replay(course: &Course, arguments: &TestArguments) -> Result<Exit, Refusal> {
+pub fn replay(course: &Course, arguments: &TestArguments) -> Result<Exit, CommandError> {
     if arguments.choices.is_none()
         && arguments.request.seeds.is_none()
         && last_choices(course, &arguments.selectors).is_none()
@@ -58,7 +58,7 @@ pub fn replay(course: &Course, arguments: &TestArguments) -> Result<Exit, Refusa
     let tests = select(course, &arguments.selectors)?;
     let (seeds, check) = (arguments.request.seeds, arguments.check_determinism);
     let ([selected], Some(seeds), false) = (tests.as_slice(), seeds, check) else {
-        return Err(String::from(NEEDED).into());
+        return Err(String::from(USAGE_MESSAGE).into());
     };
     let selected = *selected;
     let json = open_json(arguments.json.as_deref())?;
@@ -69,7 +69,7 @@ pub fn replay(course: &Course, arguments: &TestArguments) -> Result<Exit, Refusa
     let exit = results.exit(session.interrupt.signal());
     Console::open().print(&text);
     if let Some(json) = json {
-        json.write(&Document::new(&results, 1, exit))?;
+        json.write(&TestReportJson::new(&results, 1, exit))?;
     }
     Ok(exit)
 }
@@ -85,7 +85,7 @@ struct Replay<'r> {
 
 impl Replay<'_> {
     /// Adds the run to the results, and returns the text to print.
-    fn run(&self, results: &mut Results) -> Result<String, Refusal> {
+    fn run(&self, results: &mut Results) -> Result<String, CommandError> {
         let has_real_threads = self.session.arguments.request.simulation.has_real_threads();
         let profile = if has_real_threads { Profile::Debugger } else { self.session.profile() };
         let built = self.session.build(profile)?;
@@ -94,19 +94,19 @@ impl Replay<'_> {
         let (name, is_smaller) = (&self.selected.test.name, self.shrunk_from.is_some());
         let seed = self.shrunk_from.unwrap_or(self.seeds.last());
         let which = RunId { shrunk: is_smaller, ..RunId::simulated(name, seed) };
-        let earlier = built.artifacts.earlier(&which);
+        let earlier = built.artifacts.kept_files_of(&which);
         runner.request.follow = match &self.session.arguments.choices {
-            None => {
-                earlier.as_ref().and_then(|files| kept_choices(files, self.session, self.seeds))
-            }
+            None => earlier
+                .as_ref()
+                .and_then(|files| matching_kept_choices(files, self.session, self.seeds)),
             chosen => chosen.clone(),
         };
-        let before = earlier.as_ref().and_then(|files| run_in(&files.file(OUTCOME)));
+        let before = earlier.as_ref().and_then(|files| read_outcome(&files.file(OUTCOME_FILE)));
         let earlier_hash = before.as_ref().and_then(Run::hash);
-        let played = runner.play(&self.selected, self.seeds)?;
-        let Some(Played { files, result: mut run }) = played else { return Ok(String::new()) };
+        let played = runner.simulate_with_log(&self.selected, self.seeds)?;
+        let Some(LoggedRun { files, result: mut run }) = played else { return Ok(String::new()) };
         if let Some(earlier) = earlier.filter(|_| run.hash() == earlier_hash) {
-            keep_companions(&earlier, &files)?;
+            copy_shrink_results(&earlier, &files)?;
         }
         let kept = built.artifacts.replace(files, &which)?;
         (run.files, run.number, run.needs_choices) = (Some(kept), 1, is_smaller);
@@ -114,28 +114,28 @@ impl Replay<'_> {
         let text = match run.verdict {
             RunVerdict::Pass => {
                 Progress::forget(&built.artifacts.root, &self.selected, &run);
-                one_run::passed(&run)
-                    + &before.map_or_else(String::new, |run| no_longer(name, &run))
+                one_run::passed_lines(&run)
+                    + &before.map_or_else(String::new, |run| earlier_failure_note(name, &run))
             }
             _ => {
                 let failure = Failure { selected: &self.selected, run: &run, also: &[] };
                 failure.report(Colors::for_stdout(), terminal::width())
             }
         };
-        let text = text + &closing(&run, earlier_hash, prints_log);
+        let text = text + &final_summary(&run, earlier_hash, prints_log);
         results.add(0, run);
-        Ok(text + &self.debugger(&runner)?)
+        Ok(text + &self.debugger_commands(&runner)?)
     }
 
     /// Returns the command lines for two debuggers if `BACKEND=threads` is set, or else nothing.
-    fn debugger(&self, runner: &Runner) -> Result<String, Refusal> {
+    fn debugger_commands(&self, runner: &Runner) -> Result<String, CommandError> {
         if !self.session.arguments.request.simulation.has_real_threads() {
             return Ok(String::new());
         }
         let seeds = Some(self.seeds);
         let request = TestRequest { seeds, only_last: true, ..runner.request.clone() };
         let process = runner.process(&self.selected, request)?;
-        let with = |debugger| process.under_debugger(debugger);
+        let with = |debugger| process.debugger_command_line(debugger);
         let (gdb, lldb) = (with("rust-gdb --args"), with("rust-lldb --"));
         Ok(format!("\nunder gdb:\n{gdb}\n\nor under lldb:\n{lldb}\n"))
     }
@@ -147,13 +147,13 @@ impl Replay<'_> {
 fn with_choices(
     course: &Course,
     mut arguments: TestArguments,
-) -> Result<(TestArguments, Option<u64>), Refusal> {
+) -> Result<(TestArguments, Option<u64>), CommandError> {
     if arguments.choices.is_none() && arguments.request.seeds.is_none() {
         arguments.choices = last_choices(course, &arguments.selectors);
     }
     let Some(file) = &arguments.choices else {
         return match arguments.selectors.is_empty() {
-            true => Err(String::from(NOTHING).into()),
+            true => Err(String::from(NO_FAILURE_MESSAGE).into()),
             false => Ok((arguments, None)),
         };
     };
@@ -182,10 +182,10 @@ fn with_choices(
 /// Returns the test and the seed of the last failure, if it happened on real threads. If `words`
 /// name a test, the failure must belong to it.
 fn last_on_real_threads(course: &Course, words: &[String]) -> Option<(String, u64)> {
-    let (test, run) = kept::latest_names()?;
+    let (test, run) = kept_runs::latest_test_and_run()?;
     let is_meant = words.is_empty()
         || matches!(select(course, words).ok()?.as_slice(), [only] if only.test.name == test);
-    let seed = RunId::seed_on_real_threads(&run)?;
+    let seed = RunId::seed_in_directory_name(&run)?;
     is_meant.then_some((test, seed))
 }
 
@@ -193,36 +193,36 @@ fn last_on_real_threads(course: &Course, words: &[String]) -> Option<(String, u6
 /// must belong to it.
 fn last_choices(course: &Course, words: &[String]) -> Option<PathBuf> {
     if words.is_empty() {
-        return Some(kept::latest().ok()?.join(CHOICES)).filter(|file| file.is_file());
+        return Some(kept_runs::latest().ok()?.join(CHOICES_FILE)).filter(|file| file.is_file());
     }
     let tests = select(course, words).ok()?;
     let [only] = tests.as_slice() else { return None };
-    kept::newest(&only.test.name, CHOICES)
+    kept_runs::newest(&only.test.name, CHOICES_FILE)
 }
 
 /// Returns the choices that were kept with a seed's failure. They reproduce the run even after
 /// small changes to the code. Returns `None` if the user asks for other settings or for several
 /// seeds.
-pub fn kept_choices(files: &RunFiles, session: &Session, seeds: Seeds) -> Option<PathBuf> {
-    let ChoicesFile { header, .. } = ChoicesFile::read(&files.file(CHOICES)).ok()?;
+pub fn matching_kept_choices(files: &RunFiles, session: &Session, seeds: Seeds) -> Option<PathBuf> {
+    let ChoicesFile { header, .. } = ChoicesFile::read(&files.file(CHOICES_FILE)).ok()?;
     let asked = &session.arguments.request.simulation;
     let simulation = header.simulation().ok()?.on_backend_of(asked);
-    (seeds.count() == Some(1) && simulation == *asked).then(|| files.file(CHOICES))
+    (seeds.count() == Some(1) && simulation == *asked).then(|| files.file(CHOICES_FILE))
 }
 
 /// Copies the files next to the log of a smaller run. Call this only if the replay behaved
 /// identically.
-fn keep_companions(earlier: &RunFiles, files: &RunFiles) -> io::Result<()> {
-    let mut there = COMPANIONS.into_iter().filter(|name| earlier.file(name).exists());
+fn copy_shrink_results(earlier: &RunFiles, files: &RunFiles) -> io::Result<()> {
+    let mut there = SHRINK_RESULT_FILES.into_iter().filter(|name| earlier.file(name).exists());
     there.try_for_each(|name| fs::copy(earlier.file(name), files.file(name)).map(drop))
 }
 
-fn run_in(outcome: &Path) -> Option<Run> {
+fn read_outcome(outcome: &Path) -> Option<Run> {
     SeedLog::read(outcome).ok()?.ended.pop()
 }
 
 /// Says how a run failed before, if it did, now that it passes.
-fn no_longer(test: &str, before: &Run) -> String {
+fn earlier_failure_note(test: &str, before: &Run) -> String {
     if !before.is_reported() {
         return String::new();
     }
@@ -231,8 +231,8 @@ fn no_longer(test: &str, before: &Run) -> String {
 }
 
 /// Returns the lines after the result: when the run ended, whether it behaved like the previous
-/// run, and where the log is. If the user set `LOG`, the log itself follows.
-fn closing(run: &Run, earlier: Option<u64>, prints_log: bool) -> String {
+/// run, and where the log is. If the user set `LOG_FILE`, the log itself follows.
+fn final_summary(run: &Run, earlier: Option<u64>, prints_log: bool) -> String {
     let mut text = String::new();
     if let (Some(after), RunVerdict::Pass) = (run.simulated.as_ref().and_then(after), run.verdict) {
         text += &labelled("after", &after);

@@ -1,7 +1,6 @@
 //! Runs tests: builds their binaries, starts their processes, and determines the verdicts.
 
 pub mod artifacts;
-pub mod batch;
 pub mod cargo;
 pub mod interrupt;
 pub mod process;
@@ -11,6 +10,7 @@ pub mod reproduce;
 pub mod results;
 pub mod runner;
 pub mod schedule;
+pub mod seed_batch;
 pub mod share;
 pub mod simulate;
 pub mod verdict;

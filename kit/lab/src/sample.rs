@@ -54,17 +54,17 @@ pub fn run(verdict: RunVerdict, number: u32, seconds: u64) -> Run {
 }
 
 /// A directory for one unit test. It is removed when this value is dropped.
-pub struct Directory(PathBuf);
+pub struct TempDirectory(PathBuf);
 
-impl Directory {
-    pub fn new(name: &str) -> Directory {
+impl TempDirectory {
+    pub fn new(name: &str) -> TempDirectory {
         let path = env::temp_dir().join(format!("lab-{}-{name}", process::id()));
         fs::create_dir_all(&path).expect("the temporary directory is writable");
-        Directory(path)
+        TempDirectory(path)
     }
 }
 
-impl Deref for Directory {
+impl Deref for TempDirectory {
     type Target = Path;
 
     fn deref(&self) -> &Path {
@@ -72,7 +72,7 @@ impl Deref for Directory {
     }
 }
 
-impl Drop for Directory {
+impl Drop for TempDirectory {
     fn drop(&mut self) {
         let _ = fs::remove_dir_all(&self.0);
     }

@@ -1,7 +1,7 @@
 //! Finds the tests that the user selected. Each word on the command line is a part ("2A"), a lab
 //! ("2"), a test, or the start of a test's name.
 
-use crate::exit::Refusal;
+use crate::exit::CommandError;
 use course::{Course, Part, Test};
 use std::collections::BTreeSet;
 
@@ -12,15 +12,18 @@ pub struct SelectedTest<'c> {
 }
 
 /// Returns the tests that `words` name, each once, in course order.
-pub fn select<'c>(course: &'c Course, words: &[String]) -> Result<Vec<SelectedTest<'c>>, Refusal> {
+pub fn select<'c>(
+    course: &'c Course,
+    words: &[String],
+) -> Result<Vec<SelectedTest<'c>>, CommandError> {
     if words.is_empty() {
-        return Err(unknown(course, None));
+        return Err(unknown_word_error(course, None));
     }
     let mut names = BTreeSet::new();
     for word in words {
-        let named = names_of(course, word);
+        let named = tests_named_by(course, word);
         if named.is_empty() {
-            return Err(unknown(course, Some(word)));
+            return Err(unknown_word_error(course, Some(word)));
         }
         names.extend(named);
     }
@@ -30,7 +33,11 @@ pub fn select<'c>(course: &'c Course, words: &[String]) -> Result<Vec<SelectedTe
 
 /// Refuses tests that do not belong to a part or lab: `make test-3A TEST=figure_8_2c` contradicts
 /// itself.
-pub fn all_of(course: &Course, part: &str, tests: &[SelectedTest]) -> Result<(), Refusal> {
+pub fn check_all_in_part(
+    course: &Course,
+    part: &str,
+    tests: &[SelectedTest],
+) -> Result<(), CommandError> {
     let parts = course.parts_named(part);
     let is_of_other = |it: &&SelectedTest| !parts.iter().any(|part| part.name == it.part.name);
     match tests.iter().find(is_of_other) {
@@ -43,7 +50,7 @@ pub fn all_of(course: &Course, part: &str, tests: &[SelectedTest]) -> Result<(),
 
 /// Returns the tests that can run with each server in its own process. Prints which parts are left
 /// out, and why. If no test remains, this is an error.
-pub fn in_processes(tests: Vec<SelectedTest>) -> Result<Vec<SelectedTest>, Refusal> {
+pub fn runnable_in_processes(tests: Vec<SelectedTest>) -> Result<Vec<SelectedTest>, CommandError> {
     let (ours, left): (Vec<_>, Vec<_>) =
         tests.into_iter().partition(|it| it.part.in_one_process.is_none());
     let reasons = left.iter().map(|SelectedTest { part, .. }| {
@@ -67,11 +74,11 @@ fn names(course: &Course) -> impl Iterator<Item = &str> {
 
 /// Returns the names of the tests that a word stands for. The word is a part, a test, or the start
 /// of exactly one test's name. The result is empty for an unknown word.
-fn names_of<'c>(course: &'c Course, word: &str) -> Vec<&'c str> {
+fn tests_named_by<'c>(course: &'c Course, word: &str) -> Vec<&'c str> {
     let in_parts = course.parts_named(word).into_iter().flat_map(|part| &part.tests);
     let in_parts: Vec<&str> = in_parts.map(|test| test.name.as_str()).collect();
-    let mut begin_so = names(course).filter(|name| !word.is_empty() && name.starts_with(word));
-    match (names(course).find(|name| *name == word), begin_so.next(), begin_so.next()) {
+    let mut with_prefix = names(course).filter(|name| !word.is_empty() && name.starts_with(word));
+    match (names(course).find(|name| *name == word), with_prefix.next(), with_prefix.next()) {
         _ if !in_parts.is_empty() => in_parts,
         (Some(name), ..) | (None, Some(name), None) => vec![name],
         _ => Vec::new(),
@@ -80,7 +87,7 @@ fn names_of<'c>(course: &'c Course, word: &str) -> Vec<&'c str> {
 
 /// A name is suggested only if its similarity is at least this. Identical names have a similarity
 /// of 1.
-const LIKE_ENOUGH: f64 = 0.8;
+const MIN_SIMILARITY: f64 = 0.8;
 
 /// Returns a suggestion for a word that is not valid. If only one test name contains the word, this
 /// is that name. Otherwise, it is the most similar valid word, if any is similar enough.
@@ -93,17 +100,18 @@ fn suggestion<'c>(course: &'c Course, word: &str) -> Option<&'c str> {
     let valid_words = course.part_names().into_iter().chain(names(course));
     valid_words
         .map(|valid| (strsim::jaro_winkler(&word, &valid.to_lowercase()), valid))
-        .filter(|(likeness, _)| *likeness >= LIKE_ENOUGH)
+        .filter(|(likeness, _)| *likeness >= MIN_SIMILARITY)
         .max_by(|(one, _), (other, _)| one.total_cmp(other))
         .map(|(_, valid)| valid)
 }
 
 /// Refuses a word that names no part and no test, or a missing word, and suggests valid words.
-fn unknown(course: &Course, word: Option<&str>) -> Refusal {
-    let begin_so = |word| names(course).filter(|name| name.starts_with(word)).collect::<Vec<_>>();
+fn unknown_word_error(course: &Course, word: Option<&str>) -> CommandError {
+    let with_prefix =
+        |word| names(course).filter(|name| name.starts_with(word)).collect::<Vec<_>>();
     let problem = match word {
         None => String::from("no tests given: name a part, a lab (all its parts) or tests"),
-        Some(word) => match (word, begin_so(word).as_slice()) {
+        Some(word) => match (word, with_prefix(word).as_slice()) {
             ("", _) | (_, []) => format!("no part or test is called {word:?}"),
             (_, names) => {
                 return format!("several tests begin with {word:?}: {}", names.join(" ")).into();
@@ -113,7 +121,7 @@ fn unknown(course: &Course, word: Option<&str>) -> Refusal {
     let suggestion = word.and_then(|word| suggestion(course, word));
     let suggestion = suggestion.map(|it| format!("; did you mean {it}?")).unwrap_or_default();
     let parts = course.part_names().join(" ");
-    Refusal::from(format!(
+    CommandError::from(format!(
         "{problem}{suggestion}\nparts  {parts}\n`make list` shows the tests of each"
     ))
 }

@@ -6,7 +6,7 @@ mod run_loop;
 pub use run_loop::{RunEvent, RunLoop};
 
 use crate::cli::TestArguments;
-use crate::exit::{Exit, Refusal};
+use crate::exit::{CommandError, Exit};
 use crate::log_topics;
 use crate::run::artifacts::Artifacts;
 use crate::run::cargo::{Cargo, Executables};
@@ -14,8 +14,8 @@ use crate::run::interrupt::Interrupt;
 use crate::run::profile::Profile;
 use crate::run::runner::{Runner, draw_seed};
 use crate::run::schedule::default_jobs;
-use crate::run::verdict::Limits;
-use crate::select::{SelectedTest, all_of, in_processes, select};
+use crate::run::verdict::TestLimits;
+use crate::select::{SelectedTest, check_all_in_part, runnable_in_processes, select};
 use crate::tasks::workspace;
 use course::{Course, MEMORY_MIB, Mode, Seeds, TIME_LIMIT_SECONDS, TestRequest};
 use std::sync::Mutex;
@@ -24,18 +24,18 @@ use std::time::Duration;
 
 /// How much longer than its time limit a test's process may run. At the limit, the process reports
 /// a failure by itself. If it is still running after this additional time, the runner kills it.
-const GRACE: Duration = Duration::from_secs(15);
+const KILL_GRACE: Duration = Duration::from_secs(15);
 
 pub fn selected<'c>(
     course: &'c Course,
     arguments: &TestArguments,
-) -> Result<Vec<SelectedTest<'c>>, Refusal> {
+) -> Result<Vec<SelectedTest<'c>>, CommandError> {
     let tests = select(course, &arguments.selectors)?;
     if let Some(part) = &arguments.part {
-        all_of(course, part, &tests)?;
+        check_all_in_part(course, part, &tests)?;
     }
     match arguments.request.mode {
-        Mode::Process => in_processes(tests),
+        Mode::Process => runnable_in_processes(tests),
         Mode::Os | Mode::Sim => Ok(tests),
     }
 }
@@ -47,7 +47,7 @@ pub struct Session<'s> {
     pub interrupt: Interrupt,
 }
 
-pub struct Built {
+pub struct BuildOutput {
     pub executables: Executables,
     pub artifacts: Artifacts,
 }
@@ -58,7 +58,7 @@ impl<'s> Session<'s> {
     pub fn begin(
         arguments: &'s TestArguments,
         tests: Vec<SelectedTest<'s>>,
-    ) -> Result<Session<'s>, Refusal> {
+    ) -> Result<Session<'s>, CommandError> {
         let interrupt = Interrupt::watch()?;
         Ok(Session { arguments, tests, interrupt })
     }
@@ -80,29 +80,29 @@ impl<'s> Session<'s> {
     }
 
     /// Checks the topics in `LOG`, then builds the test binaries.
-    pub fn build(&self, profile: Profile) -> Result<Built, Refusal> {
+    pub fn build(&self, profile: Profile) -> Result<BuildOutput, CommandError> {
         if let Some(filter) = &self.arguments.request.log_filter {
             log_topics::check(filter, &workspace())?;
         }
         let cargo = Cargo::new(&self.interrupt);
         let target = cargo.target_directory()?;
         let executables = cargo.build(&self.tests, profile, &target)?;
-        let artifacts = Artifacts::open(&target).map_err(|error| Refusal {
+        let artifacts = Artifacts::open(&target).map_err(|error| CommandError {
             exit: Exit::KitFault,
             message: format!("cannot write to {}: {error}", target.join("lab").display()),
         })?;
-        Ok(Built { executables, artifacts })
+        Ok(BuildOutput { executables, artifacts })
     }
 
     /// Removes the files that earlier invocations kept of these tests. Called only after a
     /// successful build.
-    pub fn clear(&self, built: &Built) -> Result<(), Refusal> {
+    pub fn remove_kept_runs(&self, built: &BuildOutput) -> Result<(), CommandError> {
         let mut names = self.tests.iter().map(|selected| &selected.test.name);
-        Ok(names.try_for_each(|name| built.artifacts.clear(name))?)
+        Ok(names.try_for_each(|name| built.artifacts.remove_kept_runs(name))?)
     }
 
     /// Returns what runs these tests. Without seeds, each simulated test draws one.
-    pub fn runner<'r>(&'r self, built: &'r Built) -> Runner<'r> {
+    pub fn runner<'r>(&'r self, built: &'r BuildOutput) -> Runner<'r> {
         let seeds = || self.arguments.request.seeds.unwrap_or_else(|| Seeds::one(draw_seed()));
         Runner {
             executables: &built.executables,
@@ -115,14 +115,14 @@ impl<'s> Session<'s> {
             keep: self.arguments.keep,
             check_determinism: self.arguments.check_determinism,
             is_stress: false,
-            kinds: Mutex::default(),
+            cause_counts: Mutex::default(),
         }
     }
 
-    fn limits(&self) -> Limits {
+    fn limits(&self) -> TestLimits {
         let TestRequest { time_limit_seconds, memory_mib, .. } = self.arguments.request;
         let time = time_limit_seconds.unwrap_or(TIME_LIMIT_SECONDS).get();
         let memory_mib = memory_mib.unwrap_or(MEMORY_MIB).get().into();
-        Limits { time: Duration::from_secs(time.into()), grace: GRACE, memory_mib }
+        TestLimits { time: Duration::from_secs(time.into()), grace: KILL_GRACE, memory_mib }
     }
 }

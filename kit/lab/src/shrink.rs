@@ -3,18 +3,20 @@
 //! and keeps it with the nearest run that passes.
 
 use crate::cli::TestArguments;
-use crate::exit::{Exit, Refusal};
-use crate::replay::{SHRUNK, kept_choices};
+use crate::exit::{CommandError, Exit};
+use crate::replay::{SHRUNK_FILE, matching_kept_choices};
 use crate::report::console::Console;
 use crate::report::failure::{Failure, Lines};
 use crate::report::terminal;
-use crate::run::artifacts::{CHOICES, RunFiles, RunId};
+use crate::run::artifacts::{CHOICES_FILE, RunFiles, RunId};
 use crate::run::profile::Profile;
 use crate::run::runner::Runner;
-use crate::run::simulate::Played;
+use crate::run::simulate::LoggedRun;
 use crate::select::{SelectedTest, select};
-use crate::session::{Built, Session};
-use course::{ChoicesFile, Course, Parting, Run, RunVerdict, Seeds, Shrunk, Size, TestRequest};
+use crate::session::{BuildOutput, Session};
+use course::{
+    ChoicesFile, Course, Divergence, Run, RunSize, RunVerdict, Seeds, ShrinkResult, TestRequest,
+};
 use std::fs;
 use std::io;
 use std::path::Path;
@@ -25,16 +27,16 @@ use trace::file;
 use viewer::PASSING_FILE;
 
 /// How often a long search reports its progress.
-const TELLING: Duration = Duration::from_secs(2);
+const PROGRESS_INTERVAL: Duration = Duration::from_secs(2);
 
 /// How much longer the search may take than a test. The process itself stops searching before that.
-const SEARCH: Duration = Duration::from_secs(120);
+const SEARCH_TIME: Duration = Duration::from_secs(120);
 
 /// At most this many choices of a schedule are printed. `shrunk.json` contains the others.
-const PRINTED: usize = 10;
+const MAX_PRINTED_CHOICES: usize = 10;
 
 /// Looks for a smaller run that fails like the seed that the arguments name.
-pub fn shrink(course: &Course, arguments: &TestArguments) -> Result<Exit, Refusal> {
+pub fn shrink(course: &Course, arguments: &TestArguments) -> Result<Exit, CommandError> {
     let tests = select(course, &arguments.selectors)?;
     let seed = arguments.request.seeds.filter(|seeds| seeds.count() == Some(1)).map(Seeds::last);
     let plain = !arguments.check_determinism && arguments.choices.is_none();
@@ -44,8 +46,8 @@ pub fn shrink(course: &Course, arguments: &TestArguments) -> Result<Exit, Refusa
     };
     let selected = *selected;
     let session = Session::begin(arguments, tests)?;
-    let built = session.build(Profile::of_search(session.arguments))?;
-    let search = Search { session: &session, built: &built, selected, seed };
+    let built = session.build(Profile::for_search(session.arguments))?;
+    let search = ShrinkSearch { session: &session, built: &built, selected, seed };
     match search.run()? {
         Some(text) => Console::open().print(&text),
         None => return Ok(Exit::Interrupted(session.interrupt.signal().unwrap_or_default())),
@@ -54,16 +56,16 @@ pub fn shrink(course: &Course, arguments: &TestArguments) -> Result<Exit, Refusa
     Ok(Exit::Passed)
 }
 
-struct Search<'s> {
+struct ShrinkSearch<'s> {
     session: &'s Session<'s>,
-    built: &'s Built,
+    built: &'s BuildOutput,
     selected: SelectedTest<'s>,
     seed: u64,
 }
 
-impl Search<'_> {
+impl ShrinkSearch<'_> {
     /// Returns the text to print, or `None` if all runs were stopped.
-    fn run(&self) -> Result<Option<String>, Refusal> {
+    fn run(&self) -> Result<Option<String>, CommandError> {
         let run = RunId { shrunk: true, ..RunId::simulated(&self.selected.test.name, self.seed) };
         let found = self.built.artifacts.begin(&run)?;
         let Some(given) = self.search(&found)? else { return Ok(None) };
@@ -72,12 +74,12 @@ impl Search<'_> {
         }
         let (name, seed) = (&self.selected.test.name, self.seed);
         if given.verdict == RunVerdict::Pass {
-            return Err(Refusal::from(format!(
+            return Err(CommandError::from(format!(
                 "{name} passes with seed {seed}: there is nothing to shrink. make sim TEST={name} \
                  SEEDS=1000 looks for seeds that fail"
             )));
         }
-        let Ok(shrunk) = Shrunk::read(&found.file(SHRUNK)) else {
+        let Ok(shrunk) = ShrinkResult::read(&found.file(SHRUNK_FILE)) else {
             let (word, what) = (given.verdict, given.what.unwrap_or_default());
             return Err(format!("cannot shrink {name} with seed {seed}: {word} {what}").into());
         };
@@ -88,15 +90,16 @@ impl Search<'_> {
     /// Starts a test process that searches for a smaller run, and prints its progress.
     fn search(&self, found: &RunFiles) -> io::Result<Option<Run>> {
         let mut runner = self.session.runner(self.built);
-        runner.limits.grace += SEARCH;
+        runner.limits.grace += SEARCH_TIME;
         let earlier = RunId::simulated(&self.selected.test.name, self.seed);
-        let earlier = self.built.artifacts.earlier(&earlier);
+        let earlier = self.built.artifacts.kept_files_of(&earlier);
         let seeds = Seeds::one(self.seed);
-        runner.request.follow = earlier.and_then(|it| kept_choices(&it, self.session, seeds));
+        runner.request.follow =
+            earlier.and_then(|it| matching_kept_choices(&it, self.session, seeds));
         runner.request.shrink = Some(found.file(""));
         let done = AtomicBool::new(false);
         thread::scope(|scope| {
-            scope.spawn(|| tell_progress(&found.file("progress.txt"), &done));
+            scope.spawn(|| print_progress(&found.file("progress.txt"), &done));
             let result = runner.shrink(&self.selected, self.seed, found);
             done.store(true, Ordering::Relaxed);
             result
@@ -108,71 +111,73 @@ impl Search<'_> {
         &self,
         run: &RunId,
         found: &RunFiles,
-        mut shrunk: Shrunk,
-    ) -> io::Result<Option<(Run, Shrunk)>> {
+        mut shrunk: ShrinkResult,
+    ) -> io::Result<Option<(Run, ShrinkResult)>> {
         let passing = found.file("passing.txt");
-        let passing = if passing.exists() { self.play(&passing)? } else { None };
+        let passing = if passing.exists() { self.simulate_with_log(&passing)? } else { None };
         // The next run may replace these files, so they are read first.
         let events = passing.and_then(|passing| fs::read(passing.files.file(file::NAME)).ok());
-        let Some(Played { files, mut result }) = self.play(&found.file(CHOICES))? else {
+        let Some(LoggedRun { files, mut result }) =
+            self.simulate_with_log(&found.file(CHOICES_FILE))?
+        else {
             return Ok(None);
         };
         if let Some(events) = events {
             fs::write(files.file(PASSING_FILE), events)?;
-            shrunk.parting = parting(&files.file(file::NAME), &files.file(PASSING_FILE));
+            shrunk.parting = find_divergence(&files.file(file::NAME), &files.file(PASSING_FILE));
         }
-        shrunk.write(&files.file(SHRUNK))?;
+        shrunk.write(&files.file(SHRUNK_FILE))?;
         result.needs_choices = true;
         result.files = Some(self.built.artifacts.replace(files, run)?);
         Ok(Some((result, shrunk)))
     }
 
     /// Simulates the run with these choices, and keeps its log.
-    fn play(&self, choices: &Path) -> io::Result<Option<Played>> {
+    fn simulate_with_log(&self, choices: &Path) -> io::Result<Option<LoggedRun>> {
         let header = ChoicesFile::read(choices).map_err(io::Error::other)?.header;
         let simulation = header.simulation().map_err(io::Error::other)?;
         let runner = self.session.runner(self.built);
         let follow = Some(choices.to_owned());
         let request = TestRequest { simulation, follow, ..runner.request.clone() };
         let runner = Runner { request, ..runner };
-        runner.play(&self.selected, Seeds::one(header.seed))
+        runner.simulate_with_log(&self.selected, Seeds::one(header.seed))
     }
 
     /// Reports the failure of the smaller run, then how that run differs from the original.
-    fn report(&self, smaller: &Run, shrunk: &Shrunk) -> String {
+    fn report(&self, smaller: &Run, shrunk: &ShrinkResult) -> String {
         let (selected, width) = (&self.selected, terminal::width());
         let failure = Failure { selected, run: smaller, also: &[] };
         let mut lines = Lines::new(width);
-        lines.add("smaller", &comparison(&shrunk.from, &shrunk.to));
+        lines.add("smaller", &describe_reduction(&shrunk.from, &shrunk.to));
         if shrunk.to.seed != self.seed {
             lines.add("", &format!("with seed {} instead of {}", shrunk.to.seed, self.seed));
         }
-        for (number, choice) in shrunk.schedule.iter().take(PRINTED).enumerate() {
+        for (number, choice) in shrunk.schedule.iter().take(MAX_PRINTED_CHOICES).enumerate() {
             lines.add(if number == 0 { "schedule" } else { "" }, choice);
         }
-        if shrunk.schedule.len() > PRINTED {
-            lines.add("", &format!("... and more, in {SHRUNK}"));
+        if shrunk.schedule.len() > MAX_PRINTED_CHOICES {
+            lines.add("", &format!("... and more, in {SHRUNK_FILE}"));
         }
-        if let Some(passes) = passing(shrunk) {
+        if let Some(passes) = passing_run_line(shrunk) {
             lines.add("passes", &passes);
         }
         failure.report(Console::open().colors, width) + &lines.text() + "\n"
     }
 }
 
-fn parting(failing: &Path, passing: &Path) -> Option<Parting> {
+fn find_divergence(failing: &Path, passing: &Path) -> Option<Divergence> {
     let (failing, passing) = (file::read(failing).ok()?, file::read(passing).ok()?);
     let (event, other) = viewer::parting(&failing, &passing)?;
     let (parts_at, event, passing_event) = (event.at.as_secs_f64(), event.number, other.number);
-    Some(Parting { parts_at, event, passing_event })
+    Some(Divergence { parts_at, event, passing_event })
 }
 
 /// Prints the progress that the process writes to a file, every two seconds.
-fn tell_progress(file: &Path, done: &AtomicBool) {
+fn print_progress(file: &Path, done: &AtomicBool) {
     let (mut told, mut last) = (Instant::now(), String::new());
     while !done.load(Ordering::Relaxed) {
-        thread::sleep(TELLING / 40);
-        if told.elapsed() < TELLING {
+        thread::sleep(PROGRESS_INTERVAL / 40);
+        if told.elapsed() < PROGRESS_INTERVAL {
             continue;
         }
         told = Instant::now();
@@ -187,7 +192,7 @@ fn tell_progress(file: &Path, done: &AtomicBool) {
 
 /// Describes how a run is smaller: "also on a reliable network, without late threads, with 14 of
 /// 3812 preemptions, after 2.1 s of virtual time instead of 9.8 s".
-fn comparison(from: &Size, to: &Size) -> String {
+fn describe_reduction(from: &RunSize, to: &RunSize) -> String {
     let mut parts = Vec::new();
     if to.reliable_network && !from.reliable_network {
         parts.push(String::from("also on a reliable network"));
@@ -195,9 +200,9 @@ fn comparison(from: &Size, to: &Size) -> String {
     if to.none_slow && !from.none_slow {
         parts.push(String::from("without slow services and disks"));
     }
-    parts.extend(fewer("late threads", from.late, to.late));
-    parts.extend(fewer("preemptions", from.preemptions, to.preemptions));
-    parts.extend(fewer("other choices", from.other_choices, to.other_choices));
+    parts.extend(reduction_phrase("late threads", from.late, to.late));
+    parts.extend(reduction_phrase("preemptions", from.preemptions, to.preemptions));
+    parts.extend(reduction_phrase("other choices", from.other_choices, to.other_choices));
     let [before, after] = [from, to].map(|size| format!("{:.1} s", size.virtual_seconds));
     if before != after {
         parts.push(format!("after {after} of virtual time instead of {before}"));
@@ -208,7 +213,7 @@ fn comparison(from: &Size, to: &Size) -> String {
     parts.join(", ")
 }
 
-fn fewer(what: &str, from: usize, to: usize) -> Option<String> {
+fn reduction_phrase(what: &str, from: usize, to: usize) -> Option<String> {
     match to {
         0 => (from > 0).then(|| format!("without {what} (there were {from})")),
         _ => Some(format!("with {to} of {from} {what}")),
@@ -216,7 +221,7 @@ fn fewer(what: &str, from: usize, to: usize) -> Option<String> {
 }
 
 /// Describes where the nearest run that passes diverges from the smaller run.
-fn passing(shrunk: &Shrunk) -> Option<String> {
+fn passing_run_line(shrunk: &ShrinkResult) -> Option<String> {
     let (seed, parting) = (shrunk.passing_seed?, shrunk.parting?);
     let which = match seed == shrunk.to.seed {
         true => String::from("without the last choice that matters"),

@@ -3,16 +3,16 @@
 //! failure of each kind.
 
 mod checkpoint;
-mod code;
+mod code_version;
 
 use crate::cli::StressArguments;
-use crate::exit::{Exit, Refusal};
+use crate::exit::{CommandError, Exit};
 use crate::report::console::Console;
 use crate::report::json::open_json;
 use crate::report::{failures, stress as report, table, terminal};
 use crate::run::profile::Profile;
 use crate::run::results::Results;
-use crate::run::share::Share;
+use crate::run::share::RunShare;
 use crate::session::{RunEvent, RunLoop, Session, selected};
 use crate::text::{labelled, short};
 use checkpoint::Checkpoint;
@@ -23,18 +23,18 @@ use std::fs::{self, File};
 use std::path::Path;
 use std::time::Instant;
 
-pub fn stress(course: &Course, arguments: &StressArguments) -> Result<Exit, Refusal> {
+pub fn stress(course: &Course, arguments: &StressArguments) -> Result<Exit, CommandError> {
     let StressArguments { tests, modes, time, runs, resume, share } = arguments;
     let selected = selected(course, tests)?;
     let json = open_json(tests.json.as_deref())?;
     let session = Session::begin(tests, selected)?;
-    let mut built = session.build(Profile::of_search(tests))?;
+    let mut built = session.build(Profile::for_search(tests))?;
     // The student may rebuild the tests in the meantime, so the runs use copies of the binaries.
-    built.executables.copy_to(&built.artifacts.running)?;
-    let _locked = locked(&built.artifacts.root, *share)?;
+    built.executables.copy_to(&built.artifacts.invocation_folder)?;
+    let _locked = lock_folder(&built.artifacts.root, *share)?;
     // Several shares may use the same folder, so a share does not remove any files.
-    if !resume && *share == Share::WHOLE {
-        session.clear(&built)?;
+    if !resume && *share == RunShare::WHOLE {
+        session.remove_kept_runs(&built)?;
     }
     let mut results =
         Results::unbounded(&session.tests, modes, checkpoint::setup(arguments)?, *share);
@@ -51,7 +51,11 @@ pub fn stress(course: &Course, arguments: &StressArguments) -> Result<Exit, Refu
         if let RunEvent::Ended(job, run) = event {
             if failure_kinds(results) > announced {
                 announced += 1;
-                console.print(&report::new_kind(&session.tests[job.test], run, console.colors));
+                console.print(&report::new_failure_line(
+                    &session.tests[job.test],
+                    run,
+                    console.colors,
+                ));
             }
             return;
         }
@@ -60,13 +64,13 @@ pub fn stress(course: &Course, arguments: &StressArguments) -> Result<Exit, Refu
         console.progress(done, of, || text);
         checkpoint.write_if_due(results);
     });
-    console.close_live();
+    console.close_live_display();
     let exit = match session.interrupt.signal() {
         // If the user set no limit, Ctrl-C is the normal way to stop.
         Some(signal) if time.is_some() || runs.is_some() => Exit::Interrupted(signal),
-        _ => results.exit_of_search(),
+        _ => results.exit_by_failures(),
     };
-    console.print(&closing(&results, exit, &console));
+    console.print(&final_summary(&results, exit, &console));
     let badge = built.artifacts.root.join("badge.svg");
     let has_passed = exit == Exit::Passed && results.finished_runs() > 0;
     if has_passed && fs::write(&badge, report::badge(&results)).is_ok() {
@@ -81,14 +85,14 @@ pub fn stress(course: &Course, arguments: &StressArguments) -> Result<Exit, Refu
 
 /// Locks the folder until the result is dropped. Several shares may use the folder at the same
 /// time. Other invocations would write to the same files.
-fn locked(folder: &Path, share: Share) -> Result<File, Refusal> {
+fn lock_folder(folder: &Path, share: RunShare) -> Result<File, CommandError> {
     let file = File::open(folder)?;
     let lock = match share {
-        Share::WHOLE => FlockOperation::NonBlockingLockExclusive,
+        RunShare::WHOLE => FlockOperation::NonBlockingLockExclusive,
         _ => FlockOperation::NonBlockingLockShared,
     };
     match flock(&file, lock) {
-        Err(Errno::WOULDBLOCK) => Err(Refusal::from(format!(
+        Err(Errno::WOULDBLOCK) => Err(CommandError::from(format!(
             "another make stress is using {}: stop it, give each run its own SHARD (--shard), or \
              set a different CARGO_TARGET_DIR",
             folder.display()
@@ -104,7 +108,7 @@ fn failure_kinds(results: &Results) -> usize {
 }
 
 /// Returns the table, the shortest failures and the last line.
-fn closing(results: &Results, exit: Exit, console: &Console) -> String {
+fn final_summary(results: &Results, exit: Exit, console: &Console) -> String {
     let (colors, columns) = (console.colors, terminal::width());
     let mut text = format!("\n{}\n", table::table(&results.tests, colors, columns));
     // The reports are in course order, whatever the mode.
@@ -117,5 +121,5 @@ fn closing(results: &Results, exit: Exit, console: &Console) -> String {
             "runs that could not be started: {faults} (the first error is above the table)\n"
         );
     }
-    text + &report::closing(results, exit, colors)
+    text + &report::final_summary(results, exit, colors)
 }

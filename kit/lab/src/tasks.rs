@@ -2,7 +2,7 @@
 //! part, found in the student's crates. A task is `todo!("2A: ...")` in a function, or the comment
 //! `// TODO 2A: ...` where a field, a line or an item is missing.
 
-use crate::exit::Refusal;
+use crate::exit::CommandError;
 use crate::report::terminal;
 use crate::text::{counted, short, wrapped};
 use course::{Course, Part, STUDENT_CRATES};
@@ -29,7 +29,7 @@ pub fn workspace() -> PathBuf {
     course::root().to_owned()
 }
 
-pub fn tasks(course: &Course, words: &[String]) -> Result<String, Refusal> {
+pub fn tasks(course: &Course, words: &[String]) -> Result<String, CommandError> {
     let mut parts: Vec<&Part> = Vec::new();
     for word in words {
         let named = course.parts_named(word);

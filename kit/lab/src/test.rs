@@ -3,39 +3,39 @@
 
 use crate::cli::TestArguments;
 use crate::dependencies;
-use crate::exit::{Exit, Refusal};
+use crate::exit::{CommandError, Exit};
 use crate::progress::Progress;
 use crate::report::console::Console;
-use crate::report::json::{Document, open_json};
+use crate::report::json::{TestReportJson, open_json};
 use crate::report::{failures, reached, summary, table, terminal};
 use crate::run::results::Results;
-use crate::session::{Built, RunLoop, Session, selected};
+use crate::session::{BuildOutput, RunLoop, Session, selected};
 use crate::tasks::workspace;
 use crate::text::counted;
-use course::{Course, Mode, Reference};
+use course::{Course, Mode, ReferenceCoverage};
 
-pub fn test(course: &Course, arguments: &TestArguments) -> Result<Exit, Refusal> {
+pub fn test(course: &Course, arguments: &TestArguments) -> Result<Exit, CommandError> {
     let tests = selected(course, arguments)?;
     dependencies::warn(&workspace());
     let json = open_json(arguments.json.as_deref())?;
     let (session, mode) = (Session::begin(arguments, tests)?, arguments.request.mode);
     let mut results = Results::new(&session.tests, mode, arguments.runs());
     let ended = session.build(session.profile()).and_then(|built| {
-        session.clear(&built)?;
+        session.remove_kept_runs(&built)?;
         Ok(run(course, &session, &built, &mut results))
     });
     if let Some(json) = json {
-        let exit = ended.as_ref().map_or_else(|refusal| refusal.exit, |exit| *exit);
-        json.write(&Document::new(&results, session.jobs(mode), exit))?;
+        let exit = ended.as_ref().map_or_else(|error| error.exit, |exit| *exit);
+        json.write(&TestReportJson::new(&results, session.jobs(mode), exit))?;
     }
     ended
 }
 
-fn run(course: &Course, session: &Session, built: &Built, results: &mut Results) -> Exit {
+fn run(course: &Course, session: &Session, built: &BuildOutput, results: &mut Results) -> Exit {
     let mut console = Console::open();
     console.print(&heading(session));
     RunLoop::new(session, built, None).run(results, &mut |event, it| console.show(event, it));
-    console.close_live();
+    console.close_live_display();
     if let Some(files) = failures::first(&results.tests).and_then(|run| run.files.as_ref())
         && files.exists()
     {
@@ -43,7 +43,7 @@ fn run(course: &Course, session: &Session, built: &Built, results: &mut Results)
         let _ = built.artifacts.point_latest_at(files);
     }
     let signal = session.interrupt.signal();
-    console.print(&closing(results, signal, &console));
+    console.print(&final_summary(results, signal, &console));
     console.print(&summary::beyond(results, course));
     Progress::note(&built.artifacts.root, results);
     results.exit(signal)
@@ -60,7 +60,7 @@ fn heading(session: &Session) -> String {
         Mode::Process | Mode::Os => String::new(),
     };
     let (times, figures) = match (runs, session.arguments.request.seeds) {
-        (1, _) => (String::new(), format!(" {}", summary::figures(&session.tests))),
+        (1, _) => (String::new(), format!(" {}", summary::figures_legend(&session.tests))),
         (_, Some(seeds)) => (format!(", {runs} seeds each ({seeds})"), String::new()),
         _ => (format!(", {runs} runs each"), String::new()),
     };
@@ -68,21 +68,21 @@ fn heading(session: &Session) -> String {
     format!("{tests}{times}{how}, {jobs} at a time.{figures}{virtual_time}\n")
 }
 
-fn closing(results: &Results, signal: Option<i32>, console: &Console) -> String {
+fn final_summary(results: &Results, signal: Option<i32>, console: &Console) -> String {
     let mut text = String::from("\n");
     let width = terminal::width();
     if results.runs_per_test() > 1 {
         text += &table::table(&results.tests, console.colors, width);
-        text += &summary::notes(results);
+        text += &summary::notes_of_passed_runs(results);
         text += "\n";
     }
     text += &failures::reports(results, console.colors, width);
     if results.has_many_seeds() {
-        let reached = reached::lines(results, &Reference::load());
+        let reached = reached::lines(results, &ReferenceCoverage::load());
         if !reached.is_empty() {
             text += &format!("{reached}\n");
         }
     }
-    text += &summary::points(results);
-    text + &summary::closing(results, signal, console.colors)
+    text += &summary::points_table(results);
+    text + &summary::final_summary(results, signal, console.colors)
 }

@@ -29,7 +29,7 @@ pub fn upgrade(root: &Path) -> io::Result<String> {
 
 #[test]
 fn an_old_solution_is_changed_once() {
-    let tree = crate::sample::Directory::new("upgrade");
+    let tree = crate::sample::TempDirectory::new("upgrade");
     fs::create_dir_all(tree.join("raft/src")).expect("writable");
     let files = [tree.join("raft/Cargo.toml"), tree.join(PERSISTER)];
     fs::write(&files[0], "[dependencies]\nlog = \"0.4\"\n").expect("writable");

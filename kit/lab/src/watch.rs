@@ -4,12 +4,12 @@
 //! It finds saved files by polling their modification times. This works everywhere, even on network
 //! file systems and in containers, where the system reports no events.
 
-use crate::exit::{Exit, Refusal};
+use crate::exit::{CommandError, Exit};
 use crate::next;
 use crate::progress::{Last, Progress};
-use crate::report::terminal::Keys;
+use crate::report::terminal::KeyReader;
 use crate::run::interrupt::Interrupt;
-use crate::select::{all_of, select};
+use crate::select::{check_all_in_part, select};
 use crate::tasks::{sources, workspace};
 use course::{Course, STUDENT_CRATES};
 use rustix::process::{Pid, Signal, kill_process};
@@ -22,26 +22,27 @@ use std::thread::sleep;
 use std::time::{Duration, Instant, SystemTime};
 
 /// How often to check the keys, the sources and the running program.
-const PAUSE: Duration = Duration::from_millis(50);
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
 /// Explains the keys, below each result.
-const KEYS: &str = "r run again  n next failing test  h hint  l log  p picture  s stress  q quit";
+const KEY_HELP: &str =
+    "r run again  n next failing test  h hint  l log  p picture  s stress  q quit";
 
 /// Clears the screen and the scrollback buffer, and moves the cursor to the top.
-const CLEAR: &str = "\x1b[2J\x1b[3J\x1b[H";
+const CLEAR_SCREEN: &str = "\x1b[2J\x1b[3J\x1b[H";
 
 /// Watches the student's crates until the user quits.
 ///
 /// Without words, it tests the first part that is not done.
-pub fn watch(course: &Course, words: &[String], part: Option<&str>) -> Result<Exit, Refusal> {
+pub fn watch(course: &Course, words: &[String], part: Option<&str>) -> Result<Exit, CommandError> {
     let present = [next::present_part(course)];
     let words = if words.is_empty() { &present } else { words };
     let tests = select(course, words)?;
-    part.map_or(Ok(()), |part| all_of(course, part, &tests))?;
+    part.map_or(Ok(()), |part| check_all_in_part(course, part, &tests))?;
     let no_keys = "lab watch needs a terminal; make test-2A MODE=sim runs the tests once";
-    let keys = Keys::begin().ok_or_else(|| String::from(no_keys))?;
+    let keys = KeyReader::begin().ok_or_else(|| String::from(no_keys))?;
     let interrupt = Interrupt::watch()?;
-    let mut watch = Watch { course, words, running: None, level: 0, failing: 0 };
+    let mut watch = Watch { course, words, running: None, hint_level: 0, failing: 0 };
     let mut saved = None;
     while interrupt.signal().is_none() {
         let now = last_saved(&workspace());
@@ -51,12 +52,12 @@ pub fn watch(course: &Course, words: &[String], part: Option<&str>) -> Result<Ex
         }
         match key {
             _ if now != saved => watch.test(watch.words.to_vec())?,
-            Some(key) => watch.press(key)?,
+            Some(key) => watch.handle_key(key)?,
             None => {}
         }
         saved = now;
-        watch.look()?;
-        sleep(PAUSE);
+        watch.report_if_finished()?;
+        sleep(POLL_INTERVAL);
     }
     watch.stop()?;
     Ok(Exit::Passed)
@@ -74,13 +75,13 @@ struct Watch<'w> {
     words: &'w [String],
     running: Option<(Child, Instant)>,
     /// The level of the hint that was shown last.
-    level: u32,
+    hint_level: u32,
     /// How often the user asked for the next failing test.
     failing: usize,
 }
 
 impl Watch<'_> {
-    fn press(&mut self, key: u8) -> io::Result<()> {
+    fn handle_key(&mut self, key: u8) -> io::Result<()> {
         match key {
             b'r' => self.test(self.words.to_vec()),
             b'n' => {
@@ -92,8 +93,8 @@ impl Watch<'_> {
                 self.test(vec![test.clone()])
             }
             b'h' => {
-                self.level = self.level % 3 + 1;
-                self.start(&["hint", "--level", &self.level.to_string()], &[])
+                self.hint_level = self.hint_level % 3 + 1;
+                self.start(&["hint", "--level", &self.hint_level.to_string()], &[])
             }
             b'l' => self.start(&["log"], &[]),
             b'p' => self.start(&["picture"], &[]),
@@ -110,14 +111,14 @@ impl Watch<'_> {
     }
 
     fn test(&mut self, words: Vec<String>) -> io::Result<()> {
-        self.level = 0;
+        self.hint_level = 0;
         self.start(&["test", "--mode=sim", "--first"], &words)
     }
 
     /// Stops the running program, then starts this program with other arguments.
     fn start(&mut self, command: &[&str], words: &[String]) -> io::Result<()> {
         self.stop()?;
-        print!("{CLEAR}");
+        print!("{CLEAR_SCREEN}");
         io::stdout().flush()?;
         let mut lab = Command::new(env::current_exe()?);
         lab.args(command).args(words).stdin(Stdio::null());
@@ -126,10 +127,10 @@ impl Watch<'_> {
     }
 
     /// Explains the keys when the running program has ended, and says how long it took.
-    fn look(&mut self) -> io::Result<()> {
+    fn report_if_finished(&mut self) -> io::Result<()> {
         let Some((running, began)) = &mut self.running else { return Ok(()) };
         if running.try_wait()?.is_some() {
-            println!("\n{:.1} s in total\n{KEYS}", began.elapsed().as_secs_f64());
+            println!("\n{:.1} s in total\n{KEY_HELP}", began.elapsed().as_secs_f64());
             self.running = None;
         }
         Ok(())
@@ -146,7 +147,7 @@ impl Watch<'_> {
 
 #[test]
 fn the_source_that_was_saved_last_is_found() {
-    let tree = crate::sample::Directory::new("watch");
+    let tree = crate::sample::TempDirectory::new("watch");
     assert_eq!(last_saved(&tree), None);
     let save = |path: &str, second: u64| {
         let path = tree.join(path);

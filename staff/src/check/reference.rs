@@ -71,7 +71,8 @@ fn simulate(check: &CheckRun, arguments: &str) -> Result<(), Problem> {
     let results = run_lab_test(check, arguments, &[], &target_directory().join("check.json"))?;
     // Settings such as PCT change what a seed does.
     let request = TestRequest::from_environment();
-    let is_default = request.is_ok_and(|request| request.variables_of_a_seed().next().is_none());
+    let is_default =
+        request.is_ok_and(|request| request.seed_affecting_variables().next().is_none());
     if is_default { seed_hashes::compare_with_record(&results) } else { Ok(()) }
 }
 

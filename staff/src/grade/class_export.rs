@@ -159,7 +159,7 @@ fn folders_and_files<'f>(
 
 /// Whether an entry may contain files. Archives need not list their folders.
 fn is_folder(file: Option<&SubmittedFile>) -> bool {
-    matches!(file, None | Some(SubmittedFile::Folder | SubmittedFile::Unreadable(_)))
+    matches!(file, None | Some(SubmittedFile::Folder | SubmittedFile::InvalidRequest(_)))
 }
 
 /// Returns the outermost files and folders that are neither in a folder nor contain it.

@@ -9,7 +9,7 @@ use std::time::Duration;
 /// The limits for compiling a submission. A normal one takes a few seconds and half a GiB.
 pub const SUBMISSION_COMPILE_LIMITS: CompileLimits = CompileLimits {
     time: Duration::from_secs(600),
-    processor: Duration::from_secs(60),
+    cpu_time: Duration::from_secs(60),
     memory_mib: 4096,
 };
 
@@ -17,8 +17,8 @@ pub const SUBMISSION_COMPILE_LIMITS: CompileLimits = CompileLimits {
 /// contains the submitted manifests, by crate name.
 pub fn explain_compile_error(said: &str, manifests: &BTreeMap<String, String>) -> String {
     if ["memory allocation of", "(signal: "].iter().any(|end| said.contains(end)) {
-        let CompileLimits { processor, memory_mib, .. } = SUBMISSION_COMPILE_LIMITS;
-        let seconds = processor.as_secs();
+        let CompileLimits { cpu_time, memory_mib, .. } = SUBMISSION_COMPILE_LIMITS;
+        let seconds = cpu_time.as_secs();
         return format!(
             "it takes more than {seconds} s of CPU time or {memory_mib} MiB to compile"
         );

@@ -29,7 +29,7 @@ pub enum SubmittedFile {
     /// A folder or an archive that is not read, because its name is hidden or that of a build.
     Skipped,
     /// Something that must not or cannot be read, with the reason.
-    Unreadable(String),
+    InvalidRequest(String),
 }
 
 impl SubmittedFile {
@@ -41,7 +41,7 @@ impl SubmittedFile {
             SubmittedFile::Folder
             | SubmittedFile::Other
             | SubmittedFile::Skipped
-            | SubmittedFile::Unreadable(_) => Ok(Vec::new()),
+            | SubmittedFile::InvalidRequest(_) => Ok(Vec::new()),
         }
     }
 }
@@ -82,18 +82,18 @@ fn read_folder(folder: &Path, place: &Path, into: &mut SubmittedFiles) -> io::Re
         }
         let metadata = entry.metadata()?;
         let file = if metadata.is_symlink() {
-            SubmittedFile::Unreadable(String::from("is a link"))
+            SubmittedFile::InvalidRequest(String::from("is a link"))
         } else if metadata.is_dir() {
             match read_folder(&path, &place, into) {
                 Ok(()) => SubmittedFile::Folder,
-                Err(error) => SubmittedFile::Unreadable(format!("cannot be read: {error}")),
+                Err(error) => SubmittedFile::InvalidRequest(format!("cannot be read: {error}")),
             }
         } else if !metadata.is_file() {
             // Reading a pipe could take forever.
-            SubmittedFile::Unreadable(String::from("is neither a file nor a folder"))
+            SubmittedFile::InvalidRequest(String::from("is neither a file nor a folder"))
         } else if archive_stem(&place).is_some() {
             read_archive(&path, &place, into)
-                .map_or_else(SubmittedFile::Unreadable, |()| SubmittedFile::Folder)
+                .map_or_else(SubmittedFile::InvalidRequest, |()| SubmittedFile::Folder)
         } else if is_source_or_manifest(&place) {
             SubmittedFile::OnDisk(path, metadata.len())
         } else {
@@ -198,7 +198,7 @@ fn is_unsupported_archive(path: &Path) -> bool {
 /// Classifies a file that is neither read nor unpacked.
 fn classify_unread_file(path: &Path) -> SubmittedFile {
     match is_unsupported_archive(path) {
-        true => SubmittedFile::Unreadable(String::from(UNSUPPORTED_ARCHIVE_MESSAGE)),
+        true => SubmittedFile::InvalidRequest(String::from(UNSUPPORTED_ARCHIVE_MESSAGE)),
         false => SubmittedFile::Other,
     }
 }
@@ -293,7 +293,7 @@ impl Unpacker<'_> {
     fn add_unread(&mut self, path: PathBuf, is_folder: bool, is_link: bool) {
         let file = match (is_folder, is_link) {
             (true, _) => SubmittedFile::Folder,
-            (_, true) => SubmittedFile::Unreadable(String::from("is a link")),
+            (_, true) => SubmittedFile::InvalidRequest(String::from("is a link")),
             _ => classify_unread_file(&path),
         };
         if is_left_out(&path) {
@@ -317,7 +317,7 @@ impl Unpacker<'_> {
             };
             self.depth -= 1;
             self.budget.memory_bytes_left.set(self.budget.memory_bytes_left.get() + length);
-            unpacked.map_or_else(SubmittedFile::Unreadable, |()| SubmittedFile::Folder)
+            unpacked.map_or_else(SubmittedFile::InvalidRequest, |()| SubmittedFile::Folder)
         };
         self.files.insert(path, file);
         Ok(())

@@ -26,7 +26,7 @@ use std::time::Duration;
 /// The limits for compiling the kit, which happens once.
 const KIT_COMPILE_LIMITS: CompileLimits = CompileLimits {
     time: Duration::from_secs(3600),
-    processor: Duration::from_secs(3600),
+    cpu_time: Duration::from_secs(3600),
     memory_mib: SUBMISSION_COMPILE_LIMITS.memory_mib,
 };
 
@@ -120,7 +120,7 @@ impl Grader<'_> {
             });
             let folder = target_directory().join(format!("course/grade-{number}"));
             let mut work_tree = WorkTree::in_folder(&folder)?;
-            work_tree.build_anew()?;
+            work_tree.reset_build()?;
             work_tree.make(self.handout)?;
             if let Some(why) = work_tree.isolate()? {
                 eprintln!(
@@ -143,7 +143,7 @@ impl Grader<'_> {
                 format!("the handout does not compile on this machine: {}", first_error(&said))
             })?;
         }
-        work_tree.make_runner()?;
+        work_tree.build_runner()?;
         let of_tests = packages.iter().map(|parts| parts[0].package.as_str());
         work_tree.keep_build(STUDENT_CRATES.into_iter().chain(of_tests))
     }
@@ -168,7 +168,7 @@ impl Grader<'_> {
         work_tree: &WorkTree,
     ) -> Result<BTreeMap<String, PartResults>, String> {
         work_tree.replace(&with_crates(self.handout, &submission.sources))?;
-        work_tree.build_anew()?;
+        work_tree.reset_build()?;
         work_tree.upgrade()?;
         let mut found = BTreeMap::new();
         for parts in self.parts_by_package() {
@@ -210,8 +210,10 @@ impl Grader<'_> {
         for name in self.student_dependencies(&parts[0].package) {
             let is_handed_in = sources.contains_key(&Path::new(name).join("src/lib.rs"));
             if is_handed_in
-                && let Some(reason) =
-                    forbidden_code::find_forbidden_code(&work_tree.read_for(name)?, sources)
+                && let Some(reason) = forbidden_code::find_forbidden_code(
+                    &work_tree.files_compiled_for(name)?,
+                    sources,
+                )
             {
                 return Ok(Some(reason));
             }
@@ -235,7 +237,7 @@ impl Grader<'_> {
             }
             let arguments: Vec<&str> =
                 ["test", "OPTIMIZED=1"].into_iter().chain(batch.split(' ')).collect();
-            let made = work_tree.make_target(&arguments, &open, &variables);
+            let made = work_tree.run_make_tests(&arguments, &open, &variables);
             let (results, said) = made.map_err(|said| self.redact_for_student(said))?;
             match results.ended.as_str() {
                 "passed" | "failed" | "undecided" => found.push(results),

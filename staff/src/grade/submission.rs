@@ -64,7 +64,7 @@ pub fn read(files: &SubmittedFiles) -> Result<Submission, SubmissionError> {
 
 fn explain_no_sources(files: &SubmittedFiles) -> SubmissionError {
     let unread = files.iter().find_map(|(path, file)| match file {
-        SubmittedFile::Unreadable(why) => Some(format!("{} {why}", path.display())),
+        SubmittedFile::InvalidRequest(why) => Some(format!("{} {why}", path.display())),
         // Canvas renames a file that is uploaded again: `lib-1.rs`.
         _ if path.iter().count() == 1 && path.extension().is_some_and(|it| it == "rs") => {
             Some(format!("{} belongs to no crate: put it into its crate's src", path.display()))
@@ -97,8 +97,8 @@ fn read_sources(files: &SubmittedFiles, of: &SubmittedCrate) -> Result<Tree, Sub
         let is_extra = ["main.rs", "bin"].iter().any(|extra| within.starts_with(extra));
         bytes += match file {
             // An archive among the sources is ignored, like any other file that is not a source.
-            SubmittedFile::Unreadable(_) if is_archive(&path) => continue,
-            SubmittedFile::Unreadable(why) => return Err(refuse(why)),
+            SubmittedFile::InvalidRequest(_) if is_archive(&path) => continue,
+            SubmittedFile::InvalidRequest(why) => return Err(refuse(why)),
             _ if is_extra || path.extension().is_none_or(|extension| extension != "rs") => continue,
             SubmittedFile::Folder | SubmittedFile::Other | SubmittedFile::Skipped => continue,
             SubmittedFile::Text(text) => text.len() as u64,

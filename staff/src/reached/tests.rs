@@ -2,7 +2,7 @@
 
 use super::{FILE_HEADER, format_test_counts};
 use crate::results::Results;
-use course::{Reached, Reference, Run, Simulated, Situation};
+use course::{Reached, ReferenceCoverage, Run, Simulated, Situation};
 use staff::tree::root;
 
 /// Returns the rows of a test whose runs reached these situations.
@@ -21,7 +21,7 @@ fn the_table_is_read_as_written() {
     let both = [Situation::SplitVotes, Situation::Conflicts];
     let rows = rows(&[Some(&both[1..]), Some(&both), Some(&[]), Some(&both[1..])]);
     let table = FILE_HEADER.to_owned() + &rows.expect("complete runs");
-    let reference = Reference::read(&table).expect("a valid table");
+    let reference = ReferenceCoverage::read(&table).expect("a valid table");
     assert_eq!(reference.tests().collect::<Vec<_>>(), ["count_2b"]);
     assert_eq!(reference.share("count_2b", Situation::Conflicts), 0.75);
     assert_eq!(reference.share("count_2b", Situation::SplitVotes), 0.25);
@@ -31,7 +31,7 @@ fn the_table_is_read_as_written() {
 #[test]
 fn a_test_that_reaches_nothing_is_in_the_table_and_one_that_does_not_say_is_an_error() {
     let rows_of_nothing = rows(&[Some(&[])]).expect("complete runs");
-    let reference = Reference::read(&rows_of_nothing).expect("a valid table");
+    let reference = ReferenceCoverage::read(&rows_of_nothing).expect("a valid table");
     assert_eq!(reference.tests().collect::<Vec<_>>(), ["count_2b"]);
     let problem = rows(&[None]).expect_err("the run has no record");
     assert_eq!(problem, "count_2b: a run has no record of what it reached");

@@ -82,7 +82,7 @@ fn a_build_starts_from_what_was_kept_and_from_nothing_else() {
     let build = &work_tree.build;
     let write = |name: &str| fs::write(build.join(name), name).expect("the directory is writable");
     let left = || {
-        work_tree.build_anew().expect("the directory is writable");
+        work_tree.reset_build().expect("the directory is writable");
         fs::read_dir(build).expect("the directory is readable").count()
     };
     write("of one submission");
@@ -105,5 +105,5 @@ fn the_files_of_a_crate_are_listed_in_the_compilers_folder_and_not_below_it() {
     folder.write("build/optimized/deps/raft-1.d", list);
     folder.write("build/optimized/deps/below.d/raft-2.d", "elsewhere.rs:\n");
     let files = ["raft/src/lib.rs", "/etc/a b"].map(PathBuf::from);
-    assert_eq!(work_tree.read_for("raft"), Ok(files.into()));
+    assert_eq!(work_tree.files_compiled_for("raft"), Ok(files.into()));
 }

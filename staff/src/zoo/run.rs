@@ -92,7 +92,7 @@ pub fn run(
     tests: &[String],
     variables: &[(&str, OsString)],
 ) -> Result<Results, Problem> {
-    let (results, said) = work_tree.make_target(arguments, tests, variables)?;
+    let (results, said) = work_tree.run_make_tests(arguments, tests, variables)?;
     match results.ended.as_str() {
         "not-built" => return Err(Problem::Found(format!("does not compile:\n{said}"))),
         "interrupted" | "kit-fault" => return Err(said.into()),

@@ -17,10 +17,10 @@ fn an_unknown_setting_gets_a_notice() {
         ("V", "`make help` lists the settings"),
     ] {
         let expected = format!("NOTICE: unknown setting {name} is ignored; {advice}");
-        assert_eq!(notice(name), Some(expected));
+        assert_eq!(unknown_setting_notice(name), Some(expected));
     }
     for name in Make::settings().chain(["RUST_BACKTRACE", "CARGO_TARGET_DIR", "LAB_WATCHDOG"]) {
-        assert_eq!(notice(name), None);
+        assert_eq!(unknown_setting_notice(name), None);
     }
 }
 

@@ -22,7 +22,7 @@ fn situations_have_names_of_their_own_and_sets_are_read_as_written() {
 
 #[test]
 fn the_table_of_the_reference_is_about_this_course() {
-    let (course, reference) = (Course::load(), Reference::load());
+    let (course, reference) = (Course::load(), ReferenceCoverage::load());
     for test in reference.tests() {
         assert!(course.test(test).is_some(), "reached.toml: no test {test}: run `make reached`");
     }
@@ -39,12 +39,14 @@ fn the_table_of_the_reference_is_about_this_course() {
 #[test]
 fn what_few_runs_reached_is_not_sure_to_be_reached_again() {
     let table = |what, count| {
-        Reference::read(&format!("[tests.a]\nruns = 100\n[tests.a.reached]\n{what} = {count}\n"))
+        ReferenceCoverage::read(&format!(
+            "[tests.a]\nruns = 100\n[tests.a.reached]\n{what} = {count}\n"
+        ))
     };
     for (count, share, sure) in [(4, 0.04, 0.0), (25, 0.25, 0.15), (100, 1.0, 0.8)] {
         let reference = table("conflicts", count).unwrap();
         assert_eq!(reference.share("a", Situation::Conflicts), share);
-        assert_eq!(reference.sure_share("a", Situation::Conflicts), sure);
+        assert_eq!(reference.lower_bound_share("a", Situation::Conflicts), sure);
     }
     let problem = table("\"split voices\"", 3).unwrap_err();
     assert!(problem.contains("unknown situation \"split voices\""), "{problem}");

@@ -1,7 +1,7 @@
 //! Checks that a request is read back as it was written to an environment. `mistakes.txt` in
 //! kit/lab/tests/command_line/cases checks the error messages.
 
-use super::{CHILD, HOST, MODE, Reader, Role, TestRequest, Unreadable};
+use super::{CHILD, HOST, InvalidRequest, MODE, Role, TestRequest, VariableReader};
 use crate::{Mode, SETTINGS, Seeds, Setting, Simulation};
 use std::collections::BTreeMap;
 use std::ffi::{OsStr, OsString};
@@ -9,7 +9,7 @@ use std::num::NonZeroU32;
 use std::path::PathBuf;
 use std::process::Command;
 
-fn read(variables: &[(&str, &str)]) -> Result<TestRequest, Unreadable> {
+fn read(variables: &[(&str, &str)]) -> Result<TestRequest, InvalidRequest> {
     TestRequest::from_variables(|name| {
         let found = variables.iter().find(|(known, _)| *known == name);
         found.map(|(_, value)| OsString::from(value))
@@ -59,7 +59,7 @@ fn what_is_written_is_read_back() {
         simulation: all_settings().with(name, value),
         ..full()
     });
-    let by_hand = TestRequest {
+    let from_user = TestRequest {
         role: Role::Parent,
         seeds: Some(Seeds::one(7)),
         result: None,
@@ -73,7 +73,7 @@ fn what_is_written_is_read_back() {
     let nothing = TestRequest::default();
     let (hosts, mode) = (Some(String::from("S1")), Mode::Process);
     let host = TestRequest { role: Role::Host, hosts, mode, ..TestRequest::default() };
-    for request in [full(), on_the_os, by_hand, nothing, host].into_iter().chain(policies) {
+    for request in [full(), on_the_os, from_user, nothing, host].into_iter().chain(policies) {
         assert_eq!(read_back(&request), request);
     }
 }
@@ -113,7 +113,7 @@ fn what_is_set_to_nothing_is_not_set() {
 
 #[test]
 fn a_seed_is_run_again_under_what_changes_it() {
-    let again: Vec<_> = full().variables_of_a_seed().map(|(name, _)| name).collect();
+    let again: Vec<_> = full().seed_affecting_variables().map(|(name, _)| name).collect();
     let limits = ["LAB_TIME_LIMIT", "LAB_MEMORY_MIB", "RULES"];
     let simulation = ["PREEMPT", "LATE", "REORDER", "NETWORK", "SLOW", "CLOCK"];
     assert_eq!(again, [&limits[..], &simulation].concat());
@@ -130,7 +130,7 @@ fn a_childs_seeds_are_a_range() {
 fn the_rest_of_a_request_says_where_a_problem_is_to_be_reported() {
     let variables = [("LAB_CHILD", "1"), ("LAB_RESULT", "/outcome"), ("LAB_SEED", "x")];
     let unreadable = read(&[&variables[..], &[("MODE", "sim"), ("PCT", "0")]].concat());
-    let Unreadable { problem, rest } = unreadable.expect_err("two settings are invalid");
+    let InvalidRequest { problem, rest } = unreadable.expect_err("two settings are invalid");
     assert!(problem.starts_with("LAB_SEED is \"x\""), "not the first problem: {problem}");
     assert_eq!((rest.role, rest.mode), (Role::Child, Mode::Sim));
     assert_eq!((rest.result, rest.seeds), (Some(PathBuf::from("/outcome")), None));
@@ -154,7 +154,7 @@ fn only_a_parent_without_a_mode_takes_the_mode_of_its_test() {
         (HOST, "S0", Mode::Os),
     ] {
         let variable = |asked: &str| (asked == name).then(|| OsString::from(value));
-        let request = Reader { variable, problem: None }.request(Mode::Sim);
+        let request = VariableReader { variable, problem: None }.request(Mode::Sim);
         assert_eq!(request.map(|it| it.mode), Ok(expected), "{name}={value}");
     }
 }

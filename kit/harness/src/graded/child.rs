@@ -9,8 +9,8 @@ use crate::run_context::RunContext;
 use crate::students_code::students_place;
 use crate::{failing, log, settings};
 use course::{
-    CANNOT_SET_UP, CANNOT_WRITE, Cause, CauseId, CauseKind, Lateness, PassedLine, Run, RunVerdict,
-    SeedEvent, Seeds, TestRequest, Titles, seed_with_version,
+    CANNOT_SET_UP, CANNOT_WRITE, Cause, CauseId, CauseKind, PassedLine, Run, RunVerdict, SeedEvent,
+    Seeds, TestRequest, Titles, WakeupDelays, seed_with_version,
 };
 use labrt::thread;
 use labrt::time::Instant;
@@ -164,7 +164,7 @@ impl RunReporter {
 
     /// Prints and returns the record of a scenario that failed. `lateness` is given if the machine
     /// woke threads late.
-    pub(super) fn report_failure(&self, failure: &Failure, lateness: Option<Lateness>) -> Run {
+    pub(super) fn report_failure(&self, failure: &Failure, lateness: Option<WakeupDelays>) -> Run {
         let late = lateness.map(|late| format!("\n  late     {late}")).unwrap_or_default();
         let report = format!("{}{late}", failure.to_string().trim_end());
         let run = self.report_not_passed(RunVerdict::Fail, &failing::first_line(failure), &report);

@@ -10,7 +10,7 @@ mod cores;
 
 use crate::run_context::RunContext;
 use cores::CpuUsage;
-use course::{LATE, Lateness};
+use course::{LATE_WAKEUP_DELAY, WakeupDelays};
 use labrt::sync::Mutex;
 use labrt::thread;
 use labrt::time::{Duration, Instant};
@@ -57,13 +57,13 @@ impl LatenessMonitor {
     }
 
     /// The lateness so far, if it matters and may explain a failure.
-    pub(super) fn lateness(&self, context: &RunContext) -> Option<Lateness> {
+    pub(super) fn lateness(&self, context: &RunContext) -> Option<WakeupDelays> {
         if context.is_proved_wrong() {
             return None;
         }
         let mut measured = self.statistics.lock();
         measured.end_period(Instant::now(), CpuUsage::now());
-        Some(measured.lateness()).filter(Lateness::matters)
+        Some(measured.lateness()).filter(WakeupDelays::may_affect_test)
     }
 }
 
@@ -72,7 +72,7 @@ impl WakeUpStatistics {
     fn record_wake_up(&mut self, now: Instant, due: Instant, cores: impl Fn() -> Option<CpuUsage>) {
         let late = now.saturating_duration_since(due);
         self.worst = self.worst.max(late);
-        if late > LATE {
+        if late > LATE_WAKEUP_DELAY {
             self.late_wakeups += 1;
             self.late_in_period = true;
         }
@@ -92,8 +92,8 @@ impl WakeUpStatistics {
         self.period = Some((now, cores));
     }
 
-    fn lateness(&self) -> Lateness {
-        Lateness {
+    fn lateness(&self) -> WakeupDelays {
+        WakeupDelays {
             worst_seconds: self.worst.as_secs_f64(),
             late_wakeups: self.late_wakeups,
             others_share: self.late_periods.others_share(),

@@ -2,7 +2,7 @@
 //! the same way.
 
 use super::{Directory, FIGURES, seeds_of, simulate_as};
-use course::{ChoicesFile, ChoicesHeader, RunVerdict, Shrunk, TestRequest};
+use course::{ChoicesFile, ChoicesHeader, RunVerdict, ShrinkResult, TestRequest};
 use harness::Figures;
 use labrt::sync::Mutex;
 use labrt::thread;
@@ -68,8 +68,8 @@ fn a_failure_is_shrunk_to_the_interruptions_that_matter() {
     // With an interruption at every point, any seed fails.
     let left = simulate_as(&shrink, &[("PREEMPT", "1")], loses_updates);
     assert_eq!(left.seeds(RunVerdict::Fail), [0], "{}", left.output);
-    let Shrunk { what, from, to, schedule, .. } =
-        Shrunk::read(&directory.0.join("shrunk.json")).unwrap();
+    let ShrinkResult { what, from, to, schedule, .. } =
+        ShrinkResult::read(&directory.0.join("shrunk.json")).unwrap();
     assert!(what.contains("an update is lost: "), "{what}");
     assert!(from.preemptions > 20, "{from:?}");
     assert!(to.preemptions <= 2 && to.other_choices < 10 && to.late == 0, "{to:?} {schedule:?}");

@@ -39,7 +39,7 @@ pub fn test(parsed: ParsedArgs) -> Result<TestArguments, UsageError> {
         return usage_error("CHOICES (--choices) works only with make replay (lab replay)");
     }
     let mode = parsed.get(options::MODE)?;
-    tests(parsed)?.settle(mode)
+    parse_test_options(parsed)?.resolve_mode(mode)
 }
 
 /// Reads the words after `lab replay` and `lab shrink`, which only simulate.
@@ -51,7 +51,7 @@ pub fn simulated(parsed: ParsedArgs) -> Result<TestArguments, UsageError> {
         return usage_error("FIRST (--first) works only with make test, make sim and make stress");
     }
     let mode = parsed.get(options::MODE)?.unwrap_or(Mode::Sim);
-    let arguments = tests(parsed)?.settle(Some(mode))?;
+    let arguments = parse_test_options(parsed)?.resolve_mode(Some(mode))?;
     if mode != Mode::Sim && arguments.seed.is_some() {
         return usage_error(
             "replay and shrink always simulate a seed: leave out --mode, or use lab test",
@@ -60,10 +60,10 @@ pub fn simulated(parsed: ParsedArgs) -> Result<TestArguments, UsageError> {
     Ok(arguments)
 }
 
-fn tests(parsed: ParsedArgs) -> Result<TestArguments, UsageError> {
+fn parse_test_options(parsed: ParsedArgs) -> Result<TestArguments, UsageError> {
     let mut arguments = TestArguments::from_environment(&[])?;
     let seed = parsed.get(options::SEED)?;
-    let seeds = parsed.get(options::SEEDS)?.map(|text| seeds(&text)).transpose()?;
+    let seeds = parsed.get(options::SEEDS)?.map(|text| parse_seeds(&text)).transpose()?;
     if seed.is_some() || seeds.is_some() {
         (arguments.seed, arguments.request.seeds) = (seed, seeds);
     }
@@ -85,16 +85,16 @@ impl TestArguments {
         let is_of_a_test = |name: &str| ["LAB_CHILD", "LAB_HOST"].contains(&name);
         let is_ignored = |name: &str| ignored.contains(&name) || is_of_a_test(name);
         let variable = |name: &str| env::var_os(name).filter(|_| !is_ignored(name));
-        let by_hand = TestRequest::from_variables(variable).map_err(|it| it.problem)?;
+        let from_user = TestRequest::from_variables(variable).map_err(|it| it.problem)?;
         let request = TestRequest {
             role: Role::Child,
             seeds: None,
-            time_limit_seconds: by_hand.time_limit_seconds.or(Some(TIME_LIMIT_SECONDS)),
-            memory_mib: by_hand.memory_mib.or(Some(MEMORY_MIB)),
+            time_limit_seconds: from_user.time_limit_seconds.or(Some(TIME_LIMIT_SECONDS)),
+            memory_mib: from_user.memory_mib.or(Some(MEMORY_MIB)),
             log_file: None,
-            ..by_hand
+            ..from_user
         };
-        let seed = by_hand.seeds.map(Seeds::first);
+        let seed = from_user.seeds.map(Seeds::first);
         Ok(TestArguments { request, seed, ..TestArguments::default() })
     }
 
@@ -121,7 +121,7 @@ impl TestArguments {
 
     /// Determines the mode, and refuses arguments that contradict it or each other. `--seeds` and
     /// `--check` select simulation.
-    fn settle(mut self, mode: Option<Mode>) -> Result<TestArguments, UsageError> {
+    fn resolve_mode(mut self, mode: Option<Mode>) -> Result<TestArguments, UsageError> {
         let request = &mut self.request;
         let simulates = request.seeds.is_some() || self.check_determinism;
         request.mode = mode.unwrap_or(if simulates { Mode::Sim } else { request.mode });
@@ -161,7 +161,7 @@ impl TestArguments {
     }
 }
 
-fn seeds(text: &str) -> Result<Seeds, UsageError> {
+fn parse_seeds(text: &str) -> Result<Seeds, UsageError> {
     match text.parse::<Seeds>() {
         Ok(seeds) if seeds.count().is_some() => Ok(seeds),
         Ok(_) => usage_error("SEEDS (--seeds): at most 4294967295 seeds are possible"),

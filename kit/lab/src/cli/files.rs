@@ -45,7 +45,7 @@ pub fn events(parsed: &ParsedArgs) -> Result<Command, UsageError> {
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Viewer {
+pub enum ExportFormat {
     /// <https://ui.perfetto.dev>
     Perfetto,
     /// <https://bestchai.bitbucket.io/shiviz/>

@@ -9,18 +9,18 @@ const OVERVIEW: &str = include_str!("../../help.txt");
 /// options.
 const PAGES: &str = include_str!("pages.txt");
 
-fn pieces() -> impl Iterator<Item = &'static str> {
+fn sections() -> impl Iterator<Item = &'static str> {
     PAGES.split("--\n")
 }
 
 pub fn pages() -> impl Iterator<Item = (&'static str, &'static str)> {
-    pieces().filter_map(|page| Some((page.strip_prefix("lab ")?.split_once(": ")?.0, page)))
+    sections().filter_map(|page| Some((page.strip_prefix("lab ")?.split_once(": ")?.0, page)))
 }
 
 /// Returns the page of a command, as it is printed.
 pub fn page(name: &str) -> String {
     let page = pages().find(|(it, _)| *it == name).unwrap_or_default().1;
-    page.replace("{RUNS}\n", pieces().next().unwrap_or_default())
+    page.replace("{RUNS}\n", sections().next().unwrap_or_default())
 }
 
 /// Lists all commands, the settings and the exit codes.

@@ -18,20 +18,24 @@ pub fn line(mut make: Make) -> Result<Vec<OsString>, String> {
         ));
     }
     match command {
-        "test" | "replay" | "shrink" => tests(forward(make.add([command]), &[Test]), part),
-        "sim" => tests(simulation(&mut make), part),
-        "beyond" if part.is_empty() => simulation(&mut make).add([&target]),
-        "beyond" => tests(simulation(&mut make), &target),
+        "test" | "replay" | "shrink" => {
+            add_selection(forward_options(make.add([command]), &[Test]), part)
+        }
+        "sim" => add_selection(add_simulation_options(&mut make), part),
+        "beyond" if part.is_empty() => add_simulation_options(&mut make).add([&target]),
+        "beyond" => add_selection(add_simulation_options(&mut make), &target),
         // The options that only `lab test` has are passed on too, so that they are refused.
-        "stress" => tests(forward(make.add([command]), &[Test, Stress]), part),
-        "watch" => tests(make.add([command]), part),
+        "stress" => add_selection(forward_options(make.add([command]), &[Test, Stress]), part),
+        "watch" => add_selection(make.add([command]), part),
         "tasks" => make.add([command]).add((!part.is_empty()).then_some(part)),
-        "hint" => forward(make.add([command]), &[Hint]).add_words("TEST"),
-        "merge" => forward(make.add([command]), &[Merge]).paths("FILES"),
+        "hint" => forward_options(make.add([command]), &[Hint]).add_words("TEST"),
+        "merge" => forward_options(make.add([command]), &[Merge]).paths("FILES"),
         // The environment may name an assembler in AS.
-        "events" if make.is_given("AS") => forward(make.add([command]), &[Events]).paths("FILE"),
+        "events" if make.is_given("AS") => {
+            forward_options(make.add([command]), &[Events]).paths("FILE")
+        }
         "events" | "linear" | "picture" => make.add([command]).paths("FILE"),
-        "log" => forward(make.add([command]), &[Log]).paths("FILE"),
+        "log" => forward_options(make.add([command]), &[Log]).paths("FILE"),
         "cluster" => make.add([command]).flags("FRESH").options("SPARE"),
         "chaos" => {
             let time = make.value("FOR").unwrap_or("1m".as_ref()).to_owned();
@@ -44,7 +48,7 @@ pub fn line(mut make: Make) -> Result<Vec<OsString>, String> {
 }
 
 /// Adds the options of these commands whose settings are set.
-fn forward<'m>(make: &'m mut Make, commands: &[Subcommand]) -> &'m mut Make {
+fn forward_options<'m>(make: &'m mut Make, commands: &[Subcommand]) -> &'m mut Make {
     let not_forwarded = ["", MODE.syntax.setting, BACKEND.syntax.setting];
     let options = ALL.iter().filter(|option| !not_forwarded.contains(&option.setting));
     for option in options.filter(|option| commands.iter().any(|it| option.commands.contains(it))) {
@@ -56,14 +60,14 @@ fn forward<'m>(make: &'m mut Make, commands: &[Subcommand]) -> &'m mut Make {
     make
 }
 
-fn simulation(make: &mut Make) -> &mut Make {
+fn add_simulation_options(make: &mut Make) -> &mut Make {
     let has_seeds = make.value("SEED").or(make.value("SEEDS")).is_some();
     make.add(["test", "--mode=sim"]).add((!has_seeds).then_some("--seeds=100"));
-    forward(make, &[Test])
+    forward_options(make, &[Test])
 }
 
 /// Adds a part, or the tests in `TEST`. If both are given, the tests must belong to the part.
-fn tests<'m>(make: &'m mut Make, part: &str) -> &'m mut Make {
+fn add_selection<'m>(make: &'m mut Make, part: &str) -> &'m mut Make {
     match (part, make.value("TEST")) {
         ("", _) => make.add_words("TEST"),
         (_, None) => make.add([part]),

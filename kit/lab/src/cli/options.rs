@@ -1,8 +1,8 @@
 //! The table of the options of `lab`. The parser and the forwarding of make's settings follow it,
 //! and a test compares `pages.txt` with it.
 
-use super::Viewer;
-use crate::run::share::Share;
+use super::ExportFormat;
+use crate::run::share::RunShare;
 use Subcommand::{Events, Hint, Log, Merge, Stress, Test, Watch};
 use course::{Mode, SETTINGS};
 use std::ffi::OsStr;
@@ -70,7 +70,7 @@ options! {
     KEEP:        ()          = |_| Ok(()),     "keep",       "KEEP",      [Test];
     FIRST:       ()          = |_| Ok(()),     "first",      "FIRST",     [Test, Stress];
     FOR:         Duration    = parse_duration, "for",        "FOR",       [Stress];
-    SHARD:       Share       = from_str,       "shard",      "SHARD",     [Stress];
+    SHARD:       RunShare       = from_str,       "shard",      "SHARD",     [Stress];
     RESUME:      ()          = |_| Ok(()),     "resume",     "RESUME",    [Stress];
     MODE:        Mode        = from_str,       "mode",       "MODE",      [Test];
     MODES:       Vec<Mode>   = parse_modes,    "mode",       "MODE",      [Stress];
@@ -79,7 +79,7 @@ options! {
     TIME_LIMIT:  NonZeroU32  = parse_count,    "time-limit", "",          [Test, Stress];
     MEMORY:      NonZeroU32  = parse_count,    "memory",     "",          [Test, Stress];
     LEVEL:       u32         = parse_level,    "level",      "LEVEL",     [Hint];
-    AS:          Viewer      = parse_viewer,   "as",         "AS",        [Events];
+    AS:          ExportFormat      = parse_viewer,   "as",         "AS",        [Events];
     SERVERS:     Vec<String> = parse_list,     "servers",    "SERVERS",   [Log];
     TOPICS:      Vec<String> = parse_list,     "topics",     "TOPICS",    [Log];
     FROM:        Duration    = parse_seconds,  "from",       "FROM",      [Log];
@@ -126,8 +126,8 @@ fn parse_check(value: &OsStr) -> Result<bool, String> {
     one_of(value, &[("determinism", true)], "determinism")
 }
 
-fn parse_viewer(value: &OsStr) -> Result<Viewer, String> {
-    let viewers = [("perfetto", Viewer::Perfetto), ("shiviz", Viewer::Shiviz)];
+fn parse_viewer(value: &OsStr) -> Result<ExportFormat, String> {
+    let viewers = [("perfetto", ExportFormat::Perfetto), ("shiviz", ExportFormat::Shiviz)];
     one_of(value, &viewers, "perfetto or shiviz")
 }
 

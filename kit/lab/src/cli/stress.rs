@@ -3,7 +3,7 @@
 use super::arguments::TestArguments;
 use super::parsed::must_be;
 use super::{Command, ParsedArgs, UsageError, options, usage_error};
-use crate::run::share::Share;
+use crate::run::share::RunShare;
 use course::{Mode, Simulation};
 use std::env;
 use std::ffi::OsString;
@@ -20,13 +20,13 @@ pub struct StressArguments {
     pub runs: Option<NonZeroU32>,
     pub resume: bool,
     /// The share of the runs that this machine performs.
-    pub share: Share,
+    pub share: RunShare,
 }
 
 pub fn stress(parsed: ParsedArgs) -> Result<StressArguments, UsageError> {
     // MODE is read separately, because only this command accepts `both`.
-    let by_hand = TestArguments::from_environment(&["MODE"])?;
-    if by_hand.seed.is_some() {
+    let from_user = TestArguments::from_environment(&["MODE"])?;
+    if from_user.seed.is_some() {
         return usage_error(
             "LAB_SEED does not work with make stress, where each run has its own seed: unset it",
         );
@@ -38,9 +38,9 @@ pub fn stress(parsed: ParsedArgs) -> Result<StressArguments, UsageError> {
         Some(modes) => modes,
     };
     let (time, runs) = (parsed.get(options::FOR)?, parsed.get(options::STRESS_RUNS)?);
-    let share = parsed.get(options::SHARD)?.unwrap_or(Share::WHOLE);
+    let share = parsed.get(options::SHARD)?.unwrap_or(RunShare::WHOLE);
     let resume = parsed.has(options::RESUME);
-    let mut tests = by_hand.with(parsed)?;
+    let mut tests = from_user.with(parsed)?;
     if !modes.contains(&Mode::Sim) && tests.request.simulation != Simulation::default() {
         return usage_error("simulation settings, such as PREEMPT, need MODE=sim or MODE=both");
     }

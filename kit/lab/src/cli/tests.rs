@@ -16,7 +16,7 @@ fn help_is_where_one_looks_for_it() {
         assert_eq!(parsed(line), Ok(Command::Help), "{line}");
     }
     for line in ["test --help", "test 2A -h", "test --runs=0 --help", "help test", "--help test"] {
-        assert_eq!(parsed(line), Ok(Command::HelpOf("test")), "{line}");
+        assert_eq!(parsed(line), Ok(Command::HelpPage("test")), "{line}");
     }
     assert_eq!(parsed("list"), Ok(Command::List));
     assert_eq!(parsed(""), Ok(Command::Next));

@@ -1,9 +1,9 @@
 //! `lab log --follow`: prints the log of the running test as it grows, then the log of the next
 //! test, until it is interrupted.
 
-use super::Servers;
+use super::ServerNames;
 use crate::cli::LogArguments;
-use crate::run::artifacts::RUNNING;
+use crate::run::artifacts::RUNNING_PREFIX;
 use std::collections::BTreeSet;
 use std::fs::{self, File};
 use std::io::{self, BufRead, BufReader, Write, stdout};
@@ -14,31 +14,31 @@ use trace::file::LONGEST_LINE;
 use viewer::Entry;
 
 /// How often to check whether a log has grown.
-const INTERVAL: Duration = Duration::from_millis(100);
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
 /// Follows the logs below this folder, one after the other.
 pub fn follow(kept: &Path, arguments: &LogArguments) -> io::Result<()> {
     println!("waiting for a test: run make test in another terminal (Ctrl-C stops)");
     let mut seen = BTreeSet::new();
     loop {
-        match running(kept).into_iter().find(|log| !seen.contains(log)) {
+        match running_logs(kept).into_iter().find(|log| !seen.contains(log)) {
             Some(log) => {
                 print(&log, arguments)?;
                 seen.insert(log);
             }
-            None => thread::sleep(INTERVAL),
+            None => thread::sleep(POLL_INTERVAL),
         }
     }
 }
 
 /// Returns the logs of the running tests, the latest first.
-fn running(kept: &Path) -> Vec<PathBuf> {
+fn running_logs(kept: &Path) -> Vec<PathBuf> {
     let folders = |path: &Path| {
         let entries = fs::read_dir(path).into_iter().flatten().flatten();
         entries.map(|entry| entry.path()).collect::<Vec<_>>()
     };
     let is_running = |path: &PathBuf| {
-        path.file_name().is_some_and(|name| name.to_string_lossy().starts_with(RUNNING))
+        path.file_name().is_some_and(|name| name.to_string_lossy().starts_with(RUNNING_PREFIX))
     };
     let invocations = folders(kept).into_iter().filter(is_running);
     let logs =
@@ -55,10 +55,10 @@ fn print(path: &Path, arguments: &LogArguments) -> io::Result<()> {
     let name = path.parent().and_then(Path::file_name).unwrap_or_default().to_string_lossy();
     writeln!(stdout(), "\n{name}")?;
     let (mut lines, mut line) = (BufReader::new(file), Vec::new());
-    let mut servers = Servers::default();
+    let mut servers = ServerNames::default();
     loop {
         let ended = !path.exists();
-        while complete(&mut lines, &mut line)? {
+        while read_until_line_ends(&mut lines, &mut line)? {
             if let Some(entry) = Entry::of_log(&String::from_utf8_lossy(&line)) {
                 servers.add(&entry);
                 if arguments.is_in_view(&entry) && arguments.has_topic(&entry.topic) {
@@ -70,12 +70,12 @@ fn print(path: &Path, arguments: &LogArguments) -> io::Result<()> {
         if ended {
             return Ok(());
         }
-        thread::sleep(INTERVAL);
+        thread::sleep(POLL_INTERVAL);
     }
 }
 
 /// Continues to read `line`, and returns whether it is complete. A line that is too long is split.
-fn complete(log: impl BufRead, line: &mut Vec<u8>) -> io::Result<bool> {
+fn read_until_line_ends(log: impl BufRead, line: &mut Vec<u8>) -> io::Result<bool> {
     log.take((LONGEST_LINE - line.len()) as u64).read_until(b'\n', line)?;
     Ok(line.ends_with(b"\n") || line.len() == LONGEST_LINE)
 }

@@ -3,7 +3,7 @@
 use super::{all, first_not_done};
 use crate::progress::Progress;
 use crate::run::results::Results;
-use crate::sample::{self, Directory};
+use crate::sample::{self, TempDirectory};
 use crate::tasks::Task;
 use course::{Course, Mode, RunVerdict};
 use std::path::PathBuf;
@@ -18,7 +18,7 @@ fn progress(course: &Course, name: &str, failing: Option<&str>) -> Progress {
         let verdict = if failed { RunVerdict::Fail } else { RunVerdict::Pass };
         results.add(place, sample::run(verdict, 1, 1));
     }
-    let folder = Directory::new(name);
+    let folder = TempDirectory::new(name);
     Progress::note(&folder, &results);
     Progress::read(&folder)
 }

@@ -7,7 +7,7 @@ use std::io::{IsTerminal, stdout};
 
 #[derive(Debug, Clone, Copy)]
 pub struct Colors {
-    coloured: bool,
+    is_enabled: bool,
 }
 
 const GREEN: u8 = 32;
@@ -17,26 +17,26 @@ const YELLOW: u8 = 33;
 impl Colors {
     #[cfg(test)]
     pub fn plain() -> Colors {
-        Colors { coloured: false }
+        Colors { is_enabled: false }
     }
 
-    /// Uses colours if [`has_colour`] allows them.
+    /// Uses colours if [`use_colors`] allows them.
     pub fn for_stdout() -> Colors {
-        Colors { coloured: has_colour() }
+        Colors { is_enabled: use_colors() }
     }
 
     pub fn word(self, run: &Run) -> String {
-        self.coloured(run.verdict, run.word())
+        self.paint(run.verdict, run.word())
     }
 
-    pub fn coloured(self, verdict: RunVerdict, text: impl Display) -> String {
-        let colour = match verdict {
+    pub fn paint(self, verdict: RunVerdict, text: impl Display) -> String {
+        let color = match verdict {
             RunVerdict::Pass => GREEN,
             RunVerdict::Busy | RunVerdict::Undecided | RunVerdict::Stopped => YELLOW,
             _ => RED,
         };
-        match self.coloured {
-            true => format!("\x1b[1;{colour}m{text}\x1b[0m"),
+        match self.is_enabled {
+            true => format!("\x1b[1;{color}m{text}\x1b[0m"),
             false => text.to_string(),
         }
     }
@@ -44,7 +44,7 @@ impl Colors {
 
 /// Whether to print colours. `NO_COLOR` turns them off, and otherwise `CLICOLOR_FORCE` turns them
 /// on. If neither is set, they are on if standard output is a terminal that supports them.
-pub fn has_colour() -> bool {
+pub fn use_colors() -> bool {
     let is_set = |name| env::var_os(name).is_some_and(|value| !value.is_empty() && value != "0");
     let unwanted = env::var_os("NO_COLOR").is_some_and(|value| !value.is_empty());
     !unwanted && (is_set("CLICOLOR_FORCE") || stdout().is_terminal() && !is_dumb())

@@ -3,7 +3,7 @@
 
 use crate::report::color::{self, Colors};
 use crate::report::one_run;
-use crate::report::terminal::{Without, quiet};
+use crate::report::terminal::{DisabledTerminalModes, hide_control_characters};
 use crate::run::results::{Results, TestResults};
 use crate::run::schedule::Job;
 use crate::select::SelectedTest;
@@ -15,7 +15,7 @@ use std::io::{IsTerminal, Stderr, Write, stderr, stdout};
 use std::time::{Duration, Instant};
 
 /// If tests run more than once, at most this many failures per test are printed as they happen.
-const SHOWN_FAILURES: usize = 3;
+const MAX_SHOWN_FAILURES: usize = 3;
 
 /// The time between two lines of progress when the output is not a terminal.
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(10);
@@ -23,13 +23,13 @@ const PROGRESS_INTERVAL: Duration = Duration::from_secs(10);
 #[derive(Debug)]
 pub struct Console {
     pub colors: Colors,
-    live: Option<Live>,
+    live: Option<LiveDisplay>,
     last_progress: Instant,
 }
 
 #[derive(Debug)]
-struct Live {
-    _quiet: Option<Without<Stderr>>,
+struct LiveDisplay {
+    _hidden_controls: Option<DisabledTerminalModes<Stderr>>,
     bars: MultiProgress,
     total: ProgressBar,
     /// The running tests, by the run's number and the test's index.
@@ -42,7 +42,7 @@ impl Console {
     pub fn open() -> Console {
         let live = stdout().is_terminal() && stderr().is_terminal() && !color::is_dumb();
         let last_progress = Instant::now();
-        Console { colors: Colors::for_stdout(), live: live.then(Live::new), last_progress }
+        Console { colors: Colors::for_stdout(), live: live.then(LiveDisplay::new), last_progress }
     }
 
     /// Prints text above the live display. Errors are ignored, because the reader may have closed
@@ -74,7 +74,7 @@ impl Console {
             RunEvent::RepetitionEnded(job, run) => {
                 self.show_ended(job, run, results, true);
                 if run.verdict == RunVerdict::Pass {
-                    let word = self.colors.coloured(RunVerdict::Busy, RunVerdict::Busy);
+                    let word = self.colors.paint(RunVerdict::Busy, RunVerdict::Busy);
                     let name = &results.tests[job.test].name;
                     let what = "failed on a busy machine, passed when run again";
                     self.print(&format!("{word}  {name}  {what}\n"));
@@ -89,7 +89,7 @@ impl Console {
             // A process with many seeds ends before anyone can read the line.
             && !results.has_many_seeds()
         {
-            live.started(job, results.tests[job.test].selected(), results);
+            live.add_job(job, results.tests[job.test].selected(), results);
         }
     }
 
@@ -98,15 +98,15 @@ impl Console {
     /// because the others would flood the screen.
     fn show_ended(&mut self, job: Job, run: &Run, results: &Results, is_only: bool) {
         if let Some(live) = &mut self.live {
-            live.done(job);
+            live.remove_job(job);
         }
         let test = &results.tests[job.test];
         let is_shown = match run.verdict {
-            RunVerdict::Pass if is_only => return self.print(&one_run::passed(run)),
+            RunVerdict::Pass if is_only => return self.print(&one_run::passed_lines(run)),
             RunVerdict::Pass => false,
             RunVerdict::Stopped => true,
             _ if is_only => results.tests.len() > 1,
-            _ => test.not_passed() <= SHOWN_FAILURES,
+            _ => test.runs_not_passed() <= MAX_SHOWN_FAILURES,
         };
         if is_shown {
             self.print(&one_run::failure_line(test.selected(), run, self.colors));
@@ -126,14 +126,14 @@ impl Console {
     /// if it is known.
     pub fn progress(&mut self, done: u64, of: Option<u64>, text: impl FnOnce() -> String) {
         if let Some(live) = &self.live {
-            live.set(done, of, text());
+            live.set_progress(done, of, text());
         } else if self.last_progress.elapsed() > PROGRESS_INTERVAL {
             self.last_progress = Instant::now();
             self.print(&format!("{}\n", text()));
         }
     }
 
-    pub fn close_live(&mut self) {
+    pub fn close_live_display(&mut self) {
         if let Some(live) = self.live.take() {
             let _ = live.bars.clear();
         }
@@ -143,7 +143,7 @@ impl Console {
 fn progress(results: &Results) -> String {
     let (done, expected) = (results.sum(TestResults::ended_runs), results.expected_runs());
     let seconds = results.began.elapsed().as_secs();
-    let failed = results.sum(TestResults::not_passed);
+    let failed = results.sum(TestResults::runs_not_passed);
     if results.has_many_seeds() {
         let a_minute = done as f64 * 60.0 / results.began.elapsed().as_secs_f64().max(0.001);
         return format!("{done}/{expected} seeds done, {a_minute:.0} per minute, {failed} failed");
@@ -152,16 +152,21 @@ fn progress(results: &Results) -> String {
     format!("{done}/{expected} {noun} done, {failed} failed, {seconds} s")
 }
 
-impl Live {
-    fn new() -> Live {
+impl LiveDisplay {
+    fn new() -> LiveDisplay {
         let bars = MultiProgress::with_draw_target(ProgressDrawTarget::stderr_with_hz(10));
         let total = bars.add(ProgressBar::new(0));
         let style = ProgressStyle::with_template("[{bar:30}] {msg}").expect("a valid template");
         total.set_style(style.progress_chars("=> "));
-        Live { _quiet: quiet(), bars, total, running: BTreeMap::new() }
+        LiveDisplay {
+            _hidden_controls: hide_control_characters(),
+            bars,
+            total,
+            running: BTreeMap::new(),
+        }
     }
 
-    fn started(&mut self, job: Job, selected: &SelectedTest, results: &Results) {
+    fn add_job(&mut self, job: Job, selected: &SelectedTest, results: &Results) {
         let style = ProgressStyle::with_template("  {prefix} {msg}").expect("a valid template");
         let bar = self.bars.insert_before(&self.total, ProgressBar::new_spinner());
         bar.set_style(style);
@@ -175,7 +180,7 @@ impl Live {
         self.draw(results);
     }
 
-    fn done(&mut self, job: Job) {
+    fn remove_job(&mut self, job: Job) {
         if let Some((_, bar)) = self.running.remove(&(job.first, job.test)) {
             self.bars.remove(&bar);
         }
@@ -185,14 +190,14 @@ impl Live {
         for (began, bar) in self.running.values() {
             bar.set_message(format!("... {} s", began.elapsed().as_secs()));
         }
-        self.set(
+        self.set_progress(
             results.sum(TestResults::ended_runs) as u64,
             Some(results.expected_runs() as u64),
             progress(results),
         );
     }
 
-    fn set(&self, done: u64, of: Option<u64>, text: String) {
+    fn set_progress(&self, done: u64, of: Option<u64>, text: String) {
         match of {
             Some(of) => self.total.set_length(of),
             None => self.total.unset_length(),

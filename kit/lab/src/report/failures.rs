@@ -3,7 +3,7 @@
 
 use crate::report::color::Colors;
 use crate::report::failure::Failure;
-use crate::run::results::{Results, TestResults, alike};
+use crate::run::results::{Results, TestResults, group_by_cause};
 use crate::select::SelectedTest;
 use course::Run;
 use std::fmt::Write;
@@ -15,8 +15,8 @@ type Reported<'r> = (&'r SelectedTest<'r>, &'r Run);
 
 /// Returns the failed runs of these tests, grouped by cause.
 fn kinds<'r>(tests: &'r [TestResults<'r>]) -> Vec<Vec<Reported<'r>>> {
-    let runs = |test: &'r TestResults<'r>| test.last_runs().map(|run| (test.selected(), run));
-    alike(tests.iter().flat_map(runs).filter(|(_, run)| run.is_reported()), |(_, run)| run)
+    let runs = |test: &'r TestResults<'r>| test.decisive_runs().map(|run| (test.selected(), run));
+    group_by_cause(tests.iter().flat_map(runs).filter(|(_, run)| run.is_reported()), |(_, run)| run)
 }
 
 /// Returns the failure of these tests that is reported first.

@@ -1,10 +1,10 @@
 //! Writes the results as a JSON document for other programs.
 
 use crate::exit::Exit;
-use crate::report::reached::PartReached;
+use crate::report::reached::PartCoverage;
 use crate::run::artifacts::cannot_write;
-use crate::run::results::{Results, Tally, TestResults, alike};
-use course::{Reference, Run, RunVerdict, VERSION};
+use crate::run::results::{Results, Score, TestResults, group_by_cause};
+use course::{ReferenceCoverage, Run, RunVerdict, VERSION};
 use serde::Serialize;
 use std::cmp::{Ordering, Reverse};
 use std::fs::{self, File};
@@ -19,7 +19,7 @@ const FORMAT_VERSION: u32 = 1;
 #[derive(Debug)]
 pub struct JsonFile {
     path: PathBuf,
-    unfinished: PathBuf,
+    temporary_path: PathBuf,
 }
 
 /// Checks that the results can be written, if a file is named. This is called before any test runs.
@@ -36,16 +36,16 @@ impl JsonFile {
             return Err(io::ErrorKind::IsADirectory.into());
         }
         let name = path.file_name().ok_or(io::ErrorKind::InvalidFilename)?.to_string_lossy();
-        let unfinished = path.with_file_name(format!(".{name}.unfinished-{}", process::id()));
-        File::create(&unfinished)?;
-        Ok(JsonFile { path: path.to_path_buf(), unfinished })
+        let temporary_path = path.with_file_name(format!(".{name}.unfinished-{}", process::id()));
+        File::create(&temporary_path)?;
+        Ok(JsonFile { path: path.to_path_buf(), temporary_path })
     }
 
     pub fn write(self, document: &impl Serialize) -> io::Result<()> {
         let mut json = serde_json::to_vec_pretty(document)?;
         json.push(b'\n');
-        let written = fs::write(&self.unfinished, json);
-        let written = written.and_then(|()| fs::rename(&self.unfinished, &self.path));
+        let written = fs::write(&self.temporary_path, json);
+        let written = written.and_then(|()| fs::rename(&self.temporary_path, &self.path));
         written.map_err(|error| cannot_write(&self.path, &error))
     }
 }
@@ -53,12 +53,12 @@ impl JsonFile {
 impl Drop for JsonFile {
     fn drop(&mut self) {
         // The file is already gone if the document was written.
-        let _ = fs::remove_file(&self.unfinished);
+        let _ = fs::remove_file(&self.temporary_path);
     }
 }
 
 #[derive(Debug, Serialize)]
-pub struct Document<'r> {
+pub struct TestReportJson<'r> {
     version: u32,
     kit_version: &'static str,
     exit_code: u8,
@@ -69,24 +69,24 @@ pub struct Document<'r> {
     wall_seconds: f64,
     cpu_seconds: f64,
     peak_memory_bytes: u64,
-    total: Tally,
-    parts: Vec<Part<'r>>,
-    tests: Vec<Test<'r>>,
+    total: Score,
+    parts: Vec<PartJson<'r>>,
+    tests: Vec<TestJson<'r>>,
 }
 
 #[derive(Debug, Serialize)]
-struct Part<'r> {
+struct PartJson<'r> {
     part: &'r str,
     title: &'r str,
     #[serde(flatten)]
-    tally: Tally,
+    score: Score,
     /// Present only for many simulated seeds.
     #[serde(skip_serializing_if = "Option::is_none")]
-    reached: Option<PartReached>,
+    reached: Option<PartCoverage>,
 }
 
 #[derive(Debug, Serialize)]
-struct Test<'r> {
+struct TestJson<'r> {
     name: &'r str,
     part: &'r str,
     title: &'r str,
@@ -95,33 +95,33 @@ struct Test<'r> {
     points_possible: u32,
     /// Present only for a simulated test.
     #[serde(skip_serializing_if = "Option::is_none")]
-    simulated: Option<Simulation<'r>>,
+    simulated: Option<SimulationJson<'r>>,
     runs: &'r [Run],
 }
 
 #[derive(Debug, Serialize)]
-struct Simulation<'r> {
+struct SimulationJson<'r> {
     virtual_seconds: Option<f64>,
     /// The median of the scheduling points of these runs. course.toml records this number for each
     /// test.
     scheduling_points: Option<u64>,
     cpu_seconds: f64,
-    failures: Vec<FailuresOfKind<'r>>,
+    failures: Vec<FailureGroupJson<'r>>,
 }
 
 #[derive(Debug, Serialize)]
-struct FailuresOfKind<'r> {
+struct FailureGroupJson<'r> {
     verdict: RunVerdict,
     what: Option<&'r str>,
     count: usize,
     first_seed: u64,
 }
 
-impl<'r> Document<'r> {
+impl<'r> TestReportJson<'r> {
     /// Describes an invocation that ends with `exit`.
-    pub fn new(results: &'r Results, jobs: usize, exit: Exit) -> Document<'r> {
+    pub fn new(results: &'r Results, jobs: usize, exit: Exit) -> TestReportJson<'r> {
         let tests = results.tests.iter();
-        Document {
+        TestReportJson {
             version: FORMAT_VERSION,
             kit_version: VERSION,
             exit_code: exit.code(),
@@ -132,31 +132,31 @@ impl<'r> Document<'r> {
             wall_seconds: results.began.elapsed().as_secs_f64(),
             cpu_seconds: results.cpu().as_secs_f64(),
             peak_memory_bytes: results.peak_memory().map_or(0, |(_, bytes)| bytes),
-            total: results.total(),
-            parts: Part::all(results),
-            tests: tests.map(|test| Test::new(test, results.runs_per_test())).collect(),
+            total: results.total_score(),
+            parts: PartJson::all(results),
+            tests: tests.map(|test| TestJson::new(test, results.runs_per_test())).collect(),
         }
     }
 }
 
-impl<'r> Part<'r> {
-    fn all(results: &'r Results) -> Vec<Part<'r>> {
-        let reference = results.has_many_seeds().then(Reference::load);
-        let parts = results.parts().map(|(part, tests)| Part {
+impl<'r> PartJson<'r> {
+    fn all(results: &'r Results) -> Vec<PartJson<'r>> {
+        let reference = results.has_many_seeds().then(ReferenceCoverage::load);
+        let parts = results.parts().map(|(part, tests)| PartJson {
             part: &part.name,
             title: &part.title,
-            tally: results.tally(tests),
-            reached: reference.as_ref().and_then(|it| PartReached::of(tests, it)),
+            score: results.score_of(tests),
+            reached: reference.as_ref().and_then(|it| PartCoverage::of(tests, it)),
         });
         parts.collect()
     }
 }
 
-impl<'r> Test<'r> {
-    fn new(results: &'r TestResults, expected: u32) -> Test<'r> {
+impl<'r> TestJson<'r> {
+    fn new(results: &'r TestResults, expected: u32) -> TestJson<'r> {
         let selected = results.selected();
         let (verdict, points_possible) = (results.verdict(expected), selected.test.points);
-        Test {
+        TestJson {
             name: &selected.test.name,
             part: &selected.part.name,
             title: &selected.test.title,
@@ -174,11 +174,11 @@ impl<'r> Test<'r> {
                 let passed: Vec<_> = passed.filter_map(|run| run.simulated.as_ref()).collect();
                 let seconds = passed.iter().filter_map(|it| it.virtual_seconds).collect();
                 let points = passed.iter().filter_map(|it| it.points).collect();
-                Simulation {
+                SimulationJson {
                     virtual_seconds: median(seconds, f64::total_cmp),
                     scheduling_points: median(points, u64::cmp),
                     cpu_seconds: results.cpu().as_secs_f64(),
-                    failures: FailuresOfKind::of(results),
+                    failures: FailureGroupJson::of(results),
                 }
             }),
             runs: &results.runs,
@@ -186,18 +186,18 @@ impl<'r> Test<'r> {
     }
 }
 
-impl<'r> FailuresOfKind<'r> {
+impl<'r> FailureGroupJson<'r> {
     /// Returns the failures of a test, the most frequent kind first.
-    fn of(test: &'r TestResults) -> Vec<FailuresOfKind<'r>> {
+    fn of(test: &'r TestResults) -> Vec<FailureGroupJson<'r>> {
         let has_passed = |run: &Run| matches!(run.verdict, RunVerdict::Pass | RunVerdict::Stopped);
         let failed = test.runs.iter().filter(|run| !has_passed(run));
         let of_kind = |kind: Vec<&'r Run>| {
             let first = kind.iter().min_by_key(|run| run.seed).expect("a kind has a run");
             let (verdict, what, first_seed) = (first.verdict, first.what.as_deref(), first.seed);
-            FailuresOfKind { verdict, what, count: kind.len(), first_seed }
+            FailureGroupJson { verdict, what, count: kind.len(), first_seed }
         };
-        let mut kinds: Vec<FailuresOfKind> =
-            alike(failed, |run| run).into_iter().map(of_kind).collect();
+        let mut kinds: Vec<FailureGroupJson> =
+            group_by_cause(failed, |run| run).into_iter().map(of_kind).collect();
         kinds.sort_by_key(|failures| (Reverse(failures.count), failures.first_seed));
         kinds
     }

@@ -9,7 +9,7 @@ use std::fmt::Write;
 use std::mem;
 
 /// Returns the course's lines for a run that passed. The notes of the test come before its figures.
-pub fn passed(run: &Run) -> String {
+pub fn passed_lines(run: &Run) -> String {
     let mut notes: String = run.notes.iter().map(|note| labelled("note", note)).collect();
     let mut lines = String::new();
     for line in &run.figures {

@@ -2,9 +2,9 @@
 
 use crate::exit::Exit;
 use crate::report::color::Colors;
-use crate::report::table::thousands;
+use crate::report::table::with_thousands_separators;
 use crate::run::results::Results;
-use crate::run::share::Share;
+use crate::run::share::RunShare;
 use crate::select::SelectedTest;
 use crate::text::{counted, printable};
 use course::{Mode, Run, RunVerdict};
@@ -20,17 +20,17 @@ pub fn heading(results: &Results, time: Option<Duration>) -> String {
         _ => "alternately on real threads and simulated",
     };
     let until = match (results.setup.runs, time) {
-        (Some(runs), _) => format!("{} runs each", thousands(runs.into())),
-        (None, Some(time)) => format!("for {}", length(time)),
+        (Some(runs), _) => format!("{} runs each", with_thousands_separators(runs.into())),
+        (None, Some(time)) => format!("for {}", format_duration(time)),
         (None, None) => String::from("until Ctrl-C"),
     };
     let share = match results.share {
-        Share::WHOLE => String::new(),
+        RunShare::WHOLE => String::new(),
         share => format!(", share {share}"),
     };
     let earlier = match results.finished_runs() {
         0 => String::new(),
-        done => format!(" {} are already done.", thousands(done)),
+        done => format!(" {} are already done.", with_thousands_separators(done)),
     };
     format!("{tests} {how}, {until}{share}.{earlier}\n")
 }
@@ -55,21 +55,24 @@ pub fn progress(
         _ => (runs, all, by_runs),
     };
     let a_minute = runs as f64 * 60.0 / seconds.max(0.001);
-    let (runs, failed) = (thousands(runs), thousands(results.sum(|test| test.failed)));
-    let left = left.map(|left| format!(", {} left", length(left))).unwrap_or_default();
+    let (runs, failed) = (
+        with_thousands_separators(runs),
+        with_thousands_separators(results.sum(|test| test.failed)),
+    );
+    let left = left.map(|left| format!(", {} left", format_duration(left))).unwrap_or_default();
     (done, of, format!("{runs} runs, {a_minute:.0} per minute, {failed} failed{left}"))
 }
 
 /// Describes the first failure of a kind in one line. The line does not name its files, because
 /// those of a shorter failure may replace them.
-pub fn new_kind(selected: &SelectedTest, run: &Run, colors: Colors) -> String {
+pub fn new_failure_line(selected: &SelectedTest, run: &Run, colors: Colors) -> String {
     let (word, name, what) = (colors.word(run), &selected.test.name, run.in_brief());
     format!("{word}  {name}  {}\n", printable(&what))
 }
 
 /// Returns the last line: `PASS  10,000 runs of 2C, 0 failed (kit 2026.2, commit 1a2b3c4)`. The
 /// first word depends on the exit code.
-pub fn closing(results: &Results, exit: Exit, colors: Colors) -> String {
+pub fn final_summary(results: &Results, exit: Exit, colors: Colors) -> String {
     let verdict = match exit {
         Exit::Passed if results.finished_runs() > 0 => RunVerdict::Pass,
         Exit::Passed | Exit::Interrupted(_) => RunVerdict::Stopped,
@@ -77,20 +80,20 @@ pub fn closing(results: &Results, exit: Exit, colors: Colors) -> String {
         Exit::Failed => RunVerdict::Fail,
         Exit::KitFault | Exit::NotBuilt | Exit::Usage => RunVerdict::Kit,
     };
-    let word = colors.coloured(verdict, verdict);
-    let runs = counted(thousands(results.finished_runs()), "run");
+    let word = colors.paint(verdict, verdict);
+    let runs = counted(with_thousands_separators(results.finished_runs()), "run");
     let asked = results.setup.asked.join(" ");
-    let took = length(Duration::from_secs_f64(results.wall_seconds));
+    let took = format_duration(Duration::from_secs_f64(results.wall_seconds));
     let commit = results.setup.commit.as_ref().map(|commit| format!(", commit {commit}"));
     let (kit, commit) = (&results.setup.kit_version, commit.unwrap_or_default());
-    let failed = thousands(results.sum(|test| test.failed));
+    let failed = with_thousands_separators(results.sum(|test| test.failed));
     format!("{word}  {runs} of {asked} in {took}, {failed} failed (kit {kit}{commit})\n")
 }
 
 /// Draws a badge for a README, 20 pixels high. It says which tests ran, and how often they passed.
 pub fn badge(results: &Results) -> String {
     let asked = results.setup.asked.join(" ");
-    let runs = format!("{} runs, 0 failed", thousands(results.finished_runs()));
+    let runs = format!("{} runs, 0 failed", with_thousands_separators(results.finished_runs()));
     // Letters of this size are at most 7 pixels wide.
     let [left, right] = [&asked, &runs].map(|text| 7 * text.chars().count() + 10);
     let (width, middle, end) = (left + right, left / 2, left + right / 2);
@@ -108,7 +111,7 @@ pub fn badge(results: &Results) -> String {
 }
 
 /// `90 s`, `30 min`, `8 h 5 min`.
-fn length(time: Duration) -> String {
+fn format_duration(time: Duration) -> String {
     let seconds = time.as_secs();
     match (seconds / 3600, seconds / 60 % 60) {
         (0, _) if seconds < 120 => format!("{seconds} s"),
@@ -120,6 +123,7 @@ fn length(time: Duration) -> String {
 
 #[test]
 fn a_time_is_short() {
-    let lengths = [5, 119, 120, 3600, 29_100].map(|seconds| length(Duration::from_secs(seconds)));
+    let lengths =
+        [5, 119, 120, 3600, 29_100].map(|seconds| format_duration(Duration::from_secs(seconds)));
     assert_eq!(lengths, ["5 s", "119 s", "2 min", "1 h", "8 h 5 min"]);
 }

@@ -2,7 +2,7 @@
 //! lines.
 
 use crate::report::color::Colors;
-use crate::run::results::{Results, Tally};
+use crate::run::results::{Results, Score};
 use crate::select::SelectedTest;
 use crate::text::{counted, printable};
 use course::{Course, Part, RunVerdict};
@@ -10,10 +10,10 @@ use signal_hook::low_level::signal_name;
 use std::collections::BTreeMap;
 use std::fmt::Write;
 
-const LISTED_NOTES: usize = 10;
+const MAX_LISTED_NOTES: usize = 10;
 
 /// Explains the figures after "Passed". Labs with different figures are explained separately.
-pub fn figures(tests: &[SelectedTest]) -> String {
+pub fn figures_legend(tests: &[SelectedTest]) -> String {
     let mut labs: Vec<(&str, &str)> = tests
         .iter()
         .map(|selected| (selected.part.lab(), selected.part.figures.as_str()))
@@ -32,7 +32,7 @@ pub fn figures(tests: &[SelectedTest]) -> String {
 }
 
 /// Lists the notes of runs that passed, each note once. The output of many runs is not shown.
-pub fn notes(results: &Results) -> String {
+pub fn notes_of_passed_runs(results: &Results) -> String {
     // The number of runs with each note, and the test and seed of the first of them.
     let mut notes: BTreeMap<&str, (usize, &str, u64)> = BTreeMap::new();
     for test in &results.tests {
@@ -45,38 +45,38 @@ pub fn notes(results: &Results) -> String {
         }
     }
     let mut text = String::new();
-    for (note, (runs, test, seed)) in notes.iter().take(LISTED_NOTES) {
+    for (note, (runs, test, seed)) in notes.iter().take(MAX_LISTED_NOTES) {
         let (runs, note) = (counted(runs, "run"), printable(note));
         let _ = writeln!(text, "note  {runs}, first {test} seed {seed}: {note}");
     }
-    if notes.len() > LISTED_NOTES {
-        let _ = writeln!(text, "... and {} more notes", notes.len() - LISTED_NOTES);
+    if notes.len() > MAX_LISTED_NOTES {
+        let _ = writeln!(text, "... and {} more notes", notes.len() - MAX_LISTED_NOTES);
     }
     text
 }
 
 /// Returns the tests and points of each part, one per line. If there are several parts, the last
 /// line is the total.
-pub fn points(results: &Results) -> String {
+pub fn points_table(results: &Results) -> String {
     let parts = results.by_part();
     let widest =
         |length: fn(&Part) -> usize| parts.iter().map(|(part, _)| length(part)).max().unwrap_or(0);
     let names = widest(|part| part.name.len());
     let titles = widest(|part| part.title.chars().count());
     let mut text = String::new();
-    for (part, tally) in &parts {
+    for (part, score) in &parts {
         let label = format!("{:<names$}  {:<titles$}", part.name, part.title);
-        text += &points_line(&label, tally);
+        text += &points_line(&label, score);
     }
     if parts.len() > 1 {
         let label = format!("{:<width$}", "total", width = names + 2 + titles);
-        text += &points_line(&label, &results.total());
+        text += &points_line(&label, &results.total_score());
     }
     text
 }
 
-fn points_line(label: &str, tally: &Tally) -> String {
-    let Tally { tests, passed, points, points_possible } = tally;
+fn points_line(label: &str, score: &Score) -> String {
+    let Score { tests, passed, points, points_possible } = score;
     let tests = format!("{passed}/{tests}");
     let points = match points_possible {
         0 => String::from("no"),
@@ -86,7 +86,7 @@ fn points_line(label: &str, tally: &Tally) -> String {
 }
 
 /// Returns the last lines: the result in one word, the time and the memory.
-pub fn closing(results: &Results, interrupted_by: Option<i32>, colors: Colors) -> String {
+pub fn final_summary(results: &Results, interrupted_by: Option<i32>, colors: Colors) -> String {
     let mut text = overall_line(results, interrupted_by, colors);
     let (wall, cpu) = (results.began.elapsed().as_secs_f64(), results.cpu().as_secs_f64());
     let _ = write!(text, "\n{wall:.1} s, {cpu:.1} s of CPU");
@@ -101,9 +101,9 @@ pub fn closing(results: &Results, interrupted_by: Option<i32>, colors: Colors) -
 /// completely. Otherwise, returns an empty string.
 pub fn beyond(results: &Results, course: &Course) -> String {
     let parts = results.by_part();
-    let whole = parts.iter().filter(|(part, tally)| tally.tests == part.tests.len());
+    let whole = parts.iter().filter(|(part, score)| score.tests == part.tests.len());
     let beyond: Vec<&Part> = whole.filter_map(|(part, _)| course.beyond(part)).collect();
-    if overall(results) != RunVerdict::Pass || beyond.is_empty() {
+    if overall_verdict(results) != RunVerdict::Pass || beyond.is_empty() {
         return String::new();
     }
     let mut words = Vec::new();
@@ -123,8 +123,8 @@ pub fn beyond(results: &Results, course: &Course) -> String {
 }
 
 fn overall_line(results: &Results, interrupted_by: Option<i32>, colors: Colors) -> String {
-    let verdict = overall(results);
-    let mut text = colors.coloured(verdict, verdict);
+    let verdict = overall_verdict(results);
+    let mut text = colors.paint(verdict, verdict);
     match (verdict, interrupted_by) {
         (RunVerdict::Stopped, Some(signal)) => {
             let _ = write!(text, " by {}", signal_name(signal).unwrap_or("a signal"));
@@ -159,7 +159,7 @@ fn overall_line(results: &Results, interrupted_by: Option<i32>, colors: Colors) 
 }
 
 /// Returns the worst verdict on a test.
-fn overall(results: &Results) -> RunVerdict {
+fn overall_verdict(results: &Results) -> RunVerdict {
     use RunVerdict::{Fail, Kit, Pass, Stopped, Undecided};
     let mut by_weight = [Stopped, Kit, Fail, Undecided].into_iter();
     by_weight.find(|verdict| results.tests_with(*verdict) > 0).unwrap_or(Pass)
@@ -173,6 +173,6 @@ fn the_last_line_adds_up_the_time_and_names_the_largest_process() {
     for test in 0..4 {
         results.add(test, crate::sample::run(RunVerdict::Pass, 1, 3));
     }
-    let text = closing(&results, None, Colors::plain());
+    let text = final_summary(&results, None, Colors::plain());
     assert!(text.contains(" s, 2.0 s of CPU, largest test process 3 MiB ("), "{text}");
 }

@@ -1,56 +1,57 @@
 //! The table of many runs: how often each test failed, how certain that rate is, and what failed.
 
 use crate::report::color::Colors;
-use crate::run::results::{Failures, TestResults};
+use crate::run::results::{FailureGroup, TestResults};
 use crate::text::printable;
 use course::{Mode, RunVerdict};
 use std::fmt::Write;
 
 /// On average, one confidence interval in twenty does not contain the true rate.
-const DOUBT: f64 = 0.05;
+const SIGNIFICANCE_LEVEL: f64 = 0.05;
 
-/// The number of standard deviations on each side of the mean that corresponds to [`DOUBT`].
-const DEVIATIONS: f64 = 1.96;
+/// The number of standard deviations on each side of the mean that corresponds to [`SIGNIFICANCE_LEVEL`].
+const Z_SCORE: f64 = 1.96;
 
 /// A table of at least this width also says how long the runs took.
-const WIDE: usize = 100;
+const MIN_WIDTH_WITH_TIMES: usize = 100;
 
 /// At most this many kinds of failures are listed per test.
-const LISTED_KINDS: usize = 10;
+const MAX_LISTED_KINDS: usize = 10;
 
 /// Returns a line for each test, then the failures, grouped by cause. If `columns` is small, the
 /// table leaves out how long the runs took.
 pub fn table(tests: &[TestResults], colors: Colors, columns: usize) -> String {
     let width = tests.iter().map(|test| test.name.len()).max().unwrap_or(0);
-    let is_wide = columns >= WIDE;
+    let is_wide = columns >= MIN_WIDTH_WITH_TIMES;
     let mut text = format!("{:<width$}         runs  failed  rate, with 95 % confidence", "test");
     text += if is_wide { "  seconds, mean ± sd    max\n" } else { "\n" };
     for test in tests {
-        text += &line(test, width, is_wide);
+        text += &test_row(test, width, is_wide);
     }
     if is_wide && tests.iter().any(|test| test.mode == Mode::Sim) {
         text += "(simulated: the seconds are virtual)\n";
     }
-    text += &tests.iter().map(remarks).collect::<String>();
+    text += &tests.iter().map(uncounted_runs_notes).collect::<String>();
     for test in tests {
-        let mut failures: Vec<&Failures> = test.failures.iter().collect();
+        let mut failures: Vec<&FailureGroup> = test.failures.iter().collect();
         failures.sort_by_key(|failures| (u64::MAX - failures.count, failures.first));
-        for failures in failures.iter().take(LISTED_KINDS) {
+        for failures in failures.iter().take(MAX_LISTED_KINDS) {
             text += &failures_line(test, failures, colors);
         }
-        if failures.len() > LISTED_KINDS {
-            let more = failures.len() - LISTED_KINDS;
+        if failures.len() > MAX_LISTED_KINDS {
+            let more = failures.len() - MAX_LISTED_KINDS;
             let _ = writeln!(text, "... and {more} more kinds of failures in {}", test.name);
         }
     }
     text
 }
 
-fn line(test: &TestResults, width: usize, is_wide: bool) -> String {
+fn test_row(test: &TestResults, width: usize, is_wide: bool) -> String {
     let TestResults { name, mode, failed, .. } = test;
-    let (mode, runs) = (mode.to_string(), thousands(test.counted_runs()));
-    let rate = rate(*failed, test.counted_runs());
-    let mut text = format!("{name:<width$}  {mode:<3} {runs:>7}  {failed:>6}  {rate:<27}");
+    let (mode, runs) = (mode.to_string(), with_thousands_separators(test.counted_runs()));
+    let failure_rate_text = failure_rate_text(*failed, test.counted_runs());
+    let mut text =
+        format!("{name:<width$}  {mode:<3} {runs:>7}  {failed:>6}  {failure_rate_text:<27}");
     if let Some((mean, deviation, most)) = test.seconds.summary().filter(|_| is_wide) {
         let _ = write!(text, "  {mean:>11.1} ± {deviation:<5.1}  {most:>5.1}");
     }
@@ -58,7 +59,7 @@ fn line(test: &TestResults, width: usize, is_wide: bool) -> String {
 }
 
 /// Mentions the runs that are missing from the numbers of a test.
-fn remarks(TestResults { name, busy, given_up, .. }: &TestResults) -> String {
+fn uncounted_runs_notes(TestResults { name, busy, given_up, .. }: &TestResults) -> String {
     let mut text = String::new();
     if *given_up {
         let _ = writeln!(
@@ -73,9 +74,9 @@ fn remarks(TestResults { name, busy, given_up, .. }: &TestResults) -> String {
     text
 }
 
-fn failures_line(test: &TestResults, failures: &Failures, colors: Colors) -> String {
-    let Failures { word, what, count, shortest, .. } = failures;
-    let word = colors.coloured(RunVerdict::Fail, word);
+fn failures_line(test: &TestResults, failures: &FailureGroup, colors: Colors) -> String {
+    let FailureGroup { word, what, count, shortest, .. } = failures;
+    let word = colors.paint(RunVerdict::Fail, word);
     let (name, what) = (&test.name, printable(what));
     let times = if *count == 1 { String::from("once") } else { format!("{count} times") };
     format!("{word}  {name}  {times}  {what}\n      {}\n", shortest.again)
@@ -83,18 +84,18 @@ fn failures_line(test: &TestResults, failures: &Failures, colors: Colors) -> Str
 
 /// Returns the failure rate with its Wilson confidence interval. If no run failed, returns an upper
 /// limit for the rate.
-fn rate(failed: u64, runs: u64) -> String {
+fn failure_rate_text(failed: u64, runs: u64) -> String {
     let (failed, runs) = (failed as f64, runs as f64);
     if runs == 0.0 {
         return String::from("-");
     }
     if failed == 0.0 {
-        return format!("below {} %", percent(1.0 - DOUBT.powf(1.0 / runs)));
+        return format!("below {} %", percent(1.0 - SIGNIFICANCE_LEVEL.powf(1.0 / runs)));
     }
-    let (share, square) = (failed / runs, DEVIATIONS * DEVIATIONS / runs);
+    let (share, square) = (failed / runs, Z_SCORE * Z_SCORE / runs);
     let middle = (share + square / 2.0) / (1.0 + square);
     let spread = share * (1.0 - share) / runs + square / (4.0 * runs);
-    let reach = DEVIATIONS * spread.sqrt() / (1.0 + square);
+    let reach = Z_SCORE * spread.sqrt() / (1.0 + square);
     let [least, most] = [middle - reach, middle + reach].map(|limit| percent(limit.min(1.0)));
     format!("{} % ({least} to {most})", percent(share))
 }
@@ -107,7 +108,7 @@ fn percent(share: f64) -> String {
 }
 
 /// `10,000`
-pub fn thousands(number: u64) -> String {
+pub fn with_thousands_separators(number: u64) -> String {
     let digits = number.to_string();
     let mut text = String::new();
     for (place, digit) in digits.chars().enumerate() {

@@ -12,63 +12,64 @@ use std::sync::mpsc::{Receiver, channel};
 use std::thread;
 
 /// The width if the output is not a terminal.
-const USUAL_WIDTH: usize = 100;
+const DEFAULT_WIDTH: usize = 100;
 
 /// The number of characters per line of the standard output, from `COLUMNS` or the terminal.
 pub fn width() -> usize {
     let asked = env::var("COLUMNS").ok().and_then(|width| width.parse().ok());
     let terminal = || tcgetwinsize(stdout()).ok().map(|size| usize::from(size.ws_col));
-    asked.or_else(terminal).filter(|width| *width > 0).unwrap_or(USUAL_WIDTH)
+    asked.or_else(terminal).filter(|width| *width > 0).unwrap_or(DEFAULT_WIDTH)
 }
 
 /// Turns off some modes of a terminal until this value is dropped.
 #[derive(Debug)]
-pub struct Without<T: AsFd> {
+pub struct DisabledTerminalModes<T: AsFd> {
     terminal: T,
     before: Termios,
 }
 
-impl<T: AsFd> Without<T> {
+impl<T: AsFd> DisabledTerminalModes<T> {
     /// Returns `None` if there is no terminal whose settings can be changed.
-    fn begin(terminal: T, modes: LocalModes) -> Option<Without<T>> {
+    fn begin(terminal: T, modes: LocalModes) -> Option<DisabledTerminalModes<T>> {
         let before = tcgetattr(&terminal).ok()?;
         let mut settings = before.clone();
         settings.local_modes.remove(modes);
-        set(&terminal, &settings);
-        Some(Without { terminal, before })
+        apply_settings(&terminal, &settings);
+        Some(DisabledTerminalModes { terminal, before })
     }
 }
 
-impl<T: AsFd> Drop for Without<T> {
+impl<T: AsFd> Drop for DisabledTerminalModes<T> {
     fn drop(&mut self) {
-        set(&self.terminal, &self.before);
+        apply_settings(&self.terminal, &self.before);
     }
 }
 
 /// Keeps the terminal from showing typed control characters until the result is dropped.
-pub fn quiet() -> Option<Without<Stderr>> {
-    Without::begin(stderr(), LocalModes::ECHOCTL)
+pub fn hide_control_characters() -> Option<DisabledTerminalModes<Stderr>> {
+    DisabledTerminalModes::begin(stderr(), LocalModes::ECHOCTL)
 }
 
 /// Reads keys as they are pressed, without showing them, until this value is dropped.
 #[derive(Debug)]
-pub struct Keys {
-    _terminal: Without<Stdin>,
+pub struct KeyReader {
+    _terminal: DisabledTerminalModes<Stdin>,
     pressed: Receiver<u8>,
 }
 
-impl Keys {
+impl KeyReader {
     /// Returns `None` if standard input or standard output is not a terminal.
-    pub fn begin() -> Option<Keys> {
+    pub fn begin() -> Option<KeyReader> {
         let modes = LocalModes::ICANON | LocalModes::ECHO;
-        let _terminal = stdout().is_terminal().then(|| Without::begin(stdin(), modes))??;
+        let _terminal =
+            stdout().is_terminal().then(|| DisabledTerminalModes::begin(stdin(), modes))??;
         let (sender, pressed) = channel();
         // This thread waits for the next key until the process ends.
         thread::spawn(move || {
             let keys = stdin().lock().bytes().map_while(Result::ok);
             keys.map_while(|key| sender.send(key).ok()).for_each(drop);
         });
-        Some(Keys { _terminal, pressed })
+        Some(KeyReader { _terminal, pressed })
     }
 
     /// Returns the next key if one was pressed. Does not wait for it.
@@ -78,7 +79,7 @@ impl Keys {
 }
 
 /// Changes the settings of the terminal behind a stream.
-fn set(terminal: impl AsFd, settings: &Termios) {
+fn apply_settings(terminal: impl AsFd, settings: &Termios) {
     // The system would suspend a background process that tries this.
     if tcgetpgrp(&terminal).is_ok_and(|foreground| foreground == getpgrp()) {
         // If this fails, the output only looks worse.

@@ -28,9 +28,9 @@ use std::sync::{Mutex, PoisonError};
 
 /// At most this many runs of a test are kept: the first ones. The rest are only counted, so that a
 /// thousand runs of a broken solution do not fill the disk.
-pub const KEPT_RUNS: usize = 10;
+pub const MAX_KEPT_RUNS: usize = 10;
 
-pub const RUNNING: &str = "running-";
+pub const RUNNING_PREFIX: &str = "running-";
 
 /// The directory `target/lab`, as one invocation uses it.
 #[derive(Debug)]
@@ -38,14 +38,14 @@ pub struct Artifacts {
     /// The folder `target/lab`.
     pub root: PathBuf,
     /// The folder of this invocation, which is removed at its end.
-    pub running: PathBuf,
+    pub invocation_folder: PathBuf,
     kept: Mutex<BTreeMap<String, usize>>,
 }
 
 /// Files of a run: its log, its outcome, and the choices of the scheduler if it was simulated.
-pub const LOG: &str = "log.txt";
-pub const OUTCOME: &str = "outcome.json";
-pub const CHOICES: &str = "choices.txt";
+pub const LOG_FILE: &str = "log.txt";
+pub const OUTCOME_FILE: &str = "outcome.json";
+pub const CHOICES_FILE: &str = "choices.txt";
 
 #[derive(Debug, Clone, Copy)]
 pub struct RunId<'r> {
@@ -71,7 +71,7 @@ impl RunId<'_> {
     }
 
     /// Reads the seed of a run on real threads from the name of its directory.
-    pub fn seed_on_real_threads(directory: &str) -> Option<u64> {
+    pub fn seed_in_directory_name(directory: &str) -> Option<u64> {
         let (_, seed) = directory.strip_prefix("run-")?.split_once("-seed-")?;
         // If the name was already in use, a number follows the seed.
         seed.split('-').next()?.parse().ok()
@@ -89,8 +89,8 @@ impl RunFiles {
     }
 
     /// Removes the outcome, because it belongs to another run.
-    pub fn forget_outcome(&self) -> io::Result<()> {
-        match fs::remove_file(self.file(OUTCOME)) {
+    pub fn remove_outcome(&self) -> io::Result<()> {
+        match fs::remove_file(self.file(OUTCOME_FILE)) {
             Err(error) if error.kind() != io::ErrorKind::NotFound => Err(error),
             _ => Ok(()),
         }
@@ -112,14 +112,14 @@ impl Artifacts {
     /// Opens `lab` in Cargo's target directory. Creates it if necessary.
     pub fn open(target: &Path) -> io::Result<Artifacts> {
         let root = target.join("lab");
-        let running = root.join(format!("{}{}", running_here(), process::id()));
-        fs::create_dir_all(&running)?;
+        let invocation_folder = root.join(format!("{}{}", running_prefix_of_host(), process::id()));
+        fs::create_dir_all(&invocation_folder)?;
         remove_abandoned(&root);
-        Ok(Artifacts { root, running, kept: Mutex::default() })
+        Ok(Artifacts { root, invocation_folder, kept: Mutex::default() })
     }
 
     /// Removes the files that earlier invocations kept of this test.
-    pub fn clear(&self, test: &str) -> io::Result<()> {
+    pub fn remove_kept_runs(&self, test: &str) -> io::Result<()> {
         match fs::remove_dir_all(self.root.join(test)) {
             Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(error),
             _ => {}
@@ -131,11 +131,11 @@ impl Artifacts {
 
     /// Creates an empty directory for a run that begins.
     pub fn begin(&self, run: &RunId) -> io::Result<RunFiles> {
-        self.begin_in(format!("{}-{}", run.test, run.directory_name()))
+        self.create_named_directory(format!("{}-{}", run.test, run.directory_name()))
     }
 
-    pub fn begin_in(&self, name: String) -> io::Result<RunFiles> {
-        let directory = self.running.join(name);
+    pub fn create_named_directory(&self, name: String) -> io::Result<RunFiles> {
+        let directory = self.invocation_folder.join(name);
         // Otherwise, files of an earlier process could be mistaken for those of this one.
         let _ = fs::remove_dir_all(&directory);
         fs::create_dir_all(&directory).map_err(|error| cannot_write(&directory, &error))?;
@@ -143,7 +143,7 @@ impl Artifacts {
     }
 
     /// Returns the files that an earlier invocation kept of this run.
-    pub fn earlier(&self, run: &RunId) -> Option<RunFiles> {
+    pub fn kept_files_of(&self, run: &RunId) -> Option<RunFiles> {
         let directory = self.root.join(run.test).join(run.directory_name());
         directory.is_dir().then_some(RunFiles { directory })
     }
@@ -158,7 +158,7 @@ impl Artifacts {
     pub fn keep_failure(&self, files: RunFiles, run: &RunId) -> io::Result<Option<PathBuf>> {
         let mut kept = self.kept.lock().unwrap_or_else(PoisonError::into_inner);
         let count = kept.entry(run.test.to_owned()).or_default();
-        if *count >= KEPT_RUNS {
+        if *count >= MAX_KEPT_RUNS {
             self.discard(files);
             return Ok(None);
         }
@@ -169,7 +169,7 @@ impl Artifacts {
         Ok(Some(kept))
     }
 
-    pub fn has_failure(&self) -> bool {
+    pub fn has_kept_failure(&self) -> bool {
         let kept = self.kept.lock().unwrap_or_else(PoisonError::into_inner);
         kept.values().any(|count| *count > 0)
     }
@@ -182,7 +182,7 @@ impl Artifacts {
         let mut kept = parent.join(run.directory_name());
         for number in 2.. {
             match fs::rename(&files.directory, &kept) {
-                Err(error) if is_taken(&error) => {
+                Err(error) if is_name_in_use(&error) => {
                     kept.set_file_name(format!("{}-{number}", run.directory_name()));
                 }
                 Err(error) => return Err(cannot_write(&kept, &error)),
@@ -194,7 +194,7 @@ impl Artifacts {
 
     /// Replaces the kept files of a run. Returns the path of their new folder.
     pub fn replace(&self, files: RunFiles, run: &RunId) -> io::Result<PathBuf> {
-        if let Some(RunFiles { directory }) = self.earlier(run) {
+        if let Some(RunFiles { directory }) = self.kept_files_of(run) {
             fs::remove_dir_all(directory)?;
         }
         let kept = self.keep(files, run)?;
@@ -204,7 +204,7 @@ impl Artifacts {
 
     /// Removes the kept files of a run to make room for another run. If they were the latest,
     /// `instead` becomes the latest.
-    pub fn forget(&self, test: &str, kept: &Path, instead: Option<&Path>) {
+    pub fn remove_kept(&self, test: &str, kept: &Path, instead: Option<&Path>) {
         // Errors are ignored, because files that remain do no harm.
         let _ = fs::remove_dir_all(kept);
         let mut count = self.kept.lock().unwrap_or_else(PoisonError::into_inner);
@@ -220,7 +220,7 @@ impl Artifacts {
     pub fn point_latest_at(&self, kept: &Path) -> io::Result<()> {
         let kept = kept.strip_prefix(&self.root).unwrap_or(kept);
         let name = kept.display().to_string().replace('/', "-");
-        let unfinished = self.running.join(format!("latest-{name}"));
+        let unfinished = self.invocation_folder.join(format!("latest-{name}"));
         symlink(kept, &unfinished)?;
         fs::rename(unfinished, self.root.join("latest"))
     }
@@ -228,7 +228,7 @@ impl Artifacts {
 
 impl Drop for Artifacts {
     fn drop(&mut self) {
-        let _ = fs::remove_dir_all(&self.running);
+        let _ = fs::remove_dir_all(&self.invocation_folder);
     }
 }
 
@@ -242,20 +242,20 @@ pub fn cannot_write(path: &Path, error: &io::Error) -> io::Error {
 }
 
 /// Whether a directory cannot be moved because the target exists and is not empty.
-fn is_taken(error: &io::Error) -> bool {
+fn is_name_in_use(error: &io::Error) -> bool {
     matches!(error.kind(), io::ErrorKind::DirectoryNotEmpty | io::ErrorKind::AlreadyExists)
 }
 
 /// The prefix of the directories of invocations on this machine. Other machines may use the same
 /// folder.
-fn running_here() -> String {
-    format!("{RUNNING}{}-", uname().nodename().to_string_lossy())
+fn running_prefix_of_host() -> String {
+    format!("{RUNNING_PREFIX}{}-", uname().nodename().to_string_lossy())
 }
 
 fn remove_abandoned(root: &Path) {
     for entry in fs::read_dir(root).into_iter().flatten().flatten() {
         let name = entry.file_name().to_string_lossy().into_owned();
-        let process = name.strip_prefix(&running_here()).and_then(|id| id.parse().ok());
+        let process = name.strip_prefix(&running_prefix_of_host()).and_then(|id| id.parse().ok());
         if process.and_then(Pid::from_raw).is_some_and(|pid| test_kill_process(pid).is_err()) {
             let _ = fs::remove_dir_all(entry.path());
         }
@@ -265,11 +265,11 @@ fn remove_abandoned(root: &Path) {
 #[test]
 fn a_name_that_is_taken_is_left_to_whom_it_belongs() {
     let run = RunId { test: "rejoin_2b", number: Some(3), seed: 7, shrunk: false };
-    let directory = crate::sample::Directory::new("taken");
+    let directory = crate::sample::TempDirectory::new("taken");
     let artifacts = Artifacts::open(&directory).expect("the directory is writable");
     for name in ["run-3-seed-7", "run-3-seed-7-2", "run-3-seed-7-3"] {
         let files = artifacts.begin(&run).expect("the directory is writable");
-        fs::write(files.file(LOG), name).expect("the directory is writable");
+        fs::write(files.file(LOG_FILE), name).expect("the directory is writable");
         let kept = artifacts.keep_failure(files, &run).expect("files can move");
         assert_eq!(kept, Some(directory.join("lab/rejoin_2b").join(name)));
         let latest = fs::read_to_string(directory.join("lab/latest/log.txt"));

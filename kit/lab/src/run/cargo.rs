@@ -3,7 +3,7 @@
 //! Cargo's own output goes straight to the student's terminal, as with any `cargo test`. This
 //! module reads only its JSON messages.
 
-use crate::exit::{Exit, Refusal};
+use crate::exit::{CommandError, Exit};
 use crate::run::artifacts::cannot_write;
 use crate::run::interrupt::Interrupt;
 use crate::run::profile::Profile;
@@ -56,11 +56,11 @@ impl Cargo<'_> {
     }
 
     /// Returns the target directory. Asks Cargo, because it can be configured in several places.
-    pub fn target_directory(&self) -> Result<PathBuf, Refusal> {
+    pub fn target_directory(&self) -> Result<PathBuf, CommandError> {
         let mut command = self.command();
         command.args(["metadata", "--no-deps", "--format-version", "1"]);
         let json = self.output_of(command)?;
-        let metadata: Metadata = serde_json::from_slice(&json).map_err(unreadable)?;
+        let metadata: Metadata = serde_json::from_slice(&json).map_err(unreadable_output)?;
         Ok(metadata.target_directory)
     }
 
@@ -70,17 +70,18 @@ impl Cargo<'_> {
         tests: &[SelectedTest],
         profile: Profile,
         target: &Path,
-    ) -> Result<Executables, Refusal> {
+    ) -> Result<Executables, CommandError> {
         let mut executables = Executables::default();
-        for (package, binaries) in needed(tests) {
-            if !was_built(package, &target.join(profile.names().1)) {
+        for (package, binaries) in binaries_by_package(tests) {
+            if !was_built(package, &target.join(profile.name_and_folder().1)) {
                 let how = if profile == Profile::Optimized { "optimized " } else { "" };
                 eprintln!("First {how}build of {package}. This may take a few minutes.");
             }
             let messages = self.output_of(self.build_command(package, &binaries, profile));
             let built = executables_in(&messages.map_err(|it| blame_full_disk(it, target))?);
             for binary in binaries {
-                let executable = built.get(binary).ok_or_else(|| not_built(package, binary))?;
+                let executable =
+                    built.get(binary).ok_or_else(|| missing_binary_error(package, binary))?;
                 executables.built.insert((package.into(), binary.into()), executable.clone());
             }
         }
@@ -89,7 +90,14 @@ impl Cargo<'_> {
 
     fn build_command(&self, package: &str, binaries: &BTreeSet<&str>, profile: Profile) -> Command {
         let mut command = self.command();
-        command.args(["test", "--no-run", "--profile", profile.names().0, "--package", package]);
+        command.args([
+            "test",
+            "--no-run",
+            "--profile",
+            profile.name_and_folder().0,
+            "--package",
+            package,
+        ]);
         command.args(binaries.iter().flat_map(|binary| ["--test", binary]));
         command.arg("--message-format=json-render-diagnostics");
         command
@@ -101,44 +109,44 @@ impl Cargo<'_> {
         command
     }
 
-    fn output_of(&self, mut command: Command) -> Result<Vec<u8>, Refusal> {
+    fn output_of(&self, mut command: Command) -> Result<Vec<u8>, CommandError> {
         let output = self.interrupt.supervisor.output(&mut command);
         let output = output.map_err(|error| cannot_start(&command, &error))?;
-        let output = output.ok_or_else(|| self.stopped())?;
+        let output = output.ok_or_else(|| self.interrupted_error())?;
         match output.status.success() {
             true => Ok(output.stdout),
             // Cargo or the compiler has already printed the reason.
-            false => Err(Refusal {
+            false => Err(CommandError {
                 exit: Exit::NotBuilt,
                 message: String::from("your code does not compile: see above"),
             }),
         }
     }
 
-    fn stopped(&self) -> Refusal {
+    fn interrupted_error(&self) -> CommandError {
         let exit = Exit::Interrupted(self.interrupt.signal().unwrap_or_default());
-        Refusal { exit, message: String::from("stopped while building") }
+        CommandError { exit, message: String::from("stopped while building") }
     }
 }
 
 /// Blames a failed build on the disk if it is full, because then even correct code fails to build.
-fn blame_full_disk(refusal: Refusal, target: &Path) -> Refusal {
+fn blame_full_disk(error: CommandError, target: &Path) -> CommandError {
     let full = course::full_disk_message(target);
-    full.filter(|_| refusal.exit == Exit::NotBuilt).map_or(refusal, Refusal::kit_fault)
+    full.filter(|_| error.exit == Exit::NotBuilt).map_or(error, CommandError::kit_fault)
 }
 
-pub fn cannot_start(cargo: &Command, error: &io::Error) -> Refusal {
+pub fn cannot_start(cargo: &Command, error: &io::Error) -> CommandError {
     let program = cargo.get_program().display();
-    Refusal::kit_fault(format!("cannot start {program}: {error}; is Rust installed?"))
+    CommandError::kit_fault(format!("cannot start {program}: {error}; is Rust installed?"))
 }
 
-fn unreadable(error: impl Display) -> Refusal {
-    Refusal::kit_fault(format!("cannot read cargo's output: {error}"))
+fn unreadable_output(error: impl Display) -> CommandError {
+    CommandError::kit_fault(format!("cannot read cargo's output: {error}"))
 }
 
-fn not_built(package: &str, binary: &str) -> Refusal {
+fn missing_binary_error(package: &str, binary: &str) -> CommandError {
     let binary = format!("test binary {binary} of package {package}");
-    Refusal::kit_fault(format!("course.toml names the {binary}, which cargo did not build"))
+    CommandError::kit_fault(format!("course.toml names the {binary}, which cargo did not build"))
 }
 
 /// Whether this folder contains any build of a package's library, even an old one. (`cargo check`
@@ -153,7 +161,7 @@ fn was_built(package: &str, folder: &Path) -> bool {
     })
 }
 
-fn needed<'c>(tests: &[SelectedTest<'c>]) -> BTreeMap<&'c str, BTreeSet<&'c str>> {
+fn binaries_by_package<'c>(tests: &[SelectedTest<'c>]) -> BTreeMap<&'c str, BTreeSet<&'c str>> {
     let mut needed: BTreeMap<&str, BTreeSet<&str>> = BTreeMap::new();
     for SelectedTest { part, .. } in tests {
         needed.entry(&part.package).or_default().insert(&part.binary);

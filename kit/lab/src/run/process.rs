@@ -2,7 +2,7 @@
 //! command line that starts the same process under a debugger.
 
 use crate::run::cargo::Executable;
-use crate::run::verdict::Limits;
+use crate::run::verdict::TestLimits;
 use course::{ProcessExit, Supervisor, TestRequest};
 use std::env;
 use std::ffi::OsStr;
@@ -10,7 +10,7 @@ use std::io;
 use std::iter;
 use std::process::Command;
 
-const BACKTRACE: &str = "RUST_BACKTRACE";
+const BACKTRACE_VARIABLE: &str = "RUST_BACKTRACE";
 
 #[derive(Debug)]
 pub struct TestProcess<'p> {
@@ -25,7 +25,7 @@ impl TestProcess<'_> {
     pub fn run(
         &self,
         supervisor: &Supervisor,
-        limits: Limits,
+        limits: TestLimits,
     ) -> io::Result<Option<(ProcessExit, String)>> {
         supervisor.run(self.command(), limits.time + limits.grace)
     }
@@ -35,15 +35,15 @@ impl TestProcess<'_> {
         command.current_dir(&self.executable.directory);
         // With a backtrace, the report of a panic can name the student's line above a line of the
         // kit or of std.
-        if env::var_os(BACKTRACE).is_none() {
-            command.env(BACKTRACE, "1");
+        if env::var_os(BACKTRACE_VARIABLE).is_none() {
+            command.env(BACKTRACE_VARIABLE, "1");
         }
         command
     }
 
     /// Returns the command line that runs the process under a debugger, for a shell.
-    pub fn under_debugger(&self, debugger: &str) -> String {
-        let quote = |word: &OsStr| quoted(&word.to_string_lossy());
+    pub fn debugger_command_line(&self, debugger: &str) -> String {
+        let quote = |word: &OsStr| shell_quoted(&word.to_string_lossy());
         let variables = self.request.variables();
         let variables: String =
             variables.map(|(name, value)| format!(" {name}={}", quote(&value))).collect();
@@ -54,7 +54,7 @@ impl TestProcess<'_> {
 }
 
 /// Quotes a word for a shell.
-fn quoted(word: &str) -> String {
+fn shell_quoted(word: &str) -> String {
     let plain =
         |character: char| character.is_ascii_alphanumeric() || "/._-+,:=".contains(character);
     match !word.is_empty() && word.chars().all(plain) {
@@ -71,6 +71,6 @@ fn words_are_quoted_for_a_shell_where_need_be() {
         ("two words", "'two words'"),
         ("it's", r"'it'\''s'"),
     ] {
-        assert_eq!(quoted(word), for_shell);
+        assert_eq!(shell_quoted(word), for_shell);
     }
 }

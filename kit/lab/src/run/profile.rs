@@ -7,7 +7,7 @@ use course::Mode;
 
 /// The most scheduling points that are simulated without optimization. They take up to half a
 /// minute of CPU time, a quarter of what the optimized build takes to compile.
-const FEW_POINTS: u64 = 8_000_000;
+const MAX_UNOPTIMIZED_POINTS: u64 = 8_000_000;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Profile {
@@ -25,14 +25,14 @@ impl Profile {
         let has_service = tests.iter().any(|it| it.part.package != "raft-tests");
         let points: u64 = tests.iter().map(|it| it.test.scheduling_points).sum();
         let times = u64::from(arguments.runs()) * if arguments.check_determinism { 2 } else { 1 };
-        let is_long =
-            arguments.request.mode == Mode::Sim && points.saturating_mul(times) > FEW_POINTS;
+        let is_long = arguments.request.mode == Mode::Sim
+            && points.saturating_mul(times) > MAX_UNOPTIMIZED_POINTS;
         let is_heavy = has_service || is_long;
         Profile::optimized_if(arguments.optimized.unwrap_or(is_heavy))
     }
 
     /// The build for a search with an unknown number of runs, such as `stress` and `shrink`.
-    pub fn of_search(arguments: &TestArguments) -> Profile {
+    pub fn for_search(arguments: &TestArguments) -> Profile {
         Profile::optimized_if(arguments.optimized.unwrap_or(true))
     }
 
@@ -41,7 +41,7 @@ impl Profile {
     }
 
     /// The name of the profile in Cargo.toml, and its folder in the target directory.
-    pub fn names(self) -> (&'static str, &'static str) {
+    pub fn name_and_folder(self) -> (&'static str, &'static str) {
         match self {
             Profile::Unoptimized => ("test", "debug"),
             Profile::Optimized => ("optimized", "optimized"),

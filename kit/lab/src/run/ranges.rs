@@ -45,7 +45,7 @@ impl Ranges {
     }
 
     /// Returns the first range that both sets have in common, if there is one.
-    pub fn in_common(&self, other: &Ranges) -> Option<Range<u64>> {
+    pub fn first_overlap(&self, other: &Ranges) -> Option<Range<u64>> {
         let both = self.0.iter().flat_map(|one| other.0.iter().map(move |other| (one, other)));
         let mut common = both.map(|(one, other)| {
             let (start, end) = (one.start.max(other.start), one.end.min(other.end));
@@ -55,7 +55,7 @@ impl Ranges {
     }
 
     /// Returns the numbers of `whole` that are not in the set.
-    pub fn missing_in(&self, whole: Range<u64>) -> Vec<Range<u64>> {
+    pub fn gaps_within(&self, whole: Range<u64>) -> Vec<Range<u64>> {
         let mut missing = Vec::new();
         let mut next = whole.start;
         for range in &self.0 {

@@ -1,6 +1,6 @@
 //! The commands that reproduce a run, and that shrink it.
 
-use crate::run::artifacts::CHOICES;
+use crate::run::artifacts::CHOICES_FILE;
 use crate::select::SelectedTest;
 use crate::text::short;
 use course::{Run, RunVerdict, TestRequest};
@@ -11,7 +11,7 @@ pub fn command_to_reproduce(selected: &SelectedTest, run: &Run) -> String {
     let (name, seed) = (&selected.test.name, run.seed);
     let settings = seed_settings();
     if let Some(files) = run.files.as_deref().filter(|_| run.needs_choices) {
-        return format!("make replay CHOICES={}", short(&files.join(CHOICES)).display());
+        return format!("make replay CHOICES={}", short(&files.join(CHOICES_FILE)).display());
     }
     match (&run.simulated, run.verdict, run.after_seeds.filter(|_| run.needs_earlier_seeds)) {
         (None, ..) => format!("make test TEST={name} SEED={seed}"),
@@ -38,7 +38,7 @@ fn seed_settings() -> String {
     // still valid.
     let by_hand = TestRequest::from_environment().unwrap_or_else(|unreadable| *unreadable.rest);
     by_hand
-        .variables_of_a_seed()
+        .seed_affecting_variables()
         .map(|(name, value)| format!(" {name}={}", value.to_string_lossy()))
         .collect()
 }

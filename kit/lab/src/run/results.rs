@@ -6,10 +6,10 @@
 mod per_test;
 mod statistics;
 
-pub use per_test::{Failures, TestResults};
+pub use per_test::{FailureGroup, TestResults};
 
 use crate::exit::Exit;
-use crate::run::share::Share;
+use crate::run::share::RunShare;
 use crate::select::SelectedTest;
 use course::{Mode, Part, Run, RunVerdict, VERSION};
 use serde::{Deserialize, Serialize};
@@ -28,9 +28,9 @@ pub struct Results<'c> {
     version: u32,
     /// Results can be merged only if they have the same setup.
     #[serde(flatten)]
-    pub setup: Setup,
+    pub setup: RunSetup,
     /// The share of the runs that these results contain, if other machines perform the rest.
-    pub share: Share,
+    pub share: RunShare,
     /// The time until the last run ended, in seconds. The times of several machines are added up.
     pub wall_seconds: f64,
     /// The tests of the first mode in course order, then those of the next mode.
@@ -57,7 +57,7 @@ pub enum Retention {
 
 /// What was run, and on which code.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
-pub struct Setup {
+pub struct RunSetup {
     /// The words that selected the tests: `2C`.
     pub asked: Vec<String>,
     /// The total number of runs of each test, on all machines together. `None` if it is unlimited.
@@ -71,7 +71,7 @@ pub struct Setup {
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
-pub struct Tally {
+pub struct Score {
     pub tests: usize,
     pub passed: usize,
     pub points: u32,
@@ -80,7 +80,7 @@ pub struct Tally {
 
 /// Groups runs that failed alike, and so most likely have the same bug ([`Run::cause`]). The groups
 /// are in the order of their first runs.
-pub fn alike<T>(items: impl Iterator<Item = T>, run: impl Fn(&T) -> &Run) -> Vec<Vec<T>> {
+pub fn group_by_cause<T>(items: impl Iterator<Item = T>, run: impl Fn(&T) -> &Run) -> Vec<Vec<T>> {
     let mut groups: Vec<(String, Vec<T>)> = Vec::new();
     for item in items {
         let cause = run(&item).cause();
@@ -95,8 +95,8 @@ pub fn alike<T>(items: impl Iterator<Item = T>, run: impl Fn(&T) -> &Run) -> Vec
 impl<'c> Results<'c> {
     /// Returns empty results that retain all runs, for `runs` runs of each test.
     pub fn new(tests: &[SelectedTest<'c>], mode: Mode, runs: u32) -> Results<'c> {
-        let setup = Setup { runs: Some(runs), ..Setup::default() };
-        let results = Results::unbounded(tests, &[mode], setup, Share::WHOLE);
+        let setup = RunSetup { runs: Some(runs), ..RunSetup::default() };
+        let results = Results::unbounded(tests, &[mode], setup, RunShare::WHOLE);
         Results { retention: Retention::AllRuns, ..results }
     }
 
@@ -104,8 +104,8 @@ impl<'c> Results<'c> {
     pub fn unbounded(
         tests: &[SelectedTest<'c>],
         modes: &[Mode],
-        setup: Setup,
-        share: Share,
+        setup: RunSetup,
+        share: RunShare,
     ) -> Results<'c> {
         let in_mode = |&mode| tests.iter().map(move |selected| TestResults::new(*selected, mode));
         Results {
@@ -173,7 +173,7 @@ impl<'c> Results<'c> {
 
     /// Returns the numbers of the runs that these results should contain for each test.
     pub fn run_numbers(&self) -> Range<u64> {
-        self.share.part(self.runs_per_test())
+        self.share.run_numbers(self.runs_per_test())
     }
 
     /// Returns the modes of the tests, in order.
@@ -215,18 +215,18 @@ impl<'c> Results<'c> {
         parts.map(|tests| (tests[0].selected().part, tests))
     }
 
-    pub fn by_part(&self) -> Vec<(&'c Part, Tally)> {
-        self.parts().map(|(part, tests)| (part, self.tally(tests))).collect()
+    pub fn by_part(&self) -> Vec<(&'c Part, Score)> {
+        self.parts().map(|(part, tests)| (part, self.score_of(tests))).collect()
     }
 
-    pub fn total(&self) -> Tally {
-        self.tally(&self.tests)
+    pub fn total_score(&self) -> Score {
+        self.score_of(&self.tests)
     }
 
-    pub fn tally(&self, tests: &[TestResults]) -> Tally {
+    pub fn score_of(&self, tests: &[TestResults]) -> Score {
         let passed =
             || tests.iter().filter(|test| test.verdict(self.runs_per_test()) == RunVerdict::Pass);
-        Tally {
+        Score {
             tests: tests.len(),
             passed: passed().count(),
             points: passed().map(|test| test.selected().test.points).sum(),
@@ -260,7 +260,7 @@ impl<'c> Results<'c> {
     }
 
     /// Returns the exit code of a command that may stop at any time: only failures decide.
-    pub fn exit_of_search(&self) -> Exit {
+    pub fn exit_by_failures(&self) -> Exit {
         let undecided = RunVerdict::Undecided.to_string();
         let failures = || self.tests.iter().flat_map(|test| &test.failures);
         match failures().next() {

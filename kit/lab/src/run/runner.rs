@@ -1,10 +1,10 @@
 //! Runs one test once on real threads: starts its process, waits for its end, finds the verdict,
 //! and keeps or discards its files. `simulate` adds the simulated runs.
 
-use crate::run::artifacts::{Artifacts, LOG, OUTCOME, RunFiles, RunId};
+use crate::run::artifacts::{Artifacts, LOG_FILE, OUTCOME_FILE, RunFiles, RunId};
 use crate::run::cargo::Executables;
 use crate::run::process::TestProcess;
-use crate::run::verdict::{Evidence, Limits};
+use crate::run::verdict::{ProcessEvidence, TestLimits};
 use crate::select::SelectedTest;
 use course::{Run, RunVerdict, SeedLog, Seeds, Supervisor, TestRequest};
 use std::collections::BTreeMap;
@@ -16,14 +16,14 @@ use std::{fs, io};
 
 /// The maximum size of a run's result file. A valid one is much smaller, because a report has only
 /// a few pages.
-const RESULT_BYTES: u64 = 16 << 20;
+const MAX_RESULT_BYTES: u64 = 16 << 20;
 
 /// In these parts, the tests sleep nearly all the time, and a correct solution uses the CPU for
-/// about 1/30 of it. A run gets a note if it uses the CPU for at least 1/[`MUCH`] of the time and
-/// for at least [`LONG`].
-const QUIET_PARTS: [&str; 2] = ["2A", "2B"];
-const MUCH: u32 = 6;
-const LONG: Duration = Duration::from_millis(500);
+/// about 1/30 of it. A run gets a note if it uses the CPU for at least 1/[`SPIN_CPU_DIVISOR`] of the time and
+/// for at least [`SPIN_MIN_CPU`].
+const MOSTLY_IDLE_PARTS: [&str; 2] = ["2A", "2B"];
+const SPIN_CPU_DIVISOR: u32 = 6;
+const SPIN_MIN_CPU: Duration = Duration::from_millis(500);
 
 /// The settings that all runs share.
 #[derive(Debug)]
@@ -31,7 +31,7 @@ pub struct Runner<'r> {
     pub executables: &'r Executables,
     pub supervisor: &'r Supervisor,
     pub artifacts: &'r Artifacts,
-    pub limits: Limits,
+    pub limits: TestLimits,
     pub request: TestRequest,
     /// The seed of every run on real threads. Without it, each run draws its own.
     pub seed: Option<u64>,
@@ -44,12 +44,12 @@ pub struct Runner<'r> {
     /// is kept instead of the first ones, and a test is given up only after consecutive deaths.
     pub is_stress: bool,
     /// The simulated runs so far, by test and cause.
-    pub kinds: Mutex<BTreeMap<String, BTreeMap<String, Kind>>>,
+    pub cause_counts: Mutex<BTreeMap<String, BTreeMap<String, CauseCounts>>>,
 }
 
 /// Simulated runs of a test that ended in the same way.
 #[derive(Debug, Default)]
-pub struct Kind {
+pub struct CauseCounts {
     pub is_pass: bool,
     pub kept: usize,
     /// The length of the shortest run, if only that one is kept.
@@ -57,7 +57,7 @@ pub struct Kind {
     /// How many of them ended their process.
     pub deaths: usize,
     /// How long these ran in total until their processes died.
-    pub time_of_deaths: Duration,
+    pub time_until_deaths: Duration,
 }
 
 impl Runner<'_> {
@@ -65,7 +65,8 @@ impl Runner<'_> {
     pub fn run(&self, selected: &SelectedTest, number: u32, seed: Option<u64>) -> Option<Run> {
         let seed = seed.or(self.seed).unwrap_or_else(draw_seed);
         let id = RunId { test: &selected.test.name, number: Some(number), seed, shrunk: false };
-        let run = self.start_and_wait(selected, &id).unwrap_or_else(|error| Some(fault(&error)));
+        let run =
+            self.start_and_wait(selected, &id).unwrap_or_else(|error| Some(kit_fault_run(&error)));
         run.map(|run| Run { number, seed, ..run })
     }
 
@@ -75,25 +76,25 @@ impl Runner<'_> {
         let files = self.artifacts.begin(id)?;
         let request = TestRequest {
             seeds: Some(Seeds::one(id.seed)),
-            log_file: Some(files.file(LOG)),
-            result: Some(files.file(OUTCOME)),
+            log_file: Some(files.file(LOG_FILE)),
+            result: Some(files.file(OUTCOME_FILE)),
             ..self.request.clone()
         };
         let process = self.process(selected, request)?;
         let Some((ended, output)) = process.run(self.supervisor, self.limits)? else {
             return Ok(None);
         };
-        let reported = read_result(&files.file(OUTCOME)).map(|mut log| log.ended.pop());
+        let reported = read_result(&files.file(OUTCOME_FILE)).map(|mut log| log.ended.pop());
         let reported = reported.map_err(|error| error.to_string()).transpose();
-        let evidence = Evidence { ended: &ended, output: &output, limits: self.limits };
+        let evidence = ProcessEvidence { ended: &ended, output: &output, limits: self.limits };
         let mut run = Run { simulated: None, ..evidence.run(reported) };
         (run.cpu, run.peak_memory) = (ended.cpu, ended.peak_memory);
-        match self.put_away(files, id, &run, &output) {
+        match self.keep_or_discard_files(files, id, &run, &output) {
             Ok(files) => run.files = files,
             // The verdict stands even if the files are lost.
             Err(error) => run.notes.push(format!("could not save the run's files: {error}")),
         }
-        run.notes.extend(spinning(selected, &run).filter(|_| run.verdict == RunVerdict::Pass));
+        run.notes.extend(high_cpu_note(selected, &run).filter(|_| run.verdict == RunVerdict::Pass));
         Ok(Some(run))
     }
 
@@ -108,7 +109,7 @@ impl Runner<'_> {
 
     /// Keeps the files of runs that did not pass. If `keep` is set, keeps those of passed runs as
     /// well.
-    fn put_away(
+    fn keep_or_discard_files(
         &self,
         files: RunFiles,
         id: &RunId,
@@ -124,7 +125,7 @@ impl Runner<'_> {
             RunVerdict::Pass => self.artifacts.keep(files, id).map(Some),
             // A run that was stopped because of a failure must not replace it as the latest
             // failure.
-            RunVerdict::Stopped if self.artifacts.has_failure() => {
+            RunVerdict::Stopped if self.artifacts.has_kept_failure() => {
                 self.artifacts.keep(files, id).map(Some)
             }
             _ => self.artifacts.keep_failure(files, id),
@@ -133,17 +134,17 @@ impl Runner<'_> {
 }
 
 /// Returns the result of a run that could not start because of an I/O error.
-pub fn fault(error: &io::Error) -> Run {
+pub fn kit_fault_run(error: &io::Error) -> Run {
     let what = Some(format!("could not be run: {error}"));
     Run { verdict: RunVerdict::Kit, what, ..Run::default() }
 }
 
 /// Returns a note if a run used much more CPU time than its test needs. A simulation can name the
 /// line of a spinning thread.
-fn spinning(selected: &SelectedTest, run: &Run) -> Option<String> {
+fn high_cpu_note(selected: &SelectedTest, run: &Run) -> Option<String> {
     let Run { cpu, wall, .. } = *run;
-    let is_quiet = QUIET_PARTS.contains(&selected.part.name.as_str());
-    (is_quiet && cpu >= LONG && cpu * MUCH >= wall).then(|| {
+    let is_quiet = MOSTLY_IDLE_PARTS.contains(&selected.part.name.as_str());
+    (is_quiet && cpu >= SPIN_MIN_CPU && cpu * SPIN_CPU_DIVISOR >= wall).then(|| {
         format!(
             "computed for {:.1} of {:.1} s: does a thread poll without waiting? make sim TEST={} \
              names its line",
@@ -162,7 +163,7 @@ pub fn draw_seed() -> u64 {
 
 fn read_result(path: &Path) -> io::Result<SeedLog> {
     match fs::metadata(path).map_or(0, |file| file.len()) {
-        size if size > RESULT_BYTES => Err(io::Error::other(format!("{size} bytes long"))),
+        size if size > MAX_RESULT_BYTES => Err(io::Error::other(format!("{size} bytes long"))),
         _ => SeedLog::read(path),
     }
 }
@@ -172,7 +173,7 @@ fn a_quiet_test_that_computes_much_is_told() {
     let course = crate::sample::course();
     let note = |test: usize, cpu: u64, wall: u64| {
         let [cpu, wall] = [cpu, wall].map(Duration::from_millis);
-        spinning(&crate::sample::all(&course)[test], &Run { cpu, wall, ..Run::default() })
+        high_cpu_note(&crate::sample::all(&course)[test], &Run { cpu, wall, ..Run::default() })
     };
     let told = "computed for 1.8 of 3.1 s: does a thread poll without waiting? make sim \
                 TEST=initial_2a names its line";

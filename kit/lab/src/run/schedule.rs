@@ -13,15 +13,15 @@ use std::thread;
 use std::time::Duration;
 
 /// How often the listener is called if nothing happens.
-const TICK: Duration = Duration::from_millis(100);
+const TICK_INTERVAL: Duration = Duration::from_millis(100);
 
 /// The scheduling points that one process simulates. They take about a quarter of a second.
 /// Starting the process takes only about 3 ms.
-const POINTS_A_CHUNK: u64 = 2_500_000;
+const POINTS_PER_CHUNK: u64 = 2_500_000;
 
 /// Each worker's share is divided into at least this many chunks, so that all workers finish at
 /// about the same time.
-const CHUNKS_A_WORKER: u64 = 8;
+const MIN_CHUNKS_PER_WORKER: u64 = 8;
 
 /// The runs that one process performs.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -36,7 +36,7 @@ pub struct Job {
 pub enum JobEvent<R> {
     Started(Job),
     Done(Job, R),
-    /// Nothing happened for [`TICK`].
+    /// Nothing happened for [`TICK_INTERVAL`].
     Tick,
 }
 
@@ -44,7 +44,12 @@ pub enum JobEvent<R> {
 /// process performs. On real threads, this is one run, and the longest tests come first, so that
 /// none of them runs alone at the end. In simulation, the tests with the most scheduling points
 /// come first.
-pub fn chunks(tests: &[SelectedTest], mode: Mode, runs: u32, workers: usize) -> Vec<(usize, u32)> {
+pub fn chunk_sizes(
+    tests: &[SelectedTest],
+    mode: Mode,
+    runs: u32,
+    workers: usize,
+) -> Vec<(usize, u32)> {
     let mut order: Vec<usize> = (0..tests.len()).collect();
     if mode != Mode::Sim {
         order.sort_by_key(|test| Reverse(tests[*test].test.seconds));
@@ -54,39 +59,39 @@ pub fn chunks(tests: &[SelectedTest], mode: Mode, runs: u32, workers: usize) -> 
     order.sort_by_key(|test| Reverse(points(*test)));
     let each = order.iter().map(|test| points(*test)).fold(0, u64::saturating_add);
     let all = each.saturating_mul(runs.into());
-    let chunk = POINTS_A_CHUNK.min(all / (workers as u64 * CHUNKS_A_WORKER));
+    let chunk = POINTS_PER_CHUNK.min(all / (workers as u64 * MIN_CHUNKS_PER_WORKER));
     let sized = |test| (test, (chunk / points(test)).clamp(1, runs.max(1).into()) as u32);
     order.into_iter().map(sized).collect()
 }
 
 /// The remaining runs of several tests. Their number may be practically unlimited.
 #[derive(Debug)]
-pub struct Jobs {
-    tests: Vec<Left>,
+pub struct JobQueue {
+    tests: Vec<RemainingRuns>,
     turn: usize,
 }
 
 #[derive(Debug)]
-struct Left {
+struct RemainingRuns {
     test: usize,
     runs: VecDeque<Range<u64>>,
     /// The number of runs that one process performs.
     chunk: u64,
 }
 
-impl Jobs {
+impl JobQueue {
     /// Returns the runs in `whole` that are not done yet. Each test has its own chunk size, and the
     /// tests keep this order. The numbers of runs are below 2^32, so that a job can hold them.
-    pub fn left<'d>(
+    pub fn remaining<'d>(
         whole: &Range<u64>,
         tests: impl Iterator<Item = (usize, u32, &'d Ranges)>,
-    ) -> Jobs {
-        let left = tests.map(|(test, chunk, done)| Left {
+    ) -> JobQueue {
+        let left = tests.map(|(test, chunk, done)| RemainingRuns {
             test,
-            runs: done.missing_in(whole.clone()).into(),
+            runs: done.gaps_within(whole.clone()).into(),
             chunk: chunk.into(),
         });
-        Jobs { tests: left.collect(), turn: 0 }
+        JobQueue { tests: left.collect(), turn: 0 }
     }
 
     pub fn is_empty(&self) -> bool {
@@ -95,7 +100,7 @@ impl Jobs {
 
     /// Puts back the remaining runs of a job after the first `made` runs are done. If no run is
     /// done, puts nothing back.
-    pub fn put_back(&mut self, job: Job, made: usize) {
+    pub fn requeue_rest(&mut self, job: Job, made: usize) {
         let (first, count) = (u64::from(job.first) - 1, u64::from(job.count));
         let rest = first + made as u64..first + count;
         let mut of_test = self.tests.iter_mut().filter(|left| left.test == job.test);
@@ -104,14 +109,14 @@ impl Jobs {
         }
     }
 
-    pub fn leave_out(&mut self, is_left_out: impl Fn(usize) -> bool) {
+    pub fn skip_tests(&mut self, is_left_out: impl Fn(usize) -> bool) {
         for left in self.tests.iter_mut().filter(|left| is_left_out(left.test)) {
             left.runs.clear();
         }
     }
 }
 
-impl Iterator for Jobs {
+impl Iterator for JobQueue {
     type Item = Job;
 
     fn next(&mut self) -> Option<Job> {
@@ -123,7 +128,7 @@ impl Iterator for Jobs {
     }
 }
 
-impl Left {
+impl RemainingRuns {
     fn next(&mut self) -> Option<Job> {
         let range = self.runs.front_mut()?;
         let count = self.chunk.min(range.end - range.start);
@@ -145,7 +150,7 @@ pub fn default_jobs(tests: &[SelectedTest], cores: usize) -> usize {
 
 /// Runs `jobs`, as many at a time as there are workers, and calls `listen` for each event. A worker
 /// stops when no job is left, or when `work` returns `None`.
-pub fn work_off<R: Send>(
+pub fn run_in_parallel<R: Send>(
     jobs: impl Iterator<Item = Job> + Send,
     workers: usize,
     work: impl Fn(Job) -> Option<R> + Sync,
@@ -169,7 +174,7 @@ pub fn work_off<R: Send>(
         }
         drop(sender);
         loop {
-            match events.recv_timeout(TICK) {
+            match events.recv_timeout(TICK_INTERVAL) {
                 Ok(event) => listen(event),
                 Err(RecvTimeoutError::Timeout) => listen(JobEvent::Tick),
                 Err(RecvTimeoutError::Disconnected) => return,

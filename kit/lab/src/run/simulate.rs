@@ -2,12 +2,12 @@
 //! simulates the remaining seeds. The first failures are simulated again with their whole log.
 
 mod determinism;
-mod keep;
+mod logged_runs;
 
-use crate::run::artifacts::{OUTCOME, RunFiles};
-use crate::run::batch::{Batch, Settlement};
-use crate::run::runner::{Kind, Runner, fault};
+use crate::run::artifacts::{OUTCOME_FILE, RunFiles};
+use crate::run::runner::{CauseCounts, Runner, kit_fault_run};
 use crate::run::schedule::Job;
+use crate::run::seed_batch::{BatchOutcome, SeedBatch};
 use crate::select::SelectedTest;
 use course::{LogFilter, Run, SeedLog, Seeds, TestRequest};
 use std::collections::BTreeMap;
@@ -16,17 +16,17 @@ use std::path::PathBuf;
 use std::sync::PoisonError;
 use std::time::Duration;
 
-pub use keep::Played;
+pub use logged_runs::LoggedRun;
 
 /// If this many processes of a test died in the same way, its remaining seeds are skipped. They
 /// would most likely fail in the same way, and each would need its own process, perhaps for
 /// seconds.
-const DEATHS_OF_A_KIND: usize = 20;
+const MAX_DEATHS_PER_CAUSE: usize = 20;
 
-/// If processes that died in the same way ran for this long in total, `LONG_DEATHS_OF_A_KIND` of
+/// If processes that died in the same way ran for this long in total, `MAX_SLOW_DEATHS_PER_CAUSE` of
 /// them are enough, because such a test usually hangs.
-const TIME_OF_DEATHS: Duration = Duration::from_secs(60);
-const LONG_DEATHS_OF_A_KIND: usize = 3;
+const SLOW_DEATHS_TOTAL_TIME: Duration = Duration::from_secs(60);
+const MAX_SLOW_DEATHS_PER_CAUSE: usize = 3;
 
 impl Runner<'_> {
     /// Simulates the seeds of a job. Under stress, stops at the first seed that crashes its
@@ -38,10 +38,10 @@ impl Runner<'_> {
         let all = self.seeds[job.test];
         let seeds = all.part(job.first - 1, job.count);
         let request = &self.request;
-        let mut results = self.simulate(selected, seeds, request, |settlement| {
-            match settlement.results.last() {
-                Some(result) if settlement.died => self.count_death(selected, result),
-                Some(_) if self.is_stress => self.forget_deaths(selected),
+        let mut results = self.simulate(selected, seeds, request, |outcome| {
+            match outcome.results.last() {
+                Some(result) if outcome.died => self.count_death(selected, result),
+                Some(_) if self.is_stress => self.reset_deaths(selected),
                 _ => {}
             }
             !self.is_given_up(&selected.test.name) && !self.is_stress
@@ -51,8 +51,8 @@ impl Runner<'_> {
         }
         for result in &mut results {
             result.number = u32::try_from(result.seed - all.first() + 1).unwrap_or(u32::MAX);
-            if self.shall_be_kept(selected, result) {
-                self.keep_whole(selected, result);
+            if self.reserve_log_slot(selected, result) {
+                self.keep_full_log(selected, result);
             }
         }
         (!results.is_empty()).then_some(results)
@@ -68,38 +68,38 @@ impl Runner<'_> {
         files: &RunFiles,
     ) -> io::Result<Option<Run>> {
         let request = &self.request;
-        let (settlement, _) = self.run_process(selected, Seeds::one(seed), files, request)?;
-        Ok(settlement.results.into_iter().next_back())
+        let (outcome, _) = self.run_process(selected, Seeds::one(seed), files, request)?;
+        Ok(outcome.results.into_iter().next_back())
     }
 
     /// Returns a request that logs everything to `/dev/null`. A seed must behave the same with and
     /// without logging.
-    fn logging_to_nowhere(&self) -> TestRequest {
+    fn request_with_discarded_log(&self) -> TestRequest {
         let log_file = Some(PathBuf::from("/dev/null"));
         let log_filter = Some(LogFilter::everything());
         TestRequest { log_file, log_filter, ..self.request.clone() }
     }
 
-    /// Simulates the seeds in as many processes as necessary. Stops early if `goes_on` returns
+    /// Simulates the seeds in as many processes as necessary. Stops early if `should_continue` returns
     /// false for the results of a process.
     fn simulate(
         &self,
         selected: &SelectedTest,
         seeds: Seeds,
         request: &TestRequest,
-        goes_on: impl Fn(&Settlement) -> bool,
+        should_continue: impl Fn(&BatchOutcome) -> bool,
     ) -> Vec<Run> {
         let mut results = Vec::new();
         let mut left = Some(seeds);
         while let Some(seeds) = left {
-            match self.in_one_process(selected, seeds, request) {
-                Ok(settlement) => {
-                    let on = goes_on(&settlement);
-                    left = settlement.rest.filter(|_| on);
-                    results.extend(settlement.results);
+            match self.simulate_batch(selected, seeds, request) {
+                Ok(outcome) => {
+                    let on = should_continue(&outcome);
+                    left = outcome.rest.filter(|_| on);
+                    results.extend(outcome.results);
                 }
                 Err(error) => {
-                    results.push(Run { seed: seeds.first(), ..fault(&error) });
+                    results.push(Run { seed: seeds.first(), ..kit_fault_run(&error) });
                     left = None;
                 }
             }
@@ -108,44 +108,48 @@ impl Runner<'_> {
     }
 
     fn count_death(&self, selected: &SelectedTest, result: &Run) {
-        let mut kinds = self.kinds.lock().unwrap_or_else(PoisonError::into_inner);
-        let of_test = kinds.entry(selected.test.name.clone()).or_default();
+        let mut cause_counts = self.cause_counts.lock().unwrap_or_else(PoisonError::into_inner);
+        let of_test = cause_counts.entry(selected.test.name.clone()).or_default();
         let alike = of_test.entry(result.cause()).or_default();
         alike.deaths += 1;
-        alike.time_of_deaths += result.wall;
+        alike.time_until_deaths += result.wall;
     }
 
     /// Forgets the deaths of a test, unless the test is already given up.
-    fn forget_deaths(&self, selected: &SelectedTest) {
+    fn reset_deaths(&self, selected: &SelectedTest) {
         if self.is_given_up(&selected.test.name) {
             return;
         }
-        let mut kinds = self.kinds.lock().unwrap_or_else(PoisonError::into_inner);
-        let of_test = kinds.get_mut(&selected.test.name).into_iter().flat_map(BTreeMap::values_mut);
-        of_test.for_each(|kind| (kind.deaths, kind.time_of_deaths) = (0, Duration::ZERO));
+        let mut cause_counts = self.cause_counts.lock().unwrap_or_else(PoisonError::into_inner);
+        let of_test =
+            cause_counts.get_mut(&selected.test.name).into_iter().flat_map(BTreeMap::values_mut);
+        of_test.for_each(|kind| (kind.deaths, kind.time_until_deaths) = (0, Duration::ZERO));
     }
 
     /// Whether the remaining seeds of a test are skipped, because too many of its processes died in
     /// the same way.
     pub fn is_given_up(&self, test: &str) -> bool {
-        let kinds = self.kinds.lock().unwrap_or_else(PoisonError::into_inner);
-        let mut of_test = kinds.get(test).into_iter().flat_map(BTreeMap::values);
-        of_test.any(|Kind { deaths, time_of_deaths, .. }| {
-            *deaths >= DEATHS_OF_A_KIND
-                || *deaths >= LONG_DEATHS_OF_A_KIND && *time_of_deaths >= TIME_OF_DEATHS
+        let cause_counts = self.cause_counts.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut of_test = cause_counts.get(test).into_iter().flat_map(BTreeMap::values);
+        of_test.any(|CauseCounts { deaths, time_until_deaths, .. }| {
+            *deaths >= MAX_DEATHS_PER_CAUSE
+                || *deaths >= MAX_SLOW_DEATHS_PER_CAUSE
+                    && *time_until_deaths >= SLOW_DEATHS_TOTAL_TIME
         })
     }
 
-    fn in_one_process(
+    fn simulate_batch(
         &self,
         selected: &SelectedTest,
         seeds: Seeds,
         request: &TestRequest,
-    ) -> io::Result<Settlement> {
-        let files = self.artifacts.begin_in(format!("{}-seeds-{seeds}", selected.test.name))?;
-        let settlement = self.run_process(selected, seeds, &files, request);
+    ) -> io::Result<BatchOutcome> {
+        let files = self
+            .artifacts
+            .create_named_directory(format!("{}-seeds-{seeds}", selected.test.name))?;
+        let outcome = self.run_process(selected, seeds, &files, request);
         self.artifacts.discard(files);
-        settlement.map(|(settlement, _)| settlement)
+        outcome.map(|(outcome, _)| outcome)
     }
 
     /// Simulates the seeds in one process. Returns the results and the output.
@@ -155,8 +159,8 @@ impl Runner<'_> {
         seeds: Seeds,
         files: &RunFiles,
         request: &TestRequest,
-    ) -> io::Result<(Settlement, String)> {
-        let result = Some(files.file(OUTCOME));
+    ) -> io::Result<(BatchOutcome, String)> {
+        let result = Some(files.file(OUTCOME_FILE));
         let request = TestRequest { seeds: Some(seeds), result, ..request.clone() };
         let process = self.process(selected, request)?;
         let limits = self.limits;
@@ -164,16 +168,16 @@ impl Runner<'_> {
             return Ok(Default::default());
         };
         let title = selected.part.full_title(selected.test);
-        let batch = Batch { seeds, ended: &ended, output: &output, title: &title, limits };
-        Ok((batch.settle(SeedLog::read(&files.file(OUTCOME))), output))
+        let batch = SeedBatch { seeds, ended: &ended, output: &output, title: &title, limits };
+        Ok((batch.outcome(SeedLog::read(&files.file(OUTCOME_FILE))), output))
     }
 }
 
-fn is_same(one: &Run, other: &Run) -> bool {
-    difference(one, other).is_none()
+fn same_behavior(one: &Run, other: &Run) -> bool {
+    describe_difference(one, other).is_none()
 }
 
-fn difference(one: &Run, other: &Run) -> Option<String> {
+fn describe_difference(one: &Run, other: &Run) -> Option<String> {
     let text = |run: &Run| match run.hash() {
         Some(hash) => format!("{} with hash {hash:016x}", run.verdict),
         None => run.verdict.to_string(),

@@ -13,21 +13,21 @@ use std::process::ExitStatus;
 use std::time::Duration;
 
 /// If a process crashed, this many of its last lines of output are the report.
-const LAST_LINES: usize = 30;
+const REPORTED_OUTPUT_LINES: usize = 30;
 
 /// Part of the runtime's message about a stack overflow.
-const OVERFLOW_SIZE: &str = " has overflowed its stack of ";
+const STACK_OVERFLOW_MARKER: &str = " has overflowed its stack of ";
 
 /// The facts that determine the verdict on a run, together with what its process reports.
 #[derive(Debug)]
-pub struct Evidence<'e> {
+pub struct ProcessEvidence<'e> {
     pub ended: &'e ProcessExit,
     pub output: &'e str,
-    pub limits: Limits,
+    pub limits: TestLimits,
 }
 
 #[derive(Debug, Clone, Copy)]
-pub struct Limits {
+pub struct TestLimits {
     /// How long the test may run. At this limit, the test itself reports a failure.
     pub time: Duration,
     /// How much longer the runner waits for the test's report before it kills the process.
@@ -36,17 +36,17 @@ pub struct Limits {
     pub memory_mib: u64,
 }
 
-type Judgement = (RunVerdict, String);
+type VerdictAndReason = (RunVerdict, String);
 
-impl Evidence<'_> {
+impl ProcessEvidence<'_> {
     /// Completes the record of the run, except for the CPU time and the peak memory of the process.
     /// `reported` is `None` if the process wrote no record, and an error if it cannot be read. Only
     /// what a test can know is taken from that record, because a solution may have written it.
     pub fn run(&self, reported: Option<Result<Run, String>>) -> Run {
         let (verdict, what) = match &reported {
-            Some(Ok(reported)) => with_report(reported, self),
+            Some(Ok(reported)) => judge_with_report(reported, self),
             Some(Err(problem)) => (RunVerdict::Kit, format!("cannot read its result: {problem}")),
-            None => without_report(self),
+            None => judge_without_report(self),
         };
         let reported = reported.and_then(Result::ok).unwrap_or_default();
         let cause = (verdict == RunVerdict::Fail).then(|| match reported.verdict {
@@ -76,18 +76,18 @@ impl Evidence<'_> {
 /// Returns the report of a process that left none: the last lines of its output.
 fn last_output(what: &str, output: &str) -> String {
     let lines: Vec<&str> = output.lines().filter(|line| !is_frame(line)).collect();
-    let last = &lines[lines.len().saturating_sub(LAST_LINES)..];
+    let last = &lines[lines.len().saturating_sub(REPORTED_OUTPUT_LINES)..];
     format!("{what}\nits last output:\n{}\n", last.join("\n"))
 }
 
 /// Judges a run whose process reported it. A pass counts only if the process then ended normally.
-fn with_report(reported: &Run, evidence: &Evidence) -> Judgement {
+fn judge_with_report(reported: &Run, evidence: &ProcessEvidence) -> VerdictAndReason {
     let verdict = match reported.verdict {
         RunVerdict::Pass if evidence.ended.status.success() => {
             return (RunVerdict::Pass, String::new());
         }
         RunVerdict::Pass => {
-            let (verdict, what) = without_report(evidence);
+            let (verdict, what) = judge_without_report(evidence);
             return (verdict, format!("passed, but then: {what}"));
         }
         RunVerdict::Undecided => RunVerdict::Undecided,
@@ -100,7 +100,7 @@ fn with_report(reported: &Run, evidence: &Evidence) -> Judgement {
 
 /// Whether the harness ended the test at its time limit. No other failure happens that late. In
 /// simulation, the time is virtual, and unknown if the run ended early.
-fn ran_out_of_time(reported: &Run, limits: &Limits) -> bool {
+fn ran_out_of_time(reported: &Run, limits: &TestLimits) -> bool {
     let seconds = match &reported.simulated {
         Some(simulated) => simulated.virtual_seconds,
         None => Some(reported.wall.as_secs_f64()),
@@ -109,10 +109,10 @@ fn ran_out_of_time(reported: &Run, limits: &Limits) -> bool {
 }
 
 /// Judges a run whose process reported nothing, by how the process ended and by its output.
-fn without_report(evidence: &Evidence) -> Judgement {
-    let Evidence { ended, output, limits, .. } = evidence;
-    match (ended.killed, ended.status.signal(), failed_allocation(output)) {
-        (Some(KillReason::Overdue), ..) => (RunVerdict::Timeout, killed_overdue(limits)),
+fn judge_without_report(evidence: &ProcessEvidence) -> VerdictAndReason {
+    let ProcessEvidence { ended, output, limits, .. } = evidence;
+    match (ended.killed, ended.status.signal(), failed_allocation_bytes(output)) {
+        (Some(KillReason::Overdue), ..) => (RunVerdict::Timeout, overdue_message(limits)),
         (Some(KillReason::Stopped), ..) => {
             (RunVerdict::Stopped, format!("after {:.1} s", ended.wall.as_secs_f64()))
         }
@@ -123,13 +123,13 @@ fn without_report(evidence: &Evidence) -> Judgement {
                 format!("memory allocation of {bytes} bytes failed (cap {cap} MiB)"),
             )
         }
-        (None, Some(signal), _) => (RunVerdict::Crash, crashed(signal, output)),
-        (None, None, _) => ended_by_itself(ended.status, output),
+        (None, Some(signal), _) => (RunVerdict::Crash, crash_message(signal, output)),
+        (None, None, _) => judge_silent_exit(ended.status, output),
     }
 }
 
-fn killed_overdue(limits: &Limits) -> String {
-    let Limits { time, grace, .. } = limits;
+fn overdue_message(limits: &TestLimits) -> String {
+    let TestLimits { time, grace, .. } = limits;
     format!(
         "killed: did not end within {} s, and reported nothing within another {} s",
         time.as_secs(),
@@ -137,9 +137,9 @@ fn killed_overdue(limits: &Limits) -> String {
     )
 }
 
-fn crashed(signal: i32, output: &str) -> String {
+fn crash_message(signal: i32, output: &str) -> String {
     // The runtime's own message is more detailed.
-    let overflow = |line: &&str| line.contains("thread ") && line.contains(OVERFLOW_SIZE);
+    let overflow = |line: &&str| line.contains("thread ") && line.contains(STACK_OVERFLOW_MARKER);
     if let Some(line) = output.lines().rev().find(overflow) {
         return line.to_owned();
     }
@@ -150,7 +150,7 @@ fn crashed(signal: i32, output: &str) -> String {
 }
 
 /// Judges a process that exited by itself and reported nothing.
-fn ended_by_itself(status: ExitStatus, output: &str) -> Judgement {
+fn judge_silent_exit(status: ExitStatus, output: &str) -> VerdictAndReason {
     if output.contains("running 0 tests") {
         let what = "course.toml lists this test, but the test binary does not contain it";
         return (RunVerdict::Kit, what.to_owned());
@@ -177,12 +177,12 @@ fn ended_by_itself(status: ExitStatus, output: &str) -> Judgement {
 }
 
 /// Whether the harness ended the test because it exceeded its memory limit.
-fn ran_out_of_memory(evidence: &Evidence) -> bool {
+fn ran_out_of_memory(evidence: &ProcessEvidence) -> bool {
     evidence.ended.peak_memory > evidence.limits.memory_mib.saturating_mul(1 << 20)
 }
 
 /// Returns the size in the message of Rust's allocator: "memory allocation of 1024 bytes failed".
-fn failed_allocation(output: &str) -> Option<u64> {
+fn failed_allocation_bytes(output: &str) -> Option<u64> {
     let (_, after) = output.rsplit_once("memory allocation of ")?;
     let (bytes, rest) = after.split_once(' ')?;
     rest.starts_with("bytes failed").then(|| bytes.parse().ok()).flatten()
@@ -202,8 +202,8 @@ fn a_process_that_had_to_be_killed_took_too_long() {
     let [time, grace, wall] = [120, 15, 135].map(Duration::from_secs);
     let (status, killed) = (ExitStatus::from_raw(9), Some(KillReason::Overdue));
     let ended = ProcessExit { status, wall, killed, ..ProcessExit::default() };
-    let limits = Limits { time, grace, memory_mib: 1024 };
-    let evidence = Evidence { ended: &ended, output: "", limits };
+    let limits = TestLimits { time, grace, memory_mib: 1024 };
+    let evidence = ProcessEvidence { ended: &ended, output: "", limits };
     let killed = "killed: did not end within 120 s, and reported nothing within another 15 s";
     assert_eq!(evidence.run(None).what.as_deref(), Some(killed));
     let passed = Run { verdict: RunVerdict::Pass, ..Run::default() };

@@ -1,10 +1,10 @@
 //! The loop that runs tests and adds them to the results, for `lab test` and `lab stress`. It ends
 //! when no run is left, when the time is up, at Ctrl-C, or at the first failure with `--first`.
 
-use super::{Built, Session};
+use super::{BuildOutput, Session};
 use crate::run::results::{Results, Retention};
 use crate::run::runner::Runner;
-use crate::run::schedule::{Job, JobEvent, Jobs, chunks, work_off};
+use crate::run::schedule::{Job, JobEvent, JobQueue, chunk_sizes, run_in_parallel};
 use course::{Mode, Run, RunVerdict};
 use std::iter;
 use std::path::Path;
@@ -32,7 +32,7 @@ type Listener<'l> = dyn FnMut(RunEvent, &Results) + 'l;
 
 pub struct RunLoop<'l> {
     session: &'l Session<'l>,
-    built: &'l Built,
+    built: &'l BuildOutput,
     deadline: Option<Instant>,
     is_stopped: AtomicBool,
     consecutive_faults: AtomicU32,
@@ -43,18 +43,22 @@ struct ModeQueue<'q> {
     runner: Runner<'q>,
     /// The index of the mode's first test in the results.
     first_test: usize,
-    jobs: Mutex<Jobs>,
+    jobs: Mutex<JobQueue>,
 }
 
 impl ModeQueue<'_> {
-    fn jobs(&self) -> MutexGuard<'_, Jobs> {
+    fn jobs(&self) -> MutexGuard<'_, JobQueue> {
         self.jobs.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
 impl<'l> RunLoop<'l> {
     /// No job starts after the deadline, if there is one.
-    pub fn new(session: &'l Session, built: &'l Built, deadline: Option<Instant>) -> RunLoop<'l> {
+    pub fn new(
+        session: &'l Session,
+        built: &'l BuildOutput,
+        deadline: Option<Instant>,
+    ) -> RunLoop<'l> {
         let (is_stopped, consecutive_faults) = Default::default();
         RunLoop { session, built, deadline, is_stopped, consecutive_faults }
     }
@@ -90,8 +94,12 @@ impl<'l> RunLoop<'l> {
         let (tests, numbers) = (&results.tests[first_test..], results.run_numbers());
         let mode = tests[0].mode;
         let runs = u32::try_from(numbers.end - numbers.start).unwrap_or(u32::MAX);
-        let chunks = chunks(&self.session.tests, mode, runs, self.session.jobs(mode)).into_iter();
-        let jobs = Jobs::left(&numbers, chunks.map(|(test, size)| (test, size, &tests[test].done)));
+        let chunks =
+            chunk_sizes(&self.session.tests, mode, runs, self.session.jobs(mode)).into_iter();
+        let jobs = JobQueue::remaining(
+            &numbers,
+            chunks.map(|(test, size)| (test, size, &tests[test].done)),
+        );
         let mut runner = self.session.runner(self.built);
         runner.is_stress = results.retention == Retention::ShortestFailures;
         if runner.request.mode != mode {
@@ -114,7 +122,7 @@ impl<'l> RunLoop<'l> {
         let next = || {
             let mut jobs = queue.jobs();
             // A test whose processes keep dying is given up.
-            jobs.leave_out(|test| runner.is_given_up(&tests[test].test.name));
+            jobs.skip_tests(|test| runner.is_given_up(&tests[test].test.name));
             if has_passed(until) || self.should_end() { None } else { jobs.next() }
         };
         let work = |job: Job| {
@@ -125,12 +133,12 @@ impl<'l> RunLoop<'l> {
             // Only stress puts back the seeds that were not simulated. A fault of the machine could
             // repeat with each of them, and only stress gives up after a few faults.
             if runner.is_stress {
-                queue.jobs().put_back(job, runs.len());
+                queue.jobs().requeue_rest(job, runs.len());
             }
             Some(runs)
         };
         let workers = self.session.jobs(runner.request.mode);
-        work_off(iter::from_fn(next).take(max_jobs), workers, work, |event| match event {
+        run_in_parallel(iter::from_fn(next).take(max_jobs), workers, work, |event| match event {
             JobEvent::Started(job) => listen(RunEvent::Started(job), results),
             JobEvent::Tick => listen(RunEvent::Tick, results),
             JobEvent::Done(job, runs) => {
@@ -177,7 +185,7 @@ impl<'l> RunLoop<'l> {
         let failures = results.tests.iter().flat_map(|test| &test.failures);
         let mut kept = failures.filter_map(|failures| failures.shortest.files.as_deref());
         let instead = kept.find(|other| *other != files && other.exists());
-        self.built.artifacts.forget(&results.tests[test].name, files, instead);
+        self.built.artifacts.remove_kept(&results.tests[test].name, files, instead);
     }
 
     /// Repeats each run of a test that failed on a busy machine, with the same seed and with
@@ -190,13 +198,20 @@ impl<'l> RunLoop<'l> {
             let job = Job { test, first: run.number, count: 1 };
             let work = |_| runner.run(&self.session.tests[test], run.number, Some(run.seed));
             let mut repetition = None;
-            work_off((!self.should_end()).then_some(job).into_iter(), 1, work, |it| match it {
-                JobEvent::Started(job) => listen(RunEvent::RepetitionStarted(job, &why), results),
-                JobEvent::Tick => listen(RunEvent::Tick, results),
-                JobEvent::Done(job, run) => {
-                    listen(RunEvent::RepetitionEnded(job, repetition.insert(run)), results);
-                }
-            });
+            run_in_parallel(
+                (!self.should_end()).then_some(job).into_iter(),
+                1,
+                work,
+                |it| match it {
+                    JobEvent::Started(job) => {
+                        listen(RunEvent::RepetitionStarted(job, &why), results)
+                    }
+                    JobEvent::Tick => listen(RunEvent::Tick, results),
+                    JobEvent::Done(job, run) => {
+                        listen(RunEvent::RepetitionEnded(job, repetition.insert(run)), results);
+                    }
+                },
+            );
             results.tests[test].resolve_busy_run(index, repetition);
         }
     }

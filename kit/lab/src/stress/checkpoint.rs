@@ -1,11 +1,11 @@
 //! The file in `target/lab` that holds the results of `lab stress` so far, for `--resume`.
 
 use crate::cli::StressArguments;
-use crate::exit::Refusal;
+use crate::exit::CommandError;
 use crate::report::json::JsonFile;
-use crate::run::results::{Results, Setup};
-use crate::run::share::Share;
-use crate::stress::code;
+use crate::run::results::{Results, RunSetup};
+use crate::run::share::RunShare;
+use crate::stress::code_version;
 use crate::tasks::workspace;
 use course::{MEMORY_MIB, Mode, TIME_LIMIT_SECONDS, TestRequest, VERSION};
 use std::ffi::OsString;
@@ -23,10 +23,10 @@ pub struct Checkpoint {
 
 impl Checkpoint {
     /// The name of the file contains the share, because shares may use the same folder.
-    pub fn in_folder(folder: &Path, share: Share) -> Checkpoint {
+    pub fn in_folder(folder: &Path, share: RunShare) -> Checkpoint {
         let name = match share {
-            Share::WHOLE => String::from("stress.json"),
-            Share { number, of } => format!("stress-{number}-{of}.json"),
+            RunShare::WHOLE => String::from("stress.json"),
+            RunShare { number, of } => format!("stress-{number}-{of}.json"),
         };
         Checkpoint { file: folder.join(name), last_write: Instant::now() }
     }
@@ -58,7 +58,7 @@ impl Checkpoint {
             let settings = kept.setup.settings.join(" ");
             return Err(format!("the earlier runs had other settings: {settings:?}"));
         }
-        if kept.share != Share::WHOLE && kept.setup.runs != new.setup.runs {
+        if kept.share != RunShare::WHOLE && kept.setup.runs != new.setup.runs {
             return Err(String::from("the earlier runs of this share had a different N"));
         }
         if tests_of(&kept) != tests_of(new) || kept.share != new.share {
@@ -73,15 +73,15 @@ impl Checkpoint {
 }
 
 /// Describes what the runs test, so that only runs of the same setup are resumed or merged.
-pub fn setup(arguments: &StressArguments) -> Result<Setup, Refusal> {
+pub fn setup(arguments: &StressArguments) -> Result<RunSetup, CommandError> {
     let workspace = workspace();
-    Ok(Setup {
+    Ok(RunSetup {
         asked: arguments.tests.selectors.clone(),
         runs: arguments.runs.map(u32::from),
         kit_version: VERSION.to_owned(),
         settings: settings(arguments),
-        code: code::hash(&workspace)?,
-        commit: code::commit(&workspace),
+        code: code_version::hash(&workspace)?,
+        commit: code_version::commit(&workspace),
     })
 }
 
@@ -91,8 +91,8 @@ fn settings(arguments: &StressArguments) -> Vec<String> {
         memory_mib: Some(MEMORY_MIB),
         ..TestRequest::default()
     };
-    let usual: Vec<(&str, OsString)> = usual.variables_of_a_seed().collect();
+    let usual: Vec<(&str, OsString)> = usual.seed_affecting_variables().collect();
     let request = &arguments.tests.request;
-    let settings = request.variables_of_a_seed().filter(|setting| !usual.contains(setting));
+    let settings = request.seed_affecting_variables().filter(|setting| !usual.contains(setting));
     settings.map(|(name, value)| format!("{name}={}", value.to_string_lossy())).collect()
 }

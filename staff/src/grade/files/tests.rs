@@ -74,7 +74,7 @@ fn what_is_damaged_or_no_archive_is_refused_whole() {
     assert!(why.starts_with("cannot be unpacked: "), "{why}");
     let files = unpacked(zip(&[("a.tgz", &half)]), &UnpackBudget::default()).expect("a valid zip");
     assert!(
-        matches!(files.values().collect::<Vec<_>>()[..], [SubmittedFile::Unreadable(_)]),
+        matches!(files.values().collect::<Vec<_>>()[..], [SubmittedFile::InvalidRequest(_)]),
         "{files:?}"
     );
     let why =

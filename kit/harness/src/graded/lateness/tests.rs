@@ -4,7 +4,7 @@ const MS: Duration = Duration::from_millis(1);
 
 /// Measures wake-ups that are late by `lates`, in milliseconds. `cores` gives the CPU usage at a
 /// time.
-fn measured(lates: &[u32], cores: impl Fn(Duration) -> Option<CpuUsage>) -> Lateness {
+fn measured(lates: &[u32], cores: impl Fn(Duration) -> Option<CpuUsage>) -> WakeupDelays {
     let began = Instant::now();
     let mut measured = WakeUpStatistics::default();
     measured.end_period(began, cores(Duration::ZERO));
@@ -21,9 +21,9 @@ fn measured(lates: &[u32], cores: impl Fn(Duration) -> Option<CpuUsage>) -> Late
 #[test]
 fn late_wakeups_are_counted_and_the_worst_is_kept() {
     let lateness = measured(&[0, 21, 3, 700, 20, 21], |_| None);
-    let expected = Lateness { worst_seconds: 0.7, late_wakeups: 3, others_share: None };
+    let expected = WakeupDelays { worst_seconds: 0.7, late_wakeups: 3, others_share: None };
     assert_eq!(lateness, expected);
-    assert!(!measured(&[20; 1000], |_| None).matters(), "20 ms are not yet late");
+    assert!(!measured(&[20; 1000], |_| None).may_affect_test(), "20 ms are not yet late");
 }
 
 #[test]
@@ -46,7 +46,7 @@ fn lateness_is_no_excuse_for_what_is_proved_wrong() {
     let watch = LatenessMonitor::default();
     let mut measured = WakeUpStatistics { late_wakeups: 100, ..WakeUpStatistics::default() };
     measured.late_periods = CpuUsage { total: 100, busy: 100, own: 0 };
-    assert!(measured.lateness().blames_the_machine());
+    assert!(measured.lateness().is_machine_busy());
     *watch.statistics.lock() = measured;
     let context = RunContext::default();
     context.mark_proved_wrong();

@@ -9,7 +9,7 @@ use crate::graded::ScenarioResult;
 use crate::graded::schedule::{context_of, schedule_of};
 use crate::graded::test::Test;
 use crate::run_context::RunContext;
-use course::{Cause, ChoicesFile, ChoicesHeader, Shrunk, Size, TestRequest};
+use course::{Cause, ChoicesFile, ChoicesHeader, RunSize, ShrinkResult, TestRequest};
 use labrt::sim::{Choices, OnDivergence, Replay, Schedule, Simulated, simulate};
 use labrt::time::{Duration, Instant};
 use labrt::world::{Failure, FailureKind, Options};
@@ -44,7 +44,7 @@ struct Search<'s> {
     cause: Option<Cause>,
     /// The message of the last trial that failed in the same way.
     what: String,
-    original_size: Size,
+    original_size: RunSize,
     /// The milestones of the latest trial.
     milestones: Vec<What>,
 }
@@ -97,10 +97,10 @@ fn failure(ended: &Simulated<ScenarioResult>) -> Option<String> {
     ended.result.as_ref().err().map(failing::first_line)
 }
 
-fn size_of(failing: &FailingTrial) -> Size {
+fn size_of(failing: &FailingTrial) -> RunSize {
     let choices = failing.result.choices.without_idle();
     let (preemptions, late) = (choices.preemptions(), choices.late());
-    Size {
+    RunSize {
         seed: failing.trial.seed,
         virtual_seconds: failing.result.elapsed.as_secs_f64(),
         preemptions,
@@ -142,7 +142,7 @@ impl Search<'_> {
     fn write_smallest(&self, smallest: &FailingTrial, passing_seed: Option<u64>) {
         let FailingTrial { trial, result: ran } = smallest;
         self.write_choices("choices.txt", trial, &ran.choices);
-        let shrunk = Shrunk {
+        let shrunk = ShrinkResult {
             what: self.what.clone(),
             from: self.original_size.clone(),
             to: size_of(smallest),
@@ -219,7 +219,7 @@ impl TrialRunner for Search<'_> {
             return;
         }
         self.last_progress_at = Instant::now();
-        let Size { virtual_seconds, preemptions, .. } = size_of(smallest);
+        let RunSize { virtual_seconds, preemptions, .. } = size_of(smallest);
         let text = format!(
             "{doing}: {} runs; {preemptions} preemptions, {virtual_seconds:.1} s so far",
             self.run_count

@@ -5,7 +5,7 @@ use super::{by_part, lines, paragraph};
 use crate::run::results::Results;
 use crate::sample;
 use course::RunVerdict::{self, Fail, Pass};
-use course::{Mode, Reached, Reference, Run, Simulated, Situation};
+use course::{Mode, Reached, ReferenceCoverage, Run, Simulated, Situation};
 use serde_json::json;
 
 /// So many runs with this verdict, each of which reached these situations. `None` means that their
@@ -22,7 +22,11 @@ const BOTH: Option<&[Situation]> = Some(&[Situation::SplitVotes, Situation::Conf
 
 /// Checks the results of these runs, and a reference that reached split votes and conflicts this
 /// often in 100 runs of each test.
-fn with([of_2a, of_2b]: OfBoth, reference: [[u32; 2]; 2], check: impl Fn(&Results, &Reference)) {
+fn with(
+    [of_2a, of_2b]: OfBoth,
+    reference: [[u32; 2]; 2],
+    check: impl Fn(&Results, &ReferenceCoverage),
+) {
     let course = sample::course();
     let mut results = Results::new(&sample::all(&course)[..3], Mode::Sim, 100);
     for (test, runs) in [(0, of_2a), (2, of_2b)] {

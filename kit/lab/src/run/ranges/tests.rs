@@ -25,15 +25,18 @@ fn neighbours_join_in_any_order() {
 #[test]
 fn what_is_missing_fills_the_whole() {
     let done = ranges(&[(2, 4), (6, 7)]);
-    assert_eq!(ends(done.missing_in(0..9)), [(0, 2), (4, 6), (7, 9)]);
-    assert_eq!(ends(done.missing_in(2..4)), []);
-    assert_eq!(ends(done.missing_in(3..6)), [(4, 6)]);
-    assert_eq!(ends(done.missing_in(7..9)), [(7, 9)]);
-    assert_eq!(ends(Ranges::default().missing_in(0..2)), [(0, 2)]);
+    assert_eq!(ends(done.gaps_within(0..9)), [(0, 2), (4, 6), (7, 9)]);
+    assert_eq!(ends(done.gaps_within(2..4)), []);
+    assert_eq!(ends(done.gaps_within(3..6)), [(4, 6)]);
+    assert_eq!(ends(done.gaps_within(7..9)), [(7, 9)]);
+    assert_eq!(ends(Ranges::default().gaps_within(0..2)), [(0, 2)]);
 }
 
 #[test]
 fn two_have_numbers_in_common_or_only_touch() {
-    assert_eq!(ranges(&[(0, 5), (9, 12)]).in_common(&ranges(&[(5, 9), (11, 20)])), Some(11..12));
-    assert_eq!(ranges(&[(0, 5)]).in_common(&ranges(&[(5, 9)])), None);
+    assert_eq!(
+        ranges(&[(0, 5), (9, 12)]).first_overlap(&ranges(&[(5, 9), (11, 20)])),
+        Some(11..12)
+    );
+    assert_eq!(ranges(&[(0, 5)]).first_overlap(&ranges(&[(5, 9)])), None);
 }

@@ -31,7 +31,7 @@ pub struct TestResults<'c> {
     /// How long the runs took, except those in `busy`. In simulation, this is virtual time.
     pub seconds: Statistics,
     /// The runs that did not pass, grouped by cause.
-    pub failures: Vec<Failures>,
+    pub failures: Vec<FailureGroup>,
     #[serde(skip)]
     pub(super) selected: Option<SelectedTest<'c>>,
     /// The retained runs. If these are all runs, they are in the order in which they ended, and a
@@ -45,7 +45,7 @@ pub struct TestResults<'c> {
 
 /// Failures that most likely have the same bug as their cause.
 #[derive(Debug, Clone, Serialize, Deserialize)]
-pub struct Failures {
+pub struct FailureGroup {
     /// One word for how the runs ended: `FAIL`, `PANIC`.
     pub word: String,
     /// The claim or message of the first of these failures, as reports print it.
@@ -56,12 +56,12 @@ pub struct Failures {
     /// The lowest number of a run with this failure.
     pub first: u64,
     /// The shortest of these failures. Its files are kept.
-    pub shortest: Shortest,
+    pub shortest: ShortestFailure,
 }
 
 /// The shortest failure of a kind. It is the easiest to understand.
 #[derive(Debug, Clone, Serialize, Deserialize)]
-pub struct Shortest {
+pub struct ShortestFailure {
     /// The length of the run, then its seed or number. If two failures are equally long, the one
     /// with the lower number is kept.
     pub length: (u64, u64),
@@ -88,7 +88,7 @@ impl<'c> TestResults<'c> {
         if !run.verdict.is_telling() {
             return run.files.clone();
         }
-        self.done.add(number(run)..number(run).saturating_add(1));
+        self.done.add(run_number(run)..run_number(run).saturating_add(1));
         if run.why_again().is_some() {
             self.busy += 1;
             return run.files.clone();
@@ -106,13 +106,13 @@ impl<'c> TestResults<'c> {
         }
         self.failed += u64::from(run.verdict.is_failure());
         let again = command_to_reproduce(self.selected(), run);
-        let one = Failures {
+        let one = FailureGroup {
             word: run.word(),
             what: run.in_brief(),
             cause: run.cause(),
             count: 1,
-            first: number(run),
-            shortest: Shortest { length: run.length(), again, files: run.files.clone() },
+            first: run_number(run),
+            shortest: ShortestFailure { length: run.length(), again, files: run.files.clone() },
         };
         self.add_failures(one)
     }
@@ -120,7 +120,8 @@ impl<'c> TestResults<'c> {
     /// Retains a counted run if it is the shortest failure of its kind, instead of a longer one.
     pub(super) fn retain_if_shortest(&mut self, run: Run) {
         let cause = run.cause();
-        let is_shortest = |it: &Failures| it.cause == cause && it.shortest.length == run.length();
+        let is_shortest =
+            |it: &FailureGroup| it.cause == cause && it.shortest.length == run.length();
         if self.failures.iter().any(is_shortest) {
             match self.runs.binary_search_by_key(&cause, Run::cause) {
                 Ok(index) => self.runs[index] = run,
@@ -158,7 +159,7 @@ impl<'c> TestResults<'c> {
     }
 
     /// Adds failures. Returns files that are no longer needed.
-    fn add_failures(&mut self, mut other: Failures) -> Option<PathBuf> {
+    fn add_failures(&mut self, mut other: FailureGroup) -> Option<PathBuf> {
         let is_known = self.failures.iter().any(|known| known.cause == other.cause);
         if !is_known && self.failures.len() >= MAX_FAILURE_KINDS {
             other.what = String::from("other kinds of failures");
@@ -207,13 +208,13 @@ impl<'c> TestResults<'c> {
         self.verdicts.values().sum::<usize>() - self.runs_with(RunVerdict::Stopped)
     }
 
-    pub fn not_passed(&self) -> usize {
+    pub fn runs_not_passed(&self) -> usize {
         self.ended_runs() - self.runs_with(RunVerdict::Pass) - self.runs_with(RunVerdict::Busy)
     }
 
     /// Returns the runs that count. A repetition replaces the run that it repeats, unless the
     /// repetition was stopped or could not run.
-    pub fn last_runs(&self) -> impl Iterator<Item = &Run> {
+    pub fn decisive_runs(&self) -> impl Iterator<Item = &Run> {
         let next = self.runs.iter().skip(1).map(Some).chain([None]);
         let says_more = |next: &Run| next.again && next.verdict.is_telling();
         let is_repeated = move |next: Option<&Run>| next.is_some_and(says_more);
@@ -230,11 +231,11 @@ impl<'c> TestResults<'c> {
 }
 
 /// Returns the number of a run among all runs of its test. In simulation, this is the seed.
-fn number(run: &Run) -> u64 {
+fn run_number(run: &Run) -> u64 {
     if run.simulated.is_some() { run.seed } else { u64::from(run.number) - 1 }
 }
 
-impl Shortest {
+impl ShortestFailure {
     /// The order in which failures are preferred. The lowest rank is kept, and failures without
     /// files come last.
     fn rank(&self) -> (bool, (u64, u64)) {

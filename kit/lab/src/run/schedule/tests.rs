@@ -1,6 +1,8 @@
 //! Checks the order of jobs, how workers take them, and that finished runs are not repeated.
 
-use super::{Job, JobEvent, Jobs, POINTS_A_CHUNK, chunks, default_jobs, work_off};
+use super::{
+    Job, JobEvent, JobQueue, POINTS_PER_CHUNK, chunk_sizes, default_jobs, run_in_parallel,
+};
 use crate::run::ranges::Ranges;
 use crate::sample;
 use crate::select::SelectedTest;
@@ -18,7 +20,7 @@ fn jobs(count: usize) -> impl Iterator<Item = Job> {
 fn the_longest_come_first_and_equals_in_course_order() {
     let course = sample::course();
     let tests = sample::all(&course);
-    let order = chunks(&tests, Mode::Os, 1, 1);
+    let order = chunk_sizes(&tests, Mode::Os, 1, 1);
     let names: Vec<&str> = order.iter().map(|(test, _)| tests[*test].test.name.as_str()).collect();
     assert_eq!(names, ["clients_3a", "many_2a", "rejoin_2b", "initial_2a", "agree_2b"]);
 }
@@ -29,16 +31,16 @@ fn simulated(points: &[u64], runs: u32, workers: usize) -> Vec<(usize, u32, u32)
     let mut course = sample::course();
     let tests = course.parts.iter_mut().flat_map(|part| &mut part.tests);
     tests.zip(points).for_each(|(test, points)| test.scheduling_points = *points);
-    let chunks = chunks(&sample::all(&course)[..points.len()], Mode::Sim, runs, workers);
+    let chunks = chunk_sizes(&sample::all(&course)[..points.len()], Mode::Sim, runs, workers);
     let nothing = Ranges::default();
     let jobs = chunks.into_iter().map(|(test, chunk)| (test, chunk, &nothing));
-    let jobs = Jobs::left(&(0..runs.into()), jobs);
+    let jobs = JobQueue::remaining(&(0..runs.into()), jobs);
     jobs.map(|job| (job.test, job.first, job.count)).collect()
 }
 
 #[test]
 fn chunks_are_about_equal_work_and_the_heaviest_first() {
-    let found = simulated(&[POINTS_A_CHUNK / 10, POINTS_A_CHUNK / 2], 1000, 2);
+    let found = simulated(&[POINTS_PER_CHUNK / 10, POINTS_PER_CHUNK / 2], 1000, 2);
     assert_eq!(found[..3], [(1, 1, 2), (0, 1, 10), (1, 3, 2)]);
 }
 
@@ -86,7 +88,7 @@ fn as_many_run_at_a_time_as_there_are_workers() {
         Some(job.test)
     };
     let mut done = Vec::new();
-    work_off(jobs(9), 3, work, |event| {
+    run_in_parallel(jobs(9), 3, work, |event| {
         if let JobEvent::Done(job, result) = event {
             assert_eq!(job.test, result);
             done.push(result);
@@ -100,7 +102,7 @@ fn as_many_run_at_a_time_as_there_are_workers() {
 #[test]
 fn no_result_ends_the_worker() {
     let mut started = 0;
-    work_off(
+    run_in_parallel(
         jobs(9),
         1,
         |job| (job.test < 2).then_some(()),
@@ -117,7 +119,7 @@ fn the_listener_hears_time_go_by() {
     let heard = Mutex::new(heard);
     let work = |_| Some(heard.lock().expect("no panic").recv_timeout(Duration::from_secs(60)));
     let mut results = Vec::new();
-    work_off(jobs(1), 1, work, |event| match event {
+    run_in_parallel(jobs(1), 1, work, |event| match event {
         JobEvent::Tick => ticks.send(()).expect("the receiver is alive"),
         JobEvent::Done(_, result) => results.push(result),
         JobEvent::Started(_) => {}
@@ -134,7 +136,7 @@ fn tests_take_turns_until_nothing_is_left() {
     let nothing = Ranges::default();
     let mut some = Ranges::default();
     some.add(1..4);
-    let jobs = Jobs::left(&(0..5), [(1, 2, &nothing), (0, 10, &some)].into_iter());
+    let jobs = JobQueue::remaining(&(0..5), [(1, 2, &nothing), (0, 10, &some)].into_iter());
     let expected = [job(1, 1, 2), job(0, 1, 1), job(1, 3, 2), job(0, 5, 1), job(1, 5, 1)];
     assert_eq!(jobs.collect::<Vec<_>>(), expected);
 }
@@ -143,22 +145,22 @@ fn tests_take_turns_until_nothing_is_left() {
 fn a_test_that_is_left_out_ends() {
     let nothing = Ranges::default();
     let endless = 0..u64::from(u32::MAX);
-    let mut jobs = Jobs::left(&endless, [(0, 1, &nothing), (1, 1, &nothing)].into_iter());
+    let mut jobs = JobQueue::remaining(&endless, [(0, 1, &nothing), (1, 1, &nothing)].into_iter());
     assert_eq!(jobs.by_ref().take(2).collect::<Vec<_>>(), [job(0, 1, 1), job(1, 1, 1)]);
-    jobs.leave_out(|test| test == 0);
+    jobs.skip_tests(|test| test == 0);
     assert_eq!(jobs.next(), Some(job(1, 2, 1)));
-    jobs.leave_out(|_| true);
+    jobs.skip_tests(|_| true);
     assert_eq!(jobs.next(), None);
 }
 
 #[test]
 fn what_a_process_left_is_run_next() {
     let nothing = Ranges::default();
-    let mut jobs = Jobs::left(&(0..8), [(0, 4, &nothing)].into_iter());
+    let mut jobs = JobQueue::remaining(&(0..8), [(0, 4, &nothing)].into_iter());
     let first = jobs.next().expect("a job is left");
-    jobs.put_back(first, 1);
+    jobs.requeue_rest(first, 1);
     assert_eq!(jobs.by_ref().collect::<Vec<_>>(), [job(0, 2, 3), job(0, 5, 4)]);
-    jobs.put_back(first, 0);
-    jobs.put_back(first, 4);
+    jobs.requeue_rest(first, 0);
+    jobs.requeue_rest(first, 4);
     assert!(jobs.is_empty(), "there is nothing to put back");
 }

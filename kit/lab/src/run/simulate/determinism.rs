@@ -1,7 +1,7 @@
 //! `CHECK=determinism`: simulates each seed again, in another process. If the second run differs,
 //! the report names the first event that differs.
 
-use super::{difference, is_same};
+use super::{describe_difference, same_behavior};
 use crate::run::artifacts::RunId;
 use crate::run::runner::Runner;
 use crate::select::SelectedTest;
@@ -12,16 +12,17 @@ use std::io::{self, BufRead, BufReader};
 use std::path::Path;
 
 /// At most this many common events are printed before the first difference.
-const EVENTS_BEFORE: usize = 3;
+const CONTEXT_EVENTS: usize = 3;
 
-const SUSPECTS: &str = "  suspects a static that carries state from one seed to the next
+const NONDETERMINISM_SUSPECTS: &str =
+    "  suspects a static that carries state from one seed to the next
            a library's clock, random numbers or hash maps, which do not depend on the seed
            an address that is printed, compared or hashed
            a lock taken in the arguments of a log line (only the second run logged everything)
 ";
 
 /// The explanation if two runs of a seed differ after other seeds, but not without them.
-const SAME_ALONE: &str = "  alone    without earlier seeds, both runs behave identically: state \
+const SAME_WITHOUT_EARLIER_SEEDS_NOTE: &str = "  alone    without earlier seeds, both runs behave identically: state \
     leaks from one seed to the next\n";
 
 impl Runner<'_> {
@@ -33,10 +34,12 @@ impl Runner<'_> {
         seeds: Seeds,
         results: &mut [Run],
     ) {
-        let (first_half, second_half) = halves(seeds);
+        let (first_half, second_half) = split_in_halves(seeds);
         let mut again = Vec::new();
         for half in [Some(first_half), second_half].into_iter().flatten() {
-            again.extend(self.simulate(selected, half, &self.logging_to_nowhere(), |_| true));
+            again.extend(
+                self.simulate(selected, half, &self.request_with_discarded_log(), |_| true),
+            );
         }
         let again: BTreeMap<u64, Run> =
             again.into_iter().map(|result| (result.seed, result)).collect();
@@ -45,17 +48,22 @@ impl Runner<'_> {
             result.cpu += again.cpu;
             let stopped =
                 result.verdict == RunVerdict::Stopped || again.verdict == RunVerdict::Stopped;
-            let Some(difference) = difference(result, again).filter(|_| !stopped) else { continue };
+            let Some(difference) = describe_difference(result, again).filter(|_| !stopped) else {
+                continue;
+            };
             let start = second_half.filter(|half| half.contains(result.seed)).unwrap_or(first_half);
-            let divergence = self.divergence(selected, seeds, start, result.seed);
+            let divergence = self.find_divergence(selected, seeds, start, result.seed);
             // This text does not contain the hashes, because failures are grouped by it.
             result.what = Some(String::from("two runs with the same seed differ"));
             result.report = format!("{difference}\n{}", report(divergence));
-            if let Some(alone) = self.same_alone(selected, result.seed) {
-                result.report += SAME_ALONE;
+            if let Some(alone) = self.reproducible_run_alone(selected, result.seed) {
+                result.report += SAME_WITHOUT_EARLIER_SEEDS_NOTE;
                 // At least one of the two runs differs from the run without earlier seeds.
-                result.after_seeds =
-                    if is_same(&alone, result) { again.after_seeds } else { result.after_seeds };
+                result.after_seeds = if same_behavior(&alone, result) {
+                    again.after_seeds
+                } else {
+                    result.after_seeds
+                };
                 result.needs_earlier_seeds = true;
             }
             result.verdict = RunVerdict::Differs;
@@ -65,17 +73,17 @@ impl Runner<'_> {
 
     /// Simulates the seed twice without earlier seeds. Returns the result if both runs behave
     /// identically.
-    fn same_alone(&self, selected: &SelectedTest, seed: u64) -> Option<Run> {
+    fn reproducible_run_alone(&self, selected: &SelectedTest, seed: u64) -> Option<Run> {
         let alone = |request: &TestRequest| {
             self.simulate(selected, Seeds::one(seed), request, |_| true).pop()
         };
         // If a result is missing, the invocation was stopped.
-        let (one, other) = (alone(&self.request)?, alone(&self.logging_to_nowhere())?);
-        is_same(&one, &other).then_some(one)
+        let (one, other) = (alone(&self.request)?, alone(&self.request_with_discarded_log())?);
+        same_behavior(&one, &other).then_some(one)
     }
 
     /// Simulates a seed twice more in the same way, to find where the two runs diverge.
-    fn divergence(
+    fn find_divergence(
         &self,
         selected: &SelectedTest,
         first: Seeds,
@@ -89,7 +97,7 @@ impl Runner<'_> {
         let files = self.artifacts.begin(&RunId::simulated(&selected.test.name, seed))?;
         let (one, other) = (files.file("trace.txt"), files.file("trace.logging.txt"));
         traced(first, self.request.clone(), &one);
-        traced(second, self.logging_to_nowhere(), &other);
+        traced(second, self.request_with_discarded_log(), &other);
         let divergence = first_difference(&one, &other);
         self.artifacts.discard(files);
         divergence
@@ -97,7 +105,7 @@ impl Runner<'_> {
 }
 
 /// Divides the seeds into two halves. A single seed has no second half.
-fn halves(seeds: Seeds) -> (Seeds, Option<Seeds>) {
+fn split_in_halves(seeds: Seeds) -> (Seeds, Option<Seeds>) {
     let count = seeds.count().unwrap_or(u32::MAX);
     let half = count.div_ceil(2);
     (seeds.part(0, half), (half < count).then(|| seeds.part(half, count - half)))
@@ -114,7 +122,7 @@ fn first_difference(one: &Path, other: &Path) -> io::Result<Option<String>> {
             [Some(same), Some(another)] if same == another => {
                 common += 1;
                 before.push_back(same);
-                if before.len() > EVENTS_BEFORE {
+                if before.len() > CONTEXT_EVENTS {
                     before.pop_front();
                 }
             }
@@ -146,14 +154,14 @@ fn report(divergence: io::Result<Option<String>>) -> String {
         ),
         Err(error) => format!("cannot compare the events of the runs: {error}\n"),
     };
-    text += SUSPECTS;
+    text += NONDETERMINISM_SUSPECTS;
     text
 }
 
 #[test]
 fn seeds_are_halved() {
     let seeds = |text: &str| text.parse::<Seeds>().expect("a valid range of seeds");
-    assert_eq!(halves(seeds("5..6")), (seeds("5..6"), None));
-    assert_eq!(halves(seeds("5..7")), (seeds("5..6"), Some(seeds("6..7"))));
-    assert_eq!(halves(seeds("0..5")), (seeds("0..3"), Some(seeds("3..5"))));
+    assert_eq!(split_in_halves(seeds("5..6")), (seeds("5..6"), None));
+    assert_eq!(split_in_halves(seeds("5..7")), (seeds("5..6"), Some(seeds("6..7"))));
+    assert_eq!(split_in_halves(seeds("0..5")), (seeds("0..3"), Some(seeds("3..5"))));
 }

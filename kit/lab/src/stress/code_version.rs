@@ -53,7 +53,7 @@ pub fn commit(workspace: &Path) -> Option<String> {
 
 #[test]
 fn sources_count_and_what_is_built_does_not() {
-    let tree = crate::sample::Directory::new("code");
+    let tree = crate::sample::TempDirectory::new("code");
     let write = |path: &str, text: &str| {
         let path = tree.join(path);
         fs::create_dir_all(path.parent().expect("a file's path")).expect("writable");

@@ -9,18 +9,18 @@ use std::time::Duration;
 /// than 1 ms, and a solution may resend a request after a few tens of milliseconds. A delay of this
 /// length can therefore already cause additional messages. On an idle machine, threads wake within
 /// 2 ms.
-pub const LATE: Duration = Duration::from_millis(20);
+pub const LATE_WAKEUP_DELAY: Duration = Duration::from_millis(20);
 
 /// The number of late wake-ups that may affect a test. The harness measures 50 wake-ups per second.
 /// A single late one has almost no effect, because the course's time limits are seconds long.
-const LATE_WAKEUPS: u64 = 3;
+const MIN_LATE_WAKEUPS: u64 = 3;
 
 /// The machine counts as busy if other processes used at least this share of the cores. If they
 /// used less, the test's own threads may just as well have delayed each other.
-const OTHERS_SHARE: f64 = 0.5;
+const BUSY_CPU_SHARE: f64 = 0.5;
 
 #[derive(Debug, Clone, Copy, PartialEq, Default, Serialize, Deserialize)]
-pub struct Lateness {
+pub struct WakeupDelays {
     pub worst_seconds: f64,
     pub late_wakeups: u64,
     /// The share of the cores that other processes used in the seconds with late wake-ups, from 0
@@ -28,25 +28,25 @@ pub struct Lateness {
     pub others_share: Option<f64>,
 }
 
-impl Lateness {
+impl WakeupDelays {
     /// Whether enough wake-ups were late to affect the test.
-    pub fn matters(&self) -> bool {
-        self.late_wakeups >= LATE_WAKEUPS
+    pub fn may_affect_test(&self) -> bool {
+        self.late_wakeups >= MIN_LATE_WAKEUPS
     }
 
     /// Whether a test may have failed because of the machine: threads were late, and other
     /// processes used most of the cores.
-    pub fn blames_the_machine(&self) -> bool {
-        self.matters() && self.others_share.is_some_and(|share| share >= OTHERS_SHARE)
+    pub fn is_machine_busy(&self) -> bool {
+        self.may_affect_test() && self.others_share.is_some_and(|share| share >= BUSY_CPU_SHARE)
     }
 }
 
 /// For example `threads woke up to 0.70 s late (31 times by more than 20 ms): the machine was busy
 /// (other processes took 83 % of it)`.
-impl fmt::Display for Lateness {
+impl fmt::Display for WakeupDelays {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Lateness { worst_seconds, late_wakeups, others_share } = self;
-        let limit = LATE.as_millis();
+        let WakeupDelays { worst_seconds, late_wakeups, others_share } = self;
+        let limit = LATE_WAKEUP_DELAY.as_millis();
         write!(
             f,
             "threads woke up to {worst_seconds:.2} s late ({late_wakeups} times by more than \
@@ -54,7 +54,7 @@ impl fmt::Display for Lateness {
         )?;
         let percent = others_share.map(|share| (share * 100.0).round());
         match percent {
-            Some(percent) if self.blames_the_machine() => {
+            Some(percent) if self.is_machine_busy() => {
                 write!(f, ": the machine was busy (other processes took {percent} % of it)")
             }
             Some(percent) => write!(f, "; other processes took {percent} % of the machine"),

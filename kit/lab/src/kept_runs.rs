@@ -1,22 +1,22 @@
 //! Finds the files that the runner keeps, for the commands that show them.
 
-use crate::exit::{Exit, Refusal};
+use crate::exit::{CommandError, Exit};
 use crate::run::cargo::Cargo;
 use crate::run::interrupt::Interrupt;
 use std::fs;
 use std::path::{Path, PathBuf};
 
 /// Returns the folder in which the runner keeps the files of runs.
-pub fn folder() -> Result<PathBuf, Refusal> {
+pub fn folder() -> Result<PathBuf, CommandError> {
     let interrupt = Interrupt::default();
     let target = Cargo::new(&interrupt).target_directory();
-    Ok(target.map_err(|refusal| Refusal { exit: Exit::KitFault, ..refusal })?.join("lab"))
+    Ok(target.map_err(|error| CommandError { exit: Exit::KitFault, ..error })?.join("lab"))
 }
 
 /// Returns the file with this name of the run of a test that commands show by default. If that run
 /// belongs to another test, returns the newest file.
 pub fn newest(test: &str, name: &str) -> Option<PathBuf> {
-    if latest_names().is_some_and(|(latest, _)| latest == test) {
+    if latest_test_and_run().is_some_and(|(latest, _)| latest == test) {
         return Some(latest().ok()?.join(name)).filter(|file| file.is_file());
     }
     let runs = fs::read_dir(folder().ok()?.join(test)).ok()?.flatten();
@@ -25,13 +25,13 @@ pub fn newest(test: &str, name: &str) -> Option<PathBuf> {
 }
 
 /// Returns the name of the test that failed last, and the name of the run's folder.
-pub fn latest_names() -> Option<(String, String)> {
+pub fn latest_test_and_run() -> Option<(String, String)> {
     let run = latest().ok()?.canonicalize().ok()?;
     let name = |path: &Path| Some(path.file_name()?.to_string_lossy().into_owned());
     Some((name(run.parent()?)?, name(&run)?))
 }
 
-pub fn latest() -> Result<PathBuf, Refusal> {
+pub fn latest() -> Result<PathBuf, CommandError> {
     let latest = folder()?.join("latest");
     let nothing = "there is no failure to show: run tests first, as in make sim-2A";
     if latest.exists() { Ok(latest) } else { Err(String::from(nothing).into()) }

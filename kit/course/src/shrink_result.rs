@@ -7,13 +7,13 @@ use std::path::Path;
 
 /// A failure, and a smaller run that fails in the same way.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-pub struct Shrunk {
+pub struct ShrinkResult {
     /// The reason why the smaller run fails, in one line. The original run fails in the same way.
     pub what: String,
     /// The size of the given run.
-    pub from: Size,
+    pub from: RunSize,
     /// The size of the smaller run.
-    pub to: Size,
+    pub to: RunSize,
     /// Describes the choices in which the smaller run differs from the plain schedule, if there are
     /// few.
     pub schedule: Vec<String>,
@@ -22,12 +22,12 @@ pub struct Shrunk {
     pub passing_seed: Option<u64>,
     /// The place where the smaller run and the passing run diverge.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub parting: Option<Parting>,
+    pub parting: Option<Divergence>,
 }
 
 /// The size of a run: its length, its interruptions and its faults.
 #[derive(Debug, Clone, PartialEq, Default, Serialize, Deserialize)]
-pub struct Size {
+pub struct RunSize {
     pub seed: u64,
     pub virtual_seconds: f64,
     /// How often a thread was interrupted although it could have continued.
@@ -42,7 +42,7 @@ pub struct Size {
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
-pub struct Parting {
+pub struct Divergence {
     /// The time of the event in `events.jsonl`, in seconds.
     pub parts_at: f64,
     /// The number of the event in `events.jsonl`.
@@ -51,12 +51,12 @@ pub struct Parting {
     pub passing_event: u64,
 }
 
-impl Shrunk {
+impl ShrinkResult {
     pub fn write(&self, path: &Path) -> io::Result<()> {
         fs::write(path, serde_json::to_vec_pretty(self).map_err(io::Error::other)?)
     }
 
-    pub fn read(path: &Path) -> io::Result<Shrunk> {
+    pub fn read(path: &Path) -> io::Result<ShrinkResult> {
         serde_json::from_slice(&fs::read(path)?).map_err(io::Error::other)
     }
 }
