@@ -26,32 +26,32 @@ use crate::work_tree::target_directory;
 use course::Course;
 use patch::{Kind, Zoo};
 use plant::Planter;
-use run::Keeper;
+use run::ZooRunner;
 use std::time::Instant;
 
 pub fn zoo(course: &Course, arguments: &Arguments) -> Result<String, Problem> {
     let began = Instant::now();
     let zoo = Zoo::read(course)?;
     let planter = Planter::new(course, &target_directory())?;
-    let keeper = Keeper { course, zoo: &zoo, planter: &planter };
+    let runner = ZooRunner { course, zoo: &zoo, planter: &planter };
     let done = match arguments.command {
-        Command::ZooCheck => check(&keeper)?,
-        Command::ZooCorrect => correct::correct(&keeper, arguments)?,
-        Command::ZooBugs => bugs::bugs(&keeper, arguments)?,
-        Command::ZooSchedules => schedules::schedules(&keeper, arguments)?,
-        _ => selftest::selftest(&keeper, arguments)?,
+        Command::ZooCheck => check(&runner)?,
+        Command::ZooCorrect => correct::correct(&runner, arguments)?,
+        Command::ZooBugs => bugs::bugs(&runner, arguments)?,
+        Command::ZooSchedules => schedules::schedules(&runner, arguments)?,
+        _ => selftest::selftest(&runner, arguments)?,
     };
     Ok(format!("{done}, {:.1} s", began.elapsed().as_secs_f64()))
 }
 
-fn check(keeper: &Keeper) -> Result<String, Problem> {
+fn check(runner: &ZooRunner) -> Result<String, Problem> {
     let kinds =
         [(Kind::Correct, "correct variations"), (Kind::Bug, "bugs"), (Kind::Cheat, "cheats")];
     let mut done = Vec::new();
     for (kind, what) in kinds {
-        let specimens = keeper.chosen(kind, &[])?;
+        let specimens = runner.chosen(kind, &[])?;
         for specimen in &specimens {
-            keeper.planter.sources(&keeper.zoo.stack(specimen.patch, specimen.base))?;
+            runner.planter.sources(&runner.zoo.stack(specimen.patch, specimen.base))?;
         }
         done.push(format!("{} {what}", specimens.len()));
     }

@@ -261,10 +261,10 @@ impl Events {
     /// counts. Returns an error if the rules must be checked (`RULES=required`) but could not be.
     pub fn end(&self) -> Result<(), String> {
         let (context, watched) = (RunContext::current(), self.watched());
-        let untold = {
+        let missing_facts = {
             let mut watched = lock(&watched);
-            let untold = watched.rules.untold();
-            let reached = untold.is_empty().then(|| watched.rules.reached());
+            let missing_facts = watched.rules.missing_facts();
+            let reached = missing_facts.is_empty().then(|| watched.rules.reached());
             let mut all = lock(&context.reached);
             *all = Some(match *all {
                 None => reached,
@@ -273,15 +273,15 @@ impl Events {
             if std::mem::replace(&mut watched.ended, true) {
                 return Ok(());
             }
-            untold
+            missing_facts
         };
-        // No failure can come from after the test's story yet, so this records only failures that
+        // No failure can come from after the test's last check yet, so this records only failures that
         // count.
         world::failure().iter().for_each(|failure| context.record_failure(failure));
-        if untold.is_empty() {
+        if missing_facts.is_empty() {
             return Ok(());
         }
-        let problem = format!("rules not checked: {}", untold.join(", "));
+        let problem = format!("rules not checked: {}", missing_facts.join(", "));
         if current().is_some_and(|current| current.request.rules_required) {
             return Err(format!("{problem} (RULES=required)"));
         }

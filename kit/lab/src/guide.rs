@@ -83,7 +83,7 @@ impl Page {
             let ids = ids.split_whitespace().take_while(|word| *word != "-->");
             // A bar inside code is escaped with a backslash.
             let cells = line.trim_matches('|').replace("\\|", "\0");
-            let cells = cells.split('|').map(|cell| plain(&cell.replace('\0', "|")));
+            let cells = cells.split('|').map(|cell| strip_markdown(&cell.replace('\0', "|")));
             rows.push(Row { ids: ids.map(str::to_owned).collect(), cells: cells.collect() });
         }
         rows
@@ -101,8 +101,10 @@ impl Page {
         for line in self.section(section) {
             let is_point = line.split_once(". ").is_some_and(|(it, _)| it.parse::<u32>().is_ok());
             match points.last_mut() {
-                _ if is_point => points.push(plain(line)),
-                Some(point) if line.starts_with(' ') => *point += &format!(" {}", plain(line)),
+                _ if is_point => points.push(strip_markdown(line)),
+                Some(point) if line.starts_with(' ') => {
+                    *point += &format!(" {}", strip_markdown(line))
+                }
                 _ => {}
             }
         }
@@ -111,7 +113,7 @@ impl Page {
 }
 
 /// Removes the Markdown markup from text. Only the text of a link remains.
-fn plain(text: &str) -> String {
+fn strip_markdown(text: &str) -> String {
     let text = text.trim().replace("**", "");
     let mut plain = String::new();
     let mut rest = text.as_str();
@@ -160,8 +162,8 @@ fn each_page_has_the_same_valid_ids_in_both_languages() {
 #[test]
 fn marks_of_markdown_are_left_out() {
     assert_eq!(
-        plain(" **See** [the paper](https://a.b) (5.2), `log[i]`"),
+        strip_markdown(" **See** [the paper](https://a.b) (5.2), `log[i]`"),
         "See the paper (5.2), `log[i]`"
     );
-    assert_eq!(plain("[one](a) and [two](b)"), "one and two");
+    assert_eq!(strip_markdown("[one](a) and [two](b)"), "one and two");
 }

@@ -42,13 +42,13 @@ fn hint(
     let failure = progress.failure_of(name).unwrap_or_default();
     let (text, next) = match level {
         1 => (
-            what_it_does(page, part, test) + &steps(&pages, &failure, &open(&workspace())),
+            test_description(page, part, test) + &steps(&pages, &failure, &open(&workspace())),
             format!("make hint TEST={name} LEVEL=2   shows the hints of this part"),
         ),
         2 => (hints(page), format!("make hint TEST={name} LEVEL=3   shows common mistakes")),
         _ => {
             let (page, rows) = mistakes(&pages, &failure, &clues_of(name, &failure), course, name);
-            (in_words(&rows), format!("read more in {}", page.path))
+            (format_mistakes(&rows), format!("read more in {}", page.path))
         }
     };
     Ok(format!("{name}  {}\n{text}\n{next}\n", part.full_title(test)))
@@ -62,7 +62,7 @@ fn pages(course: &Course, part: &Part, language: Language) -> Vec<Page> {
     parts[..until].iter().rev().filter_map(|part| Page::translated(part, language)).collect()
 }
 
-fn what_it_does(page: &Page, part: &Part, test: &Test) -> String {
+fn test_description(page: &Page, part: &Part, test: &Test) -> String {
     let Some(row) = page.row_of_test(part, &test.name) else { return String::new() };
     let [.., happens, finds] = row.cells.as_slice() else { return String::new() };
     paragraph("it does  ", happens) + &paragraph("it finds ", finds)
@@ -127,7 +127,7 @@ fn mistakes<'p>(
     (&pages[0], pages[0].rows("mistakes"))
 }
 
-fn in_words(mistakes: &[Row]) -> String {
+fn format_mistakes(mistakes: &[Row]) -> String {
     let line =
         |row: &Row| paragraph("symptom  ", &row.cells[0]) + &paragraph("cause    ", &row.cells[1]);
     mistakes.iter().map(line).collect::<Vec<_>>().join("\n")

@@ -11,7 +11,7 @@ use std::fs::File;
 use std::io::{self, BufRead, BufReader, Read, Write, stdin, stdout};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
-use trace::file::{self, is_meant, name_parts};
+use trace::file::{self, name_parts, selects_server};
 use viewer::entry::{QUIET, TOPICS};
 use viewer::{Columns, Entry};
 
@@ -175,7 +175,7 @@ impl LogArguments {
 
     fn has_server(&self, name: &str) -> bool {
         let asked = self.servers.as_ref();
-        asked.is_none_or(|asked| asked.iter().any(|asked| is_meant(name, asked)))
+        asked.is_none_or(|asked| asked.iter().any(|asked| selects_server(name, asked)))
     }
 
     /// Refuses topics and servers that the log does not contain, because they are most likely
@@ -189,7 +189,7 @@ impl LogArguments {
             return Err(format!("unknown topic {unknown:?}; the log has {}", found.join(", ")));
         }
         let servers = self.servers.iter().flatten();
-        let is_there = |asked: &str| log.servers.iter().any(|name| is_meant(name, asked));
+        let is_there = |asked: &str| log.servers.iter().any(|name| selects_server(name, asked));
         match servers.into_iter().find(|asked| !is_there(asked)) {
             Some(asked) => {
                 Err(format!("unknown server {asked}; the log has {}", log.servers.join(", ")))

@@ -3,16 +3,16 @@
 use crate::guide::Page;
 use crate::progress::{Last, Progress};
 use crate::report::terminal;
-use crate::tasks::{Task, open, that_allow_too_much, workspace};
+use crate::tasks::{Task, crates_with_stale_allow, open, workspace};
 use crate::text::{counted, printable, wrapped};
 use course::{Course, Part};
 
 pub fn next(course: &Course) -> String {
     let workspace = workspace();
     let open = open(&workspace);
-    let mut text = all(course, &Progress::kept(), &open);
-    for name in that_allow_too_much(&workspace, &open) {
-        text += &say(
+    let mut text = overview(course, &Progress::kept(), &open);
+    for name in crates_with_stale_allow(&workspace, &open) {
+        text += &format_advice(
             &format!(
                 "{name} has no open tasks left: delete #![allow(unused, ...)] in its src/lib.rs"
             ),
@@ -23,18 +23,18 @@ pub fn next(course: &Course) -> String {
 }
 
 /// Returns the first part of the course that is not done. If all are done, returns the first part.
-pub fn present_part(course: &Course) -> String {
+pub fn current_part(course: &Course) -> String {
     first_not_done(course, &Progress::kept(), &open(&workspace()))
 }
 
 fn first_not_done(course: &Course, progress: &Progress, open: &[Task]) -> String {
     let mut of_course = course.parts.iter().filter(|part| !part.is_beyond());
-    let not_done = of_course.find(|part| step_in(part, progress, open).is_some());
+    let not_done = of_course.find(|part| next_step_in(part, progress, open).is_some());
     not_done.unwrap_or(&course.parts[0]).name.clone()
 }
 
 /// Returns a line for each part, then the next step.
-fn all(course: &Course, progress: &Progress, open: &[Task]) -> String {
+fn overview(course: &Course, progress: &Progress, open: &[Task]) -> String {
     let of_course = || course.parts.iter().filter(|part| !part.is_beyond());
     let width = of_course().map(|part| part.title.len()).max().unwrap_or(0);
     let mut text = String::new();
@@ -56,13 +56,16 @@ fn count_passed(part: &Part, progress: &Progress) -> usize {
 fn step(course: &Course, progress: &Progress, open: &[Task]) -> String {
     let of_course = course.parts.iter().filter(|part| !part.is_beyond());
     let beyond = course.parts.iter().filter(|part| part.is_beyond());
-    let step = of_course.chain(beyond).find_map(|part| step_in(part, progress, open));
+    let step = of_course.chain(beyond).find_map(|part| next_step_in(part, progress, open));
     step.unwrap_or_else(|| {
-        say("everything is done", &[("make stress-2 FOR=1h", "runs your Raft thousands of times")])
+        format_advice(
+            "everything is done",
+            &[("make stress-2 FOR=1h", "runs your Raft thousands of times")],
+        )
     })
 }
 
-fn step_in(part: &Part, progress: &Progress, open: &[Task]) -> Option<String> {
+fn next_step_in(part: &Part, progress: &Progress, open: &[Task]) -> Option<String> {
     let name = &part.name;
     let page = Page::of(part).map(|page| page.path).unwrap_or_default();
     let tasks = open.iter().filter(|task| task.part == *name).count();
@@ -74,7 +77,7 @@ fn step_in(part: &Part, progress: &Progress, open: &[Task]) -> Option<String> {
         } else {
             (format!("{run} MODE=sim"), "stops at the first of them that a test reaches")
         };
-        return Some(say(
+        return Some(format_advice(
             &format!("{name} has {}", counted(tasks, "open task")),
             &[
                 (&format!("make tasks-{name}"), "lists them"),
@@ -88,7 +91,7 @@ fn step_in(part: &Part, progress: &Progress, open: &[Task]) -> Option<String> {
         _ => None,
     });
     if let Some((test, what, again)) = failed {
-        return Some(say(
+        return Some(format_advice(
             &format!("fix {test} ({})", printable(what)),
             &[
                 (again, "reproduces the failure"),
@@ -96,12 +99,13 @@ fn step_in(part: &Part, progress: &Progress, open: &[Task]) -> Option<String> {
             ],
         ));
     }
-    (!is_done)
-        .then(|| say(&format!("{name}, {}", part.title), &[(&run, "runs its tests"), (&page, "")]))
+    (!is_done).then(|| {
+        format_advice(&format!("{name}, {}", part.title), &[(&run, "runs its tests"), (&page, "")])
+    })
 }
 
 /// Formats a sentence, followed by commands or pages and what each is for.
-fn say(what: &str, ways: &[(&str, &str)]) -> String {
+fn format_advice(what: &str, ways: &[(&str, &str)]) -> String {
     let lines = wrapped(what, terminal::width().min(100), ["next  ", "      "]).join("\n");
     let width = ways.iter().map(|(way, _)| way.len()).max().unwrap_or(0);
     let way =

@@ -10,9 +10,9 @@ use std::fmt::Write;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-const IN_A_FUNCTION: &str = "todo!(";
+const TODO_MACRO: &str = "todo!(";
 
-const IN_A_COMMENT: &str = "// TODO ";
+const TODO_COMMENT: &str = "// TODO ";
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Task {
@@ -116,7 +116,7 @@ pub fn sources(folder: &Path) -> Vec<PathBuf> {
 }
 
 /// Returns the crates whose tasks are all done, but whose first lines still allow unused code.
-pub fn that_allow_too_much(workspace: &Path, open: &[Task]) -> Vec<&'static str> {
+pub fn crates_with_stale_allow(workspace: &Path, open: &[Task]) -> Vec<&'static str> {
     let is_done =
         |name: &&str| !open.iter().any(|task| task.file.starts_with(workspace.join(name)));
     let allows = |name: &&str| {
@@ -127,9 +127,9 @@ pub fn that_allow_too_much(workspace: &Path, open: &[Task]) -> Vec<&'static str>
 }
 
 fn tasks_in(text: &str) -> Vec<Task> {
-    let in_functions = text.match_indices(IN_A_FUNCTION);
+    let in_functions = text.match_indices(TODO_MACRO);
     let in_functions = in_functions.map(|(at, it)| (at, string_in(&text[at + it.len()..])));
-    let in_comments = text.match_indices(IN_A_COMMENT);
+    let in_comments = text.match_indices(TODO_COMMENT);
     let in_comments = in_comments.map(|(at, it)| (at, Some(comment_in(&text[at + it.len()..]))));
     let mut found: Vec<(usize, Option<String>)> = in_functions.chain(in_comments).collect();
     found.sort();

@@ -35,7 +35,7 @@ const CLEAR_SCREEN: &str = "\x1b[2J\x1b[3J\x1b[H";
 ///
 /// Without words, it tests the first part that is not done.
 pub fn watch(course: &Course, words: &[String], part: Option<&str>) -> Result<Exit, CommandError> {
-    let present = [next::present_part(course)];
+    let present = [next::current_part(course)];
     let words = if words.is_empty() { &present } else { words };
     let tests = select(course, words)?;
     part.map_or(Ok(()), |part| check_all_in_part(course, part, &tests))?;

@@ -10,9 +10,9 @@ impl Rules {
     }
 
     /// Returns the reasons why some rules were not checked.
-    #[deprecated = "use `Groups::untold`"]
+    #[deprecated = "use `Groups::missing_facts`"]
     pub fn untold(&self) -> Vec<String> {
-        self.told.missing()
+        self.missing_facts.missing()
     }
 }
 

@@ -8,23 +8,23 @@
 //! Each message is judged on its own, so the order of events does not matter. The other rules rely
 //! on this rule.
 
+use crate::liveness::Actor;
 use crate::rule::{Rule, Violation};
-use crate::view::Now;
 use trace::{Call, Fact, What};
 
 /// The largest valid term or index.
-const LARGEST: u64 = u64::MAX / 2;
+const MAX_TERM_OR_INDEX: u64 = u64::MAX / 2;
 
-pub(crate) fn see(what: &What, now: Now) -> Option<Violation> {
+pub(crate) fn see(what: &What, now: Actor) -> Option<Violation> {
     let problem = match what {
-        What::Sent { call } => wrong_request(call, call.fact.as_ref()?, now),
-        What::Answered { call, fact: Some(fact), .. } => wrong_reply(call, fact, now),
+        What::Sent { call } => request_problem(call, call.fact.as_ref()?, now),
+        What::Answered { call, fact: Some(fact), .. } => reply_problem(call, fact, now),
         _ => None,
     }?;
     Some(Violation::of(Rule::Facts, problem, []))
 }
 
-fn wrong_request(call: &Call, fact: &Fact, Now { by, at, .. }: Now) -> Option<String> {
+fn request_problem(call: &Call, fact: &Fact, Actor { by, at, .. }: Actor) -> Option<String> {
     let (rpc, kind) = (&call.rpc, fact.kind());
     if kind.reply().is_none() {
         return Some(format!(
@@ -32,7 +32,7 @@ fn wrong_request(call: &Call, fact: &Fact, Now { by, at, .. }: Now) -> Option<St
              correct its `fact`"
         ));
     }
-    if let Some((role, named)) = named(fact)
+    if let Some((role, named)) = claimed_sender(fact)
         && usize::try_from(named) != Ok(by.server)
     {
         return Some(format!(
@@ -40,10 +40,10 @@ fn wrong_request(call: &Call, fact: &Fact, Now { by, at, .. }: Now) -> Option<St
              sender"
         ));
     }
-    too_large(fact).map(|problem| format!("{by} sent the request {rpc} at {at} with {problem}"))
+    out_of_range(fact).map(|problem| format!("{by} sent the request {rpc} at {at} with {problem}"))
 }
 
-fn wrong_reply(call: &Call, fact: &Fact, Now { by, at, .. }: Now) -> Option<String> {
+fn reply_problem(call: &Call, fact: &Fact, Actor { by, at, .. }: Actor) -> Option<String> {
     let rpc = &call.rpc;
     let (told, expected) = (fact.kind(), call.fact.as_ref()?.kind().reply()?);
     if told != expected {
@@ -52,11 +52,11 @@ fn wrong_reply(call: &Call, fact: &Fact, Now { by, at, .. }: Now) -> Option<Stri
              its `reply_fact`"
         ));
     }
-    too_large(fact).map(|problem| format!("{by} answered {rpc} at {at} with {problem}"))
+    out_of_range(fact).map(|problem| format!("{by} answered {rpc} at {at} with {problem}"))
 }
 
 /// Returns the role and the number of the server that a request names as its sender.
-fn named(fact: &Fact) -> Option<(&'static str, u64)> {
+fn claimed_sender(fact: &Fact) -> Option<(&'static str, u64)> {
     match *fact {
         Fact::RequestVote { candidate, .. } => Some(("candidate", candidate)),
         Fact::AppendEntries { leader, .. } | Fact::InstallSnapshot { leader, .. } => {
@@ -66,9 +66,11 @@ fn named(fact: &Fact) -> Option<(&'static str, u64)> {
     }
 }
 
-fn too_large(fact: &Fact) -> Option<String> {
+fn out_of_range(fact: &Fact) -> Option<String> {
     let largest = fact.largest();
-    (largest > LARGEST).then(|| {
-        format!("the term or index {largest} (limit {LARGEST}): did a subtraction go below 0?")
+    (largest > MAX_TERM_OR_INDEX).then(|| {
+        format!(
+            "the term or index {largest} (limit {MAX_TERM_OR_INDEX}): did a subtraction go below 0?"
+        )
     })
 }

@@ -17,14 +17,14 @@ use trace::{Call, Event, Incarnation, Party, What};
 /// Watches the events of a test, which has one cluster or several groups.
 #[derive(Debug)]
 pub struct Groups {
-    groups: Vec<Member>,
+    groups: Vec<GroupRules>,
     /// `None` if the groups have no shards.
     shards: Option<ShardRules>,
 }
 
 /// A group and its watchers.
 #[derive(Debug)]
-struct Member {
+struct GroupRules {
     group: Group,
     /// The numbers of its servers in the stream.
     numbers: Range<usize>,
@@ -39,7 +39,7 @@ impl Groups {
         let member = |(group, numbers): (Group, Range<usize>)| {
             let servers = group.servers;
             let rules = Rules::new(Options { servers, persistence });
-            Member { group, numbers, rules, situations: Situations::new(servers) }
+            GroupRules { group, numbers, rules, situations: Situations::new(servers) }
         };
         let shards = ShardRules::new(&header.groups);
         Groups {
@@ -53,7 +53,8 @@ impl Groups {
         if let [only] = &mut self.groups[..] {
             return only.see(event);
         }
-        let mut concerned = self.groups.iter_mut().filter(|group| group.is_concerned(&event.what));
+        let mut concerned =
+            self.groups.iter_mut().filter(|group| group.concerns_group(&event.what));
         let violation = concerned.find_map(|group| group.see(event));
         violation.or_else(|| self.shards.as_mut()?.see(event))
     }
@@ -70,19 +71,19 @@ impl Groups {
     /// accepted. Returns `None` if some requests have no fact. Nothing is committed in a later
     /// term, because a leader that is not the only member sends AppendEntries before it commits.
     pub fn latest_term(&self) -> Option<u64> {
-        let mut terms = self.groups.iter().map(|group| group.rules.told.latest_term());
+        let mut terms = self.groups.iter().map(|group| group.rules.missing_facts.latest_term());
         terms.try_fold(0, |latest, term| Some(term?.max(latest)))
     }
 
     /// Returns the facts that are missing from the servers' messages, for example "no fact for
     /// Raft.RequestVote". Some rules cannot be checked without them.
-    pub fn untold(&self) -> Vec<String> {
-        let mut untold: Vec<String> =
-            self.groups.iter().flat_map(|group| group.rules.told.missing()).collect();
-        untold.sort_unstable();
-        untold.dedup();
-        untold.extend(self.shards.as_ref().and_then(ShardRules::untold));
-        untold
+    pub fn missing_facts(&self) -> Vec<String> {
+        let mut missing_facts: Vec<String> =
+            self.groups.iter().flat_map(|group| group.rules.missing_facts.missing()).collect();
+        missing_facts.sort_unstable();
+        missing_facts.dedup();
+        missing_facts.extend(self.shards.as_ref().and_then(ShardRules::missing_facts));
+        missing_facts
     }
 
     /// Returns the likely cause if the test fails ([`ShardRules::suspicion`]).
@@ -97,9 +98,9 @@ impl Groups {
     }
 }
 
-impl Member {
+impl GroupRules {
     /// Messages between groups concern neither group, and a client's actions concern all groups.
-    fn is_concerned(&self, what: &What) -> bool {
+    fn concerns_group(&self, what: &What) -> bool {
         match (what.call(), what.server()) {
             (Some(call), _) => {
                 call.to.is_some_and(|to| self.numbers.contains(&to))
@@ -114,7 +115,9 @@ impl Member {
         let Event { number, at, ref what, .. } = *event;
         let event = match self.numbers.start {
             0 => Cow::Borrowed(event),
-            first => Cow::Owned(Event { number, at, thread: None, what: local(what, first) }),
+            first => {
+                Cow::Owned(Event { number, at, thread: None, what: to_group_event(what, first) })
+            }
         };
         self.situations.see(&event);
         let mut violation = self.rules.see(&event)?;
@@ -124,7 +127,7 @@ impl Member {
 }
 
 /// Returns the event as its group sees it. `first` is the number of the group's first server.
-fn local(what: &What, first: usize) -> What {
+fn to_group_event(what: &What, first: usize) -> What {
     let mut what = what.clone();
     match &mut what {
         What::Sent { call }
@@ -132,7 +135,7 @@ fn local(what: &What, first: usize) -> What {
         | What::Arrived { call, .. }
         | What::Answered { call, .. }
         | What::Delivered { call, .. }
-        | What::Failed { call, .. } => *call = Arc::new(local_call(call, first)),
+        | What::Failed { call, .. } => *call = Arc::new(to_group_call(call, first)),
         What::AskedMembers { members, .. } => {
             members.iter_mut().for_each(|member| *member = member.wrapping_sub(first));
         }
@@ -160,7 +163,7 @@ fn local(what: &What, first: usize) -> What {
     what
 }
 
-fn local_call(call: &Call, first: usize) -> Call {
+fn to_group_call(call: &Call, first: usize) -> Call {
     let from = call.from.map(|from| match from {
         Party::Server(it) => Party::Server(Incarnation { server: it.server - first, ..it }),
         client @ Party::Client(_) => client,

@@ -1,6 +1,6 @@
 //! The handlers that have not returned yet. A rule stores a value with each of them when it starts.
 
-use crate::view::Now;
+use crate::liveness::Actor;
 use std::collections::BTreeMap;
 use trace::{Call, Fact, What};
 
@@ -9,7 +9,7 @@ pub(crate) type Handlers<T> = BTreeMap<u64, T>;
 
 /// An answer to a request. Both have facts.
 pub(crate) struct Answer<'a, T> {
-    pub now: Now,
+    pub now: Actor,
     pub call: &'a Call,
     pub request: &'a Fact,
     pub reply: &'a Fact,
@@ -19,14 +19,14 @@ pub(crate) struct Answer<'a, T> {
 
 impl<'a, T> Answer<'a, T> {
     /// Called when a handler has returned.
-    pub(crate) fn of(what: &'a What, now: Now, open: &mut Handlers<T>) -> Option<Answer<'a, T>> {
+    pub(crate) fn of(what: &'a What, now: Actor, open: &mut Handlers<T>) -> Option<Answer<'a, T>> {
         let What::Answered { call, arrival, fact, .. } = what else { return None };
         let start = open.remove(arrival)?;
         Some(Answer { now, call, request: call.fact.as_ref()?, reply: fact.as_ref()?, start })
     }
 
     /// Names the request: `S0's RequestVote`.
-    pub(crate) fn asked(&self) -> String {
+    pub(crate) fn request_name(&self) -> String {
         let kind = self.request.kind();
         self.call.sender().map_or(format!("a {kind:?}"), |sender| format!("{sender}'s {kind:?}"))
     }

@@ -32,7 +32,9 @@ mod earlier;
 mod facts;
 mod groups;
 mod handlers;
+mod liveness;
 mod logs;
+mod missing_facts;
 mod needless;
 mod rule;
 mod saved;
@@ -41,34 +43,32 @@ mod situations;
 mod terms;
 #[cfg(test)]
 mod testing;
-mod told;
-mod view;
 mod votes;
 
 pub use groups::Groups;
+pub use liveness::Options;
 pub use needless::NeedlessElections;
 pub use rule::{Rule, Violation};
 pub use shards::ShardRules;
 pub use situations::Situations;
-pub use view::Options;
 
-use logs::Logs;
-use saved::Saved;
-use terms::Terms;
-use told::Told;
+use liveness::Liveness;
+use logs::LogRules;
+use missing_facts::MissingFacts;
+use saved::PersistenceRules;
+use terms::TermRules;
 use trace::{Event, Fact};
-use view::View;
-use votes::Votes;
+use votes::VoteRules;
 
 /// Watches the events of one cluster.
 #[derive(Debug, Default)]
 pub struct Rules {
-    view: View,
-    told: Told,
-    votes: Votes,
-    terms: Terms,
-    saved: Saved,
-    logs: Logs,
+    view: Liveness,
+    missing_facts: MissingFacts,
+    votes: VoteRules,
+    terms: TermRules,
+    saved: PersistenceRules,
+    logs: LogRules,
     /// Whether a rule was broken. Later events are not judged.
     is_broken: bool,
 }
@@ -77,12 +77,12 @@ impl Rules {
     /// Creates the rules for a cluster that has not started yet.
     pub fn new(options: Options) -> Rules {
         Rules {
-            view: View::new(options.servers),
-            told: Told::default(),
-            votes: Votes::new(options),
-            terms: Terms::new(options),
-            saved: Saved::new(options),
-            logs: Logs::new(options),
+            view: Liveness::new(options.servers),
+            missing_facts: MissingFacts::default(),
+            votes: VoteRules::new(options),
+            terms: TermRules::new(options),
+            saved: PersistenceRules::new(options),
+            logs: LogRules::new(options),
             is_broken: false,
         }
     }
@@ -93,7 +93,7 @@ impl Rules {
     /// Some rules need every entry, commit index, snapshot and vote that passes between servers.
     /// They stop as soon as a message between servers has no fact.
     pub fn see(&mut self, event: &Event) -> Option<Violation> {
-        self.told.see(event);
+        self.missing_facts.see(event);
         if self.is_broken {
             return None;
         }
@@ -108,9 +108,11 @@ impl Rules {
             .or_else(|| self.terms.see(what, now))
             .or_else(|| self.saved.see(what, now))
             .or_else(|| self.logs.see(what, now))
-            .filter(|it| self.told.is_complete() || !it.rule.is_some_and(Rule::needs_all_facts))?;
+            .filter(|it| {
+                self.missing_facts.is_complete() || !it.rule.is_some_and(Rule::needs_all_facts)
+            })?;
         self.is_broken = true;
-        Some(violation.shown_by(event))
+        Some(violation.with_event(event))
     }
 }
 

@@ -1,7 +1,7 @@
 //! Needless elections: a follower starts an election although it hears from its leader (5.2).
 //!
 //! An election is needless if the leader's next message was not due yet: less time has passed since
-//! the last message than between the last two, and less than [`HEARTBEAT`]. An election timer that
+//! the last message than between the last two, and less than [`HEARTBEAT_INTERVAL`]. An election timer that
 //! every message resets cannot have expired by then, unless its timeout is shorter than that. The
 //! measured time begins when a message arrives, which is before the timer is reset. It ends when
 //! the candidate asks for a vote, which is after the timer has expired. So it is never too short,
@@ -17,29 +17,29 @@ use trace::{Event, Fact, What};
 
 /// The course allows a leader about ten heartbeats per second, so no election timeout is shorter
 /// than this.
-const HEARTBEAT: Duration = Duration::from_millis(100);
+const HEARTBEAT_INTERVAL: Duration = Duration::from_millis(100);
 
 /// The smallest number of needless elections that is reported. Fewer may be accidents.
-const MANY: usize = 3;
+const MIN_REPORTED: usize = 3;
 
 /// Counts the needless elections of a cluster.
 #[derive(Debug, Default)]
 pub struct NeedlessElections {
     /// When the requests that are being handled arrived, by the number of the arrival.
-    arrived: BTreeMap<u64, Duration>,
+    arrival_times: BTreeMap<u64, Duration>,
     /// What each server has heard from its leader.
-    heard: BTreeMap<usize, Heard>,
+    contact: BTreeMap<usize, LeaderContact>,
     /// The server that started each needless election.
     candidates: Vec<usize>,
 }
 
 /// The messages of one leader that a server has accepted.
 #[derive(Debug)]
-struct Heard {
+struct LeaderContact {
     term: u64,
     last: Duration,
     /// The time between the last two messages.
-    between: Duration,
+    last_interval: Duration,
 }
 
 impl NeedlessElections {
@@ -48,48 +48,54 @@ impl NeedlessElections {
         match &event.what {
             What::Arrived { call, arrival, .. } => {
                 if let Some(Fact::AppendEntries { .. }) = call.fact {
-                    self.arrived.insert(*arrival, event.at);
+                    self.arrival_times.insert(*arrival, event.at);
                 }
             }
             What::Answered { call, arrival, by, fact } => {
-                let arrived = self.arrived.remove(arrival);
-                let (Some(request), Some(reply), Some(at)) = (&call.fact, fact, arrived) else {
+                let arrival_times = self.arrival_times.remove(arrival);
+                let (Some(request), Some(reply), Some(at)) = (&call.fact, fact, arrival_times)
+                else {
                     return;
                 };
                 // A server that refuses a stale message replies with a later term.
                 let is_accepted = matches!(reply, Fact::Appended { matched: true, .. });
                 if is_accepted || reply.term() == request.term() {
-                    self.hears(by.server, request.term(), at);
+                    self.on_leader_message(by.server, request.term(), at);
                 }
             }
             What::Sent { call } => {
                 if let (Some(by), Some(Fact::RequestVote { term, .. })) =
                     (call.sender(), &call.fact)
                 {
-                    self.stands(by.server, *term, event.at);
+                    self.on_candidacy(by.server, *term, event.at);
                 }
             }
-            What::Crashed { server } => drop(self.heard.remove(&server.server)),
+            What::Crashed { server } => drop(self.contact.remove(&server.server)),
             _ => {}
         }
     }
 
-    fn hears(&mut self, server: usize, term: u64, at: Duration) {
-        match self.heard.get_mut(&server) {
-            Some(heard) if term < heard.term || at < heard.last => {}
-            Some(heard) if term == heard.term => {
-                heard.between = at - heard.last;
-                heard.last = at;
+    fn on_leader_message(&mut self, server: usize, term: u64, at: Duration) {
+        match self.contact.get_mut(&server) {
+            Some(contact) if term < contact.term || at < contact.last => {}
+            Some(contact) if term == contact.term => {
+                contact.last_interval = at - contact.last;
+                contact.last = at;
             }
-            _ => drop(self.heard.insert(server, Heard { term, last: at, between: Duration::ZERO })),
+            _ => {
+                drop(self.contact.insert(
+                    server,
+                    LeaderContact { term, last: at, last_interval: Duration::ZERO },
+                ))
+            }
         }
     }
 
-    fn stands(&mut self, server: usize, term: u64, at: Duration) {
+    fn on_candidacy(&mut self, server: usize, term: u64, at: Duration) {
         // A request for the leader's term or an earlier one was sent late.
-        if self.heard.get(&server).is_some_and(|heard| term > heard.term)
-            && let Some(heard) = self.heard.remove(&server)
-            && at.saturating_sub(heard.last) < heard.between.min(HEARTBEAT)
+        if self.contact.get(&server).is_some_and(|contact| term > contact.term)
+            && let Some(contact) = self.contact.remove(&server)
+            && at.saturating_sub(contact.last) < contact.last_interval.min(HEARTBEAT_INTERVAL)
         {
             self.candidates.push(server);
         }
@@ -100,7 +106,7 @@ impl NeedlessElections {
     pub fn in_words(&self) -> Option<String> {
         let servers: BTreeSet<usize> = self.candidates.iter().copied().collect();
         let servers: Vec<String> = servers.iter().map(|server| format!("S{server}")).collect();
-        (self.candidates.len() >= MANY).then(|| {
+        (self.candidates.len() >= MIN_REPORTED).then(|| {
             format!(
                 "{} started {} elections although they had just heard from their leader: does each \
                  of its messages reset the election timer? (5.2)",

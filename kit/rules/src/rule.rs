@@ -9,24 +9,24 @@ use trace::Event;
 
 /// The number and the time of a recorded event. Displayed as `1.203 s`.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) struct At {
+pub(crate) struct EventStamp {
     /// The number of the event; 0 if there was none.
     event: u64,
     time: Duration,
 }
 
-impl At {
-    pub(crate) fn of(event: &Event) -> At {
-        At { event: event.number, time: event.at }
+impl EventStamp {
+    pub(crate) fn of(event: &Event) -> EventStamp {
+        EventStamp { event: event.number, time: event.at }
     }
 
     /// Returns the time that has passed since `earlier`.
-    pub(crate) fn since(self, earlier: At) -> Duration {
+    pub(crate) fn since(self, earlier: EventStamp) -> Duration {
         self.time.saturating_sub(earlier.time)
     }
 }
 
-impl fmt::Display for At {
+impl fmt::Display for EventStamp {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(formatter, "{:.3} s", self.time.as_secs_f64())
     }
@@ -187,14 +187,18 @@ pub struct Violation {
 impl Violation {
     /// Creates a violation that the current event shows, because it contradicts these earlier
     /// events.
-    pub(crate) fn of(rule: Rule, what: String, earlier: impl IntoIterator<Item = At>) -> Violation {
+    pub(crate) fn of(
+        rule: Rule,
+        what: String,
+        earlier: impl IntoIterator<Item = EventStamp>,
+    ) -> Violation {
         let events = earlier.into_iter().map(|at| at.event);
         let evidence = events.filter(|event| *event > 0).collect();
         Violation { rule: Some(rule), what, evidence, index: None }
     }
 
     /// Adds the event that showed the violation.
-    pub(crate) fn shown_by(mut self, event: &Event) -> Violation {
+    pub(crate) fn with_event(mut self, event: &Event) -> Violation {
         self.evidence.push(event.number);
         self.evidence.sort_unstable();
         self.evidence.dedup();

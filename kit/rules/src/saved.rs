@@ -20,16 +20,16 @@
 //! the last save of the previous one may be recorded late.
 
 use crate::handlers::{Answer, Handlers};
-use crate::rule::{At, Rule, Violation};
-use crate::view::{Now, Options};
+use crate::liveness::{Actor, Options};
+use crate::rule::{EventStamp, Rule, Violation};
 use trace::{Call, Fact, What};
 
 /// Checks that servers save their state before they answer.
 #[derive(Debug, Default)]
-pub(crate) struct Saved {
+pub(crate) struct PersistenceRules {
     persistence: bool,
     servers: Vec<Disk>,
-    handlers: Handlers<Start>,
+    handlers: Handlers<HandlerStart>,
 }
 
 #[derive(Debug, Default, Clone)]
@@ -38,62 +38,67 @@ struct Disk {
     saves: u64,
     /// The latest term in which this incarnation granted or acknowledged a request, and when the
     /// last such request arrived. The server was in that term after the arrival.
-    current: Option<(u64, Moment)>,
+    current: Option<(u64, SaveCheckpoint)>,
     /// The latest term of an AppendEntries that has arrived.
     term: u64,
     /// The last index of that term's entries that a message from that term has brought.
-    brought: u64,
+    last_received_index: u64,
     /// The last index that is covered by a snapshot that has arrived.
     snapshot: u64,
     /// For each server: the first message that arrived from its latest term.
-    first: Vec<First>,
+    first: Vec<FirstMessage>,
 }
 
 /// A moment, and the server's number of saves at that moment.
 #[derive(Debug, Default, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-struct Moment {
+struct SaveCheckpoint {
     saves: u64,
-    at: At,
+    at: EventStamp,
 }
 
 /// The first message of a server's latest term.
 #[derive(Debug, Default, Clone, Copy)]
-struct First {
+struct FirstMessage {
     term: u64,
     /// The incarnation of the receiver that the message reached.
-    life: u64,
-    moment: Moment,
+    incarnation: u64,
+    moment: SaveCheckpoint,
 }
 
 /// What the rule remembers from a handler's start.
 #[derive(Debug, Default, Clone, Copy)]
-struct Start {
-    moment: Moment,
+struct HandlerStart {
+    moment: SaveCheckpoint,
     /// Whether the request brought an entry of its own term that no message had brought before.
-    is_new: bool,
+    brings_new_entry: bool,
 }
 
-impl Saved {
-    pub(crate) fn new(options: Options) -> Saved {
-        let disk = Disk { first: vec![First::default(); options.servers], ..Disk::default() };
+impl PersistenceRules {
+    pub(crate) fn new(options: Options) -> PersistenceRules {
+        let disk =
+            Disk { first: vec![FirstMessage::default(); options.servers], ..Disk::default() };
         let servers = vec![disk; options.servers];
-        Saved { persistence: options.persistence, servers, handlers: Handlers::default() }
+        PersistenceRules {
+            persistence: options.persistence,
+            servers,
+            handlers: Handlers::default(),
+        }
     }
 
-    pub(crate) fn see(&mut self, what: &What, now: Now) -> Option<Violation> {
+    pub(crate) fn see(&mut self, what: &What, now: Actor) -> Option<Violation> {
         let disk = &mut self.servers[now.by.server];
         match what {
             _ if !self.persistence => {}
             What::Started { .. } => disk.current = None,
             What::Saved { .. } => disk.saves += 1,
             What::Arrived { call, arrival, .. } => {
-                let start = disk.arrived(call, call.fact.as_ref()?, now);
+                let start = disk.on_arrived(call, call.fact.as_ref()?, now);
                 self.handlers.insert(*arrival, start);
             }
             What::Answered { .. } => {
                 let answer = Answer::of(what, now, &mut self.handlers)?;
                 if answer.request.term() == answer.reply.term() {
-                    return disk.answered(&answer);
+                    return disk.on_answered(&answer);
                 }
             }
             _ => {}
@@ -103,30 +108,30 @@ impl Saved {
 }
 
 impl Disk {
-    fn arrived(&mut self, call: &Call, request: &Fact, now: Now) -> Start {
-        let moment = Moment { saves: self.saves, at: now.at };
+    fn on_arrived(&mut self, call: &Call, request: &Fact, now: Actor) -> HandlerStart {
+        let moment = SaveCheckpoint { saves: self.saves, at: now.at };
         if let Some(sender) = call.sender()
             && let Some(first) = self.first.get_mut(sender.server)
             && request.term() > first.term
         {
-            *first = First { term: request.term(), life: now.by.number, moment };
+            *first = FirstMessage { term: request.term(), incarnation: now.by.number, moment };
         }
-        Start { moment, is_new: self.brings(request) }
+        HandlerStart { moment, brings_new_entry: self.record_received(request) }
     }
 
     /// Notes what a request brings. Returns whether that includes a new entry from its own term.
-    fn brings(&mut self, request: &Fact) -> bool {
+    fn record_received(&mut self, request: &Fact) -> bool {
         match request {
             Fact::AppendEntries { term, previous_index, entry_terms, .. } => {
                 if *term > self.term {
-                    (self.term, self.brought) = (*term, 0);
+                    (self.term, self.last_received_index) = (*term, 0);
                 }
                 let is_own = entry_terms.runs().next_back().is_some_and(|(last, _)| last == *term);
                 let last = previous_index.saturating_add(entry_terms.len());
-                if *term < self.term || !is_own || last <= self.brought {
+                if *term < self.term || !is_own || last <= self.last_received_index {
                     return false;
                 }
-                self.brought = last;
+                self.last_received_index = last;
                 last > self.snapshot
             }
             Fact::InstallSnapshot { last_index, .. } => {
@@ -139,8 +144,8 @@ impl Disk {
 
     /// Called when the server has answered in the request's term. Returns a violation if it
     /// promised something without saving it.
-    fn answered(&mut self, answer: &Answer<'_, Start>) -> Option<Violation> {
-        let problem = self.term_unsaved(answer).or_else(|| self.promise_unsaved(answer));
+    fn on_answered(&mut self, answer: &Answer<'_, HandlerStart>) -> Option<Violation> {
+        let problem = self.check_term_saved(answer).or_else(|| self.check_promise_saved(answer));
         if let Fact::Vote { granted: true, term } | Fact::Appended { matched: true, term } =
             *answer.reply
         {
@@ -150,13 +155,13 @@ impl Disk {
         Some(Violation::of(Rule::SavedFirst, what, [since]))
     }
 
-    fn term_unsaved(&self, answer: &Answer<'_, Start>) -> Option<(String, At)> {
-        let (Now { by, at, .. }, term) = (answer.now, answer.request.term());
+    fn check_term_saved(&self, answer: &Answer<'_, HandlerStart>) -> Option<(String, EventStamp)> {
+        let (Actor { by, at, .. }, term) = (answer.now, answer.request.term());
         let (at_most, lower) = self.current.filter(|(current, _)| *current < term)?;
         if lower.saves != self.saves {
             return None;
         }
-        let (asked, since) = (answer.asked(), lower.at);
+        let (asked, since) = (answer.request_name(), lower.at);
         let what = format!(
             "{by} answered {asked} in term {term} at {at}, but had saved nothing since {since}, \
              when its term was at most {at_most}: was the term saved?"
@@ -164,16 +169,19 @@ impl Disk {
         Some((what, since))
     }
 
-    fn promise_unsaved(&self, answer: &Answer<'_, Start>) -> Option<(String, At)> {
-        let (Now { by, at, .. }, term) = (answer.now, answer.request.term());
+    fn check_promise_saved(
+        &self,
+        answer: &Answer<'_, HandlerStart>,
+    ) -> Option<(String, EventStamp)> {
+        let (Actor { by, at, .. }, term) = (answer.now, answer.request.term());
         let (did, since, came, saved) = match answer.reply {
             Fact::Vote { granted: true, .. } => {
                 let first = self.first.get(answer.call.sender()?.server)?;
-                let is_known = first.term == term && first.life == by.number;
+                let is_known = first.term == term && first.incarnation == by.number;
                 let since = is_known.then_some(first.moment)?;
                 ("granted", since, "the candidate's first message of that term", "was the vote")
             }
-            Fact::Appended { matched: true, .. } if answer.start.is_new => {
+            Fact::Appended { matched: true, .. } if answer.start.brings_new_entry => {
                 ("acknowledged the entries of", answer.start.moment, "they", "were they")
             }
             _ => return None,
@@ -181,7 +189,7 @@ impl Disk {
         if since.saves != self.saves {
             return None;
         }
-        let (asked, since) = (answer.asked(), since.at);
+        let (asked, since) = (answer.request_name(), since.at);
         let what = format!(
             "{by} {did} {asked} of term {term} at {at}, but had saved nothing since {came} arrived \
              at {since}: {saved} saved?"

@@ -17,14 +17,14 @@
 
 mod configurations;
 mod moves;
-mod telling;
+mod shard_report;
 mod writes;
 
+use crate::liveness::{Actor, Liveness};
 use crate::rule::Violation;
-use crate::view::{Now, View};
 use configurations::{Configurations, Report};
 use moves::{GAVE_UP, Moves};
-use telling::{Reporter, Shard, Telling};
+use shard_report::{Reporter, Shard, ShardReport};
 use trace::file::Group;
 use trace::{Event, ShardFact, What};
 use writes::{Request, Writes};
@@ -33,12 +33,12 @@ use writes::{Request, Writes};
 #[derive(Debug, Default)]
 pub struct ShardRules {
     servers: Vec<Reporter>,
-    view: View,
+    view: Liveness,
     configurations: Configurations,
     writes: Writes,
     moves: Moves,
     /// Whether any server has reported anything.
-    is_told: bool,
+    has_reports: bool,
     /// Whether a rule was broken. Later events are not judged.
     is_broken: bool,
 }
@@ -48,7 +48,7 @@ impl ShardRules {
     /// group whose name is not a number has no shards.
     pub fn new(groups: &[Group]) -> ShardRules {
         let servers: Vec<Reporter> = groups.iter().flat_map(Reporter::all_of).collect();
-        ShardRules { view: View::new(servers.len()), servers, ..ShardRules::default() }
+        ShardRules { view: Liveness::new(servers.len()), servers, ..ShardRules::default() }
     }
 
     /// Handles the next event of the stream. Returns the first violation, and ignores all later
@@ -64,38 +64,38 @@ impl ShardRules {
                 self.moves.last.remove(&now.by.server);
                 None
             }
-            What::Sharded { did, .. } => self.told(did, now),
+            What::Sharded { did, .. } => self.on_report(did, now),
             _ => None,
         }?;
         self.is_broken = true;
-        Some(violation.shown_by(event))
+        Some(violation.with_event(event))
     }
 
-    fn told(&mut self, did: &ShardFact, now: Now) -> Option<Violation> {
-        self.is_told = true;
+    fn on_report(&mut self, did: &ShardFact, now: Actor) -> Option<Violation> {
+        self.has_reports = true;
         let ShardRules { servers, configurations, writes, moves, .. } = self;
-        let telling = Telling { now, gid: servers[now.by.server].gid?, servers };
+        let current = ShardReport { now, gid: servers[now.by.server].gid?, servers };
         let report = |number, configuration| Report {
-            telling,
+            current,
             shard: Shard { number, configuration },
             configurations,
         };
         match *did {
             ShardFact::Configured { configuration, ref owners } => {
-                configurations.configured(telling, configuration, owners)
+                configurations.on_configured(current, configuration, owners)
             }
             ShardFact::Wrote { shard, configuration, client, sequence } => {
-                moves.did(report(shard, configuration), "written to it");
-                writes.wrote(report(shard, configuration), Request { client, sequence })
+                moves.record_action(report(shard, configuration), "written to it");
+                writes.on_write(report(shard, configuration), Request { client, sequence })
             }
             ShardFact::GaveUp { shard, configuration, digest } => {
-                moves.differs(report(shard, configuration), digest, GAVE_UP)
+                moves.check_same_as_first(report(shard, configuration), digest, GAVE_UP)
             }
             ShardFact::Installed { shard, configuration, digest } => {
-                moves.installed(report(shard, configuration), digest)
+                moves.on_installed(report(shard, configuration), digest)
             }
             ShardFact::Deleted { shard, configuration } => {
-                moves.deleted(report(shard, configuration))
+                moves.on_deleted(report(shard, configuration))
             }
         }
     }
@@ -108,12 +108,12 @@ impl ShardRules {
     /// Returns the likely cause if the test fails: something that would be a violation if the
     /// servers were certain to report everything they do.
     pub fn suspicion(&self) -> Option<&Violation> {
-        self.moves.too_early.as_ref().or(self.configurations.out_of_order.as_ref())
+        self.moves.early_deletion.as_ref().or(self.configurations.out_of_order.as_ref())
     }
 
     /// Returns why nothing could be checked, if no server has reported anything.
-    pub fn untold(&self) -> Option<String> {
-        (!self.is_told).then(|| "no server reports what it does with its shards".to_owned())
+    pub fn missing_facts(&self) -> Option<String> {
+        (!self.has_reports).then(|| "no server reports what it does with its shards".to_owned())
     }
 }
 

@@ -4,19 +4,19 @@
 //! answers, so the code looks at only a few of their fields.
 
 mod clients;
+mod cluster_state;
 mod delivery;
 mod elections;
-mod known;
 mod replication;
 mod snapshots;
 #[cfg(test)]
 mod tests;
 
 use clients::Clients;
+use cluster_state::ClusterState;
 use course::{Reached, Situation};
 use delivery::Delivery;
 use elections::Elections;
-use known::Known;
 use replication::Replication;
 use snapshots::Snapshots;
 use trace::{Append, Call, Event, Fact, Incarnation, What};
@@ -24,7 +24,7 @@ use trace::{Append, Call, Event, Fact, Incarnation, What};
 /// Watches the events of one cluster.
 #[derive(Debug, Default)]
 pub struct Situations {
-    known: Known,
+    known: ClusterState,
     elections: Elections,
     replication: Replication,
     delivery: Delivery,
@@ -35,7 +35,7 @@ pub struct Situations {
 impl Situations {
     /// Creates a watcher for a cluster of `servers` servers.
     pub fn new(servers: usize) -> Situations {
-        Situations { known: Known::new(servers), ..Situations::default() }
+        Situations { known: ClusterState::new(servers), ..Situations::default() }
     }
 
     /// Returns the situations that were reached so far.
@@ -52,26 +52,26 @@ impl Situations {
         match &event.what {
             What::Sent { call } => {
                 self.known.number = self.known.number.max(call.number);
-                self.sent(call);
+                self.on_sent(call);
             }
-            What::Planned { call, duplicate: Some(_), .. } => self.delivery.doubled(call),
+            What::Planned { call, duplicate: Some(_), .. } => self.delivery.on_duplicated(call),
             What::Arrived { call, arrival, at_server } => {
-                self.arrived(call, *arrival, *at_server);
+                self.on_arrived(call, *arrival, *at_server);
             }
             What::Answered { call, arrival, by, fact } => {
                 if let Some(fact) = fact.as_ref().filter(|_| !call.is_to_itself()) {
-                    self.answered(call, *by, fact);
+                    self.on_answered(call, *by, fact);
                 }
                 if call.sender().is_none() {
-                    self.clients.answered(*arrival, &mut self.known);
+                    self.clients.on_answered(*arrival, &mut self.known);
                 }
             }
             What::Delivered { call, fact: Some(reply) } if !call.is_to_itself() => {
-                self.delivered(call, reply);
+                self.on_delivered(call, reply);
             }
-            What::Failed { call, why } => clients::failed(call, *why, &mut self.known),
+            What::Failed { call, why } => clients::on_failed(call, *why, &mut self.known),
             What::Called { client, .. } | What::Returned { client, .. } => {
-                self.clients.begins(*client);
+                self.clients.on_operation_boundary(*client);
             }
             other => self.server(other),
         }
@@ -82,101 +82,101 @@ impl Situations {
         let known = &mut self.known;
         match *what {
             What::Started { server } => {
-                self.elections.started(server.server, known);
-                known.started(server);
+                self.elections.on_started(server.server, known);
+                known.on_started(server);
             }
-            What::Crashed { server } => known.crashed(server),
+            What::Crashed { server } => known.on_crashed(server),
             What::Saved { server, state_bytes, snapshot_bytes } if known.is_up(server) => {
                 known.servers[server.server].saved = (state_bytes, snapshot_bytes);
             }
-            What::Took { server, index, term } => known.has_entry(server.server, index, term),
+            What::Took { server, index, term } => known.record_entry(server.server, index, term),
             What::Said { server, term, leads } if known.is_up(server) => {
-                known.shows(server.server, term);
+                known.observe_term(server.server, term);
                 if leads {
-                    known.leads(server.server, term);
+                    known.become_leader(server.server, term);
                 }
             }
-            What::TookSnapshot { server, index } => known.took_snapshot(server.server, index),
+            What::TookSnapshot { server, index } => known.on_snapshot_taken(server.server, index),
             What::Restored { server, index } => {
-                known.knows_committed(server.server, index);
-                known.took_snapshot(server.server, index);
+                known.record_commit(server.server, index);
+                known.on_snapshot_taken(server.server, index);
             }
             _ => {}
         }
     }
 
-    fn sent(&mut self, call: &Call) {
+    fn on_sent(&mut self, call: &Call) {
         let (Some(by), Some(fact)) = (call.sender(), &call.fact) else { return };
         let (known, term) = (&mut self.known, fact.term());
         if !known.is_up(by) || call.is_to_itself() {
             return;
         }
-        known.shows(by.server, term);
+        known.observe_term(by.server, term);
         match fact {
-            Fact::RequestVote { .. } => self.elections.stands(by, term, known),
+            Fact::RequestVote { .. } => self.elections.on_candidacy(by, term, known),
             Fact::AppendEntries { .. } | Fact::InstallSnapshot { .. } => {
                 if known.latest_leader > term {
                     known.reached.add(Situation::TwoLeaders);
                 }
-                known.leads(by.server, term);
+                known.become_leader(by.server, term);
                 if let Some(append) = Append::of(fact) {
-                    replication::sent(by.server, &append, known);
+                    replication::on_sent(by.server, &append, known);
                 }
             }
             _ => {}
         }
     }
 
-    fn arrived(&mut self, call: &Call, arrival: u64, at: Incarnation) {
+    fn on_arrived(&mut self, call: &Call, arrival: u64, at: Incarnation) {
         if call.is_to_itself() {
             return;
         }
-        self.delivery.arrived(call, at.server, &mut self.known);
+        self.delivery.on_arrived(call, at.server, &mut self.known);
         match &call.fact {
-            None => self.clients.arrived(call, arrival, at, &mut self.known),
+            None => self.clients.on_arrived(call, arrival, at, &mut self.known),
             Some(Fact::RequestVote { term, .. }) => {
-                self.elections.asked(call, at, *term, &mut self.known);
+                self.elections.on_vote_requested(call, at, *term, &mut self.known);
             }
             Some(fact @ (Fact::AppendEntries { .. } | Fact::InstallSnapshot { .. })) => {
-                self.snapshots.arrived(call, fact, at.server, &mut self.known);
+                self.snapshots.on_arrived(call, fact, at.server, &mut self.known);
             }
             _ => {}
         }
     }
 
-    fn answered(&mut self, call: &Call, by: Incarnation, reply: &Fact) {
+    fn on_answered(&mut self, call: &Call, by: Incarnation, reply: &Fact) {
         let known = &mut self.known;
         let Some(request) = call.fact.as_ref().filter(|_| known.is_up(by)) else { return };
-        known.shows(by.server, reply.term());
+        known.observe_term(by.server, reply.term());
         match (request, reply) {
             (Fact::RequestVote { term, .. }, Fact::Vote { granted: true, .. }) => {
                 if let Some(candidate) = call.sender() {
-                    self.elections.granted(by, candidate.server, *term);
+                    self.elections.on_granted(by, candidate.server, *term);
                 }
             }
             (
                 Fact::RequestVote { term, last_index, last_term, .. },
                 Fact::Vote { granted: false, term: own },
             ) if own == term && call.sender().is_some() => {
-                self.elections.refused(by.server, *term, (*last_term, *last_index), known);
+                self.elections.on_refused(by.server, *term, (*last_term, *last_index), known);
             }
             (Fact::AppendEntries { term, .. }, Fact::Appended { term: own, matched }) => {
                 let Some(append) = Append::of(request) else { return };
                 if *matched {
-                    known.acknowledged(by.server, &append);
+                    known.on_acknowledged(by.server, &append);
                 } else if own == term {
-                    self.replication.refused(by.server, &append, known);
+                    self.replication.on_refused(by.server, &append, known);
                 }
             }
             (
                 Fact::InstallSnapshot { term, last_index, last_term, .. },
                 Fact::Installed { term: own },
-            ) if own == term => known.installed(by.server, *last_index, *last_term),
+            ) if own == term => known.on_installed(by.server, *last_index, *last_term),
             _ => {}
         }
     }
 
-    fn delivered(&mut self, call: &Call, reply: &Fact) {
+    fn on_delivered(&mut self, call: &Call, reply: &Fact) {
         let (Some(to), Some(request)) = (call.sender(), &call.fact) else { return };
         let known = &mut self.known;
         if !known.is_up(to) {
@@ -189,7 +189,7 @@ impl Situations {
                 known.reached.add(Situation::LateReplies);
             }
             Fact::Appended { matched: true, .. } => {
-                replication::delivered(call, to.server, known);
+                replication::on_delivered(call, to.server, known);
             }
             _ => {}
         }

@@ -21,48 +21,48 @@
 //!   need not save any other term that it shows.
 
 use crate::handlers::{Answer, Handlers};
-use crate::rule::{At, Rule, Violation};
-use crate::view::{Now, Options};
+use crate::liveness::{Actor, Options};
+use crate::rule::{EventStamp, Rule, Violation};
 use trace::{Fact, What};
 
 /// Checks the terms of the servers.
 #[derive(Debug, Default)]
-pub(crate) struct Terms {
+pub(crate) struct TermRules {
     persistence: bool,
     servers: Vec<ServerTerms>,
     /// What each server had shown when a request arrived.
-    handlers: Handlers<Shown>,
+    handlers: Handlers<ObservedTerm>,
 }
 
 #[derive(Debug, Default, Clone, Copy)]
 struct ServerTerms {
     /// The latest term that this incarnation showed, or that an earlier one promised.
-    shown: Shown,
+    shown: ObservedTerm,
     /// The latest term that any incarnation promised.
-    promised: Shown,
+    promised: ObservedTerm,
     /// The latest term that an earlier incarnation promised.
-    earlier: Shown,
+    earlier_promise: ObservedTerm,
 }
 
 /// A term, and when it was first seen.
 #[derive(Debug, Default, Clone, Copy)]
-struct Shown {
+struct ObservedTerm {
     term: u64,
-    at: At,
+    at: EventStamp,
 }
 
-impl Shown {
-    fn raise(&mut self, term: u64, at: At) {
+impl ObservedTerm {
+    fn raise(&mut self, term: u64, at: EventStamp) {
         if term > self.term {
-            *self = Shown { term, at };
+            *self = ObservedTerm { term, at };
         }
     }
 }
 
-impl Terms {
-    pub(crate) fn new(options: Options) -> Terms {
+impl TermRules {
+    pub(crate) fn new(options: Options) -> TermRules {
         let servers = vec![ServerTerms::default(); options.servers];
-        Terms { persistence: options.persistence, servers, handlers: Handlers::default() }
+        TermRules { persistence: options.persistence, servers, handlers: Handlers::default() }
     }
 
     /// Returns the latest term that must have been saved.
@@ -71,19 +71,19 @@ impl Terms {
         server.map_or(0, |server| server.promised.term)
     }
 
-    pub(crate) fn see(&mut self, what: &What, now: Now) -> Option<Violation> {
+    pub(crate) fn see(&mut self, what: &What, now: Actor) -> Option<Violation> {
         let server = &mut self.servers[now.by.server];
         match what {
             What::Started { .. } => {
-                let kept = if self.persistence { server.promised } else { Shown::default() };
-                *server = ServerTerms { shown: kept, promised: kept, earlier: kept };
+                let kept = if self.persistence { server.promised } else { ObservedTerm::default() };
+                *server = ServerTerms { shown: kept, promised: kept, earlier_promise: kept };
             }
-            What::Sent { call } => return server.sent(call.fact.as_ref()?, now),
+            What::Sent { call } => return server.on_sent(call.fact.as_ref()?, now),
             What::Arrived { call, arrival, .. } if call.fact.is_some() => {
                 self.handlers.insert(*arrival, server.shown);
             }
             What::Answered { .. } => {
-                return server.answered(&Answer::of(what, now, &mut self.handlers)?);
+                return server.on_answered(&Answer::of(what, now, &mut self.handlers)?);
             }
             What::Said { term, .. } | What::Took { term, .. } => server.shown.raise(*term, now.at),
             _ => {}
@@ -93,25 +93,26 @@ impl Terms {
 }
 
 impl ServerTerms {
-    fn sent(&mut self, fact: &Fact, now: Now) -> Option<Violation> {
-        let (Now { by, at, .. }, term, earlier) = (now, fact.term(), self.earlier);
+    fn on_sent(&mut self, fact: &Fact, now: Actor) -> Option<Violation> {
+        let (Actor { by, at, .. }, term, earlier_promise) =
+            (now, fact.term(), self.earlier_promise);
         self.shown.raise(term, at);
         self.promised.raise(term, at);
-        if term >= earlier.term {
+        if term >= earlier_promise.term {
             return None;
         }
         let what = format!(
             "{by} sent {:?} in term {term} at {at}, but had already been in term {} at {}",
             fact.kind(),
-            earlier.term,
-            earlier.at,
+            earlier_promise.term,
+            earlier_promise.at,
         );
-        Some(now.contradicts(earlier.at, Rule::Terms, what, ("term", "")))
+        Some(now.contradiction(earlier_promise.at, Rule::Terms, what, ("term", "")))
     }
 
-    fn answered(&mut self, answer: &Answer<'_, Shown>) -> Option<Violation> {
+    fn on_answered(&mut self, answer: &Answer<'_, ObservedTerm>) -> Option<Violation> {
         let Answer { now, request, reply, start: before, .. } = *answer;
-        let Now { by, at, .. } = now;
+        let Actor { by, at, .. } = now;
         let says_yes = matches!(
             reply,
             Fact::Vote { granted: true, .. } | Fact::Appended { matched: true, .. }
@@ -135,11 +136,11 @@ impl ServerTerms {
         let what = format!(
             "{by} {did} {} of term {}{with} at {at}, but had already been in term {} at {}, before \
              the request arrived",
-            answer.asked(),
+            answer.request_name(),
             request.term(),
             before.term,
             before.at,
         );
-        Some(now.contradicts(before.at, rule, what, ("term", "")))
+        Some(now.contradiction(before.at, rule, what, ("term", "")))
     }
 }

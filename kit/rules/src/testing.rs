@@ -1,5 +1,5 @@
 //! Checks the test cases of the rules. Each case is an event stream written as text, which either
-//! breaks a rule or is `legal`. The crate `story` describes the format.
+//! breaks a rule or is `legal`. The crate `trace-text` describes the format.
 
 use crate::{Options, Rule, Violation};
 use std::fmt::Debug;
@@ -28,7 +28,7 @@ pub(crate) fn check<R>(
         let violation = see(rules, event);
         *broken = broken.take().or(violation);
     };
-    story::check(files, |header| (begin(header), None), see, found);
+    trace_text::check(files, |header| (begin(header), None), see, found);
 }
 
 pub(crate) fn options(header: &Header) -> Options {
@@ -60,12 +60,12 @@ pub(crate) fn assert_named<M: Copy + Debug>(
 
 /// The arbitrary decisions of a random model: a pseudo-random number generator (xorshift).
 #[derive(Default)]
-pub(crate) struct Dice(pub u64);
+pub(crate) struct Rng(pub u64);
 
-impl Dice {
+impl Rng {
     /// Creates a generator. Even consecutive seeds give different first numbers.
-    pub(crate) fn of(seed: u64) -> Dice {
-        Dice(seed.wrapping_mul(0x9E37_79B9_7F4A_7C15) | 1)
+    pub(crate) fn of(seed: u64) -> Rng {
+        Rng(seed.wrapping_mul(0x9E37_79B9_7F4A_7C15) | 1)
     }
 
     pub(crate) fn below(&mut self, limit: usize) -> usize {

@@ -1,9 +1,9 @@
 //! The test cases of the rules, and a test that no sequence of events makes them panic. Most of its
 //! random numbers are small, so that the events refer to each other, and a few are absurd.
 
-use crate::logs::Logs;
-use crate::testing::{Dice, check, options};
-use crate::view::View;
+use crate::liveness::Liveness;
+use crate::logs::LogRules;
+use crate::testing::{Rng, check, options};
 use crate::{Options, Rules, Situations};
 use course::{Reached, Situation};
 use std::sync::Arc;
@@ -15,10 +15,10 @@ fn a_rule_is_broken_or_all_is_legal() {
     let files = [
         ("facts.txt", include_str!("facts.txt")),
         ("members.txt", include_str!("members.txt")),
-        ("odd.txt", include_str!("odd.txt")),
+        ("unusual_messages.txt", include_str!("unusual_messages.txt")),
         ("saved.txt", include_str!("saved.txt")),
         ("terms.txt", include_str!("terms.txt")),
-        ("told.txt", include_str!("told.txt")),
+        ("missing_facts.txt", include_str!("missing_facts.txt")),
         ("votes.txt", include_str!("votes.txt")),
     ];
     let see = |rules: &mut Rules, event: &Event| {
@@ -28,7 +28,7 @@ fn a_rule_is_broken_or_all_is_legal() {
         violation
     };
     let untold = |rules: &Rules, expected: &str| {
-        let untold = format!("untold: {}", rules.told.missing().join(", "));
+        let untold = format!("untold: {}", rules.missing_facts.missing().join(", "));
         expected.starts_with("untold:").then(|| untold.trim().to_owned())
     };
     check(&files, |header| Rules::new(options(header)), see, untold);
@@ -36,7 +36,7 @@ fn a_rule_is_broken_or_all_is_legal() {
 
 /// Arbitrary events about a few calls.
 struct Draw {
-    dice: Dice,
+    dice: Rng,
     calls: Vec<Arc<Call>>,
 }
 
@@ -138,10 +138,10 @@ impl Draw {
 fn no_events_make_a_rule_panic() {
     let (mut broken, mut of_logs, mut all) = (0, 0, Reached::default());
     for seed in 1..=200 {
-        let mut draw = Draw { dice: Dice(seed), calls: Vec::new() };
+        let mut draw = Draw { dice: Rng(seed), calls: Vec::new() };
         let options = Options { servers: draw.dice.below(6), persistence: !draw.dice.one_in(4) };
-        let (mut rules, mut logs) = (Rules::new(options), Logs::new(options));
-        let mut view = View::new(options.servers);
+        let (mut rules, mut logs) = (Rules::new(options), LogRules::new(options));
+        let mut view = Liveness::new(options.servers);
         let mut situations = Situations::new(options.servers);
         for number in 1..=1_000 {
             let at = Duration::from_millis(draw.number());
@@ -155,7 +155,7 @@ fn no_events_make_a_rule_panic() {
             // on their own.
             let now = view.see(&event);
             of_logs += usize::from(now.and_then(|now| logs.see(&event.what, now)).is_some());
-            assert!(rules.told.missing().len() <= 3);
+            assert!(rules.missing_facts.missing().len() <= 3);
         }
         all = all.and(situations.reached());
     }

@@ -16,15 +16,15 @@
 //! away: it is sent in term 0, which has no election, or the same server is asked again in the same
 //! term, for its real vote. Then the failure message asks whether this is a PreVote.
 
-use crate::logs::{Logs, Members, names, of_whom};
-use crate::rule::{At, Rule, Violation};
-use crate::view::{Now, Options, quorum};
+use crate::liveness::{Actor, Options, quorum};
+use crate::logs::{LogRules, Members, members_suffix, names};
+use crate::rule::{EventStamp, Rule, Violation};
 use std::collections::{BTreeMap, BTreeSet};
 use trace::{Call, Fact, What};
 
 /// Checks the votes and leaders of a cluster.
 #[derive(Debug, Default)]
-pub(crate) struct Votes {
+pub(crate) struct VoteRules {
     options: Options,
     servers: Vec<Voter>,
     /// Whether any RequestVote had a fact.
@@ -36,7 +36,7 @@ pub(crate) struct Votes {
 #[derive(Debug, Default, Clone)]
 struct Voter {
     /// For each term: the first candidate that the server voted for, and when that was seen.
-    voted: BTreeMap<u64, (usize, At)>,
+    voted: BTreeMap<u64, (usize, EventStamp)>,
     /// For each term: the servers that gave this incarnation their votes.
     received: BTreeMap<u64, Voters>,
     /// The latest term in which this incarnation asked for votes, and the servers that it asked.
@@ -48,13 +48,13 @@ struct Voter {
 /// A set of servers. `None` is an unknown one, which may be any server.
 type Voters = BTreeSet<Option<usize>>;
 
-impl Votes {
-    pub(crate) fn new(options: Options) -> Votes {
+impl VoteRules {
+    pub(crate) fn new(options: Options) -> VoteRules {
         let servers = vec![Voter::default(); options.servers];
-        Votes { options, servers, asked: false, asked_twice: false }
+        VoteRules { options, servers, asked: false, asked_twice: false }
     }
 
-    pub(crate) fn see(&mut self, what: &What, now: Now, logs: &Logs) -> Option<Violation> {
+    pub(crate) fn see(&mut self, what: &What, now: Actor, logs: &LogRules) -> Option<Violation> {
         let server = &mut self.servers[now.by.server];
         match what {
             What::Started { .. } => {
@@ -64,10 +64,10 @@ impl Votes {
                 }
                 *server = Voter { voted, ..Voter::default() };
             }
-            What::Sent { call } => return self.sent(call, now, logs),
+            What::Sent { call } => return self.on_sent(call, now, logs),
             What::Answered { call, fact: Some(Fact::Vote { granted: true, .. }), .. } => {
                 let Some(Fact::RequestVote { term, .. }) = call.fact else { return None };
-                return self.vote(term, call.sender()?.server, now);
+                return self.record_vote(term, call.sender()?.server, now);
             }
             What::Delivered { fact: Some(Fact::Vote { granted: false, .. }), .. } => {}
             What::Delivered { call, .. } => {
@@ -78,17 +78,22 @@ impl Votes {
                 }
             }
             What::Said { term, leads: true, .. } => {
-                return self.leads(*term, "said that it leads term", now, logs);
+                return self.record_leadership(*term, "said that it leads term", now, logs);
             }
             What::Took { term, .. } => {
-                return self.leads(*term, "accepted a command as the leader of term", now, logs);
+                return self.record_leadership(
+                    *term,
+                    "accepted a command as the leader of term",
+                    now,
+                    logs,
+                );
             }
             _ => {}
         }
         None
     }
 
-    fn sent(&mut self, call: &Call, now: Now, logs: &Logs) -> Option<Violation> {
+    fn on_sent(&mut self, call: &Call, now: Actor, logs: &LogRules) -> Option<Violation> {
         match *call.fact.as_ref()? {
             Fact::RequestVote { term, .. } => {
                 self.asked = true;
@@ -97,21 +102,24 @@ impl Votes {
                     (*latest, *voters) = (term, Voters::new());
                 }
                 self.asked_twice |= !voters.insert(call.to);
-                self.vote(term, now.by.server, now)
+                self.record_vote(term, now.by.server, now)
             }
             Fact::AppendEntries { term, .. } => {
-                self.leads(term, "sent AppendEntries as the leader of term", now, logs)
+                self.record_leadership(term, "sent AppendEntries as the leader of term", now, logs)
             }
-            Fact::InstallSnapshot { term, .. } => {
-                self.leads(term, "sent InstallSnapshot as the leader of term", now, logs)
-            }
+            Fact::InstallSnapshot { term, .. } => self.record_leadership(
+                term,
+                "sent InstallSnapshot as the leader of term",
+                now,
+                logs,
+            ),
             _ => None,
         }
     }
 
     /// Called when a server shows that it voted for `candidate`.
-    fn vote(&mut self, term: u64, candidate: usize, now: Now) -> Option<Violation> {
-        let Now { by, at, .. } = now;
+    fn record_vote(&mut self, term: u64, candidate: usize, now: Actor) -> Option<Violation> {
+        let Actor { by, at, .. } = now;
         let voted = &mut self.servers[by.server].voted;
         let (earlier, since) = *voted.entry(term).or_insert((candidate, at));
         if earlier == candidate {
@@ -129,16 +137,22 @@ impl Votes {
         let what = format!(
             "{by} voted for {earlier} in term {term} at {since} and for {candidate} at {at}"
         );
-        Some(now.contradicts(since, Rule::OneVote, what, ("vote", why)))
+        Some(now.contradiction(since, Rule::OneVote, what, ("vote", why)))
     }
 
     /// Called when a server shows that it leads a term.
-    fn leads(&mut self, term: u64, sign: &str, now: Now, logs: &Logs) -> Option<Violation> {
+    fn record_leadership(
+        &mut self,
+        term: u64,
+        sign: &str,
+        now: Actor,
+        logs: &LogRules,
+    ) -> Option<Violation> {
         let leader = now.by;
         if self.servers[leader.server].leads == Some(term) {
             return None;
         }
-        if let Some(violation) = self.vote(term, leader.server, now) {
+        if let Some(violation) = self.record_vote(term, leader.server, now) {
             return Some(violation);
         }
         let server = &mut self.servers[leader.server];
@@ -160,7 +174,7 @@ impl Votes {
              majority{} needs:{}",
             now.at,
             votes.len(),
-            of_whom(members, self.options.servers),
+            members_suffix(members, self.options.servers),
             names(&votes),
         );
         Some(Violation::of(Rule::Elected, what, []))

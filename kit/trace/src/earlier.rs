@@ -4,6 +4,7 @@
 
 use crate::event::{Incarnation, Party};
 use crate::file::Writer;
+use crate::{Append, Log, Server, TermRun, What};
 use std::{error, fmt, io};
 
 /// The reason why a file of events cannot be read.
@@ -51,6 +52,54 @@ impl Party {
             Party::Client(_) => None,
         }
     }
+}
+
+impl Server {
+    #[deprecated = "use `start_incarnation`"]
+    pub fn starts(&mut self, life: u64, persistence: bool) {
+        self.start_incarnation(life, persistence);
+    }
+
+    #[deprecated = "use `observe_term`"]
+    pub fn shows(&mut self, term: u64) -> bool {
+        self.observe_term(term)
+    }
+
+    #[deprecated = "use `become_leader`"]
+    pub fn leads(&mut self) {
+        self.become_leader();
+    }
+}
+
+impl Log {
+    #[deprecated = "use `truncate_after`"]
+    pub fn cut(&mut self, keep: u64) {
+        self.truncate_after(keep);
+    }
+
+    #[deprecated = "use `merge`"]
+    pub fn take(&mut self, append: &Append) -> Option<(u64, u64)> {
+        self.merge(append)
+    }
+}
+
+impl<'a> Append<'a> {
+    #[deprecated = "use `carried_runs`"]
+    pub fn brought(&self) -> impl Iterator<Item = TermRun> + use<'a> {
+        self.carried_runs()
+    }
+}
+
+impl What {
+    #[deprecated = "use `stays_relevant`"]
+    pub fn lasts(&self) -> bool {
+        self.stays_relevant()
+    }
+}
+
+#[deprecated = "use `selects_server`"]
+pub fn is_meant(name: &str, asked: &str) -> bool {
+    crate::file::selects_server(name, asked)
 }
 
 #[test]

@@ -131,7 +131,7 @@ impl What {
     }
 
     /// Whether this event is part of a run's outcome. Two runs with the same milestones have the
-    /// same story, even if their messages took different times.
+    /// same outcome, even if their messages took different times.
     #[must_use]
     pub fn is_milestone(&self) -> bool {
         matches!(
@@ -151,7 +151,7 @@ impl What {
     /// Whether this event may still describe the current state long after it happened. A shard may
     /// stay where it is for a long time, and no message shows where.
     #[must_use]
-    pub fn lasts(&self) -> bool {
+    pub fn stays_relevant(&self) -> bool {
         matches!(self, What::Sharded { did, .. } if !matches!(did, ShardFact::Wrote { .. }))
     }
 }

@@ -5,9 +5,9 @@
 //! event before it, and a note about the damage.
 
 #[allow(deprecated)]
-pub use crate::earlier::ReadError;
+pub use crate::earlier::{ReadError, is_meant};
 use crate::event::{Event, What};
-pub use crate::group::{Group, Header, is_meant, name_parts};
+pub use crate::group::{Group, Header, name_parts, selects_server};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::fs::File;

@@ -115,7 +115,7 @@ pub fn name_parts(name: &str) -> Option<(&str, usize)> {
 /// Whether a request for `asked` selects the server `name`. `100.1` can be selected by its name or
 /// by its group `100`, and `S1` also by the number 1.
 #[must_use]
-pub fn is_meant(name: &str, asked: &str) -> bool {
+pub fn selects_server(name: &str, asked: &str) -> bool {
     let Some((group, server)) = name_parts(name) else { return false };
     asked == name || asked == group || group == ONLY && asked.parse() == Ok(server)
 }
@@ -170,10 +170,10 @@ mod tests {
     #[test]
     fn a_server_is_asked_for_by_its_name_or_its_group() {
         for (name, asked) in [("100.1", "100.1"), ("100.1", "100"), ("C0", "C"), ("S2", "2")] {
-            assert!(is_meant(name, asked), "{asked} does not select {name}");
+            assert!(selects_server(name, asked), "{asked} does not select {name}");
         }
         for (name, asked) in [("100.1", "1"), ("C0", "0"), ("101.0", "100"), ("S2", "3")] {
-            assert!(!is_meant(name, asked), "{asked} selects {name}");
+            assert!(!selects_server(name, asked), "{asked} selects {name}");
         }
     }
 }

@@ -90,7 +90,7 @@ impl<'a> Append<'a> {
 
     /// Returns the entries that the request carries, without the previous one.
     #[inline]
-    pub fn brought(&self) -> impl Iterator<Item = TermRun> + use<'a> {
+    pub fn carried_runs(&self) -> impl Iterator<Item = TermRun> + use<'a> {
         let mut before = self.previous_index;
         self.entry_terms.runs().filter(|(_, count)| *count > 0).map_while(move |(term, count)| {
             let first = before.checked_add(1)?;
@@ -102,7 +102,7 @@ impl<'a> Append<'a> {
     /// Returns the previous entry, and those that the request carries.
     pub fn runs(&self) -> impl Iterator<Item = TermRun> + use<'a> {
         let (term, at) = (self.previous_term, self.previous_index);
-        std::iter::once(TermRun { term, first: at, last: at }).chain(self.brought())
+        std::iter::once(TermRun { term, first: at, last: at }).chain(self.carried_runs())
     }
 
     /// Returns the term of the last entry.
@@ -156,7 +156,7 @@ impl Log {
     }
 
     /// Forgets the entries after this index.
-    pub fn cut(&mut self, keep: u64) {
+    pub fn truncate_after(&mut self, keep: u64) {
         if keep < self.first || keep == 0 {
             self.start_at(0, 0);
             return;
@@ -185,7 +185,7 @@ impl Log {
             return true;
         }
         let runs = Arc::make_mut(&mut self.runs);
-        for run in append.brought() {
+        for run in append.carried_runs() {
             let (term, last) = (run.term, run.last.min(end));
             match runs.last_mut() {
                 Some(mine) if last <= mine.1 => {}
@@ -198,11 +198,11 @@ impl Log {
 
     /// Adds the entries of a request, and replaces any entries that differ. Returns the index and
     /// the old term of the first entry that was replaced.
-    pub fn take(&mut self, append: &Append) -> Option<(u64, u64)> {
+    pub fn merge(&mut self, append: &Append) -> Option<(u64, u64)> {
         let different = self.first_difference(append);
         let was = different.and_then(|index| Some((index, self.term_at(index)?)));
         if let Some(index) = different {
-            self.cut(index.saturating_sub(1));
+            self.truncate_after(index.saturating_sub(1));
         }
         self.add(append, append.last());
         was
@@ -258,7 +258,7 @@ mod tests {
     fn take(log: &mut Log, previous: (u64, u64), terms: &[u64]) -> Option<(u64, u64)> {
         let (previous_index, previous_term) = previous;
         let entry_terms = &terms.iter().copied().collect();
-        log.take(&Append { term: 9, previous_index, previous_term, entry_terms, commit: 0 })
+        log.merge(&Append { term: 9, previous_index, previous_term, entry_terms, commit: 0 })
     }
 
     fn terms(log: &Log) -> Vec<u64> {
@@ -273,7 +273,7 @@ mod tests {
         assert_eq!(terms(&log), [0, 1, 1, 2, 2]);
         assert_eq!(take(&mut log, (2, 1), &[2, 3, 3]), Some((4, 2)));
         assert_eq!(terms(&log), [0, 1, 1, 2, 3, 3]);
-        log.cut(2);
+        log.truncate_after(2);
         log.push(3, 4);
         assert_eq!(terms(&log), [0, 1, 1, 4]);
     }

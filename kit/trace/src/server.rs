@@ -51,7 +51,7 @@ impl Server {
     }
 
     /// Starts the server with the state that it saved or, without persistence, with nothing.
-    pub fn starts(&mut self, life: u64, persistence: bool) {
+    pub fn start_incarnation(&mut self, life: u64, persistence: bool) {
         let (servers, is_connected) = (self.matched.len(), self.is_connected);
         let before = std::mem::take(self);
         if persistence {
@@ -64,7 +64,7 @@ impl Server {
 
     /// Called when the server shows its term. If the term is a later one, the server is now a
     /// follower that has not voted. Returns whether the server was the leader until then.
-    pub fn shows(&mut self, term: u64) -> bool {
+    pub fn observe_term(&mut self, term: u64) -> bool {
         if term <= self.term {
             return false;
         }
@@ -73,7 +73,7 @@ impl Server {
     }
 
     /// Called when the server leads its term.
-    pub fn leads(&mut self) {
+    pub fn become_leader(&mut self) {
         if self.role != Role::Leader {
             self.role = Role::Leader;
             self.matched.fill(0);

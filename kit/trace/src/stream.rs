@@ -58,7 +58,7 @@ struct Records {
     watchers: Vec<Box<dyn Watcher>>,
     /// The last events, if events are kept.
     recent: VecDeque<Event>,
-    /// The last of the older events that still describe the current state ([`What::lasts`]).
+    /// The last of the older events that still describe the current state ([`What::stays_relevant`]).
     lasting: VecDeque<Event>,
     /// The labels of the steps in `recent`, by the numbers of their events.
     step_labels: BTreeMap<u64, StepLabel>,
@@ -80,7 +80,7 @@ impl Stream {
     }
 
     /// Keeps the last `capacity` events for [`recent`](Stream::recent). Also keeps up to `capacity`
-    /// older events that still describe the current state ([`What::lasts`]).
+    /// older events that still describe the current state ([`What::stays_relevant`]).
     pub fn keep(&self, capacity: usize) {
         self.inner.records.lock().capacity = capacity;
         self.inner.kept.store(true, Ordering::Relaxed);
@@ -167,7 +167,7 @@ impl Records {
         }
         if self.recent.len() == self.capacity
             && let Some(old) = self.recent.pop_front()
-            && old.what.lasts()
+            && old.what.stays_relevant()
         {
             if self.lasting.len() == self.capacity {
                 self.lasting.pop_front();

@@ -4,7 +4,7 @@
 //! A clue states what the messages show, and may ask a question. Clues do not affect the verdict,
 //! because the test has already failed.
 
-use crate::cluster::ShownCluster;
+use crate::cluster::ClusterState;
 use crate::words::seconds;
 use course::{Cause, CauseId, ClueId};
 use rules::NeedlessElections;
@@ -18,7 +18,7 @@ mod elections;
 mod entries;
 
 /// A shorter standstill does not count.
-const LONG: Duration = Duration::from_millis(500);
+const MIN_STANDSTILL: Duration = Duration::from_millis(500);
 
 /// A likely reason for a failure.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -46,7 +46,7 @@ pub fn clues(trace: &Trace, cause: &Cause) -> Vec<Clue> {
     if !evidence.is_empty() || cause.is_panic() || holds_lock {
         return Vec::new();
     }
-    let mut cluster = ShownCluster::new(&trace.header);
+    let mut cluster = ClusterState::new(&trace.header);
     let mut clients = clients::Clients::default();
     let mut elections = elections::Elections::default();
     let mut entries = entries::Entries::new(trace.header.servers);
@@ -81,7 +81,7 @@ pub fn clues(trace: &Trace, cause: &Cause) -> Vec<Clue> {
 }
 
 /// Returns the leader of the latest term, if other servers can reach it.
-fn leader(cluster: &ShownCluster) -> Option<usize> {
+fn leader(cluster: &ClusterState) -> Option<usize> {
     let servers = &cluster.servers;
     let here = |number: &usize| servers[*number].is_up && servers[*number].is_connected;
     let latest = (0..servers.len()).filter(here).max_by_key(|number| {

@@ -2,31 +2,31 @@
 //! independent: each has its own terms, votes and logs.
 
 mod causes;
-mod changing;
 mod clients;
-mod met;
 mod moves;
+mod server_updates;
+mod truncated_start;
 
 use crate::shards::Shards;
 use clients::Clients;
-use met::Met;
 use std::collections::BTreeMap;
 use trace::file::Header;
 use trace::{Entries as _, Event, Fact, Incarnation, Server, What};
+use truncated_start::KnownStatus;
 
 /// A larger term or index comes from a subtraction that went below 0, and is ignored.
-const LARGEST: u64 = u64::MAX / 4;
+const MAX_TERM_OR_INDEX: u64 = u64::MAX / 4;
 
 /// What is known about all servers, and which events showed it.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct ShownCluster {
+pub(crate) struct ClusterState {
     pub header: Header,
     pub servers: Vec<Server>,
-    since: Vec<Since>,
+    since: Vec<LastEvents>,
     /// For each server: the first server of its group. Messages number the servers from there.
     first: Vec<usize>,
     /// The steps of each call, by the call's number.
-    calls: BTreeMap<u64, Steps>,
+    calls: BTreeMap<u64, CallEvents>,
     /// By the first server of the group, and the index: the events in which leaders accepted a
     /// command for this index, and those in which servers applied it.
     entries: BTreeMap<(usize, u64), Vec<u64>>,
@@ -44,12 +44,12 @@ pub(crate) struct ShownCluster {
     /// The servers that the current event has changed so far, as they were before it.
     changed: Vec<(usize, Server)>,
     /// Whether the beginning of the run is missing. `None` before the first event.
-    begins_late: Option<bool>,
+    lacks_beginning: Option<bool>,
 }
 
 /// The effects of an event.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
-pub(crate) struct Seen {
+pub(crate) struct EventEffects {
     /// The servers that changed, as they were before the event.
     pub changed: Vec<(usize, Server)>,
     /// The numbers of the earlier events that this event follows from directly.
@@ -61,9 +61,9 @@ pub(crate) struct Seen {
 
 /// The events that brought a server to its current state. 0 stands for none.
 #[derive(Debug, Clone, Default)]
-struct Since {
+struct LastEvents {
     /// Whether this is not the server's first incarnation.
-    is_again: bool,
+    has_restarted: bool,
     /// The server started or crashed.
     up: u64,
     /// Its term or its role changed.
@@ -79,50 +79,50 @@ struct Since {
     /// The replies that the server's next action may follow from: the votes that a candidate was
     /// granted or refused, or the last acknowledgement to a leader.
     replies: Vec<u64>,
-    met: Met,
+    known_status: KnownStatus,
 }
 
 /// The events of one call.
 #[derive(Debug, Clone, Default)]
-struct Steps {
+struct CallEvents {
     sent: u64,
     /// By the number of the arrival, because a request may arrive twice.
     arrived: Vec<(u64, u64)>,
     answered: u64,
 }
 
-impl ShownCluster {
+impl ClusterState {
     /// Creates the cluster of a trace, before its first event.
-    pub(crate) fn new(header: &Header) -> ShownCluster {
+    pub(crate) fn new(header: &Header) -> ClusterState {
         let count = header.servers;
         let server = Server { matched: vec![0; count], next: vec![0; count], ..Server::default() };
         let groups = header.all_groups().into_iter();
-        ShownCluster {
+        ClusterState {
             servers: vec![server; count],
-            since: vec![Since::default(); count],
+            since: vec![LastEvents::default(); count],
             first: groups.flat_map(|(_, servers)| vec![servers.start; servers.len()]).collect(),
             shards: Shards::new(header),
             header: header.clone(),
-            ..ShownCluster::default()
+            ..ClusterState::default()
         }
     }
 
     /// Handles the next event. Ignores servers that the cluster does not have.
-    pub(crate) fn see(&mut self, event: &Event) -> Seen {
+    pub(crate) fn see(&mut self, event: &Event) -> EventEffects {
         if event.what.server().is_some_and(|server| server >= self.servers.len()) {
-            return Seen::default();
+            return EventEffects::default();
         }
         let mut causes = self.causes(event);
         causes.retain(|cause| *cause > 0);
         causes.sort_unstable();
         causes.dedup();
-        self.note_call(event);
+        self.record_call(event);
         self.clients.see(event);
         let moves_shards = self.shards.see(event);
-        self.note_told(event);
-        self.meet(event);
-        self.note_changes(event);
-        self.note_members(event);
+        self.record_group_message(event);
+        self.infer_from(event);
+        self.record_changes(event);
+        self.record_members(event);
         let changed = std::mem::take(&mut self.changed);
         for (server, before) in &changed {
             self.since[*server].note(before, &self.servers[*server], event.number);
@@ -131,10 +131,10 @@ impl ShownCluster {
             let entry = (self.first[server.server], index);
             self.entries.entry(entry).or_default().push(event.number);
         }
-        Seen { changed, causes, moves_shards }
+        EventEffects { changed, causes, moves_shards }
     }
 
-    fn note_call(&mut self, event: &Event) {
+    fn record_call(&mut self, event: &Event) {
         let Some(call) = event.what.call() else { return };
         let steps = self.calls.entry(call.number).or_default();
         match event.what {
@@ -145,9 +145,9 @@ impl ShownCluster {
         }
     }
 
-    fn note_changes(&mut self, event: &Event) {
+    fn record_changes(&mut self, event: &Event) {
         match event.what {
-            What::Started { server } => self.started(server, event.number),
+            What::Started { server } => self.on_started(server, event.number),
             What::Connected { server } => self.change(server, |it| it.is_connected = true),
             What::Disconnected { server } => self.change(server, |it| it.is_connected = false),
             _ => {}
@@ -155,28 +155,36 @@ impl ShownCluster {
         let Some(server) = event.what.incarnation().and_then(|it| self.of(it)) else { return };
         match &event.what {
             What::Sent { call } => {
-                if let Some(fact) = credible(&call.fact) {
-                    self.change(server, |it| changing::sends(it, fact, server, call.to));
+                if let Some(fact) = plausible_fact(&call.fact) {
+                    self.change(server, |it| {
+                        server_updates::on_request_sent(it, fact, server, call.to)
+                    });
                 }
             }
             What::Answered { call, arrival, fact, .. } => {
-                if let (Some(request), Some(reply)) = (credible(&call.fact), credible(fact)) {
+                if let (Some(request), Some(reply)) =
+                    (plausible_fact(&call.fact), plausible_fact(fact))
+                {
                     let arrived = self.calls[&call.number].arrival(*arrival);
-                    self.answered(server, request, reply, (arrived, event.number));
+                    self.on_answered(server, request, reply, (arrived, event.number));
                 }
             }
             What::Delivered { call, fact } => {
-                if let (Some(request), Some(reply)) = (credible(&call.fact), credible(fact)) {
-                    self.delivered(server, request, reply, (call.to, event.number));
+                if let (Some(request), Some(reply)) =
+                    (plausible_fact(&call.fact), plausible_fact(fact))
+                {
+                    self.on_delivered(server, request, reply, (call.to, event.number));
                 }
             }
-            what if what.call().is_none() => self.change(server, |it| changing::does(it, what)),
+            what if what.call().is_none() => {
+                self.change(server, |it| server_updates::on_local_event(it, what))
+            }
             _ => {}
         }
     }
 
     /// Notes which entries change the members, and the members that the server's log names last.
-    fn note_members(&mut self, event: &Event) {
+    fn record_members(&mut self, event: &Event) {
         match &event.what {
             What::AskedMembers { members, .. } => self.asked.clone_from(members),
             What::AnsweredMembers { entry: Some(entry), .. } => {
@@ -210,27 +218,28 @@ impl ShownCluster {
         self.servers.get(it.server).filter(|server| server.is(it)).map(|_| it.server)
     }
 
-    fn started(&mut self, it: Incarnation, event: u64) {
+    fn on_started(&mut self, it: Incarnation, event: u64) {
         let since = &mut self.since[it.server];
-        since.is_again = since.up > 0;
+        since.has_restarted = since.up > 0;
         // The server starts as a follower, and does not know any committed entry.
         (since.role, since.commit) = (event, event);
         since.replies.clear();
         let persistence = self.header.persistence;
-        self.change(it.server, |server| server.starts(it.number, persistence));
+        self.change(it.server, |server| server.start_incarnation(it.number, persistence));
     }
 
     /// Called when a server has answered a request. The events are those of the arrival and of the
     /// answer.
-    fn answered(&mut self, server: usize, request: &Fact, reply: &Fact, events: (u64, u64)) {
+    fn on_answered(&mut self, server: usize, request: &Fact, reply: &Fact, events: (u64, u64)) {
         let (first, (arrived, event)) = (self.first[server], events);
-        let accepted = self.change(server, |it| changing::answers(it, request, reply, first));
+        let accepted =
+            self.change(server, |it| server_updates::on_reply_sent(it, request, reply, first));
         // A request that arrived before the log changed may also have been refused before that.
         if matches!(reply, Fact::Appended { matched: false, .. })
             && reply.term() == request.term()
             && arrived > self.since[server].log
         {
-            self.change(server, |it| changing::lacks_previous(it, request));
+            self.change(server, |it| server_updates::on_missing_previous_entry(it, request));
         }
         let since = &mut self.since[server];
         match reply {
@@ -243,7 +252,7 @@ impl ShownCluster {
     }
 
     /// Called when a server learns the reply of a peer, in this event.
-    fn delivered(
+    fn on_delivered(
         &mut self,
         server: usize,
         request: &Fact,
@@ -261,14 +270,14 @@ impl ShownCluster {
             }
             (_, Fact::Appended { matched: true, .. } | Fact::Installed { .. }, Some(peer)) => {
                 self.since[server].replies = vec![event];
-                self.change(server, |it| changing::acknowledged(it, request, peer));
+                self.change(server, |it| server_updates::on_acknowledged(it, request, peer));
             }
             _ => {}
         }
     }
 }
 
-impl Steps {
+impl CallEvents {
     /// Returns the event of an arrival, given the arrival's number, or 0 if it is unknown.
     fn arrival(&self, number: u64) -> u64 {
         let arrived = self.arrived.iter().find(|(arrival, _)| *arrival == number);
@@ -276,7 +285,7 @@ impl Steps {
     }
 }
 
-impl Since {
+impl LastEvents {
     /// Notes what this event has changed.
     fn note(&mut self, before: &Server, now: &Server, event: u64) {
         let is_new_term = before.term != now.term;
@@ -298,6 +307,6 @@ impl Since {
 }
 
 /// Returns the fact if its numbers can be terms and indexes.
-fn credible(fact: &Option<Fact>) -> Option<&Fact> {
-    fact.as_ref().filter(|fact| fact.largest() <= LARGEST)
+fn plausible_fact(fact: &Option<Fact>) -> Option<&Fact> {
+    fact.as_ref().filter(|fact| fact.largest() <= MAX_TERM_OR_INDEX)
 }

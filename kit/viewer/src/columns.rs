@@ -8,17 +8,17 @@ use textwrap::{Options, wrap};
 use trace::file::name_parts;
 
 /// The width of the time and the space after it.
-const TIME: usize = 10;
+const TIME_WIDTH: usize = 10;
 
 /// A narrower column is too hard to read.
-const NARROWEST: usize = 20;
+const MIN_COLUMN_WIDTH: usize = 20;
 
 /// How lines are laid out.
 #[derive(Debug, Clone)]
 pub struct Columns {
     /// The names of the servers or groups that have a column.
-    heads: Vec<String>,
-    of: Of,
+    headings: Vec<String>,
+    of: ColumnSubject,
     /// The width of a line in the terminal, in characters.
     width: usize,
     coloured: bool,
@@ -26,7 +26,7 @@ pub struct Columns {
 
 /// What a column stands for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Of {
+enum ColumnSubject {
     Server,
     Group,
     /// There is no room for columns.
@@ -36,34 +36,35 @@ enum Of {
 impl Columns {
     /// Creates columns for the servers with these names, on lines of `width` characters.
     pub fn new(servers: Vec<String>, width: usize, coloured: bool) -> Columns {
-        let width = width.max(TIME + NARROWEST);
+        let width = width.max(TIME_WIDTH + MIN_COLUMN_WIDTH);
         let mut groups: Vec<String> = servers.iter().map(|name| group(name)).collect();
         groups.dedup();
-        let fit = |heads: &[String]| (width - TIME) / heads.len().max(1) > NARROWEST;
-        let (heads, of) = match (fit(&servers), fit(&groups)) {
-            (true, _) => (servers, Of::Server),
-            (_, true) if groups.len() > 1 => (groups, Of::Group),
-            _ => (servers, Of::Nothing),
+        let fit =
+            |headings: &[String]| (width - TIME_WIDTH) / headings.len().max(1) > MIN_COLUMN_WIDTH;
+        let (headings, of) = match (fit(&servers), fit(&groups)) {
+            (true, _) => (servers, ColumnSubject::Server),
+            (_, true) if groups.len() > 1 => (groups, ColumnSubject::Group),
+            _ => (servers, ColumnSubject::Nothing),
         };
-        Columns { heads, of, width, coloured }
+        Columns { headings, of, width, coloured }
     }
 
     fn column(&self) -> usize {
-        (self.width - TIME) / self.heads.len().max(1)
+        (self.width - TIME_WIDTH) / self.headings.len().max(1)
     }
 
     /// Returns the line above the columns.
     pub fn heading(&self) -> String {
-        if self.of == Of::Nothing {
-            let count = self.heads.len();
-            let needed = TIME + count * (NARROWEST + 1);
+        if self.of == ColumnSubject::Nothing {
+            let count = self.headings.len();
+            let needed = TIME_WIDTH + count * (MIN_COLUMN_WIDTH + 1);
             return format!(
                 "({count} columns need {needed} characters per line, so each entry has its own \
                  line)\n"
             );
         }
-        let mut text = format!("{:<TIME$}", "seconds");
-        for head in &self.heads {
+        let mut text = format!("{:<TIME_WIDTH$}", "seconds");
+        for head in &self.headings {
             let _ = write!(text, "{head:<width$}", width = self.column());
         }
         format!("{}\n", text.trim_end())
@@ -73,19 +74,21 @@ impl Columns {
     pub fn entry(&self, entry: &Entry) -> String {
         let time = format!("{:>8.4}  ", entry.at.as_secs_f64());
         let head = match (&entry.server, self.of) {
-            (Some(server), Of::Server) => Some(server.clone()),
-            (Some(server), Of::Group) => Some(group(server)),
+            (Some(server), ColumnSubject::Server) => Some(server.clone()),
+            (Some(server), ColumnSubject::Group) => Some(group(server)),
             _ => None,
         };
-        let place = head.and_then(|head| self.heads.iter().position(|it| *it == head));
+        let place = head.and_then(|head| self.headings.iter().position(|it| *it == head));
         let text = match (&entry.server, self.of) {
-            (Some(_), Of::Server) if place.is_some() => entry.text.clone(),
-            (Some(server), Of::Group | Of::Nothing) => format!("{server} {}", entry.text),
+            (Some(_), ColumnSubject::Server) if place.is_some() => entry.text.clone(),
+            (Some(server), ColumnSubject::Group | ColumnSubject::Nothing) => {
+                format!("{server} {}", entry.text)
+            }
             _ => format!("-- {}", entry.text),
         };
         let (indent, width) = match place {
             Some(place) => (place * self.column(), self.column() - 1),
-            None => (0, self.width - TIME),
+            None => (0, self.width - TIME_WIDTH),
         };
         let mut lines = String::new();
         let options = Options::new(width).subsequent_indent("  ");
@@ -93,7 +96,7 @@ impl Columns {
             let left = if number == 0 { time.as_str() } else { "" };
             let line =
                 if self.coloured { coloured(&entry.topic, &line) } else { line.into_owned() };
-            let _ = writeln!(lines, "{left:<TIME$}{:indent$}{line}", "");
+            let _ = writeln!(lines, "{left:<TIME_WIDTH$}{:indent$}{line}", "");
         }
         lines
     }

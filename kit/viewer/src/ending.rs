@@ -1,8 +1,8 @@
 //! How a run ended: the servers at the failure, and the last events that matter. The events that
 //! led to the failure are marked.
 
-use crate::cluster::ShownCluster;
-use crate::deed::ShardDeed;
+use crate::cluster::ClusterState;
+use crate::shard_action::ShardAction;
 use crate::shards::Shards;
 use crate::steps::{self, teardown};
 use crate::words;
@@ -14,15 +14,15 @@ use trace::{Event, Fact, Failure, Role, Server, What};
 
 /// The largest number of events that are marked as leading to a failure. If everything is marked,
 /// the marks mean nothing.
-const LED_TO_IT: usize = 12;
+const MAX_MARKED: usize = 12;
 
 /// The largest number of marked events for a client's operation. It is higher, because each attempt
 /// consists of several events.
-const LED_TO_AN_ANSWER: usize = 20;
+const MAX_MARKED_WITH_CLIENTS: usize = 20;
 
 /// The end of a failed run.
 #[derive(Debug)]
-pub struct Ending {
+pub struct RunEnding {
     /// The servers at the failure.
     pub servers: Vec<Server>,
     /// For each server: since when it has been down or disconnected, if it is.
@@ -33,12 +33,12 @@ pub struct Ending {
     /// run is missing.
     pub lost: Option<usize>,
     /// The events that matter, in order.
-    moments: Vec<Moment>,
+    lines: Vec<EventLine>,
 }
 
 /// An event that matters, or several with the same text.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Moment {
+pub struct EventLine {
     /// When the event happened, or happened last.
     pub at: Duration,
     /// The event in words, as the log prints it.
@@ -46,7 +46,7 @@ pub struct Moment {
     /// When the event first happened, and how often, if it happened more than once.
     pub repeated: Option<(Duration, usize)>,
     /// Whether the event led to the failure.
-    pub led_to_it: bool,
+    pub led_to_failure: bool,
     /// Set for the steps that tests repeat with other commands.
     routine: Option<Routine>,
 }
@@ -60,7 +60,7 @@ enum Routine {
 
 /// Which event of a failed run to explain.
 #[derive(Debug, Clone, Copy)]
-pub enum Explained<'f> {
+pub enum FailureFocus<'f> {
     /// A check failed. Its event is explained.
     Check,
     /// This thread panicked. Its last event is explained.
@@ -69,61 +69,65 @@ pub enum Explained<'f> {
     Nothing,
 }
 
-impl Ending {
+impl RunEnding {
     /// Returns the ending of a test that failed at this time.
-    pub fn of(trace: &AnnotatedTrace, explained: Explained<'_>, failed_at: Duration) -> Ending {
-        let events = &trace.events[..end(&trace.events, failed_at)];
+    pub fn of(
+        trace: &AnnotatedTrace,
+        explained: FailureFocus<'_>,
+        failed_at: Duration,
+    ) -> RunEnding {
+        let events = &trace.events[..end_of_run(&trace.events, failed_at)];
         // A history is checked after the servers were shut down, so their state before that is
         // shown.
         let until = teardown(trace, events.len()).unwrap_or(events.len());
-        let (story, shutdown) = events.split_at(until);
-        let mut shown = Shown::new(&trace.header);
-        story.iter().for_each(|event| shown.see(event));
+        let (scenario, shutdown) = events.split_at(until);
+        let mut shown = Replay::new(&trace.header);
+        scenario.iter().for_each(|event| shown.see(event));
         let (servers, shards) = (shown.cluster.servers.to_vec(), shown.cluster.shards.clone());
         let away_since = shown.away_since.clone();
         shutdown.iter().for_each(|event| shown.see(event));
         if let Some(event) = failure(events, explained) {
             let has_clients = events.iter().any(|it| matches!(it.what, What::Called { .. }));
-            let most = if has_clients { LED_TO_AN_ANSWER } else { LED_TO_IT };
-            shown.led_to_it = past(&shown.causes, event, most);
+            let most = if has_clients { MAX_MARKED_WITH_CLIENTS } else { MAX_MARKED };
+            shown.led_to_failure = causal_past(&shown.causes, event, most);
         }
         let lost = |event: &&Event| match event.what {
             What::Failed { why, .. } => matches!(why, Failure::RequestLost | Failure::ReplyLost),
             _ => false,
         };
         let is_whole = events.first().is_none_or(|event| event.number == 1);
-        Ending {
+        RunEnding {
             servers,
             shards,
             away_since,
-            lost: is_whole.then(|| story.iter().filter(lost).count()),
-            moments: without_repetition(moments(story, trace, &shown)),
+            lost: is_whole.then(|| scenario.iter().filter(lost).count()),
+            lines: merge_repeats(event_lines(scenario, trace, &shown)),
         }
     }
 
     /// Returns at most `room` events, in order. Prefers the last ones that led to the failure, then
     /// other events before the last of those, then later events.
-    pub fn last(&self, room: usize) -> Vec<&Moment> {
-        let explained = self.moments.iter().rposition(|it| it.led_to_it);
-        let mut places: Vec<usize> = (0..self.moments.len()).rev().collect();
+    pub fn last(&self, room: usize) -> Vec<&EventLine> {
+        let explained = self.lines.iter().rposition(|it| it.led_to_failure);
+        let mut places: Vec<usize> = (0..self.lines.len()).rev().collect();
         places.sort_by_key(|place| {
-            (!self.moments[*place].led_to_it, explained.is_some_and(|last| *place > last))
+            (!self.lines[*place].led_to_failure, explained.is_some_and(|last| *place > last))
         });
         places.truncate(room);
         places.sort_unstable();
-        places.into_iter().map(|place| &self.moments[place]).collect()
+        places.into_iter().map(|place| &self.lines[place]).collect()
     }
 }
 
 /// What the events have shown, besides their text.
 #[derive(Default)]
-struct Shown {
-    cluster: ShownCluster,
+struct Replay {
+    cluster: ClusterState,
     away_since: Vec<Option<Duration>>,
     /// For each event, by its number: those that it follows from.
     causes: BTreeMap<u64, Vec<u64>>,
     /// The events that the failure follows from.
-    led_to_it: BTreeSet<u64>,
+    led_to_failure: BTreeSet<u64>,
     /// The role and term in which a server answered a client. An answer from a server that is not
     /// the leader may be out of date.
     answered_as: BTreeMap<u64, (Role, u64)>,
@@ -131,10 +135,10 @@ struct Shown {
     moves: BTreeSet<u64>,
 }
 
-impl Shown {
-    fn new(header: &Header) -> Shown {
+impl Replay {
+    fn new(header: &Header) -> Replay {
         let away_since = vec![None; header.servers];
-        Shown { cluster: ShownCluster::new(header), away_since, ..Shown::default() }
+        Replay { cluster: ClusterState::new(header), away_since, ..Replay::default() }
     }
 
     fn see(&mut self, event: &Event) {
@@ -161,7 +165,7 @@ impl Shown {
 
 /// Returns the number of events up to the failure. Later events only show how the servers are shut
 /// down.
-fn end(events: &[Event], failed_at: Duration) -> usize {
+fn end_of_run(events: &[Event], failed_at: Duration) -> usize {
     let is_failure = |event: &Event| matches!(event.what, What::Violated { .. });
     if let Some(place) = events.iter().position(is_failure) {
         return place + 1;
@@ -174,23 +178,23 @@ fn end(events: &[Event], failed_at: Duration) -> usize {
 }
 
 /// Returns the event to explain: the broken property, or the last event of the thread that failed.
-fn failure(events: &[Event], explained: Explained<'_>) -> Option<u64> {
+fn failure(events: &[Event], explained: FailureFocus<'_>) -> Option<u64> {
     let is_failure = |event: &&Event| matches!(event.what, What::Violated { .. });
     match explained {
-        Explained::Check => events.last().filter(is_failure).map(|event| event.number),
-        Explained::Panic(thread) => {
+        FailureFocus::Check => events.last().filter(is_failure).map(|event| event.number),
+        FailureFocus::Panic(thread) => {
             let is_its = |event: &&Event| event.thread.as_deref() == Some(thread);
             let its = events.iter().rev().filter(is_its);
             its.filter(|event| !is_failure(event)).map(|event| event.number).next()
         }
-        Explained::Nothing => None,
+        FailureFocus::Nothing => None,
     }
 }
 
 /// Returns the numbers of the events that led to an event, including the event itself. If there are
 /// more than `limit`, returns those that are the fewest steps away. `causes` contains the direct
 /// causes of every event that is known.
-fn past(causes: &BTreeMap<u64, Vec<u64>>, event: u64, limit: usize) -> BTreeSet<u64> {
+fn causal_past(causes: &BTreeMap<u64, Vec<u64>>, event: u64, limit: usize) -> BTreeSet<u64> {
     let mut found = BTreeSet::from([event]);
     let mut open = VecDeque::from([event]);
     while let Some(next) = open.pop_front() {
@@ -230,14 +234,14 @@ impl Subject {
 
 /// Returns the events to mark because they led to the failure. Marks each request and each reply
 /// only once.
-fn marked(events: &[Event], led_to_it: &BTreeSet<u64>) -> BTreeSet<u64> {
+fn marked_events(events: &[Event], led_to_failure: &BTreeSet<u64>) -> BTreeSet<u64> {
     // These events would add nothing: a server's messages show its term, and the report begins with
     // the violation.
     let is_told = |event: &&Event| {
         !matches!(event.what, What::Said { leads: false, .. } | What::Violated { .. })
     };
-    let led_to_it = events.iter().filter(|event| led_to_it.contains(&event.number));
-    let subjects: BTreeSet<Subject> = led_to_it.filter(is_told).map(Subject::of).collect();
+    let led_to_failure = events.iter().filter(|event| led_to_failure.contains(&event.number));
+    let subjects: BTreeSet<Subject> = led_to_failure.filter(is_told).map(Subject::of).collect();
     let arrived = |event: &Event| match &event.what {
         What::Arrived { call, .. } => Some(call.number),
         _ => None,
@@ -255,15 +259,15 @@ fn marked(events: &[Event], led_to_it: &BTreeSet<u64>) -> BTreeSet<u64> {
 
 /// Returns the events worth showing, each once: a request when it arrives, and a reply when it is
 /// sent. Routine events are left out, unless they led to the failure.
-fn moments(events: &[Event], trace: &AnnotatedTrace, shown: &Shown) -> Vec<Moment> {
-    let (header, marked) = (&trace.header, marked(events, &shown.led_to_it));
-    let mut moments: Vec<Moment> = Vec::new();
-    let mut deed: Option<ShardDeed> = None;
+fn event_lines(events: &[Event], trace: &AnnotatedTrace, shown: &Replay) -> Vec<EventLine> {
+    let (header, marked) = (&trace.header, marked_events(events, &shown.led_to_failure));
+    let mut lines: Vec<EventLine> = Vec::new();
+    let mut action: Option<ShardAction> = None;
     // The last step: its event, whether it changes the network, and its position among the moments.
     let (mut step, mut joins, mut line) = (0, false, None);
     let (mut started, mut connected) = (BTreeSet::new(), BTreeSet::new());
     for event in events {
-        let (led_to_it, kind) = (marked.contains(&event.number), steps::kind(trace, event));
+        let (led_to_failure, kind) = (marked.contains(&event.number), steps::kind(trace, event));
         // At first, every server starts and is connected. Then the test begins. An event that a
         // step announces is recorded immediately after the step.
         let is_known = match &event.what {
@@ -275,49 +279,49 @@ fn moments(events: &[Event], trace: &AnnotatedTrace, shown: &Shown) -> Vec<Momen
                     (event.number, kind.and_then(steps::network_state).is_some(), None);
                 false
             }
-            What::Connected { .. } | What::Disconnected { .. } if joins => !led_to_it,
-            _ => step > 0 && event.number == step + 1 && !led_to_it,
+            What::Connected { .. } | What::Disconnected { .. } if joins => !led_to_failure,
+            _ => step > 0 && event.number == step + 1 && !led_to_failure,
         };
         // The step has already named the command that the leader accepts.
         if let (What::Took { server, term, .. }, Some(place)) = (&event.what, line)
             && event.number == step + 1
         {
-            let announced: &mut Moment = &mut moments[place];
-            announced.led_to_it |= led_to_it;
+            let announced: &mut EventLine = &mut lines[place];
+            announced.led_to_failure |= led_to_failure;
             announced.routine = Some(Routine::Accepted { leader: server.server, term: *term });
             continue;
         }
         let has_begun = events[0].number > 1 || connected.len() >= started.len().max(1);
         if is_known
-            || !(led_to_it
-                || has_begun && (matters(&event.what) || shown.moves.contains(&event.number)))
+            || !(led_to_failure
+                || has_begun && (is_notable(&event.what) || shown.moves.contains(&event.number)))
         {
             continue;
         }
-        let next = ShardDeed::of(event);
-        if let (Some(deed), Some(next), Some(last)) = (&mut deed, &next, moments.last_mut())
-            && deed.goes_on(next)
+        let next = ShardAction::of(event);
+        if let (Some(action), Some(next), Some(last)) = (&mut action, &next, lines.last_mut())
+            && action.try_merge(next)
         {
-            last.text = format!("{}  {}", words::who(event, header), deed.text());
-            last.led_to_it |= led_to_it;
+            last.text = format!("{}  {}", words::actor_name(event, header), action.text());
+            last.led_to_failure |= led_to_failure;
             continue;
         }
-        deed = next;
+        action = next;
         let (who, _, what) = words::parts(event, header);
         let mut text = format!("{who}  {what}");
         if let Some((role, term)) = shown.answered_as.get(&event.number) {
             text += &format!(", as a {role} in t{term}");
         }
-        line = kind.map(|_| moments.len()).or(line);
+        line = kind.map(|_| lines.len()).or(line);
         let agrees = |kind: &StepKind| matches!(kind, StepKind::AwaitAgreement | StepKind::Agreed);
         let routine = kind.filter(agrees).map(Routine::Step);
-        moments.push(Moment { at: event.at, text, repeated: None, led_to_it, routine });
+        lines.push(EventLine { at: event.at, text, repeated: None, led_to_failure, routine });
     }
-    moments
+    lines
 }
 
 /// Whether an event deserves a line even if it did not lead to the failure.
-fn matters(what: &What) -> bool {
+fn is_notable(what: &What) -> bool {
     match what {
         What::Arrived { call, .. } => matches!(call.fact, Some(Fact::RequestVote { .. })),
         What::Answered { fact, .. } => {
@@ -337,16 +341,16 @@ fn matters(what: &What) -> bool {
 }
 
 /// Keeps only the last of several moments with the same text or routine, and counts them.
-fn without_repetition(moments: Vec<Moment>) -> Vec<Moment> {
+fn merge_repeats(lines: Vec<EventLine>) -> Vec<EventLine> {
     let mut places = BTreeMap::new();
-    let mut kept: Vec<Option<Moment>> = Vec::new();
-    for mut moment in moments {
-        let routine = moment.routine.filter(|_| !moment.led_to_it);
+    let mut kept: Vec<Option<EventLine>> = Vec::new();
+    for mut moment in lines {
+        let routine = moment.routine.filter(|_| !moment.led_to_failure);
         let earlier = places.insert(routine.ok_or_else(|| moment.text.clone()), kept.len());
         if let Some(earlier) = earlier.and_then(|place| kept[place].take()) {
             let (since, times) = earlier.repeated.unwrap_or((earlier.at, 1));
             moment.repeated = Some((since, times + 1));
-            moment.led_to_it |= earlier.led_to_it;
+            moment.led_to_failure |= earlier.led_to_failure;
         }
         kept.push(Some(moment));
     }
@@ -361,8 +365,8 @@ mod tests {
     fn the_nearest_come_first_and_what_the_file_lacks_is_left_out() {
         // Events 10 to 14: 14 follows from 13 and 11, 13 from 12, and 11 from 3, which is missing.
         let causes = (10..).zip([vec![], vec![3], vec![10], vec![12], vec![11, 13]]).collect();
-        assert_eq!(past(&causes, 14, 9), BTreeSet::from([10, 11, 12, 13, 14]));
-        assert_eq!(past(&causes, 14, 4), BTreeSet::from([11, 12, 13, 14]));
-        assert_eq!(past(&causes, 99, 4), BTreeSet::from([99]));
+        assert_eq!(causal_past(&causes, 14, 9), BTreeSet::from([10, 11, 12, 13, 14]));
+        assert_eq!(causal_past(&causes, 14, 4), BTreeSet::from([11, 12, 13, 14]));
+        assert_eq!(causal_past(&causes, 99, 4), BTreeSet::from([99]));
     }
 }

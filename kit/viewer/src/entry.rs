@@ -1,7 +1,7 @@
 //! An entry in the columns of `lab log`: when something happened, on which server, and about what.
 //! An entry is made from an event, or from a line of a log.
 
-use crate::deed::ShardDeed;
+use crate::shard_action::ShardAction;
 use crate::words;
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -28,26 +28,26 @@ pub const TOPICS: [&str; 9] =
 pub const QUIET: [&str; 3] = ["heartbeat", "disk", "writes"];
 
 /// The topic of events that prove a violation, if their own topic is hidden by default.
-const EVIDENCE: &str = "evidence";
+const EVIDENCE_TOPIC: &str = "evidence";
 
 impl Entry {
     /// Returns the entries of a trace, in order.
     pub fn of_trace(trace: &Trace) -> Vec<Entry> {
         let evidence: BTreeSet<u64> = trace.events.iter().flat_map(evidence).copied().collect();
         let mut entries: Vec<Entry> = Vec::new();
-        let mut deed: Option<ShardDeed> = None;
+        let mut action: Option<ShardAction> = None;
         for event in &trace.events {
             let Some(mut entry) = Entry::of_event(event, &trace.header) else { continue };
-            let next = ShardDeed::of(event);
-            if let (Some(deed), Some(next), Some(last)) = (&mut deed, &next, entries.last_mut())
-                && deed.goes_on(next)
+            let next = ShardAction::of(event);
+            if let (Some(action), Some(next), Some(last)) = (&mut action, &next, entries.last_mut())
+                && action.try_merge(next)
             {
-                last.text = deed.text();
+                last.text = action.text();
                 continue;
             }
-            deed = next;
+            action = next;
             if evidence.contains(&event.number) && QUIET.contains(&entry.topic.as_str()) {
-                entry.topic = String::from(EVIDENCE);
+                entry.topic = String::from(EVIDENCE_TOPIC);
             }
             entries.push(entry);
         }
@@ -60,7 +60,7 @@ impl Entry {
         let topic = match &event.what {
             What::Arrived { call, .. }
             | What::Delivered { call, .. }
-            | What::Failed { call, .. } => of_message(call),
+            | What::Failed { call, .. } => message_topic(call),
             What::Saved { .. } | What::Restored { .. } => "disk",
             What::Crashed { .. } | What::Step { .. } => "test",
             What::Took { .. }
@@ -139,7 +139,7 @@ fn client(call: &Call, header: &Header) -> String {
     }
 }
 
-fn of_message(call: &Call) -> &'static str {
+fn message_topic(call: &Call) -> &'static str {
     match &call.fact {
         Some(Fact::AppendEntries { entry_terms, .. }) if entry_terms.is_empty() => "heartbeat",
         _ => "message",

@@ -5,7 +5,7 @@
 //! failure report, the columns of `lab log` and the picture in the browser all use it. The crate
 //! `rules` checks the rules of the paper.
 //!
-//! - [`Ending`] shows how a failed run ended: the servers, and the last events that matter.
+//! - [`RunEnding`] shows how a failed run ended: the servers, and the last events that matter.
 //! - [`clues`] finds likely reasons why something did not happen in time.
 //! - [`Entry`] and [`Columns`] form the log in columns, one per server.
 //! - [`perfetto`] and [`shiviz`] write a trace for other viewers.
@@ -18,12 +18,12 @@
 mod clues;
 mod cluster;
 mod columns;
-mod deed;
 mod ending;
 pub mod entry;
 mod parting;
 pub mod perfetto;
 mod picture;
+mod shard_action;
 mod shards;
 pub mod shiviz;
 mod steps;
@@ -33,7 +33,7 @@ mod words;
 
 pub use clues::{Clue, clues};
 pub use columns::Columns;
-pub use ending::{Ending, Explained, Moment};
+pub use ending::{EventLine, FailureFocus, RunEnding};
 pub use entry::Entry;
 pub use parting::parting;
 pub use picture::{PAGE_BYTES, PASSING_FILE, Picture};

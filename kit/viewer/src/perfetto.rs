@@ -6,8 +6,8 @@
 //! The slices of a track must be nested or must not overlap, or the importer drops them. Times are
 //! whole microseconds, which the importer reads exactly.
 
-use crate::cluster::ShownCluster;
-use crate::shards::{Hold, Shards};
+use crate::cluster::ClusterState;
+use crate::shards::{ShardState, Shards};
 use crate::words;
 use serde_json::{Value, json};
 use std::cmp::Reverse;
@@ -29,7 +29,7 @@ struct Track {
 }
 
 /// The track of the test's steps. The servers and the groups come after it.
-const TEST: Track = Track { process: 1, thread: 1 };
+const TEST_TRACK: Track = Track { process: 1, thread: 1 };
 
 /// Something that lasts, or an instantaneous event.
 struct Slice {
@@ -42,11 +42,11 @@ struct Slice {
 
 /// Returns the text of the file.
 pub fn json(trace: &Trace) -> String {
-    let mut cluster = ShownCluster::new(&trace.header);
+    let mut cluster = ClusterState::new(&trace.header);
     let (mut list, tracks) = tracks(&trace.header);
     let mut slices: Vec<Slice> = Vec::new();
     let mut spans: BTreeMap<Track, Span> = BTreeMap::new();
-    let after_servers = TEST.thread + trace.header.servers + 1;
+    let after_servers = TEST_TRACK.thread + trace.header.servers + 1;
     let process = trace.header.groups.len() + 2;
     let of_shard = |shard| Track { process, thread: after_servers + shard };
     for event in &trace.events {
@@ -55,9 +55,9 @@ pub fn json(trace: &Trace) -> String {
         let roles = seen.changed.iter().filter(|(it, before)| role(before) != role(&servers[*it]));
         let roles = roles.map(|(server, _)| (tracks[*server], role(&servers[*server])));
         let moved = if seen.moves_shards { shards.count() } else { 0 };
-        let owners = (0..moved).map(|shard| (of_shard(shard), whereabouts(shards, shard)));
+        let owners = (0..moved).map(|shard| (of_shard(shard), shard_location(shards, shard)));
         for (track, name) in roles.chain(owners) {
-            slices.extend(spans.entry(track).or_default().becomes(name, event.at, track));
+            slices.extend(spans.entry(track).or_default().switch_to(name, event.at, track));
         }
         let (slice, arrow) = of_event(event, &trace.header, &tracks);
         slices.extend(slice);
@@ -65,21 +65,21 @@ pub fn json(trace: &Trace) -> String {
     }
     let end = trace.events.last().map_or(Duration::ZERO, |event| event.at);
     for (track, mut span) in spans {
-        slices.extend(span.becomes(String::new(), end, track));
+        slices.extend(span.switch_to(String::new(), end, track));
     }
     for shard in 0..cluster.shards.count() {
         list.push(named("thread_name", of_shard(shard), &format!("shard {shard}")));
     }
-    if cluster.shards.are_told() {
+    if cluster.shards.has_reports() {
         list.push(named("process_name", of_shard(0), "shard owners"));
     }
-    list.extend(nested(slices));
+    list.extend(sort_for_nesting(slices));
     json!({ "displayTimeUnit": "ms", "traceEvents": list }).to_string()
 }
 
 /// Sorts the slices so that a state comes before the events that happen during it. An event ends
 /// where the next slice of its track begins, or where the slice around it ends.
-fn nested(mut slices: Vec<Slice>) -> Vec<Value> {
+fn sort_for_nesting(mut slices: Vec<Slice>) -> Vec<Value> {
     let mut borders: BTreeMap<Track, BTreeSet<u64>> = BTreeMap::new();
     for slice in &slices {
         let ends = slice.event.is_none().then_some(slice.until);
@@ -105,16 +105,16 @@ fn nested(mut slices: Vec<Slice>) -> Vec<Value> {
 
 /// Returns the tracks of all servers, and the records that name them.
 fn tracks(header: &Header) -> (Vec<Value>, Vec<Track>) {
-    let mut names = vec![named("thread_name", TEST, "test")];
+    let mut names = vec![named("thread_name", TEST_TRACK, "test")];
     let mut tracks = Vec::new();
     for ((group, servers), process) in header.all_groups().into_iter().zip(2..) {
         // Servers without groups are listed below the test.
-        let process = if header.groups.is_empty() { TEST.process } else { process };
-        if process != TEST.process {
+        let process = if header.groups.is_empty() { TEST_TRACK.process } else { process };
+        if process != TEST_TRACK.process {
             names.push(named("process_name", Track { process, thread: 0 }, &group.name));
         }
         for server in servers {
-            let track = Track { process, thread: TEST.thread + 1 + server };
+            let track = Track { process, thread: TEST_TRACK.thread + 1 + server };
             names.push(named("thread_name", track, &header.server_name(server)));
             tracks.push(track);
         }
@@ -123,9 +123,13 @@ fn tracks(header: &Header) -> (Vec<Value>, Vec<Track>) {
 }
 
 /// Returns who serves a shard: `100`, or `100 -> 102` while nobody does.
-fn whereabouts(shards: &Shards, shard: usize) -> String {
-    let having = |hold| shards.having(shard, hold).map(|(group, _)| group);
-    match (having(Hold::Serves), having(Hold::Keeps), having(Hold::Waits)) {
+fn shard_location(shards: &Shards, shard: usize) -> String {
+    let group_with_state = |hold| shards.group_with_state(shard, hold).map(|(group, _)| group);
+    match (
+        group_with_state(ShardState::Serves),
+        group_with_state(ShardState::Keeps),
+        group_with_state(ShardState::Waits),
+    ) {
         (Some(group), ..) => group.to_string(),
         (None, Some(from), Some(to)) => format!("{from} -> {to}"),
         (None, Some(from), None) => format!("{from} -> ?"),
@@ -143,7 +147,7 @@ struct Span {
 
 impl Span {
     /// Begins the next state, if it is another one. Returns the slice of the previous one.
-    fn becomes(&mut self, name: String, at: Duration, track: Track) -> Option<Slice> {
+    fn switch_to(&mut self, name: String, at: Duration, track: Track) -> Option<Slice> {
         if name == self.name {
             return None;
         }
@@ -184,7 +188,7 @@ fn of_event(event: &Event, header: &Header, tracks: &[Track]) -> (Option<Slice>,
     };
     let from = microseconds(event.at);
     let track = words::server(event, header).and_then(|server| tracks.get(server).copied());
-    let track = track.unwrap_or(TEST);
+    let track = track.unwrap_or(TEST_TRACK);
     let name = words::line(event, header);
     let until = from + INSTANT_MICROSECONDS;
     let arrow = arrow.map(|(phase, id)| {
@@ -204,7 +208,8 @@ mod tests {
 
     #[test]
     fn roles_are_slices_and_messages_arrows() {
-        let file: Value = serde_json::from_str(&json(&story::trace(VOTE))).expect("valid JSON");
+        let file: Value =
+            serde_json::from_str(&json(&trace_text::trace(VOTE))).expect("valid JSON");
         let list = file["traceEvents"].as_array().expect("a list");
         let of = |phase: &str| list.iter().filter(|event| event["ph"] == phase).count();
         assert_eq!((of("M"), of("s"), of("f")), (4, 2, 2));
@@ -214,7 +219,7 @@ mod tests {
 
     #[test]
     fn a_group_has_its_tracks_together_and_a_shard_says_who_serves_it() {
-        let file = json(&story::trace(
+        let file = json(&trace_text::trace(
             "groups C:1 100:3 102:3\nat 1000\n100.0 configured c1 [100]\nat 3000\n\
              100.0 released c2\nat 4000\n102.0 installed c2",
         ));
@@ -235,7 +240,7 @@ mod tests {
     /// The importer's rule: a slice that is open when another one begins must not end before it.
     #[test]
     fn slices_nest_and_no_thread_is_a_process() {
-        let mut trace = story::trace(&format!("{VOTE}\nS2 -> S0 RequestVote t4 granted"));
+        let mut trace = trace_text::trace(&format!("{VOTE}\nS2 -> S0 RequestVote t4 granted"));
         for (event, count) in trace.events.iter_mut().zip(0..) {
             event.at = Duration::from_micros(1000 + count * 7 / 3);
         }

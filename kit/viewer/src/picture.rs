@@ -10,11 +10,11 @@
 //! out, and the page says so.
 
 mod arrows;
-mod moving;
 mod page;
 mod read;
 mod rows;
 mod run;
+mod shard_timeline;
 mod states;
 
 pub use read::PASSING_FILE;
@@ -31,7 +31,7 @@ use trace::{Event, What};
 pub const PAGE_BYTES: usize = 5_000_000;
 
 /// The number of rows to try first. There are fewer if the page becomes too large.
-const MOST_ROWS: usize = 100_000;
+const MAX_ROWS: usize = 100_000;
 
 /// The passing run is shown for this long after the end of the failing run.
 const AFTER_THE_FAILURE: Duration = Duration::from_millis(500);
@@ -52,16 +52,16 @@ pub struct Picture {
 impl Picture {
     /// Returns the whole page.
     pub fn html(&self) -> String {
-        let mut most_rows = MOST_ROWS;
+        let mut max_rows = MAX_ROWS;
         loop {
-            let html = page::page(&self.title(), &self.data(most_rows));
-            if html.len() <= PAGE_BYTES || most_rows < 100 {
+            let html = page::page(&self.title(), &self.data(max_rows));
+            if html.len() <= PAGE_BYTES || max_rows < 100 {
                 return html;
             }
             // Keep slightly fewer rows than the sizes suggest, because the remaining rows contain
             // more text.
-            let rows = most_rows.min(self.most_events());
-            most_rows = rows * (PAGE_BYTES / 1000 * 19 / 20) / (html.len() / 1000);
+            let rows = max_rows.min(self.max_event_count());
+            max_rows = rows * (PAGE_BYTES / 1000 * 19 / 20) / (html.len() / 1000);
         }
     }
 
@@ -72,22 +72,25 @@ impl Picture {
         }
     }
 
-    fn most_events(&self) -> usize {
+    fn max_event_count(&self) -> usize {
         let events =
             |trace: &Option<AnnotatedTrace>| trace.as_ref().map_or(0, |it| it.events.len());
         events(&self.trace).max(events(&self.passing)).max(1)
     }
 
-    fn data(&self, most_rows: usize) -> Data<'_> {
+    fn data(&self, max_rows: usize) -> Data<'_> {
         let mut notices = Vec::new();
         let mut runs = Vec::new();
         let mut parts = None;
         if let Some(trace) = &self.trace {
-            let passing = self.passing.as_ref().map(|it| until(it, end(trace) + AFTER_THE_FAILURE));
-            let most_rows = if passing.is_some() { most_rows / 2 } else { most_rows };
-            let run = PageRun::new(trace, most_rows, &mut notices);
+            let passing = self
+                .passing
+                .as_ref()
+                .map(|it| truncated_at(it, end_time(trace) + AFTER_THE_FAILURE));
+            let max_rows = if passing.is_some() { max_rows / 2 } else { max_rows };
+            let run = PageRun::new(trace, max_rows, &mut notices);
             if let Some(passing) = passing {
-                let beside = PageRun::new(&passing, most_rows, &mut Vec::new());
+                let beside = PageRun::new(&passing, max_rows, &mut Vec::new());
                 let parting = parting(trace, &passing);
                 parts = parting.map(|(one, other)| [run.row_at(one.at), beside.row_at(other.at)]);
                 runs.push(run);
@@ -120,12 +123,12 @@ fn wrong_operation(trace: &Trace) -> Option<u64> {
     trace.events.iter().any(|event| event.number == last && returned(event)).then_some(last)
 }
 
-fn end(trace: &Trace) -> Duration {
+fn end_time(trace: &Trace) -> Duration {
     trace.events.last().map_or(Duration::ZERO, |event| event.at)
 }
 
 /// Returns the beginning of a trace.
-fn until(trace: &AnnotatedTrace, end: Duration) -> AnnotatedTrace {
+fn truncated_at(trace: &AnnotatedTrace, end: Duration) -> AnnotatedTrace {
     let mut beginning = trace.clone();
     beginning.trace.events.retain(|event| event.at <= end);
     beginning

@@ -4,7 +4,7 @@
 //! Each server reports what it applies, in order, and again after a restart. The first server that
 //! reports an action shows what its group has done. The other reports say nothing new.
 
-use crate::words::{listed, seconds};
+use crate::words::{seconds, shard_list};
 use std::collections::BTreeMap;
 use std::fmt;
 use std::time::Duration;
@@ -29,13 +29,13 @@ pub struct Holdings {
     pub(crate) event: u64,
     /// The last event that reported anything new about the group.
     pub(crate) last: u64,
-    shards: BTreeMap<usize, Held>,
+    shards: BTreeMap<usize, ShardStatus>,
 }
 
 /// The state of a shard in a group.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct Held {
-    pub hold: Hold,
+pub(crate) struct ShardStatus {
+    pub hold: ShardState,
     /// The configuration that caused this state.
     pub configuration: u64,
     pub since: Duration,
@@ -46,7 +46,7 @@ pub(crate) struct Held {
 /// The states of a shard in a group, in the order in which they follow each other within one
 /// configuration.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Hold {
+pub(crate) enum ShardState {
     /// The group owns the shard, but the contents are elsewhere.
     Waits,
     /// The group has the shard, and should be serving it. (Only its writes show whether it does.)
@@ -75,19 +75,23 @@ impl Shards {
         let Some(group) = self.group_of(server.server) else { return false };
         let (shard, configuration, hold) = match *did {
             ShardFact::Configured { configuration, ref owners } => {
-                return self.configured(group, configuration, owners, event);
+                return self.on_configured(group, configuration, owners, event);
             }
             ShardFact::Wrote { shard, configuration, .. }
             | ShardFact::Installed { shard, configuration, .. } => {
-                (shard, configuration, Hold::Serves)
+                (shard, configuration, ShardState::Serves)
             }
-            ShardFact::GaveUp { shard, configuration, .. } => (shard, configuration, Hold::Keeps),
-            ShardFact::Deleted { shard, configuration } => (shard, configuration, Hold::Deleted),
+            ShardFact::GaveUp { shard, configuration, .. } => {
+                (shard, configuration, ShardState::Keeps)
+            }
+            ShardFact::Deleted { shard, configuration } => {
+                (shard, configuration, ShardState::Deleted)
+            }
         };
-        self.groups.entry(group).or_default().hold(shard, configuration, hold, event)
+        self.groups.entry(group).or_default().record_state(shard, configuration, hold, event)
     }
 
-    fn configured(&mut self, group: u64, number: u64, owners: &[u64], event: &Event) -> bool {
+    fn on_configured(&mut self, group: u64, number: u64, owners: &[u64], event: &Event) -> bool {
         self.owners.entry(number).or_insert_with(|| owners.to_vec());
         if self.groups.get(&group).is_some_and(|known| known.configuration >= number) {
             return false;
@@ -97,17 +101,17 @@ impl Shards {
         for (shard, owner) in owners.iter().enumerate().filter(|(_, owner)| **owner == group) {
             let before = before.and_then(|owners| owners.get(shard)).copied();
             // A shard without an owner is empty, unless a group has kept its contents.
-            let has_it = match (before, self.having(shard, Hold::Keeps)) {
+            let has_it = match (before, self.group_with_state(shard, ShardState::Keeps)) {
                 (Some(before), _) if before == *owner => continue,
                 (_, Some((keeper, _))) => keeper == group,
                 (before, None) => before.unwrap_or(0) == 0,
             };
-            gained.push((shard, if has_it { Hold::Serves } else { Hold::Waits }));
+            gained.push((shard, if has_it { ShardState::Serves } else { ShardState::Waits }));
         }
         let known = self.groups.entry(group).or_default();
         (known.configuration, known.event, known.last) = (number, event.number, event.number);
         for (shard, hold) in gained {
-            known.hold(shard, number, hold, event);
+            known.record_state(shard, number, hold, event);
         }
         true
     }
@@ -131,7 +135,7 @@ impl Shards {
     }
 
     /// Whether any group has reported anything.
-    pub fn are_told(&self) -> bool {
+    pub fn has_reports(&self) -> bool {
         !self.owners.is_empty()
     }
 
@@ -148,9 +152,13 @@ impl Shards {
 
     /// Returns the group in which the shard is in this state, and since when. If there are several,
     /// returns the latest one.
-    pub(crate) fn having(&self, shard: usize, hold: Hold) -> Option<(u64, Held)> {
+    pub(crate) fn group_with_state(
+        &self,
+        shard: usize,
+        hold: ShardState,
+    ) -> Option<(u64, ShardStatus)> {
         let held = |(group, known): (&u64, &Holdings)| Some((*group, known.held(shard)?));
-        let has = |(_, held): &(u64, Held)| held.hold == hold;
+        let has = |(_, held): &(u64, ShardStatus)| held.hold == hold;
         self.groups.iter().filter_map(held).filter(has).max_by_key(|(_, held)| held.configuration)
     }
 
@@ -170,7 +178,7 @@ impl Shards {
                 1 => ("shard", "it", "it has"),
                 _ => ("shards", "them", "they have"),
             };
-            let shards = format!("{shard} {}", listed(&shards));
+            let shards = format!("{shard} {}", shard_list(&shards));
             problem.replace("SHARDS", &shards).replace("THEM", them).replace("THEY HAVE", have)
         };
         alike.into_iter().map(in_words).collect()
@@ -179,8 +187,8 @@ impl Shards {
     /// Returns why a shard is not where it belongs. `SHARDS`, `THEM` and `THEY HAVE` stand for the
     /// shard, because others may have the same problem.
     fn problem(&self, shard: usize) -> Option<String> {
-        let waits = self.having(shard, Hold::Waits);
-        if let Some((from, _)) = self.having(shard, Hold::Serves) {
+        let waits = self.group_with_state(shard, ShardState::Waits);
+        if let Some((from, _)) = self.group_with_state(shard, ShardState::Serves) {
             let (to, waits) = waits?;
             let number = self.groups[&from].configuration;
             let why = match number < waits.configuration {
@@ -192,7 +200,7 @@ impl Shards {
             return Some(format!("{to} is waiting for SHARDS, but {why}"));
         }
         let owner = self.owner(shard);
-        let why = match (self.having(shard, Hold::Keeps), waits) {
+        let why = match (self.group_with_state(shard, ShardState::Keeps), waits) {
             (Some((from, kept)), Some((to, waits))) => {
                 let since = seconds(kept.since.max(waits.since));
                 format!("THEY HAVE been on the way from {from} to {to} since {since}")
@@ -218,19 +226,25 @@ impl Shards {
 impl Holdings {
     /// Returns the state of a shard in this group, if the group has ever reported or owned the
     /// shard.
-    pub(crate) fn held(&self, shard: usize) -> Option<Held> {
+    pub(crate) fn held(&self, shard: usize) -> Option<ShardStatus> {
         self.shards.get(&shard).copied()
     }
 
     /// Notes what was reported. Returns whether it is new.
-    fn hold(&mut self, shard: usize, configuration: u64, hold: Hold, event: &Event) -> bool {
+    fn record_state(
+        &mut self,
+        shard: usize,
+        configuration: u64,
+        hold: ShardState,
+        event: &Event,
+    ) -> bool {
         let is_new = self.held(shard).is_none_or(|known| {
             (configuration, hold) > (known.configuration, known.hold) && hold != known.hold
         });
         if is_new {
             let (since, event) = (event.at, event.number);
             self.last = event;
-            self.shards.insert(shard, Held { hold, configuration, since, event });
+            self.shards.insert(shard, ShardStatus { hold, configuration, since, event });
         }
         is_new
     }
@@ -241,11 +255,14 @@ impl fmt::Display for Holdings {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(formatter, "configuration {}", self.configuration)?;
         let has = |hold| self.shards.iter().filter(move |(_, held)| held.hold == hold);
-        let holds =
-            [(Hold::Serves, "has"), (Hold::Waits, "waits for"), (Hold::Keeps, "still keeps")];
+        let holds = [
+            (ShardState::Serves, "has"),
+            (ShardState::Waits, "waits for"),
+            (ShardState::Keeps, "still keeps"),
+        ];
         for (hold, verb) in holds {
             if has(hold).next().is_some() {
-                write!(formatter, ", {verb} {}", listed(has(hold).map(|(shard, _)| shard)))?;
+                write!(formatter, ", {verb} {}", shard_list(has(hold).map(|(shard, _)| shard)))?;
             }
         }
         Ok(())

@@ -56,7 +56,7 @@ pub fn log(trace: &Trace) -> String {
 
 /// Returns the host as one word, because ShiViz cannot read names with spaces.
 fn host(event: &Event, header: &Header) -> String {
-    match words::who(event, header).as_str() {
+    match words::actor_name(event, header).as_str() {
         "--" => String::from("test"),
         who => who.replace(' ', "-"),
     }
@@ -69,7 +69,7 @@ mod tests {
     #[test]
     fn a_reply_brings_the_clock_of_the_one_who_gave_it() {
         let steps = "S2 -> S0 RequestVote t4 granted\n-- connect S0";
-        let log = log(&story::trace(&format!("not started\nno persistence\n{steps}")));
+        let log = log(&trace_text::trace(&format!("not started\nno persistence\n{steps}")));
         let clocks: Vec<&str> = log.lines().skip(3).step_by(2).collect();
         assert_eq!(
             clocks,

@@ -9,7 +9,7 @@ use trace::{Event, What};
 
 /// If a step announces an event, the event is among this many events after the step. It is not
 /// always the next one, because other threads also record events.
-const NEAR: usize = 3;
+const ANNOUNCEMENT_WINDOW: usize = 3;
 
 /// Returns the kind of an event that is a step.
 pub fn kind(trace: &AnnotatedTrace, event: &Event) -> Option<StepKind> {
@@ -33,7 +33,7 @@ fn server(trace: &AnnotatedTrace, event: &Event) -> Option<usize> {
 pub fn announced_by(trace: &AnnotatedTrace, place: usize) -> Option<usize> {
     let step = &trace.events[place];
     let (kind, server) = (kind(trace, step)?, server(trace, step)?);
-    let next = trace.events.iter().enumerate().skip(place + 1).take(NEAR);
+    let next = trace.events.iter().enumerate().skip(place + 1).take(ANNOUNCEMENT_WINDOW);
     let announced =
         next.filter(|(_, event)| event.what.server() == Some(server)).find(|(_, event)| {
             matches!(
@@ -49,7 +49,8 @@ pub fn announced_by(trace: &AnnotatedTrace, place: usize) -> Option<usize> {
 
 /// Whether a step has announced the event at this position.
 pub fn is_announced(trace: &AnnotatedTrace, place: usize) -> bool {
-    (place.saturating_sub(NEAR)..place).any(|step| announced_by(trace, step) == Some(place))
+    (place.saturating_sub(ANNOUNCEMENT_WINDOW)..place)
+        .any(|step| announced_by(trace, step) == Some(place))
 }
 
 /// Returns the position at which the teardown begins, among the events before `end`. From there on,

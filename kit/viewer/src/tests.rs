@@ -1,8 +1,8 @@
 //! The test cases of everything that explains a run. Each case contains events and what the viewer
 //! concludes from them.
 
-use crate::cluster::{Seen, ShownCluster};
-use crate::ending::{Ending, Explained, Moment};
+use crate::cluster::{ClusterState, EventEffects};
+use crate::ending::{EventLine, FailureFocus, RunEnding};
 use crate::entry::Entry;
 use crate::steps::{is_announced, teardown};
 use crate::words::{self, seconds};
@@ -11,13 +11,13 @@ use trace::file::{AnnotatedTrace, Header, Trace};
 use trace::{Event, What};
 
 /// Checks files of cases. All events of a run belong to one thread.
-pub(crate) fn check(files: &[(&str, &str)], tells: impl Fn(&Trace, &str) -> String) {
+pub(crate) fn check(files: &[(&str, &str)], actual_value: impl Fn(&Trace, &str) -> String) {
     let begin =
         |header: &Header| Trace { header: header.clone(), events: Vec::new(), cut_off: None };
     let see = |trace: &mut Trace, event: &Event| {
         trace.events.push(Event { thread: Some("S0/ticker".to_owned()), ..event.clone() });
     };
-    story::check(files, begin, see, tells);
+    trace_text::check(files, begin, see, actual_value);
 }
 
 #[test]
@@ -30,17 +30,17 @@ fn events_show_what_servers_are_and_why() {
     ];
     check(&files, |trace, expected| {
         let (first, rest) = expected.split_once(' ').unwrap_or((expected, ""));
-        let told = format!("{first} {}", tells(trace, first, rest));
+        let told = format!("{first} {}", actual_value(trace, first, rest));
         told.split_whitespace().collect::<Vec<_>>().join(" ")
     });
 }
 
 /// Returns the actual value for an expectation, whose first word says what it is about: `S0 vote
 /// S2`, `follows from: ..`.
-fn tells(trace: &Trace, first: &str, rest: &str) -> String {
+fn actual_value(trace: &Trace, first: &str, rest: &str) -> String {
     let trace = &AnnotatedTrace::from(trace.clone());
     let (events, header) = (&trace.events, &trace.header);
-    let mut cluster = ShownCluster::new(header);
+    let mut cluster = ClusterState::new(header);
     let seen = events.iter().map(|event| cluster.see(event)).last().unwrap_or_default();
     match first {
         "moves" => if seen.moves_shards { "shards" } else { "nothing" }.to_owned(),
@@ -81,12 +81,12 @@ fn ended(trace: &AnnotatedTrace, first: &str, rest: &str) -> String {
         _ => false,
     };
     let explained = match trace.events.iter().any(is_check) {
-        true => Explained::Check,
-        false => Explained::Panic("S0/ticker"),
+        true => FailureFocus::Check,
+        false => FailureFocus::Panic("S0/ticker"),
     };
-    let ending = Ending::of(trace, explained, Duration::from_secs(9));
-    let moment = |it: &Moment| {
-        let mark = if it.led_to_it { "* " } else { "" };
+    let ending = RunEnding::of(trace, explained, Duration::from_secs(9));
+    let moment = |it: &EventLine| {
+        let mark = if it.led_to_failure { "* " } else { "" };
         let since = |(since, times)| format!(" ({times} times since {})", seconds(since));
         format!("{mark}{}{}", it.text, it.repeated.map(since).unwrap_or_default())
     };
@@ -110,8 +110,8 @@ fn joined(texts: impl IntoIterator<Item = String>) -> String {
 
 #[test]
 fn a_server_that_the_cluster_does_not_have_changes_nothing() {
-    let mut trace = story::trace("S2 crashed");
+    let mut trace = trace_text::trace("S2 crashed");
     trace.header.servers = 2;
-    let mut cluster = ShownCluster::new(&trace.header);
-    assert_eq!(trace.events.last().map(|event| cluster.see(event)), Some(Seen::default()));
+    let mut cluster = ClusterState::new(&trace.header);
+    assert_eq!(trace.events.last().map(|event| cluster.see(event)), Some(EventEffects::default()));
 }

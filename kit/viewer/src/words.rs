@@ -12,7 +12,7 @@ pub fn seconds(time: Duration) -> String {
 }
 
 /// Returns the name of the one who acts in an event: `S2`, `client 3`, or `--` for the test.
-pub fn who(event: &Event, header: &Header) -> String {
+pub fn actor_name(event: &Event, header: &Header) -> String {
     match server(event, header) {
         Some(server) => header.server_name(server),
         None => match &event.what {
@@ -68,10 +68,10 @@ pub fn parts(event: &Event, header: &Header) -> (String, &'static str, String) {
             let names = names.collect::<Vec<_>>().join(" ");
             ("", format!("is asked to change the members to {names}"))
         }
-        what => ("", deed(what)),
+        what => ("", action_text(what)),
     };
     let who = match event.what.call().map(|call| (sender(call, header), receiver(call, header))) {
-        None => who(event, header),
+        None => actor_name(event, header),
         Some((from, to)) => match event.what {
             What::Answered { .. } | What::Delivered { .. } => format!("{to} -> {from}"),
             _ => format!("{from} -> {to}"),
@@ -81,7 +81,7 @@ pub fn parts(event: &Event, header: &Header) -> (String, &'static str, String) {
 }
 
 /// Describes what a server does, or what is done to it, in a few words.
-pub fn deed(what: &What) -> String {
+pub fn action_text(what: &What) -> String {
     match what {
         What::Started { server } if server.number <= 1 => String::from("starts"),
         What::Started { .. } => String::from("restarts"),
@@ -108,14 +108,14 @@ pub fn deed(what: &What) -> String {
         What::AppliedSnapshot { index, .. } => format!("receives a snapshot up to {index}"),
         What::Said { term, leads: true, .. } => format!("says that it leads term {term}"),
         What::Said { term, .. } => format!("says that it is in term {term}"),
-        What::Sharded { did, .. } => shard_deed(did, &[]),
+        What::Sharded { did, .. } => shard_action_text(did, &[]),
         _ => String::new(),
     }
 }
 
 /// Describes what a server of a sharded service does with its shards. If it does the same with
 /// several shards, `all` contains them.
-pub fn shard_deed(did: &ShardFact, all: &[usize]) -> String {
+pub fn shard_action_text(did: &ShardFact, all: &[usize]) -> String {
     let (verb, shard, when, configuration) = match did {
         ShardFact::Configured { configuration, .. } => {
             return format!("adopts configuration {configuration}");
@@ -129,13 +129,13 @@ pub fn shard_deed(did: &ShardFact, all: &[usize]) -> String {
     };
     let shards = match all {
         [] | [_] => format!("shard {shard}"),
-        all => format!("shards {}", listed(all)),
+        all => format!("shards {}", shard_list(all)),
     };
     format!("{verb} {shards}{when} in configuration {configuration}")
 }
 
 /// Lists shards: `0 1 5`.
-pub fn listed<'s>(shards: impl IntoIterator<Item = &'s usize>) -> String {
+pub fn shard_list<'s>(shards: impl IntoIterator<Item = &'s usize>) -> String {
     shards.into_iter().map(usize::to_string).collect::<Vec<_>>().join(" ")
 }
 

@@ -32,7 +32,7 @@ const LEFT_OUT: [&str; 14] = [
     "fuzz",
     "kit/plain/example",
     "kit/plain/suite",
-    "kit/story",
+    "kit/trace-text",
     "staff",
 ];
 

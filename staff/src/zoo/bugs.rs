@@ -5,8 +5,8 @@ use super::firing::Firings;
 use super::page::{self, Row};
 use super::patch::{Kind, Patch, REFERENCE};
 use super::plan::{Plan, Step, numbers, real_tests};
-use super::record::{Kills, Record, Stage, Suite, write_whole};
-use super::run::{Keeper, Specimen, kept, run};
+use super::record::{Detections, Record, Stage, Suite, write_atomically};
+use super::run::{Specimen, ZooRunner, kept, run};
 use crate::cli::Arguments;
 use crate::handout::tree::Tree;
 use crate::problem::Problem;
@@ -25,35 +25,35 @@ const SAMPLE: usize = 4;
 
 /// The time limit of a test on real threads, in seconds. The tests report a stuck Lab 4 clerk
 /// earlier.
-const REAL_LIMIT: &str = "90";
+const REAL_THREADS_TIME_LIMIT: &str = "90";
 
 /// Runs the tests on the selected bugs. If they include all bugs of a lab, its page is written.
-pub fn bugs(keeper: &Keeper, arguments: &Arguments) -> Result<String, Problem> {
+pub fn bugs(runner: &ZooRunner, arguments: &Arguments) -> Result<String, Problem> {
     if arguments.sample || arguments.full {
-        return each_is_named(keeper, arguments.sample);
+        return check_each_is_named(runner, arguments.sample);
     }
-    let specimens = keeper.chosen(Kind::Bug, &arguments.names)?;
+    let specimens = runner.chosen(Kind::Bug, &arguments.names)?;
     fs::create_dir_all(kept()).map_err(about(&kept()))?;
     println!("{}", page::heading());
     let mut rows = Vec::new();
     for specimen in specimens {
-        let earlier = arguments.kept.then(|| earlier(keeper, &specimen)).flatten();
+        let earlier = arguments.kept.then(|| outdated_record(runner, &specimen)).flatten();
         let is_earlier = earlier.is_some();
-        let record = earlier.map_or_else(|| examine(keeper, &specimen, arguments.seeds), Ok);
+        let record = earlier.map_or_else(|| examine(runner, &specimen, arguments.seeds), Ok);
         let record = record.map_err(|problem| problem.at(&specimen.to_string()))?;
         let row = Row { specimen, record, is_earlier };
         println!("{}", row.line());
         rows.push(row);
     }
     if arguments.seeds.is_none() {
-        write_pages(keeper, &rows)?;
+        write_pages(runner, &rows)?;
     }
     page::verdict(&rows)
 }
 
 /// Writes the page of each lab whose bugs all have a row here.
-fn write_pages(keeper: &Keeper, rows: &[Row]) -> Result<(), Problem> {
-    let all = keeper.chosen(Kind::Bug, &[])?;
+fn write_pages(runner: &ZooRunner, rows: &[Row]) -> Result<(), Problem> {
+    let all = runner.chosen(Kind::Bug, &[])?;
     // `rows` and `all` are sorted by lab.
     for rows in rows.chunk_by(|one, next| one.specimen.patch.lab == next.specimen.patch.lab) {
         let lab = &rows[0].specimen.patch.lab;
@@ -61,8 +61,8 @@ fn write_pages(keeper: &Keeper, rows: &[Row]) -> Result<(), Problem> {
             continue;
         }
         let path = PathBuf::from(format!("docs/zoo/lab-{lab}.md"));
-        let text = page::page(keeper.course, lab, rows, &reference(keeper, lab)?);
-        write_whole(&root().join(&path), text.as_bytes()).map_err(about(&path))?;
+        let text = page::page(runner.course, lab, rows, &reference(runner, lab)?);
+        write_atomically(&root().join(&path), text.as_bytes()).map_err(about(&path))?;
         println!("wrote {}", path.display());
     }
     Ok(())
@@ -70,8 +70,8 @@ fn write_pages(keeper: &Keeper, rows: &[Row]) -> Result<(), Problem> {
 
 /// Runs all bugs or a sample. Each bug must cause a failure that names it, within the seeds that
 /// the plan allows.
-fn each_is_named(keeper: &Keeper, is_sample: bool) -> Result<String, Problem> {
-    let mut specimens = keeper.chosen(Kind::Bug, &[])?;
+fn check_each_is_named(runner: &ZooRunner, is_sample: bool) -> Result<String, Problem> {
+    let mut specimens = runner.chosen(Kind::Bug, &[])?;
     specimens.retain(|specimen| specimen.patch.survives.is_none());
     if is_sample {
         specimens = turns::sample(specimens, SAMPLE, Specimen::to_string);
@@ -80,8 +80,8 @@ fn each_is_named(keeper: &Keeper, is_sample: bool) -> Result<String, Problem> {
     let mut missed = Vec::new();
     for specimen in specimens {
         let plan = plan(&specimen);
-        let record = Examined::bug(keeper, &specimen)
-            .map(|bug| Examined { is_measured: false, ..bug })
+        let record = TreeUnderTest::bug(runner, &specimen)
+            .map(|bug| TreeUnderTest { is_measured: false, ..bug })
             .and_then(|bug| bug.record(None, |record| plan.next_until_named(record)));
         let record = record.map_err(|problem| problem.at(&specimen.to_string()))?;
         let row = Row { specimen, record, is_earlier: false };
@@ -106,39 +106,39 @@ fn plan<'s>(specimen: &Specimen<'s>) -> Plan<'s> {
 }
 
 /// Returns the file that keeps the record of a bug.
-fn file(specimen: &Specimen) -> PathBuf {
+fn record_file(specimen: &Specimen) -> PathBuf {
     kept().join(format!("{}@{}.json", specimen.patch.name, specimen.base_name()))
 }
 
 /// Returns the complete record of a bug from another state of the kit, if there is one.
-fn earlier(keeper: &Keeper, specimen: &Specimen) -> Option<Record> {
-    let record = Record::kept(&file(specimen))?;
-    let is_of_now = record.fingerprint == fingerprint(&keeper.tree(specimen).ok()?);
+fn outdated_record(runner: &ZooRunner, specimen: &Specimen) -> Option<Record> {
+    let record = Record::kept(&record_file(specimen))?;
+    let is_of_now = record.fingerprint == fingerprint(&runner.tree(specimen).ok()?);
     (!is_of_now && plan(specimen).next(&record).is_none()).then_some(record)
 }
 
 /// Runs the tests on a bug, with this many seeds or as the plan says. In the second case, tests
 /// with a kept result for the same tree are not repeated.
 fn examine(
-    keeper: &Keeper,
+    runner: &ZooRunner,
     specimen: &Specimen,
     seeds: Option<NonZeroU32>,
 ) -> Result<Record, Problem> {
-    let bug = Examined::bug(keeper, specimen)?;
+    let bug = TreeUnderTest::bug(runner, specimen)?;
     let Some(seeds) = seeds else {
-        return bug.record(Some(&file(specimen)), |record| plan(specimen).next(record));
+        return bug.record(Some(&record_file(specimen)), |record| plan(specimen).next(record));
     };
     let steps = [Suite::Graded, Suite::Beyond];
     bug.record(None, |record| first_missing(record, steps.map(|suite| (suite, seeds.get()))))
 }
 
 /// Measures the cost of a lab's tests with a correct solution, the reference.
-fn reference(keeper: &Keeper, lab: &str) -> Result<Record, Problem> {
-    let tree = keeper.planter.tree(&[])?;
+fn reference(runner: &ZooRunner, lab: &str) -> Result<Record, Problem> {
+    let tree = runner.planter.tree(&[])?;
     let [few, ..] = numbers(lab);
     let steps = [(Suite::Graded, few), (Suite::Beyond, few), (Suite::RealThreads, 1)];
     let file = kept().join(format!("{REFERENCE}-{lab}.json"));
-    let reference = Examined { keeper, tree, lab, bug: None, is_measured: true };
+    let reference = TreeUnderTest { runner, tree, lab, bug: None, is_measured: true };
     reference.record(Some(&file), |record| first_missing(record, steps))
 }
 
@@ -149,8 +149,8 @@ fn first_missing<const N: usize>(record: &Record, suites: [(Suite, u32); N]) -> 
 }
 
 /// A tree, and what the tests of a lab need to know about it.
-struct Examined<'k> {
-    keeper: &'k Keeper<'k>,
+struct TreeUnderTest<'k> {
+    runner: &'k ZooRunner<'k>,
     tree: Tree,
     lab: &'k str,
     /// The bug that is planted in the tree. The reference has none.
@@ -159,11 +159,11 @@ struct Examined<'k> {
     is_measured: bool,
 }
 
-impl<'k> Examined<'k> {
-    fn bug(keeper: &'k Keeper, specimen: &Specimen<'k>) -> Result<Examined<'k>, Problem> {
+impl<'k> TreeUnderTest<'k> {
+    fn bug(runner: &'k ZooRunner, specimen: &Specimen<'k>) -> Result<TreeUnderTest<'k>, Problem> {
         let patch = specimen.patch;
-        let tree = keeper.tree(specimen)?;
-        Ok(Examined { keeper, tree, lab: &patch.lab, bug: Some(patch), is_measured: true })
+        let tree = runner.tree(specimen)?;
+        Ok(TreeUnderTest { runner, tree, lab: &patch.lab, bug: Some(patch), is_measured: true })
     }
 
     /// Runs one step after another. If there is a file, it stores the record, and steps that the
@@ -179,9 +179,9 @@ impl<'k> Examined<'k> {
         while let Some(step) = next(&record) {
             let work_tree = match &made {
                 Some(work_tree) => work_tree,
-                None => made.insert(self.keeper.planter.make(&self.tree)?),
+                None => made.insert(self.runner.planter.make(&self.tree)?),
             };
-            let stage = self.take(work_tree, &step, &record)?;
+            let stage = self.run_step(work_tree, &step, &record)?;
             record.stages.push(stage);
             if let Some(file) = file {
                 record.write(file)?;
@@ -190,13 +190,18 @@ impl<'k> Examined<'k> {
         Ok(record)
     }
 
-    fn take(&self, work_tree: &WorkTree, step: &Step, record: &Record) -> Result<Stage, Problem> {
+    fn run_step(
+        &self,
+        work_tree: &WorkTree,
+        step: &Step,
+        record: &Record,
+    ) -> Result<Stage, Problem> {
         let firings = Firings::in_file(work_tree.build.join("fired"));
         let mut variables: Vec<(&str, OsString)> = vec![firings.variable()];
         variables.extend(self.is_measured.then(|| ("OPTIMIZED", "1".into())));
         let seeds = format!("SEEDS={}..{}", step.seeds.start, step.seeds.end);
         let beyond = format!("beyond-{}", self.lab);
-        if step.suite == Suite::Beyond && self.keeper.course.parts_named(&beyond).is_empty() {
+        if step.suite == Suite::Beyond && self.runner.course.parts_named(&beyond).is_empty() {
             return Ok(Stage::of(step.suite, step.seeds.clone(), &Results::default(), 0));
         }
         let (target, tests) = match (step.suite, self.bug) {
@@ -204,10 +209,10 @@ impl<'k> Examined<'k> {
             (Suite::Beyond, _) => (&["sim", &*seeds][..], vec![beyond]),
             (Suite::RealThreads, None) => (&["test"][..], vec![self.lab.to_owned()]),
             (Suite::RealThreads, Some(bug)) => {
-                variables.push(("LAB_TIME_LIMIT", REAL_LIMIT.into()));
-                let course = self.keeper.course;
+                variables.push(("LAB_TIME_LIMIT", REAL_THREADS_TIME_LIMIT.into()));
+                let course = self.runner.course;
                 let part = course.parts.iter().find(|part| part.name == bug.part);
-                let kills = Kills::of(record, Suite::Graded, &bug.rules);
+                let kills = Detections::of(record, Suite::Graded, &bug.rules);
                 let part = part.expect("the header was checked");
                 (&["test"][..], real_tests(course, part, &kills.tests))
             }

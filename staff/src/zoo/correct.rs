@@ -1,7 +1,7 @@
 //! Correct variations of the reference: every test of the labs that they can affect must pass.
 
 use super::patch::Kind;
-use super::run::{Keeper, Specimen, run};
+use super::run::{Specimen, ZooRunner, run};
 use crate::cli::Arguments;
 use crate::problem::Problem;
 use crate::reached::SHARES;
@@ -17,16 +17,16 @@ const SEEDS: u32 = 20;
 /// How many variations a sample has.
 const SAMPLE: usize = 1;
 
-pub fn correct(keeper: &Keeper, arguments: &Arguments) -> Result<String, Problem> {
+pub fn correct(runner: &ZooRunner, arguments: &Arguments) -> Result<String, Problem> {
     let seeds = arguments.seeds.map_or(SEEDS, NonZeroU32::get);
-    let mut specimens = keeper.chosen(Kind::Correct, &arguments.names)?;
+    let mut specimens = runner.chosen(Kind::Correct, &arguments.names)?;
     if arguments.sample {
         specimens = turns::sample(specimens, SAMPLE, Specimen::to_string);
     }
     let mut accused = Vec::new();
     for specimen in &specimens {
         let name = specimen.patch.name.as_str();
-        if !passes(keeper, specimen, seeds).map_err(|problem| problem.at(name))? {
+        if !passes(runner, specimen, seeds).map_err(|problem| problem.at(name))? {
             accused.push(name);
         }
     }
@@ -49,13 +49,13 @@ fn concerns(name: &str, lab: &str) -> bool {
 }
 
 /// Whether a variation passes every test, or every test of its part. Prints its failures.
-fn passes(keeper: &Keeper, specimen: &Specimen, seeds: u32) -> Result<bool, Problem> {
+fn passes(runner: &ZooRunner, specimen: &Specimen, seeds: u32) -> Result<bool, Problem> {
     let began = Instant::now();
     let name = &specimen.patch.name;
-    let work_tree = keeper.plant(specimen)?;
+    let work_tree = runner.plant(specimen)?;
     let (mut runs, mut failed) = (0, 0);
     let patch = specimen.patch;
-    let stack = keeper.zoo.stack(patch, specimen.base);
+    let stack = runner.zoo.stack(patch, specimen.base);
     let crates: BTreeSet<&String> = stack.iter().flat_map(|patch| &patch.crates).collect();
     for (lab, share) in SHARES {
         if !crates.iter().any(|name| concerns(name, lab)) {
@@ -69,7 +69,7 @@ fn passes(keeper: &Keeper, specimen: &Specimen, seeds: u32) -> Result<bool, Prob
         };
         let seeds = seeds.div_ceil(share);
         let mut tests = vec![tested.to_owned(), format!("beyond-{tested}")];
-        tests.retain(|name| !keeper.course.parts_named(name).is_empty());
+        tests.retain(|name| !runner.course.parts_named(name).is_empty());
         let results = run(&work_tree, &["sim", &format!("SEEDS={seeds}")], &tests, &[])?;
         for (test, run) in results.all() {
             runs += 1;

@@ -10,11 +10,11 @@ use std::ffi::OsString;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-const CALL: &str = "crate::planted::fired(";
+const COUNTER_CALL: &str = "crate::planted::fired(";
 
 /// The module that counts. It writes to a file, because a process may end at any moment. It opens
 /// the file each time, because a lock would be a wait that the simulation does not see.
-const COUNTER: &str = r#"//! Counts how often the planted bug took effect.
+const COUNTER_SOURCE: &str = r#"//! Counts how often the planted bug took effect.
 
 use std::fs::OpenOptions;
 use std::io::Write;
@@ -39,7 +39,7 @@ pub(crate) fn fired(condition: bool) {
 "#;
 
 /// The variable that names the file. The file contains one byte for each firing.
-const FILE: &str = "ZOO_FIRED";
+const FILE_VARIABLE: &str = "ZOO_FIRED";
 
 /// The file whose size is the number of firings.
 pub struct Firings(PathBuf);
@@ -54,7 +54,7 @@ impl Firings {
 
     /// Returns the environment variable that a process needs to count.
     pub fn variable(&self) -> (&'static str, OsString) {
-        (FILE, self.0.clone().into())
+        (FILE_VARIABLE, self.0.clone().into())
     }
 
     /// Returns how often the bug took effect. A process counts at most 1,000 times.
@@ -65,19 +65,19 @@ impl Firings {
 
 /// Whether a patch marks where its bug takes effect.
 pub fn is_marked(patch: &str) -> bool {
-    patch.lines().any(|line| line.starts_with('+') && line.contains(CALL))
+    patch.lines().any(|line| line.starts_with('+') && line.contains(COUNTER_CALL))
 }
 
 pub fn add_counter(sources: &mut Tree) {
     for name in STUDENT_CRATES {
         let calls = |(path, text): (&PathBuf, &Vec<u8>)| {
-            path.starts_with(name) && String::from_utf8_lossy(text).contains(CALL)
+            path.starts_with(name) && String::from_utf8_lossy(text).contains(COUNTER_CALL)
         };
         if !sources.iter().any(calls) {
             continue;
         }
         let folder = Path::new(name).join("src");
-        sources.insert(folder.join("planted.rs"), COUNTER.into());
+        sources.insert(folder.join("planted.rs"), COUNTER_SOURCE.into());
         if let Some(root) = sources.get_mut(&folder.join("lib.rs")) {
             root.extend_from_slice(b"\nmod planted;\n");
         }
@@ -88,7 +88,7 @@ pub fn add_counter(sources: &mut Tree) {
 pub fn without_calls(text: &str) -> String {
     let mut is_call = false;
     let is_kept = |line: &&str| {
-        is_call |= line.trim_start().starts_with(CALL);
+        is_call |= line.trim_start().starts_with(COUNTER_CALL);
         let is_kept = !is_call;
         is_call &= !line.trim_end().ends_with(");");
         is_kept

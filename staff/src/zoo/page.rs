@@ -4,14 +4,14 @@
 mod summary;
 
 use super::patch::Patch;
-use super::record::{Kills, Record, Suite};
+use super::record::{Detections, Record, Suite};
 use super::run::Specimen;
 use crate::problem::Problem;
 use course::Course;
 use std::fmt::Write;
 
 /// The page lists this many of the bugs that were hardest to find.
-const HARDEST: usize = 5;
+const HARDEST_LISTED: usize = 5;
 
 /// A bug on a base, with the results of the tests.
 pub struct Row<'r> {
@@ -22,7 +22,7 @@ pub struct Row<'r> {
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Standing {
+enum Outcome {
     Named,
     /// A test failed, but no failure names the bug correctly.
     Misnamed,
@@ -36,25 +36,25 @@ impl Row<'_> {
         self.specimen.patch
     }
 
-    fn kills(&self, suite: Suite) -> Kills {
-        Kills::of(&self.record, suite, &self.patch().rules)
+    fn detections(&self, suite: Suite) -> Detections {
+        Detections::of(&self.record, suite, &self.patch().rules)
     }
 
-    fn suites(&self) -> [Kills; 3] {
-        [Suite::Graded, Suite::Beyond, Suite::RealThreads].map(|suite| self.kills(suite))
+    fn suites(&self) -> [Detections; 3] {
+        [Suite::Graded, Suite::Beyond, Suite::RealThreads].map(|suite| self.detections(suite))
     }
 
     pub fn is_named(&self) -> bool {
         self.suites().iter().any(|kills| !kills.named.is_empty())
     }
 
-    fn standing(&self) -> Standing {
+    fn outcome(&self) -> Outcome {
         let is_found = self.suites().iter().any(|kills| !kills.any.is_empty());
         match (self.record.fired(), self.is_named(), is_found) {
-            (0, ..) => Standing::NeverFired,
-            (_, true, _) => Standing::Named,
-            (_, false, true) => Standing::Misnamed,
-            (_, false, false) => Standing::Survived,
+            (0, ..) => Outcome::NeverFired,
+            (_, true, _) => Outcome::Named,
+            (_, false, true) => Outcome::Misnamed,
+            (_, false, false) => Outcome::Survived,
         }
     }
 
@@ -65,7 +65,7 @@ impl Row<'_> {
     /// Returns the share of simulated runs that name the bug, for the better of the two simulated
     /// suites.
     fn rate(&self) -> f64 {
-        self.kills(Suite::Graded).rate().max(self.kills(Suite::Beyond).rate())
+        self.detections(Suite::Graded).rate().max(self.detections(Suite::Beyond).rate())
     }
 
     /// Formats the row for a terminal.
@@ -82,7 +82,7 @@ impl Row<'_> {
             &seed,
             test,
             &of(&beyond),
-            &real_word(&real, &self.record),
+            &real_threads_cell(&real, &self.record),
             &fired(&self.record),
             &format!("{:.0} s", self.cpu_seconds()),
             &told.causes(),
@@ -105,7 +105,7 @@ fn columns(cells: [&str; 10]) -> String {
 }
 
 /// Says on how many seeds the bug was named: `9 of 10`.
-fn of(kills: &Kills) -> String {
+fn of(kills: &Detections) -> String {
     if kills.of == 0 { String::new() } else { format!("{} of {}", kills.named.len(), kills.of) }
 }
 
@@ -117,7 +117,7 @@ fn fired(record: &Record) -> String {
 }
 
 /// Says how many tests failed on real threads, if a failure names the bug.
-fn real_word(real: &Kills, record: &Record) -> String {
+fn real_threads_cell(real: &Detections, record: &Record) -> String {
     let runs: usize = record.of(Suite::RealThreads).map(|stage| stage.runs).sum();
     let failed: usize = if real.named.is_empty() { 0 } else { real.tests.values().sum() };
     if runs == 0 { String::new() } else { format!("{failed} of {runs}") }
@@ -131,24 +131,24 @@ pub fn verdict(rows: &[Row]) -> Result<String, Problem> {
     // that say why the bug survives, `false` for all others.
     let wrong = [
         (
-            Standing::NeverFired,
+            Outcome::NeverFired,
             &[true, false][..],
             "never fired: no run reached the bug; move its call to `fired`, or change the bug",
         ),
         (
-            Standing::Survived,
+            Outcome::Survived,
             &[false],
             "survived: no test fails; add a scenario, or say why in the header's `Survives` field",
         ),
-        (Standing::Misnamed, &[false], "found, but no failure has a cause in its Rule"),
+        (Outcome::Misnamed, &[false], "found, but no failure has a cause in its Rule"),
         (
-            Standing::Named,
+            Outcome::Named,
             &[true],
             "found, although the header says that the bug survives (delete its `Survives` field)",
         ),
     ];
     let wrong = wrong.into_iter().filter_map(|(standing, headers, what)| {
-        let is_wrong = |row: &&Row| row.standing() == standing && headers.contains(&says_why(row));
+        let is_wrong = |row: &&Row| row.outcome() == standing && headers.contains(&says_why(row));
         let names: Vec<String> =
             rows.iter().filter(is_wrong).map(|row| row.specimen.to_string()).collect();
         (!names.is_empty()).then(|| format!("{what}: {}", names.join(", ")))
@@ -165,7 +165,7 @@ pub fn verdict(rows: &[Row]) -> Result<String, Problem> {
 /// Returns the page of a lab. All rows must belong to that lab. `reference` is the record of the
 /// tests on the reference, which shows their cost.
 pub fn page(course: &Course, lab: &str, rows: &[Row], reference: &Record) -> String {
-    let mut page = format!("# Lab {lab}\n\n{HEAD}");
+    let mut page = format!("# Lab {lab}\n\n{PAGE_INTRO}");
     summary::add(&mut page, lab, rows, reference);
     add_survivors(&mut page, rows);
     add_hardest(&mut page, rows);
@@ -178,27 +178,26 @@ pub fn page(course: &Course, lab: &str, rows: &[Row], reference: &Record) -> Str
         of_part.sort_by_key(|row| (&row.patch().name, row.specimen.base));
         let _ = write!(page, "\n## {}: {}\n\n", part.name, part.title);
         add_bugs(&mut page, &of_part);
-        add_kills(&mut page, &of_part);
+        add_detections(&mut page, &of_part);
     }
     page
 }
 
-const HEAD: &str = "\
+const PAGE_INTRO: &str = "\
 This page is not handed out. `make zoo` writes it; [The zoo](../zoo.md) says how to read it.
 ";
 
 fn add_survivors(page: &mut String, rows: &[Row]) {
     page.push_str("\n## What survives\n\n");
-    let survivors: Vec<&Row> =
-        rows.iter().filter(|row| row.standing() != Standing::Named).collect();
+    let survivors: Vec<&Row> = rows.iter().filter(|row| row.outcome() != Outcome::Named).collect();
     if survivors.is_empty() {
         page.push_str("The tests name each bug on this page, but may miss other bugs.\n");
     }
     for row in survivors {
-        let why = match (row.standing(), &row.patch().survives) {
-            (Standing::NeverFired, _) => "it never fired",
+        let why = match (row.outcome(), &row.patch().survives) {
+            (Outcome::NeverFired, _) => "it never fired",
             (_, Some(why)) => why.trim_end_matches('.'),
-            (Standing::Misnamed, None) => "tests catch it, but no failure names it correctly",
+            (Outcome::Misnamed, None) => "tests catch it, but no failure names it correctly",
             (_, None) => "nothing finds it, and its header does not say why",
         };
         let _ = writeln!(page, "- `{}` on {}: {why}.", row.patch().name, row.specimen.base_name());
@@ -213,7 +212,7 @@ fn add_hardest(page: &mut String, rows: &[Row]) {
         left.rate().total_cmp(&right.rate()).then(one.cmp(&other))
     });
     page.push_str("| bug | on | graded | beyond |\n|---|---|---:|---:|\n");
-    for row in named.iter().take(HARDEST) {
+    for row in named.iter().take(HARDEST_LISTED) {
         let [graded, beyond, _] = row.suites();
         let (name, base) = (&row.patch().name, row.specimen.base_name());
         let _ = writeln!(page, "| `{name}` | {base} | {} | {} |", of(&graded), of(&beyond));
@@ -234,7 +233,7 @@ fn add_bugs(page: &mut String, rows: &[&Row]) {
     }
 }
 
-fn add_kills(page: &mut String, rows: &[&Row]) {
+fn add_detections(page: &mut String, rows: &[&Row]) {
     page.push_str(
         "\n| bug | on | graded | first | by | as | otherwise | real | beyond | fired | CPU |\n\
          |---|---|---:|---:|---|---|---:|---:|---:|---:|---:|\n",
@@ -257,7 +256,7 @@ fn add_kills(page: &mut String, rows: &[&Row]) {
             if row.is_earlier { ", earlier" } else { "" },
             of(&graded),
             if otherwise == 0 { String::new() } else { otherwise.to_string() },
-            real_word(&real, &row.record),
+            real_threads_cell(&real, &row.record),
             of(&beyond),
             fired(&row.record),
             row.cpu_seconds(),

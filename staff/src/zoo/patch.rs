@@ -96,12 +96,12 @@ impl Zoo {
             }
         }
         let zoo = Zoo(patches);
-        zoo.0.iter().try_for_each(|patch| zoo.has_its_bases(patch))?;
-        zoo.has_each_number_once()?;
+        zoo.0.iter().try_for_each(|patch| zoo.check_bases(patch))?;
+        zoo.check_unique_numbers()?;
         Ok(zoo)
     }
 
-    fn has_each_number_once(&self) -> Result<(), String> {
+    fn check_unique_numbers(&self) -> Result<(), String> {
         let mut bugs: BTreeMap<u32, &Patch> = BTreeMap::new();
         for bug in self.of(Kind::Bug) {
             if let Some(other) = bugs.insert(bug.number, bug) {
@@ -114,7 +114,7 @@ impl Zoo {
         Ok(())
     }
 
-    fn has_its_bases(&self, patch: &Patch) -> Result<(), String> {
+    fn check_bases(&self, patch: &Patch) -> Result<(), String> {
         let known = |base: &&String| {
             let base = self.find(Kind::Correct, base);
             base.is_some_and(|base| *base != *patch && self.reaches_the_reference(base))

@@ -1,14 +1,14 @@
 //! Decides which tests are run on a planted bug, and with how many seeds. The tests begin with few
 //! seeds, and get more if they do not find the bug. The whole zoo takes two hours on two cores.
 
-use super::record::{Kills, Record, Suite};
+use super::record::{Detections, Record, Suite};
 use course::{Course, Part};
 use std::collections::BTreeMap;
 use std::ops::Range;
 
 /// The total number of seeds after each step. The second step is taken if fewer than half of the
 /// seeds name the bug. The later steps are taken if no seed names it.
-pub type Numbers = [u32; 4];
+pub type SeedCounts = [u32; 4];
 
 /// How many graded tests are run on real threads, and how long each of them may usually take, in
 /// seconds.
@@ -23,7 +23,7 @@ pub struct Step {
 
 #[derive(Debug)]
 pub struct Plan<'p> {
-    pub numbers: Numbers,
+    pub numbers: SeedCounts,
     pub rules: &'p [String],
     /// Whether to run the bug on real threads, too. This is done only on the first of its bases.
     pub on_real_threads: bool,
@@ -31,7 +31,7 @@ pub struct Plan<'p> {
 
 /// Returns the numbers for a lab. A seed of all graded tests of Lab 2 or 5 takes 0.3 s of CPU, a
 /// seed of Lab 3 takes seven times as long, and a seed of Lab 4 takes twice as long as that.
-pub fn numbers(lab: &str) -> Numbers {
+pub fn numbers(lab: &str) -> SeedCounts {
     match lab {
         "2" | "5" => [5, 20, 100, 200],
         "3" => [4, 12, 24, 48],
@@ -42,17 +42,17 @@ pub fn numbers(lab: &str) -> Numbers {
 impl Plan<'_> {
     /// Returns the next step after those in the record, or `None` if there is none.
     pub fn next(&self, record: &Record) -> Option<Step> {
-        let graded = Kills::of(record, Suite::Graded, self.rules);
-        let beyond = Kills::of(record, Suite::Beyond, self.rules);
+        let graded = Detections::of(record, Suite::Graded, self.rules);
+        let beyond = Detections::of(record, Suite::Beyond, self.rules);
         let is_found = !graded.named.is_empty();
         // The graded tests run with the last seeds only if the tests beyond the course do not find
         // the bug either.
         let is_last = |step: &Step| step.seeds.end == self.numbers[3];
         let is_found_beyond = !beyond.named.is_empty();
-        self.more(Suite::Graded, &graded, false)
+        self.step_with_more_seeds(Suite::Graded, &graded, false)
             .filter(|step| !is_last(step))
-            .or_else(|| self.more(Suite::Beyond, &beyond, is_found))
-            .or_else(|| self.more(Suite::Graded, &graded, is_found_beyond))
+            .or_else(|| self.step_with_more_seeds(Suite::Beyond, &beyond, is_found))
+            .or_else(|| self.step_with_more_seeds(Suite::Graded, &graded, is_found_beyond))
             .or_else(|| {
                 let is_open = record.of(Suite::RealThreads).next().is_none();
                 (is_open && self.on_real_threads)
@@ -63,23 +63,30 @@ impl Plan<'_> {
     /// Returns the next step if a single failure that names the bug is enough. The cheapest tests
     /// come first.
     pub fn next_until_named(&self, record: &Record) -> Option<Step> {
-        let graded = Kills::of(record, Suite::Graded, self.rules);
-        let beyond = Kills::of(record, Suite::Beyond, self.rules);
+        let graded = Detections::of(record, Suite::Graded, self.rules);
+        let beyond = Detections::of(record, Suite::Beyond, self.rules);
         if !graded.named.is_empty() || !beyond.named.is_empty() {
             return None;
         }
-        let next =
-            [self.more(Suite::Graded, &graded, false), self.more(Suite::Beyond, &beyond, false)];
+        let next = [
+            self.step_with_more_seeds(Suite::Graded, &graded, false),
+            self.step_with_more_seeds(Suite::Beyond, &beyond, false),
+        ];
         next.into_iter().flatten().min_by_key(|step| step.seeds.end)
     }
 
     /// Returns a step with more seeds for a suite, if they are needed.
-    fn more(&self, suite: Suite, kills: &Kills, is_found: bool) -> Option<Step> {
+    fn step_with_more_seeds(
+        &self,
+        suite: Suite,
+        kills: &Detections,
+        is_found: bool,
+    ) -> Option<Step> {
         let [few, more, ..] = self.numbers;
         let is_needed = match kills.of {
             of if of < few => true,
             _ if is_found => false,
-            of if of < more => !kills.is_sure(),
+            of if of < more => !kills.is_usually_named(),
             _ => kills.named.is_empty(),
         };
         let end = self.numbers.into_iter().find(|end| *end > kills.of).filter(|_| is_needed)?;

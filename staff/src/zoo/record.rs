@@ -79,7 +79,7 @@ impl Record {
 
     pub fn write(&self, file: &Path) -> Result<(), String> {
         let json = serde_json::to_vec_pretty(self).expect("a record is plain data");
-        write_whole(file, &json).map_err(about(file))
+        write_atomically(file, &json).map_err(about(file))
     }
 
     pub fn of(&self, suite: Suite) -> impl Iterator<Item = &Stage> {
@@ -94,7 +94,7 @@ impl Record {
 
 /// The failures with which a suite caught a bug.
 #[derive(Debug, Default, PartialEq)]
-pub struct Kills {
+pub struct Detections {
     /// The number of seeds that the tests were run with.
     pub of: u32,
     /// The seeds on which a failure names the bug.
@@ -109,11 +109,11 @@ pub struct Kills {
     pub causes: BTreeMap<String, usize>,
 }
 
-impl Kills {
+impl Detections {
     /// Reads the failures of a suite from a record. `rules` are the causes that name the bug.
-    pub fn of(record: &Record, suite: Suite, rules: &[String]) -> Kills {
+    pub fn of(record: &Record, suite: Suite, rules: &[String]) -> Detections {
         let of = record.of(suite).map(|stage| stage.seeds.end - stage.seeds.start).sum();
-        let mut kills = Kills { of, ..Kills::default() };
+        let mut kills = Detections { of, ..Detections::default() };
         let failures: Vec<&Failure> = record.of(suite).flat_map(|stage| &stage.failures).collect();
         let names_it = |failure: &Failure| rules.contains(&failure.cause);
         let telling: Vec<&Failure> =
@@ -138,7 +138,7 @@ impl Kills {
     }
 
     /// Whether a failure names the bug on at least half of the seeds.
-    pub fn is_sure(&self) -> bool {
+    pub fn is_usually_named(&self) -> bool {
         self.named.len() * 2 >= self.of as usize
     }
 
@@ -157,7 +157,7 @@ impl Kills {
 }
 
 /// Writes a file in one step, so that nobody sees half of it.
-pub fn write_whole(file: &Path, text: &[u8]) -> io::Result<()> {
+pub fn write_atomically(file: &Path, text: &[u8]) -> io::Result<()> {
     let unfinished = file.with_extension("unfinished");
     fs::write(&unfinished, text)?;
     fs::rename(&unfinished, file)

@@ -12,7 +12,7 @@ use std::fmt;
 use std::path::PathBuf;
 
 /// How many similar names the error for an unknown name lists.
-const LIKE_IT: usize = 3;
+const MAX_SUGGESTIONS: usize = 3;
 
 /// A patch, with the base that it is applied to: the name of another patch, or `None` for the
 /// reference.
@@ -35,13 +35,13 @@ impl fmt::Display for Specimen<'_> {
 }
 
 /// The zoo, and everything that is needed to run the tests on it.
-pub struct Keeper<'k> {
+pub struct ZooRunner<'k> {
     pub course: &'k Course,
     pub zoo: &'k Zoo,
     pub planter: &'k Planter,
 }
 
-impl<'k> Keeper<'k> {
+impl<'k> ZooRunner<'k> {
     /// Returns the patches of a kind, on each of their bases. `names` may contain patches, labs and
     /// parts (`4`, `4B`). Without names, returns all patches.
     pub fn chosen(&self, kind: Kind, names: &[String]) -> Result<Vec<Specimen<'k>>, Problem> {
@@ -80,7 +80,7 @@ impl<'k> Keeper<'k> {
 fn unknown(kind: Kind, name: &str, mut known: Vec<&str>) -> String {
     let likeness = |known: &str| strsim::jaro_winkler(name, known);
     known.sort_by(|one, other| likeness(other).total_cmp(&likeness(one)));
-    known.truncate(LIKE_IT);
+    known.truncate(MAX_SUGGESTIONS);
     let (folder, known) = (kind.folder(), known.join(", "));
     format!("there is no {name:?} in {}; did you mean {known}?", folder.display())
 }

@@ -6,7 +6,7 @@
 //! comparison fair, the results of a way count only up to the CPU time of the cheapest way.
 
 use super::patch::Kind;
-use super::run::{Keeper, Specimen, run};
+use super::run::{Specimen, ZooRunner, run};
 use crate::cli::Arguments;
 use crate::problem::Problem;
 use std::collections::BTreeSet;
@@ -15,7 +15,7 @@ use std::num::NonZeroU32;
 
 /// The ways to order threads and messages: the name of the column, and the settings. The seed
 /// chooses everything else.
-const WAYS: [(&str, &[(&str, &str)]); 7] = [
+const SCHEDULES: [(&str, &[(&str, &str)]); 7] = [
     ("seed's", &[]),
     ("random", &[("PREEMPT", "0.6")]),
     ("PCT", &[("PCT", "3")]),
@@ -28,20 +28,20 @@ const WAYS: [(&str, &[(&str, &str)]); 7] = [
 const SEEDS: u32 = 40;
 
 #[derive(Debug, Clone, PartialEq)]
-struct Tried {
+struct SeedTally {
     failed: BTreeSet<u64>,
     /// The number of seeds that were run, starting at seed 0.
     seeds: u32,
     cpu_seconds: f64,
 }
 
-impl Tried {
+impl SeedTally {
     /// Returns the results of the seeds that fit into this much CPU time.
-    fn within(&self, cpu_seconds: f64) -> Tried {
+    fn within(&self, cpu_seconds: f64) -> SeedTally {
         let share = (cpu_seconds / self.cpu_seconds.max(f64::MIN_POSITIVE)).min(1.0);
         let seeds = (f64::from(self.seeds) * share).floor() as u32;
         let failed = self.failed.range(..u64::from(seeds)).copied().collect();
-        Tried { failed, seeds, cpu_seconds: self.cpu_seconds * share }
+        SeedTally { failed, seeds, cpu_seconds: self.cpu_seconds * share }
     }
 
     /// Returns the median number of seeds until one fails, if seeds keep failing at this rate.
@@ -60,41 +60,46 @@ impl Tried {
 }
 
 /// Prints a row for each selected bug, and a summary of all.
-pub fn schedules(keeper: &Keeper, arguments: &Arguments) -> Result<String, Problem> {
+pub fn schedules(runner: &ZooRunner, arguments: &Arguments) -> Result<String, Problem> {
     let seeds = arguments.seeds.map_or(SEEDS, NonZeroU32::get);
-    let specimens = keeper.chosen(Kind::Bug, &arguments.names)?;
-    let mut all: Vec<Vec<Tried>> = Vec::new();
-    println!("{}", row("median seeds", WAYS.iter().map(|(name, _)| (*name).to_owned())));
+    let specimens = runner.chosen(Kind::Bug, &arguments.names)?;
+    let mut all: Vec<Vec<SeedTally>> = Vec::new();
+    println!("{}", row("median seeds", SCHEDULES.iter().map(|(name, _)| (*name).to_owned())));
     for specimen in specimens.iter().filter(|specimen| specimen.base.is_none()) {
         let name = &specimen.patch.name;
-        let found = by_each_way(keeper, specimen, seeds).map_err(|problem| problem.at(name))?;
-        println!("{}", row(name, found.iter().map(Tried::cell)));
+        let found =
+            tally_each_schedule(runner, specimen, seeds).map_err(|problem| problem.at(name))?;
+        println!("{}", row(name, found.iter().map(SeedTally::cell)));
         all.push(found);
     }
     let of = |at: usize| all.iter().map(move |found| &found[at]);
-    let columns = || 0..WAYS.len();
+    let columns = || 0..SCHEDULES.len();
     let bugs = |at| of(at).filter(|found| !found.failed.is_empty()).count();
     println!("{}", row("bugs found", columns().map(|at| bugs(at).to_string())));
-    let median = |at| middle(of(at).map(|it| it.median_seeds().unwrap_or(f64::INFINITY)));
+    let median = |at| median(of(at).map(|it| it.median_seeds().unwrap_or(f64::INFINITY)));
     println!("{}", row("median of the medians", columns().map(|at| one_decimal(median(at)))));
     let seeds = columns().map(|at| of(at).map(|found| found.seeds).sum::<u32>().to_string());
     println!("{}", row("seeds in the same CPU time", seeds));
-    Ok(format!("{} bugs, {} ways", all.len(), WAYS.len()))
+    Ok(format!("{} bugs, {} ways", all.len(), SCHEDULES.len()))
 }
 
 /// Returns the results of each way, within the CPU time of the cheapest.
-fn by_each_way(keeper: &Keeper, specimen: &Specimen, seeds: u32) -> Result<Vec<Tried>, Problem> {
-    let work_tree = keeper.plant(specimen)?;
+fn tally_each_schedule(
+    runner: &ZooRunner,
+    specimen: &Specimen,
+    seeds: u32,
+) -> Result<Vec<SeedTally>, Problem> {
+    let work_tree = runner.plant(specimen)?;
     let parts = [specimen.patch.part.clone()];
     let mut found = Vec::new();
-    for (_, settings) in WAYS {
+    for (_, settings) in SCHEDULES {
         let set = settings.iter().map(|(name, value)| (*name, OsString::from(value)));
         let set: Vec<_> = set.collect();
         let results =
             run(&work_tree, &["sim", "OPTIMIZED=1", &format!("SEEDS={seeds}")], &parts, &set)?;
         let failed = results.all().filter(|(_, run)| run.verdict != "pass");
         let failed = failed.map(|(_, run)| run.seed).collect();
-        found.push(Tried { failed, seeds, cpu_seconds: results.cpu_seconds });
+        found.push(SeedTally { failed, seeds, cpu_seconds: results.cpu_seconds });
     }
     let least = found.iter().map(|found| found.cpu_seconds).fold(f64::INFINITY, f64::min);
     Ok(found.iter().map(|found| found.within(least)).collect())
@@ -111,7 +116,7 @@ fn one_decimal(number: f64) -> String {
 
 /// Returns the median. If there is an even number of values, this is the lower of the two in the
 /// middle.
-fn middle(numbers: impl Iterator<Item = f64>) -> f64 {
+fn median(numbers: impl Iterator<Item = f64>) -> f64 {
     let mut numbers: Vec<f64> = numbers.collect();
     numbers.sort_by(f64::total_cmp);
     numbers.get(numbers.len().saturating_sub(1) / 2).copied().unwrap_or(f64::INFINITY)
@@ -121,8 +126,8 @@ fn middle(numbers: impl Iterator<Item = f64>) -> f64 {
 mod tests {
     use super::*;
 
-    fn found(failed: &[u64], seeds: u32, cpu_seconds: f64) -> Tried {
-        Tried { failed: failed.iter().copied().collect(), seeds, cpu_seconds }
+    fn found(failed: &[u64], seeds: u32, cpu_seconds: f64) -> SeedTally {
+        SeedTally { failed: failed.iter().copied().collect(), seeds, cpu_seconds }
     }
 
     #[test]
@@ -144,8 +149,8 @@ mod tests {
 
     #[test]
     fn a_bug_that_is_not_found_takes_longer_than_any() {
-        assert_eq!(one_decimal(middle([2.0, f64::INFINITY, 1.0].into_iter())), "2.0");
-        assert_eq!(one_decimal(middle([f64::INFINITY, f64::INFINITY, 1.0].into_iter())), "none");
-        assert_eq!(one_decimal(middle(std::iter::empty())), "none");
+        assert_eq!(one_decimal(median([2.0, f64::INFINITY, 1.0].into_iter())), "2.0");
+        assert_eq!(one_decimal(median([f64::INFINITY, f64::INFINITY, 1.0].into_iter())), "none");
+        assert_eq!(one_decimal(median(std::iter::empty())), "none");
     }
 }

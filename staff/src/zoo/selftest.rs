@@ -7,7 +7,7 @@
 
 use super::patch::{Kind, Patch, Zoo};
 use super::record::{Stage, Suite};
-use super::run::{Keeper, Specimen, run};
+use super::run::{Specimen, ZooRunner, run};
 use crate::cli::Arguments;
 use crate::problem::Problem;
 use crate::turns;
@@ -25,7 +25,7 @@ const REAL_RUNS: usize = 40;
 const SAMPLE: usize = 4;
 
 /// The selected patches, each with the test that must catch it.
-const CAUGHT: [(&str, &str); 16] = [
+const SELECTED_PATCHES: [(&str, &str); 16] = [
     ("every-voter-leads", "initial_election_2a"),
     ("no-op-of-a-new-leader", "basic_agree_2b"),
     ("each-command-applied-by-its-own-thread", "fail_agree_2b"),
@@ -44,18 +44,18 @@ const CAUGHT: [(&str, &str); 16] = [
     ("saves-in-memory", "persist_1_2c"),
 ];
 
-pub fn selftest(keeper: &Keeper, arguments: &Arguments) -> Result<String, Problem> {
+pub fn selftest(runner: &ZooRunner, arguments: &Arguments) -> Result<String, Problem> {
     let seeds = arguments.seeds.map_or(SEEDS, NonZeroU32::get);
     let mut missed = Vec::new();
-    let mut selected = CAUGHT.to_vec();
+    let mut selected = SELECTED_PATCHES.to_vec();
     if arguments.sample {
         selected = turns::sample(selected, SAMPLE, |(name, _)| (*name).to_owned());
     }
     let all = selected.len();
     for (name, test) in selected {
         let began = Instant::now();
-        let patch = patch(keeper.zoo, name).expect("a test checks that the patch exists");
-        match catch(keeper, patch, test, seeds).map_err(|it| it.at(name)) {
+        let patch = patch(runner.zoo, name).expect("a test checks that the patch exists");
+        match catch(runner, patch, test, seeds).map_err(|it| it.at(name)) {
             Err(Problem::Found(problem)) => {
                 println!("{problem}");
                 missed.push(name);
@@ -78,28 +78,28 @@ fn patch<'z>(zoo: &'z Zoo, name: &str) -> Option<&'z Patch> {
 
 /// Runs a test on a patch in each mode that must catch it. Returns how many runs failed in each
 /// mode.
-fn catch(keeper: &Keeper, patch: &Patch, test: &str, seeds: u32) -> Result<String, Problem> {
-    let work_tree = keeper.plant(&Specimen { patch, base: patch.bases[0].as_deref() })?;
+fn catch(runner: &ZooRunner, patch: &Patch, test: &str, seeds: u32) -> Result<String, Problem> {
+    let work_tree = runner.plant(&Specimen { patch, base: patch.bases[0].as_deref() })?;
     let stage = |arguments: &[&str]| {
         let results = run(&work_tree, arguments, &[test.to_owned()], &[])?;
         Ok(Stage::of(Suite::Graded, 0..seeds, &results, 0))
     };
     let mut caught = Vec::new();
     if patch.kind == Kind::Cheat {
-        let runs = first_named(|| stage(&["test", "MODE=process"]), &patch.rules)?;
+        let runs = run_until_named(|| stage(&["test", "MODE=process"]), &patch.rules)?;
         return Ok(format!("between processes: {runs}"));
     }
     let simulated = stage(&["sim", &format!("SEEDS={seeds}")])?;
     caught.push(format!("simulated: {}", judge(&simulated, &patch.rules)?));
     if ["2", "5"].contains(&patch.lab.as_str()) {
-        let runs = first_named(|| stage(&["test"]), &patch.rules)?;
+        let runs = run_until_named(|| stage(&["test"]), &patch.rules)?;
         caught.push(format!("on real threads: {runs}"));
     }
     Ok(caught.join(", "))
 }
 
 /// Takes runs on real threads until one of them names the bug.
-fn first_named(
+fn run_until_named(
     mut run: impl FnMut() -> Result<Stage, Problem>,
     rules: &[String],
 ) -> Result<String, Problem> {
@@ -133,12 +133,12 @@ mod tests {
     fn the_selection_exists_and_has_all_cheats() {
         let course = Course::load();
         let zoo = Zoo::read(&course).expect("valid headers");
-        for (name, test) in CAUGHT {
+        for (name, test) in SELECTED_PATCHES {
             assert!(course.tests().any(|(_, known)| known.name == test), "{test}");
             assert!(patch(&zoo, name).is_some(), "{name}");
         }
         for cheat in zoo.of(Kind::Cheat) {
-            assert!(CAUGHT.iter().any(|(name, _)| *name == cheat.name), "{}", cheat.name);
+            assert!(SELECTED_PATCHES.iter().any(|(name, _)| *name == cheat.name), "{}", cheat.name);
         }
     }
 
@@ -151,7 +151,7 @@ mod tests {
                 let cause = if number == wanted { "one-vote-per-term" } else { "deadlock" };
                 Ok(stage(Suite::Graded, 0..1, vec![failure("any_2a", 7, cause)]))
             };
-            first_named(run, &["one-vote-per-term".to_owned()])
+            run_until_named(run, &["one-vote-per-term".to_owned()])
         };
         assert_eq!(named_in(REAL_RUNS), Ok(format!("run {REAL_RUNS}")));
         assert!(named_in(REAL_RUNS + 1).is_err());

@@ -2,9 +2,9 @@
 
 use trace::file::Trace;
 
-/// Returns the trace of a simulated test with these steps, which [`story`] explains.
+/// Returns the trace of a simulated test with these steps, which [`trace_text`] explains.
 pub fn told(test: &str, steps: &str) -> Trace {
-    let mut trace = story::trace(&format!("no persistence\n{steps}"));
+    let mut trace = trace_text::trace(&format!("no persistence\n{steps}"));
     trace.header.test = test.to_owned();
     trace.header.seed = 7;
     trace.header.simulated = true;

@@ -12,7 +12,7 @@ const ONLY: [(&str, &[&str]); 8] = [
     ("trace", &[]),
     ("linear", &[]),
     ("course", &[]),
-    ("rules", &["course", "story", "trace"]),
+    ("rules", &["course", "trace-text", "trace"]),
     ("labdisk", &["labrt", "trace"]),
     ("labrpc", &["labgob", "labrt", "trace"]),
 ];

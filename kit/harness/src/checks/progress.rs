@@ -9,13 +9,13 @@ use std::fmt::Write;
 use std::time::Duration;
 
 /// The longest time between two polls of a server, with a margin for a busy machine.
-const BETWEEN_LOOKS: Duration = Duration::from_millis(200);
+const MAX_POLL_GAP: Duration = Duration::from_millis(200);
 
 /// The maximum number of leaders that the text names.
-const NAMED: usize = 3;
+const MAX_NAMED_LEADERS: usize = 3;
 
 #[derive(Debug, Clone, Copy)]
-struct Reign {
+struct Leadership {
     server: usize,
     term: u64,
     first: Duration,
@@ -25,7 +25,7 @@ struct Reign {
 /// The leaders, terms and applied indexes of a test, as its servers reported them.
 #[derive(Debug)]
 pub struct Progress {
-    reigns: Vec<Reign>,
+    leaderships: Vec<Leadership>,
     /// Each increase of the latest term: when it was seen, and the new term.
     terms: Vec<(Duration, u64)>,
     /// For each server, the last index that it applied, and when.
@@ -35,7 +35,7 @@ pub struct Progress {
 impl Progress {
     pub fn new(servers: usize) -> Progress {
         Progress {
-            reigns: Vec::new(),
+            leaderships: Vec::new(),
             terms: Vec::new(),
             applied: vec![(0, Duration::ZERO); servers],
         }
@@ -48,10 +48,14 @@ impl Progress {
         if !said.leads {
             return;
         }
-        let is_it = |reign: &&mut Reign| (reign.server, reign.term) == (server, said.term);
-        match self.reigns.iter_mut().rev().find(is_it) {
-            Some(reign) => reign.last = now,
-            None => self.reigns.push(Reign { server, term: said.term, first: now, last: now }),
+        let is_it = |leadership: &&mut Leadership| {
+            (leadership.server, leadership.term) == (server, said.term)
+        };
+        match self.leaderships.iter_mut().rev().find(is_it) {
+            Some(leadership) => leadership.last = now,
+            None => {
+                self.leaderships.push(Leadership { server, term: said.term, first: now, last: now })
+            }
         }
     }
 
@@ -63,25 +67,24 @@ impl Progress {
     /// Describes what has made no progress since a test began to wait, according to the servers
     /// that the test can reach: "S1 led term 4 throughout; S2 stayed at index 86".
     pub fn standstill(&self, servers: &[usize], since: Duration, now: Duration) -> String {
-        let reigns = self
-            .reigns
-            .iter()
-            .filter(|reign| reign.last + BETWEEN_LOOKS >= since && servers.contains(&reign.server));
-        let reigns: Vec<&Reign> = reigns.collect();
-        let leaders = match reigns.as_slice() {
+        let leaderships = self.leaderships.iter().filter(|leadership| {
+            leadership.last + MAX_POLL_GAP >= since && servers.contains(&leadership.server)
+        });
+        let leaderships: Vec<&Leadership> = leaderships.collect();
+        let leaders = match leaderships.as_slice() {
             [] => self.without_leader(since),
-            [reign] => reign.in_words(since, now),
+            [leadership] => leadership.in_words(since, now),
             several => {
-                let named = several.iter().rev().take(NAMED).rev();
+                let named = several.iter().rev().take(MAX_NAMED_LEADERS).rev();
                 let named: Vec<_> =
                     named.map(|it| format!("S{} led term {}", it.server, it.term)).collect();
-                let more = several.len().saturating_sub(NAMED);
+                let more = several.len().saturating_sub(MAX_NAMED_LEADERS);
                 let before =
                     if more > 0 { format!("{more} leaders, then ") } else { String::new() };
                 format!("{before}{}", named.join(", "))
             }
         };
-        leaders + &self.stayed(servers, since)
+        leaders + &self.lagging_servers(servers, since)
     }
 
     fn without_leader(&self, since: Duration) -> String {
@@ -98,7 +101,7 @@ impl Progress {
 
     /// Names the servers that have applied nothing since `since`, although another server is
     /// further ahead.
-    fn stayed(&self, servers: &[usize], since: Duration) -> String {
+    fn lagging_servers(&self, servers: &[usize], since: Duration) -> String {
         let reached = |server: &usize| self.applied[*server].0;
         let highest = self.applied.iter().map(|(index, _)| *index).max().unwrap_or(0);
         let behind = servers
@@ -112,12 +115,12 @@ impl Progress {
     }
 }
 
-impl Reign {
+impl Leadership {
     fn in_words(&self, since: Duration, now: Duration) -> String {
-        let Reign { server, term, first, last } = self;
+        let Leadership { server, term, first, last } = self;
         let mut text = format!("S{server} led term {term}");
         let (from_the_start, to_the_end) =
-            (*first <= since + BETWEEN_LOOKS, last.saturating_add(BETWEEN_LOOKS) >= now);
+            (*first <= since + MAX_POLL_GAP, last.saturating_add(MAX_POLL_GAP) >= now);
         let _ = match (from_the_start, to_the_end) {
             (true, true) => write!(text, " throughout"),
             (false, true) => write!(text, " from {:.3} s on", first.as_secs_f64()),

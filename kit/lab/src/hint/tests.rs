@@ -1,6 +1,6 @@
 //! Tests the hints for each test, and the choice of the mistakes that explain a failure.
 
-use super::{hint, in_words, mistakes, pages, steps};
+use super::{format_mistakes, hint, mistakes, pages, steps};
 use crate::guide::Language::{self, Chinese, English};
 use crate::progress::Progress;
 use crate::select::SelectedTest;
@@ -47,7 +47,7 @@ fn explained(test: &str, failure: &Cause, clue: Option<ClueId>, language: Langua
     let pages = pages(&course, part, language);
     let (page, rows) =
         mistakes(&pages, failure, clue.map(ClueId::as_str).as_slice(), &course, test);
-    [page.path.clone(), in_words(&rows).replace('`', "")]
+    [page.path.clone(), format_mistakes(&rows).replace('`', "")]
 }
 
 #[test]

@@ -1,6 +1,6 @@
 //! Checks that the next step is the first one that is not done.
 
-use super::{all, first_not_done};
+use super::{first_not_done, overview};
 use crate::progress::Progress;
 use crate::run::results::Results;
 use crate::sample::{self, TempDirectory};
@@ -32,20 +32,20 @@ fn tasks_come_first_then_failures_then_what_never_ran() {
         line: 7,
         what: String::from("append"),
     };
-    let nothing = all(&course, &Progress::default(), from_ref(&task));
+    let nothing = overview(&course, &Progress::default(), from_ref(&task));
     assert!(nothing.contains("2A  part 2A    0/2 tests\n"), "{nothing}");
     assert!(nothing.contains("\nnext  2A, part 2A\n      make test-2A"), "{nothing}");
     let failed = progress(&course, "next-failed", Some("many_2a"));
     assert_eq!(failed.failure_of("many_2a").map(|it| it.headline).as_deref(), Some("lost entry 7"));
-    let failed = all(&course, &failed, from_ref(&task));
+    let failed = overview(&course, &failed, from_ref(&task));
     assert!(failed.contains("next  fix many_2a (lost entry 7)\n"), "{failed}");
     assert!(failed.contains("make test TEST=many_2a SEED=7  reproduces the failure\n"), "{failed}");
     let passed = progress(&course, "next-passed", None);
-    let open = all(&course, &passed, from_ref(&task));
+    let open = overview(&course, &passed, from_ref(&task));
     assert!(open.contains("next  2B has 1 open task\n      make tasks-2B "), "{open}");
     assert!(open.contains("the TODO comments of those that you have done\n"), "{open}");
     assert_eq!(first_not_done(&course, &passed, from_ref(&task)), "2B");
     assert_eq!(first_not_done(&course, &passed, &[]), "2A");
-    let done = all(&course, &passed, &[]);
+    let done = overview(&course, &passed, &[]);
     assert!(done.contains("next  everything is done\n"), "{done}");
 }

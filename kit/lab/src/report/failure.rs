@@ -6,7 +6,7 @@ use crate::picture;
 use crate::report::color::Colors;
 use crate::run::reproduce::{command_to_reproduce, command_to_shrink};
 use crate::select::SelectedTest;
-use crate::text::{after, counted, is_frame, printable, printable_up_to, short, wrapped};
+use crate::text::{after, counted, is_backtrace_line, printable, printable_up_to, short, wrapped};
 use course::{CauseKind, Run, RunVerdict, seed_with_version};
 use std::fs;
 use std::path::Path;
@@ -15,35 +15,35 @@ use trace::file;
 mod scene;
 
 /// The width of the column of labels.
-const LABELS: usize = 11;
+const LABEL_WIDTH: usize = 11;
 
 /// The maximum number of lines in a report, even if the solution or the test printed much more.
-const MOST_LINES: usize = 40;
+const MAX_LINES: usize = 40;
 
-/// A report shows at most `EVENTS` of the last events. Even if the rest of the report is long, it
-/// shows at least `LEAST_EVENTS`.
-const EVENTS: usize = 14;
-const LEAST_EVENTS: usize = 5;
+/// A report shows at most `MAX_EVENTS` of the last events. Even if the rest of the report is long, it
+/// shows at least `MIN_EVENTS`.
+const MAX_EVENTS: usize = 14;
+const MIN_EVENTS: usize = 5;
 
 /// The maximum number of lines that show the evidence for the message.
-const DETAILS: usize = 12;
+const MAX_DETAIL_LINES: usize = 12;
 
-/// If threads hang, at least `LEAST_THREADS` lines say what they are waiting for. Otherwise, at
-/// most `MOST_THREADS` lines do.
-const LEAST_THREADS: usize = 6;
-const MOST_THREADS: usize = 10;
+/// If threads hang, at least `MIN_THREAD_LINES` lines say what they are waiting for. Otherwise, at
+/// most `MAX_THREAD_LINES` lines do.
+const MIN_THREAD_LINES: usize = 6;
+const MAX_THREAD_LINES: usize = 10;
 
 /// The maximum number of lines that describe the servers if there are no events.
-const SERVERS: usize = 8;
+const MAX_SERVER_LINES: usize = 8;
 
 /// The maximum number of lines from a process that died without a report of its own.
-const REPORT_LINES: usize = 24;
+const MAX_OUTPUT_LINES: usize = 24;
 
 /// The maximum width of the heading. On a wider line, the seed at its end would be easy to miss.
-const HEADING: usize = 100;
+const MAX_HEADING_WIDTH: usize = 100;
 
 /// The maximum number of characters in a sentence.
-const SENTENCE: usize = 900;
+const MAX_SENTENCE_CHARS: usize = 900;
 
 /// A run that did not pass, with the other tests that failed for the same reason.
 #[derive(Debug, Clone, Copy)]
@@ -60,10 +60,10 @@ impl Failure<'_> {
     pub fn report(&self, colors: Colors, width: usize) -> String {
         let mut before = Lines::new(width);
         before.lines.push(self.heading(colors, width));
-        self.what(&mut before);
+        self.add_reason(&mut before);
         // The task says what is missing. Nothing else about the run would help.
         if self.run.open_task().is_some() {
-            self.hint(&mut before);
+            self.add_hint(&mut before);
             return before.text();
         }
         let (mut seen, mut next) = (Lines::new(width), Lines::new(width));
@@ -72,23 +72,23 @@ impl Failure<'_> {
         }
         self.next(&mut next);
         let left = |parts: [&Lines; 3]| {
-            MOST_LINES.saturating_sub(parts.iter().map(|part| part.lines.len()).sum())
+            MAX_LINES.saturating_sub(parts.iter().map(|part| part.lines.len()).sum())
         };
         match self.threads() {
             // If the test hangs, the threads explain more than the events before it.
             Some(threads) if self.hangs() => {
-                self.scene(&mut before, 0);
+                self.add_scene(&mut before, 0);
                 seen.add("threads", "what each thread is waiting for:");
-                let room = left([&before, &seen, &next]).max(LEAST_THREADS);
-                seen.as_they_are(threads.lines(), room);
+                let room = left([&before, &seen, &next]).max(MIN_THREAD_LINES);
+                seen.add_preformatted(threads.lines(), room);
             }
             threads => {
                 if let Some(threads) = threads {
                     seen.add("threads", "these are waiting, which may be normal or the cause:");
-                    seen.as_they_are(threads.lines(), MOST_THREADS);
+                    seen.add_preformatted(threads.lines(), MAX_THREAD_LINES);
                 }
                 let room = left([&before, &seen, &next]);
-                self.scene(&mut before, room);
+                self.add_scene(&mut before, room);
             }
         }
         [before.lines, seen.lines, next.lines].concat().concat()
@@ -110,24 +110,24 @@ impl Failure<'_> {
         };
         let used = word.len() + line.chars().count() + which.len();
         // If there is no room for the seed here, it is only at the end of the report.
-        let which = match width.min(HEADING).checked_sub(used) {
+        let which = match width.min(MAX_HEADING_WIDTH).checked_sub(used) {
             Some(space @ 2..) => format!("{:space$}{which}", ""),
             _ => String::new(),
         };
         format!("{}{line}{which}\n", colors.word(self.run))
     }
 
-    fn what(&self, lines: &mut Lines) {
+    fn add_reason(&self, lines: &mut Lines) {
         let run = self.run;
         if run.what.is_some() {
             lines.add("what", &run.in_full());
         }
         if let Some(failed_at) = &run.failed_at {
-            lines.as_they_are(failed_at.shown_by.lines(), DETAILS);
+            lines.add_preformatted(failed_at.shown_by.lines(), MAX_DETAIL_LINES);
         } else {
-            let report = run.report.lines().filter(|line| !is_frame(line));
+            let report = run.report.lines().filter(|line| !is_backtrace_line(line));
             let is_new = |line: &&str| run.what.as_deref() != Some(line.trim());
-            lines.as_they_are(report.filter(is_new), REPORT_LINES);
+            lines.add_preformatted(report.filter(is_new), MAX_OUTPUT_LINES);
         }
         if !self.also.is_empty() {
             lines.add("also in", &self.also.join(", "));
@@ -140,7 +140,7 @@ impl Failure<'_> {
 
     /// Adds the state of the servers and the last events. They come from the file of events, if
     /// there is one.
-    fn scene(&self, lines: &mut Lines, room: usize) {
+    fn add_scene(&self, lines: &mut Lines, room: usize) {
         let Some(failed_at) = &self.run.failed_at else { return };
         let trace = self.run.files.as_deref().map(|files| files.join(file::NAME));
         let trace = trace.and_then(|path| file::read_annotated(&path).ok());
@@ -148,7 +148,7 @@ impl Failure<'_> {
             Some(trace) => {
                 scene::describe(&trace, &self.run.failure_cause(), failed_at, lines, room)
             }
-            None => lines.as_they_are(failed_at.servers.lines(), SERVERS),
+            None => lines.add_preformatted(failed_at.servers.lines(), MAX_SERVER_LINES),
         }
     }
 
@@ -172,24 +172,24 @@ impl Failure<'_> {
             lines.command("shrink", &command);
         }
         match &run.files {
-            Some(kept) => files(kept, lines),
+            Some(kept) => add_files(kept, lines),
             None => lines.add("files", "not kept"),
         }
         if run.verdict.is_failure() {
-            self.hint(lines);
+            self.add_hint(lines);
         }
         if let Some(line) = run.failed_at.as_ref().and_then(|it| it.your_line.as_ref()) {
             lines.add("code", &format!("your code was last at {line}"));
         }
     }
 
-    fn hint(&self, lines: &mut Lines) {
+    fn add_hint(&self, lines: &mut Lines) {
         lines.command("hint", &format!("make hint TEST={}", self.selected.test.name));
     }
 }
 
 /// Names the files of a run, and the commands that show them.
-fn files(kept: &Path, lines: &mut Lines) {
+fn add_files(kept: &Path, lines: &mut Lines) {
     let files = short(kept);
     if kept.join(file::NAME).exists() {
         let latest = kept.with_file_name("../latest").canonicalize().ok();
@@ -206,7 +206,7 @@ fn files(kept: &Path, lines: &mut Lines) {
     let files = format!("{}/", files.display());
     lines.add(
         "files",
-        &match printed(kept) {
+        &match count_printed_lines(kept) {
             0 => files,
             count => format!("{files} (output.txt has {})", counted(count, "printed line")),
         },
@@ -214,7 +214,7 @@ fn files(kept: &Path, lines: &mut Lines) {
 }
 
 /// Counts the lines that the solution printed. They are between the test's heading and its failure.
-fn printed(kept: &Path) -> usize {
+fn count_printed_lines(kept: &Path) -> usize {
     let output = fs::read(kept.join("output.txt")).unwrap_or_default();
     let output = String::from_utf8_lossy(&output);
     let lines = output.lines().skip_while(|line| !line.ends_with(" ...")).skip(1);
@@ -244,18 +244,18 @@ impl Lines {
 
     /// Adds text that the user may copy. It stays on one line, however long it is.
     pub fn command(&mut self, label: &str, text: &str) {
-        self.lines.push(format!("{:<LABELS$}{}\n", format!("  {label}"), printable(text)));
+        self.lines.push(format!("{:<LABEL_WIDTH$}{}\n", format!("  {label}"), printable(text)));
     }
 
     /// Adds text after `before`, which need not be a label.
     fn add_after(&mut self, before: &str, text: &str) {
-        let indents = [before, ""].map(|before| format!("{before:<LABELS$}"));
-        self.wrap(&printable_up_to(text, SENTENCE), indents);
+        let indents = [before, ""].map(|before| format!("{before:<LABEL_WIDTH$}"));
+        self.wrap(&printable_up_to(text, MAX_SENTENCE_CHARS), indents);
     }
 
     /// Adds lines that keep their layout. If they take more than `most` lines, the last line says
     /// how many are left out.
-    fn as_they_are<'l>(&mut self, lines: impl Iterator<Item = &'l str>, most: usize) {
+    fn add_preformatted<'l>(&mut self, lines: impl Iterator<Item = &'l str>, most: usize) {
         let mut left: Vec<&str> = lines.collect();
         left.reverse();
         let end = self.lines.len() + most;

@@ -1,7 +1,7 @@
 //! Determines the verdict on a run from three sources: the report of the test's process (if it
 //! wrote one), the way the process ended, and its output.
 
-use crate::text::is_frame;
+use crate::text::is_backtrace_line;
 use course::{
     CANNOT_SET_UP, CANNOT_WRITE, Cause, CauseId, CauseKind, KillReason, ProcessExit, Run,
     RunVerdict,
@@ -75,7 +75,7 @@ impl ProcessEvidence<'_> {
 
 /// Returns the report of a process that left none: the last lines of its output.
 fn last_output(what: &str, output: &str) -> String {
-    let lines: Vec<&str> = output.lines().filter(|line| !is_frame(line)).collect();
+    let lines: Vec<&str> = output.lines().filter(|line| !is_backtrace_line(line)).collect();
     let last = &lines[lines.len().saturating_sub(REPORTED_OUTPUT_LINES)..];
     format!("{what}\nits last output:\n{}\n", last.join("\n"))
 }

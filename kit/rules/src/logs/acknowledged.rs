@@ -1,7 +1,7 @@
 //! The entries that a server has acknowledged, and its handlers that have not returned yet. Several
 //! rules use both.
 //!
-//! [`Held`] contains an entry only if the server has it **no matter in which order its open
+//! [`AckedEntries`] contains an entry only if the server has it **no matter in which order its open
 //! handlers run**:
 //!
 //! - An acknowledgement proves that the server had the entries when it decided, in the term of the
@@ -18,8 +18,8 @@
 //! So an entry that is held when a request arrives, and is not truncated before the reply, was in
 //! the log the whole time. Crashes change nothing, because an acknowledged entry was saved.
 
-use crate::rule::{At, Rule, Violation};
-use crate::view::Now;
+use crate::liveness::Actor;
+use crate::rule::{EventStamp, Rule, Violation};
 use std::sync::Arc;
 use trace::{Append, Call, Entries, Fact, Log};
 
@@ -30,24 +30,24 @@ pub(crate) struct Acknowledgement {
     term: u64,
     /// The leader that received the acknowledgement.
     to: usize,
-    at: At,
+    at: EventStamp,
 }
 
 /// Entries that a server acknowledged and must still have. All of them are in the log of the leader
 /// that received the last acknowledgement, because the last of them is (log matching).
 #[derive(Debug, Default, Clone)]
-pub(crate) struct Held {
+pub(crate) struct AckedEntries {
     pub log: Log,
     /// The latest acknowledgement of the last entry, and so of all entries.
-    told: Acknowledgement,
+    latest_ack: Acknowledgement,
 }
 
 /// An entry that a server acknowledged, and must have while a handler runs.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Claim {
+pub(crate) struct AckedEntry {
     pub index: u64,
     pub term: u64,
-    told: Acknowledgement,
+    latest_ack: Acknowledgement,
 }
 
 /// A handler that has not returned.
@@ -56,101 +56,101 @@ pub(crate) struct Handler {
     pub arrival: u64,
     pub call: Arc<Call>,
     /// AppendEntries: the index up to which an acknowledgement will count.
-    pub believed: u64,
+    pub trusted_up_to: u64,
     /// AppendEntries: the previous entry. RequestVote: the last entry. `None` if the entry was not
     /// in `held` when the request arrived, or has been truncated since.
-    pub claim: Option<Claim>,
+    pub claim: Option<AckedEntry>,
 }
 
 #[derive(Debug, Default, Clone)]
-pub(crate) struct Acknowledged {
-    held: Held,
+pub(crate) struct AckHistory {
+    held: AckedEntries,
     /// The highest term in which the server acknowledged entries.
     term: u64,
     pub open: Vec<Handler>,
 }
 
-impl Held {
-    pub(crate) fn last(&self) -> Claim {
+impl AckedEntries {
+    pub(crate) fn last(&self) -> AckedEntry {
         let (term, index) = self.log.end();
-        Claim { index, term, told: self.told }
+        AckedEntry { index, term, latest_ack: self.latest_ack }
     }
 
-    pub(crate) fn claim(&self, index: u64) -> Option<Claim> {
-        Some(Claim { index, term: self.log.term_at(index)?, told: self.told })
+    pub(crate) fn claim(&self, index: u64) -> Option<AckedEntry> {
+        Some(AckedEntry { index, term: self.log.term_at(index)?, latest_ack: self.latest_ack })
     }
 }
 
-impl Claim {
+impl AckedEntry {
     /// Reports that the server contradicts this acknowledgement by what it does now. `why` is the
     /// likely reason if it has not crashed since.
-    pub(crate) fn broken(self, rule: Rule, does: &str, why: &str, now: Now) -> Violation {
-        let Claim { index, term, told } = self;
+    pub(crate) fn violation(self, rule: Rule, does: &str, why: &str, now: Actor) -> Violation {
+        let AckedEntry { index, term, latest_ack } = self;
         let what = format!(
             "{} acknowledged entry {index} of term {term} to S{} at {}, but at {}{does}",
-            now.by, told.to, told.at, now.at,
+            now.by, latest_ack.to, latest_ack.at, now.at,
         );
-        now.contradicts(told.at, rule, what, ("entry", why))
+        now.contradiction(latest_ack.at, rule, what, ("entry", why))
     }
 }
 
-impl Acknowledged {
+impl AckHistory {
     /// Returns the entries that the server must have. Returns `None` if it acknowledged any in this
     /// term or a later one.
-    pub(crate) fn before(&self, term: u64) -> Option<&Held> {
+    pub(crate) fn before(&self, term: u64) -> Option<&AckedEntries> {
         (self.term < term).then_some(&self.held)
     }
 
     /// Called when a request has arrived, which may truncate the log even if the server has
     /// crashed. Returns the index up to which an acknowledgement of this request will count.
-    pub(crate) fn arrived(&mut self, fact: &Fact) -> u64 {
-        if fact.term() >= self.term && fact.term() != self.held.told.term {
-            self.cut(surviving(&self.held.log, fact));
+    pub(crate) fn on_arrived(&mut self, fact: &Fact) -> u64 {
+        if fact.term() >= self.term && fact.term() != self.held.latest_ack.term {
+            self.truncate_after(surviving_index(&self.held.log, fact));
         }
         // The request may be handled before or after each of the open ones.
         let append = Append::of(fact);
-        let mut believed = append.map_or(0, |append| append.last());
+        let mut trusted_up_to = append.map_or(0, |append| append.last());
         for handler in &mut self.open {
             let Some(earlier) = handler.call.fact.as_ref() else { continue };
             if earlier.term() < fact.term()
                 && let Some(earlier) = Append::of(earlier)
             {
-                handler.believed = handler.believed.min(surviving(&earlier, fact));
+                handler.trusted_up_to = handler.trusted_up_to.min(surviving_index(&earlier, fact));
             } else if earlier.term() > fact.term()
                 && let Some(append) = append
             {
-                believed = believed.min(surviving(&append, earlier));
+                trusted_up_to = trusted_up_to.min(surviving_index(&append, earlier));
             }
         }
-        believed
+        trusted_up_to
     }
 
     /// Called when a handler has returned.
-    pub(crate) fn close(&mut self, arrival: u64) -> Option<Handler> {
+    pub(crate) fn on_handler_returned(&mut self, arrival: u64) -> Option<Handler> {
         let place = self.open.iter().position(|handler| handler.arrival == arrival)?;
         Some(self.open.swap_remove(place))
     }
 
     /// Called when the server has acknowledged the entries that this handler received.
-    pub(crate) fn add(&mut self, handler: &Handler, at: At) {
+    pub(crate) fn add(&mut self, handler: &Handler, at: EventStamp) {
         let Some(append) = Append::of_call(&handler.call) else { return };
         self.term = self.term.max(append.term);
-        if handler.believed < append.previous_index {
+        if handler.trusted_up_to < append.previous_index {
             return;
         }
         if let Some(different) = self.held.log.first_difference(&append) {
-            self.cut(different.saturating_sub(1));
+            self.truncate_after(different.saturating_sub(1));
         }
         let to = handler.call.sender().map_or(0, |leader| leader.server);
-        if self.held.log.add(&append, handler.believed) {
-            self.held.told = Acknowledgement { term: append.term, to, at };
+        if self.held.log.add(&append, handler.trusted_up_to) {
+            self.held.latest_ack = Acknowledgement { term: append.term, to, at };
         }
     }
 
     /// Records that the entries after this index may be gone.
-    fn cut(&mut self, keep: u64) {
+    fn truncate_after(&mut self, keep: u64) {
         if keep < self.held.log.last() {
-            self.held.log.cut(keep);
+            self.held.log.truncate_after(keep);
             for handler in &mut self.open {
                 handler.claim = handler.claim.filter(|claim| claim.index <= keep);
             }
@@ -169,7 +169,7 @@ impl Acknowledged {
 /// - If the request begins after these entries end, it removes none of them.
 /// - If the request is a snapshot whose last entry is among these, the entries after it stay
 ///   (figure 13, rule 6). Any other snapshot may replace the whole log.
-fn surviving(entries: &impl Entries, request: &Fact) -> u64 {
+fn surviving_index(entries: &impl Entries, request: &Fact) -> u64 {
     if let Some(append) = Append::of(request) {
         if append.last() < entries.first() {
             return 0;

@@ -49,12 +49,12 @@ impl Configurations {
             && let (Some(members), Some(entry)) = (self.asked.remove(server), entry)
         {
             self.entries.insert(*entry, members);
-            self.log_ends(server.server, entry.1, *entry);
+            self.record_log_end(server.server, entry.1, *entry);
         }
     }
 
     /// Called when a candidate or leader has this as its last entry: the index, then the term.
-    pub(crate) fn log_ends(&mut self, server: usize, term: u64, last: (u64, u64)) {
+    pub(crate) fn record_log_end(&mut self, server: usize, term: u64, last: (u64, u64)) {
         let known = self.logs.entry(server).or_default();
         *known = (term, last).max(*known);
     }
@@ -88,6 +88,6 @@ pub(crate) fn names(servers: &[usize]) -> String {
 }
 
 /// Returns ` of S0 S1 S2`, or nothing if all servers are members.
-pub(crate) fn of_whom(members: &[usize], servers: usize) -> String {
+pub(crate) fn members_suffix(members: &[usize], servers: usize) -> String {
     if members.len() == servers { String::new() } else { format!(" of{}", names(members)) }
 }

@@ -16,63 +16,63 @@
 //! a crash, because the log survived. A refusal in a term below the request's proves nothing.
 
 use super::acknowledged::Handler;
-use super::known::Known;
-use crate::rule::{At, Rule, Violation};
-use crate::view::Now;
+use super::commit_knowledge::CommitKnowledge;
+use crate::liveness::Actor;
+use crate::rule::{EventStamp, Rule, Violation};
 use std::collections::BTreeMap;
 use trace::{Append, Call, Entries};
 
 /// What a server received in one term.
 #[derive(Debug, Clone, Copy, Default)]
-struct Heard {
+struct TermReceipts {
     /// The highest commit index that arrived in this term or an earlier one.
     commit: u64,
     /// The last entry of the requests that were not refused.
     matched: u64,
     /// When the server last heard from a leader in this term.
-    at: At,
+    at: EventStamp,
 }
 
 #[derive(Debug, Clone, Default)]
 pub(crate) struct FollowerCommits {
-    terms: BTreeMap<u64, Heard>,
+    terms: BTreeMap<u64, TermReceipts>,
     /// The highest index that the server may apply.
-    allowed: u64,
+    max_applicable: u64,
     /// The latest term in which the server heard from a leader.
     pub term: u64,
 }
 
 impl FollowerCommits {
-    pub(crate) fn arrived(&mut self, append: &Append, at: At) {
-        self.learn(append.term, |heard| {
+    pub(crate) fn on_arrived(&mut self, append: &Append, at: EventStamp) {
+        self.update_allowed_index(append.term, |heard| {
             heard.commit = heard.commit.max(append.commit);
             heard.at = at;
         });
     }
 
     /// Called when the server has accepted a request, or may have.
-    pub(crate) fn accepted(&mut self, call: &Call) {
+    pub(crate) fn on_accepted(&mut self, call: &Call) {
         if let Some(append) = Append::of_call(call) {
             let last = append.last();
-            self.learn(append.term, |heard| heard.matched = heard.matched.max(last));
+            self.update_allowed_index(append.term, |heard| heard.matched = heard.matched.max(last));
         }
     }
 
-    fn learn(&mut self, term: u64, how: impl FnOnce(&mut Heard)) {
+    fn update_allowed_index(&mut self, term: u64, how: impl FnOnce(&mut TermReceipts)) {
         self.term = self.term.max(term);
         let below = self.terms.range(..term).next_back().map_or(0, |(_, heard)| heard.commit);
-        let new = Heard { commit: below, ..Heard::default() };
+        let new = TermReceipts { commit: below, ..TermReceipts::default() };
         how(self.terms.entry(term).or_insert(new));
         let mut commit = 0;
         for (_, heard) in self.terms.range_mut(term..) {
             heard.commit = heard.commit.max(commit);
             commit = heard.commit;
-            self.allowed = self.allowed.max(heard.commit.min(heard.matched));
+            self.max_applicable = self.max_applicable.max(heard.commit.min(heard.matched));
         }
     }
 
     /// Whether the server may apply this index.
-    pub(crate) fn allows(&self, index: u64, open: &[Handler], known: &Known) -> bool {
+    pub(crate) fn allows(&self, index: u64, open: &[Handler], known: &CommitKnowledge) -> bool {
         let allows = |handler: &Handler| {
             let Some(append) = Append::of_call(&handler.call) else { return false };
             let commit = self.terms.get(&append.term).map_or(0, |heard| heard.commit);
@@ -80,16 +80,17 @@ impl FollowerCommits {
         };
         // The server may also have committed the index as a leader, or through a snapshot.
         known.is_alone
-            || index <= self.allowed.max(known.snapshot).max(known.counted)
+            || index <= self.max_applicable.max(known.snapshot).max(known.counted)
             || open.iter().any(allows)
     }
 
     /// Reports that the server applied an entry that it may not apply yet.
-    pub(crate) fn broken(&self, index: u64, Now { by, at, .. }: Now) -> Violation {
-        let FollowerCommits { terms, allowed, term } = self;
-        let Heard { commit, matched, at: since } = terms.get(term).copied().unwrap_or_default();
+    pub(crate) fn violation(&self, index: u64, Actor { by, at, .. }: Actor) -> Violation {
+        let FollowerCommits { terms, max_applicable, term } = self;
+        let TermReceipts { commit, matched, at: since } =
+            terms.get(term).copied().unwrap_or_default();
         let what = format!(
-            "{by} applied entry {index} at {at}, but may apply entries only up to {allowed}. In \
+            "{by} applied entry {index} at {at}, but may apply entries only up to {max_applicable}. In \
              term {term}, the latest in which it heard from a leader, it learned commit index \
              {commit} and accepted entries up to {matched}"
         );

@@ -26,17 +26,17 @@
 //! with it.
 
 use super::acknowledged::Handler;
-use super::configurations::{Members, of_whom};
-use super::known::Known;
-use crate::rule::{At, Rule, Violation};
-use crate::view::{Now, quorum};
+use super::commit_knowledge::CommitKnowledge;
+use super::configurations::{Members, members_suffix};
+use crate::liveness::{Actor, quorum};
+use crate::rule::{EventStamp, Rule, Violation};
 use std::fmt::Write;
 use std::time::Duration;
 use trace::{Append, Call, Entries, Incarnation};
 
 /// After this time, a leader has handled a reply that was delivered to it, even if its threads are
 /// delayed.
-const MOMENT: Duration = Duration::from_millis(50);
+const REPLY_HANDLING_TIME: Duration = Duration::from_millis(50);
 
 /// The latest leadership of a server.
 #[derive(Debug, Clone, Default)]
@@ -45,15 +45,15 @@ pub(crate) struct LeaderCommits {
     pub term: u64,
     /// For each server: the index and the term of the last entry that it acknowledged in this term,
     /// and when the reply with that acknowledgement was delivered.
-    matches: Vec<((u64, u64), At)>,
+    matches: Vec<((u64, u64), EventStamp)>,
     /// The members that the leader may go by. The most likely ones are the last.
     pub configurations: Vec<Members>,
     /// The index Q that the first lines of this file define.
     counted: u64,
     /// The value of Q when an earlier message was sent, and the time of that message.
-    earlier: (u64, At),
+    earlier: (u64, EventStamp),
     /// The highest index that the leader did not commit, although a majority had acknowledged it to
-    /// the leader a [`MOMENT`] before.
+    /// the leader a [`REPLY_HANDLING_TIME`] before.
     held_back: u64,
 }
 
@@ -79,7 +79,7 @@ impl LastAcknowledged {
 
     /// Returns the last entry that the reply to a request may report. `open` contains the server's
     /// running handlers.
-    pub(crate) fn reported(&self, append: &Append, open: &[Handler]) -> (u64, u64) {
+    pub(crate) fn reportable_entry(&self, append: &Append, open: &[Handler]) -> (u64, u64) {
         let open = open.iter().filter_map(|handler| Append::of_call(&handler.call));
         let open = open.filter(|it| it.term == append.term).map(|it| last(&it));
         let told = (self.in_term == append.term).then_some(self.entry);
@@ -108,7 +108,11 @@ impl LeaderCommits {
 
     /// Called when a server leads a term. Returns whether that is new. A delayed message from an
     /// earlier term changes nothing.
-    pub(crate) fn leads(&mut self, Incarnation { number, .. }: Incarnation, term: u64) -> bool {
+    pub(crate) fn record_leadership(
+        &mut self,
+        Incarnation { number, .. }: Incarnation,
+        term: u64,
+    ) -> bool {
         let is_new = (number, term) > (self.number, self.term);
         if is_new {
             *self = LeaderCommits { number, term, ..LeaderCommits::new(self.matches.len()) };
@@ -117,9 +121,11 @@ impl LeaderCommits {
     }
 
     /// Notes whether a leader has held back a commit index that it could have sent.
-    pub(crate) fn sends(&mut self, append: &Append, Now { by, at, .. }: Now) {
+    pub(crate) fn record_commit_sent(&mut self, append: &Append, Actor { by, at, .. }: Actor) {
         let (counted, since) = self.earlier;
-        if (self.number, self.term) != (by.number, append.term) || at.since(since) < MOMENT {
+        if (self.number, self.term) != (by.number, append.term)
+            || at.since(since) < REPLY_HANDLING_TIME
+        {
             return;
         }
         if append.commit < counted {
@@ -130,7 +136,7 @@ impl LeaderCommits {
 
     /// Returns the highest index that a majority acknowledged to this leader, not counting the
     /// leader itself.
-    pub(crate) fn by_others(&self) -> u64 {
+    pub(crate) fn acked_by_others(&self) -> u64 {
         let mut matches: Vec<u64> = self.matches.iter().map(|((index, _), _)| *index).collect();
         matches.sort_unstable();
         let below = matches.len().saturating_sub(quorum(matches.len()));
@@ -140,12 +146,12 @@ impl LeaderCommits {
     /// Called when a leader is about to see that a peer has acknowledged entries. `peer` contains
     /// the peer's number and the last entry that it may have reported
     /// ([`LastAcknowledged::reported`]).
-    pub(crate) fn delivered(
+    pub(crate) fn on_delivered(
         &mut self,
         append: &Append,
         peer: Option<(usize, (u64, u64))>,
-        known: &mut Known,
-        now: Now,
+        known: &mut CommitKnowledge,
+        now: Actor,
     ) {
         if (self.number, self.term) != (now.by.number, append.term) {
             return;
@@ -163,7 +169,7 @@ impl LeaderCommits {
     }
 
     /// Counts what a majority has, under each possible configuration.
-    pub(crate) fn count(&mut self, leader: usize, known: &mut Known) {
+    pub(crate) fn count(&mut self, leader: usize, known: &mut CommitKnowledge) {
         for members in &self.configurations {
             let others = members.iter().filter(|member| **member != leader);
             let matches = others.filter_map(|member| Some(self.matches.get(*member)?.0));
@@ -180,14 +186,19 @@ impl LeaderCommits {
     }
 
     /// Returns a violation if a leader may not send this commit index.
-    pub(crate) fn sent(&self, commit: u64, known: &Known, now: Now) -> Option<Violation> {
+    pub(crate) fn on_sent(
+        &self,
+        commit: u64,
+        known: &CommitKnowledge,
+        now: Actor,
+    ) -> Option<Violation> {
         let may_send = commit <= known.committed();
-        if may_send { None } else { self.broken(("sent commit index", commit), now) }
+        if may_send { None } else { self.violation(("sent commit index", commit), now) }
     }
 
     /// Reports that a leader committed an entry that it may not commit.
-    pub(crate) fn broken(&self, (did, commit): (&str, u64), now: Now) -> Option<Violation> {
-        let Now { by, at, .. } = now;
+    pub(crate) fn violation(&self, (did, commit): (&str, u64), now: Actor) -> Option<Violation> {
+        let Actor { by, at, .. } = now;
         let (term, counted) = (self.term(by)?, self.counted);
         let members = self.configurations.last()?;
         let mut what = format!("{by}, leader of term {term}, {did} {commit} at {at}, but ");
@@ -198,7 +209,7 @@ impl LeaderCommits {
             what += "no entry of its own term is on a majority";
             Rule::CommitsOwnTerm
         } else {
-            let whom = of_whom(members, self.matches.len());
+            let whom = members_suffix(members, self.matches.len());
             let _ = write!(what, "a majority{whom} has the entries only up to {counted}");
             Rule::CommitsMajority
         };

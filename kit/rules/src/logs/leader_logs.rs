@@ -7,31 +7,31 @@
 //! to remember the lowest and the highest index seen for each term. No entry can be from a later
 //! term than the message.
 
-use crate::rule::{At, Rule, Violation};
-use crate::view::Now;
+use crate::liveness::Actor;
+use crate::rule::{EventStamp, Rule, Violation};
 use std::collections::BTreeMap;
 use trace::TermRun;
 
 /// Where the entries of a term were seen.
 #[derive(Debug, Clone, Copy)]
-struct Seen {
+struct SeenRange {
     first: u64,
     last: u64,
     /// When the latest of these entries were seen.
-    at: At,
+    at: EventStamp,
 }
 
 /// For each term: the leader, and the entries in its log, as its messages show them.
 #[derive(Debug, Default)]
-pub(crate) struct LeaderLogs(BTreeMap<u64, (usize, BTreeMap<u64, Seen>)>);
+pub(crate) struct LeaderLogs(BTreeMap<u64, (usize, BTreeMap<u64, SeenRange>)>);
 
 impl LeaderLogs {
     /// Called when the leader of a term sends a message, which shows that it has these entries.
-    pub(crate) fn sent(
+    pub(crate) fn on_sent(
         &mut self,
         term: u64,
         runs: impl Iterator<Item = TermRun>,
-        now: Now,
+        now: Actor,
     ) -> Option<Violation> {
         let (leader, entries) = self.0.entry(term).or_insert((now.by.server, BTreeMap::new()));
         if *leader != now.by.server {
@@ -40,27 +40,27 @@ impl LeaderLogs {
         }
         for run in runs {
             if run.term > term {
-                return Some(from_the_future(term, run, now));
+                return Some(entry_from_later_term(term, run, now));
             }
-            let seen = Seen { first: run.first, last: run.last, at: now.at };
+            let seen = SeenRange { first: run.first, last: run.last, at: now.at };
             let known = entries.entry(run.term).or_insert(seen);
             if run.first < known.first || known.last < run.last {
                 let (first, last) = (known.first.min(run.first), known.last.max(run.last));
-                *known = Seen { first, last, at: now.at };
+                *known = SeenRange { first, last, at: now.at };
             }
             let (first, last) = (known.first, known.last);
             let below = entries.range(..run.term).next_back();
             let below = below.filter(|(_, other)| other.last >= first);
             let above = entries.range(run.term..).nth(1).filter(|(_, other)| other.first <= last);
             if let Some(other) = below.or(above) {
-                return Some(differs(term, run, other, now));
+                return Some(conflicting_entry(term, run, other, now));
             }
         }
         None
     }
 }
 
-fn from_the_future(term: u64, run: TermRun, Now { by, at, .. }: Now) -> Violation {
+fn entry_from_later_term(term: u64, run: TermRun, Actor { by, at, .. }: Actor) -> Violation {
     let what = format!(
         "{by}, leader of term {term}, sent entry {} of term {} at {at}: an entry cannot have a \
          later term than its leader",
@@ -69,11 +69,11 @@ fn from_the_future(term: u64, run: TermRun, Now { by, at, .. }: Now) -> Violatio
     Violation::of(Rule::AppendOnly, what, [])
 }
 
-fn differs(
+fn conflicting_entry(
     term: u64,
     run: TermRun,
-    (other, seen): (&u64, &Seen),
-    Now { by, at, .. }: Now,
+    (other, seen): (&u64, &SeenRange),
+    Actor { by, at, .. }: Actor,
 ) -> Violation {
     let what = format!(
         "{by}, leader of term {term}, sent {} of term {other} by {}, but at {at} it sent {} of \

@@ -11,35 +11,36 @@
 //! A message that begins among the entries of a term does not show where they begin, only that they
 //! begin at that index or before it. The same applies to a snapshot's last entry.
 
+use crate::liveness::Actor;
 use crate::rule::{Rule, Violation};
-use crate::view::Now;
 use std::collections::BTreeMap;
 use std::fmt;
 use trace::{Append, TermRun};
 
 /// Where the entries of a term begin.
 #[derive(Debug, Clone, Copy)]
-struct Beginning {
+struct TermStart {
     /// The index of the first entry, or the lowest index seen.
     index: u64,
     /// The term of the entry before the first one, once seen.
     before: Option<u64>,
     /// The server that showed this, and when.
-    shown: Now,
+    witness: Actor,
 }
 
 #[derive(Debug, Default)]
-pub(crate) struct LogMatching(BTreeMap<u64, Beginning>);
+pub(crate) struct LogMatching(BTreeMap<u64, TermStart>);
 
 impl LogMatching {
     /// Called when a server sends entries of its log.
-    pub(crate) fn sent(&mut self, append: &Append, now: Now) -> Option<Violation> {
+    pub(crate) fn on_sent(&mut self, append: &Append, now: Actor) -> Option<Violation> {
         let Append { previous_index, previous_term, .. } = *append;
-        let mut violation = self.begins(previous_term, previous_index, None, now);
+        let mut violation = self.record_term_start(previous_term, previous_index, None, now);
         let mut before = previous_term;
-        for TermRun { term, first, .. } in append.brought() {
+        for TermRun { term, first, .. } in append.carried_runs() {
             if term != before {
-                violation = violation.or_else(|| self.begins(term, first, Some(before), now));
+                violation =
+                    violation.or_else(|| self.record_term_start(term, first, Some(before), now));
             }
             before = term;
         }
@@ -52,7 +53,7 @@ impl LogMatching {
         let (mut end, mut latest) = last;
         // The entries of the latest term begin after this one, or the log has another one there.
         while term < latest && (1..=end).contains(&index) {
-            let Beginning { index: first, before, .. } = *self.0.get(&latest)?;
+            let TermStart { index: first, before, .. } = *self.0.get(&latest)?;
             if first <= index {
                 return Some(false);
             }
@@ -64,14 +65,14 @@ impl LogMatching {
     /// Called when the entries of a term begin at this index, after an entry of the term `before`.
     /// If the message does not show that entry, they may also begin earlier.
     #[inline]
-    pub(crate) fn begins(
+    pub(crate) fn record_term_start(
         &mut self,
         term: u64,
         index: u64,
         before: Option<u64>,
-        now: Now,
+        now: Actor,
     ) -> Option<Violation> {
-        let new = Beginning { index, before, shown: now };
+        let new = TermStart { index, before, witness: now };
         let known = self.0.entry(term).or_insert(new);
         let agree = match (known.before, new.before) {
             (None, None) => true,
@@ -80,7 +81,7 @@ impl LogMatching {
             (Some(before), Some(now)) => (known.index, before) == (new.index, now),
         };
         if !agree {
-            return Some(differ(term, known, &new));
+            return Some(mismatch(term, known, &new));
         }
         if known.before.is_none() && (new.before.is_some() || new.index < known.index) {
             *known = new;
@@ -89,8 +90,8 @@ impl LogMatching {
     }
 }
 
-fn differ(term: u64, known: &Beginning, new: &Beginning) -> Violation {
-    let (earlier, now) = (known.shown, new.shown);
+fn mismatch(term: u64, known: &TermStart, new: &TermStart) -> Violation {
+    let (earlier, now) = (known.witness, new.witness);
     let what = format!(
         "{} sent a log at {} in which the entries of term {term} {known}, but {} sent one at {} in \
          which they {new}: the entries of a term must begin at the same place in every log",
@@ -99,7 +100,7 @@ fn differ(term: u64, known: &Beginning, new: &Beginning) -> Violation {
     Violation::of(Rule::LogMatching, what, [earlier.at, now.at])
 }
 
-impl fmt::Display for Beginning {
+impl fmt::Display for TermStart {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(formatter, "begin at index {}", self.index)?;
         match self.before {

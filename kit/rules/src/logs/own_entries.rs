@@ -21,10 +21,10 @@
 //! without a fact counts as granted. That may put the moment too early, and then a save after it
 //! clears the leader. The rule ends when a test names the members, because it counts all servers.
 
-use super::known::Known;
+use super::commit_knowledge::CommitKnowledge;
 use super::leader_commits::LeaderCommits;
-use crate::rule::{At, Rule, Violation};
-use crate::view::Now;
+use crate::liveness::Actor;
+use crate::rule::{EventStamp, Rule, Violation};
 use std::collections::BTreeSet;
 use trace::Fact;
 
@@ -36,12 +36,12 @@ struct Election {
     /// The servers whose votes were delivered, not counting the candidate itself.
     voters: BTreeSet<usize>,
     /// When these servers and the candidate first formed a majority.
-    won: Option<Moment>,
+    won_at: Option<SaveCheckpoint>,
 }
 
 #[derive(Debug, Clone, Copy)]
-struct Moment {
-    at: At,
+struct SaveCheckpoint {
+    at: EventStamp,
     saves: u64,
     /// The highest index that the server may have committed by then.
     committed: u64,
@@ -52,18 +52,18 @@ pub(crate) struct OwnEntries {
     pub saves: u64,
     election: Election,
     /// Whether a test has named the members.
-    pub is_over: bool,
+    pub is_disabled: bool,
 }
 
 impl OwnEntries {
     /// Called when a candidate is about to see a vote in this term, or a reply that may be a vote.
-    pub(crate) fn delivered(
+    pub(crate) fn on_delivered(
         &mut self,
         term: u64,
         voter: Option<usize>,
         reply: Option<&Fact>,
-        (quorum, known): (usize, &Known),
-        Now { by, at, .. }: Now,
+        (quorum, known): (usize, &CommitKnowledge),
+        Actor { by, at, .. }: Actor,
     ) {
         let election = &mut self.election;
         if (by.number, term) > (election.number, election.term) {
@@ -76,8 +76,9 @@ impl OwnEntries {
         }
         // An unknown voter is counted under a number that no server has.
         election.voters.insert(voter.unwrap_or(usize::MAX));
-        if election.won.is_none() && election.voters.len() + 1 >= quorum {
-            election.won = Some(Moment { at, saves: self.saves, committed: known.committed() });
+        if election.won_at.is_none() && election.voters.len() + 1 >= quorum {
+            election.won_at =
+                Some(SaveCheckpoint { at, saves: self.saves, committed: known.committed() });
         }
     }
 
@@ -87,24 +88,25 @@ impl OwnEntries {
         &self,
         (did, index): (&str, u64),
         commits: &LeaderCommits,
-        known: &Known,
-        Now { by, at, .. }: Now,
+        known: &CommitKnowledge,
+        Actor { by, at, .. }: Actor,
     ) -> Option<Violation> {
         let (election, term) = (&self.election, commits.term(by)?);
-        let won = election.won.filter(|_| (election.number, election.term) == (by.number, term))?;
-        if self.saves > won.saves || self.is_over {
+        let won_at =
+            election.won_at.filter(|_| (election.number, election.term) == (by.number, term))?;
+        if self.saves > won_at.saves || self.is_disabled {
             return None;
         }
-        let by_others = commits.by_others();
-        if index <= known.told().max(won.committed).max(by_others) {
+        let by_others = commits.acked_by_others();
+        if index <= known.reported_commit().max(won_at.committed).max(by_others) {
             return None;
         }
         let what = format!(
             "{by}, leader of term {term}, {did} {index} at {at}, but had saved nothing since it \
              was elected at {}. Without its own log, a majority has the entries only up to \
              {by_others}: were its own entries saved?",
-            won.at,
+            won_at.at,
         );
-        Some(Violation::of(Rule::SavedFirst, what, [won.at]))
+        Some(Violation::of(Rule::SavedFirst, what, [won_at.at]))
     }
 }

@@ -6,39 +6,43 @@
 //! the server's own service took it, in any incarnation. A leader's snapshot is recorded before the
 //! handler starts.
 
-use crate::rule::{At, Rule, Violation};
-use crate::view::Now;
+use crate::liveness::Actor;
+use crate::rule::{EventStamp, Rule, Violation};
 use std::collections::BTreeSet;
 
 #[derive(Debug, Default, Clone)]
 pub(crate) struct Snapshots {
     /// The last index that this incarnation of the service has applied, and when.
-    pub latest: (u64, At),
+    pub latest: (u64, EventStamp),
     /// The last indexes of the snapshots that the server received from a leader, or took.
-    pub got: BTreeSet<u64>,
+    pub received: BTreeSet<u64>,
 }
 
 impl Snapshots {
     /// Called when the service has received a command.
-    pub(crate) fn applied(&mut self, index: u64, at: At) {
+    pub(crate) fn on_applied(&mut self, index: u64, at: EventStamp) {
         self.latest = self.latest.max((index, at));
     }
 
     /// Called when the service has received a snapshot.
-    pub(crate) fn handed_up(&mut self, index: u64, Now { by, at, .. }: Now) -> Option<Violation> {
+    pub(crate) fn on_snapshot_applied(
+        &mut self,
+        index: u64,
+        Actor { by, at, .. }: Actor,
+    ) -> Option<Violation> {
         let (applied, when) = self.latest;
         let what = if index < applied {
             format!(
                 "{by} gave its service the snapshot up to index {index} at {at}, but the service \
                  had already applied index {applied} at {when}",
             )
-        } else if !self.got.contains(&index) {
+        } else if !self.received.contains(&index) {
             format!(
                 "{by} gave its service a snapshot up to index {index} at {at}, but no leader sent \
                  it that snapshot, and its service did not take it",
             )
         } else {
-            self.applied(index, at);
+            self.on_applied(index, at);
             return None;
         };
         Some(Violation::of(Rule::Snapshots, what, [when]))

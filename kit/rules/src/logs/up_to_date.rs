@@ -7,18 +7,18 @@
 //! may have voted for the candidate, then acknowledged its entries, and granted a late duplicate of
 //! the request.
 
-use super::acknowledged::{Acknowledged, Claim, Handler, Held};
+use super::acknowledged::{AckHistory, AckedEntries, AckedEntry, Handler};
+use crate::liveness::Actor;
 use crate::rule::{Rule, Violation};
-use crate::view::Now;
 use trace::Fact;
 
 /// Returns the claim by which the answer to this request will be judged. `last` is the candidate's
 /// last entry: the term, then the index.
-pub(crate) fn claim(term: u64, last: (u64, u64), logs: &Acknowledged) -> Option<Claim> {
-    logs.before(term).map(Held::last).filter(|own| last < (own.term, own.index))
+pub(crate) fn claim(term: u64, last: (u64, u64), logs: &AckHistory) -> Option<AckedEntry> {
+    logs.before(term).map(AckedEntries::last).filter(|own| last < (own.term, own.index))
 }
 
-pub(crate) fn granted(handler: &Handler, now: Now) -> Option<Violation> {
+pub(crate) fn on_granted(handler: &Handler, now: Actor) -> Option<Violation> {
     let claim = handler.claim?;
     let Some(Fact::RequestVote { term, candidate, last_index, last_term }) = handler.call.fact
     else {
@@ -28,5 +28,5 @@ pub(crate) fn granted(handler: &Handler, now: Now) -> Option<Violation> {
         " it voted in term {term} for S{candidate}, whose last entry is {last_index} of term \
          {last_term}"
     );
-    Some(claim.broken(Rule::UpToDate, &does, "", now))
+    Some(claim.violation(Rule::UpToDate, &does, "", now))
 }

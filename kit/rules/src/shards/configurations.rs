@@ -11,23 +11,23 @@
 //! owners. The shard controller is linearizable, so it has only one configuration with each number.
 //! The order of events does not matter.
 
-use super::telling::{Shard, Telling, group};
+use super::shard_report::{Shard, ShardReport, group};
+use crate::liveness::Actor;
 use crate::rule::{Rule, Violation};
-use crate::view::Now;
 use std::collections::BTreeMap;
 
 /// The configurations that the servers have reported.
 #[derive(Debug, Default)]
 pub(super) struct Configurations {
     /// The owners of the shards in each configuration, and the first report of them.
-    owners: BTreeMap<u64, (Vec<u64>, Now)>,
+    owners: BTreeMap<u64, (Vec<u64>, Actor)>,
     /// For each group: the configurations that one of its servers has adopted.
-    taken: BTreeMap<u64, BTreeMap<u64, Now>>,
+    adopted: BTreeMap<u64, BTreeMap<u64, Actor>>,
     /// For each group: the last configuration up to which it adopted all configurations in order.
     /// What a server reports after its crash does not count.
-    in_order: BTreeMap<u64, u64>,
+    adopted_in_order: BTreeMap<u64, u64>,
     /// For each server: the last configuration that its current incarnation has adopted.
-    pub(super) last: BTreeMap<usize, (u64, Now)>,
+    pub(super) last: BTreeMap<usize, (u64, Actor)>,
     /// The first time that a group went back or skipped a configuration: a likely cause if the test
     /// fails.
     pub(super) out_of_order: Option<Violation>,
@@ -36,7 +36,7 @@ pub(super) struct Configurations {
 /// A report about a shard, and the configurations that are known so far.
 #[derive(Clone, Copy)]
 pub(super) struct Report<'a> {
-    pub(super) telling: Telling<'a>,
+    pub(super) current: ShardReport<'a>,
     pub(super) shard: Shard,
     pub(super) configurations: &'a Configurations,
 }
@@ -52,20 +52,20 @@ impl Configurations {
 
     /// Whether some group owns the shard in each configuration between its own and `other`, so that
     /// its contents pass from one group to the next.
-    pub(super) fn is_handed_on(&self, shard: Shard, other: u64) -> bool {
+    pub(super) fn is_always_owned_until(&self, shard: Shard, other: u64) -> bool {
         let (from, to) = (shard.configuration.min(other), shard.configuration.max(other));
         let owner = |configuration| self.owner(Shard { configuration, ..shard });
         (from..=to).all(|configuration| owner(configuration).is_some_and(|owner| owner != 0))
     }
 
     /// Whether a group has adopted every configuration before this one.
-    pub(super) fn took_all_before(&self, gid: u64, configuration: u64) -> bool {
-        self.in_order.get(&gid).copied().unwrap_or(0).saturating_add(1) >= configuration
+    pub(super) fn adopted_all_before(&self, gid: u64, configuration: u64) -> bool {
+        self.adopted_in_order.get(&gid).copied().unwrap_or(0).saturating_add(1) >= configuration
     }
 
     /// Returns the latest configuration below this one that a group has adopted, and when.
-    fn latest(&self, gid: u64, below: u64) -> Option<(&u64, &Now)> {
-        self.taken.get(&gid)?.range(..below).next_back()
+    fn latest(&self, gid: u64, below: u64) -> Option<(&u64, &Actor)> {
+        self.adopted.get(&gid)?.range(..below).next_back()
     }
 
     /// Returns the configuration that a group had before it adopted this one, or 0 if none is
@@ -75,33 +75,34 @@ impl Configurations {
     }
 
     /// Called when a server has adopted a configuration.
-    pub(super) fn configured(
+    pub(super) fn on_configured(
         &mut self,
-        telling: Telling<'_>,
+        current: ShardReport<'_>,
         number: u64,
         owners: &[u64],
     ) -> Option<Violation> {
         let mut problem = None;
-        if telling.now.is_up {
-            let in_order = self.in_order.entry(telling.gid).or_default();
-            *in_order += u64::from(in_order.checked_add(1) == Some(number));
-            let strays =
-                self.goes_back(telling, number).or_else(|| self.leaves_out(telling, number));
+        if current.now.is_up {
+            let adopted_in_order = self.adopted_in_order.entry(current.gid).or_default();
+            *adopted_in_order += u64::from(adopted_in_order.checked_add(1) == Some(number));
+            let strays = self
+                .check_not_backwards(current, number)
+                .or_else(|| self.check_none_skipped(current, number));
             self.out_of_order = self.out_of_order.take().or(strays);
-            problem = self.differs(telling, number, owners);
+            problem = self.check_same_as_first(current, number, owners);
         }
-        let taken = self.taken.entry(telling.gid).or_default();
-        taken.entry(number).or_insert(telling.now);
+        let adopted = self.adopted.entry(current.gid).or_default();
+        adopted.entry(number).or_insert(current.now);
         problem
     }
 
-    fn goes_back(&mut self, telling: Telling<'_>, number: u64) -> Option<Violation> {
-        let now = (number, telling.now);
-        let (before, earlier) = self.last.insert(telling.now.by.server, now)?;
+    fn check_not_backwards(&mut self, current: ShardReport<'_>, number: u64) -> Option<Violation> {
+        let now = (number, current.now);
+        let (before, earlier) = self.last.insert(current.now.by.server, now)?;
         if number >= before {
             return None;
         }
-        let (name, at) = (telling.name(), telling.now.at);
+        let (name, at) = (current.name(), current.now.at);
         let what = format!(
             "{name} adopted configuration {number} at {at}, but had already adopted {before} at {}",
             earlier.at
@@ -109,8 +110,8 @@ impl Configurations {
         Some(Violation::of(Rule::NextConfiguration, what, [earlier.at, at]))
     }
 
-    fn leaves_out(&self, telling: Telling<'_>, number: u64) -> Option<Violation> {
-        let (name, at, gid) = (telling.name(), telling.now.at, telling.gid);
+    fn check_none_skipped(&self, current: ShardReport<'_>, number: u64) -> Option<Violation> {
+        let (name, at, gid) = (current.name(), current.now.at, current.gid);
         let latest = self.latest(gid, number);
         let before = number.checked_sub(1).filter(|before| *before > 0)?;
         let had_been = match latest {
@@ -126,16 +127,21 @@ impl Configurations {
         Some(Violation::of(Rule::NextConfiguration, what, earlier.into_iter().chain([at])))
     }
 
-    fn differs(&mut self, telling: Telling<'_>, number: u64, owners: &[u64]) -> Option<Violation> {
-        let told = || (owners.to_vec(), telling.now);
+    fn check_same_as_first(
+        &mut self,
+        current: ShardReport<'_>,
+        number: u64,
+        owners: &[u64],
+    ) -> Option<Violation> {
+        let told = || (owners.to_vec(), current.now);
         let (first, earlier) = self.owners.entry(number).or_insert_with(told);
         if first == owners {
             return None;
         }
         let differing = (0..).find(|shard| first.get(*shard) != owners.get(*shard))?;
         let owner = |owners: &[u64]| group(owners.get(differing).copied().unwrap_or(0));
-        let (name, at, owner_now) = (telling.name(), telling.now.at, owner(owners));
-        let (other, before, owner) = (telling.name_of(*earlier), earlier.at, owner(first));
+        let (name, at, owner_now) = (current.name(), current.now.at, owner(owners));
+        let (other, before, owner) = (current.name_of(*earlier), earlier.at, owner(first));
         let what = format!(
             "{name} adopted configuration {number} at {at} with {owner_now} as the owner of shard \
              {differing}, but {other} had adopted it at {before} with {owner}"

@@ -27,9 +27,9 @@
 //! another reason in the meantime, that deletion is the likely cause.
 
 use super::configurations::Report;
-use super::telling::{Shard, group};
+use super::shard_report::{Shard, group};
+use crate::liveness::Actor;
 use crate::rule::{Rule, Violation};
-use crate::view::Now;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Bound;
 use trace::ShardFact;
@@ -44,9 +44,9 @@ pub(super) struct Moves {
     /// The shards that some server has installed.
     installed: BTreeSet<Shard>,
     /// The first deletion that was too early, if installations are reported at all.
-    pub(super) too_early: Option<Violation>,
+    pub(super) early_deletion: Option<Violation>,
     /// For each server: the last thing that its current incarnation did with each shard.
-    pub(super) last: BTreeMap<usize, BTreeMap<usize, Last>>,
+    pub(super) last: BTreeMap<usize, BTreeMap<usize, LastAction>>,
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -55,70 +55,79 @@ struct Contents {
     digest: u64,
     /// [`GAVE_UP`] or "installed".
     did: &'static str,
-    first: Now,
+    first: Actor,
 }
 
 #[derive(Debug, Clone, Copy)]
-pub(super) struct Last {
+pub(super) struct LastAction {
     configuration: u64,
     /// "installed it", "written to it".
     done: &'static str,
-    earlier: Now,
+    earlier: Actor,
 }
 
 impl Moves {
     /// Called when a server has installed the contents of a shard.
-    pub(super) fn installed(&mut self, report: Report<'_>, digest: u64) -> Option<Violation> {
+    pub(super) fn on_installed(&mut self, report: Report<'_>, digest: u64) -> Option<Violation> {
         self.installed.insert(report.shard);
-        let too_early = self.too_early.take();
-        let replaces = self.replaces(report);
-        self.did(report, "installed it");
-        too_early.or(replaces).or_else(|| self.differs(report, digest, "installed"))
+        let early_deletion = self.early_deletion.take();
+        let replaces = self.check_replaces_nothing(report);
+        self.record_action(report, "installed it");
+        early_deletion
+            .or(replaces)
+            .or_else(|| self.check_same_as_first(report, digest, "installed"))
     }
 
     /// Called when a server has deleted the contents of a shard that it gave up.
-    pub(super) fn deleted(&mut self, report: Report<'_>) -> Option<Violation> {
-        let Report { telling, shard, configurations } = report;
+    pub(super) fn on_deleted(&mut self, report: Report<'_>) -> Option<Violation> {
+        let Report { current, shard, configurations } = report;
         let owner = configurations.owner(shard).filter(|owner| *owner != 0)?;
         let Shard { number, configuration } = shard;
-        let had_it = configurations.before(telling.gid, configuration);
+        let had_it = configurations.before(current.gid, configuration);
         let since = Bound::Excluded(Shard { configuration: had_it, number });
         let until = Bound::Included(Shard { configuration: u64::MAX, number });
-        if !telling.now.is_up || self.installed.range((since, until)).next().is_some() {
+        if !current.now.is_up || self.installed.range((since, until)).next().is_some() {
             return None;
         }
-        let (name, at, owner) = (telling.name(), telling.now.at, group(owner));
+        let (name, at, owner) = (current.name(), current.now.at, group(owner));
         let what = format!(
             "{name} deleted shard {number} at {at}, but no server of {owner}, which has owned it \
              since configuration {configuration}, had reported installing it"
         );
         let violation = Violation::of(Rule::DeletedLast, what, [at]);
         if self.installed.is_empty() {
-            self.too_early.get_or_insert(violation);
+            self.early_deletion.get_or_insert(violation);
             return None;
         }
         Some(violation)
     }
 
     /// Notes what a server has done with a shard.
-    pub(super) fn did(&mut self, Report { telling, shard, .. }: Report<'_>, done: &'static str) {
-        if telling.now.is_up {
+    pub(super) fn record_action(
+        &mut self,
+        Report { current, shard, .. }: Report<'_>,
+        done: &'static str,
+    ) {
+        if current.now.is_up {
             let Shard { number, configuration } = shard;
-            let last = Last { configuration, done, earlier: telling.now };
-            self.last.entry(telling.now.by.server).or_default().insert(number, last);
+            let last = LastAction { configuration, done, earlier: current.now };
+            self.last.entry(current.now.by.server).or_default().insert(number, last);
         }
     }
 
     /// Returns a violation if this incarnation has already installed the shard or written to it, in
     /// this configuration or a later one.
-    fn replaces(&self, Report { telling, shard, .. }: Report<'_>) -> Option<Violation> {
+    fn check_replaces_nothing(
+        &self,
+        Report { current, shard, .. }: Report<'_>,
+    ) -> Option<Violation> {
         let Shard { number, configuration } = shard;
-        let last = self.last.get(&telling.now.by.server)?.get(&number)?;
-        if !telling.now.is_up || last.configuration < configuration {
+        let last = self.last.get(&current.now.by.server)?.get(&number)?;
+        if !current.now.is_up || last.configuration < configuration {
             return None;
         }
-        let (name, at, before) = (telling.name(), telling.now.at, last.earlier.at);
-        let Last { done, configuration: latest, .. } = last;
+        let (name, at, before) = (current.name(), current.now.at, last.earlier.at);
+        let LastAction { done, configuration: latest, .. } = last;
         let what = format!(
             "{name} installed shard {number} of configuration {configuration} at {at}, but had \
              already {done} in configuration {latest} at {before}"
@@ -128,37 +137,37 @@ impl Moves {
 
     /// Called when a server has given up or installed a shard. Returns a violation if its contents
     /// differ from those that were reported before.
-    pub(super) fn differs(
+    pub(super) fn check_same_as_first(
         &mut self,
-        Report { telling, shard, configurations }: Report<'_>,
+        Report { current, shard, configurations }: Report<'_>,
         digest: u64,
         did: &'static str,
     ) -> Option<Violation> {
-        if !telling.now.is_up || !ShardFact::is_digest_of_values(digest) {
+        if !current.now.is_up || !ShardFact::is_digest_of_values(digest) {
             return None;
         }
         let Shard { number, configuration } = shard;
-        let all_in_order = |gid| configurations.took_all_before(gid, configuration);
+        let all_in_order = |gid| configurations.adopted_all_before(gid, configuration);
         let told = self.contents.entry(shard).or_default();
         let known = told.iter().find(|known| {
-            let is_one_log = known.gid == telling.gid;
+            let is_one_log = known.gid == current.gid;
             known.digest != digest
-                && (is_one_log || all_in_order(known.gid) && all_in_order(telling.gid))
+                && (is_one_log || all_in_order(known.gid) && all_in_order(current.gid))
         });
         let Some(known) = known else {
-            if told.iter().all(|known| known.gid != telling.gid) {
-                told.push(Contents { gid: telling.gid, digest, did, first: telling.now });
+            if told.iter().all(|known| known.gid != current.gid) {
+                told.push(Contents { gid: current.gid, digest, did, first: current.now });
             }
             return None;
         };
-        let restart = match telling.now.crashed {
+        let restart = match current.now.crashed {
             Some(at) if did == GAVE_UP => {
                 format!("; it crashed at {at}: did it recover all of its state?")
             }
             _ => String::new(),
         };
-        let (name, at) = (telling.name(), telling.now.at);
-        let (other, before, its) = (telling.name_of(known.first), known.first.at, known.did);
+        let (name, at) = (current.name(), current.now.at);
+        let (other, before, its) = (current.name_of(known.first), known.first.at, known.did);
         let what = format!(
             "{name} {did} shard {number} in configuration {configuration} at {at}, but its values \
              differ from those that {other} {its} at {before}{restart}"

@@ -18,7 +18,7 @@ fn a_rule_is_broken_or_all_is_legal() {
         let about = expected.split(": ").next()?;
         let what = match about {
             "suspicion" => rules.suspicion().map(|it| it.what.clone()),
-            "untold" => rules.untold(),
+            "untold" => rules.missing_facts(),
             _ => return None,
         };
         Some(format!("{about}: {}", what.as_deref().unwrap_or("nothing")))
@@ -38,7 +38,7 @@ fn absurd_numbers_do_no_harm() {
             format!("deleted shard {other}"),
         ];
         let lines = deeds.map(|deed| format!("100.0 101.1 {deed} c{configuration}\n")).concat();
-        let trace = story::trace(&format!("groups C 100 101\n{lines}"));
+        let trace = trace_text::trace(&format!("groups C 100 101\n{lines}"));
         // In the second pass, the rules do not know these servers.
         for groups in [&trace.header.groups[..], &trace.header.groups[..1]] {
             let mut rules = ShardRules::new(groups);

@@ -18,15 +18,15 @@
 //! is lost.
 
 use super::configurations::Report;
-use super::telling::{Shard, Telling, group};
-use crate::rule::{At, Rule, Violation};
-use crate::view::Now;
+use super::shard_report::{Shard, ShardReport, group};
+use crate::liveness::Actor;
+use crate::rule::{EventStamp, Rule, Violation};
 use std::collections::BTreeMap;
 
 /// The writes that the servers have reported.
 #[derive(Debug, Default)]
 pub(super) struct Writes {
-    accepted: BTreeMap<Request, Accepted>,
+    accepted: BTreeMap<Request, AcceptedWrite>,
     /// For each shard: a write in the latest configuration that has any.
     latest: BTreeMap<usize, Write>,
 }
@@ -43,26 +43,26 @@ struct Write {
     gid: u64,
     configuration: u64,
     /// The first report of this write.
-    first: Now,
+    first: Actor,
 }
 
 #[derive(Debug, Default)]
-struct Accepted {
+struct AcceptedWrite {
     /// The first report by a server that had not crashed.
     write: Option<Write>,
     /// For each server that applied it: the last incarnation that did so, and when.
-    by: BTreeMap<usize, Now>,
+    by: BTreeMap<usize, Actor>,
 }
 
 impl Writes {
     /// Called when a server has applied a write that was not a duplicate.
-    pub(super) fn wrote(&mut self, report: Report<'_>, request: Request) -> Option<Violation> {
-        let Report { telling, shard, configurations } = report;
+    pub(super) fn on_write(&mut self, report: Report<'_>, request: Request) -> Option<Violation> {
+        let Report { current, shard, configurations } = report;
         let Shard { number, configuration } = shard;
-        let (gid, now) = (telling.gid, telling.now);
-        let write = Write { gid, configuration, first: telling.now };
-        let Accepted { write: accepted, by } = self.accepted.entry(request).or_default();
-        let is_new = !by.keys().any(|server| telling.servers[*server].gid == Some(gid));
+        let (gid, now) = (current.gid, current.now);
+        let write = Write { gid, configuration, first: current.now };
+        let AcceptedWrite { write: accepted, by } = self.accepted.entry(request).or_default();
+        let is_new = !by.keys().any(|server| current.servers[*server].gid == Some(gid));
         // When the same incarnation applied the write before, if it did.
         let before = by.get(&now.by.server).filter(|it| it.by == now.by).map(|it| it.at);
         if before.is_none() {
@@ -72,34 +72,35 @@ impl Writes {
             return None;
         }
         let first = *accepted.get_or_insert(write);
-        let is_handed_on = |other: &Write| configurations.is_handed_on(shard, other.configuration);
-        let twice =
-            is_twice(telling, request, (write, first), before).filter(|_| is_handed_on(&first));
+        let is_always_owned_until =
+            |other: &Write| configurations.is_always_owned_until(shard, other.configuration);
+        let twice = check_accepted_once(current, request, (write, first), before)
+            .filter(|_| is_always_owned_until(&first));
 
         let later = self.latest.get(&number).filter(|latest| latest.configuration > configuration);
         let late = later
-            .filter(|later| is_new && later.gid != gid && is_handed_on(later))
-            .map(|later| is_late(telling, shard, *later));
+            .filter(|later| is_new && later.gid != gid && is_always_owned_until(later))
+            .map(|later| check_not_outdated(current, shard, *later));
         if later.is_none() {
             self.latest.insert(number, write);
         }
-        twice.or_else(|| not_its_own(telling, shard, configurations.owner(shard)?)).or(late)
+        twice.or_else(|| check_ownership(current, shard, configurations.owner(shard)?)).or(late)
     }
 }
 
 /// Returns a violation if another group or configuration accepted the write first, or the same
 /// incarnation applied it before.
-fn is_twice(
-    telling: Telling<'_>,
+fn check_accepted_once(
+    current: ShardReport<'_>,
     Request { client, sequence }: Request,
     (write, first): (Write, Write),
-    before: Option<At>,
+    before: Option<EventStamp>,
 ) -> Option<Violation> {
-    let (name, at) = (telling.name(), telling.now.at);
+    let (name, at) = (current.name(), current.now.at);
     let (own, other) = (write.configuration, first.configuration);
     let (who, earlier) = match before {
         _ if (first.gid, other) != (write.gid, own) => {
-            (telling.name_of(first.first), first.first.at)
+            (current.name_of(first.first), first.first.at)
         }
         Some(before) => (name, before),
         None => return None,
@@ -112,9 +113,9 @@ fn is_twice(
     Some(Violation::of(Rule::AcceptedOnce, what, [earlier]))
 }
 
-fn is_late(telling: Telling<'_>, shard: Shard, later: Write) -> Violation {
-    let (name, at, Shard { number, configuration }) = (telling.name(), telling.now.at, shard);
-    let (other, before) = (telling.name_of(later.first), later.first.at);
+fn check_not_outdated(current: ShardReport<'_>, shard: Shard, later: Write) -> Violation {
+    let (name, at, Shard { number, configuration }) = (current.name(), current.now.at, shard);
+    let (other, before) = (current.name_of(later.first), later.first.at);
     let what = format!(
         "{name} wrote to shard {number} in configuration {configuration} at {at}, but {other} had \
          already written to it in configuration {} at {before}: a group must stop serving a shard \
@@ -124,11 +125,11 @@ fn is_late(telling: Telling<'_>, shard: Shard, later: Write) -> Violation {
     Violation::of(Rule::OneWriter, what, [before])
 }
 
-fn not_its_own(telling: Telling<'_>, shard: Shard, owner: u64) -> Option<Violation> {
-    if owner == telling.gid {
+fn check_ownership(current: ShardReport<'_>, shard: Shard, owner: u64) -> Option<Violation> {
+    if owner == current.gid {
         return None;
     }
-    let (name, at, owner) = (telling.name(), telling.now.at, group(owner));
+    let (name, at, owner) = (current.name(), current.now.at, group(owner));
     let Shard { number, configuration } = shard;
     let what = format!(
         "{name} wrote to shard {number} at {at}, but {owner} owns it in configuration \

@@ -1,7 +1,7 @@
 //! Clients of a service (Lab 3). Their messages have no facts. So the events only show the server
 //! that received an operation, and that server's role in Raft.
 
-use super::known::Known;
+use super::cluster_state::ClusterState;
 use course::Situation;
 use std::collections::BTreeMap;
 use trace::{Call, Failure, Incarnation, Party};
@@ -17,18 +17,18 @@ pub(super) struct Clients {
 
 impl Clients {
     /// Called when a client begins or ends an operation.
-    pub(super) fn begins(&mut self, client: usize) {
+    pub(super) fn on_operation_boundary(&mut self, client: usize) {
         self.at_leader.remove(&client);
     }
 
-    pub(super) fn arrived(
+    pub(super) fn on_arrived(
         &mut self,
         call: &Call,
         arrival: u64,
         at: Incarnation,
-        known: &mut Known,
+        known: &mut ClusterState,
     ) {
-        let (Some(Party::Client(client)), term) = (call.from, known.leads_term(at.server)) else {
+        let (Some(Party::Client(client)), term) = (call.from, known.led_term(at.server)) else {
             return;
         };
         if term == 0 || !known.is_up(at) {
@@ -45,7 +45,7 @@ impl Clients {
     }
 
     /// Called when a handler has returned.
-    pub(super) fn answered(&mut self, arrival: u64, known: &mut Known) {
+    pub(super) fn on_answered(&mut self, arrival: u64, known: &mut ClusterState) {
         if let Some((server, term)) = self.open.remove(&arrival)
             && known.is_up(server)
             && known.servers[server.server].term > term
@@ -56,7 +56,7 @@ impl Clients {
 }
 
 /// Called when a call returns without a reply.
-pub(super) fn failed(call: &Call, why: Failure, known: &mut Known) {
+pub(super) fn on_failed(call: &Call, why: Failure, known: &mut ClusterState) {
     if matches!(call.from, Some(Party::Client(_))) && why == Failure::ReplyLost {
         known.reached.add(Situation::ClientRepliesLost);
     }

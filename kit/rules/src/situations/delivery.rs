@@ -1,7 +1,7 @@
 //! What the network does to requests: it duplicates them, reorders them, or delivers them after the
 //! sender has crashed or the receiver has restarted.
 
-use super::known::Known;
+use super::cluster_state::ClusterState;
 use course::Situation;
 use std::collections::BTreeMap;
 use trace::{Append, Call};
@@ -9,7 +9,7 @@ use trace::{Append, Call};
 #[derive(Debug, Default)]
 pub(super) struct Delivery {
     /// The calls that the network delivers twice, and whether one copy has arrived.
-    doubled: Vec<(u64, bool)>,
+    duplicated: Vec<(u64, bool)>,
     /// For each pair of servers: the leader's term, and the number of the latest request with
     /// entries that has arrived.
     latest: BTreeMap<(usize, usize), (u64, u64)>,
@@ -17,19 +17,19 @@ pub(super) struct Delivery {
 
 impl Delivery {
     /// Called when the network is going to deliver this request twice.
-    pub(super) fn doubled(&mut self, call: &Call) {
-        self.doubled.push((call.number, false));
+    pub(super) fn on_duplicated(&mut self, call: &Call) {
+        self.duplicated.push((call.number, false));
     }
 
-    pub(super) fn arrived(&mut self, call: &Call, at: usize, known: &mut Known) {
+    pub(super) fn on_arrived(&mut self, call: &Call, at: usize, known: &mut ClusterState) {
         if call.sender().is_some_and(|sender| !known.is_up(sender)) {
             known.reached.add(Situation::SenderCrashed);
         }
-        if known.is_from_before(call.number, at) {
+        if known.predates_restart(call.number, at) {
             known.reached.add(Situation::ReceiverRestarted);
         }
         if !known.reached.has(Situation::Duplicates)
-            && let Some((_, once)) = self.doubled.iter_mut().find(|(it, _)| *it == call.number)
+            && let Some((_, once)) = self.duplicated.iter_mut().find(|(it, _)| *it == call.number)
             && std::mem::replace(once, true)
         {
             known.reached.add(Situation::Duplicates);

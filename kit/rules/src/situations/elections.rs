@@ -1,6 +1,6 @@
 //! Votes and candidates (5.2, 5.4.1).
 
-use super::known::Known;
+use super::cluster_state::ClusterState;
 use course::Situation;
 use std::collections::BTreeMap;
 use trace::{Call, Incarnation};
@@ -27,7 +27,7 @@ struct Vote {
 
 impl Elections {
     /// Called when a server asks for votes in a term. It has voted for itself.
-    pub(super) fn stands(&mut self, by: Incarnation, term: u64, known: &mut Known) {
+    pub(super) fn on_candidacy(&mut self, by: Incarnation, term: u64, known: &mut ClusterState) {
         if term > self.term {
             let has_lost = |votes: &usize| votes + 1 < known.quorum();
             if self.contested && self.candidates.values().all(has_lost) {
@@ -39,24 +39,24 @@ impl Elections {
         if term == self.term {
             self.candidates.entry(by.server).or_default();
         }
-        self.votes_for(by, by.server, term);
+        self.record_vote(by, by.server, term);
     }
 
-    pub(super) fn granted(&mut self, by: Incarnation, candidate: usize, term: u64) {
+    pub(super) fn on_granted(&mut self, by: Incarnation, candidate: usize, term: u64) {
         if term == self.term
             && self.vote(by.server).term != term
             && let Some(votes) = self.candidates.get_mut(&candidate)
         {
             *votes += 1;
         }
-        self.votes_for(by, candidate, term);
+        self.record_vote(by, candidate, term);
     }
 
     fn vote(&self, server: usize) -> Vote {
         self.votes.get(&server).copied().unwrap_or_default()
     }
 
-    fn votes_for(&mut self, by: Incarnation, candidate: usize, term: u64) {
+    fn record_vote(&mut self, by: Incarnation, candidate: usize, term: u64) {
         if term > self.vote(by.server).term {
             self.votes.insert(by.server, Vote { term, candidate, number: by.number });
         }
@@ -64,7 +64,13 @@ impl Elections {
 
     /// Called when a server has refused its vote in the candidate's own term. `last` is the
     /// candidate's last entry: first the term, then the index.
-    pub(super) fn refused(&mut self, by: usize, term: u64, last: (u64, u64), known: &mut Known) {
+    pub(super) fn on_refused(
+        &mut self,
+        by: usize,
+        term: u64,
+        last: (u64, u64),
+        known: &mut ClusterState,
+    ) {
         let has_voted = self.vote(by).term == term;
         self.contested |= has_voted && term == self.term;
         if !has_voted && last < known.servers[by].log.end() {
@@ -73,7 +79,13 @@ impl Elections {
     }
 
     /// Called when a request for a vote has arrived.
-    pub(super) fn asked(&self, call: &Call, at: Incarnation, term: u64, known: &mut Known) {
+    pub(super) fn on_vote_requested(
+        &self,
+        call: &Call,
+        at: Incarnation,
+        term: u64,
+        known: &mut ClusterState,
+    ) {
         let vote = self.vote(at.server);
         let is_another = call.sender().is_some_and(|candidate| candidate.server != vote.candidate);
         if vote.term == term && vote.number < at.number && is_another {
@@ -81,7 +93,7 @@ impl Elections {
         }
     }
 
-    pub(super) fn started(&self, server: usize, known: &mut Known) {
+    pub(super) fn on_started(&self, server: usize, known: &mut ClusterState) {
         let vote = self.vote(server);
         if known.has_run(server) && vote.term > 0 && vote.term == known.servers[server].term {
             known.reached.add(Situation::VotersRestarted);

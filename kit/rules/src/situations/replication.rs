@@ -1,6 +1,6 @@
 //! Conflicts and commits (5.3, 5.4.2).
 
-use super::known::Known;
+use super::cluster_state::ClusterState;
 use course::Situation;
 use std::collections::BTreeMap;
 use trace::{Append, Call, Entries};
@@ -15,7 +15,7 @@ pub(super) struct Replication {
 impl Replication {
     /// Called when a follower lacks the previous entry, and refuses the request in the leader's
     /// term.
-    pub(super) fn refused(&mut self, by: usize, append: &Append, known: &mut Known) {
+    pub(super) fn on_refused(&mut self, by: usize, append: &Append, known: &mut ClusterState) {
         if append.previous_index == 0 {
             return;
         }
@@ -28,10 +28,10 @@ impl Replication {
 }
 
 /// Called when a leader sends entries of its log, and its commit index.
-pub(super) fn sent(by: usize, append: &Append, known: &mut Known) {
+pub(super) fn on_sent(by: usize, append: &Append, known: &mut ClusterState) {
     let log = &mut known.servers[by].log;
     if !append.entry_terms.is_empty() {
-        log.take(append);
+        log.merge(append);
     }
     let next = known.committed.saturating_add(1);
     if append.commit >= next
@@ -40,13 +40,13 @@ pub(super) fn sent(by: usize, append: &Append, known: &mut Known) {
         known.reached.add(Situation::OldCommitted);
     }
     known.committed = known.committed.max(append.commit);
-    known.knows_committed(by, append.commit);
+    known.record_commit(by, append.commit);
 }
 
 /// Called when a leader learns that a follower has these entries.
-pub(super) fn delivered(call: &Call, to: usize, known: &mut Known) {
+pub(super) fn on_delivered(call: &Call, to: usize, known: &mut ClusterState) {
     let (Some(append), Some(peer)) = (Append::of_call(call), call.to) else { return };
-    if append.term != known.leads_term(to) || known.reached.has(Situation::OldOnMajority) {
+    if append.term != known.led_term(to) || known.reached.has(Situation::OldOnMajority) {
         return;
     }
     let (quorum, leader) = (known.quorum(), &mut known.servers[to]);

@@ -1,18 +1,18 @@
 //! Snapshots (7, figure 13).
 
-use super::known::Known;
+use super::cluster_state::ClusterState;
 use course::Situation;
 use std::collections::BTreeMap;
 use trace::{Append, Call, Entries, Fact};
 
 #[derive(Debug, Default)]
 pub(super) struct Snapshots {
-    latest: BTreeMap<usize, Latest>,
+    latest: BTreeMap<usize, LatestRequests>,
 }
 
 /// The requests that have arrived at a server from its latest leader.
 #[derive(Debug, Default)]
-struct Latest {
+struct LatestRequests {
     /// The leader's term, and its number.
     leader: (u64, usize),
     /// The call number of its latest request with entries.
@@ -23,7 +23,13 @@ struct Latest {
 
 impl Snapshots {
     /// Called when a leader's request has arrived.
-    pub(super) fn arrived(&mut self, call: &Call, fact: &Fact, at: usize, known: &mut Known) {
+    pub(super) fn on_arrived(
+        &mut self,
+        call: &Call,
+        fact: &Fact,
+        at: usize,
+        known: &mut ClusterState,
+    ) {
         let (Some(from), append) = (call.sender(), Append::of(fact)) else { return };
         if append.is_some_and(|append| append.entry_terms.is_empty()) {
             return;
@@ -31,7 +37,7 @@ impl Snapshots {
         let latest = self.latest.entry(at).or_default();
         let leader = (fact.term(), from.server);
         if leader > latest.leader {
-            *latest = Latest { leader, ..Latest::default() };
+            *latest = LatestRequests { leader, ..LatestRequests::default() };
         }
         let (own, other) = match append {
             Some(_) => (&mut latest.append, latest.snapshot),

@@ -1,22 +1,22 @@
 //! Finds the request that a client is waiting for.
 
 use super::{Clue, ClueId, seconds};
-use crate::cluster::ShownCluster;
+use crate::cluster::ClusterState;
 use std::collections::BTreeMap;
 use std::time::Duration;
 use trace::{Event, Party, Role, What};
 
 /// A client that has waited for less time may still get its answer.
-const WAITS: Duration = Duration::from_secs(5);
+const MIN_CLIENT_WAIT: Duration = Duration::from_secs(5);
 
 /// The operations that are in progress.
 #[derive(Default)]
 pub(super) struct Clients {
-    waiting: BTreeMap<usize, Waiting>,
+    waiting: BTreeMap<usize, PendingOperation>,
 }
 
 /// An operation of one client.
-struct Waiting {
+struct PendingOperation {
     since: Duration,
     /// The number of requests that the client has sent.
     requests: usize,
@@ -28,15 +28,15 @@ struct Request {
     call: u64,
     rpc: String,
     /// The server that the request reached, the time, and the term that this server led, if any.
-    with: Option<(usize, Duration, Option<u64>)>,
-    is_over: bool,
+    arrival: Option<(usize, Duration, Option<u64>)>,
+    has_returned: bool,
 }
 
 impl Clients {
-    pub(super) fn see(&mut self, event: &Event, cluster: &ShownCluster) {
+    pub(super) fn see(&mut self, event: &Event, cluster: &ClusterState) {
         match &event.what {
             What::Called { client, .. } => {
-                let waiting = Waiting { since: event.at, requests: 0, last: None };
+                let waiting = PendingOperation { since: event.at, requests: 0, last: None };
                 self.waiting.insert(*client, waiting);
             }
             What::Returned { client, .. } => drop(self.waiting.remove(client)),
@@ -47,7 +47,7 @@ impl Clients {
                 if let What::Sent { .. } = what {
                     let (call, rpc) = (call.number, call.rpc.to_string());
                     waiting.requests += 1;
-                    waiting.last = Some(Request { call, rpc, with: None, is_over: false });
+                    waiting.last = Some(Request { call, rpc, arrival: None, has_returned: false });
                 }
                 if let Some(last) = waiting.last.as_mut().filter(|last| last.call == call.number) {
                     last.see(event, cluster);
@@ -58,8 +58,10 @@ impl Clients {
 
     /// Returns a clue about the client that has waited longest. The others are usually waiting for
     /// the same thing.
-    pub(super) fn clue(&self, now: Duration, cluster: &ShownCluster) -> Option<Clue> {
-        let waits = |(_, waiting): &(&usize, &Waiting)| now.saturating_sub(waiting.since) >= WAITS;
+    pub(super) fn clue(&self, now: Duration, cluster: &ClusterState) -> Option<Clue> {
+        let waits = |(_, waiting): &(&usize, &PendingOperation)| {
+            now.saturating_sub(waiting.since) >= MIN_CLIENT_WAIT
+        };
         let waiting: Vec<_> = self.waiting.iter().filter(waits).collect();
         let (client, longest) = waiting.iter().min_by_key(|(_, waiting)| waiting.since)?;
         let others = match waiting.len() - 1 {
@@ -73,29 +75,31 @@ impl Clients {
 }
 
 impl Request {
-    fn see(&mut self, event: &Event, cluster: &ShownCluster) {
+    fn see(&mut self, event: &Event, cluster: &ClusterState) {
         match &event.what {
             What::Arrived { at_server, .. } => {
                 let server = cluster.servers.get(at_server.server);
                 let led = server.filter(|server| server.role == Role::Leader).map(|it| it.term);
-                self.with = Some((at_server.server, event.at, led));
+                self.arrival = Some((at_server.server, event.at, led));
             }
             What::Answered { .. } | What::Delivered { .. } | What::Failed { .. } => {
-                self.is_over = true;
+                self.has_returned = true;
             }
             _ => {}
         }
     }
 }
 
-impl Waiting {
-    fn clue(&self, cluster: &ShownCluster) -> Clue {
+impl PendingOperation {
+    fn clue(&self, cluster: &ClusterState) -> Clue {
         let since = seconds(self.since);
         match &self.last {
             None => {
                 Clue::new(ClueId::ClientSendsNothing, format!("has sent no request since {since}"))
             }
-            Some(Request { rpc, with: Some((server, at, led)), is_over: false, .. }) => {
+            Some(Request {
+                rpc, arrival: Some((server, at, led)), has_returned: false, ..
+            }) => {
                 let (name, known) =
                     (cluster.header.server_name(*server), &cluster.servers[*server]);
                 let leads = known.role == Role::Leader && Some(known.term) == *led;

@@ -1,21 +1,21 @@
 //! Finds the reason why nobody is elected.
 
 use super::{Clue, ClueId, names, seconds};
-use crate::cluster::ShownCluster;
+use crate::cluster::ClusterState;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 use trace::file::Header;
 use trace::{Call, Event, Fact, What};
 
 /// Servers that start elections this close together cannot have heard from each other.
-const AT_ONCE: Duration = Duration::from_millis(5);
+const SIMULTANEOUS_WITHIN: Duration = Duration::from_millis(5);
 
 /// Something that happens in fewer terms may be an accident of the network.
-const TERMS: usize = 3;
+const MIN_TERMS: usize = 3;
 
 /// A candidate asks all other servers at the same time. A request that comes this much later has
 /// waited for something.
-const LATER: Duration = Duration::from_millis(100);
+const MAX_REQUEST_GAP: Duration = Duration::from_millis(100);
 
 /// The elections of one group.
 #[derive(Default)]
@@ -35,7 +35,7 @@ pub(super) struct Elections {
 }
 
 impl Elections {
-    pub(super) fn see(&mut self, event: &Event, cluster: &ShownCluster) {
+    pub(super) fn see(&mut self, event: &Event, cluster: &ClusterState) {
         let Some(call) = event.what.call() else { return };
         let (Some(from), Some(to)) = (call.sender().map(|it| it.server), call.to) else { return };
         match (&event.what, &call.fact) {
@@ -50,7 +50,7 @@ impl Elections {
                 self.voted.insert((*term, to));
             }
             (What::Answered { fact: Some(Fact::Vote { term, .. }), .. }, _)
-                if is_as_good(call, *term, to, cluster) =>
+                if is_candidate_up_to_date(call, *term, to, cluster) =>
             {
                 self.refused.entry((to, from)).or_default().push(*term);
             }
@@ -67,25 +67,25 @@ impl Elections {
     }
 
     pub(super) fn clue(&self, now: Duration, header: &Header) -> Option<Clue> {
-        self.without_office(now, header)
-            .or_else(|| self.one_by_one(now, header))
-            .or_else(|| self.refusals(header))
-            .or_else(|| self.together(header))
+        self.silent_winner(now, header)
+            .or_else(|| self.sequential_vote_requests(now, header))
+            .or_else(|| self.unjustified_refusals(header))
+            .or_else(|| self.simultaneous_elections(header))
     }
 
     /// Returns when the candidate started its next election, or `now` if it has not.
-    fn until(&self, (term, candidate): (u64, usize), now: Duration) -> Duration {
+    fn election_end(&self, (term, candidate): (u64, usize), now: Duration) -> Duration {
         let later = self.asked.iter().filter(|((it, by), _)| *by == candidate && *it > term);
         later.map(|(_, asked)| asked[0].1).min().unwrap_or(now)
     }
 
     /// A candidate has votes from a majority, but has not become leader.
-    fn without_office(&self, now: Duration, header: &Header) -> Option<Clue> {
+    fn silent_winner(&self, now: Duration, header: &Header) -> Option<Clue> {
         let elected = |(key, (voters, at)): &(&(u64, usize), &(BTreeSet<usize>, Duration))| {
             // The candidate also has its own vote.
             (voters.len() + 1) * 2 > header.servers
                 && !self.led.contains(&key.0)
-                && self.until(**key, now) > *at + LATER
+                && self.election_end(**key, now) > *at + MAX_REQUEST_GAP
         };
         let ((term, candidate), (voters, _)) = self.won.iter().rfind(elected)?;
         Some(Clue::new(
@@ -100,12 +100,13 @@ impl Elections {
     }
 
     /// A candidate waits for one answer before it asks the next server.
-    fn one_by_one(&self, now: Duration, header: &Header) -> Option<Clue> {
+    fn sequential_vote_requests(&self, now: Duration, header: &Header) -> Option<Clue> {
         self.asked.iter().rev().find_map(|(key, asked)| {
             let (first, at) = asked[0];
             let next = asked.iter().find(|(peer, _)| *peer != first);
-            let waited = next.map_or(self.until(*key, now), |next| next.1).checked_sub(at)?;
-            (waited > LATER && header.servers > 2).then(|| {
+            let waited =
+                next.map_or(self.election_end(*key, now), |next| next.1).checked_sub(at)?;
+            (waited > MAX_REQUEST_GAP && header.servers > 2).then(|| {
                 Clue::new(ClueId::VotesAskedOneByOne, format!(
                     "in term {}, {} asked {} for its vote, and nobody else for {}: does it wait \
                      for each reply before it sends the next request? A call may take seconds, so \
@@ -120,11 +121,11 @@ impl Elections {
     }
 
     /// A server refuses its vote, although it has given it to nobody.
-    fn refusals(&self, header: &Header) -> Option<Clue> {
+    fn unjustified_refusals(&self, header: &Header) -> Option<Clue> {
         self.refused.iter().find_map(|((voter, candidate), terms)| {
             let is_free = |term: &&u64| !self.voted.contains(&(**term, *voter));
             let terms: BTreeSet<u64> = terms.iter().filter(is_free).copied().collect();
-            let last = terms.last().filter(|_| terms.len() >= TERMS)?;
+            let last = terms.last().filter(|_| terms.len() >= MIN_TERMS)?;
             let (voter, candidate) = (header.server_name(*voter), header.server_name(*candidate));
             Some(Clue::new(ClueId::VoteRefusedWithoutReason, format!(
                 "{voter} refused {candidate} its vote in {} terms (the last was {last}), although \
@@ -136,7 +137,7 @@ impl Elections {
     }
 
     /// All servers start elections at the same moment.
-    fn together(&self, header: &Header) -> Option<Clue> {
+    fn simultaneous_elections(&self, header: &Header) -> Option<Clue> {
         let mut began: BTreeMap<u64, Vec<(usize, Duration)>> = BTreeMap::new();
         for ((term, candidate), asked) in &self.asked {
             began.entry(*term).or_default().push((*candidate, asked[0].1));
@@ -147,11 +148,11 @@ impl Elections {
                 && times()
                     .max()
                     .zip(times().min())
-                    .is_some_and(|(last, first)| last - first < AT_ONCE)
+                    .is_some_and(|(last, first)| last - first < SIMULTANEOUS_WITHIN)
         };
         let together: Vec<_> = began.values().filter(is_together).collect();
         let who: BTreeSet<usize> = together.last()?.iter().map(|(server, _)| *server).collect();
-        (together.len() >= TERMS && together.len() * 2 > began.len()).then(|| {
+        (together.len() >= MIN_TERMS && together.len() * 2 > began.len()).then(|| {
             Clue::new(ClueId::SimultaneousElections, format!(
                 "{} started elections at the same moment in {} of {} terms: do they all use the \
                  same timeout? (5.2)",
@@ -165,7 +166,12 @@ impl Elections {
 
 /// Whether the voter is in the term of the request, and has shown no log that is more up to date
 /// than the candidate's.
-fn is_as_good(call: &Call, voters_term: u64, voter: usize, cluster: &ShownCluster) -> bool {
+fn is_candidate_up_to_date(
+    call: &Call,
+    voters_term: u64,
+    voter: usize,
+    cluster: &ClusterState,
+) -> bool {
     let Some(Fact::RequestVote { term, last_index, last_term, .. }) = &call.fact else {
         return false;
     };

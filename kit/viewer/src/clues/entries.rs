@@ -1,45 +1,45 @@
 //! Finds the reason why the servers do not agree although there is a leader.
 
-use super::{Clue, ClueId, LONG, names, seconds};
-use crate::cluster::{Seen, ShownCluster};
+use super::{Clue, ClueId, MIN_STANDSTILL, names, seconds};
+use crate::cluster::{ClusterState, EventEffects};
 use std::time::Duration;
 use trace::{Append, Entries as _, Event, What};
 
 /// What the servers of one group do with entries.
 pub(super) struct Entries {
     /// For each server: since when it should have passed something to its service, but has not.
-    behind: Vec<Option<Duration>>,
+    behind_since: Vec<Option<Duration>>,
     /// For each server: the index and the term of the last command that it accepted, and when.
-    took: Vec<Option<(u64, u64, Duration)>>,
+    last_accepted: Vec<Option<(u64, u64, Duration)>>,
     /// For each server: the last entry that it has sent in the term that it leads.
     sent: Vec<(u64, u64)>,
     /// For each server: an entry from its term that a majority has acknowledged but that it has not
     /// committed, and since when.
-    ready: Vec<Option<(u64, Duration)>>,
+    committable: Vec<Option<(u64, Duration)>>,
     /// Whether the events show what the services receive.
-    are_shown: bool,
+    sees_applied_commands: bool,
 }
 
 impl Entries {
     pub(super) fn new(servers: usize) -> Entries {
         Entries {
-            behind: vec![None; servers],
-            took: vec![None; servers],
+            behind_since: vec![None; servers],
+            last_accepted: vec![None; servers],
             sent: vec![(0, 0); servers],
-            ready: vec![None; servers],
-            are_shown: false,
+            committable: vec![None; servers],
+            sees_applied_commands: false,
         }
     }
 
-    pub(super) fn see(&mut self, event: &Event, seen: &Seen, cluster: &ShownCluster) {
+    pub(super) fn see(&mut self, event: &Event, seen: &EventEffects, cluster: &ClusterState) {
         for (server, before) in &seen.changed {
             let (server, known) = (*server, &cluster.servers[*server]);
             let is_new_term = before.term != known.term;
             if is_new_term || before.applied != known.applied || before.is_up != known.is_up {
-                self.behind[server] = None;
+                self.behind_since[server] = None;
             }
             if known.is_up && known.commit.min(known.log.last()) > known.applied {
-                self.behind[server].get_or_insert(event.at);
+                self.behind_since[server].get_or_insert(event.at);
             }
             if is_new_term || before.commit != known.commit || before.matched != known.matched {
                 self.count(server, event.at, cluster);
@@ -47,10 +47,10 @@ impl Entries {
         }
         match &event.what {
             What::Took { server, index, term } => {
-                self.are_shown = true;
-                self.took[server.server] = Some((*index, *term, event.at));
+                self.sees_applied_commands = true;
+                self.last_accepted[server.server] = Some((*index, *term, event.at));
             }
-            What::Applied { .. } => self.are_shown = true,
+            What::Applied { .. } => self.sees_applied_commands = true,
             What::Sent { call } => {
                 if let (Some(from), Some(append)) = (call.sender(), Append::of_call(call))
                     && !append.entry_terms.is_empty()
@@ -65,7 +65,7 @@ impl Entries {
 
     /// Notes whether this server could commit an entry of its term, because a majority has
     /// acknowledged it, counting the server itself.
-    fn count(&mut self, server: usize, at: Duration, cluster: &ShownCluster) {
+    fn count(&mut self, server: usize, at: Duration, cluster: &ClusterState) {
         let known = &cluster.servers[server];
         let mut matched = known.matched.clone();
         matched[server] = known.log.last();
@@ -73,19 +73,21 @@ impl Entries {
         let on_majority = matched[(matched.len() - 1) / 2];
         let is_ready =
             on_majority > known.commit && known.log.term_at(on_majority) == Some(known.term);
-        self.ready[server] = is_ready.then(|| self.ready[server].unwrap_or((on_majority, at)));
+        self.committable[server] =
+            is_ready.then(|| self.committable[server].unwrap_or((on_majority, at)));
     }
 
     pub(super) fn clue(
         &self,
         now: Duration,
         leader: usize,
-        cluster: &ShownCluster,
+        cluster: &ClusterState,
     ) -> Option<Clue> {
         let header = &cluster.header;
-        let is_long = |since: Duration| now.saturating_sub(since) >= LONG;
+        let is_long = |since: Duration| now.saturating_sub(since) >= MIN_STANDSTILL;
         let (known, name) = (&cluster.servers[leader], header.server_name(leader));
-        if let Some((index, since)) = self.ready[leader].filter(|(_, since)| is_long(*since)) {
+        if let Some((index, since)) = self.committable[leader].filter(|(_, since)| is_long(*since))
+        {
             return Some(Clue::new(
                 ClueId::CommitIndexStuck,
                 format!(
@@ -96,9 +98,11 @@ impl Entries {
                 ),
             ));
         }
-        let behind = |server: &usize| self.are_shown && self.behind[*server].is_some_and(is_long);
-        let behind: Vec<usize> = (0..header.servers).filter(behind).collect();
-        if let Some(first) = behind.first() {
+        let behind_since = |server: &usize| {
+            self.sees_applied_commands && self.behind_since[*server].is_some_and(is_long)
+        };
+        let behind_since: Vec<usize> = (0..header.servers).filter(behind_since).collect();
+        if let Some(first) = behind_since.first() {
             let it = &cluster.servers[*first];
             return Some(Clue::new(
                 ClueId::ApplierStuck,
@@ -107,12 +111,12 @@ impl Entries {
                  the commit index follow the leader's (figure 2, AppendEntries 5), and does \
                  something wake the applier?",
                     it.commit,
-                    names(behind, header),
+                    names(behind_since, header),
                     it.applied,
                 ),
             ));
         }
-        let (index, term, at) = self.took[leader]?;
+        let (index, term, at) = self.last_accepted[leader]?;
         if term != known.term || !is_long(at) || self.sent[leader] >= (term, index) {
             return None;
         }

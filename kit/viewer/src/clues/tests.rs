@@ -20,7 +20,7 @@ fn a_clue_explains_a_standstill() {
 /// The steps of three terms.
 fn three_terms(term: impl Fn(u64) -> String) -> String {
     let steps: String = (1..=3).map(term).collect();
-    clues_of(&story::trace(&format!("no persistence\nS0 S1 S2 connected\n{steps}")))
+    clues_of(&trace_text::trace(&format!("no persistence\nS0 S1 S2 connected\n{steps}")))
 }
 
 #[test]

@@ -1,12 +1,12 @@
 //! Finds the earlier events that an event follows from.
 
-use super::{ShownCluster, Steps};
+use super::{CallEvents, ClusterState};
 use trace::{Call, Event, Fact, Incarnation, Role, What};
 
-impl ShownCluster {
+impl ClusterState {
     /// Returns the numbers of the events that this one follows from directly. 0 stands for none.
     pub(super) fn causes(&self, event: &Event) -> Vec<u64> {
-        let no_call = Steps::default();
+        let no_call = CallEvents::default();
         let since = |server: &Incarnation| &self.since[server.server];
         let steps = |call: &Call| self.calls.get(&call.number).unwrap_or(&no_call);
         match &event.what {
@@ -14,7 +14,7 @@ impl ShownCluster {
             What::Planned { call, .. } | What::Arrived { call, .. } => vec![steps(call).sent],
             // The request may still have arrived and taken effect.
             What::Failed { call, .. } => {
-                let Steps { sent, arrived, .. } = steps(call);
+                let CallEvents { sent, arrived, .. } = steps(call);
                 vec![*sent, arrived.last().map_or(0, |(_, event)| *event)]
             }
             What::Answered { call, arrival, by, fact } => {
@@ -51,7 +51,7 @@ impl ShownCluster {
                     false => its.replies.last().copied().into_iter().collect(),
                 };
                 // The first thing that its service receives depends on how the server started.
-                if its.is_again && known.applied == 0 {
+                if its.has_restarted && known.applied == 0 {
                     causes.push(its.up);
                 }
                 causes
@@ -60,12 +60,12 @@ impl ShownCluster {
                 vec![since(server).log]
             }
             What::Violated { evidence, .. } if !evidence.is_empty() => evidence.clone(),
-            What::Violated { index: Some(index), .. } => self.of_entry(*index),
-            What::Violated { .. } if self.clients.is_any() => {
-                let complaint = self.clients.causes_of_complaint(event.at).into_iter();
+            What::Violated { index: Some(index), .. } => self.causes_of_entry(*index),
+            What::Violated { .. } if self.clients.has_clients() => {
+                let complaint = self.clients.causes_of_failed_check(event.at).into_iter();
                 complaint.chain(self.causes_of_missing()).collect()
             }
-            What::Violated { .. } => self.standstill(),
+            What::Violated { .. } => self.causes_of_standstill(),
             What::Returned { client, .. } => self.clients.causes_of_return(*client),
             What::Sharded { server, did } => self.causes_of_move(server.server, did),
             _ => Vec::new(),
@@ -74,19 +74,19 @@ impl ShownCluster {
 
     /// Returns the events of an entry. If no server has applied it, adds what is holding the
     /// servers up.
-    fn of_entry(&self, index: u64) -> Vec<u64> {
+    fn causes_of_entry(&self, index: u64) -> Vec<u64> {
         let is_applied = self.servers.iter().any(|server| server.applied >= index);
         // A test that complains about an entry has only one group.
         let mut events = self.entries.get(&(0, index)).cloned().unwrap_or_default();
         if !is_applied {
-            events.extend(self.standstill());
+            events.extend(self.causes_of_standstill());
         }
         events
     }
 
     /// Returns the numbers of the events that explain why nothing happens: how each server that is
     /// up got its role, and what it refused last.
-    fn standstill(&self) -> Vec<u64> {
+    fn causes_of_standstill(&self) -> Vec<u64> {
         let up = self.since.iter().zip(&self.servers).filter(|(_, server)| server.is_up);
         up.flat_map(|(since, _)| [since.role, since.refused]).collect()
     }

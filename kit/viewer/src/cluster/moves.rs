@@ -1,12 +1,12 @@
 //! Finds the causes of what groups do with their shards, including the messages between groups.
 
-use super::ShownCluster;
-use crate::shards::Hold;
+use super::ClusterState;
+use crate::shards::ShardState;
 use trace::{Event, ShardFact, What};
 
-impl ShownCluster {
+impl ClusterState {
     /// Notes a message from one group to another.
-    pub(super) fn note_told(&mut self, event: &Event) {
+    pub(super) fn record_group_message(&mut self, event: &Event) {
         let (told, by) = match &event.what {
             What::Arrived { call, at_server, .. } => {
                 (Some(at_server.server), call.sender().map(|sender| sender.server))
@@ -26,21 +26,21 @@ impl ShownCluster {
     pub(super) fn causes_of_move(&self, server: usize, did: &ShardFact) -> Vec<u64> {
         let Some(group) = self.shards.group_of(server) else { return Vec::new() };
         let known = &self.shards.groups()[&group];
-        let having = |shard, hold| {
-            let having = self.shards.having(shard, hold);
-            having.map_or((0, 0), |(group, held)| (group, held.event))
+        let group_with_state = |shard, hold| {
+            let group_with_state = self.shards.group_with_state(shard, hold);
+            group_with_state.map_or((0, 0), |(group, held)| (group, held.event))
         };
         match did {
             // All shards that had to move before this have moved.
-            ShardFact::Configured { .. } => vec![known.last, self.told_by_controller(server)],
+            ShardFact::Configured { .. } => vec![known.last, self.last_controller_message(server)],
             ShardFact::GaveUp { .. } => vec![known.event],
             ShardFact::Installed { shard, .. } => {
-                let (from, kept) = having(*shard, Hold::Keeps);
-                vec![known.event, kept, self.told(group, from)]
+                let (from, kept) = group_with_state(*shard, ShardState::Keeps);
+                vec![known.event, kept, self.last_message(group, from)]
             }
             ShardFact::Deleted { shard, .. } => {
-                let (to, served) = having(*shard, Hold::Serves);
-                vec![served, self.told(group, to)]
+                let (to, served) = group_with_state(*shard, ShardState::Serves);
+                vec![served, self.last_message(group, to)]
             }
             ShardFact::Wrote { shard, .. } => {
                 let held = known.held(*shard).map_or(0, |held| held.event);
@@ -62,23 +62,30 @@ impl ShownCluster {
     pub(super) fn causes_of_missing(&self) -> Vec<u64> {
         let mut causes = Vec::new();
         for shard in 0..self.shards.count() {
-            let Some((to, waits)) = self.shards.having(shard, Hold::Waits) else { continue };
+            let Some((to, waits)) = self.shards.group_with_state(shard, ShardState::Waits) else {
+                continue;
+            };
             causes.push(waits.event);
-            let has = [Hold::Keeps, Hold::Serves].map(|hold| self.shards.having(shard, hold));
+            let has = [ShardState::Keeps, ShardState::Serves]
+                .map(|hold| self.shards.group_with_state(shard, hold));
             for (from, held) in has.into_iter().flatten() {
-                causes.extend([held.event, self.told(to, from), self.told(from, to)]);
+                causes.extend([
+                    held.event,
+                    self.last_message(to, from),
+                    self.last_message(from, to),
+                ]);
             }
         }
         causes
     }
 
     /// Returns the event in which one group was last told something by the other.
-    fn told(&self, group: u64, by: u64) -> u64 {
+    fn last_message(&self, group: u64, by: u64) -> u64 {
         let first = |group| self.shards.first_server(group).unwrap_or(usize::MAX);
         self.told.get(&(first(group), first(by))).copied().unwrap_or_default()
     }
 
-    fn told_by_controller(&self, server: usize) -> u64 {
+    fn last_controller_message(&self, server: usize) -> u64 {
         let is_by_controller = |((told, by), _): &(&(usize, usize), &u64)| {
             *told == self.first[server] && self.shards.group_of(*by).is_none()
         };

@@ -1,7 +1,7 @@
 use super::*;
 
 fn run(seed: u64, steps: &str) -> Trace {
-    let mut trace = story::trace(&format!("not started\n{steps}"));
+    let mut trace = trace_text::trace(&format!("not started\n{steps}"));
     trace.header.seed = seed;
     trace
 }

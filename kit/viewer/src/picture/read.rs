@@ -13,7 +13,7 @@ pub const PASSING_FILE: &str = "passing.jsonl";
 const HISTORY_FILE: &str = "history-view.json";
 
 /// A test writes at most 64 MiB of events. Four times that fits in any machine's memory.
-const LARGEST_MIB: u64 = 256;
+const MAX_FILE_MIB: u64 = 256;
 
 /// The version of the history's format.
 const HISTORY_VERSION: u64 = 1;
@@ -67,10 +67,10 @@ fn read_history(path: &Path) -> Result<Value, String> {
     check_size(path, advice)?;
     let problem = |error: &dyn std::fmt::Display| format!("{}: {error}", path.display());
     // A pipe or a device does not report its size.
-    let (mut text, too_large) = (Vec::new(), (LARGEST_MIB + 1) << 20);
+    let (mut text, too_large) = (Vec::new(), (MAX_FILE_MIB + 1) << 20);
     let read = File::open(path).and_then(|file| file.take(too_large).read_to_end(&mut text));
     if read.map_err(|error| problem(&error))? as u64 == too_large {
-        return Err(problem(&format!("too large (limit {LARGEST_MIB} MiB): {advice}")));
+        return Err(problem(&format!("too large (limit {MAX_FILE_MIB} MiB): {advice}")));
     }
     let history: Value = serde_json::from_slice(&text)
         .map_err(|error| problem(&format!("not a history that `lab picture` can draw: {error}")))?;
@@ -89,9 +89,9 @@ fn read_history(path: &Path) -> Result<Value, String> {
 fn check_size(path: &Path, what_to_do: &str) -> Result<(), String> {
     let size = fs::metadata(path).map_err(|error| format!("{}: {error}", path.display()))?.len();
     let mib = size / (1024 * 1024);
-    if mib <= LARGEST_MIB {
+    if mib <= MAX_FILE_MIB {
         return Ok(());
     }
     let path = path.display();
-    Err(format!("{path}: {mib} MiB is too large (limit {LARGEST_MIB} MiB): {what_to_do}"))
+    Err(format!("{path}: {mib} MiB is too large (limit {MAX_FILE_MIB} MiB): {what_to_do}"))
 }

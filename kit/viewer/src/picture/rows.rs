@@ -1,7 +1,7 @@
 //! The rows of a picture. Each row is an event, with its lane, its kind and its text. Some events
 //! need no row of their own.
 
-use crate::cluster::ShownCluster;
+use crate::cluster::ClusterState;
 use crate::steps::{self, teardown};
 use crate::words;
 use course::StepKind;
@@ -18,7 +18,7 @@ pub struct Row<'t> {
     /// The numbers of the events that it follows from.
     pub causes: Vec<u64>,
     /// Whether this event, or another event of its call, changes the state of a server.
-    pub matters: bool,
+    pub changes_state: bool,
 }
 
 /// The kind of a row. The page filters by it, and identifies it by its letter.
@@ -93,7 +93,7 @@ impl Kind {
 
 /// Returns the rows of a trace, in order.
 pub fn rows(trace: &AnnotatedTrace) -> Vec<Row<'_>> {
-    let mut cluster = ShownCluster::new(&trace.header);
+    let mut cluster = ClusterState::new(&trace.header);
     let violated = |event: &Event| matches!(event.what, What::Violated { .. });
     let last = trace.events.iter().rposition(violated);
     let events = &trace.events[..last.map_or(trace.events.len(), |last| last + 1)];
@@ -110,7 +110,7 @@ pub fn rows(trace: &AnnotatedTrace) -> Vec<Row<'_>> {
             continue;
         }
         let seen = cluster.see(event);
-        let mut causes = replaced(seen.causes, &instead);
+        let mut causes = resolve_hidden_causes(seen.causes, &instead);
         let thread = event.thread.as_deref().unwrap_or_default();
         match event.what {
             What::Logged { .. } => causes.extend(did.get(thread)),
@@ -130,17 +130,18 @@ pub fn rows(trace: &AnnotatedTrace) -> Vec<Row<'_>> {
             Kind::of(event, steps::kind(trace, event))
         };
         let now = |server: usize| &cluster.servers[server];
-        let told = |(server, before): &(usize, Server)| is_told(before, now(*server));
-        let matters = seen.moves_shards || seen.changed.iter().any(told);
-        if let (true, Some(call)) = (matters, event.what.call()) {
+        let told = |(server, before): &(usize, Server)| is_notable_change(before, now(*server));
+        let changes_state = seen.moves_shards || seen.changed.iter().any(told);
+        if let (true, Some(call)) = (changes_state, event.what.call()) {
             matter.insert(call.number);
         }
         let servers = seen.changed.into_iter().map(|(it, _)| (it, now(it).clone())).collect();
-        rows.push(Row { event, kind, servers, causes, matters });
+        rows.push(Row { event, kind, servers, causes, changes_state });
     }
     for row in &mut rows {
-        row.matters |= row.event.what.call().is_some_and(|call| matter.contains(&call.number));
-        if row.matters && row.kind == Kind::Heartbeat {
+        row.changes_state |=
+            row.event.what.call().is_some_and(|call| matter.contains(&call.number));
+        if row.changes_state && row.kind == Kind::Heartbeat {
             row.kind = Kind::Entries;
         }
     }
@@ -148,12 +149,12 @@ pub fn rows(trace: &AnnotatedTrace) -> Vec<Row<'_>> {
 }
 
 /// Whether a change deserves a row far from the failure. A leader's bookkeeping does not.
-fn is_told(before: &Server, now: &Server) -> bool {
+fn is_notable_change(before: &Server, now: &Server) -> bool {
     let Server { matched, next, saved, .. } = now.clone();
     Server { matched, next, saved, ..before.clone() } != *now
 }
 
-fn replaced(causes: Vec<u64>, instead: &BTreeMap<u64, Vec<u64>>) -> Vec<u64> {
+fn resolve_hidden_causes(causes: Vec<u64>, instead: &BTreeMap<u64, Vec<u64>>) -> Vec<u64> {
     let through = |cause: u64| instead.get(&cause).cloned().unwrap_or_else(|| vec![cause]);
     causes.into_iter().flat_map(through).collect()
 }
@@ -168,8 +169,8 @@ pub fn words(event: &Event, header: &Header) -> (String, String) {
 }
 
 /// The first lanes; those of the servers follow.
-const TEST: usize = 0;
-const CLIENTS: usize = 1;
+const TEST_LANE: usize = 0;
+const CLIENTS_LANE: usize = 1;
 
 pub fn lane(event: &Event, header: &Header) -> usize {
     if let Some(server) = words::server(event, header) {
@@ -179,7 +180,7 @@ pub fn lane(event: &Event, header: &Header) -> usize {
         What::Called { .. } | What::Returned { .. } => true,
         what => what.call().is_some_and(|call| matches!(call.from, Some(Party::Client(_)))),
     };
-    if is_clients { CLIENTS } else { TEST }
+    if is_clients { CLIENTS_LANE } else { TEST_LANE }
 }
 
 pub fn lane_of_server(server: usize) -> usize {

@@ -1,8 +1,8 @@
 //! One run in the form that the page reads: a column for each property of its rows.
 
 use crate::picture::arrows::{self, Arrow};
-use crate::picture::moving::Moving;
 use crate::picture::rows::{self, Kind, Row};
+use crate::picture::shard_timeline::ShardTimeline;
 use crate::picture::states::{self, States};
 use crate::steps;
 use serde::Serialize;
@@ -13,7 +13,7 @@ use trace::What;
 use trace::file::{AnnotatedTrace, Trace};
 
 /// The largest number of causes that a row contains.
-const MOST_CAUSES: usize = 8;
+const MAX_CAUSES: usize = 8;
 
 /// A run, as the page of a picture reads it.
 #[derive(Serialize)]
@@ -51,12 +51,12 @@ pub struct PageRun {
     stops: Vec<usize>,
     /// The shards of a sharded service.
     #[serde(skip_serializing_if = "Option::is_none")]
-    shards: Option<Moving>,
+    shards: Option<ShardTimeline>,
 }
 
 /// A list that contains each string only once.
 #[derive(Default)]
-struct Words {
+struct StringTable {
     list: Vec<String>,
     places: BTreeMap<String, usize>,
 }
@@ -65,22 +65,22 @@ impl PageRun {
     /// Creates a run from at most `most_rows` rows of a trace. Adds to `notices` what the reader
     /// must know.
     pub fn new(trace: &AnnotatedTrace, most_rows: usize, notices: &mut Vec<String>) -> PageRun {
-        notices.extend(about(trace));
+        notices.extend(file_notice(trace));
         let all = rows::rows(trace);
-        let (kept, notice) = select(&all, most_rows);
+        let (kept, notice) = select_rows(&all, most_rows);
         notices.extend(notice);
         let header = &trace.header;
         let states = states::states(&all, &kept, header.servers);
-        let shards = Moving::of(&all, &kept, header);
-        let (causes, rows) = join(all, &kept);
-        let (mut words, mut names) = (Words::default(), Words::default());
+        let shards = ShardTimeline::of(&all, &kept, header);
+        let (causes, rows) = kept_rows_with_causes(all, &kept);
+        let (mut words, mut names) = (StringTable::default(), StringTable::default());
         let text = |row: &Row<'_>| {
             let (who, what) = rows::words(row.event, header);
-            (names.place(who), words.place(what))
+            (names.intern(who), words.intern(what))
         };
         let (who, texts) = rows.iter().map(text).unzip();
-        let thread = |row: &Row<'_>| names.place(row.event.thread.clone().unwrap_or_default());
-        let column = |of: &dyn Fn(&Row<'_>) -> u64| further(rows.iter().map(of));
+        let thread = |row: &Row<'_>| names.intern(row.event.thread.clone().unwrap_or_default());
+        let column = |of: &dyn Fn(&Row<'_>) -> u64| deltas(rows.iter().map(of));
         PageRun {
             test: header.test.clone(),
             seed: header.seed,
@@ -134,8 +134,8 @@ impl PageRun {
     }
 }
 
-impl Words {
-    fn place(&mut self, text: String) -> usize {
+impl StringTable {
+    fn intern(&mut self, text: String) -> usize {
         *self.places.entry(text).or_insert_with_key(|text| {
             self.list.push(text.clone());
             self.list.len() - 1
@@ -144,7 +144,7 @@ impl Words {
 }
 
 /// Returns what a reader must know about the file.
-fn about(trace: &Trace) -> Option<String> {
+fn file_notice(trace: &Trace) -> Option<String> {
     match &trace.cut_off {
         Some(_) => Some(format!(
             "The event file is incomplete: it ends after {} events",
@@ -162,7 +162,7 @@ fn about(trace: &Trace) -> Option<String> {
 /// Selects at most `most` rows. Half of them are the last rows of the trace. The others are the
 /// latest of the earlier rows that changed a server or belong to the test. Returns for each row
 /// whether it is drawn, and a notice about the others.
-fn select(rows: &[Row<'_>], most: usize) -> (Vec<bool>, Option<String>) {
+fn select_rows(rows: &[Row<'_>], most: usize) -> (Vec<bool>, Option<String>) {
     if rows.len() <= most {
         return (vec![true; rows.len()], None);
     }
@@ -176,7 +176,7 @@ fn select(rows: &[Row<'_>], most: usize) -> (Vec<bool>, Option<String>) {
             break;
         }
         first = place;
-        if row.matters || is_of_the_test(row.kind) {
+        if row.changes_state || is_scenario_row(row.kind) {
             kept[place] = true;
             left -= 1;
         }
@@ -195,13 +195,13 @@ fn select(rows: &[Row<'_>], most: usize) -> (Vec<bool>, Option<String>) {
     (kept, Some(notice))
 }
 
-fn is_of_the_test(kind: Kind) -> bool {
+fn is_scenario_row(kind: Kind) -> bool {
     matches!(kind, Kind::Step | Kind::Held | Kind::Fault | Kind::Mended | Kind::Violation)
 }
 
 /// Returns the rows that are kept, and the causes of each. A cause that is left out is replaced by
 /// its own causes.
-fn join<'t>(all: Vec<Row<'t>>, kept: &[bool]) -> (Vec<Value>, Vec<Row<'t>>) {
+fn kept_rows_with_causes<'t>(all: Vec<Row<'t>>, kept: &[bool]) -> (Vec<Value>, Vec<Row<'t>>) {
     // For each event: the kept rows that stand for it.
     let mut stand_for: BTreeMap<u64, Vec<usize>> = BTreeMap::new();
     let mut columns = Vec::new();
@@ -211,7 +211,7 @@ fn join<'t>(all: Vec<Row<'t>>, kept: &[bool]) -> (Vec<Value>, Vec<Row<'t>>) {
         let mut causes: Vec<usize> = row.causes.iter().flat_map(of).collect();
         causes.sort_unstable_by(|one, other| other.cmp(one));
         causes.dedup();
-        causes.truncate(MOST_CAUSES);
+        causes.truncate(MAX_CAUSES);
         if !is_kept {
             stand_for.insert(row.event.number, causes);
             continue;
@@ -228,7 +228,7 @@ fn join<'t>(all: Vec<Row<'t>>, kept: &[bool]) -> (Vec<Value>, Vec<Row<'t>>) {
     (columns, rows)
 }
 
-fn further(values: impl Iterator<Item = u64>) -> Vec<u64> {
+fn deltas(values: impl Iterator<Item = u64>) -> Vec<u64> {
     let mut before = 0;
     let since = |value: u64| value.saturating_sub(std::mem::replace(&mut before, value));
     values.map(since).collect()

@@ -53,23 +53,23 @@ impl States {
     /// Adds the fields that have changed. If a field changes several times at one row, the last
     /// value counts.
     fn add(&mut self, row: usize, before: &Server, now: &Server) {
-        put(&mut self.up, row, [before, now].map(|it| u8::from(it.is_up)));
-        put(&mut self.connected, row, [before, now].map(|it| u8::from(it.is_connected)));
-        put(&mut self.term, row, [before, now].map(|it| it.term));
-        put(&mut self.role, row, [before, now].map(|it| it.role as u8));
-        put(&mut self.vote, row, [before, now].map(|it| it.vote));
-        put(&mut self.commit, row, [before, now].map(|it| it.commit));
-        put(&mut self.applied, row, [before, now].map(|it| it.applied));
-        put(&mut self.snapshot, row, [before, now].map(|it| it.snapshot));
-        put(&mut self.members, row, [before, now].map(|it| it.members.clone()));
-        put_peers(&mut self.matched, row, &before.matched, &now.matched);
-        put_peers(&mut self.next, row, &before.next, &now.next);
+        push_change(&mut self.up, row, [before, now].map(|it| u8::from(it.is_up)));
+        push_change(&mut self.connected, row, [before, now].map(|it| u8::from(it.is_connected)));
+        push_change(&mut self.term, row, [before, now].map(|it| it.term));
+        push_change(&mut self.role, row, [before, now].map(|it| it.role as u8));
+        push_change(&mut self.vote, row, [before, now].map(|it| it.vote));
+        push_change(&mut self.commit, row, [before, now].map(|it| it.commit));
+        push_change(&mut self.applied, row, [before, now].map(|it| it.applied));
+        push_change(&mut self.snapshot, row, [before, now].map(|it| it.snapshot));
+        push_change(&mut self.members, row, [before, now].map(|it| it.members.clone()));
+        push_peer_changes(&mut self.matched, row, &before.matched, &now.matched);
+        push_peer_changes(&mut self.next, row, &before.next, &now.next);
         if before.log != now.log {
-            self.log_changed(row, &before.log, &now.log);
+            self.record_log_change(row, &before.log, &now.log);
         }
     }
 
-    fn log_changed(&mut self, row: usize, before: &Log, now: &Log) {
+    fn record_log_change(&mut self, row: usize, before: &Log, now: &Log) {
         let mut from = match before.first_difference(now) {
             _ if before.first() != now.first() => now.first(),
             Some(different) => different,
@@ -91,14 +91,19 @@ impl States {
     }
 }
 
-fn put<V: PartialEq>(column: &mut Vec<(usize, V)>, row: usize, [before, now]: [V; 2]) {
+fn push_change<V: PartialEq>(column: &mut Vec<(usize, V)>, row: usize, [before, now]: [V; 2]) {
     if before != now {
         column.pop_if(|last| last.0 == row);
         column.push((row, now));
     }
 }
 
-fn put_peers(column: &mut Vec<(usize, usize, u64)>, row: usize, before: &[u64], now: &[u64]) {
+fn push_peer_changes(
+    column: &mut Vec<(usize, usize, u64)>,
+    row: usize,
+    before: &[u64],
+    now: &[u64],
+) {
     let peers = before.iter().zip(now).enumerate();
     for (peer, (_, now)) in peers.filter(|(_, (before, now))| before != now) {
         let same = column.iter_mut().rev().take_while(|it| it.0 == row).find(|it| it.1 == peer);

@@ -6,13 +6,13 @@ use serde_json::json;
 /// Returns the picture of two servers, which start before these steps.
 fn picture(steps: &str) -> Picture {
     Picture {
-        trace: Some(story::trace(&format!("2 servers\n{steps}")).into()),
+        trace: Some(trace_text::trace(&format!("2 servers\n{steps}")).into()),
         ..Picture::default()
     }
 }
 
 fn data(picture: &Picture) -> Value {
-    serde_json::to_value(picture.data(MOST_ROWS)).expect("valid JSON")
+    serde_json::to_value(picture.data(MAX_ROWS)).expect("valid JSON")
 }
 
 /// Returns the text of all rows.

@@ -192,7 +192,7 @@ fn lines_that_name_what_is_left_out_go_and_no_others() {
         (
             "Cargo.toml",
             "[workspace]\nmembers = [\n    \"raft\",\n    'staff',\n    \"fuzz\", \"rsm\",\n]\n\
-             [workspace.dependencies]\n# Why.\nstory.path=\"kit/story\"\nlog = \"1\"\n\
+             [workspace.dependencies]\n# Why.\nstory.path=\"kit/trace-text\"\nlog = \"1\"\n\
              [profile.dev.package]\nstaff = { debug = false }\n",
             "[workspace]\ndefault-members = [\"raft\", \"rsm\", \"kvraft\", \"shardctrler\", \
              \"shardkv\", \"tests/*\", \"kit/lab\"]\nmembers = [\n    \"raft\",\n    \"rsm\",\n]\n\

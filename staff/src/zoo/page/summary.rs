@@ -20,7 +20,7 @@ pub fn add(page: &mut String, lab: &str, rows: &[Row], cost: &Record) {
     let seeds = numbers(lab)[2];
     let [graded, beyond] = [Suite::Graded, Suite::Beyond].map(|suite| cpu_of(cost, suite));
     let all = rows.len() as f64;
-    let rates = rows.iter().map(|row| row.kills(Suite::Graded).rate());
+    let rates = rows.iter().map(|row| row.detections(Suite::Graded).rate());
     add(
         &format!("make test-{lab} MODE=sim"),
         "the course's tests once, simulated",
@@ -30,11 +30,11 @@ pub fn add(page: &mut String, lab: &str, rows: &[Row], cost: &Record) {
     add(
         &format!("make test-{lab}"),
         "the course's tests once, on real threads (here up to three of them)",
-        of_those_run(rows),
+        real_threads_share(rows),
         cpu_of(cost, Suite::RealThreads),
     );
     let share = |suites: &[Suite]| {
-        let sees = |row: &&Row| suites.iter().any(|it| row.kills(*it).is_named_within(seeds));
+        let sees = |row: &&Row| suites.iter().any(|it| row.detections(*it).is_named_within(seeds));
         rows.iter().filter(sees).count() as f64 / all
     };
     let times = |cpu: f64| cpu * f64::from(seeds);
@@ -52,15 +52,15 @@ pub fn add(page: &mut String, lab: &str, rows: &[Row], cost: &Record) {
             graded.zip(beyond).map(|(graded, beyond)| times(graded) + times(beyond)),
         );
     }
-    page.push_str(&surely(lab, rows));
+    page.push_str(&certainty_summary(lab, rows));
 }
 
 /// Returns the share of the bugs that the tests find on real threads. Only the bugs that were run
 /// on real threads count.
-fn of_those_run(rows: &[Row]) -> f64 {
+fn real_threads_share(rows: &[Row]) -> f64 {
     let was_run = |row: &&Row| row.record.of(Suite::RealThreads).next().is_some();
     let run = rows.iter().filter(was_run);
-    let sees = |row: &&Row| !row.kills(Suite::RealThreads).named.is_empty();
+    let sees = |row: &&Row| !row.detections(Suite::RealThreads).named.is_empty();
     run.clone().filter(sees).count() as f64 / run.count().max(1) as f64
 }
 
@@ -74,8 +74,8 @@ fn cpu_of(cost: &Record, suite: Suite) -> Option<f64> {
 }
 
 /// Says how many bugs are found on every seed, and how many on none.
-fn surely(lab: &str, rows: &[Row]) -> String {
-    let graded: Vec<_> = rows.iter().map(|row| row.kills(Suite::Graded)).collect();
+fn certainty_summary(lab: &str, rows: &[Row]) -> String {
+    let graded: Vec<_> = rows.iter().map(|row| row.detections(Suite::Graded)).collect();
     let surely = graded.iter().filter(|kills| kills.named.len() == kills.of as usize).count();
     let never = graded.iter().filter(|kills| kills.named.is_empty()).count();
     let most = numbers(lab)[3];

@@ -88,10 +88,10 @@ fn a_base_is_a_correct_variation_of_the_reference() {
     ]);
     for (base, is_one) in [(None, true), (Some("eager"), true), (Some("round"), false)] {
         let bug = patch(Kind::Bug, "new", 2, base);
-        assert_eq!(zoo.has_its_bases(&bug).is_ok(), is_one, "{base:?}");
+        assert_eq!(zoo.check_bases(&bug).is_ok(), is_one, "{base:?}");
     }
     for base in ["votes-twice", "missing"] {
-        assert!(zoo.has_its_bases(&patch(Kind::Bug, "new", 2, Some(base))).is_err(), "{base}");
+        assert!(zoo.check_bases(&patch(Kind::Bug, "new", 2, Some(base))).is_err(), "{base}");
     }
     let bug = zoo.find(Kind::Bug, "votes-twice").expect("the zoo has this bug");
     let names = |base| zoo.stack(bug, base).iter().map(|it| it.name.clone()).collect::<Vec<_>>();
@@ -101,10 +101,10 @@ fn a_base_is_a_correct_variation_of_the_reference() {
 
 #[test]
 fn two_bugs_of_one_number_are_both_named() {
-    let problem = Zoo(vec![bug("one", 1), bug("two", 1)]).has_each_number_once();
+    let problem = Zoo(vec![bug("one", 1), bug("two", 1)]).check_unique_numbers();
     let expected = "one.patch and two.patch both have number 1; 2 is free";
     assert_eq!(problem, Err(expected.to_owned()));
-    assert_eq!(Zoo(vec![bug("one", 1), bug("two", 2)]).has_each_number_once(), Ok(()));
+    assert_eq!(Zoo(vec![bug("one", 1), bug("two", 2)]).check_unique_numbers(), Ok(()));
 }
 
 #[test]

@@ -53,21 +53,21 @@ fn failures_that_name_the_bug_are_counted_apart() {
         stage(Suite::Beyond, 0..10, vec![votes("costs_beyond_2b", 0)]),
     ]);
     let kills =
-        Kills::of(&record, Suite::Graded, &["one-vote-per-term", "other"].map(str::to_owned));
+        Detections::of(&record, Suite::Graded, &["one-vote-per-term", "other"].map(str::to_owned));
     assert_eq!(kills.of, 100);
     assert_eq!((kills.named.len(), kills.any.len()), (2, 4));
     assert_eq!(kills.first, Some(votes("rejoin_2b", 7)));
     assert_eq!((kills.tests["rejoin_2b"], kills.tests["persist_2c"]), (2, 1));
     assert_eq!(kills.causes(), "one-vote-per-term (3); no-agreement (1); timeout (1)");
     assert!((kills.rate() - 0.02).abs() < 1e-9);
-    assert!(!kills.is_sure() && kills.is_named_within(8) && !kills.is_named_within(7));
+    assert!(!kills.is_usually_named() && kills.is_named_within(8) && !kills.is_named_within(7));
 }
 
 #[test]
 fn where_nothing_names_the_bug_the_first_failure_is_told() {
     let failures = vec![failure("a_2a", 5, "timeout"), failure("b_2a", 2, "no leader")];
     let record = record(vec![stage(Suite::Graded, 0..10, failures)]);
-    let kills = Kills::of(&record, Suite::Graded, &["one-vote-per-term".to_owned()]);
+    let kills = Detections::of(&record, Suite::Graded, &["one-vote-per-term".to_owned()]);
     assert_eq!((kills.named.len(), kills.any.len()), (0, 2));
     assert_eq!(kills.first, Some(failure("b_2a", 2, "no leader")));
     assert_eq!(kills.tests.len(), 2);
@@ -75,7 +75,7 @@ fn where_nothing_names_the_bug_the_first_failure_is_told() {
 
 #[test]
 fn what_was_not_run_found_nothing() {
-    let kills = Kills::of(&Record::default(), Suite::Beyond, &[]);
-    assert_eq!(kills, Kills::default());
+    let kills = Detections::of(&Record::default(), Suite::Beyond, &[]);
+    assert_eq!(kills, Detections::default());
     assert_eq!(kills.rate(), 0.0);
 }

@@ -1,14 +1,14 @@
 //! Describes the situation in which a test failed, based on the events of the run: which servers
 //! were up, the state of each, and the last events.
 
-use super::{EVENTS, LEAST_EVENTS, Lines};
+use super::{Lines, MAX_EVENTS, MIN_EVENTS};
 use crate::text::counted;
 use course::{Cause, CauseKind, FailedAt};
 use std::ops::Range;
 use std::time::Duration;
 use trace::file::{AnnotatedTrace, Header, Trace};
 use trace::{Entries, What};
-use viewer::{Ending, Explained, Moment, Role, Server, Shards, clues};
+use viewer::{EventLine, FailureFocus, Role, RunEnding, Server, Shards, clues};
 
 /// Adds the scene, in about `room` lines.
 pub fn describe(
@@ -20,44 +20,44 @@ pub fn describe(
 ) {
     let at = Duration::try_from_secs_f64(failed_at.seconds).unwrap_or_default();
     let explained = match cause.kind {
-        CauseKind::Hang => Explained::Nothing,
-        _ if cause.is_panic() => Explained::Panic(&failed_at.thread),
-        _ => Explained::Check,
+        CauseKind::Hang => FailureFocus::Nothing,
+        _ if cause.is_panic() => FailureFocus::Panic(&failed_at.thread),
+        _ => FailureFocus::Check,
     };
-    let ending = Ending::of(trace, explained, at);
+    let ending = RunEnding::of(trace, explained, at);
     if ending.last(1).is_empty() {
         // The test failed before anything happened.
         return;
     }
     let before = lines.lines.len();
-    list("clue", clues(trace, cause).into_iter().map(|clue| clue.text).collect(), lines);
-    lines.add("so far", &so_far(&ending, &trace.header));
-    list("shards", shards(&ending.shards), lines);
-    list("servers", servers(&ending.servers, trace), lines);
-    if ending.shards.has_any_group() && !ending.shards.are_told() {
-        list("status", failed_at.leader_statuses.clone(), lines);
+    add_list("clue", clues(trace, cause).into_iter().map(|clue| clue.text).collect(), lines);
+    lines.add("so far", &availability_summary(&ending, &trace.header));
+    add_list("shards", shards(&ending.shards), lines);
+    add_list("servers", servers(&ending.servers, trace), lines);
+    if ending.shards.has_any_group() && !ending.shards.has_reports() {
+        add_list("status", failed_at.leader_statuses.clone(), lines);
     }
     let used = lines.lines.len() - before;
-    let room = room.saturating_sub(used + 1).clamp(LEAST_EVENTS, EVENTS);
+    let room = room.saturating_sub(used + 1).clamp(MIN_EVENTS, MAX_EVENTS);
     events(&ending.last(room), lines);
 }
 
 /// Adds a line for each string. Only the first line has the label.
-fn list(label: &str, texts: Vec<String>, lines: &mut Lines) {
+fn add_list(label: &str, texts: Vec<String>, lines: &mut Lines) {
     for (place, text) in texts.iter().enumerate() {
         lines.add(if place == 0 { label } else { "" }, text);
     }
 }
 
 /// `4 of 5 servers up; S1 down since 2.533 s, S4 disconnected since 3.1 s; 12 calls lost`.
-fn so_far(ending: &Ending, header: &Header) -> String {
+fn availability_summary(ending: &RunEnding, header: &Header) -> String {
     let up = ending.servers.iter().filter(|server| server.is_up).count();
     let mut away: Vec<(String, Vec<String>)> = Vec::new();
     for (number, (server, since)) in ending.servers.iter().zip(&ending.away_since).enumerate() {
         if let Some(since) = since {
             let how = if server.is_up { "disconnected" } else { "down" };
             let name = header.server_name(number);
-            gather(&mut away, format!("{how} since {:.3} s", since.as_secs_f64()), name);
+            add_to_group(&mut away, format!("{how} since {:.3} s", since.as_secs_f64()), name);
         }
     }
     let away = away.iter().map(|(how, names)| format!("; {} {how}", names.join(" ")));
@@ -72,7 +72,7 @@ fn so_far(ending: &Ending, header: &Header) -> String {
 
 /// Lists the shards that are not where they belong, then the shards of each group.
 fn shards(shards: &Shards) -> Vec<String> {
-    if !shards.are_told() {
+    if !shards.has_reports() {
         return Vec::new();
     }
     let groups = shards.groups().iter().map(|(group, has)| format!("{group}  {has}"));
@@ -93,11 +93,11 @@ fn servers(servers: &[Server], trace: &Trace) -> Vec<String> {
             // A Lab 3 service does not report what it applies.
             let server = &servers[number];
             let mut state = if applies { server.to_string() } else { format!("{server:#}") };
-            if leader.is_some() && waits_for_an_entry(&servers[number]) {
+            if leader.is_some() && lacks_entry_of_own_term(&servers[number]) {
                 let term = servers[number].term;
                 state += &format!(": it commits nothing until it has an entry of t{term} (5.4.2)");
             }
-            gather(&mut alike, state, trace.header.server_name(number));
+            add_to_group(&mut alike, state, trace.header.server_name(number));
         }
         let line = |(state, names): (String, Vec<String>)| format!("{}  {state}", names.join(" "));
         lines.extend(alike.into_iter().map(line));
@@ -115,25 +115,25 @@ fn leader(servers: &[Server], mut numbers: Range<usize>) -> Option<usize> {
 
 /// Whether a leader has uncommitted entries, but none of its own term. In Lab 4, the group may have
 /// no clients whose next request would add such an entry.
-fn waits_for_an_entry(leader: &Server) -> bool {
+fn lacks_entry_of_own_term(leader: &Server) -> bool {
     leader.log.last() > leader.commit && leader.log.last_term() < leader.term
 }
 
-fn gather(groups: &mut Vec<(String, Vec<String>)>, what: String, name: String) {
+fn add_to_group(groups: &mut Vec<(String, Vec<String>)>, what: String, name: String) {
     match groups.iter_mut().find(|(known, _)| *known == what) {
         Some((_, names)) => names.push(name),
         None => groups.push((what, vec![name])),
     }
 }
 
-fn events(moments: &[&Moment], lines: &mut Lines) {
+fn events(moments: &[&EventLine], lines: &mut Lines) {
     if moments.is_empty() {
         return;
     }
-    let marks = moments.iter().any(|moment| moment.led_to_it);
+    let marks = moments.iter().any(|moment| moment.led_to_failure);
     lines.add("events", if marks { "newest last; * led up to the failure" } else { "newest last" });
     for moment in moments {
-        let mark = if moment.led_to_it { '*' } else { ' ' };
+        let mark = if moment.led_to_failure { '*' } else { ' ' };
         let time = format!("{:>8.4} {mark}", moment.at.as_secs_f64());
         let mut text = moment.text.clone();
         if let Some((since, times)) = moment.repeated {

@@ -5,7 +5,7 @@
 mod kinds;
 mod raft;
 
-use crate::testing::{Dice, assert_named, event};
+use crate::testing::{Rng, assert_named, event};
 use crate::{Options, Rule, Rules, Violation};
 use kinds::Kind;
 use raft::{Members, Server, Up};
@@ -22,7 +22,7 @@ struct Handler {
 
 #[derive(Default)]
 struct World {
-    dice: Dice,
+    dice: Rng,
     rules: Rules,
     events: u64,
     broken: Option<Violation>,
@@ -43,7 +43,7 @@ const STEPS: usize = 6_000;
 
 /// Runs a cluster of such servers until a rule is broken.
 fn run(seed: u64, kind: Kind) -> Option<Violation> {
-    let mut dice = Dice::of(seed);
+    let mut dice = Rng::of(seed);
     let servers = 3 + 2 * dice.below(2);
     let members = Members::default();
     let of_group = |own| {

@@ -8,7 +8,7 @@
 mod machine;
 
 use super::super::ShardRules;
-use crate::testing::{Dice, assert_named, event};
+use crate::testing::{Rng, assert_named, event};
 use crate::{Rule, Violation};
 use machine::{Entry, Machine, Mistake};
 use trace::file::Group;
@@ -22,7 +22,7 @@ const CLIENTS: usize = 4;
 const STEPS: usize = 4_000;
 
 struct World {
-    dice: Dice,
+    dice: Rng,
     rules: ShardRules,
     events: u64,
     broken: Option<Violation>,
@@ -59,7 +59,7 @@ impl World {
             Server { life, group, saved: state.clone(), state }
         };
         let mut world = World {
-            dice: Dice::of(seed),
+            dice: Rng::of(seed),
             rules: ShardRules::new(&groups),
             events: 0,
             broken: None,

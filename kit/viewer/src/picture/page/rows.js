@@ -5,7 +5,7 @@
 /** The height of a folded row. The height of a full row is 1. */
 const FOLDED = 0.14;
 
-/** The steps of the test and its faults tell the story, so they have room for their text even when
+/** The steps of the test and its faults explain the run, so they have room for their text even when
  * they are folded. */
 const FOLDED_STEP = 0.75;
 

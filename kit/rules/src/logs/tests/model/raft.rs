@@ -1,6 +1,6 @@
 //! A Raft server that follows figures 2 and 13, and saves all its state at once.
 
-use super::Dice;
+use super::Rng;
 use super::kinds::Kind;
 use std::cell::RefCell;
 use std::collections::{BTreeMap, VecDeque};
@@ -147,7 +147,7 @@ impl Server {
         is_time && std::mem::take(&mut self.is_unsaved)
     }
 
-    pub(crate) fn message_for(&self, peer: usize, dice: &mut Dice) -> Option<Fact> {
+    pub(crate) fn message_for(&self, peer: usize, dice: &mut Rng) -> Option<Fact> {
         if self.role != Role::Leader {
             return None;
         }
@@ -177,7 +177,7 @@ impl Server {
         })
     }
 
-    pub(crate) fn handle(&mut self, request: &Fact, dice: &mut Dice) -> Fact {
+    pub(crate) fn handle(&mut self, request: &Fact, dice: &mut Rng) -> Fact {
         let is_stale = request.term() < self.term;
         self.adopt(request.term());
         let term = self.term;
@@ -216,7 +216,7 @@ impl Server {
         previous: (u64, u64),
         terms: &EntryTerms,
         commit: u64,
-        dice: &mut Dice,
+        dice: &mut Rng,
     ) -> bool {
         self.role = Role::Follower;
         let (mut index, previous_term) = previous;

@@ -1,6 +1,6 @@
 //! The reports of servers about their shards, and the servers that make them.
 
-use crate::view::Now;
+use crate::liveness::Actor;
 use trace::file::Group;
 
 /// A server that reports what it does with its shards.
@@ -20,8 +20,8 @@ pub(super) struct Shard {
 
 /// A report that a server makes now. It counts only if the server is up.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct Telling<'a> {
-    pub(super) now: Now,
+pub(super) struct ShardReport<'a> {
+    pub(super) now: Actor,
     /// The number of its group.
     pub(super) gid: u64,
     pub(super) servers: &'a [Reporter],
@@ -34,14 +34,14 @@ impl Reporter {
     }
 }
 
-impl Telling<'_> {
+impl ShardReport<'_> {
     /// Returns the name of the server that makes this report.
     pub(super) fn name(&self) -> &str {
         self.name_of(self.now)
     }
 
     /// Returns the name of the server that made an earlier report.
-    pub(super) fn name_of(&self, earlier: Now) -> &str {
+    pub(super) fn name_of(&self, earlier: Actor) -> &str {
         &self.servers[earlier.by.server].name
     }
 }

@@ -19,10 +19,10 @@ pub(crate) fn fact(
         words.end()?;
         return Ok((kind == "other").then_some(Fact::Other));
     }
-    let term = words.letter('t').or(request.map(Fact::term));
+    let term = words.take_prefixed_number('t').or(request.map(Fact::term));
     let term = term.ok_or_else(|| format!("{kind:?} has no term such as t7"))?;
-    let by = words.after("as").map_or(Ok(by), |name| number(name.trim_start_matches('S')))?;
-    let mut entry = |word| words.after(word).map_or(Ok((0, 0)), entry);
+    let by = words.take_after("as").map_or(Ok(by), |name| number(name.trim_start_matches('S')))?;
+    let mut entry = |word| words.take_after(word).map_or(Ok((0, 0)), entry);
     let fact = match kind {
         "RequestVote" => {
             let (last_index, last_term) = entry("last")?;
@@ -34,7 +34,7 @@ pub(crate) fn fact(
         }
         "AppendEntries" => {
             let (previous_index, previous_term) = entry("after")?;
-            let commit = words.after("commit").map_or(Ok(0), number)?;
+            let commit = words.take_after("commit").map_or(Ok(0), number)?;
             let entry_terms = words.list()?.into_iter().collect();
             let leader = by;
             Fact::AppendEntries { term, leader, previous_index, previous_term, entry_terms, commit }
@@ -53,9 +53,9 @@ pub(crate) fn fact(
 
 /// Returns what a server did with its shards. The contents of a shard consist of one value.
 pub(crate) fn shard_fact(verb: &str, words: &mut Words<'_>) -> Result<ShardFact, String> {
-    let configuration = words.letter('c');
-    let shard = words.after("shard").map_or(Ok(0), number)?;
-    let digest = match (words.after("digest"), words.after("value")) {
+    let configuration = words.take_prefixed_number('c');
+    let shard = words.take_after("shard").map_or(Ok(0), number)?;
+    let digest = match (words.take_after("digest"), words.take_after("value")) {
         (Some(digest), _) => number(digest)?,
         (None, value) => ShardFact::digest_of([("key", value.unwrap_or_default())]),
     };
@@ -65,7 +65,7 @@ pub(crate) fn shard_fact(verb: &str, words: &mut Words<'_>) -> Result<ShardFact,
     Ok(match verb {
         "configured" => ShardFact::Configured { configuration, owners: words.list()? },
         "wrote" => {
-            let sequence = words.after("request").map_or(Ok(1), number)?;
+            let sequence = words.take_after("request").map_or(Ok(1), number)?;
             ShardFact::Wrote { shard, configuration, client: 7, sequence }
         }
         "released" => ShardFact::GaveUp { shard, configuration, digest },

@@ -1,6 +1,6 @@
 //! A case becomes the events that it describes, and a wrong line is refused with its number.
 
-use super::{cases, check, is_like};
+use super::{cases, check, matches_pattern};
 use trace::{Event, What};
 
 /// Checks cases that expect the number of events so far, and the number of the last crash.
@@ -64,9 +64,9 @@ fn a_wrong_line_is_refused() {
 #[test]
 fn two_dots_stand_for_any_text() {
     for expected in ["a b c", "a ..", ".. c", "a .. c", "..", "a .. b .."] {
-        assert!(is_like("a b c", expected), "{expected}");
+        assert!(matches_pattern("a b c", expected), "{expected}");
     }
     for expected in ["a b", "b ..", ".. b", "a .. d ..", ""] {
-        assert!(!is_like("a b c", expected), "{expected}");
+        assert!(!matches_pattern("a b c", expected), "{expected}");
     }
 }

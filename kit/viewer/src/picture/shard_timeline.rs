@@ -2,7 +2,7 @@
 //! shards move from group to group.
 
 use crate::picture::rows::Row;
-use crate::shards::{Hold, Shards};
+use crate::shards::{ShardState, Shards};
 use serde::Serialize;
 use std::collections::BTreeMap;
 use trace::file::{Group, Header};
@@ -11,7 +11,7 @@ use trace::{Event, ShardFact, What};
 /// What the page knows about shards. The page identifies a group by its position among the groups
 /// of the run.
 #[derive(Debug, Default, Serialize)]
-pub struct Moving {
+pub struct ShardTimeline {
     /// The number of shards.
     count: usize,
     /// The row from which the state holds, the group, its configuration, and a letter for each
@@ -34,22 +34,22 @@ pub struct Moving {
     places: BTreeMap<u64, usize>,
 }
 
-impl Moving {
+impl ShardTimeline {
     /// Returns the shards of a run, if its servers have reported anything about shards. A change in
     /// a row that is left out is shown in the next row that is kept.
-    pub fn of(rows: &[Row<'_>], kept: &[bool], header: &Header) -> Option<Moving> {
+    pub fn of(rows: &[Row<'_>], kept: &[bool], header: &Header) -> Option<ShardTimeline> {
         let place = |(place, group): (usize, &Group)| Some((group.name.parse().ok()?, place));
-        let mut moving = Moving {
+        let mut moving = ShardTimeline {
             known: Shards::new(header),
             places: header.groups.iter().enumerate().filter_map(place).collect(),
-            ..Moving::default()
+            ..ShardTimeline::default()
         };
         let mut place = 0;
         for (row, is_kept) in rows.iter().zip(kept) {
             moving.see(place, row.event);
             place += usize::from(*is_kept);
         }
-        moving.known.are_told().then_some(moving)
+        moving.known.has_reports().then_some(moving)
     }
 
     fn see(&mut self, row: usize, event: &Event) {
@@ -61,10 +61,10 @@ impl Moving {
         self.count = self.known.count();
         let (known, place) = (&self.known.groups()[&group], self.places[&group]);
         let letter = |shard| match known.held(shard).map(|held| held.hold) {
-            Some(Hold::Serves) => 's',
-            Some(Hold::Waits) => 'w',
-            Some(Hold::Keeps) => 'k',
-            Some(Hold::Deleted) | None => '-',
+            Some(ShardState::Serves) => 's',
+            Some(ShardState::Waits) => 'w',
+            Some(ShardState::Keeps) => 'k',
+            Some(ShardState::Deleted) | None => '-',
         };
         let letters = (0..self.count).map(letter).collect();
         self.states.push((row, place, known.configuration, letters));

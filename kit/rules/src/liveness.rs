@@ -1,7 +1,7 @@
 //! Tracks which incarnation of each server is up, and when the server last crashed. All rules need
 //! this.
 
-use crate::rule::{At, Rule, Violation};
+use crate::rule::{EventStamp, Rule, Violation};
 use trace::{Event, Incarnation, What};
 
 /// What the rules must know about the tested cluster.
@@ -13,33 +13,33 @@ pub struct Options {
 }
 
 #[derive(Debug, Default)]
-pub(crate) struct View {
-    servers: Vec<Life>,
+pub(crate) struct Liveness {
+    servers: Vec<ServerLiveness>,
 }
 
 #[derive(Debug, Default, Clone)]
-struct Life {
+struct ServerLiveness {
     /// The incarnation that is up.
     up: Option<u64>,
     /// When the server last crashed.
-    crashed: Option<At>,
+    crashed: Option<EventStamp>,
 }
 
 /// The server that an event is about, and its state at that moment.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Now {
+pub(crate) struct Actor {
     /// The server. If a reply is delivered, this is the sender of the request.
     pub by: Incarnation,
-    pub at: At,
+    pub at: EventStamp,
     /// Whether this incarnation is up. If not, what it says does not count.
     pub is_up: bool,
     /// When the server last crashed.
-    pub crashed: Option<At>,
+    pub crashed: Option<EventStamp>,
 }
 
-impl View {
-    pub(crate) fn new(servers: usize) -> View {
-        View { servers: vec![Life::default(); servers] }
+impl Liveness {
+    pub(crate) fn new(servers: usize) -> Liveness {
+        Liveness { servers: vec![ServerLiveness::default(); servers] }
     }
 
     /// Handles the next event. Returns the server that the event is about, which always belongs to
@@ -49,13 +49,13 @@ impl View {
     /// be saving to the old disk.) But messages that reach it then, and snapshots that it takes,
     /// may reach its next incarnation, because its disk is copied later. And what it reports about
     /// its shards may clear other servers.
-    pub(crate) fn see(&mut self, event: &Event) -> Option<Now> {
-        let (by, at) = (event.what.incarnation()?, At::of(event));
+    pub(crate) fn see(&mut self, event: &Event) -> Option<Actor> {
+        let (by, at) = (event.what.incarnation()?, EventStamp::of(event));
         let server = self.servers.get_mut(by.server)?;
         match event.what {
             What::Started { .. } => server.up = Some(by.number),
             What::Crashed { .. } if server.up == Some(by.number) => {
-                *server = Life { up: None, crashed: Some(at) };
+                *server = ServerLiveness { up: None, crashed: Some(at) };
             }
             _ => {}
         }
@@ -70,16 +70,16 @@ impl View {
                 | What::AppliedSnapshot { .. }
                 | What::Said { .. }
         );
-        (is_up || !says_or_does).then_some(Now { by, at, is_up, crashed: server.crashed })
+        (is_up || !says_or_does).then_some(Actor { by, at, is_up, crashed: server.crashed })
     }
 }
 
-impl Now {
+impl Actor {
     /// Reports that the server contradicts what it said or did earlier. If it has crashed since,
     /// it may not have saved that `thing`. Otherwise, `why` is the likely reason, if there is one.
-    pub(crate) fn contradicts(
+    pub(crate) fn contradiction(
         self,
-        earlier: At,
+        earlier: EventStamp,
         rule: Rule,
         what: String,
         (thing, why): (&str, &str),

@@ -25,32 +25,32 @@
 //! message belongs to its own term, and is not compared with what the server acknowledged in a
 //! later term.
 
-use super::acknowledged::{Acknowledged, Claim};
-use super::has::Has;
+use super::ack_matches_log::ReceivedRanges;
+use super::acknowledged::{AckHistory, AckedEntry};
+use crate::liveness::Actor;
 use crate::rule::{Rule, Violation};
-use crate::view::Now;
 use trace::{Append, Entries};
 
 /// Returns the claim by which the answer to this request will be judged.
-pub(crate) fn claim(append: &Append, logs: &Acknowledged) -> Option<Claim> {
+pub(crate) fn claim(append: &Append, logs: &AckHistory) -> Option<AckedEntry> {
     let claim = logs.before(u64::MAX)?.claim(append.previous_index)?;
     (claim.index > 0 && claim.term == append.previous_term).then_some(claim)
 }
 
 /// Reports that a server refused a request in the request's own term, although it must still have
 /// the previous entry.
-pub(crate) fn refused(claim: Claim, has: &Has, now: Now) -> Violation {
+pub(crate) fn on_refused(claim: AckedEntry, has: &ReceivedRanges, now: Actor) -> Violation {
     let other = has.before(claim.index, claim.term);
-    broken(claim, " it denied having this entry", other, now)
+    violation(claim, " it denied having this entry", other, now)
 }
 
 /// Called when a server asks for votes in a term. `last` is its last entry: the term, then the
 /// index.
-pub(crate) fn stands(
+pub(crate) fn on_candidacy(
     term: u64,
     last: (u64, u64),
-    (logs, has): (&Acknowledged, &Has),
-    now: Now,
+    (logs, has): (&AckHistory, &ReceivedRanges),
+    now: Actor,
 ) -> Option<Violation> {
     let claim = logs.before(term)?.last();
     if last >= (claim.term, claim.index) {
@@ -61,25 +61,29 @@ pub(crate) fn stands(
         " it started an election in term {term} with entry {last_index} of term {last_term} as its \
          last"
     );
-    Some(broken(claim, &does, has.before(claim.index, claim.term), now))
+    Some(violation(claim, &does, has.before(claim.index, claim.term), now))
 }
 
 /// Called when a leader sends entries of its log.
-pub(crate) fn leads(append: &Append, logs: &Acknowledged, now: Now) -> Option<Violation> {
+pub(crate) fn on_leader_entries(
+    append: &Append,
+    logs: &AckHistory,
+    now: Actor,
+) -> Option<Violation> {
     let held = logs.before(append.term)?;
     let index = held.log.first_difference(append)?;
     let (claim, sent) = (held.claim(index)?, append.term_at(index)?);
     let term = append.term;
     let does = format!(", as the leader of term {term}, it sent entry {index} of term {sent}");
-    Some(broken(claim, &does, Some(sent), now))
+    Some(violation(claim, &does, Some(sent), now))
 }
 
 /// Reports that an acknowledged entry is gone. `other` is the term of another entry that may be at
 /// its index instead.
-fn broken(claim: Claim, does: &str, other: Option<u64>, now: Now) -> Violation {
+fn violation(claim: AckedEntry, does: &str, other: Option<u64>, now: Actor) -> Violation {
     let never = match other {
         Some(term) => format!("was the entry of term {term} never replaced"),
         None => "was it never in the log".to_owned(),
     };
-    claim.broken(Rule::Keeps, does, &format!("; was it truncated, or {never}?"), now)
+    claim.violation(Rule::Keeps, does, &format!("; was it truncated, or {never}?"), now)
 }

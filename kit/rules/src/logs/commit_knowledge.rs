@@ -1,7 +1,7 @@
 //! What a server may know about commit indexes and snapshots, in all its incarnations.
 
 #[derive(Debug, Default, Clone)]
-pub(crate) struct Known {
+pub(crate) struct CommitKnowledge {
     /// The last index of the snapshots that the server took or received.
     pub snapshot: u64,
     /// The highest commit index that a leader has told the server.
@@ -12,14 +12,14 @@ pub(crate) struct Known {
     pub is_alone: bool,
 }
 
-impl Known {
+impl CommitKnowledge {
     /// Returns the highest index that a leader or a snapshot reported to the server as committed.
-    pub(crate) fn told(&self) -> u64 {
+    pub(crate) fn reported_commit(&self) -> u64 {
         self.snapshot.max(self.heard)
     }
 
     /// Returns the highest index that the server may have committed at all.
     pub(crate) fn committed(&self) -> u64 {
-        if self.is_alone { u64::MAX } else { self.told().max(self.counted) }
+        if self.is_alone { u64::MAX } else { self.reported_commit().max(self.counted) }
     }
 }

@@ -26,14 +26,14 @@ impl<'t> Words<'t> {
     }
 
     /// Takes the word after this one: `commit 7`.
-    pub(crate) fn after(&mut self, word: &str) -> Option<&'t str> {
+    pub(crate) fn take_after(&mut self, word: &str) -> Option<&'t str> {
         let place = self.0.iter().position(|it| *it == word)?;
         self.0.remove(place);
         (place < self.0.len()).then(|| self.0.remove(place))
     }
 
     /// Takes the number after this letter: `t7`.
-    pub(crate) fn letter(&mut self, letter: char) -> Option<u64> {
+    pub(crate) fn take_prefixed_number(&mut self, letter: char) -> Option<u64> {
         let of = |it: &&str| it.strip_prefix(letter)?.parse().ok();
         let place = self.0.iter().position(|it| of(it).is_some())?;
         of(&self.0.remove(place))

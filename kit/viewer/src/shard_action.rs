@@ -7,16 +7,16 @@ use trace::{Event, Incarnation, ShardFact, What};
 
 /// What a server did with a shard, and immediately afterwards with other shards.
 #[derive(Debug)]
-pub(crate) struct ShardDeed {
+pub(crate) struct ShardAction {
     /// The server, the kind of its action, and the configuration, which often moves several shards.
     how: (Incarnation, Discriminant<ShardFact>, u64),
     did: ShardFact,
     shards: Vec<usize>,
 }
 
-impl ShardDeed {
+impl ShardAction {
     /// Returns the deed of an event, if it may continue with other shards.
-    pub(crate) fn of(event: &Event) -> Option<ShardDeed> {
+    pub(crate) fn of(event: &Event) -> Option<ShardAction> {
         let What::Sharded { server, did } = &event.what else { return None };
         let (ShardFact::GaveUp { shard, configuration, .. }
         | ShardFact::Installed { shard, configuration, .. }
@@ -25,12 +25,12 @@ impl ShardDeed {
             return None;
         };
         let how = (*server, discriminant(did), *configuration);
-        Some(ShardDeed { how, did: did.clone(), shards: vec![*shard] })
+        Some(ShardAction { how, did: did.clone(), shards: vec![*shard] })
     }
 
     /// Whether the next deed is the same with another shard. If so, that shard is added to this
     /// deed.
-    pub(crate) fn goes_on(&mut self, next: &ShardDeed) -> bool {
+    pub(crate) fn try_merge(&mut self, next: &ShardAction) -> bool {
         let is_same = self.how == next.how;
         if is_same {
             self.shards.extend(&next.shards);
@@ -41,6 +41,6 @@ impl ShardDeed {
 
     /// Describes the deed: `gives up shards 5 6 7 in configuration 2`.
     pub(crate) fn text(&self) -> String {
-        words::shard_deed(&self.did, &self.shards)
+        words::shard_action_text(&self.did, &self.shards)
     }
 }

@@ -8,27 +8,30 @@
 //! entries in between count as received.
 
 use super::acknowledged::Handler;
+use crate::liveness::Actor;
 use crate::rule::{Rule, Violation};
-use crate::view::Now;
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 use trace::{Append, Fact, TermRun};
 
 /// For each term: the lowest and the highest index that the server received.
 #[derive(Debug, Default, Clone)]
-pub(crate) struct Has(BTreeMap<u64, RangeInclusive<u64>>);
+pub(crate) struct ReceivedRanges(BTreeMap<u64, RangeInclusive<u64>>);
 
-impl Has {
-    pub(crate) fn arrived(&mut self, append: &Append) {
-        append.brought().for_each(|run| self.brings(run));
+impl ReceivedRanges {
+    pub(crate) fn on_arrived(&mut self, append: &Append) {
+        append.carried_runs().for_each(|run| self.record_received(run));
     }
 
     /// Called when the leader of a term sends entries. It created the entries of its own term.
-    pub(crate) fn sent(&mut self, append: &Append) {
-        append.brought().filter(|run| run.term == append.term).for_each(|run| self.brings(run));
+    pub(crate) fn on_sent(&mut self, append: &Append) {
+        append
+            .carried_runs()
+            .filter(|run| run.term == append.term)
+            .for_each(|run| self.record_received(run));
     }
 
-    fn brings(&mut self, run: TermRun) {
+    fn record_received(&mut self, run: TermRun) {
         let seen = self.0.entry(run.term).or_insert(run.first..=run.last);
         *seen = run.first.min(*seen.start())..=run.last.max(*seen.end());
     }
@@ -41,12 +44,12 @@ impl Has {
 
     /// Called when a server has acknowledged entries. `leaders` contains the leader of each term,
     /// and `snapshot` is the last index that a snapshot of the server covers.
-    pub(crate) fn acknowledged(
+    pub(crate) fn on_acknowledged(
         &self,
         handler: &Handler,
         leaders: &BTreeMap<u64, usize>,
         snapshot: u64,
-        Now { by, at, .. }: Now,
+        Actor { by, at, .. }: Actor,
     ) -> Option<Violation> {
         let append = Append::of_call(&handler.call)?;
         let (index, term) = (append.previous_index, append.previous_term);

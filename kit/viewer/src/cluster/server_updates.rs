@@ -1,10 +1,10 @@
 //! What each event shows about the server that acts in it.
 
-use super::LARGEST;
+use super::MAX_TERM_OR_INDEX;
 use trace::{Append, Entries, Fact, Role, Server, What};
 
 /// Called when the server with the number `own` sends this request.
-pub(super) fn sends(it: &mut Server, fact: &Fact, own: usize, to: Option<usize>) {
+pub(super) fn on_request_sent(it: &mut Server, fact: &Fact, own: usize, to: Option<usize>) {
     let term = fact.term();
     // A thread may send late what its server decided in an earlier term, or as a candidate.
     let is_elected = it.vote == Some(own) && it.role != Role::Candidate;
@@ -12,21 +12,21 @@ pub(super) fn sends(it: &mut Server, fact: &Fact, own: usize, to: Option<usize>)
     if term < it.term || term == it.term && is_late || matches!(fact, Fact::Other) {
         return;
     }
-    it.shows(term);
+    it.observe_term(term);
     let previous = match (Append::of(fact), fact) {
         (Some(append), _) => {
-            it.leads();
-            it.log.take(&append);
+            it.become_leader();
+            it.log.merge(&append);
             it.commit = it.commit.max(append.commit);
             append.previous_index
         }
         (_, Fact::InstallSnapshot { last_index, .. }) => {
-            it.leads();
+            it.become_leader();
             *last_index
         }
         (_, Fact::RequestVote { last_index, last_term, .. }) => {
             (it.role, it.vote) = (Role::Candidate, Some(own));
-            log_ends(it, *last_index, *last_term);
+            record_log_end(it, *last_index, *last_term);
             return;
         }
         _ => return,
@@ -37,22 +37,22 @@ pub(super) fn sends(it: &mut Server, fact: &Fact, own: usize, to: Option<usize>)
 }
 
 /// Called when a request for votes shows that the candidate's log ends with this entry.
-fn log_ends(it: &mut Server, index: u64, term: u64) {
+fn record_log_end(it: &mut Server, index: u64, term: u64) {
     if it.log.term_at(index) == Some(term) {
-        it.log.cut(index);
+        it.log.truncate_after(index);
     } else if index > 0 {
-        it.log.cut(index - 1);
+        it.log.truncate_after(index - 1);
         it.log.push(index, term);
     }
 }
 
 /// Called when the server gives this reply to this request. `first` is the first server of its
 /// group. Returns whether the server has accepted the request as a leader's.
-pub(super) fn answers(it: &mut Server, request: &Fact, reply: &Fact, first: usize) -> bool {
+pub(super) fn on_reply_sent(it: &mut Server, request: &Fact, reply: &Fact, first: usize) -> bool {
     // A refusal may contain a lower term, which then means nothing.
     let accepts =
         matches!(reply, Fact::Vote { granted: true, .. } | Fact::Appended { matched: true, .. });
-    it.shows(if accepts { request.term().max(reply.term()) } else { reply.term() });
+    it.observe_term(if accepts { request.term().max(reply.term()) } else { reply.term() });
     if request.term() < it.term {
         return false;
     }
@@ -64,7 +64,7 @@ pub(super) fn answers(it: &mut Server, request: &Fact, reply: &Fact, first: usiz
         }
         (Fact::AppendEntries { .. }, Fact::Appended { matched, .. }) => {
             if let Some(append) = Append::of(request).filter(|_| *matched) {
-                it.log.take(&append);
+                it.log.merge(&append);
                 it.commit = it.commit.max(append.commit.min(append.last()));
             }
         }
@@ -82,17 +82,17 @@ pub(super) fn answers(it: &mut Server, request: &Fact, reply: &Fact, first: usiz
 
 /// Called when the server has refused this request in the request's own term, because it lacks the
 /// previous entry. It may refuse an entry below its commit index although it has that entry.
-pub(super) fn lacks_previous(it: &mut Server, request: &Fact) {
+pub(super) fn on_missing_previous_entry(it: &mut Server, request: &Fact) {
     if let Some(Append { previous_index, previous_term, .. }) = Append::of(request)
         && previous_index > it.commit
         && it.log.term_at(previous_index) == Some(previous_term)
     {
-        it.log.cut(previous_index - 1);
+        it.log.truncate_after(previous_index - 1);
     }
 }
 
 /// Called when a reply says that a peer has everything that this request brought.
-pub(super) fn acknowledged(it: &mut Server, request: &Fact, peer: usize) {
+pub(super) fn on_acknowledged(it: &mut Server, request: &Fact, peer: usize) {
     let index = match (Append::of(request), request) {
         (Some(append), _) => append.last(),
         (_, Fact::InstallSnapshot { last_index, .. }) => *last_index,
@@ -104,15 +104,17 @@ pub(super) fn acknowledged(it: &mut Server, request: &Fact, peer: usize) {
 }
 
 /// Called when the server does something on its own.
-pub(super) fn does(it: &mut Server, what: &What) {
+pub(super) fn on_local_event(it: &mut Server, what: &What) {
     match *what {
         What::Crashed { .. } => it.is_up = false,
         What::Saved { state_bytes, snapshot_bytes, .. } => {
             it.saved = (state_bytes, snapshot_bytes);
         }
-        What::Took { index, term, .. } if index.max(term) <= LARGEST && term >= it.term => {
-            it.shows(term);
-            it.leads();
+        What::Took { index, term, .. }
+            if index.max(term) <= MAX_TERM_OR_INDEX && term >= it.term =>
+        {
+            it.observe_term(term);
+            it.become_leader();
             if index > it.log.last() {
                 it.log.push(index, term);
             }
@@ -123,9 +125,9 @@ pub(super) fn does(it: &mut Server, what: &What) {
         }
         What::TookSnapshot { index, .. } => it.snapshot = index,
         What::Said { term, leads, .. } if term >= it.term => {
-            it.shows(term);
+            it.observe_term(term);
             match (leads, it.role) {
-                (true, _) => it.leads(),
+                (true, _) => it.become_leader(),
                 (false, Role::Leader) => it.role = Role::Follower,
                 _ => {}
             }

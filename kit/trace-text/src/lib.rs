@@ -37,11 +37,11 @@
 
 #![forbid(unsafe_code)]
 
+mod event_builder;
 mod facts;
-mod maker;
 mod words;
 
-use maker::Maker;
+use event_builder::EventBuilder;
 use std::collections::BTreeMap;
 use std::fmt::Write;
 use trace::Event;
@@ -87,7 +87,7 @@ pub fn check<W>(
                     Step::Event(event) => see(&mut watcher, &event),
                     Step::Holds(line, expected) => {
                         let found = found(&watcher, &expected);
-                        if !is_like(&found, &expected) {
+                        if !matches_pattern(&found, &expected) {
                             let _ = write!(wrong, "\n{file}:{line}: {}", case.title);
                             let _ = write!(wrong, "\n  expected {expected}\n  found    {found}");
                         }
@@ -166,7 +166,7 @@ fn blocks(text: &str) -> Result<Vec<Block>, Line> {
 }
 
 fn run(lines: &[Line]) -> Result<(Header, Vec<Step>), Line> {
-    let mut maker = Maker::new();
+    let mut maker = EventBuilder::new();
     let mut rest = Vec::new();
     for (number, line) in lines {
         let is_setting = maker.set(line).map_err(|problem| (*number, problem))?;
@@ -190,11 +190,11 @@ fn run(lines: &[Line]) -> Result<(Header, Vec<Step>), Line> {
 }
 
 /// Whether a string matches the expected one, in which `..` stands for anything.
-fn is_like(found: &str, expected: &str) -> bool {
+fn matches_pattern(found: &str, expected: &str) -> bool {
     let Some((start, rest)) = expected.split_once("..") else { return found == expected };
     found.strip_prefix(start.trim_end()).is_some_and(|found| {
         let mut ends = found.char_indices().map(|(at, _)| at).chain([found.len()]);
-        ends.any(|at| is_like(&found[at..], rest.trim_start()))
+        ends.any(|at| matches_pattern(&found[at..], rest.trim_start()))
     })
 }
 

@@ -9,16 +9,16 @@ use trace::file::{Group, Header, name_parts};
 use trace::{Call, Event, Fact, Failure, Incarnation, Party, What};
 
 #[derive(Default)]
-pub(crate) struct Maker {
+pub(crate) struct EventBuilder {
     pub header: Header,
     /// The events of the last step.
     pub events: Vec<Event>,
     /// Whether the servers start only when a line says so.
-    is_late: bool,
+    starts_manually: bool,
     number: u64,
     now: Duration,
     /// The current or latest incarnation of each server.
-    lives: Vec<u64>,
+    incarnations: Vec<u64>,
     calls: u64,
     arrivals: u64,
     /// The messages that have a name.
@@ -32,10 +32,10 @@ struct Message {
     arrived: (u64, Incarnation),
 }
 
-impl Maker {
-    pub(crate) fn new() -> Maker {
+impl EventBuilder {
+    pub(crate) fn new() -> EventBuilder {
         let header = Header { servers: 3, persistence: true, ..Header::default() };
-        Maker { header, ..Maker::default() }
+        EventBuilder { header, ..EventBuilder::default() }
     }
 
     /// Applies a line if it is a setting. Returns whether it is one.
@@ -53,7 +53,7 @@ impl Maker {
         } else {
             match line {
                 "no persistence" => self.header.persistence = false,
-                "not started" => self.is_late = true,
+                "not started" => self.starts_manually = true,
                 _ => return Ok(false),
             }
         }
@@ -62,8 +62,8 @@ impl Maker {
 
     /// Starts all servers, unless the settings say otherwise.
     pub(crate) fn begin(&mut self) {
-        self.lives = vec![0; self.header.servers];
-        if !self.is_late {
+        self.incarnations = vec![0; self.header.servers];
+        if !self.starts_manually {
             (0..self.header.servers).for_each(|server| self.start(server));
         }
     }
@@ -78,14 +78,15 @@ impl Maker {
         }
         let mut words = Words::of(line);
         if words.take("!!") {
-            let (evidence, index) = (words.list()?, words.after("index").map(number).transpose()?);
+            let (evidence, index) =
+                (words.list()?, words.take_after("index").map(number).transpose()?);
             let text = words.rest().collect::<Vec<_>>().join(" ");
             self.see(What::Violated { text, evidence, index });
             return Ok(());
         }
         if let Some(message) = self.named.get(words.first()).cloned() {
             let name = words.next()?;
-            return self.follow(name, message, words);
+            return self.advance_message(name, message, words);
         }
         if words.take("at") {
             let at = Duration::from_millis(number(words.next()?)?);
@@ -95,7 +96,7 @@ impl Maker {
             self.now = at - Duration::from_millis(1);
             return words.end();
         }
-        if let Some(client) = words.after("client") {
+        if let Some(client) = words.take_after("client") {
             let (client, does) = (number(client)?, words.next()?);
             match does {
                 "called" => self.see(What::Called { client, operation: String::new() }),
@@ -104,16 +105,16 @@ impl Maker {
             }
             return words.end();
         }
-        let mut servers = vec![self.life(words.next()?)?];
-        while let Ok(server) = self.life(words.first()) {
+        let mut servers = vec![self.incarnation(words.next()?)?];
+        while let Ok(server) = self.incarnation(words.first()) {
             servers.push(server);
             words.next()?;
         }
-        servers.into_iter().try_for_each(|server| self.deed(server, words.clone()))
+        servers.into_iter().try_for_each(|server| self.server_action(server, words.clone()))
     }
 
     /// Reads a line in which a server does something, or something is done to it.
-    fn deed(&mut self, server: Incarnation, mut words: Words<'_>) -> Result<(), String> {
+    fn server_action(&mut self, server: Incarnation, mut words: Words<'_>) -> Result<(), String> {
         let what = match words.next()? {
             "started" => {
                 self.start(server.server);
@@ -139,7 +140,7 @@ impl Maker {
                 What::Took { server, index, term }
             }
             "asked" => {
-                let members = words.rest().map(|name| Ok(self.life(name)?.server));
+                let members = words.rest().map(|name| Ok(self.incarnation(name)?.server));
                 let members = members.collect::<Result<_, String>>()?;
                 self.see(What::AskedMembers { server, members });
                 return Ok(());
@@ -155,7 +156,8 @@ impl Maker {
                 What::Saved { server, state_bytes: 1, snapshot_bytes }
             }
             "said" => {
-                let term = words.letter('t').ok_or("\"said\" has no term such as t7")?;
+                let term =
+                    words.take_prefixed_number('t').ok_or("\"said\" has no term such as t7")?;
                 What::Said { server, term, leads: words.take("leads") }
             }
             "logged" => {
@@ -174,7 +176,7 @@ impl Maker {
     /// names.
     fn message(&mut self, from: &str, mut words: Words<'_>) -> Result<(), String> {
         let (name, from) = from.split_once(": ").unwrap_or(("", from));
-        let to = self.life(words.next()?)?;
+        let to = self.incarnation(words.next()?)?;
         let is_saved = !words.take("unsaved");
         let outcome = words.split_before(&OUTCOMES);
         let (rpc, by) = (words.first(), name_parts(from).map_or(0, |(_, number)| number as u64));
@@ -182,7 +184,7 @@ impl Maker {
         let from = match from.strip_prefix("client ") {
             Some(client) => Some(Party::Client(number(client)?)),
             None if from == "?" => None,
-            None => Some(Party::Server(self.life(from)?)),
+            None => Some(Party::Server(self.incarnation(from)?)),
         };
         let rpc = match &fact {
             Some(fact) => format!("Raft.{:?}", fact.kind()),
@@ -211,12 +213,17 @@ impl Maker {
     }
 
     /// Handles the next event of a message that has a name.
-    fn follow(&mut self, name: &str, message: Message, mut words: Words<'_>) -> Result<(), String> {
+    fn advance_message(
+        &mut self,
+        name: &str,
+        message: Message,
+        mut words: Words<'_>,
+    ) -> Result<(), String> {
         let call = message.call.clone();
         let is_saved = !words.take("unsaved");
         match words.next()? {
             "arrived" => {
-                let name = words.after("as").unwrap_or(name).to_owned();
+                let name = words.take_after("as").unwrap_or(name).to_owned();
                 let arrived = self.arrive(&call);
                 self.named.insert(name, Message { call, arrived });
             }
@@ -254,7 +261,7 @@ impl Maker {
     fn arrive(&mut self, call: &Arc<Call>) -> (u64, Incarnation) {
         self.arrivals += 1;
         let (arrival, server) = (self.arrivals, call.to.unwrap_or_default());
-        let at_server = Incarnation { server, number: self.lives[server] };
+        let at_server = Incarnation { server, number: self.incarnations[server] };
         self.see(What::Arrived { call: call.clone(), arrival, at_server });
         (arrival, at_server)
     }
@@ -268,8 +275,10 @@ impl Maker {
     }
 
     fn start(&mut self, server: usize) {
-        self.lives[server] += 1;
-        self.see(What::Started { server: Incarnation { server, number: self.lives[server] } });
+        self.incarnations[server] += 1;
+        self.see(What::Started {
+            server: Incarnation { server, number: self.incarnations[server] },
+        });
     }
 
     fn save(&mut self, server: Incarnation) {
@@ -285,11 +294,11 @@ impl Maker {
     }
 
     /// Returns the incarnation of a server by its name: `S1` is the current one, `S1#1` the first.
-    fn life(&self, name: &str) -> Result<Incarnation, String> {
+    fn incarnation(&self, name: &str) -> Result<Incarnation, String> {
         let (server, life) = name.split_once('#').unwrap_or((name, ""));
         let unknown = || format!("unknown server {name:?}");
         let server = self.header.server_called(server).ok_or_else(unknown)?;
-        let number = if life.is_empty() { self.lives[server] } else { number(life)? };
+        let number = if life.is_empty() { self.incarnations[server] } else { number(life)? };
         Ok(Incarnation { server, number })
     }
 }

@@ -5,18 +5,18 @@ use std::borrow::Cow;
 use trace::{Call, Event, What};
 
 /// The largest number of RPC names that are kept.
-const NAMES: usize = 16;
+const MAX_RPC_NAMES: usize = 16;
 
 /// The RPCs between servers whose requests or replies have no facts.
 #[derive(Debug, Default)]
-pub(crate) struct Told {
+pub(crate) struct MissingFacts {
     /// The latest term of any request or accepted command.
     latest_term: u64,
     requests: Vec<Cow<'static, str>>,
     replies: Vec<Cow<'static, str>>,
 }
 
-impl Told {
+impl MissingFacts {
     /// Notes a message without a fact, before the message can have an effect.
     pub(crate) fn see(&mut self, event: &Event) {
         match &event.what {
@@ -56,7 +56,7 @@ impl Told {
 
 fn add(names: &mut Vec<Cow<'static, str>>, call: &Call) {
     let is_between_servers = call.sender().is_some() && call.to.is_some();
-    if is_between_servers && names.len() < NAMES && !names.contains(&call.rpc) {
+    if is_between_servers && names.len() < MAX_RPC_NAMES && !names.contains(&call.rpc) {
         names.push(call.rpc.clone());
     }
 }
