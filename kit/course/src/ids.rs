@@ -170,6 +170,8 @@ ids! {
         BadSettings "bad-settings";
         RulesNotChecked "rules-not-checked";
         TestProcessExited "test-process-exited";
+        StackOverflow "stack-overflow";
+        FatalSignal "fatal-signal";
         ServerProcessLate "server-process-late";
         ServerProcessFailed "server-process-failed";
         ServerProcessEnded "server-process-ended";

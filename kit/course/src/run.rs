@@ -139,7 +139,7 @@ impl Run {
     pub fn failure_cause(&self) -> Cause {
         let what = self.what.as_deref().unwrap_or_default();
         match (&self.cause, self.verdict) {
-            (Some(cause), RunVerdict::Fail) => cause.clone(),
+            (Some(cause), RunVerdict::Fail | RunVerdict::Crash) => cause.clone(),
             (None, RunVerdict::Fail) => legacy::cause(what),
             (_, verdict) => {
                 let (id, headline) = (verdict.as_str().to_owned(), what.to_owned());

@@ -275,8 +275,8 @@ impl Events {
             }
             missing_facts
         };
-        // No failure can come from after the test's last check yet, so this records only failures that
-        // count.
+        // No failure can come from after the test's last check yet, so this records only failures
+        // that count.
         world::failure().iter().for_each(|failure| context.record_failure(failure));
         if missing_facts.is_empty() {
             return Ok(());

@@ -1,11 +1,11 @@
 //! Needless elections: a follower starts an election although it hears from its leader (5.2).
 //!
 //! An election is needless if the leader's next message was not due yet: less time has passed since
-//! the last message than between the last two, and less than [`HEARTBEAT_INTERVAL`]. An election timer that
-//! every message resets cannot have expired by then, unless its timeout is shorter than that. The
-//! measured time begins when a message arrives, which is before the timer is reset. It ends when
-//! the candidate asks for a vote, which is after the timer has expired. So it is never too short,
-//! no matter how long the threads are delayed.
+//! the last message than between the last two, and less than [`HEARTBEAT_INTERVAL`]. An election
+//! timer that every message resets cannot have expired by then, unless its timeout is shorter than
+//! that. The measured time begins when a message arrives, which is before the timer is reset. It
+//! ends when the candidate asks for a vote, which is after the timer has expired. So it is never
+//! too short, no matter how long the threads are delayed.
 //!
 //! This breaks no safety rule, so no graded test fails because of it. A candidate that checks its
 //! timer in one step and starts its election in another may do this by accident, so a few needless

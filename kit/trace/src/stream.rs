@@ -58,7 +58,8 @@ struct Records {
     watchers: Vec<Box<dyn Watcher>>,
     /// The last events, if events are kept.
     recent: VecDeque<Event>,
-    /// The last of the older events that still describe the current state ([`What::stays_relevant`]).
+    /// The last of the older events that still describe the current state
+    /// ([`What::stays_relevant`]).
     lasting: VecDeque<Event>,
     /// The labels of the steps in `recent`, by the numbers of their events.
     step_labels: BTreeMap<u64, StepLabel>,

@@ -20,8 +20,8 @@ const LABEL_WIDTH: usize = 11;
 /// The maximum number of lines in a report, even if the solution or the test printed much more.
 const MAX_LINES: usize = 40;
 
-/// A report shows at most `MAX_EVENTS` of the last events. Even if the rest of the report is long, it
-/// shows at least `MIN_EVENTS`.
+/// A report shows at most `MAX_EVENTS` of the last events. Even if the rest of the report is long,
+/// it shows at least `MIN_EVENTS`.
 const MAX_EVENTS: usize = 14;
 const MIN_EVENTS: usize = 5;
 

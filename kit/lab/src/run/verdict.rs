@@ -18,6 +18,9 @@ const REPORTED_OUTPUT_LINES: usize = 30;
 /// Part of the runtime's message about a stack overflow.
 const STACK_OVERFLOW_MARKER: &str = " has overflowed its stack of ";
 
+/// Part of every message about a stack overflow, from std or from the runtime.
+const ANY_OVERFLOW_MARKER: &str = "has overflowed its stack";
+
 /// The facts that determine the verdict on a run, together with what its process reports.
 #[derive(Debug)]
 pub struct ProcessEvidence<'e> {
@@ -49,11 +52,7 @@ impl ProcessEvidence<'_> {
             None => judge_without_report(self),
         };
         let reported = reported.and_then(Result::ok).unwrap_or_default();
-        let cause = (verdict == RunVerdict::Fail).then(|| match reported.verdict {
-            RunVerdict::Fail => reported.failure_cause(),
-            _ if panic_message(self.output).is_some() => Cause::of_panic(None, &what),
-            _ => Cause::new(CauseKind::Aborted, CauseId::TestProcessExited, &what),
-        });
+        let cause = cause_of(verdict, &what, &reported, self.output);
         let Run { seed, lateness, notes, simulated, failed_at, .. } = reported;
         let ended = Run {
             verdict,
@@ -71,6 +70,20 @@ impl ProcessEvidence<'_> {
         let report = report.unwrap_or_else(|| last_output(&what, self.output));
         Run { what: Some(what), cause, report, failed_at, ..ended }
     }
+}
+
+/// Returns the cause of a run that failed or crashed. The other verdicts are their own cause.
+fn cause_of(verdict: RunVerdict, what: &str, reported: &Run, output: &str) -> Option<Cause> {
+    let aborted = |id| Cause::new(CauseKind::Aborted, id, what);
+    let has_overflowed = output.contains(ANY_OVERFLOW_MARKER);
+    Some(match verdict {
+        RunVerdict::Fail if reported.verdict == RunVerdict::Fail => reported.failure_cause(),
+        RunVerdict::Fail if panic_message(output).is_some() => Cause::of_panic(None, what),
+        RunVerdict::Fail => aborted(CauseId::TestProcessExited),
+        RunVerdict::Crash if has_overflowed => aborted(CauseId::StackOverflow),
+        RunVerdict::Crash => aborted(CauseId::FatalSignal),
+        _ => return None,
+    })
 }
 
 /// Returns the report of a process that left none: the last lines of its output.
@@ -144,8 +157,7 @@ fn crash_message(signal: i32, output: &str) -> String {
         return line.to_owned();
     }
     let name = signal_name(signal).map_or_else(|| format!("signal {signal}"), String::from);
-    let overflow =
-        if output.contains("has overflowed its stack") { ": stack overflow" } else { "" };
+    let overflow = if output.contains(ANY_OVERFLOW_MARKER) { ": stack overflow" } else { "" };
     format!("ended by {name}{overflow}")
 }
 

@@ -90,9 +90,9 @@ impl FollowerCommits {
         let TermReceipts { commit, matched, at: since } =
             terms.get(term).copied().unwrap_or_default();
         let what = format!(
-            "{by} applied entry {index} at {at}, but may apply entries only up to {max_applicable}. In \
-             term {term}, the latest in which it heard from a leader, it learned commit index \
-             {commit} and accepted entries up to {matched}"
+            "{by} applied entry {index} at {at}, but may apply entries only up to \
+             {max_applicable}. In term {term}, the latest in which it heard from a leader, it \
+             learned commit index {commit} and accepted entries up to {matched}"
         );
         Violation::of(Rule::CommitsMatched, what, [since])
     }

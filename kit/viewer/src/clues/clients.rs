@@ -110,7 +110,8 @@ impl PendingOperation {
                 Clue::new(
                     ClueId::HandlerStuck,
                     format!(
-                        "is waiting for {name}: the handler of {rpc} has been running since {}{lost}",
+                        "is waiting for {name}: the handler of {rpc} has been running \
+                         since {}{lost}",
                         seconds(*at)
                     ),
                 )
@@ -118,7 +119,8 @@ impl PendingOperation {
             Some(Request { rpc, .. }) => Clue::new(
                 ClueId::NoReplyAccepted,
                 format!(
-                    "has sent {} requests since {since}, the last to {rpc}, but has accepted no reply",
+                    "has sent {} requests since {since}, the last to {rpc}, but has \
+                     accepted no reply",
                     self.requests
                 ),
             ),

@@ -107,9 +107,9 @@ impl Entries {
             return Some(Clue::new(
                 ClueId::ApplierStuck,
                 format!(
-                    "entry {} is committed, but {} passed nothing beyond index {} to the service: does \
-                 the commit index follow the leader's (figure 2, AppendEntries 5), and does \
-                 something wake the applier?",
+                    "entry {} is committed, but {} passed nothing beyond index {} to the \
+                     service: does the commit index follow the leader's (figure 2, AppendEntries \
+                     5), and does something wake the applier?",
                     it.commit,
                     names(behind_since, header),
                     it.applied,
