@@ -191,7 +191,7 @@ impl NoteListener for HostListener {
     fn note(&self, name: &str, body: Vec<u8>) {
         let HostState { name: server, killed, stream, .. } = &*self.0;
         match name {
-            EVENT => {
+            EVENT_NOTE => {
                 if let Ok(what) = What::from_json(&body) {
                     if let What::Saved { state_bytes, snapshot_bytes, .. } = &what {
                         *self.0.saved_bytes.lock() = (*state_bytes, *snapshot_bytes);
@@ -199,12 +199,12 @@ impl NoteListener for HostListener {
                     stream.record(what);
                 }
             }
-            LOG => {
+            LOG_NOTE => {
                 if let Ok((level, topic, text)) = labgob::decode::<(_, String, String)>(&body) {
                     for_server(server.as_str(), || log(level, &topic, &text));
                 }
             }
-            FAILED if !killed.swap(true, Ordering::SeqCst) => {
+            FAILURE_NOTE if !killed.swap(true, Ordering::SeqCst) => {
                 let (what, report) = labgob::decode::<(String, String)>(&body).unwrap_or_default();
                 fail(failure!(ServerProcessFailed, "{server} failed: {what}\n{report}"));
             }
