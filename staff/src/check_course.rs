@@ -3,7 +3,7 @@
 //! In one tree, nothing is filled in. Each of the others contains the solution up to a certain
 //! part. The command makes all of them in the same directory ([`WorkTree`]), one after another, so
 //! that Cargo rebuilds only what differs. Each tree must be formatted, contain no line of the
-//! solution to a part that is still open ([`handout::leak_check`]), and compile without warnings.
+//! solution to a part that is still open (`handout::leak_check`), and compile without warnings.
 //! Then the command runs the tests with make, as a student would. The tests of the last filled-in
 //! lab must pass, and those of the next part must fail with a message that names an open task
 //! ([`verdicts`]).

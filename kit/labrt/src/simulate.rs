@@ -13,7 +13,7 @@ use std::time::Duration;
 use crate::limits::STACK_BYTES;
 use crate::sim::world_rules::{LeftoverThreads, WorldRules};
 use crate::sim::{self, Backend, Engine, LateKind, LatenessSettings, Policy, Schedule};
-use crate::world::{Options, World};
+use crate::world::{Failure, Options, World};
 pub(crate) use report::{complete_failure, exit_if_own_process, note_foreign_lock_wait};
 
 /// The size of std's stacks.
@@ -64,6 +64,7 @@ pub struct Simulation {
     policy: Option<Policy>,
     late: Option<LateKind>,
     leftovers: LeftoverThreads,
+    on_failure: fn(u64, &Failure),
 }
 
 impl Default for Simulation {
@@ -85,6 +86,7 @@ impl Simulation {
             policy: None,
             late: None,
             leftovers: if cfg!(unix) { LeftoverThreads::Exit } else { LeftoverThreads::Stay },
+            on_failure: |_, _| {},
         }
     }
 
@@ -102,6 +104,12 @@ impl Simulation {
     /// minute by default.
     pub fn watchdog(self, limit: Duration) -> Simulation {
         Simulation { watchdog: Some(limit), ..self }
+    }
+
+    /// Calls `hook` with the seed and the failure of a run that fails, in the run's own process.
+    #[doc(hidden)]
+    pub fn on_failure(self, hook: fn(u64, &Failure)) -> Simulation {
+        Simulation { on_failure: hook, ..self }
     }
 
     /// The minimum size of each thread's stack, in bytes. The default is that of std, and 256 KiB
@@ -199,7 +207,8 @@ impl<F: Fn() + Clone + Send + 'static> SeedRunner<F> {
     /// Runs a seed from the calling thread. The error is the report.
     fn run_seed(&self, seed: u64) -> Result<(), String> {
         let world = self.settings.create_world(self.name.clone(), seed);
-        sim::run_world(&world, self.body.clone()).result.map_err(|failure| failure.to_string())
+        let result = sim::run_world(&world, self.body.clone()).result;
+        result.inspect_err(|it| (self.settings.on_failure)(seed, it)).map_err(|it| it.to_string())
     }
 }
 

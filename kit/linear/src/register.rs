@@ -1,5 +1,5 @@
 //! The model of a register with read, write and compare-and-set, as in Jepsen's logs of etcd. A
-//! register holds integers. Strings are replaced by integers (`Texts`).
+//! register holds integers. Strings are replaced by integers (`StringTable`).
 
 use crate::check::check_partitions;
 use crate::limits::Limits;

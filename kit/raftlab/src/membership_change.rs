@@ -31,7 +31,7 @@ impl ClusterClient {
         self.change_members_within(id, joins, DEFAULT_TIMEOUT)
     }
 
-    /// Works like [`Servers::change`], with this time limit.
+    /// Works like [`ClusterClient::change_members`], with this time limit.
     ///
     /// # Errors
     /// The reason why the change is impossible or unsafe, or was not made in time.

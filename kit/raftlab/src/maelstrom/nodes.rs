@@ -8,7 +8,7 @@ use std::io;
 use std::os::unix::process::CommandExt;
 use std::process::{Child, ChildStdin, ChildStdout, Command, Stdio};
 
-/// The process groups of all running nodes, for [`end_all`].
+/// The process groups of all running nodes, for [`kill_all_nodes`].
 static PROCESS_GROUPS: Mutex<Vec<Pid>> = Mutex::new(Vec::new());
 
 /// The running nodes. Dropping this ends them.

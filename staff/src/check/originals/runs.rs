@@ -8,7 +8,7 @@ use std::thread;
 /// A test that is not long is simulated with this many seeds.
 const SEEDS_PER_TEST: u32 = 8;
 
-/// See [`compare`].
+/// See [`compare_with_original`].
 pub const MAX_COMPARISONS: usize = 15;
 
 /// The error is the command that repeats the failure, followed by the output.
@@ -49,9 +49,9 @@ impl UpstreamTest<'_> {
     }
 }
 
+/// Reads the line that `support/main.rs` writes for a seed that does not end.
 fn seed_out_of_steps(output: &str) -> Option<&str> {
-    let (before, _) = output.split_once(": livelock: the run has not ended after")?;
-    Some(before.rsplit_once("seed ")?.1)
+    output.lines().find_map(|line| line.strip_prefix("LIVELOCK_SEED="))
 }
 
 /// What repeating a failure on real threads has shown.

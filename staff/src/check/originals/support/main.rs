@@ -14,6 +14,7 @@ use std::time::Duration;
 unsafe extern "C" {
     /// Kills the process after this time.
     safe fn alarm(seconds: u32) -> u32;
+    fn write(file: i32, bytes: *const u8, length: usize) -> isize;
 }
 
 /// Runs a test. If it must panic, `panics` is a part of the message. `RUN_AS` is `real`, `seeds N`
@@ -34,7 +35,7 @@ fn run<T: Termination + 'static>(test: fn() -> T, panics: Option<&'static str>) 
     alarm(limit);
     let simulation = labrt::Simulation::new().watchdog(Duration::from_secs(limit.into()));
     match mode {
-        "seeds" => simulation.steps(5_000).run(0..number, body),
+        "seeds" => simulation.steps(5_000).on_failure(mark_livelock).run(0..number, body),
         // SAFETY: the process exits at the end of the test, so no thread is unwound out of a wait,
         // and no `Once` runs twice. No test lends a value to a real thread-local.
         "long" => {
@@ -44,6 +45,16 @@ fn run<T: Termination + 'static>(test: fn() -> T, panics: Option<&'static str>) 
             })
         }
         _ => body(),
+    }
+}
+
+/// Tells `runs.rs` that a seed may only need more steps. The line has a fixed form. It bypasses the
+/// lock of `stderr`, which a stopped thread may hold.
+fn mark_livelock(seed: u64, failure: &labrt::world::Failure) {
+    if failure.kind == labrt::world::FailureKind::Livelock {
+        let line = format!("\nLIVELOCK_SEED={seed}\n");
+        // SAFETY: the pointer and the length belong to `line`.
+        unsafe { write(2, line.as_ptr(), line.len()) };
     }
 }
 
