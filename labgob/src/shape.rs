@@ -21,7 +21,8 @@
 //! same frame, as two lists do, the probability is 2^-16. If a value cannot be read at all, its
 //! frame still distinguishes another type from damaged bytes.
 //!
-//! Kit 2026.2 wrote a hash of the type's name instead. Its disks must still open (`legacy_fingerprint.rs`).
+//! Kit 2026.2 wrote a hash of the type's name instead. Its disks must still open
+//! (`legacy_fingerprint.rs`).
 
 /// The bytes that precede each value.
 pub(crate) type Fingerprint = [u8; 4];

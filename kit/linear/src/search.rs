@@ -5,8 +5,8 @@
 //! end it undoes the last operation and tries another one, in the order of their returns. Lowe
 //! (2017) added the memo of dead ends ([`crate::memo`]): if a set of placed operations and a value
 //! have failed before, they are not searched again. This implementation adds the greedy step. If
-//! placing an operation cannot rule out an order ([`Placement::Greedily`]), the search places it and
-//! tries no other in its place.
+//! placing an operation cannot rule out an order ([`Placement::Greedily`]), the search places it
+//! and tries no other in its place.
 //!
 //! A search can be stopped after any step and resumed.
 

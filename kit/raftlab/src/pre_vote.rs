@@ -10,8 +10,8 @@
 //!   The copy has the current term, or the Raft ignores it.
 //! - Elections still happen, because only original messages from a leader count, and not the
 //!   copies. When a leader is gone, all servers that can reach each other miss it within
-//!   [`LEADER_MISSED_AFTER`], and say so. Then no more copies are delivered, and the first server whose
-//!   timeout expires starts an election.
+//!   [`LEADER_MISSED_AFTER`], and say so. Then no more copies are delivered, and the first server
+//!   whose timeout expires starts an election.
 //!
 //! For an even number of servers, half of them are enough. If two of four servers miss the leader,
 //! the leader has no majority. A new leader can still be elected, because a server that hears from

@@ -89,7 +89,8 @@ impl GradingFolder {
         Ok(scratch)
     }
 
-    /// Writes the reference's Raft into a folder, with this text in place of [`MAJORITY_CONDITION`].
+    /// Writes the reference's Raft into a folder, with this text in place of
+    /// [`MAJORITY_CONDITION`].
     fn write_submission(&self, folder: &str, text: &str) -> Result<(), Problem> {
         let mut files = tree::files(root())?;
         files.retain(|path, _| path.starts_with("raft"));
@@ -194,7 +195,8 @@ fn gradescope_scripts(page: &str) -> Result<[String; 2], Problem> {
     scripts.try_into().map_err(not_two).map_err(Problem::Found)
 }
 
-/// Applies the [`SCRIPT_REPLACEMENTS`]. Refuses a script that would still name a path of this machine.
+/// Applies the [`SCRIPT_REPLACEMENTS`]. Refuses a script that would still name a path of this
+/// machine.
 fn adapt_script(script: &str) -> Result<String, Problem> {
     let mut script = script.to_owned();
     for (old, new) in SCRIPT_REPLACEMENTS {

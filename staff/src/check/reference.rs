@@ -32,8 +32,8 @@ const SEED_BATCHES: [&str; 6] = [
     "--seeds=1 --check=determinism 4",
 ];
 
-/// Leaves the tests beyond the course to [`simulate_many_seeds`]. Without optimization, they would take as
-/// long as all others.
+/// Leaves the tests beyond the course to [`simulate_many_seeds`]. Without optimization, they would
+/// take as long as all others.
 pub fn simulate_each_test_once(check: &CheckRun) -> Result<(), Problem> {
     let parts = check.course.parts.iter().filter(|part| !part.is_beyond());
     let parts: Vec<&str> = parts.map(|part| part.name.as_str()).collect();

@@ -1,6 +1,6 @@
 //! The data of a key that does not change during a search: the numbers of its values and of the
-//! appended strings. When a search starts, [`Layout::prepare_pruning`] also numbers the reads and computes
-//! the counts that the pruning rules of [`super::state`] need.
+//! appended strings. When a search starts, [`Layout::prepare_pruning`] also numbers the reads and
+//! computes the counts that the pruning rules of [`super::state`] need.
 
 use super::history::Effect;
 use super::visible_values::{INITIAL_VALUE, InternedTexts, VisibleValues};

@@ -107,8 +107,8 @@ fn a_leader_that_is_gone_is_replaced_as_soon_as_ever() {
     });
 }
 
-/// This test uses `PreVoteGuard` directly, because a leader may step down by itself when no majority
-/// answers.
+/// This test uses `PreVoteGuard` directly, because a leader may step down by itself when no
+/// majority answers.
 #[test]
 fn a_heartbeat_is_repeated_only_while_the_leader_may_have_a_majority() {
     simulated(|_| {

@@ -63,7 +63,8 @@ pub enum Comparison {
     OnlyOursFails,
 }
 
-/// Runs a test with the stand-in and with the original at the same time, up to [`MAX_COMPARISONS`] times.
+/// Runs a test with the stand-in and with the original at the same time, up to [`MAX_COMPARISONS`]
+/// times.
 ///
 /// Many tests assert real times, so a busy machine can fail them. Suppose that it fails both sides
 /// of a pair alike, each with any chance p. Then only ours fails with a chance of p(1 - p), at most
