@@ -287,3 +287,22 @@ fn refuse_other_format(file: &Path, text: &[u8]) -> Result<(), String> {
         kit.unwrap_or(String::from("another kit"))
     ))
 }
+
+#[test]
+fn both_retentions_count_the_same_and_only_one_grows() {
+    let course = crate::sample::course();
+    let tests = &crate::sample::all(&course)[..1];
+    let mut bounded = Results::new(tests, Mode::Os, 100);
+    let mut unbounded =
+        Results::unbounded(tests, &[Mode::Os], RunSetup::default(), RunShare::WHOLE);
+    for number in 1..=100 {
+        let verdict = if number % 10 == 0 { RunVerdict::Fail } else { RunVerdict::Pass };
+        let run = crate::sample::run(verdict, number, number.abs_diff(40).into());
+        bounded.add(0, run.clone());
+        unbounded.add(0, run);
+    }
+    let stored = |results: &Results| serde_json::to_value(&results.tests).expect("valid JSON");
+    assert_eq!(stored(&bounded), stored(&unbounded));
+    assert_eq!((bounded.tests[0].failed, bounded.tests[0].runs.len()), (10, 100));
+    assert_eq!(unbounded.tests[0].runs.iter().map(|run| run.number).collect::<Vec<_>>(), [40]);
+}
