@@ -90,8 +90,8 @@ impl ChoicesFile {
         if raftlab_choices != FORMAT_VERSION || kit != VERSION {
             return Err(format!(
                 "choices of version {kit} (format {raftlab_choices}), but this kit has version \
-                 {VERSION} (format {FORMAT_VERSION}) and may order events differently: replay them with \
-                 version {kit}"
+                 {VERSION} (format {FORMAT_VERSION}) and may order events differently: replay them \
+                 with version {kit}"
             ));
         }
         let header = serde_json::from_str(first).map_err(no_record)?;

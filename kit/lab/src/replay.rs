@@ -29,15 +29,15 @@ use std::path::{Path, PathBuf};
 use std::time::Instant;
 use viewer::PASSING_FILE;
 
-const USAGE_MESSAGE: &str = "replay needs one test and its seed: make replay TEST=figure_8_2c SEED=417 \
-    (without them, it replays the last failure)";
+const USAGE_MESSAGE: &str = "replay needs one test and its seed: make replay TEST=figure_8_2c \
+    SEED=417 (without them, it replays the last failure)";
 
 /// The files that are kept next to the log of a smaller run.
 const SHRINK_RESULT_FILES: [&str; 2] = [SHRUNK_FILE, PASSING_FILE];
 pub const SHRUNK_FILE: &str = "shrunk.json";
 
-const NO_FAILURE_MESSAGE: &str = "there is no recorded failure to replay: run tests first, as in make sim-2A, \
-    or name a test and its seed, as in make replay TEST=figure_8_2c SEED=417";
+const NO_FAILURE_MESSAGE: &str = "there is no recorded failure to replay: run tests first, as in \
+    make sim-2A, or name a test and its seed, as in make replay TEST=figure_8_2c SEED=417";
 
 pub fn replay(course: &Course, arguments: &TestArguments) -> Result<Exit, CommandError> {
     if arguments.choices.is_none()
@@ -231,7 +231,7 @@ fn earlier_failure_note(test: &str, before: &Run) -> String {
 }
 
 /// Returns the lines after the result: when the run ended, whether it behaved like the previous
-/// run, and where the log is. If the user set `LOG_FILE`, the log itself follows.
+/// run, and where the log is. If the user set `LOG`, the log itself follows.
 fn final_summary(run: &Run, earlier: Option<u64>, prints_log: bool) -> String {
     let mut text = String::new();
     if let (Some(after), RunVerdict::Pass) = (run.simulated.as_ref().and_then(after), run.verdict) {

@@ -107,3 +107,29 @@ fn the_files_of_a_crate_are_listed_in_the_compilers_folder_and_not_below_it() {
     let files = ["raft/src/lib.rs", "/etc/a b"].map(PathBuf::from);
     assert_eq!(work_tree.files_compiled_for("raft"), Ok(files.into()));
 }
+
+#[test]
+fn an_isolated_build_succeeds_fails_or_is_ended_at_its_time_limit() {
+    let (_folder, mut work_tree) = opened();
+    let part = course::Course::load().parts.remove(0);
+    let manifest = format!(
+        "[package]\nname = \"{}\"\nedition = \"2024\"\n[workspace]\n\
+         [profile.optimized]\ninherits = \"dev\"\n",
+        part.package
+    );
+    let test = format!("tests/{}.rs", part.binary);
+    let files = |code: &str| tree(&[("Cargo.toml", &manifest), (&test, code)]);
+    work_tree.replace(&files("")).expect("the directory is writable");
+    work_tree.isolate().expect("cargo starts");
+    let compile = |code: &str, seconds: u64| {
+        work_tree.replace(&files(code)).expect("the directory is writable");
+        work_tree.reset_build().expect("the directory is writable");
+        let [time, cpu_time] = [seconds, 3600].map(Duration::from_secs);
+        let limits = CompileLimits { time, cpu_time, memory_mib: 4096 };
+        work_tree.compile_tests(&[&part], &limits).expect("cargo starts")
+    };
+    assert_eq!(compile("", 3600), Ok(()));
+    assert!(compile("fn f() { g() }", 3600).is_err_and(|messages| messages.contains("E0425")));
+    let endless = "#![allow(long_running_const_eval)]\nconst _: () = loop {};";
+    assert_eq!(compile(endless, 1), Err(String::from("error: it took longer than 1 s")));
+}

@@ -9,7 +9,8 @@ use std::fmt::Write;
 /// On average, one confidence interval in twenty does not contain the true rate.
 const SIGNIFICANCE_LEVEL: f64 = 0.05;
 
-/// The number of standard deviations on each side of the mean that corresponds to [`SIGNIFICANCE_LEVEL`].
+/// The number of standard deviations on each side of the mean that corresponds to
+/// [`SIGNIFICANCE_LEVEL`].
 const Z_SCORE: f64 = 1.96;
 
 /// A table of at least this width also says how long the runs took.

@@ -19,8 +19,8 @@ use std::{fs, io};
 const MAX_RESULT_BYTES: u64 = 16 << 20;
 
 /// In these parts, the tests sleep nearly all the time, and a correct solution uses the CPU for
-/// about 1/30 of it. A run gets a note if it uses the CPU for at least 1/[`SPIN_CPU_DIVISOR`] of the time and
-/// for at least [`SPIN_MIN_CPU`].
+/// about 1/30 of it. A run gets a note if it uses the CPU for at least 1/[`SPIN_CPU_DIVISOR`] of
+/// the time and for at least [`SPIN_MIN_CPU`].
 const MOSTLY_IDLE_PARTS: [&str; 2] = ["2A", "2B"];
 const SPIN_CPU_DIVISOR: u32 = 6;
 const SPIN_MIN_CPU: Duration = Duration::from_millis(500);

@@ -23,8 +23,8 @@ pub use logged_runs::LoggedRun;
 /// seconds.
 const MAX_DEATHS_PER_CAUSE: usize = 20;
 
-/// If processes that died in the same way ran for this long in total, `MAX_SLOW_DEATHS_PER_CAUSE` of
-/// them are enough, because such a test usually hangs.
+/// If processes that died in the same way ran for this long in total, `MAX_SLOW_DEATHS_PER_CAUSE`
+/// of them are enough, because such a test usually hangs.
 const SLOW_DEATHS_TOTAL_TIME: Duration = Duration::from_secs(60);
 const MAX_SLOW_DEATHS_PER_CAUSE: usize = 3;
 
@@ -80,8 +80,8 @@ impl Runner<'_> {
         TestRequest { log_file, log_filter, ..self.request.clone() }
     }
 
-    /// Simulates the seeds in as many processes as necessary. Stops early if `should_continue` returns
-    /// false for the results of a process.
+    /// Simulates the seeds in as many processes as necessary. Stops early if `should_continue`
+    /// returns false for the results of a process.
     fn simulate(
         &self,
         selected: &SelectedTest,

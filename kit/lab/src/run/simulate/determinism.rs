@@ -22,8 +22,8 @@ const NONDETERMINISM_SUSPECTS: &str =
 ";
 
 /// The explanation if two runs of a seed differ after other seeds, but not without them.
-const SAME_WITHOUT_EARLIER_SEEDS_NOTE: &str = "  alone    without earlier seeds, both runs behave identically: state \
-    leaks from one seed to the next\n";
+const SAME_WITHOUT_EARLIER_SEEDS_NOTE: &str = "  alone    without earlier seeds, both runs behave \
+    identically: state leaks from one seed to the next\n";
 
 impl Runner<'_> {
     /// Simulates the seeds again, with logging, in two halves. The seeds of the second half then

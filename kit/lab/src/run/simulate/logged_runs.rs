@@ -24,8 +24,8 @@ pub struct LoggedRun {
 }
 
 impl Runner<'_> {
-    /// Simulates the seeds in one process. The last seed is logged in full, or as `LOG_FILE` specifies.
-    /// Returns `None` if all runs were stopped before it began.
+    /// Simulates the seeds in one process. The last seed is logged in full, or as `LOG`
+    /// specifies. Returns `None` if all runs were stopped before it began.
     pub fn simulate_with_log(
         &self,
         selected: &SelectedTest,
