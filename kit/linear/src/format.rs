@@ -99,7 +99,8 @@ impl Syntax {
     fn detect(text: &str) -> Result<Syntax, Malformed> {
         let Some((number, _)) = non_blank_lines(text).next() else { return Ok(Syntax::Json) };
         let is_log = || non_blank_lines(text).any(|(_, line)| jepsen::is_log_or_event_line(line));
-        Syntax::detect_from_start(text).or_else(|| is_log().then_some(Syntax::Jepsen)).ok_or_else(|| {
+        let detected = Syntax::detect_from_start(text);
+        detected.or_else(|| is_log().then_some(Syntax::Jepsen)).ok_or_else(|| {
             let problem = "unknown format: json begins with {\", edn and porcupine begin with {: \
                            or [, and jepsen has lines with events such as 0 :invoke :write 1";
             Malformed::at(number, problem)

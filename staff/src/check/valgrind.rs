@@ -190,7 +190,8 @@ fn an_error_is_found_in_a_log_and_a_warning_is_not() {
     let warning = "==7== Warning: client switching stacks?\n";
     assert_eq!(first_error(warning), None);
     let log = format!(
-        "{warning}==7== {ERROR_MARKER}\n==7== Invalid read\n==7== {ERROR_MARKER}\n==7== Invalid free\n"
+        "{warning}==7== {ERROR_MARKER}\n==7== Invalid read\n\
+         ==7== {ERROR_MARKER}\n==7== Invalid free\n"
     );
     assert_eq!(first_error(&log), Some("\n==7== Invalid read\n==7== "));
 }

@@ -1,10 +1,10 @@
 //! Chooses the files of a handout, and turns each into the file that the student receives.
 //!
-//! The [`allow_list`] files of the workspace are handed out, except the files for staff, all tests
-//! that are not graded, and the pages about the reference. In the students' crates, marks say which
-//! code belongs to a part that is still open ([`marks`](super::marks)). The lines that name
-//! left-out files (`mod` lines, members of the workspace, links in the summary) are removed as
-//! well. They need no marks, because the list of files determines them.
+//! The files on the [`allow_list`] are handed out, except the files for staff, all tests that are
+//! not graded, and the pages about the reference. In the students' crates, marks say which code
+//! belongs to a part that is still open ([`marks`](super::marks)). The lines that name left-out
+//! files (`mod` lines, members of the workspace, links in the summary) are removed as well. They
+//! need no marks, because the list of files determines them.
 
 use super::marks::{MarkedSource, first_mark, first_mark_in_non_rust};
 use super::through::Through;

@@ -58,8 +58,8 @@ pub(super) fn read_record(directory: &Path) -> Result<Option<ClusterRecord>, Str
     let VersionHeader { version } = serde_json::from_str(&text).map_err(damaged)?;
     if version > RECORD_VERSION {
         return Err(format!(
-            "`{}` has version {version}, but this program reads versions up to {RECORD_VERSION}: use the \
-             kit that wrote it",
+            "`{}` has version {version}, but this program reads versions up to \
+             {RECORD_VERSION}: use the kit that wrote it",
             file.display()
         ));
     }
