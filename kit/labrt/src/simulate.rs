@@ -207,6 +207,9 @@ impl<F: Fn() + Clone + Send + 'static> SeedRunner<F> {
     /// Runs a seed from the calling thread. The error is the report.
     fn run_seed(&self, seed: u64) -> Result<(), String> {
         let world = self.settings.create_world(self.name.clone(), seed);
+        if self.settings.leftovers == LeftoverThreads::Exit {
+            report::FAILURE_HOOK.get_or_init(|| (seed, self.settings.on_failure));
+        }
         let result = sim::run_world(&world, self.body.clone()).result;
         result.inspect_err(|it| (self.settings.on_failure)(seed, it)).map_err(|it| it.to_string())
     }

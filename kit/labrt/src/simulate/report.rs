@@ -27,6 +27,11 @@ const STATICS_NOTE: &str = "  note     this run shares its statics with other ru
 /// Where the report goes, if this process exists for one run.
 static REPORT_FILE: OnceLock<File> = OnceLock::new();
 
+/// The seed of this process's only run, and the function to call before a failure ends the process.
+pub(super) static FAILURE_HOOK: OnceLock<(u64, FailureHook)> = OnceLock::new();
+
+pub(super) type FailureHook = fn(u64, &Failure);
+
 static WAITED_FOR_FOREIGN_LOCK: AtomicBool = AtomicBool::new(false);
 
 /// Called when a simulated thread waits for a lock that no thread of its world may hold.
@@ -54,6 +59,9 @@ pub(crate) fn complete_failure(engine: &Engine, mut failure: Failure) -> Failure
 pub(crate) fn exit_if_own_process(failure: &Failure) {
     let is_doubtful = WAITED_FOR_FOREIGN_LOCK.load(Ordering::Relaxed);
     if REPORT_FILE.get().is_some() {
+        if let Some((seed, hook)) = FAILURE_HOOK.get() {
+            bypass(|| hook(*seed, failure));
+        }
         report_and_exit(
             if is_doubtful { Verdict::Doubtful } else { Verdict::Failed },
             &failure.to_string(),

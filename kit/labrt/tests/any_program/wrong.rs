@@ -105,3 +105,15 @@ fn a_weak_exchange_may_fail() {
         AtomicBool::new(false).compare_exchange_weak(false, true, SeqCst, SeqCst).expect("the bug");
     });
 }
+
+#[test]
+#[cfg(unix)]
+#[should_panic(expected = "seed 7: the run ended its process (signal: 6")]
+fn the_hook_for_failures_runs_before_the_process_ends() {
+    let simulation = labrt::Simulation::new().on_failure(|seed, _| {
+        if seed == 7 {
+            std::process::abort()
+        }
+    });
+    simulation.run([7], || panic!("planted"));
+}
