@@ -80,7 +80,7 @@ struct WorldOutcome {
     printed_panics: usize,
     failure: Option<Failure>,
     is_finished: bool,
-    /// See [`is_violation_proved`].
+    /// See [`proved`].
     is_violation_proved: bool,
 }
 
