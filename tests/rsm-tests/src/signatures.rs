@@ -17,7 +17,7 @@ type Ask = fn(&mut Servers, &Probe, fn(bool) -> Option<()>) -> Option<()>;
 
 const _: New = Rsm::new; // `Rsm::new(peers, me, persister, max_raft_state, machine)`.
 const _: fn(&Rsm<Journal>) -> Rsm<Journal> = Rsm::clone; // An `Rsm` is a handle on one server.
-const _: fn(&Rsm<Journal>, u64) -> Option<AppliedAt> = Rsm::submit; // The answer, or `None`: unknown.
+const _: fn(&Rsm<Journal>, u64) -> Option<AppliedAt> = Rsm::submit; // `None` if it is unknown.
 const _: Look = Rsm::look; // Looks at the state as it is on this server.
 const _: fn(&Rsm<Journal>, &mut Server) = Rsm::serve; // Registers the handlers of its Raft.
 const _: fn(&Rsm<Journal>) -> &Raft = Rsm::raft; // The Raft under the server.

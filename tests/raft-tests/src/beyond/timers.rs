@@ -21,9 +21,9 @@
 //! The usual gaps also reveal a server that draws its timeout only once. That alone is not a bug:
 //! servers that wait for different times by design never collide. It is a bug if two servers keep
 //! waiting for the same time, because then each election between them ends in a split vote. So a
-//! test fails if the gaps of two servers, `MIN_GAPS_PER_SERVER` or more of each, overlap and all lie
-//! within `SPLIT_VOTE_WINDOW`. If a solution draws each timeout from at least ten lengths, that happens less
-//! than about once in a billion runs: 11 gaps would have to equal the first.
+//! test fails if the gaps of two servers, `MIN_GAPS_PER_SERVER` or more of each, overlap and all
+//! lie within `SPLIT_VOTE_WINDOW`. If a solution draws each timeout from at least ten lengths, that
+//! happens less than about once in a billion runs: 11 gaps would have to equal the first.
 //!
 //! Some tickers sleep for a random time, and then check whether they have heard anything in the
 //! meantime. Such a ticker waits for the rest of one sleep and the whole of the next. That is never
@@ -201,8 +201,8 @@ fn gaps_after_heartbeats(cluster: &Cluster, timers: &ElectionTimers, rounds: usi
     usual
 }
 
-/// Returns two servers whose gaps overlap and all lie within [`SPLIT_VOTE_WINDOW`], with at least `enough`
-/// gaps of each, and the lengths of those gaps.
+/// Returns two servers whose gaps overlap and all lie within [`SPLIT_VOTE_WINDOW`], with at least
+/// `enough` gaps of each, and the lengths of those gaps.
 fn elapse_together(gaps: &[Gap], enough: usize) -> Option<([ServerId; 2], Lengths)> {
     let of = |server: ServerId| gaps.iter().filter(move |gap| gap.server == server);
     let servers: BTreeSet<ServerId> = gaps.iter().map(|gap| gap.server).collect();
