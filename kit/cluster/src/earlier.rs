@@ -38,6 +38,19 @@ impl ClientThreads<String> {
     }
 }
 
+/// Turns the checker's verdict into the result of a test.
+#[deprecated = "use `check_verdict`, whose failure has an id"]
+pub fn judge(
+    checked: &linear::Checked,
+    operations: usize,
+    events: &[u64],
+    unexplained: impl FnOnce(&linear::Violation) -> String,
+) -> Result<Option<String>, harness::Violation> {
+    crate::check_verdict(checked, operations, events, unexplained).map_err(|failure| {
+        harness::Violation { evidence: failure.evidence().to_vec(), ..failure.to_string().into() }
+    })
+}
+
 #[cfg(test)]
 #[allow(deprecated)]
 mod tests {
@@ -76,17 +89,4 @@ mod tests {
         clerk.append("b", "2");
         assert_eq!(clerk.get("c"), "put a 1, append b 2, get c");
     }
-}
-
-/// Turns the checker's verdict into the result of a test.
-#[deprecated = "use `check_verdict`, whose failure has an id"]
-pub fn judge(
-    checked: &linear::Checked,
-    operations: usize,
-    events: &[u64],
-    unexplained: impl FnOnce(&linear::Violation) -> String,
-) -> Result<Option<String>, harness::Violation> {
-    crate::check_verdict(checked, operations, events, unexplained).map_err(|failure| {
-        harness::Violation { evidence: failure.evidence().to_vec(), ..failure.to_string().into() }
-    })
 }

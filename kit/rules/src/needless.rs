@@ -83,10 +83,10 @@ impl NeedlessElections {
                 contact.last = at;
             }
             _ => {
-                drop(self.contact.insert(
+                self.contact.insert(
                     server,
                     LeaderContact { term, last: at, last_interval: Duration::ZERO },
-                ))
+                );
             }
         }
     }
