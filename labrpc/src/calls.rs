@@ -16,7 +16,7 @@ use labrt::time::{Duration, Instant};
 use labrt::{sim, thread};
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use trace::{Failure, What};
+use trace::{EventKind, Failure};
 
 /// Identifies a call on the whole network.
 #[derive(Debug, Clone, Copy)]
@@ -226,7 +226,7 @@ impl Delivery {
         let fact = answer.fact.as_ref();
         let is_last = life.is_some_and(|life| life.is_last(self.record.fact(), fact));
         if let Some((arrival, by)) = arrival {
-            self.record.add(|call| What::Answered { call, arrival, by, fact: fact.cloned() });
+            self.record.add(|call| EventKind::Answered { call, arrival, by, fact: fact.cloned() });
         }
         life.is_none_or(|life| life.release_reply(is_last)).then_some(answer)
     }

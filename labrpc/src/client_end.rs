@@ -13,7 +13,7 @@ use labrt::time::Duration;
 use log::error;
 use std::fmt;
 use std::sync::{Arc, Weak};
-use trace::{Fact, Failure, What};
+use trace::{EventKind, Fact, Failure};
 
 /// How long a call over a closed network takes to fail. Without this pause, a caller that retries
 /// in a loop would stop the simulation: no other thread would run, and the clock would stand still.
@@ -206,8 +206,10 @@ impl SimulatedEnd {
         // end of this call.
         drop(network);
         match &outcome {
-            Ok(answer) => record.add(|call| What::Delivered { call, fact: answer.fact.clone() }),
-            Err(why) => record.add(|call| What::Failed { call, why: *why }),
+            Ok(answer) => {
+                record.add(|call| EventKind::Delivered { call, fact: answer.fact.clone() })
+            }
+            Err(why) => record.add(|call| EventKind::Failed { call, why: *why }),
         }
         outcome.ok()
     }

@@ -4,7 +4,7 @@
 use crate::faults::FaultPlan;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
-use trace::{Call, Fact, Incarnation, Party, Stream, What};
+use trace::{Call, EventKind, Fact, Incarnation, Party, Stream};
 
 /// The sender of a client end's calls, and the number of the server that receives them.
 pub(crate) type Parties = (Party, usize);
@@ -35,7 +35,7 @@ impl Recorder {
         let (from, to) = parties.unzip();
         let call = Call { number: self.next_number(), from, to, rpc: rpc.into(), fact: fact() };
         let call = Arc::new(call);
-        stream.record(What::Sent { call: call.clone() });
+        stream.record(EventKind::Sent { call: call.clone() });
         CallRecord(Some((stream.clone(), call)))
     }
 
@@ -48,7 +48,7 @@ impl Recorder {
     ) -> Option<(u64, Incarnation)> {
         let (stream, call) = call.0.as_ref()?;
         let (arrival, at_server) = (self.next_number(), server?);
-        stream.record(What::Arrived { call: call.clone(), arrival, at_server });
+        stream.record(EventKind::Arrived { call: call.clone(), arrival, at_server });
         Some((arrival, at_server))
     }
 
@@ -70,7 +70,7 @@ impl CallRecord {
         let Some((stream, call)) = self.0.as_ref().filter(|(stream, _)| is_wanted(stream)) else {
             return;
         };
-        stream.record(What::Planned {
+        stream.record(EventKind::Planned {
             call: call.clone(),
             request_delay: plan.request_delay.as_secs_f64(),
             reply_delay: plan.reply_delay.as_secs_f64(),
@@ -79,7 +79,7 @@ impl CallRecord {
     }
 
     /// Records an event of the call.
-    pub(crate) fn add(&self, event: impl FnOnce(Arc<Call>) -> What) {
+    pub(crate) fn add(&self, event: impl FnOnce(Arc<Call>) -> EventKind) {
         if let Some((stream, call)) = &self.0 {
             stream.record(event(call.clone()));
         }

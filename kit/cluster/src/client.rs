@@ -12,7 +12,7 @@ use log::debug;
 use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::sync::Arc;
-use trace::{Party, What};
+use trace::{EventKind, Party};
 
 /// An operation of a [`Clerk`].
 #[derive(Debug, Clone, Serialize, Deserialize)]
@@ -154,11 +154,11 @@ impl Client {
             Kind::Get => format!("get {key:?}"),
             _ => format!("{kind} {key:?} {value:?}"),
         };
-        events.record(What::Called { client: number, operation: called });
+        events.record(EventKind::Called { client: number, operation: called });
         let read = self.clerk.perform(&operation);
         let has_read = kind == Kind::Get && events.is_kept();
         let result = if has_read { format!("{} bytes", read.len()) } else { String::new() };
-        let event = events.record_numbered(What::Returned { client: number, result });
+        let event = events.record_numbered(EventKind::Returned { client: number, result });
         match kind {
             Kind::Get => {
                 debug!(target: "client", "client {number} got {key:?}: {} bytes", read.len());

@@ -14,7 +14,7 @@ use log::debug;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
-use trace::What;
+use trace::EventKind;
 use trace::file::Group;
 
 /// How long a client may wait. No scenario leaves the servers without a majority, or a client
@@ -165,14 +165,14 @@ impl Cluster {
         let (shared, description, call) = (&self.shared, what.into(), world::elapsed());
         debug!(target: "client", "client {client}: {description}");
         let (events, operation) = (shared.testbed.events(), description.clone());
-        let ticket = events.record_numbered(What::Called { client, operation });
+        let ticket = events.record_numbered(EventKind::Called { client, operation });
         let pending = PendingCall { client, description, called_at: call };
         shared.pending_calls.lock().insert(ticket, pending);
         let answer = work();
         let (returned, result) = (world::elapsed(), in_words(&answer));
         shared.pending_calls.lock().remove(&ticket);
         debug!(target: "client", "client {client}: done {result}");
-        let event = events.record_numbered(What::Returned { client, result });
+        let event = events.record_numbered(EventKind::Returned { client, result });
         shared.count_operation();
         Done { answer, call, returned, event }
     }

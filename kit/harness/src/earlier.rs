@@ -6,7 +6,7 @@ pub(crate) mod checks;
 
 use crate::{Events, Violation};
 use labrt::time::Duration;
-use trace::What;
+use trace::EventKind;
 
 /// The default time limit of a test.
 #[deprecated = "use `Limits::default().time`"]
@@ -74,7 +74,7 @@ impl From<&str> for Complaint {
 impl Events {
     /// Records an event only if the events are kept.
     #[deprecated = "use `Events::is_kept` and `Events::record`"]
-    pub fn record_for_readers(&self, what: impl FnOnce() -> What) {
+    pub fn record_for_readers(&self, what: impl FnOnce() -> EventKind) {
         if self.is_kept() {
             self.record(what());
         }

@@ -20,7 +20,7 @@ use std::ops::Range;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, Weak};
 use trace::file::{self, Group, Header, StepLabel, Writer};
-use trace::{Event, Reaction, Source, Stream, Watcher, What};
+use trace::{Event, EventKind, Reaction, Source, Stream, Watcher};
 
 /// The size limit of a file of events, the same as for a log.
 const FILE_BYTES: usize = 64 << 20;
@@ -37,7 +37,7 @@ pub(crate) struct Recording {
 }
 
 /// Collects the milestones of a run.
-struct MilestoneCollector(Arc<Mutex<Vec<What>>>);
+struct MilestoneCollector(Arc<Mutex<Vec<EventKind>>>);
 
 impl Watcher for MilestoneCollector {
     fn see(&mut self, event: &Event) -> Option<Reaction> {
@@ -91,7 +91,7 @@ impl RunContext {
             && !recording.has_failure.swap(true, Ordering::Relaxed)
         {
             let (text, evidence, index) = (first_line(failure), Vec::new(), None);
-            recording.record_for_readers(|| What::Violated { text, evidence, index });
+            recording.record_for_readers(|| EventKind::Violated { text, evidence, index });
         }
     }
 
@@ -115,7 +115,7 @@ impl RunContext {
 }
 
 /// Records an event that only readers need, if events are kept.
-pub(crate) fn record_for_readers(what: impl FnOnce() -> What) {
+pub(crate) fn record_for_readers(what: impl FnOnce() -> EventKind) {
     if let Some(recording) = RunContext::current().try_recording() {
         recording.record_for_readers(what);
     }
@@ -131,7 +131,7 @@ pub(crate) fn record_step(label: StepLabel, text: String) {
 }
 
 impl Recording {
-    fn record_for_readers(&self, what: impl FnOnce() -> What) {
+    fn record_for_readers(&self, what: impl FnOnce() -> EventKind) {
         if self.stream.is_kept() {
             self.stream.record(what());
         }
@@ -208,11 +208,11 @@ impl Events {
     }
 
     /// Records an event. The caller must not hold a lock that `broken` takes.
-    pub fn record(&self, what: What) {
+    pub fn record(&self, what: EventKind) {
         self.recording.stream.record(what);
     }
 
-    pub fn record_numbered(&self, what: What) -> u64 {
+    pub fn record_numbered(&self, what: EventKind) -> u64 {
         self.recording.stream.record_numbered(what)
     }
 
@@ -227,7 +227,7 @@ impl Events {
     fn fail_by(&self, failure: CheckFailure, servers: String) {
         let details = failure.into_details();
         self.recording.has_failure.store(true, Ordering::Relaxed);
-        self.recording.record_for_readers(|| What::Violated {
+        self.recording.record_for_readers(|| EventKind::Violated {
             text: details.message.clone(),
             evidence: details.evidence.clone(),
             index: details.index,

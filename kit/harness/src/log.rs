@@ -22,7 +22,7 @@ use std::fmt;
 use std::fs::File;
 use std::io::{self, LineWriter, Write};
 use std::sync::Mutex;
-use trace::What;
+use trace::EventKind;
 use trace::file::StepLabel;
 
 /// The size limit of a log. A thread that logs in an endless loop would soon fill the disk.
@@ -141,11 +141,11 @@ impl<W: Write + Send> Log for TestLog<W> {
 }
 
 /// Converts a line of the log to an event. A line of the test itself is a step of its scenario.
-fn logged(topic: &str, server: Option<&str>, message: &str) -> What {
+fn logged(topic: &str, server: Option<&str>, message: &str) -> EventKind {
     let text = message.to_owned();
     match topic {
-        STEPS => What::Step { text },
-        _ => What::Logged { server: server.map(str::to_owned), topic: topic.to_owned(), text },
+        STEPS => EventKind::Step { text },
+        _ => EventKind::Logged { server: server.map(str::to_owned), topic: topic.to_owned(), text },
     }
 }
 

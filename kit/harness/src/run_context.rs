@@ -11,7 +11,7 @@ use course::Reached;
 use labrt::time::Duration;
 use labrt::world::{self, FailureClues};
 use std::sync::{Arc, Mutex, OnceLock};
-use trace::What;
+use trace::EventKind;
 
 /// The locks are std's, because the context is also used outside its world.
 #[derive(Default)]
@@ -26,7 +26,7 @@ pub(crate) struct RunContext {
     /// and `Some(None)` if they are unknown, because some messages report no facts.
     pub(crate) reached: Mutex<Option<Option<Reached>>>,
     /// The milestones of the run, if they are wanted.
-    pub(crate) milestones: Option<Arc<Mutex<Vec<What>>>>,
+    pub(crate) milestones: Option<Arc<Mutex<Vec<EventKind>>>>,
     /// When the last check passed, as the time since the world began, and the scenario's result.
     pub(crate) passed_checks: Mutex<Option<(Duration, ScenarioResult)>>,
     /// Where the run's world leaves its clues when it fails.

@@ -5,7 +5,7 @@ use labrpc::{CrashAtReply, Life};
 use std::sync::Arc;
 // These are std's atomics, because deciding on a crash must not be a scheduling point.
 use std::sync::atomic::{AtomicU8, AtomicU32, Ordering};
-use trace::{Fact, Incarnation, Stream, What};
+use trace::{EventKind, Fact, Incarnation, Stream};
 
 /// A special value for the number of saves: the server crashes at the first save that makes its
 /// state smaller.
@@ -115,7 +115,7 @@ impl CrashAtReply for ReplyCrash {
     }
 
     fn crash(&self) {
-        self.stream.record(What::Crashed { server: self.incarnation });
+        self.stream.record(EventKind::Crashed { server: self.incarnation });
         (self.cut_off_disk)();
     }
 }

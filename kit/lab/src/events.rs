@@ -12,7 +12,7 @@ use std::fmt::Write;
 use std::fs;
 use std::path::Path;
 use trace::file::{self, Trace};
-use trace::{Event, What};
+use trace::{Event, EventKind};
 use viewer::{perfetto, shiviz};
 
 /// The first event that breaks a rule, with the violation. If the file lacks some events, the rules
@@ -95,9 +95,9 @@ fn count_calls(trace: &Trace) -> BTreeMap<&str, [u64; 3]> {
     let mut calls: BTreeMap<&str, [u64; 3]> = BTreeMap::new();
     for event in &trace.events {
         let (call, place) = match &event.what {
-            What::Sent { call } => (call, 0),
-            What::Arrived { call, .. } => (call, 1),
-            What::Delivered { call, .. } => (call, 2),
+            EventKind::Sent { call } => (call, 0),
+            EventKind::Arrived { call, .. } => (call, 1),
+            EventKind::Delivered { call, .. } => (call, 2),
             _ => continue,
         };
         calls.entry(&call.rpc).or_default()[place] += 1;

@@ -88,7 +88,7 @@ use std::num::NonZeroU32;
 use std::path::Path;
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicBool, Ordering};
-use trace::{Incarnation, Stream, What};
+use trace::{EventKind, Incarnation, Stream};
 
 /// A server's disk: one encoded Raft state and one snapshot.
 #[derive(Debug)]
@@ -228,7 +228,7 @@ impl Persister {
         let bytes_before = mem::replace(&mut *present, saved).state.len();
         self.is_unwritten.store(self.defers_writes, Ordering::SeqCst);
         if let Some((stream, server)) = &self.recorder {
-            stream.record(What::Saved { server: *server, state_bytes, snapshot_bytes });
+            stream.record(EventKind::Saved { server: *server, state_bytes, snapshot_bytes });
         }
         // Called with the lock held, so that no other save comes in between.
         if let Some(after_save) = self.after_save.0.get() {

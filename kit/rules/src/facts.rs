@@ -10,15 +10,15 @@
 
 use crate::liveness::Actor;
 use crate::rule::{Rule, Violation};
-use trace::{Call, Fact, What};
+use trace::{Call, EventKind, Fact};
 
 /// The largest valid term or index.
 const MAX_TERM_OR_INDEX: u64 = u64::MAX / 2;
 
-pub(crate) fn see(what: &What, now: Actor) -> Option<Violation> {
+pub(crate) fn see(what: &EventKind, now: Actor) -> Option<Violation> {
     let problem = match what {
-        What::Sent { call } => request_problem(call, call.fact.as_ref()?, now),
-        What::Answered { call, fact: Some(fact), .. } => reply_problem(call, fact, now),
+        EventKind::Sent { call } => request_problem(call, call.fact.as_ref()?, now),
+        EventKind::Answered { call, fact: Some(fact), .. } => reply_problem(call, fact, now),
         _ => None,
     }?;
     Some(Violation::of(Rule::Facts, problem, []))

@@ -12,7 +12,7 @@ use std::borrow::Cow;
 use std::ops::Range;
 use std::sync::Arc;
 use trace::file::{Group, Header};
-use trace::{Call, Event, Incarnation, Party, What};
+use trace::{Call, Event, EventKind, Incarnation, Party};
 
 /// Watches the events of a test, which has one cluster or several groups.
 #[derive(Debug)]
@@ -100,7 +100,7 @@ impl Groups {
 
 impl GroupRules {
     /// Messages between groups concern neither group, and a client's actions concern all groups.
-    fn concerns_group(&self, what: &What) -> bool {
+    fn concerns_group(&self, what: &EventKind) -> bool {
         match (what.call(), what.server()) {
             (Some(call), _) => {
                 call.to.is_some_and(|to| self.numbers.contains(&to))
@@ -127,37 +127,37 @@ impl GroupRules {
 }
 
 /// Returns the event as its group sees it. `first` is the number of the group's first server.
-fn to_group_event(what: &What, first: usize) -> What {
+fn to_group_event(what: &EventKind, first: usize) -> EventKind {
     let mut what = what.clone();
     match &mut what {
-        What::Sent { call }
-        | What::Planned { call, .. }
-        | What::Arrived { call, .. }
-        | What::Answered { call, .. }
-        | What::Delivered { call, .. }
-        | What::Failed { call, .. } => *call = Arc::new(to_group_call(call, first)),
-        What::AskedMembers { members, .. } => {
+        EventKind::Sent { call }
+        | EventKind::Planned { call, .. }
+        | EventKind::Arrived { call, .. }
+        | EventKind::Answered { call, .. }
+        | EventKind::Delivered { call, .. }
+        | EventKind::Failed { call, .. } => *call = Arc::new(to_group_call(call, first)),
+        EventKind::AskedMembers { members, .. } => {
             members.iter_mut().for_each(|member| *member = member.wrapping_sub(first));
         }
         _ => {}
     }
     match &mut what {
-        What::Arrived { at_server: Incarnation { server, .. }, .. }
-        | What::Answered { by: Incarnation { server, .. }, .. }
-        | What::Started { server: Incarnation { server, .. } }
-        | What::Crashed { server: Incarnation { server, .. } }
-        | What::Connected { server }
-        | What::Disconnected { server }
-        | What::Saved { server: Incarnation { server, .. }, .. }
-        | What::Took { server: Incarnation { server, .. }, .. }
-        | What::AskedMembers { server: Incarnation { server, .. }, .. }
-        | What::AnsweredMembers { server: Incarnation { server, .. }, .. }
-        | What::Restored { server: Incarnation { server, .. }, .. }
-        | What::Applied { server: Incarnation { server, .. }, .. }
-        | What::TookSnapshot { server: Incarnation { server, .. }, .. }
-        | What::AppliedSnapshot { server: Incarnation { server, .. }, .. }
-        | What::Said { server: Incarnation { server, .. }, .. }
-        | What::Sharded { server: Incarnation { server, .. }, .. } => *server -= first,
+        EventKind::Arrived { at_server: Incarnation { server, .. }, .. }
+        | EventKind::Answered { by: Incarnation { server, .. }, .. }
+        | EventKind::Started { server: Incarnation { server, .. } }
+        | EventKind::Crashed { server: Incarnation { server, .. } }
+        | EventKind::Connected { server }
+        | EventKind::Disconnected { server }
+        | EventKind::Saved { server: Incarnation { server, .. }, .. }
+        | EventKind::Took { server: Incarnation { server, .. }, .. }
+        | EventKind::AskedMembers { server: Incarnation { server, .. }, .. }
+        | EventKind::AnsweredMembers { server: Incarnation { server, .. }, .. }
+        | EventKind::Restored { server: Incarnation { server, .. }, .. }
+        | EventKind::Applied { server: Incarnation { server, .. }, .. }
+        | EventKind::TookSnapshot { server: Incarnation { server, .. }, .. }
+        | EventKind::AppliedSnapshot { server: Incarnation { server, .. }, .. }
+        | EventKind::Said { server: Incarnation { server, .. }, .. }
+        | EventKind::Sharded { server: Incarnation { server, .. }, .. } => *server -= first,
         _ => {}
     }
     what

@@ -2,7 +2,7 @@
 
 use crate::liveness::Actor;
 use std::collections::BTreeMap;
-use trace::{Call, Fact, What};
+use trace::{Call, EventKind, Fact};
 
 /// Keyed by arrival, not by call, because a request may arrive twice.
 pub(crate) type Handlers<T> = BTreeMap<u64, T>;
@@ -19,8 +19,12 @@ pub(crate) struct Answer<'a, T> {
 
 impl<'a, T> Answer<'a, T> {
     /// Called when a handler has returned.
-    pub(crate) fn of(what: &'a What, now: Actor, open: &mut Handlers<T>) -> Option<Answer<'a, T>> {
-        let What::Answered { call, arrival, fact, .. } = what else { return None };
+    pub(crate) fn of(
+        what: &'a EventKind,
+        now: Actor,
+        open: &mut Handlers<T>,
+    ) -> Option<Answer<'a, T>> {
+        let EventKind::Answered { call, arrival, fact, .. } = what else { return None };
         let start = open.remove(arrival)?;
         Some(Answer { now, call, request: call.fact.as_ref()?, reply: fact.as_ref()?, start })
     }

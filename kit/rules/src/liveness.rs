@@ -2,7 +2,7 @@
 //! this.
 
 use crate::rule::{EventStamp, Rule, Violation};
-use trace::{Event, Incarnation, What};
+use trace::{Event, EventKind, Incarnation};
 
 /// What the rules must know about the tested cluster.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -53,8 +53,8 @@ impl Liveness {
         let (by, at) = (event.what.incarnation()?, EventStamp::of(event));
         let server = self.servers.get_mut(by.server)?;
         match event.what {
-            What::Started { .. } => server.up = Some(by.number),
-            What::Crashed { .. } if server.up == Some(by.number) => {
+            EventKind::Started { .. } => server.up = Some(by.number),
+            EventKind::Crashed { .. } if server.up == Some(by.number) => {
                 *server = ServerLiveness { up: None, crashed: Some(at) };
             }
             _ => {}
@@ -62,13 +62,13 @@ impl Liveness {
         let is_up = server.up == Some(by.number);
         let says_or_does = matches!(
             event.what,
-            What::Sent { .. }
-                | What::Answered { .. }
-                | What::Saved { .. }
-                | What::Took { .. }
-                | What::Applied { .. }
-                | What::AppliedSnapshot { .. }
-                | What::Said { .. }
+            EventKind::Sent { .. }
+                | EventKind::Answered { .. }
+                | EventKind::Saved { .. }
+                | EventKind::Took { .. }
+                | EventKind::Applied { .. }
+                | EventKind::AppliedSnapshot { .. }
+                | EventKind::Said { .. }
         );
         (is_up || !says_or_does).then_some(Actor { by, at, is_up, crashed: server.crashed })
     }

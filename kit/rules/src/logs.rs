@@ -32,7 +32,7 @@ use own_entries::OwnEntries;
 use snapshots::Snapshots;
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use trace::{Append, Call, Fact, TermRun, What};
+use trace::{Append, Call, EventKind, Fact, TermRun};
 
 #[derive(Debug, Default)]
 pub(crate) struct LogRules {
@@ -79,41 +79,43 @@ impl LogRules {
         self.configurations.of(server, term, &self.log_matching)
     }
 
-    pub(crate) fn see(&mut self, what: &What, now: Actor) -> Option<Violation> {
+    pub(crate) fn see(&mut self, what: &EventKind, now: Actor) -> Option<Violation> {
         if self.is_disabled {
             return None;
         }
         let server = &mut self.servers[now.by.server];
         match *what {
-            What::Sent { ref call } => return self.on_sent(call.fact.as_ref()?, now),
-            What::Arrived { ref call, arrival, .. } => server.on_arrived(call, arrival, now),
-            What::Answered { arrival, ref fact, .. } => {
+            EventKind::Sent { ref call } => return self.on_sent(call.fact.as_ref()?, now),
+            EventKind::Arrived { ref call, arrival, .. } => server.on_arrived(call, arrival, now),
+            EventKind::Answered { arrival, ref fact, .. } => {
                 let handler = server.acknowledged.on_handler_returned(arrival)?;
                 return self.on_answered(&handler, fact.as_ref(), now);
             }
-            What::Delivered { ref call, ref fact } => self.on_delivered(call, fact.as_ref(), now),
-            What::Saved { .. } => server.own_entries.saves += 1,
-            What::Applied { index, .. } => {
+            EventKind::Delivered { ref call, ref fact } => {
+                self.on_delivered(call, fact.as_ref(), now)
+            }
+            EventKind::Saved { .. } => server.own_entries.saves += 1,
+            EventKind::Applied { index, .. } => {
                 self.sees_applied_commands = true;
                 return server.on_applied(index, now);
             }
-            What::TookSnapshot { index, .. } => server.on_snapshot_received(index),
-            What::Restored { index, .. } => {
+            EventKind::TookSnapshot { index, .. } => server.on_snapshot_received(index),
+            EventKind::Restored { index, .. } => {
                 server.snapshots.received.insert(index);
                 server.snapshots.on_applied(index, now.at);
             }
-            What::AppliedSnapshot { index, .. } => {
+            EventKind::AppliedSnapshot { index, .. } => {
                 return server.snapshots.on_snapshot_applied(index, now);
             }
-            What::AskedMembers { .. } | What::AnsweredMembers { .. } => {
+            EventKind::AskedMembers { .. } | EventKind::AnsweredMembers { .. } => {
                 self.on_members_changed(what)
             }
-            What::Started { .. } => {
+            EventKind::Started { .. } => {
                 server.forget_handlers();
                 server.snapshots.latest = Default::default();
                 self.is_disabled = !self.options.persistence && now.crashed.is_some();
             }
-            What::Crashed { .. } => server.forget_handlers(),
+            EventKind::Crashed { .. } => server.forget_handlers(),
             _ => {}
         }
         None
@@ -192,7 +194,7 @@ impl LogRules {
     }
 
     /// Called when the test asks for other members, and when it has the answer.
-    fn on_members_changed(&mut self, what: &What) {
+    fn on_members_changed(&mut self, what: &EventKind) {
         self.configurations.see(what);
         for (number, ServerLogState { leader_commits: commits, known, own_entries, .. }) in
             self.servers.iter_mut().enumerate()

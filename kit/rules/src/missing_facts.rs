@@ -2,7 +2,7 @@
 //! every fact are not checked.
 
 use std::borrow::Cow;
-use trace::{Call, Event, What};
+use trace::{Call, Event, EventKind};
 
 /// The largest number of RPC names that are kept.
 const MAX_RPC_NAMES: usize = 16;
@@ -20,12 +20,13 @@ impl MissingFacts {
     /// Notes a message without a fact, before the message can have an effect.
     pub(crate) fn see(&mut self, event: &Event) {
         match &event.what {
-            What::Sent { call } => match &call.fact {
+            EventKind::Sent { call } => match &call.fact {
                 Some(fact) => self.latest_term = self.latest_term.max(fact.term()),
                 None => add(&mut self.requests, call),
             },
-            What::Took { term, .. } => self.latest_term = self.latest_term.max(*term),
-            What::Answered { call, fact: None, .. } | What::Delivered { call, fact: None }
+            EventKind::Took { term, .. } => self.latest_term = self.latest_term.max(*term),
+            EventKind::Answered { call, fact: None, .. }
+            | EventKind::Delivered { call, fact: None }
                 if call.fact.is_some() =>
             {
                 add(&mut self.replies, call);

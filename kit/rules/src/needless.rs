@@ -13,7 +13,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
-use trace::{Event, Fact, What};
+use trace::{Event, EventKind, Fact};
 
 /// The course allows a leader about ten heartbeats per second, so no election timeout is shorter
 /// than this.
@@ -46,12 +46,12 @@ impl NeedlessElections {
     /// Handles the next event of the stream.
     pub fn see(&mut self, event: &Event) {
         match &event.what {
-            What::Arrived { call, arrival, .. } => {
+            EventKind::Arrived { call, arrival, .. } => {
                 if let Some(Fact::AppendEntries { .. }) = call.fact {
                     self.arrival_times.insert(*arrival, event.at);
                 }
             }
-            What::Answered { call, arrival, by, fact } => {
+            EventKind::Answered { call, arrival, by, fact } => {
                 let arrival_times = self.arrival_times.remove(arrival);
                 let (Some(request), Some(reply), Some(at)) = (&call.fact, fact, arrival_times)
                 else {
@@ -63,14 +63,14 @@ impl NeedlessElections {
                     self.on_leader_message(by.server, request.term(), at);
                 }
             }
-            What::Sent { call } => {
+            EventKind::Sent { call } => {
                 if let (Some(by), Some(Fact::RequestVote { term, .. })) =
                     (call.sender(), &call.fact)
                 {
                     self.on_candidacy(by.server, *term, event.at);
                 }
             }
-            What::Crashed { server } => drop(self.contact.remove(&server.server)),
+            EventKind::Crashed { server } => drop(self.contact.remove(&server.server)),
             _ => {}
         }
     }

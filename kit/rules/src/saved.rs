@@ -22,7 +22,7 @@
 use crate::handlers::{Answer, Handlers};
 use crate::liveness::{Actor, Options};
 use crate::rule::{EventStamp, Rule, Violation};
-use trace::{Call, Fact, What};
+use trace::{Call, EventKind, Fact};
 
 /// Checks that servers save their state before they answer.
 #[derive(Debug, Default)]
@@ -85,17 +85,17 @@ impl PersistenceRules {
         }
     }
 
-    pub(crate) fn see(&mut self, what: &What, now: Actor) -> Option<Violation> {
+    pub(crate) fn see(&mut self, what: &EventKind, now: Actor) -> Option<Violation> {
         let disk = &mut self.servers[now.by.server];
         match what {
             _ if !self.persistence => {}
-            What::Started { .. } => disk.current = None,
-            What::Saved { .. } => disk.saves += 1,
-            What::Arrived { call, arrival, .. } => {
+            EventKind::Started { .. } => disk.current = None,
+            EventKind::Saved { .. } => disk.saves += 1,
+            EventKind::Arrived { call, arrival, .. } => {
                 let start = disk.on_arrived(call, call.fact.as_ref()?, now);
                 self.handlers.insert(*arrival, start);
             }
-            What::Answered { .. } => {
+            EventKind::Answered { .. } => {
                 let answer = Answer::of(what, now, &mut self.handlers)?;
                 if answer.request.term() == answer.reply.term() {
                     return disk.on_answered(&answer);

@@ -26,7 +26,7 @@ use configurations::{Configurations, Report};
 use moves::{GAVE_UP, Moves};
 use shard_report::{Reporter, Shard, ShardReport};
 use trace::file::Group;
-use trace::{Event, ShardFact, What};
+use trace::{Event, EventKind, ShardFact};
 use writes::{Request, Writes};
 
 /// Checks what the servers of all groups report about their shards.
@@ -59,12 +59,12 @@ impl ShardRules {
         }
         let now = self.view.see(event)?;
         let violation = match &event.what {
-            What::Started { .. } => {
+            EventKind::Started { .. } => {
                 self.configurations.last.remove(&now.by.server);
                 self.moves.last.remove(&now.by.server);
                 None
             }
-            What::Sharded { did, .. } => self.on_report(did, now),
+            EventKind::Sharded { did, .. } => self.on_report(did, now),
             _ => None,
         }?;
         self.is_broken = true;

@@ -19,7 +19,7 @@ use delivery::Delivery;
 use elections::Elections;
 use replication::Replication;
 use snapshots::Snapshots;
-use trace::{Append, Call, Event, Fact, Incarnation, What};
+use trace::{Append, Call, Event, EventKind, Fact, Incarnation};
 
 /// Watches the events of one cluster.
 #[derive(Debug, Default)]
@@ -50,15 +50,17 @@ impl Situations {
             return;
         }
         match &event.what {
-            What::Sent { call } => {
+            EventKind::Sent { call } => {
                 self.known.number = self.known.number.max(call.number);
                 self.on_sent(call);
             }
-            What::Planned { call, duplicate: Some(_), .. } => self.delivery.on_duplicated(call),
-            What::Arrived { call, arrival, at_server } => {
+            EventKind::Planned { call, duplicate: Some(_), .. } => {
+                self.delivery.on_duplicated(call)
+            }
+            EventKind::Arrived { call, arrival, at_server } => {
                 self.on_arrived(call, *arrival, *at_server);
             }
-            What::Answered { call, arrival, by, fact } => {
+            EventKind::Answered { call, arrival, by, fact } => {
                 if let Some(fact) = fact.as_ref().filter(|_| !call.is_to_itself()) {
                     self.on_answered(call, *by, fact);
                 }
@@ -66,11 +68,11 @@ impl Situations {
                     self.clients.on_answered(*arrival, &mut self.known);
                 }
             }
-            What::Delivered { call, fact: Some(reply) } if !call.is_to_itself() => {
+            EventKind::Delivered { call, fact: Some(reply) } if !call.is_to_itself() => {
                 self.on_delivered(call, reply);
             }
-            What::Failed { call, why } => clients::on_failed(call, *why, &mut self.known),
-            What::Called { client, .. } | What::Returned { client, .. } => {
+            EventKind::Failed { call, why } => clients::on_failed(call, *why, &mut self.known),
+            EventKind::Called { client, .. } | EventKind::Returned { client, .. } => {
                 self.clients.on_operation_boundary(*client);
             }
             other => self.server(other),
@@ -78,26 +80,30 @@ impl Situations {
     }
 
     /// Handles the events of a server that are not about messages.
-    fn server(&mut self, what: &What) {
+    fn server(&mut self, what: &EventKind) {
         let known = &mut self.known;
         match *what {
-            What::Started { server } => {
+            EventKind::Started { server } => {
                 self.elections.on_started(server.server, known);
                 known.on_started(server);
             }
-            What::Crashed { server } => known.on_crashed(server),
-            What::Saved { server, state_bytes, snapshot_bytes } if known.is_up(server) => {
+            EventKind::Crashed { server } => known.on_crashed(server),
+            EventKind::Saved { server, state_bytes, snapshot_bytes } if known.is_up(server) => {
                 known.servers[server.server].saved = (state_bytes, snapshot_bytes);
             }
-            What::Took { server, index, term } => known.record_entry(server.server, index, term),
-            What::Said { server, term, leads } if known.is_up(server) => {
+            EventKind::Took { server, index, term } => {
+                known.record_entry(server.server, index, term)
+            }
+            EventKind::Said { server, term, leads } if known.is_up(server) => {
                 known.observe_term(server.server, term);
                 if leads {
                     known.become_leader(server.server, term);
                 }
             }
-            What::TookSnapshot { server, index } => known.on_snapshot_taken(server.server, index),
-            What::Restored { server, index } => {
+            EventKind::TookSnapshot { server, index } => {
+                known.on_snapshot_taken(server.server, index)
+            }
+            EventKind::Restored { server, index } => {
                 known.record_commit(server.server, index);
                 known.on_snapshot_taken(server.server, index);
             }

@@ -23,7 +23,7 @@
 use crate::handlers::{Answer, Handlers};
 use crate::liveness::{Actor, Options};
 use crate::rule::{EventStamp, Rule, Violation};
-use trace::{Fact, What};
+use trace::{EventKind, Fact};
 
 /// Checks the terms of the servers.
 #[derive(Debug, Default)]
@@ -71,21 +71,23 @@ impl TermRules {
         server.map_or(0, |server| server.promised.term)
     }
 
-    pub(crate) fn see(&mut self, what: &What, now: Actor) -> Option<Violation> {
+    pub(crate) fn see(&mut self, what: &EventKind, now: Actor) -> Option<Violation> {
         let server = &mut self.servers[now.by.server];
         match what {
-            What::Started { .. } => {
+            EventKind::Started { .. } => {
                 let kept = if self.persistence { server.promised } else { ObservedTerm::default() };
                 *server = ServerTerms { shown: kept, promised: kept, earlier_promise: kept };
             }
-            What::Sent { call } => return server.on_sent(call.fact.as_ref()?, now),
-            What::Arrived { call, arrival, .. } if call.fact.is_some() => {
+            EventKind::Sent { call } => return server.on_sent(call.fact.as_ref()?, now),
+            EventKind::Arrived { call, arrival, .. } if call.fact.is_some() => {
                 self.handlers.insert(*arrival, server.shown);
             }
-            What::Answered { .. } => {
+            EventKind::Answered { .. } => {
                 return server.on_answered(&Answer::of(what, now, &mut self.handlers)?);
             }
-            What::Said { term, .. } | What::Took { term, .. } => server.shown.raise(*term, now.at),
+            EventKind::Said { term, .. } | EventKind::Took { term, .. } => {
+                server.shown.raise(*term, now.at)
+            }
             _ => {}
         }
         None

@@ -5,7 +5,7 @@ use crate::{Options, Rule, Violation};
 use std::fmt::Debug;
 use std::time::Duration;
 use trace::file::Header;
-use trace::{Event, What};
+use trace::{Event, EventKind};
 
 /// Checks files of cases. `see` shows an event to the rules, and returns the rule that it breaks.
 /// `tells` returns the actual value for any other expectation.
@@ -36,7 +36,7 @@ pub(crate) fn options(header: &Header) -> Options {
 }
 
 /// Returns an event of a random model. Each event happens a millisecond after the one before it.
-pub(crate) fn event(number: u64, what: What) -> Event {
+pub(crate) fn event(number: u64, what: EventKind) -> Event {
     Event { number, at: Duration::from_millis(number), thread: None, what }
 }
 

@@ -8,7 +8,7 @@ use crate::{Options, Rules, Situations};
 use course::{Reached, Situation};
 use std::sync::Arc;
 use std::time::Duration;
-use trace::{Call, EntryTerms, Event, Fact, Failure, Incarnation, Party, What};
+use trace::{Call, EntryTerms, Event, EventKind, Fact, Failure, Incarnation, Party};
 
 #[test]
 fn a_rule_is_broken_or_all_is_legal() {
@@ -104,32 +104,32 @@ impl Draw {
         self.calls[self.calls.len() - 1].clone()
     }
 
-    fn what(&mut self) -> What {
+    fn what(&mut self) -> EventKind {
         let (server, call) = (self.incarnation(), self.call());
         let (index, term, leads) = (self.number(), self.number(), self.dice.one_in(2));
         let arrival = self.dice.below(60) as u64;
         match self.dice.below(30) {
-            0..4 => What::Sent { call },
-            4..9 => What::Arrived { call, arrival, at_server: server },
-            9..14 => What::Answered { call, arrival, by: server, fact: self.fact() },
-            14..17 => What::Delivered { call, fact: self.fact() },
-            17 => What::Failed { call, why: Failure::RequestLost },
-            18 => What::Started { server },
-            19 => What::Crashed { server },
-            20 => What::Saved { server, state_bytes: 0, snapshot_bytes: 0 },
-            21 => What::Took { server, index, term },
-            22 => What::Said { server, term, leads },
-            23 => What::Applied { server, index },
-            24 => What::TookSnapshot { server, index },
+            0..4 => EventKind::Sent { call },
+            4..9 => EventKind::Arrived { call, arrival, at_server: server },
+            9..14 => EventKind::Answered { call, arrival, by: server, fact: self.fact() },
+            14..17 => EventKind::Delivered { call, fact: self.fact() },
+            17 => EventKind::Failed { call, why: Failure::RequestLost },
+            18 => EventKind::Started { server },
+            19 => EventKind::Crashed { server },
+            20 => EventKind::Saved { server, state_bytes: 0, snapshot_bytes: 0 },
+            21 => EventKind::Took { server, index, term },
+            22 => EventKind::Said { server, term, leads },
+            23 => EventKind::Applied { server, index },
+            24 => EventKind::TookSnapshot { server, index },
             25 | 26 => {
                 let members = (0..self.dice.below(5)).map(|_| self.server()).collect();
-                What::AskedMembers { server, members }
+                EventKind::AskedMembers { server, members }
             }
             27 | 28 => {
                 let entry = (!self.dice.one_in(4)).then_some((index, term));
-                What::AnsweredMembers { server, entry }
+                EventKind::AnsweredMembers { server, entry }
             }
-            _ => What::AppliedSnapshot { server, index },
+            _ => EventKind::AppliedSnapshot { server, index },
         }
     }
 }

@@ -20,7 +20,7 @@ use crate::liveness::{Actor, Options, quorum};
 use crate::logs::{LogRules, Members, members_suffix, names};
 use crate::rule::{EventStamp, Rule, Violation};
 use std::collections::{BTreeMap, BTreeSet};
-use trace::{Call, Fact, What};
+use trace::{Call, EventKind, Fact};
 
 /// Checks the votes and leaders of a cluster.
 #[derive(Debug, Default)]
@@ -54,33 +54,38 @@ impl VoteRules {
         VoteRules { options, servers, asked: false, asked_twice: false }
     }
 
-    pub(crate) fn see(&mut self, what: &What, now: Actor, logs: &LogRules) -> Option<Violation> {
+    pub(crate) fn see(
+        &mut self,
+        what: &EventKind,
+        now: Actor,
+        logs: &LogRules,
+    ) -> Option<Violation> {
         let server = &mut self.servers[now.by.server];
         match what {
-            What::Started { .. } => {
+            EventKind::Started { .. } => {
                 let mut voted = std::mem::take(&mut server.voted);
                 if !self.options.persistence {
                     voted.clear();
                 }
                 *server = Voter { voted, ..Voter::default() };
             }
-            What::Sent { call } => return self.on_sent(call, now, logs),
-            What::Answered { call, fact: Some(Fact::Vote { granted: true, .. }), .. } => {
+            EventKind::Sent { call } => return self.on_sent(call, now, logs),
+            EventKind::Answered { call, fact: Some(Fact::Vote { granted: true, .. }), .. } => {
                 let Some(Fact::RequestVote { term, .. }) = call.fact else { return None };
                 return self.record_vote(term, call.sender()?.server, now);
             }
-            What::Delivered { fact: Some(Fact::Vote { granted: false, .. }), .. } => {}
-            What::Delivered { call, .. } => {
+            EventKind::Delivered { fact: Some(Fact::Vote { granted: false, .. }), .. } => {}
+            EventKind::Delivered { call, .. } => {
                 if let Some(Fact::RequestVote { term, .. }) = call.fact
                     && now.is_up
                 {
                     server.received.entry(term).or_default().insert(call.to);
                 }
             }
-            What::Said { term, leads: true, .. } => {
+            EventKind::Said { term, leads: true, .. } => {
                 return self.record_leadership(*term, "said that it leads term", now, logs);
             }
-            What::Took { term, .. } => {
+            EventKind::Took { term, .. } => {
                 return self.record_leadership(
                     *term,
                     "accepted a command as the leader of term",

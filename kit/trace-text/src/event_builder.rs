@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 use trace::file::{Group, Header, name_parts};
-use trace::{Call, Event, Fact, Failure, Incarnation, Party, What};
+use trace::{Call, Event, EventKind, Fact, Failure, Incarnation, Party};
 
 #[derive(Default)]
 pub(crate) struct EventBuilder {
@@ -73,7 +73,7 @@ impl EventBuilder {
             return self.message(from, Words::of(request));
         }
         if let Some(text) = line.strip_prefix("-- ") {
-            self.see(What::Step { text: text.to_owned() });
+            self.see(EventKind::Step { text: text.to_owned() });
             return Ok(());
         }
         let mut words = Words::of(line);
@@ -81,7 +81,7 @@ impl EventBuilder {
             let (evidence, index) =
                 (words.list()?, words.take_after("index").map(number).transpose()?);
             let text = words.rest().collect::<Vec<_>>().join(" ");
-            self.see(What::Violated { text, evidence, index });
+            self.see(EventKind::Violated { text, evidence, index });
             return Ok(());
         }
         if let Some(message) = self.named.get(words.first()).cloned() {
@@ -99,8 +99,8 @@ impl EventBuilder {
         if let Some(client) = words.take_after("client") {
             let (client, does) = (number(client)?, words.next()?);
             match does {
-                "called" => self.see(What::Called { client, operation: String::new() }),
-                "returned" => self.see(What::Returned { client, result: String::new() }),
+                "called" => self.see(EventKind::Called { client, operation: String::new() }),
+                "returned" => self.see(EventKind::Returned { client, result: String::new() }),
                 _ => return Err(format!("unknown client event {does:?}")),
             }
             return words.end();
@@ -121,52 +121,52 @@ impl EventBuilder {
                 return words.end();
             }
             "restarted" => {
-                self.see(What::Crashed { server });
+                self.see(EventKind::Crashed { server });
                 self.start(server.server);
                 return words.end();
             }
             "applied" if !words.take("snapshot") => {
                 for index in words.rest() {
-                    self.see(What::Applied { server, index: number(index)? });
+                    self.see(EventKind::Applied { server, index: number(index)? });
                 }
                 return Ok(());
             }
-            "applied" => What::AppliedSnapshot { server, index: number(words.next()?)? },
+            "applied" => EventKind::AppliedSnapshot { server, index: number(words.next()?)? },
             "took" if words.take("snapshot") => {
-                What::TookSnapshot { server, index: number(words.next()?)? }
+                EventKind::TookSnapshot { server, index: number(words.next()?)? }
             }
             "took" => {
                 let (index, term) = entry(words.next()?)?;
-                What::Took { server, index, term }
+                EventKind::Took { server, index, term }
             }
             "asked" => {
                 let members = words.rest().map(|name| Ok(self.incarnation(name)?.server));
                 let members = members.collect::<Result<_, String>>()?;
-                self.see(What::AskedMembers { server, members });
+                self.see(EventKind::AskedMembers { server, members });
                 return Ok(());
             }
-            "refused" => What::AnsweredMembers { server, entry: None },
-            "changed" => What::AnsweredMembers { server, entry: Some(entry(words.next()?)?) },
-            "crashed" => What::Crashed { server },
-            "connected" => What::Connected { server: server.server },
-            "disconnected" => What::Disconnected { server: server.server },
-            "restored" => What::Restored { server, index: number(words.next()?)? },
+            "refused" => EventKind::AnsweredMembers { server, entry: None },
+            "changed" => EventKind::AnsweredMembers { server, entry: Some(entry(words.next()?)?) },
+            "crashed" => EventKind::Crashed { server },
+            "connected" => EventKind::Connected { server: server.server },
+            "disconnected" => EventKind::Disconnected { server: server.server },
+            "restored" => EventKind::Restored { server, index: number(words.next()?)? },
             "saved" => {
                 let snapshot_bytes = usize::from(words.take("snapshot"));
-                What::Saved { server, state_bytes: 1, snapshot_bytes }
+                EventKind::Saved { server, state_bytes: 1, snapshot_bytes }
             }
             "said" => {
                 let term =
                     words.take_prefixed_number('t').ok_or("\"said\" has no term such as t7")?;
-                What::Said { server, term, leads: words.take("leads") }
+                EventKind::Said { server, term, leads: words.take("leads") }
             }
             "logged" => {
                 let (server, text) = (self.header.server_name(server.server), words.rest());
                 let (topic, text) = ("raft".to_owned(), text.collect::<Vec<_>>().join(" "));
-                self.see(What::Logged { server: Some(server), topic, text });
+                self.see(EventKind::Logged { server: Some(server), topic, text });
                 return Ok(());
             }
-            verb => What::Sharded { server, did: shard_fact(verb, &mut words)? },
+            verb => EventKind::Sharded { server, did: shard_fact(verb, &mut words)? },
         };
         self.see(what);
         words.end()
@@ -196,7 +196,7 @@ impl EventBuilder {
         if let Some(sender) = call.sender().filter(|_| is_saved) {
             self.save(sender);
         }
-        self.see(What::Sent { call: call.clone() });
+        self.see(EventKind::Sent { call: call.clone() });
         let mut message = Message { call, arrived: (0, to) };
         if !outcome.first().is_empty() {
             message.arrived = self.arrive(&message.call);
@@ -204,7 +204,7 @@ impl EventBuilder {
         if !["", "arrived"].contains(&outcome.first()) {
             let reply = self.reply(&message, outcome)?;
             self.answer(&message, reply.clone(), is_saved);
-            self.see(What::Delivered { call: message.call.clone(), fact: reply });
+            self.see(EventKind::Delivered { call: message.call.clone(), fact: reply });
         }
         if !name.is_empty() {
             self.named.insert(name.to_owned(), message);
@@ -234,7 +234,7 @@ impl EventBuilder {
             }
             "delivered" => {
                 let fact = self.reply(&message, words)?;
-                self.see(What::Delivered { call, fact });
+                self.see(EventKind::Delivered { call, fact });
                 return Ok(());
             }
             "lost" => {
@@ -243,11 +243,16 @@ impl EventBuilder {
                     "reply" => Failure::ReplyLost,
                     part => return Err(format!("unknown part of a call: {part:?}")),
                 };
-                self.see(What::Failed { call, why });
+                self.see(EventKind::Failed { call, why });
             }
             "planned" => {
                 let duplicate = words.take("twice").then_some(0.1);
-                self.see(What::Planned { call, request_delay: 0.0, reply_delay: 0.0, duplicate });
+                self.see(EventKind::Planned {
+                    call,
+                    request_delay: 0.0,
+                    reply_delay: 0.0,
+                    duplicate,
+                });
             }
             verb => return Err(format!("unknown message event {verb:?}")),
         }
@@ -262,7 +267,7 @@ impl EventBuilder {
         self.arrivals += 1;
         let (arrival, server) = (self.arrivals, call.to.unwrap_or_default());
         let at_server = Incarnation { server, number: self.incarnations[server] };
-        self.see(What::Arrived { call: call.clone(), arrival, at_server });
+        self.see(EventKind::Arrived { call: call.clone(), arrival, at_server });
         (arrival, at_server)
     }
 
@@ -271,23 +276,23 @@ impl EventBuilder {
         if is_saved {
             self.save(by);
         }
-        self.see(What::Answered { call: message.call.clone(), arrival, by, fact });
+        self.see(EventKind::Answered { call: message.call.clone(), arrival, by, fact });
     }
 
     fn start(&mut self, server: usize) {
         self.incarnations[server] += 1;
-        self.see(What::Started {
+        self.see(EventKind::Started {
             server: Incarnation { server, number: self.incarnations[server] },
         });
     }
 
     fn save(&mut self, server: Incarnation) {
         if self.header.persistence {
-            self.see(What::Saved { server, state_bytes: 1, snapshot_bytes: 0 });
+            self.see(EventKind::Saved { server, state_bytes: 1, snapshot_bytes: 0 });
         }
     }
 
-    fn see(&mut self, what: What) {
+    fn see(&mut self, what: EventKind) {
         self.number += 1;
         self.now += Duration::from_millis(1);
         self.events.push(Event { number: self.number, at: self.now, thread: None, what });

@@ -1,13 +1,13 @@
 //! A case becomes the events that it describes, and a wrong line is refused with its number.
 
 use super::{cases, check, matches_pattern};
-use trace::{Event, What};
+use trace::{Event, EventKind};
 
 /// Checks cases that expect the number of events so far, and the number of the last crash.
 fn count(text: &str) {
     let see = |(events, crash): &mut (u64, u64), event: &Event| {
         *events = event.number;
-        if let What::Crashed { .. } = event.what {
+        if let EventKind::Crashed { .. } = event.what {
             *crash = event.number;
         }
     };

@@ -4,7 +4,7 @@
 
 use crate::event::{Incarnation, Party};
 use crate::file::Writer;
-use crate::{Append, Log, Server, TermRun, What};
+use crate::{Append, EventKind, Log, Server, TermRun};
 use std::{error, fmt, io};
 
 /// The reason why a file of events cannot be read.
@@ -90,7 +90,7 @@ impl<'a> Append<'a> {
     }
 }
 
-impl What {
+impl EventKind {
     #[deprecated = "use `stays_relevant`"]
     pub fn lasts(&self) -> bool {
         self.stays_relevant()

@@ -21,7 +21,7 @@ pub struct Event {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub thread: Option<String>,
     #[serde(flatten)]
-    pub what: What,
+    pub what: EventKind,
 }
 
 /// One incarnation of a server, from a start to the next crash.
@@ -76,18 +76,18 @@ pub enum Failure {
     GaveUp,
 }
 
-impl What {
+impl EventKind {
     /// Returns the call that this event belongs to, if any.
     #[must_use]
     #[inline]
     pub fn call(&self) -> Option<&Call> {
         match self {
-            What::Sent { call }
-            | What::Planned { call, .. }
-            | What::Arrived { call, .. }
-            | What::Answered { call, .. }
-            | What::Delivered { call, .. }
-            | What::Failed { call, .. } => Some(call),
+            EventKind::Sent { call }
+            | EventKind::Planned { call, .. }
+            | EventKind::Arrived { call, .. }
+            | EventKind::Answered { call, .. }
+            | EventKind::Delivered { call, .. }
+            | EventKind::Failed { call, .. } => Some(call),
             _ => None,
         }
     }
@@ -98,24 +98,24 @@ impl What {
     #[inline]
     pub fn incarnation(&self) -> Option<Incarnation> {
         match self {
-            What::Sent { call }
-            | What::Planned { call, .. }
-            | What::Delivered { call, .. }
-            | What::Failed { call, .. } => call.sender(),
-            What::Arrived { at_server: server, .. }
-            | What::Answered { by: server, .. }
-            | What::Started { server }
-            | What::Crashed { server }
-            | What::Saved { server, .. }
-            | What::Took { server, .. }
-            | What::AskedMembers { server, .. }
-            | What::AnsweredMembers { server, .. }
-            | What::Restored { server, .. }
-            | What::Applied { server, .. }
-            | What::TookSnapshot { server, .. }
-            | What::AppliedSnapshot { server, .. }
-            | What::Said { server, .. }
-            | What::Sharded { server, .. } => Some(*server),
+            EventKind::Sent { call }
+            | EventKind::Planned { call, .. }
+            | EventKind::Delivered { call, .. }
+            | EventKind::Failed { call, .. } => call.sender(),
+            EventKind::Arrived { at_server: server, .. }
+            | EventKind::Answered { by: server, .. }
+            | EventKind::Started { server }
+            | EventKind::Crashed { server }
+            | EventKind::Saved { server, .. }
+            | EventKind::Took { server, .. }
+            | EventKind::AskedMembers { server, .. }
+            | EventKind::AnsweredMembers { server, .. }
+            | EventKind::Restored { server, .. }
+            | EventKind::Applied { server, .. }
+            | EventKind::TookSnapshot { server, .. }
+            | EventKind::AppliedSnapshot { server, .. }
+            | EventKind::Said { server, .. }
+            | EventKind::Sharded { server, .. } => Some(*server),
             _ => None,
         }
     }
@@ -125,7 +125,7 @@ impl What {
     #[inline]
     pub fn server(&self) -> Option<usize> {
         match self {
-            What::Connected { server } | What::Disconnected { server } => Some(*server),
+            EventKind::Connected { server } | EventKind::Disconnected { server } => Some(*server),
             _ => self.incarnation().map(|it| it.server),
         }
     }
@@ -136,15 +136,15 @@ impl What {
     pub fn is_milestone(&self) -> bool {
         matches!(
             self,
-            What::Started { .. }
-                | What::Crashed { .. }
-                | What::Connected { .. }
-                | What::Disconnected { .. }
-                | What::Took { .. }
-                | What::AnsweredMembers { .. }
-                | What::Said { .. }
-                | What::Applied { .. }
-                | What::AppliedSnapshot { .. }
+            EventKind::Started { .. }
+                | EventKind::Crashed { .. }
+                | EventKind::Connected { .. }
+                | EventKind::Disconnected { .. }
+                | EventKind::Took { .. }
+                | EventKind::AnsweredMembers { .. }
+                | EventKind::Said { .. }
+                | EventKind::Applied { .. }
+                | EventKind::AppliedSnapshot { .. }
         )
     }
 
@@ -152,13 +152,13 @@ impl What {
     /// stay where it is for a long time, and no message shows where.
     #[must_use]
     pub fn stays_relevant(&self) -> bool {
-        matches!(self, What::Sharded { did, .. } if !matches!(did, ShardFact::Wrote { .. }))
+        matches!(self, EventKind::Sharded { did, .. } if !matches!(did, ShardFact::Wrote { .. }))
     }
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(tag = "what", rename_all = "snake_case")]
-pub enum What {
+pub enum EventKind {
     /// A request is sent: `call` was entered.
     Sent { call: Arc<Call> },
     /// The network has decided how to treat a call. All delays are in seconds.
@@ -255,15 +255,15 @@ pub enum What {
 }
 
 /// These functions are not generic, so that serde's code for events is compiled only in this crate.
-impl What {
+impl EventKind {
     #[must_use]
     pub fn to_json(&self) -> Vec<u8> {
         serde_json::to_vec(self).expect("cannot serialize the event")
     }
 
     /// # Errors
-    /// If the JSON was not written by [`to_json`](What::to_json).
-    pub fn from_json(json: &[u8]) -> Result<What, serde_json::Error> {
+    /// If the JSON was not written by [`to_json`](EventKind::to_json).
+    pub fn from_json(json: &[u8]) -> Result<EventKind, serde_json::Error> {
         serde_json::from_slice(json)
     }
 }

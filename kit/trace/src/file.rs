@@ -6,7 +6,7 @@
 
 #[allow(deprecated)]
 pub use crate::earlier::{ReadError, is_meant};
-use crate::event::{Event, What};
+use crate::event::{Event, EventKind};
 pub use crate::group::{Group, Header, name_parts, selects_server};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -128,7 +128,7 @@ impl<W: Write> Writer<W> {
 }
 
 /// Returns an event's line. Not generic, for the same reason as
-/// [`What::to_json`](crate::What::to_json).
+/// [`EventKind::to_json`](crate::EventKind::to_json).
 fn line(event: &Event, label: Option<&StepLabel>) -> Option<Vec<u8>> {
     #[derive(Serialize)]
     struct Line<'l> {
@@ -161,7 +161,7 @@ pub fn read_annotated(path: &Path) -> io::Result<AnnotatedTrace> {
 /// Reads the line of an event, and its label if it is a step.
 fn read_event(line: &[u8]) -> serde_json::Result<(Event, Option<StepLabel>)> {
     let event: Event = serde_json::from_slice(line)?;
-    let is_step = matches!(event.what, What::Step { .. });
+    let is_step = matches!(event.what, EventKind::Step { .. });
     Ok((event, is_step.then(|| serde_json::from_slice(line).ok()).flatten()))
 }
 

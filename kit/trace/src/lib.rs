@@ -35,7 +35,9 @@ mod server;
 mod shards;
 mod stream;
 
-pub use event::{Call, Event, Failure, Incarnation, Party, What};
+#[doc(hidden)]
+pub use event::EventKind as What;
+pub use event::{Call, Event, EventKind, Failure, Incarnation, Party};
 pub use fact::{EntryTerms, Fact, FactKind};
 pub use log::{Append, Entries, Log, TermRun};
 pub use server::{Role, Server};

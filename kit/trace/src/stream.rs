@@ -1,6 +1,6 @@
 //! The stream: it records events and shows them to watchers.
 
-use crate::event::{Event, Incarnation, What};
+use crate::event::{Event, EventKind, Incarnation};
 use crate::file::{StepLabel, Writer};
 use crate::shards::ShardFact;
 use parking_lot::Mutex;
@@ -59,7 +59,7 @@ struct Records {
     /// The last events, if events are kept.
     recent: VecDeque<Event>,
     /// The last of the older events that still describe the current state
-    /// ([`What::stays_relevant`]).
+    /// ([`EventKind::stays_relevant`]).
     lasting: VecDeque<Event>,
     /// The labels of the steps in `recent`, by the numbers of their events.
     step_labels: BTreeMap<u64, StepLabel>,
@@ -81,7 +81,7 @@ impl Stream {
     }
 
     /// Keeps the last `capacity` events for [`recent`](Stream::recent). Also keeps up to `capacity`
-    /// older events that still describe the current state ([`What::stays_relevant`]).
+    /// older events that still describe the current state ([`EventKind::stays_relevant`]).
     pub fn keep(&self, capacity: usize) {
         self.inner.records.lock().capacity = capacity;
         self.inner.kept.store(true, Ordering::Relaxed);
@@ -101,18 +101,18 @@ impl Stream {
         self.inner.kept.load(Ordering::Relaxed)
     }
 
-    pub fn record(&self, what: What) {
+    pub fn record(&self, what: EventKind) {
         self.record_numbered(what);
     }
 
     /// Records an event and returns its number.
-    pub fn record_numbered(&self, what: What) -> u64 {
+    pub fn record_numbered(&self, what: EventKind) -> u64 {
         self.record_with_label(what, None)
     }
 
     /// Records a step of the test. The file stores its label next to its text.
     pub fn record_step(&self, label: StepLabel, text: String) {
-        self.record_with_label(What::Step { text }, Some(label));
+        self.record_with_label(EventKind::Step { text }, Some(label));
     }
 
     /// Returns the label of a step among the [`recent`](Stream::recent) events.
@@ -121,7 +121,7 @@ impl Stream {
         self.inner.records.try_lock()?.step_labels.get(&event).cloned()
     }
 
-    fn record_with_label(&self, what: What, label: Option<StepLabel>) -> u64 {
+    fn record_with_label(&self, what: EventKind, label: Option<StepLabel>) -> u64 {
         let written = self.inner.written.load(Ordering::Relaxed);
         let thread = written.then(self.inner.source.thread);
         let mut records = self.inner.records.lock();
@@ -206,7 +206,7 @@ impl ShardRecorder {
     /// Records an action of the server. This does not affect the service.
     pub fn record(&self, did: ShardFact) {
         if let Some((stream, server)) = &self.stream {
-            stream.record(What::Sharded { server: *server, did });
+            stream.record(EventKind::Sharded { server: *server, did });
         }
     }
 }

@@ -10,7 +10,7 @@ use course::{Cause, CauseId, ClueId};
 use rules::NeedlessElections;
 use std::time::Duration;
 use trace::file::{Header, Trace};
-use trace::{Role, What};
+use trace::{EventKind, Role};
 
 mod clients;
 mod conflicts;
@@ -38,7 +38,7 @@ impl Clue {
 /// it. A lock that is held during a call also explains on its own what is stuck.
 pub fn clues(trace: &Trace, cause: &Cause) -> Vec<Clue> {
     let failure = trace.events.iter().enumerate().find_map(|(end, event)| match &event.what {
-        What::Violated { evidence, .. } => Some((end, evidence)),
+        EventKind::Violated { evidence, .. } => Some((end, evidence)),
         _ => None,
     });
     let Some((end, evidence)) = failure else { return Vec::new() };

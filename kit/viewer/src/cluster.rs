@@ -11,7 +11,7 @@ use crate::shards::Shards;
 use clients::Clients;
 use std::collections::BTreeMap;
 use trace::file::Header;
-use trace::{Entries as _, Event, Fact, Incarnation, Server, What};
+use trace::{Entries as _, Event, EventKind, Fact, Incarnation, Server};
 use truncated_start::KnownStatus;
 
 /// A larger term or index comes from a subtraction that went below 0, and is ignored.
@@ -127,7 +127,9 @@ impl ClusterState {
         for (server, before) in &changed {
             self.since[*server].note(before, &self.servers[*server], event.number);
         }
-        if let What::Took { server, index, .. } | What::Applied { server, index } = event.what {
+        if let EventKind::Took { server, index, .. } | EventKind::Applied { server, index } =
+            event.what
+        {
             let entry = (self.first[server.server], index);
             self.entries.entry(entry).or_default().push(event.number);
         }
@@ -138,30 +140,30 @@ impl ClusterState {
         let Some(call) = event.what.call() else { return };
         let steps = self.calls.entry(call.number).or_default();
         match event.what {
-            What::Sent { .. } => steps.sent = event.number,
-            What::Arrived { arrival, .. } => steps.arrived.push((arrival, event.number)),
-            What::Answered { .. } => steps.answered = event.number,
+            EventKind::Sent { .. } => steps.sent = event.number,
+            EventKind::Arrived { arrival, .. } => steps.arrived.push((arrival, event.number)),
+            EventKind::Answered { .. } => steps.answered = event.number,
             _ => {}
         }
     }
 
     fn record_changes(&mut self, event: &Event) {
         match event.what {
-            What::Started { server } => self.on_started(server, event.number),
-            What::Connected { server } => self.change(server, |it| it.is_connected = true),
-            What::Disconnected { server } => self.change(server, |it| it.is_connected = false),
+            EventKind::Started { server } => self.on_started(server, event.number),
+            EventKind::Connected { server } => self.change(server, |it| it.is_connected = true),
+            EventKind::Disconnected { server } => self.change(server, |it| it.is_connected = false),
             _ => {}
         }
         let Some(server) = event.what.incarnation().and_then(|it| self.of(it)) else { return };
         match &event.what {
-            What::Sent { call } => {
+            EventKind::Sent { call } => {
                 if let Some(fact) = plausible_fact(&call.fact) {
                     self.change(server, |it| {
                         server_updates::on_request_sent(it, fact, server, call.to)
                     });
                 }
             }
-            What::Answered { call, arrival, fact, .. } => {
+            EventKind::Answered { call, arrival, fact, .. } => {
                 if let (Some(request), Some(reply)) =
                     (plausible_fact(&call.fact), plausible_fact(fact))
                 {
@@ -169,7 +171,7 @@ impl ClusterState {
                     self.on_answered(server, request, reply, (arrived, event.number));
                 }
             }
-            What::Delivered { call, fact } => {
+            EventKind::Delivered { call, fact } => {
                 if let (Some(request), Some(reply)) =
                     (plausible_fact(&call.fact), plausible_fact(fact))
                 {
@@ -186,8 +188,8 @@ impl ClusterState {
     /// Notes which entries change the members, and the members that the server's log names last.
     fn record_members(&mut self, event: &Event) {
         match &event.what {
-            What::AskedMembers { members, .. } => self.asked.clone_from(members),
-            What::AnsweredMembers { entry: Some(entry), .. } => {
+            EventKind::AskedMembers { members, .. } => self.asked.clone_from(members),
+            EventKind::AnsweredMembers { entry: Some(entry), .. } => {
                 self.members.insert(*entry, self.asked.clone());
             }
             _ => {}

@@ -10,7 +10,7 @@ use course::StepKind;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::time::Duration;
 use trace::file::{AnnotatedTrace, Header};
-use trace::{Event, Fact, Failure, Role, Server, What};
+use trace::{Event, EventKind, Fact, Failure, Role, Server};
 
 /// The largest number of events that are marked as leading to a failure. If everything is marked,
 /// the marks mean nothing.
@@ -87,12 +87,14 @@ impl RunEnding {
         let away_since = shown.away_since.clone();
         shutdown.iter().for_each(|event| shown.see(event));
         if let Some(event) = failure(events, explained) {
-            let has_clients = events.iter().any(|it| matches!(it.what, What::Called { .. }));
+            let has_clients = events.iter().any(|it| matches!(it.what, EventKind::Called { .. }));
             let most = if has_clients { MAX_MARKED_WITH_CLIENTS } else { MAX_MARKED };
             shown.led_to_failure = causal_past(&shown.causes, event, most);
         }
         let lost = |event: &&Event| match event.what {
-            What::Failed { why, .. } => matches!(why, Failure::RequestLost | Failure::ReplyLost),
+            EventKind::Failed { why, .. } => {
+                matches!(why, Failure::RequestLost | Failure::ReplyLost)
+            }
             _ => false,
         };
         let is_whole = events.first().is_none_or(|event| event.number == 1);
@@ -154,7 +156,7 @@ impl Replay {
         if seen.moves_shards {
             self.moves.insert(event.number);
         }
-        if let What::Answered { call, by, .. } = &event.what
+        if let EventKind::Answered { call, by, .. } = &event.what
             && call.sender().is_none()
             && let Some(server) = self.cluster.servers.get(by.server)
         {
@@ -166,20 +168,21 @@ impl Replay {
 /// Returns the number of events up to the failure. Later events only show how the servers are shut
 /// down.
 fn end_of_run(events: &[Event], failed_at: Duration) -> usize {
-    let is_failure = |event: &Event| matches!(event.what, What::Violated { .. });
+    let is_failure = |event: &Event| matches!(event.what, EventKind::Violated { .. });
     if let Some(place) = events.iter().position(is_failure) {
         return place + 1;
     }
     // The time of the failure has fewer digits than that of an event.
     let until = failed_at + Duration::from_micros(1);
     let in_time = events.partition_point(|event| event.at <= until);
-    let ends = |event: &Event| matches!(event.what, What::Crashed { .. } | What::Logged { .. });
+    let ends =
+        |event: &Event| matches!(event.what, EventKind::Crashed { .. } | EventKind::Logged { .. });
     events[..in_time].iter().rposition(|event| !ends(event)).map_or(0, |last| last + 1)
 }
 
 /// Returns the event to explain: the broken property, or the last event of the thread that failed.
 fn failure(events: &[Event], explained: FailureFocus<'_>) -> Option<u64> {
-    let is_failure = |event: &&Event| matches!(event.what, What::Violated { .. });
+    let is_failure = |event: &&Event| matches!(event.what, EventKind::Violated { .. });
     match explained {
         FailureFocus::Check => events.last().filter(is_failure).map(|event| event.number),
         FailureFocus::Panic(thread) => {
@@ -221,10 +224,10 @@ enum Subject {
 impl Subject {
     fn of(event: &Event) -> Subject {
         match &event.what {
-            What::Sent { call } | What::Planned { call, .. } | What::Arrived { call, .. } => {
-                Subject::Request(call.number)
-            }
-            What::Answered { call, .. } | What::Delivered { call, .. } => {
+            EventKind::Sent { call }
+            | EventKind::Planned { call, .. }
+            | EventKind::Arrived { call, .. } => Subject::Request(call.number),
+            EventKind::Answered { call, .. } | EventKind::Delivered { call, .. } => {
                 Subject::Reply(call.number)
             }
             _ => Subject::Other(event.number),
@@ -238,19 +241,19 @@ fn marked_events(events: &[Event], led_to_failure: &BTreeSet<u64>) -> BTreeSet<u
     // These events would add nothing: a server's messages show its term, and the report begins with
     // the violation.
     let is_told = |event: &&Event| {
-        !matches!(event.what, What::Said { leads: false, .. } | What::Violated { .. })
+        !matches!(event.what, EventKind::Said { leads: false, .. } | EventKind::Violated { .. })
     };
     let led_to_failure = events.iter().filter(|event| led_to_failure.contains(&event.number));
     let subjects: BTreeSet<Subject> = led_to_failure.filter(is_told).map(Subject::of).collect();
     let arrived = |event: &Event| match &event.what {
-        What::Arrived { call, .. } => Some(call.number),
+        EventKind::Arrived { call, .. } => Some(call.number),
         _ => None,
     };
     let arrived: BTreeSet<u64> = events.iter().filter_map(arrived).collect();
     // A request is shown when it arrives, if it does, and a reply when it is sent.
     let shows = |event: &&Event| match &event.what {
-        What::Sent { call } => !arrived.contains(&call.number),
-        What::Planned { .. } | What::Delivered { .. } => false,
+        EventKind::Sent { call } => !arrived.contains(&call.number),
+        EventKind::Planned { .. } | EventKind::Delivered { .. } => false,
         _ => true,
     };
     let shown = events.iter().filter(shows).filter(|it| subjects.contains(&Subject::of(it)));
@@ -271,19 +274,21 @@ fn event_lines(events: &[Event], trace: &AnnotatedTrace, shown: &Replay) -> Vec<
         // At first, every server starts and is connected. Then the test begins. An event that a
         // step announces is recorded immediately after the step.
         let is_known = match &event.what {
-            What::Started { server } if started.insert(server.server) => true,
-            What::Connected { server } if connected.insert(*server) => true,
-            What::Disconnected { server } if !connected.contains(server) => true,
-            What::Step { .. } => {
+            EventKind::Started { server } if started.insert(server.server) => true,
+            EventKind::Connected { server } if connected.insert(*server) => true,
+            EventKind::Disconnected { server } if !connected.contains(server) => true,
+            EventKind::Step { .. } => {
                 (step, joins, line) =
                     (event.number, kind.and_then(steps::network_state).is_some(), None);
                 false
             }
-            What::Connected { .. } | What::Disconnected { .. } if joins => !led_to_failure,
+            EventKind::Connected { .. } | EventKind::Disconnected { .. } if joins => {
+                !led_to_failure
+            }
             _ => step > 0 && event.number == step + 1 && !led_to_failure,
         };
         // The step has already named the command that the leader accepts.
-        if let (What::Took { server, term, .. }, Some(place)) = (&event.what, line)
+        if let (EventKind::Took { server, term, .. }, Some(place)) = (&event.what, line)
             && event.number == step + 1
         {
             let announced: &mut EventLine = &mut lines[place];
@@ -321,21 +326,21 @@ fn event_lines(events: &[Event], trace: &AnnotatedTrace, shown: &Replay) -> Vec<
 }
 
 /// Whether an event deserves a line even if it did not lead to the failure.
-fn is_notable(what: &What) -> bool {
+fn is_notable(what: &EventKind) -> bool {
     match what {
-        What::Arrived { call, .. } => matches!(call.fact, Some(Fact::RequestVote { .. })),
-        What::Answered { fact, .. } => {
+        EventKind::Arrived { call, .. } => matches!(call.fact, Some(Fact::RequestVote { .. })),
+        EventKind::Answered { fact, .. } => {
             matches!(fact, Some(Fact::Vote { .. } | Fact::Appended { matched: false, .. }))
         }
-        What::Said { leads, .. } => *leads,
-        What::Started { .. }
-        | What::Crashed { .. }
-        | What::Connected { .. }
-        | What::Disconnected { .. }
-        | What::Took { .. }
-        | What::Restored { .. }
-        | What::AppliedSnapshot { .. }
-        | What::Step { .. } => true,
+        EventKind::Said { leads, .. } => *leads,
+        EventKind::Started { .. }
+        | EventKind::Crashed { .. }
+        | EventKind::Connected { .. }
+        | EventKind::Disconnected { .. }
+        | EventKind::Took { .. }
+        | EventKind::Restored { .. }
+        | EventKind::AppliedSnapshot { .. }
+        | EventKind::Step { .. } => true,
         _ => false,
     }
 }

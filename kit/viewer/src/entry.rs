@@ -6,7 +6,7 @@ use crate::words;
 use std::collections::BTreeSet;
 use std::time::Duration;
 use trace::file::{Header, Trace, name_parts};
-use trace::{Call, Event, Fact, ShardFact, What};
+use trace::{Call, Event, EventKind, Fact, ShardFact};
 
 /// One thing that happened, in words.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -58,42 +58,44 @@ impl Entry {
     /// it arrives, and when the sender learns of its reply or its loss.
     fn of_event(event: &Event, header: &Header) -> Option<Entry> {
         let topic = match &event.what {
-            What::Arrived { call, .. }
-            | What::Delivered { call, .. }
-            | What::Failed { call, .. } => message_topic(call),
-            What::Saved { .. } | What::Restored { .. } => "disk",
-            What::Crashed { .. } | What::Step { .. } => "test",
-            What::Took { .. }
-            | What::AskedMembers { .. }
-            | What::AnsweredMembers { .. }
-            | What::Applied { .. }
-            | What::TookSnapshot { .. }
-            | What::AppliedSnapshot { .. } => "apply",
-            What::Sharded { did: ShardFact::Wrote { .. }, .. } => "writes",
-            What::Sharded { .. } => "shards",
-            What::Called { .. } | What::Returned { .. } => "client",
-            What::Violated { .. } => "violation",
-            What::Logged { topic, .. } => last_part(topic),
+            EventKind::Arrived { call, .. }
+            | EventKind::Delivered { call, .. }
+            | EventKind::Failed { call, .. } => message_topic(call),
+            EventKind::Saved { .. } | EventKind::Restored { .. } => "disk",
+            EventKind::Crashed { .. } | EventKind::Step { .. } => "test",
+            EventKind::Took { .. }
+            | EventKind::AskedMembers { .. }
+            | EventKind::AnsweredMembers { .. }
+            | EventKind::Applied { .. }
+            | EventKind::TookSnapshot { .. }
+            | EventKind::AppliedSnapshot { .. } => "apply",
+            EventKind::Sharded { did: ShardFact::Wrote { .. }, .. } => "writes",
+            EventKind::Sharded { .. } => "shards",
+            EventKind::Called { .. } | EventKind::Returned { .. } => "client",
+            EventKind::Violated { .. } => "violation",
+            EventKind::Logged { topic, .. } => last_part(topic),
             // The steps of the test already show the other events, and a message is shown when it
             // arrives.
             _ => return None,
         };
         let (who, _, what) = words::parts(event, header);
         let text = match &event.what {
-            What::Arrived { call, .. } => format!("<- {}: {what}", words::sender(call, header)),
-            What::Delivered { call, .. } => {
+            EventKind::Arrived { call, .. } => {
+                format!("<- {}: {what}", words::sender(call, header))
+            }
+            EventKind::Delivered { call, .. } => {
                 format!("{}<- {}: {what}", client(call, header), words::receiver(call, header))
             }
-            What::Failed { call, why } => {
+            EventKind::Failed { call, why } => {
                 let (client, receiver) = (client(call, header), words::receiver(call, header));
                 let (request, failure) = (words::request(call), words::failure(*why));
                 format!("{client}x {receiver}: {request}, {failure}")
             }
-            What::Called { .. } | What::Returned { .. } => format!("{who}: {what}"),
+            EventKind::Called { .. } | EventKind::Returned { .. } => format!("{who}: {what}"),
             _ => what,
         };
         let server = match &event.what {
-            What::Logged { server, .. } => server.clone(),
+            EventKind::Logged { server, .. } => server.clone(),
             _ => words::server(event, header).map(|server| header.server_name(server)),
         };
         let at = event.at;
@@ -120,7 +122,7 @@ impl Entry {
 /// Returns the numbers of the events that show a violation.
 fn evidence(event: &Event) -> &[u64] {
     match &event.what {
-        What::Violated { evidence, .. } => evidence,
+        EventKind::Violated { evidence, .. } => evidence,
         _ => &[],
     }
 }

@@ -14,7 +14,7 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 use trace::file::{Header, Trace};
-use trace::{Event, Server, What};
+use trace::{Event, EventKind, Server};
 
 /// The longest duration of an instantaneous event. It makes the event visible, and gives arrows a
 /// place to end.
@@ -179,11 +179,11 @@ fn named(what: &str, Track { process, thread }: Track, name: &str) -> Value {
 fn of_event(event: &Event, header: &Header, tracks: &[Track]) -> (Option<Slice>, Option<Value>) {
     // Requests and replies of one call are two arrows.
     let arrow = match &event.what {
-        What::Sent { call } => Some(("s", call.number * 2)),
-        What::Arrived { call, .. } => Some(("f", call.number * 2)),
-        What::Answered { call, .. } => Some(("s", call.number * 2 + 1)),
-        What::Delivered { call, .. } => Some(("f", call.number * 2 + 1)),
-        What::Planned { .. } | What::Said { .. } => return (None, None),
+        EventKind::Sent { call } => Some(("s", call.number * 2)),
+        EventKind::Arrived { call, .. } => Some(("f", call.number * 2)),
+        EventKind::Answered { call, .. } => Some(("s", call.number * 2 + 1)),
+        EventKind::Delivered { call, .. } => Some(("f", call.number * 2 + 1)),
+        EventKind::Planned { .. } | EventKind::Said { .. } => return (None, None),
         _ => None,
     };
     let from = microseconds(event.at);

@@ -25,7 +25,7 @@ use run::PageRun;
 use serde_json::Value;
 use std::time::Duration;
 use trace::file::{AnnotatedTrace, Trace};
-use trace::{Event, What};
+use trace::{Event, EventKind};
 
 /// The maximum size of a page.
 pub const PAGE_BYTES: usize = 5_000_000;
@@ -115,11 +115,11 @@ impl Picture {
 /// return. It is the last event of the evidence.
 fn wrong_operation(trace: &Trace) -> Option<u64> {
     let shown_by = |event: &Event| match &event.what {
-        What::Violated { evidence, .. } => evidence.last().copied(),
+        EventKind::Violated { evidence, .. } => evidence.last().copied(),
         _ => None,
     };
     let last = trace.events.iter().rev().find_map(shown_by)?;
-    let returned = |event: &Event| matches!(event.what, What::Returned { .. });
+    let returned = |event: &Event| matches!(event.what, EventKind::Returned { .. });
     trace.events.iter().any(|event| event.number == last && returned(event)).then_some(last)
 }
 

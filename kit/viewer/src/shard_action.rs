@@ -3,7 +3,7 @@
 
 use crate::words;
 use std::mem::{Discriminant, discriminant};
-use trace::{Event, Incarnation, ShardFact, What};
+use trace::{Event, EventKind, Incarnation, ShardFact};
 
 /// What a server did with a shard, and immediately afterwards with other shards.
 #[derive(Debug)]
@@ -17,7 +17,7 @@ pub(crate) struct ShardAction {
 impl ShardAction {
     /// Returns the deed of an event, if it may continue with other shards.
     pub(crate) fn of(event: &Event) -> Option<ShardAction> {
-        let What::Sharded { server, did } = &event.what else { return None };
+        let EventKind::Sharded { server, did } = &event.what else { return None };
         let (ShardFact::GaveUp { shard, configuration, .. }
         | ShardFact::Installed { shard, configuration, .. }
         | ShardFact::Deleted { shard, configuration }) = did

@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::time::Duration;
 use trace::file::Header;
-use trace::{Event, ShardFact, What};
+use trace::{Event, EventKind, ShardFact};
 
 /// All groups that have shards, and all shards.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -71,7 +71,7 @@ impl Shards {
     /// Handles the next event. Returns whether a group has done something that no other server of
     /// the group has reported before.
     pub(crate) fn see(&mut self, event: &Event) -> bool {
-        let What::Sharded { server, did } = &event.what else { return false };
+        let EventKind::Sharded { server, did } = &event.what else { return false };
         let Some(group) = self.group_of(server.server) else { return false };
         let (shard, configuration, hold) = match *did {
             ShardFact::Configured { configuration, ref owners } => {

@@ -10,7 +10,7 @@ use crate::words;
 use std::collections::BTreeMap;
 use std::fmt::Write;
 use trace::file::{Header, Trace};
-use trace::{Event, What};
+use trace::{Event, EventKind};
 
 /// The first two lines.
 const PATTERNS: &str = "(?<event>.*)\\n(?<host>\\S*) (?<clock>{.*})\n\n";
@@ -27,13 +27,16 @@ pub fn log(trace: &Trace) -> String {
     let mut replies: BTreeMap<u64, Clock> = BTreeMap::new();
     let mut text = String::from(PATTERNS);
     for event in &trace.events {
-        if matches!(event.what, What::Planned { .. } | What::Said { .. } | What::Saved { .. }) {
+        if matches!(
+            event.what,
+            EventKind::Planned { .. } | EventKind::Said { .. } | EventKind::Saved { .. }
+        ) {
             continue;
         }
         let host = host(event, &trace.header);
         let known = match &event.what {
-            What::Arrived { call, .. } => requests.get(&call.number),
-            What::Delivered { call, .. } => replies.get(&call.number),
+            EventKind::Arrived { call, .. } => requests.get(&call.number),
+            EventKind::Delivered { call, .. } => replies.get(&call.number),
             _ => None,
         };
         let clock = clocks.entry(host.clone()).or_default();
@@ -43,8 +46,8 @@ pub fn log(trace: &Trace) -> String {
         }
         *clock.entry(host.clone()).or_default() += 1;
         match &event.what {
-            What::Sent { call } => drop(requests.insert(call.number, clock.clone())),
-            What::Answered { call, .. } => drop(replies.insert(call.number, clock.clone())),
+            EventKind::Sent { call } => drop(requests.insert(call.number, clock.clone())),
+            EventKind::Answered { call, .. } => drop(replies.insert(call.number, clock.clone())),
             _ => {}
         }
         let clock = serde_json::to_string(&clock).expect("cannot serialize the clock");

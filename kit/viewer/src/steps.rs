@@ -5,7 +5,7 @@
 use course::{StepKind, legacy};
 use std::collections::BTreeSet;
 use trace::file::AnnotatedTrace;
-use trace::{Event, What};
+use trace::{Event, EventKind};
 
 /// If a step announces an event, the event is among this many events after the step. It is not
 /// always the next one, because other threads also record events.
@@ -13,7 +13,7 @@ const ANNOUNCEMENT_WINDOW: usize = 3;
 
 /// Returns the kind of an event that is a step.
 pub fn kind(trace: &AnnotatedTrace, event: &Event) -> Option<StepKind> {
-    let What::Step { text } = &event.what else { return None };
+    let EventKind::Step { text } = &event.what else { return None };
     Some(match trace.step_labels.get(&event.number) {
         Some(label) => StepKind::from_id(&label.kind).unwrap_or(StepKind::Note),
         None => legacy::step_kind(text),
@@ -22,7 +22,7 @@ pub fn kind(trace: &AnnotatedTrace, event: &Event) -> Option<StepKind> {
 
 /// Returns the number of the server that a step is about.
 fn server(trace: &AnnotatedTrace, event: &Event) -> Option<usize> {
-    let What::Step { text } = &event.what else { return None };
+    let EventKind::Step { text } = &event.what else { return None };
     trace.header.server_called(match trace.step_labels.get(&event.number) {
         Some(label) => label.server.as_deref()?,
         None => legacy::step_server(text),
@@ -38,10 +38,10 @@ pub fn announced_by(trace: &AnnotatedTrace, place: usize) -> Option<usize> {
         next.filter(|(_, event)| event.what.server() == Some(server)).find(|(_, event)| {
             matches!(
                 (kind, &event.what),
-                (StepKind::Start, What::Started { .. })
-                    | (StepKind::Crash, What::Crashed { .. })
-                    | (StepKind::Connect, What::Connected { .. })
-                    | (StepKind::Disconnect, What::Disconnected { .. })
+                (StepKind::Start, EventKind::Started { .. })
+                    | (StepKind::Crash, EventKind::Crashed { .. })
+                    | (StepKind::Connect, EventKind::Connected { .. })
+                    | (StepKind::Disconnect, EventKind::Disconnected { .. })
             )
         });
     announced.map(|(place, _)| place)
@@ -61,12 +61,14 @@ pub fn teardown(trace: &AnnotatedTrace, end: usize) -> Option<usize> {
     let mut began = None;
     for (place, event) in trace.events[..end].iter().enumerate() {
         match &event.what {
-            What::Started { server } => {
+            EventKind::Started { server } => {
                 down.remove(&server.server);
                 began = None;
             }
-            What::Connected { .. } | What::Disconnected { .. } | What::Step { .. } => began = None,
-            What::Crashed { server } => {
+            EventKind::Connected { .. }
+            | EventKind::Disconnected { .. }
+            | EventKind::Step { .. } => began = None,
+            EventKind::Crashed { server } => {
                 down.insert(server.server);
                 // The test announces the crashes that belong to its scenario.
                 if !is_announced(trace, place) {

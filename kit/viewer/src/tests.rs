@@ -8,7 +8,7 @@ use crate::steps::{is_announced, teardown};
 use crate::words::{self, seconds};
 use std::time::Duration;
 use trace::file::{AnnotatedTrace, Header, Trace};
-use trace::{Event, What};
+use trace::{Event, EventKind};
 
 /// Checks files of cases. All events of a run belong to one thread.
 pub(crate) fn check(files: &[(&str, &str)], actual_value: impl Fn(&Trace, &str) -> String) {
@@ -77,7 +77,7 @@ fn actual_value(trace: &Trace, first: &str, rest: &str) -> String {
 /// violation or a panic.
 fn ended(trace: &AnnotatedTrace, first: &str, rest: &str) -> String {
     let is_check = |event: &Event| match &event.what {
-        What::Violated { text, .. } => !text.starts_with("panicked "),
+        EventKind::Violated { text, .. } => !text.starts_with("panicked "),
         _ => false,
     };
     let explained = match trace.events.iter().any(is_check) {

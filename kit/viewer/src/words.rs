@@ -4,7 +4,7 @@
 use std::fmt::Write;
 use std::time::Duration;
 use trace::file::Header;
-use trace::{Call, Event, Fact, Failure, Party, ShardFact, What};
+use trace::{Call, Event, EventKind, Fact, Failure, Party, ShardFact};
 
 /// Formats a time: `3.366 s`.
 pub fn seconds(time: Duration) -> String {
@@ -16,7 +16,7 @@ pub fn actor_name(event: &Event, header: &Header) -> String {
     match server(event, header) {
         Some(server) => header.server_name(server),
         None => match &event.what {
-            What::Called { client, .. } | What::Returned { client, .. } => {
+            EventKind::Called { client, .. } | EventKind::Returned { client, .. } => {
                 format!("client {client}")
             }
             what => what.call().map_or(String::from("--"), |call| sender(call, header)),
@@ -28,7 +28,7 @@ pub fn actor_name(event: &Event, header: &Header) -> String {
 /// of its receiver.
 pub fn server(event: &Event, header: &Header) -> Option<usize> {
     match &event.what {
-        What::Logged { server, .. } => header.server_called(server.as_ref()?),
+        EventKind::Logged { server, .. } => header.server_called(server.as_ref()?),
         what => what.server(),
     }
 }
@@ -43,8 +43,8 @@ pub fn line(event: &Event, header: &Header) -> String {
 /// happens.
 pub fn parts(event: &Event, header: &Header) -> (String, &'static str, String) {
     let (verb, what) = match &event.what {
-        What::Sent { call } => ("", request(call)),
-        What::Planned { call, request_delay, reply_delay, duplicate } => {
+        EventKind::Sent { call } => ("", request(call)),
+        EventKind::Planned { call, request_delay, reply_delay, duplicate } => {
             let (requested, replied) = (delay(*request_delay), delay(*reply_delay));
             let mut text =
                 format!("{}: request delayed by {requested}, reply by {replied}", call.rpc);
@@ -53,17 +53,17 @@ pub fn parts(event: &Event, header: &Header) -> (String, &'static str, String) {
             }
             ("", text)
         }
-        What::Arrived { call, .. } => ("arrives: ", request(call)),
-        What::Answered { call, fact, .. } => ("", reply(call, fact)),
-        What::Delivered { call, fact } => ("receives: ", reply(call, fact)),
-        What::Failed { call, why } => ("", format!("{}: {}", request(call), failure(*why))),
-        What::Called { operation, .. } => ("", operation.clone()),
-        What::Returned { result, .. } if result.is_empty() => ("", String::from("returns")),
-        What::Returned { result, .. } => ("", format!("returns {result}")),
-        What::Step { text } | What::Violated { text, .. } | What::Logged { text, .. } => {
-            ("", text.clone())
-        }
-        What::AskedMembers { members, .. } => {
+        EventKind::Arrived { call, .. } => ("arrives: ", request(call)),
+        EventKind::Answered { call, fact, .. } => ("", reply(call, fact)),
+        EventKind::Delivered { call, fact } => ("receives: ", reply(call, fact)),
+        EventKind::Failed { call, why } => ("", format!("{}: {}", request(call), failure(*why))),
+        EventKind::Called { operation, .. } => ("", operation.clone()),
+        EventKind::Returned { result, .. } if result.is_empty() => ("", String::from("returns")),
+        EventKind::Returned { result, .. } => ("", format!("returns {result}")),
+        EventKind::Step { text }
+        | EventKind::Violated { text, .. }
+        | EventKind::Logged { text, .. } => ("", text.clone()),
+        EventKind::AskedMembers { members, .. } => {
             let names = members.iter().map(|member| header.server_name(*member));
             let names = names.collect::<Vec<_>>().join(" ");
             ("", format!("is asked to change the members to {names}"))
@@ -73,7 +73,7 @@ pub fn parts(event: &Event, header: &Header) -> (String, &'static str, String) {
     let who = match event.what.call().map(|call| (sender(call, header), receiver(call, header))) {
         None => actor_name(event, header),
         Some((from, to)) => match event.what {
-            What::Answered { .. } | What::Delivered { .. } => format!("{to} -> {from}"),
+            EventKind::Answered { .. } | EventKind::Delivered { .. } => format!("{to} -> {from}"),
             _ => format!("{from} -> {to}"),
         },
     };
@@ -81,34 +81,38 @@ pub fn parts(event: &Event, header: &Header) -> (String, &'static str, String) {
 }
 
 /// Describes what a server does, or what is done to it, in a few words.
-pub fn action_text(what: &What) -> String {
+pub fn action_text(what: &EventKind) -> String {
     match what {
-        What::Started { server } if server.number <= 1 => String::from("starts"),
-        What::Started { .. } => String::from("restarts"),
-        What::Crashed { .. } => String::from("crashes"),
-        What::Connected { .. } => String::from("is connected"),
-        What::Disconnected { .. } => String::from("is disconnected"),
-        What::Saved { state_bytes, snapshot_bytes: 0, .. } => {
+        EventKind::Started { server } if server.number <= 1 => String::from("starts"),
+        EventKind::Started { .. } => String::from("restarts"),
+        EventKind::Crashed { .. } => String::from("crashes"),
+        EventKind::Connected { .. } => String::from("is connected"),
+        EventKind::Disconnected { .. } => String::from("is disconnected"),
+        EventKind::Saved { state_bytes, snapshot_bytes: 0, .. } => {
             format!("saves {state_bytes} bytes of state")
         }
-        What::Saved { state_bytes, snapshot_bytes, .. } => {
+        EventKind::Saved { state_bytes, snapshot_bytes, .. } => {
             format!("saves {state_bytes} bytes of state and a snapshot of {snapshot_bytes}")
         }
-        What::Took { index, term, .. } => format!("accepts a command: entry {index} (t{term})"),
-        What::AnsweredMembers { entry: Some((0, _)), .. } => {
+        EventKind::Took { index, term, .. } => {
+            format!("accepts a command: entry {index} (t{term})")
+        }
+        EventKind::AnsweredMembers { entry: Some((0, _)), .. } => {
             String::from("begins with these members")
         }
-        What::AnsweredMembers { entry: Some((index, term)), .. } => {
+        EventKind::AnsweredMembers { entry: Some((index, term)), .. } => {
             format!("changes the members: entry {index} (t{term})")
         }
-        What::AnsweredMembers { entry: None, .. } => String::from("refuses to change the members"),
-        What::Restored { index, .. } => format!("restores its snapshot up to {index}"),
-        What::Applied { index, .. } => format!("applies {index}"),
-        What::TookSnapshot { index, .. } => format!("takes a snapshot up to {index}"),
-        What::AppliedSnapshot { index, .. } => format!("receives a snapshot up to {index}"),
-        What::Said { term, leads: true, .. } => format!("says that it leads term {term}"),
-        What::Said { term, .. } => format!("says that it is in term {term}"),
-        What::Sharded { did, .. } => shard_action_text(did, &[]),
+        EventKind::AnsweredMembers { entry: None, .. } => {
+            String::from("refuses to change the members")
+        }
+        EventKind::Restored { index, .. } => format!("restores its snapshot up to {index}"),
+        EventKind::Applied { index, .. } => format!("applies {index}"),
+        EventKind::TookSnapshot { index, .. } => format!("takes a snapshot up to {index}"),
+        EventKind::AppliedSnapshot { index, .. } => format!("receives a snapshot up to {index}"),
+        EventKind::Said { term, leads: true, .. } => format!("says that it leads term {term}"),
+        EventKind::Said { term, .. } => format!("says that it is in term {term}"),
+        EventKind::Sharded { did, .. } => shard_action_text(did, &[]),
         _ => String::new(),
     }
 }

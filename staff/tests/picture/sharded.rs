@@ -4,7 +4,7 @@
 use super::{done, of, shown};
 use crate::browser::LAPTOP;
 use crate::sample::told;
-use trace::What;
+use trace::EventKind;
 use trace::file::Trace;
 
 /// The leader of each group, the other servers, and the term. The first group controls the shards.
@@ -49,7 +49,7 @@ pub fn stuck() -> Trace {
     }
     let mut trace = told("join_leave_4b", &format!("{steps}!! {WAITS}"));
     for event in &mut trace.events {
-        if let What::Called { operation, .. } = &mut event.what {
+        if let EventKind::Called { operation, .. } = &mut event.what {
             *operation = String::from("get \"1\"");
         }
     }

@@ -8,7 +8,7 @@ use harness::{CheckFailure, RunningServer, failure, step};
 use labrt::time::{Duration, Instant};
 use labrt::{thread, world};
 use raft::{Index, ServerId, Term};
-use trace::What;
+use trace::EventKind;
 
 /// How long [`Cluster::agree_on`] keeps trying in total. That is enough for several elections.
 const AGREEMENT_LIMIT: Duration = Duration::from_secs(10);
@@ -135,7 +135,7 @@ impl Cluster {
         };
         self.testbed().check(result);
         let incarnation = life.on_network().incarnation();
-        self.record(What::Took { server: incarnation, index: index.0, term: term.0 });
+        self.record(EventKind::Took { server: incarnation, index: index.0, term: term.0 });
         if index.0 <= highest {
             self.check_out_of_date(Suspect { server: server.0, term: term.0, index: index.0 });
         }

@@ -18,7 +18,7 @@ use labrt::thread;
 use log::debug;
 use raft::{Bytes, Index, ServerId};
 use std::sync::Arc;
-use trace::{Incarnation, What};
+use trace::{EventKind, Incarnation};
 
 /// Starts the student's server, in this process or in its own, and an applier for it. The applier
 /// ends when Raft drops its side of the channel.
@@ -54,7 +54,7 @@ impl Applier {
         let plan = || self.services.plan(server.server);
         match (message, self.services.kind) {
             (Applied::Command { index, command }, service) => {
-                events.record(What::Applied { server, index });
+                events.record(EventKind::Applied { server, index });
                 let index = Index(index);
                 plan().slow.pause();
                 let counts = self.apply(index, &command);
@@ -64,7 +64,7 @@ impl Applier {
             }
             (Applied::Snapshot { .. }, Service::Plain) => {}
             (Applied::Snapshot { index, snapshot }, Service::Snapshotting) => {
-                events.record(What::AppliedSnapshot { server, index });
+                events.record(EventKind::AppliedSnapshot { server, index });
                 plan().slow.pause();
                 self.ingest(Some(Index(index)), &snapshot);
             }
@@ -75,7 +75,7 @@ impl Applier {
     /// must not hold a lock that `snapshot` needs.
     fn take_snapshot(&self, raft: &RunningServer, index: Index) {
         let snapshot = encode_snapshot(index, self.services.commands.lock().up_to(index.0));
-        let event = What::TookSnapshot { server: self.incarnation, index: index.0 };
+        let event = EventKind::TookSnapshot { server: self.incarnation, index: index.0 };
         self.group.testbed().events().record(event);
         node::snapshot(raft, index, snapshot);
     }
@@ -140,7 +140,7 @@ impl Applier {
             return;
         }
         if let Ok((index, _)) = decode_snapshot(snapshot) {
-            self.group.testbed().events().record(What::Restored { server, index: index.0 });
+            self.group.testbed().events().record(EventKind::Restored { server, index: index.0 });
         }
         self.ingest(None, snapshot);
     }

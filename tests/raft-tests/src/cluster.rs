@@ -9,7 +9,7 @@ use labrpc::Network;
 use labrt::time::Duration;
 use raft::ServerId;
 use std::sync::Arc;
-use trace::What;
+use trace::EventKind;
 
 /// A cluster of Raft servers, the network between them, and a service on top of each.
 ///
@@ -165,7 +165,7 @@ impl Cluster {
         self.group.testbed()
     }
 
-    pub(crate) fn record(&self, event: What) {
+    pub(crate) fn record(&self, event: EventKind) {
         self.testbed().events().record(event);
     }
 }

@@ -9,7 +9,7 @@ use labrt::world;
 use raft::ServerId;
 use rules::NeedlessElections;
 use std::mem;
-use trace::{Call, Event, Fact, Reaction, Watcher, What};
+use trace::{Call, Event, EventKind, Fact, Reaction, Watcher};
 
 /// The message with which a wait began.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -107,12 +107,12 @@ impl Watcher for TimersWatcher {
     fn see(&mut self, event: &Event) -> Option<Reaction> {
         self.needless.see(event);
         match &event.what {
-            What::Sent { call } => {
+            EventKind::Sent { call } => {
                 if let Some(sender) = call.sender() {
                     self.sent(sender.server, call, event.at);
                 }
             }
-            What::Answered { call, by, fact: reply, .. } => {
+            EventKind::Answered { call, by, fact: reply, .. } => {
                 let server = &mut self.servers[by.server];
                 match call.fact.as_ref().zip(reply.as_ref()) {
                     Some((request, reply)) => server.answered(request, reply, event.at),
@@ -120,7 +120,7 @@ impl Watcher for TimersWatcher {
                     None => server.waits = None,
                 }
             }
-            What::Crashed { server } => self.servers[server.server].waits = None,
+            EventKind::Crashed { server } => self.servers[server.server].waits = None,
             _ => {}
         }
         None

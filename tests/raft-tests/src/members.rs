@@ -10,7 +10,7 @@ use labdisk::Persister;
 use labrt::thread::for_server;
 use raft::{Index, Raft, ServerId, Term};
 use std::collections::BTreeSet;
-use trace::{Incarnation, What};
+use trace::{EventKind, Incarnation};
 
 pub type Members = BTreeSet<ServerId>;
 
@@ -27,9 +27,9 @@ impl Cluster {
         Cluster::with_prepared_disks(founders + spares, network_mode, service, |cluster| {
             let server = Incarnation { server: 0, number: 0 };
             let members = (0..founders).collect();
-            cluster.record(What::AskedMembers { server, members });
+            cluster.record(EventKind::AskedMembers { server, members });
             let entry = Some((0, 0));
-            cluster.record(What::AnsweredMembers { server, entry });
+            cluster.record(EventKind::AnsweredMembers { server, entry });
             for server in cluster.servers().filter(|_| spares > 0) {
                 let disk = cluster.group.disk(server.0);
                 let begins = if server.0 < founders { founders } else { 0 };
@@ -63,7 +63,7 @@ impl Cluster {
         let (_, life) = self.group.running_with_life(server.0)?;
         let incarnation = life.on_network().incarnation();
         let numbers = members.iter().map(|member| member.0).collect();
-        self.record(What::AskedMembers { server: incarnation, members: numbers });
+        self.record(EventKind::AskedMembers { server: incarnation, members: numbers });
         let begun = self.submit_with(server, &Value::Members, |raft| match raft {
             Running::Here(node) => change(raft_of(node), members.clone()),
             Running::Hosted(_) => None,
@@ -71,7 +71,7 @@ impl Cluster {
         // A server that has crashed in the meantime may have saved the change.
         if !life.is_over() {
             let entry = begun.map(|(index, term)| (index.0, term.0));
-            self.record(What::AnsweredMembers { server: incarnation, entry });
+            self.record(EventKind::AnsweredMembers { server: incarnation, entry });
         }
         begun
     }

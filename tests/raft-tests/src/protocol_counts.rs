@@ -9,7 +9,7 @@ use crate::shared_watcher::Watched;
 use labrt::time::Duration;
 use raft::{ServerId, Term};
 use std::collections::BTreeSet;
-use trace::{Call, Event, Fact, Reaction, Watcher, What};
+use trace::{Call, Event, EventKind, Fact, Reaction, Watcher};
 
 /// A leader counts as answered if a majority, including itself, has replied within this time.
 const RECENT_REPLY: Duration = Duration::from_millis(200);
@@ -80,20 +80,22 @@ impl ProtocolCounts {
 impl Watcher for CountsWatcher {
     fn see(&mut self, event: &Event) -> Option<Reaction> {
         match &event.what {
-            What::Sent { call } => {
+            EventKind::Sent { call } => {
                 if let (Some(sender), Some(fact)) = (call.sender(), &call.fact) {
                     self.sent(sender.server, fact, event.at);
                 }
             }
-            What::Arrived { call, at_server, .. } => {
+            EventKind::Arrived { call, at_server, .. } => {
                 self.servers[at_server.server].note_received(call.fact.as_ref());
             }
-            What::Answered { call, by, fact: Some(Fact::Appended { term, matched }), .. } => {
+            EventKind::Answered {
+                call, by, fact: Some(Fact::Appended { term, matched }), ..
+            } => {
                 let in_its_term = call.fact.as_ref().is_some_and(|told| told.term() == *term);
                 self.servers[by.server].conflicts += usize::from(in_its_term && !matched);
             }
-            What::Delivered { call, fact } => self.delivered(call, fact.as_ref(), event.at),
-            What::Crashed { server } => self.servers[server.server].replies = None,
+            EventKind::Delivered { call, fact } => self.delivered(call, fact.as_ref(), event.at),
+            EventKind::Crashed { server } => self.servers[server.server].replies = None,
             _ => {}
         }
         None

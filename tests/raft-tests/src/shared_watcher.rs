@@ -46,10 +46,10 @@ impl Cluster {
 pub(crate) mod test_events {
     use super::*;
     use labrt::time::Duration;
-    use trace::{Call, EntryTerms, Fact, Incarnation, Party, What};
+    use trace::{Call, EntryTerms, EventKind, Fact, Incarnation, Party};
 
     /// Shows the watcher what happens at this time.
-    pub(crate) fn see(watcher: &mut impl Watcher, at: Duration, what: What) {
+    pub(crate) fn see(watcher: &mut impl Watcher, at: Duration, what: EventKind) {
         assert!(watcher.see(&Event { number: 1, at, thread: None, what }).is_none());
     }
 

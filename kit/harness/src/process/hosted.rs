@@ -21,7 +21,7 @@ use std::os::unix::net::UnixStream;
 use std::process::{Child, Command};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Weak};
-use trace::{Stream, What};
+use trace::{EventKind, Stream};
 
 /// How long a process may take to start its server.
 const START_TIMEOUT: Duration = Duration::from_secs(30);
@@ -192,8 +192,8 @@ impl NoteListener for HostListener {
         let HostState { name: server, killed, stream, .. } = &*self.0;
         match name {
             EVENT_NOTE => {
-                if let Ok(what) = What::from_json(&body) {
-                    if let What::Saved { state_bytes, snapshot_bytes, .. } = &what {
+                if let Ok(what) = EventKind::from_json(&body) {
+                    if let EventKind::Saved { state_bytes, snapshot_bytes, .. } = &what {
                         *self.0.saved_bytes.lock() = (*state_bytes, *snapshot_bytes);
                     }
                     stream.record(what);

@@ -26,8 +26,8 @@ fn check_crash((life, stream, recorded): Life) {
     assert!(life.is_over());
     life.end();
     let events = stream.recent().unwrap().into_iter();
-    let events: Vec<What> = events.map(|event| event.what).collect();
-    assert_eq!(events, [What::Crashed { server: SERVER }]);
+    let events: Vec<EventKind> = events.map(|event| event.what).collect();
+    assert_eq!(events, [EventKind::Crashed { server: SERVER }]);
     assert_eq!(recorded.load(Ordering::SeqCst), 1);
 }
 

@@ -8,7 +8,7 @@ use crate::{ServerLife, Slow, step};
 use labdisk::Persister;
 use labrt::world;
 use std::sync::Arc;
-use trace::{Incarnation, What};
+use trace::{EventKind, Incarnation};
 
 impl ServerGroup {
     /// Starts a new incarnation of the server from its disk, after crashing the current one. The
@@ -71,7 +71,7 @@ impl ServerGroup {
         let promised = testbed.events.promised_term(incarnation.server);
         let saved = self.lock().registry.check_disk(server, promised, persister.state_size());
         testbed.check_in(group, saved);
-        testbed.events.record(What::Started { server: incarnation });
+        testbed.events.record(EventKind::Started { server: incarnation });
         let peers = self.make_peer_ends(server, &life);
         let running = (self.launch)(self, Boot { me: server, peers, persister, incarnation });
         self.lock().registry.begin_incarnation(server, running.clone(), promised);

@@ -11,7 +11,7 @@ use labrpc::{ClientEnd, Cut, LinkFaults};
 use labrt::thread;
 use labrt::time::{Duration, Instant};
 use std::mem;
-use trace::{Party, What};
+use trace::{EventKind, Party};
 
 /// The maximum time between the arrivals of messages that have piled up.
 const PILE_SPREAD: Duration = Duration::from_millis(2);
@@ -185,8 +185,8 @@ impl ServerGroup {
         self.lock().slots[server].is_connected = is_connected;
         let server = self.state().number_in_events(server);
         self.testbed.events.record(match is_connected {
-            true => What::Connected { server },
-            false => What::Disconnected { server },
+            true => EventKind::Connected { server },
+            false => EventKind::Disconnected { server },
         });
     }
 

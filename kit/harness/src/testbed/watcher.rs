@@ -15,7 +15,7 @@ use std::cell::Cell;
 use std::sync::Arc;
 // These are std's atomics, because recording an event must not be a scheduling point.
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::Relaxed};
-use trace::{Event, Fact, Party, Reaction, Stream, Watcher, What};
+use trace::{Event, EventKind, Fact, Party, Reaction, Stream, Watcher};
 
 /// In one of this many rounds, the watcher asks every server.
 const ROUNDS_PER_FULL_POLL: u32 = 10;
@@ -42,8 +42,10 @@ impl PollHints {
 impl Watcher for PollHints {
     fn see(&mut self, event: &Event) -> Option<Reaction> {
         let (call, fact) = match &event.what {
-            What::Sent { call } => (call, &call.fact),
-            What::Answered { call, fact, .. } | What::Delivered { call, fact } => (call, fact),
+            EventKind::Sent { call } => (call, &call.fact),
+            EventKind::Answered { call, fact, .. } | EventKind::Delivered { call, fact } => {
+                (call, fact)
+            }
             _ => return None,
         };
         let hint = self.0.get(event.what.server()?)?;
@@ -110,7 +112,7 @@ impl Testbed {
         // too many.
         if poll.is_news(seen) {
             let server = group.in_events(poll.incarnation());
-            self.events.record(What::Said { server, term, leads });
+            self.events.record(EventKind::Said { server, term, leads });
         }
         Some(seen)
     }

@@ -6,7 +6,7 @@ use harness::checks::broken;
 use harness::{Events, Figures, Rule};
 use labrt::world;
 use std::sync::Arc;
-use trace::{Call, Fact, Incarnation, Party, What};
+use trace::{Call, EventKind, Fact, Incarnation, Party};
 
 const BROKEN: &str = "one vote a term: S2 voted for S0 in term 7 at 0.000 s and for S1 at 0.000 s \
                       (5.2; figure 2: votedFor)";
@@ -27,16 +27,16 @@ fn vote(events: &Events, number: u64, candidate: usize) {
         fact: Some(fact),
     });
     let (arrival, by) = (10 + number, server(2));
-    events.record(What::Sent { call: call.clone() });
-    events.record(What::Arrived { call: call.clone(), arrival, at_server: by });
-    events.record(What::Saved { server: by, state_bytes: 1, snapshot_bytes: 0 });
+    events.record(EventKind::Sent { call: call.clone() });
+    events.record(EventKind::Arrived { call: call.clone(), arrival, at_server: by });
+    events.record(EventKind::Saved { server: by, state_bytes: 1, snapshot_bytes: 0 });
     let fact = Some(Fact::Vote { term: 7, granted: true });
-    events.record(What::Answered { call, arrival, by, fact });
+    events.record(EventKind::Answered { call, arrival, by, fact });
 }
 
 fn begin() -> Events {
     let events = Events::begin(3, |violation| world::fail(violation.to_string()));
-    (0..3).for_each(|number| events.record(What::Started { server: server(number) }));
+    (0..3).for_each(|number| events.record(EventKind::Started { server: server(number) }));
     events
 }
 
@@ -60,8 +60,8 @@ fn tells_nothing() -> Figures {
     let events = begin();
     let (from, rpc) = (Some(Party::Server(server(0))), "Raft.RequestVote".into());
     let call = Arc::new(Call { number: 1, from, to: Some(2), rpc, fact: None });
-    events.record(What::Sent { call: call.clone() });
-    events.record(What::Delivered { call, fact: None });
+    events.record(EventKind::Sent { call: call.clone() });
+    events.record(EventKind::Delivered { call, fact: None });
     if let Err(problem) = events.end() {
         world::fail(problem);
     }
@@ -75,8 +75,8 @@ fn restarts_with_even_seeds() -> Figures {
     let events = begin();
     vote(&events, 1, 0);
     let restart = || {
-        events.record(What::Crashed { server: server(2) });
-        events.record(What::Started { server: Incarnation { server: 2, number: 2 } });
+        events.record(EventKind::Crashed { server: server(2) });
+        events.record(EventKind::Started { server: Incarnation { server: 2, number: 2 } });
     };
     if world::seed().is_multiple_of(2) {
         restart();
@@ -173,7 +173,7 @@ struct Cluster(Events);
 impl Drop for Cluster {
     fn drop(&mut self) {
         let _ = self.0.end();
-        self.0.record(What::Crashed { server: server(0) });
+        self.0.record(EventKind::Crashed { server: server(0) });
     }
 }
 
@@ -188,9 +188,9 @@ fn a_panic_is_recorded_before_the_servers_are_ended() {
     simulate_as(&logged(&directory), &[], panics);
     let trace = trace::file::read(&directory.0.join(trace::file::NAME)).unwrap();
     let [.., failure, crash] = trace.events.as_slice() else { panic!("{:?}", trace.events) };
-    let What::Violated { text, .. } = &failure.what else { panic!("{failure:?}") };
+    let EventKind::Violated { text, .. } = &failure.what else { panic!("{failure:?}") };
     assert!(text.starts_with("panicked at ") && text.ends_with(": index 7 is not in the log"));
-    assert!(matches!(crash.what, What::Crashed { .. }));
+    assert!(matches!(crash.what, EventKind::Crashed { .. }));
 }
 
 #[test]

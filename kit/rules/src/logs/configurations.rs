@@ -19,7 +19,7 @@
 
 use super::log_matching::LogMatching;
 use std::collections::BTreeMap;
-use trace::{Incarnation, What};
+use trace::{EventKind, Incarnation};
 
 /// The numbers of the members.
 pub(crate) type Members = Vec<usize>;
@@ -42,10 +42,10 @@ impl Configurations {
     }
 
     /// Called when the test asks a server for other members, and when the server has answered.
-    pub(crate) fn see(&mut self, what: &What) {
-        if let What::AskedMembers { server, members } = what {
+    pub(crate) fn see(&mut self, what: &EventKind) {
+        if let EventKind::AskedMembers { server, members } = what {
             self.asked.insert(*server, members.clone());
-        } else if let What::AnsweredMembers { server, entry } = what
+        } else if let EventKind::AnsweredMembers { server, entry } = what
             && let (Some(members), Some(entry)) = (self.asked.remove(server), entry)
         {
             self.entries.insert(*entry, members);

@@ -14,8 +14,8 @@ fn source() -> Source {
     }
 }
 
-fn applied(index: u64) -> What {
-    What::Applied { server: Incarnation::default(), index }
+fn applied(index: u64) -> EventKind {
+    EventKind::Applied { server: Incarnation::default(), index }
 }
 
 /// Notes the events that it sees, and records a step in reaction to every third one.
@@ -28,9 +28,9 @@ impl Watcher for Notes {
     fn see(&mut self, event: &Event) -> Option<Reaction> {
         self.seen.lock().push(event.clone());
         let stream = self.stream.clone();
-        let react = move || stream.record(What::Step { text: String::from("reaction") });
+        let react = move || stream.record(EventKind::Step { text: String::from("reaction") });
         match event.what {
-            What::Applied { index, .. } if index % 3 == 0 => Some(Box::new(react)),
+            EventKind::Applied { index, .. } if index % 3 == 0 => Some(Box::new(react)),
             _ => None,
         }
     }
@@ -44,7 +44,7 @@ fn a_watcher_sees_every_event_in_order_and_its_reactions_come_after() {
     (1..=3).for_each(|index| stream.record(applied(index)));
     let seen = seen.lock();
     assert_eq!(seen.iter().map(|event| event.number).collect::<Vec<_>>(), [1, 2, 3, 4]);
-    assert_eq!(seen[3].what, What::Step { text: String::from("reaction") });
+    assert_eq!(seen[3].what, EventKind::Step { text: String::from("reaction") });
     assert!(
         seen.iter().all(|event| event.thread.is_none()),
         "the thread is recorded only for a file"
@@ -86,7 +86,7 @@ fn what_a_group_did_with_its_shards_outlasts_the_rest() {
     stream.keep(2);
     let sharded = |shard| {
         let did = ShardFact::Deleted { shard, configuration: 1 };
-        What::Sharded { server: Incarnation::default(), did }
+        EventKind::Sharded { server: Incarnation::default(), did }
     };
     for shard in 0..3 {
         stream.record(sharded(shard));

@@ -4,7 +4,7 @@ use super::{Clue, ClueId, seconds};
 use crate::cluster::ClusterState;
 use std::collections::BTreeMap;
 use std::time::Duration;
-use trace::{Event, Party, Role, What};
+use trace::{Event, EventKind, Party, Role};
 
 /// A client that has waited for less time may still get its answer.
 const MIN_CLIENT_WAIT: Duration = Duration::from_secs(5);
@@ -35,16 +35,16 @@ struct Request {
 impl Clients {
     pub(super) fn see(&mut self, event: &Event, cluster: &ClusterState) {
         match &event.what {
-            What::Called { client, .. } => {
+            EventKind::Called { client, .. } => {
                 let waiting = PendingOperation { since: event.at, requests: 0, last: None };
                 self.waiting.insert(*client, waiting);
             }
-            What::Returned { client, .. } => drop(self.waiting.remove(client)),
+            EventKind::Returned { client, .. } => drop(self.waiting.remove(client)),
             what => {
                 let Some(call) = what.call() else { return };
                 let Some(Party::Client(client)) = call.from else { return };
                 let Some(waiting) = self.waiting.get_mut(&client) else { return };
-                if let What::Sent { .. } = what {
+                if let EventKind::Sent { .. } = what {
                     let (call, rpc) = (call.number, call.rpc.to_string());
                     waiting.requests += 1;
                     waiting.last = Some(Request { call, rpc, arrival: None, has_returned: false });
@@ -77,12 +77,12 @@ impl Clients {
 impl Request {
     fn see(&mut self, event: &Event, cluster: &ClusterState) {
         match &event.what {
-            What::Arrived { at_server, .. } => {
+            EventKind::Arrived { at_server, .. } => {
                 let server = cluster.servers.get(at_server.server);
                 let led = server.filter(|server| server.role == Role::Leader).map(|it| it.term);
                 self.arrival = Some((at_server.server, event.at, led));
             }
-            What::Answered { .. } | What::Delivered { .. } | What::Failed { .. } => {
+            EventKind::Answered { .. } | EventKind::Delivered { .. } | EventKind::Failed { .. } => {
                 self.has_returned = true;
             }
             _ => {}

@@ -4,7 +4,7 @@ use super::{Clue, ClueId, MIN_STANDSTILL, seconds};
 use std::collections::BTreeMap;
 use std::time::Duration;
 use trace::file::Header;
-use trace::{Append, Call, Event, Fact, What};
+use trace::{Append, Call, Event, EventKind, Fact};
 
 /// After a refusal, the leader's threads may still send a few messages that they had already
 /// prepared.
@@ -37,8 +37,8 @@ struct UnansweredRefusal {
 impl Conflicts {
     pub(super) fn see(&mut self, event: &Event) {
         match &event.what {
-            What::Sent { call } => self.on_sent(call, event.at),
-            What::Delivered { call, fact: Some(Fact::Appended { term, matched }) } => {
+            EventKind::Sent { call } => self.on_sent(call, event.at),
+            EventKind::Delivered { call, fact: Some(Fact::Appended { term, matched }) } => {
                 self.on_reply(call, (*term, *matched), event.at);
             }
             _ => {}

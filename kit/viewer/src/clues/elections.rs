@@ -5,7 +5,7 @@ use crate::cluster::ClusterState;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 use trace::file::Header;
-use trace::{Call, Event, Fact, What};
+use trace::{Call, Event, EventKind, Fact};
 
 /// Servers that start elections this close together cannot have heard from each other.
 const SIMULTANEOUS_WITHIN: Duration = Duration::from_millis(5);
@@ -39,23 +39,23 @@ impl Elections {
         let Some(call) = event.what.call() else { return };
         let (Some(from), Some(to)) = (call.sender().map(|it| it.server), call.to) else { return };
         match (&event.what, &call.fact) {
-            (What::Sent { .. }, Some(Fact::AppendEntries { term, .. })) => {
+            (EventKind::Sent { .. }, Some(Fact::AppendEntries { term, .. })) => {
                 self.led.insert(*term);
             }
-            (What::Sent { .. }, Some(Fact::RequestVote { term, .. })) => {
+            (EventKind::Sent { .. }, Some(Fact::RequestVote { term, .. })) => {
                 self.voted.insert((*term, from));
                 self.asked.entry((*term, from)).or_default().push((to, event.at));
             }
-            (What::Answered { fact: Some(Fact::Vote { term, granted: true }), .. }, _) => {
+            (EventKind::Answered { fact: Some(Fact::Vote { term, granted: true }), .. }, _) => {
                 self.voted.insert((*term, to));
             }
-            (What::Answered { fact: Some(Fact::Vote { term, .. }), .. }, _)
+            (EventKind::Answered { fact: Some(Fact::Vote { term, .. }), .. }, _)
                 if is_candidate_up_to_date(call, *term, to, cluster) =>
             {
                 self.refused.entry((to, from)).or_default().push(*term);
             }
             (
-                What::Delivered { fact: Some(Fact::Vote { term, granted: true }), .. },
+                EventKind::Delivered { fact: Some(Fact::Vote { term, granted: true }), .. },
                 Some(Fact::RequestVote { term: asked, .. }),
             ) if term == asked && cluster.servers[from].term == *term => {
                 let won = self.won.entry((*term, from)).or_default();

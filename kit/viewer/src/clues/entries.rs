@@ -3,7 +3,7 @@
 use super::{Clue, ClueId, MIN_STANDSTILL, names, seconds};
 use crate::cluster::{ClusterState, EventEffects};
 use std::time::Duration;
-use trace::{Append, Entries as _, Event, What};
+use trace::{Append, Entries as _, Event, EventKind};
 
 /// What the servers of one group do with entries.
 pub(super) struct Entries {
@@ -46,12 +46,12 @@ impl Entries {
             }
         }
         match &event.what {
-            What::Took { server, index, term } => {
+            EventKind::Took { server, index, term } => {
                 self.sees_applied_commands = true;
                 self.last_accepted[server.server] = Some((*index, *term, event.at));
             }
-            What::Applied { .. } => self.sees_applied_commands = true,
-            What::Sent { call } => {
+            EventKind::Applied { .. } => self.sees_applied_commands = true,
+            EventKind::Sent { call } => {
                 if let (Some(from), Some(append)) = (call.sender(), Append::of_call(call))
                     && !append.entry_terms.is_empty()
                 {

@@ -3,7 +3,8 @@ use trace::Event;
 
 /// The clues of a run in which a check fails after nine seconds.
 fn clues_of(trace: &Trace) -> String {
-    let what = What::Violated { text: "no leader".to_owned(), evidence: Vec::new(), index: None };
+    let what =
+        EventKind::Violated { text: "no leader".to_owned(), evidence: Vec::new(), index: None };
     let failed = Event { number: 9000, at: Duration::from_secs(9), thread: None, what };
     let mut trace = trace.clone();
     trace.events.push(failed);

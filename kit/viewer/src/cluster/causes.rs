@@ -1,7 +1,7 @@
 //! Finds the earlier events that an event follows from.
 
 use super::{CallEvents, ClusterState};
-use trace::{Call, Event, Fact, Incarnation, Role, What};
+use trace::{Call, Event, EventKind, Fact, Incarnation, Role};
 
 impl ClusterState {
     /// Returns the numbers of the events that this one follows from directly. 0 stands for none.
@@ -10,14 +10,16 @@ impl ClusterState {
         let since = |server: &Incarnation| &self.since[server.server];
         let steps = |call: &Call| self.calls.get(&call.number).unwrap_or(&no_call);
         match &event.what {
-            What::Sent { call } => self.causes_of_request(call),
-            What::Planned { call, .. } | What::Arrived { call, .. } => vec![steps(call).sent],
+            EventKind::Sent { call } => self.causes_of_request(call),
+            EventKind::Planned { call, .. } | EventKind::Arrived { call, .. } => {
+                vec![steps(call).sent]
+            }
             // The request may still have arrived and taken effect.
-            What::Failed { call, .. } => {
+            EventKind::Failed { call, .. } => {
                 let CallEvents { sent, arrived, .. } = steps(call);
                 vec![*sent, arrived.last().map_or(0, |(_, event)| *event)]
             }
-            What::Answered { call, arrival, by, fact } => {
+            EventKind::Answered { call, arrival, by, fact } => {
                 let (its, arrived) = (since(by), steps(call).arrival(*arrival));
                 let known = &self.servers[by.server];
                 let because = match fact {
@@ -39,12 +41,14 @@ impl ClusterState {
                 };
                 vec![arrived, because]
             }
-            What::Delivered { call, .. } => vec![steps(call).answered],
-            What::Started { server } => vec![since(server).up, since(server).saved],
-            What::Crashed { server } => vec![since(server).up],
-            What::Restored { server, .. } => vec![since(server).saved],
-            What::Took { server, .. } | What::Said { server, .. } => vec![since(server).role],
-            What::Applied { server, index } => {
+            EventKind::Delivered { call, .. } => vec![steps(call).answered],
+            EventKind::Started { server } => vec![since(server).up, since(server).saved],
+            EventKind::Crashed { server } => vec![since(server).up],
+            EventKind::Restored { server, .. } => vec![since(server).saved],
+            EventKind::Took { server, .. } | EventKind::Said { server, .. } => {
+                vec![since(server).role]
+            }
+            EventKind::Applied { server, index } => {
                 let (its, known) = (since(server), &self.servers[server.server]);
                 let mut causes = match known.commit >= *index {
                     true => vec![its.commit],
@@ -56,18 +60,18 @@ impl ClusterState {
                 }
                 causes
             }
-            What::AppliedSnapshot { server, .. } | What::TookSnapshot { server, .. } => {
+            EventKind::AppliedSnapshot { server, .. } | EventKind::TookSnapshot { server, .. } => {
                 vec![since(server).log]
             }
-            What::Violated { evidence, .. } if !evidence.is_empty() => evidence.clone(),
-            What::Violated { index: Some(index), .. } => self.causes_of_entry(*index),
-            What::Violated { .. } if self.clients.has_clients() => {
+            EventKind::Violated { evidence, .. } if !evidence.is_empty() => evidence.clone(),
+            EventKind::Violated { index: Some(index), .. } => self.causes_of_entry(*index),
+            EventKind::Violated { .. } if self.clients.has_clients() => {
                 let complaint = self.clients.causes_of_failed_check(event.at).into_iter();
                 complaint.chain(self.causes_of_missing()).collect()
             }
-            What::Violated { .. } => self.causes_of_standstill(),
-            What::Returned { client, .. } => self.clients.causes_of_return(*client),
-            What::Sharded { server, did } => self.causes_of_move(server.server, did),
+            EventKind::Violated { .. } => self.causes_of_standstill(),
+            EventKind::Returned { client, .. } => self.clients.causes_of_return(*client),
+            EventKind::Sharded { server, did } => self.causes_of_move(server.server, did),
             _ => Vec::new(),
         }
     }

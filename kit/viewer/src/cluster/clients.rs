@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 use std::time::Duration;
-use trace::{Call, Event, Party, What};
+use trace::{Call, Event, EventKind, Party};
 
 /// For each client, by its number: the events that its next event follows from.
 #[derive(Debug, Clone, Default)]
@@ -27,15 +27,15 @@ struct LastEvents {
 impl Clients {
     pub(super) fn see(&mut self, event: &Event) {
         match &event.what {
-            What::Called { client, .. } => {
+            EventKind::Called { client, .. } => {
                 self.since.insert(*client, LastEvents { called: event.number, last_reply: 0 });
             }
-            What::Delivered { call, .. } | What::Failed { call, .. } => {
+            EventKind::Delivered { call, .. } | EventKind::Failed { call, .. } => {
                 if let Some(Party::Client(client)) = call.from {
                     self.since.entry(client).or_default().last_reply = event.number;
                 }
             }
-            What::Returned { .. } => self.returned = (event.at, event.number),
+            EventKind::Returned { .. } => self.returned = (event.at, event.number),
             _ => {}
         }
     }

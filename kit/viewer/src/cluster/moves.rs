@@ -2,16 +2,18 @@
 
 use super::ClusterState;
 use crate::shards::ShardState;
-use trace::{Event, ShardFact, What};
+use trace::{Event, EventKind, ShardFact};
 
 impl ClusterState {
     /// Notes a message from one group to another.
     pub(super) fn record_group_message(&mut self, event: &Event) {
         let (told, by) = match &event.what {
-            What::Arrived { call, at_server, .. } => {
+            EventKind::Arrived { call, at_server, .. } => {
                 (Some(at_server.server), call.sender().map(|sender| sender.server))
             }
-            What::Delivered { call, .. } => (call.sender().map(|sender| sender.server), call.to),
+            EventKind::Delivered { call, .. } => {
+                (call.sender().map(|sender| sender.server), call.to)
+            }
             _ => return,
         };
         if let (Some(told), Some(by)) = (told, by)

@@ -1,7 +1,7 @@
 //! What each event shows about the server that acts in it.
 
 use super::MAX_TERM_OR_INDEX;
-use trace::{Append, Entries, Fact, Role, Server, What};
+use trace::{Append, Entries, EventKind, Fact, Role, Server};
 
 /// Called when the server with the number `own` sends this request.
 pub(super) fn on_request_sent(it: &mut Server, fact: &Fact, own: usize, to: Option<usize>) {
@@ -104,13 +104,13 @@ pub(super) fn on_acknowledged(it: &mut Server, request: &Fact, peer: usize) {
 }
 
 /// Called when the server does something on its own.
-pub(super) fn on_local_event(it: &mut Server, what: &What) {
+pub(super) fn on_local_event(it: &mut Server, what: &EventKind) {
     match *what {
-        What::Crashed { .. } => it.is_up = false,
-        What::Saved { state_bytes, snapshot_bytes, .. } => {
+        EventKind::Crashed { .. } => it.is_up = false,
+        EventKind::Saved { state_bytes, snapshot_bytes, .. } => {
             it.saved = (state_bytes, snapshot_bytes);
         }
-        What::Took { index, term, .. }
+        EventKind::Took { index, term, .. }
             if index.max(term) <= MAX_TERM_OR_INDEX && term >= it.term =>
         {
             it.observe_term(term);
@@ -119,12 +119,12 @@ pub(super) fn on_local_event(it: &mut Server, what: &What) {
                 it.log.push(index, term);
             }
         }
-        What::Applied { index, .. } => (it.commit, it.applied) = (it.commit.max(index), index),
-        What::Restored { index, .. } | What::AppliedSnapshot { index, .. } => {
+        EventKind::Applied { index, .. } => (it.commit, it.applied) = (it.commit.max(index), index),
+        EventKind::Restored { index, .. } | EventKind::AppliedSnapshot { index, .. } => {
             (it.commit, it.applied, it.snapshot) = (it.commit.max(index), index, index);
         }
-        What::TookSnapshot { index, .. } => it.snapshot = index,
-        What::Said { term, leads, .. } if term >= it.term => {
+        EventKind::TookSnapshot { index, .. } => it.snapshot = index,
+        EventKind::Said { term, leads, .. } if term >= it.term => {
             it.observe_term(term);
             match (leads, it.role) {
                 (true, _) => it.become_leader(),

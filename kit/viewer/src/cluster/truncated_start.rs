@@ -3,7 +3,7 @@
 //! connected.
 
 use super::ClusterState;
-use trace::{Event, Incarnation, What};
+use trace::{Event, EventKind, Incarnation};
 
 /// What is known about a server. At first, nothing is known.
 #[derive(Debug, Clone, Default)]
@@ -21,24 +21,24 @@ impl ClusterState {
             return;
         }
         match &event.what {
-            What::Arrived { call, at_server, .. } => {
+            EventKind::Arrived { call, at_server, .. } => {
                 for server in call.sender().into_iter().chain([*at_server]) {
                     self.mark_up(server);
                     self.mark_connected(server);
                 }
             }
-            What::Started { server } | What::Crashed { server } => {
+            EventKind::Started { server } | EventKind::Crashed { server } => {
                 self.since[server.server].known_status.is_up_known = true;
             }
-            What::Connected { server } | What::Disconnected { server } => {
+            EventKind::Connected { server } | EventKind::Disconnected { server } => {
                 self.since[*server].known_status.is_link_known = true;
             }
-            What::Sent { .. }
-            | What::Answered { .. }
-            | What::Saved { .. }
-            | What::Took { .. }
-            | What::Applied { .. }
-            | What::Said { .. } => {
+            EventKind::Sent { .. }
+            | EventKind::Answered { .. }
+            | EventKind::Saved { .. }
+            | EventKind::Took { .. }
+            | EventKind::Applied { .. }
+            | EventKind::Said { .. } => {
                 event.what.incarnation().into_iter().for_each(|server| self.mark_up(server));
             }
             _ => {}

@@ -4,7 +4,7 @@ use crate::picture::rows::{Row, lane_of_server};
 use serde::Serialize;
 use serde::ser::Serializer;
 use std::collections::BTreeMap;
-use trace::What;
+use trace::EventKind;
 use trace::file::Trace;
 
 /// A message that takes longer is drawn as a delayed one. (On an unreliable network, delays up to
@@ -35,7 +35,7 @@ pub fn arrows(trace: &Trace, rows: &[Row<'_>]) -> Vec<Arrow> {
     let mut arrows: Vec<Arrow> = Vec::new();
     let mut places: BTreeMap<u64, usize> = BTreeMap::new();
     for (row, event) in rows.iter().map(|row| &row.event.what).enumerate() {
-        if let What::Sent { call } = event {
+        if let EventKind::Sent { call } = event {
             places.insert(call.number, arrows.len());
             let to_lane = call.to.map_or(0, lane_of_server);
             arrows.push(Arrow { sent: row, to_lane, ..Arrow::default() });
@@ -45,7 +45,7 @@ pub fn arrows(trace: &Trace, rows: &[Row<'_>]) -> Vec<Arrow> {
         }
     }
     for event in &trace.events {
-        if let What::Planned { call, request_delay, reply_delay, .. } = &event.what
+        if let EventKind::Planned { call, request_delay, reply_delay, .. } = &event.what
             && let Some(place) = places.get(&call.number)
         {
             arrows[*place].fate |= 8 * u8::from(*request_delay > LATE_SECONDS)
@@ -60,17 +60,17 @@ pub fn arrows(trace: &Trace, rows: &[Row<'_>]) -> Vec<Arrow> {
 }
 
 impl Arrow {
-    fn add(&mut self, event: &What, row: usize) {
+    fn add(&mut self, event: &EventKind, row: usize) {
         match event {
-            What::Arrived { arrival, .. } if self.arrived == 0 => {
+            EventKind::Arrived { arrival, .. } if self.arrived == 0 => {
                 self.arrived = row;
                 self.arrival = *arrival;
             }
-            What::Arrived { .. } => self.arrived_again = row,
-            What::Answered { arrival, .. } if *arrival == self.arrival => self.answered = row,
-            What::Answered { .. } => self.answered_again = row,
-            What::Delivered { .. } => self.ended = row,
-            What::Failed { why, .. } => {
+            EventKind::Arrived { .. } => self.arrived_again = row,
+            EventKind::Answered { arrival, .. } if *arrival == self.arrival => self.answered = row,
+            EventKind::Answered { .. } => self.answered_again = row,
+            EventKind::Delivered { .. } => self.ended = row,
+            EventKind::Failed { why, .. } => {
                 self.ended = row;
                 self.fate |= *why as u8 + 1;
             }

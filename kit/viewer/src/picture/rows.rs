@@ -7,7 +7,7 @@ use crate::words;
 use course::StepKind;
 use std::collections::{BTreeMap, BTreeSet};
 use trace::file::{AnnotatedTrace, Header};
-use trace::{Call, Event, Fact, Party, Server, What};
+use trace::{Call, Event, EventKind, Fact, Party, Server};
 
 /// An event to draw.
 pub struct Row<'t> {
@@ -65,14 +65,14 @@ impl Kind {
     fn of(event: &Event, step: Option<StepKind>) -> Kind {
         let is_held = matches!(step, Some(StepKind::CheckHeld | StepKind::Agreed));
         match &event.what {
-            What::Called { .. } | What::Returned { .. } => Kind::Client,
-            What::Saved { .. } => Kind::Disk,
-            What::Started { .. } | What::Connected { .. } => Kind::Mended,
-            What::Crashed { .. } | What::Disconnected { .. } => Kind::Fault,
-            What::Step { .. } if is_held => Kind::Held,
-            What::Step { .. } => Kind::Step,
-            What::Violated { .. } => Kind::Violation,
-            What::Logged { .. } => Kind::Log,
+            EventKind::Called { .. } | EventKind::Returned { .. } => Kind::Client,
+            EventKind::Saved { .. } => Kind::Disk,
+            EventKind::Started { .. } | EventKind::Connected { .. } => Kind::Mended,
+            EventKind::Crashed { .. } | EventKind::Disconnected { .. } => Kind::Fault,
+            EventKind::Step { .. } if is_held => Kind::Held,
+            EventKind::Step { .. } => Kind::Step,
+            EventKind::Violated { .. } => Kind::Violation,
+            EventKind::Logged { .. } => Kind::Log,
             what => what.call().map_or(Kind::Service, Kind::of_message),
         }
     }
@@ -94,7 +94,7 @@ impl Kind {
 /// Returns the rows of a trace, in order.
 pub fn rows(trace: &AnnotatedTrace) -> Vec<Row<'_>> {
     let mut cluster = ClusterState::new(&trace.header);
-    let violated = |event: &Event| matches!(event.what, What::Violated { .. });
+    let violated = |event: &Event| matches!(event.what, EventKind::Violated { .. });
     let last = trace.events.iter().rposition(violated);
     let events = &trace.events[..last.map_or(trace.events.len(), |last| last + 1)];
     let teardown = teardown(trace, events.len());
@@ -113,12 +113,12 @@ pub fn rows(trace: &AnnotatedTrace) -> Vec<Row<'_>> {
         let mut causes = resolve_hidden_causes(seen.causes, &instead);
         let thread = event.thread.as_deref().unwrap_or_default();
         match event.what {
-            What::Logged { .. } => causes.extend(did.get(thread)),
+            EventKind::Logged { .. } => causes.extend(did.get(thread)),
             _ => drop(did.insert(thread, event.number)),
         }
         // These events need no row: later events show what the network planned for a message, and
         // what a step has announced.
-        if matches!(event.what, What::Planned { .. })
+        if matches!(event.what, EventKind::Planned { .. })
             || steps::announced_by(trace, place).is_some_and(|next| next < events.len())
         {
             instead.insert(event.number, causes);
@@ -177,7 +177,7 @@ pub fn lane(event: &Event, header: &Header) -> usize {
         return lane_of_server(server);
     }
     let is_clients = match &event.what {
-        What::Called { .. } | What::Returned { .. } => true,
+        EventKind::Called { .. } | EventKind::Returned { .. } => true,
         what => what.call().is_some_and(|call| matches!(call.from, Some(Party::Client(_)))),
     };
     if is_clients { CLIENTS_LANE } else { TEST_LANE }

@@ -9,7 +9,7 @@ use serde::Serialize;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::time::Duration;
-use trace::What;
+use trace::EventKind;
 use trace::file::{AnnotatedTrace, Trace};
 
 /// The largest number of causes that a row contains.
@@ -252,7 +252,7 @@ fn bars(trace: &AnnotatedTrace, rows: &[Row<'_>]) -> Vec<(usize, usize, String)>
 
 fn stops(rows: &[Row<'_>], states: &[States]) -> Vec<usize> {
     let worth = |row: &Row<'_>| {
-        row.kind == Kind::Violation || matches!(row.event.what, What::Crashed { .. })
+        row.kind == Kind::Violation || matches!(row.event.what, EventKind::Crashed { .. })
     };
     let mut stops: Vec<usize> =
         rows.iter().enumerate().filter(|(_, row)| worth(row)).map(|(place, _)| place).collect();

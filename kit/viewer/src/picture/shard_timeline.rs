@@ -6,7 +6,7 @@ use crate::shards::{ShardState, Shards};
 use serde::Serialize;
 use std::collections::BTreeMap;
 use trace::file::{Group, Header};
-use trace::{Event, ShardFact, What};
+use trace::{Event, EventKind, ShardFact};
 
 /// What the page knows about shards. The page identifies a group by its position among the groups
 /// of the run.
@@ -53,7 +53,7 @@ impl ShardTimeline {
     }
 
     fn see(&mut self, row: usize, event: &Event) {
-        let What::Sharded { server, did } = &event.what else { return };
+        let EventKind::Sharded { server, did } = &event.what else { return };
         let (true, Some(group)) = (self.known.see(event), self.known.group_of(server.server))
         else {
             return;

@@ -29,7 +29,7 @@ fn servers_that_are_shut_down_at_the_end_are_no_part_of_the_story() {
     let last = "one vote a term: S0 voted twice\n  S0 in term 1";
     let violation = picture.trace.as_mut().and_then(|trace| trace.trace.events.last_mut());
     violation.expect("a violation").what =
-        What::Violated { text: last.to_owned(), evidence: Vec::new(), index: None };
+        EventKind::Violated { text: last.to_owned(), evidence: Vec::new(), index: None };
     let data = data(&picture);
     assert_eq!(told(&data), ["starts", "starts", "crashes", "restarts", last]);
     assert_eq!(data["failure"], last);

@@ -6,30 +6,30 @@ use crate::shared_watcher::test_events::{append, call, first, request_vote, see}
 const HEARTBEAT: Duration = Duration::from_millis(100);
 
 /// Server 1 sends a request.
-fn sends(fact: Option<Fact>) -> What {
-    What::Sent { call: call(1, 0, fact) }
+fn sends(fact: Option<Fact>) -> EventKind {
+    EventKind::Sent { call: call(1, 0, fact) }
 }
 
 /// Server 1 answers a request.
-fn answers(request: Fact, reply: Fact) -> What {
+fn answers(request: Fact, reply: Fact) -> EventKind {
     answers_told(Some(request), Some(reply))
 }
 
-fn answers_told(request: Option<Fact>, fact: Option<Fact>) -> What {
-    What::Answered { call: call(0, 1, request), arrival: 1, by: first(1), fact }
+fn answers_told(request: Option<Fact>, fact: Option<Fact>) -> EventKind {
+    EventKind::Answered { call: call(0, 1, request), arrival: 1, by: first(1), fact }
 }
 
-fn accepts(term: u64) -> What {
+fn accepts(term: u64) -> EventKind {
     answers(append(term), Fact::Appended { term, matched: true })
 }
 
-fn votes(term: u64, granted: bool) -> What {
+fn votes(term: u64, granted: bool) -> EventKind {
     answers(request_vote(term), Fact::Vote { term, granted })
 }
 
 /// The gaps after these events, which are 0.1 s apart, beginning at 0.1 s. The gaps are measured
 /// 0.1 s after the last event.
-fn gaps(events: impl IntoIterator<Item = What>) -> Vec<Gap> {
+fn gaps(events: impl IntoIterator<Item = EventKind>) -> Vec<Gap> {
     let mut timers = TimersWatcher::new(2);
     let mut at = Duration::ZERO;
     for what in events {
@@ -79,7 +79,7 @@ fn a_wait_is_from_the_last_heartbeat_or_granted_vote_to_the_candidacy() {
 
 #[test]
 fn a_crash_and_an_answer_that_is_unclear_end_a_wait_that_does_not_count() {
-    let crash = What::Crashed { server: first(1) };
+    let crash = EventKind::Crashed { server: first(1) };
     for end in [answers_told(None, None), answers_told(Some(append(3)), None), crash] {
         assert_eq!(gaps([accepts(3), end, sends(Some(request_vote(4)))]), []);
     }

@@ -3,7 +3,7 @@
 use super::*;
 use labrt::simulate;
 use labrt::thread::sleep;
-use trace::{Event, Reaction, Watcher, What};
+use trace::{Event, EventKind, Reaction, Watcher};
 
 /// Counts the replies of one server that reach their callers.
 struct Replies {
@@ -13,7 +13,7 @@ struct Replies {
 
 impl Watcher for Replies {
     fn see(&mut self, event: &Event) -> Option<Reaction> {
-        if let What::Delivered { call, .. } = &event.what {
+        if let EventKind::Delivered { call, .. } = &event.what {
             self.count += usize::from(call.to == Some(self.of.0));
         }
         None

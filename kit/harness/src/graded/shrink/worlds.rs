@@ -17,7 +17,7 @@ use std::fs;
 use std::mem;
 use std::path::Path;
 use std::sync::{Arc, Mutex};
-use trace::What;
+use trace::EventKind;
 
 /// How long to search. The runner's limit for the whole process is far longer.
 const SEARCH_TIME_LIMIT: Duration = Duration::from_secs(20);
@@ -46,7 +46,7 @@ struct Search<'s> {
     what: String,
     original_size: RunSize,
     /// The milestones of the latest trial.
-    milestones: Vec<What>,
+    milestones: Vec<EventKind>,
 }
 
 /// Looks for a smaller run that fails like this seed, and leaves it in files in the directory.

@@ -7,7 +7,7 @@ use course::{Cause, CauseKind, FailedAt};
 use std::ops::Range;
 use std::time::Duration;
 use trace::file::{AnnotatedTrace, Header, Trace};
-use trace::{Entries, What};
+use trace::{Entries, EventKind};
 use viewer::{EventLine, FailureFocus, Role, RunEnding, Server, Shards, clues};
 
 /// Adds the scene, in about `room` lines.
@@ -82,7 +82,7 @@ fn shards(shards: &Shards) -> Vec<String> {
 /// Describes the state of the servers. Servers with the same state share a line. If there are
 /// several groups, each has its own lines, and a group with a leader shows only the leader.
 fn servers(servers: &[Server], trace: &Trace) -> Vec<String> {
-    let applies = trace.events.iter().any(|event| matches!(event.what, What::Applied { .. }));
+    let applies = trace.events.iter().any(|event| matches!(event.what, EventKind::Applied { .. }));
     let groups = trace.header.all_groups();
     let mut lines = Vec::new();
     for (_, numbers) in &groups {

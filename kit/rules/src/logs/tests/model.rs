@@ -10,7 +10,7 @@ use crate::{Options, Rule, Rules, Violation};
 use kinds::Kind;
 use raft::{Members, Server, Up};
 use std::sync::Arc;
-use trace::{Call, Fact, Incarnation, Party, What};
+use trace::{Call, EventKind, Fact, Incarnation, Party};
 
 /// A handler, and its reply once it has decided.
 struct Handler {
@@ -58,7 +58,7 @@ fn run(seed: u64, kind: Kind) -> Option<Violation> {
         ..World::default()
     };
     for server in 0..servers {
-        world.see(What::Started { server: Incarnation { server, number: 1 } });
+        world.see(EventKind::Started { server: Incarnation { server, number: 1 } });
     }
     for _ in 0..STEPS {
         world.step();
@@ -117,9 +117,9 @@ impl World {
     fn change_members(&mut self, server: usize) {
         if let Some((server, entry)) = self.answer.take() {
             if let Some((index, term)) = entry {
-                self.see(What::Took { server, index, term });
+                self.see(EventKind::Took { server, index, term });
             }
-            return self.see(What::AnsweredMembers { server, entry });
+            return self.see(EventKind::AnsweredMembers { server, entry });
         }
         let server = self.servers.iter().position(Server::leads).unwrap_or(server);
         let at = Incarnation { server, number: self.servers[server].number };
@@ -129,12 +129,12 @@ impl World {
             Some(place) => drop(members.remove(place)),
             None => members.push(changed),
         }
-        self.see(What::AskedMembers { server: at, members: members.clone() });
+        self.see(EventKind::AskedMembers { server: at, members: members.clone() });
         self.answer = Some((at, self.servers[server].change(members)));
         self.save(server, false);
     }
 
-    fn see(&mut self, what: What) {
+    fn see(&mut self, what: EventKind) {
         self.events += 1;
         self.broken = self.broken.take().or(self.rules.see(&event(self.events, what)));
     }
@@ -147,7 +147,7 @@ impl World {
 
     fn saved(&mut self, server: usize) {
         let server = Incarnation { server, number: self.servers[server].number };
-        self.see(What::Saved { server, state_bytes: 1, snapshot_bytes: 0 });
+        self.see(EventKind::Saved { server, state_bytes: 1, snapshot_bytes: 0 });
     }
 
     fn post(&mut self, from: usize, messages: Vec<(usize, Fact)>) {
@@ -171,7 +171,7 @@ impl World {
 
     fn send(&mut self) {
         if let Some(call) = self.dice.take(&mut self.outbox) {
-            self.see(What::Sent { call: call.clone() });
+            self.see(EventKind::Sent { call: call.clone() });
             self.network.push(call);
         }
     }
@@ -186,7 +186,7 @@ impl World {
         self.numbers += 1;
         let (arrival, server) = (self.numbers, call.to.unwrap_or(0));
         let at = Incarnation { server, number: self.servers[server].number };
-        self.see(What::Arrived { call: call.clone(), arrival, at_server: at });
+        self.see(EventKind::Arrived { call: call.clone(), arrival, at_server: at });
         self.handlers.push(Handler { call, arrival, at, reply: None });
     }
 
@@ -214,7 +214,7 @@ impl World {
         if !self.servers[by.server].leads() {
             self.saved(by.server);
         }
-        self.see(What::Answered { call: call.clone(), arrival, by, fact });
+        self.see(EventKind::Answered { call: call.clone(), arrival, by, fact });
         self.replies.extend(reply.map(|reply| (call, reply)));
     }
 
@@ -222,7 +222,7 @@ impl World {
         if let Some((call, fact)) = self.dice.take(&mut self.replies)
             && !self.dice.one_in(8)
         {
-            self.see(What::Delivered { call: call.clone(), fact: Some(fact.clone()) });
+            self.see(EventKind::Delivered { call: call.clone(), fact: Some(fact.clone()) });
             self.delivered.push((call, fact));
         }
     }
@@ -230,7 +230,7 @@ impl World {
     /// Handlers still run between the crash and the copy of the disk.
     fn crash(&mut self, server: usize) {
         let at = Incarnation { server, number: self.servers[server].number };
-        self.see(What::Crashed { server: at });
+        self.see(EventKind::Crashed { server: at });
         for _ in 0..self.dice.below(8) {
             self.arrive();
             self.decide();
@@ -239,7 +239,7 @@ impl World {
         self.servers[server].restart();
         self.handlers.retain(|handler| handler.at != at || handler.reply.is_some());
         let at = Incarnation { server, number: at.number + 1 };
-        self.see(What::Started { server: at });
+        self.see(EventKind::Started { server: at });
     }
 
     /// The service receives the next command or snapshot.
@@ -247,8 +247,8 @@ impl World {
         let slot = &mut self.servers[server];
         let at = Incarnation { server, number: slot.number };
         let (index, what) = match slot.channel.pop_front() {
-            Some(Up::Command(index)) => (index, What::Applied { server: at, index }),
-            Some(Up::Snapshot(index)) => (index, What::AppliedSnapshot { server: at, index }),
+            Some(Up::Command(index)) => (index, EventKind::Applied { server: at, index }),
+            Some(Up::Snapshot(index)) => (index, EventKind::AppliedSnapshot { server: at, index }),
             None => return slot.install_late(),
         };
         slot.received = index;
@@ -262,7 +262,7 @@ impl World {
         let (index, at) = (slot.received, Incarnation { server, number: slot.number });
         if index > slot.base {
             if !slot.is(Kind::UnseenService) {
-                self.see(What::TookSnapshot { server: at, index });
+                self.see(EventKind::TookSnapshot { server: at, index });
             }
             self.servers[server].compact(index);
         }

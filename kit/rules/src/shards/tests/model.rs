@@ -12,7 +12,7 @@ use crate::testing::{Rng, assert_named, event};
 use crate::{Rule, Violation};
 use machine::{Entry, Machine, Mistake};
 use trace::file::Group;
-use trace::{Incarnation, What};
+use trace::{EventKind, Incarnation};
 
 const SHARDS: usize = 3;
 const GIDS: [u64; 3] = [100, 101, 102];
@@ -87,14 +87,14 @@ impl World {
         }
     }
 
-    fn see(&mut self, what: What) {
+    fn see(&mut self, what: EventKind) {
         self.events += 1;
         self.broken = self.broken.take().or(self.rules.see(&event(self.events, what)));
     }
 
     fn tell(&mut self, server: Incarnation, entry: &Entry, machine: &mut Machine) {
         for did in machine.apply(entry, &self.owners) {
-            self.see(What::Sharded { server, did });
+            self.see(EventKind::Sharded { server, did });
         }
     }
 
@@ -103,12 +103,12 @@ impl World {
         server.life.number += 1;
         server.state = server.saved.clone();
         let server = server.life;
-        self.see(What::Started { server });
+        self.see(EventKind::Started { server });
     }
 
     fn crash(&mut self, server: usize) {
         let life = self.servers[server].life;
-        self.see(What::Crashed { server: life });
+        self.see(EventKind::Crashed { server: life });
         for _ in 0..self.dice.below(4) {
             self.apply(server);
         }
