@@ -105,7 +105,6 @@ pub use trace::{EntryTerms, Fact, ShardFact, ShardRecorder};
 pub use transport::{Answer, Transport};
 
 // Names from earlier releases.
-#[doc(hidden)]
 pub use {connection::RequestHandler as Answering, remote::NoteListener as Hears};
 
 use serde::Serialize;

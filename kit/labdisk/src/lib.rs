@@ -69,7 +69,6 @@ mod sector;
 pub use error::{CANNOT_SAVE, IoFailure, OpenError};
 
 // The name from earlier releases.
-#[doc(hidden)]
 pub use error::IoFailure as Failure;
 
 use bytes::Bytes;

@@ -55,7 +55,6 @@ use trace::{HARNESS_OBJECT, Op};
 use world_rules::{LeftoverThreads, WorldRules};
 
 // Names from earlier releases.
-#[doc(hidden)]
 pub use {LatenessSettings as Lateness, OnDivergence as Otherwise, Replay as Follow};
 
 /// If no thread ends in this many rounds, the remaining threads must be catching the panic that

@@ -35,11 +35,12 @@ mod server;
 mod shards;
 mod stream;
 
-#[doc(hidden)]
-pub use event::EventKind as What;
 pub use event::{Call, Event, EventKind, Failure, Incarnation, Party};
 pub use fact::{EntryTerms, Fact, FactKind};
 pub use log::{Append, Entries, Log, TermRun};
 pub use server::{Role, Server};
 pub use shards::ShardFact;
 pub use stream::{Reaction, ShardRecorder, Source, Stream, Watcher};
+
+// The name from earlier releases.
+pub use event::EventKind as What;
