@@ -224,7 +224,7 @@ impl Delivery {
             self.network.recorder.record_arrival(&self.record, life.map(Life::incarnation));
         let answer = receiver.handle(self.rpc, request, self.record.fact())?;
         let fact = answer.fact.as_ref();
-        let is_last = life.is_some_and(|life| life.is_last(self.record.fact(), fact));
+        let is_last = life.is_some_and(|life| life.is_last(self.record.call(), fact));
         if let Some((arrival, by)) = arrival {
             self.record.add(|call| EventKind::Answered { call, arrival, by, fact: fact.cloned() });
         }

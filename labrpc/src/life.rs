@@ -18,7 +18,7 @@ use std::fmt;
 use std::sync::Arc;
 // Std atomics, because reading the state of a life must not be a scheduling point.
 use std::sync::atomic::{AtomicU8, Ordering};
-use trace::{Fact, Incarnation};
+use trace::{Call, Fact, Incarnation};
 
 const UP: u8 = 0;
 /// A handler's thread is crashing the server.
@@ -30,6 +30,11 @@ const OVER: u8 = 2;
 pub trait CrashAtReply: Send + Sync {
     /// Whether the server crashes at this reply, given the facts of the request and the reply.
     fn is_last(&self, request: Option<&Fact>, reply: Option<&Fact>) -> bool;
+
+    /// Whether [`is_last`](CrashAtReply::is_last) should see the reply to this recorded call.
+    fn concerns(&self, _call: &Call) -> bool {
+        true
+    }
 
     /// Records the crash, then disconnects the server from its disk. Called at most once per life.
     fn crash(&self);
@@ -90,9 +95,11 @@ impl Life {
     }
 
     /// Whether the server crashes at this reply. `false` if its life is over.
-    pub(crate) fn is_last(&self, request: Option<&Fact>, reply: Option<&Fact>) -> bool {
-        let at_reply = self.inner.at_reply.as_ref();
-        at_reply.is_some_and(|at_reply| at_reply.is_last(request, reply))
+    pub(crate) fn is_last(&self, call: Option<&Call>, reply: Option<&Fact>) -> bool {
+        self.inner.at_reply.as_ref().is_some_and(|at_reply| {
+            call.is_none_or(|call| at_reply.concerns(call))
+                && at_reply.is_last(call.and_then(|call| call.fact.as_ref()), reply)
+        })
     }
 
     /// Decides whether to send a handler's reply, after the handler has returned and its answer has

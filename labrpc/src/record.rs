@@ -58,9 +58,13 @@ impl Recorder {
 }
 
 impl CallRecord {
+    pub(crate) fn call(&self) -> Option<&Call> {
+        Some(&self.0.as_ref()?.1)
+    }
+
     /// Returns the request's fact, if the call is recorded.
     pub(crate) fn fact(&self) -> Option<&Fact> {
-        self.0.as_ref()?.1.fact.as_ref()
+        self.call()?.fact.as_ref()
     }
 
     /// Records the network's decisions about the call. The rules need to know about duplicates. All

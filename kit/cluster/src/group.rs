@@ -97,6 +97,8 @@ impl Group {
     /// disk. Saves that it makes while it is ending are lost.
     pub fn shut_down(&self, server: usize) {
         self.group.crash(server);
+        // The others may have lost their majority.
+        self.disconnect(server, self.servers());
     }
 
     /// Starts all servers, which must be down, and connects them.

@@ -91,7 +91,9 @@ fn servers_reach_their_group_the_controllers_and_whomever_they_name() {
         assert_eq!(names(&server.peers), [None, None, None]);
         assert_eq!(names(&server.elsewhere), vec![None; 5]);
         assert_eq!((server.make_end)("101.0").call(&WhoAreYou), Some("101 0".into()));
-        second.shut_down_all();
+        second.shut_down(1);
+        assert!(!second.server_group().is_connected(0), "one of two is not a majority");
+        second.shut_down(0);
         assert_eq!((server.make_end)("101.0").call(&WhoAreYou), None);
         second.start_all();
         assert_eq!((server.make_end)("101.0").call(&WhoAreYou), Some("101 0".into()));

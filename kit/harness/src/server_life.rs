@@ -2,10 +2,11 @@
 //! scenario causes it or it comes at a reply or a save of the server ([`labrpc::Life`]).
 
 use labrpc::{CrashAtReply, Life};
+use std::ops::Range;
 use std::sync::Arc;
 // These are std's atomics, because deciding on a crash must not be a scheduling point.
 use std::sync::atomic::{AtomicU8, AtomicU32, Ordering};
-use trace::{EventKind, Fact, Incarnation, Stream};
+use trace::{Call, EventKind, Fact, Incarnation, Stream};
 
 /// A special value for the number of saves: the server crashes at the first save that makes its
 /// state smaller.
@@ -31,6 +32,8 @@ pub struct ServerLife {
 /// Decides whether a server crashes at a reply, and crashes it.
 struct ReplyCrash {
     incarnation: Incarnation,
+    /// The numbers of the servers in its group. Only they get promises.
+    peers: Range<usize>,
     stream: Stream,
     crashes_at: Arc<AtomicU8>,
     cut_off_disk: Box<dyn Fn() + Send + Sync>,
@@ -44,9 +47,20 @@ impl ServerLife {
         stream: Stream,
         cut_off_disk: impl Fn() + Send + Sync + 'static,
     ) -> ServerLife {
+        ServerLife::begin_in_group(incarnation, 0..usize::MAX, stream, cut_off_disk)
+    }
+
+    /// Like [`ServerLife::begin`], for a server whose group has these numbers in the events.
+    pub(crate) fn begin_in_group(
+        incarnation: Incarnation,
+        peers: Range<usize>,
+        stream: Stream,
+        cut_off_disk: impl Fn() + Send + Sync + 'static,
+    ) -> ServerLife {
         let crashes_at = Arc::new(AtomicU8::new(0));
         let crash = ReplyCrash {
             incarnation,
+            peers,
             stream,
             crashes_at: crashes_at.clone(),
             cut_off_disk: Box::new(cut_off_disk),
@@ -112,6 +126,11 @@ impl ServerLife {
 impl CrashAtReply for ReplyCrash {
     fn is_last(&self, request: Option<&Fact>, reply: Option<&Fact>) -> bool {
         makes_promise(self.crashes_at.load(Ordering::SeqCst), request, reply)
+    }
+
+    /// A service's messages have no facts, but they make no promise of Raft's either.
+    fn concerns(&self, call: &Call) -> bool {
+        call.from.is_none() || call.sender().is_some_and(|it| self.peers.contains(&it.server))
     }
 
     fn crash(&self) {

@@ -35,3 +35,19 @@ fn a_server_crashes_at_a_save() {
     assert_survives(|group, server| group.crash_after_saves(server, 7));
     assert_survives(|group, server| group.crash_at_smaller_save(server));
 }
+
+#[test]
+fn a_reply_to_a_clerk_or_another_group_is_not_a_promise() {
+    let ended = simulated(1, || {
+        let (mut groups, mut client, mut keys) =
+            Groups::with_keys(NetworkMode::Reliable, None, 10, 5);
+        let group = groups.group(101).clone();
+        let (leader, _) = group.leader_and_others().expect("a server leads");
+        group.server_group().crash_at_reply(leader, Promise::Vote);
+        groups.join(&[101]);
+        keys.check_and_append(&mut client, 5);
+        assert!(!group.server_group().has_crashed(leader));
+        groups.finish()
+    });
+    ended.result.expect("the scenario passes");
+}

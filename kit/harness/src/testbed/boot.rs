@@ -1,4 +1,4 @@
-//! What a server gets when it starts, in the test's process or in its own (`MODE=process`).
+//! The arguments of a server that starts, in the test's process or in its own (`MODE=process`).
 
 use super::ServerGroup;
 use crate::process::{Host, Hosted};
@@ -19,7 +19,7 @@ pub struct Boot {
     pub incarnation: Incarnation,
 }
 
-/// What a process that the test has started must become.
+/// The role of a process that the test has started.
 pub enum HostRole {
     Server(Boot),
     /// A client with these ends.

@@ -12,20 +12,20 @@ impl ServerGroup {
     /// message that the server sends.
     pub fn crash_at_reply(&self, server: usize, promise: Promise) {
         let name = self.server_name(server);
-        step!("{name} is to crash at a reply: {promise:?}");
+        step!("{name} will crash at a reply: {promise:?}");
         self.life(server).crash_at(promise);
     }
 
     /// Makes the server crash right after the first save that makes its Raft state smaller.
     pub fn crash_at_smaller_save(&self, server: usize) {
         let name = self.server_name(server);
-        step!("{name} is to crash at a save that makes its state smaller");
+        step!("{name} will crash at a save that makes its state smaller");
         self.life(server).crash_at_smaller_save();
     }
 
     /// Makes the server crash right after `saves` saves (at least one).
     pub fn crash_after_saves(&self, server: usize, saves: u32) {
-        step!("{} is to crash after {saves} saves", self.server_name(server));
+        step!("{} will crash after {saves} saves", self.server_name(server));
         self.life(server).crash_after_saves(saves);
     }
 

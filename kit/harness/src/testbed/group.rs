@@ -40,7 +40,7 @@ pub(super) struct Roster {
     /// Which servers are up, and the term and role that each last reported.
     pub(super) registry: ServerRegistry<RunningServer>,
     pub(super) slots: Vec<ServerSlot>,
-    /// The explanation to print when a scenario waits in vain.
+    /// The explanation to print when a scenario times out.
     pub(super) progress: Progress,
     /// The faults of calls from one server to another, for links that have their own faults.
     pub(super) link_faults: BTreeMap<(usize, usize), LinkFaults>,
@@ -90,6 +90,11 @@ impl ServerGroup {
     /// All servers, up or down.
     pub fn servers(&self) -> Range<usize> {
         self.state().servers()
+    }
+
+    /// The numbers that the servers have in the events.
+    pub fn numbers_in_events(&self) -> Range<usize> {
+        self.state().number_in_events(0)..self.state().number_in_events(self.size())
     }
 
     /// All servers except this one, up or down.

@@ -47,7 +47,9 @@ impl Testbed {
     /// Adds the likely cause to a failed check, if the rules know one.
     #[track_caller]
     fn report_with(&self, mut failure: CheckFailure, statuses: &Statuses) {
-        if let Some(suspect) = self.events.suspicion().filter(|_| !failure.names_a_rule()) {
+        if !failure.names_a_rule()
+            && let Some(suspect) = self.events.suspicion()
+        {
             failure = failure.with_suspect(suspect);
         }
         let leaders = self.groups.iter().flat_map(|group| group.leader_statuses(statuses));
@@ -127,9 +129,10 @@ impl GroupState {
         for (server, slot) in roster.slots.iter().enumerate() {
             let (name, role) = (self.server_name(server), roster.registry.role_and_term(server));
             let link = if slot.is_connected { "connected" } else { "disconnected" };
-            let log = match (slot.applied_index, roster.disk_sizes(server)) {
-                (Some(index), _) => format!("applied up to index {index}"),
-                (None, (state, snapshot)) => {
+            let log = match slot.applied_index {
+                Some(index) => format!("applied up to index {index}"),
+                None => {
+                    let (state, snapshot) = roster.disk_sizes(server);
                     format!("{state} bytes of Raft state, {snapshot} of snapshot")
                 }
             };
