@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
 /// How the message of std's `todo!` begins.
-const TODO: &str = "not yet implemented: ";
+const TODO_PREFIX: &str = "not yet implemented: ";
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
@@ -53,7 +53,7 @@ impl Cause {
     /// The cause of a panic, given the first line of its message. A `todo!` is an open task. In a
     /// handout, its text begins with the task's part.
     pub fn of_panic(place: Option<&str>, message: &str) -> Cause {
-        let cause = match (place, message.strip_prefix(TODO)) {
+        let cause = match (place, message.strip_prefix(TODO_PREFIX)) {
             (Some(place), Some(text)) => {
                 let (part, task) = text.split_once(": ").unwrap_or(("", text));
                 let values = [("part", part), ("task", task)];

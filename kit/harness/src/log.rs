@@ -94,19 +94,19 @@ struct Capped<W> {
     to: W,
     limit: usize,
     /// How many bytes still fit, or `None` after the last line.
-    left: Option<usize>,
+    bytes_left: Option<usize>,
 }
 
 impl<W: Write> Capped<W> {
     fn new(to: W, limit: usize) -> Capped<W> {
-        Capped { to, limit, left: Some(limit) }
+        Capped { to, limit, bytes_left: Some(limit) }
     }
 
     fn write(&mut self, line: &str) -> io::Result<()> {
-        let Some(left) = self.left else { return Ok(()) };
+        let Some(left) = self.bytes_left else { return Ok(()) };
         self.to.write_all(&line.as_bytes()[..line.len().min(left)])?;
-        self.left = left.checked_sub(line.len());
-        match self.left {
+        self.bytes_left = left.checked_sub(line.len());
+        match self.bytes_left {
             Some(_) => Ok(()),
             None => writeln!(self.to, "\n[the log ends here, after {} bytes]", self.limit),
         }

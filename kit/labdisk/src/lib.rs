@@ -98,7 +98,7 @@ pub struct Persister {
     /// ([`Sync::WhenAsked`]).
     defers_writes: bool,
     /// Whether the journal lacks the last save. Changes only while `saved` is locked.
-    is_unwritten: AtomicBool,
+    has_unsynced_save: AtomicBool,
     /// The stream that records the saves, and the server that makes them.
     recorder: Option<(Stream, Incarnation)>,
     /// In a simulation, one save in `slow.0` takes up to `slow.1`.
@@ -225,7 +225,7 @@ impl Persister {
             return;
         }
         let bytes_before = mem::replace(&mut *present, saved).state.len();
-        self.is_unwritten.store(self.defers_writes, Ordering::SeqCst);
+        self.has_unsynced_save.store(self.defers_writes, Ordering::SeqCst);
         if let Some((stream, server)) = &self.recorder {
             stream.record(EventKind::Saved { server: *server, state_bytes, snapshot_bytes });
         }
@@ -246,7 +246,7 @@ impl Persister {
         let mut journal = journal.lock();
         let saved = {
             let saved = self.saved.lock();
-            self.is_unwritten.swap(false, Ordering::SeqCst).then(|| saved.clone())
+            self.has_unsynced_save.swap(false, Ordering::SeqCst).then(|| saved.clone())
         };
         if let Some(saved) = saved {
             journal.save(&saved).unwrap_or_else(|failure| failure.end_process());
@@ -342,7 +342,7 @@ impl Default for Persister {
         Persister {
             journal: None,
             defers_writes: false,
-            is_unwritten: AtomicBool::new(false),
+            has_unsynced_save: AtomicBool::new(false),
             recorder: None,
             slow: None,
             cut_off: AtomicBool::new(false),

@@ -56,9 +56,11 @@ pub(crate) fn recover(path: &Path, file: &[u8]) -> Result<Recovered, OpenError> 
     }
     let is_torn = is_torn(path, sectors, count + 1, end)?;
     // The file gets its name only after its first record is on the disk.
-    let last = last.ok_or_else(|| damaged(path, 1, "the first record is incomplete"))?;
+    let last =
+        last.ok_or_else(|| damaged_sector_error(path, 1, "the first record is incomplete"))?;
     let brought = Bytes::from(brought);
-    let missing = || damaged(path, last.position.start, "it refers to bytes that are missing");
+    let missing =
+        || damaged_sector_error(path, last.position.start, "it refers to bytes that are missing");
     let (extents, saved) = last.contents(&brought).ok_or_else(missing)?;
     Ok(Recovered {
         owner,
@@ -73,7 +75,7 @@ pub(crate) fn recover(path: &Path, file: &[u8]) -> Result<Recovered, OpenError> 
 }
 
 /// `position` is the index of the damaged sector.
-fn damaged(path: &Path, position: usize, what: &'static str) -> OpenError {
+fn damaged_sector_error(path: &Path, position: usize, what: &'static str) -> OpenError {
     OpenError::Damaged { file: path.to_owned(), offset: (position * SECTOR_BYTES) as u64, what }
 }
 
@@ -89,7 +91,9 @@ fn is_torn(
     for (sector, position) in sectors[start..].iter().zip(start..) {
         match unseal(number, position, sector) {
             Some(_) => is_torn = true,
-            None if is_written(sector) => return Err(damaged(path, position, MISMATCH)),
+            None if is_written(sector) => {
+                return Err(damaged_sector_error(path, position, MISMATCH));
+            }
             None => {}
         }
     }
@@ -98,7 +102,7 @@ fn is_torn(
 
 fn read_title(path: &Path, sectors: &[[u8; SECTOR_BYTES]]) -> Result<String, OpenError> {
     let title = sectors.first().and_then(|sector| unseal(0, 0, sector));
-    let title = title.ok_or_else(|| damaged(path, 0, MISMATCH))?;
+    let title = title.ok_or_else(|| damaged_sector_error(path, 0, MISMATCH))?;
     let mut lines = str::from_utf8(title).unwrap_or_default().lines();
     let is_title = lines.next() == Some(TITLE);
     let mut value = |name| lines.next().and_then(|line| line.strip_prefix(name));
@@ -108,7 +112,7 @@ fn read_title(path: &Path, sectors: &[[u8; SECTOR_BYTES]]) -> Result<String, Ope
         Some(format) => return Err(OpenError::LaterFormat { file: path.to_owned(), format }),
         None => None,
     }
-    .ok_or_else(|| damaged(path, 0, "it does not begin like a journal"))
+    .ok_or_else(|| damaged_sector_error(path, 0, "it does not begin like a journal"))
 }
 
 impl Record {

@@ -41,7 +41,7 @@ macro_rules! declare_runtime_crate {
             #[used]
             #[cfg_attr(target_os = "macos", unsafe(link_section = "__DATA,__mod_init_func"))]
             #[cfg_attr(not(target_os = "macos"), unsafe(link_section = ".init_array"))]
-            static AT_START: extern "C" fn() = declare;
+            static DECLARE_AT_STARTUP: extern "C" fn() = declare;
         };
     };
 }

@@ -13,7 +13,7 @@ use std::collections::BTreeSet;
 const STEPS_TO_EXTEND: u64 = 1_000_000;
 
 /// The maximum number of dead ends that this search remembers.
-const DEAD_ENDS_TO_EXTEND: usize = 1 << 16;
+const MAX_REMEMBERED_DEAD_ENDS: usize = 1 << 16;
 
 /// Explains why there is no order, given the longest prefix of one that was found.
 pub(crate) fn explain<P: Partition>(
@@ -100,7 +100,7 @@ fn extend_prefix<P: Partition>(
     }
     let mut search = OrderingProblem::for_partition(partition, false).search(false);
     search.place_prefix(&longest);
-    search.run(STEPS_TO_EXTEND.min(limits.report_steps), DEAD_ENDS_TO_EXTEND);
+    search.run(STEPS_TO_EXTEND.min(limits.report_steps), MAX_REMEMBERED_DEAD_ENDS);
     search.longest_order()
 }
 

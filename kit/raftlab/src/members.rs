@@ -61,7 +61,8 @@ struct ClusterRecord {
     /// The random number of this server's data directory.
     data: String,
     /// Whether this data replaces lost data.
-    replaces: bool,
+    #[serde(rename = "replaces")]
+    replaces_lost_data: bool,
     /// The number of each server's data directory, by server ID. `None` if this server has not seen
     /// it.
     met: Vec<Option<String>>,
@@ -166,7 +167,7 @@ impl MembershipGuard {
         }
         past.starts.add_start();
         past.removed_in = opening.removed_in.or(past.removed_in);
-        known.replaces |= opening.replaces;
+        known.replaces_lost_data |= opening.replaces;
         write_record(directory, &known)?;
         Ok(MembershipGuard { directory: directory.to_owned(), id, record: Mutex::new(known) })
     }
@@ -227,7 +228,7 @@ impl MembershipGuard {
         let (id, directory) = (self.id, self.directory.display());
         match &told.yours {
             _ if told.replaced.contains(&known.data) => Err(outdated_copy_message(&self.directory)),
-            Some(yours) if *yours != known.data && !known.replaces => Err(format!(
+            Some(yours) if *yours != known.data && !known.replaces_lost_data => Err(format!(
                 "S{id} has lost its data: S{caller} remembers data that `{directory}` does not \
                  contain. Read {LOST_DATA_GUIDE} before you start this server with --data-is-lost"
             )),
@@ -237,7 +238,9 @@ impl MembershipGuard {
                 write_record(&self.directory, known)?;
                 Err(outdated_copy_message(&self.directory))
             }
-            None if joined_after_upgrade(known.past.origin, told.origin) && !known.replaces => {
+            None if joined_after_upgrade(known.past.origin, told.origin)
+                && !known.replaces_lost_data =>
+            {
                 Err(format!(
                     "S{id} has no data, but S{caller} has data from an earlier kit: list the same \
                  servers as before the upgrade. If S{id} was one of them, read {LOST_DATA_GUIDE}"
@@ -267,7 +270,7 @@ impl ClusterRecord {
         ClusterRecord {
             version: RECORD_VERSION,
             data,
-            replaces: false,
+            replaces_lost_data: false,
             met: vec![None; servers],
             past,
         }
@@ -328,7 +331,8 @@ impl Membership for MembershipGuard {
     fn tell(&self, to: &str) -> String {
         let known = self.record.lock();
         let yours = parse_server_id(to).and_then(|to| known.met.get(to).cloned().flatten());
-        let (servers, data, replaces) = (known.met.len(), known.data.clone(), known.replaces);
+        let (servers, data, replaces) =
+            (known.met.len(), known.data.clone(), known.replaces_lost_data);
         let (origin, starts) = (known.past.origin, known.past.starts.clone());
         let your_start = known.past.seen.get(to).copied();
         let replaced = known.past.replaced.get(to).cloned().unwrap_or_default();

@@ -46,7 +46,7 @@ struct Disk {
     /// The last index that is covered by a snapshot that has arrived.
     snapshot: u64,
     /// For each server: the first message that arrived from its latest term.
-    first: Vec<FirstMessage>,
+    first: Vec<FirstMessageOfTerm>,
 }
 
 /// A moment, and the server's number of saves at that moment.
@@ -58,7 +58,7 @@ struct SaveCheckpoint {
 
 /// The first message of a server's latest term.
 #[derive(Debug, Default, Clone, Copy)]
-struct FirstMessage {
+struct FirstMessageOfTerm {
     term: u64,
     /// The incarnation of the receiver that the message reached.
     incarnation: u64,
@@ -76,7 +76,7 @@ struct HandlerStart {
 impl PersistenceRules {
     pub(crate) fn new(options: Options) -> PersistenceRules {
         let disk =
-            Disk { first: vec![FirstMessage::default(); options.servers], ..Disk::default() };
+            Disk { first: vec![FirstMessageOfTerm::default(); options.servers], ..Disk::default() };
         let servers = vec![disk; options.servers];
         PersistenceRules {
             persistence: options.persistence,
@@ -114,7 +114,8 @@ impl Disk {
             && let Some(first) = self.first.get_mut(sender.server)
             && request.term() > first.term
         {
-            *first = FirstMessage { term: request.term(), incarnation: now.by.number, moment };
+            *first =
+                FirstMessageOfTerm { term: request.term(), incarnation: now.by.number, moment };
         }
         HandlerStart { moment, brings_new_entry: self.record_received(request) }
     }

@@ -30,7 +30,8 @@ pub const LONGEST_LINE: usize = 64 << 20;
 /// The first line as it is written.
 #[derive(Serialize, Deserialize)]
 struct FirstLine {
-    raftlab_trace: u32,
+    #[serde(rename = "raftlab_trace")]
+    format_version: u32,
     #[serde(flatten)]
     header: Header,
 }
@@ -100,7 +101,7 @@ impl<W: Write> Writer<W> {
     /// # Errors
     /// If the first line cannot be written.
     pub fn begin(mut out: W, header: Header, limit: usize) -> io::Result<Writer<W>> {
-        let mut line = serde_json::to_vec(&FirstLine { raftlab_trace: VERSION, header })?;
+        let mut line = serde_json::to_vec(&FirstLine { format_version: VERSION, header })?;
         line.push(b'\n');
         out.write_all(&line)?;
         Ok(Writer { out, left: limit.saturating_sub(line.len()) })

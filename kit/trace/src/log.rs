@@ -134,12 +134,12 @@ pub struct Log {
     first: u64,
     /// Runs of entries with the same term: the term, and the last index of the run. Never empty. A
     /// picture keeps a log for each of its rows, and most of them are equal.
-    runs: Arc<Vec<(u64, u64)>>,
+    term_runs: Arc<Vec<(u64, u64)>>,
 }
 
 impl Default for Log {
     fn default() -> Log {
-        Log { first: 0, runs: Arc::new(vec![(0, 0)]) }
+        Log { first: 0, term_runs: Arc::new(vec![(0, 0)]) }
     }
 }
 
@@ -147,7 +147,7 @@ impl Log {
     /// Returns the last entry: its term and then its index, as elections compare logs (5.4.1).
     #[inline]
     pub fn end(&self) -> (u64, u64) {
-        self.runs.last().copied().unwrap_or((0, self.first))
+        self.term_runs.last().copied().unwrap_or((0, self.first))
     }
 
     /// Returns the term of the last entry.
@@ -161,9 +161,9 @@ impl Log {
             self.start_at(0, 0);
             return;
         }
-        let at = self.runs.partition_point(|(_, last)| *last < keep);
-        if at < self.runs.len() {
-            let runs = Arc::make_mut(&mut self.runs);
+        let at = self.term_runs.partition_point(|(_, last)| *last < keep);
+        if at < self.term_runs.len() {
+            let runs = Arc::make_mut(&mut self.term_runs);
             runs[at].1 = keep;
             runs.truncate(at + 1);
         }
@@ -184,7 +184,7 @@ impl Log {
         if end == self.last() {
             return true;
         }
-        let runs = Arc::make_mut(&mut self.runs);
+        let runs = Arc::make_mut(&mut self.term_runs);
         for run in append.carried_runs() {
             let (term, last) = (run.term, run.last.min(end));
             match runs.last_mut() {
@@ -210,7 +210,7 @@ impl Log {
 
     /// Adds an entry after the last one. If there is a gap, the log forgets the entries below it.
     pub fn push(&mut self, index: u64, term: u64) {
-        let runs = Arc::make_mut(&mut self.runs);
+        let runs = Arc::make_mut(&mut self.term_runs);
         match runs.last_mut() {
             Some(last) if last.1.checked_add(1) != Some(index) => self.start_at(index, term),
             Some(last) if term == last.0 => last.1 = index,
@@ -221,7 +221,7 @@ impl Log {
     /// Forgets everything, and starts with this entry.
     pub fn start_at(&mut self, index: u64, term: u64) {
         self.first = index;
-        self.runs = Arc::new(vec![(term, index)]);
+        self.term_runs = Arc::new(vec![(term, index)]);
     }
 }
 
@@ -237,12 +237,12 @@ impl Entries for Log {
     }
 
     fn runs_from(&self, index: u64) -> impl Iterator<Item = TermRun> {
-        let at = self.runs.partition_point(|(_, last)| *last < index);
+        let at = self.term_runs.partition_point(|(_, last)| *last < index);
         let mut first = match at.checked_sub(1) {
-            Some(before) => self.runs[before].1.saturating_add(1),
+            Some(before) => self.term_runs[before].1.saturating_add(1),
             None => self.first,
         };
-        self.runs[at..].iter().map(move |&(term, last)| {
+        self.term_runs[at..].iter().map(move |&(term, last)| {
             let run = TermRun { term, first, last };
             first = last.saturating_add(1);
             run

@@ -48,7 +48,7 @@ pub struct EventLine {
     /// Whether the event led to the failure.
     pub led_to_failure: bool,
     /// Set for the steps that tests repeat with other commands.
-    routine: Option<Routine>,
+    routine_step: Option<Routine>,
 }
 
 /// A step without its command.
@@ -293,7 +293,7 @@ fn event_lines(events: &[Event], trace: &AnnotatedTrace, shown: &Replay) -> Vec<
         {
             let announced: &mut EventLine = &mut lines[place];
             announced.led_to_failure |= led_to_failure;
-            announced.routine = Some(Routine::Accepted { leader: server.server, term: *term });
+            announced.routine_step = Some(Routine::Accepted { leader: server.server, term: *term });
             continue;
         }
         let has_begun = events[0].number > 1 || connected.len() >= started.len().max(1);
@@ -319,8 +319,8 @@ fn event_lines(events: &[Event], trace: &AnnotatedTrace, shown: &Replay) -> Vec<
         }
         line = kind.map(|_| lines.len()).or(line);
         let agrees = |kind: &StepKind| matches!(kind, StepKind::AwaitAgreement | StepKind::Agreed);
-        let routine = kind.filter(agrees).map(Routine::Step);
-        lines.push(EventLine { at: event.at, text, repeated: None, led_to_failure, routine });
+        let routine_step = kind.filter(agrees).map(Routine::Step);
+        lines.push(EventLine { at: event.at, text, repeated: None, led_to_failure, routine_step });
     }
     lines
 }
@@ -350,7 +350,7 @@ fn merge_repeats(lines: Vec<EventLine>) -> Vec<EventLine> {
     let mut places = BTreeMap::new();
     let mut kept: Vec<Option<EventLine>> = Vec::new();
     for mut moment in lines {
-        let routine = moment.routine.filter(|_| !moment.led_to_failure);
+        let routine = moment.routine_step.filter(|_| !moment.led_to_failure);
         let earlier = places.insert(routine.ok_or_else(|| moment.text.clone()), kept.len());
         if let Some(earlier) = earlier.and_then(|place| kept[place].take()) {
             let (since, times) = earlier.repeated.unwrap_or((earlier.at, 1));

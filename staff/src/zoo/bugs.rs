@@ -4,7 +4,7 @@
 use super::firing::Firings;
 use super::page::{self, Row};
 use super::patch::{Kind, Patch, REFERENCE};
-use super::plan::{Plan, Step, numbers, real_tests};
+use super::plan::{Plan, ZooStep, real_tests, seed_counts};
 use super::record::{Detections, Record, Stage, Suite, write_atomically};
 use super::run::{Specimen, ZooRunner, kept, run};
 use crate::cli::Arguments;
@@ -102,7 +102,7 @@ fn check_each_is_named(runner: &ZooRunner, is_sample: bool) -> Result<String, Pr
 fn plan<'s>(specimen: &Specimen<'s>) -> Plan<'s> {
     let patch = specimen.patch;
     let is_first = patch.bases.first().is_some_and(|base| base.as_deref() == specimen.base);
-    Plan { numbers: numbers(&patch.lab), rules: &patch.rules, on_real_threads: is_first }
+    Plan { seed_counts: seed_counts(&patch.lab), rules: &patch.rules, on_real_threads: is_first }
 }
 
 /// Returns the file that keeps the record of a bug.
@@ -135,7 +135,7 @@ fn examine(
 /// Measures the cost of a lab's tests with a correct solution, the reference.
 fn reference(runner: &ZooRunner, lab: &str) -> Result<Record, Problem> {
     let tree = runner.planter.tree(&[])?;
-    let [few, ..] = numbers(lab);
+    let [few, ..] = seed_counts(lab);
     let steps = [(Suite::Graded, few), (Suite::Beyond, few), (Suite::RealThreads, 1)];
     let file = kept().join(format!("{REFERENCE}-{lab}.json"));
     let reference = TreeUnderTest { runner, tree, lab, bug: None, is_measured: true };
@@ -143,9 +143,9 @@ fn reference(runner: &ZooRunner, lab: &str) -> Result<Record, Problem> {
 }
 
 /// Returns the first suite without a result in a record, as a step with its number of seeds.
-fn first_missing<const N: usize>(record: &Record, suites: [(Suite, u32); N]) -> Option<Step> {
+fn first_missing<const N: usize>(record: &Record, suites: [(Suite, u32); N]) -> Option<ZooStep> {
     let missing = suites.into_iter().find(|(suite, _)| record.of(*suite).next().is_none());
-    missing.map(|(suite, seeds)| Step { suite, seeds: 0..seeds })
+    missing.map(|(suite, seeds)| ZooStep { suite, seeds: 0..seeds })
 }
 
 /// A tree, and what the tests of a lab need to know about it.
@@ -171,7 +171,7 @@ impl<'k> TreeUnderTest<'k> {
     fn record(
         &self,
         file: Option<&Path>,
-        next: impl Fn(&Record) -> Option<Step>,
+        next: impl Fn(&Record) -> Option<ZooStep>,
     ) -> Result<Record, Problem> {
         let kept = file.map(|file| Record::read(file, &fingerprint(&self.tree)));
         let mut record = kept.unwrap_or_default();
@@ -193,7 +193,7 @@ impl<'k> TreeUnderTest<'k> {
     fn run_step(
         &self,
         work_tree: &WorkTree,
-        step: &Step,
+        step: &ZooStep,
         record: &Record,
     ) -> Result<Stage, Problem> {
         let firings = Firings::in_file(work_tree.build.join("fired"));
@@ -214,7 +214,7 @@ impl<'k> TreeUnderTest<'k> {
                 let part = course.parts.iter().find(|part| part.name == bug.part);
                 let kills = Detections::of(record, Suite::Graded, &bug.rules);
                 let part = part.expect("the header was checked");
-                (&["test"][..], real_tests(course, part, &kills.tests))
+                (&["test"][..], real_tests(course, part, &kills.seeds_per_test))
             }
         };
         let results = run(work_tree, target, &tests, &variables)?;

@@ -119,7 +119,7 @@ fn fired(record: &Record) -> String {
 /// Says how many tests failed on real threads, if a failure names the bug.
 fn real_threads_cell(real: &Detections, record: &Record) -> String {
     let runs: usize = record.of(Suite::RealThreads).map(|stage| stage.runs).sum();
-    let failed: usize = if real.named.is_empty() { 0 } else { real.tests.values().sum() };
+    let failed: usize = if real.named.is_empty() { 0 } else { real.seeds_per_test.values().sum() };
     if runs == 0 { String::new() } else { format!("{failed} of {runs}") }
 }
 

@@ -16,14 +16,14 @@ const REAL_TESTS: usize = 3;
 const REAL_SECONDS: u64 = 12;
 
 #[derive(Debug, PartialEq)]
-pub struct Step {
+pub struct ZooStep {
     pub suite: Suite,
     pub seeds: Range<u32>,
 }
 
 #[derive(Debug)]
 pub struct Plan<'p> {
-    pub numbers: SeedCounts,
+    pub seed_counts: SeedCounts,
     pub rules: &'p [String],
     /// Whether to run the bug on real threads, too. This is done only on the first of its bases.
     pub on_real_threads: bool,
@@ -31,7 +31,7 @@ pub struct Plan<'p> {
 
 /// Returns the numbers for a lab. A seed of all graded tests of Lab 2 or 5 takes 0.3 s of CPU, a
 /// seed of Lab 3 takes seven times as long, and a seed of Lab 4 takes twice as long as that.
-pub fn numbers(lab: &str) -> SeedCounts {
+pub fn seed_counts(lab: &str) -> SeedCounts {
     match lab {
         "2" | "5" => [5, 20, 100, 200],
         "3" => [4, 12, 24, 48],
@@ -41,13 +41,13 @@ pub fn numbers(lab: &str) -> SeedCounts {
 
 impl Plan<'_> {
     /// Returns the next step after those in the record, or `None` if there is none.
-    pub fn next(&self, record: &Record) -> Option<Step> {
+    pub fn next(&self, record: &Record) -> Option<ZooStep> {
         let graded = Detections::of(record, Suite::Graded, self.rules);
         let beyond = Detections::of(record, Suite::Beyond, self.rules);
         let is_found = !graded.named.is_empty();
         // The graded tests run with the last seeds only if the tests beyond the course do not find
         // the bug either.
-        let is_last = |step: &Step| step.seeds.end == self.numbers[3];
+        let is_last = |step: &ZooStep| step.seeds.end == self.seed_counts[3];
         let is_found_beyond = !beyond.named.is_empty();
         self.step_with_more_seeds(Suite::Graded, &graded, false)
             .filter(|step| !is_last(step))
@@ -56,13 +56,13 @@ impl Plan<'_> {
             .or_else(|| {
                 let is_open = record.of(Suite::RealThreads).next().is_none();
                 (is_open && self.on_real_threads)
-                    .then_some(Step { suite: Suite::RealThreads, seeds: 0..1 })
+                    .then_some(ZooStep { suite: Suite::RealThreads, seeds: 0..1 })
             })
     }
 
     /// Returns the next step if a single failure that names the bug is enough. The cheapest tests
     /// come first.
-    pub fn next_until_named(&self, record: &Record) -> Option<Step> {
+    pub fn next_until_named(&self, record: &Record) -> Option<ZooStep> {
         let graded = Detections::of(record, Suite::Graded, self.rules);
         let beyond = Detections::of(record, Suite::Beyond, self.rules);
         if !graded.named.is_empty() || !beyond.named.is_empty() {
@@ -81,16 +81,16 @@ impl Plan<'_> {
         suite: Suite,
         kills: &Detections,
         is_found: bool,
-    ) -> Option<Step> {
-        let [few, more, ..] = self.numbers;
+    ) -> Option<ZooStep> {
+        let [few, more, ..] = self.seed_counts;
         let is_needed = match kills.of {
             of if of < few => true,
             _ if is_found => false,
             of if of < more => !kills.is_usually_named(),
             _ => kills.named.is_empty(),
         };
-        let end = self.numbers.into_iter().find(|end| *end > kills.of).filter(|_| is_needed)?;
-        Some(Step { suite, seeds: kills.of..end })
+        let end = self.seed_counts.into_iter().find(|end| *end > kills.of).filter(|_| is_needed)?;
+        Some(ZooStep { suite, seeds: kills.of..end })
     }
 }
 

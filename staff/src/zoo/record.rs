@@ -105,7 +105,7 @@ pub struct Detections {
     pub first: Option<Failure>,
     /// The number of seeds on which each test names the bug. If no test names it, all failures
     /// count.
-    pub tests: BTreeMap<String, usize>,
+    pub seeds_per_test: BTreeMap<String, usize>,
     pub causes: BTreeMap<String, usize>,
 }
 
@@ -127,7 +127,7 @@ impl Detections {
         // Among the failures with the lowest seed, this is the test that comes first in the course.
         kills.first = telling.iter().min_by_key(|failure| failure.seed).copied().cloned();
         for failure in telling {
-            *kills.tests.entry(failure.test.clone()).or_default() += 1;
+            *kills.seeds_per_test.entry(failure.test.clone()).or_default() += 1;
         }
         kills
     }

@@ -36,7 +36,7 @@ struct ServerCounts {
     /// The latest term that it has sent or received.
     term: u64,
     /// If it leads that term, the time of each other server's last reply in that term.
-    replies: Option<Vec<Option<Duration>>>,
+    last_reply_times: Option<Vec<Option<Duration>>>,
 }
 
 impl Cluster {
@@ -95,7 +95,7 @@ impl Watcher for CountsWatcher {
                 self.servers[by.server].conflicts += usize::from(in_its_term && !matched);
             }
             EventKind::Delivered { call, fact } => self.delivered(call, fact.as_ref(), event.at),
-            EventKind::Crashed { server } => self.servers[server.server].replies = None,
+            EventKind::Crashed { server } => self.servers[server.server].last_reply_times = None,
             _ => {}
         }
         None
@@ -113,12 +113,14 @@ impl CountsWatcher {
         let sender = &mut self.servers[server];
         let term = fact.term();
         match fact {
-            Fact::AppendEntries { .. } if term > sender.term || sender.replies.is_none() => {
-                sender.replies = (term >= sender.term).then(|| vec![None; size]);
+            Fact::AppendEntries { .. }
+                if term > sender.term || sender.last_reply_times.is_none() =>
+            {
+                sender.last_reply_times = (term >= sender.term).then(|| vec![None; size]);
             }
             Fact::RequestVote { .. } => {
                 self.candidacies.insert((server, term));
-                let replies = sender.replies.take_if(|_| term > sender.term);
+                let replies = sender.last_reply_times.take_if(|_| term > sender.term);
                 let is_recent = |reply: &&Duration| at.saturating_sub(**reply) <= RECENT_REPLY;
                 let is_answered = replies.is_some_and(|replies| {
                     replies.iter().flatten().filter(is_recent).count() >= size / 2
@@ -137,7 +139,8 @@ impl CountsWatcher {
         let Some(told) = reply.map(Fact::term) else { return };
         server.told = server.told.max(told);
         let is_append = matches!(call.fact, Some(Fact::AppendEntries { .. }));
-        if let Some(replies) = server.replies.as_mut().filter(|_| told == server.term && is_append)
+        if let Some(replies) =
+            server.last_reply_times.as_mut().filter(|_| told == server.term && is_append)
         {
             replies[to] = Some(at);
         }
@@ -150,7 +153,7 @@ impl ServerCounts {
     fn note_received(&mut self, fact: Option<&Fact>) {
         let term = fact.map(Fact::term);
         if term.is_none_or(|term| term > self.term) {
-            self.replies = None;
+            self.last_reply_times = None;
         }
         self.term = self.term.max(term.unwrap_or_default());
     }

@@ -38,7 +38,7 @@ pub(super) struct Choice {
     pub(super) kind: ChoiceKind,
     /// The index of the chosen thread or operation, or the lateness in nanoseconds.
     pub(super) value: u64,
-    pub(super) at: u64,
+    pub(super) elapsed_nanos: u64,
     pub(super) site: Option<&'static Location<'static>>,
 }
 
@@ -138,7 +138,7 @@ impl Choices {
     /// The time of the last choice, if the run was recorded in this process.
     #[must_use]
     pub fn last_at(&self) -> Option<Duration> {
-        self.list.last().map(|choice| Duration::from_nanos(choice.at))
+        self.list.last().map(|choice| Duration::from_nanos(choice.elapsed_nanos))
     }
 
     /// Describes each choice in words, with its time and source line if it was recorded in this
@@ -163,7 +163,7 @@ impl Choices {
             ChoiceKind::Takes => format!("{thread} takes ready operation {value}{site}"),
             ChoiceKind::Late => format!("{thread} is late by {:.3} ms{site}", value as f64 / 1e6),
         };
-        format!("{:.6} s  {what}", choice.at as f64 / 1e9)
+        format!("{:.6} s  {what}", choice.elapsed_nanos as f64 / 1e9)
     }
 
     pub(super) fn name(&self, thread: u32) -> &str {
@@ -235,7 +235,7 @@ impl Choices {
         if !is_whole || kind.has_thread_value() && !known(value) {
             return None;
         }
-        self.list.push(Choice { thread, place, kind, value, at: 0, site: None });
+        self.list.push(Choice { thread, place, kind, value, elapsed_nanos: 0, site: None });
         Some(())
     }
 }

@@ -391,7 +391,7 @@ impl Script {
         if let Some(Choices { list, .. }) = &mut self.recorded
             && list.len() < MAX_RECORDED_CHOICES
         {
-            list.push(Choice { thread, place, kind, value, at, site });
+            list.push(Choice { thread, place, kind, value, elapsed_nanos: at, site });
         }
     }
 }

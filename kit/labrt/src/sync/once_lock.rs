@@ -38,7 +38,7 @@ struct Slot<T> {
     value: std::sync::OnceLock<T>,
     turn: Mutex<Initialising<T>>,
     /// A condvar, because threads may wait for a value that no thread is creating yet.
-    is_set: Condvar,
+    value_set: Condvar,
 }
 
 /// The name that reports use for the lock that is held while a value is created.
@@ -47,7 +47,7 @@ struct Initialising<T>(PhantomData<fn() -> T>);
 impl<T> Slot<T> {
     const fn new() -> Slot<T> {
         let turn = Mutex::new(Initialising(PhantomData));
-        Slot { value: std::sync::OnceLock::new(), turn, is_set: Condvar::new() }
+        Slot { value: std::sync::OnceLock::new(), turn, value_set: Condvar::new() }
     }
 }
 
@@ -122,7 +122,7 @@ impl<T> OnceLock<T> {
         slot.value.get().unwrap_or_else(|| {
             let value = make();
             let value = slot.value.get_or_init(|| value);
-            slot.is_set.notify_all();
+            slot.value_set.notify_all();
             value
         })
     }
@@ -138,7 +138,7 @@ impl<T> OnceLock<T> {
         loop {
             match slot.value.get() {
                 Some(value) => return value,
-                None => slot.is_set.wait(&mut turn),
+                None => slot.value_set.wait(&mut turn),
             }
         }
     }

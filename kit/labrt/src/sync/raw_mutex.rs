@@ -34,7 +34,7 @@ pub struct RawMutex {
     /// See [`Mutex::internal`](super::Mutex::internal).
     is_internal: bool,
     /// Under simulation: has a thread ever asked whether the lock is free, as `try_lock` does?
-    is_polled: AtomicBool,
+    was_ever_polled: AtomicBool,
     /// Under simulation: at least the number of threads that wait for the lock.
     waiters: AtomicU32,
     pub(super) os_lock: parking_lot::Mutex<()>,
@@ -54,7 +54,7 @@ impl RawMutex {
             data_type_name: data,
             is_held: AtomicBool::new(false),
             is_internal: false,
-            is_polled: AtomicBool::new(false),
+            was_ever_polled: AtomicBool::new(false),
             waiters: AtomicU32::new(0),
             os_lock: parking_lot::Mutex::new(()),
         }
@@ -162,7 +162,7 @@ impl RawMutex {
     #[track_caller]
     fn poll(&self, op: Op, site: Site) -> Option<Sim> {
         let sim = self.binding.enter_with_point(op, site)?;
-        self.is_polled.store(true, Ordering::Relaxed);
+        self.was_ever_polled.store(true, Ordering::Relaxed);
         Some(sim)
     }
 
@@ -190,7 +190,7 @@ impl RawMutex {
             // A thread that runs now might as well have run before the lock was taken, unless it
             // polls the lock.
             if let Some(sim) = self.binding.sim()
-                && (self.is_polled.load(Ordering::Relaxed) || sim.rules.is_for_any_program())
+                && (self.was_ever_polled.load(Ordering::Relaxed) || sim.rules.is_for_any_program())
             {
                 sim.point_after(self.binding.number(), site);
             }

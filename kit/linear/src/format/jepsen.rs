@@ -171,13 +171,13 @@ pub(super) fn write(history: &History, values: &ValueSemantics) -> String {
     // These lines come last, so that they do not shift the line numbers, which serve as times.
     let answered = history.operations.iter().filter(|timed| returned(timed).is_some());
     let meanings: BTreeSet<&str> =
-        answered.filter_map(|timed| required_marker_line(timed.operation)).collect();
+        answered.filter_map(|timed| marker_needed_to_check(timed.operation)).collect();
     text.extend(meanings.into_iter().flat_map(|meaning| [meaning, "\n"]));
     text
 }
 
 /// Returns the line that a log needs if the answer of this operation is to be checked.
-fn required_marker_line(operation: Operation) -> Option<&'static str> {
+fn marker_needed_to_check(operation: Operation) -> Option<&'static str> {
     match operation {
         Operation::Read(None) => Some(NIL_IS_EMPTY_MARKER),
         Operation::CompareAndSet { succeeded: false, .. } => Some(CAS_COMPARED_MARKER),

@@ -20,7 +20,7 @@ pub(crate) fn has_record(directory: &Path) -> bool {
 
 /// Whether the data in the directory replaces lost data.
 pub(crate) fn is_replacement(directory: &Path) -> Result<bool, String> {
-    Ok(read_record(directory)?.is_some_and(|known| known.replaces))
+    Ok(read_record(directory)?.is_some_and(|known| known.replaces_lost_data))
 }
 
 /// Ends the process like any failed save if the disk is full. Otherwise returns `problem`.

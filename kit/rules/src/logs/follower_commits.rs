@@ -44,7 +44,7 @@ pub(crate) struct FollowerCommits {
 
 impl FollowerCommits {
     pub(crate) fn on_arrived(&mut self, append: &Append, at: EventStamp) {
-        self.update_allowed_index(append.term, |heard| {
+        self.update_term_receipts(append.term, |heard| {
             heard.commit = heard.commit.max(append.commit);
             heard.at = at;
         });
@@ -54,11 +54,11 @@ impl FollowerCommits {
     pub(crate) fn on_accepted(&mut self, call: &Call) {
         if let Some(append) = Append::of_call(call) {
             let last = append.last();
-            self.update_allowed_index(append.term, |heard| heard.matched = heard.matched.max(last));
+            self.update_term_receipts(append.term, |heard| heard.matched = heard.matched.max(last));
         }
     }
 
-    fn update_allowed_index(&mut self, term: u64, how: impl FnOnce(&mut TermReceipts)) {
+    fn update_term_receipts(&mut self, term: u64, how: impl FnOnce(&mut TermReceipts)) {
         self.term = self.term.max(term);
         let below = self.terms.range(..term).next_back().map_or(0, |(_, heard)| heard.commit);
         let new = TermReceipts { commit: below, ..TermReceipts::default() };

@@ -22,7 +22,7 @@ pub struct Arrow {
     /// 16 if the reply is delayed.
     fate: u8,
     arrived: usize,
-    answered: usize,
+    answer_row: usize,
     ended: usize,
     arrived_again: usize,
     answered_again: usize,
@@ -67,7 +67,9 @@ impl Arrow {
                 self.arrival = *arrival;
             }
             EventKind::Arrived { .. } => self.arrived_again = row,
-            EventKind::Answered { arrival, .. } if *arrival == self.arrival => self.answered = row,
+            EventKind::Answered { arrival, .. } if *arrival == self.arrival => {
+                self.answer_row = row
+            }
             EventKind::Answered { .. } => self.answered_again = row,
             EventKind::Delivered { .. } => self.ended = row,
             EventKind::Failed { why, .. } => {
@@ -87,7 +89,7 @@ impl Serialize for Arrow {
             self.to_lane,
             usize::from(self.fate),
             self.arrived,
-            self.answered,
+            self.answer_row,
             self.ended,
             self.arrived_again,
             self.answered_again,

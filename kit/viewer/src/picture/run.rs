@@ -38,7 +38,8 @@ pub struct PageRun {
     /// Positions in `words`: what happened.
     texts: Vec<usize>,
     /// Positions in `names`.
-    threads: Vec<usize>,
+    #[serde(rename = "threads")]
+    thread_name_indexes: Vec<usize>,
     names: Vec<String>,
     /// For each row, how many rows back its cause is, or a list if it has several.
     causes: Vec<Value>,
@@ -93,7 +94,7 @@ impl PageRun {
             lanes: rows.iter().map(|row| rows::lane(row.event, header)).collect(),
             who,
             texts,
-            threads: rows.iter().map(thread).collect(),
+            thread_name_indexes: rows.iter().map(thread).collect(),
             names: names.list,
             causes,
             words: words.list,

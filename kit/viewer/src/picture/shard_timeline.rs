@@ -31,7 +31,7 @@ pub struct ShardTimeline {
     known: Shards,
     /// The position of each group, by its number.
     #[serde(skip)]
-    places: BTreeMap<u64, usize>,
+    position_by_group: BTreeMap<u64, usize>,
 }
 
 impl ShardTimeline {
@@ -41,7 +41,7 @@ impl ShardTimeline {
         let place = |(place, group): (usize, &Group)| Some((group.name.parse().ok()?, place));
         let mut moving = ShardTimeline {
             known: Shards::new(header),
-            places: header.groups.iter().enumerate().filter_map(place).collect(),
+            position_by_group: header.groups.iter().enumerate().filter_map(place).collect(),
             ..ShardTimeline::default()
         };
         let mut place = 0;
@@ -59,7 +59,7 @@ impl ShardTimeline {
             return;
         };
         self.count = self.known.count();
-        let (known, place) = (&self.known.groups()[&group], self.places[&group]);
+        let (known, place) = (&self.known.groups()[&group], self.position_by_group[&group]);
         let letter = |shard| match known.held(shard).map(|held| held.hold) {
             Some(ShardState::Serves) => 's',
             Some(ShardState::Waits) => 'w',
@@ -83,7 +83,8 @@ impl ShardTimeline {
         // The new owner may be reported after the shard was given up.
         for (shard, it) in &self.under_way {
             let owner = self.known.owner(*shard);
-            self.moves[*it][4] = self.places.get(&owner).copied().unwrap_or(self.moves[*it][2]);
+            self.moves[*it][4] =
+                self.position_by_group.get(&owner).copied().unwrap_or(self.moves[*it][2]);
         }
         let missing = self.known.missing().join("\n");
         if self.missing.last().map_or("", |(_, last)| last) != missing {

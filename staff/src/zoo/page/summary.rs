@@ -2,7 +2,7 @@
 //! choose how to grade.
 
 use super::Row;
-use crate::zoo::plan::numbers;
+use crate::zoo::plan::seed_counts;
 use crate::zoo::record::{Record, Suite};
 use std::fmt::Write;
 
@@ -17,7 +17,7 @@ pub fn add(page: &mut String, lab: &str, rows: &[Row], cost: &Record) {
         let percent = (share * 100.0).round();
         let _ = writeln!(page, "| `{command}` | {what} | {percent} % | {cpu} |");
     };
-    let seeds = numbers(lab)[2];
+    let seeds = seed_counts(lab)[2];
     let [graded, beyond] = [Suite::Graded, Suite::Beyond].map(|suite| cpu_of(cost, suite));
     let all = rows.len() as f64;
     let rates = rows.iter().map(|row| row.detections(Suite::Graded).rate());
@@ -78,7 +78,7 @@ fn certainty_summary(lab: &str, rows: &[Row]) -> String {
     let graded: Vec<_> = rows.iter().map(|row| row.detections(Suite::Graded)).collect();
     let surely = graded.iter().filter(|kills| kills.named.len() == kills.of as usize).count();
     let never = graded.iter().filter(|kills| kills.named.is_empty()).count();
-    let most = numbers(lab)[3];
+    let most = seed_counts(lab)[3];
     format!(
         "\nIn simulation, the graded tests were run on {} planted trees.\nThey find {surely} of \
          the bugs on every seed that was tried, and miss {never} on all {most} seeds.\n",

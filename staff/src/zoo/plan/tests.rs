@@ -10,11 +10,11 @@ const RULE: &str = "one-vote-per-term";
 /// seeds a suite names the bug.
 fn followed(named: fn(Suite, u32) -> bool, until_named: bool) -> Vec<(Suite, Range<u32>)> {
     let rules = [RULE.to_owned()];
-    let plan = Plan { numbers: [10, 40, 100, 200], rules: &rules, on_real_threads: true };
+    let plan = Plan { seed_counts: [10, 40, 100, 200], rules: &rules, on_real_threads: true };
     let mut record = record(Vec::new());
     let mut steps = Vec::new();
     let next = if until_named { Plan::next_until_named } else { Plan::next };
-    while let Some(Step { suite, seeds }) = next(&plan, &record) {
+    while let Some(ZooStep { suite, seeds }) = next(&plan, &record) {
         let failed = seeds.clone().filter(|seed| named(suite, *seed));
         let failures: Vec<Failure> =
             failed.map(|seed| failure("test_2a", u64::from(seed), RULE)).collect();
@@ -44,7 +44,7 @@ fn a_bug_is_run_with_as_many_seeds_as_it_takes() {
 
 #[test]
 fn on_real_threads_only_the_first_base_is_run() {
-    let plan = Plan { numbers: [10, 40, 100, 200], rules: &[], on_real_threads: false };
+    let plan = Plan { seed_counts: [10, 40, 100, 200], rules: &[], on_real_threads: false };
     let whole = [Graded, Beyond].map(|suite| stage(suite, 0..200, Vec::new()));
     assert_eq!(plan.next(&record(whole.to_vec())), None);
     assert!(Plan { on_real_threads: true, ..plan }.next(&record(whole.to_vec())).is_some());

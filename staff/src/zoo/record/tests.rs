@@ -57,7 +57,7 @@ fn failures_that_name_the_bug_are_counted_apart() {
     assert_eq!(kills.of, 100);
     assert_eq!((kills.named.len(), kills.any.len()), (2, 4));
     assert_eq!(kills.first, Some(votes("rejoin_2b", 7)));
-    assert_eq!((kills.tests["rejoin_2b"], kills.tests["persist_2c"]), (2, 1));
+    assert_eq!((kills.seeds_per_test["rejoin_2b"], kills.seeds_per_test["persist_2c"]), (2, 1));
     assert_eq!(kills.causes(), "one-vote-per-term (3); no-agreement (1); timeout (1)");
     assert!((kills.rate() - 0.02).abs() < 1e-9);
     assert!(!kills.is_usually_named() && kills.is_named_within(8) && !kills.is_named_within(7));
@@ -70,7 +70,7 @@ fn where_nothing_names_the_bug_the_first_failure_is_told() {
     let kills = Detections::of(&record, Suite::Graded, &["one-vote-per-term".to_owned()]);
     assert_eq!((kills.named.len(), kills.any.len()), (0, 2));
     assert_eq!(kills.first, Some(failure("b_2a", 2, "no leader")));
-    assert_eq!(kills.tests.len(), 2);
+    assert_eq!(kills.seeds_per_test.len(), 2);
 }
 
 #[test]

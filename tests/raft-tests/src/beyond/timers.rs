@@ -99,13 +99,13 @@ pub fn old_leader(cluster: Cluster) -> Figures {
 }
 
 /// Measures the usual gaps, then the gaps in a situation. Fails the test if at least half of these
-/// are clearly shorter than all usual ones, or longer, as `wrong` says: `what` is the bug that this
-/// shows. If a situation does not come about, the test tries again.
+/// are clearly shorter than all usual ones, or longer, as `failing_order` says: `what` is the bug
+/// that this shows. If a situation does not come about, the test tries again.
 fn compare_gaps(
     cluster: Cluster,
     situation: &str,
     round: fn(&Cluster, &ElectionTimers, &Lengths) -> Vec<Gap>,
-    wrong: Ordering,
+    failing_order: Ordering,
     what: (CauseId, &str),
 ) -> Figures {
     // This makes calls to a disconnected server fail soon, so that the cluster recovers
@@ -145,7 +145,7 @@ fn compare_gaps(
     if unusual.0.len() < MIN_SITUATION_GAPS {
         note(format!("{situation}: could not measure their effect on the election timer"));
     } else {
-        check_gap_lengths(&cluster, &unusual, &usual, wrong, what);
+        check_gap_lengths(&cluster, &unusual, &usual, failing_order, what);
     }
     cluster.check_one_leader();
     cluster.finish()
@@ -155,14 +155,14 @@ fn check_gap_lengths(
     cluster: &Cluster,
     unusual: &Lengths,
     usual: &Lengths,
-    wrong: Ordering,
+    failing_order: Ordering,
     what: (CauseId, &str),
 ) {
-    let (than, limit) = match wrong {
+    let (than, limit) = match failing_order {
         Ordering::Less => ("less than", usual.shortest() * 3 / 4),
         _ => ("more than", usual.longest() * 11 / 10),
     };
-    let cases = unusual.0.iter().filter(|length| (**length).cmp(&limit) == wrong).count();
+    let cases = unusual.0.iter().filter(|length| (**length).cmp(&limit) == failing_order).count();
     let (all, limit) = (unusual.0.len(), limit.as_secs_f64());
     cluster.ensure(2 * cases < all, || {
         let (id, when) = what;

@@ -43,7 +43,7 @@ impl TurnSignal {
 
 pub(super) struct ThreadBackend {
     engine: Arc<Engine>,
-    driver: TurnSignal,
+    driver_turn: TurnSignal,
     tasks: Mutex<Vec<Option<TaskThread>>>,
     /// The OS thread that has just passed on the turn for the last time.
     exiting_thread: Mutex<Option<JoinHandle<()>>>,
@@ -55,18 +55,18 @@ type TaskThread = (Arc<TurnSignal>, JoinHandle<()>);
 impl BackendDriver for Arc<ThreadBackend> {
     fn drive(&mut self, first: TaskId) {
         self.give_turn(SwitchTarget::Task(first));
-        if self.driver.take(WATCHDOG_START_DELAY) {
+        if self.driver_turn.take(WATCHDOG_START_DELAY) {
             return self.join_exiting_thread();
         }
         guard::start_watchdog();
-        self.take(&self.driver);
+        self.take(&self.driver_turn);
     }
 }
 
 impl ThreadBackend {
     pub(super) fn new(engine: Arc<Engine>) -> Arc<ThreadBackend> {
-        let (driver, tasks, ending) = Default::default();
-        Arc::new(ThreadBackend { engine, driver, tasks, exiting_thread: ending })
+        let (driver_turn, tasks, ending) = Default::default();
+        Arc::new(ThreadBackend { engine, driver_turn, tasks, exiting_thread: ending })
     }
 
     fn take(&self, turn: &TurnSignal) {
@@ -83,7 +83,7 @@ impl ThreadBackend {
 
     fn give_turn(self: &Arc<ThreadBackend>, next: SwitchTarget) {
         match next {
-            SwitchTarget::Driver => self.driver.signal(),
+            SwitchTarget::Driver => self.driver_turn.signal(),
             SwitchTarget::Task(task) => self.turn_signal_of(task).signal(),
         }
     }
