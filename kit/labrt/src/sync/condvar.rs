@@ -159,7 +159,7 @@ impl Condvar {
             drop(gate.lock());
         }
         let (number, woken) = (self.binding.number(), wake(sim));
-        // A notification that nobody hears has changed nothing since the point before it.
+        // A notification that wakes no thread has changed nothing since the point before it.
         if let Some(sim) = sim.filter(|sim| woken > 0 || sim.rules.is_for_any_program()) {
             sim.point_after(number, site);
         }

@@ -143,7 +143,8 @@ impl RawMutex {
         }
     }
 
-    /// Counts the calling simulated thread as a waiter during `wait`, and for good if it unwinds.
+    /// Counts the calling simulated thread as a waiter during `wait`. The count stays raised if the
+    /// thread unwinds.
     fn as_waiter(&self, wait: impl FnOnce() -> WakeReason) -> WakeReason {
         self.waiters.fetch_add(1, Ordering::Relaxed);
         let reason = wait();
@@ -187,8 +188,7 @@ impl RawMutex {
         self.owner.set(site);
         if !self.is_internal {
             ThreadInfo::record_last_lock(site);
-            // A thread that runs now might as well have run before the lock was taken, unless it
-            // polls the lock.
+            // Switching here adds no new order unless a thread polls the lock.
             if let Some(sim) = self.binding.sim()
                 && (self.was_ever_polled.load(Ordering::Relaxed) || sim.rules.is_for_any_program())
             {
