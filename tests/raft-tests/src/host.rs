@@ -18,7 +18,8 @@ pub(crate) fn start(group: &ServerGroup, boot: Boot) -> (RunningServer, AppliedM
         // If the test has ended, nobody takes the message.
         let _ = applied.send(message);
     });
-    (Running::Hosted(group.spawn_server(boot, kit)), Box::new(messages.into_iter()))
+    let messages = std::iter::from_fn(move || messages.recv().ok());
+    (Running::Hosted(group.spawn_server(boot, kit)), Box::new(messages))
 }
 
 /// Turns this process into the server that the test asks for. Never returns.

@@ -17,7 +17,9 @@ impl Node {
     pub(crate) fn start(Boot { me, peers, persister, .. }: Boot) -> (Arc<Node>, AppliedMessages) {
         let (server, (sender, messages)) = (ServerId(me), channel::bounded(0));
         let raft = for_server(server.to_string(), || Raft::new(peers, server, persister, sender));
-        (Arc::new(Node(raft)), Box::new(messages.into_iter().map(Applied::from)))
+        // Thread lists show the line that receives. With `map`, that line would be in std.
+        let receive = move || messages.recv().ok().map(Applied::from);
+        (Arc::new(Node(raft)), Box::new(std::iter::from_fn(receive)))
     }
 }
 
