@@ -2,7 +2,7 @@
 //! The files of releases up to 2026.3 contain only text, and so do the failures and log lines of
 //! scenarios that were written for them.
 
-use crate::{Cause, CauseId, CauseKind, StepKind};
+use crate::{Cause, CauseId, CauseKind, StepKind, without_values};
 
 /// How the texts of steps begin. The first match counts.
 const STEPS: [(&str, StepKind); 20] = [
@@ -77,31 +77,6 @@ fn claim(message: &str) -> &str {
     let end = message[part..].find(": ").map(|end| part + end);
     // A colon after a semicolon is part of the advice at the end of the message.
     end.filter(|end| !message[..*end].contains("; ")).map_or(message, |end| &message[..end])
-}
-
-/// Masks the numbers and the quoted strings in a text.
-pub fn without_values(what: &str) -> String {
-    // A quote inside a quoted string is escaped with a backslash.
-    let unescaped = what.replace("\\\"", "");
-    let parts = unescaped.split('"').enumerate();
-    let texts = parts.map(|(place, part)| if place % 2 == 0 { part } else { "\"\"" });
-    without_numbers(&texts.collect::<String>())
-}
-
-fn without_numbers(what: &str) -> String {
-    let mut kind = String::with_capacity(what.len());
-    let mut in_number = false;
-    for character in what.chars() {
-        let digit = character.is_ascii_digit();
-        if !digit {
-            kind.push(character);
-        } else if !in_number {
-            kind.push('#');
-        }
-        in_number = digit;
-    }
-    // Treat decimals like whole numbers.
-    kind.replace("#.#", "#")
 }
 
 #[cfg(test)]

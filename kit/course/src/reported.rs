@@ -7,6 +7,9 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 /// (`EX_IOERR` of sysexits.h). Its last output says what it could not write, and why.
 pub const CANNOT_WRITE: i32 = 74;
 
+/// Begins the line that explains the exit code [`CANNOT_WRITE`].
+pub const CANNOT_WRITE_MARKER: &str = "cannot write ";
+
 /// The exit code of a test process that cannot set its test up, which is not the solution's fault
 /// (`EX_OSERR` of sysexits.h). Its last line says why.
 pub const CANNOT_SET_UP: i32 = 71;

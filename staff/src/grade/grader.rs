@@ -13,7 +13,7 @@ use crate::handout::tree::{Tree, with_crates};
 use crate::parallel;
 use crate::results::Results;
 use crate::work_tree::{CompileLimits, WorkTree, target_directory};
-use course::{Course, Part, STUDENT_CRATES, VERSION, legacy};
+use course::{Course, Part, STUDENT_CRATES, VERSION, without_values};
 use std::collections::BTreeMap;
 use std::ffi::OsString;
 use std::hash::{DefaultHasher, Hash, Hasher};
@@ -254,7 +254,7 @@ impl Grader<'_> {
             return said;
         }
         eprintln!("{}", escape_control_characters(&said));
-        legacy::without_values(&said)
+        without_values(&said)
     }
 }
 

@@ -9,8 +9,8 @@ use crate::run_context::RunContext;
 use crate::students_code::students_place;
 use crate::{failing, log, settings};
 use course::{
-    CANNOT_SET_UP, CANNOT_WRITE, Cause, CauseId, CauseKind, PassedLine, Run, RunVerdict, SeedEvent,
-    Seeds, TestRequest, Titles, WakeupDelays, seed_with_version,
+    CANNOT_SET_UP, CANNOT_WRITE, CANNOT_WRITE_MARKER, Cause, CauseId, CauseKind, PassedLine, Run,
+    RunVerdict, SeedEvent, Seeds, TestRequest, Titles, WakeupDelays, seed_with_version,
 };
 use labrt::thread;
 use labrt::time::Instant;
@@ -204,7 +204,7 @@ impl RunReporter {
 /// Ends this process, because it cannot write the outcome. The exit code says so. Otherwise, the
 /// missing outcome would count as a failure of the solution.
 pub(super) fn end_without_outcome(path: &Path, error: &io::Error) -> ! {
-    eprintln!("cannot write {}: {error}", path.display());
+    eprintln!("{CANNOT_WRITE_MARKER}{}: {error}", path.display());
     flush_log();
     process::exit(CANNOT_WRITE)
 }

@@ -3,8 +3,8 @@
 
 use crate::text::is_backtrace_line;
 use course::{
-    CANNOT_SET_UP, CANNOT_WRITE, Cause, CauseId, CauseKind, KillReason, ProcessExit, Run,
-    RunVerdict,
+    CANNOT_SET_UP, CANNOT_WRITE, CANNOT_WRITE_MARKER, Cause, CauseId, CauseKind, KillReason,
+    ProcessExit, Run, RunVerdict,
 };
 use signal_hook::consts::SIGABRT;
 use signal_hook::low_level::signal_name;
@@ -15,10 +15,7 @@ use std::time::Duration;
 /// If a process crashed, this many of its last lines of output are the report.
 const REPORTED_OUTPUT_LINES: usize = 30;
 
-/// Part of the runtime's message about a stack overflow.
-const STACK_OVERFLOW_MARKER: &str = " has overflowed its stack of ";
-
-/// Part of every message about a stack overflow, from std or from the runtime.
+/// The end of std's message about a stack overflow. The runtime repeats it, and adds details.
 const ANY_OVERFLOW_MARKER: &str = "has overflowed its stack";
 
 /// The facts that determine the verdict on a run, together with what its process reports.
@@ -151,9 +148,9 @@ fn overdue_message(limits: &TestLimits) -> String {
 }
 
 fn crash_message(signal: i32, output: &str) -> String {
-    // The runtime's own message is more detailed.
-    let overflow = |line: &&str| line.contains("thread ") && line.contains(STACK_OVERFLOW_MARKER);
-    if let Some(line) = output.lines().rev().find(overflow) {
+    let has_details =
+        |line: &&str| line.split_once(ANY_OVERFLOW_MARKER).is_some_and(|(_, it)| !it.is_empty());
+    if let Some(line) = output.lines().rev().find(has_details) {
         return line.to_owned();
     }
     let name = signal_name(signal).map_or_else(|| format!("signal {signal}"), String::from);
@@ -177,7 +174,8 @@ fn judge_silent_exit(status: ExitStatus, output: &str) -> VerdictAndReason {
     }
     if code == CANNOT_WRITE {
         // The line may begin with libtest's "test rejoin_2b ... ".
-        let words = output.rfind("cannot write ").and_then(|start| output[start..].lines().next());
+        let words =
+            output.rfind(CANNOT_WRITE_MARKER).and_then(|start| output[start..].lines().next());
         let what = words.unwrap_or("the test process cannot write its result");
         return (RunVerdict::Kit, what.to_owned());
     }

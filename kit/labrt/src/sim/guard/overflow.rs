@@ -18,6 +18,9 @@ use crate::thread_info::ThreadInfo;
 
 const SIGNALS: [libc::c_int; 3] = [libc::SIGSEGV, libc::SIGBUS, libc::SIGABRT];
 
+/// The words of std's own message. The runner recognizes a stack overflow by them.
+const STD_OVERFLOW_MESSAGE: &str = "has overflowed its stack";
+
 /// The previous handlers of these signals.
 static PREVIOUS_HANDLERS: OnceLock<[libc::sigaction; 3]> = OnceLock::new();
 
@@ -70,13 +73,13 @@ fn report_if_overflow(address: usize) -> bool {
     let (coroutine, own) = (within(GUARD_PAGE.get()), within(OWN_GUARD_PAGE.get()));
     match (ThreadInfo::try_current(), WorldMonitor::current()) {
         (Some(info), Some(world)) if coroutine || own => write_to_stderr(format_args!(
-            "simulated thread {info} has overflowed its stack of {} KiB (seed {}): does a function \
+            "simulated thread {info} {STD_OVERFLOW_MESSAGE} of {} KiB (seed {}): does a function \
              call itself endlessly?\n",
             STACK_BYTES.max(info.stack_size) / 1024,
             world.seed
         )),
         (Some(info), None) if own => write_to_stderr(format_args!(
-            "thread {info} has overflowed its stack of {} KiB: does a function call itself \
+            "thread {info} {STD_OVERFLOW_MESSAGE} of {} KiB: does a function call itself \
              endlessly? (RUST_MIN_STACK=1048576 would make it 1024 KiB)\n",
             stack_size().max(info.stack_size) / 1024,
         )),
