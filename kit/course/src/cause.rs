@@ -1,7 +1,7 @@
 //! The cause of a failure, as data. Grouping, shrinking, hints and the zoo use it, so that messages
 //! are only for people.
 
-use crate::CauseId;
+use crate::{CauseId, legacy};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -64,7 +64,11 @@ impl Cause {
             }
             _ => {
                 let at = place.map(|place| format!("panicked at {place}: ")).unwrap_or_default();
-                Cause::new(CauseKind::Panic, CauseId::Panic, at + message)
+                let suspect = legacy::panic_suspect(place.unwrap_or_default(), message);
+                Cause {
+                    suspects: suspect.iter().map(|id| id.as_str().to_owned()).collect(),
+                    ..Cause::new(CauseKind::Panic, CauseId::Panic, at + message)
+                }
             }
         };
         Cause { place: place.map(str::to_owned), ..cause }

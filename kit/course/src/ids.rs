@@ -157,6 +157,12 @@ ids! {
             "a leader that leaves does not count itself";
         LeavingLeaderStepsDown "leaving-leader-steps-down" "a leader that leaves steps down";
 
+        // Panics of a solution that the guide explains. They appear only as suspects.
+        NoOwnVote "no-own-vote";
+        UndecodableSnapshot "undecodable-snapshot";
+        DivisionByNoGroups "division-by-no-groups";
+        ControllerIndexOutOfBounds "controller-index-out-of-bounds";
+
         // The runtime and the harness.
         Panic "panic";
         OpenTask "open-task";

@@ -1,6 +1,6 @@
 //! Derives causes and steps from plain text. This is the only code that reads the kit's messages.
 //! The files of releases up to 2026.3 contain only text, and so do the failures and log lines of
-//! scenarios that were written for them.
+//! scenarios that were written for them. The panics of a solution are plain text too.
 
 use crate::{Cause, CauseId, CauseKind, StepKind, without_values};
 
@@ -27,6 +27,28 @@ const STEPS: [(&str, StepKind); 20] = [
     ("connect ", StepKind::Connect),
     ("disconnect ", StepKind::Disconnect),
 ];
+
+/// Panics that do not begin with a claim: the path below which they occur, and their beginning.
+const PANICS: [(&str, &str, CauseId); 7] = [
+    ("raft/", "a server votes once in a term", CauseId::OneVotePerTerm),
+    ("raft/", "a candidate and a leader have voted for themselves", CauseId::NoOwnVote),
+    ("raft/", "a leader commits by counting only in its own term", CauseId::CommitsOwnTerm),
+    ("rsm/", "cannot decode the snapshot of ", CauseId::UndecodableSnapshot),
+    ("shardctrler/", "attempt to divide by zero", CauseId::DivisionByNoGroups),
+    ("shardctrler/", "attempt to calculate the remainder with a", CauseId::DivisionByNoGroups),
+    ("shardctrler/", "index out of bounds", CauseId::ControllerIndexOutOfBounds),
+];
+
+/// Returns the id of what a panic's message says, if it is known.
+pub(crate) fn panic_suspect(place: &str, message: &str) -> Option<CauseId> {
+    let mut panics = PANICS.iter();
+    let known = panics.find(|(path, text, _)| place.starts_with(path) && message.starts_with(text));
+    known.map(|(.., id)| *id).or_else(|| id_of_claim(claim(message)))
+}
+
+fn id_of_claim(claim: &str) -> Option<CauseId> {
+    CauseId::ALL.iter().copied().find(|id| !claim.is_empty() && id.claim() == claim)
+}
 
 pub fn step_kind(text: &str) -> StepKind {
     if text.contains("Unreliable") {
@@ -61,8 +83,8 @@ pub fn cause(message: &str) -> Cause {
         return Cause::of_panic(Some(place), message);
     }
     let headline = claim(message);
-    match CauseId::ALL.iter().find(|id| !headline.is_empty() && id.claim() == headline) {
-        Some(id) => Cause::new(CauseKind::Check, *id, headline),
+    match id_of_claim(headline) {
+        Some(id) => Cause::new(CauseKind::Check, id, headline),
         None => {
             Cause { id: without_values(headline), headline: headline.into(), ..Cause::default() }
         }

@@ -15,6 +15,13 @@ pub enum Language {
 }
 
 impl Language {
+    pub fn choose<'t>(self, english: &'t str, chinese: &'t str) -> &'t str {
+        match self {
+            Language::English => english,
+            Language::Chinese => chinese,
+        }
+    }
+
     /// Returns the language of the user's locale.
     pub fn of_user() -> Language {
         let mut locales = ["LC_ALL", "LC_MESSAGES", "LANG"].into_iter().flat_map(env::var);
@@ -140,7 +147,7 @@ fn each_page_has_the_same_valid_ids_in_both_languages() {
         course::CauseId::from_id(id).is_some()
             || course::ClueId::from_id(id).is_some()
             || course.test(id).is_some()
-            || id.strip_prefix("panic:").is_some_and(|path| workspace().join(path).exists())
+            || id.strip_prefix("panic:").is_some_and(|path| workspace().join(path).is_file())
     };
     for part in &course.parts {
         let [english, chinese] = [Language::English, Language::Chinese].map(|language| {

@@ -9,7 +9,8 @@ use crate::report::terminal;
 use crate::select::{SelectedTest, select};
 use crate::tasks::{Task, open, workspace};
 use crate::text::wrapped;
-use course::{Cause, Course, Part, Test};
+use course::{Cause, CauseKind, Course, Part, Test};
+use textwrap::core::display_width;
 use trace::file;
 
 /// Returns the hint for the test that the words name, or else for the test that failed last.
@@ -40,15 +41,18 @@ fn hint(
     };
     let name = &test.name;
     let failure = progress.failure_of(name).unwrap_or_default();
+    let command = |level: u32, shows| format!("make hint TEST={name} LEVEL={level}   {shows}");
     let (text, next) = match level {
         1 => (
-            test_description(page, part, test) + &steps(&pages, &failure, &open(&workspace())),
-            format!("make hint TEST={name} LEVEL=2   shows the hints of this part"),
+            test_description(page, part, test, language)
+                + &steps(&pages, &failure, &open(&workspace()), language),
+            command(2, language.choose("shows the hints of this part", "显示这一部分的提示")),
         ),
-        2 => (hints(page), format!("make hint TEST={name} LEVEL=3   shows common mistakes")),
+        2 => (hints(page), command(3, language.choose("shows common mistakes", "显示常见错误"))),
         _ => {
             let (page, rows) = mistakes(&pages, &failure, &clues_of(name, &failure), course, name);
-            (format_mistakes(&rows), format!("read more in {}", page.path))
+            let read_more = language.choose("read more in", "详见");
+            (format_mistakes(&rows, language), format!("{read_more} {}", page.path))
         }
     };
     Ok(format!("{name}  {}\n{text}\n{next}\n", part.full_title(test)))
@@ -62,15 +66,16 @@ fn pages(course: &Course, part: &Part, language: Language) -> Vec<Page> {
     parts[..until].iter().rev().filter_map(|part| Page::translated(part, language)).collect()
 }
 
-fn test_description(page: &Page, part: &Part, test: &Test) -> String {
+fn test_description(page: &Page, part: &Part, test: &Test, language: Language) -> String {
     let Some(row) = page.row_of_test(part, &test.name) else { return String::new() };
     let [.., happens, finds] = row.cells.as_slice() else { return String::new() };
-    paragraph("it does  ", happens) + &paragraph("it finds ", finds)
+    paragraph(language.choose("it does  ", "测试内容 "), happens)
+        + &paragraph(language.choose("it finds ", "能发现   "), finds)
 }
 
 /// Returns the guide's steps for the open task that the test reached, if it reached one. These are
 /// the steps that name the task's function.
-fn steps(pages: &[Page], failure: &Cause, open: &[Task]) -> String {
+fn steps(pages: &[Page], failure: &Cause, open: &[Task], language: Language) -> String {
     let reached = failure.value("part").zip(failure.value("task"));
     let is_reached = |task: &&Task| reached == Some((&task.part, &task.what));
     let Some(task) = open.iter().find(is_reached) else { return String::new() };
@@ -78,7 +83,7 @@ fn steps(pages: &[Page], failure: &Cause, open: &[Task]) -> String {
     let (Some(page), Some(function)) = (page, task.function()) else { return String::new() };
     let points = page.points("steps").into_iter();
     let named = points.filter(|step| step.contains(&format!("{function}`")));
-    named.map(|step| paragraph("step     ", &step)).collect()
+    named.map(|step| paragraph(language.choose("step     ", "步骤     "), &step)).collect()
 }
 
 fn hints(page: &Page) -> String {
@@ -96,8 +101,9 @@ fn clues_of(test: &str, failure: &Cause) -> Vec<&'static str> {
 /// belong to an earlier part. Suspects and clues take precedence over the failure's own id. If no
 /// mistake matches, returns all mistakes on the first page.
 ///
-/// A row with the id `panic:PATH` explains the panics below that path. A row whose ids include
-/// tests is only about these tests.
+/// A row with the id `panic:FILE` explains the panics in that file, unless a suspect matches. For a
+/// panic, the mistakes of all pages are listed, because the same assertion serves every part. A row
+/// whose ids include tests is only about these tests.
 fn mistakes<'p>(
     pages: &'p [Page],
     failure: &Cause,
@@ -105,7 +111,8 @@ fn mistakes<'p>(
     course: &Course,
     test: &str,
 ) -> (&'p Page, Vec<Row>) {
-    let panic_place = failure.place.as_deref().filter(|_| failure.is_panic());
+    let is_panic = failure.kind == CauseKind::Panic;
+    let panic_place = failure.place.as_deref().filter(|_| is_panic);
     let is_suspect = |id: &String| failure.suspects.contains(id) || clues.contains(&id.as_str());
     let is_cause = |id: &String| match id.strip_prefix("panic:") {
         Some(path) => panic_place.is_some_and(|place| place.starts_with(path)),
@@ -116,27 +123,33 @@ fn mistakes<'p>(
         tests.peek().is_none() || tests.any(|id| id == test)
     };
     for matches in [&is_suspect as &dyn Fn(&String) -> bool, &is_cause] {
-        for page in pages {
+        let mut fitting = pages.iter().filter_map(|page| {
             let mut rows = page.rows("mistakes");
             rows.retain(|row| is_about_test(row) && row.ids.iter().any(matches));
-            if !rows.is_empty() {
-                return (page, rows);
+            (!rows.is_empty()).then_some((page, rows))
+        });
+        if let Some((page, mut rows)) = fitting.next() {
+            if is_panic {
+                rows.extend(fitting.flat_map(|(_, rows)| rows));
             }
+            return (page, rows);
         }
     }
     (&pages[0], pages[0].rows("mistakes"))
 }
 
-fn format_mistakes(mistakes: &[Row]) -> String {
-    let line =
-        |row: &Row| paragraph("symptom  ", &row.cells[0]) + &paragraph("cause    ", &row.cells[1]);
+fn format_mistakes(mistakes: &[Row], language: Language) -> String {
+    let line = |row: &Row| {
+        paragraph(language.choose("symptom  ", "症状     "), &row.cells[0])
+            + &paragraph(language.choose("cause    ", "原因     "), &row.cells[1])
+    };
     mistakes.iter().map(line).collect::<Vec<_>>().join("\n")
 }
 
 /// Formats a paragraph that begins with a label.
 fn paragraph(label: &str, text: &str) -> String {
     let first = format!("  {label}");
-    let others = " ".repeat(first.len().max(5));
+    let others = " ".repeat(display_width(&first).max(5));
     wrapped(text, terminal::width().min(100), [&first, &others]).join("\n") + "\n"
 }
 

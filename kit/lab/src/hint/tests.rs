@@ -31,9 +31,9 @@ fn an_open_task_has_its_step_in_the_guide() {
     let todo = "not yet implemented: 2A: set a new election deadline";
     let failure = Cause::of_panic(Some("raft/src/election.rs:68"), todo);
     let pages = pages(&course, part, English);
-    let shown = steps(&pages, &failure, from_ref(&task));
+    let shown = steps(&pages, &failure, from_ref(&task), English);
     assert!(shown.starts_with("  step     1. The deadline. "), "{shown}");
-    assert_eq!(steps(&pages, &check(CauseId::NoLeader), &[task]), "");
+    assert_eq!(steps(&pages, &check(CauseId::NoLeader), &[task], English), "");
 }
 
 fn check(id: CauseId) -> Cause {
@@ -47,7 +47,7 @@ fn explained(test: &str, failure: &Cause, clue: Option<ClueId>, language: Langua
     let pages = pages(&course, part, language);
     let (page, rows) =
         mistakes(&pages, failure, clue.map(ClueId::as_str).as_slice(), &course, test);
-    [page.path.clone(), format_mistakes(&rows).replace('`', "")]
+    [page.path.clone(), format_mistakes(&rows, language).replace('`', "")]
 }
 
 #[test]
@@ -90,4 +90,55 @@ fn the_file_of_a_panic_chooses_its_mistake() {
     let [_, shown] = explained("rejoin_2b", &panic, None, English);
     assert!(shown.starts_with("  symptom  a panic in your Log::entry"), "{shown}");
     assert_eq!(shown.matches("  cause  ").count(), 1, "{shown}");
+}
+
+fn explained_panic(test: &str, file: &str, message: &str) -> String {
+    let panic = Cause::of_panic(Some(&format!("{file}:7")), message);
+    let [_, shown] = explained(test, &panic, None, English);
+    shown
+}
+
+#[test]
+fn the_message_of_a_panic_chooses_every_mistake_that_fits() {
+    let (raft, controller) = ("raft/src/invariants.rs", "shardctrler/src/lib.rs");
+    for (test, file, message, mistakes) in [
+        ("rejoin_2b", raft, "a leader commits only what a majority has", 1),
+        ("rejoin_2b", raft, "a candidate and a leader have voted for themselves", 1),
+        ("persist_1_2c", raft, "a server votes once in a term", 2),
+        ("snapshot_rpc_3b", "rsm/src/server.rs", "cannot decode the snapshot of S1", 1),
+        ("basic_4a", controller, "attempt to divide by zero", 1),
+        ("basic_4a", controller, "index out of bounds", 1),
+    ] {
+        let shown = explained_panic(test, file, &format!("{message}: 3"));
+        assert!(shown.contains(message), "{shown}");
+        assert_eq!(shown.matches("  cause  ").count(), mistakes, "{shown}");
+    }
+}
+
+#[test]
+fn an_unknown_panic_and_an_open_task_single_out_no_mistake() {
+    for (test, file, message) in [
+        ("rejoin_2b", "raft/src/invariants.rs", "only committed entries are applied: 3"),
+        ("rejoin_2b", "raft/src/log.rs", "not yet implemented: 2B: append"),
+        ("snapshot_rpc_3b", "raft/src/election.rs", "oops"),
+        ("snapshot_rpc_3b", "rsm/src/server.rs", "oops"),
+        ("basic_4a", "shardctrler/src/lib.rs", "oops"),
+        ("basic_4a", "raft/src/election.rs", "index out of bounds"),
+    ] {
+        let [_, all] = explained(test, &Cause::default(), None, English);
+        assert_eq!(explained_panic(test, file, message), all, "{file}: {message}");
+    }
+}
+
+#[test]
+fn a_chinese_hint_has_chinese_labels() {
+    let course = Course::load();
+    let (part, test) = course.test("rejoin_2b").expect("the course has this test");
+    for (level, labels) in [(1, ["  测试内容 ", "  能发现 "]), (3, ["  症状 ", "详见 docs/zh/"])]
+    {
+        let text =
+            hint(&course, &SelectedTest { part, test }, level, &Progress::default(), Chinese);
+        let text = text.expect("the guide has a page");
+        assert!(labels.iter().all(|label| text.contains(label)), "{text}");
+    }
 }
