@@ -74,6 +74,14 @@ impl Cause {
         Cause { place: place.map(str::to_owned), ..cause }
     }
 
+    pub fn to_json(&self) -> String {
+        serde_json::to_string(self).expect("a cause has only text keys")
+    }
+
+    pub fn from_json(json: &str) -> Option<Cause> {
+        serde_json::from_str(json).ok()
+    }
+
     pub fn is(&self, id: CauseId) -> bool {
         self.id == id.as_str()
     }

@@ -29,6 +29,8 @@ pub struct CheckFailure(Box<Details>);
 pub(crate) struct Details {
     pub(crate) cause: Cause,
     names_a_rule: bool,
+    /// Whether the cause, with its place, comes from the process of a server.
+    pub(crate) is_from_host: bool,
     pub(crate) message: String,
     pub(crate) evidence: Vec<u64>,
     pub(crate) index: Option<u64>,
@@ -55,6 +57,7 @@ impl CheckFailure {
             index,
             leader_statuses,
             names_a_rule,
+            is_from_host: false,
         }))
     }
 
@@ -101,6 +104,13 @@ impl CheckFailure {
     #[must_use]
     pub(crate) fn with_leader_statuses(mut self, statuses: Vec<String>) -> CheckFailure {
         self.0.leader_statuses = statuses;
+        self
+    }
+
+    /// Replaces the cause with the one that the process of a server has reported.
+    #[must_use]
+    pub(crate) fn with_cause_from_host(mut self, cause: Cause) -> CheckFailure {
+        (self.0.cause, self.0.is_from_host) = (cause, true);
         self
     }
 

@@ -88,7 +88,7 @@ pub(crate) fn failed_at(context: &RunContext, failure: &Failure) -> FailedAt {
     let (servers, leader_statuses) =
         check.map(|it| (it.servers, it.details.leader_statuses)).unwrap_or_default();
     let (_, more) = failure.message.split_once('\n').unwrap_or_default();
-    let place = failure.place.clone();
+    let place = context.place_of(failure);
     let of_backtrace = || failure.backtrace.as_deref()?.lines().find_map(students_frame);
     FailedAt {
         leader_statuses,
@@ -129,7 +129,15 @@ impl RunContext {
         if clues.lock_held_in_call.is_some() {
             cause.suspects.push(ClueId::LockHeldInCall.as_str().to_owned());
         }
-        Cause { place: failure.place.clone(), ..cause }
+        Cause { place: self.place_of(failure), ..cause }
+    }
+
+    /// Returns the source line that detected the failure, which may be in the process of a server.
+    fn place_of(&self, failure: &Failure) -> Option<String> {
+        match self.failed_check(failure) {
+            Some(check) if check.details.is_from_host => check.details.cause.place,
+            _ => failure.place.clone(),
+        }
     }
 
     /// Returns the check that failed the world. If the world has found a deadlock behind the check,

@@ -6,7 +6,8 @@ use super::{
 };
 use crate::failing::first_line;
 use crate::graded::memory;
-use course::{LogFilter, TestRequest};
+use crate::run_context::RunContext;
+use course::{Cause, CauseId, CauseKind, LogFilter, TestRequest};
 use labdisk::{Options, Persister, Sync};
 use labrpc::{ClientEnd, NoteListener, Remote, Server};
 use labrt::thread;
@@ -19,7 +20,7 @@ use std::os::fd::AsFd;
 use std::os::unix::net::UnixStream;
 use std::path::PathBuf;
 use std::process::exit;
-use std::sync::OnceLock;
+use std::sync::{Arc, OnceLock};
 use trace::{Event, Reaction, Source, Stream, Watcher};
 
 /// This process as a host, once it is connected to the test's process.
@@ -45,10 +46,14 @@ pub(crate) fn run(
     let filter = request.log_filter.clone().filter(|_| request.log_file.is_some());
     // The test decides when its servers end.
     let time_limit = Duration::MAX;
-    let ended = world::run(world::Options { name: test, seed, time_limit }, move || {
+    let context = Arc::new(RunContext::default());
+    let body = context.attach_to(move || {
         let host = Host::connect(name).and_then(|host| {
             let tells = host.clone();
-            let exceeded = move |problem: &str, report: &str| tells.fail(problem, report);
+            let exceeded = move |problem: &str, report: &str| {
+                let cause = Cause::new(CauseKind::Aborted, CauseId::MemoryLimit, problem);
+                tells.fail(&cause, problem, report)
+            };
             memory::enforce_cap(memory_mib, thread::max_stack_bytes(), exceeded)?;
             host.log(filter);
             Ok(host)
@@ -60,8 +65,11 @@ pub(crate) fn run(
         scenario();
         panic!("the scenario starts no cluster, so it has no servers");
     });
+    let ended = world::run(world::Options { name: test, seed, time_limit }, body);
     match (ended, THIS_HOST.get()) {
-        (Err(failure), Some(host)) => host.fail(&first_line(&failure), &failure.to_string()),
+        (Err(failure), Some(host)) => {
+            host.fail(&context.cause_of(&failure), &first_line(&failure), &failure.to_string())
+        }
         (Err(failure), None) => eprintln!("{failure}"),
         (Ok(()), _) => {}
     }
@@ -136,9 +144,8 @@ impl Host {
     }
 
     /// Tells the test that the server has failed, and ends this process.
-    fn fail(&self, what: &str, report: &str) -> ! {
-        let both = labgob::encode(&(what.to_owned(), report.to_owned()));
-        self.test.note(FAILURE_NOTE, &both);
+    fn fail(&self, cause: &Cause, what: &str, report: &str) -> ! {
+        self.test.note(FAILURE_NOTE, &failure_note(cause, what, report));
         exit(1)
     }
 
@@ -149,6 +156,10 @@ impl Host {
         // This fails if the solution has set its own logger.
         let _ = ::log::set_boxed_logger(Box::new(ForwardedLog { test: self.test.clone(), filter }));
     }
+}
+
+pub(super) fn failure_note(cause: &Cause, what: &str, report: &str) -> Vec<u8> {
+    labgob::encode(&(cause.to_json(), format!("{what}\n{report}")))
 }
 
 /// Ends this process, because the test has ended.

@@ -6,7 +6,7 @@ use super::{
 };
 use crate::settings::{TestSettings, current};
 use crate::{CheckFailure, failing, failure};
-use course::{Mode, Role, Seeds, TestRequest};
+use course::{Cause, Mode, Role, Seeds, TestRequest};
 use labdisk::Persister;
 use labrpc::{ClientEnd, NoteListener, Remote, Server};
 use labrt::channel::bounded;
@@ -205,8 +205,7 @@ impl NoteListener for HostListener {
                 }
             }
             FAILURE_NOTE if !killed.swap(true, Ordering::SeqCst) => {
-                let (what, report) = labgob::decode::<(String, String)>(&body).unwrap_or_default();
-                fail(failure!(ServerProcessFailed, "{server} failed: {what}\n{report}"));
+                fail(failure_in_note(server, &body));
             }
             _ => {}
         }
@@ -246,6 +245,15 @@ impl HostState {
     }
 }
 
+fn failure_in_note(server: &str, note: &[u8]) -> CheckFailure {
+    let (cause, message) = labgob::decode::<(String, String)>(note).unwrap_or_default();
+    let failure = failure!(ServerProcessFailed, "{server} failed: {message}");
+    match Cause::from_json(&cause) {
+        Some(cause) => failure.with_cause_from_host(cause),
+        None => failure,
+    }
+}
+
 fn log(number: usize, topic: &str, message: &str) {
     // In Rust 1.88, the arguments live only until the end of their statement.
     let (logger, level) = (::log::logger(), level(number));
@@ -256,4 +264,22 @@ fn log(number: usize, topic: &str, message: &str) {
 #[track_caller]
 fn fail(failure: CheckFailure) {
     failing::fail(failure.into_details(), String::new());
+}
+
+#[test]
+fn a_failure_in_a_server_keeps_its_cause_and_its_place() {
+    use crate::run_context::RunContext;
+    use course::{CauseId, CauseKind};
+    use labrt::world;
+
+    let panic = Cause::of_panic(Some("raft/src/log.rs:7"), "terms never go back: 3");
+    for cause in [panic, Cause::new(CauseKind::Hang, CauseId::Deadlock, "deadlock")] {
+        let note = super::host::failure_note(&cause, "what", "report");
+        let context = Arc::new(RunContext::default());
+        let body = context.attach_to(move || fail(failure_in_note("S1", &note)));
+        let options = world::Options { name: "host".into(), seed: 1, time_limit: START_TIMEOUT };
+        let failure = world::run(options, body).expect_err("the server has failed");
+        assert_eq!(context.cause_of(&failure), cause);
+        assert_eq!(failing::failed_at(&context, &failure).place, cause.place);
+    }
 }
