@@ -132,6 +132,11 @@ impl Supervisor {
         self.notify_all(ChildEvent::Kill);
     }
 
+    /// Allows new children after a stop.
+    pub fn resume(&self) {
+        self.children().stopped = false;
+    }
+
     fn notify_all(&self, event: ChildEvent) {
         let mut children = self.children();
         children.stopped = true;

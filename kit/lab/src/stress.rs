@@ -4,6 +4,7 @@
 
 mod checkpoint;
 mod code_version;
+mod missing_files;
 
 use crate::cli::StressArguments;
 use crate::exit::{CommandError, Exit};
@@ -65,6 +66,7 @@ pub fn stress(course: &Course, arguments: &StressArguments) -> Result<Exit, Comm
         checkpoint.write_if_due(results);
     });
     console.close_live_display();
+    missing_files::keep_after_interrupt(&session, &built, &mut results);
     let exit = match session.interrupt.signal() {
         // If the user set no limit, Ctrl-C is the normal way to stop.
         Some(signal) if time.is_some() || runs.is_some() => Exit::Interrupted(signal),

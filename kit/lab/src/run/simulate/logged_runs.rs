@@ -82,7 +82,7 @@ impl Runner<'_> {
     }
 
     /// Simulates the seed again to keep its log. If the second run differs, a note says so.
-    pub(super) fn keep_full_log(&self, selected: &SelectedTest, result: &mut Run) {
+    pub fn keep_full_log(&self, selected: &SelectedTest, result: &mut Run) {
         if let Err(error) = self.simulate_and_keep(selected, result) {
             result.notes.push(format!("could not save the run's files: {error}"));
         }
