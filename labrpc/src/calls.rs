@@ -6,6 +6,7 @@
 
 use crate::faults::FaultPlan;
 use crate::in_flight::{CounterGuard, EncodedRequest, OTHER_CALLS};
+use crate::interception::{Hold, Interception};
 use crate::life::Life;
 use crate::network::Inner;
 use crate::record::CallRecord;
@@ -43,6 +44,7 @@ pub(crate) struct PendingCall {
     pub(crate) id: CallId,
     pub(crate) instance: Arc<Instance>,
     pub(crate) plan: FaultPlan,
+    pub(crate) interception: Option<Interception>,
     pub(crate) outcome: Arc<ReplySlot<Outcome>>,
 }
 
@@ -122,7 +124,7 @@ pub(crate) fn perform_call(
     request: Vec<u8>,
     record: &CallRecord,
 ) -> Result<Answer, Failure> {
-    let PendingCall { id, instance, plan, outcome } = call;
+    let PendingCall { id, instance, plan, interception, outcome } = call;
     instance.check_handles(rpc);
     record.record_plan(&plan);
     let _counted = CounterGuard::new(&OTHER_CALLS, 1);
@@ -145,11 +147,11 @@ pub(crate) fn perform_call(
             // The server was removed, the end was disabled, or the caller gave up. The request
             // still arrives.
             let delay = plan.request_delay.saturating_sub(Instant::now_internal() - sent);
-            delivery.arrive_after(request, delay, &plan);
+            delivery.arrive_after(request, delay, &plan, interception.as_ref());
             return Err(if is_gone { Failure::ReceiverGone } else { Failure::GaveUp });
         }
     }
-    delivery.arrive_after(request, Duration::ZERO, &plan);
+    delivery.arrive_after(request, Duration::ZERO, &plan, interception.as_ref());
     let answer = match outcome.take(deadline.time_left()) {
         Some(Some(answer)) => answer,
         None => {
@@ -162,6 +164,11 @@ pub(crate) fn perform_call(
         drop(answer);
         deadline.sleep_for(delay)?;
         return Err(Failure::ReplyLost);
+    }
+    if let Some(Interception::HoldReply(hold)) = interception
+        && !hold.wait(deadline.time_left())
+    {
+        return Err(Failure::GaveUp);
     }
     deadline.sleep_for(plan.reply_delay)?;
     network.count_bytes(answer.reply.len());
@@ -187,22 +194,34 @@ struct Delivery {
 
 impl Delivery {
     /// Delivers the request after `delay`, and its duplicate if the plan has one.
-    fn arrive_after(self, request: Arc<EncodedRequest>, delay: Duration, plan: &FaultPlan) {
+    fn arrive_after(
+        self,
+        request: Arc<EncodedRequest>,
+        delay: Duration,
+        plan: &FaultPlan,
+        interception: Option<&Interception>,
+    ) {
+        let (hold, hold_of_copy) = match interception {
+            Some(Interception::HoldRequest(hold)) => (Some(hold.clone()), None),
+            Some(Interception::HoldCopy(hold)) => (None, Some(hold.clone())),
+            _ => (None, None),
+        };
         if let Some(more) = plan.duplicate {
-            self.clone().spawn_handler(request.clone(), delay + more);
+            self.clone().spawn_handler(request.clone(), delay + more, hold_of_copy);
         }
-        self.spawn_handler(request, delay);
+        self.spawn_handler(request, delay, hold);
     }
 
-    /// Runs the handler after `delay`, on a thread named after the RPC.
-    fn spawn_handler(self, request: Arc<EncodedRequest>, delay: Duration) {
+    /// Runs the handler after `delay` and the hold, on a thread named after the RPC.
+    fn spawn_handler(self, request: Arc<EncodedRequest>, delay: Duration, hold: Option<Hold>) {
         let rpc = self.rpc;
         let thread = thread::Builder::new().pooled().internal();
         let thread = thread.name(rpc).server(self.instance.name.clone());
         let handler = move || {
-            if !delay.is_zero() {
+            if !delay.is_zero() || hold.is_some() {
                 let _on_its_way = thread::operation("delivery", rpc);
-                thread::sleep(delay);
+                sleep_for(delay);
+                hold.inspect(|hold| _ = hold.wait(None));
             }
             let receiver = self.network.receiver(self.id, &self.instance);
             let outcome = receiver.and_then(|receiver| self.run_handler(&receiver, request));

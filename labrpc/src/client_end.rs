@@ -190,7 +190,7 @@ impl SimulatedEnd {
         let record = network.recorder.record_sent(self.parties, rpc, fact);
         let request = request();
         labrt::sim::scheduling_point();
-        let outcome = match network.begin_call(self.number, request.len()) {
+        let outcome = match network.begin_call(self.number, request.len(), &record) {
             Route::Closed => {
                 sleep_for(CLOSED_NETWORK_DELAY);
                 Err(Failure::Closed)

@@ -84,6 +84,7 @@ mod client_end;
 mod connection;
 mod faults;
 mod in_flight;
+mod interception;
 mod life;
 mod network;
 mod record;
@@ -96,6 +97,8 @@ pub use client_end::ClientEnd;
 pub use connection::{Connection, MAX_FRAME_BYTES, Peer, Request, RequestHandler, Stream};
 pub use faults::{Cut, Faults, LinkFaults};
 pub use in_flight::CallsInFlight;
+#[doc(hidden)]
+pub use interception::{Hold, Interception};
 pub use labrt::simulate;
 pub use life::{CrashAtReply, Life};
 pub use network::Network;

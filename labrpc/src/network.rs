@@ -3,8 +3,9 @@
 use crate::calls::{Call, CallId, InFlight, Outcome, PendingCall, Route, fail_calls_where};
 use crate::client_end::ClientEnd;
 use crate::faults::{CallRng, Cut, FaultPlan, Faults, LinkFaults, Modes, draw_unreachable_delay};
+use crate::interception::Interception;
 use crate::life::Life;
-use crate::record::{Parties, Recorder};
+use crate::record::{CallRecord, Parties, Recorder};
 use crate::server::{Instance, Server};
 use labrt::rand::mix;
 use labrt::sync::Mutex;
@@ -12,6 +13,7 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::time::Duration;
 use trace::{Party, Stream};
 
 /// A simulated network. Clones are cheap handles, and dropping the last one closes the network.
@@ -37,7 +39,10 @@ pub(crate) struct Inner {
     state: Mutex<NetworkState>,
 }
 
+type Interceptor = dyn Fn(&trace::Call) -> Option<Interception> + Send;
+
 struct NetworkState {
+    interceptor: Option<Box<Interceptor>>,
     modes: Modes,
     faults: Faults,
     /// If true, the network accepts no more calls.
@@ -86,6 +91,7 @@ impl Network {
     fn build(seed: u64, stream: Option<Stream>) -> Network {
         let modes = Modes::FAULTLESS;
         let state = NetworkState {
+            interceptor: None,
             modes,
             faults: Faults::default(),
             closed: false,
@@ -246,6 +252,16 @@ impl Network {
         self.inner.state.lock().faults = faults;
     }
 
+    /// Lets `interceptor` choose a fault for each recorded call that can reach its server. It runs
+    /// with the network's lock held, so it must neither block nor use the network.
+    #[doc(hidden)]
+    pub fn set_interceptor(
+        &self,
+        interceptor: impl Fn(&trace::Call) -> Option<Interception> + Send + 'static,
+    ) {
+        self.inner.state.lock().interceptor = Some(Box::new(interceptor));
+    }
+
     /// Sets additional faults for the link of this end.
     ///
     /// # Panics
@@ -301,14 +317,14 @@ impl Network {
 
 impl Inner {
     /// Accepts a call of `bytes` bytes over the end, and decides its route and its faults.
-    pub(crate) fn begin_call(&self, number: usize, bytes: usize) -> Route {
+    pub(crate) fn begin_call(&self, number: usize, bytes: usize, record: &CallRecord) -> Route {
         let mut state = self.state.lock();
         if state.closed {
             return Route::Closed;
         }
         self.total_count.fetch_add(1, Ordering::Relaxed);
         self.count_bytes(bytes);
-        state.begin_call(number, self.requests_outlive.load(Ordering::Relaxed))
+        state.begin_call(number, self.requests_outlive.load(Ordering::Relaxed), record)
     }
 
     /// Returns the server at which a request for `sent_to` arrives, or `None` if there is none.
@@ -339,7 +355,7 @@ impl Inner {
 }
 
 impl NetworkState {
-    fn begin_call(&mut self, number: usize, outlives: bool) -> Route {
+    fn begin_call(&mut self, number: usize, outlives: bool, record: &CallRecord) -> Route {
         let modes = if labrt::sim::reliable_network() { Modes::FAULTLESS } else { self.modes };
         let NetworkState { faults, servers, .. } = self;
         let end = &mut self.ends[number];
@@ -353,6 +369,14 @@ impl NetworkState {
             return Route::Unreachable(draw_unreachable_delay(modes, faults, rng));
         };
         let mut plan = FaultPlan::draw(modes, faults, &end.link, rng);
+        let interception = self.interceptor.as_ref().and_then(|choose| choose(record.call()?));
+        let mut lost_after = || draw_unreachable_delay(modes, faults, rng);
+        match interception {
+            Some(Interception::LoseRequest) => return Route::Unreachable(lost_after()),
+            Some(Interception::LoseReply) => plan.reply_lost = Some(lost_after()),
+            Some(Interception::HoldCopy(_)) => plan.duplicate = Some(Duration::ZERO),
+            _ => {}
+        }
         if labrt::world::simulated() {
             plan.add_latency(rng);
             plan.add_reordering(labrt::sim::reorder(), end.seed, rng);
@@ -360,7 +384,7 @@ impl NetworkState {
         let (waiting, outcome) = Call::new((!outlives).then(|| instance.clone()));
         end.in_flight.insert(call, waiting);
         let id = CallId { end: number, call };
-        Route::Server(PendingCall { id, instance: instance.clone(), plan, outcome })
+        Route::Server(PendingCall { id, instance: instance.clone(), plan, interception, outcome })
     }
 
     fn fail_calls_to(&mut self, instance: &Arc<Instance>) {

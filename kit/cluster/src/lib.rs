@@ -66,6 +66,7 @@ mod cluster;
 mod earlier;
 mod group;
 mod history;
+mod key_steps;
 mod links;
 mod service;
 mod shrinking;
@@ -80,6 +81,8 @@ pub use earlier::{Appending, Crowd, OnAnyKey};
 pub use group::{Group, RAFT_STATE_SLACK};
 pub use harness::{NetworkMode, Service};
 pub use history::check_verdict;
+#[doc(hidden)]
+pub use key_steps::KeySteps;
 pub use links::{ClientLinks, MakeEnd};
 pub use service::{Start, host};
 pub use shrinking::await_shrinking;

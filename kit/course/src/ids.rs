@@ -146,6 +146,7 @@ ids! {
         RemovedServerSentNothing "removed-server-sent-nothing" "a removed server is sent nothing";
         RemovedServerHarmless "removed-server-harmless" "a removed server unseats no leader";
         NewMembersDecide "new-members-decide" "the new members decide on their own change";
+        OneServerPerChange "one-server-per-change" "exactly one server joins or leaves";
         OneChangeAtATime "one-change-at-a-time" "one change at a time";
         CommitsBeforeChange "commits-before-change"
             "a leader commits in its term before it changes the members";

@@ -16,6 +16,9 @@ pub const STUDENT_CRATES: [&str; 5] = ["raft", "rsm", "kvraft", "shardctrler", "
 /// The prefix of the names of parts beyond the course.
 const BEYOND_PREFIX: &str = "beyond-";
 
+/// The prefix of the names of the hunts.
+const HUNT_PREFIX: &str = "hunt-";
+
 /// All parts of the course, in the order in which they are taught.
 #[derive(Debug, Clone, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -112,7 +115,7 @@ impl Course {
     }
 
     pub fn beyond(&self, part: &Part) -> Option<&Part> {
-        self.parts.iter().find(|it| it.is_beyond() && it.in_course() == part.name)
+        self.parts.iter().find(|it| it.is_beyond() && !it.is_hunt() && it.in_course() == part.name)
     }
 
     pub fn test(&self, name: &str) -> Option<(&Part, &Test)> {
@@ -140,7 +143,10 @@ impl Part {
     /// The name of the part itself or, if it goes beyond the course, of the part that it extends:
     /// "2A" for "beyond-2A".
     pub fn in_course(&self) -> &str {
-        self.name.strip_prefix(BEYOND_PREFIX).unwrap_or(&self.name)
+        [BEYOND_PREFIX, HUNT_PREFIX]
+            .iter()
+            .find_map(|it| self.name.strip_prefix(it))
+            .unwrap_or(&self.name)
     }
 
     /// The number of the part's lab: "2" for "2A" and for "beyond-2A".
@@ -155,7 +161,12 @@ impl Part {
 
     /// Whether the part goes beyond the course. Students do not have to do it.
     pub fn is_beyond(&self) -> bool {
-        self.name.starts_with(BEYOND_PREFIX)
+        self.name.starts_with(BEYOND_PREFIX) || self.is_hunt()
+    }
+
+    /// Whether the part consists of one test that generates its scenario from the seed.
+    pub fn is_hunt(&self) -> bool {
+        self.name.starts_with(HUNT_PREFIX)
     }
 
     /// The points for the whole part: the sum of its tests' points.

@@ -30,6 +30,7 @@ const MODE: &str = "MODE";
 const CHOICES: &str = "LAB_CHOICES";
 const FOLLOW: &str = "LAB_FOLLOW";
 const SHRINK: &str = "LAB_SHRINK";
+const SCENARIO: &str = "LAB_SCENARIO";
 const RULES: &str = "RULES";
 const EVENTS: &str = "EVENTS";
 
@@ -78,6 +79,9 @@ pub struct TestRequest {
     /// `LAB_SHRINK`: the directory for a smaller run that fails like the seed, if the process
     /// should look for one.
     pub shrink: Option<PathBuf>,
+    /// `LAB_SCENARIO`, set by users of `cargo test`: the file with the scenario that a hunt plays
+    /// instead of generating one.
+    pub scenario: Option<PathBuf>,
 }
 
 /// The role of a process in a test.
@@ -187,6 +191,7 @@ impl TestRequest {
             (CHOICES, path(&self.choices)),
             (FOLLOW, path(&self.follow)),
             (SHRINK, path(&self.shrink)),
+            (SCENARIO, path(&self.scenario)),
         ];
         before.into_iter().chain(settings).chain(after)
     }
@@ -232,6 +237,7 @@ impl<V: Fn(&str) -> Option<OsString>> VariableReader<V> {
             events: self.raw(EVENTS).is_some(),
             log_filter: self.text(LOG).and_then(|text| self.record_problem(text.parse())),
             log_file: self.path(LOG_FILE),
+            scenario: self.path(SCENARIO),
             ..TestRequest::default()
         };
         let request = match (hosts, is_child) {

@@ -48,6 +48,13 @@ pub(crate) fn fail(mut details: Details, servers: String) {
     world::fail(message);
 }
 
+/// Ends the test and the calling thread before there is a cluster.
+#[track_caller]
+pub fn fail_early(failure: crate::CheckFailure) -> ! {
+    fail(failure.into_details(), String::new());
+    crate::checks::leave()
+}
+
 /// Adds a warning to the run of the calling thread.
 pub fn note(warning: impl Into<String>) {
     RunContext::current().note(warning.into());

@@ -46,11 +46,15 @@ pub use course::{Cause, CauseId, CauseKind, StepKind};
 #[allow(deprecated)]
 pub use earlier::{Complaint, TIME_LIMIT, ThinkTime, sources};
 pub use events::Events;
+#[doc(hidden)]
+pub use failing::fail_early;
 pub use network::{NetworkMode, random_text};
 pub use rules::{Rule, Violation};
 pub use running::{Running, Service, serve_state};
 pub use server_life::{Promise, ServerLife};
 pub use server_registry::{Poll, ServerRegistry};
+#[doc(hidden)]
+pub use settings::scenario_file;
 pub use simulation::{failures, simulated, simulated_cause};
 pub use slowness::{Slow, Slowness};
 pub use testbed::{Boot, HostRole, RunningServer, ServerGroup, Testbed};

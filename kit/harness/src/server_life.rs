@@ -94,6 +94,12 @@ impl ServerLife {
         self.crashes_at_save.store(saves, Ordering::SeqCst);
     }
 
+    /// Cancels the crashes at a reply and at a save that have not happened yet.
+    pub fn cancel_crashes(&self) {
+        self.crashes_at.store(0, Ordering::SeqCst);
+        self.crashes_at_save.store(0, Ordering::SeqCst);
+    }
+
     /// Reports that the server has saved its Raft state, with the sizes before and after. Must be
     /// called before anything else can be saved. This is not a scheduling point.
     pub fn saved(&self, bytes_before: usize, bytes: usize) {

@@ -38,6 +38,12 @@ pub(crate) fn current() -> Option<&'static TestSettings> {
     CURRENT.get()
 }
 
+/// The file with the scenario that a hunt must play, if it was given one.
+#[doc(hidden)]
+pub fn scenario_file() -> Option<&'static Path> {
+    current()?.request.scenario.as_deref()
+}
+
 /// Whether a test of this part requires persistence. 2A, 2B and the parts beyond them do not.
 fn asks_for_persistence(part: Option<&Part>) -> bool {
     part.is_none_or(|part| !["2A", "2B"].contains(&part.in_course()))

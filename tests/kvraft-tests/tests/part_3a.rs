@@ -214,3 +214,9 @@ fn persist_partition_unreliable_linearizable_3a() {
 fn unreliable() -> Scenario {
     Scenario { network_mode: NetworkMode::Unreliable, ..Scenario::default() }
 }
+
+/// A scenario that is generated from the seed (`make hunt-3A`). It earns no points.
+#[test]
+fn hunt_3a() {
+    graded(|| kvraft_tests::hunt("3A"));
+}

@@ -151,3 +151,9 @@ fn with_snapshots(network_mode: NetworkMode) -> Scenario {
 fn snapshotting() -> Cluster {
     Cluster::new(3, NetworkMode::Reliable, Some(MAX_RAFT_STATE))
 }
+
+/// A scenario that is generated from the seed (`make hunt-3B`). It earns no points.
+#[test]
+fn hunt_3b() {
+    graded(|| kvraft_tests::hunt("3B"));
+}

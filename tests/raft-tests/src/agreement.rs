@@ -41,11 +41,22 @@ impl Cluster {
     /// index that the leader returned. Returns the index.
     #[track_caller]
     pub fn agree_on(&self, value: impl Into<Value>, servers: usize, retry: Retry) -> Index {
-        let value = value.into();
+        self.agree_within(value.into(), servers, retry, AGREEMENT_LIMIT)
+    }
+
+    /// Like [`Cluster::agree_on`], but keeps trying for `limit`.
+    #[track_caller]
+    pub(crate) fn agree_within(
+        &self,
+        value: Value,
+        servers: usize,
+        retry: Retry,
+        limit: Duration,
+    ) -> Index {
         step!(AwaitAgreement, "agree on {value} among {servers} servers");
         let (began, since) = (Instant::now(), world::elapsed());
         let mut next = ServerId(0);
-        while began.elapsed() < AGREEMENT_LIMIT {
+        while began.elapsed() < limit {
             stop_if_failed();
             let Some(index) = self.start_anywhere(&value, &mut next) else {
                 thread::sleep(LEADER_POLL);
@@ -62,7 +73,7 @@ impl Cluster {
                 );
             }
         }
-        self.fail_since(since, self.no_agreement_failure(&value, servers, AGREEMENT_LIMIT, None))
+        self.fail_since(since, self.no_agreement_failure(&value, servers, limit, None))
     }
 
     /// Asks the connected servers in turn until one accepts the command. Server 1 comes first, as

@@ -60,10 +60,15 @@ pub fn start_some(cluster: &Cluster, server: ServerId, commands: Range<usize>) {
 
 /// Waits until `happened` returns true, for at most `limit`.
 pub fn wait_until(limit: Duration, happened: impl Fn() -> bool) {
+    wait_until_every(Duration::from_millis(1), limit, happened);
+}
+
+/// Like [`wait_until`], with this pause between two calls of `happened`.
+pub(crate) fn wait_until_every(pause: Duration, limit: Duration, happened: impl Fn() -> bool) {
     let began = Instant::now();
     while !happened() && began.elapsed() < limit {
         stop_if_failed();
-        sleep(Duration::from_millis(1));
+        sleep(pause);
     }
 }
 

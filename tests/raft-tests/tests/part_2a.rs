@@ -81,3 +81,9 @@ fn many_elections_2a() {
         cluster.finish()
     });
 }
+
+/// A scenario that is generated from the seed (`make hunt-2A`). It earns no points.
+#[test]
+fn hunt_2a() {
+    graded(|| raft_tests::hunt("2A"));
+}

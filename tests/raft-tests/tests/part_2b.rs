@@ -388,3 +388,9 @@ fn connect(cluster: &Cluster, servers: &[ServerId]) {
 fn disconnect(cluster: &Cluster, servers: &[ServerId]) {
     servers.iter().for_each(|server| cluster.disconnect(*server));
 }
+
+/// A scenario that is generated from the seed (`make hunt-2B`). It earns no points.
+#[test]
+fn hunt_2b() {
+    graded(|| raft_tests::hunt("2B"));
+}

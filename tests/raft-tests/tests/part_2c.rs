@@ -323,3 +323,9 @@ fn a_moment() -> Duration {
     let end = if random_bool(0.1) { ELECTION_TIMEOUT.as_millis() as u64 / 2 } else { 13 };
     Duration::from_millis(random_range(0..end))
 }
+
+/// A scenario that is generated from the seed (`make hunt-2C`). It earns no points.
+#[test]
+fn hunt_2c() {
+    graded(|| raft_tests::hunt("2C"));
+}

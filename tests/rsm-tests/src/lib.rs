@@ -13,9 +13,11 @@
 #[allow(dead_code, reason = "Rust 1.88 calls a type unused if only unnamed constants use it")]
 mod signatures;
 
+mod hunt;
 mod journal;
 mod probe;
 mod replicas;
 
 pub use cluster::NetworkMode;
+pub use hunt::hunt;
 pub use replicas::{Replicas, Submits};

@@ -97,18 +97,24 @@ impl Replicas {
     /// Submits commands to the leader among these servers until `count` commands are answered.
     #[track_caller]
     pub fn commit(&mut self, among: &[usize], count: usize) {
+        self.commit_within(among, count, SOON);
+    }
+
+    /// Like [`Replicas::commit`], but keeps trying for `limit`.
+    #[track_caller]
+    pub(crate) fn commit_within(&mut self, among: &[usize], count: usize, limit: Duration) {
         let (began, mut left) = (Instant::now(), count);
         while left > 0 {
-            let leader = self.wait_for_leader(among).filter(|_| began.elapsed() < SOON);
+            let leader = self.wait_for_leader(among).filter(|_| began.elapsed() < limit);
             let Some(leader) = leader else {
-                let seconds = SOON.as_secs();
+                let seconds = limit.as_secs();
                 self.fail(failure!(
                     LeaderAnswers,
                     "{left} of {count} commands have no answer after {seconds} s"
                 ))
             };
             let submits = self.submit(leader, left);
-            left -= submits.all_return(self, SOON, "they were submitted");
+            left -= submits.all_return(self, limit, "they were submitted");
             sleep(RETRY_PAUSE);
         }
     }

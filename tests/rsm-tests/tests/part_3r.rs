@@ -169,3 +169,9 @@ fn submit_to_a_minority(replicas: &mut Replicas, others: usize) {
     replicas.connect_all();
     pending.all_return(replicas, SOON, "all servers were connected again");
 }
+
+/// A scenario that is generated from the seed (`make hunt-3R`). It earns no points.
+#[test]
+fn hunt_3r() {
+    graded(rsm_tests::hunt);
+}

@@ -189,3 +189,9 @@ fn at_the_same_time(
         }
     });
 }
+
+/// A scenario that is generated from the seed (`make hunt-4A`). It earns no points.
+#[test]
+fn hunt_4a() {
+    graded(shardctrler_tests::hunt);
+}

@@ -33,8 +33,10 @@ mod signatures;
 pub mod beyond;
 mod earlier;
 mod groups;
+mod hunt;
 mod keys;
 
 pub use cluster::{Client, ClientThreads, Crowd, Group, NetworkMode, Waiting};
 pub use groups::{GIDS, Groups};
+pub use hunt::hunt;
 pub use keys::{Keys, crowd_on_any_key};

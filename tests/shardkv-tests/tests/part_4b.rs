@@ -374,3 +374,9 @@ fn challenge2_partial_4b() {
 fn milliseconds(milliseconds: u64) -> Duration {
     Duration::from_millis(milliseconds)
 }
+
+/// A scenario that is generated from the seed (`make hunt-4B`). It earns no points.
+#[test]
+fn hunt_4b() {
+    graded(shardkv_tests::hunt);
+}

@@ -49,6 +49,7 @@ fn full() -> TestRequest {
         choices: Some(PathBuf::from("/choices.txt")),
         follow: Some(PathBuf::from("/earlier/choices.txt")),
         shrink: Some(PathBuf::from("/smaller")),
+        scenario: Some(PathBuf::from("/scenario.txt")),
     }
 }
 

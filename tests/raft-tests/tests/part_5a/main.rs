@@ -290,3 +290,15 @@ fn everything_at_once_5a() {
         cluster.finish()
     });
 }
+
+/// A scenario that is generated from the seed (`make hunt-5A`). It earns no points.
+#[test]
+fn hunt_5a() {
+    graded(|| {
+        raft_tests::hunt_members(raft_tests::MemberFunctions {
+            bootstrap: signatures::BOOTSTRAP,
+            members: signatures::MEMBERS,
+            change: signatures::CHANGE,
+        })
+    });
+}

@@ -1,0 +1,244 @@
+//! Generates a scenario from a seed.
+//!
+//! A scenario is a sequence of moves, and a move is a few steps that belong together. Each scenario
+//! uses only some of the moves, with weights of its own (swarm testing), because moves get in each
+//! other's way: a log cannot grow long if servers keep crashing. Moves aim at the server that
+//! probably leads. They are the same in all labs, and only [`Generator::work`] differs.
+
+mod moves;
+
+use labrt::rand::{Rng, RngExt, mix, seeded};
+use moves::{MOVES, Move};
+use scenario::{
+    Bytes, Client, Commands, Feature, GroupName, KeyOperation, Number, Part, Role, Scenario,
+    Servers, Span, Step, Times,
+};
+use std::ops::{Range, RangeInclusive};
+
+/// The sizes of groups, each as often as it is chosen. Most bugs show with three servers, and those
+/// runs are the cheapest.
+const SIZES: [u32; 20] = [3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 5, 5, 5, 4, 4, 2, 1, 7];
+
+/// The commands of a scenario. With more, the slowest correct leader could not catch up in time.
+const COMMAND_BUDGET: u32 = 80;
+
+/// Keeps the scenario's random numbers apart from those of the run with the same seed.
+const STREAM: u64 = 0x68_75_6e_74;
+
+/// Returns the scenario of this seed.
+pub fn generate(part: Part, seed: u64) -> Scenario {
+    let mut generator = Generator {
+        random: Box::new(seeded(mix(seed, STREAM))),
+        scenario: Scenario { part, steps: Vec::new() },
+        leader: Role::Leader,
+        former_leaders: Vec::new(),
+        commands_left: COMMAND_BUDGET,
+        key_count: 1,
+    };
+    generator.start();
+    let mut bag: Vec<Move> = Vec::new();
+    for (make_move, percent, feature) in MOVES {
+        if feature.is_none_or(|it| part.has(it)) && generator.chance(f64::from(*percent) / 100.0) {
+            bag.extend(std::iter::repeat_n(*make_move, generator.below(4) as usize + 1));
+        }
+    }
+    let pause_chance = generator.pick(&[0.3, 0.6, 0.9]);
+    for _ in 0..generator.within(6..=30) {
+        generator.pick(&bag)(&mut generator);
+        if generator.chance(pause_chance) {
+            generator.pause();
+        }
+    }
+    if part.has(Feature::Crashes) && generator.chance(0.5) {
+        generator.end_with_restart();
+    }
+    generator.scenario
+}
+
+struct Generator {
+    random: Box<dyn Rng>,
+    scenario: Scenario,
+    /// The letter of the server that was elected last, unless it has probably been deposed since.
+    leader: Role,
+    former_leaders: Vec<Role>,
+    commands_left: u32,
+    /// Clients use the keys below this number. With few keys, they see each other's writes.
+    key_count: u32,
+}
+
+impl Generator {
+    fn start(&mut self) {
+        let size = if self.has(Feature::Configurations) { 3 } else { self.pick(&SIZES) };
+        let servers = Servers(size);
+        let start = if self.has(Feature::Members) {
+            Step::StartWithSpares { servers, spares: Number(self.within(0..=2).min(7 - size)) }
+        } else if self.has(Feature::ServiceSnapshots) && self.chance(0.8) {
+            Step::StartWithSnapshots { servers, size: Bytes(self.pick(&[100, 300, 1000])) }
+        } else {
+            Step::Start { servers }
+        };
+        self.push(start);
+        self.key_count = self.pick(if self.has(Feature::Groups) { &[2, 10] } else { &[1, 3] });
+        if self.has(Feature::TestSnapshots) && self.chance(0.8) {
+            let interval = Commands(self.log_uniform(1.0..10.0));
+            self.push(Step::Snapshot { server: Role::All, interval });
+        }
+        match self.below(8) {
+            0 => {}
+            1 => self.push(Step::WaitForNewLeader {}),
+            _ => self.elect(Role::Letter(0)),
+        }
+    }
+
+    /// Everything that the servers have promised must survive, even if all of them crash.
+    fn end_with_restart(&mut self) {
+        if self.chance(0.5) {
+            self.push(Step::Settle {});
+        }
+        self.push(Step::Crash { outage: scenario::Outage::Restart, server: Role::All });
+    }
+
+    /// Asks this server for up to `most` log entries, in the way of the scenario's part.
+    fn work(&mut self, server: Role, most: u32) {
+        let count = self.within(most.div_ceil(3)..=most).min(self.commands_left);
+        self.commands_left -= count;
+        if count == 0 {
+            return;
+        }
+        if self.has(Feature::Commands) {
+            let commands = Commands(count);
+            let step = match self.chance(0.15) {
+                true => Step::GiveAtOnce { server, commands },
+                false => Step::Give { server, commands },
+            };
+            self.push(step);
+        } else if self.scenario.part.has_clients() {
+            let client = self.client();
+            if self.chance(0.3) {
+                self.push(Step::Confine { client, server });
+            }
+            self.use_client(client, count);
+            if self.chance(0.4) {
+                self.push(Step::WaitForClients {});
+            }
+        }
+    }
+
+    fn use_client(&mut self, client: Client, count: u32) {
+        if !self.has(Feature::Keys) {
+            return (0..count.min(4)).for_each(|_| self.reconfigure(client));
+        }
+        let (operation, key) = (self.pick(KeyOperation::ALL), Number(self.below(self.key_count)));
+        self.push(Step::UseKey { client, operation, key, times: Times(count) });
+    }
+
+    fn reconfigure(&mut self, client: Client) {
+        let (group, shard) = (self.pick(GroupName::ALL), Number(self.below(self.key_count)));
+        let step = match self.below(8) {
+            0..3 => Step::Join { client, group },
+            3..5 => Step::Leave { client, group },
+            5..7 => Step::Move { client, shard, group },
+            _ => Step::Query { client },
+        };
+        self.push(step);
+    }
+
+    fn elect(&mut self, server: Role) {
+        self.push(Step::Elect { server });
+        self.forget_leader();
+        self.leader = server;
+    }
+
+    fn forget_leader(&mut self) {
+        if let leader @ Role::Letter(_) = std::mem::replace(&mut self.leader, Role::Leader) {
+            self.former_leaders.push(leader);
+        }
+    }
+
+    fn pause(&mut self) {
+        let span = match self.below(8) {
+            0..2 => Span::Heartbeats(self.log_uniform(1.0..100.0)),
+            2..7 => Span::Heartbeats(self.log_uniform(100.0..400.0)),
+            _ => Span::Timeouts(self.log_uniform(50.0..300.0)),
+        };
+        self.push(Step::Wait { span });
+    }
+
+    /// A delay from a moment to several terms.
+    fn delay(&mut self) -> Span {
+        match self.chance(0.5) {
+            true => Span::Heartbeats(self.log_uniform(5.0..400.0)),
+            false => Span::Timeouts(self.log_uniform(50.0..800.0)),
+        }
+    }
+
+    fn letters(&self) -> Vec<Role> {
+        (0..self.scenario.servers() as u8).map(Role::Letter).collect()
+    }
+
+    /// Any server but this one, unless it is the only one.
+    fn other_than(&mut self, role: Role) -> Role {
+        let others: Vec<Role> = self.letters().into_iter().filter(|it| *it != role).collect();
+        if others.is_empty() { role } else { self.pick(&others) }
+    }
+
+    fn follower(&mut self) -> Role {
+        self.other_than(self.leader)
+    }
+
+    /// The leader or, just as often, another server.
+    fn target(&mut self) -> Role {
+        if self.chance(0.5) { self.leader } else { self.follower() }
+    }
+
+    fn client(&mut self) -> Client {
+        Client(self.within(1..=3))
+    }
+
+    fn has(&self, feature: Feature) -> bool {
+        self.scenario.part.has(feature)
+    }
+
+    fn push(&mut self, step: Step) {
+        self.scenario.steps.push(step);
+    }
+
+    fn chance(&mut self, probability: f64) -> bool {
+        self.random.random_bool(probability)
+    }
+
+    fn below(&mut self, end: u32) -> u32 {
+        self.random.random_range(0..end)
+    }
+
+    fn within(&mut self, range: RangeInclusive<u32>) -> u32 {
+        self.random.random_range(range)
+    }
+
+    /// A number for which all orders of magnitude are equally likely.
+    fn log_uniform(&mut self, range: Range<f64>) -> u32 {
+        self.random.random_range(range.start.ln()..range.end.ln()).exp().round() as u32
+    }
+
+    fn pick<T: Copy>(&mut self, choices: &[T]) -> T {
+        choices[self.below(choices.len() as u32) as usize]
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use std::collections::BTreeSet;
+    use std::mem::discriminant;
+
+    #[test]
+    fn every_scenario_can_be_saved_and_read_and_every_step_is_generated() {
+        let mut kinds = BTreeSet::new();
+        for (part, seed) in Part::ALL.into_iter().flat_map(|it| (0..100).map(move |n| (it, n))) {
+            let scenario = generate(part, seed);
+            kinds.extend(scenario.steps.iter().map(|step| format!("{:?}", discriminant(step))));
+            assert_eq!(scenario.to_string().parse(), Ok(scenario), "{} {seed}", part.name);
+        }
+        assert_eq!(kinds.len(), Step::TEMPLATES.len());
+    }
+}

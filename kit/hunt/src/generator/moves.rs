@@ -1,0 +1,283 @@
+//! The moves of the generator. A move is a kind of fault, never a recipe for one bug.
+
+use super::Generator;
+use scenario::Feature::{Crashes, Groups, Members, TestSnapshots};
+use scenario::{
+    Action, Commands, CrashPoint, Feature, GroupName, Message, Outage, Party, Role, Roles,
+    Selection, Span, Step, Subject,
+};
+
+pub(super) type Move = fn(&mut Generator);
+
+/// Each move, the percentage of scenarios that use it, and the feature that it needs.
+pub(super) const MOVES: &[(Move, u8, Option<Feature>)] = &[
+    (|it| it.work(it.leader, 3), 100, None),
+    (|it| it.push(Step::Heal {}), 100, None),
+    (|it| it.work(it.leader, 15), 30, None),
+    (change_leader, 50, None),
+    (depose_leader, 50, None),
+    (replicate_to_few, 40, None),
+    (leave_behind, 40, None),
+    (isolate, 25, None),
+    (cut, 20, None),
+    (intercept_one, 50, None),
+    (intercept_all, 30, None),
+    (scatter, 30, None),
+    (release, 60, None),
+    (contest_election, 25, None),
+    (|it| it.push(Step::MakeUnreliable {}), 10, None),
+    (settle, 25, None),
+    (crash, 40, Some(Crashes)),
+    (crash_at, 30, Some(Crashes)),
+    (change_service, 40, Some(TestSnapshots)),
+    (change_members, 100, Some(Members)),
+    (change_members, 50, Some(Members)),
+    (reconfigure, 100, Some(Groups)),
+    (turn_to_group, 70, Some(Groups)),
+];
+
+/// Elects another server, often one that has led before.
+fn change_leader(generator: &mut Generator) {
+    let former = generator.former_leaders.clone();
+    let server = match !former.is_empty() && generator.chance(0.5) {
+        true => generator.pick(&former),
+        false => generator.follower(),
+    };
+    if generator.chance(0.5) {
+        generator.push(Step::Heal {});
+    }
+    generator.elect(server);
+}
+
+/// The leader gets work that reaches nobody, and then another server leads.
+fn depose_leader(generator: &mut Generator) {
+    let old = generator.leader;
+    if generator.chance(0.6) {
+        generator.push(Step::Heal {});
+    }
+    generator.push(Step::Isolate { server: old });
+    let most = generator.pick(&[0, 2, 2, 8]);
+    generator.work(old, most);
+    if generator.chance(0.75) {
+        let server = generator.follower();
+        generator.elect(server);
+    } else {
+        generator.push(Step::WaitForNewLeader {});
+        generator.forget_leader();
+    }
+    let most = generator.pick(&[0, 2, 2, 8]);
+    generator.work(generator.leader, most);
+}
+
+/// The leader's new entries reach only some of its followers.
+fn replicate_to_few(generator: &mut Generator) {
+    let (one, reached) = (generator.leader, generator.follower());
+    for other in generator.letters().into_iter().filter(|it| ![one, reached].contains(it)) {
+        if generator.chance(0.85) {
+            generator.push(Step::Cut { one, other });
+        }
+    }
+    generator.work(one, 3);
+    generator.push(Step::Wait { span: Span::Heartbeats(150) });
+}
+
+/// A follower misses entries, and then has to catch up.
+fn leave_behind(generator: &mut Generator) {
+    let server = generator.follower();
+    generator.push(Step::Isolate { server });
+    let most = generator.pick(&[3, 12]);
+    generator.work(generator.leader, most);
+    generator.push(Step::Wait { span: Span::Heartbeats(200) });
+    generator.push(Step::Heal {});
+}
+
+fn isolate(generator: &mut Generator) {
+    let server = generator.target();
+    generator.push(Step::Isolate { server });
+}
+
+fn cut(generator: &mut Generator) {
+    let one = generator.target();
+    let other = generator.other_than(one);
+    generator.push(Step::Cut { one, other });
+}
+
+/// A kind of message, with its sender and its receiver.
+fn pick_messages(generator: &mut Generator) -> (Message, Party, Party) {
+    let mut subjects = vec![None, None, Some(Subject::Vote)];
+    if generator.scenario.part.name != "2A" {
+        subjects.extend([Some(Subject::Entries); 3]);
+    }
+    if generator.has(TestSnapshots) || generator.scenario.max_raft_state().is_some() {
+        subjects.extend([Some(Subject::Snapshot); 2]);
+    }
+    let mut subject = generator.pick(&subjects);
+    let server = match subject {
+        Some(Subject::Vote) => generator.follower(),
+        _ => generator.leader,
+    };
+    let mut caller = Party::Server(server);
+    let mut receiver = match generator.chance(0.4) {
+        true => Party::Anyone,
+        false => Party::Server(generator.other_than(server)),
+    };
+    if generator.has(Groups) && generator.chance(0.4) {
+        subject = None;
+        [caller, receiver] = [0; 2].map(|_| Party::Group(generator.pick(GroupName::ALL)));
+    } else if generator.scenario.part.has_clients() && generator.chance(0.5) {
+        (subject, caller, receiver) = (None, Party::Client(generator.client()), Party::Anyone);
+    }
+    match generator.chance(0.5) {
+        true => (Message { subject, is_reply: true }, receiver, caller),
+        false => (Message { subject, is_reply: false }, caller, receiver),
+    }
+}
+
+/// Causes a fault for messages of one kind, and then something that sends such a message.
+fn intercept(generator: &mut Generator, selection: Selection) {
+    let (message, from, to) = pick_messages(generator);
+    let with = |action| Step::Intercept { action, selection, message, from, to };
+    let step = match generator.below(8) {
+        0 => with(Action::Lose),
+        1 | 2 => Step::Delay { selection, message, from, to, span: generator.delay() },
+        3 | 4 if !message.is_reply => with(Action::Duplicate),
+        _ => with(Action::Hold),
+    };
+    generator.push(step);
+    match (message.subject, if message.is_reply { to } else { from }) {
+        (Some(Subject::Vote), Party::Server(candidate)) => generator.elect(candidate),
+        (Some(Subject::Snapshot), _) => generator.work(generator.leader, 6),
+        (_, Party::Client(client)) => generator.use_client(client, 1),
+        (_, Party::Group(_)) => reconfigure(generator),
+        _ => generator.work(generator.leader, 3),
+    }
+}
+
+fn intercept_one(generator: &mut Generator) {
+    intercept(generator, Selection::Next);
+    if generator.chance(0.8) {
+        generator.push(Step::WaitForMessage {});
+    }
+}
+
+fn intercept_all(generator: &mut Generator) {
+    intercept(generator, Selection::Every);
+    generator.pause();
+}
+
+fn scatter(generator: &mut Generator) {
+    let ((message, from, to), span) = (pick_messages(generator), generator.delay());
+    generator.push(Step::Scatter { message: Message { subject: None, ..message }, from, to, span });
+    for _ in 0..generator.below(4) {
+        generator.work(generator.leader, 3);
+        generator.pause();
+    }
+}
+
+fn release(generator: &mut Generator) {
+    let from =
+        if generator.chance(0.7) { Party::Anyone } else { Party::Server(generator.target()) };
+    generator.push(Step::Release { from, to: Party::Anyone });
+}
+
+/// Several servers stand for election while their requests or the votes are held. These then arrive
+/// sender by sender, with other faults in between.
+fn contest_election(generator: &mut Generator) {
+    let message = Message { subject: Some(Subject::Vote), is_reply: generator.chance(0.4) };
+    let (action, selection, anyone) = (Action::Hold, Selection::Every, Party::Anyone);
+    generator.push(Step::Intercept { action, selection, message, from: anyone, to: anyone });
+    let server = generator.leader;
+    let deposes = match generator.has(Crashes) && generator.chance(0.7) {
+        true => Step::Crash { outage: Outage::Restart, server },
+        false => Step::Isolate { server },
+    };
+    generator.push(deposes);
+    generator.forget_leader();
+    (0..generator.within(1..=3)).for_each(|_| generator.push(Step::WaitForElection {}));
+    let mut senders = generator.letters();
+    senders.rotate_left(generator.below(generator.scenario.servers() as u32) as usize);
+    for sender in senders {
+        generator.push(Step::Release { from: Party::Server(sender), to: anyone });
+        if generator.has(Crashes) && generator.chance(0.3) {
+            let server = generator.other_than(sender);
+            generator.push(Step::Crash { outage: Outage::Restart, server });
+        }
+    }
+    generator.push(Step::Release { from: anyone, to: anyone });
+}
+
+fn settle(generator: &mut Generator) {
+    let step = match generator.has(Members) || generator.chance(0.6) {
+        true => Step::Settle {},
+        false => Step::SettleWithout { server: generator.target() },
+    };
+    generator.push(step);
+    generator.forget_leader();
+}
+
+fn crash(generator: &mut Generator) {
+    let server = if generator.chance(0.2) { Role::All } else { generator.target() };
+    let step = match generator.below(10) {
+        0 => Step::SlowDisk { server },
+        1 | 2 => Step::Crash { outage: Outage::Crash, server },
+        _ => Step::Crash { outage: Outage::Restart, server },
+    };
+    generator.push(step);
+    if [Role::All, generator.leader].contains(&server) {
+        let server = generator.other_than(Role::All);
+        if generator.chance(0.7) { generator.elect(server) } else { generator.forget_leader() }
+    }
+}
+
+fn crash_at(generator: &mut Generator) {
+    let (outage, point) = (generator.pick(Outage::ALL), generator.pick(CrashPoint::ALL));
+    let server = if generator.chance(0.2) { Role::All } else { generator.target() };
+    generator.push(Step::CrashAt { outage, server, point });
+    if point == CrashPoint::Vote {
+        change_leader(generator)
+    } else {
+        generator.work(generator.leader, 3)
+    }
+}
+
+fn change_service(generator: &mut Generator) {
+    let server = if generator.chance(0.3) { Role::All } else { generator.target() };
+    let step = match generator.chance(0.5) {
+        true => Step::Snapshot { server, interval: Commands(generator.log_uniform(1.0..30.0)) },
+        false => {
+            Step::SlowService { server, span: Span::Heartbeats(generator.log_uniform(5.0..300.0)) }
+        }
+    };
+    generator.push(step);
+}
+
+/// Asks for one server more or less, or sometimes for two, which no leader may accept. A new member
+/// has to catch up first, so the request is repeated.
+fn change_members(generator: &mut Generator) {
+    let server = if generator.chance(0.7) { generator.leader } else { Role::All };
+    let count = if generator.chance(0.1) { 2 } else { 1 };
+    let members = Roles((0..count).map(|_| generator.other_than(Role::All)).collect());
+    if generator.chance(0.6) {
+        generator.work(server, 1);
+        generator.push(Step::Wait { span: Span::Heartbeats(200) });
+    }
+    if generator.chance(0.5) {
+        return generator.push(Step::Remove { server, members });
+    }
+    generator.push(Step::Add { server, members: members.clone() });
+    generator.push(Step::Wait { span: Span::Heartbeats(300) });
+    generator.push(Step::Add { server, members });
+}
+
+fn reconfigure(generator: &mut Generator) {
+    (0..generator.within(1..=3)).for_each(|_| generator.reconfigure(scenario::Client(1)));
+}
+
+fn turn_to_group(generator: &mut Generator) {
+    let step = match generator.chance(0.15) {
+        true => Step::TurnToControllers {},
+        false => Step::TurnToGroup { group: generator.pick(GroupName::ALL) },
+    };
+    generator.push(step);
+    generator.forget_leader();
+}

@@ -1,0 +1,163 @@
+//! Faults of single messages: the network asks here what to do with each call.
+
+use labrpc::{Hold, Interception};
+use labrt::rand::random_range;
+use labrt::sync::ReplySlot;
+use labrt::time::Duration;
+use scenario::Subject;
+use std::sync::Arc;
+use trace::{Call, Fact, Party};
+
+/// The shortest delay of scattered messages, as a fraction of the longest.
+const SHORTEST_SCATTER: f64 = 0.002;
+
+/// A set of senders or receivers.
+#[derive(Debug, Clone, PartialEq)]
+pub(crate) enum Endpoints {
+    Anyone,
+    /// These servers, by their numbers in the events.
+    Servers(Vec<usize>),
+    Client(usize),
+}
+
+/// The messages from some endpoints to others.
+#[derive(Debug, Clone, PartialEq)]
+pub(crate) struct Route {
+    pub(crate) from: Endpoints,
+    pub(crate) to: Endpoints,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub(crate) enum Effect {
+    Lose,
+    Hold,
+    Duplicate,
+    Delay(Duration),
+    DelayUpTo(Duration),
+}
+
+#[derive(Debug, Clone, PartialEq)]
+pub(crate) struct MessageFault {
+    pub(crate) route: Route,
+    pub(crate) subject: Option<Subject>,
+    pub(crate) is_reply: bool,
+    /// Whether the fault ends with the first message that it affects.
+    pub(crate) is_once: bool,
+    pub(crate) effect: Effect,
+}
+
+/// A message that the network holds or delays.
+struct HeldMessage {
+    from: Endpoint,
+    to: Endpoint,
+    /// Whether it arrives by itself after some time.
+    is_delayed: bool,
+    release: Arc<ReplySlot<()>>,
+}
+
+#[derive(Clone, Copy)]
+enum Endpoint {
+    Server(usize),
+    Client(usize),
+}
+
+/// The faults that are in force, and the messages that they have stopped.
+#[derive(Default)]
+pub(crate) struct Interceptor {
+    /// If several faults fit a call, the last one applies.
+    pub(crate) faults: Vec<MessageFault>,
+    held: Vec<HeldMessage>,
+}
+
+impl Interceptor {
+    /// Decides what happens to a call. The fate of its reply is decided now, too.
+    pub(crate) fn intercept(&mut self, call: &Call) -> Option<Interception> {
+        let caller = match call.from? {
+            Party::Server(incarnation) => Endpoint::Server(incarnation.server),
+            Party::Client(number) => Endpoint::Client(number),
+        };
+        let server = Endpoint::Server(call.to?);
+        let endpoints = |is_reply| if is_reply { (server, caller) } else { (caller, server) };
+        let index = self.faults.iter().rposition(|fault| {
+            fault.route.contains(endpoints(fault.is_reply)) && is_about(call, fault.subject)
+        })?;
+        let MessageFault { is_reply, is_once, effect, .. } = self.faults[index];
+        if is_once {
+            self.faults.remove(index);
+        }
+        let limit = match effect {
+            Effect::Lose if is_reply => return Some(Interception::LoseReply),
+            Effect::Lose => return Some(Interception::LoseRequest),
+            Effect::Hold | Effect::Duplicate => None,
+            Effect::Delay(delay) => Some(delay),
+            // All orders of magnitude are equally likely.
+            Effect::DelayUpTo(longest) => {
+                Some(longest.mul_f64(SHORTEST_SCATTER.powf(random_range(0.0..1.0))))
+            }
+        };
+        let ((from, to), release) = (endpoints(is_reply), Arc::new(ReplySlot::empty()));
+        let is_delayed = limit.is_some();
+        self.held.push(HeldMessage { from, to, is_delayed, release: release.clone() });
+        let hold = Hold { release, limit };
+        Some(match effect {
+            Effect::Duplicate => Interception::HoldCopy(hold),
+            _ if is_reply => Interception::HoldReply(hold),
+            _ => Interception::HoldRequest(hold),
+        })
+    }
+
+    /// Whether a fault is still waiting for its one message.
+    pub(crate) fn awaits_message(&self) -> bool {
+        self.faults.iter().any(|fault| fault.is_once)
+    }
+
+    /// Returns what releases the messages that are held on this route, oldest first. They are then
+    /// forgotten. Faults that would hold more messages on this same route end.
+    pub(crate) fn take_held(&mut self, route: &Route) -> Vec<Arc<ReplySlot<()>>> {
+        let holds = |fault: &MessageFault| matches!(fault.effect, Effect::Hold | Effect::Duplicate);
+        self.faults.retain(|fault| !(holds(fault) && route.covers(&fault.route)));
+        let is_meant = |it: &mut HeldMessage| !it.is_delayed && route.contains((it.from, it.to));
+        self.held.extract_if(.., is_meant).map(|message| message.release).collect()
+    }
+
+    /// Lets all messages go on, whether they are held or delayed.
+    pub(crate) fn release_all(&mut self) {
+        self.held.drain(..).for_each(|message| message.release.put(()));
+    }
+}
+
+impl Route {
+    fn contains(&self, (from, to): (Endpoint, Endpoint)) -> bool {
+        self.from.contains(from) && self.to.contains(to)
+    }
+
+    fn covers(&self, other: &Route) -> bool {
+        let covers = |ours: &Endpoints, theirs| *ours == Endpoints::Anyone || ours == theirs;
+        covers(&self.from, &other.from) && covers(&self.to, &other.to)
+    }
+}
+
+impl Endpoints {
+    fn contains(&self, endpoint: Endpoint) -> bool {
+        match (self, endpoint) {
+            (Endpoints::Anyone, _) => true,
+            (Endpoints::Servers(servers), Endpoint::Server(server)) => servers.contains(&server),
+            (Endpoints::Client(client), Endpoint::Client(number)) => *client == number,
+            _ => false,
+        }
+    }
+}
+
+/// Whether a call has this subject. A server's request without a fact may have any subject.
+fn is_about(call: &Call, subject: Option<Subject>) -> bool {
+    match (subject, &call.fact) {
+        (None, _) => true,
+        (Some(_), None) => call.sender().is_some(),
+        (Some(Subject::Vote), Some(Fact::RequestVote { .. }))
+        | (Some(Subject::Snapshot), Some(Fact::InstallSnapshot { .. })) => true,
+        (Some(Subject::Entries), Some(Fact::AppendEntries { entry_terms, .. })) => {
+            !entry_terms.is_empty()
+        }
+        _ => false,
+    }
+}

@@ -1,0 +1,96 @@
+//! The hunt: a test that invents its own scenario. It knows no particular bug.
+//!
+//! [`scenario_for`] generates the steps from the seed, or reads them from a file. [`play`] carries
+//! them out on the testbed. The faults and the waits are the same in every lab. A [`Workload`] adds
+//! what differs: commands or clients, and the check that the servers make progress.
+//!
+//! # Why no correct solution fails
+//!
+//! A scenario only loses, delays and duplicates messages, and crashes and slows down servers. Raft
+//! must be safe under all of these, and the usual rules check that. No step requires anything to
+//! happen. Progress is required only by `settle`, after every fault has ended and every message has
+//! been released, and with more time than the graded tests allow ([`Stage::progress_limit`]).
+
+#![forbid(unsafe_code)]
+
+mod clients;
+mod generator;
+mod interceptor;
+mod pace;
+mod stage;
+
+pub use clients::ClientQueues;
+pub use generator::generate;
+pub use scenario;
+pub use stage::Stage;
+
+use harness::{ServerGroup, failure, note, step};
+use labrt::world;
+use scenario::{Part, Scenario, Step};
+use std::fs;
+
+/// What a lab adds to the faults.
+pub trait Workload {
+    /// The groups of servers. In part 4B, these are 100, 101, 102 and then the controllers.
+    fn groups(&self) -> Vec<ServerGroup>;
+
+    /// Carries out a step that is neither a fault of the testbed nor a wait. Returns whether it had
+    /// any effect.
+    fn play(&mut self, step: &Step, stage: &Stage) -> bool;
+
+    /// Whether no client is waiting for an answer.
+    fn is_idle(&self) -> bool {
+        true
+    }
+
+    /// Fails the test unless the connected servers make progress. They are a majority, and there
+    /// are no other faults.
+    fn check_progress(&mut self, stage: &mut Stage);
+}
+
+/// Returns the scenario in the file that the run was given, or else generates one from the seed.
+/// Saves a copy next to the log.
+///
+/// # Panics
+/// If the course has no such part.
+pub fn scenario_for(part: &str) -> Scenario {
+    let part = Part::named(part).expect("the hunt should know the part");
+    let scenario = match harness::scenario_file() {
+        None => generate(part, world::seed()),
+        Some(path) => {
+            let text = fs::read_to_string(path).map_err(|error| format!(" {error}"));
+            let parsed = text.and_then(|text| text.parse().map_err(|error| format!("{error}")));
+            let parsed = parsed.and_then(|scenario: Scenario| match scenario.part == part {
+                true => Ok(scenario),
+                false => Err(format!(" it is for part {}, not {}", scenario.part.name, part.name)),
+            });
+            parsed.unwrap_or_else(|problem| {
+                harness::fail_early(failure!(BadSettings, "{}:{problem}", path.display()))
+            })
+        }
+    };
+    if let Some(path) = harness::log::beside(scenario::FILE_NAME) {
+        // Without the copy, the run can still be repeated from its seed.
+        let _ = fs::write(path, scenario.to_string());
+    }
+    scenario
+}
+
+/// Plays the steps on servers that have just started. Then ends all faults, and requires progress.
+pub fn play(scenario: &Scenario, workload: &mut dyn Workload) {
+    let mut stage = Stage::new(scenario, workload.groups());
+    step!("step 1: {}; {}", scenario.steps[0], stage.describe_roles());
+    for (step, number) in scenario.steps.iter().zip(1..).skip(1) {
+        step!("step {number}: {step}");
+        let has_happened = !stage.is_time_up() && stage.play(step, workload);
+        if !has_happened {
+            step!("step {number} had no effect");
+            // Many of the generated steps have no effect, and nobody relies on them.
+            if harness::scenario_file().is_some() {
+                note(format!("step {number} had no effect: {step}"));
+            }
+        }
+    }
+    step!("after the last step: settle");
+    stage.play(&Step::Settle {}, workload);
+}

@@ -1,0 +1,176 @@
+//! The steps that cause and end faults of the network and the servers.
+
+use super::Stage;
+use crate::interceptor::{Effect, Endpoints, MessageFault, Route};
+use harness::{Promise, ServerGroup, Slow};
+use labrt::thread;
+use labrt::time::Duration;
+use scenario::{Action, CrashPoint, Message, Outage, Party, Role, Selection, Step};
+
+/// The time between two messages that are released, so that they arrive in order.
+const RELEASE_GAP: Duration = Duration::from_micros(200);
+
+const SLOW_DISK: Slow = Slow { one_in: 2, longest: Duration::from_millis(10) };
+
+const ANY_REQUEST: Message = Message { subject: None, is_reply: false };
+
+impl Stage {
+    /// Carries out a step, and returns whether it had any effect. Returns `None` if the step is not
+    /// a fault of the network or a server.
+    pub(super) fn cause_fault(&mut self, step: &Step) -> Option<bool> {
+        Some(match *step {
+            Step::Elect { server } => {
+                self.servers(server).first().is_some_and(|it| self.elect(*it))
+            }
+            Step::Isolate { server } => self.for_each(server, ServerGroup::isolate),
+            Step::Cut { one, other } => {
+                let others = self.servers(other);
+                self.for_each(one, |group, one| {
+                    others.iter().for_each(|other| group.cut_link(one, *other));
+                })
+            }
+            Step::Intercept { action, selection, message, from, to } => {
+                let effect = match action {
+                    Action::Lose => Effect::Lose,
+                    Action::Hold => Effect::Hold,
+                    Action::Duplicate => Effect::Duplicate,
+                };
+                self.intercept(effect, selection, message, self.route(from, to))
+            }
+            Step::Delay { selection, message, from, to, span } => {
+                let effect = Effect::Delay(self.duration(span));
+                self.intercept(effect, selection, message, self.route(from, to))
+            }
+            Step::Scatter { message, from, to, span } => {
+                let effect = Effect::DelayUpTo(self.duration(span));
+                self.intercept(effect, Selection::Every, message, self.route(from, to))
+            }
+            Step::Confine { client, server } => {
+                let (from, reached) = (Endpoints::Client(client.0 as usize), self.servers(server));
+                let to = self.endpoints(self.group().servers().filter(|it| !reached.contains(it)));
+                let mut interceptor = self.interceptor.lock();
+                interceptor.faults.retain(|it| it.route.from != from || it.effect != Effect::Lose);
+                drop(interceptor);
+                self.intercept(Effect::Lose, Selection::Every, ANY_REQUEST, Route { from, to })
+            }
+            Step::Release { from, to } => self.release(&self.route(from, to)),
+            Step::MakeUnreliable {} => {
+                self.group().testbed().network().set_reliable(false);
+                true
+            }
+            Step::Heal {} => self.heal(None),
+            Step::Crash { outage: Outage::Crash, server } => {
+                self.for_each(server, ServerGroup::crash)
+            }
+            Step::Crash { server, .. } => self.for_each(server, ServerGroup::restart),
+            Step::CrashAt { outage, server, point } => self.plan_crash(outage, server, point),
+            Step::SlowDisk { server } => self.for_each(server, |group, server| {
+                group.set_slow_disk(server, SLOW_DISK);
+                group.restart(server);
+            }),
+            _ => return None,
+        })
+    }
+
+    /// Causes the fault for each server that plays the role. Returns whether any does.
+    fn for_each(&self, role: Role, fault: impl Fn(&ServerGroup, usize)) -> bool {
+        let servers = self.servers(role);
+        servers.iter().for_each(|server| fault(self.group(), *server));
+        !servers.is_empty()
+    }
+
+    /// Loses the requests of the other servers until this one leads. It wins only if its log is up
+    /// to date, and if it reaches a majority.
+    fn elect(&mut self, server: usize) -> bool {
+        let group = self.group();
+        if group.has_crashed(server) || !group.is_connected(server) {
+            return false;
+        }
+        let (from, to) = (self.endpoints(group.others(server)), self.endpoints(group.servers()));
+        self.intercept(Effect::Lose, Selection::Every, ANY_REQUEST, Route { from, to });
+        let has_won = self.wait_for_event(|stage| stage.leads_latest_term(server));
+        self.interceptor.lock().faults.pop();
+        has_won
+    }
+
+    fn intercept(&self, effect: Effect, which: Selection, message: Message, route: Route) -> bool {
+        let (Message { subject, is_reply }, is_once) = (message, which == Selection::Next);
+        let is_empty = [&route.from, &route.to].contains(&&Endpoints::Servers(Vec::new()));
+        let fault = MessageFault { route, subject, is_reply, is_once, effect };
+        self.interceptor.lock().faults.push(fault);
+        !is_empty
+    }
+
+    fn release(&self, route: &Route) -> bool {
+        let held = self.interceptor.lock().take_held(route);
+        for release in &held {
+            release.put(());
+            thread::sleep(RELEASE_GAP);
+        }
+        !held.is_empty()
+    }
+
+    fn plan_crash(&mut self, outage: Outage, role: Role, point: CrashPoint) -> bool {
+        let mut servers = self.servers(role);
+        servers.retain(|server| !self.group().has_crashed(*server));
+        for &server in &servers {
+            match point {
+                CrashPoint::Save => self.group().crash_after_saves(server, 1),
+                CrashPoint::Vote => self.group().crash_at_reply(server, Promise::Vote),
+                CrashPoint::Acknowledgement => {
+                    self.group().crash_at_reply(server, Promise::Entries)
+                }
+                CrashPoint::Compaction => self.group().crash_at_smaller_save(server),
+            }
+            if outage == Outage::Restart {
+                self.restarting.insert((self.focus, server));
+            }
+        }
+        !servers.is_empty()
+    }
+
+    /// Restarts the servers that have crashed, if they were to restart at once.
+    pub(super) fn restart_as_planned(&mut self) {
+        let groups = &self.groups;
+        let has_crashed = |(group, server): &(usize, usize)| groups[*group].has_crashed(*server);
+        let (crashed, waiting) = self.restarting.iter().copied().partition(has_crashed);
+        self.restarting = waiting;
+        crashed
+            .into_iter()
+            .for_each(|(group, server): (usize, usize)| groups[group].restart(server));
+    }
+
+    /// Ends the faults of the network, and restarts all servers that have crashed, except `absent`.
+    pub(super) fn heal(&self, absent: Option<usize>) -> bool {
+        self.interceptor.lock().faults.clear();
+        self.group().testbed().network().set_reliable(true);
+        for (index, group) in self.groups.iter().enumerate() {
+            group.fix_links();
+            for server in group.servers().filter(|it| (index, Some(*it)) != (self.focus, absent)) {
+                if group.has_crashed(server) {
+                    group.restart(server);
+                } else if !group.is_connected(server) {
+                    group.rejoin(server);
+                }
+            }
+        }
+        true
+    }
+
+    fn route(&self, from: Party, to: Party) -> Route {
+        let [from, to] = [from, to].map(|party| match party {
+            Party::Anyone => Endpoints::Anyone,
+            Party::Server(role) => self.endpoints(self.servers(role)),
+            Party::Client(client) => Endpoints::Client(client.0 as usize),
+            Party::Group(name) => {
+                Endpoints::Servers(self.groups[name as usize].numbers_in_events().collect())
+            }
+        });
+        Route { from, to }
+    }
+
+    fn endpoints(&self, servers: impl IntoIterator<Item = usize>) -> Endpoints {
+        let first = self.group().numbers_in_events().start;
+        Endpoints::Servers(servers.into_iter().map(|server| first + server).collect())
+    }
+}

@@ -1,0 +1,101 @@
+//! Files as people write them: every text is either read, or refused with its line and the cause.
+
+use super::*;
+use proptest::prelude::*;
+use proptest::sample::select;
+
+const GOOD: &str = "raftlab scenario 1\npart 2B\nstart 3 servers\ngive the leader 1 command\n";
+
+fn error(text: &str) -> String {
+    text.parse::<Scenario>().expect_err("the text is wrong").to_string()
+}
+
+#[test]
+fn line_endings_a_byte_order_mark_comments_and_numbers_change_nothing() {
+    let typed = "\u{feff}# mine\r\nraftlab scenario 1\r\n\r\npart 2b\r\n  1  Start 3 servers # few\r\n\
+                 \t2 give the Leader 1 commands";
+    assert_eq!(typed.parse::<Scenario>().unwrap().to_string(), GOOD);
+}
+
+#[test]
+fn an_error_names_the_line_and_the_cause() {
+    let steps = [
+        ("isolte A", "5: no step begins with `isolte`"),
+        ("isolate S1", "5: `S1` does not fit after `isolate`; expected: a role"),
+        ("isolate D", "5: no server plays D; the last role in this scenario is C"),
+        ("wait 3", "5: `3` does not fit after `wait`; expected: 0.01 to 100 heartbeats"),
+        ("give A", "5: the line ends after `give A`; expected: 1 to 100 commands"),
+        ("give A 0 commands", "5: `0` does not fit"),
+        ("crash A", "5: part 2B cannot play the step `crash A`"),
+        ("lose every request from client 1 to A", "5: part 2B cannot play"),
+        ("duplicate the next reply from A to B", "5: a call returns one reply"),
+        ("start 3 servers", "5: the first step must start the servers"),
+    ];
+    for (step, begin) in steps {
+        let error = error(&format!("{GOOD}{step}"));
+        assert!(error.starts_with(begin), "{error}");
+    }
+    let files = [
+        ("", "1: a scenario must begin with"),
+        ("raftlab scenario 2", "1: this kit reads version 1, not version 2"),
+        ("raftlab scenario 1\npart 6A", "2: expected `part` and one of 2A, "),
+        ("raftlab scenario 1\npart 2A\n", "3: expected a step such as"),
+        ("raftlab scenario 1\npart 2A\nheal", "3: the first step must start"),
+        ("raftlab scenario 1\npart 4A\nstart 5 servers", "3: part 4A needs 3 servers"),
+        ("raftlab scenario 1\npart 5A\nstart 5 servers and 4 spare", "3: 9 servers are too many"),
+    ];
+    for (text, begin) in files {
+        assert!(error(text).starts_with(begin), "{}", error(text));
+    }
+}
+
+/// A step's template with a random phrase for each argument. Most phrases fit their argument.
+fn line() -> impl Strategy<Value = String> {
+    let choices = prop::collection::vec(0..1000_usize, 16);
+    (select(Step::TEMPLATES), choices).prop_map(|(template, choices)| {
+        let words = template.split(' ').zip(choices).map(|(word, choice)| {
+            let phrases: &[&str] = match word {
+                _ if choice < 20 => &["", "-1", "1e9", "NaN", "é", "the", "4294967296", "#"],
+                "{server}" | "{one}" | "{other}" => &["A", "c", "G", "the leader", "all servers"],
+                "{from}" | "{to}" => &["B", "anyone", "client 2", "group 101", "the leader"],
+                "{members}" => &["A", "B C", "the leader A"],
+                "{span}" => &["1 heartbeat", "0.014 timeouts", "2.50 heartbeats"],
+                "{message}" => &["request", "vote reply", "snapshot request"],
+                "{selection}" => &["the next", "every"],
+                "{action}" => &["lose", "hold", "duplicate"],
+                "{outage}" => &["crash", "restart"],
+                "{point}" => &["save", "vote"],
+                "{operation}" => &["gets", "appends to"],
+                "{commands}" | "{interval}" => &["1 command", "007 commands"],
+                "{times}" => &["1 time", "3 times"],
+                "{group}" => &["100", "102"],
+                _ if word.starts_with('{') => &["1", "3"],
+                _ => &[word],
+            };
+            phrases[choice % phrases.len()]
+        });
+        words.collect::<Vec<_>>().join(" ")
+    })
+}
+
+proptest! {
+    #[test]
+    fn a_text_that_is_read_is_printed_and_read_again(
+        part in select(&Part::ALL[..]),
+        lines in prop::collection::vec(line(), 0..3),
+    ) {
+        let text = format!("{FIRST_LINE}\npart {}\nstart 3 servers\n{}", part.name, lines.join("\n"));
+        match text.parse::<Scenario>() {
+            Ok(scenario) => prop_assert_eq!(scenario.to_string().parse(), Ok(scenario)),
+            Err(error) => prop_assert!((4..4 + lines.len()).contains(&error.line), "{}", error),
+        }
+    }
+
+    #[test]
+    fn any_text_is_read_or_refused(cut in 0..GOOD.len(), rest in "(?s).{0,40}") {
+        let text = format!("{}{rest}", &GOOD[..cut]);
+        if let Err(error) = text.parse::<Scenario>() {
+            prop_assert!(error.line <= text.lines().count() + 1);
+        }
+    }
+}

@@ -1,0 +1,59 @@
+//! The parts of the course, and what a solution can do once it has finished each of them.
+
+use Feature::{
+    Commands, Configurations, Crashes, Groups, Keys, Members, ServiceSnapshots, TestSnapshots,
+};
+
+/// Something that only some parts can do. A scenario may use only the features of its part.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Feature {
+    /// The test gives commands to the servers directly.
+    Commands,
+    Crashes,
+    /// The test plays the service, and decides when it takes snapshots.
+    TestSnapshots,
+    /// The student's service takes snapshots at a size of the Raft state.
+    ServiceSnapshots,
+    Members,
+    /// Clients read and write keys.
+    Keys,
+    /// Clients change and query the shard configuration.
+    Configurations,
+    /// There are several groups of servers.
+    Groups,
+}
+
+/// A part of the course, such as 2C.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Part {
+    pub name: &'static str,
+    features: &'static [Feature],
+}
+
+impl Part {
+    pub const ALL: [Part; 10] = [
+        Part { name: "2A", features: &[] },
+        Part { name: "2B", features: &[Commands] },
+        Part { name: "2C", features: &[Commands, Crashes] },
+        Part { name: "2D", features: &[Commands, Crashes, TestSnapshots] },
+        Part { name: "3R", features: &[Commands, Crashes, ServiceSnapshots] },
+        Part { name: "3A", features: &[Keys, Crashes] },
+        Part { name: "3B", features: &[Keys, Crashes, ServiceSnapshots] },
+        Part { name: "4A", features: &[Configurations, Crashes] },
+        Part { name: "4B", features: &[Keys, Configurations, Groups, Crashes, ServiceSnapshots] },
+        Part { name: "5A", features: &[Commands, Crashes, TestSnapshots, Members] },
+    ];
+
+    /// The part with this name, regardless of case.
+    pub fn named(name: &str) -> Option<Part> {
+        Part::ALL.into_iter().find(|part| part.name.eq_ignore_ascii_case(name))
+    }
+
+    pub fn has(self, feature: Feature) -> bool {
+        self.features.contains(&feature)
+    }
+
+    pub fn has_clients(self) -> bool {
+        self.has(Keys) || self.has(Configurations)
+    }
+}

@@ -1,0 +1,178 @@
+//! Makes a failing scenario shorter and simpler while it fails in the same way.
+//!
+//! Whether a scenario fails depends on the seed. A change is accepted if the scenario then fails
+//! with one of a few seeds that it has not met before. Until that has happened once, the seed of
+//! the original failure counts too. So a scenario does not shrink into one that needs a lucky seed,
+//! unless it needed one from the beginning.
+
+use crate::{Role, Scenario};
+use std::ops::Range;
+
+/// How many new seeds a changed scenario gets to fail.
+const SEEDS_PER_CHANGE: u64 = 12;
+
+/// The result of playing a scenario with some seeds.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Trial {
+    /// This seed failed in the same way as the original.
+    FailedAlike(u64),
+    Survived,
+    /// The caller has no time left.
+    Stopped,
+}
+
+/// Shrinks a scenario that fails with `seed`. `play` runs a scenario with the given seeds until one
+/// fails in the same way. Returns the smallest scenario that was found, and a seed that fails it.
+pub fn shrink(
+    scenario: Scenario,
+    seed: u64,
+    play: impl FnMut(&Scenario, Range<u64>) -> Trial,
+) -> (Scenario, u64) {
+    let mut search = Search { best: scenario, seed, next_seed: 0, is_robust: false, play };
+    // `None` means that the caller has stopped the search.
+    let _ = search.run();
+    (search.best, search.seed)
+}
+
+struct Search<P> {
+    best: Scenario,
+    /// A seed with which `best` fails.
+    seed: u64,
+    next_seed: u64,
+    /// Whether a new seed has failed.
+    is_robust: bool,
+    play: P,
+}
+
+impl<P: FnMut(&Scenario, Range<u64>) -> Trial> Search<P> {
+    fn run(&mut self) -> Option<()> {
+        loop {
+            let before = self.best.clone();
+            self.remove_steps()?;
+            self.try_scenario(with_letters_in_order(&self.best))?;
+            self.simplify_steps()?;
+            if self.best == before {
+                return Some(());
+            }
+        }
+    }
+
+    /// Removes runs of steps, from long runs to single steps. Later steps go first, because those
+    /// after the failure do not matter.
+    fn remove_steps(&mut self) -> Option<()> {
+        let mut length = self.best.steps.len() / 2;
+        while length > 0 {
+            let mut end = self.best.steps.len();
+            while end > 1 {
+                let start = end.saturating_sub(length).max(1);
+                let mut shorter = self.best.clone();
+                shorter.steps.drain(start..end);
+                self.try_scenario(shorter)?;
+                end = start;
+            }
+            length = if length == 3 { 2 } else { length / 2 };
+        }
+        Some(())
+    }
+
+    fn simplify_steps(&mut self) -> Option<()> {
+        for index in 0..self.best.steps.len() {
+            for step in self.best.steps[index].simpler() {
+                let mut simpler = self.best.clone();
+                simpler.steps[index] = step;
+                if self.try_scenario(simpler)? {
+                    break;
+                }
+            }
+        }
+        Some(())
+    }
+
+    /// Adopts the scenario if it fails. Returns whether it did.
+    fn try_scenario(&mut self, scenario: Scenario) -> Option<bool> {
+        if scenario == self.best || !scenario.is_playable() {
+            return Some(false);
+        }
+        let new_seeds = self.next_seed..self.next_seed + SEEDS_PER_CHANGE;
+        self.next_seed = new_seeds.end;
+        let mut trial = (self.play)(&scenario, new_seeds);
+        self.is_robust |= matches!(trial, Trial::FailedAlike(_));
+        if trial == Trial::Survived && !self.is_robust {
+            trial = (self.play)(&scenario, self.seed..self.seed.saturating_add(1));
+        }
+        match trial {
+            Trial::FailedAlike(seed) => (self.best, self.seed) = (scenario, seed),
+            Trial::Survived => return Some(false),
+            Trial::Stopped => return None,
+        }
+        Some(true)
+    }
+}
+
+/// Renames the founders so that A is mentioned first, then B, and so on. The servers that are never
+/// mentioned then have the last letters, and can be removed.
+fn with_letters_in_order(scenario: &Scenario) -> Scenario {
+    let (mut renamed, founders, mut seen) = (scenario.clone(), scenario.founders(), Vec::new());
+    for role in renamed.steps.iter_mut().flat_map(|step| step.roles_mut()) {
+        if let Role::Letter(letter) = role
+            && usize::from(*letter) < founders
+        {
+            if !seen.contains(letter) {
+                seen.push(*letter);
+            }
+            *letter = seen.iter().take_while(|it| *it != letter).count() as u8;
+        }
+    }
+    renamed
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::Step;
+
+    fn scenario(steps: &str) -> Scenario {
+        format!("raftlab scenario 1\npart 2C\n{}", steps.replace("; ", "\n")).parse().unwrap()
+    }
+
+    const LONG: &str = "start 5 servers; heal; elect E; wait 1.37 timeouts; isolate B; \
+                        give E 9 commands; settle; restart all servers; heal; wait 2 heartbeats";
+
+    /// Whether an elected server gets at least three commands before a restart.
+    fn has_bug(scenario: &Scenario) -> bool {
+        let (mut steps, mut leader) = (scenario.steps.iter(), None);
+        steps.any(|step| matches!(step, Step::Elect { server } if leader.insert(*server) == server))
+            && steps.any(|step| {
+                matches!(step, Step::Give { server, commands }
+                    if Some(*server) == leader && commands.0 >= 3)
+            })
+            && steps.any(|step| matches!(step, Step::Crash { .. }))
+    }
+
+    fn fails_with(is_lucky: fn(&u64) -> bool) -> impl FnMut(&Scenario, Range<u64>) -> Trial {
+        move |scenario, mut seeds| {
+            let seed = seeds.find(is_lucky).filter(|_| has_bug(scenario));
+            seed.map_or(Trial::Survived, Trial::FailedAlike)
+        }
+    }
+
+    #[test]
+    fn only_what_the_failure_needs_remains() {
+        let expected = scenario("start 1 server; elect A; give A 3 commands; restart A");
+        let (shrunk, seed) = shrink(scenario(LONG), 1 << 40, fails_with(|seed| seed % 5 == 4));
+        assert_eq!((shrunk, seed % 5), (expected.clone(), 4));
+        let lucky = shrink(scenario(LONG), 1 << 40, fails_with(|seed| *seed == 1 << 40));
+        assert_eq!(lucky, (expected, 1 << 40));
+    }
+
+    #[test]
+    fn a_search_that_is_stopped_returns_a_scenario_that_fails() {
+        for trials in 0..30 {
+            let (mut left, mut play) = (0..trials, fails_with(|_| true));
+            let (shrunk, _) = shrink(scenario(LONG), 0, |scenario, seeds| {
+                left.next().map_or(Trial::Stopped, |_| play(scenario, seeds))
+            });
+            assert!(has_bug(&shrunk), "{shrunk}");
+        }
+    }
+}

@@ -1,0 +1,215 @@
+//! The steps of a scenario. One table gives each step its fields, its text and the feature that it
+//! needs, so that reading, printing and shrinking cannot disagree.
+
+use crate::argument::{
+    Action, Argument, Bytes, Client, Commands, CrashPoint, GroupName, KeyOperation, Message,
+    Number, Outage, Party, Role, Roles, Selection, Servers, Span, Times, Words, match_phrase,
+};
+use crate::part::Feature;
+use std::fmt;
+use std::iter::Peekable;
+use std::str::SplitWhitespace;
+
+macro_rules! steps {
+    ($($(#[$doc:meta])* $name:ident { $($field:ident: $type:ty),* }
+        $template:literal $($feature:ident)?;)*) => {
+        #[derive(Debug, Clone, PartialEq, Eq)]
+        pub enum Step {
+            $($(#[$doc])* $name { $($field: $type),* }),*
+        }
+
+        impl fmt::Display for Step {
+            fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+                match self {
+                    $(Step::$name { $($field),* } => {
+                        write!(formatter, $template, $($field = $field),*)
+                    })*
+                }
+            }
+        }
+
+        impl Step {
+            /// The text of every step, with its fields in braces.
+            pub const TEMPLATES: &[&str] = &[$($template),*];
+
+            /// The result of reading the words as each of the steps.
+            pub(crate) fn readings(words: Words<'_>) -> Vec<Result<Step, Mismatch>> {
+                vec![$(Reader::new($template, words).read(|_reader| {
+                    Ok(Step::$name { $($field: _reader.argument()?),* })
+                })),*]
+            }
+
+            /// The feature without which a part cannot play the step.
+            pub fn feature(&self) -> Option<Feature> {
+                match self {
+                    $(Step::$name { .. } => None$(.or(Some(Feature::$feature)))?,)*
+                }
+            }
+
+            /// Copies of the step in which one argument is simpler.
+            pub(crate) fn simpler(&self) -> Vec<Step> {
+                let mut steps = Vec::new();
+                $($(if let Step::$name { $field, .. } = self {
+                    for simpler in $field.simpler() {
+                        steps.push(self.clone());
+                        if let Some(Step::$name { $field, .. }) = steps.last_mut() {
+                            *$field = simpler;
+                        }
+                    }
+                })*)*
+                steps
+            }
+
+            pub(crate) fn roles_mut(&mut self) -> Vec<&mut Role> {
+                match self {
+                    $(Step::$name { $($field),* } => {
+                        std::iter::empty()$(.chain($field.roles_mut()))*.collect()
+                    })*
+                }
+            }
+        }
+    };
+}
+
+steps! {
+    Start { servers: Servers } "start {servers}";
+    /// The spares are not members at first. They have the last letters.
+    StartWithSpares { servers: Servers, spares: Number } "start {servers} and {spares} spare" Members;
+    StartWithSnapshots { servers: Servers, size: Bytes }
+        "start {servers} with snapshots at {size}" ServiceSnapshots;
+
+    /// Loses the requests of all other servers until this one leads.
+    Elect { server: Role } "elect {server}";
+    Wait { span: Span } "wait {span}";
+    WaitForElection {} "wait for an election";
+    WaitForNewLeader {} "wait for a new leader";
+    /// Waits until every fault for "the next" message has found one.
+    WaitForMessage {} "wait for the message";
+
+    Isolate { server: Role } "isolate {server}";
+    Cut { one: Role, other: Role } "cut {one} from {other}";
+    Intercept { action: Action, selection: Selection, message: Message, from: Party, to: Party }
+        "{action} {selection} {message} from {from} to {to}";
+    Delay { selection: Selection, message: Message, from: Party, to: Party, span: Span }
+        "delay {selection} {message} from {from} to {to} by {span}";
+    /// Gives each message a delay of its own, so that messages overtake each other.
+    Scatter { message: Message, from: Party, to: Party, span: Span }
+        "delay every {message} from {from} to {to} by up to {span}";
+    Release { from: Party, to: Party } "release the messages from {from} to {to}";
+    MakeUnreliable {} "make the network unreliable";
+    /// Ends the faults of the network, and restarts the servers that have crashed. Messages that
+    /// are held or delayed stay so.
+    Heal {} "heal";
+    /// Ends all faults, releases all messages, and requires progress.
+    Settle {} "settle";
+    SettleWithout { server: Role } "settle without {server}";
+
+    Give { server: Role, commands: Commands } "give {server} {commands}" Commands;
+    GiveAtOnce { server: Role, commands: Commands } "give {server} {commands} at once" Commands;
+
+    Crash { outage: Outage, server: Role } "{outage} {server}" Crashes;
+    CrashAt { outage: Outage, server: Role, point: CrashPoint }
+        "{outage} {server} at its next {point}" Crashes;
+    SlowDisk { server: Role } "restart {server} with a slow disk" Crashes;
+
+    Snapshot { server: Role, interval: Commands }
+        "snapshot {server} every {interval}" TestSnapshots;
+    SlowService { server: Role, span: Span }
+        "slow down the service of {server} by up to {span}" TestSnapshots;
+
+    Add { server: Role, members: Roles } "ask {server} to add {members}" Members;
+    Remove { server: Role, members: Roles } "ask {server} to remove {members}" Members;
+
+    /// A client works through its operations in order, while the scenario goes on.
+    UseKey { client: Client, operation: KeyOperation, key: Number, times: Times }
+        "client {client} {operation} key {key} {times}" Keys;
+    Join { client: Client, group: GroupName } "client {client} adds group {group}" Configurations;
+    Leave { client: Client, group: GroupName }
+        "client {client} removes group {group}" Configurations;
+    Move { client: Client, shard: Number, group: GroupName }
+        "client {client} moves shard {shard} to group {group}" Configurations;
+    Query { client: Client } "client {client} queries the configuration" Configurations;
+    /// Loses the client's requests to the other servers of the group.
+    Confine { client: Client, server: Role } "let client {client} reach only {server}";
+    WaitForClients {} "wait for the clients";
+
+    /// From now on, roles mean the servers of this group. At first, they are those of group 100.
+    TurnToGroup { group: GroupName } "turn to group {group}" Groups;
+    TurnToControllers {} "turn to the controllers" Groups;
+}
+
+impl Step {
+    pub fn starts_servers(&self) -> bool {
+        matches!(
+            self,
+            Step::Start { .. } | Step::StartWithSpares { .. } | Step::StartWithSnapshots { .. }
+        )
+    }
+
+    /// The senders and receivers that the step names.
+    pub(crate) fn parties(&self) -> Vec<Party> {
+        match *self {
+            Step::Intercept { from, to, .. }
+            | Step::Delay { from, to, .. }
+            | Step::Scatter { from, to, .. }
+            | Step::Release { from, to } => vec![from, to],
+            _ => Vec::new(),
+        }
+    }
+}
+
+/// Where a line stops fitting a step's template.
+#[derive(Debug)]
+pub(crate) struct Mismatch {
+    /// The number of words that fit.
+    pub(crate) position: usize,
+    pub(crate) expected: &'static str,
+}
+
+/// Reads the words of a line along a template.
+struct Reader<'w> {
+    template: Peekable<SplitWhitespace<'static>>,
+    words: Words<'w>,
+    position: usize,
+}
+
+impl<'w> Reader<'w> {
+    fn new(template: &'static str, words: Words<'w>) -> Reader<'w> {
+        Reader { template: template.split_whitespace().peekable(), words, position: 0 }
+    }
+
+    /// Reads the whole line. `fields` reads the arguments in order.
+    fn read(
+        mut self,
+        fields: impl FnOnce(&mut Self) -> Result<Step, Mismatch>,
+    ) -> Result<Step, Mismatch> {
+        let step = fields(&mut self)?;
+        self.fixed_words()?;
+        let is_complete = self.position == self.words.len();
+        is_complete.then_some(step).ok_or(self.mismatch("the end of the line"))
+    }
+
+    fn argument<A: Argument>(&mut self) -> Result<A, Mismatch> {
+        self.fixed_words()?;
+        self.template.next();
+        let (argument, length) = A::read(self.rest()).ok_or(self.mismatch(A::EXPECTED))?;
+        self.position += length;
+        Ok(argument)
+    }
+
+    /// Reads the words of the template up to its next argument.
+    fn fixed_words(&mut self) -> Result<(), Mismatch> {
+        while let Some(word) = self.template.next_if(|word| !word.starts_with('{')) {
+            self.position += match_phrase(self.rest(), word).ok_or(self.mismatch(word))?;
+        }
+        Ok(())
+    }
+
+    fn rest(&self) -> Words<'w> {
+        &self.words[self.position..]
+    }
+
+    fn mismatch(&self, expected: &'static str) -> Mismatch {
+        Mismatch { position: self.position, expected }
+    }
+}

@@ -1,0 +1,129 @@
+//! What the hunt does in Labs 2 and 5 besides its faults: commands, snapshots and changes of the
+//! members.
+
+mod members;
+
+pub use members::{MemberFunctions, hunt_members};
+
+use crate::{Cluster, NetworkMode, Retry, Service, Slow, Snapshots, Value};
+use ::hunt::scenario::{Feature, Step};
+use ::hunt::{Stage, Workload};
+use harness::{Figures, ServerGroup, failure, step};
+use labrt::{thread, world};
+use raft::ServerId;
+
+/// Plays a scenario of this part of Lab 2, which the seed or a file provides.
+pub fn hunt(part: &str) -> Figures {
+    let scenario = ::hunt::scenario_for(part);
+    let takes_snapshots = scenario.part.has(Feature::TestSnapshots);
+    let service = if takes_snapshots { Service::Snapshotting } else { Service::Plain };
+    let cluster = Cluster::new(scenario.servers(), NetworkMode::Reliable, service);
+    let mut workload = Commands::new(&cluster, scenario.part.has(Feature::Commands));
+    ::hunt::play(&scenario, &mut workload);
+    cluster.finish()
+}
+
+struct Commands<'c> {
+    cluster: &'c Cluster,
+    /// Whether the solution can agree on commands yet.
+    has_log: bool,
+    /// The last command. Commands count up, so that they are easy to follow in a report.
+    last_command: i64,
+    slow_services: Vec<ServerId>,
+}
+
+impl<'c> Commands<'c> {
+    fn new(cluster: &'c Cluster, has_log: bool) -> Commands<'c> {
+        Commands { cluster, has_log, last_command: 100, slow_services: Vec::new() }
+    }
+
+    fn next_command(&mut self) -> Value {
+        self.last_command += 1;
+        Value::Number(self.last_command)
+    }
+
+    /// Gives the server commands, one after the other or each from its own thread. Returns whether
+    /// it accepted any.
+    fn give(&mut self, server: ServerId, count: u32, is_concurrent: bool) -> bool {
+        let (cluster, commands) = (self.cluster, (0..count).map(|_| self.next_command()));
+        let start = |command: Value| cluster.start_command(server, &command).is_some();
+        let accepted: Vec<bool> = match is_concurrent {
+            false => commands.map(start).collect(),
+            true => thread::scope(|scope| {
+                let threads: Vec<_> = commands.map(|it| scope.spawn(move || start(it))).collect();
+                threads.into_iter().map(|thread| thread.join().unwrap_or(false)).collect()
+            }),
+        };
+        accepted.contains(&true)
+    }
+
+    /// Ends the slowness of the services, and waits until this many servers apply a new command.
+    fn agree(&mut self, servers: usize, stage: &Stage) -> raft::Index {
+        for server in std::mem::take(&mut self.slow_services) {
+            self.cluster.set_slow_service(server, Slow::default());
+        }
+        self.cluster.agree_within(self.next_command(), servers, Retry::Yes, stage.progress_limit())
+    }
+
+    /// Waits until a connected server leads, and all connected servers are in its term.
+    fn await_leader(&self, stage: &mut Stage) {
+        let (cluster, since, limit) = (self.cluster, world::elapsed(), stage.progress_limit());
+        let connected = || cluster.servers().filter(|server| cluster.is_connected(*server));
+        let is_settled = |_: &Stage| {
+            let term = connected().find_map(|server| cluster.led_by(server));
+            term.is_some() && connected().all(|server| cluster.term_of(server) == term)
+        };
+        if !stage.wait_until(limit, is_settled) {
+            let failure = failure!(
+                NoLeader,
+                "expected one leader and one term among the connected servers within {limit:.0?}"
+            );
+            cluster.fail_since(since, failure);
+        }
+        step!(CheckHeld, "all connected servers follow one leader");
+    }
+}
+
+impl Workload for Commands<'_> {
+    fn groups(&self) -> Vec<ServerGroup> {
+        vec![self.cluster.server_group().clone()]
+    }
+
+    fn play(&mut self, step: &Step, stage: &Stage) -> bool {
+        let (Step::Give { server: role, .. }
+        | Step::GiveAtOnce { server: role, .. }
+        | Step::Snapshot { server: role, .. }
+        | Step::SlowService { server: role, .. }) = *step
+        else {
+            return false;
+        };
+        let mut has_effect = false;
+        for server in stage.servers(role).into_iter().map(ServerId) {
+            has_effect |= match *step {
+                Step::Give { commands, .. } => self.give(server, commands.0, false),
+                Step::GiveAtOnce { commands, .. } => self.give(server, commands.0, true),
+                Step::Snapshot { interval, .. } => {
+                    let snapshots = Snapshots { interval: interval.0.into(), offset: 0 };
+                    self.cluster.set_snapshots(server, snapshots);
+                    true
+                }
+                Step::SlowService { span, .. } => {
+                    let slow = Slow { one_in: 2, longest: stage.duration(span) };
+                    self.cluster.set_slow_service(server, slow);
+                    self.slow_services.push(server);
+                    true
+                }
+                _ => false,
+            };
+        }
+        has_effect
+    }
+
+    fn check_progress(&mut self, stage: &mut Stage) {
+        if !self.has_log {
+            return self.await_leader(stage);
+        }
+        let cluster = self.cluster;
+        self.agree(cluster.servers().filter(|it| cluster.is_connected(*it)).count(), stage);
+    }
+}
