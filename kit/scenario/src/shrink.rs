@@ -1,15 +1,18 @@
 //! Makes a failing scenario shorter and simpler while it fails in the same way.
 //!
-//! Whether a scenario fails depends on the seed. A change is accepted if the scenario then fails
-//! with one of a few seeds that it has not met before. Until that has happened once, the seed of
-//! the original failure counts too. So a scenario does not shrink into one that needs a lucky seed,
-//! unless it needed one from the beginning.
+//! Whether a scenario fails depends on the seed. A changed scenario plays a few rounds, each with
+//! seeds that it has not met before, until it survives one. It is accepted if it failed as many
+//! rounds as the best scenario. Until any round has failed, the seed of the original failure counts
+//! too. So a scenario does not shrink into one that needs a lucky seed, unless it needed one from
+//! the beginning.
 
 use crate::{Role, Scenario};
 use std::ops::Range;
 
-/// How many new seeds a changed scenario gets to fail.
-const SEEDS_PER_CHANGE: u64 = 12;
+/// How many new seeds a changed scenario gets to fail a round.
+const SEEDS_PER_ROUND: u64 = 12;
+
+const MAX_ROUNDS: u32 = 2;
 
 /// The result of playing a scenario with some seeds.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -28,7 +31,7 @@ pub fn shrink(
     seed: u64,
     play: impl FnMut(&Scenario, Range<u64>) -> Trial,
 ) -> (Scenario, u64) {
-    let mut search = Search { best: scenario, seed, next_seed: 0, is_robust: false, play };
+    let mut search = Search { best: scenario, seed, next_seed: 0, failed_rounds: 0, play };
     // `None` means that the caller has stopped the search.
     let _ = search.run();
     (search.best, search.seed)
@@ -39,8 +42,8 @@ struct Search<P> {
     /// A seed with which `best` fails.
     seed: u64,
     next_seed: u64,
-    /// Whether a new seed has failed.
-    is_robust: bool,
+    /// How many rounds `best` has failed.
+    failed_rounds: u32,
     play: P,
 }
 
@@ -93,19 +96,31 @@ impl<P: FnMut(&Scenario, Range<u64>) -> Trial> Search<P> {
         if scenario == self.best || !scenario.is_playable() {
             return Some(false);
         }
-        let new_seeds = self.next_seed..self.next_seed + SEEDS_PER_CHANGE;
-        self.next_seed = new_seeds.end;
-        let mut trial = (self.play)(&scenario, new_seeds);
-        self.is_robust |= matches!(trial, Trial::FailedAlike(_));
-        if trial == Trial::Survived && !self.is_robust {
-            trial = (self.play)(&scenario, self.seed..self.seed.saturating_add(1));
+        let (mut failed_rounds, mut failing_seed) = (0, None);
+        while failed_rounds < MAX_ROUNDS {
+            let new_seeds = self.next_seed..self.next_seed + SEEDS_PER_ROUND;
+            self.next_seed = new_seeds.end;
+            let Some(seed) = self.find_failing_seed(&scenario, new_seeds)? else { break };
+            (failed_rounds, failing_seed) = (failed_rounds + 1, Some(seed));
         }
-        match trial {
-            Trial::FailedAlike(seed) => (self.best, self.seed) = (scenario, seed),
-            Trial::Survived => return Some(false),
-            Trial::Stopped => return None,
+        if failed_rounds < self.failed_rounds {
+            return Some(false);
         }
+        let original = self.seed..self.seed.saturating_add(1);
+        if failing_seed.is_none() {
+            failing_seed = self.find_failing_seed(&scenario, original)?;
+        }
+        let Some(seed) = failing_seed else { return Some(false) };
+        (self.best, self.seed, self.failed_rounds) = (scenario, seed, failed_rounds);
         Some(true)
+    }
+
+    fn find_failing_seed(&mut self, scenario: &Scenario, seeds: Range<u64>) -> Option<Option<u64>> {
+        match (self.play)(scenario, seeds) {
+            Trial::FailedAlike(seed) => Some(Some(seed)),
+            Trial::Survived => Some(None),
+            Trial::Stopped => None,
+        }
     }
 }
 
