@@ -14,9 +14,10 @@ RUN = $(if $(IS_BUILT),$(START) --quiet,CARGO='$(CARGO)' sh kit/lab/needs.sh && 
 GIVEN = $(foreach name,$(.VARIABLES),$(if $(findstring command,$(origin $(name))),'$(name)'))
 FORWARD = $(RUN) make '$@' $(GIVEN)
 
-COMMANDS = next hint list linear events log picture merge replay shrink cluster chaos book upgrade
+COMMANDS = next hint list linear events log picture merge replay shrink keep cluster chaos book \
+	upgrade
 # These commands take a part or a lab, as in `make test-2A`.
-OF_PARTS = test sim stress watch tasks
+OF_PARTS = test sim stress hunt watch tasks
 
 .PHONY: help clean force tests docs $(COMMANDS) $(OF_PARTS)
 
@@ -30,6 +31,7 @@ test-%: force ; @$(call FORWARD,lab)
 sim-%: force ; @$(call FORWARD,lab)
 beyond-%: force ; @$(call FORWARD,lab)
 stress-%: force ; @$(call FORWARD,lab)
+hunt-%: force ; @$(call FORWARD,lab)
 watch-%: force ; @$(call FORWARD,lab)
 tasks-%: force ; @$(call FORWARD,lab)
 

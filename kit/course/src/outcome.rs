@@ -110,6 +110,19 @@ pub struct Simulated {
     /// no facts.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reached: Option<Reached>,
+    /// How far a hunt played its scenario. `None` in other tests.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub playback: Option<Playback>,
+}
+
+/// What happened to the steps of a hunt's scenario in one run. Steps are numbered from 1.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+pub struct Playback {
+    /// Which server plays which letter: `A is S2, B is S0`.
+    pub roles: String,
+    /// The last step that began. The final `settle` has the number after the last step.
+    pub last_step: usize,
+    pub steps_without_effect: Vec<usize>,
 }
 
 /// A duration as a number of seconds.

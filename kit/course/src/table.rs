@@ -2,6 +2,7 @@
 
 use crate::root;
 use serde::Deserialize;
+use std::path::PathBuf;
 
 const TABLE_FILE: &str = "tests/course.toml";
 
@@ -18,6 +19,9 @@ const BEYOND_PREFIX: &str = "beyond-";
 
 /// The prefix of the names of the hunts.
 const HUNT_PREFIX: &str = "hunt-";
+
+/// The prefix of the names of the parts that consist of a student's scenario files.
+const SCENARIOS_PREFIX: &str = "scenarios-";
 
 /// All parts of the course, in the order in which they are taught.
 #[derive(Debug, Clone, Deserialize)]
@@ -79,6 +83,9 @@ pub struct Test {
     /// Whether a solution that has not reached this part yet may still pass the test.
     #[serde(default)]
     pub may_pass_early: bool,
+    /// The file of a student's scenario. The hunt of the part plays it.
+    #[serde(skip)]
+    pub scenario: Option<PathBuf>,
 }
 
 impl Course {
@@ -115,7 +122,37 @@ impl Course {
     }
 
     pub fn beyond(&self, part: &Part) -> Option<&Part> {
-        self.parts.iter().find(|it| it.is_beyond() && !it.is_hunt() && it.in_course() == part.name)
+        self.companion(BEYOND_PREFIX, part)
+    }
+
+    /// The hunt of a part of the course.
+    pub fn hunt(&self, part: &Part) -> Option<&Part> {
+        self.companion(HUNT_PREFIX, part)
+    }
+
+    /// The student's scenarios for a part of the course, if any were added.
+    pub fn scenarios(&self, part: &Part) -> Option<&Part> {
+        self.companion(SCENARIOS_PREFIX, part)
+    }
+
+    fn companion(&self, prefix: &str, part: &Part) -> Option<&Part> {
+        self.parts.iter().find(|it| it.name.strip_prefix(prefix) == Some(&part.name))
+    }
+
+    /// Adds scenario files as the tests of a part such as "scenarios-2C". Each file comes after its
+    /// test's name. Does nothing without files, or if the part has no hunt.
+    pub fn add_scenarios(&mut self, part: &str, files: Vec<(String, PathBuf)>) {
+        let hunt = self.parts.iter().find(|it| it.is_hunt() && it.in_course() == part);
+        let Some(hunt) = hunt.filter(|_| !files.is_empty()) else { return };
+        let test = |(name, file)| Test {
+            title: format!("{name}.txt"),
+            name,
+            scenario: Some(file),
+            ..hunt.tests[0].clone()
+        };
+        let (name, title) = (format!("{SCENARIOS_PREFIX}{part}"), String::from("your scenarios"));
+        let tests = files.into_iter().map(test).collect();
+        self.parts.push(Part { name, title, tests, ..hunt.clone() });
     }
 
     pub fn test(&self, name: &str) -> Option<(&Part, &Test)> {
@@ -143,7 +180,7 @@ impl Part {
     /// The name of the part itself or, if it goes beyond the course, of the part that it extends:
     /// "2A" for "beyond-2A".
     pub fn in_course(&self) -> &str {
-        [BEYOND_PREFIX, HUNT_PREFIX]
+        [BEYOND_PREFIX, HUNT_PREFIX, SCENARIOS_PREFIX]
             .iter()
             .find_map(|it| self.name.strip_prefix(it))
             .unwrap_or(&self.name)
@@ -159,14 +196,28 @@ impl Part {
         without_letter(&self.name)
     }
 
-    /// Whether the part goes beyond the course. Students do not have to do it.
+    /// Whether the part goes beyond the course, as the hunts and the student's scenarios do too.
+    /// Students do not have to do it.
     pub fn is_beyond(&self) -> bool {
-        self.name.starts_with(BEYOND_PREFIX) || self.is_hunt()
+        self.name != self.in_course()
     }
 
     /// Whether the part consists of one test that generates its scenario from the seed.
     pub fn is_hunt(&self) -> bool {
         self.name.starts_with(HUNT_PREFIX)
+    }
+
+    /// Whether the part is a hunt, or consists of scenario files.
+    pub fn plays_scenarios(&self) -> bool {
+        self.is_hunt() || self.name.starts_with(SCENARIOS_PREFIX)
+    }
+
+    /// The name of the `#[test]` function that runs a test of this part.
+    pub fn function_of(&self, test: &Test) -> String {
+        match test.scenario {
+            Some(_) => format!("hunt_{}", self.in_course().to_lowercase()),
+            None => test.name.clone(),
+        }
     }
 
     /// The points for the whole part: the sum of its tests' points.

@@ -22,6 +22,7 @@ const LOG_FILE: &str = "LAB_LOG_FILE";
 const SEED: &str = "LAB_SEED";
 const SEEDS: &str = "LAB_SEEDS";
 const ONLY_LAST: &str = "LAB_LAST";
+const UNTIL_FAILURE: &str = "LAB_UNTIL_FAILURE";
 const TRACE: &str = "LAB_TRACE";
 const TIME_LIMIT: &str = "LAB_TIME_LIMIT";
 const MEMORY: &str = "LAB_MEMORY_MIB";
@@ -70,6 +71,8 @@ pub struct TestRequest {
     /// `LAB_LAST`: whether only the last seed is of interest. If so, only that seed is logged, and
     /// this process simulates all seeds instead of leaving some to another process.
     pub only_last: bool,
+    /// `LAB_UNTIL_FAILURE`: whether the process ends after the first seed that does not pass.
+    pub until_failure: bool,
     /// `LAB_TRACE`: the file for every event of the last seed.
     pub trace: Option<PathBuf>,
     /// `LAB_CHOICES`: the file for the choices of the last seed's schedule.
@@ -180,6 +183,7 @@ impl TestRequest {
             (SEED, text(seed)),
             (SEEDS, text(seeds)),
             (ONLY_LAST, flag(self.only_last)),
+            (UNTIL_FAILURE, flag(self.until_failure)),
             (RULES, self.rules_required.then(|| OsString::from(RULES_REQUIRED))),
             (EVENTS, flag(self.events)),
         ];
@@ -248,6 +252,7 @@ impl<V: Fn(&str) -> Option<OsString>> VariableReader<V> {
                 seeds: self.seeds(mode).or(from_user.seeds),
                 result: self.path(RESULT),
                 only_last: self.raw(ONLY_LAST).is_some(),
+                until_failure: self.raw(UNTIL_FAILURE).is_some(),
                 trace: self.path(TRACE),
                 choices: self.path(CHOICES),
                 follow: self.path(FOLLOW),

@@ -91,7 +91,8 @@ pub mod sources {
     pub fn check_against_table(package: &str, binaries: &[(&str, &str)]) {
         let course = course::Course::load();
         let mut listed: BTreeMap<&str, BTreeSet<&str>> = BTreeMap::new();
-        for part in course.parts.iter().filter(|part| part.package == package) {
+        // The scenario files that call this function contain no hunt.
+        for part in course.parts.iter().filter(|part| part.package == package && !part.is_hunt()) {
             let names = part.tests.iter().map(|test| test.name.as_str());
             listed.entry(&part.binary).or_default().extend(names);
         }

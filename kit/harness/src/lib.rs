@@ -50,6 +50,8 @@ pub use events::Events;
 pub use failing::fail_early;
 pub use network::{NetworkMode, random_text};
 pub use rules::{Rule, Violation};
+#[doc(hidden)]
+pub use run_context::record_playback;
 pub use running::{Running, Service, serve_state};
 pub use server_life::{Promise, ServerLife};
 pub use server_registry::{Poll, ServerRegistry};

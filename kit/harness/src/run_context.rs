@@ -7,10 +7,10 @@
 use crate::events::Recording;
 use crate::failing::Findings;
 use crate::graded::ScenarioResult;
-use course::Reached;
+use course::{Playback, Reached};
 use labrt::time::Duration;
 use labrt::world::{self, FailureClues};
-use std::sync::{Arc, Mutex, OnceLock};
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use trace::EventKind;
 
 /// The locks are std's, because the context is also used outside its world.
@@ -25,6 +25,8 @@ pub(crate) struct RunContext {
     /// The situations that the run reached: `None` before a cluster has been watched to its end,
     /// and `Some(None)` if they are unknown, because some messages report no facts.
     pub(crate) reached: Mutex<Option<Option<Reached>>>,
+    /// How far a hunt has played its scenario.
+    pub(crate) playback: Mutex<Option<Playback>>,
     /// The milestones of the run, if they are wanted.
     pub(crate) milestones: Option<Arc<Mutex<Vec<EventKind>>>>,
     /// When the last check passed, as the time since the world began, and the scenario's result.
@@ -33,7 +35,18 @@ pub(crate) struct RunContext {
     pub(crate) clues: OnceLock<Arc<OnceLock<FailureClues>>>,
 }
 
+/// Changes the record of how far a hunt has played its scenario.
+#[doc(hidden)]
+pub fn record_playback(change: impl FnOnce(&mut Playback)) {
+    let context = RunContext::current();
+    change(context.playback.lock().unwrap_or_else(PoisonError::into_inner).get_or_insert_default());
+}
+
 impl RunContext {
+    pub(crate) fn take_playback(&self) -> Option<Playback> {
+        self.playback.lock().unwrap_or_else(PoisonError::into_inner).take()
+    }
+
     /// The context of the calling thread's world. A world without one gets an empty context.
     pub(crate) fn current() -> Arc<RunContext> {
         world::context(Arc::default)

@@ -63,7 +63,7 @@ fn sibling(log: &Path, name: &str) -> PathBuf {
 #[test]
 fn persistence_is_asked_for_from_2c_on_and_beyond_that() {
     for part in Course::load().parts {
-        let before = ["2A", "2B", "beyond-2A", "beyond-2B"].contains(&part.name.as_str());
+        let before = part.name.ends_with("2A") || part.name.ends_with("2B");
         assert_eq!(asks_for_persistence(Some(&part)), !before, "{}", part.name);
     }
     assert!(asks_for_persistence(None), "a test that the course does not list");

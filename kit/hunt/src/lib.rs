@@ -24,7 +24,7 @@ pub use generator::generate;
 pub use scenario;
 pub use stage::Stage;
 
-use harness::{ServerGroup, failure, note, step};
+use harness::{ServerGroup, failure, record_playback, step};
 use labrt::world;
 use scenario::{Part, Scenario, Step};
 use std::fs;
@@ -80,17 +80,17 @@ pub fn scenario_for(part: &str) -> Scenario {
 pub fn play(scenario: &Scenario, workload: &mut dyn Workload) {
     let mut stage = Stage::new(scenario, workload.groups());
     step!("step 1: {}; {}", scenario.steps[0], stage.describe_roles());
+    record_playback(|it| (it.roles, it.last_step) = (stage.describe_roles(), 1));
     for (step, number) in scenario.steps.iter().zip(1..).skip(1) {
         step!("step {number}: {step}");
+        record_playback(|it| it.last_step = number);
         let has_happened = !stage.is_time_up() && stage.play(step, workload);
         if !has_happened {
             step!("step {number} had no effect");
-            // Many of the generated steps have no effect, and nobody relies on them.
-            if harness::scenario_file().is_some() {
-                note(format!("step {number} had no effect: {step}"));
-            }
+            record_playback(|it| it.steps_without_effect.push(number));
         }
     }
     step!("after the last step: settle");
+    record_playback(|it| it.last_step += 1);
     stage.play(&Step::Settle {}, workload);
 }

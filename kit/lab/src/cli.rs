@@ -25,6 +25,9 @@ pub enum Command {
     Replay(TestArguments),
     Shrink(TestArguments),
     Stress(StressArguments),
+    Hunt(StressArguments),
+    /// Keeps the last shrunk scenario under this name.
+    Keep(String),
     /// Merges the records of several stress runs. The result is written to the second path, if
     /// there is one.
     Merge(Vec<PathBuf>, Option<PathBuf>),
@@ -48,6 +51,19 @@ pub enum Command {
     Help,
     HelpPage(&'static str),
     Version,
+}
+
+impl Command {
+    /// The words that select the tests to run.
+    pub fn selectors(&self) -> &[String] {
+        match self {
+            Command::Test(tests) | Command::Replay(tests) | Command::Shrink(tests) => {
+                &tests.selectors
+            }
+            Command::Stress(stress) => &stress.tests.selectors,
+            _ => &[],
+        }
+    }
 }
 
 /// Says in a sentence what is wrong with the command line.
@@ -80,6 +96,11 @@ pub fn parse(words: impl IntoIterator<Item = OsString>) -> Result<Command, Usage
         Some("replay") => arguments::simulated(read(Some(Subcommand::Test))?).map(Command::Replay),
         Some("shrink") => arguments::simulated(read(Some(Subcommand::Test))?).map(Command::Shrink),
         Some("stress") => stress::stress(read(Some(Subcommand::Stress))?).map(Command::Stress),
+        Some("hunt") => stress::hunt(read(Some(Subcommand::Hunt))?).map(Command::Hunt),
+        Some("keep") => match read(None)?.words()?.as_slice() {
+            [name] => Ok(Command::Keep(name.clone())),
+            _ => usage_error("keep needs one name, as in make keep NAME=late-request"),
+        },
         Some("merge") => stress::merge(read(Some(Subcommand::Merge))?),
         Some("watch") => {
             let parsed = read(Some(Subcommand::Watch))?;

@@ -149,7 +149,7 @@ fn each_page_has_the_same_valid_ids_in_both_languages() {
             || course.test(id).is_some()
             || id.strip_prefix("panic:").is_some_and(|path| workspace().join(path).is_file())
     };
-    for part in &course.parts {
+    for part in course.parts.iter().filter(|part| !part.is_hunt()) {
         let [english, chinese] = [Language::English, Language::Chinese].map(|language| {
             let page = Page::translated(part, language).expect("the guide has a page");
             for test in &part.tests {

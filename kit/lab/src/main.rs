@@ -1,5 +1,6 @@
 //! `lab` runs the course's graded tests: `lab test 2A`, `lab replay`, `lab shrink`, `lab stress`,
 //! `lab merge`, `lab list`. `lab next`, `lab tasks` and `lab hint` tell students what to do next.
+//! `lab hunt` looks for a generated scenario that fails, and `lab keep` makes it a test.
 //! `lab linear` starts the checker of recorded histories. `lab events` checks a recorded stream of
 //! events against the rules, `lab log` prints it in columns, and `lab picture` draws it for the
 //! browser. The Makefile forwards its targets to these commands ([`cli::words`]).
@@ -32,6 +33,7 @@ mod events;
 mod exit;
 mod guide;
 mod hint;
+mod hunt;
 mod kept_runs;
 mod log;
 mod log_topics;
@@ -45,6 +47,7 @@ mod report;
 mod run;
 #[cfg(test)]
 mod sample;
+mod scenario_files;
 mod select;
 mod session;
 mod shrink;
@@ -79,7 +82,12 @@ fn run_command_line() -> Result<Exit, CommandError> {
     let command = cli::parse(cli::words()?);
     let help = "`make help` or `cargo lab help` lists the commands and options";
     let command = command.map_err(|wrong| format!("{wrong}\n{help}"))?;
-    let course = Course::try_load().map_err(CommandError::kit_fault)?;
+    let mut course = Course::try_load().map_err(CommandError::kit_fault)?;
+    let invalid = scenario_files::add_to(&mut course, course::root());
+    // A file with the name of a graded test must not keep that test from running.
+    let mut unknown = command.selectors().to_vec();
+    unknown.retain(|word| course.test(word).is_none() && course.parts_named(word).is_empty());
+    scenario_files::refuse_named(&invalid, &unknown)?;
     let text = match command {
         Command::Help => cli::overview(),
         Command::HelpPage(command) => cli::page(command),
@@ -90,14 +98,16 @@ fn run_command_line() -> Result<Exit, CommandError> {
         Command::Book => book::book()?,
         Command::Upgrade => upgrade::upgrade(course::root())?,
         Command::Hint(words, level) => hint::of(&course, &words, level)?,
-        Command::Picture(path) => picture::picture(path)?,
+        Command::Picture(path) => picture::picture(&course, path)?,
+        Command::Keep(name) => scenario_files::keep(&course, &name, course::root())?,
         Command::Events(file, Some(viewer)) => events::export(&file, viewer)?,
         Command::Events(file, None) => return events::events(&file),
         Command::Watch(words, part) => return watch::watch(&course, &words, part.as_deref()),
         Command::Linear(words) => return other_programs::linear(&words),
         Command::Cluster(words) => return other_programs::cluster(&words),
         Command::Log(arguments) => return log::log(&arguments),
-        Command::Test(arguments) => return test::test(&course, &arguments),
+        Command::Test(arguments) => return test::test(&course, &arguments, &invalid),
+        Command::Hunt(arguments) => return hunt::hunt(&course, &arguments),
         Command::Replay(arguments) => return replay::replay(&course, &arguments),
         Command::Stress(arguments) => return stress::stress(&course, &arguments),
         Command::Merge(files, json) => return merge::merge(&files, json.as_deref()),

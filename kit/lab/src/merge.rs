@@ -1,5 +1,5 @@
-//! `lab merge`: merges the results of `lab stress` from several machines, each of which ran one
-//! share, and lists the missing shares.
+//! `lab merge`: merges the results of `lab stress` or `lab hunt` from several machines, each of
+//! which ran one share, and lists the missing shares.
 
 use crate::exit::{CommandError, Exit};
 use crate::report::color::Colors;
@@ -9,6 +9,7 @@ use crate::report::table::table;
 use crate::report::{stress as report, terminal};
 use crate::run::results::{Results, RunSetup, TestResults};
 use crate::run::share::RunShare;
+use crate::text::printable;
 use course::Mode;
 use std::path::{Path, PathBuf};
 
@@ -24,7 +25,11 @@ pub fn merge(files: &[PathBuf], json: Option<&Path>) -> Result<Exit, CommandErro
     let unfinished = unfinished_share_lines(&whole);
     let exit = if unfinished.is_empty() { whole.exit_by_failures() } else { Exit::KitFault };
     let table = table(&whole.tests, colors, terminal::width());
-    let mut text = table + "\n" + &report::final_summary(&whole, exit, colors);
+    let failures = whole.tests.iter().flat_map(|test| &test.failures);
+    let scenarios = failures.filter_map(|it| it.shortest.scenario.as_ref());
+    let lines = scenarios.flat_map(|scenario| [""].into_iter().chain(scenario.text.lines()));
+    let scenarios: String = lines.map(|line| format!("{}\n", printable(line))).collect();
+    let mut text = table + &scenarios + "\n" + &report::final_summary(&whole, exit, colors);
     unfinished.iter().for_each(|line| text += &format!("{line}\n"));
     Console::open().print(&text);
     Ok(exit)
@@ -64,7 +69,7 @@ fn merge_all<'c>(shares: Vec<(&Path, Results<'c>)>) -> Result<Results<'c>, Strin
 /// Describes the first difference that prevents two results from being merged.
 fn first_mismatch(one: &Results, other: &Results) -> Option<String> {
     let facts = |results: &Results| {
-        let RunSetup { kit_version, code, settings, runs, .. } = &results.setup;
+        let RunSetup { kit_version, code, settings, runs, hunt_from, .. } = &results.setup;
         let tests = results.tests.iter().map(|test| format!("{} ({})", test.name, test.mode));
         [
             ("versions of the kit", kit_version.clone()),
@@ -72,6 +77,7 @@ fn first_mismatch(one: &Results, other: &Results) -> Option<String> {
             ("settings", settings.join(" ")),
             ("tests", tests.collect::<Vec<_>>().join(" ")),
             ("numbers of runs (N)", runs.map_or("unlimited".into(), |runs| runs.to_string())),
+            ("first seeds (SEED)", hunt_from.map_or("none".into(), |seed| seed.to_string())),
             ("numbers of shares", results.share.of.to_string()),
         ]
     };
@@ -82,10 +88,18 @@ fn first_mismatch(one: &Results, other: &Results) -> Option<String> {
 
 /// Returns a line for each unfinished share, with the command that finishes it.
 fn unfinished_share_lines(whole: &Results) -> Vec<String> {
-    let RunSetup { asked, runs, settings, .. } = &whole.setup;
+    let RunSetup { asked, runs, settings, hunt_from, .. } = &whole.setup;
+    // A hunt ends at its first failure, whatever the other shares find.
+    if whole.is_hunt() && whole.exit_by_failures() != Exit::Passed {
+        return Vec::new();
+    }
+    let (command, seed) = match hunt_from {
+        Some(seed) => ("hunt", format!(" SEED={seed}")),
+        None => ("stress", String::new()),
+    };
     // If the number of runs is unlimited, a share is missing only if it has no run at all.
     let is_unfinished = |share: &RunShare| {
-        let part = share.run_numbers(runs.unwrap_or(u32::MAX));
+        let part = whole.run_numbers_of(*share);
         let mut tests = whole.tests.iter().filter(|test| !test.given_up);
         let is_missing = |test: &TestResults| test.done.gaps_within(part.clone());
         match runs {
@@ -103,8 +117,8 @@ fn unfinished_share_lines(whole: &Results) -> Vec<String> {
     let line = |share| {
         let asked = asked.join(" ");
         format!(
-            "share {share} is missing or unfinished: make stress TEST=\"{asked}\"{number}{mode}\
-             {settings} SHARD={share} JSON=file"
+            "share {share} is missing or unfinished: make {command} TEST=\"{asked}\"{number}{seed}\
+             {mode}{settings} SHARD={share} JSON=file"
         )
     };
     let mut lines: Vec<String> =

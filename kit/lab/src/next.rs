@@ -43,7 +43,27 @@ fn overview(course: &Course, progress: &Progress, open: &[Task]) -> String {
         let count = format!("{passed}/{} tests", part.tests.len());
         text += &format!("{}  {:<width$}  {count:>11}\n", part.name, part.title);
     }
-    format!("{text}\n{}", step(course, progress, open))
+    let hunt = hunting_step(course, progress, open).unwrap_or_default();
+    format!("{text}\n{}{hunt}", step(course, progress, open))
+}
+
+/// Describes the first failure of a hunt or of a student's scenario among the finished parts.
+/// Without one, suggests the hunt of the last finished part, unless it has passed.
+fn hunting_step(course: &Course, progress: &Progress, open: &[Task]) -> Option<String> {
+    let of_course = course.parts.iter().filter(|part| !part.is_beyond());
+    let done: Vec<&Part> =
+        of_course.filter(|part| next_step_in(part, progress, open).is_none()).collect();
+    let played = done.iter().flat_map(|part| [course.scenarios(part), course.hunt(part)]);
+    let advice =
+        played.flatten().find_map(|part| failure_advice(part, progress)).or_else(|| {
+            let hunt =
+                course.hunt(done.last()?).filter(|hunt| count_passed(hunt, progress) == 0)?;
+            Some(format_advice(
+                &format!("look for bugs that the tests of {} miss", hunt.in_course()),
+                &[(&format!("make {}", hunt.name), "invents scenarios"), ("docs/hunt.md", "")],
+            ))
+        })?;
+    Some(advice.replacen("next", "also", 1))
 }
 
 fn count_passed(part: &Part, progress: &Progress) -> usize {
@@ -55,7 +75,7 @@ fn count_passed(part: &Part, progress: &Progress) -> usize {
 /// the parts beyond the course.
 fn step(course: &Course, progress: &Progress, open: &[Task]) -> String {
     let of_course = course.parts.iter().filter(|part| !part.is_beyond());
-    let beyond = course.parts.iter().filter(|part| part.is_beyond());
+    let beyond = course.parts.iter().filter(|part| part.is_beyond() && !part.plays_scenarios());
     let step = of_course.chain(beyond).find_map(|part| next_step_in(part, progress, open));
     step.unwrap_or_else(|| {
         format_advice(
@@ -86,22 +106,25 @@ fn next_step_in(part: &Part, progress: &Progress, open: &[Task]) -> Option<Strin
             ],
         ));
     }
-    let failed = part.tests.iter().find_map(|test| match progress.of(&test.name) {
+    let start = || {
+        format_advice(&format!("{name}, {}", part.title), &[(&run, "runs its tests"), (&page, "")])
+    };
+    failure_advice(part, progress).or_else(|| (!is_done).then(start))
+}
+
+/// Describes the first test of a part that failed last time.
+fn failure_advice(part: &Part, progress: &Progress) -> Option<String> {
+    let (test, what, again) = part.tests.iter().find_map(|test| match progress.of(&test.name) {
         Some(Last::Failed { what, again, .. }) => Some((&test.name, what, again)),
         _ => None,
-    });
-    if let Some((test, what, again)) = failed {
-        return Some(format_advice(
-            &format!("fix {test} ({})", printable(what)),
-            &[
-                (again, "reproduces the failure"),
-                (&format!("make hint TEST={test}"), "shows what the guide says about it"),
-            ],
-        ));
-    }
-    (!is_done).then(|| {
-        format_advice(&format!("{name}, {}", part.title), &[(&run, "runs its tests"), (&page, "")])
-    })
+    })?;
+    Some(format_advice(
+        &format!("fix {test} ({})", printable(what)),
+        &[
+            (again, "reproduces the failure"),
+            (&format!("make hint TEST={test}"), "shows what the guide says about it"),
+        ],
+    ))
 }
 
 /// Formats a sentence, followed by commands or pages and what each is for.

@@ -41,6 +41,13 @@ pub enum Last {
     },
 }
 
+impl Last {
+    /// `again` is the command that reproduces the run.
+    pub fn failed(run: &Run, again: String) -> Last {
+        Last::Failed { what: run.in_brief(), cause: Some(Box::new(run.failure_cause())), again }
+    }
+}
+
 impl Progress {
     /// Reads the stored progress. If there is no file, no test has run yet.
     pub fn kept() -> Progress {
@@ -61,13 +68,19 @@ impl Progress {
                 RunVerdict::Pass => Last::Passed,
                 RunVerdict::Fail | RunVerdict::Undecided => {
                     let Some(run) = failures::first(slice::from_ref(test)) else { continue };
-                    let (what, cause) = (run.in_brief(), Some(Box::new(run.failure_cause())));
-                    Last::Failed { what, cause, again: command_to_reproduce(test.selected(), run) }
+                    Last::failed(run, command_to_reproduce(test.selected(), run))
                 }
                 _ => continue,
             };
             progress.tests.insert(test.selected().test.name.clone(), last);
         }
+        progress.write(folder);
+    }
+
+    /// Stores the result of one test.
+    pub fn set(folder: &Path, test: &str, last: Last) {
+        let mut progress = Progress::read(folder);
+        progress.tests.insert(test.to_owned(), last);
         progress.write(folder);
     }
 

@@ -10,7 +10,7 @@ use crate::report::color::Colors;
 use crate::report::console::Console;
 use crate::report::failure::Failure;
 use crate::report::json::{TestReportJson, open_json};
-use crate::report::{one_run, terminal};
+use crate::report::{one_run, steps, terminal};
 use crate::run::artifacts::{CHOICES_FILE, OUTCOME_FILE, RunFiles, RunId};
 use crate::run::profile::Profile;
 use crate::run::results::Results;
@@ -52,11 +52,13 @@ pub fn replay(course: &Course, arguments: &TestArguments) -> Result<Exit, Comman
         let (selectors, seed, keep) = (vec![name], Some(seed), true);
         let mut arguments = TestArguments { selectors, seed, keep, ..arguments.clone() };
         arguments.request.mode = Mode::Os;
-        return test(course, &arguments);
+        return test(course, &arguments, &[]);
     }
     let (arguments, shrunk_from) = &with_choices(course, arguments.clone())?;
     let tests = select(course, &arguments.selectors)?;
     let (seeds, check) = (arguments.request.seeds, arguments.check_determinism);
+    // A scenario file describes its run, so any seed will do.
+    let seeds = seeds.or_else(|| tests.first()?.test.scenario.as_ref().map(|_| Seeds::one(0)));
     let ([selected], Some(seeds), false) = (tests.as_slice(), seeds, check) else {
         return Err(String::from(USAGE_MESSAGE).into());
     };
@@ -66,6 +68,7 @@ pub fn replay(course: &Course, arguments: &TestArguments) -> Result<Exit, Comman
     let mut results = Results::new(&session.tests, Mode::Sim, 1);
     let replay = Replay { session: &session, selected, seeds, shrunk_from: *shrunk_from };
     let text = replay.run(&mut results)?;
+    let text = text + &steps::steps_without_effect(&results);
     let exit = results.exit(session.interrupt.signal());
     Console::open().print(&text);
     if let Some(json) = json {
@@ -172,6 +175,13 @@ fn with_choices(
     let simulation = header.simulation()?;
     arguments.request.simulation = simulation.on_backend_of(&arguments.request.simulation);
     arguments.request.mode = Mode::Sim;
+    // The seed alone does not generate a scenario that a hunt has shrunk.
+    let is_hunt = course.test(&header.test).is_some_and(|(part, _)| part.is_hunt());
+    if is_hunt && header.shrunk_from.is_some() {
+        let scenario = file.with_file_name(scenario::FILE_NAME);
+        let missing = |error| format!("cannot read {}: {error}", scenario.display());
+        arguments.request.scenario = Some(scenario.canonicalize().map_err(missing)?);
+    }
     arguments.selectors = vec![header.test];
     arguments.request.seeds = Some(Seeds::one(header.seed));
     // The path must be absolute, because the process that reads the file runs in another directory.

@@ -39,7 +39,10 @@ pub fn check_all_in_part(
     tests: &[SelectedTest],
 ) -> Result<(), CommandError> {
     let parts = course.parts_named(part);
-    let is_of_other = |it: &&SelectedTest| !parts.iter().any(|part| part.name == it.part.name);
+    let is_of_other = |it: &&SelectedTest| {
+        let name = if it.test.scenario.is_some() { it.part.in_course() } else { &it.part.name };
+        !parts.iter().any(|part| [name, &it.part.name].contains(&part.name.as_str()))
+    };
     match tests.iter().find(is_of_other) {
         None => Ok(()),
         Some(SelectedTest { part: its, test }) => {
@@ -120,7 +123,9 @@ fn unknown_word_error(course: &Course, word: Option<&str>) -> CommandError {
     };
     let suggestion = word.and_then(|word| suggestion(course, word));
     let suggestion = suggestion.map(|it| format!("; did you mean {it}?")).unwrap_or_default();
-    let parts = course.part_names().join(" ");
+    let mut parts = course.part_names();
+    parts.retain(|name| !name.starts_with("hunt-"));
+    let parts = parts.join(" ");
     CommandError::from(format!(
         "{problem}{suggestion}\nparts  {parts}\n`make list` shows the tests of each"
     ))

@@ -2,6 +2,7 @@
 //! them.
 
 mod run_loop;
+mod seed_order;
 
 pub use run_loop::{RunEvent, RunLoop};
 
@@ -17,7 +18,7 @@ use crate::run::schedule::default_jobs;
 use crate::run::verdict::TestLimits;
 use crate::select::{SelectedTest, check_all_in_part, runnable_in_processes, select};
 use crate::tasks::workspace;
-use course::{Course, MEMORY_MIB, Mode, Seeds, TIME_LIMIT_SECONDS, TestRequest};
+use course::{Course, MEMORY_MIB, Mode, Part, Seeds, TIME_LIMIT_SECONDS, TestRequest};
 use std::sync::Mutex;
 use std::thread::available_parallelism;
 use std::time::Duration;
@@ -30,7 +31,10 @@ pub fn selected<'c>(
     course: &'c Course,
     arguments: &TestArguments,
 ) -> Result<Vec<SelectedTest<'c>>, CommandError> {
-    let tests = select(course, &arguments.selectors)?;
+    let mut words = arguments.selectors.clone();
+    let kept = parts_with_scenarios(course, arguments).filter_map(|part| course.scenarios(part));
+    words.extend(kept.map(|part| part.name.clone()));
+    let tests = select(course, &words)?;
     if let Some(part) = &arguments.part {
         check_all_in_part(course, part, &tests)?;
     }
@@ -38,6 +42,15 @@ pub fn selected<'c>(
         Mode::Process => runnable_in_processes(tests),
         Mode::Os | Mode::Sim => Ok(tests),
     }
+}
+
+/// Returns the parts whose scenario files run with them.
+pub fn parts_with_scenarios<'c>(
+    course: &'c Course,
+    arguments: &TestArguments,
+) -> impl Iterator<Item = &'c Part> {
+    let words = arguments.selectors.iter().filter(|_| arguments.with_scenarios);
+    words.flat_map(|word| course.parts_named(word)).filter(|part| !part.is_beyond())
 }
 
 /// One invocation of a command that runs tests.

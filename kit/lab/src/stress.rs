@@ -17,6 +17,7 @@ use crate::run::share::RunShare;
 use crate::session::{RunEvent, RunLoop, Session, selected};
 use crate::text::{labelled, short};
 use checkpoint::Checkpoint;
+pub use checkpoint::setup;
 use course::{Course, RunVerdict};
 use rustix::fs::{FlockOperation, flock};
 use rustix::io::Errno;
@@ -25,7 +26,7 @@ use std::path::Path;
 use std::time::Instant;
 
 pub fn stress(course: &Course, arguments: &StressArguments) -> Result<Exit, CommandError> {
-    let StressArguments { tests, modes, time, runs, resume, share } = arguments;
+    let StressArguments { tests, modes, time, runs, resume, share, .. } = arguments;
     let selected = selected(course, tests)?;
     let json = open_json(tests.json.as_deref())?;
     let session = Session::begin(tests, selected)?;
@@ -37,8 +38,7 @@ pub fn stress(course: &Course, arguments: &StressArguments) -> Result<Exit, Comm
     if !resume && *share == RunShare::WHOLE {
         session.remove_kept_runs(&built)?;
     }
-    let mut results =
-        Results::unbounded(&session.tests, modes, checkpoint::setup(arguments)?, *share);
+    let mut results = Results::unbounded(&session.tests, modes, setup(arguments)?, *share);
     let mut checkpoint = Checkpoint::in_folder(&built.artifacts.root, *share);
     if *resume {
         let advice = "to start over, run again without RESUME (--resume)";
@@ -87,7 +87,7 @@ pub fn stress(course: &Course, arguments: &StressArguments) -> Result<Exit, Comm
 
 /// Locks the folder until the result is dropped. Several shares may use the folder at the same
 /// time. Other invocations would write to the same files.
-fn lock_folder(folder: &Path, share: RunShare) -> Result<File, CommandError> {
+pub fn lock_folder(folder: &Path, share: RunShare) -> Result<File, CommandError> {
     let file = File::open(folder)?;
     let lock = match share {
         RunShare::WHOLE => FlockOperation::NonBlockingLockExclusive,
@@ -95,8 +95,8 @@ fn lock_folder(folder: &Path, share: RunShare) -> Result<File, CommandError> {
     };
     match flock(&file, lock) {
         Err(Errno::WOULDBLOCK) => Err(CommandError::from(format!(
-            "another make stress is using {}: stop it, give each run its own SHARD (--shard), or \
-             set a different CARGO_TARGET_DIR",
+            "another make stress or make hunt is using {}: stop it, give each run its own SHARD \
+             (--shard), or set a different CARGO_TARGET_DIR",
             folder.display()
         ))),
         // Some file systems do not support locks.

@@ -7,14 +7,19 @@ use crate::exit::{CommandError, Exit};
 use crate::progress::Progress;
 use crate::report::console::Console;
 use crate::report::json::{TestReportJson, open_json};
-use crate::report::{failures, reached, summary, table, terminal};
+use crate::report::{failures, reached, steps, summary, table, terminal};
 use crate::run::results::Results;
-use crate::session::{BuildOutput, RunLoop, Session, selected};
+use crate::scenario_files::InvalidFile;
+use crate::session::{BuildOutput, RunLoop, Session, parts_with_scenarios, selected};
 use crate::tasks::workspace;
 use crate::text::counted;
 use course::{Course, Mode, ReferenceCoverage};
 
-pub fn test(course: &Course, arguments: &TestArguments) -> Result<Exit, CommandError> {
+pub fn test(
+    course: &Course,
+    arguments: &TestArguments,
+    invalid: &[InvalidFile],
+) -> Result<Exit, CommandError> {
     let tests = selected(course, arguments)?;
     dependencies::warn(&workspace());
     let json = open_json(arguments.json.as_deref())?;
@@ -22,13 +27,33 @@ pub fn test(course: &Course, arguments: &TestArguments) -> Result<Exit, CommandE
     let mut results = Results::new(&session.tests, mode, arguments.runs());
     let ended = session.build(session.profile()).and_then(|built| {
         session.remove_kept_runs(&built)?;
-        Ok(run(course, &session, &built, &mut results))
+        let exit = run(course, &session, &built, &mut results);
+        let is_incomplete = report_invalid_files(course, arguments, invalid);
+        Ok(if is_incomplete && exit == Exit::Passed { Exit::Usage } else { exit })
     });
     if let Some(json) = json {
         let exit = ended.as_ref().map_or_else(|error| error.exit, |exit| *exit);
         json.write(&TestReportJson::new(&results, session.jobs(mode), exit))?;
     }
     ended
+}
+
+/// Names the scenario files that could not run with the selected parts. Returns whether one of them
+/// certainly belongs to these parts.
+fn report_invalid_files(course: &Course, arguments: &TestArguments, files: &[InvalidFile]) -> bool {
+    let parts: Vec<&str> = parts_with_scenarios(course, arguments).map(|it| &*it.name).collect();
+    let mut is_incomplete = false;
+    for InvalidFile { part, problem, .. } in files {
+        match part {
+            Some(part) if parts.contains(part) => {
+                eprintln!("error: {problem}");
+                is_incomplete = true;
+            }
+            None if !parts.is_empty() => eprintln!("warning: {problem}"),
+            _ => {}
+        }
+    }
+    is_incomplete
 }
 
 fn run(course: &Course, session: &Session, built: &BuildOutput, results: &mut Results) -> Exit {
@@ -44,6 +69,7 @@ fn run(course: &Course, session: &Session, built: &BuildOutput, results: &mut Re
     }
     let signal = session.interrupt.signal();
     console.print(&final_summary(results, signal, &console));
+    console.print(&summary::hunt(results, course));
     console.print(&summary::beyond(results, course));
     Progress::note(&built.artifacts.root, results);
     results.exit(signal)
@@ -83,6 +109,7 @@ fn final_summary(results: &Results, signal: Option<i32>, console: &Console) -> S
             text += &format!("{reached}\n");
         }
     }
+    text += &steps::steps_without_effect(results);
     text += &summary::points_table(results);
     text + &summary::final_summary(results, signal, console.colors)
 }

@@ -22,7 +22,7 @@ fn every_test_has_its_own_name_that_ends_with_its_part_and_scheduling_points() {
         assert!(test.scheduling_points > 0, "{}", test.name);
         let ending = format!("_{}", part.name.to_lowercase().replace('-', "_"));
         assert!(
-            test.name.ends_with(&ending),
+            format!("_{}", test.name).ends_with(&ending),
             "the name {} does not end with its part {}",
             test.name,
             part.name
@@ -59,13 +59,15 @@ fn the_table_lists_every_test_and_each_is_graded() {
             );
         }
         let written = source.matches("#[test]\n").count();
-        assert_eq!(written, part.tests.len(), "the tests in {} and in course.toml", part.binary);
+        let listed = course.tests().filter(|(it, _)| it.binary == part.binary).count();
+        assert_eq!(written, listed, "the tests in {} and in course.toml", part.binary);
     }
     let packages: BTreeSet<&str> = course.parts.iter().map(|part| &*part.package).collect();
     let files = packages.iter().flat_map(|package| fs::read_dir(folder_of(package)).unwrap());
     let names = files.map(|file| file.expect("a file").file_name());
     let written = names.filter(|name| !name.to_string_lossy().starts_with("failing")).count();
-    assert_eq!(written, course.parts.len(), "the test binaries and those in course.toml");
+    let listed = course.parts.iter().filter(|part| !part.is_hunt()).count();
+    assert_eq!(written, listed, "the test binaries and those in course.toml");
 }
 
 #[test]
@@ -100,7 +102,10 @@ fn parts_are_found_by_name_in_either_case_and_by_lab() {
     let beyond_labs = ["beyond-2", "beyond-3", "beyond-4"];
     let beyond_later = ["beyond-3A", "beyond-3B", "beyond-4A", "beyond-4B"];
     let all = [&labs[..], &parts, &beyond_labs, &beyond, &beyond_later].concat();
-    assert_eq!(course.part_names(), all);
+    let (hunts, others): (Vec<_>, Vec<_>) =
+        course.part_names().into_iter().partition(|name| name.starts_with("hunt-"));
+    assert_eq!(others, all);
+    assert!(hunts.iter().map(|name| &name["hunt-".len()..]).eq(labs.into_iter().chain(parts)));
 }
 
 #[test]
@@ -111,8 +116,19 @@ fn every_graded_part_is_taken_further_and_nothing_beyond_the_course_counts() {
         assert_eq!(beyond, Some(format!("beyond-{}", part.name)));
     }
     for part in course.parts.iter().filter(|part| part.is_beyond()) {
-        assert_eq!((part.points(), part.lab()), (0, &part.name["beyond-".len()..][..1]));
+        assert_eq!((part.points(), part.lab()), (0, &part.in_course()[..1]));
         assert!(course.beyond(part).is_none());
+    }
+}
+
+#[test]
+fn the_hunt_of_each_part_plays_its_scenario_files() {
+    let mut course = Course::load();
+    for part in Course::load().parts.iter().filter(|part| !part.is_beyond()) {
+        course.add_scenarios(&part.name, vec![(String::from("late"), PathBuf::from("late.txt"))]);
+        let (hunt, kept) = (course.hunt(part).unwrap(), course.scenarios(part).unwrap());
+        assert_eq!(kept.function_of(&kept.tests[0]), hunt.tests[0].name);
+        assert_eq!((kept.points(), kept.in_course(), kept.is_hunt()), (0, &*part.name, false));
     }
 }
 

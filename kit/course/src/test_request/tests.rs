@@ -45,6 +45,7 @@ fn full() -> TestRequest {
         log_file: Some(PathBuf::from("/a directory/log.txt")),
         result: Some(PathBuf::from("/outcome.json")),
         only_last: true,
+        until_failure: true,
         trace: Some(PathBuf::from("/trace.txt")),
         choices: Some(PathBuf::from("/choices.txt")),
         follow: Some(PathBuf::from("/earlier/choices.txt")),
@@ -65,6 +66,7 @@ fn what_is_written_is_read_back() {
         seeds: Some(Seeds::one(7)),
         result: None,
         only_last: false,
+        until_failure: false,
         trace: None,
         choices: None,
         follow: None,
@@ -85,7 +87,7 @@ fn a_process_is_not_asked_for_what_its_starter_was() {
     full().apply_to(&mut command);
     TestRequest::default().apply_to(&mut command);
     assert_eq!(command.get_envs().filter(|(_, value)| value.is_some()).count(), 0);
-    assert_eq!(command.get_envs().count(), 27, "inherited variables are removed");
+    assert_eq!(command.get_envs().count(), 28, "inherited variables are removed");
 }
 
 #[test]

@@ -11,7 +11,8 @@ use crate::run_context::RunContext;
 use crate::{log, settings};
 use ::log::LevelFilter;
 use course::{
-    CauseId, ChoicesFile, ChoicesHeader, PassedLine, Run, SeedEvent, Seeds, Simulated, TestRequest,
+    CauseId, ChoicesFile, ChoicesHeader, PassedLine, Run, RunVerdict, SeedEvent, Seeds, Simulated,
+    TestRequest,
 };
 use labrt::sim::{self, Choices, Followed, OnDivergence, Replay, Schedule, simulate};
 use labrt::sync::Mutex;
@@ -22,6 +23,7 @@ use std::io::{BufWriter, Write};
 use std::path::{Path, PathBuf};
 use std::process;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 /// How long a child keeps starting seeds. The remaining seeds go to another child. So if a process
 /// is killed at its time limit, it was stuck on a single seed.
@@ -40,6 +42,8 @@ struct SeedRunner {
     running: Mutex<Option<RunReporter>>,
     /// The file for the seeds' events, if the request names one, with its path for error messages.
     events: Mutex<Option<(PathBuf, File)>>,
+    /// Whether any seed did not pass.
+    has_failed: AtomicBool,
 }
 
 /// Settings for only the last seed: where to write its trace, and which choices to follow.
@@ -53,7 +57,7 @@ pub(super) fn run(test: Test, request: TestRequest, settings: Result<(), String>
     let seeds = request.seeds.unwrap_or_else(|| Seeds::one(labrt::rand::entropy()));
     let events = request.result.as_deref().map(open_events);
     let (running, events) = (Mutex::new(None), Mutex::new(events));
-    let child = Arc::new(SeedRunner { test, seeds, running, events });
+    let child = Arc::new(SeedRunner { test, seeds, running, events, has_failed: false.into() });
     match settings.and_then(|()| child.prepare(&request)) {
         Ok(given) => {
             let followed = given.1.as_ref().filter(|_| request.shrink.is_some());
@@ -141,6 +145,9 @@ impl SeedRunner {
                 // If the file cannot be written, the seed alone reproduces the run.
                 let _ = file.write(path);
             }
+            if request.until_failure && self.has_failed.load(Ordering::Relaxed) {
+                break;
+            }
             if !*only_last
                 && (began.elapsed() > TIME_PER_PROCESS || left_behind > MAX_LEAKED_THREADS)
             {
@@ -170,6 +177,7 @@ impl SeedRunner {
             policy: Some(describe_schedule(&simulated, reorder)),
             followed: simulated.followed.as_ref().map(describe_replay),
             reached: context.reached(),
+            playback: None,
         };
         let (leaked, choices) = (simulated.leaked, simulated.choices);
         let left_behind = leaked.len();
@@ -196,7 +204,9 @@ impl SeedRunner {
     fn end_seed(&self, figures: Simulated, judge: impl FnOnce(&RunReporter) -> Run) {
         let mut running = self.running.lock();
         if let Some(begun) = running.take() {
+            let figures = Simulated { playback: begun.context.take_playback(), ..figures };
             let run = Run { simulated: Some(figures), ..judge(&begun) };
+            self.has_failed.fetch_or(run.verdict != RunVerdict::Pass, Ordering::Relaxed);
             begun.context.flush_events();
             self.write_event(&SeedEvent::Ended(run));
         }

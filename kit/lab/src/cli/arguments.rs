@@ -29,6 +29,8 @@ pub struct TestArguments {
     pub first: bool,
     /// Whether to keep the files of runs that passed.
     pub keep: bool,
+    /// Whether the student's scenarios run with the parts that the selectors name.
+    pub with_scenarios: bool,
     /// Whether to run the optimized build. By default, the amount of work decides.
     pub optimized: Option<bool>,
 }
@@ -72,6 +74,7 @@ fn parse_test_options(parsed: ParsedArgs) -> Result<TestArguments, UsageError> {
         runs: parsed.get(options::RUNS)?,
         choices: parsed.get(options::CHOICES)?,
         keep: parsed.has(options::KEEP),
+        with_scenarios: parsed.has(options::SCENARIOS),
         ..arguments
     };
     arguments.with(parsed)
@@ -92,6 +95,7 @@ impl TestArguments {
             time_limit_seconds: from_user.time_limit_seconds.or(Some(TIME_LIMIT_SECONDS)),
             memory_mib: from_user.memory_mib.or(Some(MEMORY_MIB)),
             log_file: None,
+            scenario: None,
             ..from_user
         };
         let seed = from_user.seeds.map(Seeds::first);

@@ -1,7 +1,7 @@
 //! Turns a target of the Makefile and its settings into a command line of `lab`. `MODE`, `LOG` and
 //! the simulation settings need no option, because the runner reads them from the environment.
 
-use super::options::Subcommand::{Events, Hint, Log, Merge, Stress, Test};
+use super::options::Subcommand::{Events, Hint, Hunt, Log, Merge, Stress, Test};
 use super::options::{ALL, BACKEND, MODE, Subcommand};
 use course::Make;
 use std::ffi::OsString;
@@ -9,7 +9,7 @@ use std::ffi::OsString;
 pub fn line(mut make: Make) -> Result<Vec<OsString>, String> {
     let target = make.target.clone();
     let (command, part) = target.split_once('-').unwrap_or((&target, ""));
-    let always_simulates = ["sim", "beyond", "replay", "shrink"].contains(&command);
+    let always_simulates = ["sim", "beyond", "replay", "shrink", "hunt"].contains(&command);
     let on_real_threads = make.value("MODE").filter(|mode| *mode == "os" || *mode == "process");
     if let Some(mode) = on_real_threads.filter(|_| always_simulates) {
         let mode = mode.display();
@@ -21,7 +21,10 @@ pub fn line(mut make: Make) -> Result<Vec<OsString>, String> {
         "test" | "replay" | "shrink" => {
             add_selection(forward_options(make.add([command]), &[Test]), part)
         }
-        "sim" => add_selection(add_simulation_options(&mut make), part),
+        "sim" => add_selection(add_simulation_options(&mut make).add(["--scenarios"]), part),
+        // The options that only the other commands have are passed on too, and are refused.
+        "hunt" => add_selection(forward_options(make.add([command]), &[Test, Stress, Hunt]), part),
+        "keep" => make.add([command]).path("NAME"),
         "beyond" if part.is_empty() => add_simulation_options(&mut make).add([&target]),
         "beyond" => add_selection(add_simulation_options(&mut make), &target),
         // The options that only `lab test` has are passed on too, so that they are refused.
@@ -34,6 +37,7 @@ pub fn line(mut make: Make) -> Result<Vec<OsString>, String> {
         "events" if make.is_given("AS") => {
             forward_options(make.add([command]), &[Events]).paths("FILE")
         }
+        "picture" if make.is_given("TEST") => make.add([command]).add_words("TEST"),
         "events" | "linear" | "picture" => make.add([command]).paths("FILE"),
         "log" => forward_options(make.add([command]), &[Log]).paths("FILE"),
         "cluster" => make.add([command]).flags("FRESH").options("SPARE"),
@@ -100,10 +104,13 @@ mod tests {
             ("test TEST=a+b JOBS=0 KEEP=0 FIRST=1 SEED=", "test --jobs=0 --first a b"),
             ("test-3A TEST=speed_3a RUNS=2", "test --runs=2 --part=3A speed_3a"),
             ("test-beyond-2A OPTIMIZED=0", "test --optimized=0 beyond-2A"),
-            ("sim-2", "test --mode=sim --seeds=100 2"),
+            ("sim-2", "test --mode=sim --seeds=100 --scenarios 2"),
+            ("hunt-2C N=9 SEED=4 SHARD=1/2", "hunt --runs=9 --seed=4 --shard=1/2 2C"),
+            ("keep NAME=late", "keep late"),
+            ("picture TEST=late", "picture late"),
             (
                 "sim TEST=a SEED=4 CHECK=determinism",
-                "test --mode=sim --seed=4 --check=determinism a",
+                "test --mode=sim --seed=4 --check=determinism --scenarios a",
             ),
             ("beyond-2A SEEDS=3 JSON=a", "test --mode=sim --seeds=3 --json=a beyond-2A"),
             ("beyond-2 TEST=a SEED=1", "test --mode=sim --seed=1 --part=beyond-2 a"),

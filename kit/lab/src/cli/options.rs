@@ -3,7 +3,7 @@
 
 use super::ExportFormat;
 use crate::run::share::RunShare;
-use Subcommand::{Events, Hint, Log, Merge, Stress, Test, Watch};
+use Subcommand::{Events, Hint, Hunt, Log, Merge, Stress, Test, Watch};
 use course::{Mode, SETTINGS};
 use std::ffi::OsStr;
 use std::num::NonZeroU32;
@@ -16,6 +16,7 @@ use std::time::Duration;
 pub enum Subcommand {
     Test,
     Stress,
+    Hunt,
     Merge,
     Watch,
     Hint,
@@ -58,26 +59,27 @@ macro_rules! options {
 }
 
 options! {
-    JOBS:        NonZeroU32  = parse_count,    "jobs",       "JOBS",      [Test, Stress];
+    JOBS:        NonZeroU32  = parse_count,    "jobs",       "JOBS",      [Test, Stress, Hunt];
     RUNS:        NonZeroU32  = parse_count,    "runs",       "RUNS",      [Test];
-    STRESS_RUNS: NonZeroU32  = parse_count,    "runs",       "N",         [Stress];
-    SEED:        u64         = parse_seed,     "seed",       "SEED",      [Test];
+    STRESS_RUNS: NonZeroU32  = parse_count,    "runs",       "N",         [Stress, Hunt];
+    SEED:        u64         = parse_seed,     "seed",       "SEED",      [Test, Hunt];
     SEEDS:       String      = parse_text,     "seeds",      "SEEDS",     [Test];
     CHECK:       bool        = parse_check,    "check",      "CHECK",     [Test];
-    JSON:        PathBuf     = parse_path,     "json",       "JSON",      [Test, Stress, Merge];
+    JSON:        PathBuf     = parse_path,     "json",       "JSON",      [Test, Stress, Hunt, Merge];
     CHOICES:     PathBuf     = parse_path,     "choices",    "CHOICES",   [Test];
-    OPTIMIZED:   bool        = parse_boolean,  "optimized",  "OPTIMIZED", [Test, Stress];
+    OPTIMIZED:   bool        = parse_boolean,  "optimized",  "OPTIMIZED", [Test, Stress, Hunt];
     KEEP:        ()          = |_| Ok(()),     "keep",       "KEEP",      [Test];
     FIRST:       ()          = |_| Ok(()),     "first",      "FIRST",     [Test, Stress];
-    FOR:         Duration    = parse_duration, "for",        "FOR",       [Stress];
-    SHARD:       RunShare       = from_str,       "shard",      "SHARD",     [Stress];
+    SCENARIOS:   ()          = |_| Ok(()),     "scenarios",  "",          [Test];
+    FOR:         Duration    = parse_duration, "for",        "FOR",       [Stress, Hunt];
+    SHARD:       RunShare    = from_str,       "shard",      "SHARD",     [Stress, Hunt];
     RESUME:      ()          = |_| Ok(()),     "resume",     "RESUME",    [Stress];
     MODE:        Mode        = from_str,       "mode",       "MODE",      [Test];
     MODES:       Vec<Mode>   = parse_modes,    "mode",       "MODE",      [Stress];
     BACKEND:     String      = parse_backend,  "backend",    "BACKEND",   [Test, Stress];
     PART:        String      = parse_text,     "part",       "",          [Test, Stress, Watch];
-    TIME_LIMIT:  NonZeroU32  = parse_count,    "time-limit", "",          [Test, Stress];
-    MEMORY:      NonZeroU32  = parse_count,    "memory",     "",          [Test, Stress];
+    TIME_LIMIT:  NonZeroU32  = parse_count,    "time-limit", "",          [Test, Stress, Hunt];
+    MEMORY:      NonZeroU32  = parse_count,    "memory",     "",          [Test, Stress, Hunt];
     LEVEL:       u32         = parse_level,    "level",      "LEVEL",     [Hint];
     AS:          ExportFormat      = parse_viewer,   "as",         "AS",        [Events];
     SERVERS:     Vec<String> = parse_list,     "servers",    "SERVERS",   [Log];

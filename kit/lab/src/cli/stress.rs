@@ -1,4 +1,4 @@
-//! The arguments of `lab stress` and `lab merge`.
+//! The arguments of `lab stress`, `lab hunt` and `lab merge`.
 
 use super::arguments::TestArguments;
 use super::parsed::must_be;
@@ -9,6 +9,9 @@ use std::env;
 use std::ffi::OsString;
 use std::num::NonZeroU32;
 use std::time::Duration;
+
+/// How long a hunt takes if neither its time nor its number of scenarios is given.
+const DEFAULT_HUNT_TIME: Duration = Duration::from_secs(30);
 
 #[derive(Debug, PartialEq)]
 pub struct StressArguments {
@@ -21,6 +24,8 @@ pub struct StressArguments {
     pub resume: bool,
     /// The share of the runs that this machine performs.
     pub share: RunShare,
+    /// The seed of a hunt's first scenario. `None` for `lab stress`.
+    pub hunt_from: Option<u32>,
 }
 
 pub fn stress(parsed: ParsedArgs) -> Result<StressArguments, UsageError> {
@@ -47,7 +52,31 @@ pub fn stress(parsed: ParsedArgs) -> Result<StressArguments, UsageError> {
     // The results decide which of these runs are performed.
     (tests.runs, tests.request.seeds) = (Some(NonZeroU32::MAX), u32::MAX.to_string().parse().ok());
     tests.request.mode = modes[modes.len() - 1];
-    Ok(StressArguments { tests, modes, time, runs, resume, share })
+    Ok(StressArguments { tests, modes, time, runs, resume, share, hunt_from: None })
+}
+
+/// Reads the words after `lab hunt`. A part or a lab stands for its hunt.
+pub fn hunt(parsed: ParsedArgs) -> Result<StressArguments, UsageError> {
+    let from_user = TestArguments::from_environment(&["MODE"])?;
+    let (time, runs) = (parsed.get(options::FOR)?, parsed.get(options::STRESS_RUNS)?);
+    let time = time.or(runs.is_none().then_some(DEFAULT_HUNT_TIME));
+    let share = parsed.get(options::SHARD)?.unwrap_or(RunShare::WHOLE);
+    let seed = parsed.get(options::SEED)?.or(from_user.seed).unwrap_or(0);
+    let fits = |seed: &u32| seed.checked_add(runs.map_or(1, u32::from)).is_some();
+    let Some(seed) = u32::try_from(seed).ok().filter(fits) else {
+        return Err(format!("SEED (--seed) is {seed}, but SEED + N must be below 2^32").into());
+    };
+    let mut tests = TestArguments { seed: None, ..from_user }.with(parsed)?;
+    if tests.selectors.is_empty() {
+        return usage_error("no part given: name a part or a lab, as in make hunt-2C");
+    }
+    for word in tests.selectors.iter_mut().filter(|word| !word.starts_with("hunt-")) {
+        word.insert_str(0, "hunt-");
+    }
+    (tests.runs, tests.request.seeds) = (Some(NonZeroU32::MAX), u32::MAX.to_string().parse().ok());
+    tests.request.mode = Mode::Sim;
+    let (modes, hunt_from) = (vec![Mode::Sim], Some(seed));
+    Ok(StressArguments { tests, modes, time, runs, resume: false, share, hunt_from })
 }
 
 pub fn merge(parsed: ParsedArgs) -> Result<Command, UsageError> {

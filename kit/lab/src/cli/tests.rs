@@ -33,10 +33,11 @@ fn the_overview_has_each_command_and_each_simulation_setting() {
 
 #[test]
 fn the_pages_describe_the_options_of_the_table() {
-    use Subcommand::{Events, Hint, Log, Merge, Stress, Test};
+    use Subcommand::{Events, Hint, Hunt, Log, Merge, Stress, Test};
     for (command, pages, not_described) in [
         (Test, "test replay", None),
         (Stress, "stress", Some(options::BACKEND.syntax.name)),
+        (Hunt, "hunt", None),
         (Merge, "merge", None),
         (Hint, "hint", None),
         (Events, "events", None),

@@ -1,7 +1,7 @@
 //! Checks that the next step is the first one that is not done.
 
 use super::{first_not_done, overview};
-use crate::progress::Progress;
+use crate::progress::{Last, Progress};
 use crate::run::results::Results;
 use crate::sample::{self, TempDirectory};
 use crate::tasks::Task;
@@ -48,4 +48,18 @@ fn tasks_come_first_then_failures_then_what_never_ran() {
     assert_eq!(first_not_done(&course, &passed, &[]), "2A");
     let done = overview(&course, &passed, &[]);
     assert!(done.contains("next  everything is done\n"), "{done}");
+}
+
+#[test]
+fn a_finished_part_leads_to_its_hunt() {
+    let (course, folder) = (Course::load(), TempDirectory::new("next-hunt"));
+    let shown = || overview(&course, &Progress::read(&folder), &[]);
+    assert!(!shown().contains("hunt"), "{}", shown());
+    course.parts[0].tests.iter().for_each(|test| Progress::set(&folder, &test.name, Last::Passed));
+    assert!(shown().contains("\nnext  2B") && shown().contains("  make hunt-2A "), "{}", shown());
+    let failed = Last::failed(&sample::run(RunVerdict::Fail, 1, 1), String::from("make replay"));
+    Progress::set(&folder, "hunt_2a", failed);
+    assert!(shown().contains("\nalso  fix hunt_2a (lost entry 7)\n"), "{}", shown());
+    Progress::set(&folder, "hunt_2a", Last::Passed);
+    assert!(!shown().contains("hunt"), "{}", shown());
 }

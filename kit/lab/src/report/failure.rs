@@ -1,9 +1,10 @@
 //! The report of a failure: at most 40 lines, always in the same order. It says what is wrong, what
 //! state the servers were in, what happened last, which thread saw the failure, and what to type
-//! next. Events that led to the failure are marked.
+//! next. Events that led to the failure are marked. The steps of a hunt's scenario add more lines.
 
 use crate::picture;
 use crate::report::color::Colors;
+use crate::report::steps::add_steps;
 use crate::run::reproduce::{command_to_reproduce, command_to_shrink};
 use crate::select::SelectedTest;
 use crate::text::{after, counted, is_backtrace_line, printable, printable_up_to, short, wrapped};
@@ -91,6 +92,7 @@ impl Failure<'_> {
                 self.add_scene(&mut before, room);
             }
         }
+        add_steps(self.run, &mut seen);
         [before.lines, seen.lines, next.lines].concat().concat()
     }
 

@@ -34,7 +34,8 @@ fn by_part<'c>(
     reference: &ReferenceCoverage,
 ) -> Vec<(&'c Part, PartCoverage)> {
     let reached = |tests| PartCoverage::of(tests, reference);
-    results.parts().filter_map(|(part, tests)| Some((part, reached(tests)?))).collect()
+    let parts = results.parts().filter(|(part, _)| !part.plays_scenarios());
+    parts.filter_map(|(part, tests)| Some((part, reached(tests)?))).collect()
 }
 
 /// Returns a paragraph for each part, with the number of runs in which each situation occurred.

@@ -1,4 +1,4 @@
-//! The output of `lab stress` and `lab merge`: the progress, and the last line.
+//! The output of `lab stress`, `lab hunt` and `lab merge`: the progress, and the last line.
 
 use crate::exit::Exit;
 use crate::report::color::Colors;
@@ -12,7 +12,8 @@ use std::time::Duration;
 
 /// Returns the first line, which says what will run.
 pub fn heading(results: &Results, time: Option<Duration>) -> String {
-    let tests = counted(results.tests.len() / results.modes().len(), "test");
+    let noun = if results.is_hunt() { "hunt" } else { "test" };
+    let tests = counted(results.tests.len() / results.modes().len(), noun);
     let how = match results.modes().as_slice() {
         [Mode::Os] => "on real threads",
         [Mode::Process] => "each server in its own process",
@@ -20,7 +21,7 @@ pub fn heading(results: &Results, time: Option<Duration>) -> String {
         _ => "alternately on real threads and simulated",
     };
     let until = match (results.setup.runs, time) {
-        (Some(runs), _) => format!("{} runs each", with_thousands_separators(runs.into())),
+        (Some(runs), _) => format!("{} each", counted_runs(results, runs.into())),
         (None, Some(time)) => format!("for {}", format_duration(time)),
         (None, None) => String::from("until Ctrl-C"),
     };
@@ -55,12 +56,10 @@ pub fn progress(
         _ => (runs, all, by_runs),
     };
     let a_minute = runs as f64 * 60.0 / seconds.max(0.001);
-    let (runs, failed) = (
-        with_thousands_separators(runs),
-        with_thousands_separators(results.sum(|test| test.failed)),
-    );
+    let (runs, failed) =
+        (counted_runs(results, runs), with_thousands_separators(results.sum(|test| test.failed)));
     let left = left.map(|left| format!(", {} left", format_duration(left))).unwrap_or_default();
-    (done, of, format!("{runs} runs, {a_minute:.0} per minute, {failed} failed{left}"))
+    (done, of, format!("{runs}, {a_minute:.0} per minute, {failed} failed{left}"))
 }
 
 /// Describes the first failure of a kind in one line. The line does not name its files, because
@@ -81,13 +80,18 @@ pub fn final_summary(results: &Results, exit: Exit, colors: Colors) -> String {
         Exit::KitFault | Exit::NotBuilt | Exit::Usage => RunVerdict::Kit,
     };
     let word = colors.paint(verdict, verdict);
-    let runs = counted(with_thousands_separators(results.finished_runs()), "run");
+    let runs = counted_runs(results, results.finished_runs());
     let asked = results.setup.asked.join(" ");
     let took = format_duration(Duration::from_secs_f64(results.wall_seconds));
     let commit = results.setup.commit.as_ref().map(|commit| format!(", commit {commit}"));
     let (kit, commit) = (&results.setup.kit_version, commit.unwrap_or_default());
     let failed = with_thousands_separators(results.sum(|test| test.failed));
     format!("{word}  {runs} of {asked} in {took}, {failed} failed (kit {kit}{commit})\n")
+}
+
+/// `1,000 runs`, or `1,000 scenarios` in a hunt.
+fn counted_runs(results: &Results, runs: u64) -> String {
+    counted(with_thousands_separators(runs), if results.is_hunt() { "scenario" } else { "run" })
 }
 
 /// Draws a badge for a README, 20 pixels high. It says which tests ran, and how often they passed.

@@ -100,14 +100,35 @@ pub fn final_summary(results: &Results, interrupted_by: Option<i32>, colors: Col
 /// If everything passed, returns a line that suggests the tests beyond the parts that were run
 /// completely. Otherwise, returns an empty string.
 pub fn beyond(results: &Results, course: &Course) -> String {
-    let parts = results.by_part();
-    let whole = parts.iter().filter(|(part, score)| score.tests == part.tests.len());
-    let beyond: Vec<&Part> = whole.filter_map(|(part, _)| course.beyond(part)).collect();
-    if overall_verdict(results) != RunVerdict::Pass || beyond.is_empty() {
+    let beyond: Vec<&Part> = passed_parts(results).filter_map(|part| course.beyond(part)).collect();
+    if beyond.is_empty() {
         return String::new();
     }
+    let targets = make_targets(&beyond, course);
+    let tests = counted(beyond.iter().map(|part| part.tests.len()).sum::<usize>(), "test");
+    format!("beyond  make {targets} asks for more than the course does ({tests}, no points)\n")
+}
+
+/// Like [`beyond`], but suggests the hunts of these parts.
+pub fn hunt(results: &Results, course: &Course) -> String {
+    let hunts: Vec<&Part> = passed_parts(results).filter_map(|part| course.hunt(part)).collect();
+    if hunts.is_empty() {
+        return String::new();
+    }
+    format!("hunt    make {} looks for bugs that these tests miss\n", make_targets(&hunts, course))
+}
+
+/// Returns the parts that were run completely, if all tests passed.
+fn passed_parts<'c>(results: &Results<'c>) -> impl Iterator<Item = &'c Part> {
+    let has_passed = overall_verdict(results) == RunVerdict::Pass;
+    let is_whole = move |(part, score): &(&Part, Score)| score.tests == part.tests.len();
+    results.by_part().into_iter().filter(move |it| has_passed && is_whole(it)).map(|(part, _)| part)
+}
+
+/// Returns the names of parts. The name of a group replaces those of all its parts.
+fn make_targets(parts: &[&Part], course: &Course) -> String {
     let mut words = Vec::new();
-    for parts in beyond.chunk_by(|one, next| one.group() == next.group()) {
+    for parts in parts.chunk_by(|one, next| one.group() == next.group()) {
         let group = parts[0].group();
         match parts {
             several @ [_, _, ..] if course.parts_named(group).len() == several.len() => {
@@ -116,10 +137,7 @@ pub fn beyond(results: &Results, course: &Course) -> String {
             _ => words.extend(parts.iter().map(|part| part.name.as_str())),
         }
     }
-    let words = words.join(" ");
-    let tests: usize = beyond.iter().map(|part| part.tests.len()).sum();
-    let tests = counted(tests, "test");
-    format!("beyond  make {words} asks for more than the course does ({tests}, no points)\n")
+    words.join(" ")
 }
 
 fn overall_line(results: &Results, interrupted_by: Option<i32>, colors: Colors) -> String {

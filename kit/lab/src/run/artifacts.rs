@@ -7,6 +7,7 @@
 //! target/lab/<test>/seed-<seed>/           the same for a simulated run, and choices.txt
 //! target/lab/<test>/seed-<seed>-shrunk/    a smaller run that fails like it, and passing.jsonl
 //! target/lab/latest                        a link to the folder that commands show by default
+//! target/lab/last-scenario.txt             the scenario that a hunt shrank last, for `lab keep`
 //! target/lab/stress.json                   results of `lab stress` (of a share: stress-2-4.json)
 //! target/lab/badge.svg                     the number of runs without a failure, for a README
 //! target/lab/progress.json                 the latest result of each test

@@ -15,7 +15,7 @@ const BACKTRACE_VARIABLE: &str = "RUST_BACKTRACE";
 #[derive(Debug)]
 pub struct TestProcess<'p> {
     pub executable: &'p Executable,
-    pub test: &'p str,
+    pub test: String,
     pub request: TestRequest,
 }
 
@@ -31,7 +31,7 @@ impl TestProcess<'_> {
     }
 
     fn command(&self) -> Command {
-        let mut command = self.request.command(&self.executable.file, self.test);
+        let mut command = self.request.command(&self.executable.file, &self.test);
         command.current_dir(&self.executable.directory);
         // With a backtrace, the report of a panic can name the student's line above a line of the
         // kit or of std.

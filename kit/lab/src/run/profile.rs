@@ -27,7 +27,8 @@ impl Profile {
         let times = u64::from(arguments.runs()) * if arguments.check_determinism { 2 } else { 1 };
         let is_long = arguments.request.mode == Mode::Sim
             && points.saturating_mul(times) > MAX_UNOPTIMIZED_POINTS;
-        let is_heavy = has_service || is_long;
+        // A hunt has already made the optimized build, so its replay need not make another.
+        let is_heavy = has_service || is_long || tests.iter().any(|it| it.part.is_hunt());
         Profile::optimized_if(arguments.optimized.unwrap_or(is_heavy))
     }
 

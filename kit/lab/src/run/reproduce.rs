@@ -28,7 +28,11 @@ pub fn command_to_reproduce(selected: &SelectedTest, run: &Run) -> String {
 pub fn command_to_shrink(selected: &SelectedTest, run: &Run) -> Option<String> {
     let needs_more = run.needs_earlier_seeds || run.needs_choices && run.files.is_some();
     (run.verdict == RunVerdict::Fail && run.simulated.is_some() && !needs_more).then(|| {
-        format!("make shrink TEST={} SEED={}{}", selected.test.name, run.seed, seed_settings())
+        let command = match selected.part.is_hunt() {
+            true => format!("make {} N=1", selected.part.name),
+            false => format!("make shrink TEST={}", selected.test.name),
+        };
+        format!("{command} SEED={}{}", run.seed, seed_settings())
     })
 }
 

@@ -1,12 +1,12 @@
 //! The results of a command that runs tests: the runs of each test, its status, and points.
 //!
-//! Serialized, the results are the file of `lab stress`, which can be resumed and merged with those
-//! of other machines. `report::json` derives the file of `lab test` from them.
+//! Serialized, the results are the file of `lab stress` or `lab hunt`, which can be merged with
+//! those of other machines. `report::json` derives the file of `lab test` from them.
 
 mod per_test;
 mod statistics;
 
-pub use per_test::{FailureGroup, TestResults};
+pub use per_test::{FailureGroup, ShrunkScenario, TestResults};
 
 use crate::exit::Exit;
 use crate::run::share::RunShare;
@@ -62,6 +62,9 @@ pub struct RunSetup {
     pub asked: Vec<String>,
     /// The total number of runs of each test, on all machines together. `None` if it is unlimited.
     pub runs: Option<u32>,
+    /// The seed of the first scenario, if these are the results of a hunt.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub hunt_from: Option<u32>,
     pub kit_version: String,
     pub code: String,
     /// The user's settings that affect a run: `PREEMPT=0.3`.
@@ -173,7 +176,17 @@ impl<'c> Results<'c> {
 
     /// Returns the numbers of the runs that these results should contain for each test.
     pub fn run_numbers(&self) -> Range<u64> {
-        self.share.run_numbers(self.runs_per_test())
+        self.run_numbers_of(self.share)
+    }
+
+    pub fn run_numbers_of(&self, share: RunShare) -> Range<u64> {
+        let first = self.setup.hunt_from.unwrap_or(0);
+        let numbers = share.run_numbers(self.runs_per_test().min(u32::MAX - first));
+        u64::from(first) + numbers.start..u64::from(first) + numbers.end
+    }
+
+    pub fn is_hunt(&self) -> bool {
+        self.setup.hunt_from.is_some()
     }
 
     /// Returns the modes of the tests, in order.

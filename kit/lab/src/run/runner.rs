@@ -104,7 +104,9 @@ impl Runner<'_> {
         request: TestRequest,
     ) -> io::Result<TestProcess<'p>> {
         let executable = self.executables.of(selected).ok_or(io::ErrorKind::NotFound)?;
-        Ok(TestProcess { executable, test: &selected.test.name, request })
+        let scenario = selected.test.scenario.clone().or(request.scenario);
+        let test = selected.part.function_of(selected.test);
+        Ok(TestProcess { executable, test, request: TestRequest { scenario, ..request } })
     }
 
     /// Keeps the files of runs that did not pass. If `keep` is set, keeps those of passed runs as

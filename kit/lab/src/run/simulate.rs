@@ -51,7 +51,8 @@ impl Runner<'_> {
         }
         for result in &mut results {
             result.number = u32::try_from(result.seed - all.first() + 1).unwrap_or(u32::MAX);
-            if self.reserve_log_slot(selected, result) {
+            // A hunt decides by itself which failure gets a log.
+            if !request.until_failure && self.reserve_log_slot(selected, result) {
                 self.keep_full_log(selected, result);
             }
         }
@@ -138,7 +139,8 @@ impl Runner<'_> {
         })
     }
 
-    fn simulate_batch(
+    /// Simulates as many of the seeds as one process does.
+    pub fn simulate_batch(
         &self,
         selected: &SelectedTest,
         seeds: Seeds,
@@ -169,7 +171,13 @@ impl Runner<'_> {
         };
         let title = selected.part.full_title(selected.test);
         let batch = SeedBatch { seeds, ended: &ended, output: &output, title: &title, limits };
-        Ok((batch.outcome(SeedLog::read(&files.file(OUTCOME_FILE))), output))
+        let mut outcome = batch.outcome(SeedLog::read(&files.file(OUTCOME_FILE)));
+        if selected.test.scenario.is_some() {
+            // The process knows only the title of the hunt that plays the file.
+            let lines = outcome.results.iter_mut().flat_map(|run| &mut run.figures);
+            lines.for_each(|line| line.title.clone_from(&title));
+        }
+        Ok((outcome, output))
     }
 }
 

@@ -1,6 +1,8 @@
-//! The loop that runs tests and adds them to the results, for `lab test` and `lab stress`. It ends
-//! when no run is left, when the time is up, at Ctrl-C, or at the first failure with `--first`.
+//! The loop that runs tests and adds them to the results, for `lab test`, `lab stress` and
+//! `lab hunt`. It ends when no run is left, when the time is up, at Ctrl-C, or at the first failure
+//! in a hunt or with `--first`.
 
+use super::seed_order::SeedOrder;
 use super::{BuildOutput, Session};
 use crate::run::results::{Results, Retention};
 use crate::run::runner::Runner;
@@ -15,6 +17,10 @@ use std::time::Instant;
 /// An unbounded loop gives up after this many consecutive runs that failed because of the machine.
 /// The disk may be full, for example.
 const MAX_CONSECUTIVE_FAULTS: u32 = 20;
+
+/// The most seeds that one process of a hunt simulates. All its tests get the same number, so that
+/// few runs wait for those of earlier seeds.
+const MAX_HUNT_CHUNK: u32 = 25;
 
 /// What the loop reports. A job names its test by the index in the session.
 pub enum RunEvent<'e> {
@@ -94,14 +100,18 @@ impl<'l> RunLoop<'l> {
         let (tests, numbers) = (&results.tests[first_test..], results.run_numbers());
         let mode = tests[0].mode;
         let runs = u32::try_from(numbers.end - numbers.start).unwrap_or(u32::MAX);
-        let chunks =
-            chunk_sizes(&self.session.tests, mode, runs, self.session.jobs(mode)).into_iter();
+        let mut chunks = chunk_sizes(&self.session.tests, mode, runs, self.session.jobs(mode));
+        if results.is_hunt() {
+            let size = chunks.iter().map(|(_, size)| *size).fold(MAX_HUNT_CHUNK, u32::min);
+            chunks = (0..chunks.len()).map(|test| (test, size)).collect();
+        }
         let jobs = JobQueue::remaining(
             &numbers,
-            chunks.map(|(test, size)| (test, size, &tests[test].done)),
+            chunks.into_iter().map(|(test, size)| (test, size, &tests[test].done)),
         );
         let mut runner = self.session.runner(self.built);
         runner.is_stress = results.retention == Retention::ShortestFailures;
+        runner.request.until_failure = results.is_hunt();
         if runner.request.mode != mode {
             // Real threads take turns with the simulation, whose settings do not apply to them.
             (runner.request.mode, runner.request.simulation) = (mode, Default::default());
@@ -138,14 +148,22 @@ impl<'l> RunLoop<'l> {
             Some(runs)
         };
         let workers = self.session.jobs(runner.request.mode);
+        let mut order = results.is_hunt().then(|| SeedOrder::new(results));
         run_in_parallel(iter::from_fn(next).take(max_jobs), workers, work, |event| match event {
             JobEvent::Started(job) => listen(RunEvent::Started(job), results),
             JobEvent::Tick => listen(RunEvent::Tick, results),
             JobEvent::Done(job, runs) => {
-                runs.iter().for_each(|run| self.add(queue, job, run, results, listen));
+                let mut runs = runs.into_iter().map(|run| (job, run)).collect();
+                if let Some(order) = &mut order {
+                    runs = order.release(runs);
+                }
+                runs.iter().for_each(|(job, run)| self.add(queue, *job, run, results, listen));
                 listen(RunEvent::Tick, results);
             }
         });
+        for (job, run) in order.into_iter().flat_map(SeedOrder::into_waiting) {
+            self.add(queue, job, &run, results, listen);
+        }
     }
 
     fn add(
@@ -172,7 +190,9 @@ impl<'l> RunLoop<'l> {
         self.consecutive_faults.store(faults, Ordering::SeqCst);
         // A failure on a busy machine may not be the solution's fault.
         let failed = run.verdict.is_failure() && run.why_again().is_none();
-        if failed && self.session.arguments.first || is_stress && faults >= MAX_CONSECUTIVE_FAULTS {
+        let is_last =
+            failed && self.session.arguments.first || results.is_hunt() && run.is_reported();
+        if is_last || is_stress && faults >= MAX_CONSECUTIVE_FAULTS {
             self.is_stopped.store(true, Ordering::SeqCst);
             self.session.interrupt.supervisor.stop();
         }

@@ -78,6 +78,7 @@ pub fn setup(arguments: &StressArguments) -> Result<RunSetup, CommandError> {
     Ok(RunSetup {
         asked: arguments.tests.selectors.clone(),
         runs: arguments.runs.map(u32::from),
+        hunt_from: arguments.hunt_from,
         kit_version: VERSION.to_owned(),
         settings: settings(arguments),
         code: code_version::hash(&workspace)?,

@@ -66,6 +66,11 @@ fn under_stress() {
 }
 
 #[test]
+fn hunted() {
+    check(include_str!("cases/hunt.txt"));
+}
+
+#[test]
 fn interrupted() {
     check(include_str!("cases/interrupted.txt"));
 }

@@ -68,6 +68,24 @@ pub struct ShortestFailure {
     pub again: String,
     /// The folder of its files, on the machine that ran it.
     pub files: Option<PathBuf>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub scenario: Option<ShrunkScenario>,
+}
+
+/// The scenario to which a hunt has shrunk its failure.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub struct ShrunkScenario {
+    /// The contents of its file.
+    pub text: String,
+    /// A seed with which it fails.
+    pub seed: u64,
+    pub steps: usize,
+    pub original_steps: usize,
+    /// Whether the search ended because nothing more could be removed.
+    pub is_minimal: bool,
+    /// How many of the `tried_seeds` failed.
+    pub failed_seeds: usize,
+    pub tried_seeds: usize,
 }
 
 impl<'c> TestResults<'c> {
@@ -112,7 +130,12 @@ impl<'c> TestResults<'c> {
             cause: run.cause(),
             count: 1,
             first: run_number(run),
-            shortest: ShortestFailure { length: run.length(), again, files: run.files.clone() },
+            shortest: ShortestFailure {
+                length: run.length(),
+                again,
+                files: run.files.clone(),
+                scenario: None,
+            },
         };
         self.add_failures(one)
     }

@@ -5,7 +5,7 @@ use super::{describe_difference, same_behavior};
 use crate::run::artifacts::{CHOICES_FILE, LOG_FILE, MAX_KEPT_RUNS, RunFiles, RunId};
 use crate::run::runner::Runner;
 use crate::select::SelectedTest;
-use course::{LogFilter, Run, RunVerdict, Seeds, TestRequest};
+use course::{ChoicesFile, LogFilter, Run, RunVerdict, Seeds, TestRequest};
 use std::fs;
 use std::io;
 use std::sync::PoisonError;
@@ -48,6 +48,13 @@ impl Runner<'_> {
         // choices, not those of this run.
         if let Some(followed) = &self.request.follow {
             fs::copy(followed, files.file(CHOICES_FILE))?;
+        }
+        // The process knows only the name of the hunt that plays a scenario file.
+        if selected.test.scenario.is_some()
+            && let Ok(mut choices) = ChoicesFile::read(&files.file(CHOICES_FILE))
+        {
+            choices.header.test.clone_from(&selected.test.name);
+            choices.write(&files.file(CHOICES_FILE))?;
         }
         Ok(Some(LoggedRun { files, result }))
     }

@@ -1,0 +1,131 @@
+//! `lab hunt`: plays generated scenarios until one fails, then shrinks and reports that scenario.
+//!
+//! The search is that of `lab stress`, with the same results and the same loop. The loop adds the
+//! runs of a hunt in the order of their seeds, so the first failure does not depend on the number
+//! of workers.
+
+mod shrinker;
+
+use crate::cli::StressArguments;
+use crate::exit::{CommandError, Exit};
+use crate::progress::{Last, Progress};
+use crate::report::console::Console;
+use crate::report::failure::{Failure, Lines};
+use crate::report::json::open_json;
+use crate::report::{stress as report, terminal};
+use crate::run::profile::Profile;
+use crate::run::reproduce::command_to_reproduce;
+use crate::run::results::{Results, ShrunkScenario, TestResults};
+use crate::run::share::RunShare;
+use crate::scenario_files::LAST_SHRUNK_FILE;
+use crate::session::{BuildOutput, RunEvent, RunLoop, Session, selected};
+use crate::stress::{lock_folder, setup};
+use crate::text::counted;
+use course::{Course, Run, RunVerdict};
+use std::fs;
+use std::time::Instant;
+
+pub fn hunt(course: &Course, arguments: &StressArguments) -> Result<Exit, CommandError> {
+    let StressArguments { tests, modes, time, share, .. } = arguments;
+    let selected = selected(course, tests)?;
+    let json = open_json(tests.json.as_deref())?;
+    let session = Session::begin(tests, selected)?;
+    let mut built = session.build(Profile::for_search(tests))?;
+    // The student may rebuild the tests in the meantime, so the runs use copies of the binaries.
+    built.executables.copy_to(&built.artifacts.invocation_folder)?;
+    let _locked = lock_folder(&built.artifacts.root, *share)?;
+    if *share == RunShare::WHOLE {
+        session.remove_kept_runs(&built)?;
+    }
+    let mut results = Results::unbounded(&session.tests, modes, setup(arguments)?, *share);
+    let mut console = Console::open();
+    console.print(&report::heading(&results, *time));
+    let deadline = time.map(|time| Instant::now() + time);
+    RunLoop::new(&session, &built, deadline).run(&mut results, &mut |event, results| match event {
+        RunEvent::Ended(job, run) if run.is_reported() => {
+            console.print(&report::new_failure_line(&session.tests[job.test], run, console.colors));
+        }
+        RunEvent::Tick => {
+            let left = deadline.map(|it| it.saturating_duration_since(Instant::now()));
+            let (done, of, text) = report::progress(results, time.zip(left));
+            console.progress(done, of, || text);
+        }
+        _ => {}
+    });
+    let exit = match (results.exit_by_failures(), session.interrupt.signal()) {
+        (Exit::Passed, Some(signal)) => Exit::Interrupted(signal),
+        (exit, _) => exit,
+    };
+    let mut text = String::new();
+    if let Some(test) = results.tests.iter_mut().find(|test| !test.failures.is_empty()) {
+        text = shrink_and_report(&session, &built, test, &mut console)?;
+    }
+    console.close_live_display();
+    console.print(&(text + &report::final_summary(&results, exit, console.colors)));
+    if exit == Exit::Passed {
+        console.print(&passed_advice(&built, &results));
+    }
+    if let Some(json) = json {
+        json.write(&results)?;
+    }
+    Ok(exit)
+}
+
+/// Shrinks the failure of a test, and puts the smaller one into its results. Returns the report.
+fn shrink_and_report(
+    session: &Session,
+    built: &BuildOutput,
+    test: &mut TestResults,
+    console: &mut Console,
+) -> Result<String, CommandError> {
+    let (selected, began) = (*test.selected(), Instant::now());
+    let (run, shrunk) = shrinker::shrink(session, built, &selected, test.runs[0].clone(), console)?;
+    let (again, width) = (command_to_reproduce(&selected, &run), terminal::width());
+    Progress::set(&built.artifacts.root, &test.name, Last::failed(&run, again.clone()));
+    let failure = Failure { selected: &selected, run: &run, also: &[] };
+    let mut text = format!("\n{}", failure.report(console.colors, width));
+    if let Some(shrunk) = &shrunk {
+        fs::write(built.artifacts.root.join(LAST_SHRUNK_FILE), text_to_keep(&run, shrunk))?;
+        text += &describe_shrinking(shrunk, began, width);
+    }
+    let shortest = &mut test.failures[0].shortest;
+    (shortest.again, shortest.files, shortest.scenario) = (again, run.files, shrunk);
+    Ok(text + "\n")
+}
+
+/// Returns the scenario with a comment that says what it found.
+fn text_to_keep(run: &Run, shrunk: &ShrunkScenario) -> String {
+    let what = run.in_brief();
+    format!("# The hunt found: {}\n{}", crate::text::printable(&what), shrunk.text)
+}
+
+fn describe_shrinking(shrunk: &ShrunkScenario, began: Instant, width: usize) -> String {
+    let ShrunkScenario { steps, original_steps, failed_seeds, tried_seeds, is_minimal, .. } =
+        shrunk;
+    let mut lines = Lines::new(width);
+    let (from, seconds) = (counted(original_steps, "step"), began.elapsed().as_secs_f64());
+    let early = if *is_minimal { "" } else { "; the search ended early" };
+    lines.add("shrunk", &format!("from {from} to {steps} in {seconds:.1} s{early}"));
+    if *tried_seeds > 0 {
+        lines.add("fails", &format!("in {failed_seeds} of {}", counted(tried_seeds, "seed")));
+    }
+    lines.command("keep", "make keep NAME=my-bug");
+    lines.text()
+}
+
+/// Notes that the hunts passed. Returns a line that says how to continue with other scenarios.
+fn passed_advice(built: &BuildOutput, results: &Results) -> String {
+    for test in results.tests.iter().filter(|test| test.runs_with(RunVerdict::Pass) > 0) {
+        Progress::set(&built.artifacts.root, &test.name, Last::Passed);
+    }
+    let numbers = results.run_numbers();
+    let untried = results.tests.iter().map(|test| {
+        test.done.gaps_within(numbers.clone()).first().map_or(numbers.end, |gap| gap.start)
+    });
+    match (untried.min(), results.setup.asked.as_slice(), results.share) {
+        (Some(seed), [target], RunShare::WHOLE) if seed < u32::MAX.into() => {
+            format!("more  make {target} SEED={seed} FOR=10m continues with the next scenarios\n")
+        }
+        _ => String::new(),
+    }
+}

@@ -1,0 +1,192 @@
+//! Shrinks the scenario of a hunt's failure with `scenario::shrink`. Each trial starts the test's
+//! process with a scenario file, so a solution cannot harm the runner.
+//!
+//! The search is bounded by work and not by time, so that it finds the same scenario on every
+//! machine. Only runs that end their process count by the clock, because they may hang.
+
+use crate::report::console::Console;
+use crate::run::artifacts::{CHOICES_FILE, RunId};
+use crate::run::results::ShrunkScenario;
+use crate::run::runner::Runner;
+use crate::run::simulate::LoggedRun;
+use crate::select::SelectedTest;
+use crate::session::{BuildOutput, Session};
+use crate::text::counted;
+use course::{ChoicesFile, ChoicesHeader, Run, RunVerdict, Seeds};
+use scenario::{Scenario, Trial};
+use std::ops::Range;
+use std::path::PathBuf;
+use std::time::Duration;
+use std::{fs, io};
+
+/// The work of shrinking, in scheduling points. They take about 20 s of CPU time.
+const SHRINKING_POINTS: u64 = 12_000_000;
+
+/// The work of measuring how often the shrunk scenario fails.
+const MEASURING_POINTS: u64 = 4_000_000;
+
+/// The work of starting a trial's process, and of setting up a run.
+const POINTS_PER_TRIAL: u64 = 15_000;
+const POINTS_PER_RUN: u64 = 1_000;
+
+/// No trial begins after the runs that ended their process have taken this long in total.
+const MAX_TIME_OF_DEATHS: Duration = Duration::from_secs(20);
+
+/// The seeds with which the shrunk scenario is measured. `make sim` uses the same ones.
+const MEASURED_SEEDS: Range<u64> = 0..100;
+
+/// How many seeds one process measures.
+const MEASURED_PER_TRIAL: usize = 10;
+
+/// Returns the run to report, with its files. If the failure could be shrunk, this is a run of the
+/// shrunk scenario. After Ctrl-C, the best scenario so far is the result.
+pub fn shrink(
+    session: &Session,
+    built: &BuildOutput,
+    selected: &SelectedTest,
+    mut failure: Run,
+    console: &mut Console,
+) -> io::Result<(Run, Option<ShrunkScenario>)> {
+    let runner = session.runner(built);
+    // The end of the search has stopped all processes.
+    runner.supervisor.resume();
+    runner.keep_full_log(selected, &mut failure);
+    let saved = failure.files.as_ref().map(|files| files.join(scenario::FILE_NAME));
+    let saved = saved.and_then(|file| fs::read_to_string(file).ok()?.parse::<Scenario>().ok());
+    let can_shrink = failure.verdict.is_failure()
+        && failure.open_task().is_none()
+        && !failure.needs_earlier_seeds;
+    let Some(original) = saved.filter(|_| can_shrink) else { return Ok((failure, None)) };
+    let original_steps = original.steps.len();
+    console.print(&format!(
+        "shrinking the {} of seed {}; Ctrl-C reports the best scenario so far\n",
+        counted(original_steps, "step"),
+        failure.seed
+    ));
+    let file = built.artifacts.invocation_folder.join(scenario::FILE_NAME);
+    let mut trials = Trials::new(session, runner, selected, file);
+    trials.count_work(&failure);
+    let (cause, mut is_minimal) = (failure.cause(), true);
+    let (best, seed) = scenario::shrink(original, failure.seed, |scenario, seeds| {
+        let done = SHRINKING_POINTS - trials.points_left;
+        console.progress(done, Some(SHRINKING_POINTS), || {
+            format!("shrinking: trying {}", counted(scenario.steps.len(), "step"))
+        });
+        let trial = trials.find_failure(scenario, seeds, &cause);
+        is_minimal &= trial != Trial::Stopped;
+        trial
+    });
+    let (failed_seeds, tried_seeds) = trials.measure(&best);
+    let (text, steps) = (best.to_string(), best.steps.len());
+    let shrunk =
+        ShrunkScenario { text, seed, steps, original_steps, is_minimal, failed_seeds, tried_seeds };
+    Ok(match trials.keep_logged_run(&best, seed, &failure)? {
+        Some(run) => (run, Some(shrunk)),
+        None => (failure, None),
+    })
+}
+
+/// Plays scenarios until the work is used up.
+struct Trials<'t> {
+    session: &'t Session<'t>,
+    runner: Runner<'t>,
+    selected: &'t SelectedTest<'t>,
+    /// The file from which the test's process reads the scenario.
+    file: PathBuf,
+    points_left: u64,
+    time_of_deaths: Duration,
+}
+
+impl<'t> Trials<'t> {
+    fn new(
+        session: &'t Session<'t>,
+        mut runner: Runner<'t>,
+        selected: &'t SelectedTest<'t>,
+        file: PathBuf,
+    ) -> Trials<'t> {
+        runner.request.scenario = Some(file.clone());
+        let (points_left, time_of_deaths) = (SHRINKING_POINTS, Duration::ZERO);
+        Trials { session, runner, selected, file, points_left, time_of_deaths }
+    }
+
+    /// Plays the seeds in order, until one fails with this cause.
+    fn find_failure(&mut self, scenario: &Scenario, mut seeds: Range<u64>, cause: &str) -> Trial {
+        self.runner.request.until_failure = true;
+        while !seeds.is_empty() {
+            let Some(last) = self.play(scenario, seeds.clone()).pop() else {
+                return Trial::Stopped;
+            };
+            if last.verdict.is_failure() && last.cause() == cause {
+                return Trial::FailedAlike(last.seed);
+            }
+            seeds.start = last.seed + 1;
+        }
+        Trial::Survived
+    }
+
+    /// Returns how many seeds failed, and how many were tried.
+    fn measure(&mut self, scenario: &Scenario) -> (usize, usize) {
+        (self.runner.request.until_failure, self.points_left) = (false, MEASURING_POINTS);
+        let (mut seeds, mut failed) = (MEASURED_SEEDS, 0);
+        while !seeds.is_empty() {
+            let end = (seeds.start + MEASURED_PER_TRIAL as u64).min(seeds.end);
+            let runs = self.play(scenario, seeds.start..end);
+            let Some(last) = runs.last() else { break };
+            seeds.start = last.seed + 1;
+            failed += runs.iter().filter(|run| run.verdict.is_failure()).count();
+        }
+        (failed, (seeds.start - MEASURED_SEEDS.start) as usize)
+    }
+
+    /// Plays as many of the seeds as one process does. Returns no runs if the work is used up, if
+    /// the user has stopped the search, or if the machine is at fault.
+    fn play(&mut self, scenario: &Scenario, seeds: Range<u64>) -> Vec<Run> {
+        let is_over = self.points_left == 0
+            || self.time_of_deaths >= MAX_TIME_OF_DEATHS
+            || self.session.interrupt.signal().is_some();
+        let seeds = format!("{seeds:?}").parse::<Seeds>().ok().filter(|_| !is_over);
+        let outcome = seeds.and_then(|seeds| {
+            fs::write(&self.file, scenario.to_string()).ok()?;
+            self.runner.simulate_batch(self.selected, seeds, &self.runner.request).ok()
+        });
+        let mut runs = outcome.unwrap_or_default().results;
+        runs.retain(|run| run.verdict.is_telling());
+        self.points_left = self.points_left.saturating_sub(POINTS_PER_TRIAL);
+        runs.iter().for_each(|run| self.count_work(run));
+        runs
+    }
+
+    fn count_work(&mut self, run: &Run) {
+        let points = run.simulated.as_ref().and_then(|it| it.points);
+        self.points_left = self.points_left.saturating_sub(POINTS_PER_RUN + points.unwrap_or(0));
+        if points.is_none() {
+            self.time_of_deaths += run.wall;
+        }
+    }
+
+    /// Plays the scenario with its log, and keeps the files if it fails like the original.
+    fn keep_logged_run(
+        &mut self,
+        scenario: &Scenario,
+        seed: u64,
+        original: &Run,
+    ) -> io::Result<Option<Run>> {
+        fs::write(&self.file, scenario.to_string())?;
+        // Ctrl-C has stopped all processes, but the report needs this one.
+        self.runner.supervisor.resume();
+        let logged = self.runner.simulate_with_log(self.selected, Seeds::one(seed))?;
+        let is_alike = |it: &LoggedRun| {
+            it.result.verdict != RunVerdict::Stopped && it.result.cause() == original.cause()
+        };
+        let Some(LoggedRun { files, result }) = logged.filter(is_alike) else { return Ok(None) };
+        // A run that ended its process has recorded no choices.
+        let header = ChoicesHeader::new(&self.selected.test.name, seed, &self.runner.request);
+        let header = ChoicesHeader { shrunk_from: Some(original.seed), ..header };
+        let path = files.file(CHOICES_FILE);
+        let choices = ChoicesFile::read(&path).map(|file| file.choices).unwrap_or_default();
+        ChoicesFile { header, choices }.write(&path)?;
+        let id = RunId::simulated(&self.selected.test.name, original.seed);
+        let files = Some(self.runner.artifacts.replace(files, &RunId { shrunk: true, ..id })?);
+        Ok(Some(Run { files, needs_choices: true, ..result }))
+    }
+}
