@@ -5,6 +5,7 @@
 
 mod compatibility;
 mod grading;
+mod hunts;
 mod originals;
 mod packages;
 mod platforms;
@@ -32,7 +33,7 @@ const IN_CHECK: Option<Command> = Some(Command::Check);
 const IN_CHECK_ALL: Option<Command> = Some(Command::CheckAll);
 
 /// All steps. Within a command, those that are quick and fail most often come first.
-const STEPS: [Step; 30] = [
+const STEPS: [Step; 32] = [
     ("unit-tests", IN_CHECK, test_programs::run_unit_tests),
     ("simulated", IN_CHECK, reference::simulate_each_test_once),
     ("short-real-threads", IN_CHECK, reference::test_short_on_real_threads),
@@ -50,10 +51,12 @@ const STEPS: [Step; 30] = [
     ("originals", IN_CHECK_ALL, originals::run_upstream_tests),
     ("valgrind", IN_CHECK_ALL, valgrind::under_valgrind),
     ("seeds", IN_CHECK_ALL, reference::simulate_many_seeds),
+    ("hunts", IN_CHECK_ALL, hunts::hunt_on_reference),
     ("chaos", IN_CHECK_ALL, reference::run_chaos),
     ("processes", IN_CHECK_ALL, reference::test_in_processes),
     ("real-threads", IN_CHECK_ALL, reference::test_on_real_threads),
     ("handouts", IN_CHECK_ALL, |check| check.check_handouts()),
+    ("keep", IN_CHECK_ALL, hunts::hunt_and_keep_in_handout),
     ("grading", IN_CHECK_ALL, grading::grade_sample_class),
     ("old-programs", IN_CHECK_ALL, compatibility::check_old_programs),
     ("api", IN_CHECK_ALL, compatibility::check_api),

@@ -175,10 +175,12 @@ impl TreeCheck<'_> {
         filled.filter(is_tested).map(|part| part.name.clone()).collect()
     }
 
-    /// Returns the next part, or every part if nothing is filled in.
+    /// Returns the next part, or every part if nothing is filled in. A hunt's scenario need not
+    /// reach an open task.
     fn parts_that_must_fail(&self) -> Vec<String> {
+        let tested = self.course.parts.iter().filter(|part| !part.is_hunt());
         match self.tree.through.filled() {
-            [] => self.course.parts.iter().map(|part| part.name.clone()).collect(),
+            [] => tested.map(|part| part.name.clone()).collect(),
             _ => self.tree.through.open().first().cloned().into_iter().collect(),
         }
     }
@@ -206,7 +208,10 @@ impl TreeCheck<'_> {
         self.run_step(&format!("{what}{with_seeds}"), simulate)?;
         if self.arguments.full && !is_earlier {
             let what = format!("{what} on real threads");
-            self.run_step(&what, || self.run_make_and_judge(&["test"], parts, expected))?;
+            // The hunts are only simulated.
+            let mut parts = parts.to_vec();
+            parts.retain(|name| !self.course.parts_named(name).iter().any(|it| it.is_hunt()));
+            self.run_step(&what, || self.run_make_and_judge(&["test"], &parts, expected))?;
         }
         Ok(())
     }

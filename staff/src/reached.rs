@@ -5,7 +5,7 @@ use crate::check::programs::lab;
 use crate::problem::Problem;
 use crate::results::Results;
 use crate::work_tree::target_directory;
-use course::{Course, Make, Situation};
+use course::{Course, Make, Part, Situation};
 use staff::tree::{about, root};
 use std::fmt::Write;
 use std::fs;
@@ -30,13 +30,14 @@ pub fn record_reached(course: &Course, seeds: Option<NonZeroU32>) -> Result<Stri
     let seeds = seeds.map_or(DEFAULT_SEEDS, NonZeroU32::get);
     let mut text = FILE_HEADER.to_owned();
     for (lab, share) in SHARES {
-        let parts = course.parts.iter().filter(|part| part.lab() == lab);
+        let is_recorded = |part: &Part| part.lab() == lab && !part.is_hunt();
+        let parts = course.parts.iter().filter(|part| is_recorded(part));
         let names: Vec<&str> = parts.map(|part| part.name.as_str()).collect();
         let results = simulate(&names, seeds.div_ceil(share))?;
         if let Some((test, run)) = results.all().find(|(_, run)| run.verdict != "pass") {
             return Err(Problem::Found(format!("{test}: {}", run.summary())));
         }
-        for (_, test) in course.tests().filter(|(part, _)| part.lab() == lab) {
+        for (_, test) in course.tests().filter(|(part, _)| is_recorded(part)) {
             text += &format_test_counts(&test.name, &results)?;
         }
     }

@@ -178,6 +178,12 @@ impl WorkTree {
         Ok((output.status.success(), combined_output(&output)))
     }
 
+    /// Runs make. Returns whether it succeeded, and its output.
+    pub fn run_make(&self, arguments: &[&str]) -> Result<(bool, String), String> {
+        let output = self.output(self.command("make").args(arguments))?;
+        Ok((output.status.success(), combined_output(&output)))
+    }
+
     /// Compiles the runner that make starts.
     pub fn build_runner(&self) -> Result<(), String> {
         self.succeed(self.command("make").arg("list"))

@@ -84,7 +84,7 @@ impl Grader<'_> {
                 let work_tree = self.worker_tree(number, work_tree);
                 match work_tree.and_then(|work_tree| self.test_submission(submission, work_tree)) {
                     Ok(found) => {
-                        let found = |part: &Part| &found[&part.package];
+                        let found = |part: &Part| &found[results_key(part)];
                         Grade { key, ..Grade::new(name, self.course, self.rules, found) }
                     }
                     Err(why) => cannot(&why),
@@ -172,11 +172,15 @@ impl Grader<'_> {
         work_tree.upgrade()?;
         let mut found = BTreeMap::new();
         for parts in self.parts_by_package() {
-            let found_here = match self.compile_and_vet(&parts, submission, work_tree)? {
-                Some(reason) => Err(reason),
-                None => Ok(self.run_tests(&parts, work_tree)?),
-            };
-            found.insert(parts[0].package.clone(), found_here);
+            let reason = self.compile_and_vet(&parts, submission, work_tree)?;
+            // The hunts come after the other parts.
+            for parts in parts.chunk_by(|one, next| results_key(one) == results_key(next)) {
+                let found_here = match &reason {
+                    Some(reason) => Err(reason.clone()),
+                    None => Ok(self.run_tests(parts, work_tree)?),
+                };
+                found.insert(results_key(parts[0]).to_owned(), found_here);
+            }
         }
         Ok(found)
     }
@@ -256,6 +260,11 @@ impl Grader<'_> {
         eprintln!("{}", escape_control_characters(&said));
         without_values(&said)
     }
+}
+
+/// Parts with the same key run together. A hunt runs alone, because it has its own seeds.
+fn results_key(part: &Part) -> &str {
+    if part.is_hunt() { &part.name } else { &part.package }
 }
 
 fn summary_line(grade: &Grade) -> String {

@@ -10,6 +10,9 @@ use std::fs;
 use std::num::NonZeroU32;
 use std::path::Path;
 
+/// How many scenarios a graded hunt plays, unless the rules give a number.
+const DEFAULT_SCENARIOS: u32 = 100;
+
 #[derive(Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct GradingRules {
@@ -45,6 +48,8 @@ pub struct Scoring {
     pub power: f64,
     /// What passes or fails in a run: each test by itself, or the part as a whole.
     pub each: ScoringUnit,
+    /// How many scenarios a hunt plays. Each of them is a run.
+    pub scenarios: Option<NonZeroU32>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
@@ -58,7 +63,7 @@ pub enum ScoringUnit {
 impl Default for Scoring {
     /// The course's own scoring: a test earns its points if all its runs passed.
     fn default() -> Scoring {
-        Scoring { points: None, above: 1.0, power: 1.0, each: ScoringUnit::Test }
+        Scoring { points: None, above: 1.0, power: 1.0, each: ScoringUnit::Test, scenarios: None }
     }
 }
 
@@ -103,7 +108,13 @@ impl GradingRules {
             let names = names.join(" ");
             return Err(format!("[part.{name}] has no effect: the graded parts are {names}"));
         }
-        if self.runs == 0 && self.seeds.is_none() {
+        let tested: Vec<&Part> = graded.iter().copied().filter(|part| !part.is_hunt()).collect();
+        for (name, _) in self.part.iter().filter(|(_, score)| score.scenarios.is_some()) {
+            if tested.iter().any(|part| part.name.eq_ignore_ascii_case(name)) {
+                return Err(format!("[part.{name}] has `scenarios`, but only a hunt plays any"));
+            }
+        }
+        if self.runs == 0 && self.seeds.is_none() && !tested.is_empty() {
             return Err(String::from("no tests to run: set `runs`, `seeds` or both"));
         }
         if self.processes && self.runs == 0 {
@@ -111,7 +122,7 @@ impl GradingRules {
             return Err(format!("processes = true needs runs, because {why}"));
         }
         let needs_one =
-            graded.iter().find_map(|part| Some((&part.name, part.in_one_process.as_ref()?)));
+            tested.iter().find_map(|part| Some((&part.name, part.in_one_process.as_ref()?)));
         if let Some((name, why)) = needs_one.filter(|_| self.processes) {
             return Err(format!("processes = true is not possible for {name}: {why}"));
         }
@@ -138,13 +149,18 @@ impl GradingRules {
 
     /// Returns the settings of make for each batch of runs of these parts. If all runs must pass,
     /// one run of each kind comes first, because a test that fails it has already lost its points.
+    /// A hunt must be the only part.
     pub fn run_batches(&self, parts: &[&Part]) -> Vec<String> {
         let all_must_pass = parts.iter().all(|part| self.scoring_for(part).above >= 1.0);
         let simulated = |seeds: Seeds| format!("MODE=sim SEEDS={seeds}");
         let mode = if self.processes { "MODE=process " } else { "" };
         let on_real_threads = |runs: u32| format!("{mode}RUNS={runs}");
+        let (seeds, runs) = match parts {
+            [hunt] if hunt.is_hunt() => (self.seeds_of_hunt(hunt), 0),
+            _ => (self.seeds(), self.runs),
+        };
         let mut batches = Vec::new();
-        if let Some(seeds) = self.seeds() {
+        if let Some(seeds) = seeds {
             batches.extend(match seeds.count().filter(|count| *count > 1 && all_must_pass) {
                 Some(count) => {
                     vec![simulated(seeds.part(0, 1)), simulated(seeds.part(1, count - 1))]
@@ -152,7 +168,7 @@ impl GradingRules {
                 None => vec![simulated(seeds)],
             });
         }
-        batches.extend(match self.runs {
+        batches.extend(match runs {
             0 => vec![],
             runs if runs > 1 && all_must_pass => {
                 vec![on_real_threads(1), on_real_threads(runs - 1)]
@@ -177,6 +193,14 @@ impl GradingRules {
 
     fn seeds(&self) -> Option<Seeds> {
         self.seeds.as_ref()?.parse().ok()
+    }
+
+    /// A hunt begins with the first of the `seeds`, so its scenarios are as secret as they are.
+    fn seeds_of_hunt(&self, hunt: &Part) -> Option<Seeds> {
+        let scenarios = self.scoring_for(hunt).scenarios.or(self.score.scenarios);
+        let count = u64::from(scenarios.map_or(DEFAULT_SCENARIOS, NonZeroU32::get));
+        let first = self.seeds().map_or(0, Seeds::first).min(u64::MAX - count);
+        format!("{first}..{}", first + count).parse().ok()
     }
 
     pub fn scoring_for(&self, part: &Part) -> Scoring {

@@ -6,12 +6,13 @@ use staff::tree::{Source, assert_tidy, sources};
 use std::path::Path;
 
 /// Packages that may depend on these packages of ours, and on no others.
-const ONLY: [(&str, &[&str]); 8] = [
+const ONLY: [(&str, &[&str]); 9] = [
     ("labrt", &[]),
     ("labgob", &[]),
     ("trace", &[]),
     ("linear", &[]),
     ("course", &[]),
+    ("scenario", &[]),
     ("rules", &["course", "trace-text", "trace"]),
     ("labdisk", &["labrt", "trace"]),
     ("labrpc", &["labgob", "labrt", "trace"]),
@@ -21,9 +22,10 @@ const ONLY: [(&str, &[&str]); 8] = [
 const GIVEN: [&str; 5] = ["plain", "labgob", "labrpc", "labdisk", "labrt"];
 
 /// Packages that must not depend on these, not even indirectly.
-const NOT: [(&str, &[&str]); 4] = [
+const NOT: [(&str, &[&str]); 5] = [
     ("harness", &STUDENT_CRATES),
     ("cluster", &STUDENT_CRATES),
+    ("hunt", &STUDENT_CRATES),
     ("lab", &STUDENT_CRATES),
     ("lab", &["labrt"]),
 ];

@@ -90,3 +90,20 @@ fn points_that_replace_those_of_the_course_are_announced() {
     assert_eq!(notice("[part.2D]\npoints = 5").as_deref(), Some(expected));
     assert_eq!([notice(""), notice("[score]\npoints = 100")], [None, None]);
 }
+
+#[test]
+fn a_hunt_is_graded_by_its_own_number_of_scenarios() {
+    let course = Course::load();
+    let batches = |text: &str| {
+        let rules = read(text).expect("valid rules");
+        rules.run_batches(&course.parts_named("hunt-2B"))
+    };
+    let both = "parts = [\"2\", \"hunt-2B\"]\nruns = 2\nprocesses = true\nseeds = \"70..80\"\n";
+    assert_eq!(
+        batches(&format!("{both}[part.hunt-2B]\npoints = 10\nscenarios = 500")),
+        ["MODE=sim SEEDS=70..71", "MODE=sim SEEDS=71..570"]
+    );
+    assert_eq!(batches("parts = [\"hunt-2\"]\n[score]\nabove = 0.9"), ["MODE=sim SEEDS=0..100"]);
+    let refused = read(&format!("{both}[part.2B]\nscenarios = 5")).expect_err("2B is not a hunt");
+    assert!(refused.contains("[part.2B] has `scenarios`, but only a hunt plays any"), "{refused}");
+}

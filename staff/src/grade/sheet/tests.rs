@@ -28,7 +28,7 @@ fn graded(score: Scoring, found: Vec<Results>) -> Grade {
 }
 
 const ALL_MUST_PASS: Scoring =
-    Scoring { points: None, above: 1.0, power: 1.0, each: ScoringUnit::Test };
+    Scoring { points: None, above: 1.0, power: 1.0, each: ScoringUnit::Test, scenarios: None };
 const EVENLY: Scoring = Scoring { above: 0.0, ..ALL_MUST_PASS };
 
 #[test]
