@@ -70,7 +70,8 @@ fn command(code: &str) -> Option<&str> {
     let command = code.strip_prefix("make ")?.split_whitespace().next()?;
     let is_target = command.starts_with(|it: char| it.is_ascii_lowercase())
         && command.chars().all(|it| it.is_ascii_alphanumeric() || it == '-');
-    is_target.then_some(command)
+    // A step of a scenario begins with "make the".
+    (is_target && command != "the").then_some(command)
 }
 
 /// Returns the commands that a line names. Each follows `make` at the beginning of a span of code.

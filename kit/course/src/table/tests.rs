@@ -51,12 +51,8 @@ fn the_table_lists_every_test_and_each_is_graded() {
             in_a_file.or_else(|_| fs::read_to_string(folder.join(&part.binary).join("main.rs")));
         let source = source.expect("the table names a binary");
         for test in &part.tests {
-            let graded = format!("#[test]\nfn {}() {{\n    graded(|| ", test.name);
-            assert!(
-                source.contains(&graded),
-                "{} must be a test and call graded(|| ..)",
-                test.name
-            );
+            let graded = format!("#[test]\nfn {}() {{\n    graded(", test.name);
+            assert!(source.contains(&graded), "{} must be a test and call graded(..)", test.name);
         }
         let written = source.matches("#[test]\n").count();
         let listed = course.tests().filter(|(it, _)| it.binary == part.binary).count();

@@ -65,7 +65,8 @@ options! {
     SEED:        u64         = parse_seed,     "seed",       "SEED",      [Test, Hunt];
     SEEDS:       String      = parse_text,     "seeds",      "SEEDS",     [Test];
     CHECK:       bool        = parse_check,    "check",      "CHECK",     [Test];
-    JSON:        PathBuf     = parse_path,     "json",       "JSON",      [Test, Stress, Hunt, Merge];
+    JSON:        PathBuf     = parse_path,     "json",       "JSON",
+        [Test, Stress, Hunt, Merge];
     CHOICES:     PathBuf     = parse_path,     "choices",    "CHOICES",   [Test];
     OPTIMIZED:   bool        = parse_boolean,  "optimized",  "OPTIMIZED", [Test, Stress, Hunt];
     KEEP:        ()          = |_| Ok(()),     "keep",       "KEEP",      [Test];
@@ -81,7 +82,7 @@ options! {
     TIME_LIMIT:  NonZeroU32  = parse_count,    "time-limit", "",          [Test, Stress, Hunt];
     MEMORY:      NonZeroU32  = parse_count,    "memory",     "",          [Test, Stress, Hunt];
     LEVEL:       u32         = parse_level,    "level",      "LEVEL",     [Hint];
-    AS:          ExportFormat      = parse_viewer,   "as",         "AS",        [Events];
+    AS:          ExportFormat = parse_viewer,   "as",         "AS",        [Events];
     SERVERS:     Vec<String> = parse_list,     "servers",    "SERVERS",   [Log];
     TOPICS:      Vec<String> = parse_list,     "topics",     "TOPICS",    [Log];
     FROM:        Duration    = parse_seconds,  "from",       "FROM",      [Log];

@@ -38,6 +38,11 @@ impl TestProcess<'_> {
         if env::var_os(BACKTRACE_VARIABLE).is_none() {
             command.env(BACKTRACE_VARIABLE, "1");
         }
+        // Nobody reads the report of a trial for shrinking, and a backtrace takes as long as many
+        // runs.
+        if self.request.until_failure && self.request.scenario.is_some() {
+            command.env(BACKTRACE_VARIABLE, "0");
+        }
         command
     }
 
