@@ -10,7 +10,7 @@ use course::{Make, root};
 use std::path::Path;
 
 /// Labs, with the number of scenarios for each of their parts.
-const HUNTS: [(&str, u32); 4] = [("2", 300), ("3", 100), ("4", 40), ("5", 300)];
+const HUNTS: [(&str, u32); 4] = [("2", 500), ("3", 500), ("4", 100), ("5", 500)];
 
 /// The planted bug makes every AppendEntries truncate the log. It is a file, a line in it, and the
 /// code that goes before that line.

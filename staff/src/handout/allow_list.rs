@@ -1,5 +1,6 @@
 //! The names and kinds of files that a handout may contain. The staff keep their own files in this
-//! tree too, such as secret seeds and submissions, so a file is handed out only if it is known.
+//! tree too, such as secret seeds, scenarios and submissions, so a file is handed out only if it is
+//! known.
 
 use course::STUDENT_CRATES;
 use std::path::{Path, PathBuf};

@@ -56,13 +56,17 @@ pub fn shrink(
     let can_shrink = failure.verdict.is_failure()
         && failure.open_task().is_none()
         && !failure.needs_earlier_seeds;
-    let Some(original) = saved.filter(|_| can_shrink) else { return Ok((failure, None)) };
+    let Some(mut original) = saved.filter(|_| can_shrink) else { return Ok((failure, None)) };
     let original_steps = original.steps.len();
     console.print(&format!(
         "shrinking the {} of seed {}; Ctrl-C reports the best scenario so far\n",
         counted(original_steps, "step"),
         failure.seed
     ));
+    // The run never got to the steps after its failure.
+    if let Some(played) = failure.simulated.as_ref().and_then(|it| it.playback.as_ref()) {
+        original.steps.truncate(played.last_step.max(1));
+    }
     let file = built.artifacts.invocation_folder.join(scenario::FILE_NAME);
     let mut trials = Trials::new(session, runner, selected, file);
     trials.count_work(&failure);
