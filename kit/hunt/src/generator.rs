@@ -17,7 +17,10 @@ use std::ops::{Range, RangeInclusive};
 
 /// The sizes of groups, each as often as it is chosen. Most bugs show with three servers, and those
 /// runs are the cheapest.
-const SIZES: [u32; 20] = [3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 5, 5, 5, 4, 4, 2, 1, 7];
+const SIZES: [u32; 20] = [3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 5, 5, 5, 5, 5, 4, 4, 2, 1, 7];
+
+/// The weights that a move may have in a scenario. Sometimes one move dominates.
+const WEIGHTS: [usize; 8] = [1, 1, 2, 2, 3, 4, 8, 30];
 
 /// The commands of a scenario. With more, the slowest correct leader could not catch up in time.
 const COMMAND_BUDGET: u32 = 80;
@@ -39,7 +42,7 @@ pub fn generate(part: Part, seed: u64) -> Scenario {
     let mut bag: Vec<Move> = Vec::new();
     for (make_move, percent, feature) in MOVES {
         if feature.is_none_or(|it| part.has(it)) && generator.chance(f64::from(*percent) / 100.0) {
-            bag.extend(std::iter::repeat_n(*make_move, generator.below(4) as usize + 1));
+            bag.extend(std::iter::repeat_n(*make_move, generator.pick(&WEIGHTS)));
         }
     }
     let pause_chance = generator.pick(&[0.3, 0.6, 0.9]);
@@ -184,6 +187,13 @@ impl Generator {
 
     fn follower(&mut self) -> Role {
         self.other_than(self.leader)
+    }
+
+    /// The next leader: often a server that has led before.
+    fn successor(&mut self) -> Role {
+        let mut former = self.former_leaders.clone();
+        former.retain(|it| *it != self.leader);
+        if !former.is_empty() && self.chance(0.5) { self.pick(&former) } else { self.follower() }
     }
 
     /// The leader or, just as often, another server.

@@ -15,7 +15,9 @@ pub(super) const MOVES: &[(Move, u8, Option<Feature>)] = &[
     (|it| it.push(Step::Heal {}), 100, None),
     (|it| it.work(it.leader, 15), 30, None),
     (change_leader, 50, None),
-    (depose_leader, 50, None),
+    (depose_leader, 40, None),
+    (lead_briefly, 50, None),
+    (pile_up, 20, None),
     (replicate_to_few, 40, None),
     (leave_behind, 40, None),
     (isolate, 25, None),
@@ -38,15 +40,55 @@ pub(super) const MOVES: &[(Move, u8, Option<Feature>)] = &[
 
 /// Elects another server, often one that has led before.
 fn change_leader(generator: &mut Generator) {
-    let former = generator.former_leaders.clone();
-    let server = match !former.is_empty() && generator.chance(0.5) {
-        true => generator.pick(&former),
-        false => generator.follower(),
-    };
     if generator.chance(0.5) {
         generator.push(Step::Heal {});
     }
+    let server = generator.successor();
     generator.elect(server);
+}
+
+/// Another server leads for a moment. Its entries reach some of the others, and their replies may
+/// be held until a later leader's turn. Several of these in a row make the logs differ.
+fn lead_briefly(generator: &mut Generator) {
+    generator.push(Step::Heal {});
+    let server = generator.successor();
+    generator.elect(server);
+    if generator.chance(0.3) {
+        generator.work(server, 1);
+        generator.push(Step::Wait { span: Span::Heartbeats(250) });
+    }
+    let reach = generator.pick(&[0.0, 0.3, 0.3, 0.7]);
+    for other in generator.letters().into_iter().filter(|it| *it != server) {
+        if !generator.chance(reach) {
+            generator.push(Step::Cut { one: server, other });
+        }
+    }
+    if generator.chance(0.4) {
+        let message = Message { subject: None, is_reply: generator.chance(0.7) };
+        let (leader, others) = (Party::Server(server), Party::Anyone);
+        let (from, to) = if message.is_reply { (others, leader) } else { (leader, others) };
+        generator.push(hold_every(message, from, to));
+    }
+    let most = generator.pick(&[0, 1, 3, 6]);
+    generator.work(server, most);
+    generator.push(Step::Wait { span: Span::Heartbeats(150) });
+    if generator.chance(0.4) {
+        release(generator);
+        generator.push(Step::Wait { span: Span::Heartbeats(150) });
+    }
+}
+
+/// The requests to one server pile up while the leader changes, and then arrive together.
+fn pile_up(generator: &mut Generator) {
+    let (from, to) = (Party::Anyone, Party::Server(generator.target()));
+    generator.push(hold_every(Message { subject: None, is_reply: false }, from, to));
+    generator.work(generator.leader, 3);
+    depose_leader(generator);
+    generator.push(Step::Release { from, to });
+}
+
+fn hold_every(message: Message, from: Party, to: Party) -> Step {
+    Step::Intercept { action: Action::Hold, selection: Selection::Every, message, from, to }
 }
 
 /// The leader gets work that reaches nobody, and then another server leads.
@@ -184,8 +226,8 @@ fn release(generator: &mut Generator) {
 /// sender by sender, with other faults in between.
 fn contest_election(generator: &mut Generator) {
     let message = Message { subject: Some(Subject::Vote), is_reply: generator.chance(0.4) };
-    let (action, selection, anyone) = (Action::Hold, Selection::Every, Party::Anyone);
-    generator.push(Step::Intercept { action, selection, message, from: anyone, to: anyone });
+    let anyone = Party::Anyone;
+    generator.push(hold_every(message, anyone, anyone));
     let server = generator.leader;
     let deposes = match generator.has(Crashes) && generator.chance(0.7) {
         true => Step::Crash { outage: Outage::Restart, server },
@@ -194,6 +236,11 @@ fn contest_election(generator: &mut Generator) {
     generator.push(deposes);
     generator.forget_leader();
     (0..generator.within(1..=3)).for_each(|_| generator.push(Step::WaitForElection {}));
+    if generator.chance(0.5) {
+        // The messages may arrive just as the next timer elapses.
+        let span = Span::Timeouts(generator.within(30..=120));
+        generator.push(Step::Wait { span });
+    }
     let mut senders = generator.letters();
     senders.rotate_left(generator.below(generator.scenario.servers() as u32) as usize);
     for sender in senders {
