@@ -4,7 +4,7 @@ use labrt::sync::ReplySlot;
 use labrt::time::Duration;
 use std::sync::Arc;
 
-/// What happens to one call. A call whose message is lost fails after the same delay as a call to
+/// A fault of one call. A call whose message is lost fails after the same delay as a call to
 /// an unreachable server.
 #[doc(hidden)]
 pub enum Interception {

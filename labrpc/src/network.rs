@@ -1,19 +1,21 @@
-//! The network: its servers, its client ends and their connections, and the route of each call.
+//! The network: its servers, its client ends and their connections.
 
-use crate::calls::{Call, CallId, InFlight, Outcome, PendingCall, Route, fail_calls_where};
+mod routing;
+
+use crate::calls::{CallId, InFlight, Outcome, Route, fail_calls_where};
 use crate::client_end::ClientEnd;
-use crate::faults::{CallRng, Cut, FaultPlan, Faults, LinkFaults, Modes, draw_unreachable_delay};
+use crate::faults::{Faults, LinkFaults, Modes};
 use crate::interception::Interception;
 use crate::life::Life;
 use crate::record::{CallRecord, Parties, Recorder};
 use crate::server::{Instance, Server};
 use labrt::rand::mix;
 use labrt::sync::Mutex;
+use routing::{End, NetworkState};
 use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
-use std::time::Duration;
 use trace::{Party, Stream};
 
 /// A simulated network. Clones are cheap handles, and dropping the last one closes the network.
@@ -37,33 +39,6 @@ pub(crate) struct Inner {
     requests_outlive: AtomicBool,
     /// One lock for everything that changes. A call takes it twice, briefly.
     state: Mutex<NetworkState>,
-}
-
-type Interceptor = dyn Fn(&trace::Call) -> Option<Interception> + Send;
-
-struct NetworkState {
-    interceptor: Option<Box<Interceptor>>,
-    modes: Modes,
-    faults: Faults,
-    /// If true, the network accepts no more calls.
-    closed: bool,
-    /// The client ends by number. A [`ClientEnd`] knows its number.
-    ends: Vec<End>,
-    end_numbers: BTreeMap<String, usize>,
-    servers: BTreeMap<String, Arc<Instance>>,
-}
-
-struct End {
-    enabled: bool,
-    /// The life of the server that sends over this end, if the network knows it. Once that life is
-    /// over, no request is sent.
-    life: Option<Life>,
-    server: Option<String>,
-    link: LinkFaults,
-    /// The seed of this link's random draws.
-    seed: u64,
-    calls: u64,
-    in_flight: InFlight,
 }
 
 impl Network {
@@ -351,47 +326,6 @@ impl Inner {
 
     pub(crate) fn count_bytes(&self, bytes: usize) {
         self.total_bytes.fetch_add(bytes as u64, Ordering::Relaxed);
-    }
-}
-
-impl NetworkState {
-    fn begin_call(&mut self, number: usize, outlives: bool, record: &CallRecord) -> Route {
-        let modes = if labrt::sim::reliable_network() { Modes::FAULTLESS } else { self.modes };
-        let NetworkState { faults, servers, .. } = self;
-        let end = &mut self.ends[number];
-        let call = end.calls;
-        end.calls += 1;
-        let rng = &mut CallRng::new(end.seed, call);
-        let is_over = end.life.as_ref().is_some_and(Life::is_over);
-        let reachable = end.enabled && !is_over && end.link.cut != Some(Cut::Requests);
-        let server = end.server.as_ref().filter(|_| reachable);
-        let Some(instance) = server.and_then(|server| servers.get(server)) else {
-            return Route::Unreachable(draw_unreachable_delay(modes, faults, rng));
-        };
-        let mut plan = FaultPlan::draw(modes, faults, &end.link, rng);
-        let interception = self.interceptor.as_ref().and_then(|choose| choose(record.call()?));
-        let mut lost_after = || draw_unreachable_delay(modes, faults, rng);
-        match interception {
-            Some(Interception::LoseRequest) => return Route::Unreachable(lost_after()),
-            Some(Interception::LoseReply) => plan.reply_lost = Some(lost_after()),
-            Some(Interception::HoldCopy(_)) => plan.duplicate = Some(Duration::ZERO),
-            _ => {}
-        }
-        if labrt::world::simulated() {
-            plan.add_latency(rng);
-            plan.add_reordering(labrt::sim::reorder(), end.seed, rng);
-        }
-        let (waiting, outcome) = Call::new((!outlives).then(|| instance.clone()));
-        end.in_flight.insert(call, waiting);
-        let id = CallId { end: number, call };
-        Route::Server(PendingCall { id, instance: instance.clone(), plan, interception, outcome })
-    }
-
-    fn fail_calls_to(&mut self, instance: &Arc<Instance>) {
-        let is_it = |receiver: &Arc<Instance>| Arc::ptr_eq(receiver, instance);
-        for end in &mut self.ends {
-            fail_calls_where(&mut end.in_flight, |call| call.receiver.as_ref().is_some_and(is_it));
-        }
     }
 }
 

@@ -23,7 +23,7 @@ const SIZES: [u32; 20] = [3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 5, 5, 5, 5, 5, 4, 4, 2, 
 const WEIGHTS: [usize; 8] = [1, 1, 2, 2, 3, 4, 8, 30];
 
 /// The commands of a scenario. With more, the slowest correct leader could not catch up in time.
-const COMMAND_BUDGET: u32 = 80;
+const COMMAND_BUDGET: u32 = 100;
 
 /// Keeps the scenario's random numbers apart from those of the run with the same seed.
 const STREAM: u64 = 0x68_75_6e_74;
@@ -203,6 +203,10 @@ impl Generator {
 
     fn client(&mut self) -> Client {
         Client(self.within(1..=3))
+    }
+
+    fn takes_snapshots(&self) -> bool {
+        self.has(Feature::TestSnapshots) || self.scenario.max_raft_state().is_some()
     }
 
     fn has(&self, feature: Feature) -> bool {

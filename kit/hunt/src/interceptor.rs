@@ -5,6 +5,7 @@ use labrt::rand::random_range;
 use labrt::sync::ReplySlot;
 use labrt::time::Duration;
 use scenario::Subject;
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use trace::{Call, Fact, Party};
 
@@ -38,6 +39,8 @@ pub(crate) enum Effect {
 
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) struct MessageFault {
+    /// The number of the step that caused it.
+    pub(crate) step: usize,
     pub(crate) route: Route,
     pub(crate) subject: Option<Subject>,
     pub(crate) is_reply: bool,
@@ -67,6 +70,8 @@ pub(crate) struct Interceptor {
     /// If several faults fit a call, the last one applies.
     pub(crate) faults: Vec<MessageFault>,
     held: Vec<HeldMessage>,
+    /// The steps whose faults have met a message.
+    pub(crate) effective_steps: BTreeSet<usize>,
 }
 
 impl Interceptor {
@@ -81,7 +86,8 @@ impl Interceptor {
         let index = self.faults.iter().rposition(|fault| {
             fault.route.contains(endpoints(fault.is_reply)) && is_about(call, fault.subject)
         })?;
-        let MessageFault { is_reply, is_once, effect, .. } = self.faults[index];
+        let MessageFault { step, is_reply, is_once, effect, .. } = self.faults[index];
+        self.effective_steps.insert(step);
         if is_once {
             self.faults.remove(index);
         }

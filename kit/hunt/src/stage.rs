@@ -6,6 +6,7 @@ mod faults;
 use crate::Workload;
 use crate::interceptor::Interceptor;
 use crate::pace::Pace;
+use faults::PlannedCrash;
 use harness::ServerGroup;
 use harness::checks::stop_if_failed;
 use labrt::sync::Mutex;
@@ -38,8 +39,11 @@ pub struct Stage {
     cast: Vec<usize>,
     pace: Pace,
     interceptor: Arc<Mutex<Interceptor>>,
-    /// The servers that restart as soon as they crash, each after the index of its group.
-    restarting: BTreeSet<(usize, usize)>,
+    planned_crashes: Vec<PlannedCrash>,
+    /// The number of the step that is being played.
+    step_number: usize,
+    /// The steps that have planned a fault for a later message, save or reply.
+    planning_steps: BTreeSet<usize>,
     /// At least the number of log entries that the steps so far have asked for.
     entry_count: u32,
 }
@@ -64,8 +68,22 @@ impl Stage {
         let founders = scenario.founders();
         let mut cast: Vec<usize> = (0..scenario.servers()).collect();
         cast[..founders].rotate_left((world::seed() % founders as u64) as usize);
-        let restarting = BTreeSet::new();
-        Stage { groups, focus: 0, cast, pace, interceptor, restarting, entry_count: 0 }
+        Stage {
+            groups,
+            focus: 0,
+            cast,
+            pace,
+            interceptor,
+            planned_crashes: Vec::new(),
+            step_number: 1,
+            planning_steps: BTreeSet::new(),
+            entry_count: 0,
+        }
+    }
+
+    /// The steps whose planned fault has never occurred.
+    pub(crate) fn steps_still_planning(&self) -> Vec<usize> {
+        self.planning_steps.difference(&self.interceptor.lock().effective_steps).copied().collect()
     }
 
     /// `A is S2, B is S0, C is S1`.
@@ -131,7 +149,7 @@ impl Stage {
         let end = Instant::now_internal() + limit;
         loop {
             stop_if_failed();
-            self.restart_as_planned();
+            self.follow_planned_crashes();
             if has_happened(self) {
                 return true;
             }
@@ -156,8 +174,9 @@ impl Stage {
 
     /// Carries out a step. Returns whether it had any effect.
     pub(crate) fn play(&mut self, step: &Step, workload: &mut dyn Workload) -> bool {
+        self.step_number += 1;
         stop_if_failed();
-        self.restart_as_planned();
+        self.follow_planned_crashes();
         match *step {
             Step::Wait { span } => !self.wait_at_most(self.duration(span), |_| false),
             Step::WaitForElection {} => {
@@ -195,7 +214,7 @@ impl Stage {
 
     /// Ends all faults, except that `absent` stays down or is isolated. Then requires progress.
     fn settle(&mut self, absent: Option<usize>, workload: &mut dyn Workload) -> bool {
-        self.restarting.clear();
+        self.planned_crashes.clear();
         for group in &self.groups {
             group.servers().for_each(|server| group.life(server).cancel_crashes());
         }

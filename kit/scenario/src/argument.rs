@@ -66,7 +66,8 @@ macro_rules! choice {
 
 /// Defines an argument that is a number in a range, followed by a unit in the singular or plural.
 macro_rules! quantity {
-    ($(#[$doc:meta])* $name:ident $least:literal ..= $most:literal, $one:literal, $many:literal) => {
+    ($(#[$doc:meta])* $name:ident $least:literal ..= $most:literal,
+        $one:literal, $many:literal) => {
         $(#[$doc])*
         #[derive(Debug, Clone, Copy, PartialEq, Eq)]
         pub struct $name(pub u32);
@@ -81,7 +82,8 @@ macro_rules! quantity {
             const EXPECTED: &'static str = concat!($least, " to ", $most, $many);
 
             fn read(words: Words<'_>) -> Option<($name, usize)> {
-                let number = words.first()?.parse().ok().filter(|it| ($least..=$most).contains(it))?;
+                let is_allowed = |number: &u32| ($least..=$most).contains(number);
+                let number = words.first()?.parse().ok().filter(is_allowed)?;
                 let unit = [$many, $one].iter().find_map(|unit| match_phrase(&words[1..], unit))?;
                 Some(($name(number), 1 + unit))
             }

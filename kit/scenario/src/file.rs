@@ -127,7 +127,8 @@ impl Scenario {
         if servers > MAX_SERVERS {
             return Err(format!("{servers} servers are too many; the limit is {MAX_SERVERS}"));
         }
-        if matches!(step, Step::Intercept { action: Action::Duplicate, message, .. } if message.is_reply)
+        if let Step::Intercept { action: Action::Duplicate, message, .. } = step
+            && message.is_reply
         {
             return Err(String::from("a call returns one reply; duplicate a request instead"));
         }

@@ -74,7 +74,8 @@ macro_rules! steps {
 steps! {
     Start { servers: Servers } "start {servers}";
     /// The spares are not members at first. They have the last letters.
-    StartWithSpares { servers: Servers, spares: Number } "start {servers} and {spares} spare" Members;
+    StartWithSpares { servers: Servers, spares: Number }
+        "start {servers} and {spares} spare" Members;
     StartWithSnapshots { servers: Servers, size: Bytes }
         "start {servers} with snapshots at {size}" ServiceSnapshots;
 

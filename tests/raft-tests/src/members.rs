@@ -60,8 +60,8 @@ impl Cluster {
         members: &Members,
         change: impl FnOnce(&Raft, Members) -> Option<(Index, Term)>,
     ) -> Option<(Index, Term)> {
-        // The rules keep only one unanswered request of an incarnation, so one that has crashed at a
-        // save is not asked again.
+        // The rules keep only one unanswered request of an incarnation, so one that has crashed at
+        // a save is not asked again.
         let (_, life) = self.group.running_with_life(server.0).filter(|(_, it)| !it.is_over())?;
         let incarnation = life.on_network().incarnation();
         let numbers = members.iter().map(|member| member.0).collect();

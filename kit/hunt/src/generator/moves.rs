@@ -14,6 +14,7 @@ pub(super) const MOVES: &[(Move, u8, Option<Feature>)] = &[
     (|it| it.work(it.leader, 3), 100, None),
     (|it| it.push(Step::Heal {}), 100, None),
     (|it| it.work(it.leader, 15), 30, None),
+    (|it| it.work(Role::All, 3), 30, None),
     (change_leader, 50, None),
     (depose_leader, 40, None),
     (lead_briefly, 50, None),
@@ -80,11 +81,15 @@ fn lead_briefly(generator: &mut Generator) {
 
 /// The requests to one server pile up while the leader changes, and then arrive together.
 fn pile_up(generator: &mut Generator) {
-    let (from, to) = (Party::Anyone, Party::Server(generator.target()));
+    let server = generator.target();
+    let (from, to) = (Party::Anyone, Party::Server(server));
     generator.push(hold_every(Message { subject: None, is_reply: false }, from, to));
     generator.work(generator.leader, 3);
     depose_leader(generator);
     generator.push(Step::Release { from, to });
+    if generator.chance(0.5) {
+        generator.work(server, 3);
+    }
 }
 
 fn hold_every(message: Message, from: Party, to: Party) -> Step {
@@ -123,14 +128,30 @@ fn replicate_to_few(generator: &mut Generator) {
     generator.push(Step::Wait { span: Span::Heartbeats(150) });
 }
 
-/// A follower misses entries, and then has to catch up.
+/// A follower misses entries, and then has to catch up. The first message for that may be late.
 fn leave_behind(generator: &mut Generator) {
-    let server = generator.follower();
-    generator.push(Step::Isolate { server });
-    let most = generator.pick(&[3, 12]);
-    generator.work(generator.leader, most);
-    generator.push(Step::Wait { span: Span::Heartbeats(200) });
+    let (leader, server) = (generator.leader, generator.follower());
+    let (from, to) = (Party::Server(server), Party::Server(leader));
+    let every_reply = Message { subject: None, is_reply: true };
+    let step = match generator.chance(0.75) {
+        true => Step::Isolate { server },
+        false => fault(generator, Selection::Every, every_reply, from, to),
+    };
+    generator.push(step);
+    let most = generator.pick(&[3, 3, 12, 12, 12, 100]);
+    generator.work(leader, most);
+    generator.pause();
     generator.push(Step::Heal {});
+    if generator.chance(0.6) {
+        let subject =
+            if generator.takes_snapshots() { Subject::Snapshot } else { Subject::Entries };
+        let message = Message { subject: Some(subject), is_reply: generator.chance(0.5) };
+        let (from, to) = if message.is_reply { (from, to) } else { (to, from) };
+        let step = fault(generator, Selection::Next, message, from, to);
+        generator.push(step);
+        generator.push(Step::WaitForMessage {});
+        generator.work(leader, 6);
+    }
 }
 
 fn isolate(generator: &mut Generator) {
@@ -150,7 +171,7 @@ fn pick_messages(generator: &mut Generator) -> (Message, Party, Party) {
     if generator.scenario.part.name != "2A" {
         subjects.extend([Some(Subject::Entries); 3]);
     }
-    if generator.has(TestSnapshots) || generator.scenario.max_raft_state().is_some() {
+    if generator.takes_snapshots() {
         subjects.extend([Some(Subject::Snapshot); 2]);
     }
     let mut subject = generator.pick(&subjects);
@@ -175,16 +196,27 @@ fn pick_messages(generator: &mut Generator) -> (Message, Party, Party) {
     }
 }
 
-/// Causes a fault for messages of one kind, and then something that sends such a message.
-fn intercept(generator: &mut Generator, selection: Selection) {
-    let (message, from, to) = pick_messages(generator);
+/// Any fault for these messages.
+fn fault(
+    generator: &mut Generator,
+    selection: Selection,
+    message: Message,
+    from: Party,
+    to: Party,
+) -> Step {
     let with = |action| Step::Intercept { action, selection, message, from, to };
-    let step = match generator.below(8) {
+    match generator.below(8) {
         0 => with(Action::Lose),
         1 | 2 => Step::Delay { selection, message, from, to, span: generator.delay() },
         3 | 4 if !message.is_reply => with(Action::Duplicate),
         _ => with(Action::Hold),
-    };
+    }
+}
+
+/// Causes a fault for messages of one kind, and then something that sends such a message.
+fn intercept(generator: &mut Generator, selection: Selection) {
+    let (message, from, to) = pick_messages(generator);
+    let step = fault(generator, selection, message, from, to);
     generator.push(step);
     match (message.subject, if message.is_reply { to } else { from }) {
         (Some(Subject::Vote), Party::Server(candidate)) => generator.elect(candidate),
@@ -291,9 +323,10 @@ fn change_service(generator: &mut Generator) {
     let server = if generator.chance(0.3) { Role::All } else { generator.target() };
     let step = match generator.chance(0.5) {
         true => Step::Snapshot { server, interval: Commands(generator.log_uniform(1.0..30.0)) },
-        false => {
-            Step::SlowService { server, span: Span::Heartbeats(generator.log_uniform(5.0..300.0)) }
-        }
+        false => Step::SlowService {
+            server,
+            span: Span::Heartbeats(generator.log_uniform(10.0..1000.0)),
+        },
     };
     generator.push(step);
 }

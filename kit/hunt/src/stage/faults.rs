@@ -2,7 +2,7 @@
 
 use super::Stage;
 use crate::interceptor::{Effect, Endpoints, MessageFault, Route};
-use harness::{Promise, ServerGroup, Slow};
+use harness::{Promise, ServerGroup, ServerLife, Slow};
 use labrt::thread;
 use labrt::time::Duration;
 use scenario::{Action, CrashPoint, Message, Outage, Party, Role, Selection, Step};
@@ -13,6 +13,15 @@ const RELEASE_GAP: Duration = Duration::from_micros(200);
 const SLOW_DISK: Slow = Slow { one_in: 2, longest: Duration::from_millis(10) };
 
 const ANY_REQUEST: Message = Message { subject: None, is_reply: false };
+
+/// A crash at a reply or a save that has not happened yet.
+pub(super) struct PlannedCrash {
+    step: usize,
+    group: ServerGroup,
+    server: usize,
+    life: ServerLife,
+    outage: Outage,
+}
 
 impl Stage {
     /// Carries out a step, and returns whether it had any effect. Returns `None` if the step is not
@@ -51,7 +60,7 @@ impl Stage {
                 let mut interceptor = self.interceptor.lock();
                 interceptor.faults.retain(|it| it.route.from != from || it.effect != Effect::Lose);
                 drop(interceptor);
-                self.intercept(Effect::Lose, Selection::Every, ANY_REQUEST, Route { from, to })
+                self.block(Route { from, to })
             }
             Step::Release { from, to } => self.release(&self.route(from, to)),
             Step::MakeUnreliable {} => {
@@ -87,18 +96,31 @@ impl Stage {
             return false;
         }
         let (from, to) = (self.endpoints(group.others(server)), self.endpoints(group.servers()));
-        self.intercept(Effect::Lose, Selection::Every, ANY_REQUEST, Route { from, to });
+        self.block(Route { from, to });
         let has_won = self.wait_for_event(|stage| stage.leads_latest_term(server));
         self.interceptor.lock().faults.pop();
         has_won
     }
 
-    fn intercept(&self, effect: Effect, which: Selection, message: Message, route: Route) -> bool {
+    fn intercept(
+        &mut self,
+        effect: Effect,
+        which: Selection,
+        message: Message,
+        route: Route,
+    ) -> bool {
         let (Message { subject, is_reply }, is_once) = (message, which == Selection::Next);
-        let is_empty = [&route.from, &route.to].contains(&&Endpoints::Servers(Vec::new()));
-        let fault = MessageFault { route, subject, is_reply, is_once, effect };
+        let fault =
+            MessageFault { step: self.step_number, route, subject, is_reply, is_once, effect };
         self.interceptor.lock().faults.push(fault);
-        !is_empty
+        self.planning_steps.insert(self.step_number);
+        true
+    }
+
+    /// Loses every request on this route. It does not matter whether any is sent.
+    fn block(&mut self, route: Route) -> bool {
+        self.intercept(Effect::Lose, Selection::Every, ANY_REQUEST, route);
+        self.planning_steps.remove(&self.step_number)
     }
 
     fn release(&self, route: &Route) -> bool {
@@ -122,22 +144,27 @@ impl Stage {
                 }
                 CrashPoint::Compaction => self.group().crash_at_smaller_save(server),
             }
-            if outage == Outage::Restart {
-                self.restarting.insert((self.focus, server));
-            }
+            let (step, group) = (self.step_number, self.group().clone());
+            let life = group.life(server);
+            self.planned_crashes.push(PlannedCrash { step, group, server, life, outage });
+            self.planning_steps.insert(step);
         }
         !servers.is_empty()
     }
 
-    /// Restarts the servers that have crashed, if they were to restart at once.
-    pub(super) fn restart_as_planned(&mut self) {
-        let groups = &self.groups;
-        let has_crashed = |(group, server): &(usize, usize)| groups[*group].has_crashed(*server);
-        let (crashed, waiting) = self.restarting.iter().copied().partition(has_crashed);
-        self.restarting = waiting;
-        crashed
-            .into_iter()
-            .for_each(|(group, server): (usize, usize)| groups[group].restart(server));
+    /// Notes the planned crashes that have happened, and restarts the servers that were to restart
+    /// at once.
+    pub(super) fn follow_planned_crashes(&mut self) {
+        for crash in self.planned_crashes.extract_if(.., |crash| crash.life.is_over()) {
+            let PlannedCrash { step, group, server, outage, .. } = crash;
+            // Otherwise, a later step has crashed or restarted the server first.
+            if group.has_crashed(server) && group.is_up(server) {
+                self.planning_steps.remove(&step);
+                if outage == Outage::Restart {
+                    group.restart(server);
+                }
+            }
+        }
     }
 
     /// Ends the faults of the network, and restarts all servers that have crashed, except `absent`.

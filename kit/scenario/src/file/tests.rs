@@ -3,6 +3,7 @@
 use super::*;
 use proptest::prelude::*;
 use proptest::sample::select;
+use proptest::test_runner::RngSeed;
 
 const GOOD: &str = "raftlab scenario 1\npart 2B\nstart 3 servers\ngive the leader 1 command\n";
 
@@ -12,8 +13,8 @@ fn error(text: &str) -> String {
 
 #[test]
 fn line_endings_a_byte_order_mark_comments_and_numbers_change_nothing() {
-    let typed = "\u{feff}# mine\r\nraftlab scenario 1\r\n\r\npart 2b\r\n  1  Start 3 servers # few\r\n\
-                 \t2 give the Leader 1 commands";
+    let typed = "\u{feff}# mine\r\nraftlab scenario 1\r\n\r\npart 2b\r\n\
+                 1  Start 3 servers # few\r\n\t2 give the Leader 1 commands";
     assert_eq!(typed.parse::<Scenario>().unwrap().to_string(), GOOD);
 }
 
@@ -79,12 +80,15 @@ fn line() -> impl Strategy<Value = String> {
 }
 
 proptest! {
+    #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(1), ..Default::default() })]
+
     #[test]
     fn a_text_that_is_read_is_printed_and_read_again(
         part in select(&Part::ALL[..]),
         lines in prop::collection::vec(line(), 0..3),
     ) {
-        let text = format!("{FIRST_LINE}\npart {}\nstart 3 servers\n{}", part.name, lines.join("\n"));
+        let (name, steps) = (part.name, lines.join("\n"));
+        let text = format!("{FIRST_LINE}\npart {name}\nstart 3 servers\n{steps}");
         match text.parse::<Scenario>() {
             Ok(scenario) => prop_assert_eq!(scenario.to_string().parse(), Ok(scenario)),
             Err(error) => prop_assert!((4..4 + lines.len()).contains(&error.line), "{}", error),
