@@ -77,15 +77,17 @@ impl Replicas {
     pub fn submit(&mut self, server: usize, count: usize) -> Submits {
         let (sender, returns) = unbounded();
         let name = self.server_name(server);
-        // A server that is down answers nothing.
-        let running = self.running::<Replica>(server);
+        // A server that is down answers nothing. Neither does one that crashes meanwhile, because
+        // its answer may rely on a save that never reached the disk.
+        let (running, life) = (self.running::<Replica>(server), self.server_group().life(server));
         for _ in 0..count {
             self.last_command += 1;
             let (command, sender, running) = (self.last_command, sender.clone(), running.clone());
+            let life = life.clone();
             let submit = move || {
                 let answer = running.and_then(|running| running.rsm.submit(command));
                 // If the test has failed, nobody is listening any more.
-                let _ = sender.send((command, answer));
+                let _ = sender.send((command, answer.filter(|_| !life.is_over())));
             };
             let thread = thread::Builder::new().name(format!("submits-{command}"));
             let started = for_server(name.as_str(), || thread.spawn(submit));
