@@ -47,6 +47,7 @@ pub use ids::{CauseId, ClueId, StepKind};
 pub use limits::{MEMORY_MIB, TIME_LIMIT_SECONDS};
 pub use log_filter::LogFilter;
 pub use make::Make;
+pub use masking::without_values;
 pub use outcome::{FailedAt, Figures, PassedLine, Playback, Simulated, Work};
 pub use reached::{Reached, ReferenceCoverage, Situation};
 pub use reported::{CANNOT_SET_UP, CANNOT_WRITE, CANNOT_WRITE_MARKER};

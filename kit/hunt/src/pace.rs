@@ -10,7 +10,7 @@ use labrt::time::Duration;
 use std::collections::BTreeMap;
 use std::ops::Range;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
-use trace::{Call, Event, Fact, Reaction, Watcher, What};
+use trace::{Call, Event, EventKind, Fact, Reaction, Watcher};
 
 /// The range of the election timeout. It is the first value until a server has timed out.
 const TIMEOUTS: Range<Duration> = Duration::from_millis(300)..Duration::from_secs(3);
@@ -78,17 +78,17 @@ impl Pace {
 impl Watcher for Pace {
     fn see(&mut self, event: &Event) -> Option<Reaction> {
         let wakes = match &event.what {
-            What::Sent { call } => self.lock().see_request(call, event.at),
-            What::Delivered { fact: Some(Fact::Vote { granted, .. }), .. } => *granted,
-            What::Delivered { call, fact: Some(Fact::Appended { matched: true, .. }) } => {
+            EventKind::Sent { call } => self.lock().see_request(call, event.at),
+            EventKind::Delivered { fact: Some(Fact::Vote { granted, .. }), .. } => *granted,
+            EventKind::Delivered { call, fact: Some(Fact::Appended { matched: true, .. }) } => {
                 self.lock().see_acknowledgement(call, event.at);
                 false
             }
-            What::Said { server, term, .. } => {
+            EventKind::Said { server, term, .. } => {
                 self.lock().raise_term(server.server, *term);
                 true
             }
-            What::Crashed { .. } | What::Returned { .. } => true,
+            EventKind::Crashed { .. } | EventKind::Returned { .. } => true,
             _ => false,
         };
         if wakes {

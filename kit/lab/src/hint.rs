@@ -66,10 +66,11 @@ fn pages(course: &Course, part: &Part, language: Language) -> Vec<Page> {
     parts[..until].iter().rev().filter_map(|part| Page::translated(part, language)).collect()
 }
 
-fn test_description(page: &Page, part: &Part, test: &Test) -> String {
+fn test_description(page: &Page, part: &Part, test: &Test, language: Language) -> String {
     if part.plays_scenarios() {
-        return paragraph("it does  ", "plays the steps of a scenario, then ends all faults")
-            + &paragraph("it finds ", "broken rules, and servers that stay stuck (docs/hunt.md)");
+        let pointer = language
+            .choose("plays a scenario: see docs/hunt.md", "运行一个场景，见 docs/zh/hunt.md");
+        return paragraph(language.choose("it does  ", "测试内容 "), pointer);
     }
     let Some(row) = page.row_of_test(part, &test.name) else { return String::new() };
     let [.., happens, finds] = row.cells.as_slice() else { return String::new() };
