@@ -12,7 +12,7 @@ use harness::checks::stop_if_failed;
 use labrt::sync::Mutex;
 use labrt::time::{Duration, Instant};
 use labrt::{thread, world};
-use scenario::{Role, Scenario, Span, Step};
+use scenario::{Feature, Part, Role, Scenario, Span, Step};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -32,6 +32,7 @@ const REACTION_TIME: Duration = Duration::from_micros(80);
 
 /// The servers of a scenario, and the faults that are in force.
 pub struct Stage {
+    part: Part,
     groups: Vec<ServerGroup>,
     /// The index of the group whose servers play the roles.
     focus: usize,
@@ -69,6 +70,7 @@ impl Stage {
         let mut cast: Vec<usize> = (0..scenario.servers()).collect();
         cast[..founders].rotate_left((world::seed() % founders as u64) as usize);
         Stage {
+            part: scenario.part,
             groups,
             focus: 0,
             cast,
@@ -212,7 +214,7 @@ impl Stage {
         true
     }
 
-    /// Ends all faults, except that `absent` stays down or is isolated. Then requires progress.
+    /// Ends all faults, except that `absent` is down or isolated. Then requires progress.
     fn settle(&mut self, absent: Option<usize>, workload: &mut dyn Workload) -> bool {
         self.planned_crashes.clear();
         for group in &self.groups {
@@ -220,7 +222,10 @@ impl Stage {
         }
         self.heal(absent);
         self.interceptor.lock().release_all();
-        absent.into_iter().for_each(|server| self.group().isolate(server));
+        // A correct clerk may wait forever at an isolated leader, so the server crashes instead.
+        let leave =
+            if self.part.has(Feature::Crashes) { ServerGroup::crash } else { ServerGroup::isolate };
+        absent.into_iter().for_each(|server| leave(self.group(), server));
         workload.check_progress(self);
         self.entry_count += 1;
         true

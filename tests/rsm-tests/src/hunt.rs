@@ -44,11 +44,8 @@ impl Workload for Submitter {
         let (group, limit) = (stage.group(), stage.progress_limit());
         let connected: Vec<usize> = group.servers().filter(|it| group.is_connected(*it)).collect();
         self.replicas.commit_within(&connected, 1, limit);
-        // A server that is still isolated may keep its submits waiting.
-        if connected.len() == group.size() {
-            for submits in self.pending.drain(..) {
-                submits.all_return(&mut self.replicas, limit, "the faults ended");
-            }
+        for submits in self.pending.drain(..) {
+            submits.all_return(&mut self.replicas, limit, "the faults ended");
         }
     }
 }
