@@ -68,9 +68,12 @@ fn pages(course: &Course, part: &Part, language: Language) -> Vec<Page> {
 
 fn test_description(page: &Page, part: &Part, test: &Test, language: Language) -> String {
     if part.plays_scenarios() {
-        let pointer = language
-            .choose("plays a scenario: see docs/hunt.md", "运行一个场景，见 docs/zh/hunt.md");
-        return paragraph(language.choose("it does  ", "测试内容 "), pointer);
+        let does =
+            language.choose("plays a scenario (docs/hunt.md)", "运行一个场景（docs/zh/hunt.md）");
+        let finds =
+            language.choose("broken rules, and stuck servers", "被违反的规则，以及卡住的服务器");
+        return paragraph(language.choose("it does  ", "测试内容 "), does)
+            + &paragraph(language.choose("it finds ", "能发现   "), finds);
     }
     let Some(row) = page.row_of_test(part, &test.name) else { return String::new() };
     let [.., happens, finds] = row.cells.as_slice() else { return String::new() };
