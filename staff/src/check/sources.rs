@@ -10,8 +10,9 @@ pub fn check_formatting(_: &CheckRun) -> Result<(), Problem> {
 }
 
 pub fn lint_workspace(_: &CheckRun) -> Result<(), Problem> {
+    lint(&["--workspace", "--all-targets", "--features=staff/simulators"])?;
     // `--all-targets` leaves out the test programs that `cargo test` leaves out.
-    lint(&["--workspace", "--all-targets", "--test=*", "--features=staff/simulators"])
+    lint(&["--workspace", "--test=*", "--features=staff/simulators"])
 }
 
 pub fn lint(what: &[&str]) -> Result<(), Problem> {

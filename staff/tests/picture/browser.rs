@@ -42,7 +42,7 @@ pub const PHONE: Screen = Screen { width: 390, height: 800, is_dark: false, is_p
 impl Browser {
     /// Starts a browser. If none is installed, prints a notice and returns `None`.
     pub fn start(name: &str) -> Option<Browser> {
-        let Some(program) = staff::tools::browser() else {
+        let Some(program) = staff::tools::find_browser() else {
             // A test that passes hides the output of `eprintln!`.
             let notice = "NOTICE: found no Chromium, so the picture is not tested in a browser.";
             let _ = writeln!(io::stderr(), "{notice}");

@@ -8,7 +8,6 @@ use crate::browser::{Browser, LAPTOP, Screen};
 use crate::history::stale_read;
 use crate::sharded::stuck;
 use std::env;
-use std::path::Path;
 use viewer::Picture;
 
 const SCREEN: Screen = Screen { width: 1180, height: 660, is_dark: false, is_phone: false };

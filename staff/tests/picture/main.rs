@@ -14,7 +14,7 @@ use browser::{Browser, LAPTOP, PHONE, Screen};
 use sample::{long, two_votes};
 use std::fs;
 use std::io::{self, Write};
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::time::Instant;
 use trace::file::Trace;
 use viewer::{PAGE_BYTES, Picture};
