@@ -8,8 +8,8 @@
 //!
 //! A scenario only loses, delays and duplicates messages, and crashes and slows down servers. Raft
 //! must be safe under all of these, and the usual rules check that. No step requires anything to
-//! happen. Progress is required only by `settle`, after every fault has ended and every message has
-//! been released, and with more time than the graded tests allow ([`Stage::progress_limit`]).
+//! happen. Progress is required only by `settle`, after the faults have ended and every message has
+//! been released, and within a time that grows with the log ([`Stage::progress_limit`]).
 
 #![forbid(unsafe_code)]
 

@@ -15,6 +15,9 @@ use trace::{Call, Event, EventKind, Fact, Reaction, Watcher};
 /// The range of the election timeout. It is the first value until a server has timed out.
 const TIMEOUTS: Range<Duration> = Duration::from_millis(300)..Duration::from_secs(3);
 
+/// The course allows ten heartbeats per second, and most solutions send that many.
+const COURSE_HEARTBEAT: Duration = Duration::from_millis(100);
+
 const SHORTEST_HEARTBEAT: Duration = Duration::from_millis(20);
 
 /// The heartbeat interval is the median of this many measurements.
@@ -52,17 +55,25 @@ impl Pace {
     }
 
     /// A typical election timeout. The first server to time out has drawn a short one, so this is
-    /// half as long again.
+    /// 1.5 times as long.
     pub(crate) fn timeout(&self) -> Duration {
         let first = self.lock().first_timeout.unwrap_or_default();
         (first * 3 / 2).clamp(TIMEOUTS.start, TIMEOUTS.end)
+    }
+
+    /// The longest that the election timeout may be, as far as is known.
+    pub(crate) fn longest_timeout(&self) -> Duration {
+        let is_measured = self.lock().first_timeout.is_some();
+        if is_measured { self.timeout() } else { TIMEOUTS.end }
     }
 
     /// The time between two heartbeats, or a guess until there have been two.
     pub(crate) fn heartbeat(&self) -> Duration {
         let (timeout, measured) = (self.timeout(), self.lock());
         let median = measured.heartbeat_gaps.get(measured.heartbeat_gaps.len() / 2);
-        median.map_or(timeout / 4, |gap| *gap).clamp(SHORTEST_HEARTBEAT, timeout / 2)
+        median
+            .map_or(COURSE_HEARTBEAT.min(timeout / 4), |gap| *gap)
+            .clamp(SHORTEST_HEARTBEAT, timeout / 2)
     }
 
     /// A number that grows whenever one of these servers starts an election.

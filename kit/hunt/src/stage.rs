@@ -101,7 +101,7 @@ impl Stage {
         &self.groups[self.focus]
     }
 
-    /// The servers that play this role now. Nobody may lead.
+    /// The servers that play this role now. The list is empty if no server plays it.
     pub fn servers(&self, role: Role) -> Vec<usize> {
         match role {
             Role::Letter(letter) => vec![self.cast[usize::from(letter)]],
@@ -134,9 +134,9 @@ impl Stage {
         }
     }
 
-    /// How long the servers may take to make progress once the faults are over. This is the time
-    /// that the graded tests allow, plus two heartbeats for each entry so far. A correct leader may
-    /// need one to find that a follower lacks an entry, and one to send it.
+    /// How long the servers may take to make progress once the faults are over: the graded tests'
+    /// time for an agreement, plus two heartbeats for each entry so far. A correct leader may need
+    /// one to find that a follower lacks an entry, and one to send it.
     pub fn progress_limit(&self) -> Duration {
         AGREEMENT_LIMIT + self.pace.heartbeat() * 2 * self.entry_count
     }
@@ -171,7 +171,7 @@ impl Stage {
     }
 
     fn wait_for_event(&mut self, has_happened: impl Fn(&Stage) -> bool) -> bool {
-        self.wait_at_most(self.pace.timeout() * EVENT_TIMEOUTS, has_happened)
+        self.wait_at_most(self.pace.longest_timeout() * EVENT_TIMEOUTS, has_happened)
     }
 
     /// Carries out a step. Returns whether it had any effect.
@@ -203,7 +203,7 @@ impl Stage {
             Step::TurnToGroup { group } => self.turn_to(group as usize),
             Step::TurnToControllers {} => self.turn_to(self.groups.len() - 1),
             _ => self.cause_fault(step).unwrap_or_else(|| {
-                self.entry_count += entries_of(step);
+                self.entry_count += step.entry_count();
                 workload.play(step, self)
             }),
         }
@@ -229,16 +229,5 @@ impl Stage {
         workload.check_progress(self);
         self.entry_count += 1;
         true
-    }
-}
-
-/// How many log entries a step of the workload asks for.
-fn entries_of(step: &Step) -> u32 {
-    match step {
-        Step::Give { commands, .. } | Step::GiveAtOnce { commands, .. } => commands.0,
-        Step::UseKey { times, .. } => times.0,
-        // Each group polls for the configuration, logs it, and then moves its shards.
-        Step::Join { .. } | Step::Leave { .. } | Step::Move { .. } => 5,
-        _ => 1,
     }
 }

@@ -83,7 +83,7 @@ fn read_start(file: &Path) -> std::io::Result<Vec<u8>> {
 
 /// Finds the line `part 2C` in a file that may be invalid otherwise.
 fn part_named_in(file: &Path) -> Option<&'static str> {
-    let text = String::from_utf8_lossy(&read_start(file).ok()?).replace('\0', "");
+    let text = String::from_utf8_lossy(&read_start(file).ok()?).replace('\0', "").to_lowercase();
     let name = text.lines().find_map(|line| line.trim().strip_prefix("part "))?;
     Some(Part::named(name.split_whitespace().next()?)?.name)
 }

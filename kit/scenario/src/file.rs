@@ -13,6 +13,9 @@ const FIRST_LINE: &str = "raftlab scenario 1";
 /// The number of servers in each group of Lab 4.
 const LAB_4_SERVERS: usize = 3;
 
+/// With more commands, the slowest correct leader could not catch up within a test's time.
+const MAX_COMMANDS: u32 = 200;
+
 /// The most servers that have a letter.
 const MAX_SERVERS: usize = 7;
 
@@ -68,14 +71,17 @@ fn check_version(words: &[&str]) -> Result<(), String> {
     match words {
         ["raftlab", "scenario", "1"] => Ok(()),
         ["raftlab", "scenario", version] => {
-            Err(format!("this kit reads version 1, not version {version}; use a newer kit"))
+            Err(format!("this kit reads version 1, not version {version}"))
         }
         _ => Err(format!("a scenario must begin with the line `{FIRST_LINE}`")),
     }
 }
 
 fn read_part(words: &[&str]) -> Result<Part, String> {
-    let part = if let ["part", name] = words { Part::named(name) } else { None };
+    let part = match words {
+        [word, name] if word.eq_ignore_ascii_case("part") => Part::named(name),
+        _ => None,
+    };
     let names = || Part::ALL.map(|part| part.name).join(", ");
     part.ok_or_else(|| format!("expected `part` and one of {}", names()))
 }
@@ -93,7 +99,8 @@ fn read_step(words: &[&str]) -> Result<Step, String> {
     }
     let furthest = mismatches.iter().map(|it| it.position).max().unwrap_or(0);
     mismatches.retain(|it| it.position == furthest);
-    let mut expected: Vec<&str> = mismatches.iter().map(|it| it.expected).collect();
+    let quoted = |text: &str| if text.contains(' ') { text.into() } else { format!("`{text}`") };
+    let mut expected: Vec<String> = mismatches.iter().map(|it| quoted(it.expected)).collect();
     expected.sort_unstable();
     expected.dedup();
     let (fitting, expected) = (words[..furthest].join(" "), expected.join("; "));
@@ -105,6 +112,12 @@ fn read_step(words: &[&str]) -> Result<Step, String> {
         None => format!("the line ends after `{fitting}`; expected: {expected}"),
         Some(word) => format!("`{word}` does not fit after `{fitting}`; expected: {expected}"),
     })
+}
+
+/// The commands or operations on keys that a step asks for.
+fn command_count(step: &Step) -> u32 {
+    let is_counted = matches!(step.feature(), Some(Feature::Commands | Feature::Keys));
+    if is_counted { step.entry_count() } else { 0 }
 }
 
 impl Scenario {
@@ -123,6 +136,10 @@ impl Scenario {
         }
         if part.has(Feature::Configurations) && servers != LAB_4_SERVERS {
             return Err(format!("part {} needs {LAB_4_SERVERS} servers, not {servers}", part.name));
+        }
+        let commands: u32 = self.steps[..=index].iter().map(command_count).sum();
+        if commands > MAX_COMMANDS {
+            return Err(format!("{commands} commands are too many; the limit is {MAX_COMMANDS}"));
         }
         if servers > MAX_SERVERS {
             return Err(format!("{servers} servers are too many; the limit is {MAX_SERVERS}"));

@@ -12,7 +12,7 @@ use std::ops::Range;
 /// How many new seeds a changed scenario gets to fail a round.
 const SEEDS_PER_ROUND: u64 = 12;
 
-const MAX_ROUNDS: u32 = 2;
+const MAX_ROUNDS: u32 = 4;
 
 /// The result of playing a scenario with some seeds.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -49,6 +49,7 @@ struct Search<P> {
 
 impl<P: FnMut(&Scenario, Range<u64>) -> Trial> Search<P> {
     fn run(&mut self) -> Option<()> {
+        (self.failed_rounds, _) = self.play_rounds(&self.best.clone())?;
         loop {
             let before = self.best.clone();
             self.remove_steps()?;
@@ -96,13 +97,7 @@ impl<P: FnMut(&Scenario, Range<u64>) -> Trial> Search<P> {
         if scenario == self.best || !scenario.is_playable() {
             return Some(false);
         }
-        let (mut failed_rounds, mut failing_seed) = (0, None);
-        while failed_rounds < MAX_ROUNDS {
-            let new_seeds = self.next_seed..self.next_seed + SEEDS_PER_ROUND;
-            self.next_seed = new_seeds.end;
-            let Some(seed) = self.find_failing_seed(&scenario, new_seeds)? else { break };
-            (failed_rounds, failing_seed) = (failed_rounds + 1, Some(seed));
-        }
+        let (failed_rounds, mut failing_seed) = self.play_rounds(&scenario)?;
         if failed_rounds < self.failed_rounds {
             return Some(false);
         }
@@ -113,6 +108,18 @@ impl<P: FnMut(&Scenario, Range<u64>) -> Trial> Search<P> {
         let Some(seed) = failing_seed else { return Some(false) };
         (self.best, self.seed, self.failed_rounds) = (scenario, seed, failed_rounds);
         Some(true)
+    }
+
+    /// Returns how many rounds in a row the scenario fails, and the last seed that failed.
+    fn play_rounds(&mut self, scenario: &Scenario) -> Option<(u32, Option<u64>)> {
+        let (mut failed_rounds, mut failing_seed) = (0, None);
+        while failed_rounds < MAX_ROUNDS {
+            let new_seeds = self.next_seed..self.next_seed + SEEDS_PER_ROUND;
+            self.next_seed = new_seeds.end;
+            let Some(seed) = self.find_failing_seed(scenario, new_seeds)? else { break };
+            (failed_rounds, failing_seed) = (failed_rounds + 1, Some(seed));
+        }
+        Some((failed_rounds, failing_seed))
     }
 
     fn find_failing_seed(&mut self, scenario: &Scenario, seeds: Range<u64>) -> Option<Option<u64>> {

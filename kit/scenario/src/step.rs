@@ -147,6 +147,18 @@ impl Step {
         )
     }
 
+    /// About how many log entries the step asks for.
+    pub fn entry_count(&self) -> u32 {
+        match self {
+            Step::Give { commands, .. } | Step::GiveAtOnce { commands, .. } => commands.0,
+            Step::UseKey { times, .. } => times.0,
+            // Each group polls for the configuration, logs it, and then moves its shards.
+            Step::Join { .. } | Step::Leave { .. } | Step::Move { .. } => 5,
+            Step::Query { .. } | Step::Add { .. } | Step::Remove { .. } => 1,
+            _ => 0,
+        }
+    }
+
     /// The senders and receivers that the step names.
     pub(crate) fn parties(&self) -> Vec<Party> {
         match *self {

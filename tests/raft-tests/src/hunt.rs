@@ -9,8 +9,12 @@ use crate::{Cluster, NetworkMode, Retry, Service, Slow, Snapshots, Value};
 use ::hunt::scenario::{Feature, Step};
 use ::hunt::{Stage, Workload};
 use harness::{Figures, ServerGroup, failure, step};
+use labrt::time::Duration;
 use labrt::{thread, world};
 use raft::ServerId;
+
+/// A settle cannot end a pause of a slow service that has begun, so it must be short.
+const LONGEST_PAUSE: Duration = Duration::from_secs(1);
 
 /// Plays a scenario of this part of Lab 2, which the seed or a file provides.
 pub fn hunt(part: &str) -> Figures {
@@ -108,7 +112,7 @@ impl Workload for Commands<'_> {
                     true
                 }
                 Step::SlowService { span, .. } => {
-                    let slow = Slow { one_in: 2, longest: stage.duration(span) };
+                    let slow = Slow { one_in: 2, longest: stage.duration(span).min(LONGEST_PAUSE) };
                     self.cluster.set_slow_service(server, slow);
                     self.slow_services.push(server);
                     true

@@ -21,7 +21,7 @@ pub fn add_steps(run: &Run, lines: &mut Lines) {
     let played = playback(run).cloned().unwrap_or_default();
     let mut steps: Vec<String> = scenario.steps.iter().map(ToString::to_string).collect();
     if played.last_step > steps.len() {
-        steps.push(String::from("settle, as every scenario does at its end"));
+        steps.push(String::from("settle   # every scenario ends with this"));
     }
     let end = played.last_step.max(MAX_LISTED_STEPS).min(steps.len());
     let start = end.saturating_sub(MAX_LISTED_STEPS);
@@ -35,8 +35,8 @@ pub fn add_steps(run: &Run, lines: &mut Lines) {
     lines.add("scenario", &heading);
     for (step, number) in steps.iter().zip(1..).take(end).skip(start) {
         let remark = match number {
-            _ if number == played.last_step => "   <- the failure came here",
-            _ if played.steps_without_effect.contains(&number) => "   (had no effect)",
+            _ if number == played.last_step => "   # the failure came here",
+            _ if played.steps_without_effect.contains(&number) => "   # had no effect",
             _ => "",
         };
         lines.command(&format!("{number:>7}"), &format!("{step}{remark}"));

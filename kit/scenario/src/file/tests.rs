@@ -25,6 +25,7 @@ fn an_error_names_the_line_and_the_cause() {
         ("isolate S1", "5: `S1` does not fit after `isolate`; expected: a role"),
         ("isolate D", "5: no server plays D; the last role in this scenario is C"),
         ("wait 3", "5: `3` does not fit after `wait`; expected: 0.01 to 100 heartbeats"),
+        ("give A 100 commands\ngive A 100 commands", "6: 201 commands are too many"),
         ("give A", "5: the line ends after `give A`; expected: 1 to 100 commands"),
         ("give A 0 commands", "5: `0` does not fit"),
         ("crash A", "5: part 2B cannot play the step `crash A`"),
