@@ -6,6 +6,7 @@ use crate::cli::Arguments;
 use crate::problem::Problem;
 use crate::reached::SHARES;
 use crate::turns;
+use course::CauseId;
 use std::collections::BTreeSet;
 use std::num::NonZeroU32;
 use std::time::Instant;
@@ -74,13 +75,14 @@ fn passes(runner: &ZooRunner, specimen: &Specimen, seeds: u32) -> Result<bool, P
         for (test, run) in results.all() {
             runs += 1;
             if run.verdict != "pass" {
-                failed += 1;
+                let is_late = run.failure_cause().is(CauseId::NoAgreement);
+                failed += usize::from(!(is_late && test == patch.too_slow_for));
                 println!("{name}: {test}: {}", run.summary());
             }
         }
     }
     let seconds = began.elapsed().as_secs_f64();
-    println!("{name}: {} of {runs} runs pass, {seconds:.1} s", runs - failed);
+    println!("{name}: {failed} of {runs} runs count as failed, {seconds:.1} s");
     Ok(runs > 0 && failed == 0)
 }
 

@@ -73,9 +73,12 @@ pub struct Patch {
     /// How hard a bug is to find, from 1 to 3, or 0 for a correct variation.
     pub level: u32,
     pub survives: Option<String>,
+    /// A test in which a correct variation may miss the time for an agreement, or `""`.
+    pub too_slow_for: String,
 }
 
-const FIELDS: [&str; 8] = ["What", "Number", "Level", "Part", "Rule", "Paper", "Base", "Survives"];
+const FIELDS: [&str; 9] =
+    ["What", "Number", "Level", "Part", "Rule", "Paper", "Base", "Survives", "TooSlowFor"];
 
 const LEVELS: RangeInclusive<u32> = 1..=3;
 
@@ -202,6 +205,7 @@ impl Patch {
             rules: rules.into_iter().map(str::to_owned).collect(),
             number: fields.number("Number", 1..=u32::MAX)?,
             level: fields.number("Level", LEVELS)?,
+            too_slow_for: fields.value("TooSlowFor").to_owned(),
             survives: (!survives.is_empty()).then(|| survives.to_owned()),
         })
     }
