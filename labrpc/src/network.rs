@@ -250,7 +250,7 @@ impl Network {
     /// Returns how many requests have reached the server with this name since it was added.
     ///
     /// # Panics
-    /// If there is no such server.
+    /// If no server has this name.
     #[must_use]
     #[track_caller]
     pub fn count(&self, server: &str) -> u64 {

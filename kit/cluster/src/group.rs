@@ -42,7 +42,7 @@ impl Group {
         group
     }
 
-    /// The same servers, with every fault that the kit has, such as a crash at a reply or a save.
+    /// Returns the testbed's group, which can cause every fault, such as a crash at a save.
     pub fn server_group(&self) -> &ServerGroup {
         &self.group
     }

@@ -17,7 +17,7 @@ pub struct Run {
     pub verdict: RunVerdict,
     /// The reason why the run did not pass, in one line.
     pub what: Option<String>,
-    /// The same reason as data, if the test's process reported it. See [`Run::failure_cause`].
+    /// The cause of the failure, if the test's process reported it. See [`Run::failure_cause`].
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cause: Option<Cause>,
     pub seed: u64,

@@ -36,7 +36,7 @@ const USAGE_MESSAGE: &str = "replay needs one test and its seed: make replay TES
 const SHRINK_RESULT_FILES: [&str; 2] = [SHRUNK_FILE, PASSING_FILE];
 pub const SHRUNK_FILE: &str = "shrunk.json";
 
-const NO_FAILURE_MESSAGE: &str = "there is no recorded failure to replay: run tests first, as in \
+const NO_FAILURE_MESSAGE: &str = "no failure has been recorded yet: run tests first, as in \
     make sim-2A, or name a test and its seed, as in make replay TEST=figure_8_2c SEED=417";
 
 pub fn replay(course: &Course, arguments: &TestArguments) -> Result<Exit, CommandError> {

@@ -118,7 +118,7 @@ pub fn keep(course: &Course, name: &str, workspace: &Path) -> Result<String, Com
     check_name(course, name)?;
     let last = kept_runs::folder()?.join(LAST_SHRUNK_FILE);
     let (Ok(text), Ok(scenario)) = (fs::read(&last), read(&last)) else {
-        let nothing = "there is no scenario to keep: a hunt must fail first, as in make hunt-2B";
+        let nothing = "nothing to keep: a hunt must fail first, as in make hunt-2B";
         return Err(String::from(nothing).into());
     };
     let (folder, part) = (workspace.join(FOLDER), scenario.part.name);

@@ -159,7 +159,7 @@ impl Config {
     /// Returns the ID of the server that a user names as `2` or `S2`.
     ///
     /// # Errors
-    /// If there is no such server.
+    /// If the server is unknown.
     pub fn server_named(&self, name: &str) -> Result<usize, String> {
         let id = name.trim_start_matches('S').parse();
         let id = id.map_err(|_| format!("{name:?} is not a server's number, such as 0"))?;
@@ -169,7 +169,7 @@ impl Config {
     /// Returns the server with this ID.
     ///
     /// # Errors
-    /// If there is no such server. The message lists the existing servers.
+    /// If the server is unknown. The message lists the existing servers.
     pub fn server(&self, id: usize) -> Result<&ServerEntry, String> {
         self.servers.get(id).ok_or_else(|| {
             let last = self.servers.len() - 1;

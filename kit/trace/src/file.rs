@@ -154,7 +154,7 @@ pub fn read(path: &Path) -> io::Result<Trace> {
 /// Reads a trace with the labels of its steps.
 ///
 /// # Errors
-/// The same as for [`read`].
+/// Returns the errors that [`read`] returns.
 pub fn read_annotated(path: &Path) -> io::Result<AnnotatedTrace> {
     read_from(BufReader::new(File::open(path)?))
 }

@@ -73,7 +73,7 @@ impl Cluster {
         self.testbed().network()
     }
 
-    /// The same servers, with every fault that the kit has, such as partitions.
+    /// Returns the testbed's group, which can cause every fault, such as a partition.
     pub fn server_group(&self) -> &ServerGroup {
         &self.group
     }

@@ -47,7 +47,7 @@ impl RunContext {
         Some(result)
     }
 
-    /// The same for a run that exceeded its memory limit.
+    /// Handles a run that exceeded its memory limit.
     pub(super) fn excuse_memory(&self, problem: &str) -> Option<ScenarioResult> {
         let result = lock(&self.passed_checks).clone()?.1;
         self.note(format!("after every server was killed, {problem}"));

@@ -22,7 +22,7 @@ const MAX_CONSECUTIVE_FAULTS: u32 = 20;
 /// few runs wait for those of earlier seeds.
 const MAX_HUNT_CHUNK: u32 = 25;
 
-/// What the loop reports. A job names its test by the index in the session.
+/// An event of the loop. A job identifies its test by its index among the selected tests.
 pub enum RunEvent<'e> {
     Started(Job),
     /// A run of the job ended, and the results contain it.
