@@ -41,6 +41,7 @@ pub(crate) mod lateness;
 pub(crate) mod options;
 mod schedule;
 mod script;
+mod stalls;
 pub(crate) mod trace;
 pub(crate) mod world_rules;
 
@@ -51,6 +52,8 @@ pub(crate) use engine::Engine;
 pub use guard::on_fatal;
 pub use options::{Backend, LateKind, LatenessSettings, Policy, Reorder, Schedule};
 pub use script::{Followed, OnDivergence, Replay};
+#[doc(hidden)]
+pub use stalls::{Stall, end_stalls, release_late_threads, stall_server};
 use trace::{HARNESS_OBJECT, Op};
 use world_rules::{LeftoverThreads, WorldRules};
 

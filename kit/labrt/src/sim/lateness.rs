@@ -6,10 +6,12 @@
 
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
+use std::sync::Arc;
 
 use super::engine::TaskId;
 use super::options::{LateKind, LatenessSettings};
 use super::schedule::SplitMix;
+use super::stalls::{Stall, Stalls};
 
 /// A lock counts as just released for this many nanoseconds.
 pub(crate) const RELOCK_WINDOW_NANOS: u64 = 20_000;
@@ -58,6 +60,7 @@ pub(super) struct LateThreads {
     /// Set if threads are always late when they retake a lock that they have just released: the
     /// shortest and the longest lateness.
     forced_relock_delays: Option<(u64, u64)>,
+    stalls: Stalls,
     rng: SplitMix,
     /// The number of scheduling points until a thread is late again. It is drawn in advance,
     /// because rolling a die at each point would cost too much.
@@ -88,6 +91,7 @@ impl LateThreads {
             is_ruled_out,
             delay_range: lengths,
             forced_relock_delays: None,
+            stalls: Stalls::default(),
             rng,
             points_until_delay: points_left,
             late,
@@ -120,14 +124,42 @@ impl LateThreads {
         self.forced_relock_delays = lengths.filter(|_| !self.is_ruled_out);
     }
 
+    /// Stalls the threads of this server until this time.
+    pub(super) fn stall_server(&mut self, server: Arc<str>, stall: Stall, until: u64) {
+        self.stalls.0.extend((!self.is_ruled_out).then_some((server, stall, until)));
+    }
+
+    pub(super) fn end_stalls(&mut self) {
+        self.stalls.0.clear();
+    }
+
+    /// How late a thread of this server is because of a stall, or else by the seed's choice.
+    #[inline]
+    pub(super) fn draw_delay_of(
+        &mut self,
+        server: Option<&str>,
+        occasion: LateOccasion,
+        now: u64,
+    ) -> Option<u64> {
+        let stalled =
+            server.and_then(|it| self.stalls.draw_delay(it, occasion, now, &mut self.rng));
+        stalled.or_else(|| self.is_chosen_for(occasion).then(|| self.draw_delay(occasion))?)
+    }
+
     /// From now on, no thread is late.
     pub(super) fn stop(&mut self) {
+        self.end_stalls();
         (self.odds, self.forced_relock_delays) = (odds(LateKind::Off, false), None);
     }
 
     /// May a thread in this world be late on this occasion?
     #[inline]
     pub(super) fn applies_to(&self, occasion: LateOccasion) -> bool {
+        self.is_chosen_for(occasion) || !self.stalls.0.is_empty()
+    }
+
+    #[inline]
+    fn is_chosen_for(&self, occasion: LateOccasion) -> bool {
         self.odds[occasion as usize] > 0
             || occasion == LateOccasion::Relock && self.forced_relock_delays.is_some()
     }

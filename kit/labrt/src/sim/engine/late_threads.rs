@@ -11,6 +11,7 @@
 //! lateness is limited: otherwise, enough work would exceed every timeout.
 
 use std::ops::Range;
+use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::thread::panicking;
 use std::time::Duration;
@@ -18,6 +19,7 @@ use std::time::Duration;
 use super::state::{EngineState, Task};
 use super::{Engine, TaskId, nanos};
 use crate::sim::lateness::{LateOccasion, RELOCK_WINDOW_NANOS};
+use crate::sim::stalls::Stall;
 use crate::sim::trace::Op;
 use crate::thread_info::NOT_LATE;
 
@@ -29,15 +31,15 @@ impl EngineState {
     /// Lets the thread run from now on or, if it is late, some time from now.
     #[inline]
     pub(super) fn make_runnable_or_late(&mut self, task: TaskId, occasion: LateOccasion, now: u64) {
-        match self.draw_lateness(task, occasion) {
+        match self.draw_lateness(task, occasion, now) {
             Some(length) => self.delay_until(task, now.saturating_add(length)),
             None => self.make_runnable(task),
         }
     }
 
-    /// How late this thread is now, if at all. A thread that is unwinding is never late.
+    /// How late this thread is from this time on, if at all. A thread that is unwinding is never late.
     #[inline]
-    fn draw_lateness(&mut self, task: TaskId, occasion: LateOccasion) -> Option<u64> {
+    fn draw_lateness(&mut self, task: TaskId, occasion: LateOccasion, from: u64) -> Option<u64> {
         if !self.late_threads.applies_to(occasion) {
             return None;
         }
@@ -50,8 +52,8 @@ impl EngineState {
         if !may_be_late {
             return None;
         }
-        let EngineState { late_threads, script, now, .. } = self;
-        let mut by_policy = || late_threads.draw_delay(occasion);
+        let (late_threads, script, now) = (&mut self.late_threads, &mut self.script, &self.now);
+        let mut by_policy = || late_threads.draw_delay_of(info.server.as_deref(), occasion, from);
         let length = match script {
             None => by_policy(),
             Some(script) => script.decide_lateness(task, *now, by_policy),
@@ -111,19 +113,37 @@ impl Engine {
             .store(state.late_threads.applies_to(LateOccasion::Relock), Ordering::Relaxed);
     }
 
+    pub(crate) fn stall_server(&self, server: Arc<str>, stall: Stall, duration: Duration) {
+        let mut state = self.state();
+        let until = state.now.saturating_add(nanos(duration));
+        state.late_threads.stall_server(server, stall, until);
+        self.late_at_relock
+            .store(state.late_threads.applies_to(LateOccasion::Relock), Ordering::Relaxed);
+    }
+
+    pub(crate) fn end_stalls(&self) {
+        self.state().late_threads.end_stalls();
+    }
+
+    pub(crate) fn release_late_threads(&self) {
+        let mut state = self.state();
+        while state.late_threads.soonest_release().is_some() {
+            state.release_soonest_late_thread();
+        }
+    }
+
     /// Stops the running thread for a while if it is late now. Returns true if the world is ending.
     fn maybe_delay(&self, occasion: LateOccasion) -> bool {
         if self.is_ending() {
             return true;
         }
         let mut state = self.state();
-        let me = state.running;
-        let Some(length) = state.draw_lateness(me, occasion) else { return false };
+        let (me, now) = (state.running, state.now);
+        let Some(length) = state.draw_lateness(me, occasion, now) else { return false };
         if panicking() && state.is_task_unwinding(me) {
             return false;
         }
-        let until = state.now.saturating_add(length);
-        state.delay_until(me, until);
+        state.delay_until(me, now.saturating_add(length));
         self.run_next(me, state);
         self.is_ending()
     }

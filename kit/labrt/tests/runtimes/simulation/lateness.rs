@@ -4,7 +4,8 @@
 use std::sync::Arc;
 
 use labrt::channel::unbounded;
-use labrt::sim::{Backend, LateKind, LatenessSettings, Schedule};
+use labrt::sim::{Backend, LateKind, LatenessSettings, Schedule, Stall};
+use labrt::sim::{end_stalls, release_late_threads, stall_server};
 use labrt::sync::atomic::{AtomicBool, Ordering};
 use labrt::sync::{Condvar, Mutex};
 use labrt::thread;
@@ -110,6 +111,35 @@ fn threads_of_no_server_are_never_late() {
         for kind in LATE_KINDS {
             assert_eq!(run(moderate(kind)), off, "seed {seed}, {kind:?}: other draws change");
         }
+    }
+}
+
+#[test]
+fn a_stall_delays_only_its_server_and_ends_on_time() {
+    const SECOND: Duration = Duration::from_secs(1);
+    let body = || {
+        let start = |name: &str| thread::Builder::new().server(name).spawn(now).unwrap();
+        stall_server("S0", Stall::Pause, SECOND);
+        let [paused, other] = ["S0", "S1"].map(start).map(|it| it.join().unwrap());
+        assert!(
+            (SECOND..SECOND * 2).contains(&paused) && other < SECOND / 2,
+            "{paused:?} {other:?}"
+        );
+
+        stall_server("S0", Stall::Pause, SECOND * 50);
+        let released = start("S0");
+        end_stalls();
+        release_late_threads();
+        assert!(released.join().unwrap().max(start("S0").join().unwrap()) < SECOND * 2);
+
+        let end = now() + SECOND * 5;
+        stall_server("S0", Stall::UpTo(SECOND * 100), SECOND * 5);
+        let threads: Vec<_> = (0..200).map(|_| start("S0")).collect();
+        let latest = threads.into_iter().map(|it| it.join().unwrap()).max();
+        assert_eq!(latest, Some(end));
+    };
+    for seed in 0..20 {
+        late_world(seed, COROUTINES, moderate(LateKind::Relock), body).result.unwrap();
     }
 }
 
