@@ -41,8 +41,9 @@ struct Voter {
     received: BTreeMap<u64, Voters>,
     /// The latest term in which this incarnation asked for votes, and the servers that it asked.
     asked: (u64, Voters),
-    /// The last term in which this incarnation is known to have led.
-    leads: Option<u64>,
+    /// The terms in which this incarnation is known to have led. A late thread may still send in an
+    /// earlier one.
+    led: BTreeSet<u64>,
 }
 
 /// A set of servers. `None` is an unknown one, which may be any server.
@@ -154,14 +155,13 @@ impl VoteRules {
         logs: &LogRules,
     ) -> Option<Violation> {
         let leader = now.by;
-        if self.servers[leader.server].leads == Some(term) {
+        if !self.servers[leader.server].led.insert(term) {
             return None;
         }
         if let Some(violation) = self.record_vote(term, leader.server, now) {
             return Some(violation);
         }
-        let server = &mut self.servers[leader.server];
-        server.leads = Some(term);
+        let server = &self.servers[leader.server];
         let mut voters = server.received.get(&term).cloned().unwrap_or_default();
         voters.insert(Some(leader.server));
         let configurations = logs.configurations(leader.server, term);
