@@ -20,6 +20,9 @@ use std::sync::Arc;
 /// that has not caught up.
 const RETRY_PAUSE: Duration = Duration::from_millis(10);
 
+/// How many leaders in a row may be deposed just as they answer the last command.
+const ROUNDS_FOR_LAST_COMMAND: u32 = 3;
+
 /// Servers, each with its own journal. They have the methods of a [`Group`].
 pub struct Replicas {
     pub(crate) group: Group,
@@ -140,12 +143,7 @@ impl Replicas {
     #[track_caller]
     fn check_journals(&mut self) {
         let servers: Vec<usize> = self.servers().collect();
-        // A leader commits earlier leaders' entries only together with a command from its own term
-        // (5.4.2).
-        self.commit(&servers, 1);
-        let last = self.last_command;
-        let journals: Vec<Journal> =
-            servers.iter().map(|server| self.await_journal_with(*server, last)).collect();
+        let journals = self.await_journals(&servers);
         for (server, journal) in servers.iter().zip(&journals) {
             if let Some((position, [one, other])) = first_difference(&journals[0], journal) {
                 let names = [0, *server].map(|server| self.server_name(server));
@@ -162,27 +160,50 @@ impl Replicas {
         }
     }
 
-    /// Waits until this server has applied the command, and returns the server's journal. The
-    /// command must have been answered.
+    /// Commits a command, and returns the servers' journals once all of them have applied it.
     #[track_caller]
-    fn await_journal_with(&self, server: usize, command: u64) -> Journal {
-        let began = Instant::now();
+    fn await_journals(&mut self, servers: &[usize]) -> Vec<Journal> {
+        let mut rounds = 1..ROUNDS_FOR_LAST_COMMAND;
         loop {
-            let replica = self.running::<Replica>(server).expect("the server should be up");
-            let journal = replica.rsm.look(Journal::clone);
-            if journal.commands.contains(&command) {
-                return journal;
-            }
-            self.ensure(began.elapsed() < SOON, || {
+            let term = self.latest_term();
+            self.commit(servers, 1);
+            let last = self.last_command;
+            let journal_of = |server: &usize| self.await_journal_with(*server, last).ok_or(*server);
+            let server = match servers.iter().map(journal_of).collect() {
+                Ok(journals) => return journals,
+                Err(server) => self.server_name(server),
+            };
+            // If the leader was deposed before the others knew of the commit, the next leader
+            // commits the entry only together with a command from its own term (5.4.2).
+            self.ensure(self.latest_term() > term && rounds.next().is_some(), || {
                 failure!(
                     EveryCommandApplied,
-                    "{} lacks command {command} {} s after it was answered",
-                    self.server_name(server),
+                    "{server} lacks command {last} {} s after it was answered",
                     SOON.as_secs()
                 )
             });
+        }
+    }
+
+    fn latest_term(&self) -> Option<u64> {
+        let seen = self.servers().filter_map(|server| self.server_group().observe(server));
+        seen.map(|it| it.term).max()
+    }
+
+    /// Waits until this server has applied the command, and returns the server's journal.
+    #[track_caller]
+    fn await_journal_with(&self, server: usize, command: u64) -> Option<Journal> {
+        let began = Instant::now();
+        while began.elapsed() < SOON {
+            stop_if_failed();
+            let replica = self.running::<Replica>(server).expect("the server should be up");
+            let journal = replica.rsm.look(Journal::clone);
+            if journal.commands.contains(&command) {
+                return Some(journal);
+            }
             sleep(RETRY_PAUSE);
         }
+        None
     }
 }
 
