@@ -252,6 +252,17 @@ impl Events {
         lock(&self.watched()).rules.latest_term()
     }
 
+    /// See [`Groups::unmet_condition_for_change`].
+    pub fn unmet_condition_for_change(
+        &self,
+        leader: usize,
+        term: u64,
+    ) -> Option<(course::CauseId, u64)> {
+        let watched = self.watched();
+        let watched = lock(&watched);
+        watched.rules.unmet_condition_for_change(leader, term).filter(|_| !watched.ended)
+    }
+
     /// The likely cause according to the rules, if the test fails now.
     pub fn suspicion(&self) -> Option<Violation> {
         lock(&self.watched()).rules.suspicion().cloned()

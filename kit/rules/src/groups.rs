@@ -7,6 +7,7 @@
 //! on shards see all groups together.
 
 use crate::{Options, Rules, ShardRules, Situations, Violation};
+use course::CauseId;
 use course::Reached;
 use std::borrow::Cow;
 use std::ops::Range;
@@ -73,6 +74,18 @@ impl Groups {
     pub fn latest_term(&self) -> Option<u64> {
         let mut terms = self.groups.iter().map(|group| group.rules.missing_facts.latest_term());
         terms.try_fold(0, |latest, term| Some(term?.max(latest)))
+    }
+
+    /// Before a leader changes the members, it must commit its last change, or else the first entry
+    /// of its term. Returns the cause and that entry's index, if the leader cannot have done so.
+    ///
+    /// This is as certain as the rule that a leader commits only what a majority has, because it
+    /// uses the same upper bound of the leader's commit index.
+    pub fn unmet_condition_for_change(&self, leader: usize, term: u64) -> Option<(CauseId, u64)> {
+        let GroupRules { rules, numbers, .. } =
+            self.groups.iter().find(|group| group.numbers.contains(&leader))?;
+        let unmet = rules.logs.unmet_condition_for_change(leader - numbers.start, term);
+        unmet.filter(|_| rules.missing_facts.is_complete() && !rules.is_broken)
     }
 
     /// Returns the facts that are missing from the servers' messages, for example "no fact for

@@ -24,6 +24,7 @@ use ack_matches_log::ReceivedRanges;
 use acknowledged::{AckHistory, AckedEntry, Handler};
 use commit_knowledge::CommitKnowledge;
 use configurations::Configurations;
+use course::CauseId;
 use follower_commits::FollowerCommits;
 use leader_commits::{LastAcknowledged, LeaderCommits};
 use leader_logs::LeaderLogs;
@@ -77,6 +78,20 @@ impl LogRules {
     /// Returns the configurations that a server may use as the candidate or leader of this term.
     pub(crate) fn configurations(&self, server: usize, term: u64) -> Vec<Members> {
         self.configurations.of(server, term, &self.log_matching)
+    }
+
+    /// See [`Groups::unmet_condition_for_change`](crate::Groups::unmet_condition_for_change).
+    pub(crate) fn unmet_condition_for_change(
+        &self,
+        leader: usize,
+        term: u64,
+    ) -> Option<(CauseId, u64)> {
+        let (cause, index) = match self.configurations.log_end(leader, term)? {
+            (index, of) if of == term => (CauseId::OneChangeAtATime, index),
+            (index, _) => (CauseId::CommitsBeforeChange, index + 1),
+        };
+        let is_unmet = !self.is_disabled && self.servers[leader].known.committed() < index;
+        is_unmet.then_some((cause, index))
     }
 
     pub(crate) fn see(&mut self, what: &EventKind, now: Actor) -> Option<Violation> {

@@ -4,8 +4,8 @@
 use crate::liveness::Liveness;
 use crate::logs::LogRules;
 use crate::testing::{Rng, check, options};
-use crate::{Options, Rules, Situations};
-use course::{Reached, Situation};
+use crate::{Groups, Options, Rules, Situations};
+use course::{CauseId, Reached, Situation};
 use std::sync::Arc;
 use std::time::Duration;
 use trace::{Call, EntryTerms, Event, EventKind, Fact, Failure, Incarnation, Party};
@@ -32,6 +32,25 @@ fn a_rule_is_broken_or_all_is_legal() {
         expected.starts_with("untold:").then(|| untold.trim().to_owned())
     };
     check(&files, |header| Rules::new(options(header)), see, untold);
+}
+
+#[test]
+fn a_change_is_early_only_if_the_leader_cannot_have_committed_what_comes_before_it() {
+    let elected = "3 servers\nS0 -> S1 RequestVote t1 granted";
+    let (sent, changed) = ("S0 -> S1 AppendEntries t1 [1]", "S0 asked S0 S1\nS0 changed 2(t1)");
+    let change_sent = "S0 -> S1 AppendEntries t1 after 1(t1) [1]";
+    for (steps, expected) in [
+        (sent.to_owned(), Some((CauseId::CommitsBeforeChange, 1))),
+        (format!("{sent} matched"), None),
+        (format!("{sent} matched\n{changed}\n{change_sent}"), Some((CauseId::OneChangeAtATime, 2))),
+        (format!("{sent} matched\n{changed}\n{change_sent} matched"), None),
+    ] {
+        let trace = trace_text::trace(&format!("{elected}\n{steps}"));
+        let mut rules = Groups::new(&trace.header);
+        trace.events.iter().for_each(|event| assert_eq!(rules.see(event), None));
+        assert_eq!(rules.unmet_condition_for_change(0, 1), expected, "{steps}");
+        assert_eq!(rules.unmet_condition_for_change(0, 2), None, "it asked for no votes");
+    }
 }
 
 /// Arbitrary events about a few calls.

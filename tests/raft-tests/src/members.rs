@@ -5,7 +5,7 @@ use crate::cluster::Cluster;
 use crate::node::raft_of;
 use crate::services::Service;
 use crate::value::Value;
-use harness::{NetworkMode, Running};
+use harness::{CheckFailure, NetworkMode, Running, proved_wrong};
 use labdisk::Persister;
 use labrt::thread::for_server;
 use raft::{Index, Raft, ServerId, Term};
@@ -72,9 +72,24 @@ impl Cluster {
         });
         // A server that has crashed in the meantime may have saved the change.
         if !life.is_over() {
+            begun.iter().for_each(|(_, term)| self.check_change_is_due(server, *term));
             let entry = begun.map(|(index, term)| (index.0, term.0));
             self.record(EventKind::AnsweredMembers { server: incarnation, entry });
         }
         begun
+    }
+
+    /// Fails the test if a leader that has begun a change has not committed what it must first.
+    #[track_caller]
+    fn check_change_is_due(&self, leader: ServerId, term: Term) {
+        let unmet = self.testbed().events().unmet_condition_for_change(leader.0, term.0);
+        if let Some((cause, index)) = unmet {
+            let what = format!(
+                "{leader}, leader of term {term}, began a change, although no majority has \
+                 acknowledged its entry {index}"
+            );
+            proved_wrong();
+            self.fail(CheckFailure::new(cause, what).at_index(index));
+        }
     }
 }

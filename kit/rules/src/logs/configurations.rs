@@ -59,6 +59,12 @@ impl Configurations {
         *known = (term, last).max(*known);
     }
 
+    /// Returns the last entry of the server's log when it asked for votes in this term, or else
+    /// when it last changed the members in it.
+    pub(crate) fn log_end(&self, server: usize, term: u64) -> Option<(u64, u64)> {
+        self.logs.get(&server).filter(|(latest, _)| *latest == term).map(|(_, last)| *last)
+    }
+
     /// Whether the server may be the only member, or may have been.
     pub(crate) fn may_be_alone(&self, server: usize) -> bool {
         self.entries.values().chain(self.asked.values()).any(|members| members[..] == [server])
@@ -67,10 +73,10 @@ impl Configurations {
     /// Returns what a server may use as the candidate or leader of this term. The most likely
     /// configuration is the last.
     pub(crate) fn of(&self, server: usize, term: u64, matching: &LogMatching) -> Vec<Members> {
-        let last = self.logs.get(&server).filter(|(latest, _)| *latest == term);
+        let last = self.log_end(server, term);
         let mut possible: Vec<Members> = self.asked.values().cloned().collect();
         for (entry, members) in self.entries.iter().rev() {
-            let is_there = last.and_then(|(_, last)| matching.contains(*last, *entry));
+            let is_there = last.and_then(|last| matching.contains(last, *entry));
             if is_there != Some(false) {
                 possible.push(members.clone());
             }
