@@ -34,7 +34,13 @@ pub struct InvalidFile {
 pub fn add_to(course: &mut Course, workspace: &Path) -> Vec<InvalidFile> {
     let entries = fs::read_dir(workspace.join(FOLDER)).into_iter().flatten().flatten();
     let mut files: Vec<PathBuf> = entries.map(|entry| entry.path()).collect();
-    files.retain(|file| file.extension().is_some_and(|it| it == "txt") && file.is_file());
+    let is_text = |file: &Path| file.extension().is_some_and(|it| it.eq_ignore_ascii_case("txt"));
+    // A backup such as `late.txt.orig` has the extension in the middle of its name.
+    let is_misnamed = |file: &Path| {
+        let name = file.file_name().unwrap_or_default().to_string_lossy();
+        !name.contains(".txt") && read(file).is_ok()
+    };
+    files.retain(|file| file.is_file() && (is_text(file) || is_misnamed(file)));
     files.sort();
     let (mut valid, mut invalid) = (Vec::new(), Vec::new());
     for file in files {
@@ -43,7 +49,11 @@ pub fn add_to(course: &mut Course, workspace: &Path) -> Vec<InvalidFile> {
         if name.starts_with(['.', '#']) {
             continue;
         }
-        let named = check_name(course, &name).map_err(|why| format!(" {why}; rename the file"));
+        let named = match is_text(&file) {
+            true => check_name(course, &name),
+            false => Err(String::from("the name of a scenario must end with .txt")),
+        };
+        let named = named.map_err(|why| format!(" {why}; rename the file"));
         match named.and_then(|()| read(&file)) {
             Ok(scenario) => valid.push((scenario.part, name, file)),
             Err(problem) => {
@@ -180,6 +190,21 @@ fn a_file_becomes_a_test_or_has_its_line_and_cause() {
         assert!(file.problem.contains(&format!("{}.txt:{problem}", file.name)), "{file:?}");
         assert_eq!(file.part, (file.name != "g-empty").then_some("2B"), "{file:?}");
     }
+}
+
+#[test]
+fn a_scenario_without_the_extension_is_named_and_other_files_are_not() {
+    let tree = crate::sample::TempDirectory::new("scenario-extensions");
+    fs::create_dir_all(tree.join(FOLDER)).expect("writable");
+    let text = "raftlab scenario 1\npart 2B\nstart 3 servers\n";
+    let files = [("a", text), ("b.TXT", text), ("c.txt~", text), ("README.md", "part 2B is hard")];
+    for (name, text) in files {
+        fs::write(tree.join(FOLDER).join(name), text).expect("writable");
+    }
+    let mut course = Course::load();
+    let invalid = add_to(&mut course, &tree);
+    assert!(matches!(&invalid[..], [it] if it.problem.contains("a: the name")), "{invalid:?}");
+    assert!(course.test("b").is_some());
 }
 
 #[test]
