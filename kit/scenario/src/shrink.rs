@@ -5,14 +5,25 @@
 //! rounds as the best scenario. Until any round has failed, the seed of the original failure counts
 //! too. So a scenario does not shrink into one that needs a lucky seed, unless it needed one from
 //! the beginning.
+//!
+//! Most of the work goes into scenarios that no longer fail. So a round has fewer seeds while the
+//! best scenario fails often, and no scenario is rejected twice.
 
 use crate::{Role, Scenario};
-use std::ops::Range;
+use std::collections::BTreeSet;
+use std::mem::discriminant;
+use std::ops::{Range, RangeInclusive};
 
 /// How many new seeds a changed scenario gets to fail a round.
-const SEEDS_PER_ROUND: u64 = 12;
+const SEEDS_PER_ROUND: RangeInclusive<u64> = 4..=12;
+
+/// A round has enough seeds for the best scenario to fail this often.
+const FAILURES_PER_ROUND: u64 = 3;
 
 const MAX_ROUNDS: u32 = 4;
+
+/// The first steps of a generated scenario start the servers, and prepare them for the others.
+const SETUP_STEPS: usize = 3;
 
 /// The result of playing a scenario with some seeds.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -31,7 +42,15 @@ pub fn shrink(
     seed: u64,
     play: impl FnMut(&Scenario, Range<u64>) -> Trial,
 ) -> (Scenario, u64) {
-    let mut search = Search { best: scenario, seed, next_seed: 0, failed_rounds: 0, play };
+    let mut search = Search {
+        best: scenario,
+        seed,
+        next_seed: 0,
+        failed_rounds: 0,
+        seeds_per_round: *SEEDS_PER_ROUND.end(),
+        tried: BTreeSet::new(),
+        play,
+    };
     // `None` means that the caller has stopped the search.
     let _ = search.run();
     (search.best, search.seed)
@@ -44,12 +63,28 @@ struct Search<P> {
     next_seed: u64,
     /// How many rounds `best` has failed.
     failed_rounds: u32,
+    seeds_per_round: u64,
+    /// The texts of the scenarios that have been played.
+    tried: BTreeSet<String>,
     play: P,
+}
+
+/// The rounds that a scenario has failed in a row.
+#[derive(Default)]
+struct Rounds {
+    failed: u32,
+    /// How many seeds these rounds needed.
+    seed_count: u64,
+    last_failing_seed: Option<u64>,
 }
 
 impl<P: FnMut(&Scenario, Range<u64>) -> Trial> Search<P> {
     fn run(&mut self) -> Option<()> {
-        (self.failed_rounds, _) = self.play_rounds(&self.best.clone())?;
+        let rounds = self.play_rounds(&self.best.clone())?;
+        self.adopt_rounds(&rounds);
+        self.keep_first_steps()?;
+        self.keep_last_steps()?;
+        self.remove_kinds_of_steps()?;
         loop {
             let before = self.best.clone();
             self.remove_steps()?;
@@ -59,6 +94,42 @@ impl<P: FnMut(&Scenario, Range<u64>) -> Trial> Search<P> {
                 return Some(());
             }
         }
+    }
+
+    /// A lack of progress shows only at the end, but its cause may come early.
+    fn keep_first_steps(&mut self) -> Option<()> {
+        loop {
+            let mut shorter = self.best.clone();
+            shorter.steps.truncate(self.best.steps.len().div_ceil(2));
+            if !self.try_scenario(shorter)? {
+                return Some(());
+            }
+        }
+    }
+
+    /// Many failures need only what happened shortly before them, and short scenarios are cheap to
+    /// try.
+    fn keep_last_steps(&mut self) -> Option<()> {
+        let mut kept = 4;
+        while SETUP_STEPS + kept < self.best.steps.len() {
+            let mut shorter = self.best.clone();
+            shorter.steps.drain(SETUP_STEPS..self.best.steps.len() - kept);
+            self.try_scenario(shorter)?;
+            kept += kept / 2;
+        }
+        Some(())
+    }
+
+    /// Removes all steps of one kind at a time, such as every `isolate`, if they are a tenth or more.
+    fn remove_kinds_of_steps(&mut self) -> Option<()> {
+        for kind in self.best.steps.clone().iter().map(discriminant) {
+            let mut shorter = self.best.clone();
+            shorter.steps.retain(|step| discriminant(step) != kind);
+            if shorter.steps.len() <= self.best.steps.len() * 9 / 10 {
+                self.try_scenario(shorter)?;
+            }
+        }
+        Some(())
     }
 
     /// Removes runs of steps, from long runs to single steps. Later steps go first, because those
@@ -94,32 +165,45 @@ impl<P: FnMut(&Scenario, Range<u64>) -> Trial> Search<P> {
 
     /// Adopts the scenario if it fails. Returns whether it did.
     fn try_scenario(&mut self, scenario: Scenario) -> Option<bool> {
-        if scenario == self.best || !scenario.is_playable() {
+        let is_new = scenario != self.best && self.tried.insert(scenario.to_string());
+        if !is_new || !scenario.is_playable() {
             return Some(false);
         }
-        let (failed_rounds, mut failing_seed) = self.play_rounds(&scenario)?;
-        if failed_rounds < self.failed_rounds {
+        let mut rounds = self.play_rounds(&scenario)?;
+        if rounds.failed < self.failed_rounds {
             return Some(false);
         }
-        let original = self.seed..self.seed.saturating_add(1);
-        if failing_seed.is_none() {
-            failing_seed = self.find_failing_seed(&scenario, original)?;
+        if rounds.failed == 0 {
+            let original = self.seed..self.seed.saturating_add(1);
+            rounds.last_failing_seed = self.find_failing_seed(&scenario, original)?;
         }
-        let Some(seed) = failing_seed else { return Some(false) };
-        (self.best, self.seed, self.failed_rounds) = (scenario, seed, failed_rounds);
+        let Some(seed) = rounds.last_failing_seed else { return Some(false) };
+        (self.best, self.seed) = (scenario, seed);
+        self.adopt_rounds(&rounds);
         Some(true)
     }
 
-    /// Returns how many rounds in a row the scenario fails, and the last seed that failed.
-    fn play_rounds(&mut self, scenario: &Scenario) -> Option<(u32, Option<u64>)> {
-        let (mut failed_rounds, mut failing_seed) = (0, None);
-        while failed_rounds < MAX_ROUNDS {
-            let new_seeds = self.next_seed..self.next_seed + SEEDS_PER_ROUND;
-            self.next_seed = new_seeds.end;
-            let Some(seed) = self.find_failing_seed(scenario, new_seeds)? else { break };
-            (failed_rounds, failing_seed) = (failed_rounds + 1, Some(seed));
+    fn adopt_rounds(&mut self, rounds: &Rounds) {
+        self.failed_rounds = rounds.failed;
+        if rounds.failed == MAX_ROUNDS {
+            let seeds = (FAILURES_PER_ROUND * rounds.seed_count).div_ceil(MAX_ROUNDS.into());
+            self.seeds_per_round = seeds.clamp(*SEEDS_PER_ROUND.start(), *SEEDS_PER_ROUND.end());
         }
-        Some((failed_rounds, failing_seed))
+    }
+
+    fn play_rounds(&mut self, scenario: &Scenario) -> Option<Rounds> {
+        let mut rounds = Rounds::default();
+        while rounds.failed < MAX_ROUNDS {
+            let first = self.next_seed;
+            self.next_seed += self.seeds_per_round;
+            let Some(seed) = self.find_failing_seed(scenario, first..self.next_seed)? else {
+                break;
+            };
+            rounds.failed += 1;
+            rounds.seed_count += seed + 1 - first;
+            rounds.last_failing_seed = Some(seed);
+        }
+        Some(rounds)
     }
 
     fn find_failing_seed(&mut self, scenario: &Scenario, seeds: Range<u64>) -> Option<Option<u64>> {

@@ -19,8 +19,8 @@ use std::path::PathBuf;
 use std::time::Duration;
 use std::{fs, io};
 
-/// The work of shrinking, in scheduling points. They take about 20 s of CPU time.
-const SHRINKING_POINTS: u64 = 12_000_000;
+/// The work of shrinking, in scheduling points. They take about 15 s of CPU time.
+const SHRINKING_POINTS: u64 = 24_000_000;
 
 /// The work of measuring how often the shrunk scenario fails.
 const MEASURING_POINTS: u64 = 4_000_000;
