@@ -49,6 +49,8 @@ pub enum Command {
     ZooCheck,
     ZooCorrect,
     ZooBugs,
+    /// Measures how soon the hunt finds each bug.
+    ZooHunt,
     /// Compares the ways to order threads and messages, by running the tests on the bugs with each
     /// way.
     ZooSchedules,
@@ -258,11 +260,12 @@ impl Arguments {
 }
 
 fn parse_zoo_command(word: OsString) -> Result<Command, Error> {
-    const USE: &str = "use staff zoo check, correct, bugs or schedules";
+    const USE: &str = "use staff zoo check, correct, bugs, hunt or schedules";
     match word.string()?.as_str() {
         "check" => Ok(Command::ZooCheck),
         "correct" => Ok(Command::ZooCorrect),
         "bugs" => Ok(Command::ZooBugs),
+        "hunt" => Ok(Command::ZooHunt),
         "schedules" => Ok(Command::ZooSchedules),
         "" => Err(format!("no action given: {USE}").into()),
         word => Err(format!("there is no action {word:?}: {USE}").into()),

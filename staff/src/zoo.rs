@@ -9,6 +9,7 @@
 mod bugs;
 mod correct;
 pub mod firing;
+mod hunt;
 mod page;
 pub mod patch;
 mod plan;
@@ -38,6 +39,7 @@ pub fn zoo(course: &Course, arguments: &Arguments) -> Result<String, Problem> {
         Command::ZooCheck => check(&runner)?,
         Command::ZooCorrect => correct::correct(&runner, arguments)?,
         Command::ZooBugs => bugs::bugs(&runner, arguments)?,
+        Command::ZooHunt => hunt::hunt(&runner, arguments)?,
         Command::ZooSchedules => schedules::schedules(&runner, arguments)?,
         _ => selftest::selftest(&runner, arguments)?,
     };

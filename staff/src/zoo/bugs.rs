@@ -101,13 +101,13 @@ fn check_each_is_named(runner: &ZooRunner, is_sample: bool) -> Result<String, Pr
 
 fn plan<'s>(specimen: &Specimen<'s>) -> Plan<'s> {
     let patch = specimen.patch;
-    let is_first = patch.bases.first().is_some_and(|base| base.as_deref() == specimen.base);
-    Plan { seed_counts: seed_counts(&patch.lab), rules: &patch.rules, on_real_threads: is_first }
+    let (lab, on_real_threads) = (&patch.lab, specimen.is_on_first_base());
+    Plan { lab, seed_counts: seed_counts(lab), rules: &patch.rules, on_real_threads }
 }
 
 /// Returns the file that keeps the record of a bug.
 fn record_file(specimen: &Specimen) -> PathBuf {
-    kept().join(format!("{}@{}.json", specimen.patch.name, specimen.base_name()))
+    kept().join(specimen.file_name())
 }
 
 /// Returns the complete record of a bug from another state of the kit, if there is one.
@@ -149,7 +149,7 @@ fn first_missing<const N: usize>(record: &Record, suites: [(Suite, u32); N]) -> 
 }
 
 /// A tree, and what the tests of a lab need to know about it.
-struct TreeUnderTest<'k> {
+pub struct TreeUnderTest<'k> {
     runner: &'k ZooRunner<'k>,
     tree: Tree,
     lab: &'k str,
@@ -160,7 +160,10 @@ struct TreeUnderTest<'k> {
 }
 
 impl<'k> TreeUnderTest<'k> {
-    fn bug(runner: &'k ZooRunner, specimen: &Specimen<'k>) -> Result<TreeUnderTest<'k>, Problem> {
+    pub fn bug(
+        runner: &'k ZooRunner,
+        specimen: &Specimen<'k>,
+    ) -> Result<TreeUnderTest<'k>, Problem> {
         let patch = specimen.patch;
         let tree = runner.tree(specimen)?;
         Ok(TreeUnderTest { runner, tree, lab: &patch.lab, bug: Some(patch), is_measured: true })
@@ -168,7 +171,7 @@ impl<'k> TreeUnderTest<'k> {
 
     /// Runs one step after another. If there is a file, it stores the record, and steps that the
     /// file already contains for the same tree are not repeated.
-    fn record(
+    pub fn record(
         &self,
         file: Option<&Path>,
         next: impl Fn(&Record) -> Option<ZooStep>,
@@ -207,6 +210,11 @@ impl<'k> TreeUnderTest<'k> {
         let (target, tests) = match (step.suite, self.bug) {
             (Suite::Graded, _) => (&["sim", &*seeds][..], vec![self.lab.to_owned()]),
             (Suite::Beyond, _) => (&["sim", &*seeds][..], vec![beyond]),
+            (Suite::Hunt, bug) => {
+                let part = self.runner.course.parts_named(bug.map_or(self.lab, |it| &it.part))[0];
+                let hunt = format!("hunt-{}", part.in_course());
+                (&["sim", &*seeds, "FIRST=1", "JOBS=1"][..], vec![hunt])
+            }
             (Suite::RealThreads, None) => (&["test"][..], vec![self.lab.to_owned()]),
             (Suite::RealThreads, Some(bug)) => {
                 variables.push(("LAB_TIME_LIMIT", REAL_THREADS_TIME_LIMIT.into()));

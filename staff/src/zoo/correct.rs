@@ -69,7 +69,8 @@ fn passes(runner: &ZooRunner, specimen: &Specimen, seeds: u32) -> Result<bool, P
             _ => continue,
         };
         let seeds = seeds.div_ceil(share);
-        let mut tests = vec![tested.to_owned(), format!("beyond-{tested}")];
+        let mut tests =
+            vec![tested.to_owned(), format!("beyond-{tested}"), format!("hunt-{tested}")];
         tests.retain(|name| !runner.course.parts_named(name).is_empty());
         let results = run(&work_tree, &["sim", &format!("SEEDS={seeds}")], &tests, &[])?;
         for (test, run) in results.all() {

@@ -45,7 +45,8 @@ impl Row<'_> {
     }
 
     pub fn is_named(&self) -> bool {
-        self.suites().iter().any(|kills| !kills.named.is_empty())
+        let mut suites = self.suites().into_iter().chain([self.detections(Suite::Hunt)]);
+        suites.any(|kills| !kills.named.is_empty())
     }
 
     fn outcome(&self) -> Outcome {

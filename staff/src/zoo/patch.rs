@@ -62,7 +62,7 @@ pub struct Patch {
     /// reference.
     pub bases: Vec<Option<String>>,
     /// The part of the course that a bug belongs to. Most correct variations have no part. A
-    /// variation with a part is correct only for the tests of that part.
+    /// variation with a part is correct only for the tests of that part, which may be a whole lab.
     pub part: String,
     /// The number of the part's lab, or an empty string if there is no part.
     pub lab: String,
@@ -73,12 +73,24 @@ pub struct Patch {
     /// How hard a bug is to find, from 1 to 3, or 0 for a correct variation.
     pub level: u32,
     pub survives: Option<String>,
+    /// Why a bug breaks neither safety nor progress, which are all that the hunt checks.
+    pub harmless: Option<String>,
     /// A test in which a correct variation may miss the time for an agreement, or `""`.
     pub too_slow_for: String,
 }
 
-const FIELDS: [&str; 9] =
-    ["What", "Number", "Level", "Part", "Rule", "Paper", "Base", "Survives", "TooSlowFor"];
+const FIELDS: [&str; 10] = [
+    "What",
+    "Number",
+    "Level",
+    "Part",
+    "Rule",
+    "Paper",
+    "Base",
+    "Survives",
+    "Harmless",
+    "TooSlowFor",
+];
 
 const LEVELS: RangeInclusive<u32> = 1..=3;
 
@@ -176,7 +188,10 @@ impl Patch {
             return Err(format!("the header has no field {missing:?}"));
         }
         let name = fields.value("Part");
-        let part = course.parts.iter().find(|it| it.name == name);
+        let part = course
+            .parts
+            .iter()
+            .find(|it| it.name == name || kind == Kind::Correct && it.lab() == name);
         if !name.is_empty() && part.is_none() {
             let parts: Vec<&str> = course.parts.iter().map(|it| it.name.as_str()).collect();
             return Err(format!("there is no part {name:?}; the parts are {}", parts.join(", ")));
@@ -192,7 +207,7 @@ impl Patch {
             "" => vec![None],
             bases => list(bases, ",").map(|it| (it != REFERENCE).then(|| it.to_owned())).collect(),
         };
-        let survives = fields.value("Survives");
+        let optional = |field| Some(fields.value(field).to_owned()).filter(|it| !it.is_empty());
         Ok(Patch {
             name: file.file_stem().unwrap_or_default().to_string_lossy().into_owned(),
             kind,
@@ -206,7 +221,8 @@ impl Patch {
             number: fields.number("Number", 1..=u32::MAX)?,
             level: fields.number("Level", LEVELS)?,
             too_slow_for: fields.value("TooSlowFor").to_owned(),
-            survives: (!survives.is_empty()).then(|| survives.to_owned()),
+            survives: optional("Survives"),
+            harmless: optional("Harmless"),
         })
     }
 }

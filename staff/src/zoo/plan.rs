@@ -15,6 +15,9 @@ pub type SeedCounts = [u32; 4];
 const REAL_TESTS: usize = 3;
 const REAL_SECONDS: u64 = 12;
 
+/// The hunt's first step shows how long a seed takes.
+const FIRST_HUNT_SEEDS: u32 = 50;
+
 #[derive(Debug, PartialEq)]
 pub struct ZooStep {
     pub suite: Suite,
@@ -23,6 +26,7 @@ pub struct ZooStep {
 
 #[derive(Debug)]
 pub struct Plan<'p> {
+    pub lab: &'p str,
     pub seed_counts: SeedCounts,
     pub rules: &'p [String],
     /// Whether to run the bug on real threads, too. This is done only on the first of its bases.
@@ -39,6 +43,28 @@ pub fn seed_counts(lab: &str) -> SeedCounts {
     }
 }
 
+/// The CPU time in seconds within which the hunt should find a bug of this lab.
+pub fn hunt_budget(lab: &str) -> f64 {
+    if ["2", "5"].contains(&lab) { 30.0 } else { 120.0 }
+}
+
+/// Returns the hunt's next seeds, unless it has found a failure or used up its budget.
+pub fn next_hunt(record: &Record, lab: &str) -> Option<ZooStep> {
+    more_hunting(record, lab).filter(|_| record.of(Suite::Hunt).all(|it| it.failures.is_empty()))
+}
+
+/// Returns about as many seeds as the rest of the budget allows. A step ends at its first failure.
+fn more_hunting(record: &Record, lab: &str) -> Option<ZooStep> {
+    let cpu: f64 = record.of(Suite::Hunt).map(|stage| stage.cpu_seconds).sum();
+    let last = record.of(Suite::Hunt).last();
+    let failed = last.and_then(|it| it.failures.iter().map(|it| it.seed as u32 + 1).min());
+    let (done, left) =
+        (failed.or(last.map(|it| it.seeds.end)).unwrap_or(0), hunt_budget(lab) - cpu);
+    let affordable = (f64::from(done) * left / cpu) as u32;
+    let count = affordable.clamp(FIRST_HUNT_SEEDS, FIRST_HUNT_SEEDS.max(done.saturating_mul(100)));
+    (left > 0.0).then_some(ZooStep { suite: Suite::Hunt, seeds: done..done + count })
+}
+
 impl Plan<'_> {
     /// Returns the next step after those in the record, or `None` if there is none.
     pub fn next(&self, record: &Record) -> Option<ZooStep> {
@@ -53,6 +79,7 @@ impl Plan<'_> {
             .filter(|step| !is_last(step))
             .or_else(|| self.step_with_more_seeds(Suite::Beyond, &beyond, is_found))
             .or_else(|| self.step_with_more_seeds(Suite::Graded, &graded, is_found_beyond))
+            .or_else(|| self.hunt_until_named(record).filter(|_| !is_found && !is_found_beyond))
             .or_else(|| {
                 let is_open = record.of(Suite::RealThreads).next().is_none();
                 (is_open && self.on_real_threads)
@@ -65,14 +92,25 @@ impl Plan<'_> {
     pub fn next_until_named(&self, record: &Record) -> Option<ZooStep> {
         let graded = Detections::of(record, Suite::Graded, self.rules);
         let beyond = Detections::of(record, Suite::Beyond, self.rules);
-        if !graded.named.is_empty() || !beyond.named.is_empty() {
+        let hunted = Detections::of(record, Suite::Hunt, self.rules);
+        if [&graded, &beyond, &hunted].iter().any(|kills| !kills.named.is_empty()) {
             return None;
         }
         let next = [
             self.step_with_more_seeds(Suite::Graded, &graded, false),
             self.step_with_more_seeds(Suite::Beyond, &beyond, false),
         ];
-        next.into_iter().flatten().min_by_key(|step| step.seeds.end)
+        let next = next.into_iter().flatten().min_by_key(|step| step.seeds.end);
+        let is_cheap = |step: &ZooStep| step.seeds.start == 0;
+        match next {
+            Some(step) if is_cheap(&step) => Some(step),
+            _ => self.hunt_until_named(record).or(next),
+        }
+    }
+
+    fn hunt_until_named(&self, record: &Record) -> Option<ZooStep> {
+        let is_named = !Detections::of(record, Suite::Hunt, self.rules).named.is_empty();
+        more_hunting(record, self.lab).filter(|_| !is_named)
     }
 
     /// Returns a step with more seeds for a suite, if they are needed.

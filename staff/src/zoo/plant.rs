@@ -60,6 +60,7 @@ impl Planter {
         tree.extend(sources);
         if patches.last().is_some_and(|patch| patch.kind == Kind::Bug) {
             switch_assertions_off(&mut tree);
+            shorten_builds(&mut tree);
         }
         Ok(tree)
     }
@@ -83,6 +84,20 @@ pub fn switch_assertions_off(tree: &mut Tree) {
             text += &format!("\n[profile.dev.package.{name}]\ndebug-assertions = false\n");
         }
         text = text.replace(&row, &format!("{row}, debug-assertions = false"));
+    }
+    *manifest = text.into_bytes();
+}
+
+/// Optimizes less in the crates that are compiled again for each bug. That takes seconds instead of
+/// half a minute, and a seed takes only a little longer, because most of its time is the kit's.
+fn shorten_builds(tree: &mut Tree) {
+    let manifest = tree.get_mut(Path::new("Cargo.toml")).expect("the tree has no Cargo.toml");
+    let mut text = String::from_utf8_lossy(manifest).into_owned();
+    for name in STUDENT_CRATES {
+        // This is the row of the crate's tests in the optimized profile.
+        let row = format!("\n{name}-tests = {{ codegen-units = 1 }}");
+        let rows = format!("\n{name}-tests = {{ opt-level = 0 }}\n{name} = {{ opt-level = 1 }}");
+        text = text.replace(&row, &rows);
     }
     *manifest = text.into_bytes();
 }

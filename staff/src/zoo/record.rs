@@ -19,6 +19,8 @@ pub enum Suite {
     Beyond,
     /// Some graded tests of a lab, once on real threads.
     RealThreads,
+    /// The hunt of the bug's part.
+    Hunt,
 }
 
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]

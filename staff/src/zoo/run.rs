@@ -26,6 +26,15 @@ impl Specimen<'_> {
     pub fn base_name(&self) -> &str {
         self.base.unwrap_or(REFERENCE)
     }
+
+    pub fn is_on_first_base(&self) -> bool {
+        self.patch.bases.first().is_some_and(|base| base.as_deref() == self.base)
+    }
+
+    /// The name of the file that keeps the results.
+    pub fn file_name(&self) -> String {
+        format!("{}@{}.json", self.patch.name, self.base_name())
+    }
 }
 
 impl fmt::Display for Specimen<'_> {

@@ -21,6 +21,7 @@ pub fn bug(name: &str, number: u32) -> Patch {
         number,
         level: 2,
         survives: None,
+        harmless: None,
         too_slow_for: String::new(),
     }
 }

@@ -1,7 +1,7 @@
 //! The plan begins with few seeds, and adds more if they do not find the bug.
 
 use super::*;
-use crate::zoo::record::Failure;
+use crate::zoo::record::{Failure, Stage};
 use crate::zoo::sample::{failure, record, stage};
 
 const RULE: &str = "one-vote-per-term";
@@ -10,7 +10,8 @@ const RULE: &str = "one-vote-per-term";
 /// seeds a suite names the bug.
 fn followed(named: fn(Suite, u32) -> bool, until_named: bool) -> Vec<(Suite, Range<u32>)> {
     let rules = [RULE.to_owned()];
-    let plan = Plan { seed_counts: [10, 40, 100, 200], rules: &rules, on_real_threads: true };
+    let plan =
+        Plan { lab: "2", seed_counts: [10, 40, 100, 200], rules: &rules, on_real_threads: true };
     let mut record = record(Vec::new());
     let mut steps = Vec::new();
     let next = if until_named { Plan::next_until_named } else { Plan::next };
@@ -18,19 +19,27 @@ fn followed(named: fn(Suite, u32) -> bool, until_named: bool) -> Vec<(Suite, Ran
         let failed = seeds.clone().filter(|seed| named(suite, *seed));
         let failures: Vec<Failure> =
             failed.map(|seed| failure("test_2a", u64::from(seed), RULE)).collect();
-        record.stages.push(stage(suite, seeds.clone(), failures));
+        // A seed of the hunt takes 10 ms.
+        let cpu_seconds = f64::from(seeds.end - seeds.start) / 100.0;
+        record.stages.push(Stage { cpu_seconds, ..stage(suite, seeds.clone(), failures) });
         steps.push((suite, seeds));
-        assert!(steps.len() < 10, "{steps:?}");
+        assert!(steps.len() < 12, "{steps:?}");
     }
     steps
 }
 
-use Suite::{Beyond, Graded, RealThreads};
+use Suite::{Beyond, Graded, Hunt, RealThreads};
 
 #[test]
 fn a_bug_is_run_with_as_many_seeds_as_it_takes() {
     let few = |suite| [0..10, 10..40, 40..100].map(|seeds| (suite, seeds));
-    let last = [(Beyond, 100..200), (Graded, 100..200), (RealThreads, 0..1)];
+    let last = [
+        (Beyond, 100..200),
+        (Graded, 100..200),
+        (Hunt, 0..50),
+        (Hunt, 50..3000),
+        (RealThreads, 0..1),
+    ];
     let every_seed = followed(|_, _| true, false);
     assert_eq!(every_seed, [(Graded, 0..10), (Beyond, 0..10), (RealThreads, 0..1)]);
     let every_tenth = followed(|suite, seed| suite == Graded && seed % 10 == 5, false);
@@ -39,13 +48,15 @@ fn a_bug_is_run_with_as_many_seeds_as_it_takes() {
     let expected = [&few(Graded)[..], &few(Beyond), &last].concat();
     assert_eq!(followed(|_, _| false, false), expected);
     let on_seed_70 = followed(|suite, seed| suite == Beyond && seed == 70, false);
-    assert_eq!(on_seed_70, [&few(Graded)[..], &few(Beyond), &last[2..]].concat());
+    assert_eq!(on_seed_70, [&few(Graded)[..], &few(Beyond), &last[4..]].concat());
 }
 
 #[test]
 fn on_real_threads_only_the_first_base_is_run() {
-    let plan = Plan { seed_counts: [10, 40, 100, 200], rules: &[], on_real_threads: false };
-    let whole = [Graded, Beyond].map(|suite| stage(suite, 0..200, Vec::new()));
+    let plan =
+        Plan { lab: "2", seed_counts: [10, 40, 100, 200], rules: &[], on_real_threads: false };
+    let spent = |suite| Stage { cpu_seconds: 30.0, ..stage(suite, 0..200, Vec::new()) };
+    let whole = [Graded, Beyond, Hunt].map(spent);
     assert_eq!(plan.next(&record(whole.to_vec())), None);
     assert!(Plan { on_real_threads: true, ..plan }.next(&record(whole.to_vec())).is_some());
 }
@@ -54,8 +65,10 @@ fn on_real_threads_only_the_first_base_is_run() {
 fn of_a_day_the_cheapest_that_names_the_bug_is_enough() {
     assert_eq!(followed(|_, _| true, true), [(Graded, 0..10)]);
     let beyond = followed(|suite, seed| suite == Beyond && seed == 20, true);
-    assert_eq!(beyond, [(Graded, 0..10), (Beyond, 0..10), (Graded, 10..40), (Beyond, 10..40)]);
-    assert_eq!(followed(|_, _| false, true).len(), 8);
+    let first = [(Graded, 0..10), (Beyond, 0..10), (Hunt, 0..50), (Hunt, 50..3000)];
+    assert_eq!(beyond, [&first[..], &[(Graded, 10..40), (Beyond, 10..40)]].concat());
+    assert_eq!(followed(|suite, seed| suite == Hunt && seed == 70, true), first);
+    assert_eq!(followed(|_, _| false, true).len(), 10);
 }
 
 #[test]
