@@ -3,15 +3,16 @@
 //! A scenario is a sequence of moves, and a move is a few steps that belong together. Each scenario
 //! uses only some of the moves, with weights of its own (swarm testing), because moves get in each
 //! other's way: a log cannot grow long if servers keep crashing. Moves aim at the server that
-//! probably leads. They are the same in all labs, and only [`Generator::work`] differs.
+//! probably leads. They are the same in all labs, and only the work that they ask for differs ([`workloads`]).
 
 mod moves;
+mod service_moves;
+mod workloads;
 
 use labrt::rand::{Rng, RngExt, mix, seeded};
 use moves::{MOVES, Move};
 use scenario::{
-    Bytes, Client, Commands, Feature, GroupName, KeyOperation, Number, Part, Role, Scenario,
-    Servers, Span, Step, Times,
+    Bytes, Commands, Feature, GroupName, Number, Part, Role, Scenario, Servers, Span, Step,
 };
 use std::ops::{Range, RangeInclusive};
 
@@ -22,40 +23,28 @@ const SIZES: [u32; 20] = [3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 5, 5, 5, 5, 5, 4, 4, 2, 
 /// The weights that a move may have in a scenario. Sometimes one move dominates.
 const WEIGHTS: [usize; 8] = [1, 1, 2, 2, 3, 4, 8, 30];
 
+/// The chance of each move is raised to one of these powers, so some scenarios have very few moves.
+const VARIETIES: [f64; 3] = [1.0, 1.0, 2.0];
+
 /// The commands of a scenario. With more, the slowest correct leader could not catch up in time.
 const COMMAND_BUDGET: u32 = 100;
 
 /// Keeps the scenario's random numbers apart from those of the run with the same seed.
 const STREAM: u64 = 0x68_75_6e_74;
 
+/// How many moves a scenario has.
+const MOVE_COUNTS: RangeInclusive<u32> = 6..=30;
+
 /// Returns the scenario of this seed.
 pub fn generate(part: Part, seed: u64) -> Scenario {
-    let mut generator = Generator {
-        random: Box::new(seeded(mix(seed, STREAM))),
-        scenario: Scenario { part, steps: Vec::new() },
-        leader: Role::Leader,
-        former_leaders: Vec::new(),
-        commands_left: COMMAND_BUDGET,
-        key_count: 1,
-    };
-    generator.start();
-    let mut bag: Vec<Move> = Vec::new();
-    for (make_move, percent, feature) in MOVES {
-        if feature.is_none_or(|it| part.has(it)) && generator.chance(f64::from(*percent) / 100.0) {
-            bag.extend(std::iter::repeat_n(*make_move, generator.pick(&WEIGHTS)));
-        }
-    }
-    let pause_chance = generator.pick(&[0.3, 0.6, 0.9]);
-    for _ in 0..generator.within(6..=30) {
-        generator.pick(&bag)(&mut generator);
-        if generator.chance(pause_chance) {
-            generator.pause();
-        }
-    }
-    if part.has(Feature::Crashes) && generator.chance(0.5) {
-        generator.end_with_restart();
-    }
-    generator.scenario
+    let mut generator = Generator::new(part, seed);
+    let (start, move_count) = (generator.choose_start(), generator.within(MOVE_COUNTS));
+    generator.generate(start, move_count)
+}
+
+/// Returns a scenario that begins with this step, and has as many moves as any.
+pub(crate) fn generate_long(part: Part, seed: u64, start: Step) -> Scenario {
+    Generator::new(part, seed).generate(start, *MOVE_COUNTS.end())
 }
 
 struct Generator {
@@ -67,21 +56,40 @@ struct Generator {
     commands_left: u32,
     /// Clients use the keys below this number. With few keys, they see each other's writes.
     key_count: u32,
+    /// The groups that may join, each with whether it probably has.
+    groups: Vec<(GroupName, bool)>,
+    /// The servers that are probably members.
+    members: Vec<Role>,
 }
 
 impl Generator {
-    fn start(&mut self) {
+    fn new(part: Part, seed: u64) -> Generator {
+        Generator {
+            random: Box::new(seeded(mix(seed, STREAM))),
+            scenario: Scenario { part, steps: Vec::new() },
+            leader: Role::Leader,
+            former_leaders: Vec::new(),
+            commands_left: COMMAND_BUDGET,
+            key_count: 1,
+            groups: Vec::new(),
+            members: Vec::new(),
+        }
+    }
+
+    fn choose_start(&mut self) -> Step {
         let size = if self.has(Feature::Configurations) { 3 } else { self.pick(&SIZES) };
         let servers = Servers(size);
-        let start = if self.has(Feature::Members) {
+        if self.has(Feature::Members) {
             Step::StartWithSpares { servers, spares: Number(self.within(0..=2).min(7 - size)) }
         } else if self.has(Feature::ServiceSnapshots) && self.chance(0.8) {
             Step::StartWithSnapshots { servers, size: Bytes(self.pick(&[100, 300, 1000])) }
         } else {
             Step::Start { servers }
-        };
+        }
+    }
+
+    fn generate(mut self, start: Step, move_count: u32) -> Scenario {
         self.push(start);
-        self.key_count = self.pick(if self.has(Feature::Groups) { &[2, 10] } else { &[1, 3] });
         if self.has(Feature::TestSnapshots) && self.chance(0.8) {
             let interval = Commands(self.log_uniform(1.0..10.0));
             self.push(Step::Snapshot { server: Role::All, interval });
@@ -91,6 +99,40 @@ impl Generator {
             1 => self.push(Step::WaitForNewLeader {}),
             _ => self.elect(Role::Letter(0)),
         }
+        self.prepare_work();
+        let (bag, pause_chance) = (self.choose_moves(), self.pick(&[0.3, 0.6, 0.9]));
+        for _ in 0..move_count {
+            self.pick(&bag)(&mut self);
+            if self.chance(pause_chance) {
+                self.pause();
+            }
+        }
+        if self.has(Feature::Crashes) && self.chance(0.5) {
+            self.end_with_restart();
+        }
+        self.scenario
+    }
+
+    /// Returns the scenario's moves, each as often as its weight says.
+    fn choose_moves(&mut self) -> Vec<Move> {
+        let (mut bag, variety) = (Vec::new(), self.pick(&VARIETIES));
+        for (make_move, percent, feature) in MOVES {
+            let share = f64::from(*percent) / 100.0;
+            let is_chosen = match feature {
+                // The moves for what is new in the later parts are never thinned out.
+                Some(
+                    it @ (Feature::Members
+                    | Feature::Keys
+                    | Feature::Configurations
+                    | Feature::Groups),
+                ) => self.has(*it) && self.chance(share),
+                _ => feature.is_none_or(|it| self.has(it)) && self.chance(share.powf(variety)),
+            };
+            if is_chosen {
+                bag.extend(std::iter::repeat_n(*make_move, self.pick(&WEIGHTS)));
+            }
+        }
+        bag
     }
 
     /// Everything that the servers have promised must survive, even if all of them crash.
@@ -99,51 +141,6 @@ impl Generator {
             self.push(Step::Settle {});
         }
         self.push(Step::Crash { outage: scenario::Outage::Restart, server: Role::All });
-    }
-
-    /// Asks this server for up to `most` log entries, in the way of the scenario's part.
-    fn work(&mut self, server: Role, most: u32) {
-        let count = self.within(most.div_ceil(3)..=most).min(self.commands_left);
-        self.commands_left -= count;
-        if count == 0 {
-            return;
-        }
-        if self.has(Feature::Commands) {
-            let commands = Commands(count);
-            let step = match self.chance(0.15) {
-                true => Step::GiveAtOnce { server, commands },
-                false => Step::Give { server, commands },
-            };
-            self.push(step);
-        } else if self.scenario.part.has_clients() {
-            let client = self.client();
-            if self.chance(0.3) {
-                self.push(Step::Confine { client, server });
-            }
-            self.use_client(client, count);
-            if self.chance(0.4) {
-                self.push(Step::WaitForClients {});
-            }
-        }
-    }
-
-    fn use_client(&mut self, client: Client, count: u32) {
-        if !self.has(Feature::Keys) {
-            return (0..count.min(4)).for_each(|_| self.reconfigure(client));
-        }
-        let (operation, key) = (self.pick(KeyOperation::ALL), Number(self.below(self.key_count)));
-        self.push(Step::UseKey { client, operation, key, times: Times(count) });
-    }
-
-    fn reconfigure(&mut self, client: Client) {
-        let (group, shard) = (self.pick(GroupName::ALL), Number(self.below(self.key_count)));
-        let step = match self.below(8) {
-            0..3 => Step::Join { client, group },
-            3..5 => Step::Leave { client, group },
-            5..7 => Step::Move { client, shard, group },
-            _ => Step::Query { client },
-        };
-        self.push(step);
     }
 
     fn elect(&mut self, server: Role) {
@@ -199,10 +196,6 @@ impl Generator {
     /// The leader or, just as often, another server.
     fn target(&mut self) -> Role {
         if self.chance(0.5) { self.leader } else { self.follower() }
-    }
-
-    fn client(&mut self) -> Client {
-        Client(self.within(1..=3))
     }
 
     fn takes_snapshots(&self) -> bool {

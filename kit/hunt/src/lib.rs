@@ -6,8 +6,8 @@
 //!
 //! # Why no correct solution fails
 //!
-//! A scenario only loses, delays and duplicates messages, and crashes and slows down servers. Raft
-//! must be safe under all of these, and the usual rules check that. No step requires anything to
+//! A scenario only loses, delays and duplicates messages, and crashes, pauses and slows down servers.
+//! Raft must be safe under all of these, and the usual rules check that. No step requires anything to
 //! happen. Progress is required only by `settle`, after the faults have ended and every message has
 //! been released, and within a time that grows with the log ([`Stage::progress_limit`]).
 
@@ -43,6 +43,11 @@ pub trait Workload {
         true
     }
 
+    /// Whether the other servers are certainly a majority, given that there are at least two.
+    fn can_do_without(&self, _server: usize) -> bool {
+        true
+    }
+
     /// Fails the test unless the connected servers make progress. They are a majority, and there
     /// are no other faults.
     fn check_progress(&mut self, stage: &mut Stage);
@@ -69,6 +74,20 @@ pub fn scenario_for(part: &str) -> Scenario {
             })
         }
     };
+    save_copy(scenario)
+}
+
+/// Generates a long scenario that begins with this step, for a test with a fixed group of servers.
+/// Saves a copy next to the log.
+///
+/// # Panics
+/// If the course has no such part.
+pub fn long_scenario(part: &str, start: Step) -> Scenario {
+    let part = Part::named(part).expect("the hunt should know the part");
+    save_copy(generator::generate_long(part, world::seed(), start))
+}
+
+fn save_copy(scenario: Scenario) -> Scenario {
     if let Some(path) = harness::log::beside(scenario::FILE_NAME) {
         // Without the copy, the run can still be repeated from its seed.
         let _ = fs::write(path, scenario.to_string());

@@ -11,7 +11,7 @@ use harness::ServerGroup;
 use harness::checks::stop_if_failed;
 use labrt::sync::Mutex;
 use labrt::time::{Duration, Instant};
-use labrt::{thread, world};
+use labrt::{sim, thread, world};
 use scenario::{Feature, Part, Role, Scenario, Span, Step};
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -197,10 +197,12 @@ impl Stage {
             Step::WaitForClients {} => self.wait_for_event(|_| workload.is_idle()),
             Step::Settle {} => self.settle(None, workload),
             Step::SettleWithout { server } => match self.servers(server)[..] {
-                [server] if self.cast.len() > 2 => self.settle(Some(server), workload),
+                [server] if self.cast.len() > 2 && workload.can_do_without(server) => {
+                    self.settle(Some(server), workload)
+                }
                 _ => false,
             },
-            Step::TurnToGroup { group } => self.turn_to(group as usize),
+            Step::TurnToGroup { group } => self.turn_to(group.index()),
             Step::TurnToControllers {} => self.turn_to(self.groups.len() - 1),
             _ => self.cause_fault(step).unwrap_or_else(|| {
                 self.entry_count += step.entry_count();
@@ -220,6 +222,8 @@ impl Stage {
         for group in &self.groups {
             group.servers().for_each(|server| group.life(server).cancel_crashes());
         }
+        sim::end_stalls();
+        sim::release_late_threads();
         self.heal(absent);
         self.interceptor.lock().release_all();
         // A correct clerk may wait forever at an isolated leader, so the server crashes instead.

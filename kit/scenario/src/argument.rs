@@ -108,13 +108,27 @@ quantity!(Commands 1..=100, " command", " commands");
 quantity!(Times 1..=100, " time", " times");
 quantity!(Bytes 1..=1_000_000, " byte", " bytes");
 quantity!(
-    /// A key, a shard, or the number of spare servers.
+    /// A key, a shard, a configuration, or the number of spare servers.
     Number 0..=9, "", ""
+);
+quantity!(
+    /// The number of a group of servers in Lab 4. Only the first three exist in part 4B.
+    GroupName 100..=111, "", ""
 );
 quantity!(
     /// The number of a client.
     Client 1..=3, "", ""
 );
+
+impl GroupName {
+    /// The groups that have servers in part 4B.
+    pub const REAL: [GroupName; 3] = [GroupName(100), GroupName(101), GroupName(102)];
+
+    /// 0 for the first group.
+    pub fn index(self) -> usize {
+        (self.0 - GroupName::REAL[0].0) as usize
+    }
+}
 
 choice!(
     /// What the network does to a message. A message that is held waits until it is released. So
@@ -127,10 +141,6 @@ choice!(CrashPoint "save, vote, acknowledgement or compaction" {
     Save "save", Vote "vote", Acknowledgement "acknowledgement", Compaction "compaction"
 });
 choice!(KeyOperation "gets, puts or appends to" { Get "gets", Put "puts", Append "appends to" });
-choice!(
-    /// One of the three groups that can join in Lab 4.
-    GroupName "100, 101 or 102" { First "100", Second "101", Third "102" }
-);
 choice!(
     /// What a call is about. `Entries` is an AppendEntries that is not empty.
     Subject "" { Vote "vote", Entries "entries", Snapshot "snapshot" }
@@ -207,35 +217,35 @@ impl Argument for Role {
     }
 }
 
-/// A list of roles: `A B C`.
+/// One or more roles or groups: `A B C`.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Roles(pub Vec<Role>);
+pub struct List<T>(pub Vec<T>);
 
-impl fmt::Display for Roles {
+impl<T: fmt::Display> fmt::Display for List<T> {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        formatter.write_str(&self.0.iter().map(Role::to_string).collect::<Vec<_>>().join(" "))
+        formatter.write_str(&self.0.iter().map(T::to_string).collect::<Vec<_>>().join(" "))
     }
 }
 
-impl Argument for Roles {
-    const EXPECTED: &'static str = Role::EXPECTED;
+impl<T: Argument + Clone> Argument for List<T> {
+    const EXPECTED: &'static str = T::EXPECTED;
 
-    fn read(words: Words<'_>) -> Option<(Roles, usize)> {
-        let (mut roles, mut length) = (Vec::new(), 0);
-        while let Some((role, more)) = Role::read(&words[length..]) {
-            roles.push(role);
+    fn read(words: Words<'_>) -> Option<(List<T>, usize)> {
+        let (mut items, mut length) = (Vec::new(), 0);
+        while let Some((item, more)) = T::read(&words[length..]) {
+            items.push(item);
             length += more;
         }
-        (length > 0).then_some((Roles(roles), length))
+        (length > 0).then_some((List(items), length))
     }
 
-    fn simpler(&self) -> Vec<Roles> {
-        let without = |index| Roles([&self.0[..index], &self.0[index + 1..]].concat());
-        (0..self.0.len()).map(without).filter(|roles| !roles.0.is_empty()).collect()
+    fn simpler(&self) -> Vec<List<T>> {
+        let without = |index| List([&self.0[..index], &self.0[index + 1..]].concat());
+        (0..self.0.len()).map(without).filter(|list| !list.0.is_empty()).collect()
     }
 
     fn roles_mut(&mut self) -> Vec<&mut Role> {
-        self.0.iter_mut().collect()
+        self.0.iter_mut().flat_map(T::roles_mut).collect()
     }
 }
 

@@ -1,7 +1,7 @@
 //! The text of a scenario: a line with the format's version, a line with the part, and one step per
 //! line. Empty lines and everything after `#` are ignored, and so is a number before a step.
 
-use crate::{Action, Feature, Part, Party, Role, Scenario, Step};
+use crate::{Action, Feature, GroupName, Part, Party, Role, Scenario, Step};
 use std::fmt;
 use std::str::FromStr;
 
@@ -15,6 +15,9 @@ const LAB_4_SERVERS: usize = 3;
 
 /// With more commands, the slowest correct leader could not catch up within a test's time.
 const MAX_COMMANDS: u32 = 200;
+
+/// A correct solution may copy its whole log for each message and each save.
+const MAX_LARGE_BYTES: u32 = 2_000_000;
 
 /// The most servers that have a letter.
 const MAX_SERVERS: usize = 7;
@@ -114,10 +117,16 @@ fn read_step(words: &[&str]) -> Result<Step, String> {
     })
 }
 
-/// The commands or operations on keys that a step asks for.
-fn command_count(step: &Step) -> u32 {
-    let is_counted = matches!(step.feature(), Some(Feature::Commands | Feature::Keys));
-    if is_counted { step.entry_count() } else { 0 }
+/// How many commands a step counts as. Changes count only where groups have to follow them.
+fn command_count(part: Part, step: &Step) -> u32 {
+    match step.feature() {
+        Some(Feature::Configurations) if !part.has(Feature::Groups) => 1,
+        _ => step.entry_count(),
+    }
+}
+
+fn large_bytes(step: &Step) -> u32 {
+    if let Step::GiveLarge { commands, size, .. } = step { commands.0 * size.0 } else { 0 }
 }
 
 impl Scenario {
@@ -137,9 +146,18 @@ impl Scenario {
         if part.has(Feature::Configurations) && servers != LAB_4_SERVERS {
             return Err(format!("part {} needs {LAB_4_SERVERS} servers, not {servers}", part.name));
         }
-        let commands: u32 = self.steps[..=index].iter().map(command_count).sum();
+        let commands: u32 = self.steps[..=index].iter().map(|it| command_count(part, it)).sum();
         if commands > MAX_COMMANDS {
             return Err(format!("{commands} commands are too many; the limit is {MAX_COMMANDS}"));
+        }
+        let bytes: u32 = self.steps[..=index].iter().map(large_bytes).sum();
+        if bytes > MAX_LARGE_BYTES {
+            return Err(format!("{bytes} bytes are too many; the limit is {MAX_LARGE_BYTES}"));
+        }
+        if part.has(Feature::Groups)
+            && let Some(group) = step.groups().iter().find(|it| !GroupName::REAL.contains(it))
+        {
+            return Err(format!("part {} has the groups 100 to 102, not {group}", part.name));
         }
         if servers > MAX_SERVERS {
             return Err(format!("{servers} servers are too many; the limit is {MAX_SERVERS}"));
@@ -167,10 +185,7 @@ impl Scenario {
             Party::Anyone | Party::Server(_) => true,
         };
         let needs_clients = matches!(step, Step::Confine { .. } | Step::WaitForClients {});
-        // Which servers a group can do without depends on its members.
-        let needs_fixed_members = matches!(step, Step::SettleWithout { .. });
-        !(needs_fixed_members && self.part.has(Feature::Members))
-            && step.feature().is_none_or(|feature| self.part.has(feature))
+        step.feature().is_none_or(|feature| self.part.has(feature))
             && step.parties().into_iter().all(exists)
             && (!needs_clients || self.part.has_clients())
     }

@@ -22,8 +22,8 @@ mod shrink;
 mod step;
 
 pub use argument::{
-    Action, Bytes, Client, Commands, CrashPoint, GroupName, KeyOperation, Message, Number, Outage,
-    Party, Role, Roles, Selection, Servers, Span, Subject, Times,
+    Action, Bytes, Client, Commands, CrashPoint, GroupName, KeyOperation, List, Message, Number,
+    Outage, Party, Role, Selection, Servers, Span, Subject, Times,
 };
 pub use file::{FILE_NAME, LineError};
 pub use part::{Feature, Part};

@@ -1,7 +1,8 @@
 //! The parts of the course, and what a solution can do once it has finished each of them.
 
 use Feature::{
-    Commands, Configurations, Crashes, Groups, Keys, Members, ServiceSnapshots, TestSnapshots,
+    Commands, Configurations, Crashes, Groups, Keys, Members, RawCommands, ServiceSnapshots,
+    TestSnapshots,
 };
 
 /// Something that only some parts can do. A scenario may use only the features of its part.
@@ -9,6 +10,8 @@ use Feature::{
 pub enum Feature {
     /// The test gives commands to the servers directly.
     Commands,
+    /// These commands go to Raft itself, so the test chooses their contents.
+    RawCommands,
     Crashes,
     /// The test plays the service, and decides when it takes snapshots.
     TestSnapshots,
@@ -33,15 +36,15 @@ pub struct Part {
 impl Part {
     pub const ALL: [Part; 10] = [
         Part { name: "2A", features: &[] },
-        Part { name: "2B", features: &[Commands] },
-        Part { name: "2C", features: &[Commands, Crashes] },
-        Part { name: "2D", features: &[Commands, Crashes, TestSnapshots] },
+        Part { name: "2B", features: &[Commands, RawCommands] },
+        Part { name: "2C", features: &[Commands, RawCommands, Crashes] },
+        Part { name: "2D", features: &[Commands, RawCommands, Crashes, TestSnapshots] },
         Part { name: "3R", features: &[Commands, Crashes, ServiceSnapshots] },
         Part { name: "3A", features: &[Keys, Crashes] },
         Part { name: "3B", features: &[Keys, Crashes, ServiceSnapshots] },
         Part { name: "4A", features: &[Configurations, Crashes] },
         Part { name: "4B", features: &[Keys, Configurations, Groups, Crashes, ServiceSnapshots] },
-        Part { name: "5A", features: &[Commands, Crashes, TestSnapshots, Members] },
+        Part { name: "5A", features: &[Commands, RawCommands, Crashes, TestSnapshots, Members] },
     ];
 
     /// The part with this name, regardless of case.

@@ -2,8 +2,8 @@
 //! needs, so that reading, printing and shrinking cannot disagree.
 
 use crate::argument::{
-    Action, Argument, Bytes, Client, Commands, CrashPoint, GroupName, KeyOperation, Message,
-    Number, Outage, Party, Role, Roles, Selection, Servers, Span, Times, Words, match_phrase,
+    Action, Argument, Bytes, Client, Commands, CrashPoint, GroupName, KeyOperation, List, Message,
+    Number, Outage, Party, Role, Selection, Servers, Span, Times, Words, match_phrase,
 };
 use crate::part::Feature;
 use std::fmt;
@@ -98,8 +98,12 @@ steps! {
         "delay every {message} from {from} to {to} by up to {span}";
     Release { from: Party, to: Party } "release the messages from {from} to {to}";
     MakeUnreliable {} "make the network unreliable";
-    /// Ends the faults of the network, and restarts the servers that have crashed. Messages that
-    /// are held or delayed stay so.
+    /// Stops all threads of the server, as a long garbage collection would.
+    Pause { server: Role, span: Span } "pause {server} for {span}";
+    /// Delays single threads at random, above all between two uses of a lock.
+    Stall { server: Role, span: Span } "stall threads of {server} by up to {span}";
+    /// Ends the faults of the network and the stalls, and restarts the servers that have crashed.
+    /// Messages and threads that are held or delayed stay so.
     Heal {} "heal";
     /// Ends all faults, releases all messages, and requires progress.
     Settle {} "settle";
@@ -107,6 +111,8 @@ steps! {
 
     Give { server: Role, commands: Commands } "give {server} {commands}" Commands;
     GiveAtOnce { server: Role, commands: Commands } "give {server} {commands} at once" Commands;
+    GiveLarge { server: Role, commands: Commands, size: Bytes }
+        "give {server} {commands} of {size}" RawCommands;
 
     Crash { outage: Outage, server: Role } "{outage} {server}" Crashes;
     CrashAt { outage: Outage, server: Role, point: CrashPoint }
@@ -118,18 +124,21 @@ steps! {
     SlowService { server: Role, span: Span }
         "slow down the service of {server} by up to {span}" TestSnapshots;
 
-    Add { server: Role, members: Roles } "ask {server} to add {members}" Members;
-    Remove { server: Role, members: Roles } "ask {server} to remove {members}" Members;
+    Add { server: Role, members: List<Role> } "ask {server} to add {members}" Members;
+    Remove { server: Role, members: List<Role> } "ask {server} to remove {members}" Members;
 
     /// A client works through its operations in order, while the scenario goes on.
     UseKey { client: Client, operation: KeyOperation, key: Number, times: Times }
         "client {client} {operation} key {key} {times}" Keys;
-    Join { client: Client, group: GroupName } "client {client} adds group {group}" Configurations;
-    Leave { client: Client, group: GroupName }
-        "client {client} removes group {group}" Configurations;
+    Join { client: Client, groups: List<GroupName> }
+        "client {client} adds group {groups}" Configurations;
+    Leave { client: Client, groups: List<GroupName> }
+        "client {client} removes group {groups}" Configurations;
     Move { client: Client, shard: Number, group: GroupName }
         "client {client} moves shard {shard} to group {group}" Configurations;
     Query { client: Client } "client {client} queries the configuration" Configurations;
+    QueryNumber { client: Client, number: Number }
+        "client {client} queries configuration {number}" Configurations;
     /// Loses the client's requests to the other servers of the group.
     Confine { client: Client, server: Role } "let client {client} reach only {server}";
     WaitForClients {} "wait for the clients";
@@ -150,12 +159,27 @@ impl Step {
     /// About how many log entries the step asks for.
     pub fn entry_count(&self) -> u32 {
         match self {
-            Step::Give { commands, .. } | Step::GiveAtOnce { commands, .. } => commands.0,
+            Step::Give { commands, .. }
+            | Step::GiveAtOnce { commands, .. }
+            | Step::GiveLarge { commands, .. } => commands.0,
             Step::UseKey { times, .. } => times.0,
             // Each group polls for the configuration, logs it, and then moves its shards.
             Step::Join { .. } | Step::Leave { .. } | Step::Move { .. } => 5,
-            Step::Query { .. } | Step::Add { .. } | Step::Remove { .. } => 1,
+            Step::Query { .. }
+            | Step::QueryNumber { .. }
+            | Step::Add { .. }
+            | Step::Remove { .. } => 1,
             _ => 0,
+        }
+    }
+
+    /// The groups that the step names.
+    pub(crate) fn groups(&self) -> Vec<GroupName> {
+        let group_of = |party| if let Party::Group(group) = party { Some(group) } else { None };
+        match self {
+            Step::Join { groups, .. } | Step::Leave { groups, .. } => groups.0.clone(),
+            Step::Move { group, .. } | Step::TurnToGroup { group } => vec![*group],
+            _ => self.parties().into_iter().filter_map(group_of).collect(),
         }
     }
 

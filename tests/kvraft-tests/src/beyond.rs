@@ -9,14 +9,14 @@ pub use crate::earlier::{OldLeader, Retries};
 pub use cluster::Waiting;
 
 use crate::{Client, ClientLinks, Cluster, ELECTION_TIMEOUT, element};
+use ::hunt::long_scenario;
+use ::hunt::scenario::{Bytes, Servers, Step};
 use harness::{NetworkMode, ScenarioResult};
 use labrpc::{Cut, Faults, LinkFaults};
 use labrt::rand::{random_bool, random_range};
-use labrt::sync::atomic::{AtomicBool, Ordering};
 use labrt::thread::{self, sleep};
 use labrt::time::Duration;
 use std::ops::Range;
-use std::sync::Arc;
 
 /// The size of the Raft state, in bytes, at which a snapshot is due.
 pub const MAX_RAFT_STATE: usize = 1000;
@@ -26,9 +26,6 @@ const APPENDS_PER_CLIENT: usize = 10;
 
 /// How many clerks wait for the old leader.
 const WAITING_CLERKS: usize = 4;
-
-/// How many clients the storm has, each with a key.
-const STORM_CLIENTS: usize = 4;
 
 /// Clerks' requests arrive twice, the second time after the clerk's next request is done.
 ///
@@ -252,90 +249,12 @@ fn start_operations_at(
     (waiting, links)
 }
 
-/// All faults at once for a while: links between servers fail in one direction, answers to clerks
-/// are lost, requests arrive twice, leaders are disconnected, and servers crash. Then all faults
-/// end, and every clerk must be answered.
-///
-/// Clients write to each other's keys, so only the history shows what each may read.
+/// Plays a long scenario of the hunt on five servers. Once its faults are over, every clerk must be
+/// answered.
 pub fn storm(max_raft_state: Option<usize>) -> ScenarioResult {
-    let cluster = Cluster::new(5, NetworkMode::Unreliable, max_raft_state);
-    let (mut waiting, mut links) = (Waiting::new(), Vec::new());
-    let stop = Arc::new(AtomicBool::new(false));
-    for number in 0..STORM_CLIENTS {
-        let (client, stop) = (cluster.make_client(number, cluster.servers()), stop.clone());
-        links.push(client.links());
-        let work = move |client: &mut Client| work(client, number, &stop);
-        waiting.start(client, "a client's last operation", work);
-    }
-    cluster.network().set_faults(Faults { duplication: 0.1, ..Faults::default() });
-    for _ in 0..40 {
-        change_faults(&cluster, &links);
-        sleep(Duration::from_millis(random_range(20..300)));
-    }
-
-    cluster.network().set_reliable(true);
-    cluster.fix_links();
-    cluster.connect_all();
-    for links in &links {
-        cluster.connect_client(links, cluster.servers());
-        cluster.set_client_links(links, &LinkFaults::default());
-    }
-    stop.store(true, Ordering::Relaxed);
-    for mut client in waiting.all_done(&cluster) {
-        (0..STORM_CLIENTS).for_each(|key| drop(client.get(&key.to_string())));
-    }
-    cluster.finish()
-}
-
-/// Causes one more fault, or repairs all links.
-fn change_faults(cluster: &Cluster, clients: &[ClientLinks]) {
-    let server = random_server(cluster);
-    let client = &clients[random_range(0..clients.len())];
-    match random_range(0..10) {
-        // The first three faults: a server's requests are lost, replies to it are lost, or a
-        // leader's requests reach nobody.
-        0 => cluster.set_link(server, random_server(cluster), LinkFaults::cut(Cut::Requests)),
-        1 => cluster.set_link(server, random_server(cluster), LinkFaults::cut(Cut::Replies)),
-        2 => {
-            let leader = cluster.leader().unwrap_or(server);
-            for other in cluster.others(leader) {
-                cluster.set_link(leader, other, LinkFaults::cut(Cut::Requests));
-            }
-        }
-        3 => {
-            let leader = cluster.leader().unwrap_or(server);
-            cluster.disconnect(leader, cluster.others(leader));
-        }
-        4 => cluster.restart(server),
-        5 => cluster.set_client_link(client, server, LinkFaults::cut(Cut::Replies)),
-        6 => cluster.disconnect_client(client, [server]),
-        _ => {
-            cluster.fix_links();
-            cluster.connect_all();
-            clients.iter().for_each(|client| cluster.connect_client(client, cluster.servers()));
-            let sound = LinkFaults::default();
-            clients.iter().for_each(|client| cluster.set_client_links(client, &sound));
-        }
-    }
-}
-
-fn random_server(cluster: &Cluster) -> usize {
-    random_range(0..cluster.size())
-}
-
-fn work(client: &mut Client, number: usize, stop: &AtomicBool) {
-    let mut written = 0;
-    while !stop.load(Ordering::Relaxed) {
-        let key = random_range(0..STORM_CLIENTS).to_string();
-        let element = element(number, written);
-        written += 1;
-        match random_range(0..10) {
-            0..5 => client.append(&key, &element),
-            5 => client.put(&key, &element),
-            _ => drop(client.get(&key)),
-        }
-        if random_bool(0.7) {
-            sleep(Duration::from_millis(random_range(0..30)));
-        }
-    }
+    let (servers, size) = (Servers(5), max_raft_state.map(|it| it.try_into().unwrap_or(u32::MAX)));
+    crate::hunt::play(&match size.map(Bytes) {
+        None => long_scenario("3A", Step::Start { servers }),
+        Some(size) => long_scenario("3B", Step::StartWithSnapshots { servers, size }),
+    })
 }

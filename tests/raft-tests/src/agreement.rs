@@ -36,12 +36,23 @@ pub enum Retry {
     Yes,
 }
 
+/// Like [`Retry`], with one more choice.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Repeat {
+    Never,
+    /// Only if the server that accepted the command no longer leads that term. A leader that stays
+    /// must bring an entry of its own term to every server, without the help of later commands.
+    ToNewLeader,
+    Always,
+}
+
 impl Cluster {
     /// Gives the command to the leader, and waits until `servers` servers have applied it at the
     /// index that the leader returned. Returns the index.
     #[track_caller]
     pub fn agree_on(&self, value: impl Into<Value>, servers: usize, retry: Retry) -> Index {
-        self.agree_within(value.into(), servers, retry, AGREEMENT_LIMIT)
+        let repeat = if retry == Retry::Yes { Repeat::Always } else { Repeat::Never };
+        self.agree_within(value.into(), servers, repeat, AGREEMENT_LIMIT)
     }
 
     /// Like [`Cluster::agree_on`], but keeps trying for `limit`.
@@ -50,15 +61,20 @@ impl Cluster {
         &self,
         value: Value,
         servers: usize,
-        retry: Retry,
+        repeat: Repeat,
         limit: Duration,
     ) -> Index {
         step!(AwaitAgreement, "agree on {value} among {servers} servers");
         let (began, since) = (Instant::now(), world::elapsed());
-        let mut next = ServerId(0);
+        let (mut next, mut accepted) = (ServerId(0), None);
         while began.elapsed() < limit {
             stop_if_failed();
-            let Some(index) = self.start_anywhere(&value, &mut next) else {
+            let is_pending = |(_, term): &(Index, Term)| {
+                repeat == Repeat::ToNewLeader && self.led_by(next) == Some(*term)
+            };
+            accepted =
+                accepted.filter(is_pending).or_else(|| self.start_anywhere(&value, &mut next));
+            let Some((index, _)) = accepted else {
                 thread::sleep(LEADER_POLL);
                 continue;
             };
@@ -66,7 +82,7 @@ impl Cluster {
                 step!(Agreed, "agreed on {value} at index {index}");
                 return index;
             }
-            if retry == Retry::No {
+            if repeat == Repeat::Never {
                 self.fail_since(
                     since,
                     self.no_agreement_failure(&value, servers, COMMIT_LIMIT, Some(index)),
@@ -79,13 +95,13 @@ impl Cluster {
     /// Asks the connected servers in turn until one accepts the command. Server 1 comes first, as
     /// in the course. `next` is where the last round stopped.
     #[track_caller]
-    fn start_anywhere(&self, value: &Value, next: &mut ServerId) -> Option<Index> {
+    fn start_anywhere(&self, value: &Value, next: &mut ServerId) -> Option<(Index, Term)> {
         for _ in self.servers() {
             *next = self.after(*next, 1);
             if self.is_connected(*next)
-                && let Some((index, _)) = self.start_command(*next, value)
+                && let Some(accepted) = self.start_command(*next, value)
             {
-                return Some(index);
+                return Some(accepted);
             }
         }
         None

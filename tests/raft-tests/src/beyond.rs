@@ -7,11 +7,17 @@
 pub mod figure_8;
 pub mod timers;
 
-use crate::{Cluster, NetworkMode, Retry, SNAPSHOT_INTERVAL, Service, Snapshots, Value};
+#[allow(deprecated)]
+pub use crate::earlier::disturb;
+
+use crate::hunt::{MemberFunctions, play, play_with_members};
+use crate::{Cluster, Retry, SNAPSHOT_INTERVAL, Service, Snapshots, Value};
+use ::hunt::long_scenario;
+use ::hunt::scenario::{Number, Servers, Step};
 use harness::Figures;
 use harness::checks::stop_if_failed;
-use labrpc::{Cut, Faults, LinkFaults};
-use labrt::rand::{random_bool, random_range};
+use labrpc::{Cut, LinkFaults};
+use labrt::rand::random_range;
 use labrt::thread::sleep;
 use labrt::time::{Duration, Instant};
 use raft::ServerId;
@@ -77,39 +83,18 @@ pub fn silent() -> LinkFaults {
     LinkFaults::cut(Cut::Requests)
 }
 
-/// All faults at once. Once they are over, the servers must agree.
+/// Plays a long scenario of the hunt on five servers. Once its faults are over, they must agree.
 pub fn everything_at_once(service: Service) -> Figures {
-    let cluster = Cluster::new(5, NetworkMode::Unreliable, service);
-    disturb(&cluster, || {});
-    match service {
-        Service::Plain => agree_all(&cluster),
-        Service::Snapshotting => check_logs_are_short(&cluster),
+    let part = if matches!(service, Service::Plain) { "2C" } else { "2D" };
+    let cluster = play(&long_scenario(part, Step::Start { servers: Servers(5) }));
+    if matches!(service, Service::Snapshotting) {
+        check_logs_are_short(&cluster);
     }
     cluster.finish()
 }
 
-/// Messages are delayed, lost, duplicated and reordered, links fail one by one, servers crash at
-/// any moment, and all servers are given commands. Calls `also` in each round. In the end, all
-/// faults are over.
-pub fn disturb(cluster: &Cluster, also: impl Fn()) {
-    let default = Faults::default();
-    cluster.network().set_faults(Faults { duplication: 0.2, reordering: 0.3, ..default });
-    for _ in 0..60 {
-        stop_if_failed();
-        match random_range(0..10) {
-            0 => cluster.network().set_long_reordering(random_bool(0.5)),
-            1 => cluster.fix_links(),
-            2 => cluster.cut_link(cluster.random_server(), cluster.random_server()),
-            3 => cluster.set_link(cluster.random_server(), cluster.random_server(), silent()),
-            4 => cluster.restart(cluster.random_server()),
-            5 => cluster.servers().for_each(|server| cluster.restart(server)),
-            _ => {}
-        }
-        cluster.servers().for_each(|server| start_some(cluster, server, 0..4));
-        also();
-        sleep(Duration::from_millis(random_range(0..200)));
-    }
-    cluster.network().set_long_reordering(false);
-    cluster.network().set_reliable(true);
-    cluster.fix_links();
+/// Plays a long scenario of the hunt on three members, and three servers that may join them.
+pub fn everything_at_once_with_members(functions: MemberFunctions) -> Figures {
+    let start = Step::StartWithSpares { servers: Servers(3), spares: Number(3) };
+    play_with_members(&long_scenario("5A", start), functions)
 }

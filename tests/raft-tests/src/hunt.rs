@@ -3,10 +3,12 @@
 
 mod members;
 
+pub(crate) use members::play_with_members;
 pub use members::{MemberFunctions, hunt_members};
 
-use crate::{Cluster, NetworkMode, Retry, Service, Slow, Snapshots, Value};
-use ::hunt::scenario::{Feature, Step};
+use crate::agreement::Repeat;
+use crate::{Cluster, NetworkMode, Service, Slow, Snapshots, Value};
+use ::hunt::scenario::{Feature, Scenario, Step};
 use ::hunt::{Stage, Workload};
 use harness::{Figures, ServerGroup, failure, step};
 use labrt::time::Duration;
@@ -18,13 +20,16 @@ const LONGEST_PAUSE: Duration = Duration::from_secs(1);
 
 /// Plays a scenario of this part of Lab 2, which the seed or a file provides.
 pub fn hunt(part: &str) -> Figures {
-    let scenario = ::hunt::scenario_for(part);
+    play(&::hunt::scenario_for(part)).finish()
+}
+
+/// Starts a cluster, and plays a scenario of Lab 2 on it.
+pub(crate) fn play(scenario: &Scenario) -> Cluster {
     let takes_snapshots = scenario.part.has(Feature::TestSnapshots);
     let service = if takes_snapshots { Service::Snapshotting } else { Service::Plain };
     let cluster = Cluster::new(scenario.servers(), NetworkMode::Reliable, service);
-    let mut workload = Commands::new(&cluster, scenario.part.has(Feature::Commands));
-    ::hunt::play(&scenario, &mut workload);
-    cluster.finish()
+    ::hunt::play(scenario, &mut Commands::new(&cluster, scenario.part.has(Feature::Commands)));
+    cluster
 }
 
 struct Commands<'c> {
@@ -46,27 +51,37 @@ impl<'c> Commands<'c> {
         Value::Number(self.last_command)
     }
 
-    /// Gives the server commands, one after the other or each from its own thread. Returns whether
-    /// it accepted any.
-    fn give(&mut self, server: ServerId, count: u32, is_concurrent: bool) -> bool {
+    /// Gives the server commands, one after the other. Each is padded to `size` bytes, if that is
+    /// given. Returns whether the server accepted any.
+    fn give(&mut self, server: ServerId, count: u32, size: Option<usize>) -> bool {
+        let cluster = self.cluster;
+        let commands = (0..count).map(|_| match (self.next_command(), size) {
+            (command, None) => command,
+            (command, Some(size)) => Value::Text(format!("{command}{}", ".".repeat(size))),
+        });
+        commands.filter_map(|command| cluster.start_command(server, &command)).count() > 0
+    }
+
+    /// Gives the server each command from a thread of its own, which is stalled with the server.
+    fn give_at_once(&mut self, server: ServerId, count: u32) -> bool {
         let (cluster, commands) = (self.cluster, (0..count).map(|_| self.next_command()));
-        let start = |command: Value| cluster.start_command(server, &command).is_some();
-        let accepted: Vec<bool> = match is_concurrent {
-            false => commands.map(start).collect(),
-            true => thread::scope(|scope| {
-                let threads: Vec<_> = commands.map(|it| scope.spawn(move || start(it))).collect();
-                threads.into_iter().map(|thread| thread.join().unwrap_or(false)).collect()
-            }),
-        };
-        accepted.contains(&true)
+        thread::scope(|scope| {
+            let spawn = |command| {
+                let start = move || cluster.start_command(server, &command).is_some();
+                let thread = thread::Builder::new().name("start").server(server.to_string());
+                thread.spawn_scoped(scope, start).expect("cannot start a thread")
+            };
+            let threads: Vec<_> = commands.map(spawn).collect();
+            threads.into_iter().map(|it| it.join().unwrap_or(false)).fold(false, |a, b| a | b)
+        })
     }
 
     /// Ends the slowness of the services, and waits until this many servers apply a new command.
-    fn agree(&mut self, servers: usize, stage: &Stage) -> raft::Index {
+    fn agree(&mut self, servers: usize, repeat: Repeat, stage: &Stage) -> raft::Index {
         for server in std::mem::take(&mut self.slow_services) {
             self.cluster.set_slow_service(server, Slow::default());
         }
-        self.cluster.agree_within(self.next_command(), servers, Retry::Yes, stage.progress_limit())
+        self.cluster.agree_within(self.next_command(), servers, repeat, stage.progress_limit())
     }
 
     /// Waits until a connected server leads, and all connected servers are in its term.
@@ -96,6 +111,7 @@ impl Workload for Commands<'_> {
     fn play(&mut self, step: &Step, stage: &Stage) -> bool {
         let (Step::Give { server: role, .. }
         | Step::GiveAtOnce { server: role, .. }
+        | Step::GiveLarge { server: role, .. }
         | Step::Snapshot { server: role, .. }
         | Step::SlowService { server: role, .. }) = *step
         else {
@@ -104,8 +120,11 @@ impl Workload for Commands<'_> {
         let mut has_effect = false;
         for server in stage.servers(role).into_iter().map(ServerId) {
             has_effect |= match *step {
-                Step::Give { commands, .. } => self.give(server, commands.0, false),
-                Step::GiveAtOnce { commands, .. } => self.give(server, commands.0, true),
+                Step::Give { commands, .. } => self.give(server, commands.0, None),
+                Step::GiveAtOnce { commands, .. } => self.give_at_once(server, commands.0),
+                Step::GiveLarge { commands, size, .. } => {
+                    self.give(server, commands.0, Some(size.0 as usize))
+                }
                 Step::Snapshot { interval, .. } => {
                     let snapshots = Snapshots { interval: interval.0.into(), offset: 0 };
                     self.cluster.set_snapshots(server, snapshots);
@@ -128,6 +147,7 @@ impl Workload for Commands<'_> {
             return self.await_leader(stage);
         }
         let cluster = self.cluster;
-        self.agree(cluster.servers().filter(|it| cluster.is_connected(*it)).count(), stage);
+        let connected = cluster.servers().filter(|it| cluster.is_connected(*it)).count();
+        self.agree(connected, Repeat::ToNewLeader, stage);
     }
 }

@@ -4,9 +4,7 @@ use crate::{Client, Controllers, NetworkMode, group};
 use ::hunt::scenario::{self, GroupName, Step};
 use ::hunt::{ClientQueues, Stage, Workload};
 use harness::{ScenarioResult, ServerGroup};
-
-/// The number of the first group.
-const FIRST_GID: u64 = 100;
+use std::collections::BTreeMap;
 
 /// Plays a scenario of part 4A, which the seed or a file provides.
 pub fn hunt() -> ScenarioResult {
@@ -57,8 +55,8 @@ type ConfigWork = Box<dyn FnOnce(&mut Client) + Send>;
 #[doc(hidden)]
 #[derive(Default)]
 pub struct ConfigSteps {
-    groups: [GroupState; 3],
-    /// Whether the groups really exist. Then they keep their servers, and one of them always stays.
+    groups: BTreeMap<u32, GroupState>,
+    /// Whether the groups really exist. Then they keep their servers, and the last one leaves only while all clients are idle.
     has_real_groups: bool,
 }
 
@@ -76,7 +74,7 @@ impl ConfigSteps {
     }
 
     pub fn has_groups(&self) -> bool {
-        self.groups.iter().any(|group| group.is_present)
+        self.groups.values().any(|group| group.is_present)
     }
 
     /// Returns a step's client and its work, unless the step has no effect. `busy` lists the
@@ -88,46 +86,59 @@ impl ConfigSteps {
     ) -> Option<(scenario::Client, ConfigWork)> {
         Some(match *step {
             Step::Query { client } => (client, Box::new(|it| drop(it.query(None)))),
-            Step::Join { client, group: name } => {
-                let gid = self.claim(name, false, client, busy)?;
-                let state = &mut self.groups[name as usize];
-                // A group that only exists by name comes back with other servers.
-                let first = if self.has_real_groups { 0 } else { state.join_count };
-                (state.is_present, state.join_count) = (true, state.join_count + 1);
-                let servers = [0, 1, 2].map(|server| format!("{gid}.{}", first + server));
-                (client, Box::new(move |it| it.join([group(gid, servers.join(" "))])))
+            Step::QueryNumber { client, number } => {
+                (client, Box::new(move |it| drop(it.query(Some(number.0.into())))))
             }
-            Step::Leave { client, group: name } => {
-                if self.has_real_groups {
-                    let mut others = GroupName::ALL.iter().filter(|other| **other != name);
-                    others.find_map(|other| self.claim(*other, true, client, busy))?;
+            Step::Join { client, ref groups } => {
+                let keeps_servers = self.has_real_groups;
+                let join = |name: &GroupName| {
+                    let state = self.claim(*name, false, client, busy)?;
+                    // A group that only exists by name comes back with other servers.
+                    let first = if keeps_servers { 0 } else { state.join_count };
+                    (state.is_present, state.join_count) = (true, state.join_count + 1);
+                    let servers = [0, 1, 2].map(|server| format!("{name}.{}", first + server));
+                    Some(group(name.0.into(), servers.join(" ")))
+                };
+                let joining: Vec<_> = groups.0.iter().filter_map(join).collect();
+                joining.first()?;
+                (client, Box::new(|it| it.join(joining)))
+            }
+            Step::Leave { client, ref groups } => {
+                // An operation on a key would wait for a group, and hold up its client's next Join.
+                if self.has_real_groups && !busy.is_empty() {
+                    let mut others = GroupName::REAL.iter().filter(|it| !groups.0.contains(it));
+                    others.find(|it| self.claim(**it, true, client, busy).is_some())?;
                 }
-                let gid = self.claim(name, true, client, busy)?;
-                self.groups[name as usize].is_present = false;
-                (client, Box::new(move |it| it.leave(&[gid])))
+                let leave = |name: &GroupName| {
+                    self.claim(*name, true, client, busy)?.is_present = false;
+                    Some(u64::from(name.0))
+                };
+                let leaving: Vec<_> = groups.0.iter().filter_map(leave).collect();
+                leaving.first()?;
+                (client, Box::new(move |it| it.leave(&leaving)))
             }
             Step::Move { client, shard, group: name } => {
-                let gid = self.claim(name, true, client, busy)?;
-                (client, Box::new(move |it| it.move_shard(shard.0 as usize, gid)))
+                self.claim(name, true, client, busy)?;
+                (client, Box::new(move |it| it.move_shard(shard.0 as usize, name.0.into())))
             }
             _ => return None,
         })
     }
 
     /// Reserves the group for this client, if it will certainly be present (or absent) when the
-    /// client's next operation runs. Returns the group's number.
+    /// client's next operation runs.
     fn claim(
         &mut self,
         name: GroupName,
         is_present: bool,
         client: scenario::Client,
         busy: &[scenario::Client],
-    ) -> Option<u64> {
-        let state = &mut self.groups[name as usize];
+    ) -> Option<&mut GroupState> {
+        let state = self.groups.entry(name.0).or_default();
         let is_contested = state.last_client.is_some_and(|it| it != client && busy.contains(&it));
         (state.is_present == is_present && !is_contested).then(|| {
             state.last_client = Some(client);
-            FIRST_GID + name as u64
+            state
         })
     }
 }

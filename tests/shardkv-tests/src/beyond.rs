@@ -5,6 +5,8 @@
 
 use crate::groups::{GIDS, Groups};
 use crate::keys::Keys;
+use ::hunt::long_scenario;
+use ::hunt::scenario::{Bytes, Servers, Step};
 use cluster::{Group, NetworkMode};
 use harness::ScenarioResult;
 use labrpc::LinkFaults;
@@ -30,6 +32,13 @@ pub fn disturbed(network_mode: NetworkMode, disturb: impl FnOnce(&mut Groups)) -
     groups.set_network_mode(NetworkMode::Reliable);
     Keys::stop_appending(crowd).check(&mut client);
     groups.finish()
+}
+
+/// Plays a long scenario of the hunt. Once its faults are over, every clerk must be answered.
+pub fn storm() -> ScenarioResult {
+    let start =
+        Step::StartWithSnapshots { servers: Servers(3), size: Bytes(MAX_RAFT_STATE as u32) };
+    crate::hunt::play(&long_scenario("4B", start)).finish()
 }
 
 impl Groups {

@@ -1,7 +1,7 @@
 //! What the hunt does in part 4B besides its faults: clients use keys and change the configuration.
 
 use crate::{Client, Groups, NetworkMode};
-use ::hunt::scenario::{self, GroupName, Step};
+use ::hunt::scenario::{self, GroupName, List, Scenario, Step};
 use ::hunt::{ClientQueues, Stage, Workload};
 use cluster::KeySteps;
 use harness::{ScenarioResult, ServerGroup};
@@ -9,7 +9,12 @@ use shardctrler_tests::ConfigSteps;
 
 /// Plays a scenario of part 4B, which the seed or a file provides.
 pub fn hunt() -> ScenarioResult {
-    let scenario = ::hunt::scenario_for("4B");
+    let groups = play(&::hunt::scenario_for("4B"));
+    groups.controllers().finish(&mut groups.controllers().make_client(0))
+}
+
+/// Starts the groups, and plays a scenario on them.
+pub(crate) fn play(scenario: &Scenario) -> Groups {
     let mut groups = Groups::new(NetworkMode::Reliable, scenario.max_raft_state());
     let clerks = |number| (groups.make_client(), groups.controllers().make_client(number));
     let mut workload = ShardClients {
@@ -18,9 +23,8 @@ pub fn hunt() -> ScenarioResult {
         key_steps: KeySteps::default(),
         config_steps: ConfigSteps::for_real_groups(),
     };
-    ::hunt::play(&scenario, &mut workload);
-    drop(workload);
-    groups.controllers().finish(&mut groups.controllers().make_client(0))
+    ::hunt::play(scenario, &mut workload);
+    groups
 }
 
 struct ShardClients {
@@ -37,16 +41,20 @@ impl ShardClients {
         work.map(|(client, work)| self.clients.push(client, |(_, clerk)| work(clerk))).is_some()
     }
 
-    /// Lets the client use keys. If no group has joined, it adds group 100 first.
+    /// Lets the client use keys. If no group is present, it adds one first. Returns false if that is
+    /// not possible yet.
     fn use_keys(
         &mut self,
         client: scenario::Client,
         work: impl FnOnce(&mut Client) + Send + 'static,
-    ) {
-        if !self.config_steps.has_groups() {
-            self.configure(&Step::Join { client, group: GroupName::First });
+    ) -> bool {
+        let mut joins =
+            GroupName::REAL.iter().map(|it| Step::Join { client, groups: List(vec![*it]) });
+        let has_group = self.config_steps.has_groups() || joins.any(|it| self.configure(&it));
+        if has_group {
+            self.clients.push(client, |(clerk, _)| work(clerk));
         }
-        self.clients.push(client, |(clerk, _)| work(clerk));
+        has_group
     }
 }
 
@@ -60,8 +68,7 @@ impl Workload for ShardClients {
             return self.configure(step);
         };
         let work = self.key_steps.work(client.0 as usize, operation, key, times);
-        self.use_keys(client, work);
-        true
+        self.use_keys(client, work)
     }
 
     fn is_idle(&self) -> bool {

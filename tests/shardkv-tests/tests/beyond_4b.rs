@@ -14,7 +14,7 @@ use labrpc::{Cut, Faults, LinkFaults};
 use labrt::rand::{random_bool, random_range};
 use labrt::thread::{self, sleep};
 use labrt::time::{Duration, Instant};
-use shardkv_tests::beyond::{a_while, disturbed};
+use shardkv_tests::beyond::{a_while, disturbed, storm};
 use shardkv_tests::{Client, GIDS, Groups, Keys, NetworkMode, Waiting};
 
 const SECOND: Duration = Duration::from_secs(1);
@@ -279,33 +279,8 @@ fn rush_beyond_4b() {
     });
 }
 
-/// All these faults at once. Once they are over, every clerk must be answered.
+/// All these faults at once, in a long scenario of the hunt.
 #[test]
 fn storm_beyond_4b() {
-    graded(|| {
-        disturbed(Unreliable, |groups| {
-            groups.network().set_faults(Faults { duplication: 0.1, ..Faults::default() });
-            groups.network().set_requests_outlive(true);
-            for _ in 0..40 {
-                let group = groups.any();
-                let server = random_range(0..group.size());
-                match random_range(0..9) {
-                    0..3 => groups.change(),
-                    3 => groups.controllers().restart(server),
-                    4 => group.restart(server),
-                    5 => {
-                        group.shut_down_all();
-                        group.start_all();
-                    }
-                    6 => group.disconnect(server, group.others(server)),
-                    7 => {
-                        let lost = || LinkFaults::cut(Cut::Replies);
-                        group.others(server).for_each(|it| group.set_link(server, it, lost()));
-                    }
-                    _ => groups.mend(),
-                }
-                a_while(300);
-            }
-        })
-    });
+    graded(storm);
 }

@@ -1,11 +1,18 @@
 //! The moves of the generator. A move is a kind of fault, never a recipe for one bug.
 
 use super::Generator;
-use scenario::Feature::{Crashes, Groups, Members, TestSnapshots};
-use scenario::{
-    Action, Commands, CrashPoint, Feature, GroupName, Message, Outage, Party, Role, Roles,
-    Selection, Span, Step, Subject,
+use super::service_moves::{
+    change_members, disturb_client, disturb_migration, reconfigure, turn_to_group, two_groups,
 };
+use scenario::Feature::{
+    Configurations, Crashes, Groups, Keys, Members, RawCommands, TestSnapshots,
+};
+use scenario::{
+    Action, Commands, CrashPoint, Feature, Message, Outage, Party, Role, Selection, Span, Step,
+    Subject,
+};
+
+const ANY_REPLY: Message = Message { subject: None, is_reply: true };
 
 pub(super) type Move = fn(&mut Generator);
 
@@ -17,7 +24,7 @@ pub(super) const MOVES: &[(Move, u8, Option<Feature>)] = &[
     (|it| it.work(Role::All, 3), 30, None),
     (change_leader, 50, None),
     (depose_leader, 40, None),
-    (lead_briefly, 50, None),
+    (lead_briefly, 40, None),
     (pile_up, 20, None),
     (replicate_to_few, 40, None),
     (leave_behind, 40, None),
@@ -29,13 +36,20 @@ pub(super) const MOVES: &[(Move, u8, Option<Feature>)] = &[
     (release, 60, None),
     (contest_election, 25, None),
     (|it| it.push(Step::MakeUnreliable {}), 10, None),
+    (pause_server, 15, None),
+    (stall_threads, 30, None),
     (settle, 25, None),
+    (leave_far_behind, 4, Some(RawCommands)),
     (crash, 40, Some(Crashes)),
     (crash_at, 30, Some(Crashes)),
     (change_service, 40, Some(TestSnapshots)),
     (change_members, 100, Some(Members)),
     (change_members, 50, Some(Members)),
+    (disturb_client, 70, Some(Keys)),
+    (disturb_client, 70, Some(Configurations)),
     (reconfigure, 100, Some(Groups)),
+    (disturb_migration, 70, Some(Groups)),
+    (Generator::replace_groups, 10, Some(Groups)),
     (turn_to_group, 70, Some(Groups)),
 ];
 
@@ -48,34 +62,41 @@ fn change_leader(generator: &mut Generator) {
     generator.elect(server);
 }
 
-/// Another server leads for a moment. Its entries reach some of the others, and their replies may
-/// be held until a later leader's turn. Several of these in a row make the logs differ.
+/// Several servers lead for a moment each, so that the logs differ. Their entries reach few of the
+/// others, and the replies may be held until their next turn.
 fn lead_briefly(generator: &mut Generator) {
-    generator.push(Step::Heal {});
-    let server = generator.successor();
-    generator.elect(server);
-    if generator.chance(0.3) {
-        generator.work(server, 1);
-        generator.push(Step::Wait { span: Span::Heartbeats(250) });
-    }
-    let reach = generator.pick(&[0.0, 0.3, 0.3, 0.7]);
-    for other in generator.letters().into_iter().filter(|it| *it != server) {
-        if !generator.chance(reach) {
-            generator.push(Step::Cut { one: server, other });
+    let is_reply = generator.pick(&[None, None, Some(true), Some(true), Some(false)]);
+    let mut reached = Vec::new();
+    for _ in 0..generator.within(1..=4) {
+        generator.push(Step::Heal {});
+        // A server that has the last leader's entries would only spread them.
+        let candidates = [generator.successor(), generator.successor(), generator.successor()];
+        let server =
+            candidates.into_iter().find(|it| !reached.contains(it)).unwrap_or(candidates[0]);
+        generator.elect(server);
+        if generator.chance(0.15) {
+            generator.work(server, 1);
+            generator.push(Step::Wait { span: Span::Heartbeats(250) });
         }
-    }
-    if generator.chance(0.4) {
-        let message = Message { subject: None, is_reply: generator.chance(0.7) };
-        let (leader, others) = (Party::Server(server), Party::Anyone);
-        let (from, to) = if message.is_reply { (others, leader) } else { (leader, others) };
-        generator.push(hold_every(message, from, to));
-    }
-    let most = generator.pick(&[0, 1, 3, 6]);
-    generator.work(server, most);
-    generator.push(Step::Wait { span: Span::Heartbeats(150) });
-    if generator.chance(0.4) {
-        release(generator);
+        reached = (0..generator.pick(&[0, 1, 1, 1, 1, 2])).map(|_| generator.successor()).collect();
+        for other in generator.letters() {
+            if other != server && !reached.contains(&other) {
+                generator.push(Step::Cut { one: server, other });
+            }
+        }
+        let (leader, anyone) = (Party::Server(server), Party::Anyone);
+        let most = generator.pick(&[0, 1, 1, 3, 6, 6]);
+        let is_held = generator.chance(0.6);
+        if let Some(is_reply) = is_reply.filter(|_| is_held) {
+            let (from, to) = if is_reply { (anyone, leader) } else { (leader, anyone) };
+            generator.push(hold_every(Message { subject: None, is_reply }, from, to));
+        }
+        generator.work(server, most);
         generator.push(Step::Wait { span: Span::Heartbeats(150) });
+        if is_reply.is_some() && !is_held {
+            generator.push(Step::Release { from: anyone, to: leader });
+            generator.push(Step::Wait { span: Span::Heartbeats(150) });
+        }
     }
 }
 
@@ -96,24 +117,47 @@ fn hold_every(message: Message, from: Party, to: Party) -> Step {
     Step::Intercept { action: Action::Hold, selection: Selection::Every, message, from, to }
 }
 
-/// The leader gets work that reaches nobody, and then another server leads.
+/// The leader gets work that reaches nobody, and then another server leads. The old leader may get
+/// more work, and late replies, before it hears of that.
 fn depose_leader(generator: &mut Generator) {
-    let old = generator.leader;
+    let (old, anyone) = (generator.leader, Party::Anyone);
     if generator.chance(0.6) {
         generator.push(Step::Heal {});
     }
-    generator.push(Step::Isolate { server: old });
+    let has_late_replies = old != Role::Leader && generator.chance(0.3);
+    if has_late_replies {
+        generator.push(hold_every(ANY_REPLY, anyone, Party::Server(old)));
+        generator.push(Step::Wait { span: Span::Heartbeats(110) });
+        let others = generator.letters().into_iter().filter(|it| *it != old);
+        others.for_each(|other| generator.push(Step::Cut { one: old, other }));
+    } else {
+        generator.push(Step::Isolate { server: old });
+    }
     let most = generator.pick(&[0, 2, 2, 8]);
-    generator.work(old, most);
-    if generator.chance(0.75) {
+    generator.work(
+        old,
+        if generator.scenario.part.has_clients() && has_late_replies { 0 } else { most },
+    );
+    if generator.chance(0.6) {
         let server = generator.follower();
         generator.elect(server);
     } else {
         generator.push(Step::WaitForNewLeader {});
         generator.forget_leader();
     }
-    let most = generator.pick(&[0, 2, 2, 8]);
-    generator.work(generator.leader, most);
+    if generator.scenario.part.has_clients() && (has_late_replies || generator.chance(0.3)) {
+        generator.write_and_read(generator.leader, old);
+    } else {
+        let most = generator.pick(&[0, 2, 2, 8]);
+        generator.work(generator.leader, most);
+    }
+    if has_late_replies {
+        generator.push(Step::Release { from: anyone, to: Party::Server(old) });
+    }
+    if old != Role::Leader && generator.chance(0.4) {
+        generator.pause();
+        catch_up(generator, old);
+    }
 }
 
 /// The leader's new entries reach only some of its followers.
@@ -128,29 +172,69 @@ fn replicate_to_few(generator: &mut Generator) {
     generator.push(Step::Wait { span: Span::Heartbeats(150) });
 }
 
-/// A follower misses entries, and then has to catch up. The first message for that may be late.
+/// A follower misses entries, or the leader misses its replies. Then it has to catch up.
 fn leave_behind(generator: &mut Generator) {
     let (leader, server) = (generator.leader, generator.follower());
     let (from, to) = (Party::Server(server), Party::Server(leader));
-    let every_reply = Message { subject: None, is_reply: true };
-    let step = match generator.chance(0.75) {
+    let step = match generator.chance(0.65) {
         true => Step::Isolate { server },
-        false => fault(generator, Selection::Every, every_reply, from, to),
+        false => fault(generator, Selection::Every, ANY_REPLY, from, to),
     };
     generator.push(step);
-    let most = generator.pick(&[3, 3, 12, 12, 12, 100]);
+    let most = generator.pick(&[3, 3, 12, 12, 12, 12, 100]);
     generator.work(leader, most);
     generator.pause();
+    if generator.chance(0.3) {
+        stand_for_election(generator, server)
+    } else {
+        catch_up(generator, server)
+    }
+}
+
+/// A candidate shows what its log contains, before any leader can repair it.
+fn stand_for_election(generator: &mut Generator, server: Role) {
+    generator.push(Step::Elect { server });
+    generator.forget_leader();
+}
+
+/// The faults end for a server that is behind, and something goes wrong while it catches up.
+fn catch_up(generator: &mut Generator, server: Role) {
     generator.push(Step::Heal {});
-    if generator.chance(0.6) {
-        let subject =
-            if generator.takes_snapshots() { Subject::Snapshot } else { Subject::Entries };
-        let message = Message { subject: Some(subject), is_reply: generator.chance(0.5) };
-        let (from, to) = if message.is_reply { (from, to) } else { (to, from) };
-        let step = fault(generator, Selection::Next, message, from, to);
-        generator.push(step);
-        generator.push(Step::WaitForMessage {});
-        generator.work(leader, 6);
+    if generator.has(Crashes) && generator.chance(0.5) {
+        let (outage, point) = (Outage::Restart, generator.pick(CrashPoint::ALL));
+        let is_now = point == CrashPoint::Vote;
+        generator.push(match is_now {
+            true => Step::Crash { outage, server },
+            false => Step::CrashAt { outage, server, point },
+        });
+        return generator.pause();
+    }
+    if generator.has(TestSnapshots) && generator.chance(0.3) {
+        generator.push(Step::SlowService { server, span: Span::Heartbeats(500) });
+    }
+    if generator.chance(0.2) {
+        return;
+    }
+    let is_snapshot = generator.takes_snapshots() && generator.chance(0.7);
+    let subject = Some(if is_snapshot { Subject::Snapshot } else { Subject::Entries });
+    let message = Message { subject, is_reply: generator.chance(0.5) };
+    let (leader, follower) = (Party::Server(generator.leader), Party::Server(server));
+    let (from, to) = if message.is_reply { (follower, leader) } else { (leader, follower) };
+    let step = fault(generator, Selection::Next, message, from, to);
+    generator.push(step);
+    generator.push(Step::WaitForMessage {});
+    if generator.chance(0.4) {
+        // This message is the last that passes between them for a while.
+        generator.push(Step::Wait { span: Span::Heartbeats(10) });
+        generator.push(Step::Cut { one: generator.leader, other: server });
+    }
+    generator.work(generator.leader, 8);
+    generator.pause();
+    if generator.chance(0.5) {
+        generator.push(Step::Release { from, to });
+        if generator.chance(0.5) {
+            generator.push(Step::Settle {});
+        }
     }
 }
 
@@ -186,7 +270,7 @@ fn pick_messages(generator: &mut Generator) -> (Message, Party, Party) {
     };
     if generator.has(Groups) && generator.chance(0.4) {
         subject = None;
-        [caller, receiver] = [0; 2].map(|_| Party::Group(generator.pick(GroupName::ALL)));
+        [caller, receiver] = two_groups(generator);
     } else if generator.scenario.part.has_clients() && generator.chance(0.5) {
         (subject, caller, receiver) = (None, Party::Client(generator.client()), Party::Anyone);
     }
@@ -197,7 +281,7 @@ fn pick_messages(generator: &mut Generator) -> (Message, Party, Party) {
 }
 
 /// Any fault for these messages.
-fn fault(
+pub(super) fn fault(
     generator: &mut Generator,
     selection: Selection,
     message: Message,
@@ -248,7 +332,7 @@ fn scatter(generator: &mut Generator) {
     }
 }
 
-fn release(generator: &mut Generator) {
+pub(super) fn release(generator: &mut Generator) {
     let from =
         if generator.chance(0.7) { Party::Anyone } else { Party::Server(generator.target()) };
     generator.push(Step::Release { from, to: Party::Anyone });
@@ -286,7 +370,7 @@ fn contest_election(generator: &mut Generator) {
 }
 
 fn settle(generator: &mut Generator) {
-    let step = match generator.has(Members) || generator.chance(0.6) {
+    let step = match generator.chance(0.6) {
         true => Step::Settle {},
         false => Step::SettleWithout { server: generator.target() },
     };
@@ -294,7 +378,7 @@ fn settle(generator: &mut Generator) {
     generator.forget_leader();
 }
 
-fn crash(generator: &mut Generator) {
+pub(super) fn crash(generator: &mut Generator) {
     let server = if generator.chance(0.2) { Role::All } else { generator.target() };
     let step = match generator.below(10) {
         0 => Step::SlowDisk { server },
@@ -331,33 +415,36 @@ fn change_service(generator: &mut Generator) {
     generator.push(step);
 }
 
-/// Asks for one server more or less, or sometimes for two, which no leader may accept. A new member
-/// has to catch up first, so the request is repeated.
-fn change_members(generator: &mut Generator) {
-    let server = if generator.chance(0.7) { generator.leader } else { Role::All };
-    let count = if generator.chance(0.1) { 2 } else { 1 };
-    let members = Roles((0..count).map(|_| generator.other_than(Role::All)).collect());
-    if generator.chance(0.6) {
-        generator.work(server, 1);
-        generator.push(Step::Wait { span: Span::Heartbeats(200) });
-    }
-    if generator.chance(0.5) {
-        return generator.push(Step::Remove { server, members });
-    }
-    generator.push(Step::Add { server, members: members.clone() });
-    generator.push(Step::Wait { span: Span::Heartbeats(300) });
-    generator.push(Step::Add { server, members });
+fn pause_server(generator: &mut Generator) {
+    let (server, span) = (generator.target(), generator.delay());
+    generator.push(Step::Pause { server, span });
+    generator.work(generator.leader, 3);
 }
 
-fn reconfigure(generator: &mut Generator) {
-    (0..generator.within(1..=3)).for_each(|_| generator.reconfigure(scenario::Client(1)));
+/// Single threads of a server are late by up to a few terms, while the leader changes.
+fn stall_threads(generator: &mut Generator) {
+    let server = if generator.chance(0.3) { Role::All } else { generator.target() };
+    let span = Span::Timeouts(generator.log_uniform(20.0..400.0));
+    generator.push(Step::Stall { server, span });
+    let (commands, leader) = (Commands(3), generator.leader);
+    match generator.has(Feature::Commands) && generator.chance(0.5) && generator.spend(3) == 3 {
+        true => generator.push(Step::GiveAtOnce { server: leader, commands }),
+        false => generator.work(leader, 3),
+    }
+    if generator.chance(0.7) {
+        generator.push(Step::Wait { span: Span::Heartbeats(120) });
+        generator.push(Step::Isolate { server: leader });
+        generator.push(Step::WaitForNewLeader {});
+        generator.forget_leader();
+        generator.work(generator.leader, 3);
+    }
 }
 
-fn turn_to_group(generator: &mut Generator) {
-    let step = match generator.chance(0.15) {
-        true => Step::TurnToControllers {},
-        false => Step::TurnToGroup { group: generator.pick(GroupName::ALL) },
-    };
-    generator.push(step);
-    generator.forget_leader();
+/// A server misses more than one message can carry.
+fn leave_far_behind(generator: &mut Generator) {
+    let server = generator.follower();
+    generator.push(Step::Isolate { server });
+    generator.give_large(generator.leader);
+    generator.pause();
+    catch_up(generator, server);
 }

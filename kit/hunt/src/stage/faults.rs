@@ -1,10 +1,11 @@
 //! The steps that cause and end faults of the network and the servers.
 
-use super::Stage;
+use super::{LAST_STEP, Stage};
 use crate::interceptor::{Effect, Endpoints, MessageFault, Route};
 use harness::{Promise, ServerGroup, ServerLife, Slow};
-use labrt::thread;
+use labrt::sim::{self, Stall};
 use labrt::time::Duration;
+use labrt::{thread, world};
 use scenario::{Action, CrashPoint, Message, Outage, Party, Role, Selection, Step};
 
 /// The time between two messages that are released, so that they arrive in order.
@@ -67,6 +68,10 @@ impl Stage {
                 self.group().testbed().network().set_reliable(false);
                 true
             }
+            Step::Pause { server, span } => self.stall(server, Stall::Pause, self.duration(span)),
+            Step::Stall { server, span } => {
+                self.stall(server, Stall::UpTo(self.duration(span)), LAST_STEP)
+            }
             Step::Heal {} => self.heal(None),
             Step::Crash { outage: Outage::Crash, server } => {
                 self.for_each(server, ServerGroup::crash)
@@ -86,6 +91,14 @@ impl Stage {
         let servers = self.servers(role);
         servers.iter().for_each(|server| fault(self.group(), *server));
         !servers.is_empty()
+    }
+
+    /// A stalled thread may hold a lock that the player needs, so no stall outlasts the steps.
+    fn stall(&self, role: Role, stall: Stall, duration: Duration) -> bool {
+        let duration = duration.min(LAST_STEP.saturating_sub(world::elapsed()));
+        self.for_each(role, |group, server| {
+            sim::stall_server(&group.server_name(server), stall, duration);
+        })
     }
 
     /// Loses the requests of the other servers until this one leads. It wins only if its log is up
@@ -167,8 +180,10 @@ impl Stage {
         }
     }
 
-    /// Ends the faults of the network, and restarts all servers that have crashed, except `absent`.
+    /// Ends the faults of the network and the stalls, and restarts all servers that have crashed,
+    /// except `absent`.
     pub(super) fn heal(&self, absent: Option<usize>) -> bool {
+        sim::end_stalls();
         self.interceptor.lock().faults.clear();
         self.group().testbed().network().set_reliable(true);
         for (index, group) in self.groups.iter().enumerate() {
@@ -190,7 +205,7 @@ impl Stage {
             Party::Server(role) => self.endpoints(self.servers(role)),
             Party::Client(client) => Endpoints::Client(client.0 as usize),
             Party::Group(name) => {
-                Endpoints::Servers(self.groups[name as usize].numbers_in_events().collect())
+                Endpoints::Servers(self.groups[name.index()].numbers_in_events().collect())
             }
         });
         Route { from, to }

@@ -26,6 +26,7 @@ fn an_error_names_the_line_and_the_cause() {
         ("isolate D", "5: no server plays D; the last role in this scenario is C"),
         ("wait 3", "5: `3` does not fit after `wait`; expected: 0.01 to 100 heartbeats"),
         ("give A 100 commands\ngive A 100 commands", "6: 201 commands are too many"),
+        ("give A 3 commands of 900000 bytes", "5: 2700000 bytes are too many"),
         ("give A", "5: the line ends after `give A`; expected: 1 to 100 commands"),
         ("give A 0 commands", "5: `0` does not fit"),
         ("crash A", "5: part 2B cannot play the step `crash A`"),
@@ -44,6 +45,7 @@ fn an_error_names_the_line_and_the_cause() {
         ("raftlab scenario 1\npart 2A\n", "3: expected a step such as"),
         ("raftlab scenario 1\npart 2A\nheal", "3: the first step must start"),
         ("raftlab scenario 1\npart 4A\nstart 5 servers", "3: part 4A needs 3 servers"),
+        ("raftlab scenario 1\npart 4B\nstart 3 servers\nturn to group 103", "4: part 4B has the"),
         ("raftlab scenario 1\npart 5A\nstart 5 servers and 4 spare", "3: 9 servers are too many"),
     ];
     for (text, begin) in files {
@@ -70,7 +72,9 @@ fn line() -> impl Strategy<Value = String> {
                 "{operation}" => &["gets", "appends to"],
                 "{commands}" | "{interval}" => &["1 command", "007 commands"],
                 "{times}" => &["1 time", "3 times"],
-                "{group}" => &["100", "102"],
+                "{group}" => &["100", "102", "111"],
+                "{groups}" => &["100", "102 101", "104 104"],
+                "{size}" => &["1 byte", "1000000 bytes"],
                 _ if word.starts_with('{') => &["1", "3"],
                 _ => &[word],
             };

@@ -8,9 +8,10 @@
 //!   every earlier change is either committed, or can never be.
 
 use super::Commands;
+use crate::agreement::Repeat;
 use crate::beyond::wait_until_every;
 use crate::{Cluster, ELECTION_TIMEOUT, Members, NetworkMode, Service, Value};
-use ::hunt::scenario::Step;
+use ::hunt::scenario::{Scenario, Step};
 use ::hunt::{Stage, Workload};
 use harness::{Figures, ServerGroup, failure, proved_wrong, step};
 use labdisk::Persister;
@@ -29,21 +30,24 @@ pub struct MemberFunctions {
 
 /// Plays a scenario of part 5A, which the seed or a file provides.
 pub fn hunt_members(functions: MemberFunctions) -> Figures {
-    let scenario = ::hunt::scenario_for("5A");
+    play_with_members(&::hunt::scenario_for("5A"), functions)
+}
+
+pub(crate) fn play_with_members(scenario: &Scenario, functions: MemberFunctions) -> Figures {
     let (founders, spares) = (scenario.founders(), scenario.spares());
     let (mode, service) = (NetworkMode::Reliable, Service::Snapshotting);
     let cluster = Cluster::founded((founders, spares), mode, service, functions.bootstrap);
     let changes = vec![(Some(Index(0)), (0..founders).map(ServerId).collect())];
     let commands = Commands::new(&cluster, true);
-    ::hunt::play(&scenario, &mut Changes { commands, functions, changes });
+    ::hunt::play(scenario, &mut Changes { commands, functions, changes });
     cluster.finish()
 }
 
 struct Changes<'c> {
     commands: Commands<'c>,
     functions: MemberFunctions,
-    /// The changes that leaders have begun, each after its index. The index is unknown if the
-    /// server crashed while it was asked.
+    /// The members at the last settle, and the changes that leaders have begun since, each after
+    /// its index. The index is unknown if the server crashed while it was asked.
     changes: Vec<(Option<Index>, Members)>,
 }
 
@@ -71,10 +75,10 @@ impl Changes<'_> {
         begun.is_some()
     }
 
-    /// Whether each of these servers has applied the index, and names them as the members.
+    /// Whether each of these servers that is up has applied the index, and names them as the members.
     fn all_name(&self, members: &Members, index: Index) -> bool {
         let cluster = self.commands.cluster;
-        members.iter().all(|server| {
+        members.iter().filter(|server| !cluster.has_crashed(**server)).all(|server| {
             let reached = cluster.services.commands.lock().reached(server.0);
             reached >= index.0
                 && cluster.members_of(*server, self.functions.members).as_ref() == Some(members)
@@ -82,12 +86,12 @@ impl Changes<'_> {
     }
 
     /// What the last change that has been applied up to this index may have been.
-    fn possible_members(&self, index: Index) -> Vec<&Members> {
+    fn possible_changes(&self, index: Index) -> Vec<(Option<Index>, Members)> {
         let applied = self.commands.cluster.services.commands.lock();
         let is_change = |index: &u64| applied.value(*index) == Some(&Value::Members);
         let last = Index((1..=index.0).rev().find(is_change).unwrap_or(0));
         let possible = self.changes.iter().filter(|(at, _)| at.is_none_or(|at| at == last));
-        possible.map(|(_, members)| members).collect()
+        possible.map(|(_, members)| (Some(last), members.clone())).collect()
     }
 }
 
@@ -107,19 +111,26 @@ impl Workload for Changes<'_> {
         asked.filter(|server| self.ask(ServerId(*server), &changed, is_added)).count() > 0
     }
 
+    /// Each server goes by one of these sets, or by an earlier one if its log is too short to be
+    /// elected. So the server with the best log finds a majority among the others.
+    fn can_do_without(&self, server: usize) -> bool {
+        self.changes.iter().all(|(_, it)| it.len() > 2 || !it.contains(&ServerId(server)))
+    }
+
     /// A leader that has left may step down before the members know that the command is committed.
     /// The next leader commits it only with a new command, so there may be several rounds.
     fn check_progress(&mut self, stage: &mut Stage) {
         let (cluster, began) = (self.commands.cluster, Instant::now());
         loop {
-            let index = self.commands.agree(1, stage);
-            let possible = self.possible_members(index);
-            let agree = || possible.iter().any(|members| self.all_name(members, index));
+            let index = self.commands.agree(1, Repeat::Always, stage);
+            let possible = self.possible_changes(index);
+            let agree = || possible.iter().any(|(_, members)| self.all_name(members, index));
             wait_until_every(POLL_INTERVAL, ELECTION_TIMEOUT, agree);
             if agree() {
+                self.changes = possible;
                 return step!(CheckHeld, "all members name the same members");
             }
-            let expected = possible.last().map(|members| names(members)).unwrap_or_default();
+            let expected = possible.last().map(|(_, members)| names(members)).unwrap_or_default();
             cluster.ensure(began.elapsed() < stage.progress_limit(), || {
                 let members_of = |server| cluster.members_of(server, self.functions.members);
                 let describe = |server| Some(format!("{server} [{}]", names(&members_of(server)?)));

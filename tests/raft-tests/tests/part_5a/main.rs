@@ -14,9 +14,10 @@ use labrt::rand::random_range;
 use labrt::thread::sleep;
 use labrt::time::Duration;
 use raft::ServerId;
-use raft_tests::beyond::{agree, agree_all, disturb, start_some, wait_until};
-use raft_tests::{ELECTION_TIMEOUT, NetworkMode, Retry, Value};
-use std::cell::Cell;
+use raft_tests::beyond::{
+    agree, agree_all, everything_at_once_with_members, start_some, wait_until,
+};
+use raft_tests::{ELECTION_TIMEOUT, Retry, Value};
 use steps::*;
 
 /// Two servers join and three leave. A removed server is sent nothing more. The last member goes on
@@ -78,11 +79,18 @@ fn new_majority_decides_5a() {
     });
 }
 
-/// A leader begins no change before the last one is committed.
+/// A leader removes only one server at a time, and begins no change before the last one is
+/// committed.
 #[test]
 fn one_change_at_a_time_5a() {
     graded(|| {
         let cluster = group(5, 0);
+        settle(&cluster, &servers(0..5));
+        let leader = cluster.check_one_leader();
+        for members in [servers(0..3), servers(0..0)] {
+            let failure = failure!(OneServerPerChange, "a leader began to change to {members:?}");
+            check(&cluster, ask(&cluster, leader, &members).is_none(), &failure);
+        }
         let (all, ..) = remove_apart(&cluster, &servers(0..5), 0, 1);
         let second = ask(&cluster, all[0], &without(&without(&servers(0..5), all[1]), all[2]));
         let failure =
@@ -160,7 +168,7 @@ fn change_survives_crashes_5a() {
 #[test]
 fn snapshot_has_members_5a() {
     graded(|| {
-        let cluster = snapshotting(NetworkMode::Reliable);
+        let cluster = snapshotting();
         let failure = failure!(SnapshotHasMembers, "some servers name others");
         for members in [4, 5] {
             settle(&cluster, &servers(0..members));
@@ -263,42 +271,15 @@ fn removed_server_disturbs_nobody_5a() {
     });
 }
 
-/// Every server is asked to add or to remove the same one for a while, then another. Meanwhile,
-/// messages are lost, links fail, and servers crash and take snapshots.
+/// A long scenario of the hunt: servers join and leave among all other faults. Afterwards, the
+/// members must name each other.
 #[test]
 fn everything_at_once_5a() {
-    graded(|| {
-        let cluster = snapshotting(NetworkMode::Unreliable);
-        let wish = Cell::new((ServerId(3), true));
-        let change_members = || {
-            if random_range(0..4) == 0 {
-                let (one, other) = (cluster.random_server(), cluster.random_server());
-                let is_member = members_of(&cluster, other).is_some_and(|all| all.contains(&one));
-                wish.set((one, !is_member));
-            }
-            let (changed, joins) = wish.get();
-            for server in cluster.servers() {
-                let Some(members) = members_of(&cluster, server) else { continue };
-                let others = without(&members, changed).into_iter();
-                ask(&cluster, server, &others.chain(joins.then_some(changed)).collect());
-            }
-        };
-        disturb(&cluster, change_members);
-        disturb(&cluster, change_members);
-        // There may be only one member left.
-        agree(&cluster, 1);
-        cluster.finish()
-    });
+    graded(|| everything_at_once_with_members(signatures::FUNCTIONS));
 }
 
 /// A scenario that is generated from the seed (`make hunt-5A`). It earns no points.
 #[test]
 fn hunt_5a() {
-    graded(|| {
-        raft_tests::hunt_members(raft_tests::MemberFunctions {
-            bootstrap: signatures::BOOTSTRAP,
-            members: signatures::MEMBERS,
-            change: signatures::CHANGE,
-        })
-    });
+    graded(|| raft_tests::hunt_members(signatures::FUNCTIONS));
 }

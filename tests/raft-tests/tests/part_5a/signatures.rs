@@ -5,7 +5,7 @@
 
 use labdisk::Persister;
 use raft::{Index, Raft, Term};
-use raft_tests::Members;
+use raft_tests::{MemberFunctions, Members};
 
 /// Takes the place of the functions in a `raft` that does not have them yet: Rust prefers a type's
 /// own functions.
@@ -36,3 +36,6 @@ type Change = fn(&Raft, Members) -> Option<(Index, Term)>;
 pub const BOOTSTRAP: fn(&Persister, Members) = Raft::bootstrap; // Writes the first members.
 pub const MEMBERS: fn(&Raft) -> Members = Raft::members; // The last ones in the log, a `BTreeSet`.
 pub const CHANGE: Change = Raft::change_members; // Returns index and term, or `None`.
+
+pub const FUNCTIONS: MemberFunctions =
+    MemberFunctions { bootstrap: BOOTSTRAP, members: MEMBERS, change: CHANGE };

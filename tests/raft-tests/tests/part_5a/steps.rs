@@ -21,8 +21,8 @@ pub fn group(founders: usize, spares: usize) -> Cluster {
 }
 
 /// Starts a group of three servers that take snapshots, and three servers that may join.
-pub fn snapshotting(network_mode: NetworkMode) -> Cluster {
-    Cluster::founded((3, 3), network_mode, Service::Snapshotting, BOOTSTRAP)
+pub fn snapshotting() -> Cluster {
+    Cluster::founded((3, 3), NetworkMode::Reliable, Service::Snapshotting, BOOTSTRAP)
 }
 
 pub fn servers(numbers: Range<usize>) -> Members {
