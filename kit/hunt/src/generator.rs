@@ -3,8 +3,10 @@
 //! A scenario is a sequence of moves, and a move is a few steps that belong together. Each scenario
 //! uses only some of the moves, with weights of its own (swarm testing), because moves get in each
 //! other's way: a log cannot grow long if servers keep crashing. Moves aim at the server that
-//! probably leads. They are the same in all labs, and only the work that they ask for differs ([`workloads`]).
+//! probably leads. They are the same in all labs, and only the work that they ask for differs
+//! ([`workloads`]).
 
+mod message_moves;
 mod moves;
 mod service_moves;
 mod workloads;

@@ -6,10 +6,11 @@
 //!
 //! # Why no correct solution fails
 //!
-//! A scenario only loses, delays and duplicates messages, and crashes, pauses and slows down servers.
-//! Raft must be safe under all of these, and the usual rules check that. No step requires anything to
-//! happen. Progress is required only by `settle`, after the faults have ended and every message has
-//! been released, and within a time that grows with the log ([`Stage::progress_limit`]).
+//! A scenario only loses, delays and duplicates messages, and crashes, pauses and slows down
+//! servers. Raft must be safe under all of these, and the usual rules check that. No step requires
+//! anything to happen. Progress is required only by `settle`, after the faults have ended and every
+//! message has been released, and within a time that grows with the log
+//! ([`Stage::progress_limit`]).
 
 #![forbid(unsafe_code)]
 

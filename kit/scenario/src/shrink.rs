@@ -120,7 +120,8 @@ impl<P: FnMut(&Scenario, Range<u64>) -> Trial> Search<P> {
         Some(())
     }
 
-    /// Removes all steps of one kind at a time, such as every `isolate`, if they are a tenth or more.
+    /// Removes all steps of one kind at a time, such as every `isolate`, if they are a tenth or
+    /// more.
     fn remove_kinds_of_steps(&mut self) -> Option<()> {
         for kind in self.best.steps.clone().iter().map(discriminant) {
             let mut shorter = self.best.clone();

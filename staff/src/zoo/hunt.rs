@@ -1,6 +1,6 @@
 //! `staff zoo hunt`: measures how much CPU time the hunt alone needs to find each planted bug, and
-//! writes docs/zoo/hunt.md. Each bug is planted on its own bases, whose leaders send at once, and on
-//! a leader that sends only with its heartbeat.
+//! writes docs/zoo/hunt.md. Each bug is planted on its own bases, whose leaders send at once, and
+//! on a leader that sends only with its heartbeat.
 
 mod page;
 
@@ -44,8 +44,8 @@ pub fn hunt(runner: &ZooRunner, arguments: &Arguments) -> Result<String, Problem
     Ok(page::summary(&rows))
 }
 
-/// Returns the bugs that break safety or progress, on all bases. Those of one lab and base follow each other, so that Cargo
-/// rebuilds as little as possible.
+/// Returns the bugs that break safety or progress, on all bases. Those of one lab and base follow
+/// each other, so that Cargo rebuilds as little as possible.
 fn specimens<'z>(runner: &ZooRunner<'z>, names: &[String]) -> Result<Vec<Specimen<'z>>, Problem> {
     let mut specimens = runner.chosen(Kind::Bug, names)?;
     specimens.retain(|it| it.patch.harmless.is_none());

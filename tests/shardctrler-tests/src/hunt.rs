@@ -56,7 +56,8 @@ type ConfigWork = Box<dyn FnOnce(&mut Client) + Send>;
 #[derive(Default)]
 pub struct ConfigSteps {
     groups: BTreeMap<u32, GroupState>,
-    /// Whether the groups really exist. Then they keep their servers, and the last one leaves only while all clients are idle.
+    /// Whether the groups really exist. Then they keep their servers, and the last one leaves only
+    /// while all clients are idle.
     has_real_groups: bool,
 }
 

@@ -41,8 +41,8 @@ impl ShardClients {
         work.map(|(client, work)| self.clients.push(client, |(_, clerk)| work(clerk))).is_some()
     }
 
-    /// Lets the client use keys. If no group is present, it adds one first. Returns false if that is
-    /// not possible yet.
+    /// Lets the client use keys. If no group is present, it adds one first. Returns false if that
+    /// is not possible yet.
     fn use_keys(
         &mut self,
         client: scenario::Client,

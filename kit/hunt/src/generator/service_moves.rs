@@ -1,7 +1,8 @@
 //! The moves for clients, groups and members.
 
 use super::Generator;
-use super::moves::{crash, fault, release};
+use super::message_moves::{fault, release};
+use super::moves::crash;
 use scenario::Feature::Groups;
 use scenario::{GroupName, Message, Party, Role, Selection, Span, Step};
 

@@ -12,7 +12,8 @@ use std::fmt::Write;
 const INTRO: &str = "\
 # The hunt
 
-This page is not handed out. `make zoo-hunt` writes it; [The zoo](../zoo.md#measure-the-hunt) says how to read it.
+This page is not handed out. `make zoo-hunt` writes it;
+[The zoo](../zoo.md#measure-the-hunt) says how to read it.
 ";
 
 pub struct Row<'r> {

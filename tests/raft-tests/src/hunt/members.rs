@@ -75,7 +75,8 @@ impl Changes<'_> {
         begun.is_some()
     }
 
-    /// Whether each of these servers that is up has applied the index, and names them as the members.
+    /// Whether each of these servers that is up has applied the index, and names them as the
+    /// members.
     fn all_name(&self, members: &Members, index: Index) -> bool {
         let cluster = self.commands.cluster;
         members.iter().filter(|server| !cluster.has_crashed(**server)).all(|server| {

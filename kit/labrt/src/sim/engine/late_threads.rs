@@ -37,7 +37,8 @@ impl EngineState {
         }
     }
 
-    /// How late this thread is from this time on, if at all. A thread that is unwinding is never late.
+    /// How late this thread is from this time on, if at all. A thread that is unwinding is never
+    /// late.
     #[inline]
     fn draw_lateness(&mut self, task: TaskId, occasion: LateOccasion, from: u64) -> Option<u64> {
         if !self.late_threads.applies_to(occasion) {
