@@ -104,7 +104,7 @@ pub fn play(scenario: &Scenario, workload: &mut dyn Workload) {
     for (step, number) in scenario.steps.iter().zip(1..).skip(1) {
         step!("step {number}: {step}");
         record_playback(|it| it.last_step = number);
-        let has_happened = !stage.is_time_up() && stage.play(step, workload);
+        let has_happened = !stage.are_steps_over() && stage.play(step, workload);
         if !has_happened {
             step!("step {number} had no effect");
             record_playback(|it| it.steps_without_effect.push(number));

@@ -20,6 +20,10 @@ use std::sync::Arc;
 /// answered within 60 s.
 const LAST_STEP: Duration = Duration::from_secs(30);
 
+/// Steps are also left out once the servers have sent this much. Messages that are held stay in
+/// memory, and a correct leader may send large entries again with every heartbeat.
+const MAX_TRAFFIC_BYTES: u64 = 100_000_000;
+
 /// How many election timeouts a step waits for an event that may never come.
 const EVENT_TIMEOUTS: u32 = 6;
 
@@ -47,6 +51,8 @@ pub struct Stage {
     planning_steps: BTreeSet<usize>,
     /// At least the number of log entries that the steps so far have asked for.
     entry_count: u32,
+    /// Whether the scenario has large commands, so that a wait must keep an eye on the traffic.
+    has_large_commands: bool,
 }
 
 impl Stage {
@@ -80,6 +86,10 @@ impl Stage {
             step_number: 1,
             planning_steps: BTreeSet::new(),
             entry_count: 0,
+            has_large_commands: scenario
+                .steps
+                .iter()
+                .any(|it| matches!(it, Step::GiveLarge { .. })),
         }
     }
 
@@ -141,8 +151,9 @@ impl Stage {
         AGREEMENT_LIMIT + self.pace.heartbeat() * 2 * self.entry_count
     }
 
-    pub(crate) fn is_time_up(&self) -> bool {
-        world::elapsed() >= LAST_STEP
+    pub(crate) fn are_steps_over(&self) -> bool {
+        let traffic = self.group().testbed().network().total_bytes();
+        world::elapsed() >= LAST_STEP || traffic >= MAX_TRAFFIC_BYTES
     }
 
     /// Waits until `has_happened` returns true, for at most `limit`. Returns whether it did. It is
@@ -159,7 +170,8 @@ impl Stage {
             if left.is_zero() {
                 return false;
             }
-            if self.pace.wakeup.take(Some(left)).is_some() {
+            let nap = if self.has_large_commands { left.min(self.pace.heartbeat()) } else { left };
+            if self.pace.wakeup.take(Some(nap)).is_some() {
                 thread::sleep(REACTION_TIME);
             }
         }
@@ -167,7 +179,9 @@ impl Stage {
 
     /// Like [`Stage::wait_until`], but never beyond the time for steps.
     fn wait_at_most(&mut self, limit: Duration, has_happened: impl Fn(&Stage) -> bool) -> bool {
-        self.wait_until(limit.min(LAST_STEP.saturating_sub(world::elapsed())), has_happened)
+        let limit = limit.min(LAST_STEP.saturating_sub(world::elapsed()));
+        self.wait_until(limit, |it| it.are_steps_over() || has_happened(it))
+            && !self.are_steps_over()
     }
 
     fn wait_for_event(&mut self, has_happened: impl Fn(&Stage) -> bool) -> bool {

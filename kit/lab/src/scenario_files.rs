@@ -1,5 +1,5 @@
 //! The student's scenarios in the folder `scenarios`. Each file becomes a test of the course, which
-//! the hunt of its part plays. `lab keep` adds the last shrunk scenario to the folder.
+//! the hunt of its part plays. `lab keep` adds the scenario of the last failure to the folder.
 
 use crate::exit::CommandError;
 use crate::kept_runs;
@@ -122,11 +122,19 @@ pub fn refuse_named(invalid: &[InvalidFile], words: &[String]) -> Result<(), Str
     named.map_or(Ok(()), |file| Err(file.problem.clone()))
 }
 
-/// Copies the last shrunk scenario to the student's folder. Returns the text to print.
+/// The scenario that a hunt has shrunk, unless another scenario has failed since.
+fn last_failed_scenario() -> Result<PathBuf, CommandError> {
+    let shrunk = kept_runs::folder()?.join(LAST_SHRUNK_FILE);
+    let modified = |file: &Path| fs::metadata(file).and_then(|it| it.modified()).ok();
+    let failed = kept_runs::latest().ok().map(|run| run.join(scenario::FILE_NAME));
+    Ok(failed.filter(|it| modified(it) > modified(&shrunk)).unwrap_or(shrunk))
+}
+
+/// Copies the scenario of the last failure to the student's folder. Returns the text to print.
 pub fn keep(course: &Course, name: &str, workspace: &Path) -> Result<String, CommandError> {
     let name = name.strip_suffix(".txt").unwrap_or(name);
     check_name(course, name)?;
-    let last = kept_runs::folder()?.join(LAST_SHRUNK_FILE);
+    let last = last_failed_scenario()?;
     let (Ok(text), Ok(scenario)) = (fs::read(&last), read(&last)) else {
         let nothing = "nothing to keep: a hunt must fail first, as in make hunt-2B";
         return Err(String::from(nothing).into());

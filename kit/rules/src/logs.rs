@@ -167,7 +167,11 @@ impl LogRules {
                     .or_else(|| self.log_matching.record_term_start(last_term, index, None, now))
             }
             Fact::RequestVote { term, last_index, last_term, .. } => {
-                self.configurations.record_log_end(now.by.server, term, (last_index, last_term));
+                // A late thread may name an entry that the server has appended as the leader.
+                if last_term < term {
+                    let last = (last_index, last_term);
+                    self.configurations.record_log_end(now.by.server, term, last);
+                }
                 let logs = (&server.acknowledged, &server.has);
                 acked_entries_kept::on_candidacy(term, (last_term, last_index), logs, now)
             }

@@ -42,6 +42,7 @@ fn a_change_is_early_only_if_the_leader_cannot_have_committed_what_comes_before_
     for (steps, expected) in [
         (sent.to_owned(), Some((CauseId::CommitsBeforeChange, 1))),
         (format!("{sent} matched"), None),
+        (format!("{sent} matched\n{change_sent}\nS0 -> S2 RequestVote t1 last 2(t1)"), None),
         (format!("{sent} matched\n{changed}\n{change_sent}"), Some((CauseId::OneChangeAtATime, 2))),
         (format!("{sent} matched\n{changed}\n{change_sent} matched"), None),
     ] {

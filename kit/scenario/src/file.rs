@@ -16,8 +16,10 @@ const LAB_4_SERVERS: usize = 3;
 /// With more commands, the slowest correct leader could not catch up within a test's time.
 const MAX_COMMANDS: u32 = 200;
 
-/// A correct solution may copy its whole log for each message and each save.
-const MAX_LARGE_BYTES: u32 = 2_000_000;
+/// A correct leader may copy all entries that a peer lacks for each new command. These limits on
+/// large commands, and on the commands from them to the next settle, keep it within its memory.
+const MAX_LARGE_BYTES: u32 = 1_000_000;
+const MAX_COMMANDS_WITH_LARGE: u32 = 20;
 
 /// The most servers that have a letter.
 const MAX_SERVERS: usize = 7;
@@ -125,8 +127,24 @@ fn command_count(part: Part, step: &Step) -> u32 {
     }
 }
 
-fn large_bytes(step: &Step) -> u32 {
-    if let Step::GiveLarge { commands, size, .. } = step { commands.0 * size.0 } else { 0 }
+fn check_large_commands(steps: &[Step]) -> Result<(), String> {
+    let bytes_of = |step: &Step| match step {
+        Step::GiveLarge { commands, size, .. } => commands.0 * size.0,
+        _ => 0,
+    };
+    let bytes: u32 = steps.iter().map(bytes_of).sum();
+    if bytes > MAX_LARGE_BYTES {
+        return Err(format!("{bytes} bytes are too many; the limit is {MAX_LARGE_BYTES}"));
+    }
+    let unsettled = steps.rsplit(|step| *step == Step::Settle {}).next().unwrap_or_default();
+    let with_large = unsettled.iter().skip_while(|step| bytes_of(step) == 0);
+    match with_large.map(Step::entry_count).sum() {
+        ..=MAX_COMMANDS_WITH_LARGE => Ok(()),
+        count => Err(format!(
+            "{count} commands are too many from a large one to the next `settle`; the limit is \
+             {MAX_COMMANDS_WITH_LARGE}"
+        )),
+    }
 }
 
 impl Scenario {
@@ -150,10 +168,7 @@ impl Scenario {
         if commands > MAX_COMMANDS {
             return Err(format!("{commands} commands are too many; the limit is {MAX_COMMANDS}"));
         }
-        let bytes: u32 = self.steps[..=index].iter().map(large_bytes).sum();
-        if bytes > MAX_LARGE_BYTES {
-            return Err(format!("{bytes} bytes are too many; the limit is {MAX_LARGE_BYTES}"));
-        }
+        check_large_commands(&self.steps[..=index])?;
         if part.has(Feature::Groups)
             && let Some(group) = step.groups().iter().find(|it| !GroupName::REAL.contains(it))
         {

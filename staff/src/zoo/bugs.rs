@@ -213,7 +213,10 @@ impl<'k> TreeUnderTest<'k> {
             (Suite::Hunt, bug) => {
                 let part = self.runner.course.parts_named(bug.map_or(self.lab, |it| &it.part))[0];
                 let hunt = format!("hunt-{}", part.in_course());
-                (&["sim", &*seeds, "FIRST=1", "JOBS=1"][..], vec![hunt])
+                // If the first failure has not named the bug, many more may follow.
+                let is_first = record.of(Suite::Hunt).all(|stage| stage.failures.is_empty());
+                let first = if is_first { "FIRST=1" } else { "FIRST=0" };
+                (&["sim", &*seeds, first, "JOBS=1"][..], vec![hunt])
             }
             (Suite::RealThreads, None) => (&["test"][..], vec![self.lab.to_owned()]),
             (Suite::RealThreads, Some(bug)) => {

@@ -53,11 +53,11 @@ pub fn next_hunt(record: &Record, lab: &str) -> Option<ZooStep> {
     more_hunting(record, lab).filter(|_| record.of(Suite::Hunt).all(|it| it.failures.is_empty()))
 }
 
-/// Returns about as many seeds as the rest of the budget allows. A step ends at its first failure.
+/// Returns about as many seeds as the rest of the budget allows, from the last failure on.
 fn more_hunting(record: &Record, lab: &str) -> Option<ZooStep> {
     let cpu: f64 = record.of(Suite::Hunt).map(|stage| stage.cpu_seconds).sum();
     let last = record.of(Suite::Hunt).last();
-    let failed = last.and_then(|it| it.failures.iter().map(|it| it.seed as u32 + 1).min());
+    let failed = last.and_then(|it| it.failures.iter().map(|it| it.seed as u32 + 1).max());
     let (done, left) =
         (failed.or(last.map(|it| it.seeds.end)).unwrap_or(0), hunt_budget(lab) - cpu);
     let affordable = (f64::from(done) * left / cpu) as u32;

@@ -359,4 +359,5 @@ fn leave_far_behind(generator: &mut Generator) {
     generator.give_large(generator.leader);
     generator.pause();
     catch_up(generator, server);
+    generator.push(Step::Settle {});
 }

@@ -63,7 +63,7 @@ impl Generator {
     pub(super) fn give_large(&mut self, server: Role) {
         let is_first = !self.scenario.steps.iter().any(|it| matches!(it, Step::GiveLarge { .. }));
         if is_first && self.spend(6) == 6 {
-            self.push(Step::GiveLarge { server, commands: Commands(6), size: Bytes(200_000) });
+            self.push(Step::GiveLarge { server, commands: Commands(6), size: Bytes(100_000) });
         }
     }
 

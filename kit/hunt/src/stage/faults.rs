@@ -98,7 +98,7 @@ impl Stage {
         let duration = duration.min(LAST_STEP.saturating_sub(world::elapsed()));
         self.for_each(role, |group, server| {
             sim::stall_server(&group.server_name(server), stall, duration);
-        })
+        }) && world::simulated()
     }
 
     /// Loses the requests of the other servers until this one leads. It wins only if its log is up

@@ -27,6 +27,7 @@ fn an_error_names_the_line_and_the_cause() {
         ("wait 3", "5: `3` does not fit after `wait`; expected: 0.01 to 100 heartbeats"),
         ("give A 100 commands\ngive A 100 commands", "6: 201 commands are too many"),
         ("give A 3 commands of 900000 bytes", "5: 2700000 bytes are too many"),
+        ("give A 1 command of 9 bytes\ngive A 20 commands", "6: 21 commands are too many from"),
         ("give A", "5: the line ends after `give A`; expected: 1 to 100 commands"),
         ("give A 0 commands", "5: `0` does not fit"),
         ("crash A", "5: part 2B cannot play the step `crash A`"),

@@ -17,6 +17,7 @@ use harness::{Figures, ServerGroup, failure, proved_wrong, step};
 use labdisk::Persister;
 use labrt::time::{Duration, Instant};
 use raft::{Index, Raft, ServerId, Term};
+use std::collections::BTreeSet;
 
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
@@ -39,7 +40,10 @@ pub(crate) fn play_with_members(scenario: &Scenario, functions: MemberFunctions)
     let cluster = Cluster::founded((founders, spares), mode, service, functions.bootstrap);
     let changes = vec![(Some(Index(0)), (0..founders).map(ServerId).collect())];
     let commands = Commands::new(&cluster, true);
-    ::hunt::play(scenario, &mut Changes { commands, functions, changes });
+    ::hunt::play(
+        scenario,
+        &mut Changes { commands, functions, changes, terms_with_newcomers: BTreeSet::new() },
+    );
     cluster.finish()
 }
 
@@ -49,6 +53,8 @@ struct Changes<'c> {
     /// The members at the last settle, and the changes that leaders have begun since, each after
     /// its index. The index is unknown if the server crashed while it was asked.
     changes: Vec<(Option<Index>, Members)>,
+    /// The terms whose leaders have been asked to add a server since the last settle.
+    terms_with_newcomers: BTreeSet<Term>,
 }
 
 impl Changes<'_> {
@@ -62,6 +68,9 @@ impl Changes<'_> {
             return false;
         }
         let begun = cluster.change_members(server, &new, self.functions.change);
+        if is_added {
+            self.terms_with_newcomers.extend(led.into_iter().chain(cluster.led_by(server)));
+        }
         let is_legal = (&old ^ &new).len() == 1 && !new.is_empty();
         if begun.is_some_and(|(_, term)| led == Some(term) && !is_legal) {
             proved_wrong();
@@ -113,9 +122,13 @@ impl Workload for Changes<'_> {
     }
 
     /// Each server goes by one of these sets, or by an earlier one if its log is too short to be
-    /// elected. So the server with the best log finds a majority among the others.
+    /// elected. So the server with the best log finds a majority among the others, if it stands.
+    ///
+    /// A newcomer does not stand. If one leader has added it, and a later one has begun to send it
+    /// another log, it may also refuse the vote that the others need.
     fn can_do_without(&self, server: usize) -> bool {
-        self.changes.iter().all(|(_, it)| it.len() > 2 || !it.contains(&ServerId(server)))
+        let are_majority = |it: &Members| it.len() > 2 || !it.contains(&ServerId(server));
+        self.changes.iter().all(|(_, it)| are_majority(it)) && self.terms_with_newcomers.len() < 2
     }
 
     /// A leader that has left may step down before the members know that the command is committed.
@@ -128,7 +141,7 @@ impl Workload for Changes<'_> {
             let agree = || possible.iter().any(|(_, members)| self.all_name(members, index));
             wait_until_every(POLL_INTERVAL, ELECTION_TIMEOUT, agree);
             if agree() {
-                self.changes = possible;
+                (self.changes, self.terms_with_newcomers) = (possible, BTreeSet::new());
                 return step!(CheckHeld, "all members name the same members");
             }
             let expected = possible.last().map(|(_, members)| names(members)).unwrap_or_default();
