@@ -1,5 +1,5 @@
 //! Decides which tests are run on a planted bug, and with how many seeds. The tests begin with few
-//! seeds, and get more if they do not find the bug. The whole zoo takes two hours on two cores.
+//! seeds, and get more if they do not find the bug.
 
 use super::record::{Detections, Record, Suite};
 use course::{Course, Part};
