@@ -58,7 +58,7 @@ struct Generator {
     commands_left: u32,
     /// Clients use the keys below this number. With few keys, they see each other's writes.
     key_count: u32,
-    /// The groups that may join, each with whether it probably has.
+    /// The groups that may join, and whether each is probably present.
     groups: Vec<(GroupName, bool)>,
     /// The servers that are probably members.
     members: Vec<Role>,
@@ -121,7 +121,7 @@ impl Generator {
         for (make_move, percent, feature) in MOVES {
             let share = f64::from(*percent) / 100.0;
             let is_chosen = match feature {
-                // The moves for what is new in the later parts are never thinned out.
+                // The moves for clients and members keep their chance in every scenario.
                 Some(
                     it @ (Feature::Members
                     | Feature::Keys

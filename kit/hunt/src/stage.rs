@@ -51,7 +51,7 @@ pub struct Stage {
     planning_steps: BTreeSet<usize>,
     /// At least the number of log entries that the steps so far have asked for.
     entry_count: u32,
-    /// Whether the scenario has large commands, so that a wait must keep an eye on the traffic.
+    /// Whether the scenario has large commands, so that a wait must check the traffic.
     has_large_commands: bool,
 }
 

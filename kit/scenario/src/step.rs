@@ -103,7 +103,7 @@ steps! {
     /// Delays single threads at random, above all between two uses of a lock.
     Stall { server: Role, span: Span } "stall threads of {server} by up to {span}";
     /// Ends the faults of the network and the stalls, and restarts the servers that have crashed.
-    /// Messages and threads that are held or delayed stay so.
+    /// Held messages and late threads keep waiting.
     Heal {} "heal";
     /// Ends all faults, releases all messages, and requires progress.
     Settle {} "settle";

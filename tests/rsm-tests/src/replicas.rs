@@ -20,7 +20,7 @@ use std::sync::Arc;
 /// that has not caught up.
 const RETRY_PAUSE: Duration = Duration::from_millis(10);
 
-/// How many leaders in a row may be deposed just as they answer the last command.
+/// How often the final check submits a command, if its leaders are deposed just as they answer.
 const ROUNDS_FOR_LAST_COMMAND: u32 = 3;
 
 /// Servers, each with its own journal. They have the methods of a [`Group`].

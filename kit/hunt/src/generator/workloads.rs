@@ -1,5 +1,5 @@
 //! The work that a scenario asks of the servers: commands, operations on keys, and changes of the
-//! configuration or the members. The moves do not know which of them they get.
+//! configuration or the members.
 
 use super::Generator;
 use scenario::Feature::{self, Groups, Keys, Members};
@@ -186,7 +186,7 @@ impl Generator {
         self.push(Step::Join { client, groups });
     }
 
-    /// Lets one of the present or absent groups change sides, or sometimes up to `most` of them.
+    /// Chooses one group that leaves or joins, or sometimes up to `most` groups.
     fn toggle_some(&mut self, most: usize, is_present: bool) -> List<GroupName> {
         let count = if self.chance(0.6) { 1 } else { self.within(1..=most as u32) };
         let mut toggle = || {

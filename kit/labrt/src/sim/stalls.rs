@@ -27,7 +27,7 @@ pub fn stall_server(server: &str, stall: Stall, duration: Duration) {
     }
 }
 
-/// Stalls no more threads. Those that are late stay so.
+/// Stalls no more threads. Threads that are already late keep waiting.
 #[doc(hidden)]
 pub fn end_stalls() {
     if let Some(sim) = current_sim() {
