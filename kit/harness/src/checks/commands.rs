@@ -27,6 +27,8 @@ pub struct Commands<V> {
     asked: BTreeSet<V>,
     /// The commands that leaders put into their logs. The key is the index and the leader's term.
     placed: BTreeMap<(u64, u64), V>,
+    /// The commands that servers took after they had crashed, each after its index.
+    maybe_placed: BTreeSet<(u64, V)>,
     /// The commands that any server ever applied, from index 1 on. The list only grows.
     applied: Vec<Applied<V>>,
     /// For each server, the highest index that it has applied in its present incarnation.
@@ -51,7 +53,8 @@ struct Applied<V> {
 impl<V: Clone + Ord + Display> Commands<V> {
     pub fn new(servers: usize, redelivery: Redelivery) -> Commands<V> {
         let (asked, placed, applied) = (BTreeSet::new(), BTreeMap::new(), Vec::new());
-        Commands { asked, placed, applied, reached: vec![0; servers], redelivery }
+        let (maybe_placed, reached) = (BTreeSet::new(), vec![0; servers]);
+        Commands { asked, placed, maybe_placed, applied, reached, redelivery }
     }
 
     pub fn ask(&mut self, value: V) {
@@ -82,10 +85,11 @@ impl<V: Clone + Ord + Display> Commands<V> {
         Err(broken(Rule::LeaderAppendOnly, index, what))
     }
 
-    /// Records that a server put `value` at `index`, as leader of `term`, but has crashed since. It
-    /// may have saved the command.
-    pub fn may_be_at(&mut self, index: u64, term: u64, value: V) {
-        self.placed.entry((index, term)).or_insert(value);
+    /// Records that a server put `value` at `index`, but has crashed since. It may have saved the
+    /// command. It may also have saved neither the command nor the term, if it elected itself after
+    /// the crash, so its next incarnation may use the same index in the same term.
+    pub fn may_be_at(&mut self, index: u64, _term: u64, value: V) {
+        self.maybe_placed.insert((index, value));
     }
 
     /// The highest index that any server ever applied, or 0.
@@ -187,6 +191,7 @@ impl<V: Clone + Ord + Display> Commands<V> {
         let is_strange = |(index, applied): &(u64, &Applied<V>)| {
             let mut placed = self.placed.range((*index, 0)..=(*index, u64::MAX));
             !placed.any(|(_, placed)| *placed == applied.value)
+                && !self.maybe_placed.contains(&(*index, applied.value.clone()))
         };
         let strange = (1..).zip(&log.applied).find(is_strange);
         let Some((index, Applied { value, .. })) = strange else { return Ok(()) };

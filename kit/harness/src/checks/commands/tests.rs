@@ -122,3 +122,11 @@ fn a_leader_that_puts_two_commands_in_one_place_is_told() {
     assert_eq!(violation.rule, Some(Rule::LeaderAppendOnly));
     assert_eq!(violation.what, "S0, leader of term 4, put two commands at index 1: 7 and 8");
 }
+
+#[test]
+fn a_command_that_a_crashed_server_took_does_not_reserve_its_index() {
+    let mut commands = Commands::new(1, Redelivery::Allowed);
+    commands.may_be_at(1, 1, 102);
+    assert_eq!(commands.place(0, 1, 1, 103), Ok(()));
+    assert!(commands.place(0, 1, 1, 104).is_err());
+}
