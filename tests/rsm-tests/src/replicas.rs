@@ -105,10 +105,16 @@ impl Replicas {
         self.commit_within(among, count, SOON);
     }
 
-    /// Like [`Replicas::commit`], but keeps trying for `limit`.
+    /// Like [`Replicas::commit`], but keeps trying for `limit`. Returns the term of the last leader
+    /// before it was asked.
     #[track_caller]
-    pub(crate) fn commit_within(&mut self, among: &[usize], count: usize, limit: Duration) {
-        let (began, mut left) = (Instant::now(), count);
+    pub(crate) fn commit_within(
+        &mut self,
+        among: &[usize],
+        count: usize,
+        limit: Duration,
+    ) -> Option<u64> {
+        let (began, mut left, mut term) = (Instant::now(), count, None);
         while left > 0 {
             let leader = self.wait_for_leader(among).filter(|_| began.elapsed() < limit);
             let Some(leader) = leader else {
@@ -118,10 +124,12 @@ impl Replicas {
                     "{left} of {count} commands have no answer after {seconds} s"
                 ))
             };
+            term = self.term_of(leader);
             let submits = self.submit(leader, left);
             left -= submits.all_return(self, limit, "they were submitted");
             sleep(RETRY_PAUSE);
         }
+        term
     }
 
     /// Makes the final checks, for which all servers must be up and connected, and ends the
@@ -165,8 +173,7 @@ impl Replicas {
     fn await_journals(&mut self, servers: &[usize]) -> Vec<Journal> {
         let mut rounds = 1..ROUNDS_FOR_LAST_COMMAND;
         loop {
-            let term = self.latest_term();
-            self.commit(servers, 1);
+            let term = self.commit_within(servers, 1, SOON);
             let last = self.last_command;
             let journal_of = |server: &usize| self.await_journal_with(*server, last).ok_or(*server);
             let server = match servers.iter().map(journal_of).collect() {
@@ -175,7 +182,8 @@ impl Replicas {
             };
             // If the leader was deposed before the others knew of the commit, the next leader
             // commits the entry only together with a command from its own term (5.4.2).
-            self.ensure(self.latest_term() > term && rounds.next().is_some(), || {
+            let is_deposed = servers.iter().any(|server| self.term_of(*server) > term);
+            self.ensure(is_deposed && rounds.next().is_some(), || {
                 failure!(
                     EveryCommandApplied,
                     "{server} lacks command {last} {} s after it was answered",
@@ -185,9 +193,8 @@ impl Replicas {
         }
     }
 
-    fn latest_term(&self) -> Option<u64> {
-        let seen = self.servers().filter_map(|server| self.server_group().observe(server));
-        seen.map(|it| it.term).max()
+    fn term_of(&self, server: usize) -> Option<u64> {
+        self.server_group().observe(server).map(|it| it.term)
     }
 
     /// Waits until this server has applied the command, and returns the server's journal.
