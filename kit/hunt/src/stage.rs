@@ -236,7 +236,6 @@ impl Stage {
         for group in &self.groups {
             group.servers().for_each(|server| group.life(server).cancel_crashes());
         }
-        sim::end_stalls();
         sim::release_late_threads();
         self.heal(absent);
         self.interceptor.lock().release_all();
