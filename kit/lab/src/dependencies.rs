@@ -9,7 +9,7 @@ pub fn warn(workspace: &Path) {
     warnings(workspace).iter().for_each(|warning| eprintln!("{warning}"));
 }
 
-fn warnings(workspace: &Path) -> Vec<String> {
+pub fn warnings(workspace: &Path) -> Vec<String> {
     let of_crate = |name: &&str| {
         let path = format!("{name}/Cargo.toml");
         let manifest = fs::read_to_string(workspace.join(&path)).unwrap_or_default();

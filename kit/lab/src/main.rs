@@ -31,6 +31,7 @@ mod cli;
 mod dependencies;
 mod events;
 mod exit;
+mod grading;
 mod guide;
 mod hint;
 mod hunt;

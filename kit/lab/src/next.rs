@@ -19,7 +19,7 @@ pub fn next(course: &Course) -> String {
             &[("cargo clippy", "then lists unused code")],
         );
     }
-    text
+    text + &crate::grading::all_warnings(&workspace)
 }
 
 /// Returns the first part of the course that is not done. If all are done, returns the first part.
