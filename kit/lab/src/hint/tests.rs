@@ -54,7 +54,7 @@ fn explained(test: &str, failure: &Cause, clue: Option<ClueId>, language: Langua
 fn a_clue_chooses_the_mistake_that_explains_it() {
     for (test, clue, mistake) in [
         ("re_election_2a", ClueId::SimultaneousElections, "draw the same timeout"),
-        ("re_election_2a", ClueId::VoteRefusedWithoutReason, "does not clear voted_for"),
+        ("re_election_2a", ClueId::VoteRefusedWithoutReason, "does not clear votedFor"),
         ("re_election_2a", ClueId::VotesAskedOneByOne, "one after the other"),
         ("basic_3a", ClueId::HandlerStuck, "a submit that does not give up"),
     ] {
@@ -71,7 +71,7 @@ fn a_mistake_of_an_earlier_part_is_found_on_its_page_in_both_languages() {
         let clue = Some(ClueId::NeedlessElections);
         let [page, shown] = explained("rejoin_2b", &failure, clue, language);
         assert_eq!(page, format!("{folder}/2a-leader-election.md"));
-        assert!(shown.contains("accept_leader"), "{shown}");
+        assert!(shown.contains("AppendEntries"), "{shown}");
         let [page, _] = explained("rejoin_2b", &failure, None, language);
         assert_eq!(page, format!("{folder}/2b-log-replication.md"));
     }
@@ -88,7 +88,7 @@ fn a_row_that_names_tests_is_about_no_other() {
 fn the_file_of_a_panic_chooses_its_mistake() {
     let panic = Cause::of_panic(Some("raft/src/log.rs:31"), "index out of bounds");
     let [_, shown] = explained("rejoin_2b", &panic, None, English);
-    assert!(shown.starts_with("  symptom  a panic in your Log::entry"), "{shown}");
+    assert!(shown.starts_with("  symptom  a panic in your log"), "{shown}");
     assert_eq!(shown.matches("  cause  ").count(), 1, "{shown}");
 }
 
