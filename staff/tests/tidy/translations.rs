@@ -1,10 +1,15 @@
 //! A page of docs/zh has as many headings as its original, at the same levels. It also has the same
-//! code blocks, because commands and output are not translated.
+//! code blocks, because commands and output are not translated. Chinese pages and messages use the
+//! vocabulary of the course's Chinese text.
 
 use staff::tree::{Source, assert_tidy, sources};
 use std::path::Path;
 
 const TRANSLATIONS: &str = "docs/zh";
+
+/// Words that the course's text does not use, each with the word that it uses instead.
+const REPLACED_WORDS: [(&str, &str); 4] =
+    [("追随者", "跟随者"), ("候选人", "候选者"), ("索引", "下标"), ("日志复制", "日志同步")];
 
 #[test]
 fn chinese_pages_follow_their_originals() {
@@ -78,4 +83,33 @@ fn a_page_that_does_not_follow_is_found() {
     }
     let new = "docs/zh/new.md:1: its original docs/new.md does not exist: rename the page";
     assert_eq!(strayed(&[Source::new("docs/zh/new.md", "# 新\n")]), [new]);
+}
+
+#[test]
+fn chinese_text_uses_the_words_of_the_course() {
+    assert_tidy(sources().iter().flat_map(replaced_words).collect());
+}
+
+fn replaced_words(source: &Source) -> Vec<String> {
+    let mut findings = Vec::new();
+    if !["docs", "kit"].iter().any(|folder| source.path.starts_with(folder)) {
+        return findings;
+    }
+    for (number, line) in source.lines() {
+        for (old, new) in REPLACED_WORDS {
+            if line.contains(old) {
+                findings.push(source.finding(number, format!("write {new} for {old}")));
+            }
+        }
+    }
+    findings
+}
+
+#[test]
+fn a_replaced_word_is_found() {
+    let found = |path: &str, text: &str| replaced_words(&Source::new(path, text));
+    assert_eq!(found("docs/zh/a.md", "# 一\n索引 2\n"), ["docs/zh/a.md:2: write 下标 for 索引"]);
+    assert_eq!(found("kit/lab/src/a.rs", "追随者").len(), 1);
+    assert_tidy(found("docs/zh/a.md", "跟随者的下标"));
+    assert_tidy(found("staff/a.rs", "索引"));
 }
