@@ -68,8 +68,10 @@ pub fn real_dependencies(manifest: &str) -> Vec<(&'static str, String)> {
 /// The dependencies in a manifest, each with its source.
 fn declared_dependencies(manifest: &str) -> Vec<(String, toml::Value)> {
     let manifest: toml::Table = manifest.parse().unwrap_or_default();
-    let named = manifest.get("dependencies").and_then(|it| it.as_table()).cloned();
-    named.into_iter().flatten().collect()
+    let platforms = manifest.get("target").and_then(|it| it.as_table()).into_iter().flatten();
+    let of_platforms = platforms.map(|(_, platform)| platform.get("dependencies"));
+    let tables = [manifest.get("dependencies")].into_iter().chain(of_platforms);
+    tables.filter_map(|it| it?.as_table().cloned()).flatten().collect()
 }
 
 #[cfg(test)]

@@ -135,6 +135,15 @@ impl PartialEq<&str> for RunVerdict {
 }
 
 impl Run {
+    /// The start of the note that lists the missing facts, with commas between them.
+    pub const MISSING_FACTS: &str = "rules not checked: ";
+
+    /// The facts without which some rules were not checked: "no fact for Raft.RequestVote".
+    pub fn missing_facts(&self) -> impl Iterator<Item = &str> {
+        let lists = self.notes.iter().filter_map(|note| note.strip_prefix(Run::MISSING_FACTS));
+        lists.flat_map(|list| list.split(", "))
+    }
+
     /// Why the run did not pass. If its process reported no cause, the verdict serves as the id.
     pub fn failure_cause(&self) -> Cause {
         let what = self.what.as_deref().unwrap_or_default();

@@ -292,7 +292,7 @@ impl Events {
         if missing_facts.is_empty() {
             return Ok(());
         }
-        let problem = format!("rules not checked: {}", missing_facts.join(", "));
+        let problem = format!("{}{}", course::Run::MISSING_FACTS, missing_facts.join(", "));
         if current().is_some_and(|current| current.request.rules_required) {
             return Err(format!("{problem} (RULES=required)"));
         }

@@ -1,6 +1,6 @@
-//! Warns about dependencies that a solution may not use. Grading does not provide them.
+//! Warns about real crates that a solution uses instead of the kit's replacements.
 
-use course::{STUDENT_CRATES, added_dependencies, dependencies, real_dependencies};
+use course::{STUDENT_CRATES, real_dependencies};
 use std::fs;
 use std::path::Path;
 
@@ -9,22 +9,12 @@ pub fn warn(workspace: &Path) {
     warnings(workspace).iter().for_each(|warning| eprintln!("{warning}"));
 }
 
-pub fn warnings(workspace: &Path) -> Vec<String> {
+fn warnings(workspace: &Path) -> Vec<String> {
     let of_crate = |name: &&str| {
         let path = format!("{name}/Cargo.toml");
         let manifest = fs::read_to_string(workspace.join(&path)).unwrap_or_default();
-        let added = added_dependencies(name, &manifest).join(", ");
-        let allowed = dependencies(name).join(", ");
         let real = real_dependencies(&manifest).into_iter();
-        let real =
-            real.map(|(real, what)| format!("NOTICE: {path} depends on the real {real}: {what}."));
-        let added = (!added.is_empty()).then(|| {
-            format!(
-                "NOTICE: {path} depends on {added}, but grading does not provide it. {name} may \
-                 use {allowed}."
-            )
-        });
-        real.chain(added).collect::<Vec<_>>()
+        real.map(move |(real, what)| format!("NOTICE: {path} depends on the real {real}: {what}."))
     };
     STUDENT_CRATES.iter().flat_map(of_crate).collect()
 }
@@ -34,7 +24,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_an_added_crate_is_named_and_a_real_one() {
+    fn only_a_real_crate_is_named() {
         let folder = std::env::temp_dir().join(format!("dependencies-{}", std::process::id()));
         fs::create_dir_all(folder.join("raft")).expect("writable");
         let write = |added: &str| {
@@ -56,9 +46,6 @@ mod tests {
                  simulation: write `parking_lot.workspace = true`.",
                 "NOTICE: raft/Cargo.toml depends on the real rand: its numbers depend on the seed \
                  only on Linux: write `rand.workspace = true`.",
-                "NOTICE: raft/Cargo.toml depends on itertools, but grading does not provide it. \
-                 raft may use bytes, crossbeam-channel, labdisk, labgob, labrpc, log, parking_lot, \
-                 rand, serde, std."
             ]
         );
     }

@@ -1,9 +1,96 @@
-//! Warns about the parts of a solution that grading would refuse.
+//! Warns about the parts of a solution that grading would refuse or ignore. The warnings change
+//! neither the points nor the exit code.
 
-use crate::dependencies;
+use crate::text::printable;
+use restrictions::{Finding, MAX_SOURCE_BYTES, MAX_SOURCE_FILES, Problem};
+use serde::Serialize;
 use std::path::Path;
+
+/// How many lines follow the heading in a summary, which has to fit on a small screen.
+const SUMMARY_LINES: usize = 3;
 
 /// Lists all warnings after an empty line. The text is empty if there are none.
 pub fn all_warnings(workspace: &Path) -> String {
-    dependencies::warnings(workspace).iter().map(|warning| format!("\n{warning}\n")).collect()
+    let findings = restrictions::check(workspace);
+    if findings.is_empty() {
+        return String::new();
+    }
+    format!("\n{}{}", heading(&findings), findings.iter().map(line).collect::<String>())
+}
+
+/// Lists the first warnings, and counts the others. The text is empty if there are none.
+pub fn first_warnings(findings: &[Finding]) -> String {
+    let mut lines: Vec<String> = findings.iter().map(line).collect();
+    if lines.len() > SUMMARY_LINES {
+        let more = lines.split_off(SUMMARY_LINES - 1).len();
+        lines.push(format!("  ... and {more} more; `make next` lists all\n"));
+    }
+    if lines.is_empty() { String::new() } else { heading(findings).to_owned() + &lines.concat() }
+}
+
+fn heading(findings: &[Finding]) -> &'static str {
+    match findings.iter().any(|finding| finding.problem.is_refused()) {
+        true => "warning grading would give this code no points (docs/start-here.md):\n",
+        false => "warning grading would ignore these changes (docs/start-here.md):\n",
+    }
+}
+
+fn line(Finding { file, line, problem }: &Finding) -> String {
+    let line = line.map(|line| format!(":{line}")).unwrap_or_default();
+    format!("  {}\n", printable(&format!("{}{line}: {}", file.display(), describe(problem).1)))
+}
+
+/// Returns the stable id of a problem, and a sentence about it.
+fn describe(problem: &Problem) -> (&'static str, String) {
+    match problem {
+        Problem::Static => ("static", "static is not allowed; use a field or a const".into()),
+        Problem::Unsafe => ("unsafe", "unsafe is not allowed".into()),
+        Problem::Hidden(path) => ("hidden", format!("{path} is not allowed outside unit tests")),
+        Problem::AddedCrate(name) => {
+            ("crate", format!("grading does not provide the crate {name}"))
+        }
+        Problem::UnusedCrate(name) => {
+            ("unused-crate", format!("remove {name}, or move it to [dev-dependencies]"))
+        }
+        Problem::Includes(path) => ("include", format!("grading leaves out {}", path.display())),
+        Problem::Script => ("script", "a source may not begin with #!".into()),
+        Problem::Link => ("link", "links are not allowed; copy the file".into()),
+        Problem::TooLarge => {
+            let mib = MAX_SOURCE_BYTES >> 20;
+            ("size", format!("the sources exceed {MAX_SOURCE_FILES} files or {mib} MiB"))
+        }
+        Problem::BuildScript => ("build-script", "grading does not run build scripts".into()),
+    }
+}
+
+/// A warning in the results for other programs.
+#[derive(Debug, Serialize)]
+pub struct WarningJson {
+    id: &'static str,
+    file: String,
+    line: Option<usize>,
+    /// Whether grading refuses the code. Otherwise, it ignores a change.
+    refused: bool,
+    what: String,
+}
+
+impl From<&Finding> for WarningJson {
+    fn from(Finding { file, line, problem }: &Finding) -> WarningJson {
+        let ((id, what), file) = (describe(problem), file.display().to_string());
+        WarningJson { id, file, line: *line, refused: problem.is_refused(), what }
+    }
+}
+
+#[test]
+fn a_summary_has_at_most_four_lines_of_warnings() {
+    let at = |line| Finding { file: "a.rs".into(), line: Some(line), problem: Problem::Unsafe };
+    let of = |count| first_warnings(&(1..=count).map(at).collect::<Vec<_>>());
+    assert_eq!(of(0), "");
+    assert!(of(3).ends_with("\n  a.rs:3: unsafe is not allowed\n"), "{}", of(3));
+    assert_eq!(
+        of(4),
+        "warning grading would give this code no points (docs/start-here.md):\n  \
+         a.rs:1: unsafe is not allowed\n  a.rs:2: unsafe is not allowed\n  \
+         ... and 2 more; `make next` lists all\n"
+    );
 }

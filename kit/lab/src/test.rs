@@ -4,6 +4,7 @@
 use crate::cli::TestArguments;
 use crate::dependencies;
 use crate::exit::{CommandError, Exit};
+use crate::grading;
 use crate::progress::Progress;
 use crate::report::console::Console;
 use crate::report::json::{TestReportJson, open_json};
@@ -69,6 +70,8 @@ fn run(course: &Course, session: &Session, built: &BuildOutput, results: &mut Re
     }
     let signal = session.interrupt.signal();
     console.print(&final_summary(results, signal, &console));
+    console.print(&summary::skipped_rules(results, terminal::width()));
+    console.print(&grading::first_warnings(&restrictions::check(&workspace())));
     console.print(&summary::hunt(results, course));
     console.print(&summary::beyond(results, course));
     Progress::note(&built.artifacts.root, results);

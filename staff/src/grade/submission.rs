@@ -5,14 +5,10 @@
 use crate::grade::files::{SubmittedFile, SubmittedFiles, entries_within, is_archive};
 use crate::handout::tree::Tree;
 use course::STUDENT_CRATES;
+use restrictions::{MAX_SOURCE_BYTES, MAX_SOURCE_FILES, is_source};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
-
-/// The maximum number of source files, and of bytes in them: ten times as much as the reference
-/// has.
-const MAX_SOURCE_FILES: usize = 1000;
-const MAX_SOURCE_BYTES: u64 = 10 * 1024 * 1024;
 
 #[derive(Debug, Default, PartialEq)]
 pub struct Submission {
@@ -93,13 +89,11 @@ fn read_sources(files: &SubmittedFiles, of: &SubmittedCrate) -> Result<Tree, Sub
         let within = path.strip_prefix(&of.sources).expect("the path is not in the crate");
         let path = if within == Path::new("") { place.clone() } else { place.join(within) };
         let refuse = |why: &str| SubmissionError::NoSolution(format!("{} {why}", path.display()));
-        // Only the library of a crate counts. Everything else that Cargo would build is left out.
-        let is_extra = ["main.rs", "bin"].iter().any(|extra| within.starts_with(extra));
         bytes += match file {
             // An archive among the sources is ignored, like any other file that is not a source.
             SubmittedFile::InvalidRequest(_) if is_archive(&path) => continue,
             SubmittedFile::InvalidRequest(why) => return Err(refuse(why)),
-            _ if is_extra || path.extension().is_none_or(|extension| extension != "rs") => continue,
+            _ if !is_source(&path) => continue,
             SubmittedFile::Folder | SubmittedFile::Other | SubmittedFile::Skipped => continue,
             SubmittedFile::Text(text) => text.len() as u64,
             SubmittedFile::OnDisk(_, size) => *size,

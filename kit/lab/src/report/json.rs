@@ -1,7 +1,9 @@
 //! Writes the results as a JSON document for other programs.
 
 use crate::exit::Exit;
+use crate::grading::WarningJson;
 use crate::report::reached::PartCoverage;
+use crate::report::summary::missing_facts;
 use crate::run::artifacts::cannot_write;
 use crate::run::results::{Results, Score, TestResults, group_by_cause};
 use course::{ReferenceCoverage, Run, RunVerdict, VERSION};
@@ -70,6 +72,10 @@ pub struct TestReportJson<'r> {
     cpu_seconds: f64,
     peak_memory_bytes: u64,
     total: Score,
+    /// What grading would refuse or ignore. The points do not depend on it.
+    grading_warnings: Vec<WarningJson>,
+    /// The facts without which some rules were not checked.
+    missing_facts: Vec<&'r str>,
     parts: Vec<PartJson<'r>>,
     tests: Vec<TestJson<'r>>,
 }
@@ -120,7 +126,7 @@ struct FailureGroupJson<'r> {
 impl<'r> TestReportJson<'r> {
     /// Describes an invocation that ends with `exit`.
     pub fn new(results: &'r Results, jobs: usize, exit: Exit) -> TestReportJson<'r> {
-        let tests = results.tests.iter();
+        let (tests, findings) = (results.tests.iter(), restrictions::check(course::root()));
         TestReportJson {
             version: FORMAT_VERSION,
             kit_version: VERSION,
@@ -133,6 +139,8 @@ impl<'r> TestReportJson<'r> {
             cpu_seconds: results.cpu().as_secs_f64(),
             peak_memory_bytes: results.peak_memory().map_or(0, |(_, bytes)| bytes),
             total: results.total_score(),
+            grading_warnings: findings.iter().map(WarningJson::from).collect(),
+            missing_facts: missing_facts(results),
             parts: PartJson::all(results),
             tests: tests.map(|test| TestJson::new(test, results.runs_per_test())).collect(),
         }

@@ -4,10 +4,10 @@
 use crate::report::color::Colors;
 use crate::run::results::{Results, Score};
 use crate::select::SelectedTest;
-use crate::text::{counted, printable};
-use course::{Course, Part, RunVerdict};
+use crate::text::{counted, printable, wrapped};
+use course::{Course, Part, Run, RunVerdict};
 use signal_hook::low_level::signal_name;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
 
 const MAX_LISTED_NOTES: usize = 10;
@@ -37,7 +37,8 @@ pub fn notes_of_passed_runs(results: &Results) -> String {
     let mut notes: BTreeMap<&str, (usize, &str, u64)> = BTreeMap::new();
     for test in &results.tests {
         for run in test.runs.iter().filter(|run| run.verdict == RunVerdict::Pass) {
-            for note in &run.notes {
+            // The end of the summary names the missing facts.
+            for note in run.notes.iter().filter(|note| !note.starts_with(Run::MISSING_FACTS)) {
                 let (runs, ..) =
                     notes.entry(note).or_insert((0, &test.selected().test.name, run.seed));
                 *runs += 1;
@@ -51,6 +52,38 @@ pub fn notes_of_passed_runs(results: &Results) -> String {
     }
     if notes.len() > MAX_LISTED_NOTES {
         let _ = writeln!(text, "... and {} more notes", notes.len() - MAX_LISTED_NOTES);
+    }
+    text
+}
+
+/// Returns the facts that any run lacked, each once: "no fact for Raft.RequestVote".
+pub fn missing_facts<'r>(results: &'r Results) -> Vec<&'r str> {
+    let runs = results.tests.iter().flat_map(|test| &test.runs);
+    runs.flat_map(Run::missing_facts).collect::<BTreeSet<_>>().into_iter().collect()
+}
+
+/// If rules were skipped for lack of facts, says which facts are missing and how to add them.
+pub fn skipped_rules(results: &Results, width: usize) -> String {
+    let missing = missing_facts(results);
+    if missing.is_empty() {
+        return String::new();
+    }
+    let (of_messages, of_shards): (Vec<&str>, Vec<&str>) =
+        missing.iter().partition(|it| it.starts_with("no fact for "));
+    let mut text = String::new();
+    let mut warn = |what: String| {
+        let what = format!("some rules were not checked: {}", printable(&what));
+        text += &(wrapped(&what, width, ["warning ", "        "]).join("\n") + "\n");
+    };
+    if !of_messages.is_empty() {
+        let messages = of_messages.join(", ").replace(", no fact for ", ", ");
+        warn(format!("{messages}; implement fact and reply_fact (docs/the-kit.md)"));
+    }
+    if !of_shards.is_empty() {
+        warn(format!(
+            "{}; use ShardRecorder (docs/what-the-tests-promise.md)",
+            of_shards.join(", ")
+        ));
     }
     text
 }
@@ -193,4 +226,23 @@ fn the_last_line_adds_up_the_time_and_names_the_largest_process() {
     }
     let text = final_summary(&results, None, Colors::plain());
     assert!(text.contains(" s, 2.0 s of CPU, largest test process 3 MiB ("), "{text}");
+}
+
+#[test]
+fn each_missing_fact_is_named_once_with_what_to_do() {
+    let course = crate::sample::course();
+    let tests = crate::sample::all(&course);
+    let mut results = Results::new(&tests[..3], course::Mode::Os, 1);
+    results.add(0, crate::sample::run(RunVerdict::Pass, 1, 3));
+    assert_eq!(skipped_rules(&results, 80), "");
+    for (test, facts) in [(1, "no fact for Raft.A"), (2, "no fact for Raft.A, no fact for Raft.B")]
+    {
+        let notes = vec![format!("{}{facts}", Run::MISSING_FACTS), String::from("another note")];
+        results.add(test, Run { notes, ..crate::sample::run(RunVerdict::Pass, 1, 3) });
+    }
+    assert_eq!(
+        skipped_rules(&results, 80),
+        "warning some rules were not checked: no fact for Raft.A, Raft.B; implement fact\n        \
+         and reply_fact (docs/the-kit.md)\n"
+    );
 }

@@ -1,12 +1,14 @@
 //! Compiles samples with the real compiler, to check what it refuses in a submission and what it
 //! accepts.
 
-use super::restrict_handout;
+use super::{RESTRICTED_CRATES, restrict_handout};
 use crate::handout::through::Through;
 use crate::handout::tree;
 use crate::sample::Folder;
 use course::{Course, STUDENT_CRATES, dependencies};
+use restrictions::RESTRICTED;
 use staff::tree::root;
+use std::collections::BTreeSet;
 use std::fs;
 use std::path::PathBuf;
 use std::process::Command;
@@ -32,6 +34,7 @@ pub fn process(raft: &Raft) -> Result<String, std::fmt::Error> {
     assert!(!raft.fs.is_empty(), "none of {}", std::u64::MAX);
     debug_assert_eq!(vec![1, 2].len(), 2);
     say!("{:?} {:?}", Term(7), std::thread::current().id());
+    say!("{}", env!("PATH"));
     let caught = panic::catch_unwind(|| if true { panic!("{}", 7) } else { unreachable!() });
     let mut text = format!("{caught:?}");
     text.write_char('x')?;
@@ -126,6 +129,43 @@ fn every_way_out_is_an_error_of_the_compiler_at_its_line() {
     let hidden = "macro_rules! m { (. $u:tt) => { $u extern \"C\" { safe fn getpid() -> i32; } } }";
     let said = compiler.submission(&format!("{hidden}\nm!(.unsafe);")).expect_err("unsafe code");
     assert!(said.contains("unsafe"), "{said}");
+}
+
+/// The runner's warnings predict the compiler from a list of names.
+#[test]
+fn the_warnings_know_each_name_that_a_restricted_crate_keeps() {
+    let mut paths = Vec::new();
+    for name in RESTRICTED_CRATES {
+        let text = fs::read_to_string(root().join(format!("staff/grade/{name}/src/lib.rs")));
+        for export in text.expect("the source is readable").split("pub use ").skip(1) {
+            let (export, _) = export.split_once(';').expect("an export ends");
+            // The glob in `std` is not public.
+            let Some((path, names)) = export.split_once("::{") else {
+                assert_eq!(export, "std::*", "write this export of {name} with braces");
+                continue;
+            };
+            let path = if path == "all" { name } else { path };
+            let listed = RESTRICTED.iter().find(|it| it.path == path).expect(path);
+            let kept: BTreeSet<&str> = names.split([',', '}']).map(str::trim).collect();
+            assert_eq!(kept, listed.kept.split(' ').chain([""]).collect(), "{path}");
+            assert!(listed.hidden.split_whitespace().all(|it| !kept.contains(it)), "{path}");
+            paths.push(listed.path);
+        }
+    }
+    assert_eq!(paths.len(), RESTRICTED.len());
+}
+
+#[test]
+fn the_warnings_agree_with_the_compiler_unless_a_macro_builds_the_path() {
+    let lines = |text: &str| {
+        let folder = Folder::with(&[]);
+        folder.write("raft/src/lib.rs", text);
+        restrictions::check(&folder.at("")).iter().map(|it| it.line).collect::<Vec<_>>()
+    };
+    assert_eq!(lines(SOUND), []);
+    for way_out in WAYS_OUT.iter().filter(|it| !it.starts_with("macro_rules!")) {
+        assert_eq!(lines(&format!("//! A file.\n{way_out}")), [Some(2)], "{way_out}");
+    }
 }
 
 /// If the kit gives submissions another crate, add a restricted version of it, or check that it is

@@ -1,11 +1,9 @@
 //! The check finds every compiled `static` that can change, and no others.
 
-use super::{find_forbidden_code, first_static};
-use std::collections::BTreeSet;
-use std::path::PathBuf;
+use crate::{statics, tokens};
 
 fn line(text: &str) -> Option<usize> {
-    first_static(text.as_bytes()).expect(text)
+    statics(tokens(text.as_bytes()).expect(text)).pop_first()
 }
 
 #[test]
@@ -50,30 +48,9 @@ fn constants_lifetimes_and_unit_tests_are_left_alone() {
 #[test]
 fn what_cannot_be_read_here_may_be_something_else_to_the_compiler() {
     for text in ["#!/bin/sh )\nuse std::fs;", "#!/*\nuse std::fs;", "fn a( {", "\""] {
-        let why = first_static(text.as_bytes()).expect_err(text);
+        let why = tokens(text.as_bytes()).expect_err(text).to_string();
         assert!(why.starts_with("it "), "{why}");
     }
     assert_eq!(line("#![allow(unused)]\nfn a() {}"), None);
     assert_eq!(line(&format!("{}{}", "(".repeat(100_000), ")".repeat(100_000))), None);
-}
-
-#[test]
-fn only_what_the_compiler_read_counts_and_it_reads_nothing_from_elsewhere() {
-    let file = |path: &str, text: &str| (PathBuf::from(path), text.as_bytes().to_vec());
-    let sources =
-        [file("raft/src/lib.rs", "mod log;"), file("raft/src/old.rs", "static mut A: u8;")];
-    let find = |read: &[&str]| {
-        find_forbidden_code(
-            &read.iter().map(PathBuf::from).collect::<BTreeSet<_>>(),
-            &sources.clone().into(),
-        )
-    };
-    assert_eq!(find(&["raft/src/lib.rs"]), None);
-    let why = find(&["raft/src/lib.rs", "raft/src/old.rs"]).expect("the submission has a static");
-    assert!(
-        why.starts_with("raft/src/old.rs:1: the servers of a test would share this static"),
-        "{why}"
-    );
-    let why = find(&["/etc/passwd", "raft/src/lib.rs"]).expect("a foreign file");
-    assert!(why.contains("/etc/passwd"), "{why}");
 }
