@@ -45,7 +45,7 @@ pub use choices_file::{ChoicesFile, ChoicesHeader};
 pub use dependencies::{added_dependencies, dependencies, real_dependencies};
 pub use ids::{CauseId, ClueId, StepKind};
 pub use limits::{MEMORY_MIB, TIME_LIMIT_SECONDS};
-pub use log_filter::LogFilter;
+pub use log_filter::{LogFilter, PRINTED_TOPIC};
 pub use make::Make;
 pub use masking::without_values;
 pub use outcome::{FailedAt, Figures, PassedLine, Playback, Simulated, Work};

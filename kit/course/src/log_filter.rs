@@ -6,6 +6,9 @@ use std::collections::BTreeSet;
 use std::fmt;
 use std::str::FromStr;
 
+/// The topic of the lines that a solution prints with `println!` and similar macros.
+pub const PRINTED_TOPIC: &str = "print";
+
 /// Levels by topic. A topic covers everything beneath it: `raft` covers `raft::election`, but not
 /// `raft_tests`.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -38,6 +38,9 @@ pub struct Run {
     pub notes: Vec<String>,
     #[serde(default, alias = "passed_lines")]
     pub figures: Vec<PassedLine>,
+    /// How many lines the solution printed with `println!` and similar macros.
+    #[serde(default, skip_serializing_if = "is_zero")]
+    pub printed_lines: u64,
     /// The folder of the run's files, if they were kept.
     pub files: Option<PathBuf>,
     /// The figures of a simulated run; `None` for a run on real threads.
@@ -62,6 +65,10 @@ pub struct Run {
     /// because the seed alone does not reproduce it.
     #[serde(skip)]
     pub needs_choices: bool,
+}
+
+fn is_zero(count: &u64) -> bool {
+    *count == 0
 }
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]

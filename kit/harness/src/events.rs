@@ -180,6 +180,9 @@ impl Events {
         if let Some(milestones) = &context.milestones {
             stream.watch(MilestoneCollector(milestones.clone()));
         }
+        if beside(file::NAME).is_some() {
+            crate::log::watch_terms(&stream, &header);
+        }
         let all = world::simulated() || current.is_some_and(|current| current.request.events);
         match (beside(file::NAME), all) {
             (None, _) => {}

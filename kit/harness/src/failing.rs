@@ -81,6 +81,7 @@ pub(crate) fn note_line() {
 /// The failure in one line. For a panic, the line includes the place, because the message often
 /// says little.
 pub(crate) fn first_line(failure: &Failure) -> String {
+    let failure = crate::panics::explained(failure);
     let line = failure.message.lines().next().unwrap_or("failed without a message");
     match (failure.kind, &failure.place) {
         (FailureKind::Panic, Some(place)) => format!("panicked at {place}: {line}"),

@@ -105,6 +105,7 @@ fn run(
         Ok(request) => (request, Ok(())),
         Err(InvalidRequest { problem, rest }) => (*rest, Err(problem)),
     };
+    crate::students_code::declare_kit();
     let test = Test { name: test_name(), titles, limits: limits.overridden_by(&request), scenario };
     match (request.role, request.mode) {
         (Role::Parent, _) => parent::run(&test, request, settings),

@@ -27,6 +27,7 @@ mod failing;
 pub mod graded;
 pub mod log;
 mod network;
+mod panics;
 pub mod process;
 mod run_context;
 mod running;

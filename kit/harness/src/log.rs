@@ -5,18 +5,26 @@
 //! have the same format, so that `grep` and `sort` work on them:
 //!
 //! ```text
-//!   2.290134 S3 raft::election     became candidate in term 4  [ticker]
+//!   2.290134 S3 raft::election     [t4] wins the election  [ticker]
 //! ```
 //!
 //! The columns are the seconds since the test began, the server, the topic (the record's target),
-//! the message and the thread.
+//! the message and the thread. A server's message begins with the term that it showed last. Lines
+//! from `println!` and the like have the topic `print`.
+
+mod logger;
+mod terms;
+
+pub(crate) use logger::install as install_logger;
+pub(crate) use logger::{OWN_LOGGER_ADVICE, is_about_own_logger, restore_level, set_writing};
+pub(crate) use terms::{ShownTerms, watch_terms};
 
 pub use crate::settings::beside;
 
 use crate::events;
 use crate::failing::lock;
-use ::log::{Log, Metadata, Record};
-use course::{LogFilter, StepKind, TestRequest};
+use ::log::{LevelFilter, Log, Metadata, Record};
+use course::{LogFilter, Mode, StepKind, TestRequest};
 use labrt::{thread, world};
 use std::fmt;
 use std::fs::File;
@@ -53,7 +61,7 @@ macro_rules! step {
 
 #[doc(hidden)]
 pub fn logs_steps() -> bool {
-    ::log::log_enabled!(target: STEPS, ::log::Level::Info)
+    logger::writes(::log::Level::Info, STEPS)
 }
 
 #[doc(hidden)]
@@ -62,17 +70,17 @@ pub fn log_step(kind: StepKind, server: Option<String>, text: fmt::Arguments<'_>
     ::log::info!(target: STEPS, "{text}");
 }
 
-/// Sets up the log that the request asks for. Without a file, nothing is logged.
+/// Sets up the log that the request asks for. Without a file, no line is written.
 pub fn install(request: &TestRequest) -> Result<(), String> {
-    let Some(path) = &request.log_file else { return Ok(()) };
     let filter = request.log_filter.clone().unwrap_or_default();
+    let level = if request.mode == Mode::Sim { LevelFilter::Trace } else { filter.most_verbose() };
+    let Some(path) = &request.log_file else { return logger::install(None, level) };
     let file = File::create(path)
         .map_err(|error| format!("cannot write the log to {}: {error}", path.display()))?;
     // Each line is written separately, so the log is complete up to its last line even if the
     // process aborts.
     let log = TestLog::new(filter, LineWriter::new(file));
-    ::log::set_max_level(log.filter.most_verbose());
-    ::log::set_boxed_logger(Box::new(log)).map_err(|error| error.to_string())
+    logger::install(Some(Box::new(log)), level)
 }
 
 /// Filters, formats and writes log records.
@@ -124,6 +132,10 @@ impl<W: Write + Send> Log for TestLog<W> {
         }
         let thread = thread::current();
         let (server, message) = (thread.server(), one_line(record));
+        let message = match server.as_deref().and_then(terms::term_of) {
+            Some(term) => format!("[t{term}] {message}"),
+            None => message,
+        };
         // `log_step` has recorded its own event.
         if record.module_path() != Some(module_path!()) {
             events::record_for_readers(|| logged(record.target(), server.as_deref(), &message));

@@ -7,9 +7,11 @@
 use crate::events::Recording;
 use crate::failing::Findings;
 use crate::graded::ScenarioResult;
+use crate::log::ShownTerms;
 use course::{Playback, Reached};
 use labrt::time::Duration;
 use labrt::world::{self, FailureClues};
+use std::sync::atomic::AtomicU64;
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use trace::EventKind;
 
@@ -25,6 +27,10 @@ pub(crate) struct RunContext {
     /// The situations that the run reached: `None` before a cluster has been watched to its end,
     /// and `Some(None)` if they are unknown, because some messages report no facts.
     pub(crate) reached: Mutex<Option<Option<Reached>>>,
+    /// The terms that the servers of the latest cluster have shown, if a log is written.
+    pub(crate) terms: Mutex<Option<ShownTerms>>,
+    /// How many lines the solution has printed.
+    pub(crate) printed_lines: AtomicU64,
     /// How far a hunt has played its scenario.
     pub(crate) playback: Mutex<Option<Playback>>,
     /// The milestones of the run, if they are wanted.

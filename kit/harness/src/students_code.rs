@@ -10,13 +10,18 @@ const KIT_FOLDERS: [&str; 4] = ["kit", "labgob", "labrpc", "tests"];
 /// The scenarios of the harness's own tests play the student.
 const HARNESS_TESTS: &str = "kit/harness/tests";
 
-/// The place (`file:line`) as a path from the workspace's root, if it is in the student's code.
-pub(crate) fn students_place(place: &str) -> Option<String> {
+/// Tells the runtime which folders are the kit's.
+pub(crate) fn declare_kit() {
     static DECLARED: Once = Once::new();
     DECLARED.call_once(|| {
         KIT_FOLDERS.into_iter().for_each(|folder| source::declare(folder, Owner::Framework));
         source::declare(HARNESS_TESTS, Owner::User);
     });
+}
+
+/// The place (`file:line`) as a path from the workspace's root, if it is in the student's code.
+pub(crate) fn students_place(place: &str) -> Option<String> {
+    declare_kit();
     let (file, line) = place.rsplit_once(':')?;
     let file = source::from_workspace_root(file);
     (source::owner_of(&file) == Owner::User).then(|| format!("{}:{line}", file.display()))

@@ -2,7 +2,7 @@
 
 pub use arguments::TestArguments;
 use course::Make;
-pub use files::{ExportFormat, LogArguments};
+pub use files::{ExportFormat, LogArguments, ShownRun};
 pub use help::{overview, page};
 use lexopt::prelude::{Long, Short, Value};
 use options::Subcommand;
@@ -47,7 +47,7 @@ pub enum Command {
     Upgrade,
     Events(PathBuf, Option<ExportFormat>),
     Log(LogArguments),
-    Picture(Option<PathBuf>),
+    Picture(ShownRun),
     Help,
     HelpPage(&'static str),
     Version,
@@ -115,7 +115,9 @@ pub fn parse(words: impl IntoIterator<Item = OsString>) -> Result<Command, Usage
         Some("events") => files::events(&read(Some(Subcommand::Events))?),
         Some("log") => files::log(&read(Some(Subcommand::Log))?),
         Some("tasks") => read(None)?.words().map(Command::Tasks),
-        Some("picture") => read(None)?.file().map(Command::Picture),
+        Some("picture") => {
+            files::shown_run(&read(Some(Subcommand::Picture))?).map(Command::Picture)
+        }
         Some("next") => without_arguments(parser, Command::Next),
         Some("list") => without_arguments(parser, Command::List),
         Some("book") => without_arguments(parser, Command::Book),

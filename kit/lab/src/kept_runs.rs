@@ -1,6 +1,7 @@
 //! Finds the files that the runner keeps, for the commands that show them.
 
 use crate::exit::{CommandError, Exit};
+use crate::run::artifacts::RunId;
 use crate::run::cargo::Cargo;
 use crate::run::interrupt::Interrupt;
 use std::fs;
@@ -22,6 +23,16 @@ pub fn newest(test: &str, name: &str) -> Option<PathBuf> {
     let runs = fs::read_dir(folder().ok()?.join(test)).ok()?.flatten();
     let files = runs.map(|run| run.path().join(name)).filter(|file| file.is_file());
     files.max_by_key(|file| file.metadata().and_then(|metadata| metadata.modified()).ok())
+}
+
+/// Returns the folder of the newest kept run of a test with this seed, simulated or not.
+pub fn with_seed(test: &str, seed: u64) -> Option<PathBuf> {
+    let runs = fs::read_dir(folder().ok()?.join(test)).ok()?.flatten();
+    let has_seed = |name: &str| {
+        name == format!("seed-{seed}") || RunId::seed_in_directory_name(name) == Some(seed)
+    };
+    let runs = runs.filter(|run| has_seed(&run.file_name().to_string_lossy()));
+    Some(runs.max_by_key(|run| run.metadata().and_then(|it| it.modified()).ok())?.path())
 }
 
 /// Returns the name of the test that failed last, and the name of the run's folder.

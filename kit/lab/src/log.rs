@@ -3,8 +3,10 @@
 
 use crate::cli::LogArguments;
 use crate::exit::{CommandError, Exit};
-use crate::kept_runs::{folder, latest};
+use crate::kept_runs::folder;
 use crate::report::{color, terminal};
+use crate::shown_run;
+use course::Course;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Display;
 use std::fs::File;
@@ -17,17 +19,11 @@ use viewer::{Columns, Entry};
 
 mod follow;
 
-pub fn log(arguments: &LogArguments) -> Result<Exit, CommandError> {
+pub fn log(course: &Course, arguments: &LogArguments) -> Result<Exit, CommandError> {
     // If the reader closes the pipe (`lab log | head`), printing stops. This is not an error.
     let printed = match arguments.follow {
         true => follow::follow(&folder()?, arguments),
-        false => {
-            let file = match &arguments.file {
-                Some(file) => file.clone(),
-                None => latest()?,
-            };
-            print(read(&file)?, arguments)?
-        }
+        false => print(read(&shown_run::find(course, &arguments.run)?)?, arguments)?,
     };
     match printed {
         Err(error) if error.kind() != io::ErrorKind::BrokenPipe => Err(error.into()),

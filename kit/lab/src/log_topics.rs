@@ -2,13 +2,13 @@
 //! `LOG=rfat=debug`. It would silently show nothing.
 
 use crate::tasks::sources;
-use course::{LogFilter, STUDENT_CRATES};
+use course::{LogFilter, PRINTED_TOPIC, STUDENT_CRATES};
 use std::collections::BTreeSet;
 use std::fs;
 use std::iter;
 use std::path::Path;
 
-const TOPICS_OF_TESTS: [&str; 4] = ["applier", "client", "cluster", "history"];
+const TOPICS_OF_TESTS: [&str; 5] = ["applier", "client", "cluster", "history", PRINTED_TOPIC];
 
 /// Refuses a topic that no log line can have.
 pub fn check(filter: &LogFilter, workspace: &Path) -> Result<(), String> {

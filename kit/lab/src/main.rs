@@ -42,6 +42,7 @@ mod merge;
 mod next;
 mod other_programs;
 mod picture;
+mod printed;
 mod progress;
 mod replay;
 mod report;
@@ -51,6 +52,7 @@ mod sample;
 mod scenario_files;
 mod select;
 mod session;
+mod shown_run;
 mod shrink;
 mod stress;
 mod tasks;
@@ -99,14 +101,14 @@ fn run_command_line() -> Result<Exit, CommandError> {
         Command::Book => book::book()?,
         Command::Upgrade => upgrade::upgrade(course::root())?,
         Command::Hint(words, level) => hint::of(&course, &words, level)?,
-        Command::Picture(path) => picture::picture(&course, path)?,
+        Command::Picture(run) => picture::picture(&shown_run::find(&course, &run)?)?,
         Command::Keep(name) => scenario_files::keep(&course, &name, course::root())?,
         Command::Events(file, Some(viewer)) => events::export(&file, viewer)?,
         Command::Events(file, None) => return events::events(&file),
         Command::Watch(words, part) => return watch::watch(&course, &words, part.as_deref()),
         Command::Linear(words) => return other_programs::linear(&words),
         Command::Cluster(words) => return other_programs::cluster(&words),
-        Command::Log(arguments) => return log::log(&arguments),
+        Command::Log(arguments) => return log::log(&course, &arguments),
         Command::Test(arguments) => return test::test(&course, &arguments, &invalid),
         Command::Hunt(arguments) => return hunt::hunt(&course, &arguments),
         Command::Replay(arguments) => return replay::replay(&course, &arguments),

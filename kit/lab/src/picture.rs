@@ -2,26 +2,16 @@
 //! The runner does this for every failure that it reports.
 
 use crate::exit::CommandError;
-use crate::kept_runs::{latest, newest};
 use crate::text::short;
-use course::Course;
 use std::fs;
 use std::path::{Path, PathBuf};
 use viewer::Picture;
 
 const PICTURE_FILE: &str = "picture.html";
 
-/// Draws the file at the path, the last kept run of the test with that name, or the last failure.
-/// Returns the path of the page, as a line of text.
-pub fn picture(course: &Course, path: Option<PathBuf>) -> Result<String, CommandError> {
-    let mut path = path.map_or_else(latest, Ok)?;
-    if let Some((_, test)) = course.test(&path.to_string_lossy()).filter(|_| !path.exists()) {
-        let name = &test.name;
-        let missing = || format!("no run of {name} is kept: run make replay TEST={name} SEED=0");
-        path = newest(name, trace::file::NAME).ok_or_else(missing)?.with_file_name("");
-    }
-    let page = draw(&path)?;
-    Ok(format!("{}\n", short(&page).display()))
+/// Draws a file or the folder of a run. Returns the path of the page, as a line of text.
+pub fn picture(path: &Path) -> Result<String, CommandError> {
+    Ok(format!("{}\n", short(&draw(path)?).display()))
 }
 
 /// Draws a page into the folder of a run, or next to a file. Returns the path of the page.

@@ -11,7 +11,7 @@ use crate::report::console::Console;
 use crate::report::failure::Failure;
 use crate::report::json::{TestReportJson, open_json};
 use crate::report::{one_run, steps, terminal};
-use crate::run::artifacts::{CHOICES_FILE, OUTCOME_FILE, RunFiles, RunId};
+use crate::run::artifacts::{CHOICES_FILE, LOG_FILE, OUTCOME_FILE, RunFiles, RunId};
 use crate::run::profile::Profile;
 use crate::run::results::Results;
 use crate::run::runner::Runner;
@@ -19,7 +19,7 @@ use crate::run::simulate::LoggedRun;
 use crate::select::{SelectedTest, select};
 use crate::session::Session;
 use crate::test::test;
-use crate::text::{after, labelled, short};
+use crate::text::{after, counted, labelled, short};
 use course::{
     ChoicesFile, ChoicesHeader, Course, Mode, Run, RunVerdict, SeedLog, Seeds, TestRequest,
 };
@@ -31,6 +31,9 @@ use viewer::PASSING_FILE;
 
 const USAGE_MESSAGE: &str = "replay needs one test and its seed: make replay TEST=figure_8_2c \
     SEED=417 (without them, it replays the last failure)";
+
+/// Without `LOG`, a replay prints at most this many lines from the end of its log.
+const MAX_LOG_LINES: usize = 500;
 
 /// The files that are kept next to the log of a smaller run.
 const SHRINK_RESULT_FILES: [&str; 2] = [SHRUNK_FILE, PASSING_FILE];
@@ -77,6 +80,22 @@ pub fn replay(course: &Course, arguments: &TestArguments) -> Result<Exit, Comman
     Ok(exit)
 }
 
+/// Simulates one seed of one test with its whole log, without a report. Returns the run's folder.
+pub fn simulate_and_keep(
+    course: &Course,
+    arguments: &TestArguments,
+) -> Result<PathBuf, CommandError> {
+    let session = Session::begin(arguments, select(course, &arguments.selectors)?)?;
+    let ([selected], Some(seeds)) = (session.tests.as_slice(), arguments.request.seeds) else {
+        return Err(String::from(USAGE_MESSAGE).into());
+    };
+    let built = session.build(session.profile())?;
+    let played = session.runner(&built).simulate_with_log(selected, seeds)?;
+    let played = played.filter(|played| played.result.verdict != RunVerdict::Stopped);
+    let files = played.ok_or(String::from("the simulation was stopped"))?.files;
+    Ok(built.artifacts.replace(files, &RunId::simulated(&selected.test.name, seeds.last()))?)
+}
+
 struct Replay<'r> {
     session: &'r Session<'r>,
     selected: SelectedTest<'r>,
@@ -113,7 +132,8 @@ impl Replay<'_> {
         }
         let kept = built.artifacts.replace(files, &which)?;
         (run.files, run.number, run.needs_choices) = (Some(kept), 1, is_smaller);
-        let prints_log = runner.request.log_filter.is_some();
+        let is_whole = runner.request.log_filter.is_some();
+        let log = run.files.as_deref().map(|kept| log_to_print(&kept.join(LOG_FILE), is_whole));
         let text = match run.verdict {
             RunVerdict::Pass => {
                 Progress::forget(&built.artifacts.root, &self.selected, &run);
@@ -125,7 +145,7 @@ impl Replay<'_> {
                 failure.report(Colors::for_stdout(), terminal::width())
             }
         };
-        let text = text + &final_summary(&run, earlier_hash, prints_log);
+        let text = log.unwrap_or_default() + &text + &final_summary(&run, earlier_hash);
         results.add(0, run);
         Ok(text + &self.debugger_commands(&runner)?)
     }
@@ -241,8 +261,8 @@ fn earlier_failure_note(test: &str, before: &Run) -> String {
 }
 
 /// Returns the lines after the result: when the run ended, whether it behaved like the previous
-/// run, and where the log is. If the user set `LOG`, the log itself follows.
-fn final_summary(run: &Run, earlier: Option<u64>, prints_log: bool) -> String {
+/// run, and where the log is.
+fn final_summary(run: &Run, earlier: Option<u64>) -> String {
     let mut text = String::new();
     if let (Some(after), RunVerdict::Pass) = (run.simulated.as_ref().and_then(after), run.verdict) {
         text += &labelled("after", &after);
@@ -264,14 +284,23 @@ fn final_summary(run: &Run, earlier: Option<u64>, prints_log: bool) -> String {
         text += &labelled("record", followed);
     }
     let Some(directory) = &run.files else { return text };
-    let log = directory.join("log.txt");
+    let log = directory.join(LOG_FILE);
     // The report of a failure already names the files.
     if run.verdict == RunVerdict::Pass {
         text += &labelled("log", &short(&log).display().to_string());
     }
-    if prints_log {
-        let log = fs::read(&log).map(|bytes| String::from_utf8_lossy(&bytes).into_owned());
-        text += &log.unwrap_or_else(|error| format!("{error}\n"));
-    }
     text
+}
+
+/// Returns a log, or only its last lines if it is long and not wanted whole.
+fn log_to_print(path: &Path, is_whole: bool) -> String {
+    let Ok(log) = fs::read(path) else { return String::new() };
+    let log = String::from_utf8_lossy(&log);
+    let left_out = if is_whole { 0 } else { log.lines().count().saturating_sub(MAX_LOG_LINES) };
+    let mut text = match left_out {
+        0 => String::new(),
+        _ => format!("[{} in {}]\n", counted(left_out, "earlier line"), short(path).display()),
+    };
+    text.extend(log.lines().skip(left_out).flat_map(|line| [line, "\n"]));
+    text + "\n"
 }

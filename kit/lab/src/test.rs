@@ -68,6 +68,7 @@ fn run(course: &Course, session: &Session, built: &BuildOutput, results: &mut Re
         // If this fails, the link still points to another failure.
         let _ = built.artifacts.point_latest_at(files);
     }
+    console.print(&crate::printed::lines_or_advice(results, session.arguments));
     let signal = session.interrupt.signal();
     console.print(&final_summary(results, signal, &console));
     console.print(&summary::skipped_rules(results, terminal::width()));

@@ -33,6 +33,8 @@ pub mod channel;
 mod fork;
 mod limits;
 mod memory_reserve;
+#[doc(hidden)]
+pub mod output;
 pub mod panic;
 mod pool;
 pub mod rand;

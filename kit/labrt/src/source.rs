@@ -4,9 +4,12 @@
 //! that wrap labrt and test harnesses [`declare`] their folders. Everything else is the user's.
 
 use std::env;
+use std::panic::Location;
 use std::path::{Path, PathBuf};
 
 use parking_lot::Mutex;
+
+use crate::thread_info::ThreadInfo;
 
 /// Whose code a file is.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -44,6 +47,21 @@ macro_rules! declare_runtime_crate {
             static DECLARE_AT_STARTUP: extern "C" fn() = declare;
         };
     };
+}
+
+/// Records the caller's line as the place where this thread iterates over a channel. Reports name
+/// it if the thread waits inside an adapter of std, such as `take`.
+#[track_caller]
+pub fn note_iterator() {
+    if let Some(info) = ThreadInfo::try_current() {
+        info.last_iterator.set(Location::caller());
+    }
+}
+
+/// Is this a file of std? The first comparison is enough for the files of the workspace.
+#[inline]
+pub(crate) fn is_in_std(file: &str) -> bool {
+    file.starts_with('/') && (file.starts_with("/rustc/") || file.contains("/rustlib/src/"))
 }
 
 /// Whose code this file is. Its path is as [`from_workspace_root`] returns it.

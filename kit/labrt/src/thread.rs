@@ -13,6 +13,7 @@ use std::panic::{AssertUnwindSafe, Location, catch_unwind};
 use std::sync::Arc;
 use std::time::Duration;
 
+use crate::output::observe;
 use crate::pool::{self, Job};
 use crate::runtime::{WorldBinding, count_operation, current_sim};
 use crate::sim::engine::WorldEndedPanic;
@@ -36,7 +37,7 @@ pub use scope::{Scope, ScopedJoinHandle, scope};
 /// The result of a thread: its value, or the payload of its panic.
 pub type Result<T> = std::result::Result<T, Box<dyn Any + Send + 'static>>;
 
-/// Starts a thread. Its name consists of its spawner's name and the source line of this call.
+/// Starts a thread. Its name is the source line of this call, such as `lib.rs:88`.
 ///
 /// # Panics
 /// If the OS refuses to start another thread, or if there are too many simulated ones.
@@ -226,7 +227,7 @@ impl Thread {
         self.0.name()
     }
 
-    /// The name that the thread was given; `None` if its name comes from its spawner.
+    /// The name that the thread was given; `None` if it is called by the line that spawned it.
     #[must_use]
     pub fn given_name(&self) -> Option<&str> {
         self.0.given_name()
@@ -324,6 +325,7 @@ pub fn sleep(duration: Duration) {
 #[track_caller]
 pub fn yield_now() {
     count_operation();
+    observe();
     match current_sim() {
         None => std::thread::yield_now(),
         Some(sim) => sim.yield_now(Location::caller()),

@@ -19,6 +19,7 @@ use rand::rngs::ChaCha8Rng;
 use crate::runtime::{current_sim, live_worlds};
 use crate::seed::{entropy, mix};
 use crate::sim::guard::pool_thread_id;
+use crate::source::is_in_std;
 use crate::spin_lock::SpinLock;
 use crate::time::Instant;
 use crate::wait::{LastSite, Site, WaitCell, WaitSlot};
@@ -88,6 +89,10 @@ pub(crate) struct ThreadInfo {
     pub(crate) endless_loop: OnceLock<String>,
     /// Where this thread last took a mutex that is not internal.
     pub(crate) last_lock: LastSite,
+    /// Where this thread last created an iterator over a channel.
+    pub(crate) last_iterator: LastSite,
+    /// See [`format_unobserved`](crate::output::format_unobserved).
+    pub(crate) is_unobserved: AtomicBool,
     /// Under simulation: how many internal mutexes this thread holds or waits for. Only the
     /// thread itself updates it.
     pub(crate) internal_locks: AtomicU32,
@@ -174,6 +179,18 @@ impl ThreadInfo {
         if let Some(info) = ThreadInfo::try_current() {
             info.last_lock.set(site);
         }
+    }
+
+    /// The source line to report for a wait at `site`. If std made the call, for example in an
+    /// iterator's adapter, this is the thread's last known line outside std.
+    #[inline]
+    pub(crate) fn site_outside_std(&self, site: Site, is_receive: bool) -> Site {
+        if !is_in_std(site.file()) {
+            return site;
+        }
+        let iterator = self.last_iterator.get().filter(|_| is_receive);
+        let known = [iterator, self.last_lock.get(), self.name.spawn_site];
+        known.into_iter().flatten().find(|site| !is_in_std(site.file())).unwrap_or(site)
     }
 
     /// Records that the calling simulated thread is about to take an internal mutex, or has

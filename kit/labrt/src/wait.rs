@@ -145,6 +145,8 @@ impl RecordedWait {
     /// Records that the calling thread is about to wait. Ends the test if the wait can never end.
     fn new(what: WaitKind, limit: Option<Duration>, site: Site) -> RecordedWait {
         let info = CurrentThread::get();
+        crate::output::observe();
+        let site = info.site_outside_std(site, matches!(what, WaitKind::Receive(_)));
         let rests = !matches!(what, WaitKind::Lock(_)) && limit != Some(Duration::ZERO);
         if rests {
             info.clock_reads_since_rest.store(0, Ordering::Relaxed);

@@ -7,7 +7,6 @@
 //! graded test has its own process.
 
 use std::any::Any;
-use std::backtrace::{Backtrace, BacktraceStatus};
 use std::panic::{AssertUnwindSafe, Location, catch_unwind, resume_unwind};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};
@@ -15,7 +14,6 @@ use std::time::{Duration, Instant};
 
 use parking_lot::{Condvar, Mutex};
 
-use crate::memory_reserve;
 use crate::runtime::current_sim;
 use crate::sim::engine::Engine;
 use crate::sim::options::Schedule;
@@ -259,10 +257,8 @@ impl World {
         };
         let (kind, message) =
             if stuck { self.prepend_cycle(kind, message) } else { (kind, message) };
-        let symbolises = kind == FailureKind::Panic && !memory_reserve::is_released();
-        let backtrace = symbolises.then(Backtrace::capture);
-        let backtrace = backtrace.filter(|it| it.status() == BacktraceStatus::Captured);
-        let backtrace = backtrace.map(|backtrace| backtrace.to_string());
+        let is_panic = kind == FailureKind::Panic;
+        let backtrace = is_panic.then(|| panic_hook::backtrace(place.as_deref())).flatten();
         let failure = Failure::new(kind, message, Some(&info), self.elapsed());
         Failure { place, threads, backtrace, ..failure }
     }

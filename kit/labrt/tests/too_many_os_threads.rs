@@ -30,7 +30,7 @@ fn ten_thousand_threads_may_wait_and_too_many_are_refused() {
     }
     let refused = start_idler().unwrap_err().to_string();
     let expected = "cannot spawn a thread: 12000 are alive (limit 12000): 12000 of them are \
-                    ten_thousand_threads_may_wait_and_too_many_are_refused/spawn@";
+                    too_many_os_threads.rs:";
     assert!(refused.starts_with(expected), "{refused}");
 
     for idler in idlers.into_iter().chain(more) {

@@ -33,7 +33,7 @@ fn too_many_threads_are_refused_in_time() {
     assert!(
         error.starts_with(
             "cannot spawn a thread: 24000 simulated threads are alive (limit 24000): 23999 of them \
-             are test/spawn@"
+             are too_many_threads.rs:"
         ),
         "{error}"
     );

@@ -7,7 +7,7 @@ use super::test::{Limits, ScenarioResult, Test};
 use crate::process as own_process;
 use crate::run_context::RunContext;
 use crate::students_code::students_place;
-use crate::{failing, log, settings};
+use crate::{failing, log, panics, settings};
 use course::{
     CANNOT_SET_UP, CANNOT_WRITE, CANNOT_WRITE_MARKER, Cause, CauseId, CauseKind, PassedLine, Run,
     RunVerdict, SeedEvent, Seeds, TestRequest, Titles, WakeupDelays, seed_with_version,
@@ -19,6 +19,7 @@ use std::io::{self, Read, Write};
 use std::path::{Path, PathBuf};
 use std::process;
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 
 pub(super) const EXIT_FAILED: i32 = 1;
 
@@ -38,7 +39,7 @@ pub(super) struct RunReporter {
 /// Runs the scenario and reports the run. Returns only if the scenario passed. `settings` is an
 /// error if the request could not be read.
 pub(super) fn run(test: Test, request: &TestRequest, settings: Result<(), String>) -> Run {
-    exit_when_stdin_closes();
+    exit_when_stdin_closes(request);
     let Test { name, titles, limits, scenario } = test;
     let seed = request.seeds.map_or_else(labrt::rand::entropy, Seeds::first);
     let result = request.result.clone();
@@ -165,6 +166,7 @@ impl RunReporter {
     /// Prints and returns the record of a scenario that failed. `lateness` is given if the machine
     /// woke threads late.
     pub(super) fn report_failure(&self, failure: &Failure, lateness: Option<WakeupDelays>) -> Run {
+        let failure = &panics::explained(failure);
         let late = lateness.map(|late| format!("\n  late     {late}")).unwrap_or_default();
         let report = format!("{}{late}", failure.to_string().trim_end());
         let run = self.report_not_passed(RunVerdict::Fail, &failing::first_line(failure), &report);
@@ -196,8 +198,13 @@ impl RunReporter {
     }
 
     fn run_with_verdict(&self, verdict: RunVerdict) -> Run {
+        if log::restore_level() {
+            self.context
+                .note(format!("your code changed the log level; {}", log::OWN_LOGGER_ADVICE));
+        }
+        let printed_lines = self.context.printed_lines.load(Ordering::Relaxed);
         let (notes, wall) = (self.context.take_warnings(), self.started_at.elapsed());
-        Run { verdict, notes, seed: self.seed, wall, ..Run::default() }
+        Run { verdict, notes, seed: self.seed, wall, printed_lines, ..Run::default() }
     }
 }
 
@@ -220,7 +227,13 @@ pub(super) fn expect_set_up<T>(ready: Result<T, String>) -> T {
 
 /// Ends this process when the pipe on its standard input closes. This happens when the process that
 /// started the test stops it or dies. No process may be left behind.
-pub(super) fn exit_when_stdin_closes() {
+///
+/// If the request names no result file, no program is waiting for this one. A person has started
+/// it, perhaps under a debugger, and its standard input may be anything.
+pub(super) fn exit_when_stdin_closes(request: &TestRequest) {
+    if request.result.is_none() {
+        return;
+    }
     let watch = || {
         let mut ignored = [0; 64];
         while matches!(io::stdin().read(&mut ignored), Ok(1..)) {}

@@ -38,7 +38,9 @@ pub(super) fn run(test: &Test, request: TestRequest, settings: Result<(), String
         ..request
     };
     let ran = env::current_exe().and_then(|program| {
-        let command = request.command(&program, &test.name);
+        let mut command = request.command(&program, &test.name);
+        // The report of a panic takes the student's callers from the backtrace.
+        command.env("RUST_BACKTRACE", env::var_os("RUST_BACKTRACE").unwrap_or("1".into()));
         Supervisor::default().run(command, test.limits.time.saturating_add(GRACE))
     });
     let (exit, text) =

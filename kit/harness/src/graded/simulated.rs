@@ -9,7 +9,6 @@ use super::shrink::search;
 use super::test::Test;
 use crate::run_context::RunContext;
 use crate::{log, settings};
-use ::log::LevelFilter;
 use course::{
     CauseId, ChoicesFile, ChoicesHeader, PassedLine, Run, RunVerdict, SeedEvent, Seeds, Simulated,
     TestRequest,
@@ -53,7 +52,7 @@ type LastSeedOptions = (Option<File>, Option<Replay>);
 /// code 0, whether the seeds passed or not. `settings` is an error if the request could not be
 /// read.
 pub(super) fn run(test: Test, request: TestRequest, settings: Result<(), String>) -> ! {
-    exit_when_stdin_closes();
+    exit_when_stdin_closes(&request);
     let seeds = request.seeds.unwrap_or_else(|| Seeds::one(labrt::rand::entropy()));
     let events = request.result.as_deref().map(open_events);
     let (running, events) = (Mutex::new(None), Mutex::new(events));
@@ -127,10 +126,9 @@ impl SeedRunner {
         let TestRequest { simulation, only_last, .. } = request;
         let began = Instant::now();
         let mut left_behind = 0;
-        let level = ::log::max_level();
         for seed in self.seeds.iter() {
             let is_last = seed == self.seeds.last();
-            ::log::set_max_level(if is_last || !*only_last { level } else { LevelFilter::Off });
+            log::set_writing(is_last || !*only_last);
             let trace = if is_last { trace.take() } else { None };
             let trace = trace.map(|file| Box::new(BufWriter::new(file)) as Box<dyn Write + Send>);
             let schedule = schedule_of(simulation);

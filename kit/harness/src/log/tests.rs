@@ -1,7 +1,7 @@
 //! All lines have the same format, and `LOG` filters the topics.
 
 use super::*;
-use ::log::{Level, LevelFilter};
+use ::log::Level;
 use std::sync::Arc;
 
 /// A writer whose text the test can read while the log owns it.

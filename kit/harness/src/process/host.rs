@@ -68,6 +68,7 @@ pub(crate) fn run(
     let ended = world::run(world::Options { name: test, seed, time_limit }, body);
     match (ended, THIS_HOST.get()) {
         (Err(failure), Some(host)) => {
+            let failure = crate::panics::explained(&failure);
             host.fail(&context.cause_of(&failure), &first_line(&failure), &failure.to_string())
         }
         (Err(failure), None) => eprintln!("{failure}"),
@@ -151,10 +152,11 @@ impl Host {
 
     /// Sends the records that the filter accepts to the test's log.
     fn log(&self, filter: Option<LogFilter>) {
-        let Some(filter) = filter else { return };
-        ::log::set_max_level(filter.most_verbose());
-        // This fails if the solution has set its own logger.
-        let _ = ::log::set_boxed_logger(Box::new(ForwardedLog { test: self.test.clone(), filter }));
+        let level = filter.clone().unwrap_or_default().most_verbose();
+        let log =
+            filter.map(|filter| Box::new(ForwardedLog { test: self.test.clone(), filter }) as _);
+        // This fails only if the test's program has installed a logger before the test.
+        let _ = crate::log::install_logger(log, level);
     }
 }
 

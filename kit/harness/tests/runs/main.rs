@@ -7,6 +7,7 @@
 #![forbid(unsafe_code)]
 
 mod choices;
+mod debugging;
 mod epilogue;
 mod events;
 mod memory;

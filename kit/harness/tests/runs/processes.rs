@@ -199,7 +199,8 @@ fn no_process_outlives_whoever_started_it() {
         outcome(LIMITS, || spin_for_ever());
     }
     let mut command = Command::new(env::current_exe().unwrap());
-    TestRequest { role: Role::Child, ..TestRequest::default() }.apply_to(&mut command);
+    let result = Some(env::temp_dir().join("raftlab-never-written.json"));
+    TestRequest { role: Role::Child, result, ..TestRequest::default() }.apply_to(&mut command);
     let mut child = command
         .args(["--exact", &test_name(), "--nocapture"])
         .stdin(Stdio::piped())
@@ -212,4 +213,20 @@ fn no_process_outlives_whoever_started_it() {
     drop(child.stdin.take());
     assert_eq!(child.wait().unwrap().code(), Some(1));
     assert!(began.elapsed() < Duration::from_secs(5), "it took {:?}", began.elapsed());
+}
+
+/// The command line for a debugger names no result file.
+#[test]
+fn a_child_that_a_person_starts_needs_no_input() {
+    if TestRequest::from_environment().unwrap().role == Role::Child {
+        outcome(LIMITS, || {
+            thread::sleep(Duration::from_millis(100));
+            FIGURES
+        });
+        return;
+    }
+    let mut command = Command::new(env::current_exe().unwrap());
+    TestRequest { role: Role::Child, ..TestRequest::default() }.apply_to(&mut command);
+    let ended = command.args(["--exact", &test_name()]).stdin(Stdio::null()).output().unwrap();
+    assert!(ended.status.success(), "{ended:?}");
 }

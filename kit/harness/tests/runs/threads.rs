@@ -248,7 +248,7 @@ fn a_refused_thread_is_told_at_once_with_whose_threads_there_are() {
         thread::spawn(|| {});
     });
     assert!(what.contains(": cannot spawn a thread: Resource temporarily unavailable"), "{what}");
-    assert!(what.contains(" are alive: 500 of them are test/spawn@threads.rs:"), "{what}");
+    assert!(what.contains(" are alive: 500 of them are threads.rs:"), "{what}");
     assert!(report.contains("thread test panicked"), "{report}");
 }
 

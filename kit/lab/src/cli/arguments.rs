@@ -29,6 +29,8 @@ pub struct TestArguments {
     pub first: bool,
     /// Whether to keep the files of runs that passed.
     pub keep: bool,
+    /// Whether to show the lines that the solution prints.
+    pub shows_printed: bool,
     /// Whether the student's scenarios run with the parts that the selectors name.
     pub with_scenarios: bool,
     /// Whether to run the optimized build. By default, the amount of work decides.
@@ -73,7 +75,8 @@ fn parse_test_options(parsed: ParsedArgs) -> Result<TestArguments, UsageError> {
         check_determinism: parsed.get(options::CHECK)?.is_some(),
         runs: parsed.get(options::RUNS)?,
         choices: parsed.get(options::CHOICES)?,
-        keep: parsed.has(options::KEEP),
+        keep: parsed.has(options::KEEP) || parsed.has(options::NOCAPTURE),
+        shows_printed: parsed.has(options::NOCAPTURE),
         with_scenarios: parsed.has(options::SCENARIOS),
         ..arguments
     };

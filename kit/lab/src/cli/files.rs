@@ -4,11 +4,22 @@ use super::{Command, ParsedArgs, UsageError, options, usage_error};
 use std::path::PathBuf;
 use std::time::Duration;
 
+/// The run that a command shows. By default, this is the run that failed last.
+#[derive(Debug, Default, PartialEq)]
+pub struct ShownRun {
+    /// A file, a folder, or the name of a test.
+    pub name: Option<PathBuf>,
+    pub seed: Option<u64>,
+}
+
+pub fn shown_run(parsed: &ParsedArgs) -> Result<ShownRun, UsageError> {
+    Ok(ShownRun { name: parsed.file()?, seed: parsed.get(options::SHOWN_SEED)? })
+}
+
 /// The log to print, and the part of it to show.
 #[derive(Debug, Default, PartialEq)]
 pub struct LogArguments {
-    /// The log to print. By default, this is the log of the run that failed last.
-    pub file: Option<PathBuf>,
+    pub run: ShownRun,
     /// The servers to show, as the user names them: `0`, `S0`, `100.1`, `100`. `None` means all.
     pub servers: Option<Vec<String>>,
     /// The topics to show. An empty list means the default topics.
@@ -20,7 +31,7 @@ pub struct LogArguments {
 
 pub fn log(parsed: &ParsedArgs) -> Result<Command, UsageError> {
     let arguments = LogArguments {
-        file: parsed.file()?,
+        run: shown_run(parsed)?,
         servers: parsed.get(options::SERVERS)?,
         topics: parsed.get(options::TOPICS)?.unwrap_or_default(),
         from: parsed.get(options::FROM)?,
@@ -30,7 +41,7 @@ pub fn log(parsed: &ParsedArgs) -> Result<Command, UsageError> {
     if arguments.servers.as_ref().is_some_and(Vec::is_empty) {
         return usage_error("SERVERS (--servers) is empty: list servers, as in 0,2");
     }
-    if arguments.follow && arguments.file.is_some() {
+    if arguments.follow && arguments.run != ShownRun::default() {
         return usage_error("FOLLOW (--follow) takes no FILE: it follows the tests as they run");
     }
     Ok(Command::Log(arguments))

@@ -37,9 +37,9 @@ pub fn line(mut make: Make) -> Result<Vec<OsString>, String> {
         "events" if make.is_given("AS") => {
             forward_options(make.add([command]), &[Events]).paths("FILE")
         }
-        "picture" if make.is_given("TEST") => make.add([command]).add_words("TEST"),
-        "events" | "linear" | "picture" => make.add([command]).paths("FILE"),
-        "log" => forward_options(make.add([command]), &[Log]).paths("FILE"),
+        "events" | "linear" => make.add([command]).paths("FILE"),
+        "picture" => add_shown_run(make.add([command])),
+        "log" => add_shown_run(forward_options(make.add([command]), &[Log])),
         "cluster" => make.add([command]).flags("FRESH").options("SPARE"),
         "chaos" => {
             let time = make.value("FOR").unwrap_or("1m".as_ref()).to_owned();
@@ -62,6 +62,15 @@ fn forward_options<'m>(make: &'m mut Make, commands: &[Subcommand]) -> &'m mut M
         };
     }
     make
+}
+
+/// Adds the run to show. `TEST` and `SEED` count only on make's command line, because in the
+/// environment they are meant for running tests.
+fn add_shown_run(make: &mut Make) -> &mut Make {
+    if make.is_given("SEED") {
+        make.options("SEED");
+    }
+    if make.is_given("TEST") { make.add_words("TEST") } else { make.paths("FILE") }
 }
 
 fn add_simulation_options(make: &mut Make) -> &mut Make {
@@ -108,6 +117,7 @@ mod tests {
             ("hunt-2C N=9 SEED=4 SHARD=1/2", "hunt --runs=9 --seed=4 --shard=1/2 2C"),
             ("keep NAME=late", "keep late"),
             ("picture TEST=late", "picture late"),
+            ("log TEST=a SEED=4 FROM=1", "log --from=1 --seed=4 a"),
             (
                 "sim TEST=a SEED=4 CHECK=determinism",
                 "test --mode=sim --seed=4 --check=determinism --scenarios a",

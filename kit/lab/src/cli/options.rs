@@ -3,7 +3,7 @@
 
 use super::ExportFormat;
 use crate::run::share::RunShare;
-use Subcommand::{Events, Hint, Hunt, Log, Merge, Stress, Test, Watch};
+use Subcommand::{Events, Hint, Hunt, Log, Merge, Picture, Stress, Test, Watch};
 use course::{Mode, SETTINGS};
 use std::ffi::OsStr;
 use std::num::NonZeroU32;
@@ -22,6 +22,7 @@ pub enum Subcommand {
     Hint,
     Events,
     Log,
+    Picture,
 }
 
 /// How an option is written, and which commands accept it.
@@ -70,6 +71,8 @@ options! {
     CHOICES:     PathBuf     = parse_path,     "choices",    "CHOICES",   [Test];
     OPTIMIZED:   bool        = parse_boolean,  "optimized",  "OPTIMIZED", [Test, Stress, Hunt];
     KEEP:        ()          = |_| Ok(()),     "keep",       "KEEP",      [Test];
+    NOCAPTURE:   ()          = |_| Ok(()),     "nocapture",  "",          [Test];
+    SHOWN_SEED:  u64         = parse_seed,     "seed",       "",          [Log, Picture];
     FIRST:       ()          = |_| Ok(()),     "first",      "FIRST",     [Test, Stress];
     SCENARIOS:   ()          = |_| Ok(()),     "scenarios",  "",          [Test];
     FOR:         Duration    = parse_duration, "for",        "FOR",       [Stress, Hunt];

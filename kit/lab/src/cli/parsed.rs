@@ -1,11 +1,13 @@
 //! Divides the words after a command into options with their values, and other words.
 
 use super::UsageError;
-use super::options::{ALL, OptionSyntax, SHORT_NAMES, Subcommand, TypedOption};
+use super::options::{ALL, NOCAPTURE, OptionSyntax, SHORT_NAMES, Subcommand, TypedOption};
 use lexopt::prelude::{Long, Short, Value};
 use std::collections::BTreeMap;
 use std::ffi::{OsStr, OsString};
 use std::path::PathBuf;
+
+const NOCAPTURE_WORDS: [&str; 3] = ["--nocapture", "--no-capture", "--show-output"];
 
 #[derive(Debug, Default)]
 pub struct ParsedArgs {
@@ -24,6 +26,9 @@ impl ParsedArgs {
         let is_allowed = |it: &&OptionSyntax| command.is_some_and(|of| it.commands.contains(&of));
         while let Some(argument) = parser.next()? {
             let name = match &argument {
+                // `cargo test` takes these after `--`, so people type them there.
+                Value(word) if NOCAPTURE_WORDS.iter().any(|it| word == it) => NOCAPTURE.syntax.name,
+                Long("no-capture" | "show-output") => NOCAPTURE.syntax.name,
                 Value(word) => {
                     parsed.words.push(word.clone());
                     continue;

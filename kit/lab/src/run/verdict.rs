@@ -50,7 +50,7 @@ impl ProcessEvidence<'_> {
         };
         let reported = reported.and_then(Result::ok).unwrap_or_default();
         let cause = cause_of(verdict, &what, &reported, self.output);
-        let Run { seed, lateness, notes, simulated, failed_at, .. } = reported;
+        let Run { seed, lateness, notes, simulated, failed_at, printed_lines, .. } = reported;
         let ended = Run {
             verdict,
             wall: self.ended.wall,
@@ -58,6 +58,7 @@ impl ProcessEvidence<'_> {
             lateness,
             notes,
             simulated,
+            printed_lines,
             ..Run::default()
         };
         if verdict == RunVerdict::Pass {

@@ -108,7 +108,9 @@ impl<T> Receiver<T> {
 
     /// Receives until all senders are gone and no message is left.
     #[must_use]
+    #[track_caller]
     pub fn iter(&self) -> Iter<'_, T> {
+        crate::source::note_iterator();
         Iter { receiver: self }
     }
 
@@ -255,7 +257,9 @@ impl<T> FusedIterator for IntoIter<T> {}
 impl<T> IntoIterator for Receiver<T> {
     type Item = T;
     type IntoIter = IntoIter<T>;
+    #[track_caller]
     fn into_iter(self) -> IntoIter<T> {
+        crate::source::note_iterator();
         IntoIter { receiver: self }
     }
 }
@@ -263,6 +267,7 @@ impl<T> IntoIterator for Receiver<T> {
 impl<'a, T> IntoIterator for &'a Receiver<T> {
     type Item = T;
     type IntoIter = Iter<'a, T>;
+    #[track_caller]
     fn into_iter(self) -> Iter<'a, T> {
         self.iter()
     }

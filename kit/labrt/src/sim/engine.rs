@@ -32,6 +32,7 @@ use super::schedule::Operation;
 use super::trace::{ObjectNumber, Op};
 use super::world_rules::WorldRules;
 use crate::limits::{MAX_COROUTINES, MAX_OS_THREADS};
+use crate::output::is_unobserved;
 use crate::runtime::is_running_in;
 use crate::spin_lock::SpinLock;
 use crate::thread_info::{ThreadInfo, ThreadNumber};
@@ -248,7 +249,7 @@ impl Engine {
 
     /// Reads the clock, which takes some time and is a scheduling point.
     pub(crate) fn read_clock(&self, site: Site) -> Duration {
-        if !self.is_ending() && !self.charge_clock_cost(self.state(), site) {
+        if !self.is_ending() && !is_unobserved() && !self.charge_clock_cost(self.state(), site) {
             self.stop_at_world_end();
         }
         self.scheduling_point(Op::Clock, 0, site);

@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use parking_lot::lock_api::{self, GuardNoSend};
 
+use crate::output::is_unobserved;
 use crate::runtime::{Sim, WorldBinding};
 use crate::sim::engine::{WaitKey, WakeReason};
 use crate::sim::trace::Op;
@@ -163,7 +164,9 @@ impl RawMutex {
     #[track_caller]
     fn poll(&self, op: Op, site: Site) -> Option<Sim> {
         let sim = self.binding.enter_with_point(op, site)?;
-        self.was_ever_polled.store(true, Ordering::Relaxed);
+        if !is_unobserved() {
+            self.was_ever_polled.store(true, Ordering::Relaxed);
+        }
         Some(sim)
     }
 
@@ -236,6 +239,10 @@ impl RawMutex {
     /// whether there was one.
     #[inline]
     fn on_release(&self, sim: Sim) -> bool {
+        // No other thread has run since this one found the lock free.
+        if !self.is_internal && is_unobserved() {
+            return false;
+        }
         // If another thread takes the lock first, the woken thread waits again.
         let woken = self.wake_waiter(sim);
         if self.is_internal {

@@ -29,8 +29,8 @@ impl Name {
         Name { root: "unnamed".into(), ..Name::default() }
     }
 
-    /// The name of a thread that this one spawns, such as `ticker/spawn@election.rs:41`. The names
-    /// of its descendants have only one such suffix, too.
+    /// The name of a thread that this one spawns, which is the line that spawns it:
+    /// `election.rs:41`.
     pub(super) fn of_child(&self, site: Site) -> Name {
         Name { root: self.root.clone(), spawn_site: Some(site), ..Name::default() }
     }
@@ -47,9 +47,8 @@ impl Name {
 /// Allocates nothing, because a signal handler prints names.
 impl fmt::Display for Name {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.root)?;
-        let Some(site) = self.spawn_site else { return Ok(()) };
+        let Some(site) = self.spawn_site else { return f.write_str(&self.root) };
         let file = site.file().rsplit(['/', '\\']).next().unwrap_or_default();
-        write!(f, "/spawn@{file}:{}", site.line())
+        write!(f, "{file}:{}", site.line())
     }
 }

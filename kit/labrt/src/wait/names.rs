@@ -87,7 +87,7 @@ mod tests {
     fn a_role_is_a_name_without_the_server_it_is_about() {
         for (name, expected) in [
             ("replicator S1", "replicator"),
-            ("replicator S12/spawn@raft.rs:78", "replicator/spawn@raft.rs:78"),
+            ("replicator S12 (retry)", "replicator (retry)"),
             ("the Sender", "the Sender"),
             ("thread S1b", "thread S1b"),
             ("ticker", "ticker"),

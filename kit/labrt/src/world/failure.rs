@@ -44,8 +44,8 @@ pub struct Failure {
     /// reason why something did not happen in time. Empty if the message says everything, as for a
     /// panic.
     pub threads: String,
-    /// The backtrace of a panic, if `RUST_BACKTRACE` asks for it and the test has not run out of
-    /// threads or memory.
+    /// The backtrace of a panic, if `RUST_BACKTRACE` asks for it or the panic is in a library.
+    /// `None` if the test has run out of threads or memory.
     pub backtrace: Option<String>,
 }
 

@@ -2,15 +2,18 @@
 //! world that goes on after panics it is an ordinary panic.
 
 use std::any::Any;
+use std::backtrace::{Backtrace, BacktraceStatus};
 use std::io::{self, Write};
 use std::panic::PanicHookInfo;
 use std::sync::atomic::Ordering;
 use std::sync::{Arc, Once};
 
 use super::{FailureKind, World};
+use crate::memory_reserve;
 use crate::runtime::current_sim;
 use crate::sim::engine::WorldEndedPanic;
 use crate::sim::guard::bypass;
+use crate::source::{Owner, from_workspace_root, owner_of};
 use crate::thread_info::ThreadInfo;
 use crate::wait::file_line;
 
@@ -120,6 +123,18 @@ pub(crate) fn report_panic(payload: &(dyn Any + Send)) {
         Some(noted) => world.fail(*noted),
         None => world.fail_here(FailureKind::Panic, message, None),
     }
+}
+
+/// The backtrace of a panic at `place`. If that line is not the user's, only a backtrace shows the
+/// user's line, so it is captured even without `RUST_BACKTRACE`.
+pub(super) fn backtrace(place: Option<&str>) -> Option<String> {
+    if memory_reserve::is_released() {
+        return None;
+    }
+    let file = place.and_then(|place| place.rsplit_once(':')).map(|(file, _)| file);
+    let is_foreign = file.is_some_and(|file| owner_of(&from_workspace_root(file)) != Owner::User);
+    let backtrace = if is_foreign { Backtrace::force_capture() } else { Backtrace::capture() };
+    (backtrace.status() == BacktraceStatus::Captured).then(|| backtrace.to_string())
 }
 
 fn panic_message(payload: &dyn Any) -> String {

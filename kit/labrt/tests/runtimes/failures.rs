@@ -207,7 +207,7 @@ fn who_waits_for_itself_or_for_one_that_waits_for_it_is_found_at_once() {
         (writes_what_it_reads, 0, &[twice], &[reads]),
         (reads_twice, 50, &["deadlock: test and S0/writer", locks], &[writes, reads]),
         (joins_who_wants_its_lock, 0, &["deadlock: ", "test", "worker", others], &[took]),
-        (lends_the_lock_that_it_holds, 0, &["test ", "test/spawn@failures.rs:", others], &[took]),
+        (lends_the_lock_that_it_holds, 0, &["test ", "failures.rs:", others], &[took]),
     ];
     for (story, after, first, rest) in stories {
         let failures = failures(FailureKind::Deadlock, story);

@@ -107,7 +107,7 @@ fn a_report_tells_what_each_thread_waits_for() {
         ("S0/writer ", "waits for the RwLock<i32> that test reads, no deadline, in kit/", "1.250"),
         ("S0/select ", "selects among 2 channels, no deadline, in kit/labrt/tests/", "1.200"),
         ("S0/joiner ", "waits for the threads of a scope to end, in kit/labrt/tests/", "1.150"),
-        ("S0/joiner/spawn@reports.rs:", "is parked, no deadline, in ", "1.150"),
+        ("S0/reports.rs:", "is parked, no deadline, in ", "1.150"),
         ("test ", "waits for S0/joiner to end, in kit/labrt/tests/", "1.150"),
     ] {
         let start = format!("  {name}");
@@ -282,7 +282,7 @@ fn threads_without_a_name_are_a_servers_and_the_tests_own_are_not() {
     }) {
         assert_eq!(failure.threads.lines().count(), 1, "{failure}");
         let line = failure.threads.trim_start();
-        assert!(line.starts_with("S0 to S2/test/spawn@reports.rs:"), "{failure}");
+        assert!(line.starts_with("S0 to S2/reports.rs:"), "{failure}");
     }
 }
 

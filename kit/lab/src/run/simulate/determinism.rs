@@ -18,7 +18,7 @@ const NONDETERMINISM_SUSPECTS: &str =
     "  suspects a static that carries state from one seed to the next
            a library's clock, random numbers or hash maps, which do not depend on the seed
            an address that is printed, compared or hashed
-           a lock taken in the arguments of a log line (only the second run logged everything)
+           a lock that the Display or Debug of a debug! line waits for (only one run logged)
 ";
 
 /// The explanation if two runs of a seed differ after other seeds, but not without them.

@@ -18,6 +18,7 @@ use std::time::Duration;
 
 use super::state::{EngineState, Task};
 use super::{Engine, TaskId, nanos};
+use crate::output::is_unobserved;
 use crate::sim::lateness::{LateOccasion, RELOCK_WINDOW_NANOS};
 use crate::sim::stalls::Stall;
 use crate::sim::trace::Op;
@@ -135,8 +136,8 @@ impl Engine {
 
     /// Stops the running thread for a while if it is late now. Returns true if the world is ending.
     fn maybe_delay(&self, occasion: LateOccasion) -> bool {
-        if self.is_ending() {
-            return true;
+        if self.is_ending() || is_unobserved() {
+            return self.is_ending();
         }
         let mut state = self.state();
         let (me, now) = (state.running, state.now);

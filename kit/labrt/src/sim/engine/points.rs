@@ -5,6 +5,7 @@ use std::thread::panicking;
 
 use super::state::{EngineState, WorldFault};
 use super::{Engine, STEPS_PER_TIME_CHARGE, StateBorrow, WaitKey};
+use crate::output::is_unobserved;
 use crate::sim::guard::{has_pending_misuse, take_misuse};
 use crate::sim::schedule::Operation;
 use crate::sim::trace::{HARNESS_OBJECT, ObjectNumber, Op};
@@ -78,6 +79,9 @@ impl Engine {
     /// is ending.
     #[inline(never)]
     fn pass_scheduling_point(&self, operation: Operation, site: Site) -> bool {
+        if is_unobserved() {
+            return self.is_ending();
+        }
         let Some(mut state) = self.begin_scheduling_point(operation, site) else { return true };
         if state.runnable.is_empty() {
             state.scheduler.reset_starvation_count();

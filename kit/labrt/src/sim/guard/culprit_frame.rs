@@ -110,7 +110,8 @@ impl Frame<'_> {
         let text = file.to_string_lossy();
         let (_, below) = text.split_once("/registry/src/")?;
         let (name, _version) = below.split('/').nth(1)?.rsplit_once('-')?;
-        Some(name.to_owned())
+        // `log` only passes a line on to a logger, which is the library to name.
+        (name != "log").then(|| name.to_owned())
     }
 
     /// Is this the first frame of a coroutine?
@@ -149,6 +150,10 @@ mod tests {
         let lock_api = format!("{registry}/lock_api-0.4.14/src/mutex.rs");
         let parking_lot = [("lock_api::Mutex::lock", &*lock_api)];
         assert_eq!(advice(&rayon, here), "avoid rayon: it uses the real std");
+        let logger = format!("{registry}/simplelog-0.12.2/src/logging.rs");
+        let log = format!("{registry}/log-0.4.28/src/__private_api.rs");
+        let logging = [("simplelog::write_time", &*logger), ("log::log", &*log)];
+        assert_eq!(advice(&logging, here), "avoid simplelog: it uses the real std");
         for (frames, file, line) in [
             (&[][..], here, "std.workspace = true"),
             (&[], elsewhere, "std = { package = \"plain-std\", ... }"),

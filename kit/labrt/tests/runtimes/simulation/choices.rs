@@ -46,7 +46,7 @@ pub(super) fn program(beside: Beside) -> Vec<usize> {
                     let (me, elapsed) = (thread::current(), world::elapsed());
                     let report = world::threads_report();
                     let text = format!("{elapsed:?} {} {:?} {report}", me.name(), me.server());
-                    assert!(text.contains("spawn@choices.rs"));
+                    assert!(text.contains("choices.rs"));
                 }
                 let mut list = shared.0.lock();
                 list.push(me);
@@ -187,7 +187,7 @@ fn who_cannot_follow_says_where_and_goes_on_by_its_own_policy() {
         let followed = edited.followed.expect("the run was given choices to follow");
         let Some((at, why)) = followed.departure else { continue };
         assert!(at > Duration::ZERO && followed.choices > 10 && followed.choices < followed.of);
-        assert!(why.contains("S0/test/spawn@choices.rs:") || why.contains("test"), "{why}");
+        assert!(why.contains("S0/choices.rs:") || why.contains("test"), "{why}");
         departed += 1;
     }
     assert!(departed > 15, "{departed}");

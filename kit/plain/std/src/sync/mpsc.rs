@@ -137,7 +137,9 @@ impl<T> Receiver<T> {
 
     /// Receives until all senders are gone and no message is left.
     #[must_use]
+    #[track_caller]
     pub fn iter(&self) -> Iter<'_, T> {
+        labrt::source::note_iterator();
         Iter { receiver: self }
     }
 
@@ -199,6 +201,7 @@ impl<T> Iterator for IntoIter<T> {
 impl<'a, T> IntoIterator for &'a Receiver<T> {
     type Item = T;
     type IntoIter = Iter<'a, T>;
+    #[track_caller]
     fn into_iter(self) -> Iter<'a, T> {
         self.iter()
     }
@@ -207,7 +210,9 @@ impl<'a, T> IntoIterator for &'a Receiver<T> {
 impl<T> IntoIterator for Receiver<T> {
     type Item = T;
     type IntoIter = IntoIter<T>;
+    #[track_caller]
     fn into_iter(self) -> IntoIter<T> {
+        labrt::source::note_iterator();
         IntoIter { receiver: self }
     }
 }

@@ -1,0 +1,54 @@
+//! The term that each server showed last, for its log lines. It comes from the events, because
+//! asking the server would run the student's code. So it lags behind until the server sends a
+//! message, replies, or answers the test.
+
+use crate::failing::lock;
+use crate::run_context::RunContext;
+use std::sync::{Arc, Mutex};
+use trace::file::Header;
+use trace::{Event, EventKind, Fact, Incarnation, Reaction, Stream, Watcher};
+
+/// The terms of the servers of a cluster. Clones share them.
+#[derive(Clone)]
+pub(crate) struct ShownTerms {
+    header: Arc<Header>,
+    /// For each server, the latest incarnation that has shown a term, and its highest term.
+    shown: Arc<Mutex<Vec<Option<(u64, u64)>>>>,
+}
+
+/// Makes the log lines of the current run show the terms in this stream.
+pub(crate) fn watch_terms(stream: &Stream, header: &Header) {
+    let shown = Arc::new(Mutex::new(vec![None; header.servers]));
+    let terms = ShownTerms { header: Arc::new(header.clone()), shown };
+    *lock(&RunContext::current().terms) = Some(terms.clone());
+    stream.watch(terms);
+}
+
+/// The term that the server with this name showed last, if it has shown one.
+pub(super) fn term_of(server: &str) -> Option<u64> {
+    let terms = lock(&RunContext::current().terms).clone()?;
+    let shown = *lock(&terms.shown).get(terms.header.server_called(server)?)?;
+    shown.map(|(_, term)| term)
+}
+
+impl Watcher for ShownTerms {
+    fn see(&mut self, event: &Event) -> Option<Reaction> {
+        let (Incarnation { server, number }, term) = shown_by(&event.what)?;
+        let mut shown = lock(&self.shown);
+        let shown = shown.get_mut(server)?;
+        *shown = (*shown).max(Some((number, term)));
+        None
+    }
+}
+
+fn shown_by(event: &EventKind) -> Option<(Incarnation, u64)> {
+    let term = |fact: &Option<Fact>| fact.as_ref().filter(|it| **it != Fact::Other).map(Fact::term);
+    match event {
+        EventKind::Sent { call } => call.sender().zip(term(&call.fact)),
+        EventKind::Answered { by, fact, .. } => Some((*by, term(fact)?)),
+        EventKind::Said { server, term, .. } | EventKind::Took { server, term, .. } => {
+            Some((*server, *term))
+        }
+        _ => None,
+    }
+}

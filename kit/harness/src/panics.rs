@@ -1,0 +1,71 @@
+//! Describes a panic by the student's lines: the line that caused it, and that line's callers.
+//! The panic itself may be in std, in a library or in the kit.
+
+use crate::log::{OWN_LOGGER_ADVICE, is_about_own_logger};
+use crate::students_code::{students_frame, students_place};
+use course::{Cause, CauseKind};
+use labrt::world::{Failure, FailureKind};
+use std::env;
+
+/// A report shows at most this many of the student's frames.
+const MAX_FRAMES: usize = 4;
+
+/// Returns the failure with the student's line as its place, and the student's frames below its
+/// message. They replace the backtrace, unless `RUST_BACKTRACE` is `full`. Other failures than
+/// panics are returned unchanged.
+pub(crate) fn explained(failure: &Failure) -> Failure {
+    let mut failure = failure.clone();
+    if failure.kind != FailureKind::Panic {
+        return failure;
+    }
+    if is_about_own_logger(&failure.message) {
+        OWN_LOGGER_ADVICE.clone_into(&mut failure.message);
+    }
+    let frames = students_frames(failure.backtrace.as_deref().unwrap_or_default());
+    let Some((innermost, _)) = frames.first() else { return failure };
+    if failure.place.as_deref().and_then(students_place).is_none() {
+        failure.place = Some(innermost.clone());
+    }
+    let cause = Cause::of_panic(failure.place.as_deref(), &failure.message);
+    if frames.len() > 1 && cause.kind != CauseKind::OpenTask {
+        for (number, (place, function)) in frames.iter().take(MAX_FRAMES).enumerate() {
+            let word = if number == 0 { "at" } else { "from" };
+            failure.message += &format!("\n{word:<4} {place}  {function}");
+        }
+    }
+    failure.backtrace.take_if(|_| env::var_os("RUST_BACKTRACE").is_none_or(|it| it != "full"));
+    failure
+}
+
+/// The places and functions of the student's frames, the innermost first. A line appears once, even
+/// if a closure and its caller share it.
+fn students_frames(backtrace: &str) -> Vec<(String, &str)> {
+    let pairs = backtrace.lines().zip(backtrace.lines().skip(1));
+    let frames = pairs.filter_map(|(name, at)| Some((students_frame(at)?, function_name(name))));
+    let mut frames: Vec<_> = frames.collect();
+    frames.dedup_by(|outer, inner| outer.0 == inner.0);
+    frames
+}
+
+/// The name of a frame's function, without its path: `get` for `12: raft::Log::get::{{closure}}`.
+fn function_name(line: &str) -> &str {
+    let path = line.split_once(": ").map_or(line, |(_, path)| path).trim();
+    let is_name = |part: &&str| part.chars().all(|it| it.is_alphanumeric() || it == '_');
+    path.rsplit("::").find(is_name).unwrap_or_default()
+}
+
+#[test]
+fn only_the_students_frames_remain() {
+    let backtrace = "   3: core::option::unwrap_failed
+             at /rustc/1f/library/core/src/option.rs:31:9
+   4: raft::log::Log::get::{{closure}}
+             at raft/src/log.rs:7:3
+   5: raft::log::Log::get
+             at raft/src/log.rs:7:1
+   6: <raft::Raft as core::fmt::Display>::fmt
+             at raft/src/lib.rs:88:5
+   7: labrpc::dispatch
+             at labrpc/src/server.rs:4:5";
+    let expected = [("raft/src/log.rs:7".into(), "get"), ("raft/src/lib.rs:88".into(), "fmt")];
+    assert_eq!(students_frames(backtrace), expected);
+}
