@@ -33,7 +33,7 @@ pub fn handout(course: &Course, arguments: &Arguments) -> Result<String, Problem
     };
     let directory = &arguments.paths[0];
     refuse_if_taken(directory).map_err(Problem::Usage)?;
-    let tree = tree(&root(), &through)?;
+    let mut tree = tree(&root(), &through)?;
     // Lines of open solutions may come from a stray file, such as an editor's copy.
     if let Some(first) = SolutionLines::read(&through)?.leaks_in(&tree, through.open()).first() {
         let advice = "delete it, or cover it with a TASK or FROM mark";
@@ -41,6 +41,7 @@ pub fn handout(course: &Course, arguments: &Arguments) -> Result<String, Problem
             "the handout would contain a line of a solution: {first}; {advice}"
         )));
     }
+    restrictions::record_originals(&mut tree);
     build(directory, &tree, arguments.git)?;
     Ok(format!("{}: {through}, {} files", directory.display(), tree.len()))
 }

@@ -59,6 +59,7 @@ fn describe(problem: &Problem) -> (&'static str, String) {
             let mib = MAX_SOURCE_BYTES >> 20;
             ("size", format!("the sources exceed {MAX_SOURCE_FILES} files or {mib} MiB"))
         }
+        Problem::Changed => ("changed", "grading uses the original of this file".into()),
         Problem::BuildScript => ("build-script", "grading does not run build scripts".into()),
     }
 }

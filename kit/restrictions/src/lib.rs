@@ -10,6 +10,7 @@
 
 mod files;
 mod names;
+mod originals;
 mod scan;
 mod solution;
 mod statics;
@@ -17,6 +18,7 @@ mod tokens;
 
 pub use files::{MAX_SOURCE_BYTES, MAX_SOURCE_FILES, is_source};
 pub use names::{RESTRICTED, Restricted};
+pub use originals::record_originals;
 pub use solution::check;
 pub use statics::statics;
 pub use tokens::{Unreadable, tokens};
@@ -53,11 +55,13 @@ pub enum Problem {
     /// The sources exceed [`MAX_SOURCE_FILES`] or [`MAX_SOURCE_BYTES`].
     TooLarge,
     BuildScript,
+    /// A file of the kit or the tests differs from the handout's.
+    Changed,
 }
 
 impl Problem {
     /// Whether grading refuses the code. Otherwise, it ignores a change, which may do no harm.
     pub fn is_refused(&self) -> bool {
-        !matches!(self, Problem::UnusedCrate(_) | Problem::BuildScript)
+        !matches!(self, Problem::UnusedCrate(_) | Problem::BuildScript | Problem::Changed)
     }
 }

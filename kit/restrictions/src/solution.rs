@@ -2,6 +2,7 @@
 
 use crate::files::{check_files, is_source};
 use crate::names::hidden_paths;
+use crate::originals::changed_originals;
 use crate::scan::{Included, Scanned, scan};
 use crate::{Finding, Problem, Unreadable, statics, tokens};
 use course::{STUDENT_CRATES, added_dependencies};
@@ -13,6 +14,7 @@ use std::path::{Path, PathBuf};
 /// that is not valid Rust is skipped, because the compiler reports it.
 pub fn check(root: &Path) -> Vec<Finding> {
     let mut findings = check_files(root);
+    findings.extend(changed_originals(root));
     let crates = STUDENT_CRATES.map(|name| (name, scan_library(root, name, &mut findings)));
     let files = || crates.iter().flat_map(|(_, files)| files);
     let own: BTreeSet<String> = files().flat_map(|(_, it)| it.declared.iter().cloned()).collect();
