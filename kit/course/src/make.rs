@@ -3,7 +3,8 @@
 //! of all settings are in the environment.
 
 use crate::TestRequest;
-use std::collections::BTreeMap;
+use std::cell::RefCell;
+use std::collections::{BTreeMap, BTreeSet};
 use std::env;
 use std::ffi::{OsStr, OsString};
 use std::os::unix::ffi::OsStrExt;
@@ -29,6 +30,8 @@ pub struct Make {
     /// The names of the settings on make's command line.
     command_line_settings: Vec<String>,
     variables: BTreeMap<OsString, OsString>,
+    /// The names of the settings whose values have been read.
+    read: RefCell<BTreeSet<String>>,
     line: Vec<OsString>,
 }
 
@@ -48,7 +51,8 @@ impl Make {
     pub fn new(words: &[OsString], variables: BTreeMap<OsString, OsString>) -> Make {
         let mut words = words.iter().map(|word| word.to_string_lossy().into_owned());
         let target = words.next().unwrap_or_default();
-        Make { target, command_line_settings: words.collect(), variables, line: Vec::new() }
+        let (command_line_settings, read) = (words.collect(), RefCell::default());
+        Make { target, command_line_settings, variables, read, line: Vec::new() }
     }
 
     /// Removes all settings from the environment of a command, so that they do not change how it
@@ -73,6 +77,7 @@ impl Make {
     /// The value of a setting. An empty setting counts as not set.
     pub fn value(&self, name: &str) -> Option<&OsStr> {
         debug_assert!(Make::settings().any(|known| known == name), "{name} is not listed");
+        self.read.borrow_mut().insert(name.to_owned());
         let value = self.variables.get(OsStr::new(name));
         value.map(OsString::as_os_str).filter(|value| !value.as_bytes().trim_ascii().is_empty())
     }
@@ -131,6 +136,14 @@ impl Make {
             Some(paths) => self.add(paths),
             None => self.path(name),
         }
+    }
+
+    /// Returns the settings on make's command line that have a value, but that the command line has
+    /// not been made of. Settings that programs read from the environment are not among them.
+    pub fn unused_settings(&self) -> Vec<&'static str> {
+        let is_unused = |name: &&str| self.is_given(name) && !self.read.borrow().contains(*name);
+        let unused = FORWARDED_SETTINGS.split(' ').filter(is_unused);
+        unused.filter(|name| self.value(name).is_some()).collect()
     }
 
     /// Takes the command line.

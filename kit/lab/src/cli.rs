@@ -64,6 +64,22 @@ impl Command {
             _ => &[],
         }
     }
+
+    /// All words that name a part, a lab or a test.
+    pub fn names_mut(&mut self) -> Vec<&mut String> {
+        match self {
+            Command::Test(tests)
+            | Command::Replay(tests)
+            | Command::Shrink(tests)
+            | Command::Stress(StressArguments { tests, .. })
+            | Command::Hunt(StressArguments { tests, .. }) => {
+                tests.part.iter_mut().chain(&mut tests.selectors).collect()
+            }
+            Command::Watch(words, part) => part.iter_mut().chain(words).collect(),
+            Command::Tasks(words) | Command::Hint(words, _) => words.iter_mut().collect(),
+            _ => Vec::new(),
+        }
+    }
 }
 
 /// Says in a sentence what is wrong with the command line.

@@ -40,6 +40,7 @@ mod log;
 mod log_topics;
 mod merge;
 mod next;
+mod other_names;
 mod other_programs;
 mod picture;
 mod printed;
@@ -84,13 +85,14 @@ fn main() -> ExitCode {
 fn run_command_line() -> Result<Exit, CommandError> {
     let command = cli::parse(cli::words()?);
     let help = "`make help` or `cargo lab help` lists the commands and options";
-    let command = command.map_err(|wrong| format!("{wrong}\n{help}"))?;
+    let mut command = command.map_err(|wrong| format!("{wrong}\n{help}"))?;
     let mut course = Course::try_load().map_err(CommandError::kit_fault)?;
     let invalid = scenario_files::add_to(&mut course, course::root());
     // A file with the name of a graded test must not keep that test from running.
     let mut unknown = command.selectors().to_vec();
     unknown.retain(|word| course.test(word).is_none() && course.parts_named(word).is_empty());
     scenario_files::refuse_named(&invalid, &unknown)?;
+    other_names::translate(&course, command.names_mut())?;
     let text = match command {
         Command::Help => cli::overview(),
         Command::HelpPage(command) => cli::page(command),

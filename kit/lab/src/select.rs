@@ -71,6 +71,11 @@ pub fn runnable_in_processes(tests: Vec<SelectedTest>) -> Result<Vec<SelectedTes
     Ok(ours)
 }
 
+/// Whether a word selects any test.
+pub fn is_known(course: &Course, word: &str) -> bool {
+    !tests_named_by(course, word).is_empty()
+}
+
 fn names(course: &Course) -> impl Iterator<Item = &str> {
     course.tests().map(|(_, test)| test.name.as_str())
 }

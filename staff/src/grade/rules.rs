@@ -91,8 +91,9 @@ impl GradingRules {
     }
 
     /// Refuses rules that do not fit the course, or that are impossible.
-    pub fn validated(self, course: &Course) -> Result<GradingRules, String> {
-        for name in &self.parts {
+    pub fn validated(mut self, course: &Course) -> Result<GradingRules, String> {
+        for name in &mut self.parts {
+            *name = course::our_part(name).unwrap_or(name).to_owned();
             if course.parts_named(name).is_empty() {
                 let known = course.part_names().join(" ");
                 return Err(format!("there is no part {name:?}; the parts are {known}"));

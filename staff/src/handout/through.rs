@@ -21,6 +21,7 @@ impl Through {
     /// Fills in all parts up to `word`. The error says what is wrong with the word.
     pub fn part(course: &Course, word: &str) -> Result<Through, String> {
         let nothing = Through::nothing(course);
+        let word = course::our_part(word).unwrap_or(word);
         let named = nothing.parts.iter().find(|part| part.eq_ignore_ascii_case(word));
         let position = nothing.position(named.map_or(word, String::as_str))?;
         Ok(Through { filled: position + 1, ..nothing })

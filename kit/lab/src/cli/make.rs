@@ -48,6 +48,15 @@ pub fn line(mut make: Make) -> Result<Vec<OsString>, String> {
         }
         _ => make.add([&target]),
     };
+    for name in make.unused_settings() {
+        let advice = match (command, name) {
+            ("sim" | "beyond", "N") => "use SEEDS",
+            ("test", "N") => "use RUNS, or SEEDS to simulate",
+            ("test" | "sim" | "beyond", "FOR") => "use make stress",
+            _ => "`make help` lists the settings of each command",
+        };
+        eprintln!("NOTICE: make {command} ignores {name}; {advice}");
+    }
     Ok(make.line())
 }
 
