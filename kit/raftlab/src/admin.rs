@@ -15,6 +15,7 @@ pub struct Status {
     /// Whether the operator has disconnected the server from the others.
     pub cut: bool,
     /// The members as this server knows them. Empty if it has not joined, or without part 5A.
+    #[serde(with = "numbers")]
     pub members: BTreeSet<ServerId>,
 }
 
@@ -30,10 +31,27 @@ pub(crate) enum Admin {
     /// keeps running.
     Cut(bool),
     /// Asks the leader to change the members to these.
-    ChangeMembers(BTreeSet<ServerId>),
+    ChangeMembers(#[serde(with = "numbers")] BTreeSet<ServerId>),
 }
 
 impl Rpc for Admin {
     const NAME: &'static str = "Admin.Request";
     type Reply = Option<Status>;
+}
+
+/// Encodes servers by their numbers, because a student's `ServerId` need not be serializable.
+mod numbers {
+    use super::{BTreeSet, Deserialize, Serialize, ServerId};
+    use serde::{Deserializer, Serializer};
+
+    #[derive(PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+    struct Number(usize);
+
+    pub fn serialize<S: Serializer>(ids: &BTreeSet<ServerId>, to: S) -> Result<S::Ok, S::Error> {
+        to.collect_seq(ids.iter().map(|id| Number(id.0)))
+    }
+
+    pub fn deserialize<'d, D: Deserializer<'d>>(from: D) -> Result<BTreeSet<ServerId>, D::Error> {
+        Ok(BTreeSet::<Number>::deserialize(from)?.iter().map(|it| ServerId(it.0)).collect())
+    }
 }

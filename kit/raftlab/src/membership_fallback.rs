@@ -1,6 +1,7 @@
 //! Stands in for part 5A, so that this crate accepts a Raft without it.
 
-use kvraft::{Persister, Raft, ServerId};
+use kvraft::{Raft, ServerId};
+use labdisk::Persister;
 use std::collections::BTreeSet;
 
 /// If the Raft has these functions, Rust prefers its own.

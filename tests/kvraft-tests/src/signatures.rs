@@ -1,9 +1,7 @@
-//! The parts of `kvraft` that the tests call. Only their names and types must stay the same.
-//! (`raft_tests` pins those of `raft`.)
+//! Everything in `kvraft` that the tests use. If this file compiles, all tests of 3A and 3B compile.
 //!
-//! If this file does not compile, a signature has changed in `kvraft`: the comment at the end of
-//! the marked line says what the tests expect. You may change everything else: fields, files,
-//! messages, threads.
+//! If it does not, the comment at the end of the marked line says what the tests expect. You may
+//! change everything else: fields, files, messages, threads.
 
 use kvraft::{Clerk, KvServer, Raft, ServerId};
 use labdisk::Persister;
@@ -17,8 +15,13 @@ const _: fn(&KvServer) -> KvServer = KvServer::clone; // A `KvServer` is a handl
 const _: fn(&KvServer, &mut Server) = KvServer::serve; // Registers its handlers and its Raft's.
 const _: fn(&KvServer) -> &Raft = KvServer::raft; // The Raft under the server.
 const _: fn(&KvServer) = KvServer::kill; // Ends the server and its Raft.
+const _: fn(KvServer) -> Box<dyn Send + Sync> = |it| Box::new(it); // Threads share it.
+
+const _: fn(&Raft) -> (u64, bool) = |it| (it.state().0.0, it.state().1); // `pub use rsm::Raft;`
+const _: fn(usize) -> ServerId = ServerId; // `pub use rsm::ServerId;`
 
 const _: fn(Vec<ClientEnd>) -> Clerk = Clerk::new; // A clerk knows an end to every server.
 const _: fn(&mut Clerk, &str) -> String = Clerk::get; // The key's value, empty if there is none.
 const _: fn(&mut Clerk, &str, &str) = Clerk::put; // Gives the key this value.
 const _: fn(&mut Clerk, &str, &str) = Clerk::append; // Adds to the end of the key's value.
+const _: fn(Clerk) -> Box<dyn Send> = |it| Box::new(it); // A `Clerk` is `Send`.

@@ -16,7 +16,7 @@ use harness::{Boot, Rule, Running, RunningServer, ServerGroup, ServerLife, Viola
 use labgob::{DecodeError, Decoder, Encoder};
 use labrt::thread;
 use log::debug;
-use raft::{Bytes, Index, ServerId};
+use raft::{Index, ServerId};
 use std::sync::Arc;
 use trace::{EventKind, Incarnation};
 
@@ -162,13 +162,13 @@ impl Applier {
 
 /// Encodes the last index in the snapshot, then the commands from index 0 on. There is no command
 /// at index 0, where Raft's log has its sentinel.
-fn encode_snapshot<'a>(index: Index, values: impl Iterator<Item = &'a Value>) -> Bytes {
+fn encode_snapshot<'a>(index: Index, values: impl Iterator<Item = &'a Value>) -> Vec<u8> {
     let commands: Vec<Option<Value>> =
         [None].into_iter().chain(values.cloned().map(Some)).collect();
     let mut encoder = Encoder::new();
-    encoder.encode(&index);
+    encoder.encode(&index.0);
     encoder.encode(&commands);
-    encoder.into_bytes().into()
+    encoder.into_bytes()
 }
 
 /// Returns the commands from index 1 on, or says what is wrong with the snapshot. `named` is the
@@ -188,7 +188,7 @@ fn read_snapshot(named: Option<Index>, bytes: &[u8]) -> Result<Vec<Value>, Strin
 
 fn decode_snapshot(bytes: &[u8]) -> Result<(Index, Vec<Option<Value>>), DecodeError> {
     let mut decoder = Decoder::new(bytes);
-    let parts = (decoder.decode()?, decoder.decode::<Vec<Option<Value>>>()?);
+    let parts = (Index(decoder.decode()?), decoder.decode::<Vec<Option<Value>>>()?);
     decoder.finish()?;
     Ok(parts)
 }

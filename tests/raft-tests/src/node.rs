@@ -104,12 +104,12 @@ pub(crate) fn start(running: &RunningServer, command: Vec<u8>) -> Option<(Index,
 }
 
 /// Gives the server a snapshot of its service.
-pub(crate) fn snapshot(running: &RunningServer, index: Index, snapshot: Bytes) {
+pub(crate) fn snapshot(running: &RunningServer, index: Index, snapshot: Vec<u8>) {
     match running {
         Running::Here(node) => raft_of(node).snapshot(index, snapshot),
         Running::Hosted(server) => {
             // If there is no answer, the server is gone.
-            let _ = server.kit().call(&SnapshotCall(index.0, snapshot));
+            let _ = server.kit().call(&SnapshotCall(index.0, snapshot.into()));
         }
     }
 }

@@ -64,7 +64,7 @@ fn snapshot_all_crash_2d() {
             let before = cluster.agree_on(Value::random(), 3, Retry::Yes);
             restart_all(&cluster);
             let after = cluster.agree_on(Value::random(), 3, Retry::Yes);
-            cluster.ensure(after > before, || {
+            cluster.ensure(after.0 > before.0, || {
                 failure!(
                     IndexReused,
                     "expected an index after {before}, before the crash, but got {after}"

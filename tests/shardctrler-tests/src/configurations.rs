@@ -73,13 +73,13 @@ fn check_same(first: &Config, now: &Config) -> Result<(), CheckFailure> {
 
 /// Checks that every shard belongs to an existing group, or to no group if there are none.
 fn check_members(config: &Config) -> Result<(), CheckFailure> {
-    if config.number == 0 && *config != Config::default() {
+    if config.number == 0 && (config.shards != [Gid(0); SHARDS] || !config.groups.is_empty()) {
         let config = in_words(config);
         return Err(failure!(ConfigurationZeroEmpty, "it is {config}"));
     }
     for (shard, gid) in config.shards.iter().enumerate() {
         let Config { number, groups, .. } = config;
-        if groups.is_empty() && *gid != Gid::NONE {
+        if groups.is_empty() && *gid != Gid(0) {
             return Err(failure!(
                 ShardsUnassigned,
                 "in configuration {number}, shard {shard} belongs to group {gid}"

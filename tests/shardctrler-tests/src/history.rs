@@ -148,7 +148,7 @@ impl Operation {
         match self {
             Operation::Join(groups) => {
                 for (gid, servers) in groups {
-                    if *gid != Gid::NONE && !servers.is_empty() {
+                    if *gid != Gid(0) && !servers.is_empty() {
                         config.groups.entry(*gid).or_insert_with(|| servers.clone());
                     }
                 }

@@ -2,7 +2,7 @@
 
 use super::*;
 
-fn snapshot() -> Bytes {
+fn snapshot() -> Vec<u8> {
     encode_snapshot(Index(2), [101.into(), 102.into()].iter())
 }
 

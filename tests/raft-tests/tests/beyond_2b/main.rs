@@ -42,7 +42,8 @@ fn every_command_arrives_beyond_2b() {
                         cluster.start_command(leader, &Value::random())
                     };
                     let clients: Vec<_> = (0..3).map(|_| scope.spawn(start)).collect();
-                    clients.into_iter().filter_map(|client| client.join().ok()?).max()
+                    let started = clients.into_iter().filter_map(|client| client.join().ok()?);
+                    started.max_by_key(|(index, term)| (index.0, *term))
                 });
                 // If the leader has changed in the meantime, the commands may be lost.
                 let arrived = last.and_then(|(index, term)| cluster.wait_for(index, 3, Some(term)));

@@ -28,7 +28,7 @@ impl Without5a for Raft {}
 
 #[allow(dead_code, reason = "a complete raft has its own functions")]
 fn missing() -> ! {
-    panic!("5A: your raft has no such function yet: see docs/5a-members.md")
+    todo!("5A: add `bootstrap`, `members` and `change_members` (docs/5a-members.md)")
 }
 
 type Change = fn(&Raft, Members) -> Option<(Index, Term)>;
