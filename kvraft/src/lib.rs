@@ -68,6 +68,8 @@
 mod clerk;
 pub mod message;
 mod server;
+#[cfg(test)]
+mod steps;
 mod store;
 
 pub use rsm::{Persister, Raft, ServerId};

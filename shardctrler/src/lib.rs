@@ -76,6 +76,8 @@ mod history;
 pub mod message;
 mod rebalance;
 mod server;
+#[cfg(test)]
+mod steps;
 
 pub use rsm::{Persister, Raft, ServerId};
 

@@ -8,12 +8,6 @@ fn entries(log: &Log) -> Vec<Entry> {
 }
 
 #[test]
-fn a_new_server_restores_nothing() {
-    let server = Server::start(ServerId(0), 3, Persister::new());
-    assert_eq!((server.term, server.voted_for, server.log.last()), (Term(0), None, Index(0)));
-}
-
-#[test]
 fn a_restarted_server_has_its_term_vote_log_and_snapshot_and_nothing_else() {
     let mut server = follower(0, 3, 4, &[1, 1, 3, 4]);
     run_rule(&mut server, |state| state.voted_for = Some(ServerId(2)));

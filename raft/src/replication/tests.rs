@@ -34,14 +34,6 @@ fn take(leader: &mut Server, number: usize) -> Index {
 // 5.2: heartbeats.
 
 #[test]
-fn heartbeats_reset_the_election_timer() {
-    let mut state = follower(0, 3, 2, &[]);
-    let later = state.election_deadline;
-    run_rule(&mut state, |state| state.on_append_entries(append(2, (0, 0), &[], 0), later));
-    assert!(state.election_deadline > later);
-}
-
-#[test]
 fn a_leader_of_an_earlier_term_is_refused_and_does_not_reset_the_timer() {
     let mut state = follower(0, 3, 3, &[1]);
     let deadline = state.election_deadline;
@@ -74,13 +66,6 @@ fn an_idle_leader_sends_a_heartbeat_an_interval() {
 // 5.3: the follower's side.
 
 #[test]
-fn entries_are_appended_where_the_previous_one_matches() {
-    let mut state = follower(0, 3, 2, &[1, 1]);
-    assert_eq!(receive(&mut state, append(2, (2, 1), &[2, 2], 0)), AppendOutcome::Matched);
-    assert_eq!(terms_of(&state.log), [1, 1, 2, 2]);
-}
-
-#[test]
 fn a_log_that_is_too_short_replies_where_it_ends() {
     let mut state = follower(0, 3, 2, &[1, 1]);
     assert_eq!(receive(&mut state, append(2, (5, 2), &[2], 0)), conflict(None, 3));
@@ -107,17 +92,6 @@ fn a_late_message_drops_nothing_that_came_after_it() {
         assert_eq!(receive(&mut state, late), AppendOutcome::Matched);
         assert_eq!(terms_of(&state.log), [1, 2, 2]);
     }
-}
-
-#[test]
-fn a_follower_commits_up_to_leader_commit_or_its_last_new_entry() {
-    let mut state = follower(0, 3, 2, &[1, 1, 1, 1]);
-    receive(&mut state, append(2, (2, 1), &[], 4));
-    assert_eq!(state.commit_index, Index(2), "the entries after it may still conflict");
-    receive(&mut state, append(2, (2, 1), &[1, 2], 3));
-    assert_eq!(state.commit_index, Index(3));
-    receive(&mut state, append(2, (1, 1), &[], 1));
-    assert_eq!(state.commit_index, Index(3), "an old message does not lower it");
 }
 
 #[test]
@@ -201,15 +175,6 @@ fn a_reply_to_a_message_of_an_earlier_term_is_ignored() {
     assert!(leader.is_leader());
     deliver(&mut leader, &mut peer, heartbeat, start());
     assert!(leader.followers().all(|(_, progress)| progress.matched() == Index(0)));
-}
-
-#[test]
-fn a_reply_from_a_later_term_unseats_the_leader() {
-    let mut leader = leader(0, 3, 2, &[]);
-    let mut peer = follower(1, 3, 7, &[]);
-    let heartbeat = next_message(&mut leader, 1, start()).expect("due at once");
-    deliver(&mut leader, &mut peer, heartbeat, start());
-    assert_eq!((leader.is_leader(), leader.term), (false, Term(7)));
 }
 
 // Figure 7: the logs that a new leader may find. Each is made equal to the leader's log, with one

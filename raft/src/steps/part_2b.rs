@@ -1,0 +1,173 @@
+//! The steps of docs/2b-log-replication.md.
+
+use super::*;
+use crate::message::{ApplyMsg, Conflict};
+
+/// The log of the leader in figure 7, and those of its followers.
+const FIGURE_7: &[u64] = &[1, 1, 1, 4, 4, 5, 5, 6, 6, 6];
+const FIGURE_7_FOLLOWERS: [&[u64]; 6] = [
+    &[1, 1, 1, 4, 4, 5, 5, 6, 6],
+    &[1, 1, 1, 4],
+    &[1, 1, 1, 4, 4, 5, 5, 6, 6, 6, 6],
+    &[1, 1, 1, 4, 4, 5, 5, 6, 6, 6, 7, 7],
+    &[1, 1, 1, 4, 4, 4, 4],
+    &[1, 1, 1, 2, 2, 2, 3, 3, 3, 3, 3],
+];
+
+/// Returns S0 as the leader of `term`, with entries of these terms and one new command.
+fn leader_with_command(term: u64, terms: &[u64]) -> State {
+    let mut leader = elected(follower_with(0, term - 1, terms));
+    leader.propose("new".into()).expect("a leader takes commands");
+    leader
+}
+
+#[test]
+fn step_1_appended_entries_are_found_by_index() {
+    let mut log = Log::new();
+    assert_eq!((log.append(entry(1, 1)), log.append(entry(2, 3))), (Index(1), Index(2)));
+    assert_eq!((log.entry(Index(1)), log.entry(Index(2))), (&entry(1, 1), &entry(2, 3)));
+}
+
+#[test]
+fn step_1_a_merge_replaces_only_from_the_first_difference() {
+    for (before, after) in [
+        (&[1][..], &[1, 1, 3][..]),
+        (&[1, 1], &[1, 1, 3]),
+        (&[1, 1, 3], &[1, 1, 3]),
+        (&[1, 1, 3, 3], &[1, 1, 3, 3]),
+        (&[1, 1, 2, 2], &[1, 1, 3]),
+        (&[1, 2, 2, 2], &[1, 1, 3]),
+    ] {
+        let mut log = log_of(before);
+        log.merge(Index(1), entries(1, &[1, 3]));
+        assert_eq!(terms_of(&log), after, "terms 1 and 3 merged into {before:?} after index 1");
+    }
+}
+
+#[test]
+fn step_2_only_a_leader_takes_commands() {
+    let mut state = follower_with(0, 1, &[1]);
+    assert_eq!((state.propose("a".into()), state.log.last()), (None, Index(1)));
+    let mut leader = elected(state);
+    assert_eq!(leader.propose("b".into()), Some((Index(2), Term(2))));
+    assert_eq!(leader.log.entry(Index(2)), &Entry { term: Term(2), command: "b".into() });
+}
+
+#[test]
+fn step_3_entries_are_appended_only_after_a_matching_entry() {
+    let mut state = follower_with(0, 2, &[1, 1]);
+    for previous in [(3, 1), (2, 2)] {
+        let outcome = receive(&mut state, 2, previous, &[2], 0);
+        let lacks = format!("the log [1, 1] has no entry (index, term) = {previous:?}");
+        assert!(matches!(outcome, AppendOutcome::Conflict(_)), "{lacks}, but: {outcome:?}");
+    }
+    assert_eq!(receive(&mut state, 2, (1, 1), &[1, 2, 2], 0), AppendOutcome::Matched);
+    assert_eq!(terms_of(&state.log), [1, 1, 2, 2]);
+}
+
+#[test]
+fn step_3_a_late_message_drops_nothing() {
+    let mut state = follower_with(0, 2, &[1, 2, 2]);
+    for (previous, terms) in [((0, 0), &[1][..]), ((1, 1), &[2]), ((0, 0), &[])] {
+        assert_eq!(receive(&mut state, 2, previous, terms, 0), AppendOutcome::Matched);
+        assert_eq!(terms_of(&state.log), [1, 2, 2], "after {terms:?} following {previous:?}");
+    }
+}
+
+#[test]
+fn step_3_a_follower_commits_only_what_the_message_confirms() {
+    let mut state = follower_with(0, 2, &[1, 1, 1, 1]);
+    receive(&mut state, 2, (2, 1), &[], 4);
+    assert_eq!(state.commit_index, Index(2), "the entries after index 2 may still conflict");
+    receive(&mut state, 2, (2, 1), &[1, 2], 3);
+    assert_eq!(state.commit_index, Index(3), "leaderCommit is 3");
+    receive(&mut state, 2, (1, 1), &[], 1);
+    assert_eq!(state.commit_index, Index(3), "a late message must not lower it");
+}
+
+#[test]
+fn step_4_a_new_command_reaches_a_follower_that_has_the_rest() {
+    let (mut leader, mut peer) = (leader_with_command(2, &[1]), follower_with(1, 1, &[1]));
+    exchange(&mut leader, &mut peer, 3);
+    assert_eq!(terms_of(&peer.log), [1, 2]);
+}
+
+#[test]
+fn step_5_the_followers_of_figure_7_get_the_leaders_log() {
+    for terms in FIGURE_7_FOLLOWERS {
+        let (mut leader, mut peer) = (leader_with_command(8, FIGURE_7), follower_with(1, 7, terms));
+        exchange(&mut leader, &mut peer, 30);
+        assert_eq!(terms_of(&peer.log), terms_of(&leader.log), "it began with {terms:?}");
+    }
+}
+
+#[test]
+fn step_6_an_entry_is_committed_when_a_majority_has_it() {
+    for servers in 2..=7 {
+        let mut leader = elected(State::new(ServerId(0), servers, Instant::now()));
+        leader.propose("new".into());
+        for peer in 1..=servers / 2 {
+            assert_eq!(leader.commit_index, Index(0), "only {peer} of {servers} servers have it");
+            exchange(&mut leader, &mut State::new(ServerId(peer), servers, Instant::now()), 3);
+        }
+        assert_eq!(leader.commit_index, Index(1), "a majority of {servers} servers has it");
+    }
+}
+
+#[test]
+fn step_6_an_entry_of_an_earlier_term_is_committed_only_with_a_new_one() {
+    let (mut leader, mut peer) = (elected(follower_with(0, 3, &[1, 2])), follower_with(1, 3, &[1]));
+    exchange(&mut leader, &mut peer, 6);
+    assert_eq!(leader.commit_index, Index(0), "figure 8: term 4 has no entry yet");
+    leader.propose("new".into());
+    exchange(&mut leader, &mut peer, 4);
+    assert_eq!(leader.commit_index, Index(3), "the new entry commits all before it");
+    assert_eq!(peer.commit_index, Index(3), "the next message tells the follower");
+}
+
+#[test]
+fn step_6_a_reply_to_a_message_of_an_earlier_term_is_ignored() {
+    let (mut leader, mut now) = (leader_with_command(2, &[]), Instant::now());
+    let old = await_message(&mut leader, ServerId(1), &mut now);
+    let request = append_entries_in(&old).expect("there is no snapshot");
+    let reply = follower(1, 2).on_append_entries(request, now);
+    leader.adopt_later_term(Term(3), now);
+    leader.log = Log::new();
+    let mut leader = elected(leader);
+    leader.propose("other".into());
+    leader.on_append_reply(ServerId(1), &old.sent, Some(reply), now);
+    assert_eq!(leader.commit_index, Index(0), "S1 acknowledged an entry of term 2, not this one");
+}
+
+#[test]
+fn step_7_committed_commands_are_applied_in_order_and_once() {
+    let mut state = follower_with(0, 2, &[1, 1, 2]);
+    receive(&mut state, 2, (3, 2), &[], 2);
+    for expected in [Some(1), Some(2), None] {
+        let applied = match state.next_to_apply() {
+            Decision::Act(ApplyMsg::Command { index, command, .. }) => Some((index, command)),
+            _ => None,
+        };
+        assert_eq!(applied, expected.map(|index| (Index(index), entry(index, 1).command)));
+    }
+}
+
+#[test]
+fn step_8_a_conflict_says_where_the_followers_term_begins_or_its_log_ends() {
+    for (previous, term, first) in [((4, 4), Some(Term(2)), 2), ((9, 4), None, 6)] {
+        let outcome = receive(&mut follower_with(0, 5, &[1, 2, 2, 2, 3]), 5, previous, &[4], 0);
+        let AppendOutcome::Conflict(Conflict { term: named, first_index, .. }) = outcome else {
+            panic!("expected a conflict, not {outcome:?}")
+        };
+        assert_eq!((named, first_index), (term, Index(first)), "previous entry {previous:?}");
+    }
+}
+
+#[test]
+fn step_8_a_leader_goes_back_a_whole_term_at_a_time() {
+    let ours = [[1].as_slice(), &[4; 50]].concat();
+    let theirs = [[1].as_slice(), &[2; 30], &[3; 30]].concat();
+    let (mut leader, mut peer) = (leader_with_command(5, &ours), follower_with(1, 4, &theirs));
+    exchange(&mut leader, &mut peer, 8);
+    assert_eq!(peer.log.term_at(Index(2)), Some(Term(4)), "8 messages did not skip two terms");
+}
