@@ -8,13 +8,19 @@
 //! lab must pass, and those of the next part must fail with a message that names an open task
 //! ([`verdicts`]).
 //!
-//! The command also tests solutions from earlier handouts in the current tree ([`earlier`]).
+//! In a guided tree, `make next` must find all steps of the filled-in parts done ([`steps`]).
+//!
+//! The command also checks the bare handout, tests solutions from earlier handouts in the current
+//! tree ([`earlier`]), and compiles all tests against the least that satisfies `signatures.rs`.
 
 mod earlier;
+mod steps;
 mod verdicts;
 
 use crate::cli::Arguments;
-use crate::handout::{leak_check::SolutionLines, through::Through, tree::tree};
+use crate::handout::leak_check::SolutionLines;
+use crate::handout::through::{Style, Through};
+use crate::handout::tree::{read_crates, tree, with_crates};
 use crate::problem::Problem;
 use crate::turns;
 use crate::work_tree::{WorkTree, target_directory};
@@ -27,7 +33,10 @@ use std::num::NonZeroU32;
 use std::time::Instant;
 use verdicts::Expected;
 
-/// How many trees a sample has, besides the one with nothing filled in.
+/// The folder with crates that contain only what `signatures.rs` lists.
+const CONTRACT: &str = "staff/contract";
+
+/// How many trees a sample has, besides the two with nothing filled in.
 const SAMPLED_TREES: usize = 1;
 
 /// Seeds for each test of Lab 2 or 5 that must pass.
@@ -42,9 +51,9 @@ const SEEDS_TO_FAIL: u32 = 2;
 /// Checks every tree, or only those that the arguments select.
 pub fn check_course(course: &Course, arguments: &Arguments) -> Result<String, Problem> {
     let began = Instant::now();
-    let mut trees = trees_to_check(course, arguments.through.as_deref())?;
-    if arguments.sample {
-        let filled = trees.split_off(1);
+    let mut trees = trees_to_check(course, arguments.through.as_deref(), arguments.bare)?;
+    if arguments.sample && trees.len() > 1 {
+        let filled = trees.split_off(2);
         trees.extend(turns::sample(filled, SAMPLED_TREES, |tree| tree.name.clone()));
     }
     let work_tree = WorkTree::in_folder(&target_directory().join("course"))?;
@@ -66,14 +75,22 @@ struct TreeToCheck {
     earlier: Option<EarlierSolution>,
 }
 
-/// Returns the tree that `THROUGH` names. Without `THROUGH`, returns all trees, the handout first.
-fn trees_to_check(course: &Course, named: Option<&str>) -> Result<Vec<TreeToCheck>, Problem> {
+/// Returns the tree that `THROUGH` and `BARE` name. Without them, returns all trees, the bare and
+/// the guided handout first.
+fn trees_to_check(
+    course: &Course,
+    named: Option<&str>,
+    is_bare: bool,
+) -> Result<Vec<TreeToCheck>, Problem> {
     let mut earlier = EarlierSolution::all()?;
-    earlier.retain(|earlier| named.is_none_or(|word| word == earlier.kit_version));
+    earlier.retain(|earlier| !is_bare && named.is_none_or(|word| word == earlier.kit_version));
+    let bare = Through::nothing(course).in_style(Style::Bare);
+    let style = if is_bare { Style::Bare } else { Style::Guided };
     let handouts = match named {
         Some(_) if !earlier.is_empty() => Vec::new(),
-        Some(part) => vec![Through::part(course, part).map_err(Problem::Usage)?],
-        None => Through::all(course),
+        Some(part) => vec![Through::part(course, part).map_err(Problem::Usage)?.in_style(style)],
+        None if is_bare => vec![bare],
+        None => [vec![bare], Through::all(course)].concat(),
     };
     let handouts = handouts.into_iter();
     let handouts =
@@ -118,7 +135,21 @@ impl TreeCheck<'_> {
         }
         self.test_parts(&self.parts_that_must_pass(), Expected::Passes)?;
         self.run_step("works with plain Cargo", || self.check_plain_cargo())?;
-        self.test_parts(&self.parts_that_must_fail(), Expected::FailsByName)
+        if through.style == Style::Guided {
+            let check = || steps::check(self.work_tree, self.course, through);
+            self.run_step("has a step for each task, and passes those that are done", check)?;
+        }
+        self.test_parts(&self.parts_that_must_fail(), Expected::FailsByName)?;
+        if through.style == Style::Bare {
+            self.run_step("needs no more than signatures.rs lists", || self.check_contract())?;
+        }
+        Ok(())
+    }
+
+    fn check_contract(&self) -> Result<(), Problem> {
+        let least = read_crates(&root().join(CONTRACT))?;
+        self.work_tree.make(&with_crates(&tree(&root(), &self.tree.through)?, &least))?;
+        self.work_tree.check_no_warnings(&["--workspace", "--all-targets"])
     }
 
     /// Checks that `cargo run` shows the next step, and that `cargo test NAME` runs a graded test.

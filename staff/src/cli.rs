@@ -86,7 +86,8 @@ const SEEDED_COMMANDS: &[Command] = &[CheckCourse, Selftest, Reached, ZooCheck];
 const SEED_COUNT: &str = "a whole number from 1 to 4294967295";
 
 /// The name of each option, the commands that accept it, and its effect.
-const OPTIONS: [(&str, &[Command], Setter); 19] = [
+const OPTIONS: [(&str, &[Command], Setter); 20] = [
+    ("bare", &[Handout, CheckCourse], Flag(|to| to.bare = true)),
     ("bug", &[Exercise], Number("the number of a bug", |to, it| parse_into(&mut to.bug, it))),
     ("course", &[Bench], Path(|to, it| to.go_kit = Some(it))),
     ("full", &[Check, CheckAll, CheckCourse], Flag(|to| to.full = true)),
@@ -128,6 +129,8 @@ pub struct Arguments {
     pub names: Vec<String>,
     /// Whether to check all handouts and patches, and to test handouts on real threads as well.
     pub full: bool,
+    /// Whether the crates of a handout contain only what the tests call.
+    pub bare: bool,
     /// Whether to make the tree a Git repository with one commit.
     pub git: bool,
     /// Whether results from an earlier state of the kit count as well.

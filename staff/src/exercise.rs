@@ -6,7 +6,7 @@
 //! assertions are disabled, because they would reveal the bug immediately.
 
 use crate::cli::Arguments;
-use crate::handout::through::Through;
+use crate::handout::through::{Style, Through};
 use crate::handout::tree::{self, Tree};
 use crate::handout::{build, refuse_if_taken};
 use crate::problem::Problem;
@@ -72,7 +72,8 @@ fn exercise_tree(
     files.extend(sources);
     let last = course.parts_named(&bug.lab).pop();
     let last = last.expect("the bug's header was checked, so its part exists");
-    let mut tree = tree::handed_out(&root(), files, &Through::part(course, &last.name)?)?;
+    let through = Through::part(course, &last.name)?.in_style(Style::Exercise);
+    let mut tree = tree::handed_out(&root(), files, &through)?;
     plant::switch_assertions_off(&mut tree);
     Ok(tree)
 }

@@ -1,11 +1,13 @@
 //! `staff handout DIR`: the tree that a student receives, built from the reference.
 //!
 //! [`tree`](mod@tree) chooses the files, and removes the solutions according to their [`marks`].
+//! [`bare`] replaces the crates for students who design their own solution.
 //! [`kit_tests`] removes the kit's own tests, and [`manifests`] adapts what Cargo reads.
 //! [`leak_check`] looks for lines of a solution that are left. [`build`](mod@build) writes the
 //! tree, after all files have been read without an error.
 
 mod allow_list;
+mod bare;
 pub mod build;
 mod kit_tests;
 pub mod leak_check;
@@ -23,7 +25,7 @@ use staff::tree::root;
 use std::fs;
 use std::io;
 use std::path::{self, Path};
-use through::Through;
+use through::{Style, Through};
 use tree::tree;
 
 pub fn handout(course: &Course, arguments: &Arguments) -> Result<String, Problem> {
@@ -31,6 +33,7 @@ pub fn handout(course: &Course, arguments: &Arguments) -> Result<String, Problem
         None => Through::nothing(course),
         Some(part) => Through::part(course, part).map_err(Problem::Usage)?,
     };
+    let through = if arguments.bare { through.in_style(Style::Bare) } else { through };
     let directory = &arguments.paths[0];
     refuse_if_taken(directory).map_err(Problem::Usage)?;
     let mut tree = tree(&root(), &through)?;

@@ -191,6 +191,11 @@ impl Part {
         without_letter(self.in_course())
     }
 
+    /// The student's crate that the part is written in: "raft" for "2A".
+    pub fn student_crate(&self) -> &str {
+        self.package.trim_end_matches("-tests")
+    }
+
     /// The name for all parts of this kind in the lab: "2" for "2A", "beyond-2" for "beyond-2A".
     pub fn group(&self) -> &str {
         without_letter(&self.name)

@@ -6,9 +6,9 @@
 //! current one.
 
 use crate::handout::through::Through;
-use crate::handout::tree::{Tree, read, tree, with_crates};
+use crate::handout::tree::{Tree, read_crates, tree, with_crates};
 use course::{Course, Part, STUDENT_CRATES};
-use staff::tree::{about, files_below, root};
+use staff::tree::{about, root};
 use std::fs;
 use std::path::Path;
 
@@ -32,8 +32,7 @@ impl EarlierSolution {
             if !entry.path().is_dir() || kit_version == "programs" {
                 continue;
             }
-            let files = files_below(&entry.path(), Path::is_dir, |_| false)?;
-            all.push(EarlierSolution { kit_version, files: read(&entry.path(), files)? });
+            all.push(EarlierSolution { kit_version, files: read_crates(&entry.path())? });
         }
         all.sort_by(|one, other| one.kit_version.cmp(&other.kit_version));
         Ok(all)

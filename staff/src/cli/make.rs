@@ -19,13 +19,13 @@ const STEP_TARGETS: [(&str, &str); 9] = [
 pub fn to_command_line(mut make: Make) -> Vec<OsString> {
     let target = make.target.clone();
     match target.as_str() {
-        "handout" => make.add(["handout"]).options("THROUGH").flags("GIT").path("DIR"),
+        "handout" => make.add(["handout"]).options("THROUGH").flags("BARE GIT").path("DIR"),
         "exercise" => make.add(["exercise"]).options("BUG").path("DIR"),
         "grade" => {
             let parts = make.words("PARTS").into_iter().map(|part| format!("--part={part}"));
             make.add(["grade"]).add(parts).options("RULES OUT JOBS").paths("DIRS")
         }
-        "check-course" => make.add(["check-course"]).options("THROUGH SEEDS").flags("FULL"),
+        "check-course" => make.add(["check-course"]).options("THROUGH SEEDS").flags("BARE FULL"),
         "selftest" | "reached" => make.add([&target]).options("SEEDS"),
         "zoo" => make.add(["zoo", "bugs"]).flags("KEPT").options("SEEDS").add_words("NAMES"),
         "zoo-hunt" => make.add(["zoo", "hunt"]).flags("KEPT").add_words("NAMES"),
@@ -59,6 +59,7 @@ mod tests {
     fn each_target_becomes_a_valid_command_line() {
         for (target, settings, expected) in [
             ("handout", "DIR=a+b THROUGH=2B GIT=0", "handout|--through=2B|a b"),
+            ("handout", "DIR=a BARE=1", "handout|--bare|a"),
             ("exercise", "BUG=17 DIR=a", "exercise|--bug=17|a"),
             ("grade", "DIRS=a+b PARTS=2A+3 JOBS=2", "grade|--part=2A|--part=3|--jobs=2|a|b"),
             ("grade", "DIRS=a RULES=r OUT=o", "grade|--rules=r|--out=o|a"),

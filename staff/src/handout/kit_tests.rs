@@ -210,11 +210,12 @@ fn c() {
     }
 
     #[test]
-    fn the_only_tests_in_a_handout_are_the_graded_ones() {
+    fn the_only_tests_in_the_kit_of_a_handout_are_the_graded_ones() {
         let course = Course::load();
         let handout = tree(root(), &Through::nothing(&course)).expect("the handout can be made");
         let mut tests = 0;
-        for (path, text) in handout.iter().filter(|(path, _)| !path.starts_with("docs")) {
+        let is_of_kit = |path: &Path| !path.starts_with("docs") && !in_student_crate(path);
+        for (path, text) in handout.iter().filter(|(path, _)| is_of_kit(path)) {
             let text = String::from_utf8_lossy(text);
             tests += text.lines().filter(|line| line.trim() == "#[test]").count();
             assert!(!text.contains("cfg(test)"), "{}", path.display());

@@ -9,13 +9,30 @@ use std::fmt;
 pub struct Through {
     parts: Vec<String>,
     filled: usize,
+    pub style: Style,
+}
+
+/// What the students' crates contain, besides the solutions that are filled in.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Style {
+    /// The reference's design, with unit tests for the steps of the guide.
+    Guided,
+    /// Like `Guided`, without the unit tests, which would reveal the bug of an exercise.
+    Exercise,
+    /// Only what the tests call. A crate in which a part is filled in is guided.
+    Bare,
 }
 
 impl Through {
     /// Fills in nothing. This is the tree that a student begins with.
     pub fn nothing(course: &Course) -> Through {
         let parts = course.parts.iter().filter(|part| !part.is_beyond());
-        Through { parts: parts.map(|part| part.name.clone()).collect(), filled: 0 }
+        let parts = parts.map(|part| part.name.clone()).collect();
+        Through { parts, filled: 0, style: Style::Guided }
+    }
+
+    pub fn in_style(self, style: Style) -> Through {
+        Through { style, ..self }
     }
 
     /// Fills in all parts up to `word`. The error says what is wrong with the word.
@@ -57,6 +74,9 @@ impl Through {
 
 impl fmt::Display for Through {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if self.style == Style::Bare {
+            write!(formatter, "bare, ")?;
+        }
         match self.filled().last() {
             None => write!(formatter, "nothing filled in"),
             Some(last) => write!(formatter, "filled in through {last}"),

@@ -1,14 +1,14 @@
 //! Chooses the files of a handout, and turns each into the file that the student receives.
 //!
-//! The files on the [`allow_list`] are handed out, except the files for staff, all tests that are
-//! not graded, and the pages about the reference. In the students' crates, marks say which code
+//! The files on the [`allow_list`] are handed out, except the files for staff, the kit's own
+//! tests, and the pages about the reference. In the students' crates, marks say which code
 //! belongs to a part that is still open ([`marks`](super::marks)). The lines that name left-out
 //! files (`mod` lines, members of the workspace, links in the summary) are removed as well. They
 //! need no marks, because the list of files determines them.
 
 use super::marks::{MarkedSource, first_mark, first_mark_in_non_rust};
-use super::through::Through;
-use super::{allow_list, kit_tests, manifests};
+use super::through::{Style, Through};
+use super::{allow_list, bare, kit_tests, manifests};
 use course::STUDENT_CRATES;
 use staff::tree::{about, files_below};
 use std::cell::RefCell;
@@ -17,7 +17,7 @@ use std::fs;
 use std::mem;
 use std::path::{Path, PathBuf};
 
-/// The paths that are not handed out. Marked code, tests that are not graded and hidden files are
+/// The paths that are not handed out. Marked code, the kit's own tests and hidden files are
 /// left out as well.
 const LEFT_OUT: [&str; 14] = [
     "CHANGELOG.md",
@@ -52,6 +52,9 @@ const HANDED_OUT_DOTFILES: [&str; 3] = [".cargo", ".gitattributes", ".gitignore"
 
 /// The README of the handouts, which replaces the one of this tree.
 const README: &str = "staff/handout/README.md";
+
+/// The module of a student's crate with the unit tests for the steps of the guide.
+const STEP_TESTS: &str = "steps";
 
 /// The first lines of a student's crate. Until all tasks are done, some of the given code is
 /// unused.
@@ -102,6 +105,9 @@ pub fn handed_out(workspace: &Path, files: Tree, through: &Through) -> Result<Tr
     }
     kit_tests::remove_kit_tests(&mut tree)?;
     tree.extend(strip_open_solutions(&sources, through)?);
+    if through.style == Style::Bare {
+        tree = bare::make_bare(workspace, &tree, through)?;
+    }
     for (path, text) in &mut tree {
         if let Ok(whole) = str::from_utf8(text) {
             *text = adapt_for_handout(path, whole).map_err(about(path))?.into_bytes();
@@ -129,7 +135,8 @@ fn strip_open_solutions(
         if source.is_open(through) {
             left_behind.insert((*path).clone());
         }
-        let tests = source.test_modules().into_iter();
+        let is_handed_out = |name: &str| name == STEP_TESTS && through.style != Style::Exercise;
+        let tests = source.test_modules().into_iter().filter(|name| !is_handed_out(name));
         left_behind.extend(tests.map(|name| file_of_module(path, name)));
     }
     let is_left = |path: &Path| left_behind.iter().any(|left| is_in_module(path, left));
@@ -141,6 +148,11 @@ fn strip_open_solutions(
         ((*path).clone(), text.into_bytes())
     };
     Ok(kept.map(hand_out).collect())
+}
+
+/// Reads a folder that contains students' crates.
+pub fn read_crates(folder: &Path) -> Result<Tree, String> {
+    read(folder, files_below(folder, Path::is_dir, |_| false)?)
 }
 
 /// Returns a tree in which these crates replace its own. The whole `src` of a crate is replaced,

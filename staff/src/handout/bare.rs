@@ -1,0 +1,84 @@
+//! Turns a guided handout into a bare one, for students who design their own solution.
+
+use super::through::Through;
+use super::tree::{Tree, read_crates, with_crates};
+use course::{Course, Part};
+use std::path::Path;
+
+/// The folder with the bare crates.
+const CRATES: &str = "staff/bare";
+
+/// The id of the section about the guided handout, on the page of a part.
+const STEPS: &str = "\n<!-- steps -->\n";
+
+/// Replaces each crate in which no part is filled in, and removes the steps of its parts from the
+/// guide. The runner then finds no steps to follow.
+pub fn make_bare(workspace: &Path, guided: &Tree, through: &Through) -> Result<Tree, String> {
+    let course = Course::load();
+    let filled = course.parts.iter().filter(|part| through.filled().contains(&part.name));
+    let filled: Vec<&str> = filled.map(Part::student_crate).collect();
+    let mut crates = read_crates(&workspace.join(CRATES))?;
+    crates.retain(|path, _| !filled.iter().any(|name| path.starts_with(name)));
+    let mut tree = with_crates(guided, &crates);
+    for part in course.parts.iter().filter(|part| !filled.contains(&part.student_crate())) {
+        let beginning = format!("{}-", part.name.to_lowercase());
+        let is_page = |path: &Path| {
+            let name = path.file_name().unwrap_or_default().to_string_lossy();
+            path.starts_with("docs") && name.starts_with(&beginning)
+        };
+        for (_, text) in tree.iter_mut().filter(|(path, _)| is_page(path)) {
+            *text = without_steps(&String::from_utf8_lossy(text)).into_bytes();
+        }
+    }
+    Ok(tree)
+}
+
+fn without_steps(page: &str) -> String {
+    let Some((before, after)) = page.split_once(STEPS) else { return page.to_owned() };
+    let heading = before.rfind("\n## ").unwrap_or(0);
+    page[..heading].to_owned() + after.find("\n## ").map_or("", |next| &after[next..])
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::handout::through::Style;
+    use crate::handout::tree::tree;
+    use staff::tree::root;
+
+    fn bare(through: Through) -> Tree {
+        tree(&root(), &through.in_style(Style::Bare)).expect("the handout can be made")
+    }
+
+    fn text(tree: &Tree, path: &str) -> String {
+        String::from_utf8_lossy(&tree[Path::new(path)]).into_owned()
+    }
+
+    #[test]
+    fn only_the_section_with_the_steps_is_removed() {
+        let page = "# A\n\n## B\nb\n\n## C\n<!-- steps -->\n1. c\n### D\nd\n";
+        assert_eq!(without_steps(page), "# A\n\n## B\nb\n");
+        assert_eq!(without_steps(&format!("{page}\n## E\ne\n")), "# A\n\n## B\nb\n\n## E\ne\n");
+    }
+
+    #[test]
+    fn the_bare_raft_has_fewer_than_300_lines_and_no_page_has_steps() {
+        let tree = bare(Through::nothing(&Course::load()));
+        let sources = tree.iter().filter(|(path, _)| path.starts_with("raft/src"));
+        let lines = sources.flat_map(|(_, text)| text).filter(|byte| **byte == b'\n').count();
+        assert!((100..300).contains(&lines), "{lines} lines");
+        for (path, text) in tree.iter().filter(|(path, _)| path.starts_with("docs")) {
+            assert!(!String::from_utf8_lossy(text).contains(STEPS), "{}", path.display());
+        }
+    }
+
+    #[test]
+    fn a_crate_with_a_solution_stays_guided() {
+        let tree = bare(Through::part(&Course::load(), "2D").expect("2D is a part"));
+        assert!(!text(&tree, "raft/src/election.rs").contains("todo!"));
+        assert!(text(&tree, "docs/zh/5a-members.md").contains(STEPS));
+        assert!(text(&tree, "rsm/src/lib.rs").contains("todo!"));
+        assert!(!tree.contains_key(Path::new("rsm/src/server.rs")));
+        assert!(!text(&tree, "docs/zh/3r-replicated-state-machine.md").contains(STEPS));
+    }
+}
