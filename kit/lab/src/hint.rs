@@ -7,9 +7,11 @@ use crate::kept_runs;
 use crate::progress::Progress;
 use crate::report::terminal;
 use crate::select::{SelectedTest, select};
+use crate::steps::with_tasks;
 use crate::tasks::{Task, open, workspace};
 use crate::text::wrapped;
 use course::{Cause, CauseKind, Course, Part, Test};
+use std::slice::from_ref;
 use textwrap::core::display_width;
 use trace::file;
 
@@ -81,17 +83,14 @@ fn test_description(page: &Page, part: &Part, test: &Test, language: Language) -
         + &paragraph(language.choose("it finds ", "能发现   "), finds)
 }
 
-/// Returns the guide's steps for the open task that the test reached, if it reached one. These are
-/// the steps that name the task's function.
+/// Returns the guide's step for the open task that the test reached, if it reached one.
 fn steps(pages: &[Page], failure: &Cause, open: &[Task], language: Language) -> String {
     let reached = failure.value("part").zip(failure.value("task"));
     let is_reached = |task: &&Task| reached == Some((&task.part, &task.what));
     let Some(task) = open.iter().find(is_reached) else { return String::new() };
-    let page = pages.iter().find(|page| page.part == task.part);
-    let (Some(page), Some(function)) = (page, task.function()) else { return String::new() };
-    let points = page.points("steps").into_iter();
-    let named = points.filter(|step| step.contains(&format!("{function}`")));
-    named.map(|step| paragraph(language.choose("step     ", "步骤     "), &step)).collect()
+    let steps = pages.iter().flat_map(|page| with_tasks(page, from_ref(task)).0);
+    let named = steps.filter(|step| !step.tasks.is_empty());
+    named.map(|step| paragraph(language.choose("step     ", "步骤     "), &step.text)).collect()
 }
 
 fn hints(page: &Page) -> String {

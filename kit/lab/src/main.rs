@@ -55,6 +55,7 @@ mod select;
 mod session;
 mod shown_run;
 mod shrink;
+mod steps;
 mod stress;
 mod tasks;
 mod test;
@@ -99,7 +100,7 @@ fn run_command_line() -> Result<Exit, CommandError> {
         Command::Version => format!("lab {VERSION}\n"),
         Command::List => tasks::list(&course),
         Command::Tasks(words) => tasks::tasks(&course, &words)?,
-        Command::Next => next::next(&course),
+        Command::Next => next::next(&course)?,
         Command::Book => book::book()?,
         Command::Upgrade => upgrade::upgrade(course::root())?,
         Command::Hint(words, level) => hint::of(&course, &words, level)?,

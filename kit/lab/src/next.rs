@@ -1,16 +1,30 @@
 //! `lab next`: shows the student's progress and the next step.
 
+mod step_advice;
+
+use crate::exit::CommandError;
 use crate::guide::Page;
-use crate::progress::{Last, Progress};
+use crate::progress::{Last, Passes, Progress};
 use crate::report::terminal;
 use crate::tasks::{Task, crates_with_stale_allow, open, workspace};
 use crate::text::{counted, printable, wrapped};
 use course::{Course, Part};
 
-pub fn next(course: &Course) -> String {
+/// The number of seeds with which each test of a part must pass. It is the default of `make sim`.
+const SEEDS: u64 = 100;
+
+pub fn next(course: &Course) -> Result<String, CommandError> {
     let workspace = workspace();
-    let open = open(&workspace);
-    let mut text = overview(course, &Progress::kept(), &open);
+    let (open, progress) = (open(&workspace), Progress::kept());
+    let part = course.parts_named(&first_not_done(course, &progress, &open))[0];
+    // The graded tests decide, because a student may have left the design that the steps assume.
+    let is_building = count_passed(part, &progress) < part.tests.len();
+    let step = if is_building { step_advice::advise(part, &open)? } else { None };
+    let mut text = match step {
+        Some((verdicts, Some(step))) => format!("{verdicts}\n{step}"),
+        Some((verdicts, None)) => format!("{verdicts}\n{}", advice(course, &progress, &open)),
+        None => overview(course, &progress, &open),
+    };
     for name in crates_with_stale_allow(&workspace, &open) {
         text += &format_advice(
             &format!(
@@ -19,7 +33,7 @@ pub fn next(course: &Course) -> String {
             &[("cargo clippy", "then lists unused code")],
         );
     }
-    text + &crate::grading::all_warnings(&workspace)
+    Ok(text + &crate::grading::all_warnings(&workspace))
 }
 
 /// Returns the first part of the course that is not done. If all are done, returns the first part.
@@ -43,8 +57,11 @@ fn overview(course: &Course, progress: &Progress, open: &[Task]) -> String {
         let count = format!("{passed}/{} tests", part.tests.len());
         text += &format!("{}  {:<width$}  {count:>11}\n", part.name, part.title);
     }
-    let hunt = hunting_step(course, progress, open).unwrap_or_default();
-    format!("{text}\n{}{hunt}", step(course, progress, open))
+    format!("{text}\n{}", advice(course, progress, open))
+}
+
+fn advice(course: &Course, progress: &Progress, open: &[Task]) -> String {
+    step(course, progress, open) + &hunting_step(course, progress, open).unwrap_or_default()
 }
 
 /// Describes the first failure of a hunt or of a student's scenario among the finished parts.
@@ -102,14 +119,31 @@ fn next_step_in(part: &Part, progress: &Progress, open: &[Task]) -> Option<Strin
             &[
                 (&format!("make tasks-{name}"), "lists them"),
                 (&way, why),
-                (&page, "says in which order to do them"),
+                (&page, "explains the part"),
             ],
         ));
     }
     let start = || {
         format_advice(&format!("{name}, {}", part.title), &[(&run, "runs its tests"), (&page, "")])
     };
-    failure_advice(part, progress).or_else(|| (!is_done).then(start))
+    let advice = failure_advice(part, progress).or_else(|| (!is_done).then(start));
+    advice.or_else(|| confirmation_advice(part, progress))
+}
+
+/// Asks for many seeds and for real threads, because one run finds few races.
+fn confirmation_advice(part: &Part, progress: &Progress) -> Option<String> {
+    let name = &part.name;
+    let all = || part.tests.iter().filter_map(|test| progress.passes_of(&test.name));
+    let lacks = |is_enough: fn(Passes) -> bool| !part.is_beyond() && !all().all(is_enough);
+    let (what, command, does) = if lacks(|it| it.seeds >= SEEDS) {
+        ("has not been simulated with many seeds", "sim", "looks for rare bugs")
+    } else if lacks(|it| it.on_real_threads) {
+        ("has not run on real threads", "test", "runs it as grading does")
+    } else {
+        return None;
+    };
+    let command = format!("make {command}-{name}");
+    Some(format_advice(&format!("{name} passes, but {what}"), &[(&command, does)]))
 }
 
 /// Describes the first test of a part that failed last time.

@@ -8,7 +8,7 @@ use crate::run::reproduce::command_to_reproduce;
 use crate::run::results::Results;
 use crate::select::SelectedTest;
 use crate::tasks::workspace;
-use course::{Cause, Run, RunVerdict, legacy};
+use course::{Cause, Mode, Run, RunVerdict, legacy};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::fs;
@@ -28,6 +28,16 @@ fn file(folder: &Path) -> PathBuf {
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 pub struct Progress {
     tests: BTreeMap<String, Last>,
+    /// How each test has passed since its last failure. Files of earlier releases lack this.
+    #[serde(default)]
+    passes: BTreeMap<String, Passes>,
+}
+
+#[derive(Debug, Clone, Copy, Default, PartialEq, Serialize, Deserialize)]
+pub struct Passes {
+    /// The largest number of seeds in one simulation.
+    pub seeds: u64,
+    pub on_real_threads: bool,
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
@@ -72,7 +82,14 @@ impl Progress {
                 }
                 _ => continue,
             };
-            progress.tests.insert(test.selected().test.name.clone(), last);
+            let name = &test.selected().test.name;
+            let passes = progress.passes.entry(name.clone()).or_default();
+            match (&last, test.mode) {
+                (Last::Failed { .. }, _) => *passes = Passes::default(),
+                (Last::Passed, Mode::Sim) => passes.seeds = passes.seeds.max(test.counted_runs()),
+                (Last::Passed, _) => passes.on_real_threads = true,
+            }
+            progress.tests.insert(name.clone(), last);
         }
         progress.write(folder);
     }
@@ -103,6 +120,10 @@ impl Progress {
 
     pub fn of(&self, test: &str) -> Option<&Last> {
         self.tests.get(test)
+    }
+
+    pub fn passes_of(&self, test: &str) -> Option<Passes> {
+        self.passes.get(test).copied()
     }
 
     pub fn failure_of(&self, test: &str) -> Option<Cause> {

@@ -2,6 +2,7 @@
 
 pub mod artifacts;
 pub mod cargo;
+pub mod contract;
 pub mod interrupt;
 pub mod process;
 pub mod profile;
@@ -13,4 +14,5 @@ pub mod schedule;
 pub mod seed_batch;
 pub mod share;
 pub mod simulate;
+pub mod unit_tests;
 pub mod verdict;

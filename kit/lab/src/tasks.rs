@@ -3,7 +3,9 @@
 //! `// TODO 2A: ...` where a field, a line or an item is missing.
 
 use crate::exit::CommandError;
+use crate::guide::Page;
 use crate::report::terminal;
+use crate::steps;
 use crate::text::{counted, short, wrapped};
 use course::{Course, Part, STUDENT_CRATES};
 use std::fmt::Write;
@@ -22,6 +24,9 @@ pub struct Task {
     /// The line, from 1.
     pub line: usize,
     pub what: String,
+    /// The names that the guide may use for the task, the most specific first: `State::tick`,
+    /// `tick`, `election.rs`.
+    pub names: Vec<String>,
 }
 
 /// Returns the folder that contains the student's crates.
@@ -50,9 +55,26 @@ pub fn tasks(course: &Course, words: &[String]) -> Result<String, CommandError> 
             count => counted(count, "open task"),
         };
         text += &format!("{}  {}: {count}\n", part.name, part.title);
-        of_part.iter().for_each(|task| text += &task.lines());
+        match Page::of(part).map(|page| steps::with_tasks(&page, &open)) {
+            Some((steps, others)) if !steps.is_empty() => text += &by_step(&steps, &others),
+            _ => text.extend(of_part.into_iter().map(Task::lines)),
+        }
     }
     Ok(text)
+}
+
+/// Lists the tasks in the order of the guide.
+fn by_step(steps: &[steps::Step], others: &[Task]) -> String {
+    let headed =
+        steps.iter().map(|it| (format!("step {}: {}", it.number, it.title()), &it.tasks[..]));
+    let mut text = String::new();
+    for (heading, tasks) in headed.chain([(String::from("in no step"), others)]) {
+        if !tasks.is_empty() {
+            text += &format!("{heading}\n");
+            text.extend(tasks.iter().map(Task::lines));
+        }
+    }
+    text
 }
 
 /// Prints the course as a table, for `lab list`.
@@ -82,19 +104,16 @@ impl Task {
         let what = wrapped(&self.what, terminal::width().min(100), ["      ", "      "]);
         place + &what.join("\n") + "\n"
     }
-
-    pub fn function(&self) -> Option<String> {
-        let text = fs::read_to_string(&self.file).ok()?;
-        let names = text.lines().take(self.line).filter_map(|line| line.split_once("fn "));
-        Some(names.last()?.1.split(['(', '<']).next()?.to_owned())
-    }
 }
 
 pub fn open(workspace: &Path) -> Vec<Task> {
     let mut tasks = Vec::new();
     for file in STUDENT_CRATES.iter().flat_map(|name| sources(&workspace.join(name).join("src"))) {
         let text = fs::read_to_string(&file).unwrap_or_default();
-        tasks.extend(tasks_in(&text).into_iter().map(|task| Task { file: file.clone(), ..task }));
+        for mut task in tasks_in(&text) {
+            task.names.extend(file.file_name().map(|name| name.to_string_lossy().into_owned()));
+            tasks.push(Task { file: file.clone(), ..task });
+        }
     }
     tasks
 }
@@ -137,9 +156,46 @@ fn tasks_in(text: &str) -> Vec<Task> {
         let said = said?;
         let (part, what) = said.split_once(": ")?;
         let line = text[..at].matches('\n').count() + 1;
-        Some(Task { part: part.to_owned(), what: what.to_owned(), line, file: PathBuf::new() })
+        let (part, what, names) = (part.to_owned(), what.to_owned(), names_around(&text[..at]));
+        Some(Task { part, what, line, file: PathBuf::new(), names })
     };
     found.into_iter().filter_map(task).collect()
+}
+
+/// Returns the names of the function or type that is open at the end of a formatted source.
+fn names_around(source: &str) -> Vec<String> {
+    let indent = |line: &str| line.len() - line.trim_start().len();
+    let name_after = |line: &str, keyword: &str| {
+        let (_, rest) = line.split_once(keyword)?;
+        rest.split(|it: char| !it.is_alphanumeric() && it != '_').next().map(String::from)
+    };
+    let mut lines = source.split('\n').rev();
+    let mut depth = lines.next().map_or(0, indent);
+    let mut names = Vec::new();
+    // A long signature ends with a line of its own, which begins with a parenthesis.
+    for line in lines.filter(|line| line.trim_start().starts_with(char::is_alphabetic)) {
+        if indent(line) >= depth {
+            continue;
+        }
+        depth = indent(line);
+        if line.starts_with("impl") {
+            let owner = line.trim_end_matches([' ', '{']).rsplit(' ').next().unwrap_or_default();
+            let owner = owner.split('<').next().unwrap_or_default();
+            names.splice(..0, names.first().map(|function| format!("{owner}::{function}")));
+        } else {
+            names.extend(["fn ", "struct ", "enum "].iter().find_map(|it| name_after(line, it)));
+        }
+    }
+    names
+}
+
+#[test]
+fn a_task_is_named_after_the_function_or_type_around_it() {
+    let method = "impl<M: A> Shared<M> {\n    fn old() {\n    }\n    pub fn apply(\n        &self,\n    ) {\n        \
+        if a {\n            ";
+    assert_eq!(names_around(method), ["Shared::apply", "apply"]);
+    assert_eq!(names_around("fn a() {\n}\npub struct Sent {\n    term: Term,\n    "), ["Sent"]);
+    assert!(names_around("fn a() {\n}\n\n").is_empty());
 }
 
 /// Returns the string at the start of a text, without its line breaks.

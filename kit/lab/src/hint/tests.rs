@@ -27,7 +27,13 @@ fn an_open_task_has_its_step_in_the_guide() {
     let file = workspace().join("raft/src/election.rs");
     let text = fs::read_to_string(&file).expect("raft has elections");
     let line = text.lines().position(|line| line.contains("fn reset_election_timer(")).unwrap() + 2;
-    let task = Task { part: String::from("2A"), file, line, what };
+    let task = Task {
+        part: String::from("2A"),
+        file,
+        line,
+        what,
+        names: vec![String::from("State::reset_election_timer")],
+    };
     let todo = "not yet implemented: 2A: set a new election deadline";
     let failure = Cause::of_panic(Some("raft/src/election.rs:68"), todo);
     let pages = pages(&course, part, English);

@@ -5,22 +5,46 @@ use crate::progress::{Last, Progress};
 use crate::run::results::Results;
 use crate::sample::{self, TempDirectory};
 use crate::tasks::Task;
-use course::{Course, Mode, RunVerdict};
-use std::path::PathBuf;
+use course::{Course, Mode, Run, RunVerdict};
+use std::path::{Path, PathBuf};
 use std::slice::from_ref;
 
-/// Returns the progress after a run in which every test passed, except `failing`.
-fn progress(course: &Course, name: &str, failing: Option<&str>) -> Progress {
+/// Returns the progress after runs in which every test passed, except `failing`.
+fn note(
+    course: &Course,
+    folder: &Path,
+    (mode, runs): (Mode, u32),
+    failing: Option<&str>,
+) -> Progress {
     let tests = sample::all(course);
-    let mut results = Results::new(&tests, Mode::Os, 1);
+    let mut results = Results::new(&tests, mode, runs);
     for (place, selected) in tests.iter().enumerate() {
         let failed = failing == Some(selected.test.name.as_str());
         let verdict = if failed { RunVerdict::Fail } else { RunVerdict::Pass };
-        results.add(place, sample::run(verdict, 1, 1));
+        (1..=runs).for_each(|number| {
+            _ = results.add(place, Run { number, ..sample::run(verdict, 1, 1) })
+        });
     }
+    Progress::note(folder, &results);
+    Progress::read(folder)
+}
+
+/// Returns the progress after many seeds and a run on real threads.
+fn progress(course: &Course, name: &str, failing: Option<&str>) -> Progress {
     let folder = TempDirectory::new(name);
-    Progress::note(&folder, &results);
-    Progress::read(&folder)
+    note(course, &folder, (Mode::Sim, 100), None);
+    note(course, &folder, (Mode::Os, 1), failing)
+}
+
+#[test]
+fn a_part_is_done_only_after_many_seeds_and_real_threads() {
+    let (course, folder) = (sample::course(), TempDirectory::new("next-confirmed"));
+    let after = |run, failing| overview(&course, &note(&course, &folder, run, failing), &[]);
+    assert!(after((Mode::Sim, 1), None).contains("  make sim-2A "));
+    assert!(after((Mode::Sim, 100), None).contains("  make test-2A "));
+    assert!(after((Mode::Os, 1), None).contains("everything is done"));
+    assert!(after((Mode::Sim, 1), Some("many_2a")).contains("fix many_2a"));
+    assert!(after((Mode::Sim, 1), None).contains("  make sim-2A "), "a failure resets the count");
 }
 
 #[test]
@@ -31,6 +55,7 @@ fn tasks_come_first_then_failures_then_what_never_ran() {
         file: PathBuf::from("raft/src/log.rs"),
         line: 7,
         what: String::from("append"),
+        names: Vec::new(),
     };
     let nothing = overview(&course, &Progress::default(), from_ref(&task));
     assert!(nothing.contains("2A  part 2A    0/2 tests\n"), "{nothing}");

@@ -5,6 +5,7 @@
 
 use crate::exit::{CommandError, Exit};
 use crate::run::artifacts::cannot_write;
+use crate::run::contract::unmet_lines;
 use crate::run::interrupt::Interrupt;
 use crate::run::profile::Profile;
 use crate::select::SelectedTest;
@@ -15,7 +16,10 @@ use std::fmt::Display;
 use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
+use std::process::{Command, Output, Stdio};
+
+/// The format in which Cargo prints the compiler's messages for people, and the rest as JSON.
+const RENDERED: &str = "json-render-diagnostics";
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Executable {
@@ -77,8 +81,13 @@ impl Cargo<'_> {
                 let how = if profile == Profile::Optimized { "optimized " } else { "" };
                 eprintln!("First {how}build of {package}. This may take a few minutes.");
             }
-            let messages = self.output_of(self.build_command(package, &binaries, profile));
-            let built = executables_in(&messages.map_err(|it| blame_full_disk(it, target))?);
+            let command = |format| self.build_command(package, &binaries, profile, format);
+            let output = self.run(command(RENDERED))?;
+            if !output.status.success() {
+                let error = self.build_error(package, &output.stdout, command("json"));
+                return Err(blame_full_disk(error, target));
+            }
+            let built = executables_in(&output.stdout);
             for binary in binaries {
                 let executable =
                     built.get(binary).ok_or_else(|| missing_binary_error(package, binary))?;
@@ -88,7 +97,45 @@ impl Cargo<'_> {
         Ok(executables)
     }
 
-    fn build_command(&self, package: &str, binaries: &BTreeSet<&str>, profile: Profile) -> Command {
+    /// Builds the program with the unit tests of a student's crate.
+    pub fn build_unit_tests(&self, package: &str) -> Result<Executable, CommandError> {
+        if !was_built("labrpc", &self.target_directory()?.join("debug")) {
+            eprintln!("First build of {package}. This may take a few minutes.");
+        }
+        let mut command = self.command();
+        command.args(["test", "--quiet", "--no-run", "--lib", "--package", package]);
+        command.args(["--message-format", RENDERED]);
+        let mut built = CargoArtifact::all_in(&self.output_of(command)?).into_iter();
+        let program = built.find_map(|it| Some((it.test_program?, it.directory)));
+        let (file, directory) = program.ok_or_else(|| unreadable_output("no test program"))?;
+        Ok(Executable { file, directory })
+    }
+
+    /// If the student's crate compiled and only its tests did not, compiles them again to name the
+    /// lines of `signatures.rs` that the crate does not satisfy.
+    fn build_error(&self, package: &str, messages: &[u8], mut again: Command) -> CommandError {
+        let is_students = |it: &CargoArtifact| package.strip_suffix("-tests") == Some(&it.name);
+        let has_compiled = CargoArtifact::all_in(messages).iter().any(is_students);
+        again.stderr(Stdio::null());
+        let output = has_compiled.then(|| self.run(again).ok()).flatten();
+        match output.map(|output| unmet_lines(&output.stdout)).unwrap_or_default().as_slice() {
+            [] => not_built(),
+            lines => {
+                let (what, lines) =
+                    ("your code lacks something that the tests use", lines.join("\n  "));
+                let message = format!("{what}, which causes the errors above:\n  {lines}");
+                CommandError { exit: Exit::NotBuilt, message }
+            }
+        }
+    }
+
+    fn build_command(
+        &self,
+        package: &str,
+        binaries: &BTreeSet<&str>,
+        profile: Profile,
+        format: &str,
+    ) -> Command {
         let mut command = self.command();
         command.args([
             "test",
@@ -99,7 +146,7 @@ impl Cargo<'_> {
             package,
         ]);
         command.args(binaries.iter().flat_map(|binary| ["--test", binary]));
-        command.arg("--message-format=json-render-diagnostics");
+        command.args(["--message-format", format]);
         command
     }
 
@@ -109,24 +156,26 @@ impl Cargo<'_> {
         command
     }
 
-    fn output_of(&self, mut command: Command) -> Result<Vec<u8>, CommandError> {
+    fn run(&self, mut command: Command) -> Result<Output, CommandError> {
         let output = self.interrupt.supervisor.output(&mut command);
         let output = output.map_err(|error| cannot_start(&command, &error))?;
-        let output = output.ok_or_else(|| self.interrupted_error())?;
-        match output.status.success() {
-            true => Ok(output.stdout),
-            // Cargo or the compiler has already printed the reason.
-            false => Err(CommandError {
-                exit: Exit::NotBuilt,
-                message: String::from("your code does not compile: see above"),
-            }),
-        }
+        output.ok_or_else(|| self.interrupted_error())
+    }
+
+    fn output_of(&self, command: Command) -> Result<Vec<u8>, CommandError> {
+        let output = self.run(command)?;
+        if output.status.success() { Ok(output.stdout) } else { Err(not_built()) }
     }
 
     fn interrupted_error(&self) -> CommandError {
         let exit = Exit::Interrupted(self.interrupt.signal().unwrap_or_default());
         CommandError { exit, message: String::from("stopped while building") }
     }
+}
+
+/// Cargo or the compiler has already printed the reason.
+fn not_built() -> CommandError {
+    CommandError { exit: Exit::NotBuilt, message: "your code does not compile: see above".into() }
 }
 
 /// Blames a failed build on the disk if it is full, because then even correct code fails to build.

@@ -1,0 +1,77 @@
+//! Runs unit tests of a student's crate, each in its own process, so that a test which loops or
+//! aborts is reported like any other.
+
+use crate::exit::CommandError;
+use crate::run::cargo::{Cargo, Executable};
+use crate::run::interrupt::Interrupt;
+use crate::steps::UnitFailure;
+use course::limit_resources;
+use std::process::Command;
+use std::time::Duration;
+
+/// The CPU time of a test. The tests of the steps need a few milliseconds.
+const CPU_TIME: Duration = Duration::from_secs(5);
+
+/// The real time of a test that waits without using the CPU.
+const REAL_TIME: Duration = Duration::from_secs(30);
+
+/// The address space of a test, of which its threads reserve much more than they use.
+const MEMORY_MIB: u64 = 4096;
+
+const FILE_MIB: u64 = 64;
+
+pub struct UnitTests<'i> {
+    program: Executable,
+    names: Vec<String>,
+    interrupt: &'i Interrupt,
+}
+
+impl<'i> UnitTests<'i> {
+    pub fn build(package: &str, interrupt: &'i Interrupt) -> Result<UnitTests<'i>, CommandError> {
+        let program = Cargo::new(interrupt).build_unit_tests(package)?;
+        let mut tests = UnitTests { program, names: Vec::new(), interrupt };
+        let (_, list) = tests.run_program(&["--list"]);
+        tests.names =
+            list.lines().filter_map(|it| it.strip_suffix(": test")).map(From::from).collect();
+        Ok(tests)
+    }
+
+    /// Runs the tests whose names begin with `prefix`. Returns `None` for each test that passes.
+    pub fn run(&self, prefix: &str) -> Vec<Option<UnitFailure>> {
+        let run = |test: &String| {
+            let (has_passed, output) = self.run_program(&["--exact", test, "--nocapture"]);
+            (!has_passed).then(|| UnitFailure { test: test.clone(), output: failure_in(&output) })
+        };
+        self.names.iter().filter(|name| name.starts_with(prefix)).map(run).collect()
+    }
+
+    fn run_program(&self, arguments: &[&str]) -> (bool, String) {
+        let mut command = Command::new(&self.program.file);
+        command.args(arguments).current_dir(&self.program.directory).env("RUST_BACKTRACE", "0");
+        limit_resources(&mut command, CPU_TIME, MEMORY_MIB, FILE_MIB);
+        match self.interrupt.supervisor.run(command, REAL_TIME) {
+            Ok(Some((exit, output))) => (exit.status.success(), output),
+            Ok(None) => (false, String::new()),
+            Err(error) => (false, format!("panicked at its start: {error}")),
+        }
+    }
+}
+
+/// Returns the place and the message of the last panic in a test's output.
+fn failure_in(output: &str) -> String {
+    let Some((_, panic)) = output.rsplit_once("panicked at ") else {
+        return String::from("the test did not end: look for an endless loop or recursion");
+    };
+    let is_message = |line: &&str| {
+        !["note: ", "failures:", "test ", "FAILED"].iter().any(|it| line.starts_with(it))
+    };
+    panic.lines().take_while(is_message).collect::<Vec<_>>().join("\n").trim_end().to_owned()
+}
+
+#[test]
+fn a_failure_is_the_last_panic_without_the_lines_of_the_test_runner() {
+    let output = "running 1 test\nprinted\nthread 'a' panicked at a.rs:1:2:\nwrong\n left: 1\n\
+        note: run with `RUST_BACKTRACE=1`\ntest a ... FAILED\n";
+    assert_eq!(failure_in(output), "a.rs:1:2:\nwrong\n left: 1");
+    assert!(failure_in("running 1 test\n").contains("endless loop"));
+}

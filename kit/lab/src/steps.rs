@@ -1,0 +1,152 @@
+//! The steps in which the guide builds a part in the guided handout, and the verdict on each.
+//!
+//! A part's page numbers the steps. An open task belongs to the first step that names it, and the
+//! unit test `steps::part_2a::step_3_...` belongs to step 3 of 2A. The pages of a bare handout have
+//! no steps.
+
+use crate::guide::Page;
+use crate::tasks::Task;
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Step {
+    /// The number, from 1.
+    pub number: usize,
+    /// The step as the page has it, with its number.
+    pub text: String,
+    pub tasks: Vec<Task>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Verdict {
+    /// This many unit tests pass.
+    Passes(usize),
+    /// The step has no unit tests, and no open tasks either.
+    Untested,
+    /// No unit test fails, but one needs a task of the later step with this number.
+    WaitsFor(usize),
+    /// The step has an open task that a unit test needs, or has open tasks and no unit tests.
+    Open,
+    Fails(UnitFailure),
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct UnitFailure {
+    pub test: String,
+    /// What the test printed about its failure.
+    pub output: String,
+}
+
+/// Returns the steps of a page with their open tasks, and the part's tasks that no step names.
+pub fn with_tasks(page: &Page, open: &[Task]) -> (Vec<Step>, Vec<Task>) {
+    let step = |(text, number)| Step { number, text, tasks: Vec::new() };
+    let mut steps: Vec<Step> = page.points("steps").into_iter().zip(1..).map(step).collect();
+    let mut others = Vec::new();
+    for task in open.iter().filter(|task| task.part == page.part) {
+        let naming =
+            |name: &String| steps.iter().position(|it| it.text.contains(&format!("`{name}`")));
+        match task.names.iter().find_map(naming) {
+            Some(at) => steps[at].tasks.push(task.clone()),
+            None => others.push(task.clone()),
+        }
+    }
+    (steps, others)
+}
+
+impl Step {
+    /// Returns the step's first sentence, without its number.
+    pub fn title(&self) -> &str {
+        let text = self.text.split_once(". ").map_or(self.text.as_str(), |(_, text)| text);
+        text.split_once(". ").map_or(text, |(title, _)| title).trim_end_matches('.')
+    }
+}
+
+/// Returns the beginning of the names of a step's unit tests.
+pub fn test_prefix(part: &str, step: usize) -> String {
+    format!("steps::part_{}::step_{step}_", part.to_lowercase())
+}
+
+/// Judges the steps in order, up to the first that is open or fails. `run` runs the unit tests of a
+/// step, and returns the failure of each, or `None` if it passes.
+pub fn judge(
+    steps: &[Step],
+    mut run: impl FnMut(&Step) -> Vec<Option<UnitFailure>>,
+) -> Vec<Verdict> {
+    let mut verdicts = Vec::new();
+    for step in steps {
+        let verdict = verdict_on(step, steps, run(step));
+        let is_last = matches!(verdict, Verdict::Open | Verdict::Fails(_));
+        verdicts.push(verdict);
+        if is_last {
+            break;
+        }
+    }
+    verdicts
+}
+
+fn verdict_on(step: &Step, steps: &[Step], results: Vec<Option<UnitFailure>>) -> Verdict {
+    let mut verdict = match (results.len(), step.tasks.is_empty()) {
+        (0, true) => Verdict::Untested,
+        (0, false) => Verdict::Open,
+        (tests, _) => Verdict::Passes(tests),
+    };
+    for failure in results.into_iter().flatten() {
+        let words = failure.output.split_whitespace().collect::<Vec<_>>().join(" ");
+        let is_reached = |task: &Task| words.contains(&task.what);
+        match steps.iter().find(|it| it.tasks.iter().any(is_reached)) {
+            Some(later) if later.number > step.number => verdict = Verdict::WaitsFor(later.number),
+            Some(_) => return Verdict::Open,
+            None => return Verdict::Fails(failure),
+        }
+    }
+    verdict
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use course::Course;
+    use std::path::PathBuf;
+
+    fn task(names: &[&str], what: &str) -> Task {
+        let names = names.iter().map(|name| (*name).to_owned()).collect();
+        Task { part: "2A".into(), file: PathBuf::new(), line: 1, what: what.into(), names }
+    }
+
+    fn steps_of_2a(open: &[Task]) -> (Vec<Step>, Vec<Task>) {
+        with_tasks(&Page::of(&Course::load().parts[0]).expect("2A has a page"), open)
+    }
+
+    #[test]
+    fn a_task_belongs_to_the_first_step_with_its_most_specific_name() {
+        let open = [
+            task(&["State::accept_leader", "accept_leader", "timing.rs"], "follow"),
+            task(&["State::mine", "mine", "timing.rs"], "choose"),
+            task(&["tick", "lib.rs"], "only the end of a name"),
+        ];
+        let (steps, others) = steps_of_2a(&open);
+        assert_eq!((&steps[8].tasks[..], &steps[0].tasks[..]), (&open[..1], &open[1..2]));
+        assert_eq!((others, steps[0].title()), (open[2..].to_vec(), "The deadline"));
+    }
+
+    #[test]
+    fn the_steps_are_judged_up_to_the_first_that_needs_work() {
+        let open = [task(&["Raft::wake"], "wake them"), task(&["timing.rs"], "a stale comment")];
+        let (steps, _) = steps_of_2a(&open);
+        let failure = |output: &str| UnitFailure { test: "it".into(), output: output.into() };
+        let verdicts = |third: &str| {
+            judge(&steps, |step| match step.number {
+                1 => vec![None, None],
+                3 => vec![None, Some(failure(third))],
+                _ => Vec::new(),
+            })
+        };
+        let [passes, untested] = [Verdict::Passes(2), Verdict::Untested];
+        let waiting = [passes.clone(), untested.clone(), Verdict::WaitsFor(4), Verdict::Open];
+        assert_eq!(verdicts("not yet implemented: 2A: wake\n   them"), waiting);
+        assert_eq!(
+            verdicts("wrong term"),
+            [passes, untested, Verdict::Fails(failure("wrong term"))]
+        );
+        assert_eq!(verdicts("2A: a stale comment").last(), Some(&Verdict::Open));
+    }
+}
