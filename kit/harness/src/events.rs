@@ -10,17 +10,20 @@ use crate::CheckFailure;
 use crate::failing::{self, first_line, lock, note, proved_wrong};
 use crate::run_context::RunContext;
 use crate::settings::{beside, current};
+use bounded_file::BoundedFile;
 use course::{Reached, VERSION};
 use labrt::world::Failure;
 use labrt::{thread, world};
 use rules::{Groups, Violation};
 use std::fs::File;
-use std::io::{BufWriter, Write};
+use std::io::Write;
 use std::ops::Range;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, Weak};
 use trace::file::{self, Group, Header, StepLabel, Writer};
 use trace::{Event, EventKind, Reaction, Source, Stream, Watcher};
+
+mod bounded_file;
 
 /// The size limit of a file of events, the same as for a log.
 const FILE_BYTES: usize = 64 << 20;
@@ -331,9 +334,9 @@ impl Watcher for RulesWatcher {
 
 /// Creates a file next to the log. If the file cannot be created, the run continues without it.
 fn file(header: Header) -> Option<Writer<Box<dyn Write + Send>>> {
-    let out = BufWriter::new(File::create(beside(file::NAME)?).ok()?);
+    let out = BoundedFile::new(File::create(beside(file::NAME)?).ok()?, FILE_BYTES);
     let out: Box<dyn Write + Send> = Box::new(out);
-    Writer::begin(out, header, FILE_BYTES).ok()
+    Writer::begin(out, header, usize::MAX).ok()
 }
 
 fn thread_name() -> String {
