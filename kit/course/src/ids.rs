@@ -200,6 +200,13 @@ ids! {
         CommitIndexStuck "commit-index-stuck";
         ApplierStuck "applier-stuck";
         EntryNotSent "entry-not-sent";
+        NoElectionStarts "no-election-starts";
+        MatchingEntryRefused "matching-entry-refused";
+        ConflictNotResolved "conflict-not-resolved";
+        SnapshotWithoutEffect "snapshot-without-effect";
+        SnapshotSentAgain "snapshot-sent-again";
+        CommitIndexNotSent "commit-index-not-sent";
+        FollowerSentNothing "follower-sent-nothing";
         LockHeldInCall "lock-held-in-call";
     }
 }

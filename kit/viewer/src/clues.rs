@@ -1,21 +1,25 @@
 //! Clues to why something did not happen in time: no leader, no agreement, or no answer for a
 //! client. The test knows only what is missing, but the events show which server is stuck.
 //!
-//! A clue states what the messages show, and may ask a question. Clues do not affect the verdict,
-//! because the test has already failed.
+//! A clue states what the messages show. Then it lists every cause that fits these messages, or
+//! none. It uses the terms of figures 2 and 13, because each solution has its own functions and
+//! threads. Clues do not affect the verdict, because the test has already failed.
 
 use crate::cluster::ClusterState;
+use crate::gaps::complete_from;
 use crate::words::seconds;
 use course::{Cause, CauseId, ClueId};
 use rules::NeedlessElections;
 use std::time::Duration;
 use trace::file::{Header, Trace};
-use trace::{EventKind, Role};
+use trace::{Call, EventKind, Role};
 
 mod clients;
 mod conflicts;
 mod elections;
 mod entries;
+mod sending;
+mod snapshots;
 
 /// A shorter standstill does not count.
 const MIN_STANDSTILL: Duration = Duration::from_millis(500);
@@ -31,6 +35,55 @@ impl Clue {
     fn new(id: ClueId, text: String) -> Clue {
         Clue { id, text }
     }
+
+    /// Creates a clue from what the messages show, and all causes that fit.
+    fn with_causes(id: ClueId, seen: &str, causes: &[&str]) -> Clue {
+        let text = match causes {
+            [] => seen.to_owned(),
+            [only] => format!("{seen}. Likely cause: {only}"),
+            _ => {
+                let each = causes.iter().zip('a'..).map(|(it, letter)| format!("({letter}) {it}"));
+                format!("{seen}. Possible causes: {}", each.collect::<Vec<_>>().join("; "))
+            }
+        };
+        Clue { id, text }
+    }
+}
+
+/// Something that happens again and again.
+#[derive(Debug, Clone, Copy)]
+struct Repeats {
+    since: Duration,
+    last: Duration,
+    count: usize,
+}
+
+impl Repeats {
+    /// After a reply, a leader's threads may still send a few messages that they had prepared.
+    const FEW: usize = 5;
+
+    /// A leader that answers each reply with a request may send this many in almost no time.
+    const MANY: usize = 500;
+
+    fn none_since(since: Duration) -> Repeats {
+        Repeats { since, last: since, count: 0 }
+    }
+
+    fn add(&mut self, at: Duration) {
+        (self.count, self.last) = (self.count + 1, at);
+    }
+
+    fn is_standstill(self) -> bool {
+        let lasts = self.last.saturating_sub(self.since) >= MIN_STANDSTILL;
+        self.count >= if lasts { Repeats::FEW } else { Repeats::MANY }
+    }
+}
+
+/// A leader and a follower.
+type LeaderAndFollower = (usize, usize);
+
+fn leader_and_follower(call: &Call) -> Option<LeaderAndFollower> {
+    Some((call.sender()?.server, call.to?))
 }
 
 /// Returns the clues of a run that failed with this cause, the most helpful first. Returns none if
@@ -51,14 +104,21 @@ pub fn clues(trace: &Trace, cause: &Cause) -> Vec<Clue> {
     let mut elections = elections::Elections::default();
     let mut entries = entries::Entries::new(trace.header.servers);
     let mut conflicts = conflicts::Conflicts::default();
+    let (mut sending, mut snapshots) = <(sending::Sending, snapshots::Snapshots)>::default();
     let mut needless = NeedlessElections::default();
-    for event in &trace.events[..end] {
+    // What seems to be missing before a gap in the file may have happened in the gap.
+    let complete_from = complete_from(&trace.events[..end]);
+    for (place, event) in trace.events[..end].iter().enumerate() {
         let seen = cluster.see(event);
-        clients.see(event, &cluster);
-        elections.see(event, &cluster);
-        entries.see(event, &seen, &cluster);
-        conflicts.see(event);
-        needless.see(event);
+        if place >= complete_from {
+            clients.see(event, &cluster);
+            elections.see(event, &cluster);
+            entries.see(event, &seen, &cluster);
+            conflicts.see(event);
+            sending.see(event, &cluster);
+            snapshots.see(event);
+            needless.see(event);
+        }
     }
     let at = trace.events[end].at;
     let mut clues: Vec<Clue> = clients.clue(at, &cluster).into_iter().collect();
@@ -67,15 +127,20 @@ pub fn clues(trace: &Trace, cause: &Cause) -> Vec<Clue> {
         clues.extend(match leader(&cluster) {
             // These clues count all servers as members.
             _ if !cluster.members.is_empty() => None,
-            Some(leader) => {
-                conflicts.clue(leader, &trace.header).or_else(|| entries.clue(at, leader, &cluster))
-            }
-            None => elections.clue(at, &trace.header),
+            Some(leader) => (snapshots.clue(leader, &cluster))
+                .or_else(|| conflicts.clue(leader, &cluster))
+                .or_else(|| entries.clue(at, leader, &cluster))
+                .or_else(|| sending.clue(at, leader, &cluster)),
+            None => (elections.clue(at, &trace.header)).or_else(|| {
+                elections.no_election(at, &cluster).filter(|_| cause.is(CauseId::NoLeader))
+            }),
         });
         // Needless elections may be harmless, so they explain a standstill only if nothing else
         // does.
         let needless = needless.in_words().filter(|_| !cause.is(CauseId::NeedlessElections));
-        clues.extend(needless.map(|text| Clue::new(ClueId::NeedlessElections, text)));
+        let other = "Or is the election timeout shorter than the time between two heartbeats?";
+        let clue = |text| Clue::new(ClueId::NeedlessElections, format!("{text}. {other}"));
+        clues.extend(needless.map(clue));
     }
     clues
 }

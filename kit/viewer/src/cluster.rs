@@ -11,7 +11,7 @@ use crate::shards::Shards;
 use clients::Clients;
 use std::collections::BTreeMap;
 use trace::file::Header;
-use trace::{Entries as _, Event, EventKind, Fact, Incarnation, Server};
+use trace::{Append, Entries as _, Event, EventKind, Fact, Incarnation, Server};
 use truncated_start::KnownStatus;
 
 /// A larger term or index comes from a subtraction that went below 0, and is ignored.
@@ -74,6 +74,8 @@ struct LastEvents {
     saved: u64,
     /// The server accepted a message from a leader.
     heard: u64,
+    /// The last index of the last AppendEntries that this incarnation accepted.
+    accepted_up_to: Option<u64>,
     /// The server refused a vote or entries.
     refused: u64,
     /// The replies that the server's next action may follow from: the votes that a candidate was
@@ -226,6 +228,7 @@ impl ClusterState {
         // The server starts as a follower, and does not know any committed entry.
         (since.role, since.commit) = (event, event);
         since.replies.clear();
+        since.accepted_up_to = None;
         let persistence = self.header.persistence;
         self.change(it.server, |server| server.start_incarnation(it.number, persistence));
     }
@@ -241,9 +244,13 @@ impl ClusterState {
             && reply.term() == request.term()
             && arrived > self.since[server].log
         {
-            self.change(server, |it| server_updates::on_missing_previous_entry(it, request));
+            let shown = self.since[server].accepted_up_to;
+            self.change(server, |it| server_updates::on_missing_previous_entry(it, request, shown));
         }
         let since = &mut self.since[server];
+        if accepted && !matches!(reply, Fact::Appended { matched: false, .. }) {
+            since.accepted_up_to = Append::of(request).map(|append| append.last());
+        }
         match reply {
             Fact::Vote { granted: false, .. } | Fact::Appended { matched: false, .. } => {
                 since.refused = event;

@@ -2,15 +2,17 @@
 //! led to the failure are marked.
 
 use crate::cluster::ClusterState;
-use crate::shard_action::ShardAction;
+use crate::evidence::{self, RequestBetween};
 use crate::shards::Shards;
-use crate::steps::{self, teardown};
-use crate::words;
+use crate::steps::teardown;
 use course::StepKind;
+use lines::{event_lines, merge_repeats};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::time::Duration;
 use trace::file::{AnnotatedTrace, Header};
-use trace::{Event, EventKind, Fact, Failure, Role, Server};
+use trace::{Event, EventKind, Failure, Role, Server};
+
+mod lines;
 
 /// The largest number of events that are marked as leading to a failure. If everything is marked,
 /// the marks mean nothing.
@@ -19,6 +21,9 @@ const MAX_MARKED: usize = 12;
 /// The largest number of marked events for a client's operation. It is higher, because each attempt
 /// consists of several events.
 const MAX_MARKED_WITH_CLIENTS: usize = 20;
+
+/// The largest number of lines for the evidence of a rule and the requests between its events.
+const MAX_NEEDED_LINES: usize = 30;
 
 /// The end of a failed run.
 #[derive(Debug)]
@@ -29,8 +34,8 @@ pub struct RunEnding {
     pub away_since: Vec<Option<Duration>>,
     /// The groups of a sharded service at the failure, and their shards.
     pub shards: Shards,
-    /// The number of calls whose request or reply the network lost. `None` if the beginning of the
-    /// run is missing.
+    /// The number of calls whose request or reply the network lost. `None` if some events are
+    /// missing.
     pub lost: Option<usize>,
     /// The events that matter, in order.
     lines: Vec<EventLine>,
@@ -49,6 +54,18 @@ pub struct EventLine {
     pub led_to_failure: bool,
     /// Set for the steps that tests repeat with other commands.
     routine_step: Option<Routine>,
+    need: Need,
+}
+
+/// Why a report needs a line. The strongest reason comes first.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Need {
+    /// The failure names this event.
+    Evidence,
+    /// A request between the events of the evidence that [is short](RequestBetween::is_short).
+    ShortRequest,
+    RequestBetween,
+    Context,
 }
 
 /// A step without its command.
@@ -90,6 +107,10 @@ impl RunEnding {
             let has_clients = events.iter().any(|it| matches!(it.what, EventKind::Called { .. }));
             let most = if has_clients { MAX_MARKED_WITH_CLIENTS } else { MAX_MARKED };
             shown.led_to_failure = causal_past(&shown.causes, event, most);
+            shown.evidence = evidence::of(events).iter().copied().collect();
+            shown.evidence.retain(|event| shown.led_to_failure.contains(event));
+            let between = evidence::requests_between(events).into_iter();
+            shown.between = between.map(|request| (request.arrived, request)).collect();
         }
         let lost = |event: &&Event| match event.what {
             EventKind::Failed { why, .. } => {
@@ -97,7 +118,8 @@ impl RunEnding {
             }
             _ => false,
         };
-        let is_whole = events.first().is_none_or(|event| event.number == 1);
+        let is_whole = events.first().is_none_or(|event| event.number == 1)
+            && crate::gaps::complete_from(events) == 0;
         RunEnding {
             servers,
             shards,
@@ -107,13 +129,22 @@ impl RunEnding {
         }
     }
 
-    /// Returns at most `room` events, in order. Prefers the last ones that led to the failure, then
-    /// other events before the last of those, then later events.
+    /// Enlarges `room` for the evidence and the requests between its events. Also returns how many
+    /// of their lines still do not fit.
+    pub fn room_for_evidence(&self, room: usize) -> (usize, usize) {
+        let needed = self.lines.iter().filter(|line| line.need != Need::Context).count();
+        (room.max(needed.min(MAX_NEEDED_LINES)), needed.saturating_sub(MAX_NEEDED_LINES.max(room)))
+    }
+
+    /// Returns at most `room` events, in order. Prefers the evidence and the requests between its
+    /// events, then the last events that led to the failure, then other events before the last of
+    /// those, then later events.
     pub fn last(&self, room: usize) -> Vec<&EventLine> {
         let explained = self.lines.iter().rposition(|it| it.led_to_failure);
         let mut places: Vec<usize> = (0..self.lines.len()).rev().collect();
         places.sort_by_key(|place| {
-            (!self.lines[*place].led_to_failure, explained.is_some_and(|last| *place > last))
+            let EventLine { need, led_to_failure, .. } = self.lines[*place];
+            (need, !led_to_failure, explained.is_some_and(|last| *place > last))
         });
         places.truncate(room);
         places.sort_unstable();
@@ -130,6 +161,10 @@ struct Replay {
     causes: BTreeMap<u64, Vec<u64>>,
     /// The events that the failure follows from.
     led_to_failure: BTreeSet<u64>,
+    /// The events that the failure names.
+    evidence: BTreeSet<u64>,
+    /// The requests between these events, by the event of their arrival.
+    between: BTreeMap<u64, RequestBetween>,
     /// The role and term in which a server answered a client. An answer from a server that is not
     /// the leader may be out of date.
     answered_as: BTreeMap<u64, (Role, u64)>,
@@ -211,155 +246,6 @@ fn causal_past(causes: &BTreeMap<u64, Vec<u64>>, event: u64, limit: usize) -> BT
         }
     }
     found
-}
-
-/// What an event is about: the request or the reply of a call, or another event, by its number.
-#[derive(PartialEq, Eq, PartialOrd, Ord)]
-enum Subject {
-    Request(u64),
-    Reply(u64),
-    Other(u64),
-}
-
-impl Subject {
-    fn of(event: &Event) -> Subject {
-        match &event.what {
-            EventKind::Sent { call }
-            | EventKind::Planned { call, .. }
-            | EventKind::Arrived { call, .. } => Subject::Request(call.number),
-            EventKind::Answered { call, .. } | EventKind::Delivered { call, .. } => {
-                Subject::Reply(call.number)
-            }
-            _ => Subject::Other(event.number),
-        }
-    }
-}
-
-/// Returns the events to mark because they led to the failure. Marks each request and each reply
-/// only once.
-fn marked_events(events: &[Event], led_to_failure: &BTreeSet<u64>) -> BTreeSet<u64> {
-    // These events would add nothing: a server's messages show its term, and the report begins with
-    // the violation.
-    let is_told = |event: &&Event| {
-        !matches!(event.what, EventKind::Said { leads: false, .. } | EventKind::Violated { .. })
-    };
-    let led_to_failure = events.iter().filter(|event| led_to_failure.contains(&event.number));
-    let subjects: BTreeSet<Subject> = led_to_failure.filter(is_told).map(Subject::of).collect();
-    let arrived = |event: &Event| match &event.what {
-        EventKind::Arrived { call, .. } => Some(call.number),
-        _ => None,
-    };
-    let arrived: BTreeSet<u64> = events.iter().filter_map(arrived).collect();
-    // A request is shown when it arrives, if it does, and a reply when it is sent.
-    let shows = |event: &&Event| match &event.what {
-        EventKind::Sent { call } => !arrived.contains(&call.number),
-        EventKind::Planned { .. } | EventKind::Delivered { .. } => false,
-        _ => true,
-    };
-    let shown = events.iter().filter(shows).filter(|it| subjects.contains(&Subject::of(it)));
-    shown.map(|event| event.number).collect()
-}
-
-/// Returns the events worth showing, each once: a request when it arrives, and a reply when it is
-/// sent. Routine events are left out, unless they led to the failure.
-fn event_lines(events: &[Event], trace: &AnnotatedTrace, shown: &Replay) -> Vec<EventLine> {
-    let (header, marked) = (&trace.header, marked_events(events, &shown.led_to_failure));
-    let mut lines: Vec<EventLine> = Vec::new();
-    let mut action: Option<ShardAction> = None;
-    // The last step: its event, whether it changes the network, and its position among the moments.
-    let (mut step, mut joins, mut line) = (0, false, None);
-    let (mut started, mut connected) = (BTreeSet::new(), BTreeSet::new());
-    for event in events {
-        let (led_to_failure, kind) = (marked.contains(&event.number), steps::kind(trace, event));
-        // At first, every server starts and is connected. Then the test begins. An event that a
-        // step announces is recorded immediately after the step.
-        let is_known = match &event.what {
-            EventKind::Started { server } if started.insert(server.server) => true,
-            EventKind::Connected { server } if connected.insert(*server) => true,
-            EventKind::Disconnected { server } if !connected.contains(server) => true,
-            EventKind::Step { .. } => {
-                (step, joins, line) =
-                    (event.number, kind.and_then(steps::network_state).is_some(), None);
-                false
-            }
-            EventKind::Connected { .. } | EventKind::Disconnected { .. } if joins => {
-                !led_to_failure
-            }
-            _ => step > 0 && event.number == step + 1 && !led_to_failure,
-        };
-        // The step has already named the command that the leader accepts.
-        if let (EventKind::Took { server, term, .. }, Some(place)) = (&event.what, line)
-            && event.number == step + 1
-        {
-            let announced: &mut EventLine = &mut lines[place];
-            announced.led_to_failure |= led_to_failure;
-            announced.routine_step = Some(Routine::Accepted { leader: server.server, term: *term });
-            continue;
-        }
-        let has_begun = events[0].number > 1 || connected.len() >= started.len().max(1);
-        if is_known
-            || !(led_to_failure
-                || has_begun && (is_notable(&event.what) || shown.moves.contains(&event.number)))
-        {
-            continue;
-        }
-        let next = ShardAction::of(event);
-        if let (Some(action), Some(next), Some(last)) = (&mut action, &next, lines.last_mut())
-            && action.try_merge(next)
-        {
-            last.text = format!("{}  {}", words::actor_name(event, header), action.text());
-            last.led_to_failure |= led_to_failure;
-            continue;
-        }
-        action = next;
-        let (who, _, what) = words::parts(event, header);
-        let mut text = format!("{who}  {what}");
-        if let Some((role, term)) = shown.answered_as.get(&event.number) {
-            text += &format!(", as a {role} in t{term}");
-        }
-        line = kind.map(|_| lines.len()).or(line);
-        let agrees = |kind: &StepKind| matches!(kind, StepKind::AwaitAgreement | StepKind::Agreed);
-        let routine_step = kind.filter(agrees).map(Routine::Step);
-        lines.push(EventLine { at: event.at, text, repeated: None, led_to_failure, routine_step });
-    }
-    lines
-}
-
-/// Whether an event deserves a line even if it did not lead to the failure.
-fn is_notable(what: &EventKind) -> bool {
-    match what {
-        EventKind::Arrived { call, .. } => matches!(call.fact, Some(Fact::RequestVote { .. })),
-        EventKind::Answered { fact, .. } => {
-            matches!(fact, Some(Fact::Vote { .. } | Fact::Appended { matched: false, .. }))
-        }
-        EventKind::Said { leads, .. } => *leads,
-        EventKind::Started { .. }
-        | EventKind::Crashed { .. }
-        | EventKind::Connected { .. }
-        | EventKind::Disconnected { .. }
-        | EventKind::Took { .. }
-        | EventKind::Restored { .. }
-        | EventKind::AppliedSnapshot { .. }
-        | EventKind::Step { .. } => true,
-        _ => false,
-    }
-}
-
-/// Keeps only the last of several moments with the same text or routine, and counts them.
-fn merge_repeats(lines: Vec<EventLine>) -> Vec<EventLine> {
-    let mut places = BTreeMap::new();
-    let mut kept: Vec<Option<EventLine>> = Vec::new();
-    for mut moment in lines {
-        let routine = moment.routine_step.filter(|_| !moment.led_to_failure);
-        let earlier = places.insert(routine.ok_or_else(|| moment.text.clone()), kept.len());
-        if let Some(earlier) = earlier.and_then(|place| kept[place].take()) {
-            let (since, times) = earlier.repeated.unwrap_or((earlier.at, 1));
-            moment.repeated = Some((since, times + 1));
-            moment.led_to_failure |= earlier.led_to_failure;
-        }
-        kept.push(Some(moment));
-    }
-    kept.into_iter().flatten().collect()
 }
 
 #[cfg(test)]

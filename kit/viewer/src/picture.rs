@@ -12,7 +12,7 @@
 mod arrows;
 mod page;
 mod read;
-mod rows;
+pub(crate) mod rows;
 mod run;
 mod shard_timeline;
 mod states;

@@ -51,7 +51,7 @@ pub(crate) enum ShardState {
     Waits,
     /// The group has the shard, and should be serving it. (Only its writes show whether it does.)
     Serves,
-    /// The group has given the shard up, but still has the contents.
+    /// The group has given the shard up, and has not reported deleting the contents.
     Keeps,
     /// The group has deleted what it gave up.
     Deleted,
@@ -250,19 +250,21 @@ impl Holdings {
     }
 }
 
-/// Displayed as `configuration 7, has 0 1 2, waits for 3, still keeps 4`.
+/// Displayed as `configuration 7, has 0 1 2, waits for 3, gave up 4 (no deletion reported)`. A
+/// group may delete a shard without reporting it, so the text does not claim that it keeps one.
 impl fmt::Display for Holdings {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(formatter, "configuration {}", self.configuration)?;
         let has = |hold| self.shards.iter().filter(move |(_, held)| held.hold == hold);
         let holds = [
-            (ShardState::Serves, "has"),
-            (ShardState::Waits, "waits for"),
-            (ShardState::Keeps, "still keeps"),
+            (ShardState::Serves, "has", ""),
+            (ShardState::Waits, "waits for", ""),
+            (ShardState::Keeps, "gave up", " (no deletion reported)"),
         ];
-        for (hold, verb) in holds {
+        for (hold, verb, remark) in holds {
             if has(hold).next().is_some() {
-                write!(formatter, ", {verb} {}", shard_list(has(hold).map(|(shard, _)| shard)))?;
+                let shards = shard_list(has(hold).map(|(shard, _)| shard));
+                write!(formatter, ", {verb} {shards}{remark}")?;
             }
         }
         Ok(())

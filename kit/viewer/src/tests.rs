@@ -48,6 +48,12 @@ fn actual_value(trace: &Trace, first: &str, rest: &str) -> String {
             let causes = events.iter().filter(|event| seen.causes.contains(&event.number));
             format!("from: {}", joined(causes.map(|event| words::line(event, header))))
         }
+        "highlighted:" => {
+            let causes = crate::picture::rows::rows(trace).pop().map(|row| row.causes);
+            let is_cause =
+                |it: &&Event| causes.as_ref().is_some_and(|all| all.contains(&it.number));
+            joined(events.iter().filter(is_cause).map(|event| words::line(event, header)))
+        }
         "missing:" => joined(cluster.shards.missing()),
         "entries:" => joined(Entry::of_trace(trace).into_iter().map(|it| {
             let server = it.server.unwrap_or_default();

@@ -1,8 +1,8 @@
 //! Finds the request that a client is waiting for.
 
-use super::{Clue, ClueId, seconds};
+use super::{Clue, ClueId, names, seconds};
 use crate::cluster::ClusterState;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 use trace::{Event, EventKind, Party, Role};
 
@@ -20,6 +20,8 @@ struct PendingOperation {
     since: Duration,
     /// The number of requests that the client has sent.
     requests: usize,
+    /// The servers that it has sent them to.
+    asked: BTreeSet<usize>,
     last: Option<Request>,
 }
 
@@ -36,7 +38,8 @@ impl Clients {
     pub(super) fn see(&mut self, event: &Event, cluster: &ClusterState) {
         match &event.what {
             EventKind::Called { client, .. } => {
-                let waiting = PendingOperation { since: event.at, requests: 0, last: None };
+                let (since, asked) = (event.at, BTreeSet::new());
+                let waiting = PendingOperation { since, requests: 0, asked, last: None };
                 self.waiting.insert(*client, waiting);
             }
             EventKind::Returned { client, .. } => drop(self.waiting.remove(client)),
@@ -45,6 +48,7 @@ impl Clients {
                 let Some(Party::Client(client)) = call.from else { return };
                 let Some(waiting) = self.waiting.get_mut(&client) else { return };
                 if let EventKind::Sent { .. } = what {
+                    waiting.asked.extend(call.to);
                     let (call, rpc) = (call.number, call.rpc.to_string());
                     waiting.requests += 1;
                     waiting.last = Some(Request { call, rpc, arrival: None, has_returned: false });
@@ -119,9 +123,10 @@ impl PendingOperation {
             Some(Request { rpc, .. }) => Clue::new(
                 ClueId::NoReplyAccepted,
                 format!(
-                    "has sent {} requests since {since}, the last to {rpc}, but has \
-                     accepted no reply",
-                    self.requests
+                    "has sent {} requests to {} since {since}, the last to {rpc}, but has accepted \
+                     no reply",
+                    self.requests,
+                    names(self.asked.iter().copied(), &cluster.header),
                 ),
             ),
         }

@@ -1,37 +1,40 @@
-//! Finds a leader that does not go back to earlier entries when a follower lacks them.
+//! Finds a follower that keeps refusing the leader's entries, and which of the two is at fault.
 
-use super::{Clue, ClueId, MIN_STANDSTILL, seconds};
+use super::{Clue, ClueId, LeaderAndFollower, Repeats, leader_and_follower, seconds};
+use crate::cluster::ClusterState;
 use std::collections::BTreeMap;
 use std::time::Duration;
-use trace::file::Header;
 use trace::{Append, Call, Event, EventKind, Fact};
 
-/// After a refusal, the leader's threads may still send a few messages that they had already
-/// prepared.
-const MIN_REPEATS: usize = 5;
+/// A leader that skips whole terms finds the matching entry after fewer refusals than this.
+const MANY_REFUSALS: usize = 15;
 
-/// A leader and a follower.
-type LeaderAndFollower = (usize, usize);
-
-/// The refusals after which the leaders have not gone back yet.
+/// The refusals that no acceptance has followed yet.
 #[derive(Default)]
 pub(super) struct Conflicts {
     refused: BTreeMap<LeaderAndFollower, UnansweredRefusal>,
     /// The last call in which a leader went back, or which matched. The refusal of an earlier call
     /// is out of date.
     settled: BTreeMap<LeaderAndFollower, u64>,
+    searches: BTreeMap<LeaderAndFollower, Search>,
 }
 
-/// The refusal of a follower that lacks an entry.
+/// A refusal after which the leader has not gone back yet.
 struct UnansweredRefusal {
     term: u64,
-    /// The index of that entry.
+    /// The index of the entry that the follower lacks.
     previous: u64,
-    since: Duration,
-    /// When the leader last sent a request that follows on from this entry or a later one.
-    last: Duration,
-    /// How often the leader has done so.
-    repeats: usize,
+    /// The requests that follow on from this entry or a later one.
+    repeats: Repeats,
+}
+
+/// The refusals of one term since the follower last accepted anything.
+struct Search {
+    term: u64,
+    refusals: Repeats,
+    /// The highest and the lowest prevLogIndex that the follower has refused.
+    highest: u64,
+    lowest: u64,
 }
 
 impl Conflicts {
@@ -50,11 +53,12 @@ impl Conflicts {
         // A snapshot replaces what the follower lacks.
         if let Some(Fact::InstallSnapshot { .. }) = call.fact {
             self.settle(way, call);
+            self.searches.remove(&way);
         }
         let Some((term, previous)) = append(call) else { return };
         let Some(refused) = self.refused.get_mut(&way) else { return };
         if term == refused.term && previous >= refused.previous {
-            (refused.repeats, refused.last) = (refused.repeats + 1, at);
+            refused.repeats.add(at);
         } else {
             self.settle(way, call);
         }
@@ -64,12 +68,21 @@ impl Conflicts {
         let (Some(way), Some((term, previous))) = (leader_and_follower(call), append(call)) else {
             return;
         };
-        let is_late = self.settled.get(&way).is_some_and(|settled| call.number < *settled);
         if matched {
             self.settle(way, call);
-        } else if replied == term && !is_late {
-            let refused = UnansweredRefusal { term, previous, since: at, last: at, repeats: 0 };
-            self.refused.entry(way).or_insert(refused);
+            self.searches.remove(&way);
+        } else if replied == term {
+            let repeats = Repeats::none_since(at);
+            if self.settled.get(&way).is_none_or(|settled| call.number >= *settled) {
+                self.refused.entry(way).or_insert(UnansweredRefusal { term, previous, repeats });
+            }
+            let (highest, lowest) = (previous, previous);
+            let first = || Search { term, refusals: repeats, highest, lowest };
+            let search = self.searches.entry(way).or_insert_with(first);
+            if search.term < term {
+                *search = first();
+            }
+            search.add(previous, at);
         }
     }
 
@@ -79,29 +92,83 @@ impl Conflicts {
         *settled = call.number.max(*settled);
     }
 
-    pub(super) fn clue(&self, leader: usize, header: &Header) -> Option<Clue> {
-        let stays = |((by, _), refused): &(&LeaderAndFollower, &UnansweredRefusal)| {
-            let lasts = refused.last.saturating_sub(refused.since);
-            *by == leader && refused.repeats >= MIN_REPEATS && lasts >= MIN_STANDSTILL
-        };
-        let ((_, follower), refused) = self.refused.iter().find(stays)?;
-        let (leader, follower) = (header.server_name(leader), header.server_name(*follower));
-        Some(Clue::new(
-            ClueId::NextIndexStuck,
-            format!(
-                "{follower} told {leader} at {} that it lacks entry {}, but {leader} \
-             has not gone back in the {} messages that it has sent {follower} since: does \
-             nextIndex decrease? (5.3)",
-                seconds(refused.since),
-                refused.previous,
-                refused.repeats,
-            ),
-        ))
+    pub(super) fn clue(&self, leader: usize, cluster: &ClusterState) -> Option<Clue> {
+        let (term, header) = (cluster.servers[leader].term, &cluster.header);
+        (0..header.servers).find_map(|follower| {
+            let names = [leader, follower].map(|server| header.server_name(server));
+            let acknowledged = cluster.servers[leader].matched[follower];
+            let refused = self.refused.get(&(leader, follower)).filter(|it| it.term == term);
+            let search = self.searches.get(&(leader, follower)).filter(|it| it.term == term);
+            let refused = refused.filter(|it| it.repeats.is_standstill());
+            refused.map(|it| it.clue(&names, acknowledged)).or_else(|| search?.clue(&names))
+        })
     }
 }
 
-fn leader_and_follower(call: &Call) -> Option<LeaderAndFollower> {
-    Some((call.sender()?.server, call.to?))
+impl UnansweredRefusal {
+    /// `acknowledged` is the last index that the follower has acknowledged to this leader.
+    fn clue(&self, [leader, follower]: &[String; 2], acknowledged: u64) -> Clue {
+        let (previous, since, count) =
+            (self.previous, seconds(self.repeats.since), self.repeats.count);
+        let check = "its check of prevLogIndex and prevLogTerm is wrong (AppendEntries 2)";
+        if previous == 0 {
+            let seen = format!(
+                "{follower} has refused prevLogIndex 0 since {since}, although every log matches \
+                 there"
+            );
+            let term = "the leader sends a wrong prevLogTerm for index 0";
+            return Clue::with_causes(ClueId::MatchingEntryRefused, &seen, &[check, term]);
+        }
+        if previous <= acknowledged {
+            let seen = format!(
+                "{follower} acknowledged entry {acknowledged} to {leader}, but has refused \
+                 prevLogIndex {previous} since {since}"
+            );
+            let causes = [
+                "it truncated its log without a conflict, or stored entries at the wrong index",
+                "it releases the lock between checking and changing its log",
+                "a restart or a snapshot lost the entry",
+                check,
+            ];
+            return Clue::with_causes(ClueId::MatchingEntryRefused, &seen, &causes);
+        }
+        let seen = format!(
+            "{follower} told {leader} at {since} that it lacks entry {previous}, but {leader} has \
+             not gone back in the {count} messages that it has sent {follower} since"
+        );
+        let causes = [
+            "a refusal does not decrease nextIndex (5.3), or something raises it again",
+            "the index that the follower suggests, or matchIndex, is too high",
+            "prevLogIndex is not nextIndex - 1",
+            "the leader has discarded the earlier entries, and sends no snapshot",
+        ];
+        Clue::with_causes(ClueId::NextIndexStuck, &seen, &causes)
+    }
+}
+
+impl Search {
+    fn add(&mut self, previous: u64, at: Duration) {
+        self.refusals.add(at);
+        (self.highest, self.lowest) = (self.highest.max(previous), self.lowest.min(previous));
+    }
+
+    fn clue(&self, [leader, follower]: &[String; 2]) -> Option<Clue> {
+        let Search { refusals: Repeats { since, count, .. }, highest, lowest, .. } = self;
+        if *count < MANY_REFUSALS || !self.refusals.is_standstill() {
+            return None;
+        }
+        let seen = format!(
+            "{follower} has refused all {count} AppendEntries of {leader} since {}, with \
+             prevLogIndex from {highest} down to {lowest}",
+            seconds(*since)
+        );
+        let causes = [
+            "nextIndex goes back by too few entries per refusal (end of 5.3)",
+            "the leader waits for the next heartbeat before it tries again",
+            "the follower's check of prevLogIndex and prevLogTerm is wrong (AppendEntries 2)",
+        ];
+        Some(Clue::with_causes(ClueId::ConflictNotResolved, &seen, &causes))
+    }
 }
 
 /// The term of an AppendEntries, and the index of its previous entry.

@@ -5,7 +5,7 @@ use crate::cluster::ClusterState;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 use trace::file::Header;
-use trace::{Call, Event, EventKind, Fact};
+use trace::{Event, EventKind, Fact};
 
 /// Servers that start elections this close together cannot have heard from each other.
 const SIMULTANEOUS_WITHIN: Duration = Duration::from_millis(5);
@@ -17,6 +17,9 @@ const MIN_TERMS: usize = 3;
 /// waited for something.
 const MAX_REQUEST_GAP: Duration = Duration::from_millis(100);
 
+/// Without a leader, some server starts an election within this time.
+const MAX_SILENCE: Duration = Duration::from_secs(2);
+
 /// The elections of one group.
 #[derive(Default)]
 pub(super) struct Elections {
@@ -26,18 +29,48 @@ pub(super) struct Elections {
     voted: BTreeSet<(u64, usize)>,
     /// By voter and candidate: the terms in which the voter refused, although the candidate's log
     /// was as good as its own.
-    refused: BTreeMap<(usize, usize), Vec<u64>>,
+    refused: BTreeMap<(usize, usize), Vec<Refusal>>,
+    /// The servers that have voted for another server, although they had voted in an earlier term.
+    voted_again: BTreeSet<usize>,
+    /// The latest term in which each server is known to have been before the current event.
+    terms: BTreeMap<usize, u64>,
     /// By term and candidate: the servers whose votes have arrived, and when the last of these
     /// votes did.
     won: BTreeMap<(u64, usize), (BTreeSet<usize>, Duration)>,
     /// The terms in which a server acted as the leader.
     led: BTreeSet<u64>,
+    /// The terms in which a server said that it leads.
+    claimed: BTreeSet<u64>,
+    /// When a server last sent a request to another.
+    last_request: Duration,
+}
+
+/// A vote that was refused although the candidate's log was up to date.
+struct Refusal {
+    term: u64,
+    /// The last entries of the candidate and of the voter: the term, then the index.
+    last_entries: [(u64, u64); 2],
+    /// Whether the voter learned of the term from this request.
+    is_new_term: bool,
 }
 
 impl Elections {
     pub(super) fn see(&mut self, event: &Event, cluster: &ClusterState) {
+        if let EventKind::Said { term, leads: true, .. } = event.what {
+            self.claimed.insert(term);
+        }
+        self.see_message(event, cluster);
+        if let Some(server) = event.what.server().filter(|it| *it < cluster.servers.len()) {
+            self.terms.insert(server, cluster.servers[server].term);
+        }
+    }
+
+    fn see_message(&mut self, event: &Event, cluster: &ClusterState) {
         let Some(call) = event.what.call() else { return };
         let (Some(from), Some(to)) = (call.sender().map(|it| it.server), call.to) else { return };
+        if let EventKind::Sent { .. } = event.what {
+            self.last_request = event.at;
+        }
         match (&event.what, &call.fact) {
             (EventKind::Sent { .. }, Some(Fact::AppendEntries { term, .. })) => {
                 self.led.insert(*term);
@@ -47,12 +80,21 @@ impl Elections {
                 self.asked.entry((*term, from)).or_default().push((to, event.at));
             }
             (EventKind::Answered { fact: Some(Fact::Vote { term, granted: true }), .. }, _) => {
+                if self.has_voted_before(*term, to) {
+                    self.voted_again.insert(to);
+                }
                 self.voted.insert((*term, to));
             }
-            (EventKind::Answered { fact: Some(Fact::Vote { term, .. }), .. }, _)
-                if is_candidate_up_to_date(call, *term, to, cluster) =>
-            {
-                self.refused.entry((to, from)).or_default().push(*term);
+            (
+                EventKind::Answered { fact: Some(Fact::Vote { term: voters_term, .. }), .. },
+                &Some(Fact::RequestVote { term, last_index, last_term, .. }),
+            ) if term == *voters_term => {
+                let last_entries = [(last_term, last_index), cluster.servers[to].log.end()];
+                let is_new_term = self.terms.get(&to).is_none_or(|known| *known < term);
+                if last_entries[0] >= last_entries[1] {
+                    let refusal = Refusal { term, last_entries, is_new_term };
+                    self.refused.entry((to, from)).or_default().push(refusal);
+                }
             }
             (
                 EventKind::Delivered { fact: Some(Fact::Vote { term, granted: true }), .. },
@@ -73,6 +115,26 @@ impl Elections {
             .or_else(|| self.simultaneous_elections(header))
     }
 
+    fn has_voted_before(&self, term: u64, voter: usize) -> bool {
+        self.voted.range(..(term, 0)).any(|(_, by)| *by == voter)
+    }
+
+    /// No server sends anything, although none leads.
+    pub(super) fn no_election(&self, now: Duration, cluster: &ClusterState) -> Option<Clue> {
+        let seen = format!(
+            "no connected server leads, but no server has sent a request since {}",
+            seconds(self.last_request)
+        );
+        let causes = [
+            "the election timer never elapses, or is reset without a message from a leader",
+            "the thread that checks it was never started, has ended, or is not woken",
+            "a candidate sends no RequestVote, or starts no second election (5.2)",
+        ];
+        let is_anyone_up = cluster.servers.iter().any(|it| it.is_up && it.is_connected);
+        (is_anyone_up && now.saturating_sub(self.last_request) >= MAX_SILENCE)
+            .then(|| Clue::with_causes(ClueId::NoElectionStarts, &seen, &causes))
+    }
+
     /// Returns when the candidate started its next election, or `now` if it has not.
     fn election_end(&self, (term, candidate): (u64, usize), now: Duration) -> Duration {
         let later = self.asked.iter().filter(|((it, by), _)| *by == candidate && *it > term);
@@ -88,15 +150,19 @@ impl Elections {
                 && self.election_end(**key, now) > *at + MAX_REQUEST_GAP
         };
         let ((term, candidate), (voters, _)) = self.won.iter().rfind(elected)?;
-        Some(Clue::new(
-            ClueId::WinnerSendsNoHeartbeat,
-            format!(
-                "{} won the election of term {term} with the votes of {} and its own, but sent no \
+        let seen = format!(
+            "{} won the election of term {term} with the votes of {} and its own, but sent no \
              heartbeat (5.2)",
-                header.server_name(*candidate),
-                names(voters.iter().copied(), header),
-            ),
-        ))
+            header.server_name(*candidate),
+            names(voters.iter().copied(), header),
+        );
+        let causes = [
+            "it does not count its own vote, or needs more than a majority",
+            "it waits for all replies, or ignores a reply as stale",
+            "it becomes leader, but nothing starts or wakes the sending of AppendEntries",
+        ];
+        let causes = if self.claimed.contains(term) { &causes[2..] } else { &causes };
+        Some(Clue::with_causes(ClueId::WinnerSendsNoHeartbeat, &seen, causes))
     }
 
     /// A candidate waits for one answer before it asks the next server.
@@ -107,33 +173,61 @@ impl Elections {
             let waited =
                 next.map_or(self.election_end(*key, now), |next| next.1).checked_sub(at)?;
             (waited > MAX_REQUEST_GAP && header.servers > 2).then(|| {
-                Clue::new(ClueId::VotesAskedOneByOne, format!(
-                    "in term {}, {} asked {} for its vote, and nobody else for {}: does it wait \
-                     for each reply before it sends the next request? A call may take seconds, so \
-                     send them in parallel (5.2)",
+                let seen = format!(
+                    "in term {}, {} asked {} for its vote, and nobody else for {}",
                     key.0,
                     header.server_name(key.1),
                     header.server_name(first),
                     seconds(waited),
-                ))
+                );
+                let causes = [
+                    "it waits for each reply before it sends the next request (5.2: in parallel)",
+                    "it holds a lock during the call, or sleeps between the calls",
+                    "its loop over the peers skips some",
+                ];
+                let causes = if next.is_some() { &causes[..2] } else { &causes };
+                Clue::with_causes(ClueId::VotesAskedOneByOne, &seen, causes)
             })
         })
     }
 
     /// A server refuses its vote, although it has given it to nobody.
     fn unjustified_refusals(&self, header: &Header) -> Option<Clue> {
-        self.refused.iter().find_map(|((voter, candidate), terms)| {
-            let is_free = |term: &&u64| !self.voted.contains(&(**term, *voter));
-            let terms: BTreeSet<u64> = terms.iter().filter(is_free).copied().collect();
-            let last = terms.last().filter(|_| terms.len() >= MIN_TERMS)?;
-            let (voter, candidate) = (header.server_name(*voter), header.server_name(*candidate));
-            Some(Clue::new(ClueId::VoteRefusedWithoutReason, format!(
-                "{voter} refused {candidate} its vote in {} terms (the last was {last}), although \
-                 it voted for nobody else in them, and {candidate}'s log is up to date: does a \
-                 later term clear votedFor? (figure 2, RequestVote 2)",
-                terms.len(),
-            )))
+        self.refused.iter().find_map(|(&(voter, candidate), refusals)| {
+            let is_free = |it: &&Refusal| !self.voted.contains(&(it.term, voter));
+            let refusals: BTreeMap<u64, &Refusal> =
+                refusals.iter().filter(is_free).map(|it| (it.term, it)).collect();
+            let last = refusals.values().last().filter(|_| refusals.len() >= MIN_TERMS)?;
+            let [theirs, own] = last.last_entries.map(|(term, index)| format!("{index} (t{term})"));
+            let seen = format!(
+                "{0} refused {1} its vote in {2} terms (the last was {3}), although it voted for \
+                 nobody else in them. {1}'s last entry was {theirs}, and {0}'s was {own}",
+                header.server_name(voter),
+                header.server_name(candidate),
+                refusals.len(),
+                last.term,
+            );
+            let causes = self.causes_of_refusal(voter, last);
+            Some(Clue::with_causes(ClueId::VoteRefusedWithoutReason, &seen, &causes))
         })
+    }
+
+    fn causes_of_refusal(&self, voter: usize, refusal: &Refusal) -> Vec<&'static str> {
+        let [theirs, own] = refusal.last_entries;
+        let mut causes = vec![match theirs {
+            _ if theirs == own => "the comparison of logs rejects an equal log (5.4.1)",
+            (_, index) if index <= own.1 => {
+                "the comparison of logs lets the length count although the last terms differ (5.4.1)"
+            }
+            _ => "the comparison of logs is reversed, or mixes up terms and indexes (5.4.1)",
+        }];
+        // A server that has voted again does clear votedFor, at least if a request brings the term.
+        if !self.has_voted_before(refusal.term, voter) {
+            causes.push("the check of votedFor or of the term is wrong (RequestVote 1 and 2)");
+        } else if !(self.voted_again.contains(&voter) && refusal.is_new_term) {
+            causes.push("a later term does not clear votedFor before the vote is decided");
+        }
+        causes
     }
 
     /// All servers start elections at the same moment.
@@ -153,27 +247,17 @@ impl Elections {
         let together: Vec<_> = began.values().filter(is_together).collect();
         let who: BTreeSet<usize> = together.last()?.iter().map(|(server, _)| *server).collect();
         (together.len() >= MIN_TERMS && together.len() * 2 > began.len()).then(|| {
-            Clue::new(ClueId::SimultaneousElections, format!(
-                "{} started elections at the same moment in {} of {} terms: do they all use the \
-                 same timeout? (5.2)",
+            let seen = format!(
+                "{} started elections at the same moment in {} of {} terms",
                 names(who, header),
                 together.len(),
                 began.len(),
-            ))
+            );
+            let causes = [
+                "the election timeout is not drawn at random for each election (5.2)",
+                "its range is narrow, or the timer is checked too seldom",
+            ];
+            Clue::with_causes(ClueId::SimultaneousElections, &seen, &causes)
         })
     }
-}
-
-/// Whether the voter is in the term of the request, and has shown no log that is more up to date
-/// than the candidate's.
-fn is_candidate_up_to_date(
-    call: &Call,
-    voters_term: u64,
-    voter: usize,
-    cluster: &ClusterState,
-) -> bool {
-    let Some(Fact::RequestVote { term, last_index, last_term, .. }) = &call.fact else {
-        return false;
-    };
-    *term == voters_term && cluster.servers[voter].log.end() <= (*last_term, *last_index)
 }

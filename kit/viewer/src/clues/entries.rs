@@ -3,7 +3,7 @@
 use super::{Clue, ClueId, MIN_STANDSTILL, names, seconds};
 use crate::cluster::{ClusterState, EventEffects};
 use std::time::Duration;
-use trace::{Append, Entries as _, Event, EventKind};
+use trace::{Append, Entries as _, Event, EventKind, Fact};
 
 /// What the servers of one group do with entries.
 pub(super) struct Entries {
@@ -16,6 +16,8 @@ pub(super) struct Entries {
     /// For each server: an entry from its term that a majority has acknowledged but that it has not
     /// committed, and since when.
     committable: Vec<Option<(u64, Duration)>>,
+    /// For each server: the last index of the latest snapshot that it has accepted from a leader.
+    installed: Vec<u64>,
     /// Whether the events show what the services receive.
     sees_applied_commands: bool,
 }
@@ -27,6 +29,7 @@ impl Entries {
             last_accepted: vec![None; servers],
             sent: vec![(0, 0); servers],
             committable: vec![None; servers],
+            installed: vec![0; servers],
             sees_applied_commands: false,
         }
     }
@@ -51,6 +54,13 @@ impl Entries {
                 self.last_accepted[server.server] = Some((*index, *term, event.at));
             }
             EventKind::Applied { .. } => self.sees_applied_commands = true,
+            EventKind::Answered { call, by, .. } => {
+                if let Some(Fact::InstallSnapshot { term, last_index, .. }) = call.fact
+                    && cluster.servers.get(by.server).is_some_and(|it| it.term == term)
+                {
+                    self.installed[by.server] = last_index;
+                }
+            }
             EventKind::Sent { call } => {
                 if let (Some(from), Some(append)) = (call.sender(), Append::of_call(call))
                     && !append.entry_terms.is_empty()
@@ -83,40 +93,20 @@ impl Entries {
         leader: usize,
         cluster: &ClusterState,
     ) -> Option<Clue> {
-        let header = &cluster.header;
         let is_long = |since: Duration| now.saturating_sub(since) >= MIN_STANDSTILL;
-        let (known, name) = (&cluster.servers[leader], header.server_name(leader));
         if let Some((index, since)) = self.committable[leader].filter(|(_, since)| is_long(*since))
         {
-            return Some(Clue::new(
-                ClueId::CommitIndexStuck,
-                format!(
-                    "a majority has acknowledged entry {index} to {name} since {}, but its commit \
-                 index is still {} (figure 2, the last rule for leaders)",
-                    seconds(since),
-                    known.commit
-                ),
-            ));
+            return Some(self.commit_index_stuck((index, since), leader, cluster));
         }
-        let behind_since = |server: &usize| {
+        let is_behind = |server: &usize| {
             self.sees_applied_commands && self.behind_since[*server].is_some_and(is_long)
         };
-        let behind_since: Vec<usize> = (0..header.servers).filter(behind_since).collect();
-        if let Some(first) = behind_since.first() {
-            let it = &cluster.servers[*first];
-            return Some(Clue::new(
-                ClueId::ApplierStuck,
-                format!(
-                    "entry {} is committed, but {} passed nothing beyond index {} to the \
-                     service: does the commit index follow the leader's (figure 2, AppendEntries \
-                     5), and does something wake the applier?",
-                    it.commit,
-                    names(behind_since, header),
-                    it.applied,
-                ),
-            ));
+        let behind: Vec<usize> = (0..cluster.header.servers).filter(is_behind).collect();
+        if !behind.is_empty() {
+            return Some(self.applier_stuck(&behind, leader, cluster));
         }
         let (index, term, at) = self.last_accepted[leader]?;
+        let known = &cluster.servers[leader];
         if term != known.term || !is_long(at) || self.sent[leader] >= (term, index) {
             return None;
         }
@@ -124,13 +114,72 @@ impl Entries {
             (its, last) if its == term => format!("the last entry that it sent is {last}"),
             _ => format!("it has sent no entry in term {term}"),
         };
-        Some(Clue::new(
-            ClueId::EntryNotSent,
-            format!(
-                "{name} accepted a command as entry {index} at {}, but has sent it to no server: \
-             {sent}",
-                seconds(at)
-            ),
-        ))
+        let seen = format!(
+            "{} accepted a command as entry {index} at {}, but has sent it to no server: {sent}",
+            cluster.header.server_name(leader),
+            seconds(at)
+        );
+        let causes = [
+            "nothing sends new entries, or the thread that does is not woken",
+            "the request does not contain all entries from nextIndex on, or nextIndex is too high",
+            "start returns the wrong index",
+        ];
+        Some(Clue::with_causes(ClueId::EntryNotSent, &seen, &causes))
+    }
+
+    fn commit_index_stuck(
+        &self,
+        (index, since): (u64, Duration),
+        leader: usize,
+        cluster: &ClusterState,
+    ) -> Clue {
+        let (known, servers) = (&cluster.servers[leader], cluster.header.servers);
+        let has = |server: &usize| *server == leader || known.matched[*server] >= index;
+        let count = (0..servers).filter(has).count();
+        let seen = format!(
+            "a majority has acknowledged entry {index} to {} since {} ({count} of {servers}, with \
+             the leader), but its commit index is still {}",
+            cluster.header.server_name(leader),
+            seconds(since),
+            known.commit
+        );
+        let mut causes = vec![
+            "the leader does not count itself, or needs more than a majority",
+            "a reply does not set matchIndex to prevLogIndex + the number of entries",
+            "the search for N does not run, or stops early (figure 2, the last rule for leaders)",
+        ];
+        // The commit index shows only in leaderCommit, and in what the leader applies.
+        if !self.sees_applied_commands {
+            causes.push("commitIndex has advanced, but leaderCommit does not carry it");
+        }
+        Clue::with_causes(ClueId::CommitIndexStuck, &seen, &causes)
+    }
+
+    /// Describes the leader if it is behind, because its messages show its commit index.
+    fn applier_stuck(&self, behind: &[usize], leader: usize, cluster: &ClusterState) -> Clue {
+        let first = if behind.contains(&leader) { leader } else { behind[0] };
+        let it = &cluster.servers[first];
+        let alike = behind.iter().copied().filter(|at| cluster.servers[*at].applied == it.applied);
+        let mut seen = format!(
+            "entry {} is committed, but {} passed nothing beyond index {} to the service",
+            it.commit,
+            names(alike, &cluster.header),
+            it.applied,
+        );
+        let mut causes = vec![
+            "nothing wakes the thread that applies entries when commitIndex advances",
+            "that thread has ended or is blocked, or lastApplied is ahead",
+        ];
+        if first == leader {
+            seen += ", although the leader's own leaderCommit says so";
+        } else if self.installed[first] > it.applied {
+            seen += &format!(", not even the snapshot up to {}", self.installed[first]);
+            causes[0] =
+                "InstallSnapshot does not pass the snapshot on, or wakes no thread to do so";
+        } else {
+            causes[0] = "AppendEntries advances commitIndex, but does not wake the applying thread";
+            causes.insert(1, "AppendEntries does not set commitIndex from leaderCommit (step 5)");
+        }
+        Clue::with_causes(ClueId::ApplierStuck, &seen, &causes)
     }
 }

@@ -1,15 +1,35 @@
 use super::*;
 use trace::Event;
 
-/// The clues of a run in which a check fails after nine seconds.
+/// The clues of a run in which a check fails 0.9 seconds after the last event, or after nine
+/// seconds if a client is waiting.
 fn clues_of(trace: &Trace) -> String {
+    let has_client = trace.events.iter().any(|it| matches!(it.what, EventKind::Called { .. }));
+    let last = trace.events.last().map_or(Duration::ZERO, |event| event.at);
+    let at = if has_client { Duration::from_secs(9) } else { last + Duration::from_millis(900) };
+    clues_at(trace, at, &Cause::default())
+}
+
+fn clues_at(trace: &Trace, at: Duration, cause: &Cause) -> String {
     let what =
         EventKind::Violated { text: "no leader".to_owned(), evidence: Vec::new(), index: None };
-    let failed = Event { number: 9000, at: Duration::from_secs(9), thread: None, what };
     let mut trace = trace.clone();
-    trace.events.push(failed);
-    let clues: Vec<_> = clues(&trace, &Cause::default()).into_iter().map(|it| it.text).collect();
+    trace.events.push(Event { number: 9000, at, thread: None, what });
+    let clues: Vec<_> = clues(&trace, cause).into_iter().map(|it| it.text).collect();
     if clues.is_empty() { "no clue".to_owned() } else { clues.join("; ") }
+}
+
+#[test]
+fn a_long_silence_is_a_clue() {
+    let cause = Cause::new(course::CauseKind::Check, CauseId::NoLeader, "no leader");
+    for (steps, clue) in [
+        ("", "no connected server leads, but no server has sent a request"),
+        ("S0 -> S1 AppendEntries t1 matched", "the leader S0 has sent S1 nothing since"),
+    ] {
+        let trace = trace_text::trace(&format!("S0 S1 S2 connected\n{steps}"));
+        assert_eq!(clues_at(&trace, Duration::from_millis(900), &cause), "no clue");
+        assert!(clues_at(&trace, Duration::from_secs(5), &cause).starts_with(clue));
+    }
 }
 
 #[test]

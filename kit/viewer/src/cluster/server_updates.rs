@@ -82,12 +82,20 @@ pub(super) fn on_reply_sent(it: &mut Server, request: &Fact, reply: &Fact, first
 
 /// Called when the server has refused this request in the request's own term, because it lacks the
 /// previous entry. It may refuse an entry below its commit index although it has that entry.
-pub(super) fn on_missing_previous_entry(it: &mut Server, request: &Fact) {
-    if let Some(Append { previous_index, previous_term, .. }) = Append::of(request)
-        && previous_index > it.commit
-        && it.log.term_at(previous_index) == Some(previous_term)
-    {
-        it.log.truncate_after(previous_index - 1);
+///
+/// `shown` is the end of the last request that the server accepted. If the server has lost an entry
+/// beyond it, nothing shows that it still has the entries in between, so the log ends there.
+pub(super) fn on_missing_previous_entry(it: &mut Server, request: &Fact, shown: Option<u64>) {
+    let Some(Append { previous_index, previous_term, .. }) = Append::of(request) else { return };
+    if it.log.term_at(previous_index) != Some(previous_term) {
+        return;
+    }
+    match shown.filter(|shown| (it.log.first()..previous_index).contains(shown)) {
+        Some(shown) if previous_index >= it.commit.max(it.snapshot.saturating_add(1)) => {
+            it.log.truncate_after(shown);
+        }
+        _ if previous_index > it.commit => it.log.truncate_after(previous_index - 1),
+        _ => {}
     }
 }
 

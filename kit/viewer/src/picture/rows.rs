@@ -2,6 +2,7 @@
 //! need no row of their own.
 
 use crate::cluster::ClusterState;
+use crate::evidence;
 use crate::steps::{self, teardown};
 use crate::words;
 use course::StepKind;
@@ -111,6 +112,10 @@ pub fn rows(trace: &AnnotatedTrace) -> Vec<Row<'_>> {
         }
         let seen = cluster.see(event);
         let mut causes = resolve_hidden_causes(seen.causes, &instead);
+        if place + 1 == events.len() {
+            let between = evidence::requests_between(events).into_iter();
+            causes.extend(between.flat_map(|it| [it.sent, it.arrived, it.answered.unwrap_or(0)]));
+        }
         let thread = event.thread.as_deref().unwrap_or_default();
         match event.what {
             EventKind::Logged { .. } => causes.extend(did.get(thread)),

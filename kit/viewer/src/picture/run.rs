@@ -12,7 +12,7 @@ use std::time::Duration;
 use trace::EventKind;
 use trace::file::{AnnotatedTrace, Trace};
 
-/// The largest number of causes that a row contains.
+/// The largest number of causes that a row contains. A violation keeps all of its causes.
 const MAX_CAUSES: usize = 8;
 
 /// A run, as the page of a picture reads it.
@@ -151,6 +151,9 @@ fn file_notice(trace: &Trace) -> Option<String> {
             "The event file is incomplete: it ends after {} events",
             trace.events.len()
         )),
+        None if crate::gaps::gap(trace).is_some() => {
+            crate::gaps::gap(trace).map(|gap| format!("Most {gap}"))
+        }
         None if trace.missing() > 0 => Some(format!(
             "The first {} events are missing, because a run on real threads keeps only the last \
              ones (EVENTS=1 keeps all). So the states show only what servers have done since",
@@ -212,7 +215,9 @@ fn kept_rows_with_causes<'t>(all: Vec<Row<'t>>, kept: &[bool]) -> (Vec<Value>, V
         let mut causes: Vec<usize> = row.causes.iter().flat_map(of).collect();
         causes.sort_unstable_by(|one, other| other.cmp(one));
         causes.dedup();
-        causes.truncate(MAX_CAUSES);
+        if row.kind != Kind::Violation {
+            causes.truncate(MAX_CAUSES);
+        }
         if !is_kept {
             stand_for.insert(row.event.number, causes);
             continue;

@@ -13,7 +13,7 @@ const NARROW_SHARD_PIXELS = { pitch: 2, before: 7, after: 3 };
 const GROUP_PIXELS = 8;
 
 /** The state of a shard in a group, by its letter. */
-const HOLDS = { s: "serves", w: "waits for", k: "still keeps" };
+const HOLDS = { s: "serves", w: "waits for", k: "has not reported deleting" };
 
 Object.assign(Run.prototype, {
   /** These lanes are narrower than those of a single cluster, because there are many. */

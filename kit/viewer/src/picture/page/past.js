@@ -1,11 +1,11 @@
 /* Finds what led to an event: its causes, their causes, and so on. */
 
-/** The largest number of events that are highlighted. The events that are the fewest steps away
- * come first. */
+/** The largest number of events that are highlighted, besides the direct causes. The events that
+ * are the fewest steps away come first. */
 const LIT = 60;
 
 /** For each row that led to this row: the number of steps between them. The row itself has 0. */
-function pastOf(run, row, limit = LIT) {
+function pastOf(run, row, limit = LIT + run.causes(row).length) {
   const steps = new Map([[row, 0]]);
   const open = [row];
   for (const next of open) {

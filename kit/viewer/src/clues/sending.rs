@@ -1,0 +1,72 @@
+//! Finds a leader that does not tell a follower what it knows.
+
+use super::{Clue, ClueId, LeaderAndFollower, Repeats, leader_and_follower, seconds};
+use crate::cluster::ClusterState;
+use std::collections::BTreeMap;
+use std::time::Duration;
+use trace::{Append, Event, EventKind};
+
+/// A leader sends about ten heartbeats in this time.
+const MAX_SILENCE: Duration = Duration::from_secs(1);
+
+#[derive(Default)]
+pub(super) struct Sending {
+    /// When each server last sent anything to another.
+    last: BTreeMap<LeaderAndFollower, Duration>,
+    /// The consecutive requests with the same leaderCommit, which is below what their sender has
+    /// applied.
+    outdated: BTreeMap<LeaderAndFollower, (u64, Repeats)>,
+}
+
+impl Sending {
+    pub(super) fn see(&mut self, event: &Event, cluster: &ClusterState) {
+        let EventKind::Sent { call } = &event.what else { return };
+        let Some(way) = leader_and_follower(call) else { return };
+        self.last.insert(way, event.at);
+        let (Some(append), Some(sender)) = (Append::of_call(call), cluster.servers.get(way.0))
+        else {
+            return;
+        };
+        let known = self.outdated.remove(&way).filter(|(commit, _)| *commit == append.commit);
+        // A leader may send no commit index beyond the entries of the request.
+        if append.commit < sender.applied.min(trace::Entries::last(&append)) {
+            let mut repeats = known.map_or(Repeats::none_since(event.at), |(_, repeats)| repeats);
+            repeats.add(event.at);
+            self.outdated.insert(way, (append.commit, repeats));
+        }
+    }
+
+    pub(super) fn clue(
+        &self,
+        now: Duration,
+        leader: usize,
+        cluster: &ClusterState,
+    ) -> Option<Clue> {
+        let (known, name) = (&cluster.servers[leader], cluster.header.server_name(leader));
+        let followers = cluster.servers.iter().enumerate();
+        followers.filter(|(_, it)| it.is_up && it.is_connected).find_map(|(follower, it)| {
+            let (way, other) = ((leader, follower), cluster.header.server_name(follower));
+            let last = *self.last.get(&way).filter(|_| follower != leader)?;
+            if now.saturating_sub(last) >= MAX_SILENCE {
+                let seen =
+                    format!("the leader {name} has sent {other} nothing since {}", seconds(last));
+                let causes = [
+                    "it sends no heartbeats while it is idle (5.2)",
+                    "it waits for the reply to an earlier call, which may take seconds",
+                    "the thread that sends has ended, or nothing wakes it",
+                    "it has stepped down, and starts no election",
+                ];
+                return Some(Clue::with_causes(ClueId::FollowerSentNothing, &seen, &causes));
+            }
+            let (commit, repeats) = self.outdated.get(&way)?;
+            let seen = format!(
+                "{name} has applied entry {}, but its last {} AppendEntries to {other} had \
+                 leaderCommit {commit}",
+                known.applied, repeats.count
+            );
+            let cause = "leaderCommit is not the leader's current commitIndex (figure 2)";
+            (repeats.is_standstill() && it.applied < known.applied)
+                .then(|| Clue::with_causes(ClueId::CommitIndexNotSent, &seen, &[cause]))
+        })
+    }
+}

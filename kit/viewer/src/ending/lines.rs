@@ -1,0 +1,185 @@
+//! Selects the events that deserve a line in a report, and merges those that repeat.
+
+use super::{EventLine, Need, Replay, Routine};
+use crate::shard_action::ShardAction;
+use crate::{steps, words};
+use course::StepKind;
+use std::collections::{BTreeMap, BTreeSet};
+use trace::file::{AnnotatedTrace, Header};
+use trace::{Event, EventKind, Fact};
+
+/// What an event is about: the request or the reply of a call, or another event, by its number.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+enum Subject {
+    Request(u64),
+    Reply(u64),
+    Other(u64),
+}
+
+impl Subject {
+    fn of(event: &Event) -> Subject {
+        match &event.what {
+            EventKind::Sent { call }
+            | EventKind::Planned { call, .. }
+            | EventKind::Arrived { call, .. } => Subject::Request(call.number),
+            EventKind::Answered { call, .. } | EventKind::Delivered { call, .. } => {
+                Subject::Reply(call.number)
+            }
+            _ => Subject::Other(event.number),
+        }
+    }
+}
+
+/// Returns the events to mark because they led to the failure. Marks each request and each reply
+/// only once.
+fn marked_events(events: &[Event], led_to_failure: &BTreeSet<u64>) -> BTreeSet<u64> {
+    // These events would add nothing: a server's messages show its term, and the report begins with
+    // the violation.
+    let is_told = |event: &&Event| {
+        !matches!(event.what, EventKind::Said { leads: false, .. } | EventKind::Violated { .. })
+    };
+    let led_to_failure = events.iter().filter(|event| led_to_failure.contains(&event.number));
+    let subjects: BTreeSet<Subject> = led_to_failure.filter(is_told).map(Subject::of).collect();
+    let arrived = |event: &Event| match &event.what {
+        EventKind::Arrived { call, .. } => Some(call.number),
+        _ => None,
+    };
+    let arrived: BTreeSet<u64> = events.iter().filter_map(arrived).collect();
+    // A request is shown when it arrives, if it does, and a reply when it is sent.
+    let shows = |event: &&Event| match &event.what {
+        EventKind::Sent { call } => !arrived.contains(&call.number),
+        EventKind::Planned { .. } | EventKind::Delivered { .. } => false,
+        _ => true,
+    };
+    let shown = events.iter().filter(shows).filter(|it| subjects.contains(&Subject::of(it)));
+    shown.map(|event| event.number).collect()
+}
+
+/// Returns the events worth showing, each once: a request when it arrives, and a reply when it is
+/// sent. Routine events are left out, unless they led to the failure.
+pub(super) fn event_lines(
+    events: &[Event],
+    trace: &AnnotatedTrace,
+    shown: &Replay,
+) -> Vec<EventLine> {
+    let (header, marked) = (&trace.header, marked_events(events, &shown.led_to_failure));
+    let decisive = marked_events(events, &shown.evidence);
+    let mut lines: Vec<EventLine> = Vec::new();
+    let mut action: Option<ShardAction> = None;
+    // The last step: its event, whether it changes the network, and its position among the moments.
+    let (mut step, mut joins, mut line) = (0, false, None);
+    let (mut started, mut connected) = (BTreeSet::new(), BTreeSet::new());
+    for event in events {
+        let (between, kind) = (shown.between.get(&event.number), steps::kind(trace, event));
+        let led_to_failure = marked.contains(&event.number) || between.is_some();
+        // At first, every server starts and is connected. Then the test begins. An event that a
+        // step announces is recorded immediately after the step.
+        let is_known = match &event.what {
+            EventKind::Started { server } if started.insert(server.server) => true,
+            EventKind::Connected { server } if connected.insert(*server) => true,
+            EventKind::Disconnected { server } if !connected.contains(server) => true,
+            EventKind::Step { .. } => {
+                (step, joins, line) =
+                    (event.number, kind.and_then(steps::network_state).is_some(), None);
+                false
+            }
+            EventKind::Connected { .. } | EventKind::Disconnected { .. } if joins => {
+                !led_to_failure
+            }
+            _ => step > 0 && event.number == step + 1 && !led_to_failure,
+        };
+        // The step has already named the command that the leader accepts.
+        if let (EventKind::Took { server, term, .. }, Some(place)) = (&event.what, line)
+            && event.number == step + 1
+        {
+            let announced: &mut EventLine = &mut lines[place];
+            announced.led_to_failure |= led_to_failure;
+            announced.routine_step = Some(Routine::Accepted { leader: server.server, term: *term });
+            continue;
+        }
+        let has_begun = events[0].number > 1 || connected.len() >= started.len().max(1);
+        if is_known
+            || !(led_to_failure
+                || has_begun && (is_notable(&event.what) || shown.moves.contains(&event.number)))
+        {
+            continue;
+        }
+        let next = ShardAction::of(event);
+        if let (Some(action), Some(next), Some(last)) = (&mut action, &next, lines.last_mut())
+            && action.try_merge(next)
+        {
+            last.text = format!("{}  {}", words::actor_name(event, header), action.text());
+            last.led_to_failure |= led_to_failure;
+            continue;
+        }
+        action = next;
+        let text = text(event, header, shown);
+        let need = match between {
+            _ if decisive.contains(&event.number) => Need::Evidence,
+            Some(request) if request.is_short => Need::ShortRequest,
+            Some(_) => Need::RequestBetween,
+            None => Need::Context,
+        };
+        line = kind.map(|_| lines.len()).or(line);
+        let agrees = |kind: &StepKind| matches!(kind, StepKind::AwaitAgreement | StepKind::Agreed);
+        let routine_step = kind.filter(agrees).map(Routine::Step);
+        let at = event.at;
+        lines.push(EventLine { at, text, repeated: None, led_to_failure, routine_step, need });
+    }
+    lines
+}
+
+fn text(event: &Event, header: &Header, shown: &Replay) -> String {
+    let (who, _, what) = words::parts(event, header);
+    let mut text = format!("{who}  {what}");
+    if let Some((role, term)) = shown.answered_as.get(&event.number) {
+        text += &format!(", as a {role} in t{term}");
+    }
+    if let Some(request) = shown.between.get(&event.number) {
+        text += &format!(": {}", request.label);
+    }
+    text
+}
+
+/// Whether an event deserves a line even if it did not lead to the failure.
+fn is_notable(what: &EventKind) -> bool {
+    match what {
+        EventKind::Arrived { call, .. } => matches!(call.fact, Some(Fact::RequestVote { .. })),
+        EventKind::Answered { fact, .. } => {
+            matches!(fact, Some(Fact::Vote { .. } | Fact::Appended { matched: false, .. }))
+        }
+        EventKind::Said { leads, .. } => *leads,
+        EventKind::Started { .. }
+        | EventKind::Crashed { .. }
+        | EventKind::Connected { .. }
+        | EventKind::Disconnected { .. }
+        | EventKind::Took { .. }
+        | EventKind::Restored { .. }
+        | EventKind::AppliedSnapshot { .. }
+        | EventKind::Step { .. } => true,
+        _ => false,
+    }
+}
+
+/// Keeps only the last of several moments with the same text or routine, and counts them.
+pub(super) fn merge_repeats(lines: Vec<EventLine>) -> Vec<EventLine> {
+    let mut places = BTreeMap::new();
+    let mut kept: Vec<Option<EventLine>> = Vec::new();
+    for mut moment in lines {
+        // A rule names the times of its evidence, so each of these events keeps its own line.
+        if moment.need == Need::Evidence {
+            kept.push(Some(moment));
+            continue;
+        }
+        let routine = moment.routine_step.filter(|_| !moment.led_to_failure);
+        let earlier = places.insert(routine.ok_or_else(|| moment.text.clone()), kept.len());
+        if let Some(earlier) = earlier.and_then(|place| kept[place].take()) {
+            let (since, times) = earlier.repeated.unwrap_or((earlier.at, 1));
+            moment.repeated = Some((since, times + 1));
+            moment.led_to_failure |= earlier.led_to_failure;
+            moment.need = moment.need.min(earlier.need);
+        }
+        kept.push(Some(moment));
+    }
+    kept.into_iter().flatten().collect()
+}
