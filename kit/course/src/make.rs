@@ -21,7 +21,7 @@ const MAKE_VARIABLES: [&str; 4] = ["MAKEFLAGS", "MAKELEVEL", "MAKEOVERRIDES", "M
 
 /// The starts of the names of variables that other programs read.
 const FOREIGN_PREFIXES: &str =
-    "CARGO CC CLICOLOR COLUMNS GUIDE LAB_ NO_COLOR PATH PROPTEST_ RUST TMPDIR";
+    "CARGO CC CLICOLOR COLUMNS GUIDE LAB_ LINES NO_COLOR PATH PROPTEST_ RUST TMPDIR";
 
 /// A target with its settings, and the command line that has been made of them so far.
 #[derive(Debug)]

@@ -83,11 +83,14 @@ fn shrink_and_report(
     let (again, width) = (command_to_reproduce(&selected, &run), terminal::width());
     Progress::set(&built.artifacts.root, &test.name, Last::failed(&run, again.clone()));
     let failure = Failure { selected: &selected, run: &run, also: &[] };
-    let mut text = format!("\n{}", failure.report(console.colors, width));
+    let mut end = String::new();
     if let Some(shrunk) = &shrunk {
         fs::write(built.artifacts.root.join(LAST_SHRUNK_FILE), text_to_keep(&run, shrunk))?;
-        text += &describe_shrinking(shrunk, began, width);
+        end = describe_shrinking(shrunk, began, width);
     }
+    // An empty line and the summary follow. The summary may take two rows.
+    let screen = terminal::screen().above(&end).above("\n\n\n");
+    let text = format!("\n{}{end}", failure.report(console.colors, screen));
     let shortest = &mut test.failures[0].shortest;
     (shortest.again, shortest.files, shortest.scenario) = (again, run.files, shrunk);
     Ok(text + "\n")

@@ -142,7 +142,8 @@ impl Replay<'_> {
             }
             _ => {
                 let failure = Failure { selected: &self.selected, run: &run, also: &[] };
-                failure.report(Colors::for_stdout(), terminal::width())
+                let screen = terminal::screen().above(&final_summary(&run, earlier_hash));
+                failure.report(Colors::for_stdout(), screen)
             }
         };
         let text = log.unwrap_or_default() + &text + &final_summary(&run, earlier_hash);

@@ -7,6 +7,7 @@ pub mod failures;
 pub mod json;
 pub mod one_run;
 pub mod reached;
+pub mod screen;
 pub mod steps;
 pub mod stress;
 pub mod summary;

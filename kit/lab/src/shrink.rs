@@ -161,7 +161,8 @@ impl ShrinkSearch<'_> {
         if let Some(passes) = passing_run_line(shrunk) {
             lines.add("passes", &passes);
         }
-        failure.report(Console::open().colors, width) + &lines.text() + "\n"
+        // The schedule may be long, so it comes first.
+        format!("{}\n{}", lines.text(), failure.report(Console::open().colors, terminal::screen()))
     }
 }
 

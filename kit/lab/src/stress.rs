@@ -112,16 +112,17 @@ fn failure_kinds(results: &Results) -> usize {
 /// Returns the table, the shortest failures and the last line.
 fn final_summary(results: &Results, exit: Exit, console: &Console) -> String {
     let (colors, columns) = (console.colors, terminal::width());
-    let mut text = format!("\n{}\n", table::table(&results.tests, colors, columns));
+    let text = format!("\n{}\n", table::table(&results.tests, colors, columns));
     // The reports are in course order, whatever the mode.
     let mut by_test = results.clone();
     by_test.tests.sort_by_key(|test| results.tests.iter().position(|it| it.name == test.name));
-    text += &failures::reports(&by_test, colors, columns);
+    let mut last = String::new();
     let faults = results.runs_with(RunVerdict::Kit);
     if faults > 0 {
-        text += &format!(
+        last += &format!(
             "runs that could not be started: {faults} (the first error is above the table)\n"
         );
     }
-    text + &report::final_summary(results, exit, colors)
+    last += &report::final_summary(results, exit, colors);
+    text + &failures::reports(&by_test, colors, terminal::screen(), ["", &last])
 }

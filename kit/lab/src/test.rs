@@ -106,7 +106,7 @@ fn final_summary(results: &Results, signal: Option<i32>, console: &Console) -> S
         text += &summary::notes_of_passed_runs(results);
         text += "\n";
     }
-    text += &failures::reports(results, console.colors, width);
+    let before = std::mem::take(&mut text);
     if results.has_many_seeds() {
         let reached = reached::lines(results, &ReferenceCoverage::load());
         if !reached.is_empty() {
@@ -115,5 +115,6 @@ fn final_summary(results: &Results, signal: Option<i32>, console: &Console) -> S
     }
     text += &steps::steps_without_effect(results);
     text += &summary::points_table(results);
-    text + &summary::final_summary(results, signal, console.colors)
+    let last = summary::final_summary(results, signal, console.colors);
+    before + &failures::reports(results, console.colors, terminal::screen(), [&text, &last])
 }

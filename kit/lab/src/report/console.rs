@@ -106,6 +106,7 @@ impl Console {
             RunVerdict::Pass => false,
             RunVerdict::Stopped => true,
             _ if is_only => results.tests.len() > 1,
+            _ if run.open_task().is_some() => test.runs_not_passed() == 1,
             _ => test.runs_not_passed() <= MAX_SHOWN_FAILURES,
         };
         if is_shown {

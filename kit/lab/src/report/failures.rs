@@ -1,15 +1,20 @@
 //! The reports of all failures of an invocation. If several tests fail for the same reason, one
-//! report names them all.
+//! report names them all. The first failure is the one to fix, so its report is the full one, and
+//! comes last.
 
 use crate::report::color::Colors;
-use crate::report::failure::Failure;
+use crate::report::failure::{Failure, Lines};
+use crate::report::screen::Screen;
 use crate::run::results::{Results, TestResults, group_by_cause};
 use crate::select::SelectedTest;
+use crate::text::{counted, printable};
 use course::Run;
-use std::fmt::Write;
 
-/// At most this many failures are printed in full, each of a different kind.
-const PRINTED_IN_FULL: usize = 3;
+/// Besides the first kind of failure, this many kinds get a brief report. The others get one line.
+const MAX_BRIEF_REPORTS: usize = 2;
+
+/// A conclusion usually needs up to this many rows.
+const MIN_CONCLUSION_ROWS: usize = 16;
 
 type Reported<'r> = (&'r SelectedTest<'r>, &'r Run);
 
@@ -19,27 +24,54 @@ fn kinds<'r>(tests: &'r [TestResults<'r>]) -> Vec<Vec<Reported<'r>>> {
     group_by_cause(tests.iter().flat_map(runs).filter(|(_, run)| run.is_reported()), |(_, run)| run)
 }
 
-/// Returns the failure of these tests that is reported first.
+/// Returns the failure of these tests that is reported in full.
 pub fn first<'r>(tests: &'r [TestResults<'r>]) -> Option<&'r Run> {
     kinds(tests).first().map(|kind| shown(kind).1)
 }
 
-pub fn reports(results: &Results, colors: Colors, width: usize) -> String {
-    let kinds = kinds(&results.tests);
+/// Returns the reports, with the `summary` of the invocation and its `last` lines. The summary
+/// follows the reports, unless it would push their conclusion off the screen.
+pub fn reports(results: &Results, colors: Colors, screen: Screen, after: [&str; 2]) -> String {
+    let ([summary, last], kinds) = (after, kinds(&results.tests));
+    let Some((first, others)) = kinds.split_first() else { return after.concat() };
     let mut text = String::new();
-    for kind in kinds.iter().take(PRINTED_IN_FULL) {
-        let (selected, run) = shown(kind);
-        let mut also: Vec<&str> = kind.iter().map(|(it, _)| it.test.name.as_str()).collect();
-        also.dedup();
-        also.retain(|name| *name != selected.test.name);
-        let failure = Failure { selected, run, also: &also };
-        let _ = writeln!(text, "{}", failure.report(colors, width));
+    for (place, kind) in others.iter().enumerate().rev() {
+        let ((selected, run), also) = (shown(kind), other_tests(kind));
+        if place < MAX_BRIEF_REPORTS {
+            text += &Failure { selected, run, also: &also }.brief_report(colors, screen.width);
+        } else {
+            let (word, what) = (colors.word(run), run.in_brief());
+            text += &format!("{word}  {}  {}\n", selected.test.name, printable(&what));
+        }
+        if place <= MAX_BRIEF_REPORTS {
+            text += "\n";
+        }
     }
-    if kinds.len() > PRINTED_IN_FULL {
-        let more = kinds.len() - PRINTED_IN_FULL;
-        let _ = writeln!(text, "... and {more} more kinds of failures: see the lines above\n");
+    let mut end = Lines::new(screen.width);
+    if !others.is_empty() {
+        let kinds = counted(others.len(), "other kind");
+        end.add(
+            "above",
+            &format!("{kinds} of failure, first in {}", shown(&others[0]).0.test.name),
+        );
     }
-    text
+    let mut end = end.text() + "\n";
+    if screen.above(&end).above(summary).above(last).height >= MIN_CONCLUSION_ROWS {
+        end += summary;
+    } else if !summary.is_empty() {
+        text += &format!("{summary}\n");
+    }
+    end += last;
+    let ((selected, run), also) = (shown(first), other_tests(first));
+    text + &Failure { selected, run, also: &also }.report(colors, screen.above(&end)) + &end
+}
+
+/// Returns the names of the tests that failed in this way, except the one that is reported.
+fn other_tests<'r>(kind: &[Reported<'r>]) -> Vec<&'r str> {
+    let mut names: Vec<&str> = kind.iter().map(|(it, _)| it.test.name.as_str()).collect();
+    names.dedup();
+    names.retain(|name| *name != shown(kind).0.test.name);
+    names
 }
 
 /// Returns the run to report: one of the first test with kept files, if there is one. Among

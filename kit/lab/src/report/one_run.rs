@@ -21,6 +21,10 @@ pub fn passed_lines(run: &Run) -> String {
 
 pub fn failure_line(selected: &SelectedTest, run: &Run, colors: Colors) -> String {
     let (verdict, name) = (colors.word(run), &selected.test.name);
+    if run.open_task().is_some() {
+        // Many tests reach the same task, and their report states it once.
+        return format!("{verdict}  {name}\n");
+    }
     let what = run.in_brief();
     let what = printable(&what);
     // The output of a stopped test ends with a list of what each thread was waiting for.

@@ -66,7 +66,10 @@ pub fn progress(
 /// those of a shorter failure may replace them.
 pub fn new_failure_line(selected: &SelectedTest, run: &Run, colors: Colors) -> String {
     let (word, name, what) = (colors.word(run), &selected.test.name, run.in_brief());
-    format!("{word}  {name}  {}\n", printable(&what))
+    match run.open_task() {
+        Some(_) => format!("{word}  {name}\n"),
+        None => format!("{word}  {name}  {}\n", printable(&what)),
+    }
 }
 
 /// Returns the last line: `PASS  10,000 runs of 2C, 0 failed (kit 2026.2, commit 1a2b3c4)`. The

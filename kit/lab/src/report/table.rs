@@ -77,10 +77,11 @@ fn uncounted_runs_notes(TestResults { name, busy, given_up, .. }: &TestResults) 
 
 fn failures_line(test: &TestResults, failures: &FailureGroup, colors: Colors) -> String {
     let FailureGroup { word, what, count, shortest, .. } = failures;
-    let word = colors.paint(RunVerdict::Fail, word);
-    let (name, what) = (&test.name, printable(what));
+    // The report states an open task, once for all tests that reach it.
+    let what = if word == "TODO" { String::new() } else { format!("  {}", printable(what)) };
+    let (word, name) = (colors.paint(RunVerdict::Fail, word), &test.name);
     let times = if *count == 1 { String::from("once") } else { format!("{count} times") };
-    format!("{word}  {name}  {times}  {what}\n      {}\n", shortest.again)
+    format!("{word}  {name}  {times}{what}\n      {}\n", shortest.again)
 }
 
 /// Returns the failure rate with its Wilson confidence interval. If no run failed, returns an upper

@@ -1,6 +1,7 @@
-//! The terminal: its width and its keys. While the live display is drawn, the terminal must not
+//! The terminal: its size and its keys. While the live display is drawn, the terminal must not
 //! write `^C` into it. That would move the cursor, and the display would erase the wrong lines.
 
+use crate::report::screen::Screen;
 use rustix::process::getpgrp;
 use rustix::termios::{
     LocalModes, OptionalActions, Termios, tcgetattr, tcgetpgrp, tcgetwinsize, tcsetattr,
@@ -19,6 +20,13 @@ pub fn width() -> usize {
     let asked = env::var("COLUMNS").ok().and_then(|width| width.parse().ok());
     let terminal = || tcgetwinsize(stdout()).ok().map(|size| usize::from(size.ws_col));
     asked.or_else(terminal).filter(|width| *width > 0).unwrap_or(DEFAULT_WIDTH)
+}
+
+/// The screen of the standard output. Its height comes from `LINES` or the terminal.
+pub fn screen() -> Screen {
+    let asked = env::var("LINES").ok().and_then(|height| height.parse().ok());
+    let terminal = || tcgetwinsize(stdout()).ok().map(|size| usize::from(size.ws_row));
+    Screen::new(width(), asked.or_else(terminal).filter(|height| *height > 0))
 }
 
 /// Turns off some modes of a terminal until this value is dropped.

@@ -36,7 +36,7 @@ impl Bench {
         command.env("CARGO", course::root().join("kit/lab/tests/fake/cargo"));
         command.env("FAKE_TARGET", &self.directory).env("FAKE_KIT", VERSION);
         // Wide enough for every line. Other tests check how lines are wrapped.
-        command.env("COLUMNS", "500");
+        command.env("COLUMNS", "500").env_remove("LINES");
         TestRequest::default().apply_to(&mut command);
         command.envs(settings.iter().copied());
         command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());

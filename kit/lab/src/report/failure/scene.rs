@@ -1,45 +1,47 @@
 //! Describes the situation in which a test failed, based on the events of the run: which servers
 //! were up, the state of each, and the last events.
 
-use super::{Lines, MAX_EVENTS, MIN_EVENTS};
+use super::Lines;
 use crate::text::counted;
-use course::{Cause, CauseKind, FailedAt};
+use course::{CauseKind, FailedAt, Run};
 use std::ops::Range;
 use std::time::Duration;
 use trace::file::{AnnotatedTrace, Header, Trace};
 use trace::{Entries, EventKind};
-use viewer::{EventLine, FailureFocus, Role, RunEnding, Server, Shards, clues};
+use viewer::{EventLine, FailureFocus, Role, RunEnding, Server, Shards};
 
-/// Adds the scene, in about `room` lines.
-pub fn describe(
-    trace: &AnnotatedTrace,
-    cause: &Cause,
-    failed_at: &FailedAt,
-    lines: &mut Lines,
-    room: usize,
-) {
+/// A report shows this many of the last events, or more if a broken rule needs them.
+const EVENTS: usize = 12;
+
+/// If the test hangs, the threads explain more than the events before it.
+const EVENTS_OF_HANG: usize = 5;
+
+/// Adds the scene.
+pub fn describe(trace: &AnnotatedTrace, run: &Run, failed_at: &FailedAt, lines: &mut Lines) {
     let at = Duration::try_from_secs_f64(failed_at.seconds).unwrap_or_default();
-    let explained = match cause.kind {
-        CauseKind::Hang => FailureFocus::Nothing,
-        _ if cause.is_panic() => FailureFocus::Panic(&failed_at.thread),
-        _ => FailureFocus::Check,
+    let cause = run.failure_cause();
+    let (explained, room) = match cause.kind {
+        CauseKind::Hang => (FailureFocus::Nothing, EVENTS_OF_HANG),
+        _ if cause.is_panic() => (FailureFocus::Panic(&failed_at.thread), EVENTS),
+        _ => (FailureFocus::Check, EVENTS),
     };
     let ending = RunEnding::of(trace, explained, at);
     if ending.last(1).is_empty() {
         // The test failed before anything happened.
         return;
     }
-    let before = lines.lines.len();
-    add_list("clue", clues(trace, cause).into_iter().map(|clue| clue.text).collect(), lines);
+    add_list("missing", viewer::missing_events(trace, at).into_iter().collect(), lines);
     lines.add("so far", &availability_summary(&ending, &trace.header));
     add_list("shards", shards(&ending.shards), lines);
     add_list("servers", servers(&ending.servers, trace), lines);
     if ending.shards.has_any_group() && !ending.shards.has_reports() {
         add_list("status", failed_at.leader_statuses.clone(), lines);
     }
-    let used = lines.lines.len() - before;
-    let room = room.saturating_sub(used + 1).clamp(MIN_EVENTS, MAX_EVENTS);
+    let (room, left_out) = ending.room_for_evidence(room);
     events(&ending.last(room), lines);
+    if left_out > 0 {
+        lines.add("", &format!("the picture marks {left_out} more requests between the two times"));
+    }
 }
 
 /// Adds a line for each string. Only the first line has the label.
@@ -96,6 +98,10 @@ fn servers(servers: &[Server], trace: &Trace) -> Vec<String> {
             if leader.is_some() && lacks_entry_of_own_term(&servers[number]) {
                 let term = servers[number].term;
                 state += &format!(": it commits nothing until it has an entry of t{term} (5.4.2)");
+            }
+            if !server.members.is_empty() {
+                let names = server.members.iter().map(|member| trace.header.server_name(*member));
+                state += &format!(", members {}", names.collect::<Vec<_>>().join(" "));
             }
             add_to_group(&mut alike, state, trace.header.server_name(number));
         }

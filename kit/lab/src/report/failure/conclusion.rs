@@ -1,0 +1,82 @@
+//! The end of a report, which must fit on the screen. If it is too long, its less important parts
+//! move above the line `what`, so that they scroll away first.
+
+use super::Lines;
+use crate::report::screen::Screen;
+
+/// The maximum number of lines in each part of the table of threads.
+const MAX_THREAD_LINES: usize = 14;
+
+/// Even the smallest screen gets this many lines of `what`.
+const MIN_WHAT_LINES: usize = 2;
+
+/// The parts of a conclusion, in the order in which they are printed if all of them fit.
+pub struct Conclusion<'c> {
+    pub what: Lines,
+    pub evidence: Lines,
+    /// The most helpful clue.
+    pub clue: Lines,
+    /// Other clues, and notes.
+    pub remarks: Lines,
+    /// The table of waiting threads. It begins with the most suspicious ones.
+    pub threads: &'c str,
+    /// Whether the threads are certainly the problem.
+    pub hangs: bool,
+    /// The student's line and the commands.
+    pub next: Lines,
+}
+
+impl Conclusion<'_> {
+    pub fn new(width: usize) -> Self {
+        let [what, evidence, clue, remarks, next] = [width; 5].map(Lines::new);
+        Conclusion { what, evidence, clue, remarks, threads: "", hangs: false, next }
+    }
+
+    /// Returns the text. Everything from `what` on fits on the screen, unless the clue and the
+    /// commands alone fill it.
+    pub fn fitted(mut self, screen: Screen) -> String {
+        let (clue, next) = (self.clue.text(), self.next.text());
+        let mut left = screen.above(&clue).above(&next);
+        let mut moved = String::new();
+        if screen.rows(&self.what.text()) > left.height.max(MIN_WHAT_LINES) {
+            moved = self.what.text().replacen("  what   ", "  in full", 1);
+            self.what.truncate(left.height.max(MIN_WHAT_LINES));
+        }
+        let what = self.what.text();
+        left = left.above(&what);
+        let mut take = |text: String| {
+            let fits = screen.rows(&text) <= left.height;
+            left = if fits { left.above(&text) } else { left };
+            if fits { (text, String::new()) } else { (String::new(), text) }
+        };
+        let (evidence, moved_evidence) = take(self.evidence.text());
+        let (remarks, moved_remarks) = take(self.remarks.text());
+        let (threads, moved_threads) = self.split_threads(left);
+        let label = if moved_evidence.is_empty() { "" } else { "  details\n" };
+        let above = [&moved_remarks, &moved_threads, &moved, label, &moved_evidence].concat();
+        above + &[what, evidence, clue, remarks, threads, next].concat()
+    }
+
+    /// Returns as much of the table of threads as fits on the screen, and the rest.
+    fn split_threads(&self, screen: Screen) -> (String, String) {
+        let rows: Vec<&str> = self.threads.lines().collect();
+        let table = |heading: &str, rows: &[&str]| {
+            let mut lines = Lines::new(screen.width);
+            if !rows.is_empty() {
+                lines.add("threads", heading);
+                lines.add_preformatted(rows.iter().copied(), MAX_THREAD_LINES);
+            }
+            lines.text()
+        };
+        let heading = match self.hangs {
+            true => "what each thread is waiting for:",
+            false => "these are waiting, which may be normal or the cause:",
+        };
+        // An indented row continues the row above it.
+        let is_boundary = |end: &usize| rows.get(*end).is_none_or(|row| !row.starts_with("    "));
+        let fits = |end: &usize| screen.rows(&table(heading, &rows[..*end])) <= screen.height;
+        let end = (1..=rows.len()).rev().filter(is_boundary).find(fits).unwrap_or(0);
+        let other = if end == 0 { heading } else { "besides those below, these are waiting:" };
+        (table(heading, &rows[..end]), table(other, &rows[end..]))
+    }
+}

@@ -1,0 +1,71 @@
+//! What the last screen shows of each kind of failure.
+
+use super::*;
+use crate::sample;
+use course::{Cause, CauseId, FailedAt};
+
+const THREAD: &str = "  S1/applier  waits for a condvar, no deadline, in raft/src/lib.rs:549\n";
+
+fn failed(what: &str, shown_by: &str, threads: &str) -> Run {
+    let failed_at = FailedAt {
+        shown_by: shown_by.to_owned(),
+        servers: "  S0       leads term 4\n".repeat(500),
+        threads: threads.to_owned(),
+        thread: String::from("test"),
+        your_line: Some(String::from("raft/src/lib.rs:455")),
+        ..FailedAt::default()
+    };
+    let (what, failed_at) = (Some(what.to_owned()), Some(failed_at));
+    Run { what, failed_at, ..sample::run(RunVerdict::Fail, 1, 3) }
+}
+
+fn report(run: &Run, screen: Screen) -> String {
+    let course = sample::course();
+    Failure { selected: &sample::all(&course)[0], run, also: &[] }.report(Colors::plain(), screen)
+}
+
+/// Returns the lines of the report that are still visible.
+fn last_screen(run: &Run, screen: Screen) -> String {
+    let text = report(run, screen);
+    let mut starts = text.match_indices('\n').map(|(at, _)| &text[at + 1..]);
+    starts.find(|rest| screen.rows(rest) <= screen.height).expect("the end fits").to_owned()
+}
+
+#[test]
+fn the_last_screen_shows_what_is_wrong_the_line_and_the_next_command() {
+    let long = "word ".repeat(400);
+    for what in ["lost entry 7", &long] {
+        for (evidence, threads, notes) in [(0, 0, 0), (500, 0, 0), (2, 500, 1), (500, 500, 30)] {
+            let mut run =
+                failed(what, &"  1.5 ms  get\n".repeat(evidence), &THREAD.repeat(threads));
+            run.notes = vec!["a long note ".repeat(15); notes];
+            for (width, height) in [(80, 24), (80, 16), (60, 24), (40, 20), (132, 43)] {
+                let text = last_screen(&run, Screen::new(width, Some(height)));
+                for part in ["  what     ", "lib.rs:455", "  again    make ", "  hint     make "] {
+                    assert!(text.contains(part), "{width} by {height} lacks {part}:\n{text}");
+                }
+            }
+        }
+    }
+}
+
+#[test]
+fn the_first_threads_stay_on_the_screen() {
+    let holder = "  S1/ticker  calls S2, in raft/src/lib.rs:7\n    and holds the Mutex<State>\n";
+    let mut run = failed("deadlock", "", &(holder.to_owned() + &THREAD.repeat(11)));
+    run.cause = Some(Cause::new(CauseKind::Hang, CauseId::Deadlock, "deadlock"));
+    let screen = Screen::new(80, Some(14));
+    let text = last_screen(&run, screen);
+    assert!(text.contains("lib.rs:7\n        and holds the Mutex<State>\n"), "{text}");
+    assert_eq!(report(&run, screen).matches("S1/applier").count(), 11, "each row is printed once");
+}
+
+#[test]
+fn a_report_is_short_and_has_no_control_characters() {
+    let evidence = "    \x1b[2J1.5 ms  append\n".repeat(500);
+    let run = failed(&"deadlock ".repeat(40), &evidence, &THREAD.repeat(500));
+    let text = report(&run, Screen::new(100, None));
+    assert!(!text.contains('\x1b'));
+    assert!(text.contains("    ... and 4"), "the report does not count the missing lines: {text}");
+    assert!(text.lines().count() <= 50, "{text}");
+}
