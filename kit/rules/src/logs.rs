@@ -299,10 +299,11 @@ impl ServerLogState {
     /// Whether the server may refuse an entry that it has, because the entry is below its commit
     /// index.
     fn may_refuse(&self, index: u64, sees_applied_commands: bool) -> bool {
+        let committed = index + u64::from(sees_applied_commands);
         index <= self.known.snapshot
-            || self.may_apply(index + u64::from(sees_applied_commands))
+            || self.may_apply(committed)
             // A leader's log contains everything that it knew to be committed in earlier terms.
-            || self.leader_commits.has_led() && index <= self.known.committed()
+            || self.leader_commits.has_led() && committed <= self.known.committed()
     }
 
     fn on_applied(&mut self, index: u64, now: Actor) -> Option<Violation> {
