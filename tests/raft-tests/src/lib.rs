@@ -35,6 +35,8 @@ mod hunt;
 mod leaders;
 mod members;
 mod node;
+#[doc(hidden)]
+pub mod promises;
 mod protocol_counts;
 mod services;
 mod shared_watcher;

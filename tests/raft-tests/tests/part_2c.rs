@@ -10,10 +10,12 @@ use labrt::sync::atomic::{AtomicBool, Ordering};
 use labrt::thread::{self, sleep};
 use labrt::time::Duration;
 use raft::{Index, ServerId};
+use raft_tests::promises::{entries_survive_crash, votes_survive_crash};
 use raft_tests::{Cluster, ELECTION_TIMEOUT, Retry, Value};
 use std::collections::BTreeSet;
 
 /// Commands that were agreed on survive restarts of all servers, of the leader, and of a follower.
+/// Unlike the course's test, this one ends with crashes right after a vote and an acknowledgement.
 #[test]
 fn persist_1_2c() {
     graded(|| {
@@ -45,6 +47,10 @@ fn persist_1_2c() {
         cluster.agree_on(15, 2, Retry::Yes);
         cluster.restart(follower);
         cluster.agree_on(16, 3, Retry::Yes);
+
+        entries_survive_crash(&cluster);
+        // A round misses the mistake if the election is split.
+        (0..2).for_each(|_| votes_survive_crash(&cluster));
         cluster.finish()
     });
 }
