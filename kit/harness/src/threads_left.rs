@@ -5,7 +5,7 @@ use crate::note;
 use labrt::thread;
 use labrt::time::{Duration, Instant};
 use labrt::world::{self, ServerThread};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// How long threads may take to end under simulation: a call to an unreachable server takes up to 7
 /// s.
@@ -19,10 +19,8 @@ const OS_GRACE_PERIOD: Duration = Duration::from_secs(1);
 /// the kill does so when it wakes, so a thread that sleeps more often does not check.
 const MAX_SLEEPS_AFTER_KILL: u64 = 2;
 
-/// The maximum number of threads that the warning names.
-const MAX_NAMED_THREADS: usize = 4;
-
-/// Warns about server threads that do not end. Must be called when all servers have been killed.
+/// Warns about server threads that do not end, once per line of code. Must be called when all
+/// servers have been killed.
 pub fn note_threads_left() {
     let (patience, poll) = match world::simulated() {
         true => (SIMULATED_GRACE_PERIOD, Duration::from_millis(250)),
@@ -34,12 +32,17 @@ pub fn note_threads_left() {
     while began.elapsed() < patience && world::server_threads().iter().any(is_worth_waiting_for) {
         thread::sleep(poll);
     }
-    let mut left = world::server_threads();
-    if !world::simulated() {
-        left.retain(|thread| keeps_running(thread, before.get(&thread.id).copied()));
+    let mut counts: BTreeMap<String, usize> = BTreeMap::new();
+    for thread in culprits(&world::server_threads(), &before) {
+        *counts.entry(place_of(thread)).or_default() += 1;
     }
-    if !left.is_empty() {
-        note(describe_threads(&left, patience));
+    for (place, count) in counts {
+        let (threads, them) = if count == 1 { ("thread", "it") } else { ("threads", "them") };
+        note(format!(
+            "still running after kill: {count} {threads} {place}, {} s after every server was \
+             killed. kill should end {them}.",
+            patience.as_secs()
+        ));
     }
 }
 
@@ -49,23 +52,33 @@ fn is_worth_waiting_for(thread: &ServerThread) -> bool {
     world::simulated() || !thread.calls
 }
 
-/// Whether the thread will keep running. `before` is its number of rounds when the servers were
-/// killed, if it existed then.
-fn keeps_running(thread: &ServerThread, before: Option<u64>) -> bool {
-    let goes_on = before.is_some_and(|before| thread.rounds > before + MAX_SLEEPS_AFTER_KILL);
-    !thread.calls && (goes_on || thread.waits_for_ever)
+/// The threads that `kill` should have ended. `before` has the rounds of the threads that existed
+/// when the servers were killed.
+fn culprits<'t>(left: &'t [ServerThread], before: &BTreeMap<u64, u64>) -> Vec<&'t ServerThread> {
+    // A call ends by itself, and so may the wait of a thread that collects the replies.
+    let calling: BTreeSet<&str> = left.iter().filter(|it| it.calls).map(server_of).collect();
+    let keeps_running = |thread: &ServerThread, rounds: u64| {
+        world::simulated()
+            || thread.rounds > rounds + MAX_SLEEPS_AFTER_KILL
+            || thread.waits_for_ever && !calling.contains(server_of(thread))
+    };
+    let (old, young): (Vec<_>, Vec<_>) =
+        left.iter().filter(|it| !it.calls).partition(|it| before.contains_key(&it.id));
+    // Younger threads exist only because an older one goes on, unless each starts its successor.
+    if old.is_empty() && world::simulated() {
+        return young;
+    }
+    old.into_iter().filter(|it| keeps_running(it, before[&it.id])).collect()
 }
 
-fn describe_threads(left: &[ServerThread], patience: Duration) -> String {
-    let more = if left.len() > MAX_NAMED_THREADS { ", ..." } else { "" };
-    let names = left.iter().take(MAX_NAMED_THREADS).map(|thread| thread.name.as_str());
-    let names = names.collect::<Vec<_>>().join(", ");
-    let one = left.len() == 1;
-    let (threads, them) =
-        if one { ("thread still runs", "it") } else { ("threads still run", "them") };
-    format!(
-        "{} {threads} {} s after every server was killed ({names}{more}): kill should end {them}",
-        left.len(),
-        patience.as_secs()
-    )
+fn server_of(thread: &ServerThread) -> &str {
+    thread.name.split_once('/').unwrap_or_default().0
+}
+
+/// `at raft/src/election.rs:34`, or `named ticker` for a thread that is not waiting.
+fn place_of(thread: &ServerThread) -> String {
+    match thread.name.rsplit_once(" in ") {
+        Some((_, line)) => format!("at {line}"),
+        None => format!("named {}", thread.name.split_once('/').unwrap_or_default().1),
+    }
 }

@@ -190,22 +190,27 @@ fn threads_that_ignore_that_their_server_was_killed_are_noted() {
         });
         spawn("forgotten", thread::park);
         spawn("test-applier", thread::park);
-        spawn("calling", || {
-            let _call = thread::operation("call", "Raft.RequestVote");
-            thread::sleep(Duration::from_secs(3600));
+        thread::for_server("S2", || {
+            thread::spawn(|| {
+                let _call = thread::operation("call", "Raft.RequestVote");
+                thread::sleep(Duration::from_secs(3600));
+            });
+            // This thread may be waiting for the reply.
+            thread::spawn(thread::park);
         });
         // Only the name of a waiting thread includes a source line.
-        while server_threads().iter().filter(|it| it.name.contains(" in ")).count() < 4 {
+        while server_threads().iter().filter(|it| it.name.contains(" in ")).count() < 5 {
             thread::sleep(Duration::from_millis(1));
         }
         killed.store(true, Ordering::SeqCst);
         note_threads_left();
     });
     assert_eq!(outcome.verdict, RunVerdict::Pass, "{:?}", outcome.what);
-    let [note] = &outcome.notes[..] else { panic!("{:?}", outcome.notes) };
-    assert!(note.starts_with("2 threads still run 1 s after every server was killed (S1/deaf in "));
-    assert!(note.contains("threads.rs:") && note.contains(", S1/forgotten in "), "{note}");
-    assert!(note.ends_with("): kill should end them"), "{note}");
+    assert_eq!(outcome.notes.len(), 2, "{:?}", outcome.notes);
+    for note in &outcome.notes {
+        assert!(note.starts_with("still running after kill: 1 thread at "), "{note}");
+    }
+    assert!(outcome.notes.iter().any(|note| note.contains("runs/threads.rs:")));
 }
 
 /// Starts 500 threads that wait forever, and then lowers the limit on this process's data to 200
