@@ -169,6 +169,7 @@ ids! {
         OpenTask "open-task";
         Deadlock "deadlock";
         Livelock "livelock";
+        MessageStorm "message-storm" "too many RPCs";
         EndlessLoop "endless-loop";
         TimeLimit "time-limit";
         MemoryLimit "memory-limit";

@@ -145,6 +145,9 @@ impl Run {
     /// The start of the note that lists the missing facts, with commas between them.
     pub const MISSING_FACTS: &str = "rules not checked: ";
 
+    /// The beginning of the note on a run with far more RPCs than usual.
+    pub const MANY_RPCS: &str = "many RPCs: ";
+
     /// The facts without which some rules were not checked: "no fact for Raft.RequestVote".
     pub fn missing_facts(&self) -> impl Iterator<Item = &str> {
         let lists = self.notes.iter().filter_map(|note| note.strip_prefix(Run::MISSING_FACTS));

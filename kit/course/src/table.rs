@@ -80,6 +80,9 @@ pub struct Test {
     /// How many scheduling points a simulated run usually passes. PCT uses this number to place its
     /// changes, and the runner uses it to decide how many seeds one process gets.
     pub scheduling_points: u64,
+    /// How many RPCs the reference solution usually makes, or 0 if no note should compare with it.
+    #[serde(default)]
+    pub rpcs: u64,
     /// Whether a solution that has not reached this part yet may still pass the test.
     #[serde(default)]
     pub may_pass_early: bool,

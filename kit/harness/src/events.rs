@@ -339,7 +339,7 @@ fn file(header: Header) -> Option<Writer<Box<dyn Write + Send>>> {
     Writer::begin(out, header, usize::MAX).ok()
 }
 
-fn thread_name() -> String {
+pub(crate) fn thread_name() -> String {
     let thread = thread::current();
     match thread.server() {
         Some(server) => format!("{server}/{}", thread.name()),

@@ -72,7 +72,11 @@ pub fn proved_wrong() {
 /// took a lock, because the decision was made there or nearby. If the thread took no lock, the line
 /// of its call is used.
 pub(crate) fn note_line() {
-    let line = thread::current().last_lock().and_then(|place| students_place(&place));
+    blame_line(thread::current().last_lock().and_then(|place| students_place(&place)));
+}
+
+/// Records the student's line for the report, unless a line is already recorded.
+pub(crate) fn blame_line(line: Option<String>) {
     let context = RunContext::current();
     let mut findings = lock(&context.findings);
     findings.line = findings.line.take().or(line);
@@ -160,7 +164,8 @@ impl RunContext {
     }
 
     pub(crate) fn take_warnings(&self) -> Vec<String> {
-        mem::take(&mut lock(&self.findings).warnings)
+        let warnings = mem::take(&mut lock(&self.findings).warnings);
+        [self.notes_on_habits(), warnings].concat()
     }
 
     pub(crate) fn mark_proved_wrong(&self) {

@@ -18,6 +18,7 @@ mod child;
 mod epilogue;
 mod lateness;
 pub(crate) mod memory;
+mod overtime;
 mod parent;
 mod schedule;
 mod shrink;

@@ -25,6 +25,7 @@ mod earlier;
 mod events;
 mod failing;
 pub mod graded;
+mod habits;
 pub mod log;
 mod network;
 mod panics;

@@ -7,6 +7,7 @@
 use crate::events::Recording;
 use crate::failing::Findings;
 use crate::graded::ScenarioResult;
+use crate::habits::Habits;
 use crate::log::ShownTerms;
 use course::{Playback, Reached};
 use labrt::time::Duration;
@@ -22,6 +23,7 @@ pub(crate) struct RunContext {
     pub(crate) is_slowness_off: bool,
     /// The warnings, and what is known about the failure.
     pub(crate) findings: Mutex<Findings>,
+    pub(crate) habits: Mutex<Habits>,
     /// The event stream of the latest cluster.
     pub(crate) recording: Mutex<Option<Recording>>,
     /// The situations that the run reached: `None` before a cluster has been watched to its end,

@@ -1,8 +1,10 @@
 //! The settings of the test that this process runs, and where its files are.
 
+use crate::habits::{self, Usual};
 use course::{Course, Part, TestRequest};
 use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
+use std::time::Duration;
 
 /// The settings of the test that this process runs. A host has none.
 static CURRENT: OnceLock<TestSettings> = OnceLock::new();
@@ -11,8 +13,7 @@ pub(crate) struct TestSettings {
     pub(crate) test: String,
     pub(crate) request: TestRequest,
     pub(crate) requires_persistence: bool,
-    /// The approximate number of scheduling points of the test, or 0 if it is not in course.toml.
-    pub(crate) expected_points: u64,
+    pub(crate) usual: Usual,
     pub(crate) is_beyond_course: bool,
 }
 
@@ -20,7 +21,13 @@ pub(crate) struct TestSettings {
 pub(crate) fn install(test: &str, request: &TestRequest) {
     let course = Course::with_test(test);
     let listed = course.test(test);
-    let points = listed.map_or(0, |(_, test)| test.scheduling_points);
+    let usual = listed.map(|(part, test)| Usual {
+        rpcs: test.rpcs,
+        points: test.scheduling_points,
+        time: Duration::from_secs(test.seconds),
+        has_service: part.package != "raft-tests",
+    });
+    habits::observe();
     let beyond = listed.is_some_and(|(part, _)| part.is_beyond());
     let persistence = asks_for_persistence(listed.map(|(part, _)| part));
     let test = test.to_owned();
@@ -29,7 +36,7 @@ pub(crate) fn install(test: &str, request: &TestRequest) {
         test,
         request: request.clone(),
         requires_persistence: persistence,
-        expected_points: points,
+        usual: usual.unwrap_or_default(),
         is_beyond_course: beyond,
     });
 }

@@ -17,6 +17,8 @@ mod watcher;
 pub use boot::{Boot, HostRole};
 pub use group::{RunningServer, ServerGroup};
 
+use crate::habits::TrafficWatcher;
+use crate::run_context::RunContext;
 use crate::{Events, Figures, ScenarioResult, Work, end_story, failure, note_threads_left};
 use group::GroupState;
 use labrpc::Network;
@@ -53,12 +55,14 @@ impl Testbed {
     /// none, a single group. No server runs yet.
     pub fn new(servers: usize, groups: Vec<Group>) -> Arc<Testbed> {
         Arc::new_cyclic(|this: &std::sync::Weak<Testbed>| {
-            let this = this.clone();
+            let (this, testbed) = (this.clone(), this.clone());
             let events = Events::begin_groups(servers, groups, move |violation| {
                 if let Some(testbed) = this.upgrade() {
                     testbed.report(violation);
                 }
             });
+            let context = Arc::downgrade(&RunContext::current());
+            events.stream().watch(TrafficWatcher { testbed, groups: events.groups(), context });
             let groups = events.groups().into_iter();
             let groups = groups.map(|(group, numbers)| GroupState::new(group, numbers.start));
             Testbed {

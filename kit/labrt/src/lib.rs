@@ -34,6 +34,8 @@ mod fork;
 mod limits;
 mod memory_reserve;
 #[doc(hidden)]
+pub mod observer;
+#[doc(hidden)]
 pub mod output;
 pub mod panic;
 mod pool;

@@ -16,6 +16,7 @@ use std::time::Duration;
 use parking_lot::Mutex;
 use rand::rngs::ChaCha8Rng;
 
+use crate::observer::HeldServerLock;
 use crate::runtime::{current_sim, live_worlds};
 use crate::seed::{entropy, mix};
 use crate::sim::guard::pool_thread_id;
@@ -93,6 +94,7 @@ pub(crate) struct ThreadInfo {
     pub(crate) last_iterator: LastSite,
     /// See [`format_unobserved`](crate::output::format_unobserved).
     pub(crate) is_unobserved: AtomicBool,
+    pub(crate) server_lock: HeldServerLock,
     /// Under simulation: how many internal mutexes this thread holds or waits for. Only the
     /// thread itself updates it.
     pub(crate) internal_locks: AtomicU32,

@@ -12,6 +12,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicPtr, Ordering};
 use std::time::Duration;
 
+use crate::observer;
 use crate::runtime::{current_sim, has_own_process};
 use crate::sim::guard::bypass;
 use crate::simulate::note_foreign_lock_wait;
@@ -147,6 +148,7 @@ impl RecordedWait {
         let info = CurrentThread::get();
         crate::output::observe();
         let site = info.site_outside_std(site, matches!(what, WaitKind::Receive(_)));
+        observer::on_wait(&info, &what, site);
         let rests = !matches!(what, WaitKind::Lock(_)) && limit != Some(Duration::ZERO);
         if rests {
             info.clock_reads_since_rest.store(0, Ordering::Relaxed);

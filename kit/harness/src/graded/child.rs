@@ -30,7 +30,7 @@ pub(super) struct RunReporter {
     name: String,
     titles: Titles,
     started_at: Instant,
-    seed: u64,
+    pub(super) seed: u64,
     /// The file for the report, if the run has a separate file for it.
     result_file: Option<PathBuf>,
     pub(super) context: Arc<RunContext>,
@@ -177,7 +177,7 @@ impl RunReporter {
     /// Prints and returns the record of a run that exceeded its memory limit, perhaps after its
     /// story.
     pub(super) fn report_memory_exceeded(&self, problem: &str, report: &str) -> Run {
-        match self.context.excuse_memory(problem) {
+        match self.context.excuse_limit(problem) {
             Some(held) => self.report_result(&held),
             None => self.aborted(CauseId::MemoryLimit, problem, report),
         }

@@ -47,8 +47,8 @@ impl RunContext {
         Some(result)
     }
 
-    /// Handles a run that exceeded its memory limit.
-    pub(super) fn excuse_memory(&self, problem: &str) -> Option<ScenarioResult> {
+    /// Handles a run that exceeded its limit on memory or on real time.
+    pub(super) fn excuse_limit(&self, problem: &str) -> Option<ScenarioResult> {
         let result = lock(&self.passed_checks).clone()?.1;
         self.note(format!("after every server was killed, {problem}"));
         Some(result)

@@ -11,7 +11,7 @@ use labrt::sim::{LatenessSettings, Reorder, Schedule, Simulated};
 /// solutions would miss the course's time limits.
 pub(super) fn schedule_of(simulation: &Simulation) -> Schedule {
     let (expected_points, severe) =
-        current().map_or((0, false), |it| (it.expected_points, it.is_beyond_course));
+        current().map_or((0, false), |it| (it.usual.points, it.is_beyond_course));
     let lateness = Some(LatenessSettings { kind: None, severe });
     let mut schedule = Schedule { expected_points, lateness, ..Schedule::default() };
     let settings = simulation.iter().filter(|(name, _)| *name != slowness::SETTING);

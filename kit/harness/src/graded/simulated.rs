@@ -3,10 +3,10 @@
 use super::child::{
     EXIT_FAILED, RunReporter, end_without_outcome, exit_when_stdin_closes, expect_set_up, flush_log,
 };
-use super::memory;
 use super::schedule::{context_of, describe_schedule, schedule_of};
 use super::shrink::search;
 use super::test::Test;
+use super::{memory, overtime};
 use crate::run_context::RunContext;
 use crate::{log, settings};
 use course::{
@@ -119,6 +119,9 @@ impl SeedRunner {
         ));
         let child = self.clone();
         sim::on_fatal(move |failure| child.end_fatally(failure));
+        let (child, ending) = (self.clone(), self.clone());
+        let running = move || child.running.lock().as_ref().map(|begun| begun.seed);
+        overtime::watch(self.test.limits.time, running, move || ending.end_over_time());
         Ok((trace, follow))
     }
 
@@ -234,6 +237,12 @@ impl SeedRunner {
         self.end_seed(Simulated::default(), |begun| begun.report_memory_exceeded(problem, report));
         flush_log();
         process::exit(EXIT_FAILED)
+    }
+
+    fn end_over_time(&self) {
+        self.end_seed(Simulated::default(), |begun| begun.report_overtime(self.test.limits.time));
+        flush_log();
+        process::exit(0)
     }
 
     /// Reports that the settings cannot be used, as the outcome of the first seed.

@@ -10,6 +10,7 @@ mod choices;
 mod debugging;
 mod epilogue;
 mod events;
+mod habits;
 mod memory;
 mod processes;
 mod simulated;

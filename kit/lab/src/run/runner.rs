@@ -94,7 +94,11 @@ impl Runner<'_> {
             // The verdict stands even if the files are lost.
             Err(error) => run.notes.push(format!("could not save the run's files: {error}")),
         }
-        run.notes.extend(high_cpu_note(selected, &run).filter(|_| run.verdict == RunVerdict::Pass));
+        // A note on the RPCs already explains the CPU time, and names the line.
+        let is_explained = run.notes.iter().any(|note| note.starts_with(Run::MANY_RPCS));
+        if run.verdict == RunVerdict::Pass && !is_explained {
+            run.notes.extend(high_cpu_note(selected, &run));
+        }
         Ok(Some(run))
     }
 

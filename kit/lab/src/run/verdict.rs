@@ -110,13 +110,10 @@ fn judge_with_report(reported: &Run, evidence: &ProcessEvidence) -> VerdictAndRe
 }
 
 /// Whether the harness ended the test at its time limit. No other failure happens that late. In
-/// simulation, the time is virtual, and unknown if the run ended early.
+/// simulation, the limit applies to the virtual time, and to the real time if that is unknown.
 fn ran_out_of_time(reported: &Run, limits: &TestLimits) -> bool {
-    let seconds = match &reported.simulated {
-        Some(simulated) => simulated.virtual_seconds,
-        None => Some(reported.wall.as_secs_f64()),
-    };
-    seconds.is_some_and(|seconds| seconds >= limits.time.as_secs_f64())
+    let virtual_seconds = reported.simulated.as_ref().and_then(|it| it.virtual_seconds);
+    virtual_seconds.unwrap_or(reported.wall.as_secs_f64()) >= limits.time.as_secs_f64()
 }
 
 /// Judges a run whose process reported nothing, by how the process ended and by its output.

@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use parking_lot::lock_api::{self, GuardNoSend};
 
+use crate::observer::ServerLock;
 use crate::output::is_unobserved;
 use crate::runtime::{Sim, WorldBinding};
 use crate::sim::engine::{WaitKey, WakeReason};
@@ -38,6 +39,7 @@ pub struct RawMutex {
     was_ever_polled: AtomicBool,
     /// Under simulation: at least the number of threads that wait for the lock.
     waiters: AtomicU32,
+    server_lock: ServerLock,
     pub(super) os_lock: parking_lot::Mutex<()>,
 }
 
@@ -57,6 +59,7 @@ impl RawMutex {
             is_internal: false,
             was_ever_polled: AtomicBool::new(false),
             waiters: AtomicU32::new(0),
+            server_lock: ServerLock::unknown(),
             os_lock: parking_lot::Mutex::new(()),
         }
     }
@@ -138,6 +141,7 @@ impl RawMutex {
     #[inline]
     pub(super) fn acquire_simulated(&self, site: Site, wait: impl Fn(&[WaitKey]) -> WakeReason) {
         while !self.try_simulated() {
+            self.server_lock.on_contention();
             let unlocked = [self.binding.wait_key()];
             let wait = || self.as_waiter(|| wait(&unlocked));
             with_recorded_wait(WaitKind::Lock(self.lock_info()), None, site, wait);
@@ -182,6 +186,7 @@ impl RawMutex {
 
     #[cold]
     fn wait_on_os(&self, site: Site) {
+        self.server_lock.on_contention();
         let lock = WaitKind::Lock(self.lock_info());
         with_recorded_wait(lock, None, site, || std::mem::forget(self.os_lock.lock()));
     }
@@ -191,6 +196,7 @@ impl RawMutex {
         self.owner.set(site);
         if !self.is_internal {
             ThreadInfo::record_last_lock(site);
+            self.server_lock.on_acquire(site);
             // Switching here adds no new order unless a thread polls the lock.
             if let Some(sim) = self.binding.sim()
                 && (self.was_ever_polled.load(Ordering::Relaxed) || sim.rules.is_for_any_program())
@@ -309,6 +315,7 @@ unsafe impl lock_api::RawMutex for RawMutex {
 
     #[inline]
     unsafe fn unlock(&self) {
+        self.server_lock.on_release();
         self.owner.clear();
         if !self.release_simulated() {
             // SAFETY: the caller guarantees that the thread has the lock.
@@ -328,6 +335,7 @@ unsafe impl lock_api::RawMutex for RawMutex {
 // SAFETY: as above.
 unsafe impl lock_api::RawMutexFair for RawMutex {
     unsafe fn unlock_fair(&self) {
+        self.server_lock.on_release();
         self.owner.clear();
         if !self.release_simulated() {
             // SAFETY: the caller guarantees that the thread has the lock.

@@ -9,6 +9,7 @@ use parking_lot::lock_api::{
     RawRwLockUpgrade as _, RawRwLockUpgradeTimed as _,
 };
 
+use crate::observer::ServerLock;
 use crate::runtime::{Sim, WorldBinding};
 use crate::sim::engine::WakeReason;
 use crate::sim::trace::Op;
@@ -29,6 +30,7 @@ pub struct RawRwLock {
     times_taken: AtomicU64,
     /// The type name of the data, for reports.
     data_type_name: fn() -> &'static str,
+    server_lock: ServerLock,
     os_lock: parking_lot::RawRwLock,
 }
 
@@ -66,6 +68,7 @@ impl RawRwLock {
             readers: Readers::none(),
             times_taken: AtomicU64::new(0),
             data_type_name: data,
+            server_lock: ServerLock::unknown(),
             os_lock: parking_lot::RawRwLock::INIT,
         }
     }
@@ -128,6 +131,7 @@ impl RawRwLock {
 
     #[cold]
     fn wait(&self, access: Access, limit: Option<Duration>, site: Site) -> bool {
+        self.server_lock.on_contention();
         let _holds_off = access.is_exclusive().then(|| self.readers.add_waiting_writer(site));
         let time = limit.unwrap_or(FOREVER);
         with_recorded_wait(self.lock_info(access), limit, site, || match access {
@@ -176,6 +180,7 @@ impl RawRwLock {
                     holds_off.get_or_insert_with(|| self.readers.add_waiting_writer(site));
                 }
             }
+            self.server_lock.on_contention();
             let wait = || sim.wait_as(unwinds, key, deadline);
             let woken = with_recorded_wait(self.lock_info(access), limit, site, wait);
             // In a world that is ending, time stands still, so a timed wait is over.
@@ -209,6 +214,7 @@ impl RawRwLock {
             Access::Upgrade => self.upgrader.clear(),
             _ => {}
         }
+        self.server_lock.on_acquire(site);
         self.binding.point_after(site);
     }
 
@@ -230,6 +236,7 @@ impl RawRwLock {
     /// Under simulation, wakes the waiting threads. Those that cannot take the lock wait again. If
     /// the release `is_fair`, one of them takes the lock before the calling thread goes on.
     fn on_release(&self, taken: Option<Site>, is_fair: bool) {
+        self.server_lock.on_release();
         let Some(sim) = self.binding.sim() else { return };
         let times_taken = self.times_taken.load(Ordering::Relaxed);
         let is_awaited = sim.wake_all(self.binding.wait_key()) > 0;

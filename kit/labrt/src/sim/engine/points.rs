@@ -5,6 +5,7 @@ use std::thread::panicking;
 
 use super::state::{EngineState, WorldFault};
 use super::{Engine, STEPS_PER_TIME_CHARGE, StateBorrow, WaitKey};
+use crate::observer::{POINTS_PER_SAMPLE, sample_point};
 use crate::output::is_unobserved;
 use crate::sim::guard::{has_pending_misuse, take_misuse};
 use crate::sim::schedule::Operation;
@@ -113,6 +114,11 @@ impl Engine {
         let (in_all, at_once) = self.max_points;
         if state.points > in_all || state.points_without_progress > at_once {
             return self.on_point_limit(state, site);
+        }
+        if state.points.is_multiple_of(POINTS_PER_SAMPLE) && !self.rules.is_for_any_program() {
+            drop(state);
+            sample_point(site);
+            return (!self.is_ending()).then(|| self.state());
         }
         Some(state)
     }

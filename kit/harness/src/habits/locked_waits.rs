@@ -1,0 +1,38 @@
+//! Notes on threads that wait while they hold their server's lock. [`labrt::observer`] decides
+//! which locks count.
+
+use super::students_line;
+use crate::failing::lock;
+use crate::run_context::RunContext;
+use labrt::observer::{LockedWait, LockedWaitKind};
+use std::collections::BTreeSet;
+
+pub(super) fn record(wait: LockedWait) {
+    let context = RunContext::current();
+    if !context.has_passed_checks() {
+        lock(&context.habits).locked_waits.insert(wait);
+    }
+}
+
+/// One note per line that waits. The kit's own waits, such as those of a slow disk, get none.
+pub(super) fn notes(waits: &BTreeSet<LockedWait>) -> Vec<String> {
+    let mut lines = BTreeSet::new();
+    let note = |wait: &LockedWait| {
+        let does = match wait.kind {
+            LockedWaitKind::Sleep => "sleeps",
+            LockedWaitKind::Call => "makes an RPC",
+            LockedWaitKind::Thread => "waits for another thread",
+            // A channel between the solution's own threads may be part of its design.
+            LockedWaitKind::Send(created_at) if students_line(created_at).is_some() => return None,
+            LockedWaitKind::Send(_) => "sends on the apply channel",
+        };
+        let (waits_at, locked_at) = (students_line(wait.waits_at)?, students_line(wait.locked_at)?);
+        lines.insert(waits_at.clone()).then(|| {
+            format!(
+                "lock held while waiting: {waits_at} {does} with the lock from {locked_at}. The \
+                 server cannot answer meanwhile, so release the lock first."
+            )
+        })
+    };
+    waits.iter().filter_map(note).collect()
+}

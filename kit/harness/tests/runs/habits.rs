@@ -1,0 +1,145 @@
+//! Wasteful habits get a note with the student's line. A simulated run ends at a budget of work.
+
+use crate::{FIGURES, seeds_of, simulate, simulate_as};
+use course::{CauseId, Run, RunVerdict, TestRequest};
+use harness::{Figures, note_threads_left};
+use labrt::channel::bounded;
+use labrt::sync::{Mutex, RwLock};
+use labrt::thread::{self, Builder};
+use labrt::time::Duration;
+use labrt::world;
+use std::hint::black_box;
+use std::num::NonZeroU32;
+use std::sync::Arc;
+
+const MOMENT: Duration = Duration::from_millis(5);
+
+fn call() {
+    let _call = thread::operation("call", "Raft.AppendEntries");
+    thread::sleep(MOMENT);
+}
+
+/// Runs `body` on two threads of a server at once.
+fn in_server(kind: fn() -> Builder, body: impl Fn() + Clone + Send + 'static) {
+    let threads = [(); 2].map(|()| kind().server("S1").spawn(body.clone()).unwrap());
+    threads.into_iter().for_each(|thread| thread.join().unwrap());
+}
+
+/// A lock that the test has taken to ask for the server's state.
+fn servers_lock() -> Arc<Mutex<()>> {
+    let state = Arc::new(Mutex::new(()));
+    let asked = state.clone();
+    in_server(|| Builder::new().observer(), move || drop(asked.lock()));
+    state
+}
+
+fn your_line(run: &Run) -> &str {
+    run.failed_at.as_ref().and_then(|at| at.your_line.as_deref()).unwrap_or_default()
+}
+
+#[test]
+fn a_wait_with_the_servers_lock_is_noted_once_whether_the_test_passes_or_not() {
+    let left = simulate("0..4", || {
+        let state = servers_lock();
+        in_server(Builder::new, move || {
+            let _state = state.lock();
+            match world::seed() {
+                0 | 3 => thread::sleep(MOMENT),
+                1 => call(),
+                _ => thread::spawn(call).join().unwrap(),
+            }
+        });
+        assert!(world::seed() != 3, "a later failure");
+        FIGURES
+    });
+    assert_eq!(left.seeds(RunVerdict::Pass), [0, 1, 2], "{}", left.output);
+    let waits = ["sleeps", "makes an RPC", "waits for another thread", "sleeps"];
+    for (run, does) in left.ended.iter().zip(waits) {
+        let [note] = &run.notes[..] else { panic!("{:?}", run.notes) };
+        assert!(note.starts_with("lock held while waiting: kit/harness/tests/runs/"), "{note}");
+        assert!(note.contains(&format!("{does} with the lock from kit/harness/")), "{note}");
+    }
+}
+
+#[test]
+fn a_lock_that_keeps_a_handler_waiting_is_the_servers() {
+    let left = simulate("0..1", || {
+        let state = Arc::new(RwLock::new(()));
+        let handler = move || {
+            let _state = state.write();
+            thread::sleep(MOMENT);
+        };
+        in_server(|| Builder::new().internal(), handler);
+        FIGURES
+    });
+    assert_eq!(left.ended[0].notes.len(), 1, "{}", left.output);
+}
+
+#[test]
+fn waits_with_other_locks_or_after_the_release_get_no_note() {
+    let left = simulate("0..10", || {
+        let (state, peer) = (servers_lock(), Arc::new(Mutex::new(())));
+        in_server(Builder::new, move || {
+            let _one_call_at_a_time = peer.lock();
+            drop(state.lock());
+            call();
+            let (to_worker, work) = bounded(0);
+            thread::spawn(move || (thread::sleep(MOMENT), work.recv()));
+            let _state = state.lock();
+            to_worker.send(()).unwrap();
+        });
+        FIGURES
+    });
+    assert_eq!(left.seeds(RunVerdict::Pass).len(), 10, "{}", left.output);
+    assert!(left.ended.iter().all(|run| run.notes.is_empty()), "{}", left.output);
+}
+
+#[test]
+fn a_thread_that_polls_gets_a_note_and_then_uses_up_the_budget() {
+    let left = simulate("0..3", || {
+        let (polls, pause) =
+            [(1_000, 1_000), (700_000, 1), (10_000_000, 1)][world::seed() as usize];
+        (0..polls).for_each(|_| thread::sleep(Duration::from_micros(pause)));
+        FIGURES
+    });
+    let [calm, busy, spinning] = &left.ended[..] else { panic!("{}", left.output) };
+    assert_eq!((calm.verdict, calm.notes.len()), (RunVerdict::Pass, 0));
+    assert_eq!(busy.verdict, RunVerdict::Pass);
+    assert!(busy.notes[0].starts_with("busy thread: ") && busy.notes[0].contains("habits.rs:"));
+    assert!(spinning.failure_cause().is(CauseId::Livelock), "{}", left.output);
+    assert!(your_line(spinning).contains("habits.rs:"), "{}", left.output);
+}
+
+#[test]
+fn a_seed_that_is_too_slow_for_the_real_clock_still_reports_its_work() {
+    let request = TestRequest { time_limit_seconds: NonZeroU32::new(1), ..seeds_of("0..1") };
+    let left = simulate_as(&request, &[("LAB_WATCHDOG", "0")], || -> Figures {
+        (0..2000).for_each(|_| thread::sleep(Duration::from_nanos(1)));
+        loop {
+            black_box(());
+        }
+    });
+    let run = &left.ended[0];
+    assert!(run.failure_cause().is(CauseId::TimeLimit), "{}", left.output);
+    assert!(run.report.contains("scheduling points") && your_line(run).contains("habits.rs:"));
+}
+
+#[test]
+fn a_ticker_that_outlives_kill_gets_one_note_and_its_calls_get_none() {
+    let left = simulate("0..3", || {
+        let ticker = || {
+            loop {
+                thread::spawn(|| (0..100).for_each(|_| call()));
+                thread::sleep(10 * MOMENT);
+            }
+        };
+        let _tickers =
+            ["S0", "S1"].map(|server| Builder::new().server(server).spawn(ticker).unwrap());
+        note_threads_left();
+        FIGURES
+    });
+    for run in &left.ended {
+        let [note] = &run.notes[..] else { panic!("{:?}", run.notes) };
+        assert!(note.starts_with("still running after kill: 2 threads at kit/harness/"), "{note}");
+    }
+}
