@@ -2,6 +2,7 @@
 //! running tests.
 
 use crate::report::color::{self, Colors};
+use crate::report::notes::PrintedNotes;
 use crate::report::one_run;
 use crate::report::terminal::{DisabledTerminalModes, hide_control_characters};
 use crate::run::results::{Results, TestResults};
@@ -25,6 +26,7 @@ pub struct Console {
     pub colors: Colors,
     live: Option<LiveDisplay>,
     last_progress: Instant,
+    notes: PrintedNotes,
 }
 
 #[derive(Debug)]
@@ -42,7 +44,12 @@ impl Console {
     pub fn open() -> Console {
         let live = stdout().is_terminal() && stderr().is_terminal() && !color::is_dumb();
         let last_progress = Instant::now();
-        Console { colors: Colors::for_stdout(), live: live.then(LiveDisplay::new), last_progress }
+        Console {
+            colors: Colors::for_stdout(),
+            live: live.then(LiveDisplay::new),
+            last_progress,
+            notes: PrintedNotes::default(),
+        }
     }
 
     /// Prints text above the live display. Errors are ignored, because the reader may have closed
@@ -102,7 +109,10 @@ impl Console {
         }
         let test = &results.tests[job.test];
         let is_shown = match run.verdict {
-            RunVerdict::Pass if is_only => return self.print(&one_run::passed_lines(run)),
+            RunVerdict::Pass if is_only => {
+                let run = self.notes.omit_from(run);
+                return self.print(&one_run::passed_lines(&run));
+            }
             RunVerdict::Pass => false,
             RunVerdict::Stopped => true,
             _ if is_only => results.tests.len() > 1,

@@ -2,6 +2,7 @@
 //! lines.
 
 use crate::report::color::Colors;
+use crate::report::notes::key;
 use crate::run::results::{Results, Score};
 use crate::select::SelectedTest;
 use crate::text::{counted, printable, wrapped};
@@ -33,20 +34,24 @@ pub fn figures_legend(tests: &[SelectedTest]) -> String {
 
 /// Lists the notes of runs that passed, each note once. The output of many runs is not shown.
 pub fn notes_of_passed_runs(results: &Results) -> String {
-    // The number of runs with each note, and the test and seed of the first of them.
-    let mut notes: BTreeMap<&str, (usize, &str, u64)> = BTreeMap::new();
+    // The number of runs with each note, and the test, seed and words of the first of them.
+    let mut notes: BTreeMap<String, (usize, &str, u64, &str)> = BTreeMap::new();
     for test in &results.tests {
         for run in test.runs.iter().filter(|run| run.verdict == RunVerdict::Pass) {
             // The end of the summary names the missing facts.
             for note in run.notes.iter().filter(|note| !note.starts_with(Run::MISSING_FACTS)) {
-                let (runs, ..) =
-                    notes.entry(note).or_insert((0, &test.selected().test.name, run.seed));
+                let (runs, ..) = notes.entry(key(note)).or_insert((
+                    0,
+                    &test.selected().test.name,
+                    run.seed,
+                    note,
+                ));
                 *runs += 1;
             }
         }
     }
     let mut text = String::new();
-    for (note, (runs, test, seed)) in notes.iter().take(MAX_LISTED_NOTES) {
+    for (runs, test, seed, note) in notes.values().take(MAX_LISTED_NOTES) {
         let (runs, note) = (counted(runs, "run"), printable(note));
         let _ = writeln!(text, "note  {runs}, first {test} seed {seed}: {note}");
     }
