@@ -15,14 +15,16 @@ use std::time::Instant;
 /// get fewer.
 const SEEDS: u32 = 20;
 
-/// How many variations a sample has.
+/// How many variations a sample has, besides the whole solutions, which it always has.
 const SAMPLE: usize = 1;
 
 pub fn correct(runner: &ZooRunner, arguments: &Arguments) -> Result<String, Problem> {
     let seeds = arguments.seeds.map_or(SEEDS, NonZeroU32::get);
     let mut specimens = runner.chosen(Kind::Correct, &arguments.names)?;
     if arguments.sample {
-        specimens = turns::sample(specimens, SAMPLE, Specimen::to_string);
+        let (whole, diffs): (Vec<_>, _) =
+            specimens.into_iter().partition(|it| it.patch.solution().is_some());
+        specimens = [turns::sample(diffs, SAMPLE, Specimen::to_string), whole].concat();
     }
     let mut accused = Vec::new();
     for specimen in &specimens {
@@ -59,7 +61,8 @@ fn passes(runner: &ZooRunner, specimen: &Specimen, seeds: u32) -> Result<bool, P
     let stack = runner.zoo.stack(patch, specimen.base);
     let crates: BTreeSet<&String> = stack.iter().flat_map(|patch| &patch.crates).collect();
     for (lab, share) in SHARES {
-        if !crates.iter().any(|name| concerns(name, lab)) {
+        let is_solved = patch.solved_labs.iter().any(|solved| solved == lab);
+        if !is_solved && !crates.iter().any(|name| concerns(name, lab)) {
             continue;
         }
         // A variation may be correct only for a single part.

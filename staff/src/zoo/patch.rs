@@ -16,6 +16,9 @@
 //!
 //! `Number` identifies the bug as an exercise (`BUG=17`). `Level` says how hard the bug is to find
 //! from a failure, from 1 to 3. If nothing finds a bug, `Survives` says why, and what was tried.
+//!
+//! A correct variation may be a whole solution instead of a diff. Its crates are in a folder with
+//! the name of the patch, which has only a header. `Labs` lists the labs that it solves.
 
 use super::firing;
 use course::{CauseId, Course, Part};
@@ -58,6 +61,8 @@ pub struct Patch {
     pub what: String,
     pub file: PathBuf,
     pub crates: BTreeSet<String>,
+    /// The labs that a whole solution solves. Empty for a diff.
+    pub solved_labs: Vec<String>,
     /// The bases that the patch is applied to, each in turn: another patch, or `None` for the
     /// reference.
     pub bases: Vec<Option<String>>,
@@ -79,7 +84,7 @@ pub struct Patch {
     pub too_slow_for: String,
 }
 
-const FIELDS: [&str; 10] = [
+const FIELDS: [&str; 11] = [
     "What",
     "Number",
     "Level",
@@ -90,6 +95,7 @@ const FIELDS: [&str; 10] = [
     "Survives",
     "Harmless",
     "TooSlowFor",
+    "Labs",
 ];
 
 const LEVELS: RangeInclusive<u32> = 1..=3;
@@ -171,6 +177,11 @@ impl Zoo {
 }
 
 impl Patch {
+    /// Returns the folder with the crates of a whole solution.
+    pub fn solution(&self) -> Option<PathBuf> {
+        (!self.solved_labs.is_empty()).then(|| self.file.with_extension(""))
+    }
+
     /// Returns the patch that a variation builds on, or `None` if it builds on the reference.
     fn base(&self) -> Option<&str> {
         self.bases.first()?.as_deref()
@@ -214,6 +225,7 @@ impl Patch {
             what: fields.value("What").to_owned(),
             file: file.to_owned(),
             crates: changed_crates(text),
+            solved_labs: list(fields.value("Labs"), ",").map(str::to_owned).collect(),
             bases,
             part: name.to_owned(),
             lab: part.map_or("", Part::lab).to_owned(),

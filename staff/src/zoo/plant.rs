@@ -41,6 +41,10 @@ impl Planter {
     }
 
     fn apply(&self, patch: &Patch) -> Result<(), String> {
+        if let Some(folder) = patch.solution() {
+            let crates = tree::read_crates(&folder)?;
+            return self.patched.replace(&tree::with_crates(&self.patched.read()?, &crates));
+        }
         let mut git = Command::new("git");
         git.args(["apply", "--whitespace=nowarn"]).arg(&patch.file).current_dir(&self.patched.tree);
         // The paths are relative to this directory, not to a repository that contains it.
