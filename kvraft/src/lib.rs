@@ -68,11 +68,12 @@
 mod clerk;
 pub mod message;
 mod server;
-#[cfg(test)]
-mod steps;
 mod store;
 
 pub use rsm::{Persister, Raft, ServerId};
 
 pub use crate::clerk::Clerk;
 pub use crate::server::KvServer;
+
+#[cfg(test)]
+mod steps;

@@ -76,11 +76,12 @@ mod history;
 pub mod message;
 mod rebalance;
 mod server;
-#[cfg(test)]
-mod steps;
 
 pub use rsm::{Persister, Raft, ServerId};
 
 pub use crate::clerk::Clerk;
 pub use crate::config::{Config, Gid, SHARDS};
 pub use crate::server::ShardCtrler;
+
+#[cfg(test)]
+mod steps;

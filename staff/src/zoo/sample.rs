@@ -23,6 +23,7 @@ pub fn bug(name: &str, number: u32) -> Patch {
         survives: None,
         harmless: None,
         too_slow_for: String::new(),
+        solved_labs: Vec::new(),
     }
 }
 
