@@ -191,8 +191,14 @@ fn names_around(source: &str) -> Vec<String> {
 
 #[test]
 fn a_task_is_named_after_the_function_or_type_around_it() {
-    let method = "impl<M: A> Shared<M> {\n    fn old() {\n    }\n    pub fn apply(\n        &self,\n    ) {\n        \
-        if a {\n            ";
+    let method = "impl<M: A> Shared<M> {
+    fn old() {
+    }
+    pub fn apply(
+        &self,
+    ) {
+        if a {
+            ";
     assert_eq!(names_around(method), ["Shared::apply", "apply"]);
     assert_eq!(names_around("fn a() {\n}\npub struct Sent {\n    term: Term,\n    "), ["Sent"]);
     assert!(names_around("fn a() {\n}\n\n").is_empty());

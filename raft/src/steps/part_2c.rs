@@ -4,7 +4,7 @@ use labdisk::Persister;
 
 use super::*;
 
-/// Changes the log, the term, the vote and the log again. Calls `check` after each change was saved.
+/// Changes the log, the term, the vote and the log again. Calls `check` after each save.
 fn after_each_change(mut check: impl FnMut(&str, &State, &Persister)) {
     let (mut state, disk) = (follower(0, 0), Persister::new());
     let mut save = |what: &str, state: &mut State| {

@@ -29,6 +29,7 @@ fn every_exercise_has_its_bug_and_nothing_that_says_which() {
         let finished: &Tree = finished.entry(&bug.lab).or_insert_with(|| {
             let last = course.parts_named(&bug.lab).pop().expect("the lab has parts");
             let through = Through::part(&course, &last.name).expect("the course has this part");
+            let through = through.in_style(Style::Exercise);
             tree::handed_out(&root(), files.clone(), &through).expect("the tree can be made")
         });
         let differs = |path: &&PathBuf| tree.get(*path) != finished.get(*path);

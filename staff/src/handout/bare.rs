@@ -68,7 +68,8 @@ mod tests {
         let lines = sources.flat_map(|(_, text)| text).filter(|byte| **byte == b'\n').count();
         assert!((100..300).contains(&lines), "{lines} lines");
         for (path, text) in tree.iter().filter(|(path, _)| path.starts_with("docs")) {
-            assert!(!String::from_utf8_lossy(text).contains(STEPS), "{}", path.display());
+            let has_steps = String::from_utf8_lossy(text).contains(STEPS);
+            assert!(!has_steps || path.ends_with("hunt.md"), "{}", path.display());
         }
     }
 

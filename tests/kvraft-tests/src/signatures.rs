@@ -1,4 +1,4 @@
-//! Everything in `kvraft` that the tests use. If this file compiles, all tests of 3A and 3B compile.
+//! Everything in `kvraft` that the tests use. If this file compiles, all its tests compile.
 //!
 //! If it does not, the comment at the end of the marked line says what the tests expect. You may
 //! change everything else: fields, files, messages, threads.

@@ -40,7 +40,9 @@ fn test_handlers(node: &Arc<Node>) -> Server {
     let mut kit = Server::new();
     serve_state(&mut kit, node);
     let asked = node.clone();
-    kit.on(move |StartCall(command)| asked.0.start(command.to_vec()).map(|(index, term)| (index.0, term.0)));
+    kit.on(move |StartCall(command)| {
+        asked.0.start(command.to_vec()).map(|(index, term)| (index.0, term.0))
+    });
     let asked = node.clone();
     kit.on(move |SnapshotCall(index, snapshot)| asked.0.snapshot(Index(index), snapshot.to_vec()));
     kit

@@ -51,8 +51,8 @@ impl<M: StateMachine> Clone for Rsm<M> {
 }
 
 impl<M: StateMachine> Rsm<M> {
-    /// Starts a server and its Raft from what `persister` has saved, and returns immediately. If the
-    /// saved Raft state exceeds `max_raft_state` bytes, a snapshot of `machine` replaces the log.
+    /// Starts a server and its Raft from what `persister` has saved, and returns immediately. If
+    /// Raft's saved state exceeds `max_raft_state` bytes, a snapshot of `machine` replaces the log.
     pub fn new(
         peers: Vec<ClientEnd>,
         me: ServerId,
