@@ -5,7 +5,7 @@ use crate::cli::{self, Command, ShownRun};
 use crate::exit::CommandError;
 use crate::kept_runs;
 use crate::replay::simulate_and_keep;
-use crate::select::select;
+use crate::select::{is_known, select};
 use course::Course;
 use std::ffi::OsString;
 use std::path::PathBuf;
@@ -20,6 +20,8 @@ pub fn find(course: &Course, ShownRun { name, seed }: &ShownRun) -> Result<PathB
         }
         (Some(name), _) => name.to_string_lossy().into_owned(),
     };
+    let ours = course.test_by_other_name(&word).filter(|_| !is_known(course, &word));
+    let word = ours.map_or(word, |test| test.name.clone());
     // A word that names neither a file nor a test is reported as a missing file.
     let tests = select(course, std::slice::from_ref(&word));
     if let (Some(path), None) = (name, seed)
