@@ -39,7 +39,7 @@ pub(crate) fn explained(failure: &Failure) -> Failure {
 
 /// The places and functions of the student's frames, the innermost first. A line appears once, even
 /// if a closure and its caller share it.
-fn students_frames(backtrace: &str) -> Vec<(String, &str)> {
+fn students_frames(backtrace: &str) -> Vec<(String, String)> {
     let pairs = backtrace.lines().zip(backtrace.lines().skip(1));
     let frames = pairs.filter_map(|(name, at)| Some((students_frame(at)?, function_name(name))));
     let mut frames: Vec<_> = frames.collect();
@@ -47,11 +47,22 @@ fn students_frames(backtrace: &str) -> Vec<(String, &str)> {
     frames
 }
 
-/// The name of a frame's function, without its path: `get` for `12: raft::Log::get::{{closure}}`.
-fn function_name(line: &str) -> &str {
+/// The name of a frame's function, without its path and its type arguments: `get` for
+/// `12: raft::Log<T>::get`.
+fn function_name(line: &str) -> String {
     let path = line.split_once(": ").map_or(line, |(_, path)| path).trim();
-    let is_name = |part: &&str| part.chars().all(|it| it.is_alphanumeric() || it == '_');
-    path.rsplit("::").find(is_name).unwrap_or_default()
+    let mut depth = 0;
+    let is_outside_brackets = |character: &char| {
+        depth += i32::from(*character == '<') - i32::from(*character == '>');
+        depth == 0 && *character != '>'
+    };
+    let path: String = path.replace("->", "").chars().filter(is_outside_brackets).collect();
+    let name = path.rsplit("::").find(|part| !part.is_empty() && !part.starts_with('{'));
+    match (name, path.ends_with('}')) {
+        (Some(name), true) => format!("a closure in {name}"),
+        (Some(name), false) => name.to_owned(),
+        (None, _) => String::from("a closure"),
+    }
 }
 
 #[test]
@@ -66,6 +77,9 @@ fn only_the_students_frames_remain() {
              at raft/src/lib.rs:88:5
    7: labrpc::dispatch
              at labrpc/src/server.rs:4:5";
-    let expected = [("raft/src/log.rs:7".into(), "get"), ("raft/src/lib.rs:88".into(), "fmt")];
-    assert_eq!(students_frames(backtrace), expected);
+    let frames = students_frames(backtrace).into_iter().map(|(at, name)| format!("{at} {name}"));
+    let expected = ["raft/src/log.rs:7 a closure in get", "raft/src/lib.rs:88 fmt"];
+    assert_eq!(frames.collect::<Vec<_>>(), expected);
+    assert_eq!(function_name("  9: send<raft::Vote, fn() -> u8>"), "send");
+    assert_eq!(function_name("  9: {closure#0}<raft::Vote>"), "a closure");
 }

@@ -167,6 +167,10 @@ impl RunReporter {
     /// woke threads late.
     pub(super) fn report_failure(&self, failure: &Failure, lateness: Option<WakeupDelays>) -> Run {
         let failure = &panics::explained(failure);
+        if failure.message.starts_with(log::OWN_LOGGER_ADVICE) {
+            // A note about the level would only repeat the message.
+            log::restore_level();
+        }
         let late = lateness.map(|late| format!("\n  late     {late}")).unwrap_or_default();
         let report = format!("{}{late}", failure.to_string().trim_end());
         let run = self.report_not_passed(RunVerdict::Fail, &failing::first_line(failure), &report);

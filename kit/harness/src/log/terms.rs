@@ -8,6 +8,9 @@ use std::sync::{Arc, Mutex};
 use trace::file::Header;
 use trace::{Event, EventKind, Fact, Incarnation, Reaction, Stream, Watcher};
 
+/// Each server begins in term 0.
+const AT_FIRST: (u64, u64) = (0, 0);
+
 /// The terms of the servers of a cluster. Clones share them.
 #[derive(Clone)]
 pub(crate) struct ShownTerms {
@@ -18,13 +21,13 @@ pub(crate) struct ShownTerms {
 
 /// Makes the log lines of the current run show the terms in this stream.
 pub(crate) fn watch_terms(stream: &Stream, header: &Header) {
-    let shown = Arc::new(Mutex::new(vec![None; header.servers]));
+    let shown = Arc::new(Mutex::new(vec![Some(AT_FIRST); header.servers]));
     let terms = ShownTerms { header: Arc::new(header.clone()), shown };
     *lock(&RunContext::current().terms) = Some(terms.clone());
     stream.watch(terms);
 }
 
-/// The term that the server with this name showed last, if it has shown one.
+/// The term that the server with this name showed last, if it is known.
 pub(super) fn term_of(server: &str) -> Option<u64> {
     let terms = lock(&RunContext::current().terms).clone()?;
     let shown = *lock(&terms.shown).get(terms.header.server_called(server)?)?;
@@ -33,6 +36,15 @@ pub(super) fn term_of(server: &str) -> Option<u64> {
 
 impl Watcher for ShownTerms {
     fn see(&mut self, event: &Event) -> Option<Reaction> {
+        // If messages have no facts, a server may leave term 0 without ever showing it.
+        if let EventKind::Sent { call } = &event.what
+            && call.sender().is_some()
+            && call.fact.is_none()
+        {
+            for shown in lock(&self.shown).iter_mut() {
+                shown.take_if(|shown| *shown == AT_FIRST);
+            }
+        }
         let (Incarnation { server, number }, term) = shown_by(&event.what)?;
         let mut shown = lock(&self.shown);
         let shown = shown.get_mut(server)?;

@@ -43,7 +43,7 @@ pub(crate) fn run(
 ) -> ! {
     let name = request.hosts.clone().unwrap_or_default();
     let seed = request.seeds.map_or_else(labrt::rand::entropy, course::Seeds::first);
-    let filter = request.log_filter.clone().filter(|_| request.log_file.is_some());
+    let filter = request.log_file.as_ref().map(|_| request.log_filter.clone().unwrap_or_default());
     // The test decides when its servers end.
     let time_limit = Duration::MAX;
     let context = Arc::new(RunContext::default());

@@ -111,7 +111,7 @@ fn a_printed_line_is_logged_with_its_server_and_the_term_that_it_showed() {
     let left = simulate_as(&request, &[], scenario);
     assert_eq!(left.ended[0].printed_lines, 2);
     assert!(left.output.contains("begins\nfollows\n"), "{}", left.output);
-    let expected = "  0.000000 S1 print              begins  [test]
+    let expected = "  0.000000 S1 print              [t0] begins  [test]
   0.000000 S1 print              [t4] follows  [test]\n";
     assert_eq!(fs::read_to_string(log).unwrap(), expected);
     let events = fs::read_to_string(directory.0.join("events.jsonl")).unwrap();
