@@ -8,15 +8,18 @@ use std::sync::{Arc, Mutex};
 use trace::file::Header;
 use trace::{Event, EventKind, Fact, Incarnation, Reaction, Stream, Watcher};
 
+/// The latest incarnation of a server that has shown a term, and its highest term.
+type Shown = (u64, u64);
+
 /// Each server begins in term 0.
-const AT_FIRST: (u64, u64) = (0, 0);
+const AT_FIRST: Shown = (0, 0);
 
 /// The terms of the servers of a cluster. Clones share them.
 #[derive(Clone)]
 pub(crate) struct ShownTerms {
     header: Arc<Header>,
-    /// For each server, the latest incarnation that has shown a term, and its highest term.
-    shown: Arc<Mutex<Vec<Option<(u64, u64)>>>>,
+    /// By server. `None` if its term is unknown.
+    shown: Arc<Mutex<Vec<Option<Shown>>>>,
 }
 
 /// Makes the log lines of the current run show the terms in this stream.
