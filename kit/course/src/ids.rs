@@ -208,6 +208,7 @@ ids! {
         SnapshotSentAgain "snapshot-sent-again";
         CommitIndexNotSent "commit-index-not-sent";
         FollowerSentNothing "follower-sent-nothing";
+        BeforeBrokenRule "before-broken-rule";
         LockHeldInCall "lock-held-in-call";
     }
 }

@@ -1,5 +1,5 @@
-//! Clues to why something did not happen in time: no leader, no agreement, or no answer for a
-//! client. The test knows only what is missing, but the events show which server is stuck.
+//! Clues to why a rule was broken, or why something did not happen in time: no leader, no
+//! agreement, or no answer for a client. The test knows only the result, but the events show more.
 //!
 //! A clue states what the messages show. Then it lists every cause that fits these messages, or
 //! none. It uses the terms of figures 2 and 13, because each solution has its own functions and
@@ -8,12 +8,13 @@
 use crate::cluster::ClusterState;
 use crate::gaps::complete_from;
 use crate::words::seconds;
-use course::{Cause, CauseId, ClueId};
+use course::{Cause, CauseId, CauseKind, ClueId};
 use rules::NeedlessElections;
 use std::time::Duration;
 use trace::file::{Header, Trace};
 use trace::{Call, EventKind, Role};
 
+mod broken_rules;
 mod clients;
 mod conflicts;
 mod elections;
@@ -87,8 +88,7 @@ fn leader_and_follower(call: &Call) -> Option<LeaderAndFollower> {
 }
 
 /// Returns the clues of a run that failed with this cause, the most helpful first. Returns none if
-/// something panicked, or if a rule was broken, because then the report shows the events that broke
-/// it. A lock that is held during a call also explains on its own what is stuck.
+/// something panicked, or if a lock is held during a call, which explains on its own what is stuck.
 pub fn clues(trace: &Trace, cause: &Cause) -> Vec<Clue> {
     let failure = trace.events.iter().enumerate().find_map(|(end, event)| match &event.what {
         EventKind::Violated { evidence, .. } => Some((end, evidence)),
@@ -96,6 +96,11 @@ pub fn clues(trace: &Trace, cause: &Cause) -> Vec<Clue> {
     });
     let Some((end, evidence)) = failure else { return Vec::new() };
     let holds_lock = cause.suspects.iter().any(|id| id == ClueId::LockHeldInCall.as_str());
+    if cause.kind == CauseKind::BrokenRule {
+        return broken_rules::clue(&trace.events[..=end], cause, &trace.header)
+            .into_iter()
+            .collect();
+    }
     if !evidence.is_empty() || cause.is_panic() || holds_lock {
         return Vec::new();
     }

@@ -6,6 +6,8 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 use trace::{Append, Call, Entries as _, Event, EventKind, Fact};
 
+const ACCEPTED: &str = "accepted";
+
 /// A request that the accused server handled between the two events.
 pub(crate) struct RequestBetween {
     /// The number of the event in which it was sent, or 0 if that event is missing.
@@ -16,6 +18,7 @@ pub(crate) struct RequestBetween {
     pub label: String,
     /// Whether it ends before entries that the server had already acknowledged.
     pub is_short: bool,
+    pub is_accepted: bool,
 }
 
 /// Returns the evidence of the violation that ends these events.
@@ -77,9 +80,9 @@ pub(crate) fn requests_between(events: &[Event]) -> Vec<RequestBetween> {
 fn outcome(call: &Call, reply: Option<&Fact>) -> Option<&'static str> {
     let is_current = call.fact.as_ref()?.term() >= reply?.term();
     match reply? {
-        Fact::Appended { matched: true, .. } => Some("accepted"),
+        Fact::Appended { matched: true, .. } => Some(ACCEPTED),
         Fact::Vote { granted: true, .. } => Some("granted"),
-        Fact::Installed { .. } if is_current => Some("accepted"),
+        Fact::Installed { .. } if is_current => Some(ACCEPTED),
         // The server refuses the entries, but accepts the sender as its leader.
         Fact::Appended { .. } if is_current => Some("refused"),
         _ => None,
@@ -111,5 +114,6 @@ fn describe(
             label += &format!(", and was sent at {}", seconds(*at));
         }
     }
-    RequestBetween { sent: sent.map_or(0, |it| it.0), arrived: 0, answered: None, label, is_short }
+    let (sent, is_accepted) = (sent.map_or(0, |it| it.0), outcome == ACCEPTED);
+    RequestBetween { sent, arrived: 0, answered: None, label, is_short, is_accepted }
 }

@@ -24,6 +24,8 @@ struct UnansweredRefusal {
     term: u64,
     /// The index of the entry that the follower lacks.
     previous: u64,
+    /// The term that the leader gives for that entry.
+    previous_term: u64,
     /// The requests that follow on from this entry or a later one.
     repeats: Repeats,
 }
@@ -74,7 +76,9 @@ impl Conflicts {
         } else if replied == term {
             let repeats = Repeats::none_since(at);
             if self.settled.get(&way).is_none_or(|settled| call.number >= *settled) {
-                self.refused.entry(way).or_insert(UnansweredRefusal { term, previous, repeats });
+                let previous_term = Append::of_call(call).map_or(0, |it| it.previous_term);
+                let refusal = UnansweredRefusal { term, previous, previous_term, repeats };
+                self.refused.entry(way).or_insert(refusal);
             }
             let (highest, lowest) = (previous, previous);
             let first = || Search { term, refusals: repeats, highest, lowest };
@@ -96,18 +100,26 @@ impl Conflicts {
         let (term, header) = (cluster.servers[leader].term, &cluster.header);
         (0..header.servers).find_map(|follower| {
             let names = [leader, follower].map(|server| header.server_name(server));
-            let acknowledged = cluster.servers[leader].matched[follower];
+            let known = &cluster.servers[leader];
+            let (acknowledged, has_snapshot) = (known.matched[follower], known.saved.1 > 0);
             let refused = self.refused.get(&(leader, follower)).filter(|it| it.term == term);
             let search = self.searches.get(&(leader, follower)).filter(|it| it.term == term);
             let refused = refused.filter(|it| it.repeats.is_standstill());
-            refused.map(|it| it.clue(&names, acknowledged)).or_else(|| search?.clue(&names))
+            refused
+                .map(|it| it.clue(&names, acknowledged, has_snapshot))
+                .or_else(|| search?.clue(&names))
         })
     }
 }
 
 impl UnansweredRefusal {
     /// `acknowledged` is the last index that the follower has acknowledged to this leader.
-    fn clue(&self, [leader, follower]: &[String; 2], acknowledged: u64) -> Clue {
+    fn clue(
+        &self,
+        [leader, follower]: &[String; 2],
+        acknowledged: u64,
+        has_snapshot: bool,
+    ) -> Clue {
         let (previous, since, count) =
             (self.previous, seconds(self.repeats.since), self.repeats.count);
         let check = "its check of prevLogIndex and prevLogTerm is wrong (AppendEntries 2)";
@@ -118,6 +130,17 @@ impl UnansweredRefusal {
             );
             let term = "the leader sends a wrong prevLogTerm for index 0";
             return Clue::with_causes(ClueId::MatchingEntryRefused, &seen, &[check, term]);
+        }
+        if self.previous_term == 0 {
+            let seen = format!(
+                "{leader} has sent {follower} prevLogIndex {previous} with prevLogTerm 0 since \
+                 {since}, but no entry has term 0"
+            );
+            let causes = [
+                "prevLogIndex is not nextIndex - 1",
+                "prevLogTerm is not the term of that entry, or of the snapshot that ends there",
+            ];
+            return Clue::with_causes(ClueId::NextIndexStuck, &seen, &causes);
         }
         if previous <= acknowledged {
             let seen = format!(
@@ -142,7 +165,7 @@ impl UnansweredRefusal {
             "prevLogIndex is not nextIndex - 1",
             "the leader has discarded the earlier entries, and sends no snapshot",
         ];
-        Clue::with_causes(ClueId::NextIndexStuck, &seen, &causes)
+        Clue::with_causes(ClueId::NextIndexStuck, &seen, &causes[..3 + usize::from(has_snapshot)])
     }
 }
 

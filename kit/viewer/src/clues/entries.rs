@@ -178,7 +178,7 @@ impl Entries {
                 "InstallSnapshot does not pass the snapshot on, or wakes no thread to do so";
         } else {
             causes[0] = "AppendEntries advances commitIndex, but does not wake the applying thread";
-            causes.insert(1, "AppendEntries does not set commitIndex from leaderCommit (step 5)");
+            causes.insert(0, "AppendEntries does not set commitIndex from leaderCommit (step 5)");
         }
         Clue::with_causes(ClueId::ApplierStuck, &seen, &causes)
     }

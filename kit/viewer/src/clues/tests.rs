@@ -38,6 +38,16 @@ fn a_clue_explains_a_standstill() {
     crate::tests::check(&cases, |trace, _| clues_of(trace));
 }
 
+#[test]
+fn a_clue_explains_a_broken_rule() {
+    let cases = [("clues/broken_rules.txt", include_str!("broken_rules.txt"))];
+    crate::tests::check(&cases, |trace, expected| {
+        let id = expected.split(' ').next().and_then(CauseId::from_id).expect("the id of a rule");
+        let clues = clues(trace, &Cause::new(CauseKind::BrokenRule, id, "broken"));
+        format!("{} {}", id.as_str(), clues.first().map_or("no clue", |clue| &clue.text))
+    });
+}
+
 /// The steps of three terms.
 fn three_terms(term: impl Fn(u64) -> String) -> String {
     let steps: String = (1..=3).map(term).collect();
