@@ -71,8 +71,6 @@ fn run(course: &Course, session: &Session, built: &BuildOutput, results: &mut Re
     console.print(&crate::printed::lines_or_advice(results, session.arguments));
     let signal = session.interrupt.signal();
     console.print(&final_summary(results, signal, &console));
-    console.print(&summary::skipped_rules(results, terminal::width()));
-    console.print(&grading::first_warnings(&restrictions::check(&workspace())));
     console.print(&summary::hunt(results, course));
     console.print(&summary::beyond(results, course));
     Progress::note(&built.artifacts.root, results);
@@ -116,5 +114,12 @@ fn final_summary(results: &Results, signal: Option<i32>, console: &Console) -> S
     text += &steps::steps_without_effect(results);
     text += &summary::points_table(results);
     let last = summary::final_summary(results, signal, console.colors);
-    before + &failures::reports(results, console.colors, terminal::screen(), [&text, &last])
+    let warnings = summary::skipped_rules(results, width)
+        + &grading::first_warnings(&restrictions::check(&workspace()));
+    // After a failure, the last screen belongs to its report.
+    let after = match failures::first(&results.tests) {
+        Some(_) => [warnings + &text, last],
+        None => [text, last + &warnings],
+    };
+    before + &failures::reports(results, console.colors, terminal::screen(), [&after[0], &after[1]])
 }

@@ -143,13 +143,15 @@ impl Failure<'_> {
             it.evidence.add_preformatted(report.filter(is_new), MAX_OUTPUT_LINES);
         }
         let clues = trace.map(|trace| viewer::clues(trace, &run.failure_cause()));
-        for (place, clue) in clues.iter().flatten().enumerate() {
-            if place == 0 { &mut it.clue } else { &mut it.remarks }.add("clue", &clue.text);
+        let mut clues = clues.into_iter().flatten().map(|clue| clue.text);
+        clues.next().iter().for_each(|text| it.clue.add("clue", text));
+        let late = run.lateness.map(|lateness| ("late", lateness.to_string()));
+        let notes = run.notes.iter().map(|note| ("note", note.clone()));
+        for (label, text) in late.into_iter().chain(notes).chain(clues.map(|it| ("clue", it))) {
+            let mut remark = Lines::new(width);
+            remark.add(label, &text);
+            it.remarks.push(remark);
         }
-        if let Some(lateness) = run.lateness {
-            it.remarks.add("late", &lateness.to_string());
-        }
-        run.notes.iter().for_each(|note| it.remarks.add("note", note));
         (it.threads, it.hangs) = (self.threads().unwrap_or_default(), self.hangs());
         self.add_next(&mut it.next);
         it

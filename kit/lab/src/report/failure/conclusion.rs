@@ -17,7 +17,7 @@ pub struct Conclusion<'c> {
     /// The most helpful clue.
     pub clue: Lines,
     /// Other clues, and notes.
-    pub remarks: Lines,
+    pub remarks: Vec<Lines>,
     /// The table of waiting threads. It begins with the most suspicious ones.
     pub threads: &'c str,
     /// Whether the threads are certainly the problem.
@@ -28,8 +28,8 @@ pub struct Conclusion<'c> {
 
 impl Conclusion<'_> {
     pub fn new(width: usize) -> Self {
-        let [what, evidence, clue, remarks, next] = [width; 5].map(Lines::new);
-        Conclusion { what, evidence, clue, remarks, threads: "", hangs: false, next }
+        let [what, evidence, clue, next] = [width; 4].map(Lines::new);
+        Conclusion { what, evidence, clue, remarks: Vec::new(), threads: "", hangs: false, next }
     }
 
     /// Returns the text. Everything from `what` on fits on the screen, unless the clue and the
@@ -50,7 +50,8 @@ impl Conclusion<'_> {
             if fits { (text, String::new()) } else { (String::new(), text) }
         };
         let (evidence, moved_evidence) = take(self.evidence.text());
-        let (remarks, moved_remarks) = take(self.remarks.text());
+        let (remarks, moved_remarks): (String, String) =
+            self.remarks.iter().map(|remark| take(remark.text())).unzip();
         let (threads, moved_threads) = self.split_threads(left);
         let label = if moved_evidence.is_empty() { "" } else { "  details\n" };
         let above = [&moved_remarks, &moved_threads, &moved, label, &moved_evidence].concat();
