@@ -8,8 +8,8 @@
 //! steps require nothing but an agreement when all three servers are up and connected again.
 
 use crate::beyond::{agree, agree_all, start_some, wait_until_every};
-use crate::{Cluster, ELECTION_TIMEOUT, Promise};
-use harness::step;
+use crate::{Cluster, ELECTION_TIMEOUT, Promise, Retry, Value};
+use harness::{note, step};
 use labrt::thread::sleep;
 use labrt::time::Duration;
 use raft::ServerId;
@@ -29,7 +29,7 @@ pub fn entries_survive_crash(cluster: &Cluster) {
 
     let leader = cluster.check_one_leader();
     cluster.disconnect(leader);
-    start_some(cluster, leader, 2..3);
+    start_some(cluster, leader, 1..2);
     agree(cluster, 2);
     cluster.crash_at_reply(leader, Promise::Entries);
     cluster.connect(leader);
@@ -63,6 +63,33 @@ pub fn votes_survive_crash(cluster: &Cluster) {
         sleep(RESTART_INTERVAL);
         if cluster.term_of(absent) > before {
             break;
+        }
+    }
+    agree_all(cluster);
+}
+
+/// A follower catches up from a snapshot that no entry follows, so no later save can hide that it
+/// has not saved the snapshot. That only gets a note, because a leader may send the snapshot again.
+pub fn note_unsaved_snapshot(cluster: &Cluster) {
+    let follower = cluster.after(cluster.check_one_leader(), 1);
+    let saved_bytes = || cluster.group.disk_sizes()[follower.0].1;
+    cluster.disconnect(follower);
+    let before = saved_bytes();
+    let snapshots = cluster.services.plan(follower.0).snapshots;
+    let mut indexes = (0..30).map(|_| cluster.agree_on(Value::random(), 2, Retry::Yes));
+    let index = indexes.find(|index| snapshots.is_due(*index));
+    sleep(ELECTION_TIMEOUT / 4);
+    cluster.connect(follower);
+    let has_caught_up = || index.is_some_and(|index| cluster.applied_at(index).0 == 3);
+    wait_until_every(POLL, 2 * ELECTION_TIMEOUT, has_caught_up);
+    if has_caught_up() {
+        // Each snapshot contains all commands, so it is larger than the one before.
+        wait_until_every(POLL, ELECTION_TIMEOUT, || saved_bytes() > before);
+        if saved_bytes() == before {
+            note(
+                "a follower caught up from a snapshot, but 1 s later its disk still had the old \
+                 one: does the handler of InstallSnapshot save? (figure 13)",
+            );
         }
     }
     agree_all(cluster);

@@ -6,6 +6,7 @@
 use harness::{Figures, failure, graded};
 use labrt::rand::random_range;
 use raft_tests::beyond::agree;
+use raft_tests::promises::note_unsaved_snapshot;
 use raft_tests::{Cluster, NetworkMode, Retry, SNAPSHOT_INTERVAL, Value};
 
 /// The limit on a server's Raft state in bytes. About 25 entries of about 75 bytes each are left
@@ -90,6 +91,7 @@ fn snapshot_init_2d() {
         agree(&cluster, 3);
         restart_all(&cluster);
         agree(&cluster, 3);
+        note_unsaved_snapshot(&cluster);
         cluster.finish()
     });
 }
