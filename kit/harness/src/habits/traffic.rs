@@ -159,6 +159,7 @@ impl Flow {
     fn advice(&self) -> &'static str {
         let most = |count: u64| count > self.calls / 2;
         match (most(self.refusals), most(self.reactions), most(self.heartbeats)) {
+            _ if !self.is_between_peers => " Does it retry without a pause?",
             (true, ..) => " Most were refused: is nextIndex stuck, or matchIndex too high?",
             (_, true, true) => " Most had no entries: does each reply trigger the next request?",
             (_, true, false) => " Does each reply trigger the next request, without a pause?",

@@ -96,7 +96,10 @@ fn waits_with_other_locks_or_after_the_release_get_no_note() {
 
 #[test]
 fn a_thread_that_polls_gets_a_note_and_then_uses_up_the_budget() {
-    let left = simulate("0..3", || {
+    // The limit also applies to the real time, which must not decide here.
+    let request = TestRequest { time_limit_seconds: NonZeroU32::new(3600), ..seeds_of("0..3") };
+    let request = TestRequest { only_last: true, ..request };
+    let left = simulate_as(&request, &[], || {
         let (polls, pause) =
             [(1_000, 1_000), (700_000, 1), (10_000_000, 1)][world::seed() as usize];
         (0..polls).for_each(|_| thread::sleep(Duration::from_micros(pause)));

@@ -9,7 +9,8 @@ const INITIAL_ELECTION: Usual =
 fn heartbeats(calls: u64, seconds: u64) -> Traffic {
     let flow = |to: usize| {
         let names = ("S0".to_owned(), format!("S{to}"));
-        let flow = Flow { names, calls, heartbeats: calls, ..Flow::default() };
+        let flow =
+            Flow { names, is_between_peers: true, calls, heartbeats: calls, ..Flow::default() };
         ((Sender::Server(0), to, "AppendEntries".into()), flow)
     };
     let (elapsed, flows) = (Duration::from_secs(seconds), [flow(1), flow(2)].into());
