@@ -40,7 +40,11 @@ mod part_3a {
         for (request, value) in [((1, 1), "a"), ((1, 1), "a"), ((2, 1), "b"), ((1, 2), "c")] {
             write(&mut store, request, Action::Append, value);
         }
-        assert_eq!(read(&mut store), "abc", "each client numbers its own requests");
+        assert_eq!(
+            read(&mut store),
+            "abc",
+            "client 1 sent its first request twice, and client 2 once"
+        );
         write(&mut store, (1, 1), Action::Append, "a");
         assert_eq!(read(&mut store), "abc", "a retry may arrive after the client's next request");
     }

@@ -1,7 +1,7 @@
 //! Majorities (5.2, 5.3): the only place that knows how many servers are enough.
 //!
-//! Elections use it to count votes, commitment uses it to count logs, and a leader uses it to count
-//! the peers that answer.
+//! Elections use it to count votes, and commitment uses it to count logs. With CheckQuorum, a
+//! leader also counts the peers that answer.
 
 /// How many of `servers` servers are a majority. Any two majorities share a server, which is the
 /// basis of the whole protocol.

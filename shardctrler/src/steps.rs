@@ -37,12 +37,15 @@ mod part_4a {
         let mut history = History::new();
         history.apply(Command::Join(Join { request: request(1), groups: groups(&[1, 2]) }));
         let shard = query(&mut history, None).shards.iter().position(|gid| *gid == Gid(1));
-        let shard = shard.expect("group 1 has a shard");
+        let shard = shard.expect("a Join must call `rebalance`");
         history.apply(Command::Move(Move { request: request(2), shard, gid: Gid(2) }));
         history.apply(Command::Leave(Leave { request: request(3), gids: vec![Gid(2)] }));
         let [joined, moved, left] = [1, 2, 3].map(|number| query(&mut history, Some(number)));
         assert_eq!([joined.number, moved.number, left.number], [1, 2, 3]);
-        assert_eq!((joined.groups, moved.shards[shard]), (groups(&[1, 2]), Gid(2)));
+        assert_eq!(joined.groups, groups(&[1, 2]));
+        let mut expected = joined.shards;
+        expected[shard] = Gid(2);
+        assert_eq!(moved.shards, expected, "a Move changes only shard {shard}");
         assert_eq!((left.groups, left.shards), (groups(&[1]), [Gid(1); SHARDS]));
     }
 
@@ -55,7 +58,7 @@ mod part_4a {
             let (least, most) = (SHARDS / gids.len(), SHARDS.div_ceil(gids.len()));
             assert!(gids.iter().all(|gid| (least..=most).contains(&load(gid))), "{after:?}");
             let moved = before.iter().zip(&after).filter(|(from, to)| from != to).count();
-            assert_eq!(moved, fewest, "from {before:?} to {after:?}");
+            assert_eq!(moved, fewest, "the number of moved shards, from {before:?} to {after:?}");
             assert_eq!(rebalance(before, &groups(gids)), after, "each server gets the same result");
             before = after;
         }
@@ -70,6 +73,6 @@ mod part_4a {
         history.apply(leave());
         history.apply(Command::Join(Join { request: request(3), groups: groups(&[1]) }));
         history.apply(leave());
-        assert_eq!(query(&mut history, None).groups, groups(&[1, 2]));
+        assert_eq!(query(&mut history, None).groups, groups(&[1, 2]), "group 1 left twice");
     }
 }

@@ -9,6 +9,7 @@ use crate::report::terminal;
 use crate::tasks::{Task, crates_with_stale_allow, open, workspace};
 use crate::text::{counted, printable, wrapped};
 use course::{Course, Part};
+use step_advice::StepAdvice;
 
 /// The number of seeds with which each test of a part must pass. It is the default of `make sim`.
 const SEEDS: u64 = 100;
@@ -17,12 +18,16 @@ pub fn next(course: &Course) -> Result<String, CommandError> {
     let workspace = workspace();
     let (open, progress) = (open(&workspace), Progress::kept());
     let part = course.parts_named(&first_not_done(course, &progress, &open))[0];
+    let is_done = next_step_in(part, &progress, &open).is_none();
+    let steps = if is_done { None } else { step_advice::advise(part, &open)? };
     // The graded tests decide, because a student may have left the design that the steps assume.
-    let is_building = count_passed(part, &progress) < part.tests.len();
-    let step = if is_building { step_advice::advise(part, &open)? } else { None };
-    let mut text = match step {
-        Some((verdicts, Some(step))) => format!("{verdicts}\n{step}"),
-        Some((verdicts, None)) => format!("{verdicts}\n{}", advice(course, &progress, &open)),
+    let has_passed = count_passed(part, &progress) == part.tests.len();
+    let mut text = match steps {
+        Some(StepAdvice { table, advice: Some(step) }) if !has_passed => table + &step,
+        Some(StepAdvice { table, advice: step }) => {
+            let also = step.unwrap_or_default().replacen("next", "also", 1);
+            table + &advice(course, &progress, &open) + &also
+        }
         None => overview(course, &progress, &open),
     };
     for name in crates_with_stale_allow(&workspace, &open) {

@@ -24,7 +24,7 @@ pub enum Verdict {
     Untested,
     /// No unit test fails, but one needs a task of the later step with this number.
     WaitsFor(usize),
-    /// The step has an open task that a unit test needs, or has open tasks and no unit tests.
+    /// The step has open tasks, so its unit tests have not run.
     Open,
     Fails(UnitFailure),
 }
@@ -73,7 +73,8 @@ pub fn judge(
 ) -> Vec<Verdict> {
     let mut verdicts = Vec::new();
     for step in steps {
-        let verdict = verdict_on(step, steps, run(step));
+        let verdict =
+            if step.tasks.is_empty() { verdict_on(steps, run(step)) } else { Verdict::Open };
         let is_last = matches!(verdict, Verdict::Open | Verdict::Fails(_));
         verdicts.push(verdict);
         if is_last {
@@ -83,18 +84,15 @@ pub fn judge(
     verdicts
 }
 
-fn verdict_on(step: &Step, steps: &[Step], results: Vec<Option<UnitFailure>>) -> Verdict {
-    let mut verdict = match (results.len(), step.tasks.is_empty()) {
-        (0, true) => Verdict::Untested,
-        (0, false) => Verdict::Open,
-        (tests, _) => Verdict::Passes(tests),
-    };
+/// Judges a step without open tasks. Any open task that a test reaches belongs to a later step.
+fn verdict_on(steps: &[Step], results: Vec<Option<UnitFailure>>) -> Verdict {
+    let mut verdict =
+        if results.is_empty() { Verdict::Untested } else { Verdict::Passes(results.len()) };
     for failure in results.into_iter().flatten() {
         let words = failure.output.split_whitespace().collect::<Vec<_>>().join(" ");
         let is_reached = |task: &Task| words.contains(&task.what);
         match steps.iter().find(|it| it.tasks.iter().any(is_reached)) {
-            Some(later) if later.number > step.number => verdict = Verdict::WaitsFor(later.number),
-            Some(_) => return Verdict::Open,
+            Some(later) => verdict = Verdict::WaitsFor(later.number),
             None => return Verdict::Fails(failure),
         }
     }
@@ -124,13 +122,15 @@ mod tests {
             task(&["tick", "lib.rs"], "only the end of a name"),
         ];
         let (steps, others) = steps_of_2a(&open);
+        let heartbeats = [task(&["State::next_message", "next_message"], "step 2 begins it")];
+        assert_eq!(steps_of_2a(&heartbeats).0[7].tasks, heartbeats);
         assert_eq!((&steps[8].tasks[..], &steps[0].tasks[..]), (&open[..1], &open[1..2]));
         assert_eq!((others, steps[0].title()), (open[2..].to_vec(), "The deadline"));
     }
 
     #[test]
     fn the_steps_are_judged_up_to_the_first_that_needs_work() {
-        let open = [task(&["Raft::wake"], "wake them"), task(&["timing.rs"], "a stale comment")];
+        let open = [task(&["Raft::wake"], "wake them")];
         let (steps, _) = steps_of_2a(&open);
         let failure = |output: &str| UnitFailure { test: "it".into(), output: output.into() };
         let verdicts = |third: &str| {
@@ -147,6 +147,5 @@ mod tests {
             verdicts("wrong term"),
             [passes, untested, Verdict::Fails(failure("wrong term"))]
         );
-        assert_eq!(verdicts("2A: a stale comment").last(), Some(&Verdict::Open));
     }
 }

@@ -73,7 +73,7 @@ fn receivers(reports: &Receiver<(usize, &str)>, request: &str, time: Duration) -
 }
 
 #[test]
-fn step_1_each_timeout_is_drawn_at_random_and_leaves_time_for_heartbeats() {
+fn step_1_each_timeout_is_drawn_at_random() {
     let (mut state, now) = (follower(0, 0), Instant::now() + LONG);
     let mut timeouts = BTreeSet::new();
     for _ in 0..100 {
@@ -220,8 +220,10 @@ fn step_8_a_leader_sends_a_heartbeat_at_once_and_then_regularly() {
         await_message(&mut leader, ServerId(1), &mut now);
     }
     let interval = (now - began) / 10;
-    let is_sensible = Duration::from_millis(20) <= interval && interval <= Duration::from_secs(1);
-    assert!(is_sensible, "a heartbeat every {interval:?}: the course wants about ten per second");
+    leader.reset_election_timer(now);
+    let is_sensible =
+        Duration::from_millis(20) <= interval && now + interval < leader.election_deadline;
+    assert!(is_sensible, "a heartbeat every {interval:?}: use about 100 ms, and longer timeouts");
 }
 
 #[test]

@@ -81,15 +81,21 @@ fn step_3_a_follower_commits_only_what_the_message_confirms() {
     assert_eq!(state.commit_index, Index(2), "the entries after index 2 may still conflict");
     receive(&mut state, 2, (2, 1), &[1, 2], 3);
     assert_eq!(state.commit_index, Index(3), "leaderCommit is 3");
-    receive(&mut state, 2, (1, 1), &[], 1);
+    receive(&mut state, 2, (1, 1), &[], 4);
     assert_eq!(state.commit_index, Index(3), "a late message must not lower it");
 }
 
 #[test]
-fn step_4_a_new_command_reaches_a_follower_that_has_the_rest() {
-    let (mut leader, mut peer) = (leader_with_command(2, &[1]), follower_with(1, 1, &[1]));
-    exchange(&mut leader, &mut peer, 3);
-    assert_eq!(terms_of(&peer.log), [1, 2]);
+fn step_4_a_message_continues_the_leaders_log() {
+    let mut leader = leader_with_command(2, &[1]);
+    let outbound = await_message(&mut leader, ServerId(1), &mut Instant::now());
+    let request = append_entries_in(&outbound).expect("there is no snapshot");
+    let previous = request.previous_index;
+    assert!(previous < Index(2), "the follower cannot have the new command yet");
+    assert!(leader.log.has(previous, request.previous_term), "the previous entry: {request:?}");
+    for (entry, index) in request.entries.iter().zip(previous.0 + 1..) {
+        assert_eq!(entry, leader.log.entry(Index(index)), "the entry for index {index}");
+    }
 }
 
 #[test]
@@ -123,6 +129,17 @@ fn step_6_an_entry_of_an_earlier_term_is_committed_only_with_a_new_one() {
     exchange(&mut leader, &mut peer, 4);
     assert_eq!(leader.commit_index, Index(3), "the new entry commits all before it");
     assert_eq!(peer.commit_index, Index(3), "the next message tells the follower");
+}
+
+#[test]
+fn step_6_a_reply_acknowledges_only_the_entries_of_its_request() {
+    let (mut leader, mut now) = (leader_with_command(2, &[]), Instant::now());
+    let first = await_message(&mut leader, ServerId(1), &mut now);
+    let request = append_entries_in(&first).expect("there is no snapshot");
+    let reply = follower(1, 2).on_append_entries(request, now);
+    leader.propose("later".into());
+    leader.on_append_reply(ServerId(1), &first.sent, Some(reply), now);
+    assert!(leader.commit_index < Index(2), "S1 has not received the later command");
 }
 
 #[test]

@@ -24,11 +24,11 @@ fn leader_with_snapshot() -> State {
     leader
 }
 
-/// Delivers a snapshot whose last entry has this index and term.
+/// Delivers a snapshot whose last entry has this index and term, from S0 to S1 or from S1 to S0.
 fn offer(state: &mut State, term: u64, last: (u64, u64)) -> InstallSnapshotReply {
     let request = InstallSnapshot {
         term: Term(term),
-        leader: ServerId(2),
+        leader: ServerId(1 - state.me.0),
         last_included_index: Index(last.0),
         last_included_term: Term(last.1),
         snapshot: "offered".into(),
@@ -53,8 +53,22 @@ fn step_2_a_snapshot_replaces_the_log_up_to_its_index() {
     state.take_snapshot(Index(3), "three".into());
     assert_eq!((state.log.snapshot_index(), state.log.snapshot_term()), (Index(3), Term(2)));
     assert_eq!((state.log.entry(Index(4)), state.log.last()), (&entry(4, 2), Index(4)));
+}
+
+#[test]
+fn step_2_a_snapshot_that_is_older_than_the_last_changes_nothing() {
+    let mut state = with_three_applied(&[1, 1, 2, 2]);
+    state.take_snapshot(Index(3), "three".into());
     state.take_snapshot(Index(2), "two".into());
-    assert_eq!(state.snapshot, "three", "an older snapshot changes nothing");
+    assert_eq!((state.log.snapshot_index(), &state.snapshot[..]), (Index(3), &b"three"[..]));
+}
+
+#[test]
+fn step_2_a_late_message_may_contain_entries_that_the_snapshot_covers() {
+    let mut state = with_three_applied(&[1, 1, 2, 2]);
+    state.take_snapshot(Index(3), "three".into());
+    receive(&mut state, 2, (1, 1), &[1, 2], 0);
+    assert_eq!((state.log.snapshot_index(), terms_of(&state.log)), (Index(3), vec![2]));
 }
 
 #[test]
@@ -68,6 +82,10 @@ fn step_3_a_restarted_server_begins_at_its_snapshot() {
     let log = &restarted.log;
     assert_eq!((log.snapshot_index(), log.snapshot_term()), (Index(3), Term(2)));
     assert_eq!(terms_of(log), [2]);
+    receive(&mut restarted, 2, (4, 2), &[], 4);
+    if let Decision::Act(ApplyMsg::Command { index, .. }) = restarted.next_to_apply() {
+        assert_eq!(index, Index(4), "the service has everything that the snapshot covers");
+    }
     restarted.start_election(Instant::now());
     restarted.persist(&disk);
     assert_eq!(disk.snapshot(), "three", "every save must include the snapshot");

@@ -14,19 +14,34 @@ use course::Part;
 /// The most lines of a unit test's failure that are shown.
 const FAILURE_LINES: usize = 6;
 
-/// Returns a line for each step of a part, and the advice for the first step that needs work, if
-/// one does. Returns `None` if the part has no steps.
-pub fn advise(
-    part: &Part,
-    open: &[Task],
-) -> Result<Option<(String, Option<String>)>, CommandError> {
+pub struct StepAdvice {
+    /// A line for each step, with its verdict.
+    pub table: String,
+    /// The advice for the first step that needs work, if one does.
+    pub advice: Option<String>,
+}
+
+/// Returns `None` if the part has no steps.
+pub fn advise(part: &Part, open: &[Task]) -> Result<Option<StepAdvice>, CommandError> {
     let Some(page) = Page::of(part) else { return Ok(None) };
     let (steps, _) = with_tasks(&page, open);
     if steps.is_empty() {
         return Ok(None);
     }
     let interrupt = Interrupt::watch().map_err(|it| CommandError::kit_fault(it.to_string()))?;
-    let tests = unit_tests(part.student_crate(), &interrupt)?;
+    let name = part.student_crate();
+    let has_tests = workspace().join(name).join("src/steps.rs").exists();
+    let tests = match has_tests.then(|| UnitTests::build(name, &interrupt)).transpose() {
+        Err(CommandError { exit: Exit::NotBuilt, .. }) => {
+            let what = format!(
+                "fix the compiler's errors above. If you have changed the given design and all \
+                 errors are in {name}/src/steps, adapt those tests or delete them"
+            );
+            let advice = Some(format_advice(&what, &[("make next", "tries again")]));
+            return Ok(Some(StepAdvice { table: String::from("\n"), advice }));
+        }
+        built => built?,
+    };
     let run = |step: &Step| {
         let prefix = test_prefix(&part.name, step.number);
         tests.as_ref().map(|tests| tests.run(&prefix)).unwrap_or_default()
@@ -35,25 +50,8 @@ pub fn advise(
     if let Some(signal) = interrupt.signal() {
         return Err(CommandError { exit: Exit::Interrupted(signal), message: "stopped".into() });
     }
-    Ok(Some((table(part, &steps, &verdicts), advice(part, &page, &steps, &verdicts))))
-}
-
-/// Builds the unit tests of a crate, if it has those of the steps and they compile.
-fn unit_tests<'i>(
-    name: &str,
-    interrupt: &'i Interrupt,
-) -> Result<Option<UnitTests<'i>>, CommandError> {
-    if !workspace().join(name).join("src/steps.rs").exists() {
-        return Ok(None);
-    }
-    match UnitTests::build(name, interrupt) {
-        Err(CommandError { exit: Exit::NotBuilt, .. }) => {
-            eprintln!("The unit tests of {name} do not compile: see above. If the errors are in");
-            eprintln!("src/steps, adapt these tests to your design, or delete them.\n");
-            Ok(None)
-        }
-        built => built.map(Some),
-    }
+    let (table, advice) = (table(part, &steps, &verdicts), advice(part, &page, &steps, &verdicts));
+    Ok(Some(StepAdvice { table, advice }))
 }
 
 fn table(part: &Part, steps: &[Step], verdicts: &[Verdict]) -> String {
@@ -70,42 +68,35 @@ fn table(part: &Part, steps: &[Step], verdicts: &[Verdict]) -> String {
         let title: String = step.title().chars().take(56).collect();
         text += &format!("  {verdict:<12}  {:>2}. {title}\n", step.number);
     }
-    text
+    text + "\n"
 }
 
 fn advice(part: &Part, page: &Page, steps: &[Step], verdicts: &[Verdict]) -> Option<String> {
     let (verdict, step) = (verdicts.last()?, &steps[verdicts.len() - 1]);
-    let what = format!("{}, step {} of {}", part.name, step.number, steps.len());
+    let what = format!("{}, step {} of {} in {}", part.name, step.number, steps.len(), page.path);
     let paragraph = |text: &str| {
         wrapped(&printable(text), terminal::width().min(100), ["      ", "      "]).join("\n")
             + "\n"
     };
-    let (details, command): (Vec<String>, _) = match verdict {
+    let (details, command, does) = match verdict {
         Verdict::Open => {
             let place = |task: &Task| format!("{}:{}", short(&task.file).display(), task.line);
             let places: Vec<String> = step.tasks.iter().map(place).collect();
-            let details = [step.text.clone(), places.join(", ")];
-            (
-                details.into_iter().filter(|it| !it.is_empty()).collect(),
-                ("make next".into(), "checks it"),
-            )
+            let does = "tests it once its `todo!`s and TODO comments are gone";
+            (vec![places.join(", ")], String::from("make next"), does)
         }
         Verdict::Fails(failure) => {
-            let name = failure.test.trim_start_matches("steps::");
+            let name = format!("{} fails:", failure.test.trim_start_matches("steps::"));
             let output = failure.output.lines().take(FAILURE_LINES).map(String::from);
-            let command = format!(
-                "cargo test -p {} {}",
-                part.student_crate(),
-                test_prefix(&part.name, step.number)
-            );
-            ([format!("{name} fails at")].into_iter().chain(output).collect(), (command, ""))
+            let tests = test_prefix(&part.name, step.number);
+            let command = format!("cargo test -p {} {tests}", part.student_crate());
+            ([name].into_iter().chain(output).collect(), command, "")
         }
         _ => return None,
     };
-    let ways = format_advice(&what, &[(&command.0, command.1), (&page.path, "")]);
+    let details: String =
+        [&step.text].into_iter().chain(&details).map(|it| paragraph(it)).collect();
+    let ways = format_advice(&what, &[(&command, does)]);
     let (headline, ways) = ways.split_once('\n')?;
-    Some(format!(
-        "{headline}\n{}{ways}",
-        details.iter().map(|it| paragraph(it)).collect::<String>()
-    ))
+    Some(format!("{headline}\n{details}{ways}"))
 }

@@ -10,7 +10,7 @@ use std::process::Command;
 use std::time::Duration;
 
 /// The CPU time of a test. The tests of the steps need a few milliseconds.
-const CPU_TIME: Duration = Duration::from_secs(5);
+const CPU_TIME: Duration = Duration::from_secs(2);
 
 /// The real time of a test that waits without using the CPU.
 const REAL_TIME: Duration = Duration::from_secs(30);
