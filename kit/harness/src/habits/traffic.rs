@@ -25,6 +25,10 @@ const CLERK_BUDGET: u64 = 10_000_000;
 /// A run gets a note if it makes this many times the usual number of calls, and this many more.
 const WITHOUT_NOTE: (f64, f64) = (4.0, 100.0);
 
+/// A run gets no note unless one sender makes more calls per second than this to one receiver. Some
+/// tests give commands to many servers, and a leader may send each command to every peer.
+const CALM_CALLS_PER_SECOND: f64 = 40.0;
+
 /// The reference solution sends many commands in one call. In a test with many commands, the
 /// scheduling points say better how many calls a solution needs that sends each by itself.
 const POINTS_PER_UNBATCHED_CALL: u64 = 25;
@@ -186,7 +190,8 @@ impl Traffic {
         let slowness = self.elapsed.div_duration_f64(usual.time).max(1.0);
         let needed = usual.rpcs.max(usual.points / POINTS_PER_UNBATCHED_CALL);
         let is_many = self.calls() as f64 > needed as f64 * slowness * times + more;
-        (usual.rpcs > 0 && is_many)
+        let calm = CALM_CALLS_PER_SECOND * self.elapsed.as_secs_f64();
+        (usual.rpcs > 0 && is_many && self.busiest()?.1.calls as f64 > calm)
             .then(|| format!("{}{}", Run::MANY_RPCS, self.describe_with_advice(usual)))
     }
 
