@@ -12,7 +12,7 @@ use course::{Cause, CauseId, CauseKind, ClueId};
 use rules::NeedlessElections;
 use std::time::Duration;
 use trace::file::{Header, Trace};
-use trace::{Call, EventKind, Role};
+use trace::{Call, Event, EventKind, FactKind, Role};
 
 mod broken_rules;
 mod clients;
@@ -135,7 +135,8 @@ pub fn clues(trace: &Trace, cause: &Cause) -> Vec<Clue> {
             Some(leader) => (snapshots.clue(leader, &cluster))
                 .or_else(|| conflicts.clue(leader, &cluster))
                 .or_else(|| entries.clue(at, leader, &cluster))
-                .or_else(|| sending.clue(at, leader, &cluster)),
+                .or_else(|| sending.clue(at, leader, &cluster))
+                .map(|clue| with_sender(clue, leader, &trace.events[..end])),
             None => (elections.clue(at, &trace.header)).or_else(|| {
                 elections.no_election(at, &cluster).filter(|_| cause.is(CauseId::NoLeader))
             }),
@@ -148,6 +149,29 @@ pub fn clues(trace: &Trace, cause: &Cause) -> Vec<Clue> {
         clues.extend(needless.map(clue));
     }
     clues
+}
+
+/// If a clue is about the leader's requests, names the thread that sent the last one. A thread
+/// without a name is called after the line that started it.
+fn with_sender(mut clue: Clue, leader: usize, events: &[Event]) -> Clue {
+    let kind = match clue.id {
+        ClueId::SnapshotSentAgain => FactKind::InstallSnapshot,
+        ClueId::NextIndexStuck
+        | ClueId::ConflictNotResolved
+        | ClueId::CommitIndexNotSent
+        | ClueId::CommitIndexStuck
+        | ClueId::EntryNotSent => FactKind::AppendEntries,
+        _ => return clue,
+    };
+    let is_request = |event: &&Event| match &event.what {
+        EventKind::Sent { call } => call.fact.as_ref().is_some_and(|fact| fact.kind() == kind),
+        _ => false,
+    };
+    let last = events.iter().filter(is_request).rfind(|it| it.what.server() == Some(leader));
+    if let Some(thread) = last.and_then(|event| event.thread.as_ref()) {
+        clue.text += &format!(". The thread {thread} sent the last request");
+    }
+    clue
 }
 
 /// Returns the leader of the latest term, if other servers can reach it.

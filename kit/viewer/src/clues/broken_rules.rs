@@ -219,7 +219,7 @@ fn applied_out_of_order(events: &[Event], header: &Header) -> Option<Finding> {
     );
     let is_snapshot = |event: &Event| match &event.what {
         EventKind::Arrived { call, at_server, .. } if *at_server == server => {
-            matches!(call.fact, Some(Fact::InstallSnapshot { last_index, .. }) if last_index > index)
+            matches!(call.fact, Some(Fact::InstallSnapshot { last_index: it, .. }) if it > index)
         }
         _ => false,
     };

@@ -217,7 +217,7 @@ impl Elections {
         let mut causes = vec![match theirs {
             _ if theirs == own => "the comparison of logs rejects an equal log (5.4.1)",
             (_, index) if index <= own.1 => {
-                "the comparison of logs lets the length count although the last terms differ (5.4.1)"
+                "the comparison of logs uses the length although the last terms differ (5.4.1)"
             }
             _ => "the comparison of logs is reversed, or mixes up terms and indexes (5.4.1)",
         }];

@@ -1,5 +1,4 @@
 use super::*;
-use trace::Event;
 
 /// The clues of a run in which a check fails 0.9 seconds after the last event, or after nine
 /// seconds if a client is waiting.

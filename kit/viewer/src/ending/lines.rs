@@ -113,7 +113,6 @@ pub(super) fn event_lines(
             continue;
         }
         action = next;
-        let text = text(event, header, shown);
         let need = match between {
             _ if decisive.contains(&event.number) => Need::Evidence,
             Some(request) if request.is_short => Need::ShortRequest,
@@ -123,7 +122,7 @@ pub(super) fn event_lines(
         line = kind.map(|_| lines.len()).or(line);
         let agrees = |kind: &StepKind| matches!(kind, StepKind::AwaitAgreement | StepKind::Agreed);
         let routine_step = kind.filter(agrees).map(Routine::Step);
-        let at = event.at;
+        let (at, text) = (event.at, text(event, header, shown));
         lines.push(EventLine { at, text, repeated: None, led_to_failure, routine_step, need });
     }
     lines
