@@ -168,7 +168,10 @@ impl Failure<'_> {
     /// Adds the last line of the student's code, and the commands to try next.
     fn add_next(&self, lines: &mut Lines) {
         let run = self.run;
-        if let Some(line) = run.failed_at.as_ref().and_then(|it| it.your_line.as_ref()) {
+        // The test's watcher only asks for the state, so its line is not where a rule was broken.
+        let is_rule = run.failure_cause().kind == CauseKind::BrokenRule;
+        let failed_at = run.failed_at.as_ref().filter(|it| !(is_rule && it.thread == "watcher"));
+        if let Some(line) = failed_at.and_then(|it| it.your_line.as_ref()) {
             lines.add("code", &format!("your code was last at {line}"));
         }
         lines.command("again", &command_to_reproduce(self.selected, run));
