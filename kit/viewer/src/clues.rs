@@ -115,13 +115,14 @@ pub fn clues(trace: &Trace, cause: &Cause) -> Vec<Clue> {
     let complete_from = complete_from(&trace.events[..end]);
     for (place, event) in trace.events[..end].iter().enumerate() {
         let seen = cluster.see(event);
+        // A snapshot is sent once, and any later acceptance shows that it had its effect.
+        snapshots.see(event);
         if place >= complete_from {
             clients.see(event, &cluster);
             elections.see(event, &cluster);
             entries.see(event, &seen, &cluster);
             conflicts.see(event);
             sending.see(event, &cluster);
-            snapshots.see(event);
             needless.see(event);
         }
     }

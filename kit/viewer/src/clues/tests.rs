@@ -47,6 +47,16 @@ fn a_clue_explains_a_broken_rule() {
     });
 }
 
+#[test]
+fn a_snapshot_before_a_gap_still_explains_the_refusals() {
+    let refused = "S0 -> S1 AppendEntries t1 after 6(t1) refused\n".repeat(3);
+    let installed = "S0 S1 S2 connected\nS0 -> S1 InstallSnapshot t1 last 6(t1) installed";
+    let mut trace = trace_text::trace(&format!("{installed}\n-- gap\n{refused}at 700\n{refused}"));
+    trace.events.retain(|event| !matches!(event.what, EventKind::Step { .. }));
+    let clue = clues_of(&trace);
+    assert!(clue.starts_with("S1 answered S0's InstallSnapshot up to 6"), "{clue}");
+}
+
 /// The steps of three terms.
 fn three_terms(term: impl Fn(u64) -> String) -> String {
     let steps: String = (1..=3).map(term).collect();
