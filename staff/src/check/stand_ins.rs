@@ -72,6 +72,8 @@ fn difference(original: &ApiEntry, ours: Option<&ApiEntry>) -> Option<String> {
 /// Returns the modules that the stand-in for std defines. It re-exports all others.
 fn replaced_modules() -> Result<Vec<String>, Problem> {
     let source = read_text(&root().join("kit/plain/std/src/lib.rs"))?;
+    // A hidden module serves the macros, and has no original.
+    let source = source.replace("#[doc(hidden)]\npub mod", "mod");
     let module = |line: &str| Some(line.strip_prefix("pub mod ")?.strip_suffix(';')?.to_owned());
     Ok(source.lines().filter_map(module).collect())
 }
