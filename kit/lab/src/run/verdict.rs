@@ -110,10 +110,14 @@ fn judge_with_report(reported: &Run, evidence: &ProcessEvidence) -> VerdictAndRe
 }
 
 /// Whether the harness ended the test at its time limit. No other failure happens that late. In
-/// simulation, the limit applies to the virtual time, and to the real time if that is unknown.
+/// simulation, the limit applies to the virtual time, unless the run reports that it ended at the
+/// limit of real time.
 fn ran_out_of_time(reported: &Run, limits: &TestLimits) -> bool {
+    let counts_wall =
+        reported.simulated.is_none() || reported.failure_cause().is(CauseId::TimeLimit);
     let virtual_seconds = reported.simulated.as_ref().and_then(|it| it.virtual_seconds);
-    virtual_seconds.unwrap_or(reported.wall.as_secs_f64()) >= limits.time.as_secs_f64()
+    let seconds = virtual_seconds.or(counts_wall.then_some(reported.wall.as_secs_f64()));
+    seconds.is_some_and(|seconds| seconds >= limits.time.as_secs_f64())
 }
 
 /// Judges a run whose process reported nothing, by how the process ended and by its output.
