@@ -186,6 +186,22 @@ ids! {
     }
 }
 
+impl CauseId {
+    /// Whether the claim states what should hold. The other claims state the fault.
+    pub(crate) fn claims_a_property(self) -> bool {
+        let faults = [
+            CauseId::NeedlessElections,
+            CauseId::TimersElapseTogether,
+            CauseId::TimerNotResetByVote,
+            CauseId::TimerResetByRefusal,
+            CauseId::TimerResetByOldLeader,
+            CauseId::LastMemberCommits,
+            CauseId::MessageStorm,
+        ];
+        !self.claim().is_empty() && !faults.contains(&self)
+    }
+}
+
 ids! {
     /// A likely reason why something did not happen in time. A clue never fails a test.
     ClueId {

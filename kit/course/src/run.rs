@@ -2,7 +2,9 @@
 //! to its results (`--json`), and `staff` reads it from there.
 
 use crate::legacy;
-use crate::{Cause, CauseKind, FailedAt, PassedLine, Reached, Seeds, Simulated, WakeupDelays};
+use crate::{
+    Cause, CauseId, CauseKind, FailedAt, PassedLine, Reached, Seeds, Simulated, WakeupDelays,
+};
 use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::ops::Not;
@@ -183,26 +185,39 @@ impl Run {
         (cause.kind == CauseKind::OpenTask).then_some(cause.headline)
     }
 
-    /// What went wrong, in a few words, as reports print it. A broken rule is marked as broken,
-    /// because its name alone would read as if the rule held.
+    /// What went wrong, in a few words, as reports print it.
     pub fn in_brief(&self) -> String {
-        let Cause { kind, headline, .. } = self.failure_cause();
-        if kind == CauseKind::BrokenRule { format!("broken: {headline}") } else { headline }
+        match self.marked_claim() {
+            Some((_, Some(time))) if self.failure_cause().is(CauseId::OperationSpeed) => {
+                format!("operations are too slow: {time}")
+            }
+            Some((claim, _)) => claim,
+            None => self.failure_cause().headline,
+        }
     }
 
     /// What went wrong, with the evidence: `broken: one vote a term. S2 voted for ..`.
     pub fn in_full(&self) -> String {
-        let Cause { kind, headline, .. } = self.failure_cause();
-        let what = self.what.as_deref().unwrap_or_default();
-        match (kind, what.strip_prefix(&format!("{headline}: "))) {
-            (CauseKind::BrokenRule, Some(evidence)) => {
-                let first = evidence.chars().take(1).flat_map(char::to_uppercase);
-                let evidence: String = first.chain(evidence.chars().skip(1)).collect();
-                format!("{}. {evidence}", self.in_brief())
-            }
-            (CauseKind::OpenTask, _) => headline,
-            _ => what.to_owned(),
+        if let Some((claim, Some(evidence))) = self.marked_claim() {
+            let first = evidence.chars().take(1).flat_map(char::to_uppercase);
+            let evidence: String = first.chain(evidence.chars().skip(1)).collect();
+            return format!("{claim}. {evidence}");
         }
+        self.open_task().or(self.what.clone()).unwrap_or_default()
+    }
+
+    /// If the message begins with a property, returns it and the evidence after it. The property is
+    /// marked, because its name alone would read as if it held.
+    fn marked_claim(&self) -> Option<(String, Option<&str>)> {
+        let Cause { kind, id, headline, .. } = self.failure_cause();
+        let is_property = |id: CauseId| id.claim() == headline && id.claims_a_property();
+        let mark = match kind {
+            CauseKind::BrokenRule => "broken",
+            CauseKind::Check if CauseId::from_id(&id).is_some_and(is_property) => "not met",
+            _ => return None,
+        };
+        let evidence = self.what.as_ref().and_then(|it| it.strip_prefix(&format!("{headline}: ")));
+        Some((format!("{mark}: {headline}"), evidence))
     }
 
     /// The key by which failures are grouped: the run's word, then [`Cause::key`].
@@ -266,6 +281,23 @@ mod tests {
         }
         let failures = RunVerdict::ALL.iter().filter(|(verdict, _)| verdict.is_failure());
         assert_eq!(failures.count(), 5);
+    }
+
+    #[test]
+    fn a_failed_check_never_reads_as_if_its_property_held() {
+        let failed = |id: CauseId| Run {
+            verdict: RunVerdict::Fail,
+            what: Some(format!("{}: each takes 40ms", id.claim())),
+            cause: Some(Cause::new(CauseKind::Check, id, id.claim())),
+            ..Run::default()
+        };
+        let [slow, unanswered, needless] =
+            [CauseId::OperationSpeed, CauseId::ClerkAnswered, CauseId::NeedlessElections]
+                .map(failed);
+        assert_eq!(slow.in_brief(), "operations are too slow: each takes 40ms");
+        assert_eq!(unanswered.in_brief(), "not met: every clerk is answered");
+        assert_eq!(unanswered.in_full(), "not met: every clerk is answered. Each takes 40ms");
+        assert_eq!(needless.in_full(), "needless elections: each takes 40ms");
     }
 
     #[test]
