@@ -12,7 +12,7 @@ use course::{Course, Part};
 use step_advice::StepAdvice;
 
 /// The number of seeds with which each test of a part must pass. It is the default of `make sim`.
-const SEEDS: u64 = 100;
+pub const SEEDS: u64 = 100;
 
 pub fn next(course: &Course) -> Result<String, CommandError> {
     let workspace = workspace();
@@ -141,9 +141,9 @@ fn confirmation_advice(part: &Part, progress: &Progress) -> Option<String> {
     let all = || part.tests.iter().filter_map(|test| progress.passes_of(&test.name));
     let lacks = |is_enough: fn(Passes) -> bool| !part.is_beyond() && !all().all(is_enough);
     let (what, command, does) = if lacks(|it| it.seeds >= SEEDS) {
-        ("has not been simulated with many seeds", "sim", "looks for rare bugs")
+        (format!("has not been simulated with {SEEDS} seeds"), "sim", "looks for rare bugs")
     } else if lacks(|it| it.on_real_threads) {
-        ("has not run on real threads", "test", "runs it as grading does")
+        (String::from("has not run on real threads"), "test", "runs it as grading does")
     } else {
         return None;
     };

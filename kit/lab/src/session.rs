@@ -63,6 +63,7 @@ pub struct Session<'s> {
 pub struct BuildOutput {
     pub executables: Executables,
     pub artifacts: Artifacts,
+    pub profile: Profile,
 }
 
 impl<'s> Session<'s> {
@@ -104,7 +105,7 @@ impl<'s> Session<'s> {
             exit: Exit::KitFault,
             message: format!("cannot write to {}: {error}", target.join("lab").display()),
         })?;
-        Ok(BuildOutput { executables, artifacts })
+        Ok(BuildOutput { executables, artifacts, profile })
     }
 
     /// Removes the files that earlier invocations kept of these tests. Called only after a

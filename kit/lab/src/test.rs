@@ -71,6 +71,7 @@ fn run(course: &Course, session: &Session, built: &BuildOutput, results: &mut Re
     console.print(&crate::printed::lines_or_advice(results, session.arguments));
     let signal = session.interrupt.signal();
     console.print(&final_summary(results, signal, &console));
+    console.print(&summary::sim(results, course));
     console.print(&summary::hunt(results, course));
     console.print(&summary::beyond(results, course));
     Progress::note(&built.artifacts.root, results);

@@ -3,6 +3,7 @@
 
 use super::options::Subcommand::{Events, Hint, Hunt, Log, Merge, Stress, Test};
 use super::options::{ALL, BACKEND, MODE, Subcommand};
+use crate::next::SEEDS;
 use course::Make;
 use std::ffi::OsString;
 
@@ -84,7 +85,7 @@ fn add_shown_run(make: &mut Make) -> &mut Make {
 
 fn add_simulation_options(make: &mut Make) -> &mut Make {
     let has_seeds = make.value("SEED").or(make.value("SEEDS")).is_some();
-    make.add(["test", "--mode=sim"]).add((!has_seeds).then_some("--seeds=100"));
+    make.add(["test", "--mode=sim"]).add((!has_seeds).then(|| format!("--seeds={SEEDS}")));
     forward_options(make, &[Test])
 }
 

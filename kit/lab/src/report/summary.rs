@@ -1,12 +1,13 @@
 //! The output for a whole invocation: what the figures mean, the notes, the points and the last
 //! lines.
 
+use crate::next::SEEDS;
 use crate::report::color::Colors;
 use crate::report::notes::key;
-use crate::run::results::{Results, Score};
+use crate::run::results::{Results, Score, TestResults};
 use crate::select::SelectedTest;
 use crate::text::{counted, printable, wrapped};
-use course::{Course, Part, Run, RunVerdict};
+use course::{Course, Mode, Part, Run, RunVerdict};
 use signal_hook::low_level::signal_name;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
@@ -102,25 +103,30 @@ pub fn points_table(results: &Results) -> String {
     let names = widest(|part| part.name.len());
     let titles = widest(|part| part.title.chars().count());
     let mut text = String::new();
-    for (part, score) in &parts {
+    for ((part, score), (_, tests)) in parts.iter().zip(results.parts()) {
         let label = format!("{:<names$}  {:<titles$}", part.name, part.title);
-        text += &points_line(&label, score);
+        let is_stopped =
+            |test: &TestResults| test.verdict(results.runs_per_test()) == RunVerdict::Stopped;
+        text += &points_line(&label, score, tests.iter().any(is_stopped));
     }
     if parts.len() > 1 {
         let label = format!("{:<width$}", "total", width = names + 2 + titles);
-        text += &points_line(&label, &results.total_score());
+        let is_stopped = results.tests_with(RunVerdict::Stopped) > 0;
+        text += &points_line(&label, &results.total_score(), is_stopped);
     }
     text
 }
 
-fn points_line(label: &str, score: &Score) -> String {
+/// If tests were stopped, the line has no points, because they would look like lost points.
+fn points_line(label: &str, score: &Score, is_stopped: bool) -> String {
     let Score { tests, passed, points, points_possible } = score;
     let tests = format!("{passed}/{tests}");
     let points = match points_possible {
-        0 => String::from("no"),
-        _ => format!("{points}/{points_possible}"),
+        _ if is_stopped => String::from("not finished"),
+        0 => String::from("no points"),
+        _ => format!("{points}/{points_possible} points"),
     };
-    format!("{label}  {tests:>5} tests  {points:>7} points\n")
+    format!("{label}  {tests:>5} tests  {points:>14}\n")
 }
 
 /// Returns the last lines: the result in one word, the time and the memory.
@@ -154,6 +160,16 @@ pub fn hunt(results: &Results, course: &Course) -> String {
         return String::new();
     }
     format!("hunt    make {} looks for bugs that these tests miss\n", make_targets(&hunts, course))
+}
+
+/// Like [`beyond`], but suggests many seeds after a simulation with only one.
+pub fn sim(results: &Results, course: &Course) -> String {
+    let parts: Vec<&Part> = passed_parts(results).filter(|part| !part.is_beyond()).collect();
+    if parts.is_empty() || results.modes() != [Mode::Sim] || results.has_many_seeds() {
+        return String::new();
+    }
+    let targets = make_targets(&parts, course).replace(' ', " sim-");
+    format!("sim     make sim-{targets} tries {SEEDS} seeds, because one finds few bugs\n")
 }
 
 /// Returns the parts that were run completely, if all tests passed.
@@ -190,12 +206,13 @@ fn overall_line(results: &Results, interrupted_by: Option<i32>, colors: Colors) 
         }
         _ => {}
     }
-    let _ = write!(
-        text,
-        "  {} of {} tests passed",
-        results.tests_with(RunVerdict::Pass),
-        results.tests.len()
-    );
+    let (passed, all) = (results.tests_with(RunVerdict::Pass), results.tests.len());
+    let ended = results.sum(TestResults::ended_runs);
+    if verdict == RunVerdict::Stopped && ended == results.runs_with(RunVerdict::Pass) {
+        let runs = counted(ended, "run");
+        return format!("{text}  no failure in {runs}; {passed} of {all} tests finished");
+    }
+    let _ = write!(text, "  {passed} of {all} tests passed");
     for (verdict, what) in [
         (RunVerdict::Fail, "failed"),
         (RunVerdict::Undecided, "undecided"),

@@ -24,7 +24,7 @@ const MAX_LISTED_KINDS: usize = 10;
 pub fn table(tests: &[TestResults], colors: Colors, columns: usize) -> String {
     let width = tests.iter().map(|test| test.name.len()).max().unwrap_or(0);
     let is_wide = columns >= MIN_WIDTH_WITH_TIMES;
-    let mut text = format!("{:<width$}         runs  failed  rate, with 95 % confidence", "test");
+    let mut text = format!("{:<width$}         runs  failed  failure rate (95 % bounds)", "test");
     text += if is_wide { "  seconds, mean ± sd    max\n" } else { "\n" };
     for test in tests {
         text += &test_row(test, width, is_wide);

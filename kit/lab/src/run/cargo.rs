@@ -80,6 +80,9 @@ impl Cargo<'_> {
             if !was_built(package, &target.join(profile.name_and_folder().1)) {
                 let how = if profile == Profile::Optimized { "optimized " } else { "" };
                 eprintln!("First {how}build of {package}. This may take a few minutes.");
+                if profile == Profile::Optimized {
+                    eprintln!("With OPTIMIZED=0, the build is faster, but the tests run slower.");
+                }
             }
             let command = |format| self.build_command(package, &binaries, profile, format);
             let output = self.run(command(RENDERED))?;

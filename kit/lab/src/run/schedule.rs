@@ -1,6 +1,7 @@
 //! Decides which test runs when: several at a time, the longest first, and every test once before
 //! any test twice. Simulated runs are short, so one process simulates many seeds of a test.
 
+use crate::run::profile::Profile;
 use crate::run::ranges::Ranges;
 use crate::select::SelectedTest;
 use course::Mode;
@@ -15,9 +16,13 @@ use std::time::Duration;
 /// How often the listener is called if nothing happens.
 const TICK_INTERVAL: Duration = Duration::from_millis(100);
 
-/// The scheduling points that one process simulates. They take about a quarter of a second.
-/// Starting the process takes only about 3 ms.
+/// The scheduling points that one process of the optimized build simulates. They take about a
+/// quarter of a second. Starting the process takes only about 3 ms.
 const POINTS_PER_CHUNK: u64 = 2_500_000;
+
+/// Other builds are about this many times as slow. Their chunks are that much smaller, because
+/// seeds count as progress only when their process ends.
+const SLOWDOWN_WITHOUT_OPTIMIZATION: u64 = 16;
 
 /// Each worker's share is divided into at least this many chunks, so that all workers finish at
 /// about the same time.
@@ -47,6 +52,7 @@ pub enum JobEvent<R> {
 pub fn chunk_sizes(
     tests: &[SelectedTest],
     mode: Mode,
+    profile: Profile,
     runs: u32,
     workers: usize,
 ) -> Vec<(usize, u32)> {
@@ -59,7 +65,8 @@ pub fn chunk_sizes(
     order.sort_by_key(|test| Reverse(points(*test)));
     let each = order.iter().map(|test| points(*test)).fold(0, u64::saturating_add);
     let all = each.saturating_mul(runs.into());
-    let chunk = POINTS_PER_CHUNK.min(all / (workers as u64 * MIN_CHUNKS_PER_WORKER));
+    let slowdown = if profile == Profile::Optimized { 1 } else { SLOWDOWN_WITHOUT_OPTIMIZATION };
+    let chunk = (POINTS_PER_CHUNK / slowdown).min(all / (workers as u64 * MIN_CHUNKS_PER_WORKER));
     let sized = |test| (test, (chunk / points(test)).clamp(1, runs.max(1).into()) as u32);
     order.into_iter().map(sized).collect()
 }

@@ -100,7 +100,8 @@ impl<'l> RunLoop<'l> {
         let (tests, numbers) = (&results.tests[first_test..], results.run_numbers());
         let mode = tests[0].mode;
         let runs = u32::try_from(numbers.end - numbers.start).unwrap_or(u32::MAX);
-        let mut chunks = chunk_sizes(&self.session.tests, mode, runs, self.session.jobs(mode));
+        let (profile, workers) = (self.built.profile, self.session.jobs(mode));
+        let mut chunks = chunk_sizes(&self.session.tests, mode, profile, runs, workers);
         if results.is_hunt() {
             let size = chunks.iter().map(|(_, size)| *size).fold(MAX_HUNT_CHUNK, u32::min);
             chunks = (0..chunks.len()).map(|test| (test, size)).collect();

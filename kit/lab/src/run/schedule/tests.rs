@@ -3,6 +3,7 @@
 use super::{
     Job, JobEvent, JobQueue, POINTS_PER_CHUNK, chunk_sizes, default_jobs, run_in_parallel,
 };
+use crate::run::profile::Profile;
 use crate::run::ranges::Ranges;
 use crate::sample;
 use crate::select::SelectedTest;
@@ -20,7 +21,7 @@ fn jobs(count: usize) -> impl Iterator<Item = Job> {
 fn the_longest_come_first_and_equals_in_course_order() {
     let course = sample::course();
     let tests = sample::all(&course);
-    let order = chunk_sizes(&tests, Mode::Os, 1, 1);
+    let order = chunk_sizes(&tests, Mode::Os, Profile::Optimized, 1, 1);
     let names: Vec<&str> = order.iter().map(|(test, _)| tests[*test].test.name.as_str()).collect();
     assert_eq!(names, ["clients_3a", "many_2a", "rejoin_2b", "initial_2a", "agree_2b"]);
 }
@@ -31,7 +32,13 @@ fn simulated(points: &[u64], runs: u32, workers: usize) -> Vec<(usize, u32, u32)
     let mut course = sample::course();
     let tests = course.parts.iter_mut().flat_map(|part| &mut part.tests);
     tests.zip(points).for_each(|(test, points)| test.scheduling_points = *points);
-    let chunks = chunk_sizes(&sample::all(&course)[..points.len()], Mode::Sim, runs, workers);
+    let chunks = chunk_sizes(
+        &sample::all(&course)[..points.len()],
+        Mode::Sim,
+        Profile::Optimized,
+        runs,
+        workers,
+    );
     let nothing = Ranges::default();
     let jobs = chunks.into_iter().map(|(test, chunk)| (test, chunk, &nothing));
     let jobs = JobQueue::remaining(&(0..runs.into()), jobs);
@@ -42,6 +49,14 @@ fn simulated(points: &[u64], runs: u32, workers: usize) -> Vec<(usize, u32, u32)
 fn chunks_are_about_equal_work_and_the_heaviest_first() {
     let found = simulated(&[POINTS_PER_CHUNK / 10, POINTS_PER_CHUNK / 2], 1000, 2);
     assert_eq!(found[..3], [(1, 1, 2), (0, 1, 10), (1, 3, 2)]);
+}
+
+#[test]
+fn the_slower_build_gets_smaller_chunks() {
+    let mut course = sample::course();
+    course.parts[0].tests[0].scheduling_points = POINTS_PER_CHUNK / 32;
+    let size = |profile| chunk_sizes(&sample::all(&course)[..1], Mode::Sim, profile, 1000, 1)[0].1;
+    assert_eq!([Profile::Optimized, Profile::Unoptimized].map(size), [32, 2]);
 }
 
 #[test]
