@@ -16,6 +16,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 use parking_lot::Mutex;
 
+use crate::output::is_unobserved;
 use crate::sim::engine::{Engine, WaitKey};
 use crate::sim::guard::bypass;
 use crate::sim::trace::{ObjectNumber, Op};
@@ -117,6 +118,10 @@ const UNBOUND: u64 = 0;
 /// this bit.
 const PERMANENT_BIT: u64 = 1 << 31;
 
+/// The number of an object that only [`format_unobserved`](crate::output::format_unobserved) has
+/// used. It gets its real number at its first other use, as in a run that formats nothing.
+const NO_NUMBER_YET: ObjectNumber = (1 << 31) - 1;
+
 fn make_tag(world: u32, object: ObjectNumber) -> u64 {
     u64::from(world) << 32 | u64::from(object)
 }
@@ -137,7 +142,9 @@ impl WorldBinding {
     }
 
     fn new_tag_in_current_world() -> u64 {
-        let object = current_sim().map_or(0, |sim| sim.next_object_number());
+        let number =
+            |sim: Sim| if is_unobserved() { NO_NUMBER_YET } else { sim.next_object_number() };
+        let object = current_sim().map_or(0, number);
         make_tag(CURRENT_WORLD.get(), object)
     }
 
@@ -150,7 +157,7 @@ impl WorldBinding {
     pub(crate) fn enter(&self) -> Option<Sim> {
         // Relaxed: the tag guards no data, and threads that share the object have synchronized.
         let found = self.0.load(Ordering::Relaxed);
-        if world_of(found) != CURRENT_WORLD.get() {
+        if world_of(found) != CURRENT_WORLD.get() || found as ObjectNumber == NO_NUMBER_YET {
             self.bind(found);
         }
         count_operation();
@@ -203,6 +210,9 @@ impl WorldBinding {
     fn bind(&self, found: u64) {
         let world = world_of(found);
         if world == CURRENT_WORLD.get() {
+            if found as ObjectNumber == NO_NUMBER_YET {
+                self.0.store(WorldBinding::new_tag_in_current_world(), Ordering::Relaxed);
+            }
             return;
         }
         let name = |world| match world {

@@ -65,6 +65,9 @@ fn log_with_locks() -> Figures {
     let common = Mutex::new(0);
     let work = || {
         let own = Shared::default();
+        // This line is the first to use the lock.
+        log::debug!("{own}");
+        *common.lock() += 1;
         for _ in 0..10 {
             *own.count.lock() += 1;
             own.rounds.fetch_add(1, Ordering::Relaxed);
