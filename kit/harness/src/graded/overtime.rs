@@ -3,17 +3,24 @@
 //! a little later, without a report.
 
 use super::child::RunReporter;
-use course::{CauseId, FailedAt, Run};
+use course::{CauseId, FailedAt, Run, TestRequest};
 use labrt::thread;
 use labrt::time::Duration;
+use std::env;
 
 const TICK: Duration = Duration::from_secs(1);
 
 /// A process may start a seed late, and the runner waits this much longer than the limit at least.
 const PROCESS_GRACE: Duration = Duration::from_secs(8);
 
+/// Whether the real clock may end a seed. A person may run it under a debugger for any time. Then
+/// no runner waits for a result file, or the watchdog is off.
+pub(super) fn applies_to(request: &TestRequest) -> bool {
+    request.result.is_some() && env::var_os("LAB_WATCHDOG").is_none_or(|limit| limit != "0")
+}
+
 /// Calls `end` when the same seed has been `running` for longer than `limit`. Time is measured in
-/// ticks, so that it stands still while a debugger has stopped the process.
+/// ticks, so that it stands still while the process is suspended.
 pub(super) fn watch(
     limit: Duration,
     running: impl Fn() -> Option<u64> + Send + 'static,

@@ -119,9 +119,11 @@ impl SeedRunner {
         ));
         let child = self.clone();
         sim::on_fatal(move |failure| child.end_fatally(failure));
-        let (child, ending) = (self.clone(), self.clone());
-        let running = move || child.running.lock().as_ref().map(|begun| begun.seed);
-        overtime::watch(self.test.limits.time, running, move || ending.end_over_time());
+        if overtime::applies_to(request) {
+            let (child, ending) = (self.clone(), self.clone());
+            let running = move || child.running.lock().as_ref().map(|begun| begun.seed);
+            overtime::watch(self.test.limits.time, running, move || ending.end_over_time());
+        }
         Ok((trace, follow))
     }
 

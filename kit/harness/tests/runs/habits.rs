@@ -96,10 +96,9 @@ fn waits_with_other_locks_or_after_the_release_get_no_note() {
 
 #[test]
 fn a_thread_that_polls_gets_a_note_and_then_uses_up_the_budget() {
-    // The limit also applies to the real time, which must not decide here.
-    let request = TestRequest { time_limit_seconds: NonZeroU32::new(3600), ..seeds_of("0..3") };
-    let request = TestRequest { only_last: true, ..request };
-    let left = simulate_as(&request, &[], || {
+    // Both settings keep the real clock out of this test.
+    let request = TestRequest { only_last: true, ..seeds_of("0..3") };
+    let left = simulate_as(&request, &[("LAB_WATCHDOG", "0")], || {
         let (polls, pause) =
             [(1_000, 1_000), (700_000, 1), (10_000_000, 1)][world::seed() as usize];
         (0..polls).for_each(|_| thread::sleep(Duration::from_micros(pause)));
@@ -116,7 +115,8 @@ fn a_thread_that_polls_gets_a_note_and_then_uses_up_the_budget() {
 #[test]
 fn a_seed_that_is_too_slow_for_the_real_clock_still_reports_its_work() {
     let request = TestRequest { time_limit_seconds: NonZeroU32::new(1), ..seeds_of("0..1") };
-    let left = simulate_as(&request, &[("LAB_WATCHDOG", "0")], || -> Figures {
+    // The watchdog would report the loop first.
+    let left = simulate_as(&request, &[("LAB_WATCHDOG", "3600")], || -> Figures {
         (0..2000).for_each(|_| thread::sleep(Duration::from_nanos(1)));
         loop {
             black_box(());
