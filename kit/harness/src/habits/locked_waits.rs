@@ -27,6 +27,10 @@ pub(super) fn notes(waits: &BTreeSet<LockedWait>) -> Vec<String> {
             LockedWaitKind::Send(_) => "sends on the apply channel",
         };
         let (waits_at, locked_at) = (students_line(wait.waits_at)?, students_line(wait.locked_at)?);
+        // A service may call Raft with its lock held, and Raft may ask one of its own threads.
+        if wait.kind == LockedWaitKind::Thread && crate_of(&waits_at) != crate_of(&locked_at) {
+            return None;
+        }
         lines.insert(waits_at.clone()).then(|| {
             format!(
                 "lock held while waiting: {waits_at} {does} with the lock from {locked_at}. The \
@@ -35,4 +39,9 @@ pub(super) fn notes(waits: &BTreeSet<LockedWait>) -> Vec<String> {
         })
     };
     waits.iter().filter_map(note).collect()
+}
+
+/// `raft` for `raft/src/lib.rs:88`.
+fn crate_of(line: &str) -> Option<&str> {
+    line.split(['/', '\\']).next()
 }

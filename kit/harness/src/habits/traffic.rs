@@ -159,12 +159,12 @@ impl Flow {
         students_line(self.calls_by_line.iter().max_by_key(|(_, calls)| **calls)?.0)
     }
 
-    /// A question about the cause that fits most of the calls.
+    /// What most of the calls have in common. Refusals have many causes, which the clues list.
     fn advice(&self) -> &'static str {
         let most = |count: u64| count > self.calls / 2;
         match (most(self.refusals), most(self.reactions), most(self.heartbeats)) {
             _ if !self.is_between_peers => " Does it retry without a pause?",
-            (true, ..) => " Most were refused: is nextIndex stuck, or matchIndex too high?",
+            (true, ..) => " Most were refused.",
             (_, true, true) => " Most had no entries: does each reply trigger the next request?",
             (_, true, false) => " Does each reply trigger the next request, without a pause?",
             (_, false, true) => " Most were heartbeats: about 10 per second are enough.",
@@ -178,10 +178,12 @@ impl Traffic {
         self.peer_calls + self.clerk_calls
     }
 
+    /// A test that the course does not list has no budget, because it may give any number of
+    /// commands.
     fn is_over_budget(&self, usual: Usual) -> bool {
         let (fixed, per_second) = PEER_BUDGET;
-        self.peer_calls > 10 * usual.rpcs + usual.budget(fixed, per_second, self.elapsed)
-            || self.clerk_calls > CLERK_BUDGET
+        let for_peers = 10 * usual.rpcs + usual.budget(fixed, per_second, self.elapsed);
+        usual.points > 0 && (self.peer_calls > for_peers || self.clerk_calls > CLERK_BUDGET)
     }
 
     /// A solution with slow timers needs longer, so it may send more in proportion.

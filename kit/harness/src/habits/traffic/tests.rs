@@ -31,6 +31,7 @@ fn a_heartbeat_every_10_ms_gets_a_note_and_one_every_25_ms_does_not() {
 fn only_a_storm_between_peers_uses_up_the_small_budget() {
     assert!(!heartbeats(45_000, 3).is_over_budget(INITIAL_ELECTION));
     assert!(heartbeats(100_000, 3).is_over_budget(INITIAL_ELECTION));
+    assert!(!heartbeats(100_000, 3).is_over_budget(Usual::default()), "a student's own test");
     let clerks = Traffic { clerk_calls: 2_000_000, ..heartbeats(30, 3) };
     assert!(!clerks.is_over_budget(INITIAL_ELECTION));
 }
