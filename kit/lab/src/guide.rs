@@ -48,6 +48,24 @@ pub struct Row {
     pub cells: Vec<String>,
 }
 
+impl Row {
+    /// Returns the numbers of the hints that the last cell refers to, as in `hint 9` or `hints 2
+    /// and 3`. A row refers only to hints on its own page.
+    pub fn hint_numbers(&self) -> Vec<usize> {
+        let cell = self.cells.last().map(|cell| cell.replace("提示", " hint")).unwrap_or_default();
+        let (mut numbers, mut is_reference) = (Vec::new(), false);
+        for word in cell.split(|it: char| !it.is_alphanumeric()) {
+            match (word, word.parse()) {
+                ("hint" | "hints", _) => is_reference = true,
+                ("and" | "和", _) => {}
+                (_, Ok(number)) if is_reference => numbers.push(number),
+                _ => is_reference = false,
+            }
+        }
+        numbers
+    }
+}
+
 impl Page {
     /// Returns the English page of a part.
     pub fn of(part: &Part) -> Option<Page> {
@@ -147,7 +165,7 @@ fn each_page_has_the_same_valid_ids_in_both_languages() {
         course::CauseId::from_id(id).is_some()
             || course::ClueId::from_id(id).is_some()
             || course.test(id).is_some()
-            || id.strip_prefix("panic:").is_some_and(|path| workspace().join(path).is_file())
+            || id.strip_prefix("panic:").is_some_and(|path| workspace().join(path).exists())
     };
     for part in course.parts.iter().filter(|part| !part.is_hunt()) {
         let [english, chinese] = [Language::English, Language::Chinese].map(|language| {
@@ -156,11 +174,15 @@ fn each_page_has_the_same_valid_ids_in_both_languages() {
                 let cells = page.row_of_test(part, &test.name).map_or(0, |row| row.cells.len());
                 assert!(cells >= 3, "{} does not explain {}", page.path, test.name);
             }
-            let ids: Vec<_> = page.rows("mistakes").into_iter().map(|row| row.ids).collect();
+            let rows = page.rows("mistakes");
+            let references: Vec<_> = rows.iter().map(Row::hint_numbers).collect();
+            let ids: Vec<_> = rows.into_iter().map(|row| row.ids).collect();
             assert_eq!(ids.iter().flatten().find(|id| !is_valid(id)), None, "{}", page.path);
             let (steps, hints) = (page.points("steps").len(), page.points("hints").len());
             assert!(steps >= 1 && hints >= 3 && ids.len() >= 3, "{}", page.path);
-            (hints, ids)
+            let exists = |number| (1..=hints).contains(number);
+            assert!(references.iter().flatten().all(exists), "{}", page.path);
+            (hints, ids, references)
         });
         assert_eq!(english, chinese, "{}", part.name);
     }

@@ -2,7 +2,7 @@
 //! hints of its part, and common mistakes. No level reveals anything from the next one.
 
 use crate::exit::{CommandError, Exit};
-use crate::guide::{Language, Page, Row};
+use crate::guide::{Language, Page};
 use crate::kept_runs;
 use crate::progress::Progress;
 use crate::report::terminal;
@@ -10,10 +10,13 @@ use crate::select::{SelectedTest, select};
 use crate::steps::with_tasks;
 use crate::tasks::{Task, open, workspace};
 use crate::text::wrapped;
-use course::{Cause, CauseKind, Course, Part, Test};
+use course::{Cause, Course, Part, Test};
 use std::slice::from_ref;
 use textwrap::core::display_width;
 use trace::file;
+use viewer::Clue;
+
+mod mistakes;
 
 /// Returns the hint for the test that the words name, or else for the test that failed last.
 pub fn of(course: &Course, words: &[String], level: u32) -> Result<String, CommandError> {
@@ -42,19 +45,24 @@ fn hint(
         return Err(CommandError { exit: Exit::KitFault, message });
     };
     let name = &test.name;
-    let failure = progress.failure_of(name).unwrap_or_default();
+    let failure = progress.failure_of(name);
     let command = |level: u32, shows| format!("make hint TEST={name} LEVEL={level}   {shows}");
     let (text, next) = match level {
         1 => (
             test_description(page, part, test, language)
-                + &steps(&pages, &failure, &open(&workspace()), language),
+                + &steps(&pages, &failure.unwrap_or_default(), &open(&workspace()), language),
             command(2, language.choose("shows the hints of this part", "显示这一部分的提示")),
         ),
         2 => (hints(page), command(3, language.choose("shows common mistakes", "显示常见错误"))),
         _ => {
-            let (page, rows) = mistakes(&pages, &failure, &clues_of(name, &failure), course, name);
-            let read_more = language.choose("read more in", "详见");
-            (format_mistakes(&rows, language), format!("{read_more} {}", page.path))
+            let text = match &failure {
+                Some(failure) => {
+                    let clues = clues_of(name, failure);
+                    mistakes::explain(course, name, &pages, (failure, &clues), language)
+                }
+                None => mistakes::all(page, language),
+            };
+            (text, format!("{} {}", language.choose("read more in", "详见"), page.path))
         }
     };
     Ok(format!("{name}  {}\n{text}\n{next}\n", part.full_title(test)))
@@ -97,60 +105,10 @@ fn hints(page: &Page) -> String {
     page.points("hints").iter().map(|point| paragraph("", point)).collect()
 }
 
-/// Returns the ids of the clues in the last kept failure of this test.
-fn clues_of(test: &str, failure: &Cause) -> Vec<&'static str> {
+/// Returns the clues in the last kept failure of this test.
+fn clues_of(test: &str, failure: &Cause) -> Vec<Clue> {
     let trace = kept_runs::newest(test, file::NAME).and_then(|path| file::read(&path).ok());
-    let clues = trace.map(|trace| viewer::clues(&trace, failure)).unwrap_or_default();
-    clues.iter().map(|clue| clue.id.as_str()).collect()
-}
-
-/// Returns the mistakes that explain the last failure, and the page that lists them, which may
-/// belong to an earlier part. Suspects and clues take precedence over the failure's own id. If no
-/// mistake matches, returns all mistakes on the first page.
-///
-/// A row with the id `panic:FILE` explains the panics in that file, unless a suspect matches. For a
-/// panic, the mistakes of all pages are listed, because the same assertion serves every part. A row
-/// whose ids include tests is only about these tests.
-fn mistakes<'p>(
-    pages: &'p [Page],
-    failure: &Cause,
-    clues: &[&str],
-    course: &Course,
-    test: &str,
-) -> (&'p Page, Vec<Row>) {
-    let is_panic = failure.kind == CauseKind::Panic;
-    let panic_place = failure.place.as_deref().filter(|_| is_panic);
-    let is_suspect = |id: &String| failure.suspects.contains(id) || clues.contains(&id.as_str());
-    let is_cause = |id: &String| match id.strip_prefix("panic:") {
-        Some(path) => panic_place.is_some_and(|place| place.starts_with(path)),
-        None => *id == failure.id,
-    };
-    let is_about_test = |row: &Row| {
-        let mut tests = row.ids.iter().filter(|id| course.test(id).is_some()).peekable();
-        tests.peek().is_none() || tests.any(|id| id == test)
-    };
-    for matches in [&is_suspect as &dyn Fn(&String) -> bool, &is_cause] {
-        let mut fitting = pages.iter().filter_map(|page| {
-            let mut rows = page.rows("mistakes");
-            rows.retain(|row| is_about_test(row) && row.ids.iter().any(matches));
-            (!rows.is_empty()).then_some((page, rows))
-        });
-        if let Some((page, mut rows)) = fitting.next() {
-            if is_panic {
-                rows.extend(fitting.flat_map(|(_, rows)| rows));
-            }
-            return (page, rows);
-        }
-    }
-    (&pages[0], pages[0].rows("mistakes"))
-}
-
-fn format_mistakes(mistakes: &[Row], language: Language) -> String {
-    let line = |row: &Row| {
-        paragraph(language.choose("symptom  ", "症状     "), &row.cells[0])
-            + &paragraph(language.choose("cause    ", "原因     "), &row.cells[1])
-    };
-    mistakes.iter().map(line).collect::<Vec<_>>().join("\n")
+    trace.map(|trace| viewer::clues(&trace, failure)).unwrap_or_default()
 }
 
 /// Formats a paragraph that begins with a label.

@@ -1,6 +1,6 @@
 //! Tests the hints for each test, and the choice of the mistakes that explain a failure.
 
-use super::{format_mistakes, hint, mistakes, pages, steps};
+use super::{hint, mistakes, pages, steps};
 use crate::guide::Language::{self, Chinese, English};
 use crate::progress::Progress;
 use crate::select::SelectedTest;
@@ -8,6 +8,7 @@ use crate::tasks::{Task, workspace};
 use course::{Cause, CauseId, CauseKind, ClueId, Course};
 use std::fs;
 use std::slice::from_ref;
+use viewer::Clue;
 
 #[test]
 fn each_test_has_its_own_first_hint() {
@@ -46,62 +47,75 @@ fn check(id: CauseId) -> Cause {
     Cause::new(CauseKind::Check, id, "the words do not matter")
 }
 
-/// Returns what the guide says about a test that failed in this way: the page, and the mistakes.
-fn explained(test: &str, failure: &Cause, clue: Option<ClueId>, language: Language) -> [String; 2] {
+/// Returns what the guide says about a test that failed in this way, as one line.
+fn explained(test: &str, failure: &Cause, clue: Option<ClueId>, language: Language) -> String {
     let course = Course::load();
     let (part, _) = course.test(test).expect("the course has this test");
     let pages = pages(&course, part, language);
-    let (page, rows) =
-        mistakes(&pages, failure, clue.map(ClueId::as_str).as_slice(), &course, test);
-    [page.path.clone(), format_mistakes(&rows, language).replace('`', "")]
+    let clue = clue.map(|id| Clue { id, text: String::from("S0 did this. Causes: (a) x; (b) y") });
+    let text = mistakes::explain(&course, test, &pages, (failure, clue.as_slice()), language);
+    text.replace('`', "").split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
 #[test]
-fn a_clue_chooses_the_mistake_that_explains_it() {
-    for (test, clue, mistake) in [
-        ("re_election_2a", ClueId::SimultaneousElections, "draw the same timeout"),
-        ("re_election_2a", ClueId::VoteRefusedWithoutReason, "does not clear votedFor"),
-        ("re_election_2a", ClueId::VotesAskedOneByOne, "one after the other"),
-        ("basic_3a", ClueId::HandlerStuck, "a submit that does not give up"),
-    ] {
-        let [_, shown] = explained(test, &check(CauseId::NoLeader), Some(clue), English);
-        assert!(shown.contains(mistake), "{shown}");
-        assert_eq!(shown.matches("  cause  ").count(), 1, "{shown}");
+fn every_clue_comes_first_and_in_full() {
+    for clue in ClueId::ALL {
+        for failure in [check(CauseId::NoLeader), check(CauseId::FatalSignal)] {
+            let shown = explained("re_election_2a", &failure, Some(*clue), English);
+            assert!(shown.starts_with("clue S0 did this. Causes: (a) x; (b) y"), "{shown}");
+            assert!(!shown.contains("lists no mistake"), "{shown}");
+        }
     }
 }
 
 #[test]
-fn a_mistake_of_an_earlier_part_is_found_on_its_page_in_both_languages() {
-    let failure = check(CauseId::NoAgreement);
-    for (language, folder) in [(English, "docs"), (Chinese, "docs/zh")] {
-        let clue = Some(ClueId::NeedlessElections);
-        let [page, shown] = explained("rejoin_2b", &failure, clue, language);
-        assert_eq!(page, format!("{folder}/2a-leader-election.md"));
-        assert!(shown.contains("AppendEntries"), "{shown}");
-        let [page, _] = explained("rejoin_2b", &failure, None, language);
-        assert_eq!(page, format!("{folder}/2b-log-replication.md"));
+fn a_clue_replaces_the_general_row_of_a_check_but_not_the_rows_of_a_rule() {
+    let rows = |failure: &Cause, clue| {
+        explained("rejoin_2b", failure, Some(clue), English).matches("symptom ").count()
+    };
+    assert_eq!(rows(&check(CauseId::NoAgreement), ClueId::VoteRefusedWithoutReason), 0);
+    assert_eq!(rows(&check(CauseId::NoAgreement), ClueId::NeedlessElections), 2);
+    let broken = Cause { kind: CauseKind::BrokenRule, ..check(CauseId::AckedEntriesKept) };
+    assert_eq!(rows(&broken, ClueId::BeforeBrokenRule), 1);
+}
+
+#[test]
+fn the_mistakes_of_earlier_parts_follow_in_both_languages() {
+    for language in [English, Chinese] {
+        let shown = explained("hunt_2d", &check(CauseId::AckedEntriesKept), None, language);
+        let places = ["(2D):", "(2C):", "(2B):"].map(|part| shown.find(part));
+        assert!(places[0].is_some() && places.is_sorted(), "{shown}");
+    }
+}
+
+#[test]
+fn a_row_is_followed_by_the_hints_of_its_own_page() {
+    let shown = explained("figure_8_2c", &check(CauseId::CommitsOwnTerm), None, English);
+    assert!(shown.contains("hint 9. Sort every peer's matchIndex"), "{shown}");
+    for (language, label) in [(English, "hint"), (Chinese, "提示")] {
+        let shown = explained("count_2b", &check(CauseId::TooManyAgreementRpcs), None, language);
+        assert!([2, 3].iter().all(|it| shown.contains(&format!("{label} {it}. "))), "{shown}");
     }
 }
 
 #[test]
 fn a_row_that_names_tests_is_about_no_other() {
-    let page = |test| explained(test, &check(CauseId::NoAgreement), None, English)[0].clone();
-    assert_eq!(page("figure_8_unreliable_2c"), "docs/2c-persistence.md");
-    assert_eq!(page("persist_1_2c"), "docs/2b-log-replication.md");
-}
-
-#[test]
-fn the_file_of_a_panic_chooses_its_mistake() {
-    let panic = Cause::of_panic(Some("raft/src/log.rs:31"), "index out of bounds");
-    let [_, shown] = explained("rejoin_2b", &panic, None, English);
-    assert!(shown.starts_with("  symptom  a panic in your log"), "{shown}");
-    assert_eq!(shown.matches("  cause  ").count(), 1, "{shown}");
+    let shown = |test| explained(test, &check(CauseId::NoAgreement), None, English);
+    assert!(shown("figure_8_unreliable_2c").contains("(2C):"));
+    assert!(shown("persist_1_2c").starts_with("possible causes (2B):"));
 }
 
 fn explained_panic(test: &str, file: &str, message: &str) -> String {
-    let panic = Cause::of_panic(Some(&format!("{file}:7")), message);
-    let [_, shown] = explained(test, &panic, None, English);
-    shown
+    explained(test, &Cause::of_panic(Some(&format!("{file}:7")), message), None, English)
+}
+
+#[test]
+fn the_crate_of_a_panic_chooses_its_mistake() {
+    for file in ["raft/src/log.rs", "raft/src/node.rs"] {
+        let shown = explained_panic("rejoin_2b", file, "index out of bounds");
+        assert!(shown.contains("symptom a panic in your Raft"), "{shown}");
+        assert_eq!(shown.matches("symptom ").count(), 1, "{shown}");
+    }
 }
 
 #[test]
@@ -117,22 +131,20 @@ fn the_message_of_a_panic_chooses_every_mistake_that_fits() {
     ] {
         let shown = explained_panic(test, file, &format!("{message}: 3"));
         assert!(shown.contains(message), "{shown}");
-        assert_eq!(shown.matches("  cause  ").count(), mistakes, "{shown}");
+        assert_eq!(shown.matches("symptom ").count(), mistakes, "{shown}");
     }
 }
 
 #[test]
-fn an_unknown_panic_and_an_open_task_single_out_no_mistake() {
+fn a_failure_that_matches_no_row_gets_none() {
     for (test, file, message) in [
-        ("rejoin_2b", "raft/src/invariants.rs", "only committed entries are applied: 3"),
         ("rejoin_2b", "raft/src/log.rs", "not yet implemented: 2B: append"),
-        ("snapshot_rpc_3b", "raft/src/election.rs", "oops"),
         ("snapshot_rpc_3b", "rsm/src/server.rs", "oops"),
         ("basic_4a", "shardctrler/src/lib.rs", "oops"),
-        ("basic_4a", "raft/src/election.rs", "index out of bounds"),
     ] {
-        let [_, all] = explained(test, &Cause::default(), None, English);
-        assert_eq!(explained_panic(test, file, message), all, "{file}: {message}");
+        let shown = explained_panic(test, file, message);
+        assert!(shown.starts_with("The guide lists no mistake"), "{shown}");
+        assert!(!shown.contains("symptom"), "{shown}");
     }
 }
 
