@@ -218,8 +218,11 @@ fn c() {
         for (path, text) in handout.iter().filter(|(path, _)| is_of_kit(path)) {
             let text = String::from_utf8_lossy(text);
             tests += text.lines().filter(|line| line.trim() == "#[test]").count();
-            assert!(!text.contains("cfg(test)"), "{}", path.display());
-            assert!(!text.contains("[dev-dependencies]"), "{}", path.display());
+            // The runner's warnings mention both in their strings.
+            for code in text.lines().filter_map(|line| line.split('"').next()) {
+                assert!(!code.contains("cfg(test)"), "{}", path.display());
+                assert!(!code.contains("[dev-dependencies]"), "{}", path.display());
+            }
         }
         assert_eq!(tests, course.tests().count());
     }
