@@ -225,6 +225,18 @@ ids! {
         CommitIndexNotSent "commit-index-not-sent";
         FollowerSentNothing "follower-sent-nothing";
         BeforeBrokenRule "before-broken-rule";
+        SnapshotTermWrong "snapshot-term-wrong";
+        OldSnapshotInstalled "old-snapshot-installed";
+        EntriesAfterSnapshotLost "entries-after-snapshot-lost";
+        SnapshotNotDelivered "snapshot-not-delivered";
+        LogRearranged "log-rearranged";
+        ChangeNotSaved "change-not-saved";
+        SavedButForgotten "saved-but-forgotten";
+        RetryAppliedAgain "retry-applied-again";
+        RetryAfterSnapshot "retry-after-snapshot";
+        ReadWithoutMajority "read-without-majority";
+        WriteLost "write-lost";
+        DeposedLeaderWaits "deposed-leader-waits";
         LockHeldInCall "lock-held-in-call";
     }
 }

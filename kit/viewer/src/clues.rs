@@ -19,8 +19,11 @@ mod clients;
 mod conflicts;
 mod elections;
 mod entries;
+mod history;
 mod sending;
+mod snapshot_terms;
 mod snapshots;
+mod writes;
 
 /// A shorter standstill does not count.
 const MIN_STANDSTILL: Duration = Duration::from_millis(500);
@@ -49,6 +52,16 @@ impl Clue {
         };
         Clue { id, text }
     }
+
+    /// Creates a clue from an event that may be unrelated to the failure, and what to check if not.
+    fn with_hunches(id: ClueId, seen: &str, causes: &[&str]) -> Clue {
+        Clue::new(id, format!("{seen}. Check whether {}", causes.join("; or ")))
+    }
+}
+
+/// Returns the causes that fit, in order.
+fn fitting(causes: impl IntoIterator<Item = (bool, &'static str)>) -> Vec<&'static str> {
+    causes.into_iter().filter_map(|(fits, cause)| fits.then_some(cause)).collect()
 }
 
 /// Something that happens again and again.
@@ -87,23 +100,35 @@ fn leader_and_follower(call: &Call) -> Option<LeaderAndFollower> {
     Some((call.sender()?.server, call.to?))
 }
 
-/// Returns the clues of a run that failed with this cause, the most helpful first. Returns none if
-/// something panicked, or if a lock is held during a call, which explains on its own what is stuck.
+/// Returns the clues of a run that failed with this cause, the most helpful first.
 pub fn clues(trace: &Trace, cause: &Cause) -> Vec<Clue> {
-    let failure = trace.events.iter().enumerate().find_map(|(end, event)| match &event.what {
-        EventKind::Violated { evidence, .. } => Some((end, evidence)),
-        _ => None,
-    });
-    let Some((end, evidence)) = failure else { return Vec::new() };
+    clues_in_thread(trace, cause, "")
+}
+
+/// Like [`clues`], if the thread that failed is known. A panic gets a clue about that thread's
+/// server, which the events do not name.
+pub fn clues_in_thread(trace: &Trace, cause: &Cause, thread: &str) -> Vec<Clue> {
+    let is_failure = |event: &Event| matches!(event.what, EventKind::Violated { .. });
+    let Some(end) = trace.events.iter().position(is_failure) else { return Vec::new() };
+    let (events, header) = (&trace.events[..=end], &trace.header);
+    // A lock that is held during a call explains on its own what is stuck.
     let holds_lock = cause.suspects.iter().any(|id| id == ClueId::LockHeldInCall.as_str());
-    if cause.kind == CauseKind::BrokenRule {
-        return broken_rules::clue(&trace.events[..=end], cause, &trace.header)
-            .into_iter()
-            .collect();
+    let mut clues: Vec<Clue> = snapshot_terms::clue(events, header).into_iter().collect();
+    match cause.kind {
+        CauseKind::OpenTask => clues.clear(),
+        CauseKind::BrokenRule => clues.extend(broken_rules::clue(events, cause, header)),
+        CauseKind::Panic => clues.extend(history::before_panic(events, cause, thread, header)),
+        _ if !crate::evidence::of(events).is_empty() => {
+            clues.extend(writes::clue(events, cause, header))
+        }
+        _ if holds_lock => {}
+        _ => clues.extend(standstill(trace, end, cause)),
     }
-    if !evidence.is_empty() || cause.is_panic() || holds_lock {
-        return Vec::new();
-    }
+    clues
+}
+
+/// Returns the reasons why something had not happened before the event at position `end`.
+fn standstill(trace: &Trace, end: usize, cause: &Cause) -> Vec<Clue> {
     let mut cluster = ClusterState::new(&trace.header);
     let mut clients = clients::Clients::default();
     let mut elections = elections::Elections::default();
@@ -128,6 +153,9 @@ pub fn clues(trace: &Trace, cause: &Cause) -> Vec<Clue> {
     }
     let at = trace.events[end].at;
     let mut clues: Vec<Clue> = clients.clue(at, &cluster).into_iter().collect();
+    if cause.is(CauseId::SubmitReturns) {
+        clues.extend(clients::deposed_leader(&trace.events[..end], &trace.header));
+    }
     // The other clues compare terms and logs, which are independent in each group.
     if trace.header.groups.is_empty() {
         clues.extend(match leader(&cluster) {

@@ -8,9 +8,10 @@ use crate::steps::teardown;
 use course::StepKind;
 use lines::{event_lines, merge_repeats};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::mem::replace;
 use std::time::Duration;
 use trace::file::{AnnotatedTrace, Header};
-use trace::{Event, EventKind, Failure, Role, Server};
+use trace::{Event, EventKind, Fact, Failure, Party, Role, Server};
 
 mod lines;
 
@@ -64,6 +65,8 @@ enum Need {
     Evidence,
     /// A request between the events of the evidence that [is short](RequestBetween::is_short).
     ShortRequest,
+    /// One of the [`turning_points`].
+    TurningPoint,
     RequestBetween,
     Context,
 }
@@ -111,6 +114,7 @@ impl RunEnding {
             shown.evidence.retain(|event| shown.led_to_failure.contains(event));
             let between = evidence::requests_between(events).into_iter();
             shown.between = between.map(|request| (request.arrived, request)).collect();
+            shown.turning_points = turning_points(events, event);
         }
         let lost = |event: &&Event| match event.what {
             EventKind::Failed { why, .. } => {
@@ -165,6 +169,8 @@ struct Replay {
     evidence: BTreeSet<u64>,
     /// The requests between these events, by the event of their arrival.
     between: BTreeMap<u64, RequestBetween>,
+    /// The last snapshots and restarts of the accused server.
+    turning_points: BTreeSet<u64>,
     /// The role and term in which a server answered a client. An answer from a server that is not
     /// the leader may be out of date.
     answered_as: BTreeMap<u64, (Role, u64)>,
@@ -227,6 +233,46 @@ fn failure(events: &[Event], explained: FailureFocus<'_>) -> Option<u64> {
         }
         FailureFocus::Nothing => None,
     }
+}
+
+/// Returns the last event of each kind that replaces much of a server's state: a snapshot that
+/// arrives, is taken or is saved, and a restart. The server is the one that the `explained` event
+/// accuses. If a client saw the failure, it is the one that answered last.
+fn turning_points(events: &[Event], explained: u64) -> BTreeSet<u64> {
+    let last = evidence::of(events).iter().copied().max().unwrap_or(explained);
+    let mut before = events.iter().rev().skip_while(|event| event.number > last).peekable();
+    let accused = match before.peek().map(|event| &event.what) {
+        Some(EventKind::Returned { client, .. }) => before.find_map(|event| {
+            event.what.call().filter(|call| call.from == Some(Party::Client(*client)))?.to
+        }),
+        Some(EventKind::Violated { index: Some(wrong), .. }) => {
+            before.find_map(|it| match it.what {
+                EventKind::Applied { server, index } if index == *wrong => Some(server.server),
+                _ => None,
+            })
+        }
+        what => what.and_then(EventKind::server),
+    };
+    let (mut found, mut saved, mut has_started) = (BTreeMap::new(), 0, false);
+    for event in events.iter().filter(|it| accused.is_some() && it.what.server() == accused) {
+        let kind = match &event.what {
+            EventKind::Arrived { call, .. }
+                if matches!(call.fact, Some(Fact::InstallSnapshot { .. })) =>
+            {
+                "arrived"
+            }
+            EventKind::TookSnapshot { .. } => "taken",
+            EventKind::Saved { snapshot_bytes, .. }
+                if replace(&mut saved, *snapshot_bytes) != *snapshot_bytes =>
+            {
+                "saved"
+            }
+            EventKind::Started { .. } if replace(&mut has_started, true) => "restarted",
+            _ => continue,
+        };
+        found.insert(kind, event.number);
+    }
+    found.into_values().collect()
 }
 
 /// Returns the numbers of the events that led to an event, including the event itself. If there are

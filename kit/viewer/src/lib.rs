@@ -33,7 +33,7 @@ mod steps;
 mod tests;
 mod words;
 
-pub use clues::{Clue, clues};
+pub use clues::{Clue, clues, clues_in_thread};
 pub use columns::Columns;
 pub use ending::{EventLine, FailureFocus, RunEnding};
 pub use entry::Entry;

@@ -20,6 +20,7 @@ mod lines;
 mod scene;
 #[cfg(test)]
 mod tests;
+mod threads;
 
 pub use lines::Lines;
 
@@ -130,7 +131,7 @@ impl Failure<'_> {
         }
     }
 
-    fn conclusion(&self, trace: Option<&AnnotatedTrace>, width: usize) -> Conclusion<'_> {
+    fn conclusion(&self, trace: Option<&AnnotatedTrace>, width: usize) -> Conclusion {
         let (run, mut it) = (self.run, Conclusion::new(width));
         if run.what.is_some() {
             it.what.add("what", &run.in_full());
@@ -142,7 +143,8 @@ impl Failure<'_> {
             let is_new = |line: &&str| run.what.as_deref() != Some(line.trim());
             it.evidence.add_preformatted(report.filter(is_new), MAX_OUTPUT_LINES);
         }
-        let clues = trace.map(|trace| viewer::clues(trace, &run.failure_cause()));
+        let thread = run.failed_at.as_ref().map_or("", |it| &it.thread);
+        let clues = trace.map(|trace| viewer::clues_in_thread(trace, &run.failure_cause(), thread));
         let mut clues = clues.into_iter().flatten().map(|clue| clue.text);
         clues.next().iter().for_each(|text| it.clue.add("clue", text));
         let late = run.lateness.map(|lateness| ("late", lateness.to_string()));
@@ -152,7 +154,8 @@ impl Failure<'_> {
             remark.add(label, &text);
             it.remarks.push(remark);
         }
-        (it.threads, it.hangs) = (self.threads().unwrap_or_default(), self.hangs());
+        (it.threads, it.hangs) =
+            (threads::folded(self.threads().unwrap_or_default()), self.hangs());
         self.add_next(&mut it.next);
         it
     }

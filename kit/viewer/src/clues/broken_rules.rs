@@ -1,40 +1,64 @@
 //! Finds what a server did before it broke a rule. A rule fails where a wrong decision becomes
 //! visible, which may be far from the code that made the decision.
 
-use super::{Clue, ClueId, seconds};
+use super::{Clue, ClueId, fitting, history, seconds};
 use crate::evidence;
 use course::{Cause, CauseId};
 use trace::file::Header;
-use trace::{Call, Event, EventKind, Fact, Incarnation};
+use trace::{Call, Event, EventKind, Fact, Incarnation, Server};
 
-/// What the events show, and the causes that fit.
-type Finding = (String, Vec<&'static str>);
+mod applying;
+mod logs;
+mod saving;
+mod votes;
+
+/// Creates a clue from what the events show, and the causes that fit.
+fn finding(seen: &str, causes: &[&str]) -> Clue {
+    Clue::with_causes(ClueId::BeforeBrokenRule, seen, causes)
+}
 
 /// Returns a clue for the violation that ends these events.
 pub(super) fn clue(events: &[Event], cause: &Cause, header: &Header) -> Option<Clue> {
-    let (seen, causes) = if cause.is(CauseId::AppliedOrder) {
-        applied_out_of_order(events, header)?
-    } else {
-        let last = evidence::of(events).iter().max()?;
-        let end = events.iter().rposition(|event| event.number == *last)?;
-        let server = events[end].what.incarnation()?;
-        let accused = Accused { events: &events[..=end], server, header };
-        match CauseId::from_id(&cause.id)? {
-            CauseId::AckedEntriesKept | CauseId::VoteUpToDate => accused.short_request(events)?,
-            CauseId::OneVotePerTerm => accused.leads_without_election()?,
-            CauseId::ElectedByMajority => {
-                accused.leads_without_election().or_else(|| accused.miscounted_votes())?
-            }
-            CauseId::CommitsMajority => accused.miscounted_entries()?,
-            _ => return None,
+    if cause.is(CauseId::AppliedOrder) {
+        return applying::clue(events, header);
+    }
+    let (first, last) = (evidence::of(events).iter().min()?, evidence::of(events).iter().max()?);
+    let end = events.iter().rposition(|event| event.number == *last)?;
+    let server = events[end].what.incarnation().filter(|it| it.server < header.servers)?;
+    let it = Accused { events: &events[..=end], all: events, first: *first, server, header };
+    let recent = || history::recent(it.events, server.server, header);
+    match CauseId::from_id(&cause.id)? {
+        CauseId::AckedEntriesKept => (it.forgot("the log"))
+            .or_else(|| it.lost_to_snapshot())
+            .or_else(|| it.short_request())
+            .or_else(recent),
+        CauseId::VoteUpToDate => {
+            (it.forgot("the log")).or_else(|| it.short_request()).or_else(|| it.wrong_comparison())
         }
-    };
-    Some(Clue::with_causes(ClueId::BeforeBrokenRule, &seen, &causes))
+        CauseId::OneVotePerTerm => (it.leads_without_election())
+            .or_else(|| it.forgot("votedFor"))
+            .or_else(|| it.second_vote()),
+        CauseId::ElectedByMajority => it.leads_without_election().or_else(|| it.miscounted_votes()),
+        CauseId::TermsInMessages | CauseId::MonotonicTerms | CauseId::StaleRequestsRefused => {
+            it.forgot("currentTerm")
+        }
+        CauseId::SavedBeforeReply => it.unsaved(),
+        CauseId::CommitsMajority => it.miscounted_entries(),
+        CauseId::CommitsMatched => it.early_commit(),
+        CauseId::AckMatchesLog => it.false_acknowledgement(),
+        CauseId::SnapshotMovesForward => it.old_snapshot().or_else(recent),
+        CauseId::LogMatching | CauseId::LeaderLogGrows | CauseId::StateMachineSafety => recent(),
+        _ => None,
+    }
 }
 
 /// The server that broke a rule in the last of these events.
 struct Accused<'a> {
     events: &'a [Event],
+    /// The events up to the violation itself.
+    all: &'a [Event],
+    /// The first event of the evidence: what the server has contradicted.
+    first: u64,
     server: Incarnation,
     header: &'a Header,
 }
@@ -42,6 +66,16 @@ struct Accused<'a> {
 impl Accused<'_> {
     fn name(&self) -> String {
         self.header.server_name(self.server.server)
+    }
+
+    /// Returns the server as it was before it broke the rule.
+    fn state_before(&self) -> Server {
+        let before = &self.events[..self.events.len() - 1];
+        history::replay(before, self.header).servers.swap_remove(self.server.server)
+    }
+
+    fn events_of_all_lives(&self) -> impl Iterator<Item = &Event> {
+        self.events.iter().filter(|event| event.what.server() == Some(self.server.server))
     }
 
     fn own_events(&self) -> impl DoubleEndedIterator<Item = &Event> {
@@ -61,14 +95,14 @@ impl Accused<'_> {
     }
 
     /// The server accepted a request that ends before its log does, and then lacked entries.
-    fn short_request(&self, events: &[Event]) -> Option<Finding> {
-        let requests = evidence::requests_between(events);
-        let request = requests.iter().rfind(|it| it.is_short && it.is_accepted)?;
+    fn short_request(&self) -> Option<Clue> {
+        let requests = evidence::requests_between(self.all);
+        let short = requests.iter().filter(|it| it.is_short && it.is_accepted);
+        let request = short.max_by_key(|it| self.shrinks_in(it))?;
         let arrival = self.own_events().find(|event| event.number == request.arrived)?;
         // After a crash, the rule itself asks whether the entry was saved.
-        let first = *evidence::of(events).iter().min()?;
         let is_start = |event: &Event| matches!(event.what, EventKind::Started { .. });
-        if self.own_events().any(|event| event.number > first && is_start(event)) {
+        if self.own_events().any(|event| event.number > self.first && is_start(event)) {
             return None;
         }
         let call = arrival.what.call()?;
@@ -86,11 +120,11 @@ impl Accused<'_> {
             _ => "it truncates its log although no entry conflicts (AppendEntries 3)",
         };
         let other = "it acknowledged entries that it had not stored, or overlooks one that it has";
-        Some((seen, vec![cause, other]))
+        Some(finding(&seen, &[cause, other]))
     }
 
     /// The server acts as the leader of a term in which it was not a candidate.
-    fn leads_without_election(&self) -> Option<Finding> {
+    fn leads_without_election(&self) -> Option<Clue> {
         let term = led_term(self.events.last()?)?;
         let asks = |event: &Event| {
             matches!(&event.what, EventKind::Sent { call }
@@ -108,13 +142,11 @@ impl Accused<'_> {
             causes.push("it acts as leader without checking its role");
         }
         let name = self.name();
-        Some((
-            format!("{name} acts as the leader of term {term}, but asked for no vote in it"),
-            causes,
-        ))
+        let seen = format!("{name} acts as the leader of term {term}, but asked for no vote in it");
+        Some(finding(&seen, &causes))
     }
 
-    fn miscounted_votes(&self) -> Option<Finding> {
+    fn miscounted_votes(&self) -> Option<Clue> {
         let term = led_term(self.events.last()?)?;
         let (mut old, mut refused) = (0, 0);
         for (call, reply) in self.replies_in(term) {
@@ -124,46 +156,32 @@ impl Accused<'_> {
                 _ => {}
             }
         }
-        let seen = format!(
-            "{} miscounted its votes. Received in term {term}: {old} granted for earlier terms, \
-             {refused} refused",
-            self.name()
-        );
-        let causes = [
-            (old > 0, "it counts a vote from an earlier election"),
-            (refused > 0, "it counts a refusal"),
-            (
-                true,
-                "it keeps votes from an earlier election, or counts a vote twice or a failed call",
-            ),
-            (true, "it needs less than a majority, or acts as leader while it is a candidate"),
-        ];
-        Some((seen, fitting(causes)))
-    }
-
-    fn miscounted_entries(&self) -> Option<Finding> {
-        let term = self.own_events().filter_map(led_term).max()?;
-        let is_old = |(call, reply): &(&Call, &Fact)| {
-            is_before(call, term) && !matches!(reply, Fact::Vote { .. })
-        };
-        let old = self.replies_in(term).filter(is_old).count();
-        let mut seen = format!("{} advanced commitIndex too far", self.name());
+        let name = self.name();
         if old > 0 {
-            seen += ", after a reply to a request of an earlier term had arrived";
+            let seen = format!(
+                "during its election of term {term}, {name} received votes that it had asked for \
+                 earlier: {old} granted for earlier terms"
+            );
+            let causes = [
+                "it counts a vote without comparing the request's term with currentTerm",
+                "it miscounts in another way, or needs less than a majority",
+            ];
+            return Some(finding(&seen, &causes));
         }
-        let causes = [
-            (old > 0, "it uses such a reply without comparing the request's term with its own"),
-            (true, "matchIndex is not prevLogIndex + the number of entries in an accepted request"),
-            (true, "it counts half of the servers as a majority, or itself twice"),
-            (true, "matchIndex is not reset to 0 after an election"),
-            (true, "it sends or applies another index than commitIndex"),
-        ];
-        Some((seen, fitting(causes)))
+        let has_stood = self.own_events().filter_map(|it| it.what.call()).any(|call| {
+            call.sender() == Some(self.server)
+                && matches!(call.fact, Some(Fact::RequestVote { term: it, .. }) if it < term)
+        });
+        let seen =
+            format!("{name} miscounted in term {term}: {refused} refused, no late vote came");
+        let causes = fitting([
+            (refused > 0, "it counts a refusal"),
+            (true, "it needs less than a majority, or acts as leader while it is a candidate"),
+            (has_stood, "it keeps the votes of its earlier election"),
+            (true, "it counts a vote twice, or a failed call"),
+        ]);
+        Some(finding(&seen, &causes))
     }
-}
-
-fn fitting(causes: impl IntoIterator<Item = (bool, &'static str)>) -> Vec<&'static str> {
-    causes.into_iter().filter_map(|(fits, cause)| fits.then_some(cause)).collect()
 }
 
 fn is_before(call: &Call, term: u64) -> bool {
@@ -182,53 +200,4 @@ fn led_term(event: &Event) -> Option<u64> {
         },
         _ => None,
     }
-}
-
-/// A service received an entry that does not follow what it received before.
-fn applied_out_of_order(events: &[Event], header: &Header) -> Option<Finding> {
-    let EventKind::Violated { index: Some(wrong), .. } = events.last()?.what else { return None };
-    let (place, server) =
-        events.iter().enumerate().rev().find_map(|(place, it)| match it.what {
-            EventKind::Applied { server, index } if index == wrong => Some((place, server)),
-            _ => None,
-        })?;
-    let mut earlier =
-        events[..place].iter().rev().filter(|it| it.what.incarnation() == Some(server));
-    let (before, index, cause) = earlier.find_map(|event| match event.what {
-        EventKind::Applied { index, .. } => Some((format!("entry {index}"), index, None)),
-        EventKind::AppliedSnapshot { index, .. } => {
-            let cause = "a snapshot does not set lastApplied to its last index";
-            Some((format!("a snapshot up to {index}"), index, Some(cause)))
-        }
-        EventKind::Restored { index, .. } => {
-            let cause = "after a restart, lastApplied is not the snapshot's last index";
-            Some((format!("the snapshot up to {index} on its disk"), index, Some(cause)))
-        }
-        EventKind::Started { .. } => {
-            Some((String::from("nothing"), 0, Some("lastApplied does not begin at 0")))
-        }
-        _ => None,
-    })?;
-    // Another server may have applied the same index correctly in the meantime.
-    if index.checked_add(1) == Some(wrong) {
-        return None;
-    }
-    let seen = format!(
-        "{}'s service had received {before}, so look at the code that sends on the apply channel",
-        header.server_name(server.server)
-    );
-    let is_snapshot = |event: &Event| match &event.what {
-        EventKind::Arrived { call, at_server, .. } if *at_server == server => {
-            matches!(call.fact, Some(Fact::InstallSnapshot { last_index: it, .. }) if it > index)
-        }
-        _ => false,
-    };
-    let skips = wrong > index;
-    let causes = cause.map(|cause| (true, cause)).into_iter().chain([
-        (skips && events.iter().any(is_snapshot), "later entries overtake a leader's snapshot"),
-        (skips, "lastApplied advances by more than the entries that were sent"),
-        (!skips, "lastApplied goes back, or does not advance with each entry"),
-        (true, "the message has the wrong index, or several threads send at once"),
-    ]);
-    Some((seen, fitting(causes)))
 }

@@ -4,6 +4,7 @@ use super::{Clue, ClueId, names, seconds};
 use crate::cluster::ClusterState;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
+use trace::file::Header;
 use trace::{Event, EventKind, Party, Role};
 
 /// A client that has waited for less time may still get its answer.
@@ -108,7 +109,9 @@ impl PendingOperation {
                     (cluster.header.server_name(*server), &cluster.servers[*server]);
                 let leads = known.role == Role::Leader && Some(known.term) == *led;
                 let lost = match led {
-                    Some(term) if !leads => format!("; {name} no longer leads term {term}"),
+                    Some(term) if !leads => format!(
+                        "; {name} no longer leads term {term}, and the handler must give up then"
+                    ),
                     _ => String::new(),
                 };
                 Clue::new(
@@ -131,4 +134,29 @@ impl PendingOperation {
             ),
         }
     }
+}
+
+/// Describes the last server that lost its leadership without a crash, if it is still up.
+pub(super) fn deposed_leader(events: &[Event], header: &Header) -> Option<Clue> {
+    let (mut cluster, mut last) = (ClusterState::new(header), None);
+    for event in events {
+        for (server, before) in cluster.see(event).changed {
+            let now = &cluster.servers[server];
+            if before.role == Role::Leader && now.role != Role::Leader && now.term > before.term {
+                last = Some((server, before.term, event.at));
+            }
+        }
+    }
+    let (server, term, at) = last.filter(|(server, ..)| cluster.servers[*server].is_up)?;
+    let seen = format!(
+        "{} led term {term}, and has been in a later term since {}. Its submits must return \
+         even if it applies nothing more",
+        header.server_name(server),
+        seconds(at)
+    );
+    let causes = [
+        "a change of term is checked only when a command is applied, or not at all",
+        "it is noticed, but not every waiting submit is woken",
+    ];
+    Some(Clue::with_hunches(ClueId::DeposedLeaderWaits, &seen, &causes))
 }

@@ -4,7 +4,7 @@ use super::{Clue, ClueId, LeaderAndFollower, Repeats, leader_and_follower, secon
 use crate::cluster::ClusterState;
 use std::collections::BTreeMap;
 use std::time::Duration;
-use trace::{Append, Call, Event, EventKind, Fact};
+use trace::{Append, Call, Entries as _, Event, EventKind, Fact};
 
 /// A leader that skips whole terms finds the matching entry after fewer refusals than this.
 const MANY_REFUSALS: usize = 15;
@@ -106,7 +106,9 @@ impl Conflicts {
             let search = self.searches.get(&(leader, follower)).filter(|it| it.term == term);
             let refused = refused.filter(|it| it.repeats.is_standstill());
             refused
-                .map(|it| it.clue(&names, acknowledged, has_snapshot))
+                .map(|it| {
+                    it.clue(&names, acknowledged, has_snapshot, &cluster.servers[follower].log)
+                })
                 .or_else(|| search?.clue(&names))
         })
     }
@@ -119,6 +121,7 @@ impl UnansweredRefusal {
         [leader, follower]: &[String; 2],
         acknowledged: u64,
         has_snapshot: bool,
+        followers_log: &trace::Log,
     ) -> Clue {
         let (previous, since, count) =
             (self.previous, seconds(self.repeats.since), self.repeats.count);
@@ -155,13 +158,27 @@ impl UnansweredRefusal {
             ];
             return Clue::with_causes(ClueId::MatchingEntryRefused, &seen, &causes);
         }
+        let (lacks, suggestion) = match followers_log.term_at(previous) {
+            Some(term) if term != self.previous_term => (
+                format!(
+                    "its entry {previous} has another term ({term}, not {})",
+                    self.previous_term
+                ),
+                "for a conflicting term, the index that the follower suggests or the leader \
+                 derives from it is too high (off by one?)",
+            ),
+            _ => (
+                format!("it lacks entry {previous}"),
+                "the index that the follower suggests, or matchIndex, is too high",
+            ),
+        };
         let seen = format!(
-            "{follower} told {leader} at {since} that it lacks entry {previous}, but {leader} has \
-             not gone back in the {count} messages that it has sent {follower} since"
+            "{follower} told {leader} at {since} that {lacks}, but {leader} has not gone back in \
+             the {count} messages that it has sent {follower} since"
         );
         let causes = [
             "a refusal does not decrease nextIndex (5.3), or something raises it again",
-            "the index that the follower suggests, or matchIndex, is too high",
+            suggestion,
             "prevLogIndex is not nextIndex - 1",
             "the leader has discarded the earlier entries, and sends no snapshot",
         ];

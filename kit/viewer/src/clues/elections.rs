@@ -161,6 +161,25 @@ impl Elections {
             "it waits for all replies, or ignores a reply as stale",
             "it becomes leader, but nothing starts or wakes the sending of AppendEntries",
         ];
+        let votes = |won: &(BTreeSet<usize>, Duration)| won.0.len();
+        let led = self.won.iter().filter(|((term, _), _)| self.led.contains(term));
+        if let Some(fewest) = led.map(|(_, won)| votes(won)).min()
+            && fewest > voters.len()
+            && !self.claimed.contains(term)
+        {
+            let (needed, got) = (fewest + 1, voters.len() + 1);
+            let seen = format!(
+                "{seen}. Every leader so far got at least {needed} of {} votes, and {got} were not \
+                 enough",
+                header.servers
+            );
+            let causes = [
+                "it needs more than a majority, or does not count its own vote",
+                "it waits for all replies",
+                "only a later election goes wrong: it ignores a reply as stale, or wakes no sender",
+            ];
+            return Some(Clue::with_causes(ClueId::WinnerSendsNoHeartbeat, &seen, &causes));
+        }
         let causes = if self.claimed.contains(term) { &causes[2..] } else { &causes };
         Some(Clue::with_causes(ClueId::WinnerSendsNoHeartbeat, &seen, causes))
     }

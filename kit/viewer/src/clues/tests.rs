@@ -48,6 +48,32 @@ fn a_clue_explains_a_broken_rule() {
 }
 
 #[test]
+fn a_clue_says_what_came_before_a_failure() {
+    let cases = [("clues/before.txt", include_str!("before.txt"))];
+    crate::tests::check(&cases, |trace, expected| {
+        let id = expected.split(' ').next().and_then(CauseId::from_id).expect("an id");
+        let kind = match id {
+            CauseId::Panic => CauseKind::Panic,
+            CauseId::AppendsOnceInOrder | CauseId::ReadsLastWrite | CauseId::SubmitReturns => {
+                CauseKind::Check
+            }
+            _ => CauseKind::BrokenRule,
+        };
+        // The evidence is the event before each step `-- evidence`.
+        let is_marked = |pair: &&[Event]| matches!(pair[1].what, EventKind::Step { .. });
+        let marked = trace.events.windows(2).filter(is_marked).map(|pair| pair[0].number).collect();
+        let mut trace = trace.clone();
+        if let Some(EventKind::Violated { evidence, .. }) =
+            trace.events.last_mut().map(|it| &mut it.what)
+        {
+            *evidence = marked;
+        }
+        let clues = clues_in_thread(&trace, &Cause::new(kind, id, "broken"), "S0/ticker");
+        format!("{} {}", id.as_str(), clues.first().map_or("no clue", |clue| &clue.text))
+    });
+}
+
+#[test]
 fn a_snapshot_before_a_gap_still_explains_the_refusals() {
     let refused = "S0 -> S1 AppendEntries t1 after 6(t1) refused\n".repeat(3);
     let installed = "S0 S1 S2 connected\nS0 -> S1 InstallSnapshot t1 last 6(t1) installed";

@@ -98,10 +98,9 @@ pub(super) fn event_lines(
             continue;
         }
         let has_begun = events[0].number > 1 || connected.len() >= started.len().max(1);
-        if is_known
-            || !(led_to_failure
-                || has_begun && (is_notable(&event.what) || shown.moves.contains(&event.number)))
-        {
+        let is_notable = is_notable(&event.what) || shown.moves.contains(&event.number);
+        let is_turning_point = shown.turning_points.contains(&event.number);
+        if !is_turning_point && (is_known || !(led_to_failure || has_begun && is_notable)) {
             continue;
         }
         let next = ShardAction::of(event);
@@ -116,6 +115,7 @@ pub(super) fn event_lines(
         let need = match between {
             _ if decisive.contains(&event.number) => Need::Evidence,
             Some(request) if request.is_short => Need::ShortRequest,
+            _ if is_turning_point => Need::TurningPoint,
             Some(_) => Need::RequestBetween,
             None => Need::Context,
         };

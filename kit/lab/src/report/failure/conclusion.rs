@@ -11,7 +11,7 @@ const MAX_THREAD_LINES: usize = 14;
 const MIN_WHAT_LINES: usize = 2;
 
 /// The parts of a conclusion, in the order in which they are printed if all of them fit.
-pub struct Conclusion<'c> {
+pub struct Conclusion {
     pub what: Lines,
     pub evidence: Lines,
     /// The most helpful clue.
@@ -19,17 +19,25 @@ pub struct Conclusion<'c> {
     /// Other clues, and notes.
     pub remarks: Vec<Lines>,
     /// The table of waiting threads. It begins with the most suspicious ones.
-    pub threads: &'c str,
+    pub threads: String,
     /// Whether the threads are certainly the problem.
     pub hangs: bool,
     /// The student's line and the commands.
     pub next: Lines,
 }
 
-impl Conclusion<'_> {
+impl Conclusion {
     pub fn new(width: usize) -> Self {
         let [what, evidence, clue, next] = [width; 4].map(Lines::new);
-        Conclusion { what, evidence, clue, remarks: Vec::new(), threads: "", hangs: false, next }
+        Conclusion {
+            what,
+            evidence,
+            clue,
+            remarks: Vec::new(),
+            threads: String::new(),
+            hangs: false,
+            next,
+        }
     }
 
     /// Returns the text. Everything from `what` on fits on the screen, unless the clue and the
