@@ -86,7 +86,9 @@ impl Actor {
     ) -> Violation {
         let crash = self.crashed.filter(|at| *at >= earlier);
         let why = match crash {
-            Some(at) => format!("; it crashed in between, at {at}: was the {thing} saved?"),
+            Some(at) => {
+                format!("; it crashed in between, at {at}: was the {thing} saved and read back?")
+            }
             None => why.to_owned(),
         };
         Violation::of(rule, what + &why, [earlier].into_iter().chain(crash))

@@ -24,6 +24,11 @@ use crate::liveness::{Actor, Options};
 use crate::rule::{EventStamp, Rule, Violation};
 use trace::{Call, EventKind, Fact};
 
+/// What a violation asks about a vote, and about entries.
+const VOTE: &str =
+    "was the vote saved? A new term or vote needs a save even if the log is unchanged";
+const ENTRIES: &str = "were they saved? A follower must save its changed log before it replies";
+
 /// Checks that servers save their state before they answer.
 #[derive(Debug, Default)]
 pub(crate) struct PersistenceRules {
@@ -175,15 +180,15 @@ impl Disk {
         answer: &Answer<'_, HandlerStart>,
     ) -> Option<(String, EventStamp)> {
         let (Actor { by, at, .. }, term) = (answer.now, answer.request.term());
-        let (did, since, came, saved) = match answer.reply {
+        let (did, since, came, question) = match answer.reply {
             Fact::Vote { granted: true, .. } => {
                 let first = self.first.get(answer.call.sender()?.server)?;
                 let is_known = first.term == term && first.incarnation == by.number;
                 let since = is_known.then_some(first.moment)?;
-                ("granted", since, "the candidate's first message of that term", "was the vote")
+                ("granted", since, "the candidate's first message of that term", VOTE)
             }
             Fact::Appended { matched: true, .. } if answer.start.brings_new_entry => {
-                ("acknowledged the entries of", answer.start.moment, "they", "were they")
+                ("acknowledged the entries of", answer.start.moment, "they", ENTRIES)
             }
             _ => return None,
         };
@@ -193,7 +198,7 @@ impl Disk {
         let (asked, since) = (answer.request_name(), since.at);
         let what = format!(
             "{by} {did} {asked} of term {term} at {at}, but had saved nothing since {came} arrived \
-             at {since}: {saved} saved?"
+             at {since}: {question}"
         );
         Some((what, since))
     }

@@ -27,8 +27,10 @@
 
 use super::ack_matches_log::ReceivedRanges;
 use super::acknowledged::{AckHistory, AckedEntry};
+use super::snapshots::Snapshots;
 use crate::liveness::Actor;
 use crate::rule::{Rule, Violation};
+use std::collections::BTreeSet;
 use trace::{Append, Entries};
 
 /// Returns the claim by which the answer to this request will be judged.
@@ -49,7 +51,7 @@ pub(crate) fn on_refused(claim: AckedEntry, has: &ReceivedRanges, now: Actor) ->
 pub(crate) fn on_candidacy(
     term: u64,
     last: (u64, u64),
-    (logs, has): (&AckHistory, &ReceivedRanges),
+    (logs, has, snapshots): (&AckHistory, &ReceivedRanges, &Snapshots),
     now: Actor,
 ) -> Option<Violation> {
     let claim = logs.before(term)?.last();
@@ -61,7 +63,25 @@ pub(crate) fn on_candidacy(
         " it started an election in term {term} with entry {last_index} of term {last_term} as its \
          last"
     );
-    Some(violation(claim, &does, has.before(claim.index, claim.term), now))
+    let Some(question) = snapshot_question(last_index, claim.index, &snapshots.received) else {
+        return Some(violation(claim, &does, has.before(claim.index, claim.term), now));
+    };
+    let does = format!("{does}; {question}");
+    Some(claim.violation(Rule::Keeps, &does, "", now))
+}
+
+/// What to ask if a candidate's log ends at or before the end of a snapshot that it took or
+/// received. `snapshots` are their last indexes.
+fn snapshot_question(last: u64, acknowledged: u64, snapshots: &BTreeSet<u64>) -> Option<String> {
+    let end = *snapshots.range(last.max(1)..).next()?;
+    let question = match (end == last, last < acknowledged) {
+        (true, false) => "is the snapshot's term kept, and used when no entry follows it?",
+        (true, true) => "were the entries after it dropped?",
+        (false, _) => "does its last index count the entries in the snapshot?",
+    };
+    Some(format!(
+        "index {end} is the last index of a snapshot that it took or received: {question}"
+    ))
 }
 
 /// Called when a leader sends entries of its log.
@@ -86,4 +106,13 @@ fn violation(claim: AckedEntry, does: &str, other: Option<u64>, now: Actor) -> V
         None => "was it never in the log".to_owned(),
     };
     claim.violation(Rule::Keeps, does, &format!("; was it truncated, or {never}?"), now)
+}
+
+#[test]
+fn a_log_that_ends_with_a_snapshot_gets_a_question_about_it() {
+    let ask = |last, acknowledged| snapshot_question(last, acknowledged, &[9].into());
+    assert!(ask(9, 9).unwrap().contains("the snapshot's term"));
+    assert!(ask(9, 12).unwrap().contains("dropped"));
+    assert!(ask(0, 9).unwrap().starts_with("index 9 is the last index of a snapshot"));
+    assert_eq!(ask(10, 12), None);
 }
