@@ -13,6 +13,7 @@
 //! larger than both in most tests. A clerk may retry without a pause, so calls to a service have a
 //! separate and far larger budget.
 
+mod delays;
 mod locked_waits;
 mod spinning;
 mod traffic;
@@ -35,6 +36,7 @@ type Site = &'static Location<'static>;
 pub(crate) struct Habits {
     traffic: traffic::Traffic,
     points: spinning::Points,
+    delays: delays::Delays,
     locked_waits: BTreeSet<LockedWait>,
     /// Whether clients have worked as fast as the machine allows, so that no count is usual.
     pub(crate) has_unpaced_clients: bool,
@@ -67,7 +69,8 @@ impl Usual {
 
 /// Begins to observe the threads of this process.
 pub(crate) fn observe() {
-    observer::install(Observer { point: spinning::sample, wait: locked_waits::record });
+    let (point, wait) = (spinning::sample, locked_waits::record);
+    observer::install(Observer { point, wait, listed: crate::callers::add });
 }
 
 impl RunContext {
@@ -75,6 +78,7 @@ impl RunContext {
     pub(crate) fn notes_on_habits(&self) -> Vec<String> {
         let (habits, usual) = (lock(&self.habits), Usual::of_this_test());
         let mut notes = locked_waits::notes(&habits.locked_waits);
+        notes.extend(habits.delays.notes());
         if !habits.is_over_budget {
             notes.extend(habits.traffic.note(usual).filter(|_| !habits.has_unpaced_clients));
             notes.extend(habits.points.note(usual, habits.traffic.calls()));

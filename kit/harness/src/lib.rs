@@ -19,6 +19,7 @@
 //!
 //! The harness does not depend on student crates. The scenarios are in the packages in `tests/`.
 
+mod callers;
 mod check_failure;
 pub mod checks;
 mod earlier;

@@ -39,7 +39,7 @@ pub(crate) fn explained(failure: &Failure) -> Failure {
 
 /// The places and functions of the student's frames, the innermost first. A line appears once, even
 /// if a closure and its caller share it.
-fn students_frames(backtrace: &str) -> Vec<(String, String)> {
+pub(crate) fn students_frames(backtrace: &str) -> Vec<(String, String)> {
     let pairs = backtrace.lines().zip(backtrace.lines().skip(1));
     let frames = pairs.filter_map(|(name, at)| Some((students_frame(at)?, function_name(name))));
     let mut frames: Vec<_> = frames.collect();

@@ -18,7 +18,6 @@ pub use boot::{Boot, HostRole};
 pub use group::{RunningServer, ServerGroup};
 
 use crate::habits::TrafficWatcher;
-use crate::run_context::RunContext;
 use crate::{Events, Figures, ScenarioResult, Work, end_story, failure, note_threads_left};
 use group::GroupState;
 use labrpc::Network;
@@ -61,8 +60,7 @@ impl Testbed {
                     testbed.report(violation);
                 }
             });
-            let context = Arc::downgrade(&RunContext::current());
-            events.stream().watch(TrafficWatcher { testbed, groups: events.groups(), context });
+            events.stream().watch(TrafficWatcher::new(testbed, events.groups()));
             let groups = events.groups().into_iter();
             let groups = groups.map(|(group, numbers)| GroupState::new(group, numbers.start));
             Testbed {

@@ -88,6 +88,8 @@ pub(crate) struct ThreadInfo {
     pub(crate) operation_count: AtomicU64,
     /// What to report about this thread, if it is in an endless loop.
     pub(crate) endless_loop: OnceLock<String>,
+    /// The line of a table of threads that shows a long wait of this thread, and the wait's length.
+    pub(crate) listed_wait: SpinLock<Option<(String, Duration)>>,
     /// Where this thread last took a mutex that is not internal.
     pub(crate) last_lock: LastSite,
     /// Where this thread last created an iterator over a channel.

@@ -92,7 +92,7 @@ impl Replicas {
                 // If the test has failed, nobody is listening any more.
                 let _ = sender.send((command, answer.filter(|_| !life.is_over())));
             };
-            let thread = thread::Builder::new().name(format!("submits-{command}"));
+            let thread = thread::Builder::new().name("submits");
             let started = for_server(name.as_str(), || thread.spawn(submit));
             started.expect("cannot start a thread for the submit");
         }

@@ -3,6 +3,7 @@
 use super::{Site, Usual, students_line, usually, with_commas};
 use crate::failing::{self, lock};
 use crate::run_context::RunContext;
+use crate::settings::current;
 use crate::{Testbed, failure};
 use course::Run;
 use labrt::time::Duration;
@@ -67,18 +68,28 @@ struct Flow {
     refusals: u64,
     heartbeats: u64,
     last_reply: Option<Duration>,
+    last_heartbeat: Option<Duration>,
+    /// How often each number of whole milliseconds has passed between two heartbeats.
+    heartbeat_gaps: BTreeMap<u128, u64>,
 }
 
 /// Counts the calls of a testbed.
 pub(crate) struct TrafficWatcher {
-    pub(crate) testbed: Weak<Testbed>,
-    pub(crate) groups: Vec<(Group, Range<usize>)>,
+    testbed: Weak<Testbed>,
+    groups: Vec<(Group, Range<usize>)>,
     /// Weak, because the context keeps the stream.
-    pub(crate) context: Weak<RunContext>,
+    context: Weak<RunContext>,
+    /// Only the simulated tests of part 2B do. Their disks and services are never slow.
+    measures_delays: bool,
 }
 
 impl Watcher for TrafficWatcher {
     fn see(&mut self, event: &Event) -> Option<Reaction> {
+        if self.measures_delays
+            && let Some(context) = self.context.upgrade()
+        {
+            lock(&context.habits).delays.see(&event.what, event.at);
+        }
         match &event.what {
             EventKind::Sent { call } => self.on_sent(call, event.at),
             EventKind::Delivered { call, fact } => {
@@ -104,6 +115,15 @@ fn key_of(call: &Call) -> Option<FlowKey> {
 }
 
 impl TrafficWatcher {
+    pub(crate) fn new(
+        testbed: Weak<Testbed>,
+        groups: Vec<(Group, Range<usize>)>,
+    ) -> TrafficWatcher {
+        let is_2b = current().is_some_and(|it| it.usual.rpcs > 0 && it.test.ends_with("_2b"));
+        let context = Arc::downgrade(&RunContext::current());
+        TrafficWatcher { testbed, groups, context, measures_delays: is_2b && world::simulated() }
+    }
+
     fn on_sent(&self, call: &Arc<Call>, at: Duration) -> Option<Reaction> {
         let context = self.context.upgrade().filter(|context| !context.has_passed_checks())?;
         let (mut habits, usual) = (lock(&context.habits), Usual::of_this_test());
@@ -150,9 +170,26 @@ impl Flow {
             *self.calls_by_line.entry(site).or_default() += 1;
         }
         self.reactions += u64::from(self.last_reply.is_some_and(|reply| at < reply + AT_ONCE));
-        if let Some(Fact::AppendEntries { entry_terms, .. }) = &call.fact {
-            self.heartbeats += u64::from(entry_terms.is_empty());
+        if let Some(Fact::AppendEntries { entry_terms, .. }) = &call.fact
+            && entry_terms.is_empty()
+        {
+            self.heartbeats += 1;
+            if let Some(last) = self.last_heartbeat.replace(at) {
+                *self.heartbeat_gaps.entry(at.saturating_sub(last).as_millis()).or_default() += 1;
+            }
         }
+    }
+
+    /// The median gap between heartbeats, if most calls were heartbeats.
+    fn usual_gap(&self) -> Option<String> {
+        let mut so_far = 0;
+        let (millis, _) = self.heartbeat_gaps.iter().find(|(_, count)| {
+            so_far += **count;
+            so_far >= self.heartbeats / 2
+        })?;
+        let gap = if *millis == 0 { "under 1".to_owned() } else { millis.to_string() };
+        (self.heartbeats > self.calls / 2)
+            .then(|| format!(" The usual gap between its heartbeats was {gap} ms."))
     }
 
     fn line(&self) -> Option<String> {
@@ -215,7 +252,8 @@ impl Traffic {
     }
 
     fn describe_with_advice(&self, usual: Usual) -> String {
-        self.describe(usual) + self.busiest().map_or("", |(_, flow)| flow.advice())
+        let Some((_, flow)) = self.busiest() else { return self.describe(usual) };
+        self.describe(usual) + &flow.usual_gap().unwrap_or_default() + flow.advice()
     }
 }
 

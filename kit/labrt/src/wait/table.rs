@@ -116,7 +116,11 @@ fn format_table(snapshots: &[ThreadSnapshot], told: &BTreeSet<usize>) -> String 
             continue;
         }
         lines += 1 + locks.len();
-        text += &group.line();
+        let (line, longest) = (group.line(), group.longest_waiting());
+        text += &line;
+        if longest.duration > LONG_WAIT && longest.limit.is_none() {
+            *longest.info.listed_wait.lock() = Some((line, longest.duration));
+        }
         text.extend(locks);
     }
     match left {

@@ -3,6 +3,7 @@
 use std::fmt;
 use std::time::Duration;
 
+use super::World;
 use crate::thread_info::ThreadInfo;
 
 /// What kind of thing went wrong.
@@ -77,6 +78,16 @@ impl Failure {
             elapsed,
             threads: String::new(),
             backtrace: None,
+        }
+    }
+}
+
+impl World {
+    /// Changes the failure, if there is one.
+    pub(crate) fn amend_failure(&self, amend: impl FnOnce(&mut Failure)) {
+        if let Some(mut failure) = self.failure() {
+            amend(&mut failure);
+            self.outcome.lock().failure = Some(failure);
         }
     }
 }

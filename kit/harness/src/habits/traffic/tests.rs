@@ -35,3 +35,11 @@ fn only_a_storm_between_peers_uses_up_the_small_budget() {
     let clerks = Traffic { clerk_calls: 2_000_000, ..heartbeats(30, 3) };
     assert!(!clerks.is_over_budget(INITIAL_ELECTION));
 }
+
+#[test]
+fn the_usual_gap_is_the_median() {
+    let heartbeat_gaps = [(0, 2), (5, 6), (900, 1)].into();
+    let flow = Flow { calls: 12, heartbeats: 10, heartbeat_gaps, ..Flow::default() };
+    assert_eq!(flow.usual_gap().unwrap(), " The usual gap between its heartbeats was 5 ms.");
+    assert_eq!(Flow { calls: 30, ..flow }.usual_gap(), None);
+}

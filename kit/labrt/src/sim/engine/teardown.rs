@@ -138,6 +138,7 @@ impl Engine {
     }
 
     pub(super) fn unwind(&self) -> ! {
+        crate::observer::on_unwind();
         if self.rules.leftovers != LeftoverThreads::Unwind {
             self.suspend_forever();
         }
