@@ -299,6 +299,14 @@ mod tests {
     use super::*;
 
     #[test]
+    fn the_last_snapshot_and_restart_of_the_accused_server_are_turning_points() {
+        let steps = "S0 took snapshot 2\nS0 took snapshot 4\nS1 took snapshot 4\nS0 restarted";
+        let trace = trace_text::trace(&format!("{steps}\nS0 applied 7"));
+        // Events 1 to 3 start the servers, and event 7 is the crash.
+        assert_eq!(turning_points(&trace.events, 9), BTreeSet::from([5, 8]));
+    }
+
+    #[test]
     fn the_nearest_come_first_and_what_the_file_lacks_is_left_out() {
         // Events 10 to 14: 14 follows from 13 and 11, 13 from 12, and 11 from 3, which is missing.
         let causes = (10..).zip([vec![], vec![3], vec![10], vec![12], vec![11, 13]]).collect();

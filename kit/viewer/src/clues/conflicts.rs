@@ -17,6 +17,8 @@ pub(super) struct Conflicts {
     /// is out of date.
     settled: BTreeMap<LeaderAndFollower, u64>,
     searches: BTreeMap<LeaderAndFollower, Search>,
+    /// Whether any leader has gone back after a refusal.
+    has_gone_back: bool,
 }
 
 /// A refusal after which the leader has not gone back yet.
@@ -62,6 +64,7 @@ impl Conflicts {
         if term == refused.term && previous >= refused.previous {
             refused.repeats.add(at);
         } else {
+            self.has_gone_back |= term == refused.term;
             self.settle(way, call);
         }
     }
@@ -107,7 +110,12 @@ impl Conflicts {
             let refused = refused.filter(|it| it.repeats.is_standstill());
             refused
                 .map(|it| {
-                    it.clue(&names, acknowledged, has_snapshot, &cluster.servers[follower].log)
+                    it.clue(
+                        &names,
+                        acknowledged,
+                        (has_snapshot, self.has_gone_back),
+                        &cluster.servers[follower].log,
+                    )
                 })
                 .or_else(|| search?.clue(&names))
         })
@@ -120,7 +128,7 @@ impl UnansweredRefusal {
         &self,
         [leader, follower]: &[String; 2],
         acknowledged: u64,
-        has_snapshot: bool,
+        (has_snapshot, has_gone_back): (bool, bool),
         followers_log: &trace::Log,
     ) -> Clue {
         let (previous, since, count) =
@@ -158,7 +166,28 @@ impl UnansweredRefusal {
             ];
             return Clue::with_causes(ClueId::MatchingEntryRefused, &seen, &causes);
         }
-        let (lacks, suggestion) = match followers_log.term_at(previous) {
+        let (lacks, suggestion) = self.mismatch(followers_log);
+        let seen = format!(
+            "{follower} told {leader} at {since} that {lacks}, but {leader} has not gone back in \
+             the {count} messages that it has sent {follower} since"
+        );
+        let mut causes = [
+            "a refusal does not decrease nextIndex (5.3), or something raises it again",
+            suggestion,
+            "prevLogIndex is not nextIndex - 1",
+            "the leader has discarded the earlier entries, and sends no snapshot",
+        ];
+        // Other refusals did decrease nextIndex, so this one is probably a special case.
+        if has_gone_back {
+            causes.swap(0, 1);
+        }
+        Clue::with_causes(ClueId::NextIndexStuck, &seen, &causes[..3 + usize::from(has_snapshot)])
+    }
+
+    /// Says how the follower's log differs at the refused entry, and which mistake fits that.
+    fn mismatch(&self, followers_log: &trace::Log) -> (String, &'static str) {
+        let previous = self.previous;
+        match followers_log.term_at(previous) {
             Some(term) if term != self.previous_term => (
                 format!(
                     "its entry {previous} has another term ({term}, not {})",
@@ -171,18 +200,7 @@ impl UnansweredRefusal {
                 format!("it lacks entry {previous}"),
                 "the index that the follower suggests, or matchIndex, is too high",
             ),
-        };
-        let seen = format!(
-            "{follower} told {leader} at {since} that {lacks}, but {leader} has not gone back in \
-             the {count} messages that it has sent {follower} since"
-        );
-        let causes = [
-            "a refusal does not decrease nextIndex (5.3), or something raises it again",
-            suggestion,
-            "prevLogIndex is not nextIndex - 1",
-            "the leader has discarded the earlier entries, and sends no snapshot",
-        ];
-        Clue::with_causes(ClueId::NextIndexStuck, &seen, &causes[..3 + usize::from(has_snapshot)])
+        }
     }
 }
 

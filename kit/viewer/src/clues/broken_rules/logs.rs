@@ -158,7 +158,7 @@ impl Accused<'_> {
         let have = 1 + known.matched.iter().filter(|it| **it >= index).count();
         let mut seen = format!("{have} of {size} had acknowledged entry {index}, with the leader");
         let all_replied = (accepting.len() + 1) * 2 > size;
-        if all_replied {
+        if all_replied && have == 1 {
             seen += &format!("; a majority had accepted requests of term {term} that end earlier");
         }
         if old {
