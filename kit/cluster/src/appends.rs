@@ -24,6 +24,8 @@ pub fn element(client: usize, number: usize) -> String {
 struct AppendError {
     property: CauseId,
     what: String,
+    /// The element in question, with its name in the failure's cause.
+    element: Option<(&'static str, String)>,
 }
 
 impl Cluster {
@@ -36,10 +38,10 @@ impl Cluster {
         value: &str,
         appended: impl IntoIterator<Item = (usize, usize)>,
     ) {
-        if let Err(AppendError { property, what }) = check_appends(value, appended) {
+        if let Err(AppendError { property, what, element }) = check_appends(value, appended) {
             let length = value.len();
             let what = format!("key {key:?} has a value of {length} bytes, and {what}");
-            self.shared.fail_at_read(key, CheckFailure::new(property, what));
+            self.shared.fail_at_read(key, CheckFailure::new(property, what).with_value(element));
         }
     }
 }
@@ -64,7 +66,11 @@ fn check_appends(
     let Some((client, (next, _))) = missing else { return Ok(()) };
     let missing = element(*client, *next);
     let what = format!("the append of {missing:?} is missing: it was lost, or the read is stale");
-    Err(AppendError { property: CauseId::ReadsLastWrite, what })
+    Err(AppendError {
+        property: CauseId::ReadsLastWrite,
+        what,
+        element: Some(("missing_append", missing)),
+    })
 }
 
 /// Reads the element at `place`. Returns its length in bytes.
@@ -73,7 +79,7 @@ fn take_element(
     place: usize,
     progress: &mut ElementCounts,
 ) -> Result<usize, AppendError> {
-    let wrong = |what| AppendError { property: CauseId::AppendsOnceInOrder, what };
+    let wrong = |what| AppendError { property: CauseId::AppendsOnceInOrder, what, element: None };
     let foreign = || {
         let excerpt = excerpt(value, place);
         wrong(format!("no client appended the text at byte {place}: {excerpt}"))
@@ -89,14 +95,20 @@ fn take_element(
             *next += 1;
             Ok(found.len())
         }
-        Ordering::Less => Err(wrong(format!(
-            "the append of {found:?} was applied twice, the second time at byte {place}"
-        ))),
+        Ordering::Less => {
+            let what = format!(
+                "the append of {found:?} was applied twice, the second time at byte {place}"
+            );
+            Err(AppendError { element: Some(("repeated_append", found)), ..wrong(what) })
+        }
         // The element that is due appears later in the value, or not at all.
         Ordering::Greater if rest.contains(&due) => Err(wrong(format!(
             "appends are out of order: {found:?} is at byte {place}, before {due:?}"
         ))),
-        Ordering::Greater => Err(wrong(format!("the append of {due:?} is lost"))),
+        Ordering::Greater => {
+            let what = format!("the append of {due:?} is lost");
+            Err(AppendError { element: Some(("missing_append", due)), ..wrong(what) })
+        }
     }
 }
 

@@ -84,6 +84,14 @@ impl CheckFailure {
         self
     }
 
+    /// Adds data for the report's clues.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_value(mut self, named: Option<(&str, String)>) -> CheckFailure {
+        self.0.cause.values.extend(named.map(|(name, value)| (name.to_owned(), value)));
+        self
+    }
+
     /// Appends details to the message. Summaries leave them out.
     #[must_use]
     pub fn with_details(mut self, details: &str) -> CheckFailure {

@@ -100,6 +100,10 @@ impl EventBuilder {
             let (client, does) = (number(client)?, words.next()?);
             match does {
                 "called" => self.see(EventKind::Called { client, operation: String::new() }),
+                "appends" => {
+                    let operation = format!("append {:?}", words.next()?);
+                    self.see(EventKind::Called { client, operation })
+                }
                 "returned" => self.see(EventKind::Returned { client, result: String::new() }),
                 _ => return Err(format!("unknown client event {does:?}")),
             }

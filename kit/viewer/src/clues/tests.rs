@@ -68,7 +68,13 @@ fn a_clue_says_what_came_before_a_failure() {
         {
             *evidence = marked;
         }
-        let clues = clues_in_thread(&trace, &Cause::new(kind, id, "broken"), "S0/ticker");
+        let mut cause = Cause::new(kind, id, "broken");
+        if let Some(EventKind::Violated { text, .. }) = trace.events.last().map(|it| &it.what)
+            && let Some((name, value)) = text.split_once('=')
+        {
+            cause.values.insert(name.to_owned(), value.to_owned());
+        }
+        let clues = clues_in_thread(&trace, &cause, "S0/ticker");
         format!("{} {}", id.as_str(), clues.first().map_or("no clue", |clue| &clue.text))
     });
 }

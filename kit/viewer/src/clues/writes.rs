@@ -37,7 +37,6 @@ pub(super) fn clue(events: &[Event], cause: &Cause, header: &Header) -> Option<C
     if !header.groups.is_empty() || !ids.iter().any(|id| cause.is(*id)) {
         return None;
     }
-    let EventKind::Violated { text, .. } = &events.last()?.what else { return None };
     let returned = |number: &u64| {
         let end = events.iter().rposition(|event| event.number == *number)?;
         let EventKind::Returned { client, .. } = events[end].what else { return None };
@@ -46,8 +45,9 @@ pub(super) fn clue(events: &[Event], cause: &Cause, header: &Header) -> Option<C
         Operation::at(events, events[..end].iter().rposition(is_call)?, header)
     };
     let read = returned(evidence::of(events).iter().max()?)?;
-    // The message names the append. The evidence is only the last write to the key.
-    let value = text.split_once("the append of ").and_then(|(_, rest)| rest.split('"').nth(1));
+    // The cause names the append. The evidence is only the last write to the key.
+    let repeated = cause.value("repeated_append");
+    let value = repeated.or(cause.value("missing_append"));
     let write = match value.map(|value| format!("\"{value}\"")) {
         Some(value) => {
             let is_it = |event: &Event| match &event.what {
@@ -62,7 +62,7 @@ pub(super) fn clue(events: &[Event], cause: &Cause, header: &Header) -> Option<C
         return None;
     }
     let between = Between::of(&events[..=read.span.1], write.span.0, header);
-    match text.contains("applied twice") {
+    match repeated.is_some() {
         true => Some(applied_twice(&write, &between)),
         false => missed(&write, &read, &between, (value.is_some(), header)),
     }
