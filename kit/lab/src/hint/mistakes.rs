@@ -16,10 +16,7 @@ pub fn explain(
 ) -> String {
     let label = language.choose("clue     ", "线索     ");
     let clue_lines: String = clues.iter().map(|clue| paragraph(label, &clue.text)).collect();
-    let heading = match clues {
-        [] => language.choose("possible causes", "可能的原因"),
-        _ => language.choose("possible causes, besides the clue", "线索之外可能的原因"),
-    };
+    let heading = language.choose("possible causes", "可能的原因");
     let mut blocks: Vec<String> = matching(course, test, pages, failure, clues)
         .iter()
         .map(|(page, rows)| {
