@@ -6,11 +6,12 @@ use crate::guide::{Language, Page};
 use crate::kept_runs;
 use crate::progress::Progress;
 use crate::report::terminal;
+use crate::run::artifacts::OUTCOME_FILE;
 use crate::select::{SelectedTest, select};
 use crate::steps::with_tasks;
 use crate::tasks::{Task, open, workspace};
 use crate::text::wrapped;
-use course::{Cause, Course, Part, Test};
+use course::{Cause, Course, Part, SeedLog, Test};
 use std::slice::from_ref;
 use textwrap::core::display_width;
 use trace::file;
@@ -108,7 +109,14 @@ fn hints(page: &Page) -> String {
 /// Returns the clues in the last kept failure of this test.
 fn clues_of(test: &str, failure: &Cause) -> Vec<Clue> {
     let trace = kept_runs::newest(test, file::NAME).and_then(|path| file::read(&path).ok());
-    trace.map(|trace| viewer::clues(&trace, failure)).unwrap_or_default()
+    let thread = failed_thread(test).unwrap_or_default();
+    trace.map(|trace| viewer::clues_in_thread(&trace, failure, &thread)).unwrap_or_default()
+}
+
+/// Returns the thread in which the last kept run of this test failed. A panic's clue needs it.
+fn failed_thread(test: &str) -> Option<String> {
+    let mut log = SeedLog::read(&kept_runs::newest(test, OUTCOME_FILE)?).ok()?;
+    Some(log.ended.pop()?.failed_at?.thread)
 }
 
 /// Formats a paragraph that begins with a label.
