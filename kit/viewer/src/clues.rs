@@ -114,13 +114,16 @@ pub fn clues_in_thread(trace: &Trace, cause: &Cause, thread: &str) -> Vec<Clue> 
     // A lock that is held during a call explains on its own what is stuck.
     let holds_lock = cause.suspects.iter().any(|id| id == ClueId::LockHeldInCall.as_str());
     let mut clues: Vec<Clue> = snapshot_terms::clue(events, header).into_iter().collect();
+    // A clue says what happened between the events of the evidence, which a gap would hide.
+    let (evidence, complete_from) = (crate::evidence::of(events), complete_from(events));
+    let spans_gap =
+        complete_from > 0 && evidence.iter().any(|it| *it < events[complete_from].number);
     match cause.kind {
         CauseKind::OpenTask => clues.clear(),
+        _ if spans_gap => {}
         CauseKind::BrokenRule => clues.extend(broken_rules::clue(events, cause, header)),
         CauseKind::Panic => clues.extend(history::before_panic(events, cause, thread, header)),
-        _ if !crate::evidence::of(events).is_empty() => {
-            clues.extend(writes::clue(events, cause, header))
-        }
+        _ if !evidence.is_empty() => clues.extend(writes::clue(events, cause, header)),
         _ if holds_lock => {}
         _ => clues.extend(standstill(trace, end, cause)),
     }
