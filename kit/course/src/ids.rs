@@ -226,7 +226,7 @@ ids! {
         FollowerSentNothing "follower-sent-nothing";
         BeforeBrokenRule "before-broken-rule";
         SnapshotTermWrong "snapshot-term-wrong";
-        OldSnapshotInstalled "old-snapshot-installed";
+        OldSnapshotInstalled "snapshot-behind-commit-index";
         EntriesAfterSnapshotLost "entries-after-snapshot-lost";
         SnapshotNotDelivered "snapshot-not-delivered";
         LogRearranged "log-rearranged";

@@ -25,6 +25,7 @@
 //! | `S1 restarted`, `S1 took 3(t1)`, `S1 applied 1 2`, .. | a server does something |
 //! | `S1 asked S0 S1`, `S1 changed 3(t1)`, `S1 refused` | it is asked for members; its answer |
 //! | `S1#1 saved` | its first incarnation does something |
+//! | `client 1 called`, `client 1 appends x`, `client 1 returned` | a client's operation |
 //! | `-- wait` | a step of the test |
 //! | `!! one vote a term [3,5] index 1` | a violation, its evidence and its entry |
 //! | `at 300` | the next event happens at 300 ms |

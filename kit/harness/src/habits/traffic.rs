@@ -67,6 +67,7 @@ struct Flow {
     reactions: u64,
     refusals: u64,
     heartbeats: u64,
+    asks_for_votes: bool,
     last_reply: Option<Duration>,
     last_heartbeat: Option<Duration>,
     /// How often each number of whole milliseconds has passed between two heartbeats.
@@ -166,6 +167,7 @@ impl TrafficWatcher {
 impl Flow {
     fn count(&mut self, call: &Call, at: Duration) {
         self.calls += 1;
+        self.asks_for_votes |= matches!(call.fact, Some(Fact::RequestVote { .. }));
         if let Some(site) = observer::operation_site() {
             *self.calls_by_line.entry(site).or_default() += 1;
         }
@@ -201,6 +203,9 @@ impl Flow {
         let most = |count: u64| count > self.calls / 2;
         match (most(self.refusals), most(self.reactions), most(self.heartbeats)) {
             _ if !self.is_between_peers => " Does it retry without a pause?",
+            _ if self.asks_for_votes => {
+                " Does a new election reset the timer, and is each peer asked only once?"
+            }
             (true, ..) => " Most were refused.",
             (_, true, true) => " Most had no entries: does each reply trigger the next request?",
             (_, true, false) => " Does each reply trigger the next request, without a pause?",

@@ -28,7 +28,8 @@ pub(super) fn clue(events: &[Event], cause: &Cause, header: &Header) -> Option<C
     let it = Accused { events: &events[..=end], all: events, first: *first, server, header };
     let recent = || history::recent(it.events, server.server, header);
     match CauseId::from_id(&cause.id)? {
-        CauseId::AckedEntriesKept => (it.forgot("the log"))
+        CauseId::AckedEntriesKept => (it.kept_after_snapshot())
+            .or_else(|| it.forgot("the log"))
             .or_else(|| it.lost_to_snapshot())
             .or_else(|| it.short_request())
             .or_else(recent),
@@ -172,9 +173,12 @@ impl Accused<'_> {
             call.sender() == Some(self.server)
                 && matches!(call.fact, Some(Fact::RequestVote { term: it, .. }) if it < term)
         });
-        let seen =
-            format!("{name} miscounted in term {term}: {refused} refused, no late vote came");
+        let seen = format!(
+            "in {name}'s election of term {term}, {refused} refused, and no late vote came"
+        );
+        let has_taken = matches!(self.events.last()?.what, EventKind::Took { .. });
         let causes = fitting([
+            (has_taken, "start accepts a command although the server is only a candidate"),
             (refused > 0, "it counts a refusal"),
             (true, "it needs less than a majority, or acts as leader while it is a candidate"),
             (has_stood, "it keeps the votes of its earlier election"),

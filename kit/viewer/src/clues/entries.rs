@@ -18,6 +18,8 @@ pub(super) struct Entries {
     committable: Vec<Option<(u64, Duration)>>,
     /// For each server: the last index of the latest snapshot that it has accepted from a leader.
     installed: Vec<u64>,
+    /// When each server last sent a snapshot.
+    snapshot_sent: Vec<Option<Duration>>,
     /// Whether the events show what the services receive.
     sees_applied_commands: bool,
 }
@@ -30,6 +32,7 @@ impl Entries {
             sent: vec![(0, 0); servers],
             committable: vec![None; servers],
             installed: vec![0; servers],
+            snapshot_sent: vec![None; servers],
             sees_applied_commands: false,
         }
     }
@@ -62,6 +65,11 @@ impl Entries {
                 }
             }
             EventKind::Sent { call } => {
+                if let (Some(from), Some(Fact::InstallSnapshot { .. })) =
+                    (call.sender(), &call.fact)
+                {
+                    self.snapshot_sent[from.server] = Some(event.at);
+                }
                 if let (Some(from), Some(append)) = (call.sender(), Append::of_call(call))
                     && !append.entry_terms.is_empty()
                 {
@@ -119,11 +127,20 @@ impl Entries {
             cluster.header.server_name(leader),
             seconds(at)
         );
-        let causes = [
-            "nothing sends new entries, or the thread that does is not woken",
-            "the request does not contain all entries from nextIndex on, or nextIndex is too high",
-            "start returns the wrong index",
-        ];
+        let causes = super::fitting([
+            (
+                self.snapshot_sent[leader] >= Some(at),
+                "it keeps sending its snapshot: the choice between snapshot and entries is off by \
+                 one, or the reply does not advance nextIndex",
+            ),
+            (true, "nothing sends new entries, or the thread that does is not woken"),
+            (
+                true,
+                "the request does not contain all entries from nextIndex on, or nextIndex is too \
+                 high",
+            ),
+            (true, "start returns the wrong index"),
+        ]);
         Some(Clue::with_causes(ClueId::EntryNotSent, &seen, &causes))
     }
 

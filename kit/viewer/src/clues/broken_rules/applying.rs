@@ -35,6 +35,9 @@ pub(super) fn clue(events: &[Event], header: &Header) -> Option<Clue> {
         return None;
     }
     let name = header.server_name(server.server);
+    if let Some(clue) = erased_snapshot(&events[..place], server.server, &name) {
+        return Some(clue);
+    }
     let own = events[..=place].iter().filter(|it| it.what.incarnation() == Some(server));
     if let Some(clue) = snapshot_not_delivered(&own.collect::<Vec<_>>(), index, &name) {
         return Some(clue);
@@ -56,7 +59,7 @@ pub(super) fn clue(events: &[Event], header: &Header) -> Option<Clue> {
     let skips = wrong > index;
     let causes = cause.map(|cause| (true, cause)).into_iter().chain([
         (skips && events.iter().any(is_snapshot), "later entries overtake a leader's snapshot"),
-        (skips, "lastApplied advances by more than the entries that were sent"),
+        (skips, "lastApplied advances by more than the entries that were sent, or a send gives up"),
         (!skips, "lastApplied goes back, or does not advance with each entry"),
         (true, "the message has the wrong index, or several threads send at once"),
     ]);
@@ -105,4 +108,22 @@ fn snapshot_not_delivered(own: &[&Event], applied: u64, name: &str) -> Option<Cl
         "later entries overtake the snapshot on the way to the channel",
     ];
     Some(Clue::with_causes(ClueId::SnapshotNotDelivered, &seen, &causes))
+}
+
+/// The server's last save has no snapshot, although an earlier one had.
+fn erased_snapshot(events: &[Event], server: usize, name: &str) -> Option<Clue> {
+    let own = events.iter().filter(|event| event.what.server() == Some(server));
+    let saves = own.filter_map(|event| match event.what {
+        EventKind::Saved { snapshot_bytes, .. } => Some((event.at, snapshot_bytes > 0)),
+        _ => None,
+    });
+    let saves: Vec<_> = saves.collect();
+    let (erased_at, _) = saves.get(saves.iter().rposition(|(_, has_one)| *has_one)? + 1)?;
+    let seen =
+        format!("{name} had saved a snapshot, but its save at {} had none", seconds(*erased_at));
+    let causes = [
+        "a restart does not read the snapshot back, so the next save erases it",
+        "a save passes an empty snapshot instead of the last one",
+    ];
+    Some(finding(&seen, &causes))
 }

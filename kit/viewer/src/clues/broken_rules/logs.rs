@@ -1,11 +1,42 @@
 //! Clues for the rules about logs, commit indexes and snapshots.
 
 use super::super::history::{self, Change, Kind};
-use super::{Accused, Clue, ClueId, finding, fitting, is_before, led_term};
+use super::{Accused, Clue, ClueId, finding, fitting, is_before, led_term, seconds};
 use crate::evidence;
 use trace::{Append, Entries as _, Event, EventKind, Fact};
 
 impl Accused<'_> {
+    /// The server's last entry follows a snapshot that it accepted, but has an earlier term.
+    pub(super) fn kept_after_snapshot(&self) -> Option<Clue> {
+        let request = self.events.last()?.what.call()?.fact.as_ref()?;
+        let Fact::RequestVote { last_index, last_term, .. } = *request else { return None };
+        let seen = self.events_of_all_lives().find_map(|event| {
+            let EventKind::Answered { call, fact: Some(reply), .. } = &event.what else {
+                return None;
+            };
+            let Some(Fact::InstallSnapshot {
+                term, last_index: index, last_term: its_term, ..
+            }) = call.fact
+            else {
+                return None;
+            };
+            (term == reply.term() && index < last_index && its_term > last_term).then(|| {
+                format!(
+                    "at {}, {} accepted a snapshot up to {index} (t{its_term}), but its log \
+                     ends with {last_index} (t{last_term})",
+                    seconds(event.at),
+                    self.name()
+                )
+            })
+        })?;
+        let causes = [
+            "it keeps the entries after a snapshot although the snapshot's last entry differs from \
+             its own (figure 13, steps 6 and 7)",
+            "it ignores the snapshot, or does not save it",
+        ];
+        Some(finding(&seen, &causes))
+    }
+
     fn changes(&self) -> Vec<Change> {
         history::changes(self.events, self.server.server, self.header)
     }
