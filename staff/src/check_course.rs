@@ -8,7 +8,7 @@
 //! lab must pass, and those of the next part must fail with a message that names an open task
 //! ([`verdicts`]).
 //!
-//! In a guided tree, `make next` must find all steps of the filled-in parts done ([`steps`]).
+//! In a guided tree, each task needs a step, and the filled-in steps must pass ([`steps`]).
 //!
 //! The command also checks the bare handout, tests solutions from earlier handouts in the current
 //! tree ([`earlier`]), and compiles all tests against the least that satisfies `signatures.rs`.

@@ -1,7 +1,7 @@
 //! Clues to why a rule was broken, or why something did not happen in time: no leader, no
 //! agreement, or no answer for a client. The test knows only the result, but the events show more.
 //!
-//! A clue states what the messages show. Then it lists every cause that fits these messages, or
+//! A clue states what the messages show. Then it lists the usual causes that fit the messages, or
 //! none. It uses the terms of figures 2 and 13, because each solution has its own functions and
 //! threads. Clues do not affect the verdict, because the test has already failed.
 

@@ -122,8 +122,7 @@ impl RunEnding {
             }
             _ => false,
         };
-        let is_whole = events.first().is_none_or(|event| event.number == 1)
-            && crate::gaps::complete_from(events) == 0;
+        let is_whole = crate::gaps::is_whole(events);
         RunEnding {
             servers,
             shards,

@@ -14,6 +14,11 @@ pub(crate) fn complete_from(events: &[Event]) -> usize {
     events.windows(2).rposition(is_gap).map_or(0, |before| before + 1)
 }
 
+/// Whether no event is missing, neither at the beginning nor in the middle.
+pub(crate) fn is_whole(events: &[Event]) -> bool {
+    events.first().is_none_or(|event| event.number == 1) && complete_from(events) == 0
+}
+
 fn is_gap(pair: &[Event]) -> bool {
     // A violation may be appended to any events.
     pair[1].number.saturating_sub(pair[0].number) > 1

@@ -94,7 +94,8 @@ impl Delays {
 
     fn on_sent(&mut self, last: u64, at: Duration) {
         if let Some(followed) = &mut self.followed
-            && (self.last_sent + 1..=last).contains(&followed.index)
+            && self.last_sent < followed.index
+            && followed.index <= last
         {
             self.sending.count(at.saturating_sub(followed.since));
             followed.since = at;

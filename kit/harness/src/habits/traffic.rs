@@ -80,7 +80,7 @@ pub(crate) struct TrafficWatcher {
     groups: Vec<(Group, Range<usize>)>,
     /// Weak, because the context keeps the stream.
     context: Weak<RunContext>,
-    /// Only the simulated tests of part 2B do. Their disks and services are never slow.
+    /// True only in the simulated tests of part 2B, whose disks and services are never slow.
     measures_delays: bool,
 }
 

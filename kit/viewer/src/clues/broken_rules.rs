@@ -131,8 +131,7 @@ impl Accused<'_> {
             matches!(&event.what, EventKind::Sent { call }
                 if matches!(call.fact, Some(Fact::RequestVote { term: it, .. }) if it == term))
         };
-        let is_whole = self.events.last()?.number == self.events.len() as u64;
-        if !is_whole || self.own_events().any(asks) {
+        if !crate::gaps::is_whole(self.events) || self.own_events().any(asks) {
             return None;
         }
         let mut causes = vec!["a late vote makes it leader although its term has changed"];

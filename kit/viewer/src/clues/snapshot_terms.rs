@@ -2,7 +2,7 @@
 //! is committed, so some AppendEntries has carried it with its real term.
 
 use super::{Clue, ClueId, fitting, seconds};
-use crate::gaps::complete_from;
+use crate::gaps::is_whole;
 use std::collections::{BTreeMap, BTreeSet};
 use trace::file::Header;
 use trace::{Append, Event, EventKind, Fact};
@@ -24,7 +24,7 @@ pub(super) fn clue(events: &[Event], header: &Header) -> Option<Clue> {
     if !header.groups.is_empty() {
         return None;
     }
-    let is_whole = events.first()?.number == 1 && complete_from(events) == 0;
+    let is_whole = is_whole(events);
     let mut known = Known::default();
     events.iter().find_map(|event| {
         known.see(event);
