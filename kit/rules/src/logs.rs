@@ -228,11 +228,10 @@ impl LogRules {
 
     /// Called when a server is about to see a reply.
     fn on_delivered(&mut self, call: &Call, reply: Option<&Fact>, now: Actor) {
-        if let Some(Fact::RequestVote { term, .. }) = call.fact {
+        if let Some(Fact::RequestVote { .. }) = call.fact {
             if self.options.persistence {
-                let server = &mut self.servers[now.by.server];
-                let known = (quorum(self.options.servers), &server.known);
-                server.own_entries.on_delivered(term, call.to, reply, known, now);
+                let own_entries = &mut self.servers[now.by.server].own_entries;
+                own_entries.on_delivered(call, reply, quorum(self.options.servers), now);
             }
         } else if let Some(Fact::Appended { matched: true, .. }) = reply
             && let Some(append) = &Append::of_call(call)

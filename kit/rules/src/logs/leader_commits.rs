@@ -15,8 +15,10 @@
 //! members and replies of an earlier moment, counts no further either.
 //!
 //! No entry up to Q has a later term than the entry at Q. If that entry is not from the leader's
-//! own term, the leader may not commit by counting. Entries that it counted in other terms, or in
-//! other incarnations, still count.
+//! own term, the leader may not commit by counting a majority. It may still commit what every
+//! member has acknowledged, from any term, because no server without that entry is left to be
+//! elected (5.4.2, last paragraphs). Entries that it counted in other terms, or in other
+//! incarnations, still count.
 //!
 //! If the leader commits an entry up to Q that it may not commit, it has broken one of the two
 //! rules. To name the right one, the code checks how fast the leader was. A leader that counts
@@ -168,11 +170,13 @@ impl LeaderCommits {
         self.count(now.by.server, known);
     }
 
-    /// Counts what a majority has, under each possible configuration.
+    /// Counts what a majority has, and what all members have, under each possible configuration.
     pub(crate) fn count(&mut self, leader: usize, known: &mut CommitKnowledge) {
         for members in &self.configurations {
             let others = members.iter().filter(|member| **member != leader);
             let matches = others.filter_map(|member| Some(self.matches.get(*member)?.0));
+            let on_all = matches.clone().map(|(index, _)| index).min();
+            known.counted = known.counted.max(on_all.unwrap_or(0));
             let enough = quorum(members.len()) - usize::from(members.contains(&leader));
             for (index, term) in matches.clone() {
                 if matches.clone().filter(|(other, _)| *other >= index).count() >= enough {

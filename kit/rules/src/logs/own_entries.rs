@@ -10,8 +10,8 @@
 //! entry of its own that it had not saved:
 //!
 //! - The commit index is above everything that a leader or a snapshot reported to the server, and
-//!   above everything that it may have committed before that vote. So the server counted the entry
-//!   in this term, and the entry is from this term (5.4.2).
+//!   above the last entry that it had as a candidate. So the server counted the entry in this
+//!   term, and the entry is from this term.
 //! - The commit index is above what a majority acknowledged without the leader's own log. So the
 //!   leader counted itself.
 //!
@@ -26,7 +26,7 @@ use super::leader_commits::LeaderCommits;
 use crate::liveness::Actor;
 use crate::rule::{EventStamp, Rule, Violation};
 use std::collections::BTreeSet;
-use trace::Fact;
+use trace::{Call, Fact};
 
 /// The votes of an incarnation for its latest term.
 #[derive(Debug, Default, Clone)]
@@ -43,8 +43,8 @@ struct Election {
 struct SaveCheckpoint {
     at: EventStamp,
     saves: u64,
-    /// The highest index that the server may have committed by then.
-    committed: u64,
+    /// The last index of the candidate's log.
+    last_index: u64,
 }
 
 #[derive(Debug, Default, Clone)]
@@ -56,15 +56,15 @@ pub(crate) struct OwnEntries {
 }
 
 impl OwnEntries {
-    /// Called when a candidate is about to see a vote in this term, or a reply that may be a vote.
+    /// Called when a candidate is about to see a vote, or a reply that may be a vote.
     pub(crate) fn on_delivered(
         &mut self,
-        term: u64,
-        voter: Option<usize>,
+        call: &Call,
         reply: Option<&Fact>,
-        (quorum, known): (usize, &CommitKnowledge),
+        quorum: usize,
         Actor { by, at, .. }: Actor,
     ) {
+        let Some(Fact::RequestVote { term, last_index, .. }) = call.fact else { return };
         let election = &mut self.election;
         if (by.number, term) > (election.number, election.term) {
             *election = Election { number: by.number, term, ..Election::default() };
@@ -75,10 +75,9 @@ impl OwnEntries {
             return;
         }
         // An unknown voter is counted under a number that no server has.
-        election.voters.insert(voter.unwrap_or(usize::MAX));
+        election.voters.insert(call.to.unwrap_or(usize::MAX));
         if election.won_at.is_none() && election.voters.len() + 1 >= quorum {
-            election.won_at =
-                Some(SaveCheckpoint { at, saves: self.saves, committed: known.committed() });
+            election.won_at = Some(SaveCheckpoint { at, saves: self.saves, last_index });
         }
     }
 
@@ -98,7 +97,7 @@ impl OwnEntries {
             return None;
         }
         let by_others = commits.acked_by_others();
-        if index <= known.reported_commit().max(won_at.committed).max(by_others) {
+        if index <= known.reported_commit().max(won_at.last_index).max(by_others) {
             return None;
         }
         let what = format!(
