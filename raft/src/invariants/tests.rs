@@ -1,6 +1,7 @@
 //! Each invariant panics when it is violated.
 
 use super::*;
+use crate::progress::Sent;
 use crate::testing::{entry, follower, leader, run_rule};
 use crate::types::{ServerId, Term};
 
@@ -65,4 +66,25 @@ fn committing_without_a_majority_is_noticed() {
     let mut state = leader(0, 3, 3, &[]);
     run_rule(&mut state, |state| state.log.append(entry(1, 3)));
     run_rule(&mut state, |state| state.commit_index = Index(1));
+}
+
+/// A leader of term 3 commits an entry of term 1, which these peers have acknowledged.
+fn commit_an_older_entry(peers: &[usize]) {
+    let mut state = leader(0, 3, 3, &[1]);
+    let sent = Sent { term: Term(3), number: 0, first: Index(1), last: Index(1) };
+    for &peer in peers {
+        run_rule(&mut state, |state| state.on_match(ServerId(peer), &sent));
+    }
+    run_rule(&mut state, |state| state.commit_index = Index(1));
+}
+
+#[test]
+#[should_panic(expected = "a leader commits by counting only in its own term")]
+fn committing_an_older_entry_that_a_majority_has_is_noticed() {
+    commit_an_older_entry(&[1]);
+}
+
+#[test]
+fn an_older_entry_that_every_server_has_may_be_committed() {
+    commit_an_older_entry(&[1, 2]);
 }
