@@ -128,6 +128,7 @@ impl LogRules {
             EventKind::Started { .. } => {
                 server.forget_handlers();
                 server.snapshots.latest = Default::default();
+                self.configurations.forget_log_end(now.by.server);
                 self.is_disabled = !self.options.persistence && now.crashed.is_some();
             }
             EventKind::Crashed { .. } => server.forget_handlers(),

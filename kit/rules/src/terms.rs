@@ -16,9 +16,10 @@
 //!   afterwards.
 //! - A refusal in a term below the request's proves nothing, whatever it contains.
 //! - The next incarnation starts from the disk, which must contain what the previous one promised.
-//!   An incarnation promises the terms of its requests, because a candidate has voted and a leader
-//!   was a candidate. It also promises the terms of its answers to requests from the same term. It
-//!   need not save any other term that it shows.
+//!   An incarnation promises the terms of the requests that it sends as a leader, and the terms of
+//!   its answers to requests from the same term. It need not save any other term that it shows. In
+//!   particular, a candidate may ask for votes while it saves: figure 2 requires the save only
+//!   before a reply, and nobody relies on a candidacy until the candidate leads.
 
 use crate::handlers::{Answer, Handlers};
 use crate::liveness::{Actor, Options};
@@ -99,7 +100,9 @@ impl ServerTerms {
         let (Actor { by, at, .. }, term, earlier_promise) =
             (now, fact.term(), self.earlier_promise);
         self.shown.raise(term, at);
-        self.promised.raise(term, at);
+        if !matches!(fact, Fact::RequestVote { .. }) {
+            self.promised.raise(term, at);
+        }
         if term >= earlier_promise.term {
             return None;
         }

@@ -2,7 +2,9 @@
 //!
 //! *One vote a term*: a server votes for one candidate per term, across all its incarnations. It
 //! has voted for each server to which it granted its vote, and for itself if it sent RequestVote in
-//! that term or led it. The order of events does not matter.
+//! that term or led it. The order of events does not matter. But a candidate may ask for votes
+//! while it saves its own, which nobody else counts. So a crash cancels that vote, unless the
+//! server has led the term.
 //!
 //! *Leaders are elected*: a server shows that it leads a term if it sends AppendEntries or
 //! InstallSnapshot, or says so in an answer to `state()` or `start()`. At the first such sign, its
@@ -35,8 +37,8 @@ pub(crate) struct VoteRules {
 
 #[derive(Debug, Default, Clone)]
 struct Voter {
-    /// For each term: the first candidate that the server voted for, and when that was seen.
-    voted: BTreeMap<u64, (usize, EventStamp)>,
+    /// The server's first vote in each term.
+    voted: BTreeMap<u64, Vote>,
     /// For each term: the servers that gave this incarnation their votes.
     received: BTreeMap<u64, Voters>,
     /// The latest term in which this incarnation asked for votes, and the servers that it asked.
@@ -44,6 +46,15 @@ struct Voter {
     /// The terms in which this incarnation is known to have led. A late thread may still send in an
     /// earlier one.
     led: BTreeSet<u64>,
+}
+
+#[derive(Debug, Clone, Copy)]
+struct Vote {
+    candidate: usize,
+    /// When the vote was first seen.
+    since: EventStamp,
+    /// Whether the vote may have been counted, so that it must survive a crash.
+    is_binding: bool,
 }
 
 /// A set of servers. `None` is an unknown one, which may be any server.
@@ -65,15 +76,15 @@ impl VoteRules {
         match what {
             EventKind::Started { .. } => {
                 let mut voted = std::mem::take(&mut server.voted);
-                if !self.options.persistence {
-                    voted.clear();
-                }
+                voted.retain(|_, vote| vote.is_binding && self.options.persistence);
                 *server = Voter { voted, ..Voter::default() };
             }
             EventKind::Sent { call } => return self.on_sent(call, now, logs),
             EventKind::Answered { call, fact: Some(Fact::Vote { granted: true, .. }), .. } => {
                 let Some(Fact::RequestVote { term, .. }) = call.fact else { return None };
-                return self.record_vote(term, call.sender()?.server, now);
+                let candidate = call.sender()?.server;
+                let vote = Vote { candidate, since: now.at, is_binding: true };
+                return self.record_vote(term, vote, now);
             }
             EventKind::Delivered { fact: Some(Fact::Vote { granted: false, .. }), .. } => {}
             EventKind::Delivered { call, .. } => {
@@ -108,7 +119,8 @@ impl VoteRules {
                     (*latest, *voters) = (term, Voters::new());
                 }
                 self.asked_twice |= !voters.insert(call.to);
-                self.record_vote(term, now.by.server, now)
+                let vote = Vote { candidate: now.by.server, since: now.at, is_binding: false };
+                self.record_vote(term, vote, now)
             }
             Fact::AppendEntries { term, .. } => {
                 self.record_leadership(term, "sent AppendEntries as the leader of term", now, logs)
@@ -123,14 +135,15 @@ impl VoteRules {
         }
     }
 
-    /// Called when a server shows that it voted for `candidate`.
-    fn record_vote(&mut self, term: u64, candidate: usize, now: Actor) -> Option<Violation> {
+    /// Called when a server shows that it voted.
+    fn record_vote(&mut self, term: u64, vote: Vote, now: Actor) -> Option<Violation> {
         let Actor { by, at, .. } = now;
-        let voted = &mut self.servers[by.server].voted;
-        let (earlier, since) = *voted.entry(term).or_insert((candidate, at));
-        if earlier == candidate {
+        let first = self.servers[by.server].voted.entry(term).or_insert(vote);
+        if first.candidate == vote.candidate {
+            first.is_binding |= vote.is_binding;
             return None;
         }
+        let since = first.since;
         let name = |candidate: usize| match candidate {
             itself if itself == by.server => "itself".to_owned(),
             other => format!("S{other}"),
@@ -139,7 +152,8 @@ impl VoteRules {
             true => "; if one of them is a PreVote, its fact must be `Fact::Other`",
             false => "",
         };
-        let (earlier, candidate) = (name(earlier), name(candidate));
+        let earlier = name(first.candidate);
+        let candidate = name(vote.candidate);
         let what = format!(
             "{by} voted for {earlier} in term {term} at {since} and for {candidate} at {at}"
         );
@@ -158,7 +172,8 @@ impl VoteRules {
         if !self.servers[leader.server].led.insert(term) {
             return None;
         }
-        if let Some(violation) = self.record_vote(term, leader.server, now) {
+        let vote = Vote { candidate: leader.server, since: now.at, is_binding: true };
+        if let Some(violation) = self.record_vote(term, vote, now) {
             return Some(violation);
         }
         let server = &self.servers[leader.server];

@@ -12,7 +12,9 @@ use labrt::rand::{random_bool, random_range};
 use labrt::thread::{self, sleep};
 use labrt::time::{Duration, Instant};
 use raft::ServerId;
-use raft_tests::beyond::{agree, agree_all, everything_at_once, figure_8, start_some, wait_until};
+use raft_tests::beyond::{
+    agree, agree_all, everything_at_once, figure_8, silent, start_some, wait_until,
+};
 use raft_tests::{Cluster, ELECTION_TIMEOUT, Promise, Service, Value};
 use std::ops::Range;
 
@@ -205,9 +207,9 @@ fn between_two_candidates(cluster: &Cluster, voter: ServerId, delay: Range<u64>)
     }
 }
 
-/// A candidate crashes in the middle of an election. Another server, which has not heard from it,
-/// stands in the same term and asks it for its vote. The first must refuse, because it has voted
-/// for itself (5.2; figure 2, votedFor).
+/// A candidate crashes as soon as it has won. Another server, which has not heard from it, stands
+/// in the same term and asks it for its vote. The first must refuse, because it has counted its own
+/// vote (5.2; figure 2, votedFor).
 #[test]
 fn candidate_crashes_beyond_2c() {
     graded(|| candidate_crashes(Cluster::reliable(3)));
@@ -218,13 +220,14 @@ fn candidate_crashes(cluster: Cluster) -> Figures {
         agree_all(&cluster);
         let leader = cluster.check_one_leader();
         let candidates = [1, 2].map(|steps| cluster.after(leader, steps));
-        let before = cluster.term_of(leader);
-        cluster.disconnect(leader);
+        // The old leader can vote, but cannot ask for votes.
+        candidates.into_iter().for_each(|to| cluster.set_link(leader, to, silent()));
         cluster.cut_link(candidates[0], candidates[1]);
-        let first = || candidates.into_iter().find(|it| cluster.term_of(*it) > before);
+        let first = || candidates.into_iter().find(|it| cluster.led_by(*it).is_some());
         wait_until(3 * ELECTION_TIMEOUT, || first().is_some());
         if let Some(first) = first() {
-            step!("{first} stands for election, and crashes");
+            step!("{first} wins an election, and crashes");
+            cluster.disconnect(leader);
             cluster.restart(first);
             let others = candidates.into_iter().filter(|other| *other != first);
             others.for_each(|other| cluster.set_link(other, first, LinkFaults::default()));

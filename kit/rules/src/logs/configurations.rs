@@ -59,6 +59,12 @@ impl Configurations {
         *known = (term, last).max(*known);
     }
 
+    /// Called when a server starts. If it had not saved its candidacy, it may stand in the same term
+    /// again, with another log.
+    pub(crate) fn forget_log_end(&mut self, server: usize) {
+        self.logs.remove(&server);
+    }
+
     /// Returns the last entry of the server's log when it asked for votes in this term, or else
     /// when it last changed the members in it.
     pub(crate) fn log_end(&self, server: usize, term: u64) -> Option<(u64, u64)> {

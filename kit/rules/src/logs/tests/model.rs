@@ -279,6 +279,8 @@ fn a_correct_raft_is_never_accused() {
         Kind::RefusesWithTermZero,
         Kind::SavesToSend,
         Kind::ChangesMembers,
+        Kind::CommitsOnAll,
+        Kind::SavesAfterAsking,
     ] {
         for seed in 1..=200 {
             let violation = run(seed, kind).map(|it| it.to_string());

@@ -17,6 +17,10 @@ pub(crate) enum Kind {
     SavesToSend,
     /// The members change, one at a time.
     ChangesMembers,
+    /// A leader commits an entry from any term if every server has it.
+    CommitsOnAll,
+    /// A candidate that crashes has saved neither its term nor its vote, unless it has replied.
+    SavesAfterAsking,
     /// Each AppendEntries truncates the log after the entries that it carries.
     CutsAlways,
     /// An entry stays in the log even if a request carries a different one for its index.

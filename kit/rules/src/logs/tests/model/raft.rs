@@ -28,6 +28,8 @@ pub(crate) struct Server {
     pub number: u64,
     term: u64,
     voted_for: Option<u64>,
+    /// The term and the vote on the disk, while a candidacy is not saved.
+    saved_vote: Option<(u64, Option<u64>)>,
     /// The last index of the snapshot.
     pub base: u64,
     /// The terms of the entries from `base` on.
@@ -59,6 +61,9 @@ impl Server {
     pub(crate) fn restart(&mut self) {
         if self.is(Kind::LosesLog) && self.log.len() > 1 {
             self.log.pop();
+        }
+        if let Some(saved) = self.saved_vote.take() {
+            (self.term, self.voted_for) = saved;
         }
         self.number += 1;
         self.role = Role::Follower;
@@ -104,6 +109,7 @@ impl Server {
     fn lead_if_elected(&mut self) {
         if self.role == Role::Candidate && self.is_majority(|member| self.votes[member]) {
             self.role = Role::Leader;
+            self.saved_vote = None;
             self.matches.fill(0);
         }
     }
@@ -111,6 +117,9 @@ impl Server {
     pub(crate) fn stand(&mut self) -> Vec<(usize, Fact)> {
         if self.role == Role::Leader {
             return Vec::new();
+        }
+        if self.is(Kind::SavesAfterAsking) {
+            self.saved_vote.get_or_insert((self.term, self.voted_for));
         }
         self.term += 1;
         self.role = Role::Candidate;
@@ -178,6 +187,7 @@ impl Server {
     }
 
     pub(crate) fn handle(&mut self, request: &Fact, dice: &mut Rng) -> Fact {
+        self.saved_vote = None;
         let is_stale = request.term() < self.term;
         self.adopt(request.term());
         let term = self.term;
@@ -313,6 +323,10 @@ impl Server {
         let index = all.or(on_majority).unwrap_or(0);
         if self.term_of(index) == Some(self.term) || self.is(Kind::CommitsOld) {
             self.commit_to(index);
+        }
+        if self.is(Kind::CommitsOnAll) {
+            let peers = (0..self.matches.len()).filter(|peer| *peer != self.own);
+            self.commit_to(peers.map(|peer| self.matches[peer]).min().unwrap_or(0));
         }
     }
 
