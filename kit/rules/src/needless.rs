@@ -7,13 +7,17 @@
 //! ends when the candidate asks for a vote, which is after the timer has expired. So it is never
 //! too short, no matter how long the threads are delayed.
 //!
+//! A leader may ask a follower to start an election, to transfer its leadership (dissertation,
+//! 3.10). So no election is needless once the leader has sent the follower a request that is not in
+//! the paper.
+//!
 //! This breaks no safety rule, so no graded test fails because of it. A candidate that checks its
 //! timer in one step and starts its election in another may do this by accident, so a few needless
 //! elections mean nothing.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
-use trace::{Event, EventKind, Fact};
+use trace::{Call, Event, EventKind, Fact, Incarnation};
 
 /// The course allows a leader about ten heartbeats per second, so no election timeout is shorter
 /// than this.
@@ -37,6 +41,9 @@ pub struct NeedlessElections {
 #[derive(Debug)]
 struct LeaderContact {
     term: u64,
+    leader: Option<Incarnation>,
+    /// Whether the leader may have asked the server to start an election.
+    may_be_successor: bool,
     last: Duration,
     /// The time between the last two messages.
     last_interval: Duration,
@@ -46,11 +53,13 @@ impl NeedlessElections {
     /// Handles the next event of the stream.
     pub fn see(&mut self, event: &Event) {
         match &event.what {
-            EventKind::Arrived { call, arrival, .. } => {
-                if let Some(Fact::AppendEntries { .. }) = call.fact {
+            EventKind::Arrived { call, arrival, at_server } => match call.fact {
+                Some(Fact::AppendEntries { .. }) => {
                     self.arrival_times.insert(*arrival, event.at);
                 }
-            }
+                None | Some(Fact::Other) => self.on_other_request(at_server.server, call),
+                Some(_) => {}
+            },
             EventKind::Answered { call, arrival, by, fact } => {
                 let arrival_times = self.arrival_times.remove(arrival);
                 let (Some(request), Some(reply), Some(at)) = (&call.fact, fact, arrival_times)
@@ -60,7 +69,7 @@ impl NeedlessElections {
                 // A server that refuses a stale message replies with a later term.
                 let is_accepted = matches!(reply, Fact::Appended { matched: true, .. });
                 if is_accepted || reply.term() == request.term() {
-                    self.on_leader_message(by.server, request.term(), at);
+                    self.on_leader_message(by.server, call.sender(), request.term(), at);
                 }
             }
             EventKind::Sent { call } => {
@@ -75,7 +84,19 @@ impl NeedlessElections {
         }
     }
 
-    fn on_leader_message(&mut self, server: usize, term: u64, at: Duration) {
+    fn on_other_request(&mut self, server: usize, call: &Call) {
+        if let Some(contact) = self.contact.get_mut(&server) {
+            contact.may_be_successor |= contact.leader == call.sender();
+        }
+    }
+
+    fn on_leader_message(
+        &mut self,
+        server: usize,
+        leader: Option<Incarnation>,
+        term: u64,
+        at: Duration,
+    ) {
         match self.contact.get_mut(&server) {
             Some(contact) if term < contact.term || at < contact.last => {}
             Some(contact) if term == contact.term => {
@@ -83,10 +104,14 @@ impl NeedlessElections {
                 contact.last = at;
             }
             _ => {
-                self.contact.insert(
-                    server,
-                    LeaderContact { term, last: at, last_interval: Duration::ZERO },
-                );
+                let contact = LeaderContact {
+                    term,
+                    leader,
+                    may_be_successor: false,
+                    last: at,
+                    last_interval: Duration::ZERO,
+                };
+                self.contact.insert(server, contact);
             }
         }
     }
@@ -95,6 +120,7 @@ impl NeedlessElections {
         // A request for the leader's term or an earlier one was sent late.
         if self.contact.get(&server).is_some_and(|contact| term > contact.term)
             && let Some(contact) = self.contact.remove(&server)
+            && !contact.may_be_successor
             && at.saturating_sub(contact.last) < contact.last_interval.min(HEARTBEAT_INTERVAL)
         {
             self.candidates.push(server);
@@ -120,6 +146,24 @@ impl NeedlessElections {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn an_election_that_the_leader_may_have_asked_for_is_not_needless() {
+        for (request, needless) in [
+            ("S0 -> S1 other arrived", 0),
+            ("S0 -> S1 Raft.TimeoutNow arrived", 0),
+            ("S2 -> S1 other arrived", 1),
+            ("S0 -> S2 other arrived", 1),
+        ] {
+            let heartbeat = "S0 -> S1 AppendEntries t1 matched";
+            let trace = trace_text::trace(&format!(
+                "{heartbeat}\n{request}\nat 100\n{heartbeat}\nS1 -> S2 RequestVote t2"
+            ));
+            let mut elections = NeedlessElections::default();
+            trace.events.iter().for_each(|event| elections.see(event));
+            assert_eq!(elections.candidates.len(), needless, "{request}");
+        }
+    }
 
     /// The tests of the viewer's clues check which elections count as needless.
     #[test]
