@@ -1,7 +1,8 @@
 //! A message's facts fit the message (figure 2, the arguments and results of the RPCs).
 //!
 //! - A request's candidate or leader is the server that sends it.
-//! - A request carries a request's fact, and its reply carries the matching fact.
+//! - A request carries a request's fact. Its reply carries the matching fact, or else
+//!   [`Fact::Other`], which says nothing.
 //! - Terms and indexes are numbers that grow from 0. A value above 2^63 comes from a subtraction
 //!   that went below 0 and wrapped around.
 //!
@@ -46,7 +47,7 @@ fn request_problem(call: &Call, fact: &Fact, Actor { by, at, .. }: Actor) -> Opt
 fn reply_problem(call: &Call, fact: &Fact, Actor { by, at, .. }: Actor) -> Option<String> {
     let rpc = &call.rpc;
     let (told, expected) = (fact.kind(), call.fact.as_ref()?.kind().reply()?);
-    if told != expected {
+    if told != expected && *fact != Fact::Other {
         return Some(format!(
             "{by} answered {rpc} at {at} with the fact {told:?} instead of {expected:?}: correct \
              its `reply_fact`"

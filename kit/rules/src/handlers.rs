@@ -7,7 +7,7 @@ use trace::{Call, EventKind, Fact};
 /// Keyed by arrival, not by call, because a request may arrive twice.
 pub(crate) type Handlers<T> = BTreeMap<u64, T>;
 
-/// An answer to a request. Both have facts.
+/// An answer to a request. Both have facts that say something.
 pub(crate) struct Answer<'a, T> {
     pub now: Actor,
     pub call: &'a Call,
@@ -26,7 +26,8 @@ impl<'a, T> Answer<'a, T> {
     ) -> Option<Answer<'a, T>> {
         let EventKind::Answered { call, arrival, fact, .. } = what else { return None };
         let start = open.remove(arrival)?;
-        Some(Answer { now, call, request: call.fact.as_ref()?, reply: fact.as_ref()?, start })
+        let reply = fact.as_ref().filter(|reply| **reply != Fact::Other)?;
+        Some(Answer { now, call, request: call.fact.as_ref()?, reply, start })
     }
 
     /// Names the request: `S0's RequestVote`.

@@ -98,6 +98,7 @@ impl Rules {
             return None;
         }
         let (what, now) = (&event.what, self.view.see(event)?);
+        self.missing_facts.see_reply(what);
         // Ignore messages that a server sends to itself, and students' own messages that the rules
         // do not need.
         if what.call().is_some_and(|it| it.is_to_itself() || it.fact == Some(Fact::Other)) {

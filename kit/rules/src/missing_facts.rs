@@ -2,7 +2,7 @@
 //! every fact are not checked.
 
 use std::borrow::Cow;
-use trace::{Call, Event, EventKind};
+use trace::{Call, Event, EventKind, Fact};
 
 /// The largest number of RPC names that are kept.
 const MAX_RPC_NAMES: usize = 16;
@@ -32,6 +32,16 @@ impl MissingFacts {
                 add(&mut self.replies, call);
             }
             _ => {}
+        }
+    }
+
+    /// Notes a reply whose fact does not say whether a vote was granted or entries were accepted.
+    /// Must not be called for the replies of a crashed server, which need not say anything.
+    pub(crate) fn see_reply(&mut self, what: &EventKind) {
+        if let EventKind::Answered { call, fact: Some(Fact::Other), .. } = what
+            && let Some(Fact::RequestVote { .. } | Fact::AppendEntries { .. }) = call.fact
+        {
+            add(&mut self.replies, call);
         }
     }
 
