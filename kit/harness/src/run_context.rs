@@ -29,6 +29,8 @@ pub(crate) struct RunContext {
     /// The situations that the run reached: `None` before a cluster has been watched to its end,
     /// and `Some(None)` if they are unknown, because some messages report no facts.
     pub(crate) reached: Mutex<Option<Option<Reached>>>,
+    /// Whether a service has reported to a recorder that nobody observes.
+    pub(crate) has_lost_reports: Mutex<bool>,
     /// The terms that the servers of the latest cluster have shown, if a log is written.
     pub(crate) terms: Mutex<Option<ShownTerms>>,
     /// How many lines the solution has printed.

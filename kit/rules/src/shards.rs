@@ -1,16 +1,15 @@
 //! What the groups of a sharded service may do with their shards (Lab 4B).
 //!
 //! Messages do not show this, so each server reports it when it applies its group's log
-//! ([`ShardFact`]). These rules see all groups. They rely on the following:
+//! ([`ShardFact`]). These rules see all groups.
 //!
-//! - The servers of a group apply the same log, and report it in order. The first server to apply
-//!   an action reports it immediately, the others report it later, and a restarted server reports
-//!   it again. A server that receives a snapshot reports nothing that the snapshot covers, but the
-//!   server that took the snapshot has reported it. So an action that no server of a group has
-//!   reported was applied by none of them.
-//! - Effects are reported after their causes. A group reports that it has given up a shard before
-//!   another group can have the contents. That group reports that it has them before the first
-//!   group can delete them.
+//! The reports are optional, so any of them may be missing or late. A rule therefore fails a test
+//! only if reports contradict each other. If an action is wrong only because an earlier one was not
+//! reported, that is a *suspicion*: the test goes on, and the suspicion is the likely cause if it
+//! fails. The rules rely on the following:
+//!
+//! - The servers of a group apply the same log. Each reports in the order of that log, and a
+//!   restarted server may report it again.
 //! - A server may still report something after its crash, based on state that it never saved. Such
 //!   a report never proves a violation. But other servers may have relied on that state, so the
 //!   report may clear them.
@@ -95,7 +94,8 @@ impl ShardRules {
                 moves.on_installed(report(shard, configuration), digest)
             }
             ShardFact::Deleted { shard, configuration } => {
-                moves.on_deleted(report(shard, configuration))
+                moves.on_deleted(report(shard, configuration));
+                None
             }
         }
     }
@@ -108,12 +108,25 @@ impl ShardRules {
     /// Returns the likely cause if the test fails: something that would be a violation if the
     /// servers were certain to report everything they do.
     pub fn suspicion(&self) -> Option<&Violation> {
-        self.moves.early_deletion.as_ref().or(self.configurations.out_of_order.as_ref())
+        let early_deletion = self.moves.early_deletion.as_ref();
+        let outdated_write = self.writes.outdated.as_ref();
+        early_deletion.or(outdated_write).or(self.configurations.out_of_order.as_ref())
     }
 
-    /// Returns why nothing could be checked, if no server has reported anything.
+    /// Returns which reports are missing, as far as the others show that.
     pub fn missing_facts(&self) -> Option<String> {
-        (!self.has_reports).then(|| "no server reports what it does with its shards".to_owned())
+        let missing = if !self.has_reports {
+            "no server reports what it does with its shards"
+        } else if self.moves.is_installation_missing() {
+            "a shard was deleted before its installation was reported (either that report is \
+             missing or the deletion is too early)"
+        } else if self.writes.outdated.is_some() {
+            "a write was first reported after the shard's next owner had written (either that \
+             report is late or both groups served the shard)"
+        } else {
+            return None;
+        };
+        Some(missing.to_owned())
     }
 }
 

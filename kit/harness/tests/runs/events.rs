@@ -6,7 +6,7 @@ use harness::checks::broken;
 use harness::{Events, Figures, Rule};
 use labrt::world;
 use std::sync::Arc;
-use trace::{Call, EventKind, Fact, Incarnation, Party};
+use trace::{Call, EventKind, Fact, Incarnation, Party, ShardFact, ShardRecorder};
 
 const BROKEN: &str = "one vote a term: S2 voted for S0 in term 7 at 0.000 s and for S1 at 0.000 s \
                       (5.2; figure 2: votedFor)";
@@ -157,6 +157,26 @@ fn rules_that_are_not_watched_are_noted_or_fail_where_they_are_required() {
     assert_eq!(left.ended[0].verdict, RunVerdict::Fail);
     let what = left.ended[0].what.as_deref().unwrap_or_default();
     assert!(what.starts_with(note) && what.ends_with("(RULES=required)"), "{what}");
+}
+
+fn reports_to_a_default_recorder() -> Figures {
+    let events = begin();
+    for shard in 0..3 {
+        ShardRecorder::default().record(ShardFact::Deleted { shard, configuration: 1 });
+    }
+    events.end().expect("no message lacks a fact");
+    FIGURES
+}
+
+#[test]
+fn each_run_notes_the_line_of_its_first_lost_report() {
+    let left = simulate("5..7", reports_to_a_default_recorder);
+    assert_eq!(left.ended.len(), 2, "{}", left.output);
+    for run in &left.ended {
+        assert_eq!(run.verdict, RunVerdict::Pass, "{}", left.output);
+        let [note] = &run.notes[..] else { panic!("{:?}", run.notes) };
+        assert!(note.contains(&format!("the recorder at {}:", file!())), "{note}");
+    }
 }
 
 #[test]

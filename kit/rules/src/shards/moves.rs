@@ -19,12 +19,8 @@
 //!
 //! *A shard is deleted only when its new group has it*: some server has reported that it installed
 //! the contents, in a configuration after the last one in which the deleting group owned the shard.
-//! It reported this when it applied the installation, so before anyone could know about it. If no
-//! group owns the shard, it may be deleted immediately.
-//!
-//! The rule applies only if the solution reports its installations. So before the first report of
-//! an installation, a deletion that looks too early is only remembered. If the test fails for
-//! another reason in the meantime, that deletion is the likely cause.
+//! If no group owns the shard, it may be deleted immediately. That report may be missing or late,
+//! so a deletion without it is only a suspicion.
 
 use super::configurations::Report;
 use super::shard_report::{Shard, group};
@@ -43,7 +39,7 @@ pub(super) struct Moves {
     contents: BTreeMap<Shard, Vec<Contents>>,
     /// The shards that some server has installed.
     installed: BTreeSet<Shard>,
-    /// The first deletion that was too early, if installations are reported at all.
+    /// The first deletion before any report of the installation.
     pub(super) early_deletion: Option<Violation>,
     /// For each server: the last thing that its current incarnation did with each shard.
     pub(super) last: BTreeMap<usize, BTreeMap<usize, LastAction>>,
@@ -70,16 +66,24 @@ impl Moves {
     /// Called when a server has installed the contents of a shard.
     pub(super) fn on_installed(&mut self, report: Report<'_>, digest: u64) -> Option<Violation> {
         self.installed.insert(report.shard);
-        let early_deletion = self.early_deletion.take();
         let replaces = self.check_replaces_nothing(report);
         self.record_action(report, "installed it");
-        early_deletion
-            .or(replaces)
-            .or_else(|| self.check_same_as_first(report, digest, "installed"))
+        replaces.or_else(|| self.check_same_as_first(report, digest, "installed"))
+    }
+
+    /// Whether the solution reports installations, but not the one that a deletion needed.
+    pub(super) fn is_installation_missing(&self) -> bool {
+        self.early_deletion.is_some() && !self.installed.is_empty()
     }
 
     /// Called when a server has deleted the contents of a shard that it gave up.
-    pub(super) fn on_deleted(&mut self, report: Report<'_>) -> Option<Violation> {
+    pub(super) fn on_deleted(&mut self, report: Report<'_>) {
+        if self.early_deletion.is_none() {
+            self.early_deletion = self.check_installed(report);
+        }
+    }
+
+    fn check_installed(&self, report: Report<'_>) -> Option<Violation> {
         let Report { current, shard, configurations } = report;
         let owner = configurations.owner(shard).filter(|owner| *owner != 0)?;
         let Shard { number, configuration } = shard;
@@ -94,12 +98,7 @@ impl Moves {
             "{name} deleted shard {number} at {at}, but no server of {owner}, which has owned it \
              since configuration {configuration}, had reported installing it"
         );
-        let violation = Violation::of(Rule::DeletedLast, what, [at]);
-        if self.installed.is_empty() {
-            self.early_deletion.get_or_insert(violation);
-            return None;
-        }
-        Some(violation)
+        Some(Violation::of(Rule::DeletedLast, what, [at]))
     }
 
     /// Notes what a server has done with a shard.

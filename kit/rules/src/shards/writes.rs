@@ -6,8 +6,9 @@
 //!
 //! The second part depends on when the writes are applied. The later writer received the shard's
 //! contents through all groups that owned it in between, and each of them gave up the shard first.
-//! So the earlier group had already applied and reported all its writes. If one of its servers now
-//! reports a write for the first time, that write is new.
+//! So the earlier group had already applied all its writes. If one of its servers now reports a
+//! write for the first time, either that write is new, or an earlier report of it is missing. So
+//! this part is only a suspicion.
 //!
 //! *A write is done once, wherever its shard is*: no two groups accept the same request, no group
 //! accepts it in two configurations, and no incarnation of a server accepts it twice. All servers
@@ -29,6 +30,8 @@ pub(super) struct Writes {
     accepted: BTreeMap<Request, AcceptedWrite>,
     /// For each shard: a write in the latest configuration that has any.
     latest: BTreeMap<usize, Write>,
+    /// The first write that was first reported after a later owner's write.
+    pub(super) outdated: Option<Violation>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -50,8 +53,8 @@ struct Write {
 struct AcceptedWrite {
     /// The first report by a server that had not crashed.
     write: Option<Write>,
-    /// For each server that applied it: the last incarnation that did so, and when.
-    by: BTreeMap<usize, Actor>,
+    /// For each server that applied it: the last report of that.
+    by: BTreeMap<usize, Write>,
 }
 
 impl Writes {
@@ -63,11 +66,11 @@ impl Writes {
         let write = Write { gid, configuration, first: current.now };
         let AcceptedWrite { write: accepted, by } = self.accepted.entry(request).or_default();
         let is_new = !by.keys().any(|server| current.servers[*server].gid == Some(gid));
-        // When the same incarnation applied the write before, if it did.
-        let before = by.get(&now.by.server).filter(|it| it.by == now.by).map(|it| it.at);
-        if before.is_none() {
-            by.insert(now.by.server, now);
-        }
+        // When the same incarnation applied the write before in this configuration, if it did.
+        let before = by
+            .insert(now.by.server, write)
+            .filter(|last| last.first.by == now.by && last.configuration == configuration)
+            .map(|last| last.first.at);
         if !now.is_up {
             return None;
         }
@@ -78,13 +81,14 @@ impl Writes {
             .filter(|_| is_always_owned_until(&first));
 
         let later = self.latest.get(&number).filter(|latest| latest.configuration > configuration);
-        let late = later
+        let outdated = later
             .filter(|later| is_new && later.gid != gid && is_always_owned_until(later))
             .map(|later| check_not_outdated(current, shard, *later));
         if later.is_none() {
             self.latest.insert(number, write);
         }
-        twice.or_else(|| check_ownership(current, shard, configurations.owner(shard)?)).or(late)
+        self.outdated = self.outdated.take().or(outdated);
+        twice.or_else(|| check_ownership(current, shard, configurations.owner(shard)?))
     }
 }
 
@@ -117,9 +121,9 @@ fn check_not_outdated(current: ShardReport<'_>, shard: Shard, later: Write) -> V
     let (name, at, Shard { number, configuration }) = (current.name(), current.now.at, shard);
     let (other, before) = (current.name_of(later.first), later.first.at);
     let what = format!(
-        "{name} wrote to shard {number} in configuration {configuration} at {at}, but {other} had \
-         already written to it in configuration {} at {before}: a group must stop serving a shard \
-         before it gives the shard away",
+        "{name} was the first to report a write to shard {number} in configuration \
+         {configuration} at {at}, but {other} had already written to it in configuration {} at \
+         {before}: does a group stop serving a shard before it gives the shard away?",
         later.configuration
     );
     Violation::of(Rule::OneWriter, what, [before])

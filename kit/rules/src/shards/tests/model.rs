@@ -3,7 +3,8 @@
 //!
 //! An entry that a group agrees on is in its log immediately. At any time, a server may apply the
 //! next entry, crash and restart from its snapshot, or receive another server's snapshot. A killed
-//! server keeps running for a while, and may apply entries that were never agreed on.
+//! server keeps running for a while, and may apply entries that were never agreed on. The servers'
+//! reports may be incomplete or late.
 
 mod machine;
 
@@ -21,8 +22,19 @@ const CLIENTS: usize = 4;
 
 const STEPS: usize = 4_000;
 
+/// How the servers report what they do.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Reporting {
+    Complete,
+    /// Every other report is missing.
+    Partial,
+    /// Each server collects several reports, and then makes them in order.
+    Late,
+}
+
 struct World {
     dice: Rng,
+    reporting: Reporting,
     rules: ShardRules,
     events: u64,
     broken: Option<Violation>,
@@ -40,6 +52,8 @@ struct Server {
     group: usize,
     state: Replica,
     saved: Replica,
+    /// The reports that the server has not made yet.
+    unreported: Vec<EventKind>,
 }
 
 /// A state machine, and how much of the log it has applied.
@@ -50,16 +64,17 @@ struct Replica {
 }
 
 impl World {
-    fn begin(seed: u64, mistake: Mistake) -> World {
+    fn begin(seed: u64, mistake: Mistake, reporting: Reporting) -> World {
         let groups = GIDS.map(|gid| Group { name: gid.to_string(), servers: SERVERS });
         let server = |server| {
             let group = server / SERVERS;
             let state = Replica { machine: Machine::new(GIDS[group], mistake), applied: 0 };
             let life = Incarnation { server, number: 0 };
-            Server { life, group, saved: state.clone(), state }
+            Server { life, group, saved: state.clone(), state, unreported: Vec::new() }
         };
         let mut world = World {
             dice: Rng::of(seed),
+            reporting,
             rules: ShardRules::new(&groups),
             events: 0,
             broken: None,
@@ -94,7 +109,14 @@ impl World {
 
     fn tell(&mut self, server: Incarnation, entry: &Entry, machine: &mut Machine) {
         for did in machine.apply(entry, &self.owners) {
-            self.see(EventKind::Sharded { server, did });
+            if self.reporting != Reporting::Partial || self.dice.one_in(2) {
+                self.servers[server.server].unreported.push(EventKind::Sharded { server, did });
+            }
+        }
+        if self.reporting != Reporting::Late || self.dice.one_in(10) {
+            for report in std::mem::take(&mut self.servers[server.server].unreported) {
+                self.see(report);
+            }
         }
     }
 
@@ -197,22 +219,36 @@ impl World {
     }
 }
 
-fn run(seed: u64, mistake: Mistake) -> Option<Violation> {
-    let mut world = World::begin(seed, mistake);
+fn run(seed: u64, mistake: Mistake, reporting: Reporting) -> World {
+    let mut world = World::begin(seed, mistake, reporting);
     for _ in 0..STEPS {
         world.step();
         if world.broken.is_some() {
             break;
         }
     }
-    world.broken
+    world
 }
 
 #[test]
-fn a_correct_service_is_never_accused() {
+fn a_correct_service_is_never_accused_or_suspected() {
     for seed in 1..=300 {
-        let violation = run(seed, Mistake::None).map(|it| it.to_string());
-        assert_eq!(violation, None, "seed {seed}");
+        let world = run(seed, Mistake::None, Reporting::Complete);
+        assert_eq!(world.broken, None, "seed {seed}");
+        assert_eq!(world.rules.suspicion(), None, "seed {seed}");
+    }
+}
+
+#[test]
+fn reports_that_are_missing_or_late_break_no_rule() {
+    for reporting in [Reporting::Partial, Reporting::Late] {
+        let mut noticed = 0;
+        for seed in 1..=100 {
+            let world = run(seed, Mistake::None, reporting);
+            assert_eq!(world.broken, None, "{reporting:?}, seed {seed}");
+            noticed += usize::from(world.rules.missing_facts().is_some());
+        }
+        assert!(noticed > 0, "{reporting:?}");
     }
 }
 
@@ -220,13 +256,22 @@ fn a_correct_service_is_never_accused() {
 fn a_mistake_is_named() {
     let mistakes = [
         (Mistake::ChecksOnArrival, Rule::OneWriter, 50),
-        // Usually this bug breaks another rule first: both groups accept the same request, or the
-        // contents differ.
-        (Mistake::GivesTooEarly, Rule::OneWriter, 500),
         (Mistake::LeavesRequests, Rule::AcceptedOnce, 50),
         (Mistake::InstallsAgain, Rule::InstalledFirst, 50),
-        (Mistake::DeletesAtOnce, Rule::DeletedLast, 50),
         (Mistake::LosesWrite, Rule::SameContents, 50),
     ];
-    assert_named(&mistakes, run);
+    assert_named(&mistakes, |seed, mistake| run(seed, mistake, Reporting::Complete).broken);
+}
+
+#[test]
+fn a_mistake_that_looks_like_a_missing_report_is_suspected() {
+    let mistakes = [
+        // Usually this bug breaks a rule first: both groups accept the same request, or the
+        // contents differ.
+        (Mistake::GivesTooEarly, Rule::OneWriter, 500),
+        (Mistake::DeletesAtOnce, Rule::DeletedLast, 50),
+    ];
+    assert_named(&mistakes, |seed, mistake| {
+        run(seed, mistake, Reporting::Complete).rules.suspicion().cloned()
+    });
 }

@@ -1,0 +1,30 @@
+//! Notices a service that reports to a default `ShardRecorder`, usually because restoring a
+//! snapshot replaced its own. The service may be correct, so this is only a note.
+
+use crate::failing::lock;
+use crate::run_context::RunContext;
+use labrt::source;
+use std::panic::Location;
+
+pub(crate) fn watch() {
+    trace::on_lost_shard_report(note_first);
+}
+
+/// Whether a report of the current run was lost.
+pub(crate) fn any() -> bool {
+    *lock(&RunContext::current().has_lost_reports)
+}
+
+fn note_first(location: &Location<'_>) {
+    let context = RunContext::current();
+    if std::mem::replace(&mut lock(&context.has_lost_reports), true) {
+        return;
+    }
+    let file = source::from_workspace_root(location.file());
+    context.note(format!(
+        "facts about shards were lost, because the recorder at {}:{} is not the one from Setup: \
+         did restore replace it?",
+        file.display(),
+        location.line()
+    ));
+}
