@@ -2,6 +2,7 @@
 //! own file, so that an interrupted run of the whole zoo can continue.
 
 use crate::results::{Results, has_passed};
+use course::Cause;
 use course::Run;
 use serde::{Deserialize, Serialize};
 use staff::tree::about;
@@ -49,16 +50,18 @@ pub struct Failure {
     /// The id of the failure's cause.
     #[serde(rename = "claim")]
     pub cause: String,
+    /// The ids of the likely causes that the report adds.
+    #[serde(default)]
+    pub suspects: Vec<String>,
 }
 
 impl Stage {
     /// Reads a stage from results. A run that failed only on a busy machine counts as passed.
     pub fn of(suite: Suite, seeds: Range<u32>, results: &Results, fired: u64) -> Stage {
         let failed = results.all().filter(|(_, run)| !has_passed(run));
-        let failure = |(test, run): (&str, &Run)| Failure {
-            test: test.to_owned(),
-            seed: run.seed,
-            cause: run.failure_cause().id,
+        let failure = |(test, run): (&str, &Run)| {
+            let Cause { id, suspects, .. } = run.failure_cause();
+            Failure { test: test.to_owned(), seed: run.seed, cause: id, suspects }
         };
         let failures = failed.map(failure).collect();
         let (runs, cpu_seconds) = (results.all().count(), results.cpu_seconds);
@@ -117,7 +120,9 @@ impl Detections {
         let of = record.of(suite).map(|stage| stage.seeds.end - stage.seeds.start).sum();
         let mut kills = Detections { of, ..Detections::default() };
         let failures: Vec<&Failure> = record.of(suite).flat_map(|stage| &stage.failures).collect();
-        let names_it = |failure: &Failure| rules.contains(&failure.cause);
+        let names_it = |failure: &Failure| {
+            rules.iter().any(|rule| *rule == failure.cause || failure.suspects.contains(rule))
+        };
         let telling: Vec<&Failure> =
             failures.iter().copied().filter(|failure| names_it(failure)).collect();
         kills.named = telling.iter().map(|failure| failure.seed).collect();

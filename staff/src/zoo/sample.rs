@@ -28,7 +28,7 @@ pub fn bug(name: &str, number: u32) -> Patch {
 }
 
 pub fn failure(test: &str, seed: u64, cause: &str) -> Failure {
-    Failure { test: test.to_owned(), seed, cause: cause.to_owned() }
+    Failure { test: test.to_owned(), seed, cause: cause.to_owned(), suspects: Vec::new() }
 }
 
 /// Returns a stage with three runs and one second of CPU time. The bug fired once.

@@ -79,3 +79,12 @@ fn what_was_not_run_found_nothing() {
     assert_eq!(kills, Detections::default());
     assert_eq!(kills.rate(), 0.0);
 }
+
+#[test]
+fn a_suspicion_in_a_report_names_the_bug_too() {
+    let stuck = |seed| failure("join_leave_4b", seed, "clerk-answered");
+    let suspected = Failure { suspects: vec!["shard-deleted-last".to_owned()], ..stuck(1) };
+    let record = record(vec![stage(Suite::Graded, 0..2, vec![stuck(0), suspected])]);
+    let detections = Detections::of(&record, Suite::Graded, &["shard-deleted-last".to_owned()]);
+    assert_eq!(detections.named, BTreeSet::from([1]));
+}
