@@ -31,8 +31,8 @@ pub enum Fact {
     /// The reply to AppendEntries. `matched` is `success` of figure 2: the follower has the
     /// previous entry, and now all those sent.
     Appended { term: u64, matched: bool },
-    /// The InstallSnapshot request (section 7, figure 13), in one piece: the number of the leader,
-    /// which is the sender, and the last entry that the snapshot covers.
+    /// The InstallSnapshot request (section 7, figure 13), or any piece of it: the number of the
+    /// leader, which is the sender, and the last entry that the whole snapshot covers.
     InstallSnapshot { term: u64, leader: u64, last_index: u64, last_term: u64 },
     /// The reply to InstallSnapshot.
     Installed { term: u64 },
