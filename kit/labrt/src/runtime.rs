@@ -22,7 +22,7 @@ use crate::sim::guard::bypass;
 use crate::sim::trace::{ObjectNumber, Op};
 use crate::sim::world_rules::LeftoverThreads;
 use crate::thread_info::ThreadInfo;
-use crate::wait::{Site, file_line};
+use crate::wait::{ChannelInfo, Site, file_line};
 use crate::world::FailureKind;
 
 /// The simulated world of the calling thread.
@@ -173,6 +173,16 @@ impl WorldBinding {
         Some(sim)
     }
 
+    /// Refuses a channel of another world, and names the line that created it.
+    #[inline(always)]
+    #[track_caller]
+    pub(crate) fn check_channel(&self, channel: &ChannelInfo) {
+        let world = world_of(self.0.load(Ordering::Relaxed));
+        if world != CURRENT_WORLD.get() {
+            fail_foreign_channel(world, channel.created_at);
+        }
+    }
+
     /// In the object's simulated world, passes the scheduling point after an operation.
     #[inline(always)]
     pub(crate) fn point_after(&self, site: Site) {
@@ -215,19 +225,10 @@ impl WorldBinding {
             }
             return;
         }
-        let name = |world| match world {
-            OS_WORLD => "the OS's".to_string(),
-            number => format!("simulated world {number}"),
-        };
         let ended = || world != OS_WORLD && !with_live_worlds(|worlds| worlds.contains_key(&world));
         // In a copy of the process, the threads of all other worlds are gone.
         if found != UNBOUND && (found & PERMANENT_BIT != 0 || !has_own_process() && !ended()) {
-            fail_cross_world_use(format!(
-                "this object belongs to another world ({}) and cannot be used in this one ({}): it \
-                 was created or first used there. Create it in each world",
-                name(world),
-                name(CURRENT_WORLD.get()),
-            ));
+            fail_cross_world_use(world, "it was created or first used there");
         }
         // If two worlds use a `static` for the first time simultaneously, only one gets it.
         let bound = self.0.compare_exchange(
@@ -242,9 +243,32 @@ impl WorldBinding {
     }
 }
 
-/// Refuses an operation. It ends the world where waits must not unwind, and panics elsewhere.
+#[cold]
 #[track_caller]
-fn fail_cross_world_use(message: String) -> ! {
+fn fail_foreign_channel(owner: u32, created_at: Site) -> ! {
+    let origin = format!("it is a channel that was created there, at {}", file_line(created_at));
+    fail_cross_world_use(owner, &origin)
+}
+
+/// Refuses an operation on an object of the world `owner`. This ends the calling thread's world if
+/// waits must not unwind there, and panics otherwise.
+#[track_caller]
+fn fail_cross_world_use(owner: u32, origin: &str) -> ! {
+    let name = |world| match world {
+        OS_WORLD => "the OS's".to_string(),
+        number => format!("simulated world {number}"),
+    };
+    let mut message = format!(
+        "this object belongs to another world ({}) and cannot be used in this one ({}): {origin}. \
+         Create it in each world",
+        name(owner),
+        name(CURRENT_WORLD.get()),
+    );
+    // A graded test has its process to itself.
+    if current_sim().is_none_or(|sim| sim.rules.is_for_any_program()) {
+        message += ". If it is in a `static`, another test may have filled that: run the \
+                    simulated tests in a file or a process of their own";
+    }
     if let Some(sim) = current_sim().filter(|sim| sim.rules.leftovers != LeftoverThreads::Unwind) {
         let place = Some(file_line(Location::caller()));
         sim.world().fail_here(FailureKind::Misuse, message, place);

@@ -37,6 +37,8 @@ mod backend;
 mod choices;
 pub(crate) mod engine;
 pub(crate) mod guard;
+#[cfg(unix)]
+pub(crate) mod last_steps;
 pub(crate) mod lateness;
 pub(crate) mod options;
 mod schedule;

@@ -14,7 +14,9 @@ use crate::limits::STACK_BYTES;
 use crate::sim::world_rules::{LeftoverThreads, WorldRules};
 use crate::sim::{self, Backend, Engine, LateKind, LatenessSettings, Policy, Schedule};
 use crate::world::{Failure, Options, World};
-pub(crate) use report::{complete_failure, exit_if_own_process, note_foreign_lock_wait};
+#[cfg(unix)]
+pub(crate) use report::exit_if_stuck_in_own_process;
+pub(crate) use report::{complete_failure, note_foreign_lock_wait};
 
 /// The size of std's stacks.
 const STD_STACK_BYTES: usize = 2 << 20;

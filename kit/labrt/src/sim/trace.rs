@@ -50,7 +50,7 @@ pub(crate) type ObjectNumber = u32;
 pub(crate) const HARNESS_OBJECT: ObjectNumber = ObjectNumber::MAX;
 
 /// The number of events that a report shows.
-const EVENTS_IN_REPORT: usize = 30;
+pub(super) const EVENTS_IN_REPORT: usize = 30;
 
 /// What a thread did, when (in nanoseconds) and where.
 #[derive(Debug, Clone, Copy)]
@@ -111,7 +111,10 @@ impl Trace {
             if last.len() == EVENTS_IN_REPORT {
                 last.pop_front();
             }
-            last.push_back(Event { now, thread, op, site });
+            let event = Event { now, thread, op, site };
+            last.push_back(event);
+            #[cfg(unix)]
+            super::last_steps::record_event(event);
         }
         let Some(text) = &mut self.text else { return };
         let at = site.map(file_line).unwrap_or_default();

@@ -6,6 +6,9 @@ use std::fmt::Write;
 use crate::sim::trace::Event;
 
 pub(super) fn events_in_columns(events: &[Event]) -> String {
+    if events.is_empty() {
+        return "no thread has taken a step".into();
+    }
     let threads: BTreeSet<u64> = events.iter().map(|event| event.thread).collect();
     let columns: BTreeMap<u64, usize> = threads.into_iter().zip(0..).collect();
     let width =

@@ -24,9 +24,11 @@ use std::thread;
 use std::time::Duration;
 
 use super::FirstFailure;
+use super::columns::events_in_columns;
 use super::report::{self, Verdict};
 use crate::fork::{ChildProcess, exit_immediately, fork};
 use crate::sim::guard;
+use crate::sim::last_steps::LastSteps;
 use crate::thread_info::ThreadInfo;
 use system::{on_bare_thread, unnamed_file};
 
@@ -72,13 +74,24 @@ fn run_until_certain(
         // Printed here, so that the test framework captures it.
         print!("{}", String::from_utf8_lossy(&drain_file(&ready.files.output)?));
         eprint!("{}", String::from_utf8_lossy(&drain_file(&ready.files.errors)?));
+        let report = match report.split_first() {
+            Some((_, text)) => String::from_utf8_lossy(text).into_owned(),
+            None => describe_crash(status, &ready.files.last_steps),
+        };
         *server = Some(ready);
         return Ok(match verdict {
-            None => Err(format!("the run ended its process ({status})")),
             Some(verdict) if verdict == Verdict::Passed as u8 => Ok(()),
-            Some(_) => Err(String::from_utf8_lossy(&report[1..]).into_owned()),
+            _ => Err(report),
         });
     }
+}
+
+/// The report of a run that could not write its own.
+fn describe_crash(status: ExitStatus, steps: &LastSteps) -> String {
+    let thread = steps.running_thread();
+    let thread = thread.map(|(number, name)| format!("  thread   {name} (thread {number})\n"));
+    let events = events_in_columns(&steps.events());
+    format!("the run ended its process ({status})\n{}\n{events}", thread.unwrap_or_default())
 }
 
 struct ForkServer {
@@ -93,6 +106,7 @@ struct OutputFiles {
     output: File,
     errors: File,
     report: File,
+    last_steps: LastSteps,
 }
 
 impl ForkServer {
@@ -118,7 +132,7 @@ impl ForkServer {
         let _ = locks.0.flush();
         let (socket, theirs) = UnixStream::pair()?;
         let [output, errors, report] = [unnamed_file()?, unnamed_file()?, unnamed_file()?];
-        let files = OutputFiles { output, errors, report };
+        let files = OutputFiles { output, errors, report, last_steps: LastSteps::new()? };
         if let Some(process) = fork()? {
             return Ok(ForkServer { _process: process, socket, files });
         }
@@ -133,6 +147,7 @@ impl ForkServer {
     /// Returns how the run's process ended, and its report.
     fn run(&mut self, seed: u64) -> io::Result<(ExitStatus, Vec<u8>)> {
         let mut status = [0; 4];
+        self.files.last_steps.clear();
         self.socket.write_all(&seed.to_ne_bytes())?;
         self.socket.read_exact(&mut status)?;
         Ok((ExitStatus::from_raw(i32::from_ne_bytes(status)), drain_file(&self.files.report)?))
@@ -148,6 +163,7 @@ fn serve(mut socket: &UnixStream, files: &OutputFiles, run: RunSeed<'_>) -> io::
         socket.read_exact(&mut seed)?;
         let Some(mut process) = fork()? else {
             report::set_report_file(files.report.try_clone()?);
+            files.last_steps.record_this_process();
             match run(u64::from_ne_bytes(seed)) {
                 Ok(()) => report::report_and_exit(Verdict::Passed, ""),
                 Err(report) => report::report_and_exit(Verdict::Failed, &report),

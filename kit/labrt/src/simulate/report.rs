@@ -55,8 +55,17 @@ pub(crate) fn complete_failure(engine: &Engine, mut failure: Failure) -> Failure
     failure
 }
 
+/// Reports a thread that never reaches a scheduling point, and ends the process, if it exists only
+/// for this run. The caller is not a thread of the run.
+#[cfg(unix)]
+pub(crate) fn exit_if_stuck_in_own_process(failure: &Failure) {
+    let events = events_in_columns(&crate::sim::last_steps::events_of_this_process());
+    let backtrace = format!("{}\n{events}", failure.backtrace.as_deref().unwrap_or_default());
+    exit_if_own_process(&Failure { backtrace: Some(backtrace), ..failure.clone() });
+}
+
 /// Reports the failure and ends the process, if it exists only for this run.
-pub(crate) fn exit_if_own_process(failure: &Failure) {
+fn exit_if_own_process(failure: &Failure) {
     let is_doubtful = WAITED_FOR_FOREIGN_LOCK.load(Ordering::Relaxed);
     if REPORT_FILE.get().is_some() {
         if let Some((seed, hook)) = FAILURE_HOOK.get() {

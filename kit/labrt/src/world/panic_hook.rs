@@ -8,7 +8,7 @@ use std::panic::PanicHookInfo;
 use std::sync::atomic::Ordering;
 use std::sync::{Arc, Once};
 
-use super::{FailureKind, World};
+use super::{Failure, FailureKind, World};
 use crate::memory_reserve;
 use crate::runtime::current_sim;
 use crate::sim::engine::WorldEndedPanic;
@@ -29,12 +29,28 @@ pub(crate) fn install_hook() {
         std::panic::set_hook(Box::new(move |info| match &ThreadInfo::current().world {
             Some(world) if world.goes_on_after_panics() => {
                 world.note_panic(info);
-                bypass(|| previous(info));
+                bypass(
+                    || {
+                        if world.omits_backtraces() { print_panic(info) } else { previous(info) }
+                    },
+                );
             }
             Some(world) => world.fail_with_panic(info),
             None => previous(info),
         }));
     });
+}
+
+/// A panic that the world has survived so far.
+pub(crate) struct NotedPanic {
+    failure: Failure,
+    /// Resolved only if the panic fails the test, because that takes longer than most runs.
+    backtrace: Option<Backtrace>,
+}
+
+/// Prints a panic as std's hook does, but without a backtrace.
+fn print_panic(info: &PanicHookInfo<'_>) {
+    eprintln!("\nthread '{}' {info}", ThreadInfo::current());
 }
 
 /// From now on a panic in the current world ends only its thread, as in std: `join` returns it,
@@ -56,14 +72,23 @@ impl World {
         self.survives_panics.load(Ordering::Relaxed) && !ends()
     }
 
+    /// Would std's hook resolve a backtrace for each seed of a `Simulation`?
+    fn omits_backtraces(&self) -> bool {
+        self.engine().is_some_and(|engine| engine.rules.is_for_any_program())
+            && std::env::var_os("RUST_BACKTRACE").is_some_and(|style| style != "0")
+    }
+
     /// Stores what is known about a panic, in case it ends the test's first thread.
     fn note_panic(self: &Arc<World>, info: &PanicHookInfo<'_>) {
         if let Some(sim) = current_sim() {
             sim.mark_unwinding();
         }
         let (message, place) = (panic_message(info.payload()), info.location().map(file_line));
-        let failure = self.failure_here(FailureKind::Panic, message, place);
-        *ThreadInfo::current().last_panic.lock() = Some(Box::new(failure));
+        let thread = ThreadInfo::current();
+        let backtrace = backtrace(place.as_deref());
+        let failure = Failure::new(FailureKind::Panic, message, Some(&thread), self.elapsed());
+        let failure = Failure { place, ..failure };
+        *thread.last_panic.lock() = Some(Box::new(NotedPanic { failure, backtrace }));
     }
 
     fn fail_with_panic(self: &Arc<World>, info: &PanicHookInfo<'_>) {
@@ -119,22 +144,25 @@ pub(crate) fn report_panic(payload: &(dyn Any + Send)) {
     let info = ThreadInfo::current();
     let Some(world) = &info.world else { return };
     let message = panic_message(payload);
-    match info.last_panic.lock().take().filter(|noted| noted.message == message) {
-        Some(noted) => world.fail(*noted),
+    match info.last_panic.lock().take().filter(|noted| noted.failure.message == message) {
+        Some(noted) => {
+            let backtrace = noted.backtrace.map(|backtrace| backtrace.to_string());
+            world.fail(Failure { backtrace, ..noted.failure });
+        }
         None => world.fail_here(FailureKind::Panic, message, None),
     }
 }
 
 /// The backtrace of a panic at `place`. If that line is not the user's, only a backtrace shows the
 /// user's line, so it is captured even without `RUST_BACKTRACE`.
-pub(super) fn backtrace(place: Option<&str>) -> Option<String> {
+pub(super) fn backtrace(place: Option<&str>) -> Option<Backtrace> {
     if memory_reserve::is_released() {
         return None;
     }
     let file = place.and_then(|place| place.rsplit_once(':')).map(|(file, _)| file);
     let is_foreign = file.is_some_and(|file| owner_of(&from_workspace_root(file)) != Owner::User);
     let backtrace = if is_foreign { Backtrace::force_capture() } else { Backtrace::capture() };
-    (backtrace.status() == BacktraceStatus::Captured).then(|| backtrace.to_string())
+    (backtrace.status() == BacktraceStatus::Captured).then_some(backtrace)
 }
 
 fn panic_message(payload: &dyn Any) -> String {

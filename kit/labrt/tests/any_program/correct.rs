@@ -2,6 +2,7 @@
 
 use std::alloc::{GlobalAlloc, Layout, System};
 use std::hint::black_box;
+use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 
 use labrt::sync::atomic::{AtomicBool, AtomicUsize, Ordering::SeqCst};
@@ -86,6 +87,26 @@ fn a_thread_that_is_left_stops_outside_its_lock() {
         });
         drop(BEATS.lock());
     });
+}
+
+#[test]
+fn a_thread_that_joins_itself_panics_alone() {
+    let joins_itself = || {
+        labrt::world::keep_going_after_panics();
+        let (send_handle, handles) = channel::unbounded::<thread::JoinHandle<()>>();
+        let (send_result, results) = channel::unbounded();
+        let worker = thread::spawn(move || {
+            let own = handles.recv().unwrap();
+            send_result.send(catch_unwind(AssertUnwindSafe(|| own.join()))).unwrap();
+        });
+        send_handle.send(worker).unwrap();
+        let panic = results.recv().unwrap().expect_err("`join` panics");
+        assert!(panic.downcast_ref::<&str>().unwrap().contains("Resource deadlock avoided"));
+    };
+    joins_itself();
+    for simulation in both_ways() {
+        simulation.run(0..5, joins_itself);
+    }
 }
 
 #[test]

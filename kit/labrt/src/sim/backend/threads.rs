@@ -114,6 +114,8 @@ impl ThreadBackend {
 }
 
 fn mark_running(info: &Arc<ThreadInfo>) {
+    #[cfg(unix)]
+    crate::sim::last_steps::record_running_thread(info);
     // SAFETY: `task_thread_main` holds the `ThreadInfo` until it has called `set_running_thread`
     // with `None`.
     unsafe { guard::set_running_thread(Some(info), 0..0) };

@@ -106,7 +106,8 @@ pub(crate) fn abort(text: fmt::Arguments<'_>) -> ! {
 
 fn report(alarm: &FatalFailure) -> ! {
     let failure = alarm.failure();
-    crate::simulate::exit_if_own_process(&failure);
+    #[cfg(unix)]
+    crate::simulate::exit_if_stuck_in_own_process(&failure);
     match HANDLER.get() {
         Some(handler) => handler(&failure),
         None => {
@@ -151,7 +152,7 @@ impl fmt::Display for FatalCause {
 }
 
 /// A thread's name. Without a `ThreadInfo`, the engine is running, or the thread is unknown.
-fn thread_name(info: Option<&ThreadInfo>) -> &dyn fmt::Display {
+pub(super) fn thread_name(info: Option<&ThreadInfo>) -> &dyn fmt::Display {
     match info {
         Some(info) => info,
         None => &"(unknown)",

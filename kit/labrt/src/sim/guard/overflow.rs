@@ -11,7 +11,7 @@ use std::process;
 use std::ptr;
 use std::sync::OnceLock;
 
-use super::fatal::write_to_stderr;
+use super::fatal::{thread_name, write_to_stderr};
 use super::{GUARD_PAGE, OWN_GUARD_PAGE, WorldMonitor};
 use crate::limits::{STACK_BYTES, stack_size};
 use crate::thread_info::ThreadInfo;
@@ -52,7 +52,9 @@ extern "C" fn handle_signal(signal: libc::c_int, info: *mut libc::siginfo_t, _: 
         WorldMonitor::current()
     {
         write_to_stderr(format_args!(
-            "{name}, seed {seed}: the process ends with signal {signal}\n"
+            "{name}, seed {seed}: the process ends with signal {signal}, in thread {}; \
+             `Simulation::new().run([{seed}], ..)` lists the last steps\n",
+            thread_name(ThreadInfo::try_current())
         ));
     }
     // The faulting instruction runs again, and this time the previous handler gets the signal.
