@@ -99,6 +99,8 @@ pub use faults::{Cut, Faults, LinkFaults};
 pub use in_flight::CallsInFlight;
 #[doc(hidden)]
 pub use interception::{Hold, Interception};
+pub use labrt::Simulation;
+#[expect(deprecated, reason = "programs of earlier releases call it")]
 pub use labrt::simulate;
 pub use life::{CrashAtReply, Life};
 pub use network::Network;

@@ -52,3 +52,6 @@ pub fn stacks_of_simulated_threads() -> u64 {
 /// The stack of an OS thread that carries a simulated one: twice that of a coroutine, because
 /// debugger calls and the OS's own frames need extra room.
 pub(crate) const BACKEND_THREAD_STACK_BYTES: usize = 2 * STACK_BYTES;
+
+/// The runs of all simulations in a process may leave this many real threads behind.
+pub(crate) const MAX_LEAKED_THREADS: usize = 10_000;

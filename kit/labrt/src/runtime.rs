@@ -99,7 +99,7 @@ pub(crate) fn is_running_in(engine: &Engine) -> bool {
     std::ptr::eq(CURRENT_ENGINE.get(), engine)
 }
 
-/// The calling thread's world, if a `static` `Once` or `OnceLock` starts afresh there.
+/// The calling thread's world, if a `static` `Once` starts afresh there.
 pub(crate) fn separate_world() -> Option<Sim> {
     current_sim().filter(|sim| sim.rules.leftovers == LeftoverThreads::Unwind)
 }

@@ -1,7 +1,7 @@
 //! The simulated runtime: threads that run one at a time, in virtual time, from a seed.
 //!
 //! [`simulate`] here is the fast way, for the labs. For other programs, use
-//! [`labrt::simulate`](crate::simulate()).
+//! [`Simulation`](crate::Simulation).
 //!
 //! # Which programs are sound here
 //!
@@ -29,6 +29,7 @@ use std::sync::atomic::Ordering;
 use parking_lot::Mutex;
 
 use crate::runtime::{self, current_sim};
+use crate::simulate::report_pass;
 use crate::thread_info::with_thread_locals;
 use crate::time::Duration;
 use crate::world::{Failure, Options, World};
@@ -57,7 +58,7 @@ pub use script::{Followed, OnDivergence, Replay};
 #[doc(hidden)]
 pub use stalls::{Stall, end_stalls, release_late_threads, stall_server};
 use trace::{HARNESS_OBJECT, Op};
-use world_rules::{LeftoverThreads, WorldRules};
+use world_rules::{LeftoverThreads, RunPurpose, WorldRules};
 
 // Names from earlier releases.
 pub use {LatenessSettings as Lateness, OnDivergence as Otherwise, Replay as Follow};
@@ -132,7 +133,11 @@ pub(crate) fn run_world<T: Send + 'static>(
             // An unused value is dropped here, because it may belong to this world.
             if !engine.fail_on_pending_misuse() && !engine.is_ending() {
                 *value.lock() = Some(result);
-                if engine.rules.leftovers == LeftoverThreads::Stay {
+                let WorldRules { leftovers, purpose, .. } = engine.rules;
+                if purpose == Some(RunPurpose::Verdict) {
+                    report_pass();
+                }
+                if leftovers == LeftoverThreads::Stay || purpose.is_some() {
                     let_others_end(&engine);
                 }
                 engine.end();
@@ -191,21 +196,22 @@ fn let_others_end(engine: &Engine) {
     }
 }
 
-/// Unwinds all remaining threads if the rules allow it, and returns those that will not end. A
+/// Unwinds the remaining threads that the rules allow, and returns those that will not end. A
 /// thread whose destructors wait for other threads is resumed after those have had their turn.
 fn unwind_remaining_threads(engine: &Engine, backend: &mut dyn BackendDriver) -> Vec<String> {
+    let mut alive = engine.choose_threads_to_unwind();
     let mut idle_rounds = 0;
     loop {
-        let alive = engine.live_tasks();
-        let unwinds = engine.rules.leftovers == LeftoverThreads::Unwind;
-        if alive.is_empty() || idle_rounds == MAX_ROUNDS_WITHOUT_EXIT || !unwinds {
+        if alive.is_empty() || idle_rounds == MAX_ROUNDS_WITHOUT_EXIT {
             return engine.thread_infos().iter().map(ToString::to_string).collect();
         }
         for task in &alive {
             engine.set_running(*task);
             backend.drive(*task);
         }
-        idle_rounds = if engine.live_tasks().len() < alive.len() { 0 } else { idle_rounds + 1 };
+        let before = alive.len();
+        alive = engine.threads_that_unwind();
+        idle_rounds = if alive.len() < before { 0 } else { idle_rounds + 1 };
     }
 }
 

@@ -1,54 +1,44 @@
 //! Simulates any program: runs it with many seeds, and reports the first that fails.
 
 mod columns;
+mod earlier;
 #[cfg(unix)]
 mod fork_server;
 mod report;
+mod runner;
 
-use std::mem::needs_drop;
-use std::panic::Location;
 use std::sync::Arc;
 use std::time::Duration;
 
 use crate::limits::STACK_BYTES;
-use crate::sim::world_rules::{LeftoverThreads, WorldRules};
-use crate::sim::{self, Backend, Engine, LateKind, LatenessSettings, Policy, Schedule};
+use crate::sim::world_rules::{LeftoverThreads, RunPurpose, WorldRules};
+use crate::sim::{Backend, LateKind, LatenessSettings, Policy, Schedule};
 use crate::world::{Failure, Options, World};
+#[expect(deprecated, reason = "programs of earlier releases call it")]
+pub use earlier::simulate;
 #[cfg(unix)]
 pub(crate) use report::exit_if_stuck_in_own_process;
-pub(crate) use report::{complete_failure, note_foreign_lock_wait};
+pub(crate) use report::{complete_failure, note_foreign_lock_wait, report_pass};
+use runner::{RunOutput, SeedRunner};
 
 /// The size of std's stacks.
 const STD_STACK_BYTES: usize = 2 << 20;
 
-/// Runs in this process may leave this many threads behind.
-const MAX_LEAKED_THREADS: usize = 10_000;
-
-/// Runs `body` once for each seed, on simulated threads and in virtual time. A seed determines the
-/// schedule and all random values, so all runs with the same seed are identical. To replay seed
-/// 417, pass `[417]`. A [`Simulation`] has settings.
+/// Runs a closure once for each seed, on simulated threads and in virtual time. A seed determines
+/// the schedule and all random values, so all runs with the same seed are identical. To replay seed
+/// 417, pass `[417]`.
 ///
 /// ```
-/// labrt::simulate(0..100, || {
+/// labrt::Simulation::new().run(0..100, || {
 ///     let hour = std::time::Duration::from_secs(3600);
 ///     let child = labrt::thread::spawn(move || labrt::thread::sleep(hour / 2));
 ///     child.join().unwrap();
 /// });
 /// ```
 ///
-/// Each run has its own copy of the process, so it leaves no `static` changed. But if `body` owns
-/// something, such as an `Arc`, it runs [in this process](Simulation::in_this_process), because the
-/// caller may want to see what became of that.
-///
-/// # Panics
-/// At the first seed that fails, with a report of the failure and the last events of each thread.
-#[track_caller]
-pub fn simulate<F: Fn() + Clone + Send + 'static>(seeds: impl IntoIterator<Item = u64>, body: F) {
-    let simulation = Simulation::new();
-    if needs_drop::<F>() { simulation.in_this_process() } else { simulation }.run(seeds, body);
-}
-
-/// The settings of [`simulate`].
+/// Each run has its own copy of the process, so it changes no `static` and no `Arc` of the caller.
+/// To collect results, run [in this process](Simulation::in_this_process). The other methods set
+/// limits and the schedule:
 ///
 /// ```
 /// use labrt::sim::{LateKind, Policy};
@@ -67,6 +57,7 @@ pub struct Simulation {
     late: Option<LateKind>,
     leftovers: LeftoverThreads,
     on_failure: fn(u64, &Failure),
+    purpose: Option<RunPurpose>,
 }
 
 impl Default for Simulation {
@@ -89,6 +80,7 @@ impl Simulation {
             late: None,
             leftovers: if cfg!(unix) { LeftoverThreads::Exit } else { LeftoverThreads::Stay },
             on_failure: |_, _| {},
+            purpose: None,
         }
     }
 
@@ -156,70 +148,17 @@ impl Simulation {
     where
         F: Fn() + Clone + Send + 'static,
     {
-        assert!(!crate::world::simulated(), "cannot run a world inside a simulated one");
-        let name = Location::caller().to_string();
-        let runs = SeedRunner { settings: self.clone(), name, body };
+        let runner = SeedRunner::new(self.clone(), body);
         let mut seeds = seeds.into_iter().peekable();
-        let mut ended = Ok(());
-        while ended.is_ok() && seeds.peek().is_some() {
-            ended = match runs.settings.leftovers {
-                #[cfg(unix)]
-                LeftoverThreads::Exit => {
-                    fork_server::run_each(&mut seeds, &|seed| runs.clone().run_seed(seed))
-                }
-                LeftoverThreads::Stay if Engine::threads_in_process() > MAX_LEAKED_THREADS => {
-                    panic!(
-                        "runs in this process have left {MAX_LEAKED_THREADS} threads behind: end \
-                     them before each run ends, or use `Simulation::new().run(..)`, whose runs \
-                     leave nothing behind, not even results"
-                    )
-                }
-                LeftoverThreads::Unwind => runs.clone().on_new_thread(seeds.by_ref().take(1000)),
-                _ => runs.clone().on_new_thread(seeds.by_ref().take(1)),
-            };
-        }
-        if let Err((seed, report)) = ended {
-            if self.leftovers == LeftoverThreads::Stay && Engine::threads_in_process() > 0 {
-                // A stopped thread may hold the output's lock, and then the report never appears.
-                sim::guard::write_to_stderr(format_args!("{}: seed {seed} fails\n", runs.name));
-            }
-            panic!("seed {seed}: {}", report.trim_end());
+        let first_seed = seeds.peek().copied();
+        if let Err((seed, failure)) = runner.run_each(&mut seeds, &mut RunOutput::printed()) {
+            runner.fail(seed, &failure, first_seed);
         }
     }
-}
 
-/// The first seed that failed, and its report.
-type FirstFailure = Result<(), (u64, String)>;
-
-/// All that a run needs but its seed.
-#[derive(Clone)]
-struct SeedRunner<F> {
-    settings: Simulation,
-    name: String,
-    body: F,
-}
-
-impl<F: Fn() + Clone + Send + 'static> SeedRunner<F> {
-    fn on_new_thread(self, seeds: impl Iterator<Item = u64>) -> FirstFailure {
-        let seeds: Vec<u64> = seeds.collect();
-        let one = move |seed| self.run_seed(seed).map_err(|report| (seed, report));
-        sim::on_new_thread(move || seeds.into_iter().try_for_each(one))
-    }
-
-    /// Runs a seed from the calling thread. The error is the report.
-    fn run_seed(&self, seed: u64) -> Result<(), String> {
-        let world = self.settings.create_world(self.name.clone(), seed);
-        if self.settings.leftovers == LeftoverThreads::Exit {
-            report::FAILURE_HOOK.get_or_init(|| (seed, self.settings.on_failure));
-        }
-        let result = sim::run_world(&world, self.body.clone()).result;
-        result.inspect_err(|it| (self.settings.on_failure)(seed, it)).map_err(|it| it.to_string())
-    }
-}
-
-impl Simulation {
     fn create_world(&self, name: String, seed: u64) -> Arc<World> {
-        let Simulation { steps, time_limit, watchdog, policy, late, leftovers, .. } = *self;
+        let Simulation { steps, time_limit, watchdog, policy, late, leftovers, purpose, .. } =
+            *self;
         let (backend, stack) = match leftovers {
             LeftoverThreads::Unwind => (Backend::Coroutines, STACK_BYTES),
             _ => (Backend::Threads, STD_STACK_BYTES.max(crate::limits::stack_size())),
@@ -230,7 +169,8 @@ impl Simulation {
         let schedule =
             Schedule { backend, policy, lateness, expected_points, ..Schedule::default() };
         let stack = self.stack_size.unwrap_or(stack);
-        let rules = WorldRules { max_steps: Some(steps), stack_bytes: stack, watchdog, leftovers };
+        let rules =
+            WorldRules { max_steps: Some(steps), stack_bytes: stack, watchdog, leftovers, purpose };
         World::simulated(Options { name, seed, time_limit }, schedule, rules)
     }
 }

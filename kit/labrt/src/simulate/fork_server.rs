@@ -23,17 +23,17 @@ use std::process::ExitStatus;
 use std::thread;
 use std::time::Duration;
 
-use super::FirstFailure;
 use super::columns::events_in_columns;
-use super::report::{self, Verdict};
+use super::report::{self, RunFailure, Verdict};
+use super::runner::{FirstFailure, RunOutput};
 use crate::fork::{ChildProcess, exit_immediately, fork};
 use crate::sim::guard;
 use crate::sim::last_steps::LastSteps;
 use crate::thread_info::ThreadInfo;
 use system::{on_bare_thread, unnamed_file};
 
-/// Runs a seed from the calling thread. The error is the report.
-type RunSeed<'a> = &'a dyn Fn(u64) -> Result<(), String>;
+/// Runs a seed from the calling thread.
+type RunSeed<'a> = &'a dyn Fn(u64) -> Result<(), RunFailure>;
 
 /// How long the first fork server may take to get ready. Each further one may take twice as long.
 const FIRST_READY_TIMEOUT: Duration = Duration::from_millis(100);
@@ -42,12 +42,17 @@ const MAX_TEMPLATE_ATTEMPTS: u32 = 10;
 /// The pauses before a doubtful run is repeated are 1, 2, 4, .. milliseconds, this many.
 const MAX_REPEATS: u32 = 12;
 
-pub(super) fn run_each(seeds: &mut dyn Iterator<Item = u64>, run: RunSeed<'_>) -> FirstFailure {
+pub(super) fn run_each(
+    seeds: &mut dyn Iterator<Item = u64>,
+    run: RunSeed<'_>,
+    output: &mut RunOutput,
+) -> FirstFailure {
     let mut server = None;
     for seed in seeds {
-        let ended = run_until_certain(&mut server, seed, run);
-        let ended = ended.unwrap_or_else(|error| Err(format!("cannot copy the process: {error}")));
-        ended.map_err(|report| (seed, report))?;
+        let ended = run_until_certain(&mut server, seed, run, output);
+        let ended =
+            ended.unwrap_or_else(|error| Err(format!("cannot copy the process: {error}").into()));
+        ended.map_err(|failure| (seed, failure))?;
     }
     Ok(())
 }
@@ -56,7 +61,8 @@ fn run_until_certain(
     server: &mut Option<ForkServer>,
     seed: u64,
     run: RunSeed<'_>,
-) -> io::Result<Result<(), String>> {
+    output: &mut RunOutput,
+) -> io::Result<Result<(), RunFailure>> {
     let mut pauses = (0..MAX_REPEATS).map(|power| Duration::from_millis(1 << power));
     let began = std::time::Instant::now();
     loop {
@@ -71,17 +77,16 @@ fn run_until_certain(
             thread::sleep(pause);
             continue;
         }
-        // Printed here, so that the test framework captures it.
-        print!("{}", String::from_utf8_lossy(&drain_file(&ready.files.output)?));
-        eprint!("{}", String::from_utf8_lossy(&drain_file(&ready.files.errors)?));
+        output.add(&drain_file(&ready.files.output)?, &drain_file(&ready.files.errors)?);
         let report = match report.split_first() {
             Some((_, text)) => String::from_utf8_lossy(text).into_owned(),
             None => describe_crash(status, &ready.files.last_steps),
         };
         *server = Some(ready);
+        let follows_short_timeout = verdict == Some(Verdict::FailedAfterShortTimeout as u8);
         return Ok(match verdict {
             Some(verdict) if verdict == Verdict::Passed as u8 => Ok(()),
-            _ => Err(report),
+            _ => Err(RunFailure { report, follows_short_timeout }),
         });
     }
 }
@@ -166,7 +171,7 @@ fn serve(mut socket: &UnixStream, files: &OutputFiles, run: RunSeed<'_>) -> io::
             files.last_steps.record_this_process();
             match run(u64::from_ne_bytes(seed)) {
                 Ok(()) => report::report_and_exit(Verdict::Passed, ""),
-                Err(report) => report::report_and_exit(Verdict::Failed, &report),
+                Err(failure) => report::report_and_exit(Verdict::Failed, &failure.report),
             }
         };
         socket.write_all(&process.wait()?.into_raw().to_ne_bytes())?;

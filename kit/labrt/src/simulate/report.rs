@@ -14,11 +14,25 @@ use crate::world::{Failure, FailureKind};
 /// The first byte of a report's file. A run that has not written it has not ended by itself.
 #[derive(Clone, Copy)]
 pub(super) enum Verdict {
-    #[cfg_attr(not(unix), expect(dead_code, reason = "only Unix can copy a process"))]
     Passed = 1,
     Failed,
     /// The run failed, perhaps because the copy was made while another thread held a lock.
     Doubtful,
+    /// See [`RunFailure::follows_short_timeout`].
+    FailedAfterShortTimeout,
+}
+
+/// How a run failed.
+pub(super) struct RunFailure {
+    pub(super) report: String,
+    /// A thread panicked after a short timeout, which late threads may have caused.
+    pub(super) follows_short_timeout: bool,
+}
+
+impl From<String> for RunFailure {
+    fn from(report: String) -> RunFailure {
+        RunFailure { report, follows_short_timeout: false }
+    }
 }
 
 const STATICS_NOTE: &str = "  note     this run shares its statics with other runs and tests; \
@@ -48,10 +62,20 @@ pub(crate) fn complete_failure(engine: &Engine, mut failure: Failure) -> Failure
         if may_be_shared && engine.rules.leftovers == LeftoverThreads::Stay {
             backtrace += STATICS_NOTE;
         }
+        let lateness = engine.total_lateness();
+        if !lateness.is_zero() {
+            backtrace += &format!(
+                "  note     threads were late by {lateness:.1?} in all, as real ones may be; \
+                 `Simulation::late` sets that\n"
+            );
+        }
         failure.backtrace =
             Some(format!("{backtrace}\n{}", events_in_columns(&engine.last_events())));
     }
-    exit_if_own_process(&failure);
+    let follows_short_timeout = engine.world().follows_short_timeout();
+    let verdict =
+        if follows_short_timeout { Verdict::FailedAfterShortTimeout } else { Verdict::Failed };
+    exit_if_own_process(&failure, verdict);
     failure
 }
 
@@ -61,20 +85,31 @@ pub(crate) fn complete_failure(engine: &Engine, mut failure: Failure) -> Failure
 pub(crate) fn exit_if_stuck_in_own_process(failure: &Failure) {
     let events = events_in_columns(&crate::sim::last_steps::events_of_this_process());
     let backtrace = format!("{}\n{events}", failure.backtrace.as_deref().unwrap_or_default());
-    exit_if_own_process(&Failure { backtrace: Some(backtrace), ..failure.clone() });
+    exit_if_own_process(
+        &Failure { backtrace: Some(backtrace), ..failure.clone() },
+        Verdict::Failed,
+    );
 }
 
 /// Reports the failure and ends the process, if it exists only for this run.
-fn exit_if_own_process(failure: &Failure) {
+fn exit_if_own_process(failure: &Failure, verdict: Verdict) {
     let is_doubtful = WAITED_FOR_FOREIGN_LOCK.load(Ordering::Relaxed);
     if REPORT_FILE.get().is_some() {
         if let Some((seed, hook)) = FAILURE_HOOK.get() {
             bypass(|| hook(*seed, failure));
         }
         report_and_exit(
-            if is_doubtful { Verdict::Doubtful } else { Verdict::Failed },
+            if is_doubtful { Verdict::Doubtful } else { verdict },
             &failure.to_string(),
         );
+    }
+}
+
+/// Gives the verdict before the threads that are left run, so that they cannot change it.
+pub(crate) fn report_pass() {
+    if let Some(mut file) = REPORT_FILE.get() {
+        // If this fails, the end of the run gives the verdict.
+        let _ = bypass(|| file.write_all(&[Verdict::Passed as u8]));
     }
 }
 

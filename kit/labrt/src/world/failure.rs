@@ -59,6 +59,8 @@ pub struct FailureClues {
     pub lock_held_in_call: Option<String>,
     /// Whether the failure is the panic of a thread that was refused another thread.
     pub is_thread_refused: bool,
+    /// Whether the failure is a panic after a short timeout, which late threads may have caused.
+    pub follows_short_timeout: bool,
 }
 
 impl Failure {
@@ -83,6 +85,11 @@ impl Failure {
 }
 
 impl World {
+    /// See [`FailureClues::follows_short_timeout`].
+    pub(crate) fn follows_short_timeout(&self) -> bool {
+        self.clues.get().is_some_and(|clues| clues.follows_short_timeout)
+    }
+
     /// Changes the failure, if there is one.
     pub(crate) fn amend_failure(&self, amend: impl FnOnce(&mut Failure)) {
         if let Some(mut failure) = self.failure() {

@@ -1,4 +1,6 @@
-//! `labrt::simulate` with any program: it is sound, passes correct programs and fails wrong ones.
+//! A `Simulation` of any program: it is sound, passes correct programs and fails wrong ones.
+
+#![expect(deprecated, reason = "`labrt::simulate` must keep these promises too")]
 
 mod correct;
 mod reports;

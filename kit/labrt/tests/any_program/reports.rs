@@ -118,7 +118,7 @@ fn only_a_seed_that_fails_has_a_backtrace() {
     let (passed, failed) = output.split_once("seed 2: thread test panicked").expect("a report");
     assert_eq!(passed.matches("\nexpected\n").count(), 3, "{output}");
     let (passed, _) = passed.split_once("on purpose").unwrap();
-    assert!(!passed.contains("backtrace"), "{output}");
+    assert!(!passed.contains("stack backtrace"), "{output}");
     let (report, _) = failed.split_once("last events").unwrap();
     assert!(report.contains("at ./tests/any_program/reports.rs:"), "{output}");
 }

@@ -5,12 +5,14 @@ use std::sync::Arc;
 use labrt::sync::atomic::{AtomicBool, Ordering::SeqCst};
 use labrt::sync::{Condvar, Mutex, RwLock};
 use labrt::time::Duration;
-use labrt::{channel, simulate, thread};
+use labrt::{Simulation, channel, simulate, thread};
 
 use crate::report_of;
 
 #[track_caller]
 fn is_found(program: fn()) {
+    let report = report_of(|| Simulation::new().run(0..300, program));
+    assert!(report.contains("panicked: the bug"), "{report}");
     let report = report_of(|| simulate(0..300, program));
     assert!(report.contains("panicked: the bug"), "{report}");
 }
@@ -110,7 +112,7 @@ fn a_weak_exchange_may_fail() {
 #[cfg(unix)]
 #[should_panic(expected = "seed 7: the run ended its process (signal: 6")]
 fn the_hook_for_failures_runs_before_the_process_ends() {
-    let simulation = labrt::Simulation::new().on_failure(|seed, _| {
+    let simulation = Simulation::new().on_failure(|seed, _| {
         if seed == 7 {
             std::process::abort()
         }

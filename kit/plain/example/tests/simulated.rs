@@ -14,7 +14,7 @@ use threadpool::ThreadPool;
 #[test]
 #[should_panic(expected = "loaded twice")]
 fn nothing_is_loaded_twice() {
-    labrt::simulate(0..1000, || {
+    labrt::Simulation::new().run(0..1000, || {
         let (pool, cache, loads) = (ThreadPool::new(4), Arc::default(), Arc::default());
         for _ in 0..8 {
             let (cache, loads): (Arc<Cache>, Arc<AtomicUsize>) =
@@ -33,7 +33,7 @@ fn nothing_is_loaded_twice() {
 /// Hours of sleep take no real time.
 #[test]
 fn a_pool_works_through_the_night() {
-    labrt::simulate(0..1000, || {
+    labrt::Simulation::new().run(0..1000, || {
         let pool = ThreadPool::new(2);
         (0..4).for_each(|_| pool.execute(|| thread::sleep(Duration::from_secs(900))));
         pool.join();

@@ -57,7 +57,7 @@ program!(loom);
 type Tool = fn(fn()) -> u64;
 
 fn in_copies(program: fn()) -> u64 {
-    labrt::simulate(0..MANY / 20, program);
+    labrt::Simulation::new().run(0..MANY / 20, program);
     MANY / 20
 }
 
@@ -86,7 +86,7 @@ fn with_loom(program: fn()) -> u64 {
 
 fn main() {
     let tools: [(&str, Tool, fn()); 4] = [
-        ("labrt::simulate", in_copies, plain::run),
+        ("labrt::Simulation", in_copies, plain::run),
         ("on coroutines", on_coroutines, plain::run),
         ("Shuttle", with_shuttle, shuttle::run),
         ("loom", with_loom, loom::run),
