@@ -1,5 +1,5 @@
 //! The step `old-programs`: compiles the solutions, scenario files and programs of earlier releases
-//! against this tree, and runs the programs.
+//! against this tree, runs the programs, and plays the scenario texts.
 //!
 //! The step calls the compiler itself, with the libraries that Cargo has built for the graded
 //! tests. A workspace per release would build the whole kit again.
@@ -8,7 +8,7 @@ use super::{RELEASES_FOLDER, Release, crate_name, json_array, sorted_entries, un
 use crate::check::CheckRun;
 use crate::check::programs::{build_artifacts, cargo, package_metadata, run, rustc};
 use crate::problem::Problem;
-use course::{CargoArtifact, STUDENT_CRATES, root};
+use course::{CargoArtifact, STUDENT_CRATES, TestRequest, root};
 use serde_json::Value;
 use staff::tools::answer;
 use staff::tree::{about, files_below, read_text, write_file};
@@ -31,11 +31,11 @@ pub fn check_old_programs(check: &CheckRun) -> Result<(), Problem> {
             copy_programs(&release)?;
             let edits = apply_changelog_edits(&release)?;
             compiler.clone().compile_solution(&release)?;
-            let (scenarios, programs) =
-                (compiler.compile_scenarios(&release)?, compiler.run_programs(&release)?);
+            let scenarios = compiler.compile_scenarios(&release)?;
+            let programs = compiler.run_programs(&release)? + play_scenario_texts(check, &release)?;
             println!(
                 "{}: compiled the solution and {scenarios} test programs, and ran {programs} small \
-                 program(s), with {edits} edits from CHANGELOG.md",
+                 program(s) and scenario text(s), with {edits} edits from CHANGELOG.md",
                 release.name
             );
             check.add_passed(programs);
@@ -56,6 +56,25 @@ fn copy_programs(release: &Release) -> Result<(), String> {
         fs::copy(&program, copy).map_err(about(&program))?;
     }
     Ok(())
+}
+
+/// Plays a release's scenario texts on this tree's reference solution, and returns their number.
+fn play_scenario_texts(check: &CheckRun, release: &Release) -> Result<usize, Problem> {
+    let mut files = sorted_entries(&release.folder.join("programs"))?;
+    files.retain(|file| file.extension().is_some_and(|extension| extension == "txt"));
+    for file in &files {
+        let text = read_text(file)?;
+        let name = text.lines().find_map(|line| line.strip_prefix("part ")).unwrap_or_default();
+        let hunt = check.course.parts.iter().find(|part| part.name == format!("hunt-{name}"));
+        let hunt = hunt.ok_or_else(|| format!("{} names no part with a hunt", file.display()))?;
+        let mut test =
+            cargo(&["test", "--quiet", "--package", &hunt.package, "--test", &hunt.binary]);
+        test.args(["--", "--exact", &hunt.tests[0].name]);
+        TestRequest::default().apply_to(&mut test);
+        run(test.env("LAB_SCENARIO", file).env("LAB_SEED", "0"))
+            .map_err(|problem| problem.at(&file.display().to_string()))?;
+    }
+    Ok(files.len())
 }
 
 /// Makes the edits that the changelog asks of this release's users, and returns their number. They
