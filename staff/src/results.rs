@@ -81,12 +81,12 @@ mod tests {
     #[test]
     fn stored_results_are_read() {
         let folder = Folder::stored();
-        for commit in COMMITS {
-            for (ended, expected) in [("passed", 3), ("failed", 1)] {
+        for (commit, (tests, passed)) in COMMITS.into_iter().zip([(3, 1), (3, 1), (4, 3)]) {
+            for (ended, expected) in [("passed", tests), ("failed", passed)] {
                 let file = folder.at(format!("{commit}/results/results-{ended}.json"));
                 let results = Results::read(&fs::read(file).expect("readable")).expect("valid");
                 let passed = results.tests.iter().filter(|it| it.runs.iter().all(has_passed));
-                assert_eq!((&*results.ended, results.tests.len()), (ended, 3));
+                assert_eq!((&*results.ended, results.tests.len()), (ended, tests));
                 assert_eq!((passed.count(), results.not_run()), (expected, None), "{commit}");
             }
         }

@@ -11,6 +11,7 @@ fn a_later_grading_keeps_the_rows_of_earlier_releases() {
     for (commit, names) in [
         ("69c7067", ["bob,200,", "grace,125,", "judy,0,"]),
         ("3bc8241", ["Alice Smith_101_", "Dave Typo_104_", "Erin Hang_105_"]),
+        ("786efc8", ["\"'=1+1 <b>", "Alice Smith_101_", "张三_103_"]),
     ] {
         let folder = tempfile::tempdir().expect("writable");
         let archive = course::root().join(format!("kit/lab/tests/stored/{commit}.tar.gz"));
@@ -31,10 +32,11 @@ fn a_later_grading_keeps_the_rows_of_earlier_releases() {
         assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
 
         let after = table();
-        let (kept, _) = after.split_once("\nzoe,0,").expect("the student has a row");
+        assert!(after.contains("\nzoe,0,"), "the student has a row: {after}");
         let is_stored = |row: &&str| names.iter().any(|name| row.starts_with(name));
         let expected: Vec<&str> = before.lines().filter(is_stored).collect();
-        let rows: Vec<&str> = kept.lines().skip(1).collect();
+        let rows: Vec<&str> =
+            after.lines().skip(1).filter(|row| !row.starts_with("zoe,")).collect();
         assert_eq!((rows.len(), expected.len()), (3, 3), "{before}{after}");
         // The table of 69c7067 lacks a reason that its `grade.json` contains.
         assert!(rows.iter().zip(expected).all(|(row, old)| row.starts_with(old)), "{after}");

@@ -235,10 +235,11 @@ fn a_cluster_does_not_grow_by_its_file() {
 #[test]
 fn stored_clusters_keep_their_keys_and_members() {
     for (sample, name, servers, founders, members) in [
-        ("kit-2026.2", "sample", 3, "", [0, 1, 2]),
-        ("kit-2026.2", "sample", 3, "founders = 3", [0, 1, 2]),
-        ("kit-3bc8241/cluster-data", "example", 3, "", [0, 1, 2]),
-        ("kit-3bc8241/cluster-members", "example", 5, "founders = 3", [1, 2, 3]),
+        ("kit-2026.2", "sample", 3, "", &[0, 1, 2][..]),
+        ("kit-2026.2", "sample", 3, "founders = 3", &[0, 1, 2]),
+        ("kit-3bc8241/cluster-data", "example", 3, "", &[0, 1, 2]),
+        ("kit-3bc8241/cluster-members", "example", 5, "founders = 3", &[1, 2, 3]),
+        ("kit-786efc8", "example", 4, "founders = 3", &[0, 1, 2, 3]),
     ] {
         let mut cluster = ServerProcesses::with(servers, &format!("sync = false\n{founders}\n"));
         let expected = cluster.restore(sample, name);
@@ -250,10 +251,11 @@ fn stored_clusters_keep_their_keys_and_members() {
         for (key, value) in expected.lines().map(|line| line.split_once('=').unwrap()) {
             assert_eq!(clerk.get(key), value, "{key} of {sample}");
         }
-        let is_right =
-            |(_, leader): (_, raftlab::Status)| leader.members == members.map(ServerId).into();
+        let is_right = |(_, leader): (_, raftlab::Status)| {
+            leader.members == members.iter().copied().map(ServerId).collect()
+        };
         wait_until("the leader has the stored members", || clients.leader().is_some_and(is_right));
-        cluster.wait_for(&members);
+        cluster.wait_for(members);
     }
 }
 

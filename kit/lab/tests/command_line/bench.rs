@@ -8,7 +8,7 @@ use std::process::{Child, Command, Output, Stdio};
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
-/// The earlier releases whose files are in `tests/stored`.
+/// The earlier releases whose archives in `tests/stored` contain the same kinds of files.
 pub const COMMITS: [&str; 2] = ["69c7067", "3bc8241"];
 
 /// A separate target directory for the runner and the fakes.

@@ -85,6 +85,7 @@ fn files_of_earlier_releases() {
     for commit in COMMITS {
         check(&include_str!("cases/stored.txt").replace("{COMMIT}", commit));
     }
+    check(include_str!("cases/stored-2026.3.txt"));
 }
 
 #[test]

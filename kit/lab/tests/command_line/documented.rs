@@ -57,3 +57,34 @@ fn stored_outcomes_are_read() {
         }
     }
 }
+
+#[test]
+fn the_stored_outcome_of_a_hunt_is_read() {
+    let file = Bench::new("outcome-of-a-hunt").stored("786efc8/kept-hunt/outcome.json");
+    let log = SeedLog::read(&file).expect("a valid record");
+    let [outcome] = log.ended.as_slice() else { panic!("{log:?}") };
+    assert_eq!(outcome.verdict, RunVerdict::Fail);
+    assert!(outcome.cause.is_some(), "{outcome:?}");
+}
+
+#[test]
+fn stored_scenarios_are_read_with_every_step() {
+    let bench = Bench::new("stored-scenarios");
+    for (name, part) in [
+        ("kept-hunt/scenario", "2A"),
+        ("scenarios/stale-vote", "2A"),
+        ("scenarios/steps-2b", "2B"),
+        ("scenarios/steps-2d", "2D"),
+        ("scenarios/steps-3b", "3B"),
+        ("scenarios/steps-4b", "4B"),
+        ("scenarios/steps-5a", "5A"),
+    ] {
+        let file = bench.stored(&format!("786efc8/{name}.txt"));
+        let text = std::fs::read_to_string(file).expect("readable");
+        let scenario: scenario::Scenario = text.parse().expect("a valid scenario");
+        let lines = text.lines().filter(|line| !line.is_empty() && !line.starts_with('#'));
+        assert_eq!(scenario.part.name, part);
+        // The first two lines contain the format and the part.
+        assert_eq!(scenario.steps.len(), lines.skip(2).count(), "{name}");
+    }
+}
