@@ -25,6 +25,7 @@ pub(crate) enum RunPurpose {
     /// A copy of the process decides whether the seed passes.
     Verdict,
     /// The seed has passed, and runs again to leave its results in statics.
+    #[cfg_attr(not(unix), expect(dead_code, reason = "only Unix can copy a process"))]
     Results,
     /// The seed has only this run, because the closure owns something.
     VerdictAndResults,
