@@ -4,7 +4,7 @@
 
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::process::Command;
+use std::process::{Command, Stdio};
 
 /// A read that misses an append, although the append had returned before the read was called.
 const STALE: &str = r#"{"client":1,"call":0,"return":5,"op":"append","key":"k","value":"x"}
@@ -163,6 +163,49 @@ fn a_view_is_written_beside_the_verdict() {
     let view = fs::read_to_string(directory.join("view.json")).unwrap();
     assert!(view.starts_with(r#"{"raftlab_history":1,"verdict":"illegal""#), "{view}");
     assert_eq!(run(&directory, "--view nowhere/view.json bad").0, Some(64));
+}
+
+#[test]
+fn a_view_replaces_only_a_view() {
+    let directory = directory("replaced");
+    fs::write(directory.join("other"), STALE).unwrap();
+    for arguments in ["--view other bad", "--view other other"] {
+        let (code, _, complaints) = run(&directory, arguments);
+        assert!(complaints.starts_with("error: other: --view would overwrite"), "{complaints}");
+        assert_eq!(code, Some(64));
+        assert_eq!(fs::read_to_string(directory.join("other")).unwrap(), STALE);
+    }
+    for _ in 0..2 {
+        assert_eq!(run(&directory, "--view view.json bad").0, Some(1));
+    }
+}
+
+#[test]
+fn a_compressed_history_is_named_and_can_come_through_a_pipe() {
+    let directory = directory("compressed");
+    fs::write(directory.join("history.edn.gz"), b"\x1F\x8B\x08\x00").unwrap();
+    let (code, _, complaints) = run(&directory, "history.edn.gz");
+    assert!(complaints.contains("is compressed: unpack it, as in `gzip -dc"), "{complaints}");
+    assert_eq!(code, Some(64));
+    let input = fs::File::open(directory.join("bad")).unwrap();
+    let output = Command::new(env!("CARGO_BIN_EXE_linear")).arg("-").stdin(input).output().unwrap();
+    assert!(output.stdout.starts_with(b"illegal  -  2 operations"), "{output:?}");
+}
+
+#[test]
+#[cfg(target_os = "linux")]
+fn a_full_disk_is_an_error_and_a_closed_pipe_is_not() {
+    let directory = directory("full");
+    let convert = |output: Stdio| {
+        let mut command = Command::new(env!("CARGO_BIN_EXE_linear"));
+        command.args(["--as", "json", "bad"]).current_dir(&directory).stdout(output);
+        command.output().unwrap()
+    };
+    let full = convert(fs::File::create("/dev/full").unwrap().into());
+    assert!(full.stderr.starts_with(b"error: cannot write the output: No space"), "{full:?}");
+    assert_eq!(full.status.code(), Some(4));
+    let (_, writer) = std::io::pipe().unwrap();
+    assert_eq!(convert(writer.into()).status.code(), Some(0));
 }
 
 #[test]

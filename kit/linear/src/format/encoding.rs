@@ -5,9 +5,24 @@ use super::log::LogEvent;
 use std::borrow::Cow;
 use std::char::REPLACEMENT_CHARACTER;
 
+/// The first bytes of compressed files, each with the command that prints the contents.
+const COMPRESSORS: [(&[u8], &str); 5] = [
+    (b"\x1F\x8B", "gzip -dc"),
+    (b"BZh91AY", "bzip2 -dc"),
+    (b"\xFD7zXZ", "xz -dc"),
+    (b"\x28\xB5\x2F\xFD", "zstd -dc"),
+    (b"PK\x03\x04", "unzip -p"),
+];
+
 /// Decodes UTF-8 or UTF-16, with or without a byte order mark. Bytes that are not UTF-8 become
 /// U+FFFD, and the second result then describes the first of them.
 pub(super) fn decode(bytes: &[u8]) -> Result<(Cow<'_, str>, Option<Malformed>), Malformed> {
+    if let Some((_, program)) = COMPRESSORS.iter().find(|(start, _)| bytes.starts_with(start)) {
+        let problem = format!(
+            "the file is compressed: unpack it, as in `{program} FILE | make linear FILE=-`"
+        );
+        return Err(Malformed::at(1, problem));
+    }
     let mut damage = None;
     let text = match bytes {
         [0xFF, 0xFE, rest @ ..] => decode_utf_16(rest, u16::from_le_bytes)?,

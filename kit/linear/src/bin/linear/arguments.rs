@@ -97,8 +97,7 @@ pub fn parse() -> Result<Arguments, lexopt::Error> {
 }
 
 fn print_and_exit(text: &str) -> ! {
-    crate::print_ignoring_errors(text);
-    exit(0)
+    exit(if crate::print(text) { 0 } else { 4 })
 }
 
 fn parse_choice<T>(value: &OsStr, choices: [(&str, T); 2]) -> Option<T> {

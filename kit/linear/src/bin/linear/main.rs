@@ -14,8 +14,8 @@ use folder::{files_at, may_be_non_history};
 use linear::format::{self, Format};
 use linear::{Checked, Limits, Verdict};
 use progress::with_progress_notices;
-use std::fs;
-use std::io::{self, Write};
+use std::fs::{self, File};
+use std::io::{self, ErrorKind, Read, Write};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::time::{Duration, Instant};
@@ -29,6 +29,8 @@ enum ExitStatus {
     Undecided,
     Illegal,
     Usage,
+    /// The output could not be written.
+    CannotWrite,
 }
 
 fn main() -> ExitCode {
@@ -43,6 +45,7 @@ fn main() -> ExitCode {
         ExitStatus::Linearizable => 0,
         ExitStatus::Illegal => 1,
         ExitStatus::Undecided => 2,
+        ExitStatus::CannotWrite => 4,
         ExitStatus::Usage => 64,
     })
 }
@@ -50,6 +53,10 @@ fn main() -> ExitCode {
 /// Checks every file, or prints a single file in another format. It reports and skips a file that
 /// it cannot read. The exit code then shows the error, because the other files alone prove nothing.
 fn check_all(arguments: &Arguments) -> ExitStatus {
+    if let Some(view) = arguments.view_file.as_ref().filter(|view| !is_replaceable(view)) {
+        let problem = "--view would overwrite this file, which is not a view: name another file";
+        return report_file_error(view, problem);
+    }
     let mut exits = Vec::new();
     for path in &arguments.files {
         match files_at(path) {
@@ -69,6 +76,18 @@ fn check_all(arguments: &Arguments) -> ExitStatus {
         }
     }
     exits.into_iter().max().unwrap_or(ExitStatus::Linearizable)
+}
+
+/// Whether a view may be written to this path: it is new, empty, a pipe or an earlier view.
+fn is_replaceable(path: &Path) -> bool {
+    const START: &[u8] = b"{\"raftlab_history\":";
+    if !path.is_file() {
+        return true;
+    }
+    let mut start = Vec::new();
+    let read =
+        File::open(path).and_then(|file| file.take(START.len() as u64).read_to_end(&mut start));
+    read.is_ok() && (start.is_empty() || start == START)
 }
 
 /// Handles `file`, which is one of `files`.
@@ -102,7 +121,7 @@ fn no_answers_message(read: &format::File) -> String {
 /// Reads a history. Refuses a history without operations: it would count as linearizable, but most
 /// likely the program that recorded it failed.
 fn read_history(file: &Path, arguments: &Arguments) -> Result<format::File, String> {
-    let bytes = fs::read(file).map_err(|error| error.to_string())?;
+    let bytes = read_bytes(file).map_err(|error| error.to_string())?;
     let mut read =
         format::File::read(&bytes, arguments.failed_cas).map_err(|error| error.to_string())?;
     let recording = read.recording();
@@ -121,6 +140,16 @@ fn read_history(file: &Path, arguments: &Arguments) -> Result<format::File, Stri
     Ok(read)
 }
 
+/// Reads a file, or the standard input for `-`.
+fn read_bytes(file: &Path) -> io::Result<Vec<u8>> {
+    if file != Path::new("-") {
+        return fs::read(file);
+    }
+    let mut bytes = Vec::new();
+    io::stdin().read_to_end(&mut bytes)?;
+    Ok(bytes)
+}
+
 fn report_file_error(file: &Path, problem: &str) -> ExitStatus {
     eprintln!("error: {}: {problem}", file.display());
     ExitStatus::Usage
@@ -128,10 +157,8 @@ fn report_file_error(file: &Path, problem: &str) -> ExitStatus {
 
 fn print_as(file: &Path, read: &format::File, format: Format) -> ExitStatus {
     match read.write(format) {
-        Ok(text) => {
-            print_ignoring_errors(&text);
-            ExitStatus::Linearizable
-        }
+        Ok(text) if print(&text) => ExitStatus::Linearizable,
+        Ok(_) => ExitStatus::CannotWrite,
         Err(problem) => report_file_error(file, &problem.to_string()),
     }
 }
@@ -143,7 +170,9 @@ fn check(file: &Path, read: &format::File, arguments: &Arguments) -> ExitStatus 
     let steps = arguments.step_limit.unwrap_or(default.steps);
     let limits = Limits { steps, is_time_up: Some(&is_time_up), ..default };
     let checked = read.check(&limits);
-    print_ignoring_errors(&verdict_lines(file, read, &checked, began.elapsed()));
+    if !print(&verdict_lines(file, read, &checked, began.elapsed())) {
+        return ExitStatus::CannotWrite;
+    }
     if let Some(view) = &arguments.view_file
         && let Err(error) = fs::write(view, read.view(&checked))
     {
@@ -195,8 +224,16 @@ fn verdict_lines(file: &Path, read: &format::File, checked: &Checked, time: Dura
     }
 }
 
-/// Prints text. Ignores a closed output (`linear ... | head`), because the exit code still counts.
-fn print_ignoring_errors(text: &str) {
+/// Prints text, or else reports why it cannot and returns `false`. A closed pipe (`linear ... |
+/// head`) is not an error, because the reader has all that it wants.
+fn print(text: &str) -> bool {
     let mut stdout = io::stdout().lock();
-    let _ = stdout.write_all(text.as_bytes()).and_then(|()| stdout.flush());
+    match stdout.write_all(text.as_bytes()).and_then(|()| stdout.flush()) {
+        Err(error) if error.kind() != ErrorKind::BrokenPipe => {
+            // Standard error may be on the same disk, and `eprintln!` panics if it cannot write.
+            let _ = writeln!(io::stderr(), "error: cannot write the output: {error}");
+            false
+        }
+        _ => true,
+    }
 }
