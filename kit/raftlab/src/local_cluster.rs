@@ -20,6 +20,9 @@ pub(crate) const ELECTION_WAIT: Duration = Duration::from_secs(20);
 /// The name of the file that describes the cluster.
 const CONFIG_FILE: &str = "cluster.toml";
 
+/// The start of the first line of a cluster's file, in all releases.
+const CONFIG_HEADING: &str = "# A cluster on this machine. All its servers and clients read this";
+
 /// A cluster whose servers are child processes of this process, and end with it.
 pub struct LocalCluster {
     /// The directory of the cluster's file and its data.
@@ -64,22 +67,37 @@ impl LocalCluster {
         Ok(LocalCluster { directory: directory.to_owned(), config, clients, servers })
     }
 
-    /// Deletes the cluster in this directory, if there is one: its file, and its servers' logs and
-    /// data. Other files stay.
+    /// Deletes the cluster in this directory, if there is one: its servers' logs and data, and its
+    /// file unless somebody has written or edited that. Other files stay.
     ///
     /// # Errors
-    /// If a file cannot be deleted.
+    /// If a file cannot be deleted, or if the cluster's file is invalid or names other data.
     pub fn delete(directory: &Path) -> io::Result<()> {
-        let (file, data) = (directory.join(CONFIG_FILE), directory.join("data"));
+        let file = directory.join(CONFIG_FILE);
+        let data = directory.join("data");
         if !file.exists() {
             return Ok(());
+        }
+        let is_ours = is_generated(&String::from_utf8_lossy(&fs::read(&file)?));
+        if !is_ours {
+            let config = Config::read(&file).map_err(io::Error::other)?;
+            if config.data != data {
+                let data = config.data.display();
+                let problem = format!("its {CONFIG_FILE} keeps the data in {data}");
+                return Err(io::Error::other(format!("{problem}: delete that data yourself")));
+            }
         }
         server_files(directory, ".log")?.into_iter().try_for_each(fs::remove_file)?;
         if data.exists() {
             server_files(&data, "")?.into_iter().try_for_each(fs::remove_dir_all)?;
         }
         // This file goes last, so that a second attempt still finds the cluster.
-        fs::remove_file(file)
+        if is_ours { fs::remove_file(file) } else { Ok(()) }
+    }
+
+    /// Returns the path of the cluster's file in a directory.
+    pub fn config_file(directory: &Path) -> PathBuf {
+        directory.join(CONFIG_FILE)
     }
 
     /// Returns the state of a server's process.
@@ -184,9 +202,19 @@ fn server_files(directory: &Path, suffix: &str) -> io::Result<Vec<PathBuf>> {
     Ok(entries.iter().map(fs::DirEntry::path).collect())
 }
 
+/// Whether a cluster's file has only lines that `raftlab-cluster` writes. The file is empty if the
+/// disk was full.
+fn is_generated(text: &str) -> bool {
+    let is_usual = |line: &str| {
+        let shape = line.replace(|character: char| character.is_ascii_digit(), "");
+        ["", "name = \"play\"", "founders = ", "[[server]]", "id = "].contains(&shape.as_str())
+            || line.starts_with("address = \"127.0.0.1:") && shape == "address = \"...:\""
+    };
+    text.is_empty() || text.starts_with(CONFIG_HEADING) && text.lines().skip(1).all(is_usual)
+}
+
 fn write_config(file: &Path, servers: usize, settings: &str) -> io::Result<()> {
-    let mut text =
-        String::from("# A cluster on this machine. All its servers and clients read this file.\n");
+    let mut text = format!("{CONFIG_HEADING} file.\n");
     let _ = write!(text, "name = \"play\"\n{settings}");
     for (id, address) in free_addresses(servers)?.iter().enumerate() {
         let _ = write!(text, "\n[[server]]\nid = {id}\naddress = \"{address}\"\n");

@@ -3,7 +3,8 @@
 #![forbid(unsafe_code)]
 
 use std::fs;
-use std::process::{Command, Stdio};
+use std::path::Path;
+use std::process::{Command, Output, Stdio};
 
 const CLUSTER: &str = env!("CARGO_BIN_EXE_raftlab-cluster");
 
@@ -34,15 +35,44 @@ fn a_fresh_cluster_deletes_only_the_files_of_the_old_one() {
     let folder = tempfile::tempdir().unwrap();
     let own = ["server-7.log", "data/server-7/journal"];
     let others = ["notes.txt", "server-old.log", "data/notes.txt", "data/server-7.bak/journal"];
-    for file in own.iter().chain(&others).chain(&["cluster.toml"]) {
+    assert!(start_fresh(folder.path(), "--servers=2").status.success());
+    for file in own.iter().chain(&others) {
         let file = folder.path().join(file);
         fs::create_dir_all(file.parent().unwrap()).unwrap();
         fs::write(file, "old").unwrap();
     }
-    let mut command = Command::new(CLUSTER);
-    command.args(["--fresh", "--servers=1", "--data"]).arg(folder.path()).stdin(Stdio::null());
-    let output = command.output().unwrap();
+    let output = start_fresh(folder.path(), "--servers=1");
     assert!(output.status.success(), "{output:?}");
     assert_eq!(own.map(|file| folder.path().join(file).exists()), [false; 2]);
     assert_eq!(others.map(|file| folder.path().join(file).exists()), [true; 4]);
+    let config = fs::read_to_string(folder.path().join("cluster.toml")).unwrap();
+    assert_eq!(config.matches("[[server]]").count(), 1);
+}
+
+#[test]
+fn a_fresh_cluster_keeps_a_file_that_the_operator_wrote() {
+    let folder = tempfile::tempdir().unwrap();
+    let file = folder.path().join("cluster.toml");
+    let old_data = folder.path().join("data/server-0/old");
+    assert!(start_fresh(folder.path(), "--servers=1").status.success());
+    let generated = fs::read_to_string(&file).unwrap();
+    for (text, starts) in [
+        (generated.replace("play", "mine"), true),
+        (generated.replace("name =", "data = \"elsewhere\"\nname ="), false),
+        (String::from("half written"), false),
+    ] {
+        fs::write(&file, &text).unwrap();
+        fs::write(&old_data, "old").unwrap();
+        let output = start_fresh(folder.path(), "--servers=1");
+        assert_eq!(output.status.success(), starts, "{output:?}");
+        assert_eq!(old_data.exists(), !starts);
+        assert_eq!(fs::read_to_string(&file).unwrap(), text);
+    }
+}
+
+/// Starts a new cluster, which ends as soon as it has a leader.
+fn start_fresh(folder: &Path, servers: &str) -> Output {
+    let mut command = Command::new(CLUSTER);
+    command.args(["--fresh", servers, "--data"]).arg(folder).stdin(Stdio::null());
+    command.output().unwrap()
 }

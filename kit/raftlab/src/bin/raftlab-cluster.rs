@@ -123,6 +123,11 @@ fn run(arguments: &Arguments) -> Result<bool, String> {
     if arguments.fresh {
         LocalCluster::delete(data)
             .map_err(|error| format!("cannot delete the cluster in {}: {error}", data.display()))?;
+        let file = LocalCluster::config_file(data);
+        if file.exists() {
+            let file = file.display();
+            eprintln!("NOTICE: {file} was written or edited by hand, so the new cluster uses it");
+        }
     }
     if arguments.bench {
         // The measurement deletes its directory, so it gets one that nothing else uses.
@@ -137,8 +142,12 @@ fn run(arguments: &Arguments) -> Result<bool, String> {
     let founders = if *spare > 0 { format!("founders = {servers}\n") } else { String::new() };
     let mut cluster = LocalCluster::open(data, servers + spare, &founders)?;
     if *spare > 0 && cluster.config.servers.len() != servers + spare {
-        let data = data.display();
-        return Err(format!("{data} has another cluster: --fresh (FRESH=1) starts a new one"));
+        let advice = if arguments.fresh {
+            "edit or delete its cluster.toml"
+        } else {
+            "--fresh (FRESH=1) starts a new one"
+        };
+        return Err(format!("{} has another cluster: {advice}", data.display()));
     }
     let clients = cluster.start_all()?;
     match arguments.chaos {
