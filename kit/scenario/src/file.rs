@@ -1,7 +1,13 @@
 //! The text of a scenario: a line with the format's version, a line with the part, and one step per
-//! line. Empty lines and everything after `#` are ignored, and so is a number before a step.
+//! line. Empty lines and everything after `#` are ignored, and so is a number before a step. The
+//! scenario in a report of the hunt can be read too.
 
-use crate::{Action, Feature, GroupName, Part, Party, Role, Scenario, Step};
+mod lines;
+mod pasted;
+
+use crate::check::Totals;
+use crate::{Part, Scenario, Step};
+use lines::Line;
 use std::fmt;
 use std::str::FromStr;
 
@@ -10,19 +16,9 @@ pub const FILE_NAME: &str = "scenario.txt";
 
 const FIRST_LINE: &str = "raftlab scenario 1";
 
-/// The number of servers in each group of Lab 4.
-const LAB_4_SERVERS: usize = 3;
-
-/// With more commands, the slowest correct leader could not catch up within a test's time.
-const MAX_COMMANDS: u32 = 200;
-
-/// A correct leader may copy all entries that a peer lacks for each new command. These limits on
-/// large commands, and on the commands from them to the next settle, keep it within its memory.
-const MAX_LARGE_BYTES: u32 = 1_000_000;
-const MAX_COMMANDS_WITH_LARGE: u32 = 20;
-
-/// The most servers that have a letter.
-const MAX_SERVERS: usize = 7;
+/// Units that people may expect, but that no step has.
+const OTHER_UNITS: &str = "ms msec millisecond milliseconds s sec secs second seconds min minute \
+    minutes us µs ns 毫秒 秒 b kb kib mb mib";
 
 /// What is wrong with the text of a scenario.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -51,29 +47,76 @@ impl FromStr for Scenario {
     type Err = LineError;
 
     fn from_str(text: &str) -> Result<Scenario, LineError> {
-        let text = text.strip_prefix('\u{feff}').unwrap_or(text);
-        let lines = (1..).zip(text.lines()).map(|(number, line)| {
-            let (content, _comment) = line.split_once('#').unwrap_or((line, ""));
-            (number, content.split_whitespace().collect::<Vec<_>>())
-        });
-        let mut lines = lines.filter(|(_, words)| !words.is_empty());
-        let mut next = || lines.next().unwrap_or((text.lines().count() + 1, Vec::new()));
-        let at = |line| move |problem| LineError { line, problem };
-        let (line, words) = next();
-        check_version(&words).map_err(at(line))?;
-        let (line, words) = next();
-        let part = read_part(&words).map_err(at(line))?;
+        let (lines, end) = lines::split(text);
+        let missing = Line { number: end, text: String::new() };
+        let (part, steps) = match find_heading(&lines) {
+            Some((heading, name)) => {
+                (lines[heading].read(|_| read_part(&name))?, pasted::step_lines(&lines, heading)?)
+            }
+            None => {
+                lines.first().unwrap_or(&missing).read(check_version)?;
+                let part = lines.get(1).unwrap_or(&missing).read(read_part_line)?;
+                (part, &lines[2..])
+            }
+        };
         let mut scenario = Scenario { part, steps: Vec::new() };
-        for (line, words) in [next()].into_iter().chain(lines) {
-            scenario.steps.push(read_step(&words).map_err(at(line))?);
-            scenario.check_step(scenario.steps.len() - 1).map_err(at(line))?;
+        let mut totals = Totals::default();
+        for line in steps.iter().chain(steps.is_empty().then_some(&missing)) {
+            scenario.steps.push(line.read(|line| read_step(&line.numbered_words().1))?);
+            totals
+                .add_next(&scenario)
+                .map_err(|problem| LineError { line: line.number, problem })?;
         }
         Ok(scenario)
     }
 }
 
-fn check_version(words: &[&str]) -> Result<(), String> {
-    match words {
+impl Scenario {
+    /// Reads a file in UTF-8 or UTF-16. Its comments may have another encoding.
+    ///
+    /// # Errors
+    /// If a line is invalid.
+    pub fn from_bytes(bytes: &[u8]) -> Result<Scenario, LineError> {
+        lines::decode(bytes).parse()
+    }
+
+    /// Whether a file begins like a scenario, even if it is invalid.
+    pub fn is_meant_by(bytes: &[u8]) -> bool {
+        let (lines, _) = lines::split(&lines::decode(bytes));
+        lines.first().is_some_and(|line| line.text.to_lowercase().starts_with("raftlab scenario"))
+            || lines.get(1).is_some_and(|line| read_part_line(line).is_ok())
+            || find_heading(&lines).is_some()
+    }
+
+    /// Returns the part that a file names, even if the file is invalid.
+    pub fn part_named_in(bytes: &[u8]) -> Option<Part> {
+        let (lines, _) = lines::split(&lines::decode(bytes));
+        match find_heading(&lines) {
+            Some((_, name)) => read_part(&name).ok(),
+            None => lines.iter().find_map(|line| read_part_line(line).ok()),
+        }
+    }
+}
+
+impl Line {
+    /// Reads the line with `reader`. An error gets the number of the line.
+    fn read<T>(&self, reader: impl FnOnce(&Line) -> Result<T, String>) -> Result<T, LineError> {
+        reader(self).map_err(|mut problem| {
+            if self.text.contains([char::REPLACEMENT_CHARACTER, '\0']) {
+                problem = String::from("the file is not UTF-8 text; save it as UTF-8");
+            }
+            LineError { line: self.number, problem }
+        })
+    }
+}
+
+/// Returns the index of the heading of a pasted scenario, and the name of its part.
+fn find_heading(lines: &[Line]) -> Option<(usize, String)> {
+    lines.iter().enumerate().find_map(|(index, line)| Some((index, pasted::part_in_heading(line)?)))
+}
+
+fn check_version(line: &Line) -> Result<(), String> {
+    match line.text.to_lowercase().split_whitespace().collect::<Vec<_>>()[..] {
         ["raftlab", "scenario", "1"] => Ok(()),
         ["raftlab", "scenario", version] => {
             Err(format!("this kit reads version 1, not version {version}"))
@@ -82,19 +125,20 @@ fn check_version(words: &[&str]) -> Result<(), String> {
     }
 }
 
-fn read_part(words: &[&str]) -> Result<Part, String> {
-    let part = match words {
-        [word, name] if word.eq_ignore_ascii_case("part") => Part::named(name),
-        _ => None,
-    };
+/// Reads `part 2A`, `part: PartA` or `Part A`.
+fn read_part_line(line: &Line) -> Result<Part, String> {
+    let text = line.text.to_lowercase().replace([' ', ':', '-', '_'], "");
+    read_part(text.strip_prefix("part").unwrap_or_default())
+}
+
+fn read_part(name: &str) -> Result<Part, String> {
     let names = || Part::ALL.map(|part| part.name).join(", ");
+    let part = Part::by_any_name(name.trim_start_matches("part"));
     part.ok_or_else(|| format!("expected `part` and one of {}", names()))
 }
 
 /// Reads a step. The error names the first word that fits no step, and what would fit there.
 fn read_step(words: &[&str]) -> Result<Step, String> {
-    let is_numbered = words.len() > 1 && words[0].parse::<u32>().is_ok();
-    let words = &words[usize::from(is_numbered)..];
     let mut mismatches = Vec::new();
     for reading in Step::readings(words) {
         match reading {
@@ -109,6 +153,11 @@ fn read_step(words: &[&str]) -> Result<Step, String> {
     expected.sort_unstable();
     expected.dedup();
     let (fitting, expected) = (words[..furthest].join(" "), expected.join("; "));
+    if let Some(unit) = other_unit(&words[furthest..]).filter(|_| furthest > 0) {
+        return Err(format!(
+            "scenarios have no unit `{unit}`; expected after `{fitting}`: {expected}"
+        ));
+    }
     Err(match words.get(furthest) {
         None if furthest == 0 => String::from("expected a step such as `start 3 servers`"),
         Some(word) if furthest == 0 => {
@@ -119,91 +168,15 @@ fn read_step(words: &[&str]) -> Result<Step, String> {
     })
 }
 
-/// How many commands a step counts as. Changes count only where groups have to follow them.
-fn command_count(part: Part, step: &Step) -> u32 {
-    match step.feature() {
-        Some(Feature::Configurations) if !part.has(Feature::Groups) => 1,
-        _ => step.entry_count(),
-    }
-}
-
-fn check_large_commands(steps: &[Step]) -> Result<(), String> {
-    let bytes_of = |step: &Step| match step {
-        Step::GiveLarge { commands, size, .. } => commands.0 * size.0,
-        _ => 0,
+/// Returns the unit if the words begin with an amount such as `100 ms` or `2s`.
+fn other_unit<'w>(words: &[&'w str]) -> Option<&'w str> {
+    let first = words.first()?;
+    let unit = match first.trim_start_matches(|next: char| next.is_ascii_digit() || next == '.') {
+        "" => words.get(1)?,
+        rest if rest.len() < first.len() => rest,
+        _ => return None,
     };
-    let bytes: u32 = steps.iter().map(bytes_of).sum();
-    if bytes > MAX_LARGE_BYTES {
-        return Err(format!("{bytes} bytes are too many; the limit is {MAX_LARGE_BYTES}"));
-    }
-    let unsettled = steps.rsplit(|step| *step == Step::Settle {}).next().unwrap_or_default();
-    let with_large = unsettled.iter().skip_while(|step| bytes_of(step) == 0);
-    match with_large.map(Step::entry_count).sum() {
-        ..=MAX_COMMANDS_WITH_LARGE => Ok(()),
-        count => Err(format!(
-            "{count} commands are too many from a large one to the next `settle`; the limit is \
-             {MAX_COMMANDS_WITH_LARGE}"
-        )),
-    }
-}
-
-impl Scenario {
-    /// Whether the part can play all steps.
-    pub fn is_playable(&self) -> bool {
-        !self.steps.is_empty() && (0..self.steps.len()).all(|index| self.check_step(index).is_ok())
-    }
-
-    fn check_step(&self, index: usize) -> Result<(), String> {
-        let (mut step, part, servers) = (self.steps[index].clone(), self.part, self.servers());
-        if step.starts_servers() != (index == 0) {
-            return Err(String::from("the first step must start the servers, and no other may"));
-        }
-        if !self.has_features_for(&step) {
-            return Err(format!("part {} cannot play the step `{step}`", part.name));
-        }
-        if part.has(Feature::Configurations) && servers != LAB_4_SERVERS {
-            return Err(format!("part {} needs {LAB_4_SERVERS} servers, not {servers}", part.name));
-        }
-        let commands: u32 = self.steps[..=index].iter().map(|it| command_count(part, it)).sum();
-        if commands > MAX_COMMANDS {
-            return Err(format!("{commands} commands are too many; the limit is {MAX_COMMANDS}"));
-        }
-        check_large_commands(&self.steps[..=index])?;
-        if part.has(Feature::Groups)
-            && let Some(group) = step.groups().iter().find(|it| !GroupName::REAL.contains(it))
-        {
-            return Err(format!("part {} has the groups 100 to 102, not {group}", part.name));
-        }
-        if servers > MAX_SERVERS {
-            return Err(format!("{servers} servers are too many; the limit is {MAX_SERVERS}"));
-        }
-        if let Step::Intercept { action: Action::Duplicate, message, .. } = step
-            && message.is_reply
-        {
-            return Err(String::from("a call returns one reply; duplicate a request instead"));
-        }
-        let is_unknown =
-            |role: &Role| matches!(role, Role::Letter(it) if usize::from(*it) >= servers);
-        match step.roles_mut().into_iter().find(|role| is_unknown(role)) {
-            Some(role) => {
-                let last = Role::Letter(servers as u8 - 1);
-                Err(format!("no server plays {role}; the last role in this scenario is {last}"))
-            }
-            None => Ok(()),
-        }
-    }
-
-    fn has_features_for(&self, step: &Step) -> bool {
-        let exists = |party: Party| match party {
-            Party::Client(_) => self.part.has_clients(),
-            Party::Group(_) => self.part.has(Feature::Groups),
-            Party::Anyone | Party::Server(_) => true,
-        };
-        let needs_clients = matches!(step, Step::Confine { .. } | Step::WaitForClients {});
-        step.feature().is_none_or(|feature| self.part.has(feature))
-            && step.parties().into_iter().all(exists)
-            && (!needs_clients || self.part.has_clients())
-    }
+    OTHER_UNITS.split(' ').any(|other| other.eq_ignore_ascii_case(unit)).then_some(unit)
 }
 
 #[cfg(test)]

@@ -16,6 +16,7 @@
 #![forbid(unsafe_code)]
 
 mod argument;
+mod check;
 mod file;
 mod part;
 mod shrink;
@@ -29,6 +30,9 @@ pub use file::{FILE_NAME, LineError};
 pub use part::{Feature, Part};
 pub use shrink::{Trial, shrink};
 pub use step::Step;
+
+// Cargo compiles this crate again if another tree has built it (.cargo/config.toml).
+const _: Option<&str> = option_env!("RAFTLAB_TREE");
 
 /// The steps of one run. The first step starts the servers, and no other step does.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -26,6 +26,10 @@ pub enum Feature {
     Groups,
 }
 
+/// The names that other courses have for our parts, as in `course::our_part`.
+const OTHER_NAMES: [(&str, &str); 7] =
+    [("A", "2A"), ("B", "2B"), ("C", "2C"), ("D", "2D"), ("3C", "2C"), ("3D", "2D"), ("4C", "3B")];
+
 /// A part of the course, such as 2C.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Part {
@@ -50,6 +54,12 @@ impl Part {
     /// The part with this name, regardless of case.
     pub fn named(name: &str) -> Option<Part> {
         Part::ALL.into_iter().find(|part| part.name.eq_ignore_ascii_case(name))
+    }
+
+    /// The part with this name in our course or in another.
+    pub(crate) fn by_any_name(name: &str) -> Option<Part> {
+        let other = OTHER_NAMES.iter().find(|(theirs, _)| theirs.eq_ignore_ascii_case(name));
+        Part::named(other.map_or(name, |(_, ours)| ours))
     }
 
     pub fn has(self, feature: Feature) -> bool {

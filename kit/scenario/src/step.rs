@@ -148,6 +148,12 @@ steps! {
     TurnToControllers {} "turn to the controllers" Groups;
 }
 
+#[cfg(test)]
+thread_local! {
+    /// The number of calls of `entry_count`. It measures the work of checking a scenario's limits.
+    pub(crate) static ENTRY_COUNTS: std::cell::Cell<usize> = const { std::cell::Cell::new(0) };
+}
+
 impl Step {
     pub fn starts_servers(&self) -> bool {
         matches!(
@@ -158,6 +164,8 @@ impl Step {
 
     /// About how many log entries the step asks for.
     pub fn entry_count(&self) -> u32 {
+        #[cfg(test)]
+        ENTRY_COUNTS.set(ENTRY_COUNTS.get() + 1);
         match self {
             Step::Give { commands, .. }
             | Step::GiveAtOnce { commands, .. }

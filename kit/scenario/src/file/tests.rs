@@ -25,6 +25,10 @@ fn an_error_names_the_line_and_the_cause() {
         ("isolate S1", "5: `S1` does not fit after `isolate`; expected: a role"),
         ("isolate D", "5: no server plays D; the last role in this scenario is C"),
         ("wait 3", "5: `3` does not fit after `wait`; expected: 0.01 to 100 heartbeats"),
+        ("wait 100 ms", "5: scenarios have no unit `ms`; expected after `wait`: 0.01 to 100 heart"),
+        ("pause A for 1.5s", "5: scenarios have no unit `s`"),
+        ("give A 1 command of 2 KB", "5: scenarios have no unit `KB`"),
+        ("3 isolte A", "5: no step begins with `isolte`"),
         ("give A 100 commands\ngive A 100 commands", "6: 201 commands are too many"),
         ("give A 3 commands of 900000 bytes", "5: 2700000 bytes are too many"),
         ("give A 1 command of 9 bytes\ngive A 20 commands", "6: 21 commands are too many from"),
@@ -52,6 +56,81 @@ fn an_error_names_the_line_and_the_cause() {
     for (text, begin) in files {
         assert!(error(text).starts_with(begin), "{}", error(text));
     }
+}
+
+#[test]
+fn other_spellings_change_nothing() {
+    for (usual, typed) in [
+        ("raftlab scenario", "Raftlab SCENARIO"),
+        ("raftlab", "```text\nraftlab"),
+        ("part 2B", "part PartB"),
+        ("part 2B", "Part B"),
+        ("part 2B", "part：2b"),
+        ("3 servers", "３\u{3000}servers ＃ 三台"),
+        ("3 servers", "3\u{a0}servers\u{200b}"),
+        ("give", "2. give"),
+        ("give", "2)give"),
+        ("give", "２、give"),
+        ("\n", "\r"),
+    ] {
+        let read = GOOD.replace(usual, typed).parse::<Scenario>();
+        assert_eq!(read, GOOD.parse(), "{typed}");
+    }
+}
+
+#[test]
+fn an_encoding_matters_only_outside_comments() {
+    let read = |bytes: &[u8]| Scenario::from_bytes(bytes).map_err(|error| error.to_string());
+    let good = read(GOOD.as_bytes());
+    for text in [GOOD.to_owned(), format!("\u{feff}# 迟到\n{GOOD}")] {
+        for unit in [u16::to_le_bytes, u16::to_be_bytes] {
+            assert_eq!(read(&text.encode_utf16().flat_map(unit).collect::<Vec<_>>()), good);
+        }
+    }
+    let with_gbk = |line: &[u8]| read(&[GOOD.as_bytes(), line].concat());
+    assert_eq!(with_gbk(b"# \xB3\xD9\xB5\xBD\n\xA3\xA3 \xB3\xD9\n"), good);
+    let refused = "5: the file is not UTF-8 text; save it as UTF-8";
+    assert_eq!(with_gbk(b"elect \xB3\xD9"), Err(refused.to_owned()));
+}
+
+const REPORT: &str = "\
+FAIL  hunt_2b  Test (2B): the hunt
+  seen by  S1/ticker
+  scenario of part 2B, where A is S2, B is S0, C
+           is S1
+        1  start 3 servers
+        2  give the leader 1 command   # had no effect
+        3  settle   # every scenario ends with this   # the failure came here
+  what     no agreement
+           within 10 s
+  keep     make keep NAME=my-bug
+";
+
+#[test]
+fn a_pasted_report_is_read_unless_steps_would_be_lost() {
+    assert_eq!(REPORT.parse::<Scenario>(), GOOD.parse());
+    for (text, begin) in [
+        (REPORT.replace("is S1", "is S1; scenario.txt has all steps"), "3: the report lists only"),
+        (REPORT.replace("  what", "elcet A\n  what"), "8: no step begins with `elcet`"),
+        (format!("{REPORT}elect A"), "11: this step is outside"),
+        (format!("{REPORT}{REPORT}"), "15: this step is outside"),
+        (format!("{GOOD}{REPORT}"), "3: this step is outside"),
+    ] {
+        assert!(error(&text).starts_with(begin), "{}", error(&text));
+    }
+}
+
+#[test]
+fn the_work_of_reading_grows_linearly() {
+    let work = |steps: usize| {
+        let text = format!("{GOOD}give A 1 command of 9 bytes\n{}", "heal\n".repeat(steps));
+        crate::step::ENTRY_COUNTS.set(0);
+        assert!(text.parse::<Scenario>().unwrap().is_playable());
+        crate::step::ENTRY_COUNTS.get()
+    };
+    let [short, middle, long] = [100, 200, 300].map(work);
+    assert!(short < middle);
+    assert_eq!(long - middle, middle - short);
 }
 
 /// A step's template with a random phrase for each argument. Most phrases fit their argument.
@@ -102,10 +181,18 @@ proptest! {
     }
 
     #[test]
+    fn any_bytes_in_a_report_are_read_or_refused(cut in 0..REPORT.len(), bytes: Vec<u8>) {
+        let (before, after) = REPORT.as_bytes().split_at(cut);
+        if let Ok(scenario) = Scenario::from_bytes(&[before, &bytes, after].concat()) {
+            prop_assert!(scenario.is_playable());
+        }
+    }
+
+    #[test]
     fn any_text_is_read_or_refused(cut in 0..GOOD.len(), rest in "(?s).{0,40}") {
         let text = format!("{}{rest}", &GOOD[..cut]);
         if let Err(error) = text.parse::<Scenario>() {
-            prop_assert!(error.line <= text.lines().count() + 1);
+            prop_assert!(error.line <= text.split(['\r', '\n']).count() + 1);
         }
     }
 }

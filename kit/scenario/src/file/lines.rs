@@ -1,0 +1,90 @@
+//! Turns a file into lines of plain words, however it was typed and saved.
+
+use std::borrow::Cow;
+
+/// A line that is not empty, without its comment.
+#[derive(Debug)]
+pub(super) struct Line {
+    /// The number of the line, from 1.
+    pub(super) number: usize,
+    pub(super) text: String,
+}
+
+impl Line {
+    fn words(&self) -> Vec<&str> {
+        self.text.split_whitespace().collect()
+    }
+
+    /// Returns the number before a step, as in `2 elect A` or `2. elect A`, and the step's words.
+    pub(super) fn numbered_words(&self) -> (Option<usize>, Vec<&str>) {
+        let rest = self.text.trim_start_matches(|next: char| next.is_ascii_digit());
+        let step = rest.strip_prefix(['.', ')', ':', '、', '。', ' ', '\t']).unwrap_or_default();
+        match self.text[..self.text.len() - rest.len()].parse() {
+            Ok(number) if !step.is_empty() => (Some(number), step.split_whitespace().collect()),
+            _ => (None, self.words()),
+        }
+    }
+}
+
+/// Returns the lines that have content, and the number of the line after the last one.
+pub(super) fn split(text: &str) -> (Vec<Line>, usize) {
+    let text: String = text.replace("\r\n", "\n").chars().filter_map(plain_character).collect();
+    let line = |(line, number): (&str, usize)| {
+        let content = line.split('#').next().unwrap_or_default().trim();
+        // Markdown puts these marks around code.
+        let has_content = !content.is_empty() && !content.starts_with("```");
+        has_content.then(|| Line { number, text: content.to_owned() })
+    };
+    (text.lines().zip(1..).filter_map(line).collect(), text.lines().count() + 1)
+}
+
+/// Replaces the full-width characters of East Asian keyboards, and drops invisible characters.
+fn plain_character(character: char) -> Option<char> {
+    match character {
+        '！'..='～' => char::from_u32(u32::from(character) - u32::from('！') + u32::from('!')),
+        '\r' => Some('\n'),
+        '\u{1a}' | '\u{200b}'..='\u{200f}' | '\u{2060}' | '\u{feff}' => None,
+        '\n' => Some(character),
+        _ if character.is_whitespace() => Some(' '),
+        _ => Some(character),
+    }
+}
+
+/// Decodes UTF-8 or UTF-16. In another encoding, characters outside ASCII become U+FFFD, which does
+/// no harm in a comment.
+pub(super) fn decode(bytes: &[u8]) -> Cow<'_, str> {
+    let utf_16 = |unit: fn([u8; 2]) -> u16| {
+        let pairs = bytes.chunks_exact(2);
+        let units: Vec<u16> = pairs.map(|pair| unit([pair[0], pair[1]])).collect();
+        Cow::Owned(String::from_utf16_lossy(&units))
+    };
+    match bytes {
+        [0xFF, 0xFE, ..] | [1..=0xFF, 0, ..] => utf_16(u16::from_le_bytes),
+        [0xFE, 0xFF, ..] | [0, 1..=0xFF, ..] => utf_16(u16::from_be_bytes),
+        _ => match str::from_utf8(bytes) {
+            Ok(text) => Cow::Borrowed(text),
+            Err(_) => bytes.split_inclusive(|byte| *byte == b'\n').map(decode_line).collect(),
+        },
+    }
+}
+
+/// Knows the full-width characters of GBK, the encoding of Chinese Windows, because `＃` is one.
+fn decode_line(mut bytes: &[u8]) -> String {
+    if let Ok(text) = str::from_utf8(bytes) {
+        return text.to_owned();
+    }
+    let mut text = String::new();
+    loop {
+        let (character, length) = match *bytes {
+            [] => return text,
+            [0xEF, 0xBB, 0xBF, ..] => (' ', 3),
+            [0xA1, 0xA1, ..] => (' ', 2),
+            [0xA1, 0xA2, ..] => ('、', 2),
+            [0xA3, second @ 0xA1..=0xFE, ..] => (char::from(second - 0x80), 2),
+            [byte @ ..0x80, ..] => (char::from(byte), 1),
+            _ => (char::REPLACEMENT_CHARACTER, 1),
+        };
+        text.push(character);
+        bytes = &bytes[length..];
+    }
+}

@@ -1,0 +1,58 @@
+//! Finds the scenario in a report of the hunt that was pasted into a file:
+//!
+//! ```text
+//!   scenario of part 2A, where A is S2, B is S0, C is S1
+//!         1  start 3 servers
+//!         2  settle   # every scenario ends with this
+//!   what     ...
+//! ```
+
+use super::lines::Line;
+use super::{FILE_NAME, LineError, read_step};
+use crate::Step;
+
+/// Returns the name of the part, if this line is the heading of a scenario in a report.
+pub(super) fn part_in_heading(line: &Line) -> Option<String> {
+    match line.text.to_lowercase().split_whitespace().collect::<Vec<_>>()[..] {
+        ["scenario", "of", "part", name, ..] => Some(name.trim_end_matches([',', ';']).to_owned()),
+        _ => None,
+    }
+}
+
+/// Returns the lines with the steps. The line at the index `heading` is the heading.
+pub(super) fn step_lines(lines: &[Line], heading: usize) -> Result<&[Line], LineError> {
+    // A long heading takes several lines.
+    let continued = lines[heading + 1..].iter().take_while(|line| continues_heading(line)).count();
+    let (head, rest) = lines.split_at(heading + 1 + continued);
+    if head[heading..].iter().any(|line| line.text.contains(FILE_NAME)) {
+        let problem = format!(
+            "the report lists only some steps: use make keep, or copy the run's {FILE_NAME}"
+        );
+        return Err(LineError { line: lines[heading].number, problem });
+    }
+    let count = rest.iter().take_while(|line| !continues_report(line)).count();
+    let (steps, tail) = rest.split_at(count);
+    if let Some(stray) = head.iter().chain(tail).find(|line| step_in(line).is_some()) {
+        let problem = "this step is outside the scenario of the pasted report: move or delete it";
+        return Err(LineError { line: stray.number, problem: problem.into() });
+    }
+    // The report adds the `settle` that follows every scenario.
+    Ok(match steps {
+        [before @ .., last] if step_in(last) == Some(Step::Settle {}) => before,
+        _ => steps,
+    })
+}
+
+fn step_in(line: &Line) -> Option<Step> {
+    read_step(&line.numbered_words().1).ok()
+}
+
+fn continues_heading(line: &Line) -> bool {
+    line.numbered_words().0.is_none() && step_in(line).is_none()
+}
+
+/// The rest of a report has a column of labels, or is left out with `...`.
+fn continues_report(line: &Line) -> bool {
+    let has_label = line.text.split_once("  ").is_some_and(|(label, _)| label.len() < 9);
+    (has_label || line.text == "...") && continues_heading(line)
+}
