@@ -11,6 +11,8 @@ pub struct CargoArtifact {
     /// The directory of the package, in which Cargo would run the program.
     pub directory: PathBuf,
     pub files: Vec<PathBuf>,
+    /// The program, if it is not a library.
+    pub program: Option<PathBuf>,
     /// The program, if it is a test program.
     pub test_program: Option<PathBuf>,
     /// Whether the source is in the package's `tests` folder.
@@ -30,6 +32,7 @@ impl CargoArtifact {
             name: message["target"]["name"].as_str()?.to_owned(),
             directory: Path::new(message["manifest_path"].as_str()?).parent()?.to_owned(),
             files: message["filenames"].as_array()?.iter().filter_map(path).collect(),
+            program: path(&message["executable"]),
             test_program: path(&message["executable"]).filter(|_| is_test),
             is_integration_test: message["target"]["kind"][0] == "test",
         })

@@ -94,3 +94,6 @@ pub use stamps::Stamps;
 pub use verdict::{Checked, Verdict, Violation};
 #[cfg(feature = "files")]
 pub use view::view;
+
+// Cargo compiles this crate again if another tree has built it (.cargo/config.toml).
+const _: Option<&str> = option_env!("RAFTLAB_TREE");
