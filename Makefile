@@ -36,7 +36,7 @@ watch-%: force ; @$(call FORWARD,lab)
 tasks-%: force ; @$(call FORWARD,lab)
 
 clean:
-	$(CARGO) clean
+	@CARGO='$(CARGO)' sh kit/lab/clean.sh
 
 .DEFAULT tests docs:
 	@echo 'error: unknown target $@; `make help` lists the targets' >&2; exit 64

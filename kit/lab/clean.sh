@@ -1,0 +1,67 @@
+#!/bin/sh
+# `make clean`: deletes the builds and logs that the kit can make again, and names what it keeps.
+# It is a script, because it must work when the kit does not build. Unlike `cargo clean`, it keeps
+# grades, the data of a cluster, the counts of stress runs, and every file that it does not know.
+
+# As in make, CARGO may contain arguments: cargo +1.90.
+cargo=${CARGO:-cargo}
+status=0
+
+# What Cargo, the runner and the checks write into a target directory, besides Cargo's profiles.
+written='.future-incompat-report.json .rustc_info.json .rustdoc_fingerprint.json api.txt book
+	chaos check.json cluster-bench course doc flycheck* grading json-rustdoc mdbook oldest originals
+	package packages pictures planted planted.rs reached.json refuse.c refuse.so releases
+	stand-ins tmp valgrind'
+
+remove() {
+	rm -rf "$@" || status=4
+}
+
+# Cleans the current directory, whose name is $1.
+clean() {
+	for lock in */.cargo-lock */*/.cargo-lock; do
+		[ -e "$lock" ] && remove "./${lock%/*}"
+	done
+	remove lab/*/seed-* lab/*/run-*-seed-* lab/running-* lab/latest lab/progress*.json \
+		lab/last-scenario.txt
+	# Cargo marks the directories that it has created. In any other, `doc` may be the user's.
+	if [ -e CACHEDIR.TAG ] || [ "$1" = target ]; then
+		remove $written
+		# A build for another system has a directory of its own.
+		for tag in *-*-*/CACHEDIR.TAG; do
+			[ -e "$tag" ] && remove "./${tag%/*}"
+		done
+	fi
+	rmdir lab/*/ lab 2>/dev/null
+	kept=
+	for name in * lab/*; do
+		[ -e "$name" ] && [ "$name" != CACHEDIR.TAG ] && [ "$name" != lab ] && kept="$kept, $name"
+	done
+	echo "removed the builds and logs in $1"
+	[ -z "$kept" ] || echo "kept in $1: ${kept#, }"
+}
+
+# Prints the path in this field of Cargo's description of the tree.
+path_in() {
+	printf '%s\n' "$metadata" | sed -n 's/.*"'"$1"'":"\([^"]*\)".*/\1/p'
+}
+
+metadata=$($cargo metadata --no-deps --format-version 1 2>/dev/null)
+target=$(path_in target_directory)
+if [ -z "$target" ]; then
+	target=${CARGO_TARGET_DIR:-${CARGO_BUILD_TARGET_DIR:-target}}
+	echo "NOTICE: cargo cannot read this tree, so the target directory is taken to be $target" >&2
+fi
+
+# The book and the clusters are in `target`, wherever Cargo builds.
+tree=$(pwd -P)
+cleaned=:
+for folder in target "$target" "$(path_in build_directory)"; do
+	cd "$tree" || exit 4
+	[ -d "$folder" ] && cd "$folder" >/dev/null || continue
+	case $cleaned in *":$(pwd -P):"*) continue ;; esac
+	cleaned="$cleaned$(pwd -P):"
+	clean "$folder"
+done
+[ "$cleaned" != : ] || echo "nothing has been built"
+exit $status
