@@ -4,12 +4,11 @@
 use crate::cli::ExportFormat;
 use crate::exit::{CommandError, Exit};
 use crate::report::console::Console;
-use crate::run::artifacts::cannot_write;
-use crate::text::{printable, short};
+use crate::text::{printable, short, without_controls};
+use crate::user_files;
 use rules::{Groups, Violation};
 use std::collections::BTreeMap;
 use std::fmt::Write;
-use std::fs;
 use std::path::Path;
 use trace::file::{self, Trace};
 use trace::{Event, EventKind};
@@ -23,30 +22,33 @@ type FirstViolation<'t> = Result<Option<(&'t Event, Violation)>, String>;
 pub fn events(path: &Path) -> Result<Exit, CommandError> {
     let trace = read(path)?;
     let violation = find_violation(&trace);
-    Console::open().print(&describe(&trace, &violation));
+    Console::open().print(&without_controls(&describe(&trace, &violation)));
     Ok(if let Ok(Some(_)) = violation { Exit::Failed } else { Exit::Passed })
 }
 
 /// Writes the events for another viewer next to the file, and explains how to open them there.
 pub fn export(path: &Path, viewer: ExportFormat) -> Result<String, CommandError> {
     let trace = read(path)?;
-    let (text, name, address) = match viewer {
+    let (text, name, mark, address) = match viewer {
         ExportFormat::Perfetto => {
-            (perfetto::json(&trace), "perfetto.json", "https://ui.perfetto.dev")
+            let mark = r#"{"displayTimeUnit":"ms","traceEvents":"#;
+            (perfetto::json(&trace), "perfetto.json", mark, "https://ui.perfetto.dev")
         }
         ExportFormat::Shiviz => {
             let address = "https://bestchai.bitbucket.io/shiviz/";
-            (shiviz::log(&trace), "shiviz.log", address)
+            (shiviz::log(&trace), "shiviz.log", "(?<event>.*)", address)
         }
     };
     let written = path.with_file_name(name);
-    fs::write(&written, text).map_err(|error| cannot_write(&written, &error))?;
+    user_files::write(&written, &text, mark)?;
     let cut_off = trace.cut_off.map(|problem| format!("  {problem}\n")).unwrap_or_default();
     Ok(format!("{}: open it at {address}\n{cut_off}", short(&written).display()))
 }
 
 fn read(path: &Path) -> Result<Trace, CommandError> {
-    Ok(file::read(path).map_err(|error| format!("{}: {error}", path.display()))?)
+    user_files::refuse_compressed(path)?;
+    let file = if path == Path::new("-") { Path::new("/dev/stdin") } else { path };
+    Ok(file::read(file).map_err(|error| format!("{}: {error}", path.display()))?)
 }
 
 fn find_violation(trace: &Trace) -> FirstViolation<'_> {

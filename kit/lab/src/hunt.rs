@@ -11,7 +11,7 @@ use crate::exit::{CommandError, Exit};
 use crate::progress::{Last, Progress};
 use crate::report::console::Console;
 use crate::report::failure::{Failure, Lines};
-use crate::report::json::open_json;
+use crate::report::json_file::open_json;
 use crate::report::{stress as report, terminal};
 use crate::run::profile::Profile;
 use crate::run::reproduce::command_to_reproduce;
@@ -54,7 +54,7 @@ pub fn hunt(course: &Course, arguments: &StressArguments) -> Result<Exit, Comman
     });
     let exit = match (results.exit_by_failures(), session.interrupt.signal()) {
         (Exit::Passed, Some(signal)) => Exit::Interrupted(signal),
-        (exit, _) => exit,
+        _ => results.exit_of_search(),
     };
     let mut text = String::new();
     if let Some(test) = results.tests.iter_mut().find(|test| !test.failures.is_empty()) {

@@ -1,6 +1,6 @@
 //! Finds the files that the runner keeps, for the commands that show them.
 
-use crate::exit::{CommandError, Exit};
+use crate::exit::CommandError;
 use crate::run::artifacts::RunId;
 use crate::run::cargo::Cargo;
 use crate::run::interrupt::Interrupt;
@@ -10,8 +10,7 @@ use std::path::{Path, PathBuf};
 /// Returns the folder in which the runner keeps the files of runs.
 pub fn folder() -> Result<PathBuf, CommandError> {
     let interrupt = Interrupt::default();
-    let target = Cargo::new(&interrupt).target_directory();
-    Ok(target.map_err(|error| CommandError { exit: Exit::KitFault, ..error })?.join("lab"))
+    Ok(Cargo::new(&interrupt).target_directory()?.join("lab"))
 }
 
 /// Returns the file with this name of the run of a test that commands show by default. If that run

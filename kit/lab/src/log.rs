@@ -6,6 +6,8 @@ use crate::exit::{CommandError, Exit};
 use crate::kept_runs::folder;
 use crate::report::{color, terminal};
 use crate::shown_run;
+use crate::text::without_controls;
+use crate::user_files;
 use course::Course;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Display;
@@ -54,6 +56,7 @@ fn read(path: &Path) -> Result<Log, CommandError> {
         }
         false => path.to_owned(),
     };
+    user_files::refuse_compressed(&file)?;
     if !is_trace(&file).map_err(|error| problem(&error))? {
         let log = File::open(&file).map_err(|error| problem(&error))?;
         let log = lines(BufReader::new(log));
@@ -65,9 +68,24 @@ fn read(path: &Path) -> Result<Log, CommandError> {
     }
     let trace = file::read(&file).map_err(|error| problem(&error))?;
     let header = &trace.header;
-    let entries = Entry::of_trace(&trace);
-    let servers = (0..header.servers).map(|server| header.server_name(server)).collect();
-    Ok(Log { entries, servers, problem: trace.cut_off })
+    let entries = Entry::of_trace(&trace).into_iter().map(printable_entry).collect();
+    let name = |server| without_controls(&header.server_name(server));
+    let servers = (0..header.servers).map(name).collect();
+    Ok(Log { entries, servers, problem: trace.cut_off.as_deref().map(without_controls) })
+}
+
+/// Reads a line of a log.
+fn entry_in(line: &[u8]) -> Option<Entry> {
+    Entry::of_log(&String::from_utf8_lossy(line)).map(printable_entry)
+}
+
+fn printable_entry(entry: Entry) -> Entry {
+    Entry {
+        at: entry.at,
+        server: entry.server.as_deref().map(without_controls),
+        topic: without_controls(&entry.topic),
+        text: without_controls(&entry.text),
+    }
 }
 
 /// Returns the file of events, because it also contains the messages. If there is none, returns the
@@ -89,7 +107,7 @@ fn lines(text: impl BufRead) -> Log {
     let (mut entries, mut problem) = (Vec::new(), None);
     for line in file::lines(text) {
         match line {
-            Ok((_, line)) => entries.extend(Entry::of_log(&String::from_utf8_lossy(&line))),
+            Ok((_, line)) => entries.extend(entry_in(&line)),
             Err(error) => problem = Some(format!("{error}, so the rest of the file was not read")),
         }
     }

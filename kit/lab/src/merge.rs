@@ -4,7 +4,7 @@
 use crate::exit::{CommandError, Exit};
 use crate::report::color::Colors;
 use crate::report::console::Console;
-use crate::report::json::open_json;
+use crate::report::json_file::open_json;
 use crate::report::table::table;
 use crate::report::{stress as report, terminal};
 use crate::run::results::{Results, RunSetup, TestResults};
@@ -23,7 +23,7 @@ pub fn merge(files: &[PathBuf], json: Option<&Path>) -> Result<Exit, CommandErro
     }
     let colors = Colors::for_stdout();
     let unfinished = unfinished_share_lines(&whole);
-    let exit = if unfinished.is_empty() { whole.exit_by_failures() } else { Exit::KitFault };
+    let exit = if unfinished.is_empty() { whole.exit_of_search() } else { Exit::KitFault };
     let table = table(&whole.tests, colors, terminal::width());
     let failures = whole.tests.iter().flat_map(|test| &test.failures);
     let scenarios = failures.filter_map(|it| it.shortest.scenario.as_ref());

@@ -4,20 +4,29 @@
 use crate::progress::{Last, Progress};
 use crate::select::is_known;
 use crate::tasks::{open, workspace};
-use course::{Course, Part, meaning_at_mit, our_part};
+use course::{Course, Part, Test, meaning_at_mit, our_part};
 use std::collections::BTreeSet;
 
 /// Translates the words that name parts or tests. The notices go to standard error, to keep them
 /// out of the results.
 pub fn translate(course: &Course, words: Vec<&mut String>) -> Result<(), String> {
     for word in words {
-        let notice = match is_known(course, word) {
+        let notice = match is_ours(course, word) {
             true => collision(course, word, Standing::of_student),
             false => replace(course, word)?,
         };
         notice.iter().for_each(|notice| eprintln!("NOTICE: {notice}"));
     }
     Ok(())
+}
+
+/// Whether a word means something here. A scenario such as `3C-bug` does not hide the part 3C.
+fn is_ours(course: &Course, word: &str) -> bool {
+    let begins_scenario = |(_, test): (&Part, &Test)| {
+        test.scenario.is_some() && test.name.starts_with(word) && course.test(word).is_none()
+    };
+    let hides_part = our_part(split(word).1).is_some() && course.tests().any(begins_scenario);
+    is_known(course, word) && !hides_part
 }
 
 /// Divides "hunt-3C" into "hunt-" and "3C".

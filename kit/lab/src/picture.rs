@@ -1,29 +1,65 @@
 //! `lab picture`: draws a kept failure, a file of events or a history as a page for the browser.
 //! The runner does this for every failure that it reports.
 
-use crate::exit::CommandError;
+use crate::exit::{CommandError, Exit};
+use crate::other_programs::Program;
 use crate::text::short;
+use crate::user_files;
 use std::fs;
 use std::path::{Path, PathBuf};
+use std::process::Stdio;
 use viewer::Picture;
 
 const PICTURE_FILE: &str = "picture.html";
 
+/// The pictures of all releases have this policy near their start.
+const PICTURE_MARK: &str = "default-src 'none'; style-src 'unsafe-inline'; script-src";
+
 /// Draws a file or the folder of a run. Returns the path of the page, as a line of text.
 pub fn picture(path: &Path) -> Result<String, CommandError> {
-    Ok(format!("{}\n", short(&draw(path)?).display()))
+    if path == Path::new("-") {
+        let problem = "a picture is written next to its file: save the input, and name that file";
+        return Err(String::from(problem).into());
+    }
+    user_files::refuse_compressed(path)?;
+    let picture = if may_be_history(path) { check_history(path)? } else { Picture::read(path)? };
+    Ok(format!("{}\n", short(&write(picture, path)?).display()))
 }
 
 /// Draws a page into the folder of a run, or next to a file. Returns the path of the page.
 pub fn draw(path: &Path) -> Result<PathBuf, String> {
-    let mut picture = Picture::read(path)?;
-    let page = match path.is_dir() {
-        true => path.join(PICTURE_FILE),
-        false => path.with_extension("html"),
-    };
-    picture.failure = fs::read_to_string(path.join("report.txt")).ok().and_then(first_line);
-    fs::write(&page, picture.html()).map_err(|error| format!("{}: {error}", page.display()))?;
+    write(Picture::read(path)?, path).map_err(|error| error.message)
+}
+
+fn write(mut picture: Picture, source: &Path) -> Result<PathBuf, CommandError> {
+    let page =
+        if source.is_dir() { source.join(PICTURE_FILE) } else { source.with_extension("html") };
+    picture.failure = fs::read_to_string(source.join("report.txt")).ok().and_then(first_line);
+    user_files::write(&page, &picture.html(), PICTURE_MARK)?;
     Ok(page)
+}
+
+/// Whether a file is none of those that can be drawn directly: events, or the view of a history.
+fn may_be_history(path: &Path) -> bool {
+    let start = user_files::start_of(path);
+    let is_ours = String::from_utf8_lossy(&start).contains("\"raftlab_");
+    !start.is_empty() && !is_ours && Picture::read(path).is_err()
+}
+
+/// Lets the checker read a history in any of its formats, and returns the picture of its view.
+fn check_history(path: &Path) -> Result<Picture, CommandError> {
+    let mut linear = Program::build("linear", "linear")?;
+    let view = linear.artifacts.invocation_folder.join("view.json");
+    linear.command.arg("--view").arg(&view).arg("--").arg(path).stdout(Stdio::null());
+    let status = linear.command.status().map_err(|error| linear.cannot_start(&error))?;
+    if view.exists() {
+        return Ok(Picture::read(&view)?);
+    }
+    let path = path.display();
+    if status.code() == Some(Exit::Usage.code().into()) {
+        return Err(format!("{path} contains neither events nor a history: see above").into());
+    }
+    Err(CommandError::kit_fault(format!("the checker of {path} ended with {status}")))
 }
 
 fn first_line(report: String) -> Option<String> {

@@ -4,7 +4,7 @@
 use crate::cli::TestArguments;
 use crate::run::artifacts::LOG_FILE;
 use crate::run::results::Results;
-use crate::text::{counted, printable};
+use crate::text::{counted, printable, without_controls};
 use course::{PRINTED_TOPIC, Run, RunVerdict};
 use std::fs;
 
@@ -24,7 +24,7 @@ pub fn lines_or_advice(results: &Results, arguments: &TestArguments) -> String {
 fn lines(test: &str, run: &Run) -> Option<String> {
     let log = fs::read(run.files.as_ref()?.join(LOG_FILE)).ok()?;
     let mut text = format!("\n{test} printed, with seed {}:\n", run.seed);
-    for line in String::from_utf8_lossy(&log).lines() {
+    for line in without_controls(&String::from_utf8_lossy(&log)).lines() {
         if line.split_whitespace().nth(2) == Some(PRINTED_TOPIC)
             && let Some((time_and_server, message)) = line.split_once(PRINTED_TOPIC)
         {

@@ -3,7 +3,7 @@
 
 use crate::kept_runs;
 use crate::report::failures;
-use crate::report::json::JsonFile;
+use crate::report::json_file::JsonFile;
 use crate::run::reproduce::command_to_reproduce;
 use crate::run::results::Results;
 use crate::select::SelectedTest;

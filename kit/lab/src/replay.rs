@@ -9,7 +9,8 @@ use crate::progress::Progress;
 use crate::report::color::Colors;
 use crate::report::console::Console;
 use crate::report::failure::Failure;
-use crate::report::json::{TestReportJson, open_json};
+use crate::report::json::TestReportJson;
+use crate::report::json_file::open_json;
 use crate::report::{one_run, steps, terminal};
 use crate::run::artifacts::{CHOICES_FILE, LOG_FILE, OUTCOME_FILE, RunFiles, RunId};
 use crate::run::profile::Profile;
@@ -19,7 +20,7 @@ use crate::run::simulate::LoggedRun;
 use crate::select::{SelectedTest, select};
 use crate::session::Session;
 use crate::test::test;
-use crate::text::{after, counted, labelled, short};
+use crate::text::{after, counted, labelled, short, without_controls};
 use course::{
     ChoicesFile, ChoicesHeader, Course, Mode, Run, RunVerdict, SeedLog, Seeds, TestRequest,
 };
@@ -296,7 +297,7 @@ fn final_summary(run: &Run, earlier: Option<u64>) -> String {
 /// Returns a log, or only its last lines if it is long and not wanted whole.
 fn log_to_print(path: &Path, is_whole: bool) -> String {
     let Ok(log) = fs::read(path) else { return String::new() };
-    let log = String::from_utf8_lossy(&log);
+    let log = without_controls(&String::from_utf8_lossy(&log));
     let left_out = if is_whole { 0 } else { log.lines().count().saturating_sub(MAX_LOG_LINES) };
     let mut text = match left_out {
         0 => String::new(),

@@ -1,6 +1,7 @@
 //! Runs tests: builds their binaries, starts their processes, and determines the verdicts.
 
 pub mod artifacts;
+mod build_error;
 pub mod cargo;
 pub mod contract;
 pub mod interrupt;

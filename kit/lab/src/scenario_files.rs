@@ -5,10 +5,11 @@ use crate::exit::CommandError;
 use crate::kept_runs;
 use crate::run::artifacts::{RUNNING_PREFIX, cannot_write};
 use crate::text::{printable, short};
-use course::Course;
-use scenario::{LineError, Part, Scenario};
+use course::{Course, our_part};
+use scenario::{Part, Scenario};
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, File};
-use std::io::{ErrorKind, Read, Write};
+use std::io::{self, ErrorKind, Read, Write};
 use std::path::{Path, PathBuf};
 
 const FOLDER: &str = "scenarios";
@@ -19,6 +20,9 @@ pub const LAST_SHRUNK_FILE: &str = "last-scenario.txt";
 const MAX_FILE_BYTES: u64 = 1 << 20;
 
 const MAX_NAME_LENGTH: usize = 60;
+
+/// The endings of the copies that editors and Git leave.
+const BACKUP_ENDINGS: [&str; 7] = ["~", ".bak", ".old", ".orig", ".rej", ".save", ".swp"];
 
 /// A scenario file that cannot be played.
 #[derive(Debug)]
@@ -32,34 +36,25 @@ pub struct InvalidFile {
 
 /// Adds the valid scenarios of a workspace to the course, and returns the others.
 pub fn add_to(course: &mut Course, workspace: &Path) -> Vec<InvalidFile> {
-    let entries = fs::read_dir(workspace.join(FOLDER)).into_iter().flatten().flatten();
-    let mut files: Vec<PathBuf> = entries.map(|entry| entry.path()).collect();
-    let is_text = |file: &Path| file.extension().is_some_and(|it| it.eq_ignore_ascii_case("txt"));
-    // A backup such as `late.txt.orig` has the extension in the middle of its name.
-    let is_misnamed = |file: &Path| {
-        let name = file.file_name().unwrap_or_default().to_string_lossy();
-        !name.contains(".txt") && read(file).is_ok()
-    };
-    files.retain(|file| file.is_file() && (is_text(file) || is_misnamed(file)));
+    let folder = workspace.join(FOLDER);
+    let mut files = Vec::new();
+    let mut invalid = Vec::new();
+    find_files(&folder, &mut BTreeSet::new(), &mut files, &mut invalid);
     files.sort();
-    let (mut valid, mut invalid) = (Vec::new(), Vec::new());
-    for file in files {
-        let name = file.file_stem().unwrap_or_default().to_string_lossy().into_owned();
-        // Editors keep temporary files next to those that they edit.
-        if name.starts_with(['.', '#']) {
-            continue;
-        }
-        let named = match is_text(&file) {
-            true => check_name(course, &name),
-            false => Err(String::from("the name of a scenario must end with .txt")),
+    let mut valid = Vec::new();
+    let mut used = BTreeSet::new();
+    for (file, name) in files.iter().zip(test_names(&folder, &files)) {
+        let named = if !has_right_extension(file) {
+            Err(String::from("the name of a scenario must end with .txt"))
+        } else if !used.insert(name.clone()) {
+            Err(format!("another scenario has the name {name}"))
+        } else {
+            check_name(course, &name)
         };
         let named = named.map_err(|why| format!(" {why}; rename the file"));
-        match named.and_then(|()| read(&file)) {
-            Ok(scenario) => valid.push((scenario.part, name, file)),
-            Err(problem) => {
-                let problem = printable(&format!("{}:{problem}", short(&file).display())).into();
-                invalid.push(InvalidFile { name, part: part_named_in(&file), problem });
-            }
+        match named.and_then(|()| read(file)) {
+            Ok(scenario) => valid.push((scenario.part, name, file.clone())),
+            Err(problem) => invalid.push(InvalidFile::new(name, file, &problem)),
         }
     }
     for part in Part::ALL {
@@ -69,40 +64,117 @@ pub fn add_to(course: &mut Course, workspace: &Path) -> Vec<InvalidFile> {
     invalid
 }
 
+impl InvalidFile {
+    /// `problem` fits after the file's path and a colon.
+    fn new(name: String, file: &Path, problem: &str) -> InvalidFile {
+        let part = read_start(file).ok().and_then(|bytes| Scenario::part_named_in(&bytes));
+        let problem = printable(&format!("{}:{problem}", short(file).display())).into();
+        InvalidFile { name, part: part.map(|part| part.name), problem }
+    }
+}
+
+/// Collects the files below a folder that are meant as scenarios. Links may lead to a folder again,
+/// so `visited` has the folders that were searched.
+fn find_files(
+    folder: &Path,
+    visited: &mut BTreeSet<PathBuf>,
+    files: &mut Vec<PathBuf>,
+    invalid: &mut Vec<InvalidFile>,
+) {
+    if !folder.canonicalize().is_ok_and(|folder| visited.insert(folder)) {
+        return;
+    }
+    let entries = match fs::read_dir(folder) {
+        Ok(entries) => entries.flatten(),
+        Err(error) => {
+            return invalid.push(InvalidFile::new(String::new(), folder, &format!(" {error}")));
+        }
+    };
+    for entry in entries {
+        let path = entry.path();
+        let name = entry.file_name().to_string_lossy().to_lowercase();
+        // Editors keep temporary files next to those that they edit.
+        if name.starts_with(['.', '#']) || BACKUP_ENDINGS.iter().any(|end| name.ends_with(end)) {
+            continue;
+        }
+        let is_scenario = || read_start(&path).is_ok_and(|bytes| Scenario::is_meant_by(&bytes));
+        if path.is_dir() {
+            find_files(&path, visited, files, invalid);
+        } else if name.ends_with(".txt") || is_scenario() {
+            files.push(path);
+        }
+    }
+}
+
+fn has_right_extension(file: &Path) -> bool {
+    file.extension().is_none_or(|extension| extension.eq_ignore_ascii_case("txt"))
+}
+
+/// Returns the name of each file's test. This is the file's name, after those of its subfolders if
+/// another file has the same name: `late`, or `2A-late`.
+fn test_names(folder: &Path, files: &[PathBuf]) -> Vec<String> {
+    let stem = |file: &Path| {
+        let stem = file.file_stem().unwrap_or_default().to_string_lossy();
+        // Notepad adds `.txt` to a name that has it already.
+        stem.trim_end_matches(".txt").to_owned()
+    };
+    let mut counts: BTreeMap<String, usize> = BTreeMap::new();
+    for file in files {
+        *counts.entry(stem(file)).or_default() += 1;
+    }
+    let name = |file: &PathBuf| {
+        let mut name = stem(file);
+        if counts[&name] > 1 {
+            let path = file.strip_prefix(folder).unwrap_or(file).with_file_name(&name);
+            name = path.to_string_lossy().replace('/', "-");
+        }
+        if hides_part(&name) { format!("scenario-{name}") } else { name }
+    };
+    files.iter().map(name).collect()
+}
+
+/// Whether commands take this word for a part, as in `make test-3C`. A single small letter is more
+/// likely the name of a scenario.
+fn hides_part(name: &str) -> bool {
+    let is_small_letter = matches!(name.as_bytes(), [b'a'..=b'z']);
+    let part = ["beyond-", "hunt-"].iter().find_map(|prefix| name.strip_prefix(prefix));
+    our_part(part.unwrap_or(name)).is_some() && !is_small_letter
+}
+
 /// Reads a scenario. The error fits after the file's path and a colon.
 pub fn read(file: &Path) -> Result<Scenario, String> {
     let bytes = read_start(file).map_err(|error| format!(" {error}"))?;
     if bytes.len() as u64 > MAX_FILE_BYTES {
         return Err(format!(" the file has more than {MAX_FILE_BYTES} bytes; shorten it"));
     }
-    // UTF-16 without a byte order mark is valid UTF-8, but has zeros.
-    let text = bytes.utf8_chunks().next().map_or("", |chunk| chunk.valid());
-    let text = text.split('\0').next().unwrap_or_default();
-    if text.len() < bytes.len() {
-        let line = text.matches('\n').count() + 1;
-        return Err(format!("{line}: the file is not UTF-8 text; save it as UTF-8"));
-    }
-    text.parse().map_err(|error: LineError| error.to_string())
+    Scenario::from_bytes(&bytes).map_err(|error| error.to_string())
 }
 
-fn read_start(file: &Path) -> std::io::Result<Vec<u8>> {
+fn read_start(file: &Path) -> io::Result<Vec<u8>> {
+    // Opening a named pipe would wait for a writer.
+    if !fs::metadata(file)?.is_file() {
+        return Err(io::Error::other("this is not a regular file"));
+    }
     let mut bytes = Vec::new();
     File::open(file)?.take(MAX_FILE_BYTES + 1).read_to_end(&mut bytes)?;
     Ok(bytes)
 }
 
-/// Finds the line `part 2C` in a file that may be invalid otherwise.
-fn part_named_in(file: &Path) -> Option<&'static str> {
-    let text = String::from_utf8_lossy(&read_start(file).ok()?).replace('\0', "").to_lowercase();
-    let name = text.lines().find_map(|line| line.trim().strip_prefix("part "))?;
-    Some(Part::named(name.split_whitespace().next()?)?.name)
-}
-
-/// A scenario's name is also that of a test, and of a folder in `target/lab`.
+/// A scenario's name is also that of a test, and of a folder in `target/lab`. Commands must be able
+/// to name it without quotes.
 fn check_name(course: &Course, name: &str) -> Result<(), String> {
-    let is_plain = name.starts_with(|it: char| it.is_ascii_alphanumeric())
-        && name.chars().all(|it| it.is_ascii_alphanumeric() || it == '-' || it == '_')
-        && name.len() <= MAX_NAME_LENGTH;
+    if name.contains(char::REPLACEMENT_CHARACTER) {
+        return Err(String::from("the name is not UTF-8"));
+    }
+    let is_allowed = |character: char| {
+        let is_visible = !character.is_whitespace() && !character.is_control();
+        character.is_alphanumeric()
+            || "-_".contains(character)
+            || !character.is_ascii() && is_visible
+    };
+    let is_plain = name.starts_with(char::is_alphanumeric)
+        && name.chars().all(is_allowed)
+        && name.chars().count() <= MAX_NAME_LENGTH;
     if !is_plain {
         return Err(format!(
             "{name:?} is not a valid name: use up to {MAX_NAME_LENGTH} letters, digits, - and _, \
@@ -111,6 +183,7 @@ fn check_name(course: &Course, name: &str) -> Result<(), String> {
     }
     let is_taken = course.test(name).is_some_and(|(_, test)| test.scenario.is_none())
         || !course.parts_named(name).is_empty()
+        || hides_part(name)
         || name == "latest"
         || [RUNNING_PREFIX, "scenarios-"].iter().any(|prefix| name.starts_with(prefix));
     if is_taken { Err(format!("the kit uses the name {name} itself")) } else { Ok(()) }
@@ -155,73 +228,5 @@ pub fn keep(course: &Course, name: &str, workspace: &Path) -> Result<String, Com
     }
 }
 
-#[test]
-fn a_file_becomes_a_test_or_has_its_line_and_cause() {
-    let tree = crate::sample::TempDirectory::new("scenario-files");
-    fs::create_dir_all(tree.join(FOLDER)).expect("writable");
-    let text = "raftlab scenario 1\npart 2B\nstart 3 servers\nelect A\n";
-    let utf_16 = |text: &str| text.encode_utf16().flat_map(u16::to_le_bytes).collect();
-    let changed = |old, new| text.replace(old, new).into_bytes();
-    for (name, bytes) in [
-        ("crlf", changed("\n", "\r\n")),
-        ("bom", changed("raftlab", "\u{feff}raftlab")),
-        (".#editor", Vec::new()),
-        ("a-typo", changed("elect", "elcet")),
-        ("b-role", changed("A\n", "F\n")),
-        ("c-version", changed(" 1", " 2")),
-        ("d-step", changed("elect", "crash")),
-        ("e-utf-16", utf_16(&format!("\u{feff}{text}"))),
-        ("f-utf-16", utf_16(text)),
-        ("g-empty", Vec::new()),
-        ("h name", text.into()),
-        ("rejoin_2b", text.into()),
-    ] {
-        fs::write(tree.join(format!("{FOLDER}/{name}.txt")), bytes).expect("writable");
-    }
-    let mut course = Course::load();
-    let invalid = add_to(&mut course, &tree);
-    let tests = course.parts_named("scenarios-2B")[0].tests.iter();
-    assert_eq!(tests.map(|test| &*test.name).collect::<Vec<_>>(), ["bom", "crlf"]);
-    let problems = [
-        "4: no step begins with `elcet`",
-        "4: no server plays F",
-        "1: this kit reads version 1",
-        "4: part 2B cannot play",
-        "1: the file is not UTF-8",
-        "1: the file is not UTF-8",
-        "1: a scenario must begin",
-        " \"h name\" is not a valid name",
-        " the kit uses the name",
-    ];
-    assert_eq!(invalid.len(), problems.len());
-    for (file, problem) in invalid.iter().zip(problems) {
-        assert!(file.problem.contains(&format!("{}.txt:{problem}", file.name)), "{file:?}");
-        assert_eq!(file.part, (file.name != "g-empty").then_some("2B"), "{file:?}");
-    }
-}
-
-#[test]
-fn a_scenario_without_the_extension_is_named_and_other_files_are_not() {
-    let tree = crate::sample::TempDirectory::new("scenario-extensions");
-    fs::create_dir_all(tree.join(FOLDER)).expect("writable");
-    let text = "raftlab scenario 1\npart 2B\nstart 3 servers\n";
-    let files = [("a", text), ("b.TXT", text), ("c.txt~", text), ("README.md", "part 2B is hard")];
-    for (name, text) in files {
-        fs::write(tree.join(FOLDER).join(name), text).expect("writable");
-    }
-    let mut course = Course::load();
-    let invalid = add_to(&mut course, &tree);
-    assert!(matches!(&invalid[..], [it] if it.problem.contains("a: the name")), "{invalid:?}");
-    assert!(course.test("b").is_some());
-}
-
-#[test]
-fn the_guide_lists_every_step() {
-    for page in ["docs/hunt.md", "docs/zh/hunt.md"] {
-        let text = fs::read_to_string(course::root().join(page)).expect("readable");
-        let table = text.lines().skip_while(|line| *line != "<!-- steps -->");
-        let rows = table.skip_while(|line| !line.starts_with("| `"));
-        let steps = rows.map_while(|row| row.strip_prefix("| `")?.split('`').next());
-        assert_eq!(steps.collect::<Vec<_>>(), scenario::Step::TEMPLATES, "{page}");
-    }
-}
+#[cfg(test)]
+mod tests;

@@ -7,7 +7,7 @@ mod seed_order;
 pub use run_loop::{RunEvent, RunLoop};
 
 use crate::cli::TestArguments;
-use crate::exit::{CommandError, Exit};
+use crate::exit::CommandError;
 use crate::log_topics;
 use crate::run::artifacts::Artifacts;
 use crate::run::cargo::{Cargo, Executables};
@@ -99,12 +99,8 @@ impl<'s> Session<'s> {
             log_topics::check(filter, &workspace())?;
         }
         let cargo = Cargo::new(&self.interrupt);
-        let target = cargo.target_directory()?;
-        let executables = cargo.build(&self.tests, profile, &target)?;
-        let artifacts = Artifacts::open(&target).map_err(|error| CommandError {
-            exit: Exit::KitFault,
-            message: format!("cannot write to {}: {error}", target.join("lab").display()),
-        })?;
+        let artifacts = cargo.open_artifacts()?;
+        let executables = cargo.build_tests(&self.tests, profile, &artifacts)?;
         Ok(BuildOutput { executables, artifacts, profile })
     }
 

@@ -42,6 +42,12 @@ pub fn printable_up_to(line: &str, limit: usize) -> Cow<'_, str> {
     Cow::Owned(text)
 }
 
+/// Removes the control characters from a text, except line breaks and tabs. A solution's output
+/// could otherwise move the cursor, clear the screen or set the terminal's title.
+pub fn without_controls(text: &str) -> String {
+    text.replace(|character: char| character.is_control() && !"\n\t".contains(character), "")
+}
+
 /// Breaks text at spaces into lines of at most `width` characters. `first` begins the first line,
 /// and `others` begins all other lines. A longer word gets its own line, because a path or a
 /// command that is broken in two is useless.

@@ -25,7 +25,8 @@ pub fn line(mut make: Make) -> Result<Vec<OsString>, String> {
         "sim" => add_selection(add_simulation_options(&mut make).add(["--scenarios"]), part),
         // The options that only the other commands have are passed on too, and are refused.
         "hunt" => add_selection(forward_options(make.add([command]), &[Test, Stress, Hunt]), part),
-        "keep" => make.add([command]).path("NAME"),
+        // WSL sets NAME in the environment, to the name of the computer.
+        "keep" if make.is_given("NAME") => make.add([command]).path("NAME"),
         "beyond" if part.is_empty() => add_simulation_options(&mut make).add([&target]),
         "beyond" => add_selection(add_simulation_options(&mut make), &target),
         // The options that only `lab test` has are passed on too, so that they are refused.
@@ -102,13 +103,13 @@ fn add_selection<'m>(make: &'m mut Make, part: &str) -> &'m mut Make {
 mod tests {
     use super::*;
 
-    /// Translates `TARGET NAME=value...`, on a machine whose environment names an assembler.
+    /// Translates `TARGET NAME=value...`, on a machine whose environment sets AS and NAME.
     fn translated(call: &str) -> Result<String, String> {
         let (target, settings) = call.split_once(' ').unwrap_or((call, ""));
         let settings: Vec<_> = settings.split(' ').filter_map(|it| it.split_once('=')).collect();
         let names = settings.iter().map(|(name, _)| *name);
         let words: Vec<OsString> = [target].into_iter().chain(names).map(OsString::from).collect();
-        let variables = [("AS", "gas")].into_iter().chain(settings);
+        let variables = [("AS", "gas"), ("NAME", "DESKTOP-1")].into_iter().chain(settings);
         let variables =
             variables.map(|(name, value)| (name.into(), value.replace('+', " ").into()));
         let line = line(Make::new(&words, variables.collect()))?;
@@ -126,6 +127,7 @@ mod tests {
             ("sim-2", "test --mode=sim --seeds=100 --scenarios 2"),
             ("hunt-2C N=9 SEED=4 SHARD=1/2", "hunt --runs=9 --seed=4 --shard=1/2 2C"),
             ("keep NAME=late", "keep late"),
+            ("keep", "keep"),
             ("picture TEST=late", "picture late"),
             ("log TEST=a SEED=4 FROM=1", "log --from=1 --seed=4 a"),
             (

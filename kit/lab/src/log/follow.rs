@@ -1,7 +1,7 @@
 //! `lab log --follow`: prints the log of the running test as it grows, then the log of the next
 //! test, until it is interrupted.
 
-use super::ServerNames;
+use super::{ServerNames, entry_in};
 use crate::cli::LogArguments;
 use crate::run::artifacts::RUNNING_PREFIX;
 use std::collections::BTreeSet;
@@ -11,7 +11,6 @@ use std::path::{Path, PathBuf};
 use std::thread;
 use std::time::Duration;
 use trace::file::LONGEST_LINE;
-use viewer::Entry;
 
 /// How often to check whether a log has grown.
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
@@ -59,7 +58,7 @@ fn print(path: &Path, arguments: &LogArguments) -> io::Result<()> {
     loop {
         let ended = !path.exists();
         while read_until_line_ends(&mut lines, &mut line)? {
-            if let Some(entry) = Entry::of_log(&String::from_utf8_lossy(&line)) {
+            if let Some(entry) = entry_in(&line) {
                 servers.add(&entry);
                 if arguments.is_in_view(&entry) && arguments.has_topic(&entry.topic) {
                     write!(stdout(), "{}", arguments.columns(servers.names()).entry(&entry))?;

@@ -29,6 +29,11 @@ impl Colors {
         self.paint(run.verdict, run.word())
     }
 
+    /// The word for a result in which nothing has failed, but something has not run.
+    pub fn unfinished(self) -> String {
+        self.paint(RunVerdict::Stopped, "UNFINISHED")
+    }
+
     pub fn paint(self, verdict: RunVerdict, text: impl Display) -> String {
         let color = match verdict {
             RunVerdict::Pass => GREEN,

@@ -4,60 +4,13 @@ use crate::exit::Exit;
 use crate::grading::WarningJson;
 use crate::report::reached::PartCoverage;
 use crate::report::summary::missing_facts;
-use crate::run::artifacts::cannot_write;
 use crate::run::results::{Results, Score, TestResults, group_by_cause};
 use course::{ReferenceCoverage, Run, RunVerdict, VERSION};
 use serde::Serialize;
 use std::cmp::{Ordering, Reverse};
-use std::fs::{self, File};
-use std::io;
-use std::path::{Path, PathBuf};
-use std::process;
 
 /// Increases when a field is renamed, removed or changes its meaning. New fields do not change it.
 const FORMAT_VERSION: u32 = 1;
-
-/// The file named by `--json`. It appears only when it is complete.
-#[derive(Debug)]
-pub struct JsonFile {
-    path: PathBuf,
-    temporary_path: PathBuf,
-}
-
-/// Checks that the results can be written, if a file is named. This is called before any test runs.
-pub fn open_json(path: Option<&Path>) -> Result<Option<JsonFile>, String> {
-    let Some(path) = path else { return Ok(None) };
-    let problem = |error| format!("cannot write the results to {}: {error}", path.display());
-    JsonFile::create(path).map(Some).map_err(problem)
-}
-
-impl JsonFile {
-    /// Checks that `path` can be written.
-    pub fn create(path: &Path) -> io::Result<JsonFile> {
-        if path.is_dir() {
-            return Err(io::ErrorKind::IsADirectory.into());
-        }
-        let name = path.file_name().ok_or(io::ErrorKind::InvalidFilename)?.to_string_lossy();
-        let temporary_path = path.with_file_name(format!(".{name}.unfinished-{}", process::id()));
-        File::create(&temporary_path)?;
-        Ok(JsonFile { path: path.to_path_buf(), temporary_path })
-    }
-
-    pub fn write(self, document: &impl Serialize) -> io::Result<()> {
-        let mut json = serde_json::to_vec_pretty(document)?;
-        json.push(b'\n');
-        let written = fs::write(&self.temporary_path, json);
-        let written = written.and_then(|()| fs::rename(&self.temporary_path, &self.path));
-        written.map_err(|error| cannot_write(&self.path, &error))
-    }
-}
-
-impl Drop for JsonFile {
-    fn drop(&mut self) {
-        // The file is already gone if the document was written.
-        let _ = fs::remove_file(&self.temporary_path);
-    }
-}
 
 #[derive(Debug, Serialize)]
 pub struct TestReportJson<'r> {

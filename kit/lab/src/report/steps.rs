@@ -5,6 +5,7 @@ use crate::run::results::{Results, TestResults};
 use crate::scenario_files;
 use crate::text::short;
 use course::{Playback, Run, RunVerdict};
+use std::collections::BTreeSet;
 use std::fmt::Write;
 
 /// A report lists at most this many steps, which end near the failure.
@@ -52,12 +53,12 @@ pub fn steps_without_effect(results: &Results) -> String {
 fn never_effective_steps(test: &TestResults) -> Option<String> {
     let file = test.selected().test.scenario.as_ref()?;
     let scenario = scenario_files::read(file).ok()?;
-    let has_missed = |run: &Run, number| {
-        run.verdict == RunVerdict::Pass
-            && playback(run).is_some_and(|it| it.steps_without_effect.contains(&number))
-    };
     let mut steps = scenario.steps.iter().zip(1..).collect::<Vec<_>>();
-    steps.retain(|(_, number)| test.runs.iter().all(|run| has_missed(run, *number)));
+    for run in &test.runs {
+        let passed = playback(run).filter(|_| run.verdict == RunVerdict::Pass)?;
+        let missed: BTreeSet<&usize> = passed.steps_without_effect.iter().collect();
+        steps.retain(|(_, number)| missed.contains(number));
+    }
     let (path, runs) = (short(file), test.runs.len());
     let when = if runs == 1 { String::from("this run") } else { format!("any of {runs} runs") };
     let line = |(step, number)| {

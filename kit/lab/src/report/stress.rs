@@ -73,23 +73,32 @@ pub fn new_failure_line(selected: &SelectedTest, run: &Run, colors: Colors) -> S
 }
 
 /// Returns the last line: `PASS  10,000 runs of 2C, 0 failed (kit 2026.2, commit 1a2b3c4)`. The
-/// first word depends on the exit code.
+/// first word depends on the exit code. If that is because tests have no run, a line before it
+/// names them.
 pub fn final_summary(results: &Results, exit: Exit, colors: Colors) -> String {
+    let is_unfinished = exit == Exit::Undecided && results.exit_by_failures() == Exit::Passed;
     let verdict = match exit {
-        Exit::Passed if results.finished_runs() > 0 => RunVerdict::Pass,
+        Exit::Passed if results.untested().next().is_none() => RunVerdict::Pass,
         Exit::Passed | Exit::Interrupted(_) => RunVerdict::Stopped,
         Exit::Undecided => RunVerdict::Undecided,
         Exit::Failed => RunVerdict::Fail,
         Exit::KitFault | Exit::NotBuilt | Exit::Usage => RunVerdict::Kit,
     };
-    let word = colors.paint(verdict, verdict);
+    let word = if is_unfinished { colors.unfinished() } else { colors.paint(verdict, verdict) };
+    let untested = if is_unfinished { untested_line(results) } else { String::new() };
     let runs = counted_runs(results, results.finished_runs());
     let asked = results.setup.asked.join(" ");
     let took = format_duration(Duration::from_secs_f64(results.wall_seconds));
     let commit = results.setup.commit.as_ref().map(|commit| format!(", commit {commit}"));
     let (kit, commit) = (&results.setup.kit_version, commit.unwrap_or_default());
     let failed = with_thousands_separators(results.sum(|test| test.failed));
-    format!("{word}  {runs} of {asked} in {took}, {failed} failed (kit {kit}{commit})\n")
+    format!("{untested}{word}  {runs} of {asked} in {took}, {failed} failed (kit {kit}{commit})\n")
+}
+
+fn untested_line(results: &Results) -> String {
+    let names: Vec<&str> = results.untested().map(|test| test.name.as_str()).collect();
+    let listed = printable(&names.join(" ")).into_owned();
+    format!("no run counts for {}, so allow more time: {listed}\n", counted(names.len(), "test"))
 }
 
 /// `1,000 runs`, or `1,000 scenarios` in a hunt.

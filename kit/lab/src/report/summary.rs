@@ -129,9 +129,21 @@ fn points_line(label: &str, score: &Score, is_stopped: bool) -> String {
     format!("{label}  {tests:>5} tests  {points:>14}\n")
 }
 
-/// Returns the last lines: the result in one word, the time and the memory.
-pub fn final_summary(results: &Results, interrupted_by: Option<i32>, colors: Colors) -> String {
-    let mut text = overall_line(results, interrupted_by, colors);
+/// Returns the last lines: the result in one word, the time and the memory. `invalid_files` is the
+/// number of scenario files that should have been played too.
+pub fn final_summary(
+    results: &Results,
+    interrupted_by: Option<i32>,
+    invalid_files: usize,
+    colors: Colors,
+) -> String {
+    let mut text = if invalid_files > 0 && overall_verdict(results) == RunVerdict::Pass {
+        let passed = counted(results.tests.len(), "test");
+        let files = counted(invalid_files, "scenario file");
+        format!("{}  {passed} passed, but {files} could not be played", colors.unfinished())
+    } else {
+        overall_line(results, interrupted_by, colors)
+    };
     let (wall, cpu) = (results.began.elapsed().as_secs_f64(), results.cpu().as_secs_f64());
     let _ = write!(text, "\n{wall:.1} s, {cpu:.1} s of CPU");
     if let Some((test, peak)) = results.peak_memory() {
@@ -246,7 +258,7 @@ fn the_last_line_adds_up_the_time_and_names_the_largest_process() {
     for test in 0..4 {
         results.add(test, crate::sample::run(RunVerdict::Pass, 1, 3));
     }
-    let text = final_summary(&results, None, Colors::plain());
+    let text = final_summary(&results, None, 0, Colors::plain());
     assert!(text.contains(" s, 2.0 s of CPU, largest test process 3 MiB ("), "{text}");
 }
 

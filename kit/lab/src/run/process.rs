@@ -53,7 +53,7 @@ impl TestProcess<'_> {
         let variables: String =
             variables.map(|(name, value)| format!(" {name}={}", quote(&value))).collect();
         let command = self.command();
-        let words = iter::once(command.get_program()).chain(command.get_args());
+        let words = iter::once(self.executable.original.as_os_str()).chain(command.get_args());
         format!("env{variables} {debugger} {}", words.map(quote).collect::<Vec<_>>().join(" "))
     }
 }

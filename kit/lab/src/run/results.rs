@@ -267,12 +267,28 @@ impl<'c> Results<'c> {
             }
             _ if any(RunVerdict::Kit) => Exit::KitFault,
             _ if any(RunVerdict::Fail) => Exit::Failed,
-            _ if any(RunVerdict::Undecided) => Exit::Undecided,
+            _ if any(RunVerdict::Undecided) || any(RunVerdict::Stopped) => Exit::Undecided,
             _ => Exit::Passed,
         }
     }
 
-    /// Returns the exit code of a command that may stop at any time: only failures decide.
+    /// Returns the tests without a run that counts. Nothing is known about them.
+    pub fn untested(&self) -> impl Iterator<Item = &TestResults<'c>> {
+        self.tests.iter().filter(|test| test.counted_runs() == 0)
+    }
+
+    /// Returns the exit code of a command that may stop at any time. It passes if nothing has
+    /// failed and each test has run. A share may have no runs to do, if there are more shares than
+    /// runs.
+    pub fn exit_of_search(&self) -> Exit {
+        let is_unfinished = self.untested().next().is_some() && !self.run_numbers().is_empty();
+        match self.exit_by_failures() {
+            Exit::Passed if is_unfinished => Exit::Undecided,
+            exit => exit,
+        }
+    }
+
+    /// Returns the exit code if only failures decide.
     pub fn exit_by_failures(&self) -> Exit {
         let undecided = RunVerdict::Undecided.to_string();
         let failures = || self.tests.iter().flat_map(|test| &test.failures);

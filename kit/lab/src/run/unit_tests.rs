@@ -2,6 +2,7 @@
 //! aborts is reported like any other.
 
 use crate::exit::CommandError;
+use crate::run::artifacts::Artifacts;
 use crate::run::cargo::{Cargo, Executable};
 use crate::run::interrupt::Interrupt;
 use crate::steps::UnitFailure;
@@ -22,15 +23,23 @@ const FILE_MIB: u64 = 64;
 
 pub struct UnitTests<'i> {
     program: Executable,
+    /// The program is deleted when this is dropped.
+    _artifacts: Artifacts,
     names: Vec<String>,
     interrupt: &'i Interrupt,
 }
 
 impl<'i> UnitTests<'i> {
     pub fn build(package: &str, interrupt: &'i Interrupt) -> Result<UnitTests<'i>, CommandError> {
-        let program = Cargo::new(interrupt).build_unit_tests(package)?;
-        let mut tests = UnitTests { program, names: Vec::new(), interrupt };
-        let (_, list) = tests.run_program(&["--list"]);
+        let cargo = Cargo::new(interrupt);
+        let artifacts = cargo.open_artifacts()?;
+        let program = cargo.build_unit_tests(package, &artifacts)?;
+        let mut tests = UnitTests { program, _artifacts: artifacts, names: Vec::new(), interrupt };
+        let (has_listed, list) = tests.run_program(&["--list"]);
+        if !has_listed && interrupt.signal().is_none() {
+            let problem = format!("cannot list the unit tests of {package}: {}", list.trim_end());
+            return Err(CommandError::kit_fault(problem));
+        }
         tests.names =
             list.lines().filter_map(|it| it.strip_suffix(": test")).map(From::from).collect();
         Ok(tests)

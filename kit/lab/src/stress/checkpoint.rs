@@ -2,13 +2,15 @@
 
 use crate::cli::StressArguments;
 use crate::exit::CommandError;
-use crate::report::json::JsonFile;
+use crate::report::json_file::JsonFile;
+use crate::run::artifacts::cannot_write;
 use crate::run::results::{Results, RunSetup};
 use crate::run::share::RunShare;
 use crate::stress::code_version;
 use crate::tasks::workspace;
 use course::{MEMORY_MIB, Mode, TIME_LIMIT_SECONDS, TestRequest, VERSION};
 use std::ffi::OsString;
+use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
@@ -29,6 +31,17 @@ impl Checkpoint {
             RunShare { number, of } => format!("stress-{number}-{of}.json"),
         };
         Checkpoint { file: folder.join(name), last_write: Instant::now() }
+    }
+
+    /// Gives the file of an earlier invocation a name that is not in use, such as `stress.2.json`,
+    /// because its runs may have taken days. Returns that name, if there is such a file.
+    pub fn set_aside(&self) -> io::Result<Option<PathBuf>> {
+        let mut names = (1..).map(|number| self.file.with_extension(format!("{number}.json")));
+        let Some(free) = names.find(|name| !name.exists()).filter(|_| self.file.exists()) else {
+            return Ok(None);
+        };
+        fs::rename(&self.file, &free).map_err(|error| cannot_write(&free, &error))?;
+        Ok(Some(free))
     }
 
     pub fn write(&mut self, results: &Results) -> io::Result<()> {

@@ -35,6 +35,8 @@ impl Bench {
         command.args(arguments).current_dir(&self.directory);
         command.env("CARGO", course::root().join("kit/lab/tests/fake/cargo"));
         command.env("FAKE_TARGET", &self.directory).env("FAKE_KIT", VERSION);
+        // `cargo test` sets this variable too, but the runner must not build itself again.
+        command.env_remove("CARGO_PKG_NAME");
         // Wide enough for every line. Other tests check how lines are wrapped.
         command.env("COLUMNS", "500").env_remove("LINES");
         TestRequest::default().apply_to(&mut command);

@@ -23,8 +23,9 @@
 //! | `given PATH FILE`             | link to a file or folder in `kit/lab/tests`                  |
 //! | `stored PATH COMMIT/FILE`     | copy a file or folder out of an archive in `tests/stored`    |
 //!
-//! In X, `\n` is a line break, and `\s` a space at the end. A line that begins with `| ` continues
-//! the step above it, on a new line. In a command line, `''` is an empty argument.
+//! In X, `\n` is a line break, `\e` the escape character, and `\s` a space at the end. A line that
+//! begins with `| ` continues the step above it, on a new line. In a command line, `''` is an empty
+//! argument.
 
 use crate::bench::{Bench, COMMITS, Ran, await_file, await_gone, await_that, names_in, signal};
 use course::VERSION;
@@ -101,6 +102,7 @@ fn mistakes() {
 /// Runs every case in a text, then lists all steps that failed.
 fn check(cases: &str) {
     let cases = cases.replace("{VERSION}", VERSION).replace("\n  | ", "\\n");
+    let cases = cases.replace("\\e", "\x1b");
     let (mut title, mut bench) = ("", Bench { directory: PathBuf::new() });
     let (mut started, mut ran) = (None, Ran::default());
     let mut wrong = String::new();

@@ -4,8 +4,10 @@
 #![forbid(unsafe_code)]
 
 mod bench;
+mod builds;
 mod cases;
 mod documented;
 mod makefile;
 mod processes;
 mod shares;
+mod user_files;
