@@ -148,16 +148,15 @@ fn read_step(words: &[&str]) -> Result<Step, String> {
     }
     let furthest = mismatches.iter().map(|it| it.position).max().unwrap_or(0);
     mismatches.retain(|it| it.position == furthest);
+    let amount = mismatches.iter().find(|mismatch| mismatch.expected.starts_with(char::is_numeric));
+    if let Some((unit, amount)) = other_unit(&words[furthest..]).zip(amount) {
+        return Err(format!("scenarios have no unit `{unit}`; expected: {}", amount.expected));
+    }
     let quoted = |text: &str| if text.contains(' ') { text.into() } else { format!("`{text}`") };
     let mut expected: Vec<String> = mismatches.iter().map(|it| quoted(it.expected)).collect();
     expected.sort_unstable();
     expected.dedup();
     let (fitting, expected) = (words[..furthest].join(" "), expected.join("; "));
-    if let Some(unit) = other_unit(&words[furthest..]).filter(|_| furthest > 0) {
-        return Err(format!(
-            "scenarios have no unit `{unit}`; expected after `{fitting}`: {expected}"
-        ));
-    }
     Err(match words.get(furthest) {
         None if furthest == 0 => String::from("expected a step such as `start 3 servers`"),
         Some(word) if furthest == 0 => {

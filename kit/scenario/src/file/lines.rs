@@ -28,7 +28,8 @@ impl Line {
 
 /// Returns the lines that have content, and the number of the line after the last one.
 pub(super) fn split(text: &str) -> (Vec<Line>, usize) {
-    let text: String = text.replace("\r\n", "\n").chars().filter_map(plain_character).collect();
+    let text = without_colors(text).replace("\r\n", "\n");
+    let text: String = text.chars().filter_map(plain_character).collect();
     let line = |(line, number): (&str, usize)| {
         let content = line.split('#').next().unwrap_or_default().trim();
         // Markdown puts these marks around code.
@@ -36,6 +37,17 @@ pub(super) fn split(text: &str) -> (Vec<Line>, usize) {
         has_content.then(|| Line { number, text: content.to_owned() })
     };
     (text.lines().zip(1..).filter_map(line).collect(), text.lines().count() + 1)
+}
+
+/// Removes the codes for colours, which a report has if it was saved from a terminal.
+fn without_colors(text: &str) -> String {
+    let mut pieces = text.split("\x1b[");
+    let mut plain = pieces.next().unwrap_or_default().to_owned();
+    for piece in pieces {
+        let rest = piece.trim_start_matches(|next: char| next.is_ascii_digit() || next == ';');
+        plain += rest.strip_prefix('m').unwrap_or(piece);
+    }
+    plain
 }
 
 /// Replaces the full-width characters of East Asian keyboards, and drops invisible characters.
