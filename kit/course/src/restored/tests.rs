@@ -53,6 +53,8 @@ fn a_restored_file_is_touched_once_and_no_other_file_is() {
     restore("kit/a/b.rs", "another");
     assert_eq!(touched(), ["kit/a/b.rs"]);
     assert_eq!(touched(), [""; 0]);
+    restore("raft/src/deleted.rs", "back again");
+    assert_eq!(touched(), ["raft/src/deleted.rs"]);
     assert!(modified("kit/a/b.rs") > long_ago);
     assert_eq!(modified("kit/a/src/lib.rs"), long_ago);
     fs::remove_dir_all(&tree).unwrap();
