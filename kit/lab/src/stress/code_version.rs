@@ -24,9 +24,10 @@ fn read(workspace: &Path, path: &Path, sources: &mut BTreeMap<String, Vec<u8>>) 
         let entry = entry?;
         let name = entry.file_name().to_string_lossy().into_owned();
         let (inner, kind) = (path.join(&name), entry.file_type()?);
-        // Cargo builds into `target` next to a manifest. Elsewhere, the folder may be a module.
-        let is_built = name == "target" && workspace.join(path).join("Cargo.toml").exists();
-        if name.starts_with('.') || is_built {
+        // Cargo writes these folders next to a manifest. Elsewhere, they may be modules.
+        let is_of_cargo = ["target", "vendor"].contains(&name.as_str())
+            && workspace.join(path).join("Cargo.toml").exists();
+        if name.starts_with('.') || is_of_cargo {
             continue;
         }
         if kind.is_dir() {
@@ -64,6 +65,7 @@ fn sources_count_and_what_is_built_does_not() {
     write("raft/src/lib.rs", "one");
     let before = hash();
     write("target/debug/build.rs", "built");
+    write("vendor/log/src/lib.rs", "named in Cargo.lock");
     write("docs/raft.md", "read");
     write(".git/config.toml", "hidden");
     assert_eq!(hash(), before);
