@@ -6,7 +6,7 @@ use crate::problem::Problem;
 use crate::results::Results;
 use crate::work_tree::target_directory;
 use course::{Course, Make, Part, Situation};
-use staff::tree::{about, root};
+use staff::tree::{about, replace_file, root};
 use std::fmt::Write;
 use std::fs;
 use std::num::NonZeroU32;
@@ -42,7 +42,7 @@ pub fn record_reached(course: &Course, seeds: Option<NonZeroU32>) -> Result<Stri
         }
     }
     let table = root().join(TABLE_FILE);
-    fs::write(&table, text).map_err(about(&table))?;
+    replace_file(&table, text)?;
     let others = "and fewer for the other labs";
     Ok(format!("wrote {TABLE_FILE}, with {seeds} seeds for each Lab 2 test, {others}"))
 }

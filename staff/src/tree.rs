@@ -5,6 +5,7 @@ use std::fmt::Display;
 use std::fs;
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Component, Path, PathBuf};
+use std::process;
 
 /// A text file. Rules take this type, so that a test can give them a broken sample.
 #[derive(Debug)]
@@ -144,6 +145,23 @@ pub fn read_text(file: &Path) -> Result<String, String> {
 pub fn write_file(file: &Path, text: impl AsRef<[u8]>) -> Result<(), String> {
     fs::create_dir_all(file.with_file_name(""))
         .and_then(|()| fs::write(file, text))
+        .map_err(about(file))
+}
+
+/// Writes a file in one step, so that a full disk leaves the old text whole. If the file is a link,
+/// its target is replaced.
+pub fn replace_file(file: &Path, text: impl AsRef<[u8]>) -> Result<(), String> {
+    let target = file.canonicalize().unwrap_or_else(|_| file.to_owned());
+    let unfinished = target.with_file_name(format!(".staff-unfinished-{}", process::id()));
+    let keep_permissions = |()| match fs::metadata(&target) {
+        Ok(old) => fs::set_permissions(&unfinished, old.permissions()),
+        Err(_) => Ok(()),
+    };
+    fs::create_dir_all(target.with_file_name(""))
+        .and_then(|()| fs::write(&unfinished, text))
+        .and_then(keep_permissions)
+        .and_then(|()| fs::rename(&unfinished, &target))
+        .inspect_err(|_| _ = fs::remove_file(&unfinished))
         .map_err(about(file))
 }
 

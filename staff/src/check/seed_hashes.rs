@@ -4,8 +4,7 @@
 use crate::problem::Problem;
 use crate::results::Results;
 use course::{VERSION, root};
-use staff::tree::about;
-use std::fs;
+use staff::tree::{read_text, replace_file};
 
 /// Compares the runs with seed 0 with this version's record. Writes the record if there is none.
 pub fn compare_with_record(results: &Results) -> Result<(), Problem> {
@@ -14,10 +13,11 @@ pub fn compare_with_record(results: &Results) -> Result<(), Problem> {
     let lines: Vec<String> = hashes.map(|(test, hash)| format!("{test} {hash:016x}")).collect();
     let path = format!("staff/seeds-{VERSION}.txt");
     let file = root().join(&path);
-    let Ok(record) = fs::read_to_string(&file) else {
-        fs::write(&file, lines.join("\n") + "\n").map_err(about(&file))?;
+    if !file.exists() {
+        replace_file(&file, lines.join("\n") + "\n")?;
         return Err(Problem::Found(format!("{path} was missing, and has been written: commit it")));
-    };
+    }
+    let record = read_text(&file)?;
     let Some(test) = first_changed_test(&record, &lines) else { return Ok(()) };
     Err(Problem::Found(format!(
         "seed 0 of {test} differs from {path}: increase the version in Cargo.toml, or delete \
