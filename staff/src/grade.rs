@@ -1,7 +1,8 @@
 //! `staff grade PATH...`: grades submissions. The command puts the sources of each submission into
 //! a clean handout and runs the tests there, in a sandbox if possible. The course's table or a file
 //! of rules decides how many points the results are worth. If a submission hangs or does not
-//! compile, its grade says so, and the next one is graded.
+//! compile, its grade says so, and the next one is graded. If the kit or the machine is at fault,
+//! the submission has no points, which differs from 0 points.
 
 mod class;
 mod class_export;
@@ -10,7 +11,9 @@ mod files;
 mod forbidden_code;
 mod formats;
 mod grader;
+pub mod limits;
 mod name_encoding;
+mod own_files;
 mod restricted_handout;
 pub mod rules;
 #[cfg(test)]
@@ -19,22 +22,27 @@ mod sanitize;
 mod saved_grades;
 mod sheet;
 mod submission;
+mod tester;
+mod upload_names;
+mod uploads;
 
 use crate::cli::Arguments;
+use crate::folder_lock::FolderLock;
 use crate::handout::through::Through;
 use crate::handout::tree;
 use crate::problem::Problem;
 use crate::work_tree::target_directory;
-use class::Class;
 use course::Course;
-use grader::Grader;
+use grader::{Graded, Grader};
+use limits::TestLimits;
 use rules::GradingRules;
-use staff::tree::{about, root};
+use sanitize::escape_control_characters;
+use staff::tree::{normalize, root};
 use std::env;
-use std::fs;
 use std::num::NonZeroUsize;
+use std::path::{self, Path, PathBuf};
 use std::sync::Once;
-use std::sync::atomic::AtomicUsize;
+use tester::Setup;
 
 pub fn grade(course: &Course, arguments: &Arguments) -> Result<String, Problem> {
     let rules = match &arguments.rules {
@@ -42,45 +50,71 @@ pub fn grade(course: &Course, arguments: &Arguments) -> Result<String, Problem> 
         None => GradingRules::course_default(arguments.parts.clone()).validated(course),
     };
     let rules = rules.map_err(Problem::Usage)?;
+    let limits = TestLimits::read(&rules, |name| env::var_os(name)).map_err(Problem::Usage)?;
     let mut class = class::read(&arguments.paths).map_err(Problem::Usage)?;
-    let of_names = class.decode_names();
-    let Class { students, notice } = class;
-    for notice in [notice, of_names, rules.replaced_points_notice(course)].into_iter().flatten() {
-        eprintln!("NOTICE: {notice}.");
-    }
     let out = arguments.out.clone().unwrap_or_else(|| target_directory().join("grades"));
-    fs::create_dir_all(&out).map_err(about(&out))?;
+    let of_folder = check_output_folder(&out, &target_directory()).map_err(Problem::Usage)?;
+    let _lock = FolderLock::acquire(&out)?;
+    let of_names = class.decode_names();
+    class.adopt_saved_names(&saved_grades::saved_names(&out));
+    let of_points = rules.replaced_points_notice(course);
+    let notices = class.notices.iter().chain(&of_names).chain(&of_points).chain(&limits.notices);
+    notices.for_each(print_notice);
     let handout =
         restricted_handout::restrict_handout(tree::tree(&root(), &Through::nothing(course))?)?;
-    let (ungraded_count, build_announcement) = (AtomicUsize::new(0), Once::new());
-    let grader = Grader {
-        course,
-        rules: &rules,
-        handout: &handout,
-        output_folder: &out,
-        ungraded_count,
-        build_announcement,
-    };
-    let (grades, ungraded_count) =
-        grader.grade_all(students, arguments.jobs.map_or(1, NonZeroUsize::get));
-    let (count, table) = (grades.len(), out.join(saved_grades::TABLE_FILE));
-    let grades = saved_grades::merge_with_saved(&out, grades);
-    saved_grades::write_table(&table, course, &grades)?;
-    let here = env::current_dir().unwrap_or_default();
-    let table = table.strip_prefix(here).unwrap_or(&table).display();
+    let setup = Setup { course, rules: &rules, limits: &limits, handout: &handout };
+    let grader = Grader { setup, output_folder: &out, build_announcement: Once::new() };
+    let graded = grader.grade_all(class.students, arguments.jobs.map_or(1, NonZeroUsize::get));
+    of_folder.iter().for_each(print_notice);
+    finish(course, &out, graded)
+}
+
+fn print_notice(notice: impl AsRef<str>) {
+    eprintln!("NOTICE: {}.", escape_control_characters(notice.as_ref()));
+}
+
+/// Refuses a folder that the kit deletes. Returns a notice for one that Cargo deletes.
+fn check_output_folder(out: &Path, target: &Path) -> Result<Option<String>, String> {
+    let absolute = out.canonicalize().or_else(|_| path::absolute(out)).unwrap_or_default();
+    let absolute = normalize(&absolute);
+    let out = shown(out).display();
+    if absolute.starts_with(target.join("course")) {
+        return Err(format!("OUT is {out}, where the kit deletes files: name another folder"));
+    }
+    let advice = "Set OUT to keep them elsewhere";
+    let notice = format!("the grades are in {out}, which `cargo clean` deletes. {advice}");
+    Ok(absolute.starts_with(target).then_some(notice))
+}
+
+/// Returns a path relative to the current folder, if it is inside.
+fn shown(path: &Path) -> &Path {
+    path.strip_prefix(env::current_dir().unwrap_or_default()).unwrap_or(path)
+}
+
+/// Writes the table of the class. Fails if a submission of this command has no points.
+fn finish(course: &Course, out: &Path, graded: Vec<Graded>) -> Result<String, Problem> {
+    let count = graded.len();
+    let ungraded_count = graded.iter().filter(|student| !student.is_done).count();
+    let mut copies: Vec<PathBuf> =
+        graded.iter().flat_map(|student| student.copies.clone()).collect();
+    let grades = graded.into_iter().map(|student| student.grade).collect();
+    let grades = saved_grades::merge_with_saved(out, grades);
+    copies.splice(..0, saved_grades::write_table(out, course, &grades)?);
+    own_files::notice_of_copies(&copies).iter().for_each(print_notice);
+    let table = out.join(saved_grades::TABLE_FILE);
+    let table = shown(&table).display();
+    let noun = if count == 1 { "submission" } else { "submissions" };
     if ungraded_count > 0 {
         let advice = format!("see {table}, then run this again");
-        return Err(format!(
-            "{ungraded_count} of {count} submissions could not be graded: {advice}"
-        )
-        .into());
+        return Err(
+            format!("{ungraded_count} of {count} {noun} could not be graded: {advice}").into()
+        );
     }
     let unknown = grades.iter().filter(|grade| grade.is_unreadable());
     let reasons: Vec<&str> = unknown.filter_map(|grade| grade.reason.as_deref()).collect();
     if !reasons.is_empty() {
         return Err(format!("{table} has rows without points:\n{}", reasons.join("\n")).into());
     }
-    let noun = if count == 1 { "submission" } else { "submissions" };
     Ok(format!("{count} {noun} graded: {table}"))
 }
 

@@ -14,6 +14,7 @@ mod check;
 mod check_course;
 mod cli;
 mod exercise;
+mod folder_lock;
 mod grade;
 mod handout;
 mod isolation;

@@ -42,6 +42,16 @@ impl Results {
             .map_err(|error| format!("cannot read the runner's JSON results: {error}"))
     }
 
+    /// Whether the runner blames the kit or the machine. It may have left out runs for that reason.
+    pub fn is_kit_fault(&self) -> bool {
+        self.ended == "kit-fault"
+    }
+
+    /// Whether a test was selected, even if it has no run.
+    pub fn lists(&self, test: &str) -> bool {
+        self.tests.iter().any(|results| results.name == test)
+    }
+
     /// Returns the runs of a test, or no runs if the test was not run.
     pub fn runs(&self, test: &str) -> &[Run] {
         let found = self.tests.iter().find(|results| results.name == test);

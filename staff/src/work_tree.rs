@@ -1,12 +1,18 @@
 //! The directory in which `staff` makes its trees, one after another, and runs Cargo and make in
-//! them. The tree is in `course/tree` in the target directory, and is built into `course/build`.
+//! them. The tree is in `course/tree` in the target directory, and is built into `course/build`. A
+//! second command that needs the same directory waits for the first.
 
+mod compile;
+
+pub use compile::{BuildFailure, CompileLimits};
+
+use crate::folder_lock::FolderLock;
 use crate::handout::build;
 use crate::handout::tree::{self, Tree};
 use crate::isolation::Isolation;
 use crate::problem::Problem;
 use crate::results::Results;
-use course::{Make, Part, Supervisor, limit_resources};
+use course::{Make, Supervisor};
 use staff::tree::{about, files_below, root};
 use std::collections::BTreeSet;
 use std::env;
@@ -15,7 +21,6 @@ use std::fs;
 use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
-use std::time::Duration;
 
 /// The directory of the trees, and the directory that they are built into.
 pub struct WorkTree {
@@ -23,22 +28,11 @@ pub struct WorkTree {
     pub build: PathBuf,
     /// The sandbox for programs that run in the tree, if there is one.
     isolation: Option<Isolation>,
-}
-
-pub struct CompileLimits {
-    /// The time limit for the whole build.
-    pub time: Duration,
-    /// The limit on the CPU time of each process. CPU time does not depend on what else the machine
-    /// is doing.
-    pub cpu_time: Duration,
-    pub memory_mib: u32,
+    _lock: FolderLock,
 }
 
 /// Selects the build in which submissions are graded.
 const OPTIMIZED_PROFILE: &str = "--profile=optimized";
-
-/// The size of the largest file that a compiler may write.
-const MAX_FILE_MIB: u64 = 1024;
 
 const NEVER_STOPPED: &str = "nobody stops this supervisor";
 
@@ -51,11 +45,12 @@ pub fn target_directory() -> PathBuf {
 
 impl WorkTree {
     pub fn in_folder(folder: &Path) -> Result<WorkTree, String> {
+        let lock = FolderLock::acquire(folder)?;
         let [tree, build] = ["tree", "build"].map(|name| folder.join(name));
         for path in [&tree, &build] {
             fs::create_dir_all(path).map_err(about(path))?;
         }
-        Ok(WorkTree { tree, build, isolation: None })
+        Ok(WorkTree { tree, build, isolation: None, _lock: lock })
     }
 
     /// From now on, isolates programs in the tree from the machine, as far as possible. Fetches the
@@ -69,7 +64,7 @@ impl WorkTree {
         Ok(why)
     }
 
-    /// Keeps the current build, without these packages, for [`reset_build`](WorkTree::build_anew).
+    /// Keeps the current build, without these packages, for [`reset_build`](WorkTree::reset_build).
     pub fn keep_build<'p>(&self, without: impl Iterator<Item = &'p str>) -> Result<(), String> {
         let packages = without.flat_map(|name| ["--package", name]);
         self.succeed(
@@ -107,6 +102,8 @@ impl WorkTree {
             let file = self.tree.join(stale);
             fs::remove_file(&file).map_err(about(&file))?;
         }
+        // A folder of the last tree may have the name of a file in this one.
+        remove_empty_folders(&self.tree).map_err(about(&self.tree))?;
         let differs = |path: &Path, text: &[u8]| {
             fs::read(self.tree.join(path)).map_or(true, |present| present != text)
         };
@@ -142,34 +139,6 @@ impl WorkTree {
             None if output.status.success() => Ok(()),
             None => Err(Problem::Found(combined_output(&output))),
         }
-    }
-
-    /// Compiles the tests of these parts, which must belong to one package. The inner error
-    /// contains the compiler's messages, or says that compiling took too long.
-    pub fn compile_tests(
-        &self,
-        parts: &[&Part],
-        limits: &CompileLimits,
-    ) -> Result<Result<(), String>, String> {
-        let mut command = self.command(cargo());
-        command.args([
-            "test",
-            "--quiet",
-            "--no-run",
-            OPTIMIZED_PROFILE,
-            "--package",
-            &parts[0].package,
-        ]);
-        command.args(parts.iter().flat_map(|part| ["--test", &part.binary]));
-        limit_resources(&mut command, limits.cpu_time, limits.memory_mib.into(), MAX_FILE_MIB);
-        let ran = Supervisor::with_watchdog().run(command, limits.time);
-        let ran = ran.map_err(|error| format!("cargo cannot be started: {error}"))?;
-        let (exit, messages) = ran.expect(NEVER_STOPPED);
-        Ok(match exit.killed {
-            Some(_) => Err(format!("error: it took longer than {} s", limits.time.as_secs())),
-            None if exit.status.success() => Ok(()),
-            None => Err(messages),
-        })
     }
 
     /// Runs Cargo with a fixed seed. Returns whether it succeeded, and its output.
@@ -240,6 +209,8 @@ impl WorkTree {
             Some(isolation) => isolation.command(program),
         };
         command.current_dir(&self.tree).env("CARGO_TARGET_DIR", &self.build);
+        // Cargo's configuration may name one folder for the intermediate files of all projects.
+        command.env("CARGO_BUILD_BUILD_DIR", &self.build);
         // `make check-course SEEDS=3` must not change how a tree's own tests run.
         Make::clear(&mut command);
         command
@@ -269,6 +240,20 @@ impl WorkTree {
 /// Returns the name of Cargo's program, because a sandbox or a shell may have to start it.
 fn cargo() -> OsString {
     course::cargo().get_program().to_owned()
+}
+
+/// Removes the folders below this one that contain no file.
+fn remove_empty_folders(folder: &Path) -> io::Result<()> {
+    for entry in fs::read_dir(folder)? {
+        let entry = entry?;
+        if entry.file_type()?.is_dir() {
+            remove_empty_folders(&entry.path())?;
+            if fs::read_dir(entry.path())?.next().is_none() {
+                fs::remove_dir(entry.path())?;
+            }
+        }
+    }
+    Ok(())
 }
 
 /// Copies a folder, and keeps the times of its files. From these, Cargo knows what is up to date.

@@ -40,5 +40,16 @@ fn a_later_grading_keeps_the_rows_of_earlier_releases() {
         assert_eq!((rows.len(), expected.len()), (3, 3), "{before}{after}");
         // The table of 69c7067 lacks a reason that its `grade.json` contains.
         assert!(rows.iter().zip(expected).all(|(row, old)| row.starts_with(old)), "{after}");
+
+        let graded = fs::read_dir(&out).expect("readable").flatten();
+        let mut graded = graded.map(|entry| entry.file_name().into_string().expect("UTF-8"));
+        let name = graded.find(|name| format!("{name},200,").starts_with(names[0]));
+        let name = name.expect("the first student has a folder");
+        fs::create_dir(folder.path().join(&name)).expect("writable");
+        let mut staff = Command::new(env!("CARGO_BIN_EXE_staff"));
+        staff.args(["grade", &name, "--part=2D", "--out"]).arg(&out).current_dir(&folder);
+        assert!(staff.output().expect("staff runs").status.success());
+        let start = if commit == "69c7067" { "200,300,100,100,0," } else { "100,200,100,0," };
+        assert!(table().contains(&format!("\n{name},{start}")), "{}", table());
     }
 }

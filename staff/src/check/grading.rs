@@ -54,7 +54,7 @@ const NO_SANDBOX_NOTICE: &str = "NOTICE: submissions run without a sandbox";
 
 pub fn grade_sample_class(check: &CheckRun) -> Result<(), Problem> {
     // The mocks must be executable, and the system's temporary folder may forbid that.
-    let scratch = GradingFolder::new(empty_folder("grading")?)?;
+    let scratch = GradingFolder::new(empty_folder("tmp/check-grading")?)?;
     if can_make_sandbox() {
         scratch.grade_class(true)?;
     } else {
@@ -86,6 +86,12 @@ impl GradingFolder {
         for (name, text, _) in SAMPLE_CLASS {
             scratch.write_submission(&format!("class/{name}"), text)?;
         }
+        // Grading upgrades old solutions, and must not take this file for their disk.
+        let library = "class/correct/raft/src/lib.rs";
+        let export = "mod persister;\npub use persister::PersisterStats;\n";
+        write_file(&scratch.path.join(library), scratch.read(library)? + export)?;
+        let persister = scratch.path.join("class/correct/raft/src/persister.rs");
+        write_file(&persister, "pub struct PersisterStats;\n")?;
         Ok(scratch)
     }
 

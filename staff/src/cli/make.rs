@@ -1,5 +1,6 @@
 //! Turns a target of `staff.mk` and its settings into a command line of `staff`.
 
+use crate::grade::limits::LIMIT_VARIABLES;
 use course::Make;
 use std::ffi::OsString;
 
@@ -23,7 +24,13 @@ pub fn to_command_line(mut make: Make) -> Vec<OsString> {
         "exercise" => make.add(["exercise"]).options("BUG").path("DIR"),
         "grade" => {
             let parts = make.words("PARTS").into_iter().map(|part| format!("--part={part}"));
-            make.add(["grade"]).add(parts).options("RULES OUT JOBS").paths("DIRS")
+            make.add(["grade"]).add(parts).options("RULES OUT JOBS").paths("DIRS");
+            for name in ignored_by_grading(&make) {
+                eprintln!(
+                    "NOTICE: make grade ignores {name}; RULES=grade.toml sets how tests run."
+                );
+            }
+            &mut make
         }
         "check-course" => make.add(["check-course"]).options("THROUGH SEEDS").flags("BARE FULL"),
         "selftest" | "reached" => make.add([&target]).options("SEEDS"),
@@ -40,6 +47,12 @@ pub fn to_command_line(mut make: Make) -> Vec<OsString> {
         },
     };
     make.line()
+}
+
+/// Returns the settings on make's command line that have no effect on a grade.
+fn ignored_by_grading(make: &Make) -> Vec<&'static str> {
+    let used = [&["DIRS", "JOBS", "OUT", "PARTS", "RULES"][..], &LIMIT_VARIABLES].concat();
+    Make::settings().filter(|name| make.is_given(name) && !used.contains(name)).collect()
 }
 
 fn add_check_options<'m>(make: &'m mut Make, command: &str) -> &'m mut Make {
@@ -80,6 +93,12 @@ mod tests {
             assert_eq!(line, expected.split('|').collect::<Vec<_>>());
             assert!(parse(line).is_ok(), "{expected}");
         }
+    }
+
+    #[test]
+    fn grading_names_the_settings_that_it_ignores() {
+        let words = ["grade", "DIRS", "SEEDS", "MODE", "LAB_MEMORY_MIB"].map(OsString::from);
+        assert_eq!(ignored_by_grading(&Make::new(&words, [].into())), ["SEEDS", "MODE"]);
     }
 
     #[test]

@@ -6,6 +6,8 @@ use crate::grade::files::{self, SubmittedFile, SubmittedFiles};
 use crate::grade::name_encoding;
 use crate::grade::saved_grades::TABLE_FILE;
 use crate::grade::submission::{self, Submission, SubmissionError};
+use crate::grade::upload_names::{ExportedName, is_same_student};
+use crate::grade::uploads::{self, ClassUploads, Upload};
 use staff::tree::about;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::OsStr;
@@ -20,8 +22,8 @@ pub struct Student {
 
 pub struct Class {
     pub students: Vec<Student>,
-    /// Names the files that may be a student's, but get no grade.
-    pub notice: Option<String>,
+    /// Name the files that get no grade, and those whose student is not certain.
+    pub notices: Vec<String>,
 }
 
 impl Class {
@@ -31,6 +33,29 @@ impl Class {
         let notice = name_encoding::decode_class(&mut names);
         self.students.iter_mut().zip(names).for_each(|(student, name)| student.name = name);
         notice
+    }
+
+    /// Gives each student the name that their saved grade has, if an earlier export named them
+    /// differently. `saved` has the names of the saved grades.
+    pub fn adopt_saved_names(&mut self, saved: &[String]) {
+        let names: Vec<String> = self.students.iter().map(|student| student.name.clone()).collect();
+        for student in &mut self.students {
+            let is_only_theirs = |row: &&String| {
+                is_same_student(row, &student.name)
+                    && names.iter().filter(|name| is_same_student(row, name)).count() == 1
+            };
+            let mut rows: Vec<&String> = saved.iter().filter(is_only_theirs).collect();
+            rows.sort_by_key(|row| **row != student.name);
+            let Some((name, others)) = rows.split_first() else { continue };
+            if **name != student.name {
+                self.notices.push(format!("{} keeps the earlier name {name}", student.name));
+                student.name.clone_from(name);
+            }
+            for other in others {
+                let advice = "remove its folder if you no longer need it";
+                self.notices.push(format!("{other} is an earlier grade of {name}: {advice}"));
+            }
+        }
     }
 }
 
@@ -45,42 +70,47 @@ pub fn read(paths: &[PathBuf]) -> Result<Class, String> {
         .collect::<Result<_, _>>()?;
     match paths.as_slice() {
         [path] if !path.ends_with(GRADESCOPE_FOLDER) => read_student_or_class(path),
-        _ => {
-            let submissions = paths.iter().map(|path| read_submission(path, files::read(path)));
-            Ok(Class { students: name_students(&paths, submissions)?, notice: None })
+        _ => read_each(paths),
+    }
+}
+
+/// Reads paths of which each belongs to one student.
+fn read_each(paths: Vec<PathBuf>) -> Result<Class, String> {
+    let mut uploads = Vec::new();
+    let mut loose = SubmittedFiles::new();
+    for path in paths {
+        let name = path.file_name().unwrap_or_default().to_string_lossy();
+        match ExportedName::parse(&name).and_then(|_| files::read_loose_file(&path)) {
+            Some(file) => _ = loose.insert(path, file),
+            None => uploads.push(Upload { files: files::read_or_explain(&path), path }),
         }
     }
+    name_students(Path::new(""), uploads::by_student(uploads, loose))
 }
 
 /// Reads a path that contains one student's submission or the whole class.
 fn read_student_or_class(path: &Path) -> Result<Class, String> {
-    let mut files = files::read(path);
-    let mut notice = None;
-    if let Ok(files) = &mut files {
-        let skipped = files.iter().filter(|(_, file)| **file == SubmittedFile::Skipped);
-        let mut skipped: BTreeSet<PathBuf> = skipped.map(|(path, _)| path.clone()).collect();
-        files.retain(|path, _| !skipped.contains(path));
-        let crates = submission::find_crates(files);
-        if let Some(mut export) = class_export::split_by_student(files, &crates) {
-            let places: Vec<PathBuf> = export.students.keys().map(|it| path.join(it)).collect();
-            let students = name_students(&places, export.students.values().map(submission::read))?;
-            let owners = || export.students.keys().chain(&export.unassigned);
-            skipped.retain(|it| !owners().any(|owner| it.starts_with(owner)));
-            export.unassigned.extend(skipped);
-            let not_graded = |list| format!("these files are not graded: {list}");
-            return Ok(Class { students, notice: join_paths(&export.unassigned).map(not_graded) });
-        }
-        skipped.retain(|it| !crates.iter().any(|own| it.starts_with(&own.solution_folder)));
-        notice = join_paths(&(&class_export::possible_other_students(files, &crates) | &skipped))
-            .map(|list| {
-                let (path, advice) = (path.display(), "name each student's folder in DIRS");
-                format!("{path} counts as one student. If {list} belongs to another, {advice}")
-            });
+    let mut files = files::read_or_explain(path);
+    let skipped = files.iter().filter(|(_, file)| **file == SubmittedFile::Skipped);
+    let mut skipped: BTreeSet<PathBuf> = skipped.map(|(path, _)| path.clone()).collect();
+    files.retain(|path, _| !skipped.contains(path));
+    let crates = submission::find_crates(&files);
+    if let Some(export) = class_export::split_class(&files, &crates) {
+        let owners = || export.uploads.iter().map(|upload| &upload.path).chain(&export.outside);
+        skipped.retain(|it| !owners().any(|owner| it.starts_with(owner)));
+        let mut class = uploads::by_student(export.uploads, export.loose);
+        class.unassigned.extend(export.outside.into_iter().chain(skipped));
+        return name_students(path, class);
     }
-    Ok(Class {
-        students: name_students(&[path.to_owned()], [read_submission(path, files)])?,
-        notice,
-    })
+    skipped.retain(|it| !crates.iter().any(|own| it.starts_with(&own.solution_folder)));
+    let others = &class_export::possible_other_students(&files, &crates) | &skipped;
+    let notice = join_paths(&others).map(|list| {
+        let advice = "name each student's folder in DIRS";
+        format!("{} counts as one student. If {list} belongs to another, {advice}", path.display())
+    });
+    let students = vec![Upload { path: path.to_owned(), files }];
+    let notices = notice.into_iter().collect();
+    name_students(Path::new(""), ClassUploads { students, notices, ..ClassUploads::default() })
 }
 
 fn join_paths(paths: &BTreeSet<PathBuf>) -> Option<String> {
@@ -88,12 +118,18 @@ fn join_paths(paths: &BTreeSet<PathBuf>) -> Option<String> {
     (!names.is_empty()).then(|| names.join(", "))
 }
 
-fn name_students(
-    places: &[PathBuf],
-    submissions: impl IntoIterator<Item = Result<Submission, SubmissionError>>,
-) -> Result<Vec<Student>, String> {
-    let named = student_names(places)?.into_iter().zip(submissions);
-    Ok(named.map(|(name, submission)| Student { name, submission }).collect())
+/// The paths of the uploads are relative to `folder`.
+fn name_students(folder: &Path, uploads: ClassUploads) -> Result<Class, String> {
+    let ClassUploads { students, unassigned, mut notices } = uploads;
+    let places: Vec<PathBuf> = students.iter().map(|upload| folder.join(&upload.path)).collect();
+    let named = student_names(&places)?.into_iter().zip(students);
+    let student = |(name, upload): (String, Upload)| Student {
+        name,
+        submission: submission::read(&upload.files),
+    };
+    notices
+        .extend(join_paths(&unassigned).map(|list| format!("these files are not graded: {list}")));
+    Ok(Class { students: named.map(student).collect(), notices })
 }
 
 /// Finds the paths in the arguments from make, which may have split a path at its spaces, or passed
@@ -126,14 +162,6 @@ fn existing_absolute_path(path: &Path) -> Result<PathBuf, String> {
     // If the path is a link, the name of the link counts, not that of its target.
     let given = std::path::absolute(path).unwrap_or_else(|_| found.clone());
     Ok(if given.file_name().is_some() { given } else { found })
-}
-
-fn read_submission(
-    path: &Path,
-    files: Result<SubmittedFiles, String>,
-) -> Result<Submission, SubmissionError> {
-    let name = path.file_name().unwrap_or_default().display();
-    submission::read(&files.map_err(|why| SubmissionError::NeedsReview(format!("{name} {why}")))?)
 }
 
 /// Names each submission after the last component of its path. If several paths end in the same

@@ -1,79 +1,75 @@
 //! Divides the files of a single path among students. The path may be the export of a class, or one
 //! student's upload with several copies of a solution.
 
-use crate::grade::files::{self, SubmittedFile, SubmittedFiles};
-use crate::grade::submission::SubmittedCrate;
+use crate::grade::files::{self, SubmittedFile, SubmittedFiles, name_without_archive_ending};
+use crate::grade::submission::{SubmittedCrate, find_nested_copies};
+use crate::grade::upload_names::{ExportedName, VERSION_WORDS, is_number, name_several_people};
+use crate::grade::upload_names::{names_only_work, original_name};
+use crate::grade::uploads::Upload;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
 
-/// The words that people and file managers add to the name of a copy.
-const COPY_WORDS: [&str; 9] =
-    ["backup", "bak", "copy", "final", "new", "of", "old", "orig", "副本"];
-
-/// The students of a class.
-#[derive(Default)]
+/// The entries of the folder that contains the students.
 pub struct ClassExport {
-    /// The files of each student, by the path that names the student.
-    pub students: BTreeMap<PathBuf, SubmittedFiles>,
-    /// The files and folders that belong to no submission.
-    pub unassigned: BTreeSet<PathBuf>,
+    /// The folders and archives.
+    pub uploads: Vec<Upload>,
+    /// The other files.
+    pub loose: SubmittedFiles,
+    /// The files and folders outside that folder.
+    pub outside: BTreeSet<PathBuf>,
 }
 
-/// Returns the students of a class, or `None` if the files are one student's.
-pub fn split_by_student(files: &SubmittedFiles, crates: &[SubmittedCrate]) -> Option<ClassExport> {
+/// Returns the entries of a class, or `None` if the files are one student's.
+pub fn split_class(files: &SubmittedFiles, crates: &[SubmittedCrate]) -> Option<ClassExport> {
     let folder =
         class_folder_by_names(files, crates).or_else(|| class_folder_by_crates(files, crates))?;
     let (folders, loose) = folders_and_files(files, &folder);
-    let mut export =
-        ClassExport { unassigned: entries_outside(files, &folder), ..ClassExport::default() };
-    let owners: BTreeSet<&str> =
-        folders.iter().filter_map(|it| Some(split_owner_and_upload(it)?.0)).collect();
-    for name in &loose {
-        let path = folder.join(name);
-        let Some((owner, name)) = split_owner_and_upload(name).filter(|it| !owners.contains(it.0))
-        else {
-            export.unassigned.insert(path);
-            continue;
-        };
-        let of_owner = export.students.entry(folder.join(owner)).or_default();
-        // A manifest with a prefix was not read, so it cannot name the crate.
-        if name != "Cargo.toml" {
-            of_owner.insert(name.into(), files[&path].clone());
-        }
-    }
-    for path in folders.iter().map(|name| folder.join(name)) {
-        export.students.entry(path.clone()).or_default().extend(files_relative_to(files, &path));
-    }
-    Some(export)
+    let upload = |path: PathBuf| Upload { files: files_relative_to(files, &path), path };
+    let file = |path: PathBuf| (path.clone(), files[&path].clone());
+    Some(ClassExport {
+        uploads: folders.iter().map(|name| upload(folder.join(name))).collect(),
+        loose: loose.iter().map(|name| file(folder.join(name))).collect(),
+        outside: entries_outside(files, &folder),
+    })
 }
 
 /// Returns what may belong to other students than the one whose files these seem to be: copies of a
-/// crate, and the folders, archives and loose sources next to the solution.
+/// crate, crates under different names, and the folders, archives and loose sources next to the
+/// solution.
 pub fn possible_other_students(
     files: &SubmittedFiles,
     crates: &[SubmittedCrate],
 ) -> BTreeSet<PathBuf> {
-    let mut found = entries_outside(files, &common_folder(crates.iter()));
+    let folder = common_folder(crates.iter());
+    let mut found = entries_outside(files, &folder);
     found
         .retain(|path| is_folder(files.get(path)) || path.extension().is_some_and(|it| it == "rs"));
     let mut seen = BTreeSet::new();
     found.extend(
         crates.iter().filter(|it| !seen.insert(it.name)).map(|it| it.solution_folder.clone()),
     );
+    let entry = |found: &SubmittedCrate| -> Option<PathBuf> {
+        Some(folder.join(found.solution_folder.strip_prefix(&folder).ok()?.iter().next()?))
+    };
+    found.extend(find_nested_copies(files).iter().filter_map(entry));
+    let entries: Vec<PathBuf> = crates.iter().filter_map(entry).collect();
+    if name_several_people(entries.iter().filter_map(|entry| entry.file_name()?.to_str())) {
+        found.extend(entries);
+    }
     found
 }
 
-/// Returns the folder of the students if Canvas or Moodle named its entries.
+/// Returns the folder of the students if a service such as Canvas named its entries.
 fn class_folder_by_names(files: &SubmittedFiles, crates: &[SubmittedCrate]) -> Option<PathBuf> {
+    let student = |name: &OsStr| Some(ExportedName::parse(name.to_str()?)?.student());
     let folder_of = |path: &Path| {
-        let at = path.iter().position(|name| split_owner_and_upload(name).is_some())?;
+        let at = path.iter().position(|name| student(name).is_some())?;
         Some(path.iter().take(at).collect::<PathBuf>())
     };
     let folder = files.keys().filter_map(|it| folder_of(it)).min_by_key(|it| it.iter().count())?;
     let (folders, loose) = folders_and_files(files, &folder);
-    let owners: BTreeSet<_> =
-        folders.union(&loose).filter_map(|it| Some(split_owner_and_upload(it)?.0)).collect();
+    let owners: BTreeSet<_> = folders.union(&loose).filter_map(|name| student(name)).collect();
     let is_owned = |it: &SubmittedCrate| folder_of(&it.solution_folder).as_ref() == Some(&folder);
     (owners.len() > 1 && crates.iter().all(is_owned)).then_some(folder)
 }
@@ -98,48 +94,17 @@ fn class_folder_by_crates(files: &SubmittedFiles, crates: &[SubmittedCrate]) -> 
         })
     };
     let firsts = names.iter().copied().filter(|name| !is_second(name));
-    let originals: BTreeSet<_> = firsts.map(name_without_copy_words).collect();
-    (originals.len() > 1 || originals.contains("")).then_some(folder)
+    let stems: Vec<String> =
+        firsts.map(|name| name_without_archive_ending(name.as_ref())).collect();
+    let originals: BTreeSet<&str> =
+        stems.iter().map(|stem| original_name(stem, VERSION_WORDS)).collect();
+    let are_stages = originals.iter().all(|name| names_only_work(name));
+    (!are_stages && (originals.len() > 1 || originals.contains(""))).then_some(folder)
 }
 
 /// Returns the innermost folder that contains all these solutions.
 fn common_folder<'c>(crates: impl Iterator<Item = &'c SubmittedCrate>) -> PathBuf {
     common_prefix(crates.map(|it| it.solution_folder.iter().collect())).into_iter().collect()
-}
-
-/// Returns the name of which this name may be a copy: `my raft` for `my-raft copy 2.zip`.
-fn name_without_copy_words(name: &OsStr) -> String {
-    let name =
-        files::archive_stem(name.as_ref()).unwrap_or_else(|| name.to_string_lossy().into_owned());
-    let name = name.to_lowercase();
-    let mut words = Vec::new();
-    let mut is_copy = false;
-    for word in name.split([' ', '-', '_', '.']).filter(|word| !word.is_empty()) {
-        // Other numbers may tell students apart: `group 1`, `group (2)`.
-        let is_count = is_number(word.trim_matches(['(', ')']))
-            && (is_copy || (word.starts_with('(') && name.contains("raft")));
-        is_copy = is_count || COPY_WORDS.contains(&word);
-        words.extend((!is_copy).then_some(word));
-    }
-    words.join(" ")
-}
-
-/// Splits a name from Canvas (`carol_LATE_3_4_lib.rs`) or Moodle
-/// (`Carol_3_assignsubmission_file_lib.rs`) into the student and the name of the upload.
-fn split_owner_and_upload(name: &OsStr) -> Option<(&str, &str)> {
-    let name = name.to_str()?;
-    if let Some((student, rest)) = name.split_once("_assignsubmission_") {
-        return Some((student, rest.split_once('_').map_or(rest, |(_, upload)| upload)));
-    }
-    name.match_indices('_').find_map(|(at, _)| {
-        let (user, rest) = name[at + 1..].split_once('_')?;
-        let (file, upload) = rest.split_once('_')?;
-        (is_number(user) && is_number(file)).then(|| (&name[..at + 1 + user.len()], upload))
-    })
-}
-
-fn is_number(word: &str) -> bool {
-    !word.is_empty() && word.bytes().all(|byte| byte.is_ascii_digit())
 }
 
 /// Returns the names in a folder: those of folders and archives, and those of other files.
@@ -159,7 +124,8 @@ fn folders_and_files<'f>(
 
 /// Whether an entry may contain files. Archives need not list their folders.
 fn is_folder(file: Option<&SubmittedFile>) -> bool {
-    matches!(file, None | Some(SubmittedFile::Folder | SubmittedFile::InvalidRequest(_)))
+    use SubmittedFile::{Folder, InvalidRequest, Unreadable};
+    matches!(file, None | Some(Folder | InvalidRequest(_) | Unreadable(_)))
 }
 
 /// Returns the outermost files and folders that are neither in a folder nor contain it.

@@ -3,9 +3,14 @@
 //! else that is forbidden ([`restricted_handout`](super::restricted_handout)).
 
 use crate::handout::tree::Tree;
+use proc_macro2::{TokenStream, TokenTree};
 use restrictions::{statics, tokens};
 use std::collections::BTreeSet;
 use std::path::PathBuf;
+
+/// How deep brackets may be nested. The search for statics is recursive, so a deeper file could
+/// overflow the stack, and end the grading of the whole class.
+const MAX_NESTING: usize = 256;
 
 /// Returns the first problem: `raft/src/lib.rs:7: the servers of a test would share ...`.
 pub fn find_forbidden_code(read: &BTreeSet<PathBuf>, sources: &Tree) -> Option<String> {
@@ -14,7 +19,11 @@ pub fn find_forbidden_code(read: &BTreeSet<PathBuf>, sources: &Tree) -> Option<S
         let Some(text) = sources.get(path) else {
             return Some(format!("it includes {place}, which is not one of its sources"));
         };
-        match tokens(text).map(|file| statics(file).pop_first()) {
+        let file = tokens(text);
+        if file.clone().is_ok_and(is_nested_too_deeply) {
+            return Some(format!("{place}: it nests brackets more than {MAX_NESTING} deep"));
+        }
+        match file.map(|file| statics(file).pop_first()) {
             Ok(None) => None,
             Ok(Some(line)) => Some(format!(
                 "{place}:{line}: the servers of a test would share this static: make it a field or \
@@ -23,6 +32,30 @@ pub fn find_forbidden_code(read: &BTreeSet<PathBuf>, sources: &Tree) -> Option<S
             Err(why) => Some(format!("{place}: {why}")),
         }
     })
+}
+
+fn is_nested_too_deeply(file: TokenStream) -> bool {
+    let mut open = vec![file.into_iter()];
+    while let Some(innermost) = open.last_mut() {
+        match innermost.next() {
+            Some(TokenTree::Group(_)) if open.len() > MAX_NESTING => return true,
+            Some(TokenTree::Group(group)) => open.push(group.stream().into_iter()),
+            Some(_) => {}
+            None => _ = open.pop(),
+        }
+    }
+    false
+}
+
+#[test]
+fn deep_brackets_do_not_overflow_the_stack() {
+    let find = |depth: usize| {
+        let path = PathBuf::from("raft/src/lib.rs");
+        let text = "(".repeat(depth) + &")".repeat(depth);
+        find_forbidden_code(&[path.clone()].into(), &[(path, text.into_bytes())].into())
+    };
+    assert_eq!(find(MAX_NESTING), None);
+    assert!(find(100_000).is_some_and(|why| why.ends_with("more than 256 deep")));
 }
 
 #[test]

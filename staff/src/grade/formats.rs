@@ -12,8 +12,9 @@ use std::fmt::Write;
 /// tests were not run. A part that was not graded has no points.
 pub fn to_csv(course: &Course, grades: &[Grade]) -> Result<String, String> {
     let mut writer = csv::Writer::from_writer(Vec::new());
+    let cell = |points: Option<f64>| points.map(format_points).unwrap_or_default();
     let graded = |grade: &Grade, name: &str| {
-        grade.parts.iter().find(|part| part.part == name).map(|part| format_points(part.score))
+        grade.parts.iter().find(|part| part.part == name).map(|part| cell(part.score))
     };
     let is_graded = |name: &&str| grades.iter().any(|grade| graded(grade, name).is_some());
     let parts = course.parts.iter().map(|part| part.name.as_str());
@@ -21,10 +22,8 @@ pub fn to_csv(course: &Course, grades: &[Grade]) -> Result<String, String> {
     let head = [&["name", "points", "possible"][..], &parts, &["reason"]].concat();
     writer.write_record(head).map_err(|error| error.to_string())?;
     for grade in grades {
-        let known =
-            |sum: f64| if grade.is_unreadable() { String::new() } else { format_points(sum) };
-        let mut row =
-            vec![spreadsheet_text(&grade.name), known(grade.score), known(grade.possible)];
+        let possible = Some(grade.possible).filter(|_| !grade.is_unreadable());
+        let mut row = vec![spreadsheet_text(&grade.name), cell(grade.score), cell(possible)];
         row.extend(parts.iter().map(|name| graded(grade, name).unwrap_or_default()));
         row.push(spreadsheet_text(&grade.why_not_run().unwrap_or_default()));
         writer.write_record(row).map_err(|error| error.to_string())?;
@@ -47,7 +46,7 @@ pub fn to_markdown(grade: &Grade) -> String {
         format_score(grade.score, grade.possible)
     );
     if let Some(reason) = &grade.reason {
-        let _ = write!(text, "\nNo test was run: {}\n", escape_markdown(reason));
+        text += &format!("\n{}", reason_line(grade.score, reason));
         return text;
     }
     for part in &grade.parts {
@@ -55,7 +54,7 @@ pub fn to_markdown(grade: &Grade) -> String {
         let _ =
             write!(text, "\n## {name}, {title}: {}\n\n", format_score(part.score, part.possible));
         if let Some(reason) = &part.reason {
-            let _ = writeln!(text, "No test was run: {}", escape_markdown(reason));
+            text += &reason_line(part.score, reason);
             continue;
         }
         text += "| test | points | runs that passed | what went wrong |\n|---|---:|---:|---|\n";
@@ -73,11 +72,21 @@ pub fn to_markdown(grade: &Grade) -> String {
     text
 }
 
+fn reason_line(score: Option<f64>, reason: &str) -> String {
+    let label = if score.is_some() { "No test was run" } else { "The points are not known" };
+    format!("{label}: {}\n", escape_markdown(reason))
+}
+
 /// JUnit XML, with a suite for each part.
 pub fn to_junit(grade: &Grade) -> Result<String, String> {
     let mut report = Report::new(grade.name.clone());
     for part in &grade.parts {
         let mut suite = TestSuite::new(part.part.clone());
+        if part.score.is_none() {
+            let mut status = TestCaseStatus::non_success(NonSuccessKind::Error);
+            status.set_message(explain_part(part)).set_description(explain_part(part));
+            suite.add_test_case(TestCase::new(part.title.clone(), status));
+        }
         for test in &part.tests {
             let mut status = TestCaseStatus::success();
             if !test.has_passed() {
@@ -96,8 +105,17 @@ pub fn to_junit(grade: &Grade) -> Result<String, String> {
     report.to_string().map_err(|error| error.to_string())
 }
 
-/// `results.json` of a Gradescope autograder.
+/// `results.json` of a Gradescope autograder. If the points are unknown, it has no score. The
+/// exception is an upload that the student can correct, because Gradescope needs a score to show
+/// the reason.
 pub fn to_gradescope(grade: &Grade) -> Value {
+    if grade.score.is_none() {
+        let mut results = json!({ "output": grade.why_not_run(), "output_format": "text" });
+        if grade.needs_review {
+            results["score"] = 0.0.into();
+        }
+        return results;
+    }
     let test = |entry: ScoreEntry| {
         json!({
             "name": entry.name,
@@ -120,11 +138,15 @@ pub fn to_gradescope(grade: &Grade) -> Value {
 
 /// The `result` of a GitHub Classroom grader. Classroom adds up the tests' scores.
 pub fn to_classroom(grade: &Grade) -> String {
-    let status = |has_passed| if has_passed { "pass" } else { "fail" };
+    let status = |score: Option<f64>, has_passed| match score {
+        None => "error",
+        Some(_) if has_passed => "pass",
+        Some(_) => "fail",
+    };
     let test = |entry: ScoreEntry| {
         json!({
             "name": entry.name,
-            "status": status(entry.passed),
+            "status": status(entry.score, entry.passed),
             "score": entry.score,
             "message": entry.explanation,
             "test_code": "",
@@ -135,7 +157,7 @@ pub fn to_classroom(grade: &Grade) -> String {
     };
     let result = json!({
         "version": 1,
-        "status": status(grade.parts.iter().all(PartGrade::has_passed)),
+        "status": status(grade.score, grade.parts.iter().all(PartGrade::has_passed)),
         "max_score": grade.possible,
         "tests": score_entries(grade).map(test).collect::<Vec<_>>(),
     });
@@ -145,7 +167,7 @@ pub fn to_classroom(grade: &Grade) -> String {
 /// A test, or a part that counts as a whole.
 struct ScoreEntry {
     name: String,
-    score: f64,
+    score: Option<f64>,
     possible: f64,
     passed: bool,
     explanation: String,
@@ -163,7 +185,7 @@ fn score_entries(grade: &Grade) -> impl Iterator<Item = ScoreEntry> {
         };
         let entry = |test: &TestGrade| ScoreEntry {
             name: test.title.clone(),
-            score: test.score,
+            score: Some(test.score),
             possible: test.possible,
             passed: test.has_passed(),
             explanation: explain_test(part, test),
@@ -178,7 +200,8 @@ fn score_entries(grade: &Grade) -> impl Iterator<Item = ScoreEntry> {
 /// Explains why a part did not pass, using its first test that failed.
 fn explain_part(part: &PartGrade) -> String {
     let first = part.tests.iter().find(|test| !test.has_passed());
-    first.map(|test| format!("{}: {}", test.title, explain_test(part, test))).unwrap_or_default()
+    let of_test = first.map(|test| format!("{}: {}", test.title, explain_test(part, test)));
+    of_test.or_else(|| part.reason.clone()).unwrap_or_default()
 }
 
 /// Explains in one line why some runs of a test did not pass.
@@ -191,7 +214,8 @@ fn explain_test(part: &PartGrade, test: &TestGrade) -> String {
     }
 }
 
-fn format_score(score: f64, possible: f64) -> String {
+fn format_score(score: Option<f64>, possible: f64) -> String {
+    let Some(score) = score else { return String::from("not graded") };
     format!("{} of {} points", format_points(score), format_points(possible))
 }
 

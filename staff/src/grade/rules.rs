@@ -2,6 +2,8 @@
 //! test runs, and what a test is worth if it does not always pass. `docs/for-staff.md` has
 //! examples.
 
+mod text;
+
 use course::{Course, Part, Seeds};
 use serde::Deserialize;
 use staff::tree::about;
@@ -17,6 +19,7 @@ const DEFAULT_SCENARIOS: u32 = 100;
 #[serde(deny_unknown_fields)]
 pub struct GradingRules {
     /// Which parts or labs are graded: `["2A", "2B"]`.
+    #[serde(deserialize_with = "text::names")]
     pub parts: Vec<String>,
     /// How often each test runs on real threads.
     #[serde(default)]
@@ -25,6 +28,7 @@ pub struct GradingRules {
     #[serde(default)]
     pub processes: bool,
     /// The seeds that each test is simulated with: `"7000..8000"`.
+    #[serde(default, deserialize_with = "text::seeds")]
     pub seeds: Option<String>,
     /// How long a test may take, in seconds.
     pub time_limit: Option<NonZeroU32>,
@@ -85,15 +89,17 @@ impl GradingRules {
 
     /// Reads and checks a file. The error says what is wrong in it, with the line.
     pub fn read(file: &Path, course: &Course) -> Result<GradingRules, String> {
-        let text = fs::read_to_string(file).map_err(about(file))?;
-        let rules: GradingRules = toml::from_str(&text).map_err(about(file))?;
+        let text = text::decode(&fs::read(file).map_err(about(file))?);
+        let rules: GradingRules = toml::from_str(&text)
+            .map_err(|error| text::explain(&text, &error))
+            .map_err(about(file))?;
         rules.validated(course).map_err(about(file))
     }
 
     /// Refuses rules that do not fit the course, or that are impossible.
     pub fn validated(mut self, course: &Course) -> Result<GradingRules, String> {
         for name in &mut self.parts {
-            *name = course::our_part(name).unwrap_or(name).to_owned();
+            *name = our_name(name, course);
             if course.parts_named(name).is_empty() {
                 let known = course.part_names().join(" ");
                 return Err(format!("there is no part {name:?}; the parts are {known}"));
@@ -103,15 +109,10 @@ impl GradingRules {
             return Err(String::from("no parts to grade: set `parts`, for example to [\"2A\"]"));
         }
         let graded = self.graded_parts(course);
-        let names: Vec<&str> = graded.iter().map(|part| part.name.as_str()).collect();
-        let has_effect = |name: &&String| names.iter().any(|it| it.eq_ignore_ascii_case(name));
-        if let Some(name) = self.part.keys().find(|name| !has_effect(name)) {
-            let names = names.join(" ");
-            return Err(format!("[part.{name}] has no effect: the graded parts are {names}"));
-        }
+        self.part = self.scorings_by_our_names(&graded, course)?;
         let tested: Vec<&Part> = graded.iter().copied().filter(|part| !part.is_hunt()).collect();
         for (name, _) in self.part.iter().filter(|(_, score)| score.scenarios.is_some()) {
-            if tested.iter().any(|part| part.name.eq_ignore_ascii_case(name)) {
+            if tested.iter().any(|part| part.name == *name) {
                 return Err(format!("[part.{name}] has `scenarios`, but only a hunt plays any"));
             }
         }
@@ -139,6 +140,38 @@ impl GradingRules {
             }
         }
         Ok(self)
+    }
+
+    /// Returns the tables `[part.NAME]` by the names of our parts. Each must name a graded part.
+    fn scorings_by_our_names(
+        &self,
+        graded: &[&Part],
+        course: &Course,
+    ) -> Result<BTreeMap<String, Scoring>, String> {
+        let names: Vec<&str> = graded.iter().map(|part| part.name.as_str()).collect();
+        let mut written: BTreeMap<String, &String> = BTreeMap::new();
+        for name in self.part.keys() {
+            let part = match course.parts_named(&our_name(name, course))[..] {
+                [part] if names.contains(&part.name.as_str()) => part,
+                [first, _, ..] => {
+                    let advice = format!("name one, as in [part.{}], or use [score]", first.name);
+                    return Err(format!("[part.{name}] names several parts: {advice}"));
+                }
+                _ => {
+                    let names = names.join(" ");
+                    return Err(format!(
+                        "[part.{name}] has no effect: the graded parts are {names}"
+                    ));
+                }
+            };
+            if let Some(other) = written.insert(part.name.clone(), name) {
+                let part = &part.name;
+                return Err(format!(
+                    "[part.{other}] and [part.{name}] are both {part}: remove one"
+                ));
+            }
+        }
+        Ok(written.into_iter().map(|(ours, name)| (ours, self.part[name])).collect())
     }
 
     /// The parts that are graded, in course order.
@@ -205,9 +238,26 @@ impl GradingRules {
     }
 
     pub fn scoring_for(&self, part: &Part) -> Scoring {
-        let own = self.part.iter().find(|(name, _)| name.eq_ignore_ascii_case(&part.name));
-        own.map_or(self.score, |(_, score)| *score)
+        self.part.get(&part.name).copied().unwrap_or(self.score)
     }
+
+    /// The points of a perfect solution.
+    pub fn points_for(&self, part: &Part) -> f64 {
+        self.scoring_for(part).points.unwrap_or(part.points().into())
+    }
+}
+
+/// Returns our name for a part or a lab: "2A" for "PartA" and "Part 2A", "hunt-2C" for "hunt-3C".
+/// An unknown name stays as it is.
+fn our_name(name: &str, course: &Course) -> String {
+    let lowercase = name.trim().to_lowercase();
+    let kind = ["beyond-", "hunt-"].into_iter().find(|kind| lowercase.starts_with(kind));
+    let (kind, rest) = lowercase.split_at(kind.map_or(0, str::len));
+    let rest = ["part", "lab"].iter().find_map(|word| rest.strip_prefix(word)).unwrap_or(rest);
+    let rest = rest.trim_start_matches([' ', '-', '_']).to_uppercase();
+    let candidates = [Some(rest.as_str()), course::our_part(&rest)];
+    let mut candidates = candidates.into_iter().flatten().map(|part| format!("{kind}{part}"));
+    candidates.find(|ours| !course.parts_named(ours).is_empty()).unwrap_or_else(|| name.to_owned())
 }
 
 #[cfg(test)]

@@ -9,6 +9,37 @@ pub fn escape_control_characters(text: &str) -> String {
     text.chars().map(escaped).collect()
 }
 
+/// The length of the longest line that [`one_line`] returns, in characters.
+const MAX_LINE_CHARS: usize = 300;
+
+/// Returns the line of a program's output that best says why it failed: the first error with its
+/// last cause, or else the last line.
+pub fn one_line(said: &str) -> String {
+    let lines: Vec<&str> = said.lines().map(str::trim).filter(|line| !line.is_empty()).collect();
+    let error = lines.iter().find(|line| line.starts_with("error"));
+    // The last line of make names only the target.
+    let last = lines.iter().rfind(|line| !line.starts_with("make: ***")).or(lines.last());
+    let cause = lines.windows(2).rfind(|pair| pair[0] == "Caused by:").map(|pair| pair[1]);
+    let mut line = (*error.or(last).unwrap_or(&"no reason was given")).to_owned();
+    if let Some(cause) = cause.filter(|_| error.is_some()) {
+        line += &format!(": {}", without_command_line(cause));
+    }
+    match line.char_indices().nth(MAX_LINE_CHARS) {
+        Some((end, _)) => format!("{}...", &line[..end]),
+        None => line,
+    }
+}
+
+/// Removes the compiler's command line, which Cargo quotes in full.
+fn without_command_line(cause: &str) -> String {
+    let before = cause.split_once(" `").map(|(before, _)| before);
+    let after = cause.rsplit_once('`').map(|(_, after)| after);
+    match before.zip(after).filter(|_| cause.len() > MAX_LINE_CHARS / 2) {
+        Some((before, after)) => format!("{before}{after}"),
+        None => cause.to_owned(),
+    }
+}
+
 /// Replaces each number or range after the word "seed" or "seeds" with `#`. The value of a number
 /// must not matter. Otherwise, a submission could print many numbers and see which are masked.
 pub fn mask_seeds(text: &str) -> String {
@@ -37,6 +68,19 @@ fn strip_number(text: &str) -> Option<&str> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_long_log_becomes_its_most_telling_line() {
+        let killed = format!(
+            "warning: x\nerror: could not compile `raft`\n\nCaused by:\n  it ended: `rustc {}` \
+             (signal: 9)\n",
+            "-L target/deps ".repeat(99)
+        );
+        assert_eq!(one_line(&killed), "error: could not compile `raft`: it ended: (signal: 9)");
+        assert_eq!(one_line("3 tests\nKilled\nmake: *** [test] Error 137\n"), "Killed");
+        assert_eq!(one_line(""), "no reason was given");
+        assert_eq!(one_line(&"张".repeat(999)).chars().count(), MAX_LINE_CHARS + 3);
+    }
 
     #[test]
     fn only_seeds_are_masked() {

@@ -1,14 +1,13 @@
 //! The saved grades: a folder for each submission, and a table of the class.
 
 use crate::grade::formats;
+use crate::grade::own_files::OwnFiles;
 use crate::grade::sheet::Grade;
 use course::Course;
 use serde_json::Value;
-use staff::tree::write_file;
 use std::collections::BTreeSet;
-use std::ffi::OsString;
 use std::fs;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 /// The name of the table of a class, which is next to the students' folders.
 pub const TABLE_FILE: &str = "grades.csv";
@@ -16,16 +15,8 @@ pub const TABLE_FILE: &str = "grades.csv";
 /// The version of `grade.json`. The earliest files name no version, and have the same format.
 const FORMAT_VERSION: u32 = 1;
 
-/// Returns the saved grade of a submission. Returns `None` if some tests were not run, so that the
-/// submission is graded again.
-pub fn load_complete_grade(folder: &Path) -> Option<Grade> {
-    let grade = load_grade(folder).ok()?;
-    let is_whole = grade.reason.is_none() && grade.parts.iter().all(|part| part.reason.is_none());
-    is_whole.then_some(grade)
-}
-
 /// Reads a saved grade. The error continues a sentence that begins with the file's name.
-fn load_grade(folder: &Path) -> Result<Grade, String> {
+pub fn load_grade(folder: &Path) -> Result<Grade, String> {
     let text =
         fs::read(folder.join("grade.json")).map_err(|it| format!("cannot be read ({it})"))?;
     let damaged = |error| format!("is damaged ({error})");
@@ -38,19 +29,24 @@ fn load_grade(folder: &Path) -> Result<Grade, String> {
     }
 }
 
+/// Returns the names of the grades in a folder, sorted.
+pub fn saved_names(out: &Path) -> Vec<String> {
+    let is_grade =
+        |folder: &Path| ["grade.json", "grade.md"].iter().any(|file| folder.join(file).exists());
+    let entries = fs::read_dir(out).into_iter().flatten().flatten();
+    let folders = entries.filter(|entry| is_grade(&entry.path()));
+    let mut names: Vec<String> =
+        folders.map(|entry| entry.file_name().to_string_lossy().into_owned()).collect();
+    names.sort();
+    names
+}
+
 /// Returns these grades, and those of other submissions that an earlier command saved in the
 /// folder. If a saved grade cannot be read, it has no parts, and its reason says why.
 pub fn merge_with_saved(out: &Path, mut grades: Vec<Grade>) -> Vec<Grade> {
-    let graded: BTreeSet<OsString> = grades.iter().map(|it| it.name.clone().into()).collect();
-    for entry in fs::read_dir(out).into_iter().flatten().flatten() {
-        let (folder, name) = (entry.path(), entry.file_name());
-        let is_grade = ["grade.json", "grade.md"].iter().any(|file| folder.join(file).exists());
-        if is_grade && !graded.contains(&name) {
-            grades.push(
-                load_grade(&folder)
-                    .unwrap_or_else(|why| unreadable_grade(&name.to_string_lossy(), &why)),
-            );
-        }
+    let graded: BTreeSet<String> = grades.iter().map(|grade| grade.name.clone()).collect();
+    for name in saved_names(out).iter().filter(|name| !graded.contains(*name)) {
+        grades.push(load_grade(&out.join(name)).unwrap_or_else(|why| unreadable_grade(name, &why)));
     }
     grades.sort_by(|one, other| one.name.cmp(&other.name));
     grades
@@ -61,32 +57,45 @@ fn unreadable_grade(name: &str, why: &str) -> Grade {
     Grade { name: name.to_owned(), reason: Some(reason), ..Grade::default() }
 }
 
-/// Writes the table of a class. Without a byte order mark, Excel does not read it as UTF-8.
-pub fn write_table(path: &Path, course: &Course, grades: &[Grade]) -> Result<(), String> {
-    write_file(path, format!("\u{feff}{}", formats::to_csv(course, grades)?))
+/// Writes the table of a class into its folder, and returns the copies of files that were in the
+/// way. Without a byte order mark, Excel does not read the table as UTF-8.
+pub fn write_table(out: &Path, course: &Course, grades: &[Grade]) -> Result<Vec<PathBuf>, String> {
+    let mut files = OwnFiles::in_folder(out);
+    files.write(TABLE_FILE, &format!("\u{feff}{}", formats::to_csv(course, grades)?))?;
+    Ok(files.copies)
 }
 
-pub fn save_grade(folder: &Path, grade: &Grade) -> Result<(), String> {
+/// Writes the files of a student, and returns the copies of files that were in the way. `whole`
+/// includes the parts of earlier commands. The files for Gradescope and similar services contain
+/// only the `latest` parts, because each belongs to one assignment.
+pub fn save_grade(folder: &Path, latest: &Grade, whole: &Grade) -> Result<Vec<PathBuf>, String> {
     let pretty = |value: &Value| format!("{value:#}\n");
-    write_file(&folder.join("grade.md"), formats::to_markdown(grade))?;
-    write_file(&folder.join("junit.xml"), formats::to_junit(grade)?)?;
-    write_file(&folder.join("results.json"), pretty(&formats::to_gradescope(grade)))?;
-    write_file(&folder.join("classroom.txt"), formats::to_classroom(grade))?;
-    // This file comes last, so if it exists, the grade is complete.
-    let mut json = serde_json::to_value(grade).map_err(|error| error.to_string())?;
+    let mut files = OwnFiles::in_folder(folder);
+    if load_grade(folder).is_err() {
+        files.disown("grade.json");
+    }
+    // This file comes first, because the next command can make the others from it.
+    let mut json = serde_json::to_value(whole).map_err(|error| error.to_string())?;
     json["version"] = FORMAT_VERSION.into();
-    write_file(&folder.join("grade.json"), pretty(&json))
+    files.write("grade.json", &pretty(&json))?;
+    files.write("grade.md", &formats::to_markdown(whole))?;
+    files.write("junit.xml", &formats::to_junit(latest)?)?;
+    files.write("results.json", &pretty(&formats::to_gradescope(latest)))?;
+    files.write("classroom.txt", &formats::to_classroom(latest))?;
+    Ok(files.copies)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
     use crate::grade::rules::GradingRules;
+    use crate::grade::sheet::NoResults;
     use crate::sample::Folder;
 
     fn grade(name: &str, part: &str) -> Grade {
         let rules = GradingRules::course_default(vec![part.to_owned()]);
-        Grade::not_run(name, &Course::load(), &rules, String::from("it has no sources"))
+        let reason = NoResults::Refused(String::from("it has no sources"));
+        Grade::not_run(name, &Course::load(), &rules, reason)
     }
 
     /// The table of a class has a row for each submission, whichever command graded it.
@@ -94,7 +103,8 @@ mod tests {
     fn a_second_command_keeps_the_rows_of_the_first() {
         let folder = Folder::with(&["notes/mine.txt"]);
         for earlier in [grade("alice", "2A"), grade("bob", "2A")] {
-            save_grade(&folder.at(&earlier.name), &earlier).expect("the grade can be written");
+            save_grade(&folder.at(&earlier.name), &earlier, &earlier)
+                .expect("the grade can be written");
         }
         let all = merge_with_saved(&folder.at(""), vec![grade("bob", "2B"), grade("carol", "2B")]);
         let expected = "name,points,possible,2A,2B,reason\n\
@@ -120,10 +130,20 @@ mod tests {
     }
 
     #[test]
+    fn a_grade_that_cannot_be_read_is_kept_when_it_is_replaced() {
+        let folder = Folder::with(&[]);
+        let newer = "{\"version\": 2}";
+        OwnFiles::in_folder(&folder.at("judy")).write("grade.json", newer).expect("writable");
+        let grade = grade("judy", "2A");
+        let copies = save_grade(&folder.at("judy"), &grade, &grade).expect("writable");
+        assert_eq!(fs::read_to_string(&copies[0]).expect("readable"), newer);
+    }
+
+    #[test]
     fn the_table_begins_with_a_byte_order_mark() {
         let folder = Folder::with(&[]);
         let file = folder.at("grades.csv");
-        write_table(&file, &Course::load(), &[grade("张三", "2A")]).expect("writable");
+        write_table(&folder.at(""), &Course::load(), &[grade("张三", "2A")]).expect("writable");
         assert!(fs::read(file).expect("readable").starts_with(b"\xef\xbb\xbfname,"));
     }
 }

@@ -1,10 +1,12 @@
 //! The grade of a submission: points for the parts and their tests, and the reasons for lost
 //! points.
 
+mod merge;
+
 use crate::grade::rules::{GradingRules, ScoringUnit};
-use crate::grade::sanitize::{escape_control_characters, mask_seeds};
+use crate::grade::sanitize::{escape_control_characters, mask_seeds, one_line};
 use crate::results::{Results, has_passed};
-use course::{Course, Part, Test};
+use course::{Course, Part, Run, RunVerdict, Test};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -12,21 +14,32 @@ use std::collections::BTreeMap;
 pub struct Grade {
     /// The name of the submission's folder.
     pub name: String,
-    /// A hash of everything that the grade depends on. The same key means the same grade.
+    /// The key of the parts that were graded last.
     pub key: String,
-    pub score: f64,
+    /// `None` if the points of a part are unknown.
+    pub score: Option<f64>,
     /// The points of a perfect solution.
     pub possible: f64,
     /// Why the submission was not run, if it was not.
     pub reason: Option<String>,
     pub parts: Vec<PartGrade>,
+    /// Whether the submission could not be graded because of the form of the upload.
+    #[serde(skip)]
+    pub needs_review: bool,
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub struct PartGrade {
     pub part: String,
     pub title: String,
-    pub score: f64,
+    /// A hash of everything that the points depend on. The same key means the same points.
+    #[serde(default)]
+    pub key: String,
+    /// `None` if the part could not be graded.
+    pub score: Option<f64>,
+    /// The points that this part had before it was graded with another key.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub earlier_score: Option<f64>,
     /// The points of a perfect solution.
     pub possible: f64,
     pub reason: Option<String>,
@@ -49,7 +62,15 @@ pub struct TestGrade {
 
 /// The results of a part's tests on real threads, in simulation or both, or the reason why the
 /// tests were not run.
-pub type PartResults = Result<Vec<Results>, String>;
+pub type PartResults = Result<Vec<Results>, NoResults>;
+
+#[derive(Debug, Clone, PartialEq)]
+pub enum NoResults {
+    /// The submission is at fault, and gets 0 points.
+    Refused(String),
+    /// Nothing shows that the submission is at fault, so its points are unknown.
+    NotGraded(String),
+}
 
 impl Grade {
     /// Whether the points are unknown, because the saved grade cannot be read.
@@ -68,20 +89,32 @@ impl Grade {
         let graded = rules.graded_parts(course).into_iter();
         let parts: Vec<PartGrade> =
             graded.map(|part| PartGrade::new(part, rules, found(part))).collect();
+        let grade = Grade::of_parts(name, parts);
+        Grade { reason: grade.common_reason().filter(|_| grade.score.is_none()), ..grade }
+    }
+
+    /// Returns the grade that is the sum of these parts, without a key or a reason.
+    pub fn of_parts(name: &str, parts: Vec<PartGrade>) -> Grade {
         Grade {
             name: name.to_owned(),
-            key: String::new(),
             score: parts.iter().map(|part| part.score).sum(),
             possible: parts.iter().map(|part| part.possible).sum(),
-            reason: None,
             parts,
+            ..Grade::default()
         }
     }
 
     /// Returns the grade of a submission that was not run, with the reason.
-    pub fn not_run(name: &str, course: &Course, rules: &GradingRules, reason: String) -> Grade {
-        let (reason, found) = (Some(escape_control_characters(&reason)), Err(reason));
-        Grade { reason, ..Grade::new(name, course, rules, |_| &found) }
+    pub fn not_run(name: &str, course: &Course, rules: &GradingRules, reason: NoResults) -> Grade {
+        let found = Err(reason);
+        let grade = Grade::new(name, course, rules, |_| &found);
+        Grade { reason: grade.common_reason(), ..grade }
+    }
+
+    /// Returns the reason why no part was run, if it is the same for all of them.
+    pub fn common_reason(&self) -> Option<String> {
+        let first = &self.parts.first()?.reason;
+        first.clone().filter(|_| self.parts.iter().all(|part| part.reason == *first))
     }
 
     /// Says in one line why something was not run. The line names the parts, unless the reason is
@@ -106,6 +139,9 @@ impl Grade {
 
 /// Returns the tests of a part that can still earn points after these results.
 pub fn tests_that_can_score(part: &Part, rules: &GradingRules, found: &[Results]) -> Vec<String> {
+    if why_unknown(part, found).is_some() {
+        return Vec::new();
+    }
     let score = rules.scoring_for(part);
     let is_open = |test: &&Test| {
         let share = |results: &Results| match score.each {
@@ -117,6 +153,24 @@ pub fn tests_that_can_score(part: &Part, rules: &GradingRules, found: &[Results]
     part.tests.iter().filter(is_open).map(|test| test.name.clone()).collect()
 }
 
+/// Returns the reason if these results do not show what a part is worth.
+fn why_unknown(part: &Part, found: &[Results]) -> Option<String> {
+    let of_test = |test: &Test, results: &Results| {
+        let runs = results.runs(&test.name);
+        let with = |verdict: RunVerdict| runs.iter().find(|run| run.verdict == verdict);
+        let has_failed = runs.iter().any(|run| run.verdict.is_failure());
+        let unknown = with(RunVerdict::Kit).or(with(RunVerdict::Undecided).filter(|_| !has_failed));
+        if let Some(Run { what, .. }) = unknown {
+            return Some(format!("{}: {}", test.name, one_line(what.as_deref().unwrap_or(""))));
+        }
+        let ended = runs.iter().filter(|run| !run.again && run.verdict.is_telling()).count();
+        let is_cut_short = results.is_kit_fault() && ended < results.runs as usize;
+        (is_cut_short && results.lists(&test.name))
+            .then(|| format!("a fault of the machine stopped {}", test.name))
+    };
+    found.iter().find_map(|results| part.tests.iter().find_map(|test| of_test(test, results)))
+}
+
 impl PartGrade {
     /// Whether all tests ran and passed, whatever the points are.
     pub fn has_passed(&self) -> bool {
@@ -124,10 +178,16 @@ impl PartGrade {
     }
 
     fn new(part: &Part, rules: &GradingRules, found: &PartResults) -> PartGrade {
-        let reason = found.as_ref().err().map(|reason| escape_control_characters(reason));
-        let found = found.as_deref().unwrap_or_default();
+        let (found, reason) = match found {
+            Ok(found) => match why_unknown(part, found) {
+                Some(why) => return PartGrade::not_graded(part, rules, &mask_seeds(&why)),
+                None => (found.as_slice(), None),
+            },
+            Err(NoResults::Refused(reason)) => (&[][..], Some(escape_control_characters(reason))),
+            Err(NoResults::NotGraded(why)) => return PartGrade::not_graded(part, rules, why),
+        };
         let score = rules.scoring_for(part);
-        let possible = score.points.unwrap_or(part.points().into());
+        let possible = rules.points_for(part);
         let mut tests: Vec<TestGrade> =
             part.tests.iter().map(|test| TestGrade::new(part, test, rules, found)).collect();
         let share_of = |test: &Test| match part.points() {
@@ -147,8 +207,25 @@ impl PartGrade {
             ScoringUnit::Test => tests.iter().map(|test| test.score).sum(),
             ScoringUnit::Part => possible * score.share_of_points(of_whole()),
         };
-        let (part, title) = (part.name.clone(), part.title.clone());
-        PartGrade { part, title, score: sum, possible, reason, tests }
+        PartGrade { score: Some(sum), reason, tests, ..PartGrade::blank(part, rules) }
+    }
+
+    fn not_graded(part: &Part, rules: &GradingRules, why: &str) -> PartGrade {
+        let reason = Some(format!("it could not be graded: {}", escape_control_characters(why)));
+        PartGrade { reason, ..PartGrade::blank(part, rules) }
+    }
+
+    fn blank(part: &Part, rules: &GradingRules) -> PartGrade {
+        PartGrade {
+            part: part.name.clone(),
+            title: part.title.clone(),
+            key: String::new(),
+            score: None,
+            earlier_score: None,
+            possible: rules.points_for(part),
+            reason: None,
+            tests: Vec::new(),
+        }
     }
 }
 

@@ -2,7 +2,8 @@
 //! else. Students hand in the whole tree, one crate, or only its `src` folder. These may be in any
 //! folder, next to older copies.
 
-use crate::grade::files::{SubmittedFile, SubmittedFiles, entries_within, is_archive};
+use crate::grade::files::{SubmittedFile, SubmittedFiles, entries_within};
+use crate::grade::files::{is_archive, name_without_archive_ending};
 use crate::handout::tree::Tree;
 use course::STUDENT_CRATES;
 use restrictions::{MAX_SOURCE_BYTES, MAX_SOURCE_FILES, is_source};
@@ -16,6 +17,8 @@ pub struct Submission {
     pub sources: Tree,
     /// The manifests of the crates, by their names.
     pub manifests: BTreeMap<String, String>,
+    /// An archive or a folder that cannot be read, with the reason. A missing crate may be in it.
+    pub unread: Option<String>,
 }
 
 #[derive(Debug, PartialEq)]
@@ -28,7 +31,7 @@ pub enum SubmissionError {
 
 pub fn read(files: &SubmittedFiles) -> Result<Submission, SubmissionError> {
     let found = find_crates(files);
-    let mut submission = Submission::default();
+    let mut submission = Submission { unread: find_unread(files, &found), ..Submission::default() };
     for name in STUDENT_CRATES {
         let mut copies = found.iter().filter(|found| found.name == name);
         // If a crate is missing, the student has not begun its lab.
@@ -58,9 +61,31 @@ pub fn read(files: &SubmittedFiles) -> Result<Submission, SubmissionError> {
     }
 }
 
+/// Returns the first archive or folder that cannot be read and may contain a crate. An archive does
+/// not count if it is among the sources, or if somebody has unpacked it.
+fn find_unread(files: &SubmittedFiles, crates: &[SubmittedCrate]) -> Option<String> {
+    let may_contain_crate = |path: &Path| {
+        let unpacked = path.with_file_name(name_without_archive_ending(path));
+        let is_known = |found: &SubmittedCrate| {
+            path.starts_with(&found.sources) || found.sources.starts_with(&unpacked)
+        };
+        !crates.iter().any(is_known)
+    };
+    files.iter().find_map(|(path, file)| {
+        let why = match file {
+            SubmittedFile::InvalidRequest(why) if is_archive(path) => why,
+            SubmittedFile::Unreadable(why) => why,
+            _ => return None,
+        };
+        may_contain_crate(path).then(|| format!("{} {why}", path.display()))
+    })
+}
+
 fn explain_no_sources(files: &SubmittedFiles) -> SubmissionError {
     let unread = files.iter().find_map(|(path, file)| match file {
-        SubmittedFile::InvalidRequest(why) => Some(format!("{} {why}", path.display())),
+        SubmittedFile::InvalidRequest(why) | SubmittedFile::Unreadable(why) => {
+            Some(format!("{} {why}", path.display()))
+        }
         // Canvas renames a file that is uploaded again: `lib-1.rs`.
         _ if path.iter().count() == 1 && path.extension().is_some_and(|it| it == "rs") => {
             Some(format!("{} belongs to no crate: put it into its crate's src", path.display()))
@@ -89,7 +114,9 @@ fn read_sources(files: &SubmittedFiles, of: &SubmittedCrate) -> Result<Tree, Sub
         let within = path.strip_prefix(&of.sources).expect("the path is not in the crate");
         let path = if within == Path::new("") { place.clone() } else { place.join(within) };
         let refuse = |why: &str| SubmissionError::NoSolution(format!("{} {why}", path.display()));
+        let review = |why: &str| SubmissionError::NeedsReview(format!("{} {why}", path.display()));
         bytes += match file {
+            SubmittedFile::Unreadable(why) => return Err(review(why)),
             // An archive among the sources is ignored, like any other file that is not a source.
             SubmittedFile::InvalidRequest(_) if is_archive(&path) => continue,
             SubmittedFile::InvalidRequest(why) => return Err(refuse(why)),
@@ -101,7 +128,11 @@ fn read_sources(files: &SubmittedFiles, of: &SubmittedCrate) -> Result<Tree, Sub
         if sources.len() >= MAX_SOURCE_FILES || bytes > MAX_SOURCE_BYTES {
             return Err(too_large_error());
         }
-        let text = file.read_contents().map_err(|error| refuse(&error.to_string()))?;
+        if !is_possible_path(&path, &sources) {
+            return Err(refuse("is not a possible name of a file"));
+        }
+        let text =
+            file.read_contents().map_err(|error| review(&format!("cannot be read: {error}")))?;
         sources.insert(path, text);
     }
     if !sources.contains_key(&place.join("lib.rs")) {
@@ -109,6 +140,16 @@ fn read_sources(files: &SubmittedFiles, of: &SubmittedCrate) -> Result<Tree, Sub
         return Err(SubmissionError::NoSolution(why));
     }
     Ok(sources)
+}
+
+/// Whether a file system can store this path next to the sources before it. An archive may contain
+/// any path, and a failure to write it would look like a fault of the machine.
+fn is_possible_path(path: &Path, sources: &Tree) -> bool {
+    const MAX_NAME_BYTES: usize = 255;
+    const MAX_PATH_BYTES: usize = 512;
+    path.as_os_str().len() <= MAX_PATH_BYTES
+        && path.iter().all(|name| name.len() <= MAX_NAME_BYTES)
+        && !path.ancestors().any(|folder| sources.contains_key(folder))
 }
 
 /// For each crate, a name that the tests need and that no other crate exports. It identifies a
@@ -140,6 +181,15 @@ impl SubmittedCrate {
 
 /// Finds all students' crates. A copy inside a solution, such as a backup, does not count.
 pub fn find_crates(files: &SubmittedFiles) -> Vec<SubmittedCrate> {
+    find_copies_and_crates(files).1
+}
+
+/// Finds the crates that [`find_crates`] takes for copies inside a solution.
+pub fn find_nested_copies(files: &SubmittedFiles) -> Vec<SubmittedCrate> {
+    find_copies_and_crates(files).0
+}
+
+fn find_copies_and_crates(files: &SubmittedFiles) -> (Vec<SubmittedCrate>, Vec<SubmittedCrate>) {
     let mut seen = BTreeSet::new();
     let found = files.keys().filter_map(|path| {
         crate_by_folder_name(path).or_else(|| crate_by_library_file(path, files))
@@ -158,7 +208,7 @@ pub fn find_crates(files: &SubmittedFiles) -> Vec<SubmittedCrate> {
                 && it != other
         })
     };
-    found.iter().filter(|it| !is_copy(it)).cloned().collect()
+    found.iter().cloned().partition(is_copy)
 }
 
 /// Finds a crate by the name of its folder: `my-raft/raft/src/log.rs`.

@@ -109,27 +109,11 @@ fn the_files_of_a_crate_are_listed_in_the_compilers_folder_and_not_below_it() {
 }
 
 #[test]
-fn an_isolated_build_succeeds_fails_or_is_ended_at_its_time_limit() {
-    let (_folder, mut work_tree) = opened();
-    let part = course::Course::load().parts.remove(0);
-    let manifest = format!(
-        "[package]\nname = \"{}\"\nedition = \"2024\"\n[workspace]\n\
-         [profile.optimized]\ninherits = \"dev\"\n",
-        part.package
-    );
-    let test = format!("tests/{}.rs", part.binary);
-    let files = |code: &str| tree(&[("Cargo.toml", &manifest), (&test, code)]);
-    work_tree.replace(&files("")).expect("the directory is writable");
-    work_tree.isolate().expect("cargo starts");
-    let compile = |code: &str, seconds: u64| {
-        work_tree.replace(&files(code)).expect("the directory is writable");
-        work_tree.reset_build().expect("the directory is writable");
-        let [time, cpu_time] = [seconds, 3600].map(Duration::from_secs);
-        let limits = CompileLimits { time, cpu_time, memory_mib: 4096 };
-        work_tree.compile_tests(&[&part], &limits).expect("cargo starts")
-    };
-    assert_eq!(compile("", 3600), Ok(()));
-    assert!(compile("fn f() { g() }", 3600).is_err_and(|messages| messages.contains("E0425")));
-    let endless = "#![allow(long_running_const_eval)]\nconst _: () = loop {};";
-    assert_eq!(compile(endless, 1), Err(String::from("error: it took longer than 1 s")));
+fn a_build_is_in_its_own_folder_whatever_cargo_is_set_to() {
+    let (_folder, work_tree) = opened();
+    let command = work_tree.command("make");
+    for name in ["CARGO_TARGET_DIR", "CARGO_BUILD_BUILD_DIR"] {
+        let own = (OsStr::new(name), Some(work_tree.build.as_os_str()));
+        assert!(command.get_envs().any(|variable| variable == own), "{name}");
+    }
 }

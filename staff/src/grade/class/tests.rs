@@ -11,7 +11,7 @@ fn class(folder: &Folder, paths: &[&str]) -> Result<Vec<Student>, String> {
 }
 
 fn notice(folder: &Folder, path: &str) -> String {
-    read(&[folder.at(path)]).expect("the path exists").notice.unwrap_or_default()
+    read(&[folder.at(path)]).expect("the path exists").notices.join("\n")
 }
 
 /// Returns each name, and whether there is a solution.
@@ -118,6 +118,9 @@ fn an_upload_with_copies_is_one_student() {
         ("ann", "my-raft (1)"),
         ("ann", "my-raft 2"),
         ("ann", "my-raft_old"),
+        ("ann", "Copy of my-raft"),
+        ("ann", "my_raft"),
+        ("ann", "lab3"),
     ] {
         let folder = Folder::with(&[]);
         let write =
@@ -137,7 +140,18 @@ fn an_upload_with_copies_is_one_student() {
 
 #[test]
 fn students_with_the_same_sources_and_similar_names_are_not_copies() {
-    for names in [["ann", "ben"], ["raft-1", "raft-2"], ["Li (1)", "Li (2)"], ["new", "old"]] {
+    for names in [
+        ["ann", "ben"],
+        ["raft-1", "raft-2"],
+        ["Li (1)", "Li (2)"],
+        ["new", "old"],
+        ["li-ming", "li_ming"],
+        ["li ming", "li.ming"],
+        ["raft-li-ming", "raft-li_ming"],
+        ["lab_2_1001_alice", "lab_2_1002_bob"],
+        ["li_11_501_raft", "li_12_502_raft"],
+        ["submission_1", "submission_2"],
+    ] {
         let folder = Folder::with(&[]);
         names.iter().for_each(|name| folder.write(format!("class/{name}/raft/src/lib.rs"), ""));
         let students = class(&folder, &["class"]).expect("the folder exists");

@@ -1,9 +1,8 @@
 //! The format of an archive does not depend on its name. No path can lead out of an archive, and no
 //! archive can use too much memory.
 
-use super::{
-    SubmittedFile, SubmittedFiles, UnpackBudget, entries_within, sanitize_archive_path, unpack,
-};
+use super::archives::{UnpackBudget, sanitize_archive_path, unpack};
+use super::{SubmittedFile, SubmittedFiles, entries_within};
 use crate::grade::name_encoding::decode_or_escape;
 use crate::grade::sample::{tar_gz, zip};
 use std::io::Cursor;
@@ -97,4 +96,14 @@ fn a_folder_is_listed_without_its_neighbors() {
     let files = SubmittedFiles::from(paths.map(|path| (PathBuf::from(path), SubmittedFile::Other)));
     let found: Vec<_> = entries_within(&files, Path::new("al")).map(|(path, _)| path).collect();
     assert_eq!(found, paths[..3].iter().map(Path::new).collect::<Vec<_>>());
+}
+
+#[test]
+fn one_students_archive_cannot_use_up_the_limits_of_the_class() {
+    let much = vec![0; 1 << 20];
+    let greedy = zip(&[("a.rs", &much), ("b.rs", &much), ("c.rs", &much), ("d.rs", &much)]);
+    let class = zip(&[("ann.zip", &greedy), ("ben.zip", &zip(&[("lib.rs", &much)]))]);
+    let files = unpacked(class, &UnpackBudget::new(9 << 19, 9 << 19)).expect("a valid archive");
+    assert!(matches!(files[Path::new("ann.zip")], SubmittedFile::InvalidRequest(_)));
+    assert_eq!(files[Path::new("ben.zip")], SubmittedFile::Folder);
 }

@@ -5,7 +5,7 @@ use super::{
     escape_table_cell, format_points, to_classroom, to_csv, to_gradescope, to_junit, to_markdown,
 };
 use crate::grade::rules::GradingRules;
-use crate::grade::sheet::Grade;
+use crate::grade::sheet::{Grade, NoResults};
 use base64::prelude::{BASE64_STANDARD, Engine};
 use course::Course;
 use serde_json::Value;
@@ -18,7 +18,7 @@ fn for_classroom(grade: &Grade) -> Value {
 
 fn refused() -> Grade {
     let rules = GradingRules::course_default(vec![String::from("2A")]);
-    let reason = String::from("a \"link\", <b>\nout | of its tree");
+    let reason = NoResults::Refused(String::from("a \"link\", <b>\nout | of its tree"));
     Grade::not_run("bob, \"b|b\" <i>", &Course::load(), &rules, reason)
 }
 
@@ -39,7 +39,7 @@ fn a_class_is_a_table() {
 #[test]
 fn the_table_says_what_does_not_compile_in_which_parts() {
     let rules = GradingRules::course_default(vec![String::from("2A"), String::from("3")]);
-    let of_lab_3 = Err(String::from("it does not compile"));
+    let of_lab_3 = Err(NoResults::Refused(String::from("it does not compile")));
     let all_ran = Ok(Vec::new());
     let grade = Grade::new("bob", &Course::load(), &rules, |part| {
         if part.name == "2A" { &all_ran } else { &of_lab_3 }
@@ -81,11 +81,23 @@ fn gradescope_and_classroom_have_a_score_for_each_test() {
 #[test]
 fn a_part_without_points_passes_only_if_its_tests_do() {
     let rules = GradingRules::course_default(vec![String::from("3R")]);
-    let reason = String::from("it does not compile");
+    let reason = NoResults::Refused(String::from("it does not compile"));
     let grade = Grade::not_run("bob", &Course::load(), &rules, reason);
     let test = &to_gradescope(&grade)["tests"][0];
     assert_eq!(test["status"], "failed");
     assert!(test["output"].as_str().is_some_and(|it| it.ends_with("it does not compile")));
     let classroom = for_classroom(&grade);
     assert_eq!([&classroom["status"], &classroom["tests"][0]["status"]], ["fail", "fail"]);
+}
+
+#[test]
+fn unknown_points_are_not_a_score_of_zero() {
+    let rules = GradingRules::course_default(vec![String::from("2A")]);
+    let reason = NoResults::NotGraded(String::from("the disk is full"));
+    let grade = Grade::not_run("bob", &Course::load(), &rules, reason);
+    assert_eq!(to_gradescope(&grade).get("score"), None);
+    let classroom = for_classroom(&grade);
+    assert_eq!([&classroom["status"], &classroom["tests"][0]["status"]], ["error", "error"]);
+    assert_eq!(classroom["tests"][0]["message"], "it could not be graded: the disk is full");
+    assert_eq!(to_gradescope(&Grade { needs_review: true, ..grade })["score"], 0.0);
 }

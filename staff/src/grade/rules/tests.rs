@@ -3,8 +3,10 @@
 use super::{GradingRules, Scoring};
 use crate::sample::Folder;
 use course::Course;
+use proptest::prelude::*;
+use proptest::test_runner::RngSeed;
 
-fn read(text: &str) -> Result<GradingRules, String> {
+fn read(text: impl AsRef<[u8]>) -> Result<GradingRules, String> {
     let folder = Folder::with(&[]);
     folder.write("grade.toml", text);
     GradingRules::read(&folder.at("grade.toml"), &Course::load())
@@ -50,7 +52,10 @@ fn mistakes_are_shown_where_they_stand() {
         ("parts = [\"2A\"]", "no tests to run"),
         ("parts = [\"2A\"]\nseeds = \"7.9\"", "\"7.9\" is not a range of seeds"),
         ("parts = []\nruns = 1", "no parts to grade"),
-        ("parts = [\"2A\"]\nruns = 1\n[part.2]\npoints = 5", no_effect),
+        ("parts = [\"2A\"]\nruns = 1\n[part.2]\npoints = 5", "[part.2] names several parts"),
+        ("parts = [\"2A\"]\nruns = 1\n[part.2A]\n[part.A]", "[part.2A] and [part.A] are both 2A"),
+        ("parts = [“2A”]\nruns = 1", "'“' is not ASCII"),
+        ("parts = [\"2A\"]\nruns ＝ 1", "'＝' is not ASCII"),
         ("parts = [\"2A\"]\nruns = 1\n[part.2B]\npoints = 5", no_effect),
         ("processes = true\nparts = [\"2A\"]\nseeds = \"7\"", "processes = true needs runs"),
         ("processes = true\nparts = [\"3\"]\nruns = 1", "not possible for 3R: its"),
@@ -83,7 +88,7 @@ fn one_run_comes_first_where_all_must_pass() {
 #[test]
 fn points_that_replace_those_of_the_course_are_announced() {
     let notice = |more: &str| {
-        let rules = read(&format!("parts = [\"2\"]\nruns = 1\n{more}")).expect("valid rules");
+        let rules = read(format!("parts = [\"2\"]\nruns = 1\n{more}")).expect("valid rules");
         rules.replaced_points_notice(&Course::load())
     };
     let expected = "`points` replaces the course's points: 2D is worth 5 instead of 100";
@@ -104,6 +109,58 @@ fn a_hunt_is_graded_by_its_own_number_of_scenarios() {
         ["MODE=sim SEEDS=70..71", "MODE=sim SEEDS=71..570"]
     );
     assert_eq!(batches("parts = [\"hunt-2\"]\n[score]\nabove = 0.9"), ["MODE=sim SEEDS=0..100"]);
-    let refused = read(&format!("{both}[part.2B]\nscenarios = 5")).expect_err("2B is not a hunt");
+    let refused = read(format!("{both}[part.2B]\nscenarios = 5")).expect_err("2B is not a hunt");
     assert!(refused.contains("[part.2B] has `scenarios`, but only a hunt plays any"), "{refused}");
+}
+
+#[test]
+fn a_part_has_the_same_names_in_the_list_and_in_its_table() {
+    let course = Course::load();
+    for (name, ours) in [
+        ("PartA", "2A"),
+        ("part-a", "2A"),
+        ("A", "2A"),
+        ("2a", "2A"),
+        ("Lab 2A", "2A"),
+        ("3C", "2C"),
+        ("4C", "3B"),
+        ("3A", "3A"),
+        ("5", "5A"),
+        ("hunt-3D", "hunt-2D"),
+        ("Beyond-PartB", "beyond-2B"),
+    ] {
+        let text = format!("parts = [{name:?}]\nruns = 1\n[part.{name:?}]\npoints = 7");
+        let rules = read(text).expect(name);
+        let [part] = rules.graded_parts(&course)[..] else { panic!("{name}") };
+        assert_eq!((part.name.as_str(), rules.points_for(part)), (ours, 7.0));
+    }
+}
+
+#[test]
+fn rules_are_read_as_people_save_and_type_them() {
+    let text = "parts = [\"2\"]\nseeds = \"100\"\n";
+    let utf16 = format!("\u{feff}{text}").encode_utf16().flat_map(u16::to_le_bytes).collect();
+    let variants: [Vec<u8>; 6] = [
+        format!("\u{feff}{}", text.replace('\n', "\r\n")).into(),
+        utf16,
+        [b"# \xd5\xc5\xc8\xfd\n", text.as_bytes()].concat(),
+        text.replace('\n', "\r").into(),
+        "parts = [2]\nseeds = 100".into(),
+        "parts = \"2\"\nseeds = 100".into(),
+    ];
+    for variant in variants {
+        assert_eq!(format!("{:?}", read(variant)), format!("{:?}", read(text)));
+    }
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(0), ..Default::default() })]
+
+    #[test]
+    fn a_comment_in_any_encoding_changes_nothing(
+        comment in prop::collection::vec(prop_oneof![b' '..=b'~', 0x80..=0xff_u8], 0..40),
+    ) {
+        let rules = read([b"parts = [\"2A\"] # ", &comment[..], b"\nruns = 3"].concat());
+        prop_assert_eq!(rules.map(|rules| rules.runs), Ok(3));
+    }
 }

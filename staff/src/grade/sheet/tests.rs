@@ -1,6 +1,6 @@
 //! The rules turn the share of passing runs into points.
 
-use super::{Grade, tests_that_can_score};
+use super::{Grade, NoResults, tests_that_can_score};
 use crate::grade::rules::{GradingRules, Scoring, ScoringUnit};
 use crate::results::Results;
 use course::{Course, Run, RunVerdict};
@@ -47,7 +47,7 @@ fn points_follow_the_passing_runs() {
         // Planned runs without a result have not passed.
         (EVENLY, vec![of_eight], 50.0),
     ] {
-        assert_eq!(graded(score, found).score, expected, "{score:?}");
+        assert_eq!(graded(score, found).score, Some(expected), "{score:?}");
     }
     let some = graded(ALL_MUST_PASS, vec![results(&[2])]);
     let test = &some.parts[0].tests[1];
@@ -58,8 +58,9 @@ fn points_follow_the_passing_runs() {
 #[test]
 fn what_was_not_run_has_a_reason_and_no_points() {
     let rules = GradingRules::course_default(vec![String::from("2")]);
-    let none = Grade::not_run("bob", &Course::load(), &rules, String::from("it is a link"));
-    assert_eq!((none.score, none.possible), (0.0, 400.0));
+    let none =
+        Grade::not_run("bob", &Course::load(), &rules, NoResults::Refused("it is a link".into()));
+    assert_eq!((none.score, none.possible), (Some(0.0), 400.0));
 }
 
 #[test]
@@ -88,7 +89,16 @@ fn a_grade_keeps_its_numbers_but_no_seed_and_no_control_character() {
     let grade = Grade::new("alice", &Course::load(), &rules, |_| &found);
     let expected = r"not yet implemented: 2A \u{1b}[2J\0 (seed #)";
     assert_eq!(grade.parts[0].tests[0].what.as_deref(), Some(expected));
-    let none = Grade::not_run("bob", &Course::load(), &rules, String::from("error: \u{7}"));
+    let none =
+        Grade::not_run("bob", &Course::load(), &rules, NoResults::Refused("error: \u{7}".into()));
     assert_eq!(none.reason.as_deref(), Some(r"error: \u{7}"));
     assert_eq!(none.parts[0].reason, none.reason);
+}
+
+#[test]
+fn runs_that_a_fault_of_the_machine_prevented_are_not_failures() {
+    let mut cut_short = results(&[]);
+    cut_short.runs = 8;
+    cut_short.ended = String::from("kit-fault");
+    assert_eq!(graded(EVENLY, vec![cut_short]).score, None);
 }

@@ -126,3 +126,19 @@ fn a_library_without_a_manifest_is_known_by_what_it_exports() {
         assert_eq!(found.collect::<Vec<_>>(), [name]);
     }
 }
+
+#[test]
+fn an_impossible_name_is_the_students_fault_but_an_error_of_the_disk_is_not() {
+    let with = |path: &str, file: SubmittedFile| {
+        let library = (PathBuf::from("raft/src/lib.rs"), SubmittedFile::Text(Vec::new()));
+        read(&[library, (Path::new("raft/src").join(path), file)].into())
+    };
+    for path in ["lib.rs/a.rs", &format!("{}.rs", "a".repeat(300))] {
+        let found = with(path, SubmittedFile::Text(Vec::new()));
+        assert_eq!(found, handed_in(&format!("raft/src/{path} is not a possible name of a file")));
+    }
+    let gone = SubmittedFile::OnDisk(root().join("no such file"), 1);
+    for file in [gone, SubmittedFile::Unreadable(String::from("cannot be read"))] {
+        assert!(matches!(with("log.rs", file), Err(SubmissionError::NeedsReview(_))));
+    }
+}

@@ -1,0 +1,206 @@
+//! Reads the names of uploads: the student's part of a name from Canvas, Moodle, Blackboard or
+//! Brightspace, and the words that mark a copy or a lab instead of a person.
+
+use course::STUDENT_CRATES;
+
+/// The words that people and file managers add to the name of a copy, and that name no person.
+pub const COPY_WORDS: &[&str] = &["backup", "bak", "copy", "of", "副本"];
+
+/// The [`COPY_WORDS`], and the words that may also be part of a student's name.
+pub const VERSION_WORDS: &[&str] =
+    &["backup", "bak", "copy", "final", "new", "of", "old", "orig", "副本"];
+
+const SEPARATORS: [char; 4] = [' ', '-', '_', '.'];
+
+/// The name of a file or folder in the export of a class.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub struct ExportedName<'n> {
+    /// The part that names the student: `carol_LATE_3`.
+    pub owner: &'n str,
+    /// The student's own name for the file: `lib.rs`.
+    pub upload: &'n str,
+    /// Canvas adds only numbers, so a name such as `lab_2_1001_alice` may fit by chance.
+    pub is_canvas: bool,
+}
+
+impl<'n> ExportedName<'n> {
+    pub fn parse(name: &'n str) -> Option<ExportedName<'n>> {
+        let certain = moodle(name).or_else(|| blackboard(name)).or_else(|| brightspace(name));
+        let (owner, upload) = certain.or_else(|| canvas(name))?;
+        Some(ExportedName { owner, upload, is_canvas: certain.is_none() })
+    }
+
+    /// Identifies the student, whether the upload was late or not.
+    pub fn student(&self) -> String {
+        without_lateness(self.owner)
+    }
+}
+
+/// `Carol_3_assignsubmission_file_lib.rs`
+fn moodle(name: &str) -> Option<(&str, &str)> {
+    let (owner, rest) = name.split_once("_assignsubmission_")?;
+    Some((owner, rest.split_once('_').map_or(rest, |(_, upload)| upload)))
+}
+
+/// `Lab 2_carol_attempt_2026-01-31-23-59-00_lib.rs`
+fn blackboard(name: &str) -> Option<(&str, &str)> {
+    let (owner, rest) = name.split_once("_attempt_")?;
+    let (time, upload) = rest.split_at_checked("2026-01-31-23-59-00".len())?;
+    time.split('-').all(is_number).then(|| (owner, upload.trim_start_matches('_')))
+}
+
+/// `3-70 - Carol Li - Jan 31, 2026 1159 PM - lib.rs`
+fn brightspace(name: &str) -> Option<(&str, &str)> {
+    let pieces: Vec<&str> = name.splitn(4, " - ").collect();
+    let [numbers, student, _time, ..] = pieces[..] else { return None };
+    let (user, folder) = numbers.split_once('-')?;
+    let owner = &name[..numbers.len() + " - ".len() + student.len()];
+    (is_number(user) && is_number(folder)).then(|| (owner, pieces.get(3).copied().unwrap_or("")))
+}
+
+/// `carol_LATE_3_4_lib.rs`
+fn canvas(name: &str) -> Option<(&str, &str)> {
+    name.match_indices('_').find_map(|(at, _)| {
+        let (user, rest) = name[at + 1..].split_once('_')?;
+        let (file, upload) = rest.split_once('_')?;
+        (is_number(user) && is_number(file)).then(|| (&name[..at + 1 + user.len()], upload))
+    })
+}
+
+fn without_lateness(owner: &str) -> String {
+    owner.replace("_LATE_", "_").replace("_late_", "_")
+}
+
+/// Whether two rows of grades belong to one student of an export. Canvas gives each upload another
+/// number, so a student's name changes from one export to the next.
+pub fn is_same_student(one: &str, other: &str) -> bool {
+    let names = [one, other].map(ExportedName::parse);
+    let student = |at: usize, name| {
+        names[at].map_or_else(|| without_lateness(name), |parsed| parsed.student())
+    };
+    let in_canvas = names.iter().flatten().filter(|name| name.is_canvas);
+    student(0, one) == student(1, other) && !name_several_people(in_canvas.map(|name| name.upload))
+}
+
+/// Whether names differ in words that may name a person: `alice` and `bob`, but not `raft`,
+/// `lab3-final` and `alice`.
+pub fn name_several_people<'n>(names: impl Iterator<Item = &'n str>) -> bool {
+    let mut people = names.map(personal_words).filter(|words| !words.is_empty());
+    let first = people.next();
+    people.any(|words| Some(words) != first)
+}
+
+fn personal_words(name: &str) -> Vec<String> {
+    let is_personal = |word: &String| {
+        let others = [VERSION_WORDS, &STUDENT_CRATES, &["my", "lab", "zip", "tar", "gz", "tgz"]];
+        !others.concat().contains(&word.as_str()) && !is_count(word) && !names_only_work(word)
+    };
+    let words = name.split(SEPARATORS).filter(|word| !word.is_empty());
+    words.map(str::to_lowercase).filter(is_personal).collect()
+}
+
+/// Whether a name describes the work instead of a person: `my_raft`, `Lab 3`, `raft-v2`.
+pub fn names_only_work(name: &str) -> bool {
+    let name = name.to_lowercase().replace(SEPARATORS, "");
+    let rest = name.strip_prefix("my").unwrap_or(&name);
+    let of_project = rest.strip_prefix("raft");
+    if matches!(of_project, Some("" | "lab")) {
+        return true;
+    }
+    let rest = of_project.unwrap_or(rest);
+    let stage = ["lab", "part", "version", "v"].iter().find_map(|word| rest.strip_prefix(word));
+    matches!(stage.map(str::as_bytes), Some([b'0'..=b'9'] | [b'0'..=b'9', b'a'..=b'd']))
+}
+
+/// Returns the name of which this name is a copy: `my-raft` for `my-raft copy 2`. The rest stays as
+/// it is, because `li-ming` and `li_ming` are two students.
+pub fn original_name<'n>(name: &'n str, marks: &[&str]) -> &'n str {
+    let is_mark = |word: &str| marks.contains(&word.to_lowercase().as_str());
+    let (before, last) = split_last_word(name);
+    // Other numbers may tell students apart: `group 1`, `group (2)`.
+    let counts_copies = is_count(last)
+        && (is_mark(split_last_word(before).1) || (last.starts_with('(') && name.contains("raft")));
+    if is_mark(last) || counts_copies {
+        return original_name(before, marks);
+    }
+    match name.split_once(SEPARATORS) {
+        Some((first, rest)) if is_mark(first) => original_name(rest, marks),
+        _ => name,
+    }
+}
+
+/// Returns a name without the crate at its start or end: `bob` for `bob-kvraft`.
+pub fn without_crate(name: &str) -> &str {
+    match (split_last_word(name), name.split_once(SEPARATORS)) {
+        ((before, last), _) if STUDENT_CRATES.contains(&last) => before,
+        (_, Some((first, rest))) if STUDENT_CRATES.contains(&first) => rest,
+        _ => name,
+    }
+}
+
+/// Returns a name without the number that a browser gives a second download: `bob (1)`.
+pub fn without_download_count(name: &str) -> &str {
+    let (before, last) = split_last_word(name);
+    if last.starts_with('(') && is_count(last) { before } else { name }
+}
+
+fn split_last_word(name: &str) -> (&str, &str) {
+    let (before, last) = name.rsplit_once(SEPARATORS).unwrap_or(("", name));
+    (before.trim_end_matches(SEPARATORS), last)
+}
+
+fn is_count(word: &str) -> bool {
+    is_number(word.trim_matches(['(', ')']))
+}
+
+pub fn is_number(word: &str) -> bool {
+    !word.is_empty() && word.bytes().all(|byte| byte.is_ascii_digit())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use proptest::prelude::*;
+    use proptest::test_runner::RngSeed;
+
+    #[test]
+    fn a_student_is_recognized_in_a_later_export() {
+        for (one, other, expected) in [
+            ("bob_12_502_raft", "bob_LATE_12_777_lab2-final", true),
+            ("bob_12_502_raft", "bob_12", true),
+            ("Al Li_3_assignsubmission_file_", "Al Li_3", true),
+            ("bob_12_502_raft", "bob_13_503_raft", false),
+            ("lab_2_1001_alice", "lab_2_1002_bob", false),
+            ("li-ming", "li_ming", false),
+        ] {
+            assert_eq!(is_same_student(one, other), expected, "{one} and {other}");
+        }
+    }
+
+    proptest! {
+        #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(0), ..Default::default() })]
+
+        #[test]
+        fn each_service_gives_back_the_student_and_the_upload(
+            student in "[a-z张é]{1,8}", user in 0..999_u32, upload in "[a-z张. _-]{0,8}[a-z]",
+        ) {
+            let upload = format!("x{upload}");
+            for (owner, between) in [
+                (format!("{student}_{user}"), "_7_"),
+                (format!("{student}_{user}"), "_assignsubmission_file_"),
+                (format!("Lab 2_{student}"), "_attempt_2026-01-31-23-59-00_"),
+                (format!("{user}-70 - {student}"), " - Jan 31, 2026 1159 PM - "),
+            ] {
+                let name = format!("{owner}{between}{upload}");
+                let parsed = ExportedName::parse(&name).map(|name| (name.owner, name.upload));
+                prop_assert_eq!(parsed, Some((&*owner, &*upload)));
+            }
+        }
+
+        #[test]
+        fn any_name_can_be_read(name in "([ _.()-]|[0-9]|张|copy|raft|_attempt_| - ){0,24}") {
+            prop_assert!(name.contains(original_name(&name, VERSION_WORDS)));
+            prop_assert!(is_same_student(&name, &name));
+        }
+    }
+}

@@ -1,0 +1,74 @@
+//! Compiles the tests in a work tree within limits, and collects the evidence if that fails.
+
+use super::{NEVER_STOPPED, OPTIMIZED_PROFILE, WorkTree, cargo};
+use course::{Part, Supervisor, cargo_messages, limit_resources};
+use serde_json::Value;
+use std::fs;
+use std::time::Duration;
+
+pub struct CompileLimits {
+    /// The time limit for the whole build.
+    pub time: Duration,
+    /// The limit on the CPU time of each process. CPU time does not depend on what else the machine
+    /// is doing.
+    pub cpu_time: Duration,
+    pub memory_mib: u32,
+}
+
+#[derive(Debug, Default, PartialEq)]
+pub struct BuildFailure {
+    /// The compiler's errors, as Cargo's JSON messages.
+    pub errors: Vec<Value>,
+    /// Everything else that Cargo, the compiler and the sandbox printed.
+    pub said: String,
+}
+
+/// The size of the largest file that a compiler may write.
+const MAX_FILE_MIB: u64 = 1024;
+
+/// Runs a command with a soft limit on CPU time, and its standard output in a file. A soft limit
+/// ends a process with SIGXCPU. A hard limit uses SIGKILL, as a machine without free memory does.
+const SCRIPT: &str = r#"ulimit -c 0; ulimit -S -t "$1"; file=$2; shift 2; exec "$@" > "$file""#;
+
+/// How far the hard limit on CPU time is above the soft one.
+const HARD_LIMIT_MARGIN: Duration = Duration::from_secs(10);
+
+impl WorkTree {
+    /// Compiles the tests of these parts, which must belong to one package. The outer error means
+    /// that the build did not start.
+    pub fn compile_tests(
+        &self,
+        parts: &[&Part],
+        limits: &CompileLimits,
+    ) -> Result<Result<(), BuildFailure>, String> {
+        let CompileLimits { time, cpu_time, memory_mib } = *limits;
+        let messages = self.build.join("messages.json");
+        // The errors of an earlier build must not count.
+        let _ = fs::remove_file(&messages);
+        let mut command = self.command("sh");
+        command.args(["-c", SCRIPT, "sh", &cpu_time.as_secs().to_string()]).arg(&messages);
+        command.arg(cargo()).args(["test", "--quiet", "--no-run", "--message-format=json"]);
+        command.args([OPTIMIZED_PROFILE, "--package", &parts[0].package]);
+        command.args(parts.iter().flat_map(|part| ["--test", &part.binary]));
+        limit_resources(
+            &mut command,
+            cpu_time + HARD_LIMIT_MARGIN,
+            memory_mib.into(),
+            MAX_FILE_MIB,
+        );
+        let ran = Supervisor::with_watchdog().run(command, time);
+        let ran = ran.map_err(|error| format!("cargo cannot be started: {error}"))?;
+        let (exit, mut said) = ran.expect(NEVER_STOPPED);
+        if exit.status.success() {
+            return Ok(Ok(()));
+        }
+        if exit.killed.is_some() {
+            said = format!("the build took longer than {} s", time.as_secs());
+        } else if said.trim().is_empty() {
+            said = format!("cargo ended with {}", exit.status);
+        }
+        let messages = fs::read(&messages).unwrap_or_default();
+        let errors = cargo_messages(&messages).filter(|line| line["message"]["level"] == "error");
+        Ok(Err(BuildFailure { errors: errors.collect(), said }))
+    }
+}
