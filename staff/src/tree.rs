@@ -107,12 +107,12 @@ pub fn sources_in(root: &Path) -> Vec<Source> {
     paths.into_iter().filter_map(read).collect()
 }
 
-/// Whether a path is a folder to skip. These are build output (which cargo tags), the files of a
-/// fuzzer, and git's own files.
+/// Whether a path is skipped. These are build output (which cargo tags), the files of a fuzzer, and
+/// git's own files. In a worktree, `.git` is a file, and a copy of it leads git to the original.
 fn is_left_out(path: &Path) -> bool {
-    let names = [".git", "artifacts", "corpus", "coverage", "target"];
+    let names = ["artifacts", "corpus", "coverage", "target"];
     let is_named = names.iter().any(|name| path.ends_with(name));
-    path.is_dir() && (is_named || path.join("CACHEDIR.TAG").exists())
+    path.ends_with(".git") || (path.is_dir() && (is_named || path.join("CACHEDIR.TAG").exists()))
 }
 
 /// Returns the files below a folder, with their paths relative to it. `is_folder` gets full paths,
@@ -187,4 +187,11 @@ pub fn normalize(path: &Path) -> PathBuf {
 /// Returns a function that puts this path in front of an error.
 pub fn about<E: Display>(path: &Path) -> impl Fn(E) -> String {
     move |error| format!("{}: {error}", path.display())
+}
+
+#[test]
+fn the_link_from_a_worktree_to_its_repository_is_not_a_source() {
+    let tree = tempfile::tempdir().expect("writable");
+    write_file(&tree.path().join(".git"), "gitdir: elsewhere").expect("writable");
+    assert!(sources_in(tree.path()).is_empty());
 }
