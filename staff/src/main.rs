@@ -41,6 +41,9 @@ fn main() -> ExitCode {
 
 /// Returns what the command did. If a check found no problem, this begins with PASS.
 fn run_command_line() -> Result<String, Problem> {
+    if std::env::args_os().nth(1).is_some_and(|word| word == "make") {
+        course::restart_if_outdated().map_err(|error| error.to_string())?;
+    }
     let arguments = cli::parse(cli::command_line_words()).map_err(Problem::Usage)?;
     let course = Course::try_load()?;
     let passed = match arguments.command {

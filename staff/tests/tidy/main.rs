@@ -18,6 +18,7 @@ mod links;
 mod nevers;
 mod orphans;
 mod seeds;
+mod shared_target;
 mod translations;
 mod unsafe_code;
 mod workspace;
