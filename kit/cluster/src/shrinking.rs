@@ -66,7 +66,7 @@ mod tests {
 
     /// Checks how many virtual seconds the wait takes, if the excess depends on these seconds.
     fn assert_waits(seconds: u64, excess: fn(u64) -> u64) {
-        labrt::simulate(0..3, move || {
+        labrt::Simulation::new().run(0..3, move || {
             await_shrinking(|| excess(world::elapsed().as_secs()) as usize);
             assert_eq!(world::elapsed().as_secs(), seconds);
         });

@@ -1,7 +1,7 @@
 //! Saves to a disk in memory. The example at the crate's root shows that a copy is independent.
 
 use super::*;
-use labrt::simulate;
+use labrt::Simulation;
 use labrt::time::Instant;
 use std::sync::Arc;
 
@@ -32,7 +32,7 @@ fn saves() -> Vec<Duration> {
 
 #[test]
 fn a_slow_disk_takes_its_time_with_some_saves_in_simulation_alone() {
-    simulate([1], || {
+    Simulation::new().run([1], || {
         let saves = saves();
         let slow = saves.iter().filter(|save| save.as_micros() > 100).count();
         assert!((200..300).contains(&slow), "{slow}");
@@ -50,7 +50,7 @@ fn a_slow_disk_takes_its_time_with_some_saves_in_simulation_alone() {
 /// A reader during a slow save still sees the previous save.
 #[test]
 fn a_save_is_on_the_disk_when_its_time_is_over() {
-    simulate([1], || {
+    Simulation::new().run([1], || {
         let disk = Arc::new(Persister::new().slow(1, Duration::from_secs(10)));
         let saving = disk.clone();
         let thread = thread::spawn(move || saving.save(vec![1], Bytes::new()));

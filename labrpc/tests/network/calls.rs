@@ -4,7 +4,7 @@ use crate::setup::{Echo, Setup, Who, end, setup};
 use labrpc::{LinkFaults, Network, Server};
 use labrt::channel::bounded;
 use labrt::time::Duration;
-use labrt::{simulate, thread};
+use labrt::{Simulation, thread};
 
 #[test]
 fn a_caller_is_woken_when_its_server_is_deleted_or_replaced_or_its_end_disabled() {
@@ -120,7 +120,7 @@ fn a_caller_is_woken_while_its_request_is_still_on_its_way() {
 
 #[test]
 fn a_request_on_its_way_arrives_though_its_caller_has_given_up() {
-    simulate(0..20, || {
+    Simulation::new().run(0..20, || {
         let setup = setup();
         abandoned_call(&setup, Duration::from_millis(20));
         while setup.handled() == 0 {

@@ -4,7 +4,7 @@
 use crate::setup::{Echo, Length, Letters, Nested, end, setup};
 use labrpc::{ClientEnd, Network, Server};
 use labrt::time::{Duration, Instant};
-use labrt::{simulate, thread};
+use labrt::{Simulation, thread};
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 /// Returns a network with an end for requests of various types.
@@ -119,7 +119,7 @@ fn concurrent_one() {
 /// Calls over a disabled end must not delay calls made after the end is enabled.
 #[test]
 fn regression_1() {
-    simulate(0..20, || {
+    Simulation::new().run(0..20, || {
         let setup = setup();
         let end = setup.end("end");
         setup.network.enable("end", false);

@@ -3,11 +3,11 @@
 use crate::setup::{Echo, echoes, end, setup};
 use labrpc::{Cut, Faults, LinkFaults, Network};
 use labrt::time::{Duration, Instant};
-use labrt::{simulate, thread};
+use labrt::{Simulation, thread};
 
 #[test]
 fn long_delays_are_only_for_calls_that_lead_nowhere() {
-    simulate(0..20, || {
+    Simulation::new().run(0..20, || {
         let setup = setup();
         setup.network.set_long_delays(true);
         let end = setup.end("end");
@@ -30,7 +30,7 @@ fn long_delays_are_only_for_calls_that_lead_nowhere() {
 
 #[test]
 fn long_reordering_lets_a_later_call_answer_first_and_a_dead_servers_reply_through() {
-    simulate(0..20, || {
+    Simulation::new().run(0..20, || {
         let setup = setup();
         setup.network.set_long_reordering(true);
         let faults = Faults {
@@ -56,7 +56,7 @@ fn long_reordering_lets_a_later_call_answer_first_and_a_dead_servers_reply_throu
 
 #[test]
 fn requests_can_be_doubled() {
-    simulate(0..20, || {
+    Simulation::new().run(0..20, || {
         let setup = setup();
         setup.network.set_reliable(false);
         let faults = Faults {

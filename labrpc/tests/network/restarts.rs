@@ -4,7 +4,7 @@ use crate::setup::{Block, Echo, echoes, end, setup};
 use labrpc::{CrashAtReply, Fact, Life, LinkFaults, Network, Server};
 use labrt::channel::{bounded, unbounded};
 use labrt::time::{Duration, Instant};
-use labrt::{simulate, thread};
+use labrt::{Simulation, thread};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use trace::Incarnation;
@@ -99,7 +99,7 @@ fn crash_among_many() {
 #[test]
 fn one_of_many_handlers_crashes_the_server() {
     crash_among_many();
-    simulate(0..50, crash_among_many);
+    Simulation::new().run(0..50, crash_among_many);
 }
 
 /// Crashes a server at a reply while another thread counts its own steps, and checks that this
@@ -130,7 +130,7 @@ fn no_step_between_return_and_crash() {
 
 #[test]
 fn no_other_thread_runs_between_a_handlers_return_and_the_crash() {
-    simulate(0..100, no_step_between_return_and_crash);
+    Simulation::new().run(0..100, no_step_between_return_and_crash);
 }
 
 /// Makes a call whose request takes 100 ms. During that time, its server is deleted, and replaced
@@ -160,7 +160,7 @@ fn call_across(outlives: bool, is_replaced: bool) -> (Option<u64>, Duration) {
 #[test]
 fn a_request_on_its_way_reaches_the_successor() {
     let arrival = Duration::from_millis(100);
-    simulate(0..20, move || {
+    Simulation::new().run(0..20, move || {
         let (reply, after) = call_across(true, true);
         assert_eq!(reply, Some(2));
         assert!(after >= arrival);

@@ -3,7 +3,7 @@
 use crate::setup::{Block, Echo, setup};
 use labrpc::{ClientEnd, LinkFaults};
 use labrt::time::Duration;
-use labrt::{simulate, thread, world};
+use labrt::{Simulation, thread, world};
 
 const LIMIT: Duration = Duration::from_millis(10);
 const LONG: Duration = Duration::from_millis(50);
@@ -19,7 +19,7 @@ fn gives_up(call: impl FnOnce(Duration) -> Option<u64>) {
 
 #[test]
 fn a_caller_gives_up_after_its_limit_and_the_request_still_arrives() {
-    simulate([1], || {
+    Simulation::new().run([1], || {
         let setup = setup();
         let end = setup.end("end");
         assert_eq!(end.call_within(&Echo(3), LIMIT), Some(3));
@@ -38,7 +38,7 @@ fn a_caller_gives_up_after_its_limit_and_the_request_still_arrives() {
 
 #[test]
 fn so_it_does_if_the_server_is_away_or_another_network_carries_the_call() {
-    simulate([1], || {
+    Simulation::new().run([1], || {
         let setup = setup();
         let over_another = ClientEnd::over(setup.end("another"));
         assert_eq!(over_another.call_within(&Echo(3), LIMIT), Some(3));

@@ -6,7 +6,7 @@ use std::thread;
 
 use crossbeam_channel::{Receiver, bounded, unbounded};
 use labdisk::Persister;
-use labrpc::{Network, Server, simulate};
+use labrpc::{Network, Server, Simulation};
 
 use super::*;
 use crate::election::TickAction;
@@ -121,7 +121,7 @@ fn step_3_after_the_deadline_a_server_stands_in_the_next_term() {
 
 #[test]
 fn step_5_all_peers_are_asked_even_if_one_does_not_reply() {
-    simulate(0..3, || {
+    Simulation::new().run(0..3, || {
         let (_raft, reports, _network) = start_among_mocks(false);
         let asked = receivers(&reports, "RequestVote", ELECTION * 2);
         assert_eq!(asked, [1, 2].into(), "make each call on a thread of its own");
@@ -247,7 +247,7 @@ fn step_9_a_reply_from_a_later_term_unseats_the_leader() {
 
 #[test]
 fn step_9_the_threads_wake_up_when_the_role_changes() {
-    simulate(0..3, || {
+    Simulation::new().run(0..3, || {
         let (raft, reports, _network) = start_among_mocks(true);
         let told = receivers(&reports, "AppendEntries", ELECTION * 2);
         assert_eq!(told, [1, 2].into(), "after a win, `wake` must wake each replicator");

@@ -1,7 +1,7 @@
 //! Tests of the faults that no graded test of Lab 2 uses.
 
 use super::*;
-use labrt::simulate;
+use labrt::Simulation;
 use labrt::thread::sleep;
 use trace::{Event, EventKind, Reaction, Watcher};
 
@@ -41,13 +41,13 @@ fn late_answers(outlive: bool) -> usize {
 
 #[test]
 fn the_next_incarnations_answer_returns_where_requests_outlive() {
-    simulate([1], || assert!(late_answers(true) > 0));
-    simulate([1], || assert_eq!(late_answers(false), 0));
+    Simulation::new().run([1], || assert!(late_answers(true) > 0));
+    Simulation::new().run([1], || assert_eq!(late_answers(false), 0));
 }
 
 #[test]
 fn only_the_majority_of_a_partition_counts_as_connected() {
-    simulate([1], || {
+    Simulation::new().run([1], || {
         let cluster = Cluster::reliable(5);
         cluster.server_group().partition(&[0, 1], &[2, 3, 4]);
         assert!(cluster.check_one_leader().0 >= 2);
