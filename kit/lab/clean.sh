@@ -9,7 +9,7 @@ status=0
 
 # What Cargo, the runner and the checks write into a target directory, besides Cargo's profiles.
 written='.future-incompat-report.json .rustc_info.json .rustdoc_fingerprint.json api.txt book
-	chaos check.json cluster-bench course doc flycheck* grading json-rustdoc mdbook oldest originals
+	chaos check.json cluster-bench course doc flycheck* json-rustdoc mdbook oldest originals
 	package packages pictures planted planted.rs reached.json refuse.c refuse.so releases
 	stand-ins tmp valgrind'
 
