@@ -8,8 +8,8 @@
 //! reported, that is a *suspicion*: the test goes on, and the suspicion is the likely cause if it
 //! fails. The rules rely on the following:
 //!
-//! - The servers of a group apply the same log. Each reports in the order of that log, and a
-//!   restarted server may report it again.
+//! - The servers of a group apply the same log. An incarnation of a server reports each action at
+//!   most once.
 //! - A server may still report something after its crash, based on state that it never saved. Such
 //!   a report never proves a violation. But other servers may have relied on that state, so the
 //!   report may clear them.
@@ -108,9 +108,13 @@ impl ShardRules {
     /// Returns the likely cause if the test fails: something that would be a violation if the
     /// servers were certain to report everything they do.
     pub fn suspicion(&self) -> Option<&Violation> {
-        let early_deletion = self.moves.early_deletion.as_ref();
-        let outdated_write = self.writes.outdated.as_ref();
-        early_deletion.or(outdated_write).or(self.configurations.out_of_order.as_ref())
+        let suspicions = [
+            &self.moves.early_deletion,
+            &self.writes.outdated,
+            &self.moves.late_installation,
+            &self.configurations.out_of_order,
+        ];
+        suspicions.into_iter().find_map(Option::as_ref)
     }
 
     /// Returns which reports are missing, as far as the others show that.

@@ -59,8 +59,8 @@ impl Configurations {
         *known = (term, last).max(*known);
     }
 
-    /// Called when a server starts. If it had not saved its candidacy, it may stand in the same term
-    /// again, with another log.
+    /// Called when a server starts. If it had not saved its candidacy, it may stand in the same
+    /// term again, with another log.
     pub(crate) fn forget_log_end(&mut self, server: usize) {
         self.logs.remove(&server);
     }

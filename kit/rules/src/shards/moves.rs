@@ -15,7 +15,8 @@
 //! *A shard that arrives replaces nothing newer*: one incarnation of a server does not install the
 //! contents for a configuration after it has installed the shard, or written to it, in that
 //! configuration or a later one. The server applies its log in order, and a snapshot never takes it
-//! back.
+//! back. But it may report an installation late, after its writes. So this is only a suspicion,
+//! unless the incarnation reports the same installation twice.
 //!
 //! *A shard is deleted only when its new group has it*: some server has reported that it installed
 //! the contents, in a configuration after the last one in which the deleting group owned the shard.
@@ -28,7 +29,7 @@ use crate::liveness::Actor;
 use crate::rule::{Rule, Violation};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Bound;
-use trace::ShardFact;
+use trace::{Incarnation, ShardFact};
 
 pub(super) const GAVE_UP: &str = "gave up";
 
@@ -41,6 +42,10 @@ pub(super) struct Moves {
     installed: BTreeSet<Shard>,
     /// The first deletion before any report of the installation.
     pub(super) early_deletion: Option<Violation>,
+    /// Each installation that an incarnation has reported.
+    installations: BTreeSet<(Incarnation, Shard)>,
+    /// The first installation that was reported after a later action on the shard.
+    pub(super) late_installation: Option<Violation>,
     /// For each server: the last thing that its current incarnation did with each shard.
     pub(super) last: BTreeMap<usize, BTreeMap<usize, LastAction>>,
 }
@@ -68,7 +73,12 @@ impl Moves {
         self.installed.insert(report.shard);
         let replaces = self.check_replaces_nothing(report);
         self.record_action(report, "installed it");
-        replaces.or_else(|| self.check_same_as_first(report, digest, "installed"))
+        let is_repeated = !self.installations.insert((report.current.now.by, report.shard));
+        if is_repeated && replaces.is_some() {
+            return replaces;
+        }
+        self.late_installation = self.late_installation.take().or(replaces);
+        self.check_same_as_first(report, digest, "installed")
     }
 
     /// Whether the solution reports installations, but not the one that a deletion needed.

@@ -28,7 +28,7 @@ enum Reporting {
     Complete,
     /// Every other report is missing.
     Partial,
-    /// Each server collects several reports, and then makes them in order.
+    /// Each server collects several reports, and then makes them in any order.
     Late,
 }
 
@@ -114,9 +114,11 @@ impl World {
             }
         }
         if self.reporting != Reporting::Late || self.dice.one_in(10) {
-            for report in std::mem::take(&mut self.servers[server.server].unreported) {
-                self.see(report);
+            let mut reports = std::mem::take(&mut self.servers[server.server].unreported);
+            if self.reporting == Reporting::Late {
+                reports.sort_by_cached_key(|_| self.dice.below(100));
             }
+            reports.into_iter().for_each(|report| self.see(report));
         }
     }
 
