@@ -235,3 +235,12 @@ fn other_timeouts_that_expire_fail() {
     let report = report_of(|| simulate(0..100, no_margin));
     assert!(report.contains("threads were late by"), "{report}");
 }
+
+/// A file stands in for a race that only the later runs of a seed find, which have no late threads.
+#[test]
+fn a_failure_in_a_repeated_run_is_not_blamed_on_statics() {
+    let path = || PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join("earlier-repeated-run");
+    let _ = fs::remove_file(path());
+    let report = report_of(|| simulate([0], move || drop(File::create_new(path()).expect("race"))));
+    assert!(report.contains("race"), "{report}");
+}

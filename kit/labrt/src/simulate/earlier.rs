@@ -85,6 +85,7 @@ fn check_seeds<F: Fn() + Clone + Send + 'static>(
 /// rehearsal keeps a program that needs fresh statics from damaging this process. `output` is that
 /// of the copies, and is printed only if this process does not print it again.
 #[cfg(unix)]
+#[track_caller]
 fn leave_results<F: Fn() + Clone + Send + 'static>(
     runner: &SeedRunner<F>,
     seeds: &[u64],
@@ -105,6 +106,9 @@ fn leave_results<F: Fn() + Clone + Send + 'static>(
         run_all(0)
     });
     if let Err(failure) = ended {
+        // These runs had no late threads, so they may have found a bug that the first ones missed.
+        let apart = runner.with_settings(settings(RunPurpose::Verdict).late(LateKind::Off));
+        check_seeds(&apart, &mut seeds.iter().copied(), &mut RunOutput::held());
         output.print();
         write_to_stderr(format_args!(
             "warning: {}: each seed passes in its own copy of the process, but not if the seeds \
