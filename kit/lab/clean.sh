@@ -9,18 +9,25 @@ status=0
 
 # What Cargo, the runner and the checks write into a target directory, besides Cargo's profiles.
 written='.future-incompat-report.json .rustc_info.json .rustdoc_fingerprint.json api.txt book
-	chaos check.json cluster-bench course doc flycheck* json-rustdoc mdbook oldest originals
+	check.json cluster-bench course doc flycheck* json-rustdoc mdbook oldest originals
 	package packages pictures planted planted.rs reached.json refuse.c refuse.so releases
 	stand-ins tmp valgrind'
 
+# `make grade` accepts almost any folder as OUT. Only the grades of the kit's own check can go.
+has_grades() {
+	[ -n "$(find "./$1" -name check-grading -prune -o -name grades.csv -print 2>/dev/null)" ]
+}
+
 remove() {
-	rm -rf "$@" || status=4
+	for path; do
+		has_grades "$path" || rm -rf "./$path" || status=4
+	done
 }
 
 # Cleans the current directory, whose name is $1.
 clean() {
 	for lock in */.cargo-lock */*/.cargo-lock; do
-		[ -e "$lock" ] && remove "./${lock%/*}"
+		[ -e "$lock" ] && remove "${lock%/*}"
 	done
 	remove lab/*/seed-* lab/*/run-*-seed-* lab/running-* lab/latest lab/progress*.json \
 		lab/last-scenario.txt
@@ -29,7 +36,7 @@ clean() {
 		remove $written
 		# A build for another system has a directory of its own.
 		for tag in *-*-*/CACHEDIR.TAG; do
-			[ -e "$tag" ] && remove "./${tag%/*}"
+			[ -e "$tag" ] && remove "${tag%/*}"
 		done
 	fi
 	rmdir lab/*/ lab 2>/dev/null

@@ -66,6 +66,14 @@ fn clean_deletes_no_folder_by_its_name_alone_in_a_directory_of_the_user() {
 }
 
 #[test]
+fn clean_keeps_grades_in_any_folder_and_the_disks_of_a_chaos_run() {
+    let bench = Bench::new("clean-grades");
+    let files = ["chaos/server-0/journal", "doc/2026/grades.csv", "tmp/check-grading/grades.csv"];
+    create(&bench, "target", &files);
+    clean(&bench, &[("FAKE_TARGET", "target")]).says("kept in target: chaos, doc\n");
+}
+
+#[test]
 fn results_are_written_through_a_link_or_a_pipe_and_not_to_a_read_only_file() {
     let bench = Bench::new("json-kinds");
     let test = |json: &str| bench.run(&["test", "re_election_2a", "--json", json], &[]);
