@@ -6,7 +6,7 @@ use crate::grade::files::{self, SubmittedFile, SubmittedFiles};
 use crate::grade::name_encoding;
 use crate::grade::saved_grades::TABLE_FILE;
 use crate::grade::submission::{self, Submission, SubmissionError};
-use crate::grade::upload_names::{ExportedName, is_same_student};
+use crate::grade::upload_names::{ExportedName, is_canvas_export, is_same_student};
 use crate::grade::uploads::{self, ClassUploads, Upload};
 use staff::tree::about;
 use std::collections::{BTreeMap, BTreeSet};
@@ -39,6 +39,9 @@ impl Class {
     /// differently. `saved` has the names of the saved grades.
     pub fn adopt_saved_names(&mut self, saved: &[String]) {
         let names: Vec<String> = self.students.iter().map(|student| student.name.clone()).collect();
+        let is_canvas_export = is_canvas_export(names.iter().chain(saved));
+        let is_same_student =
+            |one: &str, other: &str| is_same_student(one, other, is_canvas_export);
         for student in &mut self.students {
             let is_only_theirs = |row: &&String| {
                 is_same_student(row, &student.name)

@@ -156,6 +156,9 @@ const SUPPORTED_ARCHIVES: [&str; 4] = [".zip", ".tar", ".tar.gz", ".tgz"];
 const UNSUPPORTED_ARCHIVES: [&str; 8] =
     [".7z", ".bz2", ".gz", ".rar", ".tbz2", ".txz", ".xz", ".zst"];
 
+/// These extensions mark a single compressed file, such as `log.txt.gz`, which contains no crate.
+const COMPRESSED_LOGS: [&str; 6] = [".edn.", ".json.", ".jsonl.", ".log.", ".out.", ".txt."];
+
 const UNSUPPORTED_ARCHIVE_MESSAGE: &str =
     "is an archive in an unsupported format: unpack it, or ask for a zip or a tar.gz";
 
@@ -181,7 +184,9 @@ pub fn is_archive(path: &Path) -> bool {
 
 fn is_unsupported_archive(path: &Path) -> bool {
     let name = path.file_name().unwrap_or_default().to_string_lossy();
-    UNSUPPORTED_ARCHIVES.iter().any(|ending| has_ending(&name, ending))
+    let is_compressed_log =
+        COMPRESSED_LOGS.iter().any(|ending| name.to_ascii_lowercase().contains(ending));
+    !is_compressed_log && UNSUPPORTED_ARCHIVES.iter().any(|ending| has_ending(&name, ending))
 }
 
 /// Classifies a file that is neither read nor unpacked.

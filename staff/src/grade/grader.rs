@@ -88,7 +88,11 @@ impl<'g> Grader<'g> {
         match tester.as_ref().map_err(String::clone).and_then(|tester| tester.test(submission)) {
             Ok(found) => {
                 let found = |part: &Part| &found[results_key(part)];
-                Grade::new(name, course, rules, found).with_key(&key)
+                let grade = Grade::new(name, course, rules, found).with_key(&key);
+                Grade {
+                    needs_review: grade.score.is_none() && submission.unread.is_some(),
+                    ..grade
+                }
             }
             Err(why) => not_run(NoResults::NotGraded(why)),
         }

@@ -139,7 +139,7 @@ impl Grade {
 
 /// Returns the tests of a part that can still earn points after these results.
 pub fn tests_that_can_score(part: &Part, rules: &GradingRules, found: &[Results]) -> Vec<String> {
-    if why_unknown(part, found).is_some() {
+    if why_unknown(part, rules, found).is_some() {
         return Vec::new();
     }
     let score = rules.scoring_for(part);
@@ -154,11 +154,17 @@ pub fn tests_that_can_score(part: &Part, rules: &GradingRules, found: &[Results]
 }
 
 /// Returns the reason if these results do not show what a part is worth.
-fn why_unknown(part: &Part, found: &[Results]) -> Option<String> {
+fn why_unknown(part: &Part, rules: &GradingRules, found: &[Results]) -> Option<String> {
+    let has_failed = |test: &Test, results: &Results| {
+        results.runs(&test.name).iter().any(|run| run.verdict.is_failure())
+    };
     let of_test = |test: &Test, results: &Results| {
         let runs = results.runs(&test.name);
         let with = |verdict: RunVerdict| runs.iter().find(|run| run.verdict == verdict);
-        let has_failed = runs.iter().any(|run| run.verdict.is_failure());
+        let has_failed = match rules.scoring_for(part).each {
+            ScoringUnit::Test => has_failed(test, results),
+            ScoringUnit::Part => part.tests.iter().any(|other| has_failed(other, results)),
+        };
         let unknown = with(RunVerdict::Kit).or(with(RunVerdict::Undecided).filter(|_| !has_failed));
         if let Some(Run { what, .. }) = unknown {
             return Some(format!("{}: {}", test.name, one_line(what.as_deref().unwrap_or(""))));
@@ -179,7 +185,7 @@ impl PartGrade {
 
     fn new(part: &Part, rules: &GradingRules, found: &PartResults) -> PartGrade {
         let (found, reason) = match found {
-            Ok(found) => match why_unknown(part, found) {
+            Ok(found) => match why_unknown(part, rules, found) {
                 Some(why) => return PartGrade::not_graded(part, rules, &mask_seeds(&why)),
                 None => (found.as_slice(), None),
             },

@@ -2,6 +2,7 @@
 //! Brightspace, and the words that mark a copy or a lab instead of a person.
 
 use course::STUDENT_CRATES;
+use std::collections::BTreeSet;
 
 /// The words that people and file managers add to the name of a copy, and that name no person.
 pub const COPY_WORDS: &[&str] = &["backup", "bak", "copy", "of", "副本"];
@@ -19,7 +20,7 @@ pub struct ExportedName<'n> {
     pub owner: &'n str,
     /// The student's own name for the file: `lib.rs`.
     pub upload: &'n str,
-    /// Canvas adds only numbers, so a name such as `lab_2_1001_alice` may fit by chance.
+    /// Canvas adds only numbers, so a name such as `cs_425_1001_raft` may fit by chance.
     pub is_canvas: bool,
 }
 
@@ -63,7 +64,8 @@ fn canvas(name: &str) -> Option<(&str, &str)> {
     name.match_indices('_').find_map(|(at, _)| {
         let (user, rest) = name[at + 1..].split_once('_')?;
         let (file, upload) = rest.split_once('_')?;
-        (is_number(user) && is_number(file)).then(|| (&name[..at + 1 + user.len()], upload))
+        let owner = &name[..at + 1 + user.len()];
+        (is_number(user) && is_number(file) && !names_only_work(owner)).then_some((owner, upload))
     })
 }
 
@@ -71,15 +73,22 @@ fn without_lateness(owner: &str) -> String {
     owner.replace("_LATE_", "_").replace("_late_", "_")
 }
 
+/// Whether the names that fit Canvas begin with the names of different people. If they all begin
+/// with one word, as `cs_425_1001_raft` and `cs_425_1002_raft` do, they may fit by chance.
+pub fn is_canvas_export<'n>(names: impl Iterator<Item = &'n String>) -> bool {
+    let in_canvas = names.filter_map(|name| ExportedName::parse(name));
+    let first_words = in_canvas.filter_map(|name| name.owner.split('_').next());
+    first_words.map(str::to_lowercase).collect::<BTreeSet<_>>().len() > 1
+}
+
 /// Whether two rows of grades belong to one student of an export. Canvas gives each upload another
 /// number, so a student's name changes from one export to the next.
-pub fn is_same_student(one: &str, other: &str) -> bool {
-    let names = [one, other].map(ExportedName::parse);
-    let student = |at: usize, name| {
-        names[at].map_or_else(|| without_lateness(name), |parsed| parsed.student())
+pub fn is_same_student(one: &str, other: &str, is_canvas_export: bool) -> bool {
+    let student = |name| match ExportedName::parse(name) {
+        Some(exported) if is_canvas_export || !exported.is_canvas => exported.student(),
+        _ => without_lateness(name),
     };
-    let in_canvas = names.iter().flatten().filter(|name| name.is_canvas);
-    student(0, one) == student(1, other) && !name_several_people(in_canvas.map(|name| name.upload))
+    student(one) == student(other)
 }
 
 /// Whether names differ in words that may name a person: `alice` and `bob`, but not `raft`,
@@ -167,14 +176,16 @@ mod tests {
     fn a_student_is_recognized_in_a_later_export() {
         for (one, other, expected) in [
             ("bob_12_502_raft", "bob_LATE_12_777_lab2-final", true),
+            ("bob_12_502_lab2-submission", "bob_12_777_lab3-fixed", true),
             ("bob_12_502_raft", "bob_12", true),
             ("Al Li_3_assignsubmission_file_", "Al Li_3", true),
             ("bob_12_502_raft", "bob_13_503_raft", false),
             ("lab_2_1001_alice", "lab_2_1002_bob", false),
             ("li-ming", "li_ming", false),
         ] {
-            assert_eq!(is_same_student(one, other), expected, "{one} and {other}");
+            assert_eq!(is_same_student(one, other, true), expected, "{one} and {other}");
         }
+        assert!(!is_same_student("cs_425_1001_raft", "cs_425_1002_raft", false));
     }
 
     proptest! {
@@ -200,7 +211,7 @@ mod tests {
         #[test]
         fn any_name_can_be_read(name in "([ _.()-]|[0-9]|张|copy|raft|_attempt_| - ){0,24}") {
             prop_assert!(name.contains(original_name(&name, VERSION_WORDS)));
-            prop_assert!(is_same_student(&name, &name));
+            prop_assert!(is_same_student(&name, &name, true));
         }
     }
 }

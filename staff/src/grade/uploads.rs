@@ -3,7 +3,7 @@
 
 use crate::grade::files::{self, SubmittedFile, SubmittedFiles};
 use crate::grade::submission::find_crates;
-use crate::grade::upload_names::{COPY_WORDS, ExportedName, VERSION_WORDS, name_several_people};
+use crate::grade::upload_names::{COPY_WORDS, ExportedName, VERSION_WORDS, is_canvas_export};
 use crate::grade::upload_names::{original_name, without_crate, without_download_count};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -55,7 +55,8 @@ pub fn by_student(mut uploads: Vec<Upload>, loose: SubmittedFiles) -> ClassUploa
     let mut class = ClassUploads::default();
     let of_loose = class.gather_loose_files(loose, &uploads);
     uploads.extend(of_loose);
-    let is_canvas_export = has_several_canvas_names(&uploads);
+    let names: Vec<String> = uploads.iter().map(Upload::name).collect();
+    let is_canvas_export = is_canvas_export(names.iter());
     for (owner, group) in grouped(uploads, Upload::owner) {
         if is_one_student(&group, is_canvas_export) {
             class.add_student(&owner, group);
@@ -157,28 +158,16 @@ fn grouped(uploads: Vec<Upload>, name: fn(&Upload) -> String) -> BTreeMap<PathBu
     groups
 }
 
-/// Whether the names from Canvas begin with different names of people, and not all with `lab_`.
-fn has_several_canvas_names(uploads: &[Upload]) -> bool {
-    let names: Vec<String> = uploads.iter().map(Upload::name).collect();
-    let in_canvas = names.iter().filter_map(|name| ExportedName::parse(name));
-    let people: BTreeSet<_> = in_canvas.filter_map(|name| name.owner.split('_').next()).collect();
-    people.len() > 1
-}
-
 /// Whether uploads with the same owner in their names are one student's.
 fn is_one_student(group: &[Upload], is_canvas_export: bool) -> bool {
     let mut seen = BTreeSet::new();
     let has_each_crate_once = group.iter().flat_map(Upload::crates).all(|name| seen.insert(name));
+    let are_copies = group.iter().all(|other| other.original() == group[0].original());
     let names: Vec<String> = group.iter().map(Upload::name).collect();
-    let exported: Vec<ExportedName> =
-        names.iter().filter_map(|name| ExportedName::parse(name)).collect();
-    match exported.first() {
-        None => {
-            has_each_crate_once || group.iter().all(|other| other.original() == group[0].original())
-        }
+    match names.iter().find_map(|name| ExportedName::parse(name)) {
+        None => are_copies || has_each_crate_once,
         Some(first) if first.is_canvas && !is_canvas_export => {
-            !name_several_people(exported.iter().map(|name| name.upload))
-                || (has_each_crate_once && seen.len() > 1)
+            are_copies || (has_each_crate_once && seen.len() > 1)
         }
         Some(_) => true,
     }

@@ -68,6 +68,14 @@ fn an_archive_that_cannot_be_read_spoils_only_the_labs_that_are_missing() {
     office.grade("--part=2A --part=3A ann", 4);
     let expected = "ann,,200,100,,\"3A: it could not be graded: it has no kvraft, and lab3.rar is";
     assert!(office.rows()[0].starts_with(expected), "{:?}", office.rows());
+    assert_eq!(office.json("out/ann/results.json")["score"], 0.0, "the student must see why");
+}
+
+#[test]
+fn a_compressed_log_spoils_nothing() {
+    let office = Office::with(&[("ann", "")]);
+    office.write("ann/log.txt.gz", "gz");
+    office.grade("--part=2A --part=3A ann", 0);
 }
 
 #[test]

@@ -1,8 +1,8 @@
 //! Watchers see every event in order, and a reaction may record events while a watcher may not.
 
 use super::*;
-use crate::{Incarnation, ShardFact};
 use crate::file::{Header, read};
+use crate::{Incarnation, ShardFact};
 use std::sync::atomic::AtomicU64;
 use std::{env, fs, process, thread};
 

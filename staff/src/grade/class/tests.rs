@@ -149,6 +149,9 @@ fn students_with_the_same_sources_and_similar_names_are_not_copies() {
         ["li ming", "li.ming"],
         ["raft-li-ming", "raft-li_ming"],
         ["lab_2_1001_alice", "lab_2_1002_bob"],
+        ["lab_2_1001_raft", "lab_2_1002_raft"],
+        ["mit_6_824_1001", "mit_6_824_1002"],
+        ["cs_425_1001_raft", "cs_425_1002_raft"],
         ["li_11_501_raft", "li_12_502_raft"],
         ["submission_1", "submission_2"],
     ] {

@@ -102,3 +102,18 @@ fn runs_that_a_fault_of_the_machine_prevented_are_not_failures() {
     cut_short.ended = String::from("kit-fault");
     assert_eq!(graded(EVENLY, vec![cut_short]).score, None);
 }
+
+#[test]
+fn an_undecided_test_does_not_hide_the_failure_that_costs_the_whole_part() {
+    let score_with = |each| {
+        let run = |verdict| [Run { number: 1, verdict, ..Run::default() }];
+        let found = Results::of(&[
+            ("initial_election_2a", &run(RunVerdict::Pass)),
+            ("re_election_2a", &run(RunVerdict::Fail)),
+            ("many_elections_2a", &run(RunVerdict::Undecided)),
+        ]);
+        graded(Scoring { each, ..ALL_MUST_PASS }, vec![found]).score
+    };
+    assert_eq!(score_with(ScoringUnit::Part), Some(0.0));
+    assert_eq!(score_with(ScoringUnit::Test), None);
+}

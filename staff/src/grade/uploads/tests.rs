@@ -125,3 +125,16 @@ fn two_students_never_get_the_same_saved_name() {
     class.adopt_saved_names(&[String::from("a_1")]);
     assert_eq!(summary(&class), [("a_1_2_x", 1), ("a_1_3_y", 1)]);
 }
+
+#[test]
+fn a_saved_name_is_adopted_only_in_an_export_of_several_people() {
+    for (name, saved, expected) in [
+        ("cs_425_1002_raft", ["cs_425_1001_raft", "CS_425_1003_raft"], "cs_425_1002_raft"),
+        ("bob_12_777_fixed", ["al_11_501_raft", "bob_12_502_submission"], "bob_12_502_submission"),
+    ] {
+        let folder = Folder::with(&[&format!("{name}/raft/src/lib.rs")]);
+        let mut class = class::read(&[folder.at(name)]).expect("the folder exists");
+        class.adopt_saved_names(&saved.map(String::from));
+        assert_eq!(summary(&class), [(expected, 1)]);
+    }
+}
