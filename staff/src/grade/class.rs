@@ -40,16 +40,23 @@ impl Class {
     pub fn adopt_saved_names(&mut self, saved: &[String]) {
         let names: Vec<String> = self.students.iter().map(|student| student.name.clone()).collect();
         let is_canvas_export = is_canvas_export(names.iter().chain(saved));
-        let is_same_student =
-            |one: &str, other: &str| is_same_student(one, other, is_canvas_export);
+        let is_same = |one: &str, other: &str| is_same_student(one, other, is_canvas_export);
         for student in &mut self.students {
             let is_only_theirs = |row: &&String| {
-                is_same_student(row, &student.name)
-                    && names.iter().filter(|name| is_same_student(row, name)).count() == 1
+                is_same(row, &student.name)
+                    && names.iter().filter(|name| is_same(row, name)).count() == 1
             };
             let mut rows: Vec<&String> = saved.iter().filter(is_only_theirs).collect();
             rows.sort_by_key(|row| **row != student.name);
-            let Some((name, others)) = rows.split_first() else { continue };
+            let Some((name, others)) = rows.split_first() else {
+                let name = &student.name;
+                let is_similar =
+                    |row: &&String| !names.contains(row) && is_same_student(row, name, true);
+                if let Some(row) = saved.iter().find(is_similar) {
+                    self.notices.push(format!("{name} and {row} count as different students"));
+                }
+                continue;
+            };
             if **name != student.name {
                 self.notices.push(format!("{} keeps the earlier name {name}", student.name));
                 student.name.clone_from(name);

@@ -73,12 +73,13 @@ fn without_lateness(owner: &str) -> String {
     owner.replace("_LATE_", "_").replace("_late_", "_")
 }
 
-/// Whether the names that fit Canvas begin with the names of different people. If they all begin
-/// with one word, as `cs_425_1001_raft` and `cs_425_1002_raft` do, they may fit by chance.
+/// Whether the names that fit Canvas begin with the names of different people, or one is marked as
+/// late. Otherwise they may fit by chance, as `cs_425_1001_raft` and `cs_425_1002_raft` do.
 pub fn is_canvas_export<'n>(names: impl Iterator<Item = &'n String>) -> bool {
-    let in_canvas = names.filter_map(|name| ExportedName::parse(name));
-    let first_words = in_canvas.filter_map(|name| name.owner.split('_').next());
-    first_words.map(str::to_lowercase).collect::<BTreeSet<_>>().len() > 1
+    let exported: Vec<ExportedName> = names.filter_map(|name| ExportedName::parse(name)).collect();
+    let first_words = exported.iter().filter_map(|name| name.owner.split('_').next());
+    let people: BTreeSet<String> = first_words.map(str::to_lowercase).collect();
+    people.len() > 1 || exported.iter().any(|name| name.student() != name.owner)
 }
 
 /// Whether two rows of grades belong to one student of an export. Canvas gives each upload another

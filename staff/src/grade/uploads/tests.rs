@@ -136,5 +136,6 @@ fn a_saved_name_is_adopted_only_in_an_export_of_several_people() {
         let mut class = class::read(&[folder.at(name)]).expect("the folder exists");
         class.adopt_saved_names(&saved.map(String::from));
         assert_eq!(summary(&class), [(expected, 1)]);
+        assert_eq!(class.notices.len(), 1, "either decision is announced");
     }
 }
