@@ -8,10 +8,11 @@ use std::process::Command;
 
 #[test]
 fn a_later_grading_keeps_the_rows_of_earlier_releases() {
-    for (commit, names) in [
-        ("69c7067", ["bob,200,", "grace,125,", "judy,0,"]),
-        ("3bc8241", ["Alice Smith_101_", "Dave Typo_104_", "Erin Hang_105_"]),
-        ("786efc8", ["\"'=1+1 <b>", "Alice Smith_101_", "张三_103_"]),
+    // The last column is the start of the first student's row, once 2D has been graded too.
+    for (commit, names, start) in [
+        ("69c7067", ["bob,200,", "grace,125,", "judy,0,"], "200,300,100,100,0,"),
+        ("3bc8241", ["Alice Smith_101_", "Dave Typo_104_", "Erin Hang_105_"], "100,200,100,0,"),
+        ("786efc8", ["Alice Smith_101_", "\"'=1+1 <b>", "张三_103_"], "120,220,100,0,20,"),
     ] {
         let folder = tempfile::tempdir().expect("writable");
         let archive = course::root().join(format!("kit/lab/tests/stored/{commit}.tar.gz"));
@@ -49,7 +50,6 @@ fn a_later_grading_keeps_the_rows_of_earlier_releases() {
         let mut staff = Command::new(env!("CARGO_BIN_EXE_staff"));
         staff.args(["grade", &name, "--part=2D", "--out"]).arg(&out).current_dir(&folder);
         assert!(staff.output().expect("staff runs").status.success());
-        let start = if commit == "69c7067" { "200,300,100,100,0," } else { "100,200,100,0," };
         assert!(table().contains(&format!("\n{name},{start}")), "{}", table());
     }
 }
