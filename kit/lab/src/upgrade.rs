@@ -27,8 +27,10 @@ pub fn upgrade(root: &Path) -> io::Result<String> {
     }
     if is_old_persister(&read(root, PERSISTER)?) {
         let copy = replace(root, PERSISTER, "pub use labdisk::{Persister, RaftState};\n")?;
-        report +=
-            &format!("{PERSISTER}: replaced with the kit's labdisk; the old file is {copy}\n");
+        report += &format!(
+            "{PERSISTER}: replaced with the kit's labdisk; the old file is {copy}, with anything \
+             that you added to it\n"
+        );
     }
     if report.is_empty() {
         report += "Your code needs no upgrade.\n";

@@ -13,8 +13,9 @@ use crate::results::Results;
 use crate::work_tree::{CompileLimits, WorkTree, target_directory};
 use course::{Course, Part, RunVerdict, STUDENT_CRATES, full_disk_message, without_values};
 use std::collections::BTreeMap;
+use std::fs;
 use std::iter;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 /// The limits for compiling the kit, which happens once.
@@ -167,7 +168,8 @@ impl<'s> Tester<'s> {
         match compile_errors::blame(&failure) {
             None => Err(compile_errors::describe(&failure)),
             Some(Blame::Error(error)) => {
-                Ok(Some(explain_compile_error(&error, &submission.manifests)))
+                let reason = explain_compile_error(&error, &submission.manifests);
+                Ok(Some(reason + &self.upgraded_files(&submission.sources)))
             }
             Some(Blame::TooExpensive(reason)) => {
                 // On a slow machine, the tests exceed the limit with any solution.
@@ -180,6 +182,17 @@ impl<'s> Tester<'s> {
                 Ok(Some(reason))
             }
         }
+    }
+
+    /// Names the sources that the upgrade has replaced, because an error may come from that.
+    fn upgraded_files(&self, sources: &Tree) -> String {
+        let is_replaced = |(path, text): &(&PathBuf, &Vec<u8>)| {
+            fs::read(self.work_tree.tree.join(path)).is_ok_and(|present| present != **text)
+        };
+        let note = |(path, _): (&PathBuf, _)| {
+            format!("; `make upgrade` replaced {}, with anything added to it", path.display())
+        };
+        sources.iter().filter(is_replaced).map(note).collect()
     }
 
     /// Runs the tests of some parts in batches. A test that can no longer earn points is left out
