@@ -14,11 +14,9 @@ use std::panic::Location;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use parking_lot::Mutex;
-
 use crate::output::is_unobserved;
+use crate::process_lock::ProcessLock;
 use crate::sim::engine::{Engine, WaitKey};
-use crate::sim::guard::bypass;
 use crate::sim::trace::{ObjectNumber, Op};
 use crate::sim::world_rules::LeftoverThreads;
 use crate::thread_info::ThreadInfo;
@@ -50,13 +48,12 @@ thread_local! {
 }
 
 /// Simulated worlds that have not ended.
-static LIVE_WORLDS: Mutex<BTreeMap<u32, Arc<Engine>>> = Mutex::new(BTreeMap::new());
+static LIVE_WORLDS: ProcessLock<BTreeMap<u32, Arc<Engine>>> = ProcessLock::new(BTreeMap::new());
 
-/// Locks the list of worlds that have not ended. This bypasses the guard, because other worlds lock
-/// the list too, and waiting for a lock reads the real clock. Once a world is no longer listed,
-/// other worlds can use its locks.
+/// Locks the list of worlds that have not ended. Once a world is no longer listed, other worlds can
+/// use its locks.
 pub(crate) fn with_live_worlds<T>(look: impl FnOnce(&mut BTreeMap<u32, Arc<Engine>>) -> T) -> T {
-    bypass(|| look(&mut LIVE_WORLDS.lock()))
+    LIVE_WORLDS.with(look)
 }
 
 /// The simulated worlds that have not ended.

@@ -7,8 +7,7 @@ use std::env;
 use std::panic::Location;
 use std::path::{Path, PathBuf};
 
-use parking_lot::Mutex;
-
+use crate::process_lock::ProcessLock;
 use crate::thread_info::ThreadInfo;
 
 /// Whose code a file is.
@@ -24,11 +23,12 @@ pub enum Owner {
     User,
 }
 
-static DECLARED: Mutex<Vec<(PathBuf, Owner)>> = Mutex::new(Vec::new());
+static DECLARED: ProcessLock<Vec<(PathBuf, Owner)>> = ProcessLock::new(Vec::new());
 
 /// Says whose code is in a folder, unless a folder inside it is declared, too.
 pub fn declare(folder: impl AsRef<Path>, owner: Owner) {
-    DECLARED.lock().push((from_workspace_root(folder), owner));
+    let folder = from_workspace_root(folder);
+    DECLARED.with(|declared| declared.push((folder, owner)));
 }
 
 /// Declares the sources of the calling crate as part of the runtime, when the program starts.
@@ -83,9 +83,10 @@ pub fn owner_of(file: &Path) -> Owner {
             false => Owner::Runtime,
         };
     }
-    let declared = DECLARED.lock();
-    let around = declared.iter().filter(|(folder, _)| file.starts_with(folder));
-    around.max_by_key(|(folder, _)| folder.as_os_str().len()).map_or(Owner::User, |it| it.1)
+    DECLARED.with(|declared| {
+        let around = declared.iter().filter(|(folder, _)| file.starts_with(folder));
+        around.max_by_key(|(folder, _)| folder.as_os_str().len()).map_or(Owner::User, |it| it.1)
+    })
 }
 
 /// The path as the compiler names it: from the root of the workspace, if it is inside. A backtrace

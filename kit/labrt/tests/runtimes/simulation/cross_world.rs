@@ -211,3 +211,21 @@ fn worlds_at_the_same_time_do_not_see_each_other() {
         }
     });
 }
+
+/// A report asks whose code a file is, in each world that has a panic. Two worlds that ask at once
+/// contend for a lock of the process, which must not count as a use of the real std.
+#[test]
+fn worlds_that_run_at_once_may_ask_whose_code_a_file_is() {
+    labrt::source::declare("framework/of/a/test", labrt::source::Owner::Framework);
+    let asks = || {
+        for _ in 0..3_000 {
+            let owner = labrt::source::owner_of("framework/of/a/test/lib.rs".as_ref());
+            assert_eq!(owner, labrt::source::Owner::Framework);
+            thread::yield_now();
+        }
+    };
+    let worlds = [1, 2, 3, 4].map(|seed| std::thread::spawn(move || clean(seed, asks).result));
+    for world in worlds {
+        world.join().unwrap().unwrap();
+    }
+}
