@@ -92,6 +92,9 @@ mod remote;
 mod server;
 pub mod tcp;
 mod transport;
+pub mod view;
+#[doc(hidden)]
+pub mod view_observer;
 
 pub use client_end::ClientEnd;
 pub use connection::{Connection, MAX_FRAME_BYTES, Peer, Request, RequestHandler, Stream};

@@ -34,6 +34,7 @@ const SHRINK: &str = "LAB_SHRINK";
 const SCENARIO: &str = "LAB_SCENARIO";
 const RULES: &str = "RULES";
 const EVENTS: &str = "EVENTS";
+const VIEWS: &str = "LAB_VIEWS";
 
 /// The request to a test's process. Missing settings have their defaults.
 #[derive(Debug, Clone, PartialEq, Default)]
@@ -60,6 +61,8 @@ pub struct TestRequest {
     /// `EVENTS`, set by users: whether a run on the OS also writes all events next to the log.
     /// Otherwise it writes only the last events, and only if it fails.
     pub events: bool,
+    /// `LAB_VIEWS`: what a simulation does with the solution's view.
+    pub views: Views,
     /// `LOG`, set by users: the log lines to write, if not the default, such as
     /// `raft=debug,labrpc=info`.
     pub log_filter: Option<LogFilter>,
@@ -85,6 +88,18 @@ pub struct TestRequest {
     /// `LAB_SCENARIO`, set by users of `cargo test`: the file with the scenario that a hunt plays
     /// instead of generating one.
     pub scenario: Option<PathBuf>,
+}
+
+/// What a simulation does with the solution's view (`labrpc::view`).
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+pub enum Views {
+    /// It records the states beside the log, if there is a log.
+    #[default]
+    Logged,
+    /// `off`: it never calls the view.
+    Off,
+    /// `required`, for the kit's own checks: a run fails unless every step follows the paper.
+    Required,
 }
 
 /// The role of a process in a test.
@@ -186,6 +201,7 @@ impl TestRequest {
             (UNTIL_FAILURE, flag(self.until_failure)),
             (RULES, self.rules_required.then(|| OsString::from(RULES_REQUIRED))),
             (EVENTS, flag(self.events)),
+            (VIEWS, text(self.views.word())),
         ];
         let after = [
             (LOG, text(self.log_filter.as_ref())),
@@ -198,6 +214,22 @@ impl TestRequest {
             (SCENARIO, path(&self.scenario)),
         ];
         before.into_iter().chain(settings).chain(after)
+    }
+}
+
+impl Views {
+    fn word(self) -> Option<&'static str> {
+        match self {
+            Views::Logged => None,
+            Views::Off => Some("off"),
+            Views::Required => Some("required"),
+        }
+    }
+
+    fn from_word(word: &str) -> Result<Views, &'static str> {
+        let named =
+            [Views::Off, Views::Required].into_iter().find(|views| views.word() == Some(word));
+        named.ok_or("off or required")
     }
 }
 
@@ -239,6 +271,7 @@ impl<V: Fn(&str) -> Option<OsString>> VariableReader<V> {
             simulation: self.simulation(),
             rules_required: self.value(RULES, required).is_some(),
             events: self.raw(EVENTS).is_some(),
+            views: self.value(VIEWS, Views::from_word).unwrap_or_default(),
             log_filter: self.text(LOG).and_then(|text| self.record_problem(text.parse())),
             log_file: self.path(LOG_FILE),
             scenario: self.path(SCENARIO),

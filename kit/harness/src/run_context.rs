@@ -9,6 +9,7 @@ use crate::failing::Findings;
 use crate::graded::ScenarioResult;
 use crate::habits::Habits;
 use crate::log::ShownTerms;
+use crate::views::ViewRecording;
 use course::{Playback, Reached};
 use labrt::time::Duration;
 use labrt::world::{self, FailureClues};
@@ -26,6 +27,8 @@ pub(crate) struct RunContext {
     pub(crate) habits: Mutex<Habits>,
     /// The event stream of the latest cluster.
     pub(crate) recording: Mutex<Option<Recording>>,
+    /// The recording of the latest cluster's views, if they are wanted.
+    pub(crate) views: Mutex<Option<ViewRecording>>,
     /// The situations that the run reached: `None` before a cluster has been watched to its end,
     /// and `Some(None)` if they are unknown, because some messages report no facts.
     pub(crate) reached: Mutex<Option<Option<Reached>>>,

@@ -1,5 +1,6 @@
 //! Catching panics. Mirrors `std::panic`.
 
+use std::any::Any;
 use std::panic::UnwindSafe;
 
 use crate::runtime::current_sim;
@@ -19,4 +20,10 @@ pub fn catch_unwind<F: FnOnce() -> R + UnwindSafe, R>(f: F) -> thread::Result<R>
         sim.on_panic_caught(panicked_before);
     }
     result
+}
+
+pub(crate) fn panic_message(payload: &dyn Any) -> String {
+    let text = payload.downcast_ref::<&str>().map(ToString::to_string);
+    text.or_else(|| payload.downcast_ref::<String>().cloned())
+        .unwrap_or_else(|| "(a panic whose payload is not text)".into())
 }

@@ -37,7 +37,7 @@ pub const RESTRICTED: [Restricted; 6] = [
     Restricted { path: "labdisk", kept: "Persister RaftState", hidden: "" },
     Restricted {
         path: "labrpc",
-        kept: "ClientEnd EntryTerms Fact Network Rpc Server ShardFact ShardRecorder",
+        kept: "ClientEnd EntryTerms Fact Network Rpc Server ShardFact ShardRecorder view",
         hidden: "",
     },
     Restricted { path: "labrt", kept: "channel rand select sync thread time", hidden: "sim world" },

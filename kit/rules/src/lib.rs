@@ -40,6 +40,7 @@ mod rule;
 mod saved;
 mod shards;
 mod situations;
+pub mod steps;
 mod terms;
 #[cfg(test)]
 mod testing;

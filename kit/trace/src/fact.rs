@@ -157,7 +157,16 @@ impl EntryTerms {
 impl FromIterator<u64> for EntryTerms {
     fn from_iter<I: IntoIterator<Item = u64>>(terms: I) -> EntryTerms {
         let mut entry_terms = EntryTerms::new();
-        terms.into_iter().for_each(|term| entry_terms.push(term, 1));
+        // A view collects a whole log after each step, so the loop does little for one entry.
+        let (mut current, mut count) = (0, 0);
+        for term in terms {
+            if term != current {
+                entry_terms.push(current, count);
+                (current, count) = (term, 0);
+            }
+            count += 1;
+        }
+        entry_terms.push(current, count);
         entry_terms
     }
 }

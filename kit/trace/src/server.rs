@@ -1,10 +1,12 @@
 //! The state of a server as events show it, for the failure report, the picture and the situations.
 
 use crate::{Entries, Incarnation, Log};
+use serde::{Deserialize, Serialize};
 use std::fmt;
 
 /// The role that a server claims (5.1).
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
 pub enum Role {
     /// Also the role of a server that has not shown any.
     #[default]

@@ -149,7 +149,7 @@ impl<T> Channel<T> {
             let mut state = self.state.lock();
             let at = state.reserved_messages.iter().position(|(token, _)| *token == receiver)?;
             if state.reserved_messages[at].1.is_some() || sim.is_ending() {
-                return state.reserved_messages.swap_remove(at).1;
+                return state.reserved_messages.swap_remove(at).1.map(messages::met);
             }
             drop(state);
             sim.wait(&[self.promised_message_key()], None);
@@ -209,7 +209,7 @@ impl<T> SimSender<T> {
                 return Err(TrySendError::Full(message));
             }
             _ => {
-                state.messages.0.push_back(message);
+                state.messages.push(message);
                 sim.wake_one(self.0.receivers_key());
                 self.0.notify_ready_watchers(&state, sim);
             }
@@ -289,7 +289,7 @@ impl<T> SimReceiver<T> {
     /// Takes a message that is in the channel.
     fn take(&self, sim: Sim) -> Result<T, TryRecvError> {
         let mut state = self.0.state.lock();
-        if let Some(message) = state.messages.0.pop_front() {
+        if let Some(message) = state.messages.pop() {
             if self.0.capacity.is_some() {
                 sim.wake_one(self.0.senders_key());
                 self.0.notify_ready_watchers(&state, sim);
@@ -298,7 +298,7 @@ impl<T> SimReceiver<T> {
         }
         if let Some((sender, message)) = state.offered_messages.pop_front() {
             sim.wake(sender);
-            return Ok(message);
+            return Ok(messages::met(message));
         }
         if let Some(alarm) =
             state.timer.take_if(|alarm| has_deadline_passed(sim, Some(alarm.deadline)))

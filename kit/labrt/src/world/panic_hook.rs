@@ -10,6 +10,7 @@ use std::sync::{Arc, Once};
 
 use super::{Failure, FailureKind, World};
 use crate::memory_reserve;
+use crate::panic::panic_message;
 use crate::runtime::current_sim;
 use crate::sim::engine::WorldEndedPanic;
 use crate::sim::guard::bypass;
@@ -27,6 +28,7 @@ pub(crate) fn install_hook() {
     ONCE.call_once(|| {
         let previous = std::panic::take_hook();
         std::panic::set_hook(Box::new(move |info| match &ThreadInfo::current().world {
+            Some(_) if crate::watch::keeps_panic(info) => {}
             Some(world) if world.goes_on_after_panics() => {
                 world.note_panic(info);
                 bypass(
@@ -163,10 +165,4 @@ pub(super) fn backtrace(place: Option<&str>) -> Option<Backtrace> {
     let is_foreign = file.is_some_and(|file| owner_of(&from_workspace_root(file)) != Owner::User);
     let backtrace = if is_foreign { Backtrace::force_capture() } else { Backtrace::capture() };
     (backtrace.status() == BacktraceStatus::Captured).then_some(backtrace)
-}
-
-fn panic_message(payload: &dyn Any) -> String {
-    let text = payload.downcast_ref::<&str>().map(ToString::to_string);
-    text.or_else(|| payload.downcast_ref::<String>().cloned())
-        .unwrap_or_else(|| "(a panic whose payload is not text)".into())
 }

@@ -3,4 +3,4 @@
 
 #![forbid(unsafe_code)]
 
-pub use labrpc::{ClientEnd, EntryTerms, Fact, Network, Rpc, Server, ShardFact, ShardRecorder};
+pub use labrpc::{ClientEnd, EntryTerms, Fact, Network, Rpc, Server, ShardFact, ShardRecorder, view};

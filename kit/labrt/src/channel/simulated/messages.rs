@@ -2,6 +2,9 @@
 
 use std::collections::VecDeque;
 use std::mem::{self, ManuallyDrop};
+use std::ptr;
+
+use crate::watch::{self, Action};
 
 /// If dropping one message panics, the others are leaked, as on the OS. A second panic would abort
 /// the process.
@@ -11,6 +14,23 @@ impl<T> Messages<T> {
     pub(super) fn new() -> Messages<T> {
         Messages(VecDeque::new())
     }
+
+    pub(super) fn push(&mut self, message: T) {
+        watch::tell(Action::Queued(ptr::from_ref(self).addr(), self.0.len()));
+        self.0.push_back(message);
+    }
+
+    pub(super) fn pop(&mut self) -> Option<T> {
+        let message = self.0.pop_front()?;
+        watch::tell(Action::Dequeued(ptr::from_ref(self).addr(), self.0.len()));
+        Some(message)
+    }
+}
+
+/// Passes on a message that the calling thread has received in a rendezvous.
+pub(super) fn met<T>(message: T) -> T {
+    watch::tell(Action::Met);
+    message
 }
 
 impl<T> Drop for Messages<T> {

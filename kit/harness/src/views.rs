@@ -1,0 +1,148 @@
+//! Records the steps of each server through the solution's view (`labrpc::view`), in the replay of
+//! a simulated run. This module calls the solution's code, and [`Recorder`] keeps the books.
+
+use crate::failing::lock;
+use crate::run_context::RunContext;
+use crate::settings::{beside, current};
+use course::Views;
+use labrpc::view::{Role, View};
+use labrpc::view_observer::{self, Look, ViewObserver};
+use labrt::time::Instant;
+use labrt::watch::{self, Action, Interruption, Part};
+use labrt::world;
+use output::Output;
+use recorder::Recorder;
+use std::panic::Location;
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+use trace::file::Header;
+use trace::states::{State, StateLog, file};
+use trace::{Event, Reaction, Stream, Watcher};
+
+mod output;
+mod recorder;
+mod threads;
+
+type Site = &'static Location<'static>;
+
+/// What a look at a view has found.
+struct Sight {
+    /// `None` if the server no longer exists.
+    state: Result<Option<State>, Interruption>,
+    parts: Vec<Part>,
+    /// In real time.
+    took: Duration,
+}
+
+/// The recording of a cluster's views.
+#[derive(Clone)]
+pub(crate) struct ViewRecording(Arc<Mutex<Recorder>>);
+
+impl ViewRecording {
+    /// Begins to record, if this run is simulated and its states are wanted.
+    pub(crate) fn begin(stream: &Stream, header: &Header) -> Option<ViewRecording> {
+        let views = current().filter(|_| header.simulated)?.request.views;
+        let path = beside(file::NAME).filter(|_| views != Views::Off);
+        if path.is_none() && views != Views::Required {
+            return None;
+        }
+        watch::listen(on_action);
+        view_observer::install(ViewObserver { watch: on_watch, show: on_show });
+        let output = Output::new(path.as_deref(), views == Views::Required);
+        let recording = ViewRecording(Arc::new(Mutex::new(Recorder::new(output))));
+        stream.watch(recording.clone());
+        Some(recording)
+    }
+
+    /// Ends the recording, unless it has ended. A report must not wait, so this does nothing while
+    /// the recorder is locked.
+    pub(crate) fn end(&self) {
+        if let Ok(mut recorder) = self.0.try_lock() {
+            recorder.end();
+        }
+    }
+
+    /// With `LAB_VIEWS=required`: returns an error unless the views show a correct Raft.
+    pub(crate) fn check(&self, header: &Header) -> Result<(), String> {
+        self.end();
+        let Some((events, records)) = lock(&self.0).output.take_kept() else { return Ok(()) };
+        match rules::steps::judge(header, &events, &records) {
+            rules::steps::Judgement::Follows { .. } => Ok(()),
+            judgement => Err(format!("LAB_VIEWS=required: {}", judgement.name())),
+        }
+    }
+
+    fn current() -> Option<ViewRecording> {
+        let recording = lock(&RunContext::current().views).clone()?;
+        let is_running = lock(&recording.0).output.is_open();
+        is_running.then_some(recording)
+    }
+
+    /// Runs the solution's view. It may log, so the recorder must not be locked meanwhile.
+    fn look(&self, site: Site, view: impl FnOnce() -> Option<View>) -> Sight {
+        lock(&self.0).looking_at = Some(site);
+        let began = watch::real_time();
+        let (view, parts) = watch::look(view);
+        let took = watch::real_time().saturating_duration_since(began);
+        lock(&self.0).looking_at = None;
+        Sight { state: view.map(|view| view.map(state_of)), parts, took }
+    }
+}
+
+impl Watcher for ViewRecording {
+    fn see(&mut self, event: &Event) -> Option<Reaction> {
+        lock(&self.0).see(event);
+        None
+    }
+}
+
+fn on_action(action: Action) {
+    let Some(recording) = ViewRecording::current() else { return };
+    let due = lock(&recording.0).on_action(action);
+    for (server, site, look) in due {
+        let sight = recording.look(site, &*look);
+        lock(&recording.0).on_sight(server, sight);
+    }
+}
+
+fn on_watch(look: Look, site: Site) {
+    let Some(recording) = ViewRecording::current() else { return };
+    let sight = recording.look(site, &*look);
+    lock(&recording.0).on_watch(look, site, sight);
+}
+
+fn on_show(view: &dyn Fn() -> View, site: Site) {
+    let Some(recording) = ViewRecording::current() else { return };
+    let sight = recording.look(site, || Some(view()));
+    lock(&recording.0).on_show(site, sight);
+}
+
+fn state_of(mut view: View) -> State {
+    if view.role != Role::Leader {
+        view.next_index.clear();
+        view.match_index.clear();
+    }
+    view.next_index.sort_unstable();
+    view.match_index.sort_unstable();
+    view.members.iter_mut().for_each(|members| members.sort_unstable());
+    let View { snapshot_index, snapshot_term, log_terms, .. } = view;
+    State {
+        term: view.current_term,
+        vote: view.voted_for,
+        role: view.role,
+        log: StateLog { snapshot_index, snapshot_term, terms: log_terms },
+        commit: view.commit_index,
+        applied: view.last_applied,
+        next: view.next_index,
+        matched: view.match_index,
+        timer: view.election_timer.map(nanoseconds_in_world),
+        snapshot: view.snapshot,
+        members: view.members,
+    }
+}
+
+fn nanoseconds_in_world(instant: Instant) -> i64 {
+    let beginning = Instant::now_internal() - world::elapsed();
+    let nanoseconds = |time: Duration| i64::try_from(time.as_nanos()).unwrap_or(i64::MAX);
+    nanoseconds(instant.duration_since(beginning)) - nanoseconds(beginning.duration_since(instant))
+}
