@@ -1,0 +1,195 @@
+//! The rules for a reply: one of the states that the server had since the request must fit it.
+
+use super::doubts::Agreement;
+use super::elections::{is_up_to_date, vote_for_short_log};
+use super::group::{Truth, candidates_end};
+use super::logs::wrong_entries;
+use super::server::{Found, Request, Server, has_all, has_entry};
+use super::{Blame, Fault, Value};
+use trace::states::{State, Variable};
+use trace::{Append, Entries as _, Fact, Role};
+
+/// A server may refuse a few requests that match, for example while it installs a snapshot.
+const MAX_NEEDLESS_REFUSALS: usize = 5;
+
+/// A request and its reply.
+struct Exchange<'r> {
+    request: Request<'r>,
+    /// The number of the reply's event.
+    answered: u64,
+    /// The states since the request has arrived. Never empty.
+    states: Vec<&'r State>,
+    /// Those in the request's term.
+    current: Vec<&'r State>,
+}
+
+/// `numbers` are those of the arrival, and of the reply's event.
+pub(super) fn check<'r>(
+    server: &mut Server<'r>,
+    truth: &Truth,
+    numbers: (u64, u64),
+    reply: &Fact,
+    agreement: &mut Agreement,
+) -> Option<Found<'r>> {
+    let (arrival, answered) = numbers;
+    let request = *server.requests.iter().rfind(|request| request.arrival == arrival)?;
+    if request.fact.kind().reply() != Some(reply.kind()) || *reply == Fact::Other {
+        return None;
+    }
+    let states = server.life.states_between(request.arrived, answered);
+    let term = request.fact.term();
+    let current = states.iter().copied().filter(|state| state.term == term).collect();
+    let exchange = Exchange { request, answered, states, current };
+    let fault = match *reply {
+        Fact::Vote { granted: true, .. } => exchange.granted(server, agreement),
+        Fact::Vote { granted: false, .. } => exchange.refused_vote(truth),
+        Fact::Appended { matched: true, .. } => exchange.matched(),
+        Fact::Appended { matched: false, .. } => exchange.refused_entries(server),
+        _ => exchange.follows(),
+    };
+    let blame_step = |fault: Fault| {
+        let found = fault.in_step(server.life.step_handling(request.arrived, answered));
+        Found { handles: Some(request.arrived), ..found }
+    };
+    fault.map(blame_step).or_else(|| exchange.promise(server, truth, reply))
+}
+
+impl<'r> Exchange<'r> {
+    fn first(&self) -> &'r State {
+        self.states[0]
+    }
+
+    fn last(&self) -> &'r State {
+        self.states[self.states.len() - 1]
+    }
+
+    fn term(&self) -> u64 {
+        self.request.fact.term()
+    }
+
+    /// Returns the fault of a server that says yes, but was never in the request's term.
+    fn other_term(&self) -> Fault {
+        let own = self.last().term;
+        let fault = match own < self.term() {
+            true => Fault::new("request-term-ignored", Blame::Missing(Variable::Term)),
+            false => Fault::new("stale-request-accepted", Blame::Reply(Variable::Term)),
+        };
+        fault.number("asked", self.term()).number("term", own)
+    }
+
+    fn granted(&self, server: &Server, agreement: &mut Agreement) -> Option<Fault> {
+        let peer = self.request.from;
+        let Some(first) = self.current.first() else { return Some(self.other_term()) };
+        if !self.current.iter().any(|state| state.vote == Some(peer)) {
+            let fault = match first.vote {
+                None => Fault::new("vote-not-noted", Blame::Missing(Variable::Vote)),
+                Some(other) => Fault::new("grants-second-vote", Blame::Reply(Variable::Vote))
+                    .with("other", Value::Server(other)),
+            };
+            return Some(fault.peer(peer).number("term", self.term()));
+        }
+        agreement.confirm(Variable::Vote);
+        let end = candidates_end(self.request.fact)?;
+        let is_repeated = (self.first().term, self.first().vote) == (self.term(), Some(peer));
+        if is_repeated || peer == server.me {
+            return None;
+        }
+        if !self.states.iter().any(|state| is_up_to_date(end, state)) {
+            return Some(vote_for_short_log(end, first, peer, Blame::Reply(Variable::Log)));
+        }
+        self.timer("vote-keeps-timer")
+    }
+
+    /// A server that has a leader may ignore a candidate (6), but then it keeps its own term.
+    fn refused_vote(&self, truth: &Truth) -> Option<Fault> {
+        let end = candidates_end(self.request.fact)?;
+        let has_adopted = self.first().term < self.term() && self.last().term == self.term();
+        let is_free = |state: &&State| state.vote.is_none() && is_up_to_date(end, state);
+        let is_needless = has_adopted
+            && self.states.len() == 2
+            && self.current.iter().all(is_free)
+            && !truth.members.may_change();
+        let fault = Fault::new("vote-refused", Blame::Reply(Variable::Vote));
+        is_needless.then(|| {
+            let (index, term) = (self.last().log.last(), self.last().log.last_term());
+            fault.peer(self.request.from).number("own_index", index).number("own_term", term)
+        })
+    }
+
+    fn matched(&self) -> Option<Fault> {
+        let append = Append::of(self.request.fact)?;
+        let Some(last) = self.current.last() else { return Some(self.other_term()) };
+        if !self.current.iter().any(|state| has_all(state, &append)) {
+            return Some(wrong_entries(&append, self.first(), last));
+        }
+        let commit = append.commit.min(append.last());
+        if self.states.iter().all(|state| state.commit.max(state.log.snapshot_index) < commit) {
+            let fault = Fault::new("commit-not-adopted", Blame::Missing(Variable::Commit));
+            return Some(fault.number("index", commit).number("commit", last.commit));
+        }
+        self.follows()
+    }
+
+    fn refused_entries(&self, server: &mut Server) -> Option<Fault> {
+        let append = Append::of(self.request.fact)?;
+        let index = append.previous_index;
+        let has_previous = |state: &&State| {
+            state.term == append.term && state.log.term_at(index) == Some(append.previous_term)
+        };
+        let is_needless = self.states.iter().all(has_previous);
+        server.needless_refusals += usize::from(is_needless);
+        let fault = Fault::new("matching-entries-refused", Blame::Reply(Variable::Log));
+        let fault = fault.number("index", index).number("term", append.previous_term);
+        let is_habit = is_needless && server.needless_refusals > MAX_NEEDLESS_REFUSALS;
+        is_habit.then(|| fault.log("log", &self.last().log)).or_else(|| self.follows())
+    }
+
+    /// A request of a leader makes a server its follower, unless the request is stale.
+    fn follows(&self) -> Option<Fault> {
+        if self.last().term < self.term() {
+            return Some(self.other_term());
+        }
+        if self.last().term > self.term() {
+            return None;
+        }
+        if self.current.iter().all(|state| state.role == Role::Candidate) {
+            let fault = Fault::new("candidate-ignores-leader", Blame::Missing(Variable::Role));
+            return Some(fault.number("term", self.term()).peer(self.request.from));
+        }
+        self.timer("leader-keeps-timer").filter(|_| self.last().role == Role::Follower)
+    }
+
+    /// Each reading of the clock takes some time, so a reset always changes the timer.
+    fn timer(&self, id: &'static str) -> Option<Fault> {
+        let timer = self.first().timer?;
+        let stays = self.states.iter().all(|state| state.timer == Some(timer));
+        stays.then(|| Fault::new(id, Blame::Missing(Variable::Timer)).peer(self.request.from))
+    }
+
+    /// Records what the reply promises, and checks that it can be on the disk.
+    fn promise(&self, server: &mut Server<'r>, truth: &Truth, reply: &Fact) -> Option<Found<'r>> {
+        let term = self.term();
+        let saved = server.saved;
+        let unsaved = match (reply, Append::of(self.request.fact)) {
+            (Fact::Vote { granted: true, .. }, _) => {
+                let vote = self.request.from;
+                server.promises.vote = server.promises.vote.max(Some((term, vote)));
+                ((saved.term, saved.vote) != (term, Some(vote))).then_some(Variable::Vote)
+            }
+            (Fact::Appended { matched: true, .. }, Some(append)) => {
+                server.needless_refusals = 0;
+                let (index, entry_term) = (append.last(), append.last_term());
+                let known = server.promises.entry;
+                if known.is_none_or(|(known, term, _)| (entry_term, index) > (term, known)) {
+                    server.promises.entry = Some((index, entry_term, self.answered));
+                }
+                let log = (!has_entry(saved, index, entry_term)).then_some(Variable::Log);
+                log.or((saved.term < term).then_some(Variable::Term))
+            }
+            _ => None,
+        };
+        server.promises.term = server.promises.term.max(reply.term().min(self.last().term));
+        let variable = unsaved.filter(|_| truth.persistence && saved.term <= term)?;
+        Some(super::outputs::unsaved(server, variable, self.answered))
+    }
+}

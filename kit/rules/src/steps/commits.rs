@@ -1,0 +1,141 @@
+//! The rules for a step's changes of matchIndex, nextIndex, commitIndex and lastApplied.
+
+use super::group::Truth;
+use super::life::Change;
+use super::logs::wrong_entries;
+use super::server::{Server, has_all, has_entry};
+use super::{Blame, Fault};
+use trace::states::{State, Variable};
+use trace::{Append, Entries as _, Role};
+
+pub(super) fn check(server: &Server, truth: &Truth, change: Change) -> Option<Fault> {
+    match_index(server, truth, change)
+        .or_else(|| next_index(server, change))
+        .or_else(|| commit_index(server, truth, change))
+        .or_else(|| last_applied(change))
+}
+
+/// Whether a peer has a leader's log up to an index: it has said so, or it is true anyway.
+fn peer_has(server: &Server, truth: &Truth, state: &State, peer: usize, index: u64) -> bool {
+    server.acknowledged(state.term, peer) >= index
+        || state.log.term_at(index).is_some_and(|term| truth.has(peer, index, term))
+}
+
+/// What the leader's snapshot covers is committed, so a matchIndex up to it cannot do harm.
+fn match_index(server: &Server, truth: &Truth, change: Change) -> Option<Fault> {
+    let Change { before, after, .. } = change;
+    let is_wrong = |(peer, index): &&(usize, u64)| {
+        let is_new = before.term != after.term || before.match_of(*peer) != Some(*index);
+        let is_harmless = before.match_of(*peer).is_none() && *index <= after.log.snapshot_index;
+        let is_covered = *index < after.log.snapshot_index && truth.covers(*peer, *index);
+        let is_true = is_covered || peer_has(server, truth, after, *peer, *index);
+        *peer != server.me && is_new && !is_harmless && !is_true
+    };
+    let (peer, index) = *after.matched.iter().find(is_wrong)?;
+    let fault = Fault::new("match-too-high", Blame::Value(Variable::Match(peer))).peer(peer);
+    let acknowledged = server.acknowledged(after.term, peer);
+    Some(
+        fault
+            .number("index", index)
+            .number("acknowledged", acknowledged)
+            .number("term", after.term),
+    )
+}
+
+fn next_index(server: &Server, change: Change) -> Option<Fault> {
+    let Change { before, after, .. } = change;
+    let last = after.log.last();
+    let is_wrong = |(peer, index): &&(usize, u64)| {
+        let is_new = before.next_of(*peer) != Some(*index);
+        *peer != server.me && is_new && !(1..=last.saturating_add(1)).contains(index)
+    };
+    let (peer, index) = *after.next.iter().find(is_wrong)?;
+    let fault = Fault::new("next-outside-log", Blame::Value(Variable::Next(peer))).peer(peer);
+    Some(fault.number("index", index).number("last", last))
+}
+
+fn commit_index(server: &Server, truth: &Truth, change: Change) -> Option<Fault> {
+    let Change { before, after, .. } = change;
+    if after.commit < before.commit {
+        // Rule 5 of AppendEntries, read literally, does this for a short request.
+        let is_literal =
+            |append: &Append| append.commit > before.commit && append.last() == after.commit;
+        let fault = Fault::new("commit-goes-back", Blame::Value(Variable::Commit));
+        let fault = fault.number("from", before.commit).number("to", after.commit);
+        return (!server.appends_during(change).iter().any(is_literal)).then_some(fault);
+    }
+    if after.commit == before.commit || truth.is_committed(after, after.commit) {
+        return None;
+    }
+    let has_led = before.role == Role::Leader && before.term == after.term;
+    match after.role == Role::Leader || has_led {
+        true => leaders_commit(server, truth, change),
+        false if change.step.is_mixed => None,
+        false => followers_commit(server, change),
+    }
+}
+
+/// An entry of an earlier term is safe if every server has it (5.4.2).
+fn leaders_commit(server: &Server, truth: &Truth, change: Change) -> Option<Fault> {
+    let Change { before, after, .. } = change;
+    let index = after.commit;
+    let Some(term) = after.log.term_at(index) else { return Some(beyond_log(after)) };
+    let has = |peer| peer == server.me || peer_has(server, truth, after, peer, index);
+    if !truth.is_majority(after, has)? && !truth.is_majority(before, has)? {
+        let (count, of) = truth.count(after, has)?;
+        let fault = Fault::new("commits-minority", Blame::Value(Variable::Commit));
+        return Some(fault.number("index", index).number("count", count).number("of", of));
+    }
+    // A majority with a later entry of this term commits this one too.
+    let own = after.log.runs_from(index).find(|run| run.term == after.term);
+    let has_own =
+        |first| move |peer| peer == server.me || peer_has(server, truth, after, peer, first);
+    let is_covered = own.and_then(|own| truth.is_majority(after, has_own(own.first.max(index))));
+    let (count, of) = truth.count(after, has)?;
+    let fault = Fault::new("commits-earlier-term", Blame::Decision(Variable::Commit));
+    let fault = fault.number("index", index).number("old", term).number("term", after.term);
+    (term != after.term && is_covered != Some(true) && count < of).then_some(fault)
+}
+
+fn followers_commit(server: &Server, change: Change) -> Option<Fault> {
+    let Change { before, after, .. } = change;
+    let index = after.commit;
+    let appends = server.appends_during(change);
+    let allows = |append: &Append| {
+        append.term == after.term
+            && has_all(after, append)
+            && append.commit.min(append.last()) >= index
+    };
+    // The service may install this snapshot later.
+    let is_snapshot = server.snapshots_received.iter().any(|(last, _)| *last == index);
+    if is_snapshot || appends.iter().any(allows) {
+        return None;
+    }
+    let fault = |id, blame| Fault::new(id, blame).number("index", index);
+    let decision = Blame::Decision(Variable::Commit);
+    Some(match appends.first().filter(|append| append.term == after.term) {
+        Some(append) if !has_entry(after, append.previous_index, append.previous_term) => {
+            fault("commits-without-match", decision).number("previous", append.previous_index)
+        }
+        Some(append) if !has_all(after, append) => wrong_entries(append, before, after),
+        Some(append) => fault("commits-too-far", Blame::Value(Variable::Commit))
+            .number("commit", append.commit)
+            .number("last", append.last()),
+        None => fault("commits-unasked", decision).number("term", after.term),
+    })
+}
+
+fn beyond_log(state: &State) -> Fault {
+    let fault = Fault::new("commits-beyond-log", Blame::Value(Variable::Commit));
+    fault.number("index", state.commit).number("last", state.log.last())
+}
+
+fn last_applied(change: Change) -> Option<Fault> {
+    let Change { before, after, .. } = change;
+    let fault = |id| Fault::new(id, Blame::Value(Variable::Applied)).number("to", after.applied);
+    if after.applied < before.applied {
+        return Some(fault("applied-goes-back").number("from", before.applied));
+    }
+    let is_ahead = after.applied > after.commit.max(after.log.snapshot_index).max(before.applied);
+    is_ahead.then(|| fault("applied-beyond-commit").number("commit", after.commit))
+}

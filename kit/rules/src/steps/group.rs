@@ -1,0 +1,302 @@
+//! Takes the events and the steps of one group in their order, and passes each to its rules.
+
+use super::doubts::Agreement;
+use super::life::{Change, Life};
+use super::members::Members;
+use super::server::{Found, Reply, Request, Server, has_entry};
+use super::{Departure, answers, commits, elections, logs, outputs, restarts};
+use std::collections::BTreeMap;
+use std::ops::Range;
+use trace::states::{Record, State};
+use trace::{Call, Entries as _, Event, EventKind, Fact, Incarnation, Role};
+
+pub(super) struct Group<'r> {
+    /// The numbers of its servers in the events.
+    numbers: Range<usize>,
+    persistence: bool,
+    events: &'r [Event],
+    records: &'r [Record],
+}
+
+/// What is true of the whole group, whether a server knows it or not.
+pub(super) struct Truth<'r> {
+    pub(super) servers: usize,
+    pub(super) persistence: bool,
+    /// Whether the view tells candidates from followers.
+    pub(super) shows_candidates: bool,
+    pub(super) members: Members,
+    /// The latest state of each server.
+    states: Vec<Option<&'r State>>,
+    /// The term of each entry that is committed.
+    committed: BTreeMap<u64, u64>,
+    /// When each stall of the test begins and ends.
+    stalls: Vec<(f64, f64)>,
+}
+
+/// The state of judging a group.
+struct Walk<'r> {
+    first: usize,
+    truth: Truth<'r>,
+    lives: BTreeMap<Incarnation, &'r Life<'r>>,
+    /// The latest incarnation of each server.
+    servers: BTreeMap<usize, Server<'r>>,
+    /// The first departure, and the last event before it was found.
+    departure: Option<(u64, Departure)>,
+}
+
+impl<'r> Group<'r> {
+    pub(super) fn new(
+        numbers: Range<usize>,
+        persistence: bool,
+        events: &'r [Event],
+        records: &'r [Record],
+    ) -> Group<'r> {
+        Group { numbers, persistence, events, records }
+    }
+
+    /// Whether a message between its servers does not say what it means.
+    pub(super) fn lacks_facts(&self) -> bool {
+        self.events.iter().any(|event| match &event.what {
+            EventKind::Sent { call } => self.is_inside(call) && call.fact.is_none(),
+            // A server that was killed may answer anything.
+            EventKind::Delivered { call, fact: None } => self.is_inside(call),
+            _ => false,
+        })
+    }
+
+    fn is_inside(&self, call: &Call) -> bool {
+        let from = call.sender().map(|sender| sender.server);
+        [from, call.to].iter().all(|end| end.is_some_and(|end| self.numbers.contains(&end)))
+    }
+
+    /// Returns the first departure, and the last event before it was found.
+    pub(super) fn judge(&mut self, agreement: &mut Agreement) -> Option<(u64, Departure)> {
+        let mut lives = Life::all(self.events, self.records);
+        lives.retain(|life| self.numbers.contains(&life.incarnation.server));
+        let mut steps: Vec<Change> = lives.iter().flat_map(|life| &life.steps).copied().collect();
+        steps.sort_by(|a, b| a.step.until.cmp(&b.step.until).then(a.step.at.total_cmp(&b.step.at)));
+        let mut walk = Walk {
+            first: self.numbers.start,
+            truth: self.truth(&steps),
+            lives: lives.iter().map(|life| (life.incarnation, life)).collect(),
+            servers: BTreeMap::new(),
+            departure: None,
+        };
+        let mut steps = steps.into_iter().peekable();
+        for event in self.events {
+            let is_ours = event.what.call().is_none_or(|call| self.is_inside(call));
+            if is_ours {
+                walk.on_event(event, agreement);
+            }
+            while let Some(change) = steps.next_if(|change| change.step.until <= event.number) {
+                walk.on_step(change, agreement);
+            }
+            walk.on_time(event);
+        }
+        walk.departure
+    }
+
+    fn truth(&self, steps: &[Change]) -> Truth<'r> {
+        let stalls = self.records.iter().filter_map(|record| match record {
+            Record::Stall { at, until } => Some((*at, *until)),
+            _ => None,
+        });
+        Truth {
+            servers: self.numbers.len(),
+            persistence: self.persistence,
+            shows_candidates: steps.iter().any(|change| change.after.role == Role::Candidate),
+            members: Members::of(self.events, &self.numbers),
+            states: vec![None; self.numbers.len()],
+            committed: BTreeMap::new(),
+            stalls: stalls.collect(),
+        }
+    }
+}
+
+impl<'r> Walk<'r> {
+    fn on_event(&mut self, event: &'r Event, agreement: &mut Agreement) {
+        let Some(incarnation) = event.what.incarnation() else { return };
+        let Some(me) = incarnation.server.checked_sub(self.first) else { return };
+        if let EventKind::Started { .. } = event.what {
+            return self.on_start(me, incarnation, event, agreement);
+        }
+        let server = self.servers.get_mut(&me);
+        let Some(server) = server.filter(|server| server.life.incarnation == incarnation) else {
+            return;
+        };
+        note_input(server, event, self.first);
+        if event.number > server.life.known_until {
+            return;
+        }
+        let found = match &event.what {
+            EventKind::Answered { arrival, fact: Some(fact), .. } => {
+                answers::check(server, &self.truth, (*arrival, event.number), fact, agreement)
+            }
+            _ => outputs::check(server, &self.truth, event, agreement),
+        };
+        self.report(me, found, (event.number, event.at.as_secs_f64()), agreement);
+    }
+
+    fn on_start(&mut self, me: usize, new: Incarnation, event: &Event, agreement: &mut Agreement) {
+        let earlier = self.servers.remove(&me);
+        let Some(life) = self.lives.get(&new).copied() else { return };
+        let mut server = Server::new(me, life);
+        let found = restarts::check(&mut server, earlier.as_ref(), &self.truth);
+        self.truth.states[me] = Some(life.start);
+        self.servers.insert(me, server);
+        self.report(me, found, (event.number, event.at.as_secs_f64()), agreement);
+    }
+
+    fn on_step(&mut self, change: Change<'r>, agreement: &mut Agreement) {
+        let me = change.step.server.server - self.first;
+        let server = self.servers.get_mut(&me);
+        let Some(server) = server.filter(|server| server.life.incarnation == change.step.server)
+        else {
+            return;
+        };
+        server.state = change.after;
+        self.truth.states[me] = Some(change.after);
+        let truth = &self.truth;
+        let is_judged = change.step.until < server.life.known_until && self.departure.is_none();
+        let has_changed = change.step.state.is_some();
+        let fault = (is_judged && has_changed).then(|| {
+            elections::check(server, truth, change)
+                .or_else(|| logs::check(server, truth, change))
+                .or_else(|| truth.members.check(truth, change))
+                .or_else(|| commits::check(server, truth, change))
+        });
+        let found = fault.flatten().map(|fault| fault.in_step(change));
+        let found = found.or_else(|| super::duties::on_step(server, truth, change));
+        agreement.on_step(change);
+        self.truth.add_committed(change.after);
+        let found = found.filter(|_| is_judged);
+        self.report(me, found, (change.step.until, change.step.at), agreement);
+    }
+
+    fn on_time(&mut self, event: &Event) {
+        if self.departure.is_some() {
+            return;
+        }
+        let now = event.at.as_secs_f64();
+        let mut servers =
+            self.servers.values().filter(|server| event.number < server.life.known_until);
+        self.departure = servers.find_map(|server| {
+            let found = server.duties.overdue(now, &self.truth)?;
+            Some((event.number, server.departure(found, now)))
+        });
+    }
+
+    fn report(
+        &mut self,
+        me: usize,
+        found: Option<Found>,
+        when: (u64, f64),
+        agreement: &mut Agreement,
+    ) {
+        let (Some(found), Some(server)) = (found, self.servers.get(&me)) else { return };
+        let (event, at) = when;
+        if self.departure.is_none() || agreement.wants(&found.fault) {
+            let departure = server.departure(found, at);
+            agreement.on_departure(&departure);
+            self.departure.get_or_insert((event, departure));
+        }
+    }
+}
+
+/// Records what a server learns or saves in an event.
+fn note_input<'r>(server: &mut Server<'r>, event: &'r Event, first: usize) {
+    let number = event.number;
+    match &event.what {
+        EventKind::Arrived { call, arrival, .. } => {
+            let (Some(from), Some(fact)) = (call.sender(), &call.fact) else { return };
+            let from = from.server - first;
+            let arrival = *arrival;
+            server.on_request(Request { arrived: number, arrival, answered: None, from, fact });
+        }
+        EventKind::Answered { arrival, .. } => {
+            let request = server.requests.iter_mut().rfind(|request| request.arrival == *arrival);
+            request.into_iter().for_each(|request| request.answered = Some(number));
+        }
+        EventKind::Delivered { call, fact: Some(fact) } => {
+            let (Some(to), Some(request)) = (call.to, &call.fact) else { return };
+            let reply = Reply { from: to - first, request, fact };
+            server.on_reply(number, event.at.as_secs_f64(), reply);
+        }
+        EventKind::Saved { .. } => {
+            server.saved = server.life.states_before(number).next().unwrap_or(server.saved);
+            server.saves.push(number);
+        }
+        EventKind::TookSnapshot { index, .. } => _ = server.snapshots_taken.insert(*index),
+        _ => {}
+    }
+}
+
+impl Truth<'_> {
+    /// Whether a server's log really has this entry.
+    pub(super) fn has(&self, server: usize, index: u64, term: u64) -> bool {
+        let state = self.states.get(server).copied().flatten();
+        state.is_some_and(|state| has_entry(state, index, term))
+    }
+
+    /// Whether a server's log really has the committed entry at this index.
+    pub(super) fn covers(&self, server: usize, index: u64) -> bool {
+        self.committed_term(index).is_none_or(|term| self.has(server, index, term))
+    }
+
+    /// Whether the entry of this state at this index is committed.
+    pub(super) fn is_committed(&self, state: &State, index: u64) -> bool {
+        let term = state.log.term_at(index);
+        index <= state.log.snapshot_index || term.is_some() && term == self.committed_term(index)
+    }
+
+    pub(super) fn committed_term(&self, index: u64) -> Option<u64> {
+        self.committed.get(&index).copied()
+    }
+
+    fn add_committed(&mut self, state: &State) {
+        let known = self.committed.last_key_value().map_or(0, |(index, _)| *index);
+        let first = known.max(state.log.snapshot_index).saturating_add(1);
+        for run in state.log.runs_from(first) {
+            let indexes = run.first.max(first)..=run.last.min(state.commit);
+            self.committed.extend(indexes.map(|index| (index, run.term)));
+        }
+    }
+
+    /// Whether the servers that `agrees` accepts are a majority of this state's members. `None` if
+    /// the members are unknown.
+    pub(super) fn is_majority(
+        &self,
+        state: &State,
+        agrees: impl Fn(usize) -> bool,
+    ) -> Option<bool> {
+        let (count, of) = self.count(state, agrees)?;
+        Some(2 * count > of)
+    }
+
+    /// Returns how many of this state's members `agrees` accepts, and the number of members.
+    pub(super) fn count(
+        &self,
+        state: &State,
+        agrees: impl Fn(usize) -> bool,
+    ) -> Option<(u64, u64)> {
+        let members = match self.members.may_change() {
+            true => state.members.clone()?,
+            false => (0..self.servers).collect(),
+        };
+        let count = members.iter().filter(|member| agrees(**member)).count();
+        Some((count as u64, members.len() as u64))
+    }
+
+    /// Whether the test has delayed any threads between two times.
+    pub(super) fn was_stalled(&self, from: f64, to: f64) -> bool {
+        self.stalls.iter().any(|(at, until)| *at <= to && from <= *until)
+    }
+}
+
+/// Returns the last entry of a candidate's log as its term and its index, if this is a RequestVote.
+pub(super) fn candidates_end(fact: &Fact) -> Option<(u64, u64)> {
+    match *fact {
+        Fact::RequestVote { last_index, last_term, .. } => Some((last_term, last_index)),
+        _ => None,
+    }
+}

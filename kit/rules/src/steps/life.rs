@@ -1,0 +1,148 @@
+//! The states of one incarnation, known in advance. A message may leave in the middle of the step
+//! that has decided on it, so judging an event needs the state after that step.
+
+use std::collections::BTreeMap;
+use trace::states::{Record, State, Step, Variable};
+use trace::{Event, EventKind, Incarnation, Role};
+
+/// A step, with the states before and after it.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Change<'r> {
+    pub(super) step: &'r Step,
+    pub(super) before: &'r State,
+    pub(super) after: &'r State,
+}
+
+#[derive(Debug)]
+pub(super) struct Life<'r> {
+    pub(super) incarnation: Incarnation,
+    /// The state with which it starts, once it has restored what was saved.
+    pub(super) start: &'r State,
+    /// The last event before its first view.
+    pub(super) first_after: u64,
+    /// The event in which its first request arrives.
+    first_arrival: u64,
+    pub(super) steps: Vec<Change<'r>>,
+    /// The steps that have changed something.
+    changes: Vec<Change<'r>>,
+    /// The last event that can be judged. Afterwards it has crashed, or its state is unknown.
+    pub(super) known_until: u64,
+    /// Whether it may have had a state that was not recorded.
+    pub(super) is_unfinished: bool,
+}
+
+impl<'r> Life<'r> {
+    /// Returns the incarnations that have a view, in the order of their first views.
+    pub(super) fn all(events: &[Event], records: &'r [Record]) -> Vec<Life<'r>> {
+        let mut crashes = BTreeMap::new();
+        let mut arrivals = BTreeMap::new();
+        for event in events.iter().rev() {
+            match event.what {
+                EventKind::Crashed { server } => crashes.insert(server, event.number),
+                EventKind::Arrived { at_server, .. } => arrivals.insert(at_server, event.number),
+                _ => None,
+            };
+        }
+        let mut lives: Vec<Life> = Vec::new();
+        for record in records {
+            let (Record::Step(step) | Record::Unfinished(step)) = record else {
+                if let Record::First { server, after, state, .. } = record {
+                    lives.push(Life {
+                        known_until: crashes.get(server).copied().unwrap_or(u64::MAX),
+                        first_arrival: arrivals.get(server).copied().unwrap_or(u64::MAX),
+                        ..Life::new(*server, *after, state)
+                    });
+                }
+                continue;
+            };
+            let life = lives.iter_mut().rfind(|life| life.incarnation == step.server);
+            match (life, record) {
+                (Some(life), Record::Step(_)) => life.add(step),
+                (Some(life), _) => {
+                    life.known_until = life.known_until.min(step.after);
+                    life.is_unfinished = true;
+                }
+                (None, _) => {}
+            }
+        }
+        lives
+    }
+
+    fn new(incarnation: Incarnation, first_after: u64, start: &'r State) -> Life<'r> {
+        Life {
+            incarnation,
+            start,
+            first_after,
+            first_arrival: u64::MAX,
+            steps: Vec::new(),
+            changes: Vec::new(),
+            known_until: u64::MAX,
+            is_unfinished: false,
+        }
+    }
+
+    /// Whether `start` was shown before the server could have done anything.
+    pub(super) fn is_start_known(&self) -> bool {
+        self.start.role == Role::Follower && self.first_after < self.first_arrival
+    }
+
+    fn add(&mut self, step: &'r Step) {
+        let before = self.last_state();
+        let after = step.state.as_ref().unwrap_or(before);
+        // A solution may provide its view first, and restore its state afterwards.
+        let is_restoring = self.steps.is_empty()
+            && step.handles.is_none()
+            && after.role == Role::Follower
+            && before.term == 0
+            && after.term > 0
+            && step.until < self.first_arrival;
+        if is_restoring {
+            self.start = after;
+            return;
+        }
+        let change = Change { step, before, after };
+        self.steps.push(change);
+        if step.state.is_some() {
+            self.changes.push(change);
+        }
+    }
+
+    pub(super) fn last_state(&self) -> &'r State {
+        self.changes.last().map_or(self.start, |change| change.after)
+    }
+
+    /// Returns the states that it may have had between two events, oldest first.
+    pub(super) fn states_between(&self, from: u64, to: u64) -> Vec<&'r State> {
+        let ended = self.changes.partition_point(|change| change.step.until < from);
+        let first = ended.checked_sub(1).map_or(self.start, |last| self.changes[last].after);
+        let later = self.changes[ended..].iter().take_while(|change| change.step.after < to);
+        std::iter::once(first).chain(later.map(|change| change.after)).collect()
+    }
+
+    /// Returns the states that it may have had before an event, newest first.
+    pub(super) fn states_before(&self, event: u64) -> impl Iterator<Item = &'r State> {
+        let changes = self.changes_before(event).iter().rev();
+        changes.map(|change| change.after).chain([self.start])
+    }
+
+    /// Returns the changes that have begun before an event, oldest first.
+    pub(super) fn changes_before(&self, event: u64) -> &[Change<'r>] {
+        let ended = self.changes.partition_point(|change| change.step.until < event);
+        let begun = self.changes[ended..].iter().take_while(|change| change.step.after < event);
+        &self.changes[..ended + begun.count()]
+    }
+
+    /// Returns the last step before an event that has changed this variable.
+    pub(super) fn last_change_of(&self, variable: Variable, event: u64) -> Option<Change<'r>> {
+        let changes = self.changes_before(event).iter();
+        changes.copied().rfind(|change| change.before.changes(change.after).contains(&variable))
+    }
+
+    /// Returns the step that has handled the message of this event. Prefers one with a change.
+    pub(super) fn step_handling(&self, message: u64, before: u64) -> Option<Change<'r>> {
+        let first = self.steps.partition_point(|change| change.step.until < message);
+        let steps = self.steps[first..].iter().take_while(|change| change.step.after < before);
+        let steps = steps.filter(|change| change.step.handles == Some(message));
+        steps.max_by_key(|change| change.step.state.is_some()).copied()
+    }
+}

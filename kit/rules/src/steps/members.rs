@@ -1,0 +1,86 @@
+//! The rule for the members (6): a server goes by the last entry in its log that names them.
+
+use super::group::Truth;
+use super::life::Change;
+use super::{Blame, Fault, Value};
+use std::collections::BTreeMap;
+use std::ops::Range;
+use trace::states::{State, Variable};
+use trace::{Entries as _, Event, EventKind};
+
+/// The entries that change the members of a group, known in advance.
+#[derive(Debug, Default)]
+pub(super) struct Members {
+    may_change: bool,
+    /// The members that each entry names, by its index and its term.
+    entries: BTreeMap<(u64, u64), Vec<usize>>,
+    /// Whether the test has not learned the result of a change, which may have made an entry.
+    has_unknown_entry: bool,
+}
+
+impl Members {
+    pub(super) fn of(events: &[Event], group: &Range<usize>) -> Members {
+        let mut all = Members::default();
+        let mut asked = BTreeMap::new();
+        for event in events {
+            match &event.what {
+                EventKind::AskedMembers { server, members } if group.contains(&server.server) => {
+                    let mut members: Vec<usize> =
+                        members.iter().map(|member| member.wrapping_sub(group.start)).collect();
+                    members.sort_unstable();
+                    all.may_change = true;
+                    all.has_unknown_entry |= asked.insert(*server, members).is_some();
+                }
+                EventKind::AnsweredMembers { server, entry } => {
+                    let members = asked.remove(server);
+                    all.entries.extend(entry.filter(|(index, _)| *index > 0).zip(members));
+                }
+                _ => {}
+            }
+        }
+        all.has_unknown_entry |= !asked.is_empty();
+        all
+    }
+
+    pub(super) fn may_change(&self) -> bool {
+        self.may_change
+    }
+
+    pub(super) fn check(&self, truth: &Truth, change: Change) -> Option<Fault> {
+        let Change { before, after, .. } = change;
+        let blame = match before.members == after.members {
+            true => Blame::Missing(Variable::Members),
+            false => Blame::Value(Variable::Members),
+        };
+        self.check_state(truth, after, blame).or_else(|| self.overwritten(truth, change, blame))
+    }
+
+    /// Without such an entry, a server that joins may assume any members.
+    pub(super) fn check_state(&self, truth: &Truth, state: &State, blame: Blame) -> Option<Fault> {
+        let members = state.members.as_ref().filter(|_| !self.has_unknown_entry)?;
+        let (index, named) = self.last_entry(truth, state)?;
+        let fault = Fault::new("members-differ", blame).number("index", index);
+        let fault = fault.with("members", Value::Servers(members.clone()));
+        (members != named).then(|| fault.with("named", Value::Servers(named.clone())))
+    }
+
+    fn overwritten(&self, truth: &Truth, change: Change, blame: Blame) -> Option<Fault> {
+        let Change { before, after, .. } = change;
+        let (index, named) = self.last_entry(truth, before)?;
+        let stays =
+            after.members.as_ref() == Some(named) && self.last_entry(truth, after).is_none();
+        // A server that joins assumes all servers, which the entry may also have named.
+        let fault = Fault::new("members-of-lost-entry", blame).number("index", index);
+        (stays && !self.has_unknown_entry && named.len() < truth.servers).then_some(fault)
+    }
+
+    fn last_entry(&self, truth: &Truth, state: &State) -> Option<(u64, &Vec<usize>)> {
+        let term_at = |index: u64| match index < state.log.snapshot_index {
+            true => truth.committed_term(index),
+            false => state.log.term_at(index),
+        };
+        let mut entries = self.entries.iter().rev();
+        let found = entries.find(|((index, term), _)| term_at(*index) == Some(*term));
+        found.map(|((index, _), members)| (*index, members))
+    }
+}
