@@ -19,7 +19,7 @@ const MAX_TERM_OR_INDEX: u64 = u64::MAX / 4;
 
 /// What is known about all servers, and which events showed it.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct ClusterState {
+pub struct ClusterState {
     pub header: Header,
     pub servers: Vec<Server>,
     since: Vec<LastEvents>,
@@ -49,7 +49,7 @@ pub(crate) struct ClusterState {
 
 /// The effects of an event.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
-pub(crate) struct EventEffects {
+pub struct EventEffects {
     /// The servers that changed, as they were before the event.
     pub changed: Vec<(usize, Server)>,
     /// The numbers of the earlier events that this event follows from directly.
@@ -95,7 +95,7 @@ struct CallEvents {
 
 impl ClusterState {
     /// Creates the cluster of a trace, before its first event.
-    pub(crate) fn new(header: &Header) -> ClusterState {
+    pub fn new(header: &Header) -> ClusterState {
         let count = header.servers;
         let server = Server { matched: vec![0; count], next: vec![0; count], ..Server::default() };
         let groups = header.all_groups().into_iter();
@@ -110,7 +110,7 @@ impl ClusterState {
     }
 
     /// Handles the next event. Ignores servers that the cluster does not have.
-    pub(crate) fn see(&mut self, event: &Event) -> EventEffects {
+    pub fn see(&mut self, event: &Event) -> EventEffects {
         if event.what.server().is_some_and(|server| server >= self.servers.len()) {
             return EventEffects::default();
         }

@@ -9,7 +9,7 @@ use trace::{Append, Call, Entries as _, Event, EventKind, Fact};
 const ACCEPTED: &str = "accepted";
 
 /// A request that the accused server handled between the two events.
-pub(crate) struct RequestBetween {
+pub struct RequestBetween {
     /// The number of the event in which it was sent, or 0 if that event is missing.
     pub sent: u64,
     pub arrived: u64,
@@ -22,7 +22,7 @@ pub(crate) struct RequestBetween {
 }
 
 /// Returns the evidence of the violation that ends these events.
-pub(crate) fn of(events: &[Event]) -> &[u64] {
+pub fn of(events: &[Event]) -> &[u64] {
     match events.last().map(|event| &event.what) {
         Some(EventKind::Violated { evidence, .. }) => evidence,
         _ => &[],
@@ -32,7 +32,7 @@ pub(crate) fn of(events: &[Event]) -> &[u64] {
 /// Returns the requests of Raft that the accused server accepted, or was still handling, between
 /// the first and the last event of the evidence. The accused server acts in the last one. Rules on
 /// shards get none, because a service acts on committed commands, not on Raft's messages.
-pub(crate) fn requests_between(events: &[Event]) -> Vec<RequestBetween> {
+pub fn requests_between(events: &[Event]) -> Vec<RequestBetween> {
     let evidence = of(events);
     let (Some(&first), Some(&last)) = (evidence.iter().min(), evidence.iter().max()) else {
         return Vec::new();

@@ -10,12 +10,12 @@ use trace::{Event, EventKind};
 const MAX_SILENCE: Duration = Duration::from_secs(1);
 
 /// Returns the position from which no event is missing.
-pub(crate) fn complete_from(events: &[Event]) -> usize {
+pub fn complete_from(events: &[Event]) -> usize {
     events.windows(2).rposition(is_gap).map_or(0, |before| before + 1)
 }
 
 /// Whether no event is missing, neither at the beginning nor in the middle.
-pub(crate) fn is_whole(events: &[Event]) -> bool {
+pub fn is_whole(events: &[Event]) -> bool {
     events.first().is_none_or(|event| event.number == 1) && complete_from(events) == 0
 }
 

@@ -20,8 +20,8 @@ mod cluster;
 mod columns;
 mod ending;
 pub mod entry;
-mod evidence;
-mod gaps;
+pub mod evidence;
+pub mod gaps;
 mod parting;
 pub mod perfetto;
 mod picture;
@@ -31,9 +31,10 @@ pub mod shiviz;
 mod steps;
 #[cfg(test)]
 mod tests;
-mod words;
+pub mod words;
 
 pub use clues::{Clue, clues, clues_in_thread};
+pub use cluster::{ClusterState, EventEffects};
 pub use columns::Columns;
 pub use ending::{EventLine, FailureFocus, RunEnding};
 pub use entry::Entry;
