@@ -119,6 +119,21 @@ pub enum Blame {
     Call(&'static str),
 }
 
+impl Blame {
+    /// Returns the variable that the fault is about.
+    pub fn variable(self) -> Option<Variable> {
+        match self {
+            Blame::Value(variable)
+            | Blame::Decision(variable)
+            | Blame::Missing(variable)
+            | Blame::Reply(variable)
+            | Blame::Unsaved(variable)
+            | Blame::Restart(variable) => Some(variable),
+            Blame::Request(_) | Blame::Call(_) => None,
+        }
+    }
+}
+
 impl Fault {
     fn new(id: &'static str, blame: Blame) -> Fault {
         Fault { id, values: Vec::new(), blame }

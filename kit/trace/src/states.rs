@@ -81,7 +81,7 @@ pub enum Record {
         state: State,
     },
     Step(Step),
-    /// The test delays the threads of a server, from `at` to `until`, in seconds.
+    /// The test delays a thread, from `at` to `until`, in seconds.
     Stall {
         at: f64,
         until: f64,

@@ -23,7 +23,6 @@ pub enum Stall {
 #[doc(hidden)]
 pub fn stall_server(server: &str, stall: Stall, duration: Duration) {
     if let Some(sim) = current_sim() {
-        crate::watch::tell(crate::watch::Action::Stalled(duration));
         sim.stall_server(server.into(), stall, duration);
     }
 }

@@ -133,15 +133,18 @@ impl<'r> Exchange<'r> {
     fn refused_entries(&self, server: &mut Server) -> Option<Fault> {
         let append = Append::of(self.request.fact)?;
         let index = append.previous_index;
-        let has_previous = |state: &&State| {
-            state.term == append.term && state.log.term_at(index) == Some(append.previous_term)
-        };
-        let is_needless = self.states.iter().all(has_previous);
+        let has_previous = |state: &&State| state.log.term_at(index) == Some(append.previous_term);
+        let is_needless = self.last().term == append.term && self.states.iter().all(has_previous);
         server.needless_refusals += usize::from(is_needless);
         let fault = Fault::new("matching-entries-refused", Blame::Reply(Variable::Log));
         let fault = fault.number("index", index).number("term", append.previous_term);
-        let is_habit = is_needless && server.needless_refusals > MAX_NEEDLESS_REFUSALS;
-        is_habit.then(|| fault.log("log", &self.last().log)).or_else(|| self.follows())
+        // A refusal says that the entry is missing, which takes back an acknowledgement.
+        let is_promised =
+            server.promises.entry.is_some_and(|(last, ..)| (1..=last).contains(&index));
+        let is_wrong = is_promised || server.needless_refusals > MAX_NEEDLESS_REFUSALS;
+        (is_needless && is_wrong)
+            .then(|| fault.log("log", &self.last().log))
+            .or_else(|| self.follows())
     }
 
     /// A request of a leader makes a server its follower, unless the request is stale.

@@ -86,12 +86,12 @@ fn leaders_commit(server: &Server, truth: &Truth, change: Change) -> Option<Faul
         let fault = Fault::new("commits-minority", Blame::Value(Variable::Commit));
         return Some(fault.number("index", index).number("count", count).number("of", of));
     }
+    let has_said =
+        |index| move |peer| peer == server.me || server.acknowledged(after.term, peer) >= index;
     // A majority with a later entry of this term commits this one too.
     let own = after.log.runs_from(index).find(|run| run.term == after.term);
-    let has_own =
-        |first| move |peer| peer == server.me || peer_has(server, truth, after, peer, first);
-    let is_covered = own.and_then(|own| truth.is_majority(after, has_own(own.first.max(index))));
-    let (count, of) = truth.count(after, has)?;
+    let is_covered = own.and_then(|own| truth.is_majority(after, has_said(own.first)));
+    let (count, of) = truth.count(after, has_said(index))?;
     let fault = Fault::new("commits-earlier-term", Blame::Decision(Variable::Commit));
     let fault = fault.number("index", index).number("old", term).number("term", after.term);
     (term != after.term && is_covered != Some(true) && count < of).then_some(fault)

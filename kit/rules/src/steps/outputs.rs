@@ -34,6 +34,8 @@ pub(super) fn check<'r>(
         EventKind::Applied { index, .. } => {
             let is_next = index == server.delivered.saturating_add(1);
             delivered(server, index, is_next, number)
+                .or_else(|| no_op(server, index, number))
+                .or_else(|| own_entry_saved(server, truth, index, number))
         }
         EventKind::AppliedSnapshot { index, .. } => {
             let is_ahead = index >= server.delivered;
@@ -147,7 +149,21 @@ fn promise<'r>(
     if (saved.term, saved.vote) != (term, Some(server.me)) {
         return Some(unsaved(server, Variable::Term, event));
     }
-    let state = states_of(server, term, event).next()?;
+    own_entry_saved(server, truth, index, event)
+}
+
+/// A leader that counts its own log for an entry has saved it, before anyone learns of the commit.
+fn own_entry_saved<'r>(
+    server: &Server<'r>,
+    truth: &Truth,
+    index: u64,
+    event: u64,
+) -> Option<Found<'r>> {
+    let state = server.life.states_before(event).next()?;
+    let (term, saved) = (state.term, server.saved);
+    if state.role != Role::Leader || !truth.persistence {
+        return None;
+    }
     let entry_term = state.log.term_at(index).filter(|entry_term| *entry_term == term)?;
     let has = |peer| peer != server.me && truth.has(peer, index, entry_term);
     let is_safe = has_entry(saved, index, entry_term)
@@ -209,4 +225,17 @@ fn delivered<'r>(
     };
     let fault = Fault::new("delivers-out-of-order", blame).number("index", index);
     Some(fault.number("last", last).in_step(change))
+}
+
+/// Section 8 adds an entry when a leader is elected, but the tests' services expect only commands.
+fn no_op<'r>(server: &Server<'r>, index: u64, event: u64) -> Option<Found<'r>> {
+    let changes = server.life.changes_before(event);
+    let term = changes.last()?.after.term;
+    let election = changes[changes.partition_point(|change| change.after.term < term)..]
+        .iter()
+        .find(|change| change.after.role == Role::Leader)?;
+    let added = election.before.log.last().saturating_add(1)..=election.after.log.last();
+    let fault = Fault::new("appends-own-entry", Blame::Decision(Variable::Log));
+    let is_own = added.contains(&index) && !election.step.is_mixed;
+    is_own.then(|| fault.number("index", index).in_step(*election))
 }

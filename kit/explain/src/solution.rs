@@ -1,0 +1,130 @@
+//! Finds lines in the sources of a solution. A run shows only where a step took its lock. What the
+//! step did below that line is read from the text, without types, so each result is a guess.
+
+use crate::Place;
+use names::Names;
+use parse::Function;
+use std::fs;
+use std::path::{Path, PathBuf};
+use trace::FactKind;
+use trace::states::{State, Step, Variable};
+
+mod names;
+mod parse;
+mod reach;
+mod suspects;
+#[cfg(test)]
+mod tests;
+mod writers;
+
+/// A larger file is not written by hand.
+const MAX_FILE_BYTES: u64 = 1 << 20;
+
+/// A crate with more files is not a Raft.
+const MAX_FILES: usize = 200;
+
+/// The functions of the crate that has the view.
+#[derive(Debug, Default)]
+pub struct Solution {
+    functions: Vec<Function>,
+    names: Names,
+}
+
+/// What is known about one step.
+#[derive(Debug, Clone, Copy)]
+pub struct Observed<'o> {
+    pub step: &'o Step,
+    pub before: &'o State,
+    pub after: &'o State,
+    /// The kind of the request or the reply that it handles.
+    pub message: Option<FactKind>,
+    /// If it handles a reply: whether that says yes.
+    pub is_accepted: Option<bool>,
+}
+
+/// A line of the solution.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Line {
+    pub place: Place,
+    pub function: String,
+    pub text: String,
+}
+
+/// A statement: the position of its function, and its position in that function.
+type At = (usize, usize);
+
+impl Solution {
+    /// Reads the crate of the view at `view`, which is a `file:line` below `root`. What cannot be
+    /// read is left out.
+    pub fn read(root: &Path, view: &str) -> Solution {
+        let Some(view) = Place::parse(view) else { return Solution::default() };
+        let file = Path::new(&view.file);
+        let sources = file.ancestors().find(|folder| folder.ends_with("src")).unwrap_or(file);
+        let mut files = Vec::new();
+        list_files(root, sources.to_owned(), &mut files);
+        let read = |file: PathBuf| {
+            let text = fs::read_to_string(root.join(&file)).ok()?;
+            Some((file.display().to_string(), text))
+        };
+        Solution::of(files.into_iter().filter_map(read))
+    }
+
+    /// Takes the name and the text of each file.
+    fn of(files: impl Iterator<Item = (String, String)>) -> Solution {
+        let functions: Vec<Function> =
+            files.flat_map(|(name, text)| parse::functions(&name, &text)).collect();
+        let names = Names::of(&functions);
+        Solution { functions, names }
+    }
+
+    /// Returns the line with which a step has changed a variable, and whether no other line fits.
+    pub fn line_of(&self, observed: Observed<'_>, variable: Variable) -> Option<(Line, bool)> {
+        let reach = self.reach_of_step(observed);
+        let writers = self.writers(&reach, variable, Some(observed));
+        Some((self.line(*writers.first()?), writers.len() == 1))
+    }
+
+    fn statement(&self, (function, statement): At) -> &parse::Statement {
+        &self.functions[function].statements[statement]
+    }
+
+    fn line(&self, at: At) -> Line {
+        let function = &self.functions[at.0];
+        let statement = self.statement(at);
+        Line {
+            place: Place { file: function.file.clone(), line: statement.line },
+            function: function.name.clone(),
+            text: statement.text.clone(),
+        }
+    }
+}
+
+impl Place {
+    /// Reads `file:line`, as the file of states has it.
+    pub fn parse(place: &str) -> Option<Place> {
+        let (file, line) = place.rsplit_once(':')?;
+        Some(Place { file: file.to_owned(), line: line.parse().ok()? })
+    }
+}
+
+/// Adds the Rust files at a path below `root`, sorted. Tests and links are left out.
+fn list_files(root: &Path, path: PathBuf, files: &mut Vec<PathBuf>) {
+    let Ok(metadata) = fs::symlink_metadata(root.join(&path)) else { return };
+    let is_test = |name: &str| ["tests", "testing", "steps"].contains(&name);
+    if files.len() >= MAX_FILES
+        || path.file_stem().and_then(|name| name.to_str()).is_some_and(is_test)
+    {
+        return;
+    }
+    if metadata.is_dir() {
+        let entries = fs::read_dir(root.join(&path)).into_iter().flatten().flatten();
+        let mut paths: Vec<PathBuf> = entries.map(|entry| path.join(entry.file_name())).collect();
+        paths.sort();
+        paths.into_iter().for_each(|path| list_files(root, path, files));
+    } else if metadata.is_file()
+        && metadata.len() <= MAX_FILE_BYTES
+        && path.extension().is_some_and(|extension| extension == "rs")
+    {
+        files.push(path);
+    }
+}

@@ -1,0 +1,140 @@
+//! The first step that departs from figure 2, as a finding: what is wrong, which message the step
+//! handled, what it changed, and where to look. `rules::steps` finds the step.
+
+use crate::solution::{Observed, Solution};
+use crate::{Evidence, Finding, Kind, Place, Sentence, sentence};
+use rules::steps::{self, Departure, Judgement};
+use trace::file::AnnotatedTrace;
+use trace::states::{ViewProblem, file};
+use trace::{Event, EventKind, Fact, FactKind};
+use words::Words;
+
+#[cfg(test)]
+mod tests;
+mod words;
+
+/// The number of changes, and of lines to look at, that fit on a small screen.
+const ROWS: usize = 3;
+
+pub(crate) fn find(evidence: &Evidence<'_>) -> Vec<Finding> {
+    let (Some(trace), Some(folder)) = (evidence.trace, evidence.folder) else { return Vec::new() };
+    let Ok(records) = file::read(&folder.join(file::NAME)) else { return Vec::new() };
+    let judgement = steps::judge(&trace.header, &trace.events, &records);
+    describe(judgement, trace, |view| Solution::read(evidence.sources, view)).into_iter().collect()
+}
+
+fn describe(
+    judgement: Judgement,
+    trace: &AnnotatedTrace,
+    solution: impl FnOnce(&str) -> Solution,
+) -> Option<Finding> {
+    let note = |id, seen, place: &str| Finding {
+        place: Place::parse(place),
+        ..Finding::new(Kind::Note, id, seen)
+    };
+    Some(match judgement {
+        Judgement::Departs { view, departure } => wrong_step(&departure, trace, &solution(&view)),
+        Judgement::DoubtedView { place, variable, departure } => {
+            let words = Words::new(&trace.header, departure.first_of_group);
+            let advice = words::advice_on_view(variable);
+            let seen = words.departure(&departure);
+            note("view-doubted", sentence!("view-doubted", place = &place, advice, seen), &place)
+        }
+        Judgement::BadView { place, problem } => note(
+            "view-unusable",
+            sentence!("view-unusable", place = &place, why = why_unusable(problem)),
+            &place,
+        ),
+        // A solution that has sent nothing yet has other things to do first.
+        Judgement::NoView if trace.events.iter().any(is_rafts_request) => {
+            note("view-missing", sentence!("view-missing"), "")
+        }
+        Judgement::Follows { until: None } => note("steps-follow", sentence!("steps-follow"), ""),
+        Judgement::Follows { until: Some(until) } => {
+            note("steps-follow", sentence!("steps-follow-until", until = words::time(until)), "")
+        }
+        Judgement::NoView | Judgement::MissingFacts => return None,
+    })
+}
+
+fn is_rafts_request(event: &Event) -> bool {
+    matches!(&event.what, EventKind::Sent { call } if call.fact.is_some())
+}
+
+fn why_unusable(problem: ViewProblem) -> Sentence {
+    match problem {
+        ViewProblem::Panics { message, place } => {
+            let message: String =
+                message.lines().next().unwrap_or_default().chars().take(100).collect();
+            sentence!("view-panics", place, message)
+        }
+        ViewProblem::Acts { place } => sentence!("view-acts", place),
+        ViewProblem::Blocked => sentence!("view-blocked"),
+        ViewProblem::Unguarded => sentence!("view-unguarded"),
+        ViewProblem::SeveralOwners => sentence!("view-several-owners"),
+        ViewProblem::Slow { milliseconds } => {
+            sentence!("view-slow", milliseconds = milliseconds as u64)
+        }
+        ViewProblem::ChangesRun => sentence!("view-changes-run"),
+    }
+}
+
+fn wrong_step(departure: &Departure, trace: &AnnotatedTrace, solution: &Solution) -> Finding {
+    let words = Words::new(&trace.header, departure.first_of_group);
+    let mut finding = Finding::new(Kind::Wrong, "wrong-step", words.departure(departure));
+    let event = departure
+        .handles
+        .and_then(|number| trace.events.iter().find(|event| event.number == number));
+    let (message, is_accepted) = event.and_then(message_of).unzip();
+    let observed = departure.step.as_ref().map(|(step, before, after)| Observed {
+        step,
+        before,
+        after,
+        message,
+        is_accepted: is_accepted.flatten(),
+    });
+    finding.place = observed.and_then(|observed| Place::parse(observed.step.places.first()?));
+    let thread = observed.map(|observed| sentence!("no-message", thread = &observed.step.thread));
+    if let Some(text) = event.and_then(|event| words.message(event)).or(thread) {
+        finding.add_detail(sentence!("label-handling"), text, finding.place.clone());
+    }
+    if let Some(observed) = observed {
+        let mut changes = observed.before.changes(observed.after);
+        changes.sort_by_key(|variable| Some(*variable) != departure.fault.blame.variable());
+        for variable in changes.into_iter().take(ROWS) {
+            let change = words.change(variable, observed.before, observed.after);
+            let (line, is_only) = solution.line_of(observed, variable).unzip();
+            let text =
+                if is_only == Some(false) { sentence!("change-guessed", change) } else { change };
+            finding.add_detail(sentence!("label-changed"), text, line.map(|line| line.place));
+        }
+    }
+    for line in solution.suspects(departure.fault.blame, observed, message, ROWS) {
+        let text = sentence!("look-at", function = line.function, code = shortened(&line.text));
+        finding.add_detail(sentence!("label-look-at"), text, Some(line.place));
+    }
+    finding
+}
+
+/// Returns the kind of the message that arrives in an event, and whether a reply says yes.
+pub(crate) fn message_of(event: &Event) -> Option<(FactKind, Option<bool>)> {
+    match &event.what {
+        EventKind::Arrived { call, .. } => Some((call.fact.as_ref()?.kind(), None)),
+        EventKind::Delivered { fact: Some(fact), .. } => {
+            let is_refused = matches!(
+                fact,
+                Fact::Vote { granted: false, .. } | Fact::Appended { matched: false, .. }
+            );
+            Some((fact.kind(), Some(!is_refused)))
+        }
+        _ => None,
+    }
+}
+
+fn shortened(code: &str) -> String {
+    const MAX_CHARS: usize = 64;
+    match code.char_indices().nth(MAX_CHARS) {
+        Some((end, _)) => format!("{} ...", code[..end].trim_end()),
+        None => code.to_owned(),
+    }
+}
