@@ -12,6 +12,7 @@ use trace::states::{State, Step, Variable};
 mod names;
 mod parse;
 mod reach;
+mod seeds;
 mod suspects;
 #[cfg(test)]
 mod tests;
@@ -28,6 +29,8 @@ const MAX_FILES: usize = 200;
 pub struct Solution {
     functions: Vec<Function>,
     names: Names,
+    /// The functions that do nothing but save the state.
+    savers: Vec<usize>,
 }
 
 /// What is known about one step.
@@ -74,7 +77,13 @@ impl Solution {
         let functions: Vec<Function> =
             files.flat_map(|(name, text)| parse::functions(&name, &text)).collect();
         let names = Names::of(&functions);
-        Solution { functions, names }
+        let mut solution = Solution { functions, names, savers: Vec::new() };
+        let is_saver = |own: &usize| {
+            ["persist", "save"].iter().any(|word| solution.functions[*own].name.contains(word))
+        };
+        solution.savers =
+            solution.disk_calls("save").into_iter().map(|at| at.0).filter(is_saver).collect();
+        solution
     }
 
     /// Returns the line with which a step has changed a variable, and whether no other line fits.

@@ -38,7 +38,11 @@ fn describe(
             let words = Words::new(&trace.header, departure.first_of_group);
             let advice = words::advice_on_view(variable);
             let seen = words.departure(&departure);
-            note("view-doubted", sentence!("view-doubted", place = place.as_str(), advice, seen), &place)
+            note(
+                "view-doubted",
+                sentence!("view-doubted", place = place.as_str(), advice, seen),
+                &place,
+            )
         }
         Judgement::BadView { place, problem } => note(
             "view-unusable",
@@ -94,7 +98,8 @@ fn wrong_step(departure: &Departure, trace: &AnnotatedTrace, solution: &Solution
         is_accepted: is_accepted.flatten(),
     });
     finding.place = observed.and_then(|observed| Place::parse(observed.step.places.first()?));
-    let thread = observed.map(|observed| sentence!("no-message", thread = observed.step.thread.as_str()));
+    let thread =
+        observed.map(|observed| sentence!("no-message", thread = observed.step.thread.as_str()));
     if let Some(text) = event.and_then(|event| words.message(event)).or(thread) {
         finding.add_detail(sentence!("label-handling"), text, finding.place.clone());
     }

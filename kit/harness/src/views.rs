@@ -20,6 +20,7 @@ use trace::states::{State, StateLog, file};
 use trace::{Event, Reaction, Stream, Watcher};
 
 mod output;
+mod pieces;
 mod recorder;
 mod threads;
 

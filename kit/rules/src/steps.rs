@@ -31,6 +31,7 @@ mod restarts;
 mod server;
 #[cfg(test)]
 mod tests;
+mod waits;
 
 /// What the states of a run show.
 #[derive(Debug, Clone, PartialEq)]
@@ -109,8 +110,8 @@ pub enum Blame {
     Missing(Variable),
     /// The code that decides on the reply, and reads this variable for that.
     Reply(Variable),
-    /// The code that makes this kind of request.
-    Request(FactKind),
+    /// The code that puts this variable into this kind of request.
+    Request(FactKind, Variable),
     /// The code that should save after the step has changed this variable.
     Unsaved(Variable),
     /// The code that saves this variable, or restores it.
@@ -129,7 +130,7 @@ impl Blame {
             | Blame::Reply(variable)
             | Blame::Unsaved(variable)
             | Blame::Restart(variable) => Some(variable),
-            Blame::Request(_) | Blame::Call(_) => None,
+            Blame::Request(..) | Blame::Call(_) => None,
         }
     }
 }

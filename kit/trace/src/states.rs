@@ -118,7 +118,7 @@ pub struct Step {
     /// The event in which the request or the reply that it handles has arrived.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub handles: Option<u64>,
-    /// Whether it includes the changes of several threads, or of several messages.
+    /// Whether it is only a part of a step, or has the changes of several threads or messages.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_mixed: bool,
     /// The state afterwards, if it has changed.

@@ -24,7 +24,7 @@ const VIEW_FIELDS: [&str; 13] = [
 ];
 
 /// A view may call a function that calls another to get a field.
-const CALL_DEPTH: usize = 2;
+const CALL_DEPTH: usize = 4;
 
 #[derive(Debug, Default)]
 pub(super) struct Names {
@@ -46,11 +46,8 @@ impl Names {
         // The terms of a log are `entry.term`, and currentTerm may be `self.term`.
         let term = names.fields.get("current_term").cloned().unwrap_or_default();
         for field in ["log_terms", "snapshot_term", "voted_for", "members"] {
-            names
-                .fields
-                .entry(field)
-                .or_default()
-                .retain(|name| name != "term" && !term.contains(name));
+            let own = names.fields.entry(field).or_default();
+            own.retain(|name| name != "term" && !term.contains(name));
         }
         names
     }
@@ -171,11 +168,9 @@ fn collect(
     }
     let is_call = |at: &usize| statement.token(at + 1) == "(" && is_name(statement.token(*at));
     for name in (0..statement.tokens.len()).filter(is_call).map(|at| statement.token(at)) {
-        // A getter has no arguments, and few statements.
         let is_getter = |called: &&Function| {
-            called.name == name
-                && called.statements.len() <= 5
-                && called.signature.get(3).is_some_and(|end| end == ")")
+            let is_reading = called.signature.starts_with(&["(", "&", "self"].map(String::from));
+            called.name == name && called.statements.len() <= 5 && is_reading
         };
         for called in all.iter().filter(is_getter) {
             let outer =

@@ -25,6 +25,15 @@ impl Reach {
         Reach { statements, callers: BTreeMap::new() }
     }
 
+    pub(super) fn add_caller(&mut self, function: usize, call: At) {
+        self.callers.entry(function).or_default().push(call);
+    }
+
+    /// Returns the number of calls that lead to a statement.
+    pub(super) fn depth(&self, at: At) -> i32 {
+        self.path(at).count() as i32
+    }
+
     pub(super) fn callers(&self, function: usize) -> &[At] {
         self.callers.get(&function).map_or(&[], Vec::as_slice)
     }
@@ -39,8 +48,7 @@ impl Reach {
 impl Solution {
     /// Returns what a step may have run.
     pub(super) fn reach_of_step(&self, observed: Observed<'_>) -> Reach {
-        let places = observed.step.places.iter().filter_map(|place| Place::parse(place));
-        let starts = places.filter_map(|place| self.statement_at(&place));
+        let starts = self.starts(observed);
         let starts = starts.filter(|start| !self.is_opaque(*start));
         let roots: Vec<At> = starts.flat_map(|start| self.locked_from(start)).collect();
         if !roots.is_empty() {
@@ -51,6 +59,17 @@ impl Solution {
                 .into_iter()
                 .flat_map(|own| self.body(own)),
         )
+    }
+
+    /// Returns the statements that have taken the locks of a step.
+    fn starts(&self, observed: Observed<'_>) -> impl Iterator<Item = At> {
+        let places = observed.step.places.iter().filter_map(|place| Place::parse(place));
+        places.filter_map(|place| self.statement_at(&place))
+    }
+
+    /// Returns the statements that a step runs in the functions that take its locks.
+    pub(super) fn locked_statements(&self, observed: Observed<'_>) -> Vec<At> {
+        self.starts(observed).flat_map(|start| self.locked_from(start)).collect()
     }
 
     /// Returns the function that most likely handles a message, and makes a step's changes.
@@ -192,18 +211,31 @@ impl Solution {
         range.clone().map(|position| (function, position)).filter(is_own).collect()
     }
 
-    /// Returns these statements, and those of the functions that they call.
+    /// Returns these statements, and those of the functions that they call. Leaves out a function
+    /// that only runs a closure, and the function that saves: every step calls them.
     pub(super) fn reach(&self, roots: impl IntoIterator<Item = At>) -> Reach {
+        let runs_closure =
+            |own: usize| self.functions[own].signature.iter().any(|token| token.starts_with("Fn"));
+        self.reach_without(roots, |own| runs_closure(own) || self.savers.contains(&own))
+    }
+
+    pub(super) fn reach_with_wrappers(&self, roots: impl IntoIterator<Item = At>) -> Reach {
+        self.reach_without(roots, |_| false)
+    }
+
+    fn reach_without(
+        &self,
+        roots: impl IntoIterator<Item = At>,
+        is_left_out: impl Fn(usize) -> bool,
+    ) -> Reach {
         let mut reach = Reach::default();
         let mut open: VecDeque<(At, usize)> = roots.into_iter().map(|root| (root, 0)).collect();
         let first: Vec<usize> = open.iter().map(|(root, _)| root.0).collect();
         while let Some((at, depth)) = open.pop_front() {
             reach.statements.push(at);
-            for called in self
-                .called(at)
-                .into_iter()
-                .filter(|called| depth < MAX_DEPTH && !first.contains(called))
-            {
+            for called in self.called(at).into_iter().filter(|called| {
+                depth < MAX_DEPTH && !first.contains(called) && !is_left_out(*called)
+            }) {
                 let callers = reach.callers.entry(called).or_default();
                 if callers.is_empty() {
                     open.extend(self.body(called).into_iter().map(|inner| (inner, depth + 1)));

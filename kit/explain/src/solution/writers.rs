@@ -34,6 +34,8 @@ pub(super) const CHANGING_METHODS: [&str; 24] = [
     "entry",
 ];
 
+pub(super) const INCREMENTS: [&str; 4] = ["+=", "+", "next", "fetch_add"];
+
 const GROWING: [&str; 6] = ["push", "push_back", "insert", "extend", "extend_from_slice", "append"];
 
 const SHRINKING: [&str; 5] = ["truncate", "pop", "pop_back", "split_off", "drain"];
@@ -117,10 +119,8 @@ impl Solution {
             },
             Variable::Vote if after.vote.is_none() => has(&["None", "take"]),
             Variable::Vote => has(&["Some"]),
-            Variable::Term if after.role == Role::Follower => {
-                -has(&["+=", "+", "next", "fetch_add"])
-            }
-            Variable::Term => has(&["+=", "+", "next", "fetch_add"]),
+            Variable::Term if after.role == Role::Follower => -has(&INCREMENTS),
+            Variable::Term => has(&INCREMENTS),
             Variable::Log if after.log.last() < before.log.last() => has(&SHRINKING),
             Variable::Log => has(&GROWING),
             Variable::Next(_) | Variable::Match(_) => i32::from(is_literal == is_elected),

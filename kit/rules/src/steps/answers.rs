@@ -51,6 +51,7 @@ pub(super) fn check<'r>(
         let found = fault.in_step(server.life.step_handling(request.arrived, answered));
         Found { handles: Some(request.arrived), ..found }
     };
+    let fault = fault.filter(|_| !server.life.may_hide_states(request.arrived, answered));
     fault.map(blame_step).or_else(|| exchange.promise(server, truth, reply))
 }
 

@@ -64,13 +64,13 @@ fn commit_index(server: &Server, truth: &Truth, change: Change) -> Option<Fault>
         let fault = fault.number("from", before.commit).number("to", after.commit);
         return (!server.appends_during(change).iter().any(is_literal)).then_some(fault);
     }
-    if after.commit == before.commit || truth.is_committed(after, after.commit) {
+    if after.commit <= before.commit.max(after.log.snapshot_index) {
         return None;
     }
     let has_led = before.role == Role::Leader && before.term == after.term;
     match after.role == Role::Leader || has_led {
         true => leaders_commit(server, truth, change),
-        false if change.step.is_mixed => None,
+        false if change.step.is_mixed || truth.is_committed(after, after.commit) => None,
         false => followers_commit(server, change),
     }
 }
@@ -80,18 +80,18 @@ fn leaders_commit(server: &Server, truth: &Truth, change: Change) -> Option<Faul
     let Change { before, after, .. } = change;
     let index = after.commit;
     let Some(term) = after.log.term_at(index) else { return Some(beyond_log(after)) };
-    let has = |peer| peer == server.me || peer_has(server, truth, after, peer, index);
+    let has_said =
+        |index| move |peer| peer == server.me || server.acknowledged(after.term, peer) >= index;
+    let has = has_said(index);
     if !truth.is_majority(after, has)? && !truth.is_majority(before, has)? {
         let (count, of) = truth.count(after, has)?;
         let fault = Fault::new("commits-minority", Blame::Value(Variable::Commit));
         return Some(fault.number("index", index).number("count", count).number("of", of));
     }
-    let has_said =
-        |index| move |peer| peer == server.me || server.acknowledged(after.term, peer) >= index;
     // A majority with a later entry of this term commits this one too.
     let own = after.log.runs_from(index).find(|run| run.term == after.term);
     let is_covered = own.and_then(|own| truth.is_majority(after, has_said(own.first)));
-    let (count, of) = truth.count(after, has_said(index))?;
+    let (count, of) = truth.count(after, has)?;
     let fault = Fault::new("commits-earlier-term", Blame::Decision(Variable::Commit));
     let fault = fault.number("index", index).number("old", term).number("term", after.term);
     (term != after.term && is_covered != Some(true) && count < of).then_some(fault)
@@ -107,7 +107,7 @@ fn followers_commit(server: &Server, change: Change) -> Option<Fault> {
             && append.commit.min(append.last()) >= index
     };
     // The service may install this snapshot later.
-    let is_snapshot = server.snapshots_received.iter().any(|(last, _)| *last == index);
+    let is_snapshot = server.snapshots_received.keys().any(|(last, _)| *last == index);
     if is_snapshot || appends.iter().any(allows) {
         return None;
     }

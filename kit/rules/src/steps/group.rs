@@ -4,7 +4,7 @@ use super::doubts::Agreement;
 use super::life::{Change, Life};
 use super::members::Members;
 use super::server::{Found, Reply, Request, Server, has_entry};
-use super::{Departure, answers, commits, elections, logs, outputs, restarts};
+use super::{Departure, answers, commits, duties, elections, logs, outputs, restarts, waits};
 use std::collections::BTreeMap;
 use std::ops::Range;
 use trace::states::{Record, State};
@@ -134,6 +134,7 @@ impl<'r> Walk<'r> {
             }
             _ => outputs::check(server, &self.truth, event, agreement),
         };
+        let found = found.or(waits::on_event(server, &self.truth, event));
         self.report(me, found, (event.number, event.at.as_secs_f64()), agreement);
     }
 
@@ -166,7 +167,7 @@ impl<'r> Walk<'r> {
                 .or_else(|| commits::check(server, truth, change))
         });
         let found = fault.flatten().map(|fault| fault.in_step(change));
-        let found = found.or_else(|| super::duties::on_step(server, truth, change));
+        let found = found.or_else(|| duties::on_step(server, truth, change));
         agreement.on_step(change);
         self.truth.add_committed(change.after);
         let found = found.filter(|_| is_judged);
@@ -181,7 +182,8 @@ impl<'r> Walk<'r> {
         let mut servers =
             self.servers.values().filter(|server| event.number < server.life.known_until);
         self.departure = servers.find_map(|server| {
-            let found = server.duties.overdue(now, &self.truth)?;
+            let duty = server.duties.overdue(now, &self.truth);
+            let found = duty.or_else(|| waits::overdue(server, &self.truth, now))?;
             Some((event.number, server.departure(found, now)))
         });
     }

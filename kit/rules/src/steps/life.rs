@@ -132,6 +132,12 @@ impl<'r> Life<'r> {
         &self.changes[..ended + begun.count()]
     }
 
+    /// Whether a mixed step between two events may hide a state that no look has seen.
+    pub(super) fn may_hide_states(&self, from: u64, to: u64) -> bool {
+        let changes = self.changes_before(to).iter().rev();
+        changes.take_while(|change| change.step.until >= from).any(|change| change.step.is_mixed)
+    }
+
     /// Returns the last step before an event that has changed this variable.
     pub(super) fn last_change_of(&self, variable: Variable, event: u64) -> Option<Change<'r>> {
         let changes = self.changes_before(event).iter();

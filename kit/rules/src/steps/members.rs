@@ -6,7 +6,7 @@ use super::{Blame, Fault, Value};
 use std::collections::BTreeMap;
 use std::ops::Range;
 use trace::states::{State, Variable};
-use trace::{Entries as _, Event, EventKind};
+use trace::{Entries as _, Event, EventKind, Role};
 
 /// The entries that change the members of a group, known in advance.
 #[derive(Debug, Default)]
@@ -52,7 +52,32 @@ impl Members {
             true => Blame::Missing(Variable::Members),
             false => Blame::Value(Variable::Members),
         };
-        self.check_state(truth, after, blame).or_else(|| self.overwritten(truth, change, blame))
+        self.new_entry(truth, change)
+            .or_else(|| self.check_state(truth, after, blame))
+            .or_else(|| self.overwritten(truth, change, blame))
+    }
+
+    /// The conditions under which a leader may append a change (dissertation, 4.1).
+    fn new_entry(&self, truth: &Truth, change: Change) -> Option<Fault> {
+        let Change { before, after, step } = change;
+        let has_appended = before.role == Role::Leader && after.log.last() > before.log.last();
+        let is_change = has_appended && before.members != after.members && !step.is_mixed;
+        let new = after.members.as_ref().filter(|_| is_change && before.term == after.term)?;
+        let old = before.members.as_ref()?;
+        let moved =
+            (0..truth.servers).filter(|server| old.contains(server) != new.contains(server));
+        let open = self.last_entry(truth, before);
+        let fault = |id| Fault::new(id, Blame::Call("change_members"));
+        if moved.count() > 1 {
+            let fault =
+                fault("changes-several-members").with("members", Value::Servers(old.clone()));
+            return Some(fault.with("named", Value::Servers(new.clone())));
+        }
+        if let Some((last, _)) = open.filter(|(last, _)| *last > before.commit) {
+            return Some(fault("changes-members-twice").number("index", last));
+        }
+        let has_own = after.log.term_at(before.commit).is_none_or(|term| term == after.term);
+        (!has_own).then(|| fault("changes-members-too-early").number("term", after.term))
     }
 
     /// Without such an entry, a server that joins may assume any members.

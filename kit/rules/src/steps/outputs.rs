@@ -4,9 +4,9 @@
 use super::doubts::Agreement;
 use super::group::Truth;
 use super::life::Change;
-use super::server::{Found, Server, has_entry};
+use super::server::{Found, Server, has_all, has_entry};
 use super::{Blame, Fault, Value};
-use trace::states::{State, Variable};
+use trace::states::{State, StateLog, Variable};
 use trace::{Append, Entries as _, Event, EventKind, Fact, FactKind, Role};
 
 pub(super) fn check<'r>(
@@ -19,14 +19,19 @@ pub(super) fn check<'r>(
     match event.what {
         EventKind::Sent { ref call } => {
             let fact = call.fact.as_ref().filter(|fact| **fact != Fact::Other)?;
-            let fault = request(server, fact, number, agreement).map(|fault| fault.in_step(None));
+            let fault = request(server, fact, number, agreement);
+            let fault = fault.filter(|_| !may_hide_states(server, fact.term(), number));
+            let fault = fault.map(|fault| fault.in_step(None));
             fault.or_else(|| promise(server, truth, Append::of(fact)?, number))
         }
         EventKind::Said { term, leads: true, .. } => {
             let fault = Fault::new("claims-to-lead", Blame::Call("state")).number("term", term);
-            (!has_led(server, term, number)).then(|| fault.in_step(None))
+            let is_true = has_led(server, term, number) || may_hide_states(server, term, number);
+            (!is_true).then(|| fault.in_step(None))
         }
-        EventKind::Took { index, term, .. } => took(server, index, term, number),
+        EventKind::Took { index, term, .. } => {
+            took(server, index, term, number).filter(|_| !may_hide_states(server, term, number))
+        }
         EventKind::Restored { index, .. } => {
             server.delivered = index;
             None
@@ -51,13 +56,22 @@ fn states_of<'r>(server: &Server<'r>, term: u64, event: u64) -> impl Iterator<It
     states.take_while(move |state| state.term == term)
 }
 
+/// Whether a mixed step may hide a state of this term.
+fn may_hide_states(server: &Server, term: u64, event: u64) -> bool {
+    let changes = server.life.changes_before(event).iter().rev();
+    let mut own = changes.take_while(|change| change.after.term >= term);
+    own.any(|change| change.step.is_mixed && change.before.term <= term)
+}
+
 fn has_led(server: &Server, term: u64, event: u64) -> bool {
     states_of(server, term, event).any(|state| state.role == Role::Leader)
 }
 
 fn request(server: &Server, fact: &Fact, event: u64, agreement: &mut Agreement) -> Option<Fault> {
     let term = fact.term();
-    let fault = |id| Fault::new(id, Blame::Request(fact.kind())).number("term", term);
+    let about =
+        |id, variable| Fault::new(id, Blame::Request(fact.kind(), variable)).number("term", term);
+    let fault = |id| about(id, Variable::Term);
     let Some(latest) = states_of(server, term, event).next() else {
         return Some(fault("sends-other-term"));
     };
@@ -70,12 +84,8 @@ fn request(server: &Server, fact: &Fact, event: u64, agreement: &mut Agreement) 
         agreement.confirm(Variable::Role);
     }
     let entry = |id, index, entry_term| {
-        Some(
-            fault(id)
-                .number("index", index)
-                .number("entry_term", entry_term)
-                .log("log", &latest.log),
-        )
+        let fault = about(id, Variable::Log).number("index", index);
+        Some(fault.number("entry_term", entry_term).log("log", &latest.log))
     };
     match *fact {
         Fact::RequestVote { .. } if !states().any(|state| state.vote == Some(server.me)) => {
@@ -101,19 +111,21 @@ fn entries(
     event: u64,
     agreement: &mut Agreement,
 ) -> Option<Fault> {
-    let fault = |id| Fault::new(id, Blame::Request(FactKind::AppendEntries));
+    let fault = |id, variable| Fault::new(id, Blame::Request(FactKind::AppendEntries, variable));
     let leaders =
         || states_of(server, append.term, event).filter(|state| state.role == Role::Leader);
     // A heartbeat may name an entry that a snapshot covers by now, such as entry 0.
-    let fitting = leaders().find(|state| super::server::has_all(state, append));
+    let fitting = leaders().find(|state| has_all(state, append));
     let Some(fitting) = fitting else {
-        let sent = trace::states::StateLog {
+        let sent = StateLog {
             snapshot_index: append.previous_index,
             snapshot_term: append.previous_term,
             terms: append.entry_terms.clone(),
         };
         return Some(
-            fault("sends-other-entries").log("sent", &sent).log("log", &leaders().next()?.log),
+            fault("sends-other-entries", Variable::Log)
+                .log("sent", &sent)
+                .log("log", &leaders().next()?.log),
         );
     };
     if append.last() > fitting.log.snapshot_index {
@@ -122,7 +134,9 @@ fn entries(
     let commit = leaders().next()?.commit;
     if append.commit > commit {
         return Some(
-            fault("sends-other-commit").number("sent", append.commit).number("commit", commit),
+            fault("sends-other-commit", Variable::Commit)
+                .number("sent", append.commit)
+                .number("commit", commit),
         );
     }
     if append.commit > 0 {
@@ -165,7 +179,7 @@ fn own_entry_saved<'r>(
         return None;
     }
     let entry_term = state.log.term_at(index).filter(|entry_term| *entry_term == term)?;
-    let has = |peer| peer != server.me && truth.has(peer, index, entry_term);
+    let has = |peer| peer != server.me && server.acknowledged(term, peer) >= index;
     let is_safe = has_entry(saved, index, entry_term)
         || truth.members.may_change()
         || truth.is_majority(state, has)?;

@@ -21,7 +21,8 @@ pub(super) fn check<'r>(
         let fault = differs("restart-loses", variable, earlier.life.last_state(), start);
         return Some(fault.in_step(last_unsaved_change(earlier, variable)));
     }
-    if let Some(variable) = invented(earlier, start).filter(|_| !earlier.life.is_unfinished) {
+    let is_complete = !earlier.life.is_unfinished && !earlier.life.may_hide_states(0, u64::MAX);
+    if let Some(variable) = invented(earlier, start).filter(|_| is_complete) {
         let fault = differs("restart-invents", variable, earlier.life.last_state(), start);
         return Some(fault.in_step(None));
     }

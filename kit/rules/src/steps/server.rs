@@ -2,6 +2,7 @@
 
 use super::duties::Duties;
 use super::life::{Change, Life};
+use super::waits::Waits;
 use super::{Departure, Fault};
 use std::collections::{BTreeMap, BTreeSet};
 use trace::states::State;
@@ -54,8 +55,8 @@ pub(super) struct Server<'r> {
     pub(super) terms_seen: BTreeSet<u64>,
     /// Whether it has received a message of the solution's own, which may contain any term.
     pub(super) has_other_messages: bool,
-    /// The index and the term of each snapshot that a leader has sent.
-    pub(super) snapshots_received: BTreeSet<(u64, u64)>,
+    /// The index and the term of each snapshot that a leader has sent, with its last arrival.
+    pub(super) snapshots_received: BTreeMap<(u64, u64), u64>,
     /// The indexes of the snapshots that its service has taken, if the test records that.
     pub(super) snapshots_taken: BTreeSet<u64>,
     /// The term and the voter of each vote that it has received.
@@ -70,6 +71,7 @@ pub(super) struct Server<'r> {
     pub(super) needless_refusals: usize,
     pub(super) promises: Promises,
     pub(super) duties: Duties<'r>,
+    pub(super) waits: Waits,
 }
 
 /// What must survive a crash, because a message has relied on it.
@@ -94,7 +96,7 @@ impl<'r> Server<'r> {
             replies: BTreeMap::new(),
             terms_seen: BTreeSet::new(),
             has_other_messages: false,
-            snapshots_received: BTreeSet::new(),
+            snapshots_received: BTreeMap::new(),
             snapshots_taken: BTreeSet::new(),
             votes: BTreeSet::new(),
             acknowledged: BTreeMap::new(),
@@ -103,6 +105,7 @@ impl<'r> Server<'r> {
             needless_refusals: 0,
             promises: Promises::default(),
             duties: Duties::default(),
+            waits: Waits::default(),
         }
     }
 
@@ -116,7 +119,7 @@ impl<'r> Server<'r> {
         self.requests.retain(|request| !request.answered.is_some_and(is_over));
         self.on_message(request.fact);
         if let Fact::InstallSnapshot { last_index, last_term, .. } = *request.fact {
-            self.snapshots_received.insert((last_index, last_term));
+            self.snapshots_received.insert((last_index, last_term), request.arrived);
         }
         self.requests.push(request);
     }
