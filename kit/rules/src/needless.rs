@@ -127,6 +127,12 @@ impl NeedlessElections {
         }
     }
 
+    /// Returns the server that started each needless election, or `None` if there are so few that
+    /// they may be accidents.
+    pub fn reported_candidates(&self) -> Option<&[usize]> {
+        (self.candidates.len() >= MIN_REPORTED).then_some(&self.candidates)
+    }
+
     /// Returns "S0 S2 started 7 elections although ...", or `None` if there are so few that they
     /// may be accidents.
     pub fn in_words(&self) -> Option<String> {
