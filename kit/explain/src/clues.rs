@@ -1,18 +1,17 @@
 //! Clues to why a rule was broken, or why something did not happen in time: no leader, no
 //! agreement, or no answer for a client. The test knows only the result, but the events show more.
 //!
-//! A clue states what the messages show. Then it lists the usual causes that fit the messages, or
-//! none. It uses the terms of figures 2 and 13, because each solution has its own functions and
-//! threads. Clues do not affect the verdict, because the test has already failed.
+//! A clue states what the messages show, and lists the mistakes that fit the messages, or none. It
+//! uses the terms of figures 2 and 13, because each solution has its own functions and threads.
 
-use crate::cluster::ClusterState;
-use crate::gaps::complete_from;
-use crate::words::seconds;
+use crate::{Evidence, Finding, sentence};
 use course::{Cause, CauseId, CauseKind, ClueId};
 use rules::NeedlessElections;
 use std::time::Duration;
 use trace::file::{Header, Trace};
 use trace::{Call, Event, EventKind, FactKind, Role};
+use viewer::ClusterState;
+use viewer::gaps::complete_from;
 
 mod broken_rules;
 mod clients;
@@ -20,48 +19,20 @@ mod conflicts;
 mod elections;
 mod entries;
 mod history;
+mod members;
 mod sending;
 mod snapshot_terms;
 mod snapshots;
 mod writes;
 
+pub(crate) use members::is_only_member;
+
 /// A shorter standstill does not count.
 const MIN_STANDSTILL: Duration = Duration::from_millis(500);
 
-/// A likely reason for a failure.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Clue {
-    pub id: ClueId,
-    pub text: String,
-}
-
-impl Clue {
-    fn new(id: ClueId, text: String) -> Clue {
-        Clue { id, text }
-    }
-
-    /// Creates a clue from what the messages show, and all causes that fit.
-    fn with_causes(id: ClueId, seen: &str, causes: &[&str]) -> Clue {
-        let text = match causes {
-            [] => seen.to_owned(),
-            [only] => format!("{seen}. Likely cause: {only}"),
-            _ => {
-                let each = causes.iter().zip('a'..).map(|(it, letter)| format!("({letter}) {it}"));
-                format!("{seen}. Possible causes: {}", each.collect::<Vec<_>>().join("; "))
-            }
-        };
-        Clue { id, text }
-    }
-
-    /// Creates a clue from an event that may be unrelated to the failure, and what to check if not.
-    fn with_hunches(id: ClueId, seen: &str, causes: &[&str]) -> Clue {
-        Clue::new(id, format!("{seen}. Check whether {}", causes.join("; or ")))
-    }
-}
-
-/// Returns the causes that fit, in order.
-fn fitting(causes: impl IntoIterator<Item = (bool, &'static str)>) -> Vec<&'static str> {
-    causes.into_iter().filter_map(|(fits, cause)| fits.then_some(cause)).collect()
+/// Returns the choices that fit, in order.
+fn fitting<T>(choices: impl IntoIterator<Item = (bool, T)>) -> Vec<T> {
+    choices.into_iter().filter_map(|(fits, choice)| fits.then_some(choice)).collect()
 }
 
 /// Something that happens again and again.
@@ -100,22 +71,23 @@ fn leader_and_follower(call: &Call) -> Option<LeaderAndFollower> {
     Some((call.sender()?.server, call.to?))
 }
 
-/// Returns the clues of a run that failed with this cause, the most helpful first.
-pub fn clues(trace: &Trace, cause: &Cause) -> Vec<Clue> {
-    clues_in_thread(trace, cause, "")
+/// Returns the clues of a run, the most helpful first.
+pub(crate) fn find(evidence: &Evidence<'_>) -> Vec<Finding> {
+    let Some(trace) = evidence.trace else { return Vec::new() };
+    let thread = evidence.run.failed_at.as_ref().map_or("", |failed_at| &failed_at.thread);
+    clues(trace, &evidence.run.failure_cause(), thread)
 }
 
-/// Like [`clues`], if the thread that failed is known. A panic gets a clue about that thread's
-/// server, which the events do not name.
-pub fn clues_in_thread(trace: &Trace, cause: &Cause, thread: &str) -> Vec<Clue> {
+/// A panic gets a clue about the server of the thread that failed, which the events do not name.
+fn clues(trace: &Trace, cause: &Cause, thread: &str) -> Vec<Finding> {
     let is_failure = |event: &Event| matches!(event.what, EventKind::Violated { .. });
     let Some(end) = trace.events.iter().position(is_failure) else { return Vec::new() };
     let (events, header) = (&trace.events[..=end], &trace.header);
     // A lock that is held during a call explains on its own what is stuck.
     let holds_lock = cause.suspects.iter().any(|id| id == ClueId::LockHeldInCall.as_str());
-    let mut clues: Vec<Clue> = snapshot_terms::clue(events, header).into_iter().collect();
+    let mut clues: Vec<Finding> = snapshot_terms::clue(events, header).into_iter().collect();
     // A clue says what happened between the events of the evidence, which a gap would hide.
-    let (evidence, complete_from) = (crate::evidence::of(events), complete_from(events));
+    let (evidence, complete_from) = (viewer::evidence::of(events), complete_from(events));
     let spans_gap =
         complete_from > 0 && evidence.iter().any(|it| *it < events[complete_from].number);
     match cause.kind {
@@ -131,13 +103,14 @@ pub fn clues_in_thread(trace: &Trace, cause: &Cause, thread: &str) -> Vec<Clue> 
 }
 
 /// Returns the reasons why something had not happened before the event at position `end`.
-fn standstill(trace: &Trace, end: usize, cause: &Cause) -> Vec<Clue> {
+fn standstill(trace: &Trace, end: usize, cause: &Cause) -> Vec<Finding> {
     let mut cluster = ClusterState::new(&trace.header);
     let mut clients = clients::Clients::default();
     let mut elections = elections::Elections::default();
     let mut entries = entries::Entries::new(trace.header.servers);
     let mut conflicts = conflicts::Conflicts::default();
     let (mut sending, mut snapshots) = <(sending::Sending, snapshots::Snapshots)>::default();
+    let mut members = members::Members::default();
     let mut needless = NeedlessElections::default();
     // What seems to be missing before a gap in the file may have happened in the gap.
     let complete_from = complete_from(&trace.events[..end]);
@@ -151,17 +124,20 @@ fn standstill(trace: &Trace, end: usize, cause: &Cause) -> Vec<Clue> {
             entries.see(event, &seen, &cluster);
             conflicts.see(event);
             sending.see(event, &cluster);
+            members.see(event, &cluster);
             needless.see(event);
         }
     }
     let at = trace.events[end].at;
-    let mut clues: Vec<Clue> = clients.clue(at, &cluster).into_iter().collect();
+    let mut clues: Vec<Finding> = clients.clue(at, &cluster).into_iter().collect();
     if cause.is(CauseId::SubmitReturns) {
         clues.extend(clients::deposed_leader(&trace.events[..end], &trace.header));
     }
     // The other clues compare terms and logs, which are independent in each group.
     if trace.header.groups.is_empty() {
+        let about_members = members.clue(at, cause, &cluster);
         clues.extend(match leader(&cluster) {
+            _ if about_members.is_some() => about_members,
             // These clues count all servers as members.
             _ if !cluster.members.is_empty() => None,
             Some(leader) => (snapshots.clue(leader, &cluster))
@@ -175,24 +151,23 @@ fn standstill(trace: &Trace, end: usize, cause: &Cause) -> Vec<Clue> {
         });
         // Needless elections may be harmless, so they explain a standstill only if nothing else
         // does.
-        let needless = needless.in_words().filter(|_| !cause.is(CauseId::NeedlessElections));
-        let other = "Or is the election timeout shorter than the time between two heartbeats?";
-        let clue = |text| Clue::new(ClueId::NeedlessElections, format!("{text}. {other}"));
-        clues.extend(needless.map(clue));
+        if !cause.is(CauseId::NeedlessElections) {
+            clues.extend(elections::needless(&needless, &trace.header));
+        }
     }
     clues
 }
 
 /// If a clue is about the leader's requests, names the thread that sent the last one. A thread
 /// without a name is called after the line that started it.
-fn with_sender(mut clue: Clue, leader: usize, events: &[Event]) -> Clue {
+fn with_sender(mut clue: Finding, leader: usize, events: &[Event]) -> Finding {
     let kind = match clue.id {
-        ClueId::SnapshotSentAgain => FactKind::InstallSnapshot,
-        ClueId::NextIndexStuck
-        | ClueId::ConflictNotResolved
-        | ClueId::CommitIndexNotSent
-        | ClueId::CommitIndexStuck
-        | ClueId::EntryNotSent => FactKind::AppendEntries,
+        "snapshot-sent-again" => FactKind::InstallSnapshot,
+        "next-index-stuck"
+        | "conflict-not-resolved"
+        | "commit-index-not-sent"
+        | "commit-index-stuck"
+        | "entry-not-sent" => FactKind::AppendEntries,
         _ => return clue,
     };
     let is_request = |event: &&Event| match &event.what {
@@ -201,13 +176,13 @@ fn with_sender(mut clue: Clue, leader: usize, events: &[Event]) -> Clue {
     };
     let last = events.iter().filter(is_request).rfind(|it| it.what.server() == Some(leader));
     if let Some(thread) = last.and_then(|event| event.thread.as_ref()) {
-        clue.text += &format!(". The thread {thread} sent the last request");
+        clue.seen = sentence!("sent-by-thread", seen = clue.seen, thread);
     }
     clue
 }
 
 /// Returns the leader of the latest term, if other servers can reach it.
-fn leader(cluster: &ClusterState) -> Option<usize> {
+pub(crate) fn leader(cluster: &ClusterState) -> Option<usize> {
     let servers = &cluster.servers;
     let here = |number: &usize| servers[*number].is_up && servers[*number].is_connected;
     let latest = (0..servers.len()).filter(here).max_by_key(|number| {

@@ -58,6 +58,22 @@ impl Finding {
         Finding { id, kind, seen, place: None, details: Vec::new(), mistakes: Vec::new() }
     }
 
+    pub(crate) fn clue(
+        id: &'static str,
+        seen: Sentence,
+        mistakes: impl IntoIterator<Item = &'static str>,
+    ) -> Finding {
+        Finding::new(Kind::Clue, id, seen).with_mistakes(mistakes)
+    }
+
+    pub(crate) fn hunch(
+        id: &'static str,
+        seen: Sentence,
+        mistakes: impl IntoIterator<Item = &'static str>,
+    ) -> Finding {
+        Finding::new(Kind::Hunch, id, seen).with_mistakes(mistakes)
+    }
+
     pub fn with_mistakes(mut self, mistakes: impl IntoIterator<Item = &'static str>) -> Finding {
         for mistake in mistakes {
             if !self.mistakes.contains(&mistake) {

@@ -1,34 +1,19 @@
 //! Finds the passages of a part's page that `lab hint` prints. They are marked with ids in HTML
 //! comments, which readers do not see and which are the same in every language.
 //!
-//! A heading is followed by the id of its section, such as `<!-- hints -->`. A row about a mistake
-//! ends with the ids of the causes and clues that it explains.
+//! A heading is followed by the id of its section, such as `<!-- hints -->`.
 
 use crate::tasks::workspace;
 use course::Part;
+use explain::Language;
 use std::{env, fs};
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Language {
-    English,
-    Chinese,
-}
-
-impl Language {
-    pub fn choose<'t>(self, english: &'t str, chinese: &'t str) -> &'t str {
-        match self {
-            Language::English => english,
-            Language::Chinese => chinese,
-        }
-    }
-
-    /// Returns the language of the user's locale.
-    pub fn of_user() -> Language {
-        let mut locales = ["LC_ALL", "LC_MESSAGES", "LANG"].into_iter().flat_map(env::var);
-        match locales.find(|locale| !locale.is_empty()) {
-            Some(locale) if locale.starts_with("zh") => Language::Chinese,
-            _ => Language::English,
-        }
+/// Returns the language of the user's locale.
+pub fn language_of_user() -> Language {
+    let mut locales = ["LC_ALL", "LC_MESSAGES", "LANG"].into_iter().flat_map(env::var);
+    match locales.find(|locale| !locale.is_empty()) {
+        Some(locale) if locale.starts_with("zh") => Language::Chinese,
+        _ => Language::English,
     }
 }
 
@@ -44,26 +29,7 @@ pub struct Page {
 /// A row of a table.
 #[derive(Debug)]
 pub struct Row {
-    pub ids: Vec<String>,
     pub cells: Vec<String>,
-}
-
-impl Row {
-    /// Returns the numbers of the hints that the last cell refers to, as in `hint 9` or `hints 2
-    /// and 3`. A row refers only to hints on its own page.
-    pub fn hint_numbers(&self) -> Vec<usize> {
-        let cell = self.cells.last().map(|cell| cell.replace("提示", " hint")).unwrap_or_default();
-        let (mut numbers, mut is_reference) = (Vec::new(), false);
-        for word in cell.split(|it: char| !it.is_alphanumeric()) {
-            match (word, word.parse()) {
-                ("hint" | "hints", _) => is_reference = true,
-                ("and" | "和", _) => {}
-                (_, Ok(number)) if is_reference => numbers.push(number),
-                _ => is_reference = false,
-            }
-        }
-        numbers
-    }
 }
 
 impl Page {
@@ -96,7 +62,7 @@ impl Page {
     }
 
     /// Returns the rows of the tables in a section, without the header rows.
-    pub fn rows(&self, section: &str) -> Vec<Row> {
+    fn rows(&self, section: &str) -> Vec<Row> {
         let mut rows = Vec::new();
         for line in self.section(section).filter(|line| line.starts_with('|')) {
             if line.starts_with("|--") || line.starts_with("|:-") {
@@ -104,12 +70,10 @@ impl Page {
                 rows.pop();
                 continue;
             }
-            let (line, ids) = line.split_once("<!--").unwrap_or((line, ""));
-            let ids = ids.split_whitespace().take_while(|word| *word != "-->");
             // A bar inside code is escaped with a backslash.
             let cells = line.trim_matches('|').replace("\\|", "\0");
             let cells = cells.split('|').map(|cell| strip_markdown(&cell.replace('\0', "|")));
-            rows.push(Row { ids: ids.map(str::to_owned).collect(), cells: cells.collect() });
+            rows.push(Row { cells: cells.collect() });
         }
         rows
     }
@@ -138,7 +102,7 @@ impl Page {
 }
 
 /// Removes the Markdown markup from text. Only the text of a link remains.
-fn strip_markdown(text: &str) -> String {
+pub fn strip_markdown(text: &str) -> String {
     let text = text.trim().replace("**", "");
     let mut plain = String::new();
     let mut rest = text.as_str();
@@ -159,14 +123,9 @@ fn strip_markdown(text: &str) -> String {
 }
 
 #[test]
-fn each_page_has_the_same_valid_ids_in_both_languages() {
+fn each_page_has_the_hints_that_mistakes_name_in_both_languages() {
     let course = course::Course::load();
-    let is_valid = |id: &String| {
-        course::CauseId::from_id(id).is_some()
-            || course::ClueId::from_id(id).is_some()
-            || course.test(id).is_some()
-            || id.strip_prefix("panic:").is_some_and(|path| workspace().join(path).exists())
-    };
+    let catalogue = explain::catalogue::Catalogue::get();
     for part in course.parts.iter().filter(|part| !part.is_hunt()) {
         let [english, chinese] = [Language::English, Language::Chinese].map(|language| {
             let page = Page::translated(part, language).expect("the guide has a page");
@@ -174,15 +133,13 @@ fn each_page_has_the_same_valid_ids_in_both_languages() {
                 let cells = page.row_of_test(part, &test.name).map_or(0, |row| row.cells.len());
                 assert!(cells >= 3, "{} does not explain {}", page.path, test.name);
             }
-            let rows = page.rows("mistakes");
-            let references: Vec<_> = rows.iter().map(Row::hint_numbers).collect();
-            let ids: Vec<_> = rows.into_iter().map(|row| row.ids).collect();
-            assert_eq!(ids.iter().flatten().find(|id| !is_valid(id)), None, "{}", page.path);
-            let (steps, hints) = (page.points("steps").len(), page.points("hints").len());
-            assert!(steps >= 1 && hints >= 3 && ids.len() >= 3, "{}", page.path);
-            let exists = |number| (1..=hints).contains(number);
-            assert!(references.iter().flatten().all(exists), "{}", page.path);
-            (hints, ids, references)
+            let hints = page.points("hints").len();
+            assert!(!page.points("steps").is_empty() && hints >= 3, "{}", page.path);
+            let own = catalogue.mistakes().filter(|(_, mistake)| mistake.part == page.part);
+            for (id, mistake) in own {
+                assert!(mistake.hints.iter().all(|number| (1..=hints).contains(number)), "{id}");
+            }
+            hints
         });
         assert_eq!(english, chinese, "{}", part.name);
     }

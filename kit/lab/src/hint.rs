@@ -2,7 +2,8 @@
 //! hints of its part, and common mistakes. No level reveals anything from the next one.
 
 use crate::exit::{CommandError, Exit};
-use crate::guide::{Language, Page};
+use crate::findings::KeptRun;
+use crate::guide::{Page, language_of_user};
 use crate::kept_runs;
 use crate::progress::Progress;
 use crate::report::terminal;
@@ -11,11 +12,10 @@ use crate::select::{SelectedTest, select};
 use crate::steps::with_tasks;
 use crate::tasks::{Task, open, workspace};
 use crate::text::wrapped;
-use course::{Cause, Course, Part, SeedLog, Test};
+use course::{Cause, Course, Part, Run, RunVerdict, Test};
+use explain::Language;
 use std::slice::from_ref;
 use textwrap::core::display_width;
-use trace::file;
-use viewer::Clue;
 
 mod mistakes;
 
@@ -29,7 +29,7 @@ pub fn of(course: &Course, words: &[String], level: u32) -> Result<String, Comma
     let tests = select(course, &words)?;
     let progress = Progress::kept();
     let texts: Result<Vec<String>, CommandError> =
-        tests.iter().map(|it| hint(course, it, level, &progress, Language::of_user())).collect();
+        tests.iter().map(|it| hint(course, it, level, &progress, language_of_user())).collect();
     Ok(texts?.join("\n"))
 }
 
@@ -58,8 +58,7 @@ fn hint(
         _ => {
             let text = match &failure {
                 Some(failure) => {
-                    let clues = clues_of(name, failure);
-                    mistakes::explain(course, name, &pages, (failure, &clues), language)
+                    explained(course, name, &kept_run(name, failure), &pages, language)
                 }
                 None => mistakes::all(page, language),
             };
@@ -106,17 +105,26 @@ fn hints(page: &Page) -> String {
     page.points("hints").iter().map(|point| paragraph("", point)).collect()
 }
 
-/// Returns the clues in the last kept failure of this test.
-fn clues_of(test: &str, failure: &Cause) -> Vec<Clue> {
-    let trace = kept_runs::newest(test, file::NAME).and_then(|path| file::read(&path).ok());
-    let thread = failed_thread(test).unwrap_or_default();
-    trace.map(|trace| viewer::clues_in_thread(&trace, failure, &thread)).unwrap_or_default()
+/// Returns the last kept run of this test, or only its cause if that run has another one.
+fn kept_run(test: &str, failure: &Cause) -> KeptRun {
+    let outcome = kept_runs::newest(test, OUTCOME_FILE);
+    let kept = outcome.and_then(|path| KeptRun::in_folder(path.parent()?));
+    kept.filter(|kept| kept.run.failure_cause().id == failure.id).unwrap_or_else(|| {
+        let cause = Some(failure.clone());
+        KeptRun::of(Run { verdict: RunVerdict::Fail, cause, ..Run::default() })
+    })
 }
 
-/// Returns the thread in which the last kept run of this test failed. A panic's clue needs it.
-fn failed_thread(test: &str) -> Option<String> {
-    let mut log = SeedLog::read(&kept_runs::newest(test, OUTCOME_FILE)?).ok()?;
-    Some(log.ended.pop()?.failed_at?.thread)
+fn explained(
+    course: &Course,
+    test: &str,
+    kept: &KeptRun,
+    pages: &[Page],
+    language: Language,
+) -> String {
+    let findings = explain::explain(&kept.evidence());
+    let possibilities = explain::possibilities(&kept.evidence(), &findings, course, test);
+    mistakes::explain(&findings, &possibilities, pages, language)
 }
 
 /// Formats a paragraph that begins with a label.

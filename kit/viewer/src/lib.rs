@@ -3,10 +3,9 @@
 //!
 //! The module `cluster` is the only place that knows what an event shows about a server. The
 //! failure report, the columns of `lab log` and the picture in the browser all use it. The crate
-//! `rules` checks the rules of the paper.
+//! `rules` checks the rules of the paper, and `explain` finds out why a run failed.
 //!
 //! - [`RunEnding`] shows how a failed run ended: the servers, and the last events that matter.
-//! - [`clues`] finds likely reasons why something did not happen in time.
 //! - [`Entry`] and [`Columns`] form the log in columns, one per server.
 //! - [`perfetto`] and [`shiviz`] write a trace for other viewers.
 //! - [`Picture`] turns a test into a page for the browser.
@@ -15,7 +14,6 @@
 
 #![forbid(unsafe_code)]
 
-mod clues;
 mod cluster;
 mod columns;
 mod ending;
@@ -33,7 +31,6 @@ mod steps;
 mod tests;
 pub mod words;
 
-pub use clues::{Clue, clues, clues_in_thread};
 pub use cluster::{ClusterState, EventEffects};
 pub use columns::Columns;
 pub use ending::{EventLine, FailureFocus, RunEnding};

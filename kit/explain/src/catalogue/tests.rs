@@ -3,6 +3,7 @@
 use super::*;
 use crate::sentence;
 use crate::sentence::first_gap;
+use course::{CauseId, ClueId, Course};
 use proc_macro2::{TokenStream, TokenTree};
 use std::collections::BTreeSet;
 use std::fs;
@@ -94,6 +95,41 @@ fn each_other_id_is_a_finding_or_a_mistake() {
     let mut unknown = Used::in_sources().other_ids;
     unknown.retain(|id| !catalogue.has_finding(id) && catalogue.mistake(id).is_none());
     assert_eq!(unknown, BTreeSet::new());
+}
+
+#[test]
+fn each_template_is_used() {
+    let used: BTreeSet<String> =
+        Used::in_sources().sentences.into_iter().map(|(id, _)| id).collect();
+    assert_eq!(Catalogue::get().templates.keys().find(|id| !used.contains(*id)), None);
+}
+
+#[test]
+fn each_mistake_belongs_to_a_part_and_can_be_offered() {
+    let catalogue = Catalogue::get();
+    let course = Course::load();
+    let mut offered = Used::in_sources().other_ids;
+    offered.extend(catalogue.symptoms.iter().flat_map(|symptom| symptom.mistakes.clone()));
+    for (id, mistake) in catalogue.mistakes() {
+        assert!(course.parts.iter().any(|part| part.name == mistake.part), "{id}");
+        assert!(offered.contains(id), "no finding and no symptom names {id}");
+        assert!(!mistake.zh.is_ascii(), "{id} is not translated");
+    }
+}
+
+#[test]
+fn each_symptom_names_only_what_exists() {
+    let catalogue = Catalogue::get();
+    let course = Course::load();
+    for symptom in &catalogue.symptoms {
+        for id in &symptom.ids {
+            let is_cause = CauseId::from_id(id).is_some() || ClueId::from_id(id).is_some();
+            assert!(is_cause || catalogue.has_finding(id), "{id}");
+        }
+        assert_eq!(symptom.mistakes.iter().find(|id| catalogue.mistake(id).is_none()), None);
+        assert!(symptom.test.iter().all(|test| course.test(test).is_some()), "{}", symptom.en);
+        assert!(symptom.panics_in.iter().all(|path| course::root().join(path).exists()));
+    }
 }
 
 #[test]

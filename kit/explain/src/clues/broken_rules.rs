@@ -1,24 +1,26 @@
 //! Finds what a server did before it broke a rule. A rule fails where a wrong decision becomes
 //! visible, which may be far from the code that made the decision.
 
-use super::{Clue, ClueId, fitting, history, seconds};
-use crate::evidence;
+use super::{fitting, history};
+use crate::{Finding, Sentence, sentence};
 use course::{Cause, CauseId};
+use saving::Promise;
 use trace::file::Header;
 use trace::{Call, Event, EventKind, Fact, Incarnation, Server};
+use viewer::evidence;
 
 mod applying;
 mod logs;
 mod saving;
 mod votes;
 
-/// Creates a clue from what the events show, and the causes that fit.
-fn finding(seen: &str, causes: &[&str]) -> Clue {
-    Clue::with_causes(ClueId::BeforeBrokenRule, seen, causes)
+/// Creates a clue from what the events show, and the mistakes that fit.
+fn finding(seen: Sentence, mistakes: impl IntoIterator<Item = &'static str>) -> Finding {
+    Finding::clue("before-broken-rule", seen, mistakes)
 }
 
 /// Returns a clue for the violation that ends these events.
-pub(super) fn clue(events: &[Event], cause: &Cause, header: &Header) -> Option<Clue> {
+pub(super) fn clue(events: &[Event], cause: &Cause, header: &Header) -> Option<Finding> {
     if cause.is(CauseId::AppliedOrder) {
         return applying::clue(events, header);
     }
@@ -29,19 +31,19 @@ pub(super) fn clue(events: &[Event], cause: &Cause, header: &Header) -> Option<C
     let recent = || history::recent(it.events, server.server, header);
     match CauseId::from_id(&cause.id)? {
         CauseId::AckedEntriesKept => (it.kept_after_snapshot())
-            .or_else(|| it.forgot("the log"))
+            .or_else(|| it.forgot(Promise::Log))
             .or_else(|| it.lost_to_snapshot())
             .or_else(|| it.short_request())
             .or_else(recent),
-        CauseId::VoteUpToDate => {
-            (it.forgot("the log")).or_else(|| it.short_request()).or_else(|| it.wrong_comparison())
-        }
+        CauseId::VoteUpToDate => (it.forgot(Promise::Log))
+            .or_else(|| it.short_request())
+            .or_else(|| it.wrong_comparison()),
         CauseId::OneVotePerTerm => (it.leads_without_election())
-            .or_else(|| it.forgot("votedFor"))
+            .or_else(|| it.forgot(Promise::Vote))
             .or_else(|| it.second_vote()),
         CauseId::ElectedByMajority => it.leads_without_election().or_else(|| it.miscounted_votes()),
         CauseId::TermsInMessages | CauseId::MonotonicTerms | CauseId::StaleRequestsRefused => {
-            it.forgot("currentTerm")
+            it.forgot(Promise::Term)
         }
         CauseId::SavedBeforeReply => it.unsaved(),
         CauseId::CommitsMajority => it.miscounted_entries(),
@@ -96,7 +98,7 @@ impl Accused<'_> {
     }
 
     /// The server accepted a request that ends before its log does, and then lacked entries.
-    fn short_request(&self) -> Option<Clue> {
+    fn short_request(&self) -> Option<Finding> {
         let requests = evidence::requests_between(self.all);
         let short = requests.iter().filter(|it| it.is_short && it.is_accepted);
         let request = short.max_by_key(|it| self.shrinks_in(it))?;
@@ -107,48 +109,44 @@ impl Accused<'_> {
             return None;
         }
         let call = arrival.what.call()?;
-        let seen = format!(
-            "in between, at {}, {} accepted a request that ends before entries that it had \
-             acknowledged ({})",
-            seconds(arrival.at),
-            self.name(),
-            crate::words::request(call),
+        let seen = sentence!(
+            "accepted-short-request",
+            at = arrival.at,
+            server = self.name(),
+            request = viewer::words::request(call),
         );
-        let cause = match call.fact {
-            Some(Fact::InstallSnapshot { .. }) => {
-                "it discards the entries that follow a snapshot (figure 13, step 6)"
-            }
-            _ => "it truncates its log although no entry conflicts (AppendEntries 3)",
+        let likely = match call.fact {
+            Some(Fact::InstallSnapshot { .. }) => "snapshot-drops-tail",
+            _ => "truncates-without-conflict",
         };
-        let other = "it acknowledged entries that it had not stored, or overlooks one that it has";
-        Some(finding(&seen, &[cause, other]))
+        Some(finding(seen, [likely, "entries-misplaced", "matching-entry-refused"]))
     }
 
     /// The server acts as the leader of a term in which it was not a candidate.
-    fn leads_without_election(&self) -> Option<Clue> {
+    fn leads_without_election(&self) -> Option<Finding> {
         let term = led_term(self.events.last()?)?;
         let asks = |event: &Event| {
             matches!(&event.what, EventKind::Sent { call }
                 if matches!(call.fact, Some(Fact::RequestVote { term: it, .. }) if it == term))
         };
-        if !crate::gaps::is_whole(self.events) || self.own_events().any(asks) {
+        if !viewer::gaps::is_whole(self.events) || self.own_events().any(asks) {
             return None;
         }
-        let mut causes = vec!["a late vote makes it leader although its term has changed"];
-        if self.own_events().filter_map(led_term).any(|led| led < term) {
-            causes.insert(0, "it adopts a later term without becoming a follower (5.1)");
-            causes.push("it reads its role and its term under separate locks");
-        } else {
-            causes.push("it acts as leader without checking its role");
-        }
-        let name = self.name();
-        let seen = format!("{name} acts as the leader of term {term}, but asked for no vote in it");
-        Some(finding(&seen, &causes))
+        let has_led = self.own_events().filter_map(led_term).any(|led| led < term);
+        let mistakes = fitting([
+            (has_led, "leads-in-later-term"),
+            (has_led, "request-term-read-late"),
+            (true, "old-vote-counted"),
+            (true, "lock-released-midway"),
+            (!has_led, "role-not-checked"),
+        ]);
+        Some(finding(sentence!("leads-without-election", server = self.name(), term), mistakes))
     }
 
-    fn miscounted_votes(&self) -> Option<Clue> {
+    fn miscounted_votes(&self) -> Option<Finding> {
         let term = led_term(self.events.last()?)?;
-        let (mut old, mut refused) = (0, 0);
+        let mut old = 0_usize;
+        let mut refused = 0_usize;
         for (call, reply) in self.replies_in(term) {
             match reply {
                 Fact::Vote { granted: true, .. } if is_before(call, term) => old += 1,
@@ -156,34 +154,24 @@ impl Accused<'_> {
                 _ => {}
             }
         }
-        let name = self.name();
+        let server = self.name();
         if old > 0 {
-            let seen = format!(
-                "during its election of term {term}, {name} received votes that it had asked for \
-                 earlier: {old} granted for earlier terms"
-            );
-            let causes = [
-                "it counts a vote without comparing the request's term with currentTerm",
-                "it miscounts in another way, or needs less than a majority",
-            ];
-            return Some(finding(&seen, &causes));
+            let seen = sentence!("received-old-votes", term, server, old);
+            return Some(finding(seen, ["old-vote-counted", "majority-too-small"]));
         }
         let has_stood = self.own_events().filter_map(|it| it.what.call()).any(|call| {
             call.sender() == Some(self.server)
                 && matches!(call.fact, Some(Fact::RequestVote { term: it, .. }) if it < term)
         });
-        let seen = format!(
-            "in {name}'s election of term {term}, {refused} refused, and no late vote came"
-        );
-        let has_taken = matches!(self.events.last()?.what, EventKind::Took { .. });
-        let causes = fitting([
-            (has_taken, "start accepts a command although the server is only a candidate"),
-            (refused > 0, "it counts a refusal"),
-            (true, "it needs less than a majority, or acts as leader while it is a candidate"),
-            (has_stood, "it keeps the votes of its earlier election"),
-            (true, "it counts a vote twice, or a failed call"),
+        let mistakes = fitting([
+            (matches!(self.events.last()?.what, EventKind::Took { .. }), "role-not-checked"),
+            (refused > 0, "refusal-counted-as-vote"),
+            (true, "majority-too-small"),
+            (has_stood, "votes-kept"),
+            (true, "vote-counted-twice"),
+            (true, "role-not-checked"),
         ]);
-        Some(finding(&seen, &causes))
+        Some(finding(sentence!("no-late-vote", server, term, refused), mistakes))
     }
 }
 

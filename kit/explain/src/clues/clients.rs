@@ -1,11 +1,12 @@
 //! Finds the request that a client is waiting for.
 
-use super::{Clue, ClueId, names, seconds};
-use crate::cluster::ClusterState;
+use super::names;
+use crate::{Finding, sentence};
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 use trace::file::Header;
 use trace::{Event, EventKind, Party, Role};
+use viewer::ClusterState;
 
 /// A client that has waited for less time may still get its answer.
 const MIN_CLIENT_WAIT: Duration = Duration::from_secs(5);
@@ -63,19 +64,19 @@ impl Clients {
 
     /// Returns a clue about the client that has waited longest. The others are usually waiting for
     /// the same thing.
-    pub(super) fn clue(&self, now: Duration, cluster: &ClusterState) -> Option<Clue> {
+    pub(super) fn clue(&self, now: Duration, cluster: &ClusterState) -> Option<Finding> {
         let waits = |(_, waiting): &(&usize, &PendingOperation)| {
             now.saturating_sub(waiting.since) >= MIN_CLIENT_WAIT
         };
         let waiting: Vec<_> = self.waiting.iter().filter(waits).collect();
         let (client, longest) = waiting.iter().min_by_key(|(_, waiting)| waiting.since)?;
-        let others = match waiting.len() - 1 {
-            0 => String::new(),
-            1 => String::from("; another client is waiting too"),
-            count => format!("; {count} other clients are waiting too"),
+        let mut clue = longest.clue(**client, cluster);
+        clue.seen = match waiting.len() - 1 {
+            0 => clue.seen,
+            1 => sentence!("another-client-waits", seen = clue.seen),
+            count => sentence!("other-clients-wait", seen = clue.seen, count),
         };
-        let Clue { id, text } = longest.clue(cluster);
-        Some(Clue::new(id, format!("client {client} {text}{others}")))
+        Some(clue)
     }
 }
 
@@ -96,48 +97,38 @@ impl Request {
 }
 
 impl PendingOperation {
-    fn clue(&self, cluster: &ClusterState) -> Clue {
-        let since = seconds(self.since);
+    fn clue(&self, client: usize, cluster: &ClusterState) -> Finding {
+        let since = self.since;
         match &self.last {
             None => {
-                Clue::new(ClueId::ClientSendsNothing, format!("has sent no request since {since}"))
+                let seen = sentence!("client-sends-nothing", client, since);
+                Finding::clue("client-sends-nothing", seen, [])
             }
             Some(Request {
                 rpc, arrival: Some((server, at, led)), has_returned: false, ..
             }) => {
-                let (name, known) =
-                    (cluster.header.server_name(*server), &cluster.servers[*server]);
+                let known = &cluster.servers[*server];
+                let server = cluster.header.server_name(*server);
                 let leads = known.role == Role::Leader && Some(known.term) == *led;
-                let lost = match led {
-                    Some(term) if !leads => format!(
-                        "; {name} no longer leads term {term}, and the handler must give up then"
-                    ),
-                    _ => String::new(),
-                };
-                Clue::new(
-                    ClueId::HandlerStuck,
-                    format!(
-                        "is waiting for {name}: the handler of {rpc} has been running \
-                         since {}{lost}",
-                        seconds(*at)
-                    ),
-                )
+                let mut seen =
+                    sentence!("handler-runs", client, server = &server, rpc, since = *at);
+                if let Some(term) = led.filter(|_| !leads) {
+                    seen = sentence!("handler-must-give-up", seen, server, term);
+                }
+                Finding::clue("handler-stuck", seen, [])
             }
-            Some(Request { rpc, .. }) => Clue::new(
-                ClueId::NoReplyAccepted,
-                format!(
-                    "has sent {} requests to {} since {since}, the last to {rpc}, but has accepted \
-                     no reply",
-                    self.requests,
-                    names(self.asked.iter().copied(), &cluster.header),
-                ),
-            ),
+            Some(Request { rpc, .. }) => {
+                let servers = names(self.asked.iter().copied(), &cluster.header);
+                let count = self.requests;
+                let seen = sentence!("no-reply-accepted", client, count, servers, since, rpc);
+                Finding::clue("no-reply-accepted", seen, [])
+            }
         }
     }
 }
 
 /// Describes the last server that lost its leadership without a crash, if it is still up.
-pub(super) fn deposed_leader(events: &[Event], header: &Header) -> Option<Clue> {
+pub(super) fn deposed_leader(events: &[Event], header: &Header) -> Option<Finding> {
     let (mut cluster, mut last) = (ClusterState::new(header), None);
     for event in events {
         for (server, before) in cluster.see(event).changed {
@@ -148,15 +139,7 @@ pub(super) fn deposed_leader(events: &[Event], header: &Header) -> Option<Clue> 
         }
     }
     let (server, term, at) = last.filter(|(server, ..)| cluster.servers[*server].is_up)?;
-    let seen = format!(
-        "{} led term {term}, and has been in a later term since {}. Its submits must return \
-         even if it applies nothing more",
-        header.server_name(server),
-        seconds(at)
-    );
-    let causes = [
-        "a change of term is checked only when a command is applied, or not at all",
-        "it is noticed, but not every waiting submit is woken",
-    ];
-    Some(Clue::with_hunches(ClueId::DeposedLeaderWaits, &seen, &causes))
+    let seen = sentence!("leader-was-deposed", server = header.server_name(server), term, at);
+    let mistakes = ["submit-never-gives-up", "submit-registered-late"];
+    Some(Finding::hunch("deposed-leader-waits", seen, mistakes))
 }

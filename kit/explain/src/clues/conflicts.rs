@@ -1,10 +1,11 @@
 //! Finds a follower that keeps refusing the leader's entries, and which of the two is at fault.
 
-use super::{Clue, ClueId, LeaderAndFollower, Repeats, leader_and_follower, seconds};
-use crate::cluster::ClusterState;
+use super::{LeaderAndFollower, Repeats, fitting, leader_and_follower};
+use crate::{Finding, Sentence, sentence};
 use std::collections::BTreeMap;
 use std::time::Duration;
 use trace::{Append, Call, Entries as _, Event, EventKind, Fact};
+use viewer::ClusterState;
 
 /// A leader that skips whole terms finds the matching entry after fewer refusals than this.
 const MANY_REFUSALS: usize = 15;
@@ -99,7 +100,7 @@ impl Conflicts {
         *settled = call.number.max(*settled);
     }
 
-    pub(super) fn clue(&self, leader: usize, cluster: &ClusterState) -> Option<Clue> {
+    pub(super) fn clue(&self, leader: usize, cluster: &ClusterState) -> Option<Finding> {
         let (term, header) = (cluster.servers[leader].term, &cluster.header);
         (0..header.servers).find_map(|follower| {
             let names = [leader, follower].map(|server| header.server_name(server));
@@ -130,76 +131,54 @@ impl UnansweredRefusal {
         acknowledged: u64,
         (has_snapshot, has_gone_back): (bool, bool),
         followers_log: &trace::Log,
-    ) -> Clue {
-        let (previous, since, count) =
-            (self.previous, seconds(self.repeats.since), self.repeats.count);
-        let check = "its check of prevLogIndex and prevLogTerm is wrong (AppendEntries 2)";
+    ) -> Finding {
+        let previous = self.previous;
+        let Repeats { since, count, .. } = self.repeats;
         if previous == 0 {
-            let seen = format!(
-                "{follower} has refused prevLogIndex 0 since {since}, although every log matches \
-                 there"
-            );
-            let term = "the leader sends a wrong prevLogTerm for index 0";
-            return Clue::with_causes(ClueId::MatchingEntryRefused, &seen, &[check, term]);
+            let seen = sentence!("refuses-index-zero", follower, since);
+            let mistakes = ["matching-entry-refused", "previous-entry-wrong"];
+            return Finding::clue("matching-entry-refused", seen, mistakes);
         }
         if self.previous_term == 0 {
-            let seen = format!(
-                "{leader} has sent {follower} prevLogIndex {previous} with prevLogTerm 0 since \
-                 {since}, but no entry has term 0"
-            );
-            let causes = [
-                "prevLogIndex is not nextIndex - 1",
-                "prevLogTerm is not the term of that entry, or of the snapshot that ends there",
-            ];
-            return Clue::with_causes(ClueId::NextIndexStuck, &seen, &causes);
+            let seen = sentence!("previous-term-zero", leader, follower, previous, since);
+            let mistakes = ["previous-entry-wrong", "snapshot-term-not-used"];
+            return Finding::clue("next-index-stuck", seen, mistakes);
         }
         if previous <= acknowledged {
-            let seen = format!(
-                "{follower} acknowledged entry {acknowledged} to {leader}, but has refused \
-                 prevLogIndex {previous} since {since}"
-            );
-            let causes = [
-                "it truncated its log without a conflict, or stored entries at the wrong index",
-                "it releases the lock between checking and changing its log",
-                "a restart or a snapshot lost the entry",
-                check,
+            let seen =
+                sentence!("refuses-acknowledged", follower, acknowledged, leader, previous, since);
+            let mistakes = [
+                "truncates-without-conflict",
+                "entries-misplaced",
+                "lock-released-midway",
+                "log-not-restored",
+                "snapshot-drops-tail",
+                "matching-entry-refused",
             ];
-            return Clue::with_causes(ClueId::MatchingEntryRefused, &seen, &causes);
+            return Finding::clue("matching-entry-refused", seen, mistakes);
         }
-        let (lacks, suggestion) = self.mismatch(followers_log);
-        let seen = format!(
-            "{follower} told {leader} at {since} that {lacks}, but {leader} has not gone back in \
-             the {count} messages that it has sent {follower} since"
-        );
-        let mut causes = [
-            "a refusal does not decrease nextIndex (5.3), or something raises it again",
-            suggestion,
-            "prevLogIndex is not nextIndex - 1",
-            "the leader has discarded the earlier entries, and sends no snapshot",
-        ];
-        // Other refusals did decrease nextIndex, so this one is probably a special case.
-        if has_gone_back {
-            causes.swap(0, 1);
-        }
-        Clue::with_causes(ClueId::NextIndexStuck, &seen, &causes[..3 + usize::from(has_snapshot)])
+        let mismatch = self.mismatch(followers_log);
+        let seen = sentence!("has-not-gone-back", follower, leader, since, mismatch, count);
+        let mistakes = fitting([
+            // Other refusals did decrease nextIndex, so this one is probably a special case.
+            (has_gone_back, "conflict-index-too-high"),
+            (true, "next-index-not-lowered"),
+            (true, "conflict-index-too-high"),
+            (true, "match-index-not-reset"),
+            (true, "match-index-too-high"),
+            (has_snapshot, "snapshot-not-sent"),
+        ]);
+        Finding::clue("next-index-stuck", seen, mistakes)
     }
 
-    /// Says how the follower's log differs at the refused entry, and which mistake fits that.
-    fn mismatch(&self, followers_log: &trace::Log) -> (String, &'static str) {
-        let previous = self.previous;
-        match followers_log.term_at(previous) {
-            Some(term) if term != self.previous_term => (
-                format!(
-                    "its entry {previous} has another term ({term}, not {})",
-                    self.previous_term
-                ),
-                "for a conflicting term, the index that the follower suggests or the leader \
-                 derives from it is too high (off by one?)",
-            ),
-            _ => (
-                format!("it lacks entry {previous}"),
-                "the index that the follower suggests, or matchIndex, is too high",
-            ),
+    /// Says how the follower's log differs at the refused entry.
+    fn mismatch(&self, followers_log: &trace::Log) -> Sentence {
+        let index = self.previous;
+        match followers_log.term_at(index) {
+            Some(term) if term != self.previous_term => {
+                sentence!("entry-has-other-term", index, term, wanted = self.previous_term)
+            }
+            _ => sentence!("lacks-entry", index),
         }
     }
 }
@@ -210,22 +189,14 @@ impl Search {
         (self.highest, self.lowest) = (self.highest.max(previous), self.lowest.min(previous));
     }
 
-    fn clue(&self, [leader, follower]: &[String; 2]) -> Option<Clue> {
-        let Search { refusals: Repeats { since, count, .. }, highest, lowest, .. } = self;
-        if *count < MANY_REFUSALS || !self.refusals.is_standstill() {
+    fn clue(&self, [leader, follower]: &[String; 2]) -> Option<Finding> {
+        let Search { refusals: Repeats { since, count, .. }, highest, lowest, .. } = *self;
+        if count < MANY_REFUSALS || !self.refusals.is_standstill() {
             return None;
         }
-        let seen = format!(
-            "{follower} has refused all {count} AppendEntries of {leader} since {}, with \
-             prevLogIndex from {highest} down to {lowest}",
-            seconds(*since)
-        );
-        let causes = [
-            "nextIndex goes back by too few entries per refusal (end of 5.3)",
-            "the leader waits for the next heartbeat before it tries again",
-            "the follower's check of prevLogIndex and prevLogTerm is wrong (AppendEntries 2)",
-        ];
-        Some(Clue::with_causes(ClueId::ConflictNotResolved, &seen, &causes))
+        let seen = sentence!("refuses-all", follower, count, leader, since, highest, lowest);
+        let mistakes = ["backs-up-slowly", "waits-for-heartbeat", "matching-entry-refused"];
+        Some(Finding::clue("conflict-not-resolved", seen, mistakes))
     }
 }
 

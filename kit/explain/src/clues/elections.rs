@@ -1,11 +1,13 @@
 //! Finds the reason why nobody is elected.
 
-use super::{Clue, ClueId, names, seconds};
-use crate::cluster::ClusterState;
+use super::{fitting, names};
+use crate::{Finding, sentence};
+use rules::NeedlessElections;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 use trace::file::Header;
 use trace::{Event, EventKind, Fact};
+use viewer::ClusterState;
 
 /// Servers that start elections this close together cannot have heard from each other.
 const SIMULTANEOUS_WITHIN: Duration = Duration::from_millis(5);
@@ -108,7 +110,7 @@ impl Elections {
         }
     }
 
-    pub(super) fn clue(&self, now: Duration, header: &Header) -> Option<Clue> {
+    pub(super) fn clue(&self, now: Duration, header: &Header) -> Option<Finding> {
         self.silent_winner(now, header)
             .or_else(|| self.sequential_vote_requests(now, header))
             .or_else(|| self.unjustified_refusals(header))
@@ -120,19 +122,12 @@ impl Elections {
     }
 
     /// No server sends anything, although none leads.
-    pub(super) fn no_election(&self, now: Duration, cluster: &ClusterState) -> Option<Clue> {
-        let seen = format!(
-            "no connected server leads, but no server has sent a request since {}",
-            seconds(self.last_request)
-        );
-        let causes = [
-            "the election timer never elapses, or is reset without a message from a leader",
-            "the thread that checks it was never started, has ended, or is not woken",
-            "a candidate sends no RequestVote, or starts no second election (5.2)",
-        ];
-        let is_anyone_up = cluster.servers.iter().any(|it| it.is_up && it.is_connected);
+    pub(super) fn no_election(&self, now: Duration, cluster: &ClusterState) -> Option<Finding> {
+        let seen = sentence!("no-election-starts", since = self.last_request);
+        let mistakes = ["timer-never-elapses", "no-second-election", "no-vote-request"];
+        let is_anyone_up = cluster.servers.iter().any(|server| server.is_up && server.is_connected);
         (is_anyone_up && now.saturating_sub(self.last_request) >= MAX_SILENCE)
-            .then(|| Clue::with_causes(ClueId::NoElectionStarts, &seen, &causes))
+            .then(|| Finding::clue("no-election-starts", seen, mistakes))
     }
 
     /// Returns when the candidate started its next election, or `now` if it has not.
@@ -142,7 +137,7 @@ impl Elections {
     }
 
     /// A candidate has votes from a majority, but has not become leader.
-    fn silent_winner(&self, now: Duration, header: &Header) -> Option<Clue> {
+    fn silent_winner(&self, now: Duration, header: &Header) -> Option<Finding> {
         let elected = |(key, (voters, at)): &(&(u64, usize), &(BTreeSet<usize>, Duration))| {
             // The candidate also has its own vote.
             (voters.len() + 1) * 2 > header.servers
@@ -150,107 +145,98 @@ impl Elections {
                 && self.election_end(**key, now) > *at + MAX_REQUEST_GAP
         };
         let ((term, candidate), (voters, _)) = self.won.iter().rfind(elected)?;
-        let seen = format!(
-            "{} won the election of term {term} with the votes of {} and its own, but sent no \
-             heartbeat (5.2)",
-            header.server_name(*candidate),
-            names(voters.iter().copied(), header),
+        let mut seen = sentence!(
+            "winner-is-silent",
+            winner = header.server_name(*candidate),
+            term = *term,
+            voters = names(voters.iter().copied(), header),
         );
-        let causes = [
-            "it does not count its own vote, or needs more than a majority",
-            "it waits for all replies, or ignores a reply as stale",
-            "it becomes leader, but nothing starts or wakes the sending of AppendEntries",
-        ];
-        let votes = |won: &(BTreeSet<usize>, Duration)| won.0.len();
+        let has_claimed = self.claimed.contains(term);
         let led = self.won.iter().filter(|((term, _), _)| self.led.contains(term));
-        if let Some(fewest) = led.map(|(_, won)| votes(won)).min()
-            && fewest > voters.len()
-            && !self.claimed.contains(term)
-        {
-            let (needed, got) = (fewest + 1, voters.len() + 1);
-            let seen = format!(
-                "{seen}. Every leader so far got at least {needed} of {} votes, and {got} were not \
-                 enough",
-                header.servers
+        let fewest = led.map(|(_, (voters, _))| voters.len()).min();
+        if let Some(fewest) = fewest.filter(|fewest| *fewest > voters.len() && !has_claimed) {
+            seen = sentence!(
+                "leaders-had-more-votes",
+                seen,
+                needed = fewest + 1,
+                servers = header.servers,
+                got = voters.len() + 1,
             );
-            let causes = [
-                "it needs more than a majority, or does not count its own vote",
-                "it waits for all replies",
-                "only a later election goes wrong: it ignores a reply as stale, or wakes no sender",
-            ];
-            return Some(Clue::with_causes(ClueId::WinnerSendsNoHeartbeat, &seen, &causes));
         }
-        let causes = if self.claimed.contains(term) { &causes[2..] } else { &causes };
-        Some(Clue::with_causes(ClueId::WinnerSendsNoHeartbeat, &seen, causes))
+        let mistakes = fitting([
+            (!has_claimed, "needs-too-many-votes"),
+            (!has_claimed, "waits-for-all-votes"),
+            (true, "winner-sends-nothing"),
+        ]);
+        Some(Finding::clue("winner-sends-no-heartbeat", seen, mistakes))
     }
 
     /// A candidate waits for one answer before it asks the next server.
-    fn sequential_vote_requests(&self, now: Duration, header: &Header) -> Option<Clue> {
+    fn sequential_vote_requests(&self, now: Duration, header: &Header) -> Option<Finding> {
         self.asked.iter().rev().find_map(|(key, asked)| {
             let (first, at) = asked[0];
             let next = asked.iter().find(|(peer, _)| *peer != first);
             let waited =
                 next.map_or(self.election_end(*key, now), |next| next.1).checked_sub(at)?;
             (waited > MAX_REQUEST_GAP && header.servers > 2).then(|| {
-                let seen = format!(
-                    "in term {}, {} asked {} for its vote, and nobody else for {}",
-                    key.0,
-                    header.server_name(key.1),
-                    header.server_name(first),
-                    seconds(waited),
+                let seen = sentence!(
+                    "asked-only-one",
+                    term = key.0,
+                    candidate = header.server_name(key.1),
+                    peer = header.server_name(first),
+                    waited,
                 );
-                let causes = [
-                    "it waits for each reply before it sends the next request (5.2: in parallel)",
-                    "it holds a lock during the call, or sleeps between the calls",
-                    "its loop over the peers skips some",
-                ];
-                let causes = if next.is_some() { &causes[..2] } else { &causes };
-                Clue::with_causes(ClueId::VotesAskedOneByOne, &seen, causes)
+                let mistakes = fitting([
+                    (true, "calls-one-by-one"),
+                    (true, "waits-with-lock"),
+                    (next.is_none(), "peers-skipped"),
+                ]);
+                Finding::clue("votes-asked-one-by-one", seen, mistakes)
             })
         })
     }
 
     /// A server refuses its vote, although it has given it to nobody.
-    fn unjustified_refusals(&self, header: &Header) -> Option<Clue> {
+    fn unjustified_refusals(&self, header: &Header) -> Option<Finding> {
         self.refused.iter().find_map(|(&(voter, candidate), refusals)| {
             let is_free = |it: &&Refusal| !self.voted.contains(&(it.term, voter));
             let refusals: BTreeMap<u64, &Refusal> =
                 refusals.iter().filter(is_free).map(|it| (it.term, it)).collect();
             let last = refusals.values().last().filter(|_| refusals.len() >= MIN_TERMS)?;
             let [theirs, own] = last.last_entries.map(|(term, index)| format!("{index} (t{term})"));
-            let seen = format!(
-                "{0} refused {1} its vote in {2} terms (the last was {3}), although it voted for \
-                 nobody else in them. {1}'s last entry was {theirs}, and {0}'s was {own}",
-                header.server_name(voter),
-                header.server_name(candidate),
-                refusals.len(),
-                last.term,
+            let seen = sentence!(
+                "refused-free-vote",
+                voter = header.server_name(voter),
+                candidate = header.server_name(candidate),
+                count = refusals.len(),
+                term = last.term,
+                theirs,
+                own,
             );
-            let causes = self.causes_of_refusal(voter, last);
-            Some(Clue::with_causes(ClueId::VoteRefusedWithoutReason, &seen, &causes))
+            let mistakes = self.mistakes_of_refusal(voter, last);
+            Some(Finding::clue("vote-refused-without-reason", seen, mistakes))
         })
     }
 
-    fn causes_of_refusal(&self, voter: usize, refusal: &Refusal) -> Vec<&'static str> {
+    fn mistakes_of_refusal(&self, voter: usize, refusal: &Refusal) -> Vec<&'static str> {
         let [theirs, own] = refusal.last_entries;
-        let mut causes = vec![match theirs {
-            _ if theirs == own => "the comparison of logs rejects an equal log (5.4.1)",
-            (_, index) if index <= own.1 => {
-                "the comparison of logs uses the length although the last terms differ (5.4.1)"
-            }
-            _ => "the comparison of logs is reversed, or mixes up terms and indexes (5.4.1)",
-        }];
+        let has_voted = self.has_voted_before(refusal.term, voter);
         // A server that has voted again does clear votedFor, at least if a request brings the term.
-        if !self.has_voted_before(refusal.term, voter) {
-            causes.push("the check of votedFor or of the term is wrong (RequestVote 1 and 2)");
-        } else if !(self.voted_again.contains(&voter) && refusal.is_new_term) {
-            causes.push("a later term does not clear votedFor before the vote is decided");
-        }
-        causes
+        let clears_vote = self.voted_again.contains(&voter) && refusal.is_new_term;
+        let comparison = match theirs {
+            _ if theirs == own => "equal-log-refused",
+            (_, index) if index <= own.1 => "logs-compared-by-length",
+            _ => "logs-not-compared",
+        };
+        fitting([
+            (true, comparison),
+            (!has_voted, "vote-refused-wrongly"),
+            (has_voted && !clears_vote, "vote-kept-in-new-term"),
+        ])
     }
 
     /// All servers start elections at the same moment.
-    fn simultaneous_elections(&self, header: &Header) -> Option<Clue> {
+    fn simultaneous_elections(&self, header: &Header) -> Option<Finding> {
         let mut began: BTreeMap<u64, Vec<(usize, Duration)>> = BTreeMap::new();
         for ((term, candidate), asked) in &self.asked {
             began.entry(*term).or_default().push((*candidate, asked[0].1));
@@ -266,17 +252,24 @@ impl Elections {
         let together: Vec<_> = began.values().filter(is_together).collect();
         let who: BTreeSet<usize> = together.last()?.iter().map(|(server, _)| *server).collect();
         (together.len() >= MIN_TERMS && together.len() * 2 > began.len()).then(|| {
-            let seen = format!(
-                "{} started elections at the same moment in {} of {} terms",
-                names(who, header),
-                together.len(),
-                began.len(),
+            let seen = sentence!(
+                "simultaneous-elections",
+                servers = names(who, header),
+                count = together.len(),
+                terms = began.len(),
             );
-            let causes = [
-                "the election timeout is not drawn at random for each election (5.2)",
-                "its range is narrow, or the timer is checked too seldom",
-            ];
-            Clue::with_causes(ClueId::SimultaneousElections, &seen, &causes)
+            let mistakes = ["timeout-not-random", "timeout-range-narrow"];
+            Finding::clue("simultaneous-elections", seen, mistakes)
         })
     }
+}
+
+/// Followers start elections although they hear from their leader.
+pub(super) fn needless(elections: &NeedlessElections, header: &Header) -> Option<Finding> {
+    let candidates = elections.reported_candidates()?;
+    let servers: BTreeSet<usize> = candidates.iter().copied().collect();
+    let seen =
+        sentence!("needless-elections", servers = names(servers, header), count = candidates.len());
+    let mistakes = ["leader-message-keeps-timer", "timeout-too-short"];
+    Some(Finding::hunch("needless-elections", seen, mistakes))
 }

@@ -1,9 +1,10 @@
 //! Finds the reason why the servers do not agree although there is a leader.
 
-use super::{Clue, ClueId, MIN_STANDSTILL, names, seconds};
-use crate::cluster::{ClusterState, EventEffects};
+use super::{MIN_STANDSTILL, fitting, names};
+use crate::{Finding, sentence};
 use std::time::Duration;
-use trace::{Append, Entries as _, Event, EventKind, Fact};
+use trace::{Append, Entries as _, Event, EventKind, Fact, Server};
+use viewer::{ClusterState, EventEffects};
 
 /// What the servers of one group do with entries.
 pub(super) struct Entries {
@@ -100,7 +101,7 @@ impl Entries {
         now: Duration,
         leader: usize,
         cluster: &ClusterState,
-    ) -> Option<Clue> {
+    ) -> Option<Finding> {
         let is_long = |since: Duration| now.saturating_sub(since) >= MIN_STANDSTILL;
         if let Some((index, since)) = self.committable[leader].filter(|(_, since)| is_long(*since))
         {
@@ -119,29 +120,18 @@ impl Entries {
             return None;
         }
         let sent = match self.sent[leader] {
-            (its, last) if its == term => format!("the last entry that it sent is {last}"),
-            _ => format!("it has sent no entry in term {term}"),
+            (its, last) if its == term => sentence!("last-entry-sent", last),
+            _ => sentence!("no-entry-sent", term),
         };
-        let seen = format!(
-            "{} accepted a command as entry {index} at {}, but has sent it to no server: {sent}",
-            cluster.header.server_name(leader),
-            seconds(at)
-        );
-        let causes = super::fitting([
-            (
-                self.snapshot_sent[leader] >= Some(at),
-                "it keeps sending its snapshot: the choice between snapshot and entries is off by \
-                 one, or the reply does not advance nextIndex",
-            ),
-            (true, "nothing sends new entries, or the thread that does is not woken"),
-            (
-                true,
-                "the request does not contain all entries from nextIndex on, or nextIndex is too \
-                 high",
-            ),
-            (true, "start returns the wrong index"),
+        let name = cluster.header.server_name(leader);
+        let seen = sentence!("entry-not-sent", leader = name, index, at, sent);
+        let mistakes = fitting([
+            (self.snapshot_sent[leader] >= Some(at), "snapshot-sent-forever"),
+            (true, "entries-not-sent"),
+            (true, "match-index-too-high"),
+            (true, "index-off-by-one"),
         ]);
-        Some(Clue::with_causes(ClueId::EntryNotSent, &seen, &causes))
+        Some(Finding::clue("entry-not-sent", seen, mistakes))
     }
 
     fn commit_index_stuck(
@@ -149,54 +139,48 @@ impl Entries {
         (index, since): (u64, Duration),
         leader: usize,
         cluster: &ClusterState,
-    ) -> Clue {
+    ) -> Finding {
         let (known, servers) = (&cluster.servers[leader], cluster.header.servers);
         let has = |server: &usize| *server == leader || known.matched[*server] >= index;
         let count = (0..servers).filter(has).count();
-        let seen = format!(
-            "a majority has acknowledged entry {index} to {} since {} ({count} of {servers}, with \
-             the leader), but its commit index is still {}",
-            cluster.header.server_name(leader),
-            seconds(since),
-            known.commit
+        let seen = sentence!(
+            "commit-index-stuck",
+            index,
+            leader = cluster.header.server_name(leader),
+            since,
+            count,
+            servers,
+            commit = known.commit,
         );
-        let mut causes = vec![
-            "the leader does not count itself, or needs more than a majority",
-            "a reply does not set matchIndex to prevLogIndex + the number of entries",
-            "the search for N does not run, or stops early (figure 2, the last rule for leaders)",
-        ];
-        // The commit index shows only in leaderCommit, and in what the leader applies.
-        if !self.sees_applied_commands {
-            causes.push("commitIndex has advanced, but leaderCommit does not carry it");
-        }
-        Clue::with_causes(ClueId::CommitIndexStuck, &seen, &causes)
+        let mistakes = fitting([
+            (true, "needs-too-many-copies"),
+            (true, "match-index-not-raised"),
+            (true, "commit-search-missing"),
+            // The commit index shows only in leaderCommit, and in what the leader applies.
+            (!self.sees_applied_commands, "leader-commit-outdated"),
+        ]);
+        Finding::clue("commit-index-stuck", seen, mistakes)
     }
 
     /// Describes the leader if it is behind, because its messages show its commit index.
-    fn applier_stuck(&self, behind: &[usize], leader: usize, cluster: &ClusterState) -> Clue {
+    fn applier_stuck(&self, behind: &[usize], leader: usize, cluster: &ClusterState) -> Finding {
         let first = if behind.contains(&leader) { leader } else { behind[0] };
-        let it = &cluster.servers[first];
-        let alike = behind.iter().copied().filter(|at| cluster.servers[*at].applied == it.applied);
-        let mut seen = format!(
-            "entry {} is committed, but {} passed nothing beyond index {} to the service",
-            it.commit,
-            names(alike, &cluster.header),
-            it.applied,
-        );
-        let mut causes = vec![
-            "nothing wakes the thread that applies entries when commitIndex advances",
-            "that thread has ended or is blocked, or lastApplied is ahead",
-        ];
+        let Server { commit, applied, .. } = cluster.servers[first];
+        let alike = behind.iter().copied().filter(|at| cluster.servers[*at].applied == applied);
+        let servers = names(alike, &cluster.header);
+        let mut seen = sentence!("applier-stuck", commit, servers, applied);
+        let lacks_snapshot = first != leader && self.installed[first] > applied;
         if first == leader {
-            seen += ", although the leader's own leaderCommit says so";
-        } else if self.installed[first] > it.applied {
-            seen += &format!(", not even the snapshot up to {}", self.installed[first]);
-            causes[0] =
-                "InstallSnapshot does not pass the snapshot on, or wakes no thread to do so";
-        } else {
-            causes[0] = "AppendEntries advances commitIndex, but does not wake the applying thread";
-            causes.insert(0, "AppendEntries does not set commitIndex from leaderCommit (step 5)");
+            seen = sentence!("despite-leader-commit", seen);
+        } else if lacks_snapshot {
+            seen = sentence!("not-even-snapshot", seen, index = self.installed[first]);
         }
-        Clue::with_causes(ClueId::ApplierStuck, &seen, &causes)
+        let mistakes = fitting([
+            (lacks_snapshot, "snapshot-not-delivered"),
+            (first != leader && !lacks_snapshot, "leader-commit-ignored"),
+            (true, "applier-not-woken"),
+            (true, "last-applied-wrong"),
+        ]);
+        Finding::clue("applier-stuck", seen, mistakes)
     }
 }

@@ -1,17 +1,16 @@
 //! Finds what last rearranged a server's log: a snapshot, a restart or a truncation. Wrong
 //! arithmetic on indexes usually shows soon after one of them.
 
-use super::{Clue, ClueId, fitting, seconds};
-use crate::cluster::ClusterState;
+use super::fitting;
+use crate::{Finding, Sentence, sentence};
 use course::Cause;
 use std::time::Duration;
 use trace::file::Header;
 use trace::{Append, Entries as _, Event, EventKind, Fact, Server};
+use viewer::ClusterState;
 
 /// What happened longer ago than this did not happen just before a failure.
 const RECENT: Duration = Duration::from_secs(1);
-
-const OFFSET: &str = "an index is used without the snapshot's offset, or lies inside the snapshot";
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Kind {
@@ -104,80 +103,69 @@ impl Change {
     }
 
     /// `at 1.200 s, S1 took a snapshot up to 9, when its log ended at 10`.
-    pub(super) fn text(&self, name: &str) -> String {
+    pub(super) fn sentence(&self, server: &str) -> Sentence {
         let Server { log, commit, term, snapshot, saved, .. } = &self.before;
         let did = match self.kind {
             Kind::Compacted(Some(index)) => match log.term_at(index) {
                 Some(its) if its != *term => {
-                    format!("took a snapshot up to {index} (an entry of term {its}) in term {term}")
+                    sentence!("took-snapshot-in-later-term", index, its, term = *term)
                 }
-                _ => format!("took a snapshot up to {index}"),
+                _ => sentence!("took-snapshot", index),
             },
-            Kind::Compacted(None) => String::from("saved a new snapshot"),
+            Kind::Compacted(None) => sentence!("saved-snapshot"),
             Kind::Received(index) if self.is_old_snapshot() => {
-                format!("got InstallSnapshot up to {index}, with {commit} already committed")
+                sentence!("got-old-snapshot", index, commit = *commit)
             }
-            Kind::Received(index) => format!("got InstallSnapshot up to {index}"),
-            Kind::Restarted if *snapshot > 0 => {
-                format!("restarted from a snapshot up to {snapshot}")
-            }
-            Kind::Restarted if saved.1 > 0 => String::from("restarted from a snapshot"),
-            Kind::Restarted => String::from("restarted"),
-            Kind::Conflict(index) => format!("got entries that conflict with its entry {index}"),
+            Kind::Received(index) => sentence!("got-snapshot-up-to", index),
+            Kind::Restarted if *snapshot > 0 => sentence!("restarted-from", index = *snapshot),
+            Kind::Restarted if saved.1 > 0 => sentence!("restarted-from-snapshot"),
+            Kind::Restarted => sentence!("restarted"),
+            Kind::Conflict(index) => sentence!("got-conflict", index),
         };
-        let text = format!("at {}, {name} {did}; its log reached {}", seconds(self.at), log.last());
+        let change = sentence!("log-changed", at = self.at, server, did, last = log.last());
         match self.saved.filter(|_| self.shrinks()) {
-            Some(now) => {
-                format!("{text}, and its saved state shrank from {} to {now} bytes", saved.0)
-            }
-            None => text,
+            Some(after) => sentence!("state-shrank", change, before = saved.0, after),
+            None => change,
         }
     }
 
     /// Returns the mistakes that leave a wrong log after this change.
-    pub(super) fn causes(&self) -> Vec<&'static str> {
+    pub(super) fn mistakes(&self) -> Vec<&'static str> {
         let Server { log, term, saved, .. } = &self.before;
         match self.kind {
-            Kind::Compacted(index) => fitting([
-                (
-                    index.and_then(|index| log.term_at(index)).is_some_and(|its| its != *term),
-                    "snapshot() records currentTerm instead of that entry's term",
-                ),
-                (
-                    index.is_none_or(|index| index < log.last()),
-                    "snapshot() drops entries after its index",
-                ),
-                (true, OFFSET),
-            ]),
+            Kind::Compacted(index) => {
+                let its_term = index.and_then(|index| log.term_at(index));
+                fitting([
+                    (its_term.is_some_and(|its| its != *term), "snapshot-term-not-recorded"),
+                    (index.is_none_or(|index| index < log.last()), "snapshot-drops-tail"),
+                    (true, "offset-ignored"),
+                ])
+            }
             Kind::Received(index) => fitting([
-                (
-                    self.is_old_snapshot(),
-                    "InstallSnapshot installs a snapshot that is not beyond commitIndex",
-                ),
-                (index < log.last(), "it discards the entries after the snapshot (figure 13, 6)"),
-                (true, "it leaves commitIndex, lastApplied or the log's start wrong"),
-                (true, OFFSET),
+                (self.is_old_snapshot(), "old-snapshot-installed"),
+                (index < log.last(), "snapshot-drops-tail"),
+                (true, "snapshot-last-applied-wrong"),
+                (true, "offset-ignored"),
             ]),
             Kind::Restarted => fitting([
-                (saved.1 > 0, "commitIndex and lastApplied do not restart at the snapshot's index"),
-                (saved.1 > 0, "the snapshot's index and term are not saved or not restored"),
-                (true, "the state is not read back as it was saved"),
+                (saved.1 > 0, "snapshot-last-applied-wrong"),
+                (saved.1 > 0, "snapshot-end-not-restored"),
+                (true, "log-not-restored"),
             ]),
-            Kind::Conflict(_) => vec![
-                "the log is not cut exactly at the first conflict (AppendEntries 3)",
-                "an index from before the truncation is still used",
-            ],
+            Kind::Conflict(_) => {
+                vec!["conflicts-kept", "truncates-without-conflict", "index-outdated"]
+            }
         }
     }
 }
 
 /// Describes the last change of a server, if it came just before the end of these events.
-pub(super) fn recent(events: &[Event], server: usize, header: &Header) -> Option<Clue> {
+pub(super) fn recent(events: &[Event], server: usize, header: &Header) -> Option<Finding> {
     let now = events.last()?.at;
     let last = changes(events, server, header).pop();
     let last = last.filter(|it| now.saturating_sub(it.at) <= RECENT)?;
-    let seen = format!("just before, {}", last.text(&header.server_name(server)));
-    Some(Clue::with_hunches(ClueId::LogRearranged, &seen, &last.causes()))
+    let seen = sentence!("just-before", change = last.sentence(&header.server_name(server)));
+    Some(Finding::hunch("log-rearranged", seen, last.mistakes()))
 }
 
 /// Returns a clue for the panic that ends these events, if it happened in a server's thread.
@@ -186,7 +174,7 @@ pub(super) fn before_panic(
     cause: &Cause,
     thread: &str,
     header: &Header,
-) -> Option<Clue> {
+) -> Option<Finding> {
     let (name, _) = thread.split_once('/')?;
     let server = header.server_called(name)?;
     recent(events, server, header).or_else(|| {
@@ -194,6 +182,6 @@ pub(super) fn before_panic(
         let is_snapshot = |it: &&Change| matches!(it.kind, Kind::Compacted(_) | Kind::Received(_));
         let changes = changes(events, server, header);
         let last = changes.iter().rfind(is_snapshot).filter(|_| is_about_index)?;
-        Some(Clue::with_hunches(ClueId::LogRearranged, &last.text(name), &[OFFSET]))
+        Some(Finding::hunch("log-rearranged", last.sentence(name), ["offset-ignored"]))
     })
 }

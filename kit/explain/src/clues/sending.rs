@@ -1,10 +1,11 @@
 //! Finds a leader that does not tell a follower what it knows.
 
-use super::{Clue, ClueId, LeaderAndFollower, Repeats, leader_and_follower, seconds};
-use crate::cluster::ClusterState;
+use super::{LeaderAndFollower, Repeats, leader_and_follower};
+use crate::{Finding, sentence};
 use std::collections::BTreeMap;
 use std::time::Duration;
 use trace::{Append, Event, EventKind};
+use viewer::ClusterState;
 
 /// A leader sends about ten heartbeats in this time.
 const MAX_SILENCE: Duration = Duration::from_secs(1);
@@ -41,32 +42,33 @@ impl Sending {
         now: Duration,
         leader: usize,
         cluster: &ClusterState,
-    ) -> Option<Clue> {
+    ) -> Option<Finding> {
         let (known, name) = (&cluster.servers[leader], cluster.header.server_name(leader));
         let followers = cluster.servers.iter().enumerate();
         followers.filter(|(_, it)| it.is_up && it.is_connected).find_map(|(follower, it)| {
             let (way, other) = ((leader, follower), cluster.header.server_name(follower));
             let last = *self.last.get(&way).filter(|_| follower != leader)?;
             if now.saturating_sub(last) >= MAX_SILENCE {
-                let seen =
-                    format!("the leader {name} has sent {other} nothing since {}", seconds(last));
-                let causes = [
-                    "it sends no heartbeats while it is idle (5.2)",
-                    "it waits for the reply to an earlier call, which may take seconds",
-                    "the thread that sends has ended, or nothing wakes it",
-                    "it has stepped down, and starts no election",
+                let seen = sentence!("sent-nothing", leader = &name, follower = other, last);
+                let mistakes = [
+                    "heartbeats-missing",
+                    "calls-one-by-one",
+                    "sender-stopped",
+                    "timer-never-elapses",
                 ];
-                return Some(Clue::with_causes(ClueId::FollowerSentNothing, &seen, &causes));
+                return Some(Finding::clue("follower-sent-nothing", seen, mistakes));
             }
             let (commit, repeats) = self.outdated.get(&way)?;
-            let seen = format!(
-                "{name} has applied entry {}, but its last {} AppendEntries to {other} had \
-                 leaderCommit {commit}",
-                known.applied, repeats.count
+            let seen = sentence!(
+                "commit-index-not-sent",
+                leader = &name,
+                applied = known.applied,
+                count = repeats.count,
+                follower = other,
+                commit = *commit,
             );
-            let cause = "leaderCommit is not the leader's current commitIndex (figure 2)";
             (repeats.is_standstill() && it.applied < known.applied)
-                .then(|| Clue::with_causes(ClueId::CommitIndexNotSent, &seen, &[cause]))
+                .then(|| Finding::clue("commit-index-not-sent", seen, ["leader-commit-outdated"]))
         })
     }
 }

@@ -1,11 +1,12 @@
 //! Finds a message that gives a snapshot's last entry a term that this entry never had. The entry
 //! is committed, so some AppendEntries has carried it with its real term.
 
-use super::{Clue, ClueId, fitting, seconds};
-use crate::gaps::is_whole;
+use super::fitting;
+use crate::{Finding, sentence};
 use std::collections::{BTreeMap, BTreeSet};
 use trace::file::Header;
 use trace::{Append, Event, EventKind, Fact};
+use viewer::gaps::is_whole;
 
 #[derive(Default)]
 struct Known {
@@ -15,12 +16,12 @@ struct Known {
     snapshots: BTreeSet<(usize, u64)>,
     /// The servers that have saved a snapshot.
     have_saved: BTreeSet<usize>,
-    /// How each server came by its snapshot's index and term: the code that set them last.
+    /// For each server: the mistake in the code that last set its snapshot's index and term.
     origins: BTreeMap<usize, &'static str>,
 }
 
 /// Describes the first such message. The servers that receive it may repeat the wrong term.
-pub(super) fn clue(events: &[Event], header: &Header) -> Option<Clue> {
+pub(super) fn clue(events: &[Event], header: &Header) -> Option<Finding> {
     if !header.groups.is_empty() {
         return None;
     }
@@ -45,15 +46,10 @@ impl Known {
                 let runs = Append::of_call(call).into_iter().flat_map(|it| it.carried_runs());
                 return runs.for_each(|run| self.add(run.term, run.first, run.last));
             }
-            EventKind::TookSnapshot { index, .. } => {
-                (*index, "snapshot() does not record the term of the entry at its index")
+            EventKind::TookSnapshot { index, .. } | EventKind::AppliedSnapshot { index, .. } => {
+                (*index, "snapshot-term-not-recorded")
             }
-            EventKind::Restored { index, .. } => {
-                (*index, "lastIncludedTerm is not saved, or not restored after a restart")
-            }
-            EventKind::AppliedSnapshot { index, .. } => {
-                (*index, "InstallSnapshot does not record lastIncludedTerm")
-            }
+            EventKind::Restored { index, .. } => (*index, "snapshot-end-not-restored"),
             _ => return,
         };
         self.snapshots.insert((server, index));
@@ -65,19 +61,14 @@ impl Known {
         *known = (known.0.min(first), known.1.max(last));
     }
 
-    fn check(&self, event: &Event, is_whole: bool, header: &Header) -> Option<Clue> {
+    fn check(&self, event: &Event, is_whole: bool, header: &Header) -> Option<Finding> {
         let EventKind::Sent { call } = &event.what else { return None };
         let (server, fact) = (call.sender()?.server, call.fact.as_ref()?);
-        let (index, term, lookup) = match *fact {
-            Fact::RequestVote { last_index, last_term, .. } => {
-                (last_index, last_term, "lastLogTerm of an empty log is not the snapshot's term")
-            }
+        let (index, term) = match *fact {
+            Fact::RequestVote { last_index, last_term, .. }
+            | Fact::InstallSnapshot { last_index, last_term, .. } => (last_index, last_term),
             Fact::AppendEntries { previous_index, previous_term, .. } => {
-                let lookup = "prevLogTerm at the snapshot's index is not the snapshot's term";
-                (previous_index, previous_term, lookup)
-            }
-            Fact::InstallSnapshot { last_index, last_term, .. } => {
-                (last_index, last_term, "the request is not filled with the snapshot's term")
+                (previous_index, previous_term)
             }
             _ => return None,
         };
@@ -90,18 +81,25 @@ impl Known {
             _ => is_end && is_whole && !real.contains(&term),
         };
         let real = real.last().filter(|_| is_wrong && index > 0)?;
-        let seen = format!(
-            "at {}, {}'s {:?} gave entry {index} term {term}{}, but it was sent with term \
-             {real}. {}",
-            seconds(event.at),
-            header.server_name(server),
-            fact.kind(),
-            if term == fact.term() { " (its currentTerm)" } else { "" },
-            if is_end { "Its snapshot ends at that entry" } else { "The sender has a snapshot" },
+        let seen = sentence!(
+            "snapshot-term-wrong",
+            at = event.at,
+            server = header.server_name(server),
+            request = format!("{:?}", fact.kind()),
+            index,
+            term,
+            remark = (term == fact.term()).then(|| sentence!("its-current-term")),
+            real = *real,
+            snapshot =
+                if is_end { sentence!("snapshot-ends-there") } else { sentence!("has-snapshot") },
         );
-        let unknown = "the snapshot's term is not recorded, saved or restored correctly";
-        let origin = self.origins.get(&server).copied().unwrap_or(unknown);
-        let causes = fitting([(term == 0, lookup), (true, origin), (term > 0, lookup)]);
-        Some(Clue::with_causes(ClueId::SnapshotTermWrong, &seen, &causes))
+        let origin = self.origins.get(&server).copied();
+        let mistakes = fitting([
+            (term == 0, "snapshot-term-not-used"),
+            (true, origin.unwrap_or("snapshot-term-not-recorded")),
+            (origin.is_none(), "snapshot-end-not-restored"),
+            (term > 0, "snapshot-term-not-used"),
+        ]);
+        Some(Finding::clue("snapshot-term-wrong", seen, mistakes))
     }
 }

@@ -1,9 +1,10 @@
 //! Finds a snapshot that was answered, but did not bring the follower forward.
 
-use super::{Clue, ClueId, LeaderAndFollower, Repeats, leader_and_follower, seconds};
-use crate::cluster::ClusterState;
+use super::{LeaderAndFollower, Repeats, fitting, leader_and_follower};
+use crate::{Finding, sentence};
 use std::collections::BTreeMap;
 use trace::{Append, Entries as _, Event, EventKind, Fact};
+use viewer::ClusterState;
 
 /// The snapshots after which the followers have accepted no entries yet.
 #[derive(Default)]
@@ -60,7 +61,7 @@ impl Snapshots {
         }
     }
 
-    pub(super) fn clue(&self, leader: usize, cluster: &ClusterState) -> Option<Clue> {
+    pub(super) fn clue(&self, leader: usize, cluster: &ClusterState) -> Option<Finding> {
         let (term, header) = (cluster.servers[leader].term, &cluster.header);
         let mut own = self.0.iter().filter(|((by, _), it)| *by == leader && it.term == term);
         own.find_map(|((_, follower), snapshot)| {
@@ -72,35 +73,23 @@ impl Snapshots {
 
 impl AnsweredSnapshot {
     /// `is_applied` says whether the follower's service is known to have received the snapshot.
-    fn clue(&self, [leader, follower]: [String; 2], is_applied: bool) -> Option<Clue> {
+    fn clue(&self, [leader, follower]: [String; 2], is_applied: bool) -> Option<Finding> {
         let index = self.last_index;
-        let answered = format!("{follower} answered {leader}'s InstallSnapshot up to {index}");
         if self.refusals.is_standstill() {
             let Repeats { count, since, .. } = self.refusals;
-            let seen = format!(
-                "{answered}, but has refused the entries after a snapshot {count} times since {}",
-                seconds(since)
-            );
-            let causes = [
-                "its InstallSnapshot handler ignores a snapshot that it needs",
-                "its log does not continue from lastIncludedIndex and lastIncludedTerm (figure 13)",
-                "its check of prevLogIndex fails at the snapshot's last entry",
-            ];
-            let causes = &causes[usize::from(is_applied)..];
-            return Some(Clue::with_causes(ClueId::SnapshotWithoutEffect, &seen, causes));
+            let seen = sentence!("snapshot-without-effect", follower, leader, index, count, since);
+            let mistakes = fitting([
+                (!is_applied, "snapshot-ignored"),
+                (true, "snapshot-term-not-recorded"),
+                (true, "snapshot-term-not-used"),
+            ]);
+            return Some(Finding::clue("snapshot-without-effect", seen, mistakes));
         }
         if self.refusals.count > 0 || !self.sent_again.is_standstill() {
             return None;
         }
-        let seen = format!(
-            "{answered} at {}, but {leader} has sent the same snapshot {} more times",
-            seconds(self.sent_again.since),
-            self.sent_again.count
-        );
-        let causes = [
-            "the reply does not set nextIndex to lastIncludedIndex + 1",
-            "the leader sends a snapshot although nextIndex is beyond it",
-        ];
-        Some(Clue::with_causes(ClueId::SnapshotSentAgain, &seen, &causes))
+        let Repeats { count, since, .. } = self.sent_again;
+        let seen = sentence!("snapshot-sent-again", follower, leader, index, count, since);
+        Some(Finding::clue("snapshot-sent-again", seen, ["snapshot-sent-forever"]))
     }
 }

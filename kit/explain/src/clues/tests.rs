@@ -1,4 +1,21 @@
 use super::*;
+use crate::Language;
+
+/// Checks files of cases. All events of a run belong to one thread.
+fn check(files: &[(&str, &str)], actual_value: impl Fn(&Trace, &str) -> String) {
+    let begin =
+        |header: &Header| Trace { header: header.clone(), events: Vec::new(), cut_off: None };
+    let see = |trace: &mut Trace, event: &Event| {
+        trace.events.push(Event { thread: Some("S0/ticker".to_owned()), ..event.clone() });
+    };
+    trace_text::check(files, begin, see, actual_value);
+}
+
+/// Returns what was seen, then the ids of the mistakes in brackets.
+fn text(clue: &Finding) -> String {
+    let seen = clue.seen.text(Language::English);
+    if clue.mistakes.is_empty() { seen } else { format!("{seen} [{}]", clue.mistakes.join(" ")) }
+}
 
 /// The clues of a run in which a check fails 0.9 seconds after the last event, or after nine
 /// seconds if a client is waiting.
@@ -14,7 +31,7 @@ fn clues_at(trace: &Trace, at: Duration, cause: &Cause) -> String {
         EventKind::Violated { text: "no leader".to_owned(), evidence: Vec::new(), index: None };
     let mut trace = trace.clone();
     trace.events.push(Event { number: 9000, at, thread: None, what });
-    let clues: Vec<_> = clues(&trace, cause).into_iter().map(|it| it.text).collect();
+    let clues: Vec<_> = clues(&trace, cause, "").iter().map(text).collect();
     if clues.is_empty() { "no clue".to_owned() } else { clues.join("; ") }
 }
 
@@ -34,23 +51,32 @@ fn a_long_silence_is_a_clue() {
 #[test]
 fn a_clue_explains_a_standstill() {
     let cases = [("clues/cases.txt", include_str!("cases.txt"))];
-    crate::tests::check(&cases, |trace, _| clues_of(trace));
+    check(&cases, |trace, _| clues_of(trace));
+}
+
+#[test]
+fn a_clue_explains_a_standstill_of_the_members() {
+    let cause = Cause::new(CauseKind::Check, CauseId::NoAgreementOnMembers, "no agreement");
+    check(&[("clues/members.txt", include_str!("members.txt"))], |trace, _| {
+        let last = trace.events.last().expect("an event").at;
+        clues_at(trace, last + Duration::from_millis(900), &cause)
+    });
 }
 
 #[test]
 fn a_clue_explains_a_broken_rule() {
     let cases = [("clues/broken_rules.txt", include_str!("broken_rules.txt"))];
-    crate::tests::check(&cases, |trace, expected| {
+    check(&cases, |trace, expected| {
         let id = expected.split(' ').next().and_then(CauseId::from_id).expect("the id of a rule");
-        let clues = clues(trace, &Cause::new(CauseKind::BrokenRule, id, "broken"));
-        format!("{} {}", id.as_str(), clues.first().map_or("no clue", |clue| &clue.text))
+        let clues = clues(trace, &Cause::new(CauseKind::BrokenRule, id, "broken"), "");
+        format!("{} {}", id.as_str(), clues.first().map_or("no clue".to_owned(), text))
     });
 }
 
 #[test]
 fn a_clue_says_what_came_before_a_failure() {
     let cases = [("clues/before.txt", include_str!("before.txt"))];
-    crate::tests::check(&cases, |trace, expected| {
+    check(&cases, |trace, expected| {
         let id = expected.split(' ').next().and_then(CauseId::from_id).expect("an id");
         let kind = match id {
             CauseId::Panic => CauseKind::Panic,
@@ -74,8 +100,8 @@ fn a_clue_says_what_came_before_a_failure() {
         {
             cause.values.insert(name.to_owned(), value.to_owned());
         }
-        let clues = clues_in_thread(&trace, &cause, "S0/ticker");
-        format!("{} {}", id.as_str(), clues.first().map_or("no clue", |clue| &clue.text))
+        let clues = clues(&trace, &cause, "S0/ticker");
+        format!("{} {}", id.as_str(), clues.first().map_or("no clue".to_owned(), text))
     });
 }
 

@@ -2,16 +2,14 @@
 //! the read that missed it.
 
 use super::history::{self, Kind};
-use super::{Clue, ClueId, fitting, names, seconds};
-use crate::cluster::ClusterState;
-use crate::evidence;
+use super::{fitting, names};
+use crate::{Finding, Sentence, sentence};
 use course::{Cause, CauseId};
 use std::collections::BTreeSet;
 use trace::file::Header;
 use trace::{Event, EventKind, Fact, Party, Role};
-
-const TABLE: &str = "the snapshot lacks the table of the clerks' last requests, or loading it does \
-                     not restore that table";
+use viewer::ClusterState;
+use viewer::evidence;
 
 /// One operation of a client.
 struct Operation {
@@ -32,7 +30,7 @@ struct Answer {
 }
 
 /// Returns a clue for a wrong value, which the violation at the end of these events reports.
-pub(super) fn clue(events: &[Event], cause: &Cause, header: &Header) -> Option<Clue> {
+pub(super) fn clue(events: &[Event], cause: &Cause, header: &Header) -> Option<Finding> {
     let ids = [CauseId::AppendsOnceInOrder, CauseId::ReadsLastWrite, CauseId::Linearizable];
     if !header.groups.is_empty() || !ids.iter().any(|id| cause.is(*id)) {
         return None;
@@ -104,8 +102,7 @@ impl Operation {
 
 /// What happened to the servers between a write and a read.
 struct Between {
-    text: String,
-    has_restart: bool,
+    sentence: Sentence,
     has_loaded_snapshot: bool,
     has_new_leader: bool,
 }
@@ -132,50 +129,52 @@ impl Between {
         });
         let has_new_leader = terms.collect::<BTreeSet<u64>>().len() > 1;
         let all = [
-            (&restored, "restarted from a snapshot"),
-            (&restarted, "restarted"),
-            (&installed, "got InstallSnapshot"),
+            (&restored, sentence!("restarted-from-snapshot")),
+            (&restarted, sentence!("restarted")),
+            (&installed, sentence!("got-snapshot")),
         ];
-        let some = all.iter().filter(|(servers, _)| !servers.is_empty());
-        let each = some.map(|(it, did)| format!("{} {did}", names(it.iter().copied(), header)));
-        let mut text = match since {
-            Some(at) => {
-                format!("{} (from {} on)", each.collect::<Vec<_>>().join(", "), seconds(at))
-            }
-            None => String::from("no server restarted or loaded a snapshot"),
+        let some = all.into_iter().filter(|(servers, _)| !servers.is_empty());
+        let each = some.map(|(servers, did)| {
+            sentence!("servers-did", servers = names(servers.iter().copied(), header), did)
+        });
+        let changes = match since {
+            Some(at) => sentence!("from-then-on", changes = each.collect::<Vec<_>>(), at),
+            None => sentence!("no-restart-or-snapshot"),
         };
-        text += if has_new_leader { ", and the leader changed" } else { ", and the leader stayed" };
+        let sentence = if has_new_leader {
+            sentence!("and-leader-changed", changes)
+        } else {
+            sentence!("and-leader-stayed", changes)
+        };
         Between {
-            text,
-            has_restart: !(restarted.is_empty() && restored.is_empty()),
+            sentence,
             has_loaded_snapshot: !(restored.is_empty() && installed.is_empty()),
             has_new_leader,
         }
     }
 }
 
-fn applied_twice(write: &Operation, between: &Between) -> Clue {
-    let (count, loaded) = (write.terms.len(), between.has_loaded_snapshot);
-    let times = if count == 1 { String::from("once") } else { format!("{count} times") };
-    let seen = format!(
-        "client {}'s request reached a leader {times}. Before the read, {}",
-        write.client, between.text
-    );
+fn applied_twice(write: &Operation, between: &Between) -> Finding {
+    let count = write.terms.len();
+    let loaded = between.has_loaded_snapshot;
     let is_retried = count != 1;
-    let causes = fitting([
-        (is_retried && loaded, TABLE),
-        (loaded, "entries that a snapshot contains are applied again after it"),
-        (
-            is_retried,
-            "the duplicate check at apply time is missing, or passes a number equal to the \
-             clerk's last one (< for <=)",
-        ),
-        (is_retried, "the clerk gives a retry a new number, or the table is not updated"),
-        (between.has_restart && !loaded, "a restart replays the log onto values that were kept"),
-        (!is_retried, "the server starts or applies one request twice"),
+    let times = if is_retried { sentence!("times", count) } else { sentence!("once") };
+    let seen = sentence!(
+        "request-reached-leader",
+        client = write.client,
+        times,
+        between = between.sentence.clone(),
+    );
+    let mistakes = fitting([
+        (is_retried && loaded, "requests-not-in-snapshot"),
+        (loaded, "service-snapshot-index-wrong"),
+        (is_retried, "duplicates-not-detected"),
+        (is_retried, "retry-renumbered"),
+        (is_retried, "requests-not-recorded"),
+        (!is_retried, "applied-twice"),
     ]);
-    let id = if loaded { ClueId::RetryAfterSnapshot } else { ClueId::RetryAppliedAgain };
-    Clue::with_causes(id, &seen, &causes)
+    let id = if loaded { "retry-after-snapshot" } else { "retry-applied-again" };
+    Finding::clue(id, seen, mistakes)
 }
 
 /// `is_lost` says whether the read is known to lack this write, rather than to be wrong somehow.
@@ -184,30 +183,33 @@ fn missed(
     read: &Operation,
     between: &Between,
     (is_lost, header): (bool, &Header),
-) -> Option<Clue> {
+) -> Option<Finding> {
     let (wrote, answered) = (write.answer?, read.answer?);
     let how = |answer: Answer| {
-        let round = if answer.had_majority { "after" } else { "without" };
-        format!("{round} a round to a majority by {}", header.server_name(answer.server))
+        let server = header.server_name(answer.server);
+        if answer.had_majority {
+            sentence!("after-a-round", server)
+        } else {
+            sentence!("without-a-round", server)
+        }
     };
-    let which = if is_lost { "write" } else { "last write" };
-    let seen = format!(
-        "the {which} was answered {}, the read {}. In between, {}",
-        how(wrote),
-        how(answered),
-        between.text
+    let seen = sentence!(
+        "write-and-read-answered",
+        write = if is_lost { sentence!("the-write") } else { sentence!("the-last-write") },
+        written = how(wrote),
+        read = how(answered),
+        between = between.sentence.clone(),
     );
-    let causes = fitting([
-        (!answered.had_majority, "Get is answered from local state, not through the log"),
-        (!wrote.had_majority, "a write is answered before it is applied, or an error counts as OK"),
-        (
-            between.has_loaded_snapshot,
-            "a snapshot's values do not match its index, or are not loaded",
-        ),
-        (between.has_new_leader, "a handler reports success when another command takes its index"),
-        (true, "a new request is taken for a duplicate (ids or numbers repeat)"),
-        (!is_lost, "a retry is applied again, or an operation is applied wrongly"),
+    let mistakes = fitting([
+        (!answered.had_majority, "read-bypasses-log"),
+        (!wrote.had_majority, "answered-before-applied"),
+        (between.has_loaded_snapshot, "service-snapshot-index-wrong"),
+        (between.has_loaded_snapshot, "service-snapshot-not-loaded"),
+        (between.has_new_leader, "answered-by-index"),
+        (true, "new-request-taken-for-duplicate"),
+        (!is_lost, "duplicates-not-detected"),
+        (true, "operation-wrong"),
     ]);
-    let id = if answered.had_majority { ClueId::WriteLost } else { ClueId::ReadWithoutMajority };
-    Some(Clue::with_causes(id, &seen, &causes))
+    let id = if answered.had_majority { "write-lost" } else { "read-without-majority" };
+    Some(Finding::clue(id, seen, mistakes))
 }

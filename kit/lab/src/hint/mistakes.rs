@@ -1,31 +1,33 @@
-//! The third level of a hint: the clues of the last failure, then the rows of the guide that match
-//! it. A symptom has many causes, so the rows are possibilities, and never replace a clue.
+//! The third level of a hint: the findings of the last failure, then the symptoms that fit it.
 
 use super::paragraph;
-use crate::guide::{Language, Page, Row};
-use course::{Cause, CauseKind, ClueId, Course};
-use viewer::Clue;
+use crate::findings;
+use crate::guide::{Page, strip_markdown};
+use explain::catalogue::{Catalogue, Symptom};
+use explain::{Finding, Kind, Language, Possibility};
+use textwrap::core::display_width;
 
-/// Explains the last failure of a test. `pages` begins with the page of the test's part.
+/// The width of the column of labels.
+const LABEL_WIDTH: usize = 9;
+
+/// Explains the last failure of a test. `pages` contains the hints to which mistakes refer.
 pub fn explain(
-    course: &Course,
-    test: &str,
+    findings: &[Finding],
+    possibilities: &[Possibility],
     pages: &[Page],
-    (failure, clues): (&Cause, &[Clue]),
     language: Language,
 ) -> String {
-    let label = language.choose("clue     ", "线索     ");
-    let clue_lines: String = clues.iter().map(|clue| paragraph(label, &clue.text)).collect();
+    let about_cause = findings.iter().filter(|finding| finding.kind < Kind::Suspect);
+    let mut blocks: Vec<String> =
+        about_cause.map(|finding| format_finding(finding, pages, language)).collect();
     let heading = language.choose("possible causes", "可能的原因");
-    let mut blocks: Vec<String> = matching(course, test, pages, failure, clues)
-        .iter()
-        .map(|(page, rows)| {
-            format!("{heading} ({}):\n{}", page.part, format_rows(page, rows, language))
-        })
-        .collect();
-    if !clues.is_empty() {
-        blocks.insert(0, clue_lines);
-    } else if blocks.is_empty() {
+    for of_part in possibilities.chunk_by(|one, next| one.symptom.part == next.symptom.part) {
+        let rows =
+            of_part.iter().map(|row| format_symptom(row.symptom, &row.mistakes, pages, language));
+        let rows: Vec<String> = rows.collect();
+        blocks.push(format!("{heading} ({}):\n{}", of_part[0].symptom.part, rows.join("\n")));
+    }
+    if blocks.is_empty() {
         let none = language.choose(
             "The guide lists no mistake for this failure. Start with `what` in the report.",
             "指南里没有与这次失败对应的错误。请从报告的 `what` 读起。",
@@ -41,57 +43,51 @@ pub fn all(page: &Page, language: Language) -> String {
         "this test has no recorded failure; common mistakes in this part:",
         "这个测试没有失败记录；这一部分的常见错误：",
     );
-    format!("{heading}\n{}", format_rows(page, &page.rows("mistakes"), language))
+    let rows = Catalogue::get().symptoms_of(&page.part).map(|symptom| {
+        let mistakes: Vec<&str> = symptom.mistakes.iter().map(String::as_str).collect();
+        format_symptom(symptom, &mistakes, std::slice::from_ref(page), language)
+    });
+    format!("{heading}\n{}", rows.collect::<Vec<_>>().join("\n"))
 }
 
-/// Returns the rows with the id of the failure, of a suspect or of a clue. All pages count, because
-/// a mistake from an earlier part may show only now.
-///
-/// A row with the id `panic:PATH` explains the panics below that path that have no suspect. A row
-/// whose ids include tests is only about these tests.
-fn matching<'p>(
-    course: &Course,
-    test: &str,
-    pages: &'p [Page],
-    failure: &Cause,
-    clues: &[Clue],
-) -> Vec<(&'p Page, Vec<Row>)> {
-    let is_unknown_panic = failure.kind == CauseKind::Panic && failure.suspects.is_empty();
-    let panic_place = failure.place.as_deref().filter(|_| is_unknown_panic);
-    // A clue to a standstill rules out most causes in the general row of the check. Needless
-    // elections may be harmless, so they rule out none.
-    let is_narrowed = failure.kind == CauseKind::Check
-        && clues.iter().any(|clue| clue.id != ClueId::NeedlessElections);
-    let matches = |id: &String| match id.strip_prefix("panic:") {
-        Some(path) => panic_place.is_some_and(|place| place.starts_with(path)),
-        None => {
-            (*id == failure.id && !is_narrowed)
-                || failure.suspects.contains(id)
-                || clues.iter().any(|clue| clue.id.as_str() == id)
+fn format_finding(finding: &Finding, pages: &[Page], language: Language) -> String {
+    let label = findings::label(finding, language).unwrap_or_default();
+    let mut text = labelled(label, &[findings::seen(finding, language)]);
+    for (label, rows) in findings::details(finding, language, 0) {
+        text += &labelled(&label, &rows);
+    }
+    text + &format_mistakes(&finding.mistakes, pages, language)
+}
+
+fn format_symptom(symptom: &Symptom, ids: &[&str], pages: &[Page], language: Language) -> String {
+    labelled(language.choose("symptom", "症状"), &[strip_markdown(symptom.text(language))])
+        + &format_mistakes(ids, pages, language)
+}
+
+/// Formats mistakes, then the hints that they refer to.
+fn format_mistakes(ids: &[&str], pages: &[Page], language: Language) -> String {
+    let mut text = String::new();
+    let mut hints: Vec<String> = Vec::new();
+    for mistake in ids.iter().filter_map(|id| Catalogue::get().mistake(id)) {
+        text += &labelled(language.choose("may be", "可能是"), &[mistake.with_section(language)]);
+        let Some(page) = pages.iter().find(|page| page.part == mistake.part) else { continue };
+        let points = page.points("hints");
+        for point in mistake.hints.iter().filter_map(|number| points.get(number.checked_sub(1)?)) {
+            let hint = format!("{}, {point}", page.part);
+            if !hints.contains(&hint) {
+                hints.push(hint);
+            }
         }
-    };
-    let is_about_test = |row: &Row| {
-        let mut tests = row.ids.iter().filter(|id| course.test(id).is_some()).peekable();
-        tests.peek().is_none() || tests.any(|id| id == test)
-    };
-    let with_rows = |page: &'p Page| {
-        let mut rows = page.rows("mistakes");
-        rows.retain(|row| is_about_test(row) && row.ids.iter().any(matches));
-        (!rows.is_empty()).then_some((page, rows))
-    };
-    pages.iter().filter_map(with_rows).collect()
+    }
+    text + &labelled(language.choose("hint", "提示"), &hints)
 }
 
-/// Formats rows of a page. Each is followed by the hints that it refers to.
-fn format_rows(page: &Page, rows: &[Row], language: Language) -> String {
-    let hints = page.points("hints");
-    let format_row = |row: &Row| {
-        let numbers = row.hint_numbers();
-        let texts = numbers.iter().filter_map(|number| hints.get(number.checked_sub(1)?));
-        let label = language.choose("hint     ", "提示     ");
-        paragraph(language.choose("symptom  ", "症状     "), &row.cells[0])
-            + &paragraph(language.choose("may be   ", "可能是   "), &row.cells[1])
-            + &texts.map(|text| paragraph(label, text)).collect::<String>()
-    };
-    rows.iter().map(format_row).collect::<Vec<_>>().join("\n")
+/// Formats one paragraph per row. The first has the label.
+fn labelled(label: &str, rows: &[String]) -> String {
+    let paragraphs = rows.iter().enumerate().map(|(number, row)| {
+        let label = if number == 0 { label } else { "" };
+        let padding = " ".repeat(LABEL_WIDTH.saturating_sub(display_width(label)).max(1));
+        paragraph(&format!("{label}{padding}"), &crate::text::printable(row))
+    });
+    paragraphs.collect()
 }

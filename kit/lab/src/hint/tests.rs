@@ -1,14 +1,15 @@
 //! Tests the hints for each test, and the choice of the mistakes that explain a failure.
 
 use super::{hint, mistakes, pages, steps};
-use crate::guide::Language::{self, Chinese, English};
+use crate::findings::KeptRun;
 use crate::progress::Progress;
 use crate::select::SelectedTest;
 use crate::tasks::{Task, workspace};
-use course::{Cause, CauseId, CauseKind, ClueId, Course};
+use course::{Cause, CauseId, CauseKind, Course, Run, RunVerdict};
+use explain::Language::{self, Chinese, English};
+use explain::{Finding, Kind, sentence};
 use std::fs;
 use std::slice::from_ref;
-use viewer::Clue;
 
 #[test]
 fn each_test_has_its_own_first_hint() {
@@ -48,35 +49,61 @@ fn check(id: CauseId) -> Cause {
 }
 
 /// Returns what the guide says about a test that failed in this way, as one line.
-fn explained(test: &str, failure: &Cause, clue: Option<ClueId>, language: Language) -> String {
+fn explained(test: &str, failure: &Cause, clue: Option<Finding>, language: Language) -> String {
     let course = Course::load();
     let (part, _) = course.test(test).expect("the course has this test");
     let pages = pages(&course, part, language);
-    let clue = clue.map(|id| Clue { id, text: String::from("S0 did this. Causes: (a) x; (b) y") });
-    let text = mistakes::explain(&course, test, &pages, (failure, clue.as_slice()), language);
+    let cause = Some(failure.clone());
+    let kept = KeptRun::of(Run { verdict: RunVerdict::Fail, cause, ..Run::default() });
+    let mut findings = Vec::from_iter(clue);
+    findings.extend(explain::explain(&kept.evidence()));
+    let possibilities = explain::possibilities(&kept.evidence(), &findings, &course, test);
+    let text = mistakes::explain(&findings, &possibilities, &pages, language);
     text.replace('`', "").split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
-#[test]
-fn every_clue_comes_first_and_in_full() {
-    for clue in ClueId::ALL {
-        for failure in [check(CauseId::NoLeader), check(CauseId::FatalSignal)] {
-            let shown = explained("re_election_2a", &failure, Some(*clue), English);
-            assert!(shown.starts_with("clue S0 did this. Causes: (a) x; (b) y"), "{shown}");
-            assert!(!shown.contains("lists no mistake"), "{shown}");
-        }
-    }
+fn finding(kind: Kind, id: &'static str, mistake: &'static str) -> Option<Finding> {
+    let seen = sentence!("lacks-entry", index = 7_u64);
+    Some(Finding::new(kind, id, seen).with_mistakes([mistake]))
 }
 
 #[test]
-fn a_clue_replaces_the_general_row_of_a_check_but_not_the_rows_of_a_rule() {
-    let rows = |failure: &Cause, clue| {
-        explained("rejoin_2b", failure, Some(clue), English).matches("symptom ").count()
+fn a_clue_comes_first_in_the_language_of_the_user() {
+    let shown = |language| {
+        let clue = finding(Kind::Clue, "entry-not-sent", "backs-up-slowly");
+        explained("rejoin_2b", &check(CauseId::FatalSignal), clue, language)
     };
-    assert_eq!(rows(&check(CauseId::NoAgreement), ClueId::VoteRefusedWithoutReason), 0);
-    assert_eq!(rows(&check(CauseId::NoAgreement), ClueId::NeedlessElections), 2);
+    let english = "clue it lacks entry 7 may be nextIndex goes back by too few entries per \
+                   refusal (section 5.3) hint 2B, 10. Back up";
+    assert!(shown(English).starts_with(english), "{}", shown(English));
+    assert!(
+        shown(Chinese).starts_with("线索 它没有条目 7 可能是 每次拒绝后"),
+        "{}",
+        shown(Chinese)
+    );
+}
+
+#[test]
+fn a_clue_replaces_the_general_rows_of_a_check_but_not_the_rows_of_a_rule() {
+    let rows = |failure: &Cause, kind| {
+        let clue = finding(kind, "entry-not-sent", "backs-up-slowly");
+        explained("rejoin_2b", failure, clue, English).matches("symptom ").count()
+    };
+    assert_eq!(rows(&check(CauseId::NoAgreement), Kind::Clue), 0);
+    assert_eq!(rows(&check(CauseId::NoAgreement), Kind::Hunch), 2);
     let broken = Cause { kind: CauseKind::BrokenRule, ..check(CauseId::AckedEntriesKept) };
-    assert_eq!(rows(&broken, ClueId::BeforeBrokenRule), 1);
+    assert_eq!(rows(&broken, Kind::Clue), 1);
+}
+
+#[test]
+fn stuck_groups_are_not_blamed_on_the_clerk() {
+    let waits = check(CauseId::ClerkAnswered);
+    let stuck = finding(Kind::Clue, "shard-stuck", "no-entry-of-own-term");
+    let shown = explained("unasked_beyond_4b", &waits, stuck, English);
+    assert!(shown.contains("hint 4B, 10. ") && !shown.contains("(3A)"), "{shown}");
+    // A solution that records no facts on shards gets no such clue.
+    let shown = explained("unasked_beyond_4b", &waits, None, English);
+    assert!(shown.starts_with("possible causes (4B):") && shown.contains("4B, 10. "), "{shown}");
 }
 
 #[test]
@@ -91,10 +118,10 @@ fn the_mistakes_of_earlier_parts_follow_in_both_languages() {
 #[test]
 fn a_row_is_followed_by_the_hints_of_its_own_page() {
     let shown = explained("figure_8_2c", &check(CauseId::CommitsOwnTerm), None, English);
-    assert!(shown.contains("hint 9. Sort every peer's matchIndex"), "{shown}");
-    for (language, label) in [(English, "hint"), (Chinese, "提示")] {
+    assert!(shown.contains("hint 2B, 9. Sort every peer's matchIndex"), "{shown}");
+    for language in [English, Chinese] {
         let shown = explained("count_2b", &check(CauseId::TooManyAgreementRpcs), None, language);
-        assert!([2, 3].iter().all(|it| shown.contains(&format!("{label} {it}. "))), "{shown}");
+        assert!([2, 3].iter().all(|it| shown.contains(&format!("2B, {it}. "))), "{shown}");
     }
 }
 
@@ -113,7 +140,7 @@ fn explained_panic(test: &str, file: &str, message: &str) -> String {
 fn the_crate_of_a_panic_chooses_its_mistake() {
     for file in ["raft/src/log.rs", "raft/src/node.rs"] {
         let shown = explained_panic("rejoin_2b", file, "index out of bounds");
-        assert!(shown.contains("symptom a panic in your Raft"), "{shown}");
+        assert!(shown.contains("symptom a panic at an index in your Raft"), "{shown}");
         assert_eq!(shown.matches("symptom ").count(), 1, "{shown}");
     }
 }

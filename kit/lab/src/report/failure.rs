@@ -1,7 +1,8 @@
 //! The report of a failure. A terminal shows only the end of a long output, so the details come
 //! first: the files, the state of the servers and the last events. The report ends with its
-//! [`conclusion`]: what is wrong, the clue, the student's line and what to type next.
+//! [`conclusion`]: what is wrong, the wrong step or the clue, the student's line and what to type next.
 
+use crate::findings::KeptRun;
 use crate::picture;
 use crate::report::color::Colors;
 use crate::report::screen::Screen;
@@ -11,9 +12,8 @@ use crate::select::SelectedTest;
 use crate::text::{after, counted, is_backtrace_line, short};
 use conclusion::Conclusion;
 use course::{CauseKind, Run, RunVerdict, seed_with_version};
-use std::fs;
 use std::path::Path;
-use trace::file::{self, AnnotatedTrace};
+use trace::file;
 
 mod conclusion;
 mod lines;
@@ -69,22 +69,16 @@ impl Failure<'_> {
         }
         self.add_other_tests(&mut details);
         self.add_origin(&mut details);
-        let trace = self.trace();
+        let kept = KeptRun::of(run.clone());
         if let Some(failed_at) = run.failed_at.as_ref().filter(|_| has_scene) {
-            match &trace {
+            match &kept.trace {
                 Some(trace) => scene::describe(trace, run, failed_at, &mut details),
                 None => details.add_preformatted(failed_at.servers.lines(), MAX_SERVER_LINES),
             }
             details.add("seen by", &failed_at.thread);
         }
         add_steps(run, &mut details);
-        heading + &details.text() + &self.conclusion(trace.as_ref(), screen.width).fitted(screen)
-    }
-
-    /// Returns the events of the run, if any were kept.
-    fn trace(&self) -> Option<AnnotatedTrace> {
-        let path = self.run.failed_at.as_ref().and(self.run.files.as_ref())?.join(file::NAME);
-        file::read_annotated(&path).ok().filter(|trace| !trace.events.is_empty())
+        heading + &details.text() + &self.conclusion(&kept, screen.width).fitted(screen)
     }
 
     fn hangs(&self) -> bool {
@@ -123,7 +117,7 @@ impl Failure<'_> {
         let after = after.map_or(String::new(), |after| format!(", after {after}"));
         lines.add("seed", &format!("{}{after}", seed_with_version(run.seed)));
         match &run.files {
-            Some(kept) => add_files(kept, lines),
+            Some(kept) => add_files(kept, run.printed_lines, lines),
             None => lines.add("files", "not kept"),
         }
         if let Some(command) = command_to_shrink(self.selected, run) {
@@ -131,33 +125,28 @@ impl Failure<'_> {
         }
     }
 
-    fn conclusion(&self, trace: Option<&AnnotatedTrace>, width: usize) -> Conclusion {
-        let (run, mut it) = (self.run, Conclusion::new(width));
-        if run.what.is_some() {
-            it.what.add("what", &run.in_full());
-        }
+    fn conclusion(&self, kept: &KeptRun, width: usize) -> Conclusion {
+        let run = self.run;
+        let mut conclusion = Conclusion::new(width);
+        conclusion.what = run.what.as_ref().map(|_| run.in_full());
         if let Some(failed_at) = &run.failed_at {
-            it.evidence.add_preformatted(failed_at.shown_by.lines(), MAX_DETAIL_LINES);
+            conclusion.evidence.add_preformatted(failed_at.shown_by.lines(), MAX_DETAIL_LINES);
         } else {
             let report = run.report.lines().filter(|line| !is_backtrace_line(line));
             let is_new = |line: &&str| run.what.as_deref() != Some(line.trim());
-            it.evidence.add_preformatted(report.filter(is_new), MAX_OUTPUT_LINES);
+            conclusion.evidence.add_preformatted(report.filter(is_new), MAX_OUTPUT_LINES);
         }
-        let thread = run.failed_at.as_ref().map_or("", |it| &it.thread);
-        let clues = trace.map(|trace| viewer::clues_in_thread(trace, &run.failure_cause(), thread));
-        let mut clues = clues.into_iter().flatten().map(|clue| clue.text);
-        clues.next().iter().for_each(|text| it.clue.add("clue", text));
-        let late = run.lateness.map(|lateness| ("late", lateness.to_string()));
-        let notes = run.notes.iter().map(|note| ("note", note.clone()));
-        for (label, text) in late.into_iter().chain(notes).chain(clues.map(|it| ("clue", it))) {
-            let mut remark = Lines::new(width);
-            remark.add(label, &text);
-            it.remarks.push(remark);
+        if let Some(lateness) = run.lateness {
+            conclusion.add_remark("late", &lateness.to_string());
         }
-        (it.threads, it.hangs) =
-            (threads::folded(self.threads().unwrap_or_default()), self.hangs());
-        self.add_next(&mut it.next);
-        it
+        conclusion.add_findings(&explain::explain(&kept.evidence()));
+        conclusion.threads = threads::folded(self.threads().unwrap_or_default());
+        conclusion.hangs = self.hangs();
+        if !conclusion.has_wrong_step() {
+            self.add_last_line(&mut conclusion.next);
+        }
+        self.add_commands(&mut conclusion.next);
+        conclusion
     }
 
     /// Returns what each thread is waiting for, if this may be the reason and the message does not
@@ -168,8 +157,8 @@ impl Failure<'_> {
         (!failed_at.shown_by.contains(first.trim())).then_some(&failed_at.threads)
     }
 
-    /// Adds the last line of the student's code, and the commands to try next.
-    fn add_next(&self, lines: &mut Lines) {
+    /// Adds the last line of the student's code.
+    fn add_last_line(&self, lines: &mut Lines) {
         let run = self.run;
         // The test's watcher only asks for the state, so its line is not where a rule was broken.
         let is_rule = run.failure_cause().kind == CauseKind::BrokenRule;
@@ -177,6 +166,11 @@ impl Failure<'_> {
         if let Some(line) = failed_at.and_then(|it| it.your_line.as_ref()) {
             lines.add("code", &format!("your code was last at {line}"));
         }
+    }
+
+    /// Adds the commands to try next.
+    fn add_commands(&self, lines: &mut Lines) {
+        let run = self.run;
         lines.command("again", &command_to_reproduce(self.selected, run));
         if let Some(kept) = run.files.as_ref().filter(|kept| kept.join(file::NAME).exists()) {
             let latest = kept.with_file_name("../latest").canonicalize().ok();
@@ -196,7 +190,7 @@ impl Failure<'_> {
 }
 
 /// Names the files of a run.
-fn add_files(kept: &Path, lines: &mut Lines) {
+fn add_files(kept: &Path, printed_lines: u64, lines: &mut Lines) {
     let files = short(kept);
     // Drawing a long run takes seconds, and most kept failures are never reported, so the
     // picture is drawn only here. A run without events has no picture, and `lab picture` says
@@ -207,17 +201,9 @@ fn add_files(kept: &Path, lines: &mut Lines) {
     let files = format!("{}/", files.display());
     lines.add(
         "files",
-        &match count_printed_lines(kept) {
+        &match printed_lines {
             0 => files,
             count => format!("{files} (output.txt has {})", counted(count, "printed line")),
         },
     );
-}
-
-/// Counts the lines that the solution printed. They are between the test's heading and its failure.
-fn count_printed_lines(kept: &Path) -> usize {
-    let output = fs::read(kept.join("output.txt")).unwrap_or_default();
-    let output = String::from_utf8_lossy(&output);
-    let lines = output.lines().skip_while(|line| !line.ends_with(" ...")).skip(1);
-    lines.take_while(|line| !line.contains(" FAILED: ")).filter(|line| !line.is_empty()).count()
 }

@@ -1,12 +1,13 @@
 //! Clues for entries that reach a service out of order.
 
 use super::history::{self, Change, Kind};
-use super::{Clue, ClueId, finding, fitting, seconds};
+use super::{finding, fitting};
+use crate::{Finding, Sentence, sentence};
 use trace::file::Header;
 use trace::{Event, EventKind, Fact};
 
 /// A service received an entry that does not follow what it received before.
-pub(super) fn clue(events: &[Event], header: &Header) -> Option<Clue> {
+pub(super) fn clue(events: &[Event], header: &Header) -> Option<Finding> {
     let EventKind::Violated { index: Some(wrong), .. } = events.last()?.what else { return None };
     let (place, server) =
         events.iter().enumerate().rev().find_map(|(place, it)| match it.what {
@@ -15,19 +16,15 @@ pub(super) fn clue(events: &[Event], header: &Header) -> Option<Clue> {
         })?;
     let mut earlier =
         events[..place].iter().rev().filter(|it| it.what.incarnation() == Some(server));
-    let (before, index, cause) = earlier.find_map(|event| match event.what {
-        EventKind::Applied { index, .. } => Some((format!("entry {index}"), index, None)),
+    let (received, index, is_snapshot) = earlier.find_map(|event| match event.what {
+        EventKind::Applied { index, .. } => Some((sentence!("an-entry", index), index, false)),
         EventKind::AppliedSnapshot { index, .. } => {
-            let cause = "a snapshot does not set lastApplied to its last index";
-            Some((format!("a snapshot up to {index}"), index, Some(cause)))
+            Some((sentence!("a-snapshot", index), index, true))
         }
         EventKind::Restored { index, .. } => {
-            let cause = "after a restart, lastApplied is not the snapshot's last index";
-            Some((format!("the snapshot up to {index} on its disk"), index, Some(cause)))
+            Some((sentence!("the-saved-snapshot", index), index, true))
         }
-        EventKind::Started { .. } => {
-            Some((String::from("nothing"), 0, Some("lastApplied does not begin at 0")))
-        }
+        EventKind::Started { .. } => Some((sentence!("nothing"), 0, false)),
         _ => None,
     })?;
     // Another server may have applied the same index correctly in the meantime.
@@ -44,26 +41,23 @@ pub(super) fn clue(events: &[Event], header: &Header) -> Option<Clue> {
     }
     let changes = history::changes(&events[..place], server.server, header);
     if let Some(change) = changes.last().filter(|it| wrong <= index && goes_on_from(it, wrong)) {
-        return Some(set_back(change, &name, &before));
+        return Some(set_back(change, &name, received));
     }
-    let seen = format!(
-        "{name}'s service had received {before}, so look at the code that sends on the apply \
-         channel"
-    );
-    let is_snapshot = |event: &Event| match &event.what {
+    let brings_snapshot = |event: &Event| match &event.what {
         EventKind::Arrived { call, at_server, .. } if *at_server == server => {
             matches!(call.fact, Some(Fact::InstallSnapshot { last_index: it, .. }) if it > index)
         }
         _ => false,
     };
     let skips = wrong > index;
-    let causes = cause.map(|cause| (true, cause)).into_iter().chain([
-        (skips && events.iter().any(is_snapshot), "later entries overtake a leader's snapshot"),
-        (skips, "lastApplied advances by more than the entries that were sent, or a send gives up"),
-        (!skips, "lastApplied goes back, or does not advance with each entry"),
-        (true, "the message has the wrong index, or several threads send at once"),
+    let mistakes = fitting([
+        (is_snapshot, "snapshot-last-applied-wrong"),
+        (skips && index == 0, "restart-index-too-high"),
+        (skips && events.iter().any(brings_snapshot), "snapshot-overtaken"),
+        (true, "last-applied-wrong"),
+        (true, "several-appliers"),
     ]);
-    Some(finding(&seen, &fitting(causes)))
+    Some(finding(sentence!("look-at-applier", server = name, received), mistakes))
 }
 
 /// Whether this index follows the snapshot of a change.
@@ -73,19 +67,17 @@ fn goes_on_from(change: &Change, index: u64) -> bool {
 }
 
 /// A service got the entries after a snapshot a second time.
-fn set_back(change: &Change, name: &str, before: &str) -> Clue {
-    let seen = format!("{}. Its service had received {before}", change.text(name));
+fn set_back(change: &Change, name: &str, received: Sentence) -> Finding {
+    let seen = sentence!("service-had-received", change = change.sentence(name), received);
     let is_old = change.is_old_snapshot();
-    let causes = fitting([
-        (is_old, "InstallSnapshot does not ignore a snapshot that is not beyond commitIndex"),
-        (true, "the snapshot sets lastApplied back to its index"),
-    ]);
-    let id = if is_old { ClueId::OldSnapshotInstalled } else { ClueId::BeforeBrokenRule };
-    Clue::with_hunches(id, &seen, &causes)
+    let mistakes =
+        fitting([(is_old, "old-snapshot-installed"), (true, "snapshot-last-applied-wrong")]);
+    let id = if is_old { "snapshot-behind-commit-index" } else { "before-broken-rule" };
+    Finding::hunch(id, seen, mistakes)
 }
 
 /// A service skipped the entries of a leader's snapshot. `applied` is what it had received.
-fn snapshot_not_delivered(own: &[&Event], applied: u64, name: &str) -> Option<Clue> {
+fn snapshot_not_delivered(own: &[&Event], applied: u64, name: &str) -> Option<Finding> {
     let (last, earlier) = own.split_last()?;
     let EventKind::Applied { index: wrong, .. } = last.what else { return None };
     let (index, at) = earlier.iter().rev().find_map(|event| {
@@ -98,20 +90,13 @@ fn snapshot_not_delivered(own: &[&Event], applied: u64, name: &str) -> Option<Cl
         }
         .filter(|(index, _)| *index > applied && index.checked_add(1) == Some(wrong))
     })?;
-    let seen = format!(
-        "{name} got InstallSnapshot up to {index} at {} and went on with entry {wrong}, but its \
-         service has not received that snapshot",
-        seconds(at)
-    );
-    let causes = [
-        "the InstallSnapshot handler never passes it to the apply channel (figure 13, step 8)",
-        "later entries overtake the snapshot on the way to the channel",
-    ];
-    Some(Clue::with_causes(ClueId::SnapshotNotDelivered, &seen, &causes))
+    let seen = sentence!("snapshot-not-delivered", server = name, index, at, wrong);
+    let mistakes = ["snapshot-not-delivered", "snapshot-overtaken"];
+    Some(Finding::clue("snapshot-not-delivered", seen, mistakes))
 }
 
 /// The server's last save has no snapshot, although an earlier one had.
-fn erased_snapshot(events: &[Event], server: usize, name: &str) -> Option<Clue> {
+fn erased_snapshot(events: &[Event], server: usize, name: &str) -> Option<Finding> {
     let own = events.iter().filter(|event| event.what.server() == Some(server));
     let saves = own.filter_map(|event| match event.what {
         EventKind::Saved { snapshot_bytes, .. } => Some((event.at, snapshot_bytes > 0)),
@@ -119,11 +104,6 @@ fn erased_snapshot(events: &[Event], server: usize, name: &str) -> Option<Clue> 
     });
     let saves: Vec<_> = saves.collect();
     let (erased_at, _) = saves.get(saves.iter().rposition(|(_, has_one)| *has_one)? + 1)?;
-    let seen =
-        format!("{name} had saved a snapshot, but its save at {} had none", seconds(*erased_at));
-    let causes = [
-        "a restart does not read the snapshot back, so the next save erases it",
-        "a save passes an empty snapshot instead of the last one",
-    ];
-    Some(finding(&seen, &causes))
+    let seen = sentence!("snapshot-erased", server = name, at = *erased_at);
+    Some(finding(seen, ["snapshot-not-restored", "snapshot-not-saved"]))
 }

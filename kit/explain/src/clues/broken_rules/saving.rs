@@ -1,8 +1,52 @@
 //! Tells apart the ways in which a promise fails to survive a crash: it was not saved, or it was
 //! saved and not read back.
 
-use super::{Accused, Clue, ClueId, fitting, seconds};
+use super::{Accused, fitting};
+use crate::{Finding, Sentence, sentence};
 use trace::{Append, Entries as _, Event, EventKind, Fact};
+
+/// A part of the persistent state on which a message relies.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Promise {
+    Term,
+    Vote,
+    Log,
+}
+
+impl Promise {
+    fn name(self) -> Sentence {
+        match self {
+            Promise::Term => sentence!("verbatim", text = "currentTerm"),
+            Promise::Vote => sentence!("verbatim", text = "votedFor"),
+            Promise::Log => sentence!("the-log"),
+        }
+    }
+
+    fn not_saved(self) -> &'static str {
+        match self {
+            Promise::Term => "term-not-saved",
+            Promise::Vote => "vote-not-saved",
+            Promise::Log => "log-not-saved",
+        }
+    }
+
+    fn not_restored(self) -> &'static str {
+        match self {
+            Promise::Term => "term-not-restored",
+            Promise::Vote => "vote-not-restored",
+            Promise::Log => "log-not-restored",
+        }
+    }
+
+    /// The usual way to break the promise without a restart.
+    fn broken_by_handler(self) -> &'static str {
+        match self {
+            Promise::Term => "earlier-term-adopted",
+            Promise::Vote => "vote-cleared-in-same-term",
+            Promise::Log => "truncates-without-conflict",
+        }
+    }
+}
 
 fn is_save(event: &Event) -> bool {
     matches!(event.what, EventKind::Saved { .. })
@@ -19,7 +63,7 @@ fn term_in(event: &Event) -> Option<u64> {
 
 impl Accused<'_> {
     /// The server restarted between a promise and its contradiction. `what` is the promised state.
-    pub(super) fn forgot(&self, what: &str) -> Option<Clue> {
+    pub(super) fn forgot(&self, what: Promise) -> Option<Finding> {
         let own: Vec<&Event> =
             self.events_of_all_lives().filter(|_| self.header.persistence).collect();
         let promise = own.iter().position(|event| event.number == self.first)?;
@@ -28,47 +72,42 @@ impl Accused<'_> {
         // The state changed after this event.
         let earlier = &own[..promise];
         let since = match &own[promise].what {
-            EventKind::Answered { call, .. } if what != "currentTerm" => {
+            EventKind::Answered { call, .. } if what != Promise::Term => {
                 earlier.iter().position(|it| brings_the_same(it, call.fact.as_ref()))?
             }
-            _ if what == "the log" => return None,
+            _ if what == Promise::Log => return None,
             _ => {
                 let term = term_in(own[promise])?;
                 earlier.iter().rposition(|it| term_in(it).is_some_and(|it| it < term)).unwrap_or(0)
             }
         };
-        let (name, crash) = (self.name(), seconds(own[restart].at));
+        let server = self.name();
+        let crash = own[restart].at;
         let Some(save) = own[since..restart].iter().rfind(|event| is_save(event)) else {
-            let seen = format!(
-                "{name} saved nothing between {} and its restart at {crash}",
-                seconds(own[since].at)
-            );
-            let cause = format!("the code that changed {what} then does not save it");
-            return Some(Clue::with_causes(ClueId::ChangeNotSaved, &seen, &[&cause]));
+            let seen = sentence!("saved-nothing", server, since = own[since].at, crash);
+            let mistakes = [what.not_saved(), "saved-too-late"];
+            return Some(Finding::clue("change-not-saved", seen, mistakes));
         };
         let is_later = save.number > self.first;
-        let seen = format!(
-            "{name} did save at {}, {} that promise, and restarted at {crash}",
-            seconds(save.at),
-            if is_later { "after" } else { "before" },
-        );
-        let unread = format!("{what} is not read back at a restart, or is overwritten after that");
-        let left_out = format!("{what} is missing from what is saved");
-        let early = format!("it saves before it changes {what}, not after");
-        let other =
-            format!("the restart is unrelated, and a handler checks or resets {what} wrongly");
-        let mut causes = vec![unread.as_str(), &left_out];
-        causes.extend((!is_later).then_some(early.as_str()));
-        causes.push(&other);
-        Some(Clue::with_causes(ClueId::SavedButForgotten, &seen, &causes))
+        let seen = if is_later {
+            sentence!("saved-after-promise", server, at = save.at, crash)
+        } else {
+            sentence!("saved-before-promise", server, at = save.at, crash)
+        };
+        let mistakes = fitting([
+            (true, what.not_restored()),
+            (true, what.not_saved()),
+            (!is_later, "saved-too-early"),
+            (true, what.broken_by_handler()),
+        ]);
+        Some(Finding::clue("saved-but-forgotten", seen, mistakes))
     }
 
     /// The server answered without a save. Says which parts of its state had changed.
-    pub(super) fn unsaved(&self) -> Option<Clue> {
+    pub(super) fn unsaved(&self) -> Option<Finding> {
         let EventKind::Answered { call, fact: Some(reply), .. } = &self.events.last()?.what else {
-            let seen = format!("{} counted its own copy of an entry before a save", self.name());
-            let cause = "start() appends to the leader's log, but does not save it";
-            return Some(Clue::with_hunches(ClueId::ChangeNotSaved, &seen, &[cause]));
+            let seen = sentence!("counted-unsaved-entry", server = self.name());
+            return Some(Finding::hunch("change-not-saved", seen, ["log-not-saved"]));
         };
         let (request, own) = (call.fact.as_ref()?, self.events_of_all_lives().collect::<Vec<_>>());
         let save = own.iter().rposition(|event| is_save(event));
@@ -79,20 +118,21 @@ impl Accused<'_> {
             !it.entry_terms.is_empty() && log.term_at(it.last()) != Some(it.last_term())
         });
         let changed = fitting([
-            (is_new_term, "currentTerm"),
-            (matches!(reply, Fact::Vote { granted: true, .. }), "votedFor"),
-            (has_entries && matches!(reply, Fact::Appended { matched: true, .. }), "the log"),
+            (is_new_term, Promise::Term),
+            (matches!(reply, Fact::Vote { granted: true, .. }), Promise::Vote),
+            (has_entries && matches!(reply, Fact::Appended { matched: true, .. }), Promise::Log),
         ]);
-        let changed = Some(changed.join(" and ")).filter(|it| !it.is_empty())?;
-        let since = match save {
-            Some(save) => format!("has not saved since {}", seconds(own[save].at)),
-            None => String::from("has never saved"),
+        let parts = changed.iter().map(|part| part.name());
+        let parts = parts.reduce(|one, other| sentence!("both", one, other))?;
+        let server = self.name();
+        let seen = match save {
+            Some(save) => sentence!("not-saved-since", server, parts, since = own[save].at),
+            None => sentence!("never-saved", server, parts),
         };
-        let seen = format!("{} changed {changed}, but {since}", self.name());
-        let missing = format!("the {:?} handler does not save after this change", request.kind());
-        let unnoticed = format!("the check whether a save is needed overlooks {changed}");
-        let causes = [&missing, &unnoticed, "it saves only after the reply"];
-        Some(Clue::with_causes(ClueId::ChangeNotSaved, &seen, &causes))
+        let mut mistakes: Vec<_> = changed.iter().map(|part| part.not_saved()).collect();
+        mistakes.push("saved-too-late");
+        mistakes.extend(save.is_none().then_some("nothing-saved"));
+        Some(Finding::clue("change-not-saved", seen, mistakes))
     }
 }
 

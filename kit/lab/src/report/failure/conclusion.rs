@@ -2,7 +2,10 @@
 //! move above the line `what`, so that they scroll away first.
 
 use super::Lines;
+use super::lines::LABEL_WIDTH;
+use crate::findings;
 use crate::report::screen::Screen;
+use explain::{Finding, Kind, Language};
 
 /// The maximum number of lines in each part of the table of threads.
 const MAX_THREAD_LINES: usize = 14;
@@ -12,12 +15,15 @@ const MIN_WHAT_LINES: usize = 2;
 
 /// The parts of a conclusion, in the order in which they are printed if all of them fit.
 pub struct Conclusion {
-    pub what: Lines,
+    width: usize,
+    pub what: Option<String>,
+    /// The wrong step, with one element per label.
+    wrong: Vec<Lines>,
     pub evidence: Lines,
-    /// The most helpful clue.
-    pub clue: Lines,
-    /// Other clues, and notes.
-    pub remarks: Vec<Lines>,
+    /// The most helpful clue, with one element per label. It is empty beside a wrong step.
+    clue: Vec<Lines>,
+    /// Other findings.
+    remarks: Vec<Lines>,
     /// The table of waiting threads. It begins with the most suspicious ones.
     pub threads: String,
     /// Whether the threads are certainly the problem.
@@ -28,29 +34,74 @@ pub struct Conclusion {
 
 impl Conclusion {
     pub fn new(width: usize) -> Self {
-        let [what, evidence, clue, next] = [width; 4].map(Lines::new);
         Conclusion {
-            what,
-            evidence,
-            clue,
+            width,
+            what: None,
+            wrong: Vec::new(),
+            evidence: Lines::new(width),
+            clue: Vec::new(),
             remarks: Vec::new(),
             threads: String::new(),
             hangs: false,
-            next,
+            next: Lines::new(width),
         }
     }
 
-    /// Returns the text. Everything from `what` on fits on the screen, unless the clue and the
-    /// commands alone fill it.
-    pub fn fitted(mut self, screen: Screen) -> String {
-        let (clue, next) = (self.clue.text(), self.next.text());
-        let mut left = screen.above(&clue).above(&next);
-        let mut moved = String::new();
-        if screen.rows(&self.what.text()) > left.height.max(MIN_WHAT_LINES) {
-            moved = self.what.text().replacen("  what   ", "  in full", 1);
-            self.what.truncate(left.height.max(MIN_WHAT_LINES));
+    pub fn add_remark(&mut self, label: &str, text: &str) {
+        self.remarks.push(self.labelled(label, &[text]));
+    }
+
+    /// Adds findings, of which the first is the most helpful.
+    pub fn add_findings(&mut self, findings: &[Finding]) {
+        let lists_guesses = findings::lists_guesses(findings);
+        for (position, finding) in findings.iter().enumerate() {
+            let Some(label) = findings::label(finding, Language::English) else { continue };
+            let text = if lists_guesses {
+                findings::with_mistakes(finding)
+            } else {
+                findings::seen(finding, Language::English)
+            };
+            let mut parts = vec![self.labelled(label, &[text])];
+            let room = self.width.saturating_sub(LABEL_WIDTH);
+            for (label, rows) in findings::details(finding, Language::English, room) {
+                parts.push(self.labelled(&label, &rows));
+            }
+            match (position, finding.kind) {
+                (0, Kind::Wrong) => self.wrong = parts,
+                (0, Kind::Clue | Kind::Hunch) => self.clue = parts,
+                _ => self.remarks.extend(parts.into_iter().reduce(Lines::followed_by)),
+            }
         }
-        let what = self.what.text();
+    }
+
+    pub fn has_wrong_step(&self) -> bool {
+        !self.wrong.is_empty()
+    }
+
+    fn labelled(&self, label: &str, rows: &[impl AsRef<str>]) -> Lines {
+        let mut lines = Lines::new(self.width);
+        for (number, row) in rows.iter().enumerate() {
+            lines.add(if number == 0 { label } else { "" }, row.as_ref());
+        }
+        lines
+    }
+
+    /// Returns the text. Everything from `what` on fits on the screen, unless the screen lacks even
+    /// the room for the commands and one line per label.
+    pub fn fitted(self, screen: Screen) -> String {
+        let next = self.next.text();
+        let mut left = screen.above(&next);
+        let mut what = self.labelled("what", self.what.as_slice());
+        let room = left.height.saturating_sub(what.len().min(MIN_WHAT_LINES));
+        let (wrong, whole_wrong) = shortened(&self.wrong, room, screen);
+        let (clue, whole_clue) = shortened(&self.clue, room, screen);
+        left = left.above(&wrong).above(&clue);
+        let mut moved = String::new();
+        if screen.rows(&what.text()) > left.height.max(MIN_WHAT_LINES) {
+            moved = self.labelled("in full", self.what.as_slice()).text();
+            what.truncate(left.height.max(MIN_WHAT_LINES));
+        }
+        let what = what.text();
         left = left.above(&what);
         let mut take = |text: String| {
             let fits = screen.rows(&text) <= left.height;
@@ -62,8 +113,16 @@ impl Conclusion {
             self.remarks.iter().map(|remark| take(remark.text())).unzip();
         let (threads, moved_threads) = self.split_threads(left);
         let label = if moved_evidence.is_empty() { "" } else { "  details\n" };
-        let above = [&moved_remarks, &moved_threads, &moved, label, &moved_evidence].concat();
-        above + &[what, evidence, clue, remarks, threads, next].concat()
+        let above = [
+            &moved_remarks,
+            &moved_threads,
+            &whole_wrong,
+            &whole_clue,
+            &moved,
+            label,
+            &moved_evidence,
+        ];
+        above.concat() + &[what, wrong, evidence, clue, remarks, threads, next].concat()
     }
 
     /// Returns as much of the table of threads as fits on the screen, and the rest.
@@ -88,4 +147,19 @@ impl Conclusion {
         let other = if end == 0 { heading } else { "besides those below, these are waiting:" };
         (table(heading, &rows[..end]), table(other, &rows[end..]))
     }
+}
+
+/// Returns the parts in at most `room` rows, by cutting the longest ones. If any is cut, also
+/// returns their whole text.
+fn shortened(parts: &[Lines], room: usize, screen: Screen) -> (String, String) {
+    let cut_to = |most: usize| {
+        let cut = parts.iter().cloned().map(|mut part| {
+            part.truncate(most);
+            part.text()
+        });
+        cut.collect::<String>()
+    };
+    let longest = parts.iter().map(Lines::len).max().unwrap_or(0);
+    let most = (1..=longest).rev().find(|most| screen.rows(&cut_to(*most)) <= room).unwrap_or(1);
+    (cut_to(most), if most < longest { cut_to(longest) } else { String::new() })
 }

@@ -3,7 +3,7 @@
 use crate::text::{printable, printable_up_to, wrapped};
 
 /// The width of the column of labels.
-const LABEL_WIDTH: usize = 11;
+pub(super) const LABEL_WIDTH: usize = 11;
 
 /// The maximum number of characters in a sentence.
 const MAX_SENTENCE_CHARS: usize = 900;
@@ -27,6 +27,15 @@ impl Lines {
 
     pub fn text(&self) -> String {
         self.lines.concat()
+    }
+
+    pub(super) fn len(&self) -> usize {
+        self.lines.len()
+    }
+
+    pub(super) fn followed_by(mut self, other: Lines) -> Lines {
+        self.lines.extend(other.lines);
+        self
     }
 
     /// Keeps only the first lines, and marks the cut.

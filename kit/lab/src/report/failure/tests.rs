@@ -3,6 +3,7 @@
 use super::*;
 use crate::sample;
 use course::{Cause, CauseId, FailedAt};
+use explain::{Finding, Kind, Place, sentence};
 
 const THREAD: &str = "  S1/applier  waits for a condvar, no deadline, in raft/src/lib.rs:549\n";
 
@@ -68,4 +69,63 @@ fn a_report_is_short_and_has_no_control_characters() {
     assert!(!text.contains('\x1b'));
     assert!(text.contains("    ... and 4"), "the report does not count the missing lines: {text}");
     assert!(text.lines().count() <= 50, "{text}");
+}
+
+/// Returns the conclusion of a run with a wrong step and a clue. The step changed this many values.
+fn with_wrong_step(what: &str, changes: u32, screen: Screen) -> String {
+    let text = |text: &str| sentence!("verbatim", text);
+    let place = |line| Some(Place { file: String::from("raft/src/lib.rs"), line });
+    let mut step = Finding::new(Kind::Wrong, "step", text("S1: matchIndex of S0 is 12"));
+    step.add_detail(text("handling"), text(&"S0's reply ".repeat(changes as usize)), None);
+    for change in 0..changes {
+        step.add_detail(text("changed"), text(&format!("next[{change}]: 9 -> 12")), place(change));
+    }
+    step.add_detail(text("look at"), text("on_reply"), place(431));
+    let clue = Finding::new(Kind::Clue, "clue", text("1 of 3 had acknowledged entry 12"));
+    let mut conclusion = Conclusion::new(screen.width);
+    conclusion.what = Some(what.to_owned());
+    conclusion.add_findings(&[step, clue.with_mistakes(["majority-too-small"])]);
+    for label in ["again", "log", "hint"] {
+        conclusion.next.command(label, "make");
+    }
+    conclusion.fitted(screen)
+}
+
+#[test]
+fn a_wrong_step_comes_directly_after_what_and_replaces_the_guesses() {
+    let text = with_wrong_step("lost entry 7", 2, Screen::new(80, Some(24)));
+    let wanted = "  what     lost entry 7
+  wrong    S1: matchIndex of S0 is 12
+  handling S0's reply S0's reply
+  changed  next[0]: 9 -> 12  raft/src/lib.rs:0
+           next[1]: 9 -> 12  raft/src/lib.rs:1
+  look at  on_reply  raft/src/lib.rs:431
+  clue     1 of 3 had acknowledged entry 12
+  again    make
+";
+    assert!(text.starts_with(wanted), "{text}");
+}
+
+#[test]
+fn the_last_screen_shows_each_label_of_a_long_wrong_step() {
+    let screen = Screen::new(80, Some(24));
+    let text = with_wrong_step(&"word ".repeat(400), 60, screen);
+    let end = &text[text.find("  what  ").expect("a line for what")..];
+    assert!(screen.rows(end) <= screen.height, "{end}");
+    for label in ["wrong", "handling", "changed", "look at", "again", "log", "hint"] {
+        assert!(end.contains(&format!("\n  {label} ")), "{label} is missing:\n{end}");
+    }
+    assert!(text.contains("next[59]"), "the whole step is above the screen:\n{text}");
+}
+
+#[test]
+fn printed_lines_are_counted_whatever_they_say() {
+    let folder = std::env::temp_dir().join(format!("printed-lines-{}", std::process::id()));
+    std::fs::create_dir_all(&folder).expect("a folder");
+    let output = format!("Test (2A) ...\n{}", "an RPC FAILED: no reply\n".repeat(3));
+    std::fs::write(folder.join("output.txt"), output).expect("a file");
+    let run = Run { printed_lines: 3, files: Some(folder.clone()), ..failed("oops", "", "") };
+    let text = report(&run, Screen::new(200, None));
+    std::fs::remove_dir_all(folder).expect("the folder is ours");
+    assert!(text.contains("(output.txt has 3 printed lines)"), "{text}");
 }

@@ -1,0 +1,32 @@
+//! `lab explain FOLDER --json` prints the findings of a kept run for programs. The zoo measures the
+//! explanations with it.
+
+use crate::exit::CommandError;
+use crate::findings::{KeptRun, lists_guesses};
+use course::Course;
+use serde_json::json;
+use std::path::Path;
+
+/// Without a test, the folder must be where the runner kept it: in a folder named after its test.
+pub fn json(course: &Course, folder: &Path, test: Option<&str>) -> Result<String, CommandError> {
+    let missing = || format!("{} is not the folder of a kept run", folder.display());
+    let kept = KeptRun::in_folder(folder).ok_or_else(missing)?;
+    let folder = folder.canonicalize()?;
+    let parent = folder.parent().and_then(Path::file_name).unwrap_or_default().to_string_lossy();
+    let test = test.unwrap_or(&parent);
+    if course.test(test).is_none() {
+        return Err(format!("unknown test {test}; name the run's test with --test").into());
+    }
+    let findings = explain::explain(&kept.evidence());
+    let mut named: Vec<&str> = Vec::new();
+    for mistake in findings.iter().flat_map(|finding| &finding.mistakes) {
+        if !named.contains(mistake) {
+            named.push(mistake);
+        }
+    }
+    let in_report = if lists_guesses(&findings) { named.clone() } else { Vec::new() };
+    let possibilities = explain::possibilities(&kept.evidence(), &findings, course, test);
+    named.extend(possibilities.into_iter().flat_map(|possibility| possibility.mistakes));
+    let all = json!({ "findings": findings, "report_mistakes": in_report, "hint_mistakes": named });
+    Ok(format!("{all}\n"))
+}

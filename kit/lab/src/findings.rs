@@ -1,0 +1,103 @@
+//! Puts the findings of a failed run into words, and reads the evidence of a kept run.
+
+use crate::run::artifacts::OUTCOME_FILE;
+use crate::tasks::workspace;
+use course::{Run, SeedLog};
+use explain::catalogue::Catalogue;
+use explain::{Detail, Evidence, Finding, Kind, Language};
+use std::path::{Path, PathBuf};
+use trace::file::{self, AnnotatedTrace};
+
+/// A failed run, with the files that explain it.
+pub struct KeptRun {
+    pub run: Run,
+    pub trace: Option<AnnotatedTrace>,
+    sources: PathBuf,
+}
+
+impl KeptRun {
+    pub fn of(run: Run) -> KeptRun {
+        let path = run.failed_at.as_ref().and(run.files.as_ref()).map(|kept| kept.join(file::NAME));
+        let trace = path.and_then(|path| file::read_annotated(&path).ok());
+        KeptRun { run, trace: trace.filter(|trace| !trace.events.is_empty()), sources: workspace() }
+    }
+
+    /// Returns the run in this folder, if the test's process reported one.
+    pub fn in_folder(folder: &Path) -> Option<KeptRun> {
+        let run = SeedLog::read(&folder.join(OUTCOME_FILE)).ok()?.ended.pop()?;
+        Some(KeptRun::of(Run { files: Some(folder.to_owned()), ..run }))
+    }
+
+    pub fn evidence(&self) -> Evidence<'_> {
+        Evidence {
+            run: &self.run,
+            trace: self.trace.as_ref(),
+            folder: self.run.files.as_deref(),
+            sources: &self.sources,
+        }
+    }
+}
+
+/// Whether a report lists the mistakes of these findings. Beside a wrong step it lists no guesses.
+pub fn lists_guesses(findings: &[Finding]) -> bool {
+    findings.iter().all(|finding| finding.kind != Kind::Wrong)
+}
+
+/// Returns the label of a finding, or `None` if the message of the failure already contains it.
+pub fn label(finding: &Finding, language: Language) -> Option<&'static str> {
+    match finding.kind {
+        Kind::Wrong => Some(language.choose("wrong", "错误")),
+        Kind::Clue | Kind::Hunch => Some(language.choose("clue", "线索")),
+        Kind::Suspect => None,
+        Kind::Note => Some(language.choose("note", "备注")),
+    }
+}
+
+/// Returns what was seen, and where.
+pub fn seen(finding: &Finding, language: Language) -> String {
+    let text = finding.seen.text(language);
+    match &finding.place {
+        Some(place) => format!("{text} ({place})"),
+        None => text,
+    }
+}
+
+/// Returns what was seen, then the mistakes that fit, as a report lists them.
+pub fn with_mistakes(finding: &Finding) -> String {
+    let seen = seen(finding, Language::English);
+    let mistakes = finding.mistakes.iter().filter_map(|id| Catalogue::get().mistake(id));
+    let mistakes: Vec<_> = mistakes.collect();
+    let texts = mistakes.iter().map(|mistake| mistake.text(Language::English));
+    match (finding.kind, mistakes.as_slice()) {
+        (_, []) => seen,
+        (Kind::Hunch, _) => {
+            format!("{seen}. Check whether {}", texts.collect::<Vec<_>>().join("; or "))
+        }
+        (_, [only]) => format!("{seen}. Likely cause: {}", only.with_section(Language::English)),
+        _ => {
+            let each = texts.zip('a'..).map(|(text, letter)| format!("({letter}) {text}"));
+            format!("{seen}. Possible causes: {}", each.collect::<Vec<_>>().join("; "))
+        }
+    }
+}
+
+/// Returns each label of a finding's details, with its rows. The places of a label's rows are in
+/// one column, if that fits into `width`.
+pub fn details(finding: &Finding, language: Language, width: usize) -> Vec<(String, Vec<String>)> {
+    let rows = |details: &[Detail]| {
+        let length = |detail: &Detail| detail.text.text(language).chars().count();
+        let placed = details.iter().filter(|detail| detail.place.is_some());
+        let column = placed.map(length).max().unwrap_or(0);
+        details.iter().map(|detail| row(detail, language, column, width)).collect()
+    };
+    let groups = finding.details.chunk_by(|one, next| one.label == next.label);
+    groups.map(|details| (details[0].label.text(language), rows(details))).collect()
+}
+
+fn row(detail: &Detail, language: Language, column: usize, width: usize) -> String {
+    let text = detail.text.text(language);
+    let Some(place) = &detail.place else { return text };
+    let aligned = format!("{text:column$}  {place}");
+    let row = if aligned.chars().count() <= width { aligned } else { format!("{text}  {place}") };
+    row.trim_start().to_owned()
+}
