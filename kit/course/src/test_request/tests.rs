@@ -41,6 +41,7 @@ fn full() -> TestRequest {
         simulation: all_settings(),
         rules_required: true,
         events: true,
+        views: Views::Required,
         log_filter: Some("warn,raft=debug,labrpc=off".parse().expect("a valid filter")),
         log_file: Some(PathBuf::from("/a directory/log.txt")),
         result: Some(PathBuf::from("/outcome.json")),
