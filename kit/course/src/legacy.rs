@@ -1,8 +1,11 @@
-//! Derives causes and steps from plain text. This is the only code that reads the kit's messages.
+//! Derives values from plain text. This is the only code that reads the kit's messages.
 //! The files of releases up to 2026.3 contain only text, and so do the failures and log lines of
 //! scenarios that were written for them. The panics of a solution are plain text too.
 
-use crate::{Cause, CauseId, CauseKind, StepKind, without_values};
+use crate::{
+    Cause, CauseId, CauseKind, FailedAt, MissingFact, Note, NoteId, StepKind, ThreadRow,
+    without_values,
+};
 
 /// How the texts of steps begin. The first match counts.
 const STEPS: [(&str, StepKind); 20] = [
@@ -101,6 +104,50 @@ fn claim(message: &str) -> &str {
     end.filter(|end| !message[..*end].contains("; ")).map_or(message, |end| &message[..end])
 }
 
+/// Returns the part of a failure's first line that follows its claim. Results store the line whole.
+pub(crate) fn evidence<'w>(what: &'w str, claim: &str) -> Option<&'w str> {
+    what.strip_prefix(claim)?.strip_prefix(": ")
+}
+
+/// Returns a note that was stored without an id.
+pub(crate) fn note(text: String) -> Note {
+    if let Some(list) = text.strip_prefix("rules not checked: ") {
+        return Note::of_missing_facts(list.split(", ").map(missing_fact).collect());
+    }
+    let id = if text.starts_with("many RPCs: ") { NoteId::ManyRpcs } else { NoteId::Other };
+    Note::new(id, text)
+}
+
+fn missing_fact(text: &str) -> MissingFact {
+    let Some(message) = text.strip_prefix("no fact for ") else {
+        return MissingFact::Shards(text.to_owned());
+    };
+    match message.strip_prefix("the reply to ") {
+        Some(rpc) => MissingFact::Reply(rpc.to_owned()),
+        None => MissingFact::Request(message.to_owned()),
+    }
+}
+
+/// Adds the rows of threads to an outcome that has their table only as text.
+pub(crate) fn with_waiting_threads(mut failed_at: FailedAt) -> FailedAt {
+    let first = failed_at.threads.lines().next().unwrap_or_default();
+    if !failed_at.waiting.is_empty() || failed_at.shown_by.contains(first.trim()) {
+        return failed_at;
+    }
+    let rows = &mut failed_at.waiting.rows;
+    for line in failed_at.threads.lines() {
+        match (line.strip_prefix("    "), rows.last_mut()) {
+            (Some(detail), Some(row)) => row.details.push(detail.to_owned()),
+            _ => {
+                let (name, doing) = line.trim().split_once(' ').unwrap_or((line.trim(), ""));
+                let doing = doing.trim_start().to_owned();
+                rows.push(ThreadRow { name: name.to_owned(), doing, ..ThreadRow::default() });
+            }
+        }
+    }
+    failed_at
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -127,6 +174,16 @@ mod tests {
         for whole in ["no agreement on 7 within 2 s", advice, "2C: late", ""] {
             assert_eq!(cause(whole).headline, whole);
         }
+    }
+
+    #[test]
+    fn an_old_table_of_threads_becomes_rows() {
+        let threads =
+            "  S1/ticker   calls S2\n    and holds the lock\n  test   sleeps\n".to_owned();
+        let rows = with_waiting_threads(FailedAt { threads, ..FailedAt::default() }).waiting.rows;
+        let [ticker, test] = &rows[..] else { panic!("{rows:?}") };
+        assert_eq!([&ticker.name, &ticker.doing, &test.name], ["S1/ticker", "calls S2", "test"]);
+        assert_eq!(ticker.details, ["and holds the lock"]);
     }
 
     #[test]

@@ -1,6 +1,6 @@
 //! The parts of a [`Run`](crate::Run) that only the test's process knows.
 
-use crate::Reached;
+use crate::{Reached, WaitingThreads};
 use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::time::Duration;
@@ -86,8 +86,11 @@ pub struct FailedAt {
     /// The status of each leader's service, after the leader's name.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub leader_statuses: Vec<String>,
-    /// The threads and what they are waiting for, if that may be the reason.
+    /// The table of `waiting` as text, for other programs that read the outcome.
     pub threads: String,
+    /// The threads and what they are waiting for, if that may be the reason.
+    #[serde(default, skip_serializing_if = "WaitingThreads::is_empty")]
+    pub waiting: WaitingThreads,
 }
 
 /// The figures of a simulated run. Most of them are unknown if the run crashed its process.

@@ -74,7 +74,7 @@ pub fn deserialize<'de, D: Deserializer<'de>>(from: D) -> Result<Run, D::Error> 
     Ok(Run {
         cause: run.cause.or(legacy_cause),
         report: report.unwrap_or_default(),
-        failed_at,
+        failed_at: failed_at.map(legacy::with_waiting_threads),
         ..run
     })
 }

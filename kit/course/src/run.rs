@@ -3,7 +3,8 @@
 
 use crate::legacy;
 use crate::{
-    Cause, CauseId, CauseKind, FailedAt, PassedLine, Reached, Seeds, Simulated, WakeupDelays,
+    Cause, CauseId, CauseKind, FailedAt, MissingFact, Note, PassedLine, Reached, Seeds, Simulated,
+    WakeupDelays,
 };
 use serde::{Deserialize, Serialize};
 use std::fmt;
@@ -36,8 +37,8 @@ pub struct Run {
     #[serde(rename = "peak_memory_bytes", default)]
     pub peak_memory: u64,
     /// Warnings from the test, which are not failures.
-    #[serde(default)]
-    pub notes: Vec<String>,
+    #[serde(flatten, with = "crate::note::two_lists")]
+    pub notes: Vec<Note>,
     #[serde(default, alias = "passed_lines")]
     pub figures: Vec<PassedLine>,
     /// How many lines the solution printed with `println!` and similar macros.
@@ -144,16 +145,9 @@ impl PartialEq<&str> for RunVerdict {
 }
 
 impl Run {
-    /// The start of the note that lists the missing facts, with commas between them.
-    pub const MISSING_FACTS: &str = "rules not checked: ";
-
-    /// The beginning of the note on a run with far more RPCs than usual.
-    pub const MANY_RPCS: &str = "many RPCs: ";
-
-    /// The facts without which some rules were not checked: "no fact for Raft.RequestVote".
-    pub fn missing_facts(&self) -> impl Iterator<Item = &str> {
-        let lists = self.notes.iter().filter_map(|note| note.strip_prefix(Run::MISSING_FACTS));
-        lists.flat_map(|list| list.split(", "))
+    /// The facts without which some rules were not checked.
+    pub fn missing_facts(&self) -> impl Iterator<Item = &MissingFact> {
+        self.notes.iter().flat_map(|note| &note.missing_facts)
     }
 
     /// Why the run did not pass. If its process reported no cause, the verdict serves as the id.
@@ -216,7 +210,7 @@ impl Run {
             CauseKind::Check if CauseId::from_id(&id).is_some_and(is_property) => "not met",
             _ => return None,
         };
-        let evidence = self.what.as_ref().and_then(|it| it.strip_prefix(&format!("{headline}: ")));
+        let evidence = self.what.as_ref().and_then(|what| legacy::evidence(what, &headline));
         Some((format!("{mark}: {headline}"), evidence))
     }
 

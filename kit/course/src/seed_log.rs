@@ -90,7 +90,7 @@ fn a_log_is_read_as_it_was_written() {
     let run = Run {
         verdict: RunVerdict::Pass,
         figures: vec![figures.line("Test (2A): initial election")],
-        notes: vec!["two\nlines".to_owned()],
+        notes: vec![crate::Note::new(crate::NoteId::Other, "two\nlines")],
         seed: u64::MAX,
         wall: Duration::from_millis(3250),
         simulated: Some(simulated),

@@ -24,6 +24,7 @@ use crate::failing::lock;
 use crate::run_context::RunContext;
 use crate::settings::current;
 use crate::students_code::students_place;
+use course::Note;
 use labrt::observer::{self, LockedWait, Observer};
 use labrt::time::Duration;
 use std::collections::BTreeSet;
@@ -70,12 +71,12 @@ impl Usual {
 /// Begins to observe the threads of this process.
 pub(crate) fn observe() {
     let (point, wait) = (spinning::sample, locked_waits::record);
-    observer::install(Observer { point, wait, listed: crate::callers::add });
+    observer::install(Observer { point, wait, listed: crate::waiting_threads::record_callers });
 }
 
 impl RunContext {
     /// The notes on the habits of the run.
-    pub(crate) fn notes_on_habits(&self) -> Vec<String> {
+    pub(crate) fn notes_on_habits(&self) -> Vec<Note> {
         let (habits, usual) = (lock(&self.habits), Usual::of_this_test());
         let mut notes = locked_waits::notes(&habits.locked_waits);
         notes.extend(habits.delays.notes());

@@ -3,6 +3,7 @@
 
 use crate::failing::lock;
 use crate::run_context::RunContext;
+use course::{Note, NoteId};
 use labrt::source;
 use std::panic::Location;
 
@@ -21,10 +22,10 @@ fn note_first(location: &Location<'_>) {
         return;
     }
     let file = source::from_workspace_root(location.file());
-    context.note(format!(
-        "facts about shards were lost, because the recorder at {}:{} is not the one from Setup: \
-         did restore replace it?",
-        file.display(),
-        location.line()
-    ));
+    let place = format!("{}:{}", file.display(), location.line());
+    let text = format!(
+        "facts about shards were lost, because the recorder at {place} is not the one from Setup: \
+         did restore replace it?"
+    );
+    context.note(Note::new(NoteId::LostShardFacts, text).at(place));
 }

@@ -10,6 +10,14 @@ use std::env;
 /// A report shows at most this many of the student's frames.
 const MAX_FRAMES: usize = 4;
 
+/// A call in the student's code.
+pub(crate) struct Frame {
+    pub(crate) place: String,
+    /// Such as `get`, or `a closure in get`.
+    pub(crate) function: String,
+    pub(crate) is_closure: bool,
+}
+
 /// Returns the failure with the student's line as its place, and the student's frames below its
 /// message. They replace the backtrace, unless `RUST_BACKTRACE` is `full`. Other failures than
 /// panics are returned unchanged.
@@ -22,13 +30,13 @@ pub(crate) fn explained(failure: &Failure) -> Failure {
         OWN_LOGGER_ADVICE.clone_into(&mut failure.message);
     }
     let frames = students_frames(failure.backtrace.as_deref().unwrap_or_default());
-    let Some((innermost, _)) = frames.first() else { return failure };
+    let Some(innermost) = frames.first() else { return failure };
     if failure.place.as_deref().and_then(students_place).is_none() {
-        failure.place = Some(innermost.clone());
+        failure.place = Some(innermost.place.clone());
     }
     let cause = Cause::of_panic(failure.place.as_deref(), &failure.message);
     if frames.len() > 1 && cause.kind != CauseKind::OpenTask {
-        for (number, (place, function)) in frames.iter().take(MAX_FRAMES).enumerate() {
+        for (number, Frame { place, function, .. }) in frames.iter().take(MAX_FRAMES).enumerate() {
             let word = if number == 0 { "at" } else { "from" };
             failure.message += &format!("\n{word:<4} {place}  {function}");
         }
@@ -37,19 +45,19 @@ pub(crate) fn explained(failure: &Failure) -> Failure {
     failure
 }
 
-/// The places and functions of the student's frames, the innermost first. A line appears once, even
-/// if a closure and its caller share it.
-pub(crate) fn students_frames(backtrace: &str) -> Vec<(String, String)> {
+/// The student's frames, the innermost first. A line appears once, even if a closure and its caller
+/// share it.
+pub(crate) fn students_frames(backtrace: &str) -> Vec<Frame> {
     let pairs = backtrace.lines().zip(backtrace.lines().skip(1));
-    let frames = pairs.filter_map(|(name, at)| Some((students_frame(at)?, function_name(name))));
+    let frames = pairs.filter_map(|(name, at)| Some(frame(students_frame(at)?, name)));
     let mut frames: Vec<_> = frames.collect();
-    frames.dedup_by(|outer, inner| outer.0 == inner.0);
+    frames.dedup_by(|outer, inner| outer.place == inner.place);
     frames
 }
 
-/// The name of a frame's function, without its path and its type arguments: `get` for
+/// Names a frame's function without its path and its type arguments: `get` for the line
 /// `12: raft::Log<T>::get`.
-fn function_name(line: &str) -> String {
+fn frame(place: String, line: &str) -> Frame {
     let path = line.split_once(": ").map_or(line, |(_, path)| path).trim();
     let mut depth = 0;
     let is_outside_brackets = |character: &char| {
@@ -58,11 +66,13 @@ fn function_name(line: &str) -> String {
     };
     let path: String = path.replace("->", "").chars().filter(is_outside_brackets).collect();
     let name = path.rsplit("::").find(|part| !part.is_empty() && !part.starts_with('{'));
-    match (name, path.ends_with('}')) {
+    let is_closure = name.is_none() || path.ends_with('}');
+    let function = match (name, is_closure) {
         (Some(name), true) => format!("a closure in {name}"),
         (Some(name), false) => name.to_owned(),
         (None, _) => String::from("a closure"),
-    }
+    };
+    Frame { place, function, is_closure }
 }
 
 #[test]
@@ -77,9 +87,12 @@ fn only_the_students_frames_remain() {
              at raft/src/lib.rs:88:5
    7: labrpc::dispatch
              at labrpc/src/server.rs:4:5";
-    let frames = students_frames(backtrace).into_iter().map(|(at, name)| format!("{at} {name}"));
+    let frames = students_frames(backtrace)
+        .into_iter()
+        .map(|frame| format!("{} {}", frame.place, frame.function));
     let expected = ["raft/src/log.rs:7 a closure in get", "raft/src/lib.rs:88 fmt"];
     assert_eq!(frames.collect::<Vec<_>>(), expected);
+    let function_name = |line| frame(String::new(), line).function;
     assert_eq!(function_name("  9: send<raft::Vote, fn() -> u8>"), "send");
     assert_eq!(function_name("  9: {closure#0}<raft::Vote>"), "a closure");
 }

@@ -10,6 +10,7 @@ use crate::graded::ScenarioResult;
 use crate::habits::Habits;
 use crate::log::ShownTerms;
 use crate::views::ViewRecording;
+use crate::waiting_threads::FramesOfRows;
 use course::{Playback, Reached};
 use labrt::time::Duration;
 use labrt::world::{self, FailureClues};
@@ -44,6 +45,8 @@ pub(crate) struct RunContext {
     pub(crate) milestones: Option<Arc<Mutex<Vec<EventKind>>>>,
     /// When the last check passed, as the time since the world began, and the scenario's result.
     pub(crate) passed_checks: Mutex<Option<(Duration, ScenarioResult)>>,
+    /// The callers of the threads that waited long when the run failed.
+    pub(crate) frames_of_rows: Mutex<FramesOfRows>,
     /// Where the run's world leaves its clues when it fails.
     pub(crate) clues: OnceLock<Arc<OnceLock<FailureClues>>>,
 }

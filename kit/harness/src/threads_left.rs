@@ -1,10 +1,12 @@
 //! Warns about threads of killed servers that do not end. They do not fail the test, because figure
 //! 2 says nothing about threads. But each incarnation of a server leaves more threads behind.
 
-use crate::note;
+use crate::run_context::RunContext;
+use crate::students_code::students_place;
+use course::{Note, NoteId};
 use labrt::thread;
 use labrt::time::{Duration, Instant};
-use labrt::world::{self, ServerThread};
+use labrt::world::{self, ServerThreadDetails};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// How long threads may take to end under simulation: a call to an unreachable server takes up to 7
@@ -26,59 +28,68 @@ pub fn note_threads_left() {
         true => (SIMULATED_GRACE_PERIOD, Duration::from_millis(250)),
         false => (OS_GRACE_PERIOD, Duration::from_millis(10)),
     };
-    let rounds = |thread: ServerThread| (thread.id, thread.rounds);
+    let rounds = |thread: world::ServerThread| (thread.id, thread.rounds);
     let before: BTreeMap<u64, u64> = world::server_threads().into_iter().map(rounds).collect();
     let began = Instant::now();
     while began.elapsed() < patience && world::server_threads().iter().any(is_worth_waiting_for) {
         thread::sleep(poll);
     }
-    let mut counts: BTreeMap<String, usize> = BTreeMap::new();
-    for thread in culprits(&world::server_threads(), &before) {
-        *counts.entry(place_of(thread)).or_default() += 1;
+    let mut counts: BTreeMap<(String, Option<String>), usize> = BTreeMap::new();
+    for thread in culprits(&world::server_thread_details(), &before) {
+        *counts.entry((whereabouts(thread), spawning_line(thread))).or_default() += 1;
     }
-    for (place, count) in counts {
+    for ((whereabouts, line), count) in counts {
         let (threads, them) = if count == 1 { ("thread", "it") } else { ("threads", "them") };
-        note(format!(
-            "still running after kill: {count} {threads} {place}, {} s after every server was \
-             killed. kill should end {them}.",
+        let spawned = line.as_ref().map(|line| format!(", spawned at {line}")).unwrap_or_default();
+        let text = format!(
+            "still running after kill: {count} {threads} {whereabouts}{spawned}, {} s after every \
+             server was killed. kill should end {them}.",
             patience.as_secs()
-        ));
+        );
+        RunContext::current().note(Note::new(NoteId::StillRunningAfterKill, text).at(line));
     }
 }
 
 /// Whether to wait for the end of this thread. On the OS, the test does not wait for a thread in a
 /// call.
-fn is_worth_waiting_for(thread: &ServerThread) -> bool {
+fn is_worth_waiting_for(thread: &world::ServerThread) -> bool {
     world::simulated() || !thread.calls
 }
 
 /// The threads that `kill` should have ended. `before` has the rounds of the threads that existed
 /// when the servers were killed.
-fn culprits<'t>(left: &'t [ServerThread], before: &BTreeMap<u64, u64>) -> Vec<&'t ServerThread> {
+fn culprits<'t>(
+    left: &'t [ServerThreadDetails],
+    before: &BTreeMap<u64, u64>,
+) -> Vec<&'t ServerThreadDetails> {
+    let (calling, others): (Vec<_>, Vec<_>) = left.iter().partition(|left| left.thread.calls);
     // A call ends by itself, and so may the wait of a thread that collects the replies.
-    let calling: BTreeSet<&str> = left.iter().filter(|it| it.calls).map(server_of).collect();
-    let keeps_running = |thread: &ServerThread, rounds: u64| {
+    let calling: BTreeSet<&str> = calling.iter().map(|caller| &*caller.server).collect();
+    let keeps_running = |ServerThreadDetails { thread, server, .. }: &&ServerThreadDetails| {
         world::simulated()
-            || thread.rounds > rounds + MAX_SLEEPS_AFTER_KILL
-            || thread.waits_for_ever && !calling.contains(server_of(thread))
+            || thread.rounds > before[&thread.id] + MAX_SLEEPS_AFTER_KILL
+            || thread.waits_for_ever && !calling.contains(&**server)
     };
     let (old, young): (Vec<_>, Vec<_>) =
-        left.iter().filter(|it| !it.calls).partition(|it| before.contains_key(&it.id));
+        others.into_iter().partition(|other| before.contains_key(&other.thread.id));
     // Younger threads exist only because an older one goes on, unless each starts its successor.
     if old.is_empty() && world::simulated() {
         return young;
     }
-    old.into_iter().filter(|it| keeps_running(it, before[&it.id])).collect()
-}
-
-fn server_of(thread: &ServerThread) -> &str {
-    thread.name.split_once('/').unwrap_or_default().0
+    old.into_iter().filter(keeps_running).collect()
 }
 
 /// `at raft/src/election.rs:34`, or `named ticker` for a thread that is not waiting.
-fn place_of(thread: &ServerThread) -> String {
-    match thread.name.rsplit_once(" in ") {
-        Some((_, line)) => format!("at {line}"),
-        None => format!("named {}", thread.name.split_once('/').unwrap_or_default().1),
+fn whereabouts(thread: &ServerThreadDetails) -> String {
+    match &thread.waits_at {
+        Some(line) => format!("at {line}"),
+        None => format!("named {}", thread.own_name),
     }
+}
+
+/// The student's line that spawned the thread. The thread may wait in another crate, which cannot
+/// know that the server was killed.
+fn spawning_line(thread: &ServerThreadDetails) -> Option<String> {
+    let site = thread.spawned_at?;
+    students_place(&format!("{}:{}", site.file(), site.line()))
 }

@@ -12,12 +12,10 @@ use std::panic::Location;
 use std::ptr;
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::Relaxed};
-use std::time::Duration;
 
 use crate::sim::guard::bypass;
 use crate::thread_info::ThreadInfo;
 use crate::wait::{LastSite, Site, WaitKind};
-use crate::world::Failure;
 
 /// The observer sees one in this many scheduling points. It is a prime, so that the samples fall on
 /// all lines of a loop.
@@ -34,8 +32,8 @@ pub struct Observer {
     /// Gets each wait that begins with a server's lock held.
     pub wait: fn(LockedWait),
     /// Runs at the end of a failed simulation, on the stack of each thread whose long wait the
-    /// failure lists. Gets the failure, which it may explain, that line, and the wait's length.
-    pub listed: fn(&mut Failure, &str, Duration),
+    /// failure lists. Gets the index of its row in the table of the failure's clues.
+    pub listed: fn(usize),
 }
 
 /// A wait of a thread that holds its server's lock.
@@ -80,11 +78,10 @@ pub(crate) fn sample_point(site: Site) {
 /// Called when the calling thread is about to unwind, because its simulated world has ended.
 pub(crate) fn on_unwind() {
     let Some(info) = ThreadInfo::try_current() else { return };
-    let listed = info.listed_wait.lock().take();
-    if let Some((line, duration)) = listed
-        && let (Some(observer), Some(world)) = (OBSERVER.get(), &info.world)
+    if let (Some(observer), Some(world)) = (OBSERVER.get(), &info.world)
+        && let Some(row) = world.row_with_long_wait_of(info.id)
     {
-        world.amend_failure(|failure| bypass(|| (observer.listed)(failure, &line, duration)));
+        bypass(|| (observer.listed)(row));
     }
 }
 

@@ -90,12 +90,13 @@ impl Groups {
 
     /// Returns the facts that are missing from the servers' messages, for example "no fact for
     /// Raft.RequestVote". Some rules cannot be checked without them.
-    pub fn missing_facts(&self) -> Vec<String> {
-        let mut missing_facts: Vec<String> =
-            self.groups.iter().flat_map(|group| group.rules.missing_facts.missing()).collect();
+    pub fn missing_facts(&self) -> Vec<course::MissingFact> {
+        let mut missing_facts: Vec<_> =
+            self.groups.iter().flat_map(|group| group.rules.missing_facts.values()).collect();
         missing_facts.sort_unstable();
         missing_facts.dedup();
-        missing_facts.extend(self.shards.as_ref().and_then(ShardRules::missing_facts));
+        let of_shards = self.shards.as_ref().and_then(ShardRules::missing_facts);
+        missing_facts.extend(of_shards.map(course::MissingFact::Shards));
         missing_facts
     }
 

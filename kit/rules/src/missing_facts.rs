@@ -1,6 +1,7 @@
 //! Notes the messages between servers that have no fact. If there are any, the rules that need
 //! every fact are not checked.
 
+use course::MissingFact;
 use std::borrow::Cow;
 use trace::{Call, Event, EventKind, Fact};
 
@@ -59,9 +60,12 @@ impl MissingFacts {
 
     /// Returns the missing facts: "no fact for Raft.RequestVote".
     pub(crate) fn missing(&self) -> Vec<String> {
-        let requests = self.requests.iter().map(|rpc| format!("no fact for {rpc}"));
-        let replies = self.replies.iter().map(|rpc| format!("no fact for the reply to {rpc}"));
-        requests.chain(replies).collect()
+        self.values().map(|fact| fact.to_string()).collect()
+    }
+
+    pub(crate) fn values(&self) -> impl Iterator<Item = MissingFact> {
+        let requests = self.requests.iter().map(|rpc| MissingFact::Request(rpc.to_string()));
+        requests.chain(self.replies.iter().map(|rpc| MissingFact::Reply(rpc.to_string())))
     }
 }
 

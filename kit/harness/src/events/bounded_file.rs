@@ -2,9 +2,11 @@
 //! file leaves out the middle of the run, not its end. From the middle, it keeps the few events
 //! whose effects last, such as a crash.
 
+use serde::Deserialize;
 use std::collections::VecDeque;
 use std::fs::File;
 use std::io::{self, BufWriter, Seek, SeekFrom, Write};
+use trace::ShardFact;
 
 /// The kinds of events whose effects no later message shows.
 const LASTING: [&str; 10] = [
@@ -82,11 +84,18 @@ impl Drop for BoundedFile {
     }
 }
 
-/// Reads only the kind of the event, because parsing each line would take as long as the run.
+/// The fields of an event that decide whether it lasts. Reading the whole of each event would take
+/// as long as the run.
+#[derive(Deserialize)]
+struct Kind<'l> {
+    what: &'l str,
+    did: Option<ShardFact>,
+}
+
 fn is_lasting(line: &[u8]) -> bool {
-    let kind = str::from_utf8(line).ok().and_then(|line| line.split_once(r#""what":""#));
-    let kind = kind.and_then(|(_, rest)| rest.split_once('"'));
-    kind.is_some_and(|(kind, rest)| LASTING.contains(&kind) && !rest.contains(r#"{"wrote":"#))
+    serde_json::from_slice(line).is_ok_and(|Kind { what, did }| {
+        LASTING.contains(&what) && !matches!(did, Some(ShardFact::Wrote { .. }))
+    })
 }
 
 #[test]

@@ -11,6 +11,7 @@ use super::test::ScenarioResult;
 use crate::checks::stop_if_failed;
 use crate::failing::{first_line, lock};
 use crate::run_context::RunContext;
+use course::{Note, NoteId};
 use labrt::world::{self, Failure, FailureKind};
 
 /// Ends the story of the test: all checks have passed, and the servers are about to be killed.
@@ -42,7 +43,10 @@ impl RunContext {
         }
         // Threads that are only slow might have ended by themselves.
         if failure.kind != FailureKind::TimeLimit {
-            self.note(describe_late_failure(failure));
+            let place = crate::panics::explained(failure).place;
+            self.note(
+                Note::new(NoteId::FailureAfterKill, describe_late_failure(failure)).at(place),
+            );
         }
         Some(result)
     }
@@ -50,7 +54,8 @@ impl RunContext {
     /// Handles a run that exceeded its limit on memory or on real time.
     pub(super) fn excuse_limit(&self, problem: &str) -> Option<ScenarioResult> {
         let result = lock(&self.passed_checks).clone()?.1;
-        self.note(format!("after every server was killed, {problem}"));
+        let text = format!("after every server was killed, {problem}");
+        self.note(Note::new(NoteId::FailureAfterKill, text));
         Some(result)
     }
 }

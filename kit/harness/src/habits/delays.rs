@@ -4,6 +4,7 @@
 //! Only the calm beginning of a run is measured, until a server or a call is disturbed. One command
 //! is followed at a time, and only if no call was under way when the leader accepted it.
 
+use course::{Note, NoteId};
 use labrt::time::Duration;
 use trace::{Append, EventKind};
 
@@ -110,9 +111,15 @@ impl Delays {
     }
 
     /// The notes have no numbers, so that each is printed once for all tests and seeds.
-    pub(super) fn notes(&self) -> impl Iterator<Item = String> {
-        let notes = [(&self.sending, SLOW_TO_SEND), (&self.applying, SLOW_TO_APPLY)];
-        notes.into_iter().filter(|(steps, _)| steps.are_slow()).map(|(_, note)| note.to_owned())
+    pub(super) fn notes(&self) -> impl Iterator<Item = Note> {
+        let notes = [
+            (&self.sending, NoteId::SlowToSend, SLOW_TO_SEND),
+            (&self.applying, NoteId::SlowToApply, SLOW_TO_APPLY),
+        ];
+        notes
+            .into_iter()
+            .filter(|(steps, ..)| steps.are_slow())
+            .map(|(_, id, text)| Note::new(id, text))
     }
 }
 

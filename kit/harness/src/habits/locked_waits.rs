@@ -4,6 +4,7 @@
 use super::students_line;
 use crate::failing::lock;
 use crate::run_context::RunContext;
+use course::{Note, NoteId};
 use labrt::observer::{LockedWait, LockedWaitKind};
 use std::collections::BTreeSet;
 
@@ -15,7 +16,7 @@ pub(super) fn record(wait: LockedWait) {
 }
 
 /// One note per line that waits. The kit's own waits, such as those of a slow disk, get none.
-pub(super) fn notes(waits: &BTreeSet<LockedWait>) -> Vec<String> {
+pub(super) fn notes(waits: &BTreeSet<LockedWait>) -> Vec<Note> {
     let mut lines = BTreeSet::new();
     let note = |wait: &LockedWait| {
         let does = match wait.kind {
@@ -32,10 +33,11 @@ pub(super) fn notes(waits: &BTreeSet<LockedWait>) -> Vec<String> {
             return None;
         }
         lines.insert(waits_at.clone()).then(|| {
-            format!(
+            let text = format!(
                 "lock held while waiting: {waits_at} {does} with the lock from {locked_at}. The \
                  server cannot answer meanwhile, so release the lock first."
-            )
+            );
+            Note::new(NoteId::LockHeldWhileWaiting, text).at(waits_at)
         })
     };
     waits.iter().filter_map(note).collect()

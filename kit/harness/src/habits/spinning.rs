@@ -4,6 +4,7 @@ use super::{Site, Usual, students_line, usually, with_commas};
 use crate::failing::{self, lock};
 use crate::failure;
 use crate::run_context::RunContext;
+use course::{Note, NoteId};
 use labrt::observer::POINTS_PER_SAMPLE;
 use labrt::time::Duration;
 use labrt::world;
@@ -58,9 +59,11 @@ impl Points {
         self.count <= POINTS_PER_CALL * calls
     }
 
-    pub(super) fn note(&self, usual: Usual, calls: u64) -> Option<String> {
-        self.exceeds(WITHOUT_NOTE, usual, calls)
-            .then(|| format!("busy thread: {}. {ADVICE}", self.describe(usual)))
+    pub(super) fn note(&self, usual: Usual, calls: u64) -> Option<Note> {
+        self.exceeds(WITHOUT_NOTE, usual, calls).then(|| {
+            let text = format!("busy thread: {}. {ADVICE}", self.describe(usual));
+            Note::new(NoteId::BusyThread, text).at(self.busiest_line())
+        })
     }
 
     /// The student's line with the most samples, and a thread that ran it.

@@ -5,7 +5,7 @@ use crate::failing::{self, lock};
 use crate::run_context::RunContext;
 use crate::settings::current;
 use crate::{Testbed, failure};
-use course::Run;
+use course::{Note, NoteId};
 use labrt::time::Duration;
 use labrt::{observer, world};
 use std::borrow::Cow;
@@ -229,14 +229,16 @@ impl Traffic {
     }
 
     /// A solution with slow timers needs longer, so it may send more in proportion.
-    pub(super) fn note(&self, usual: Usual) -> Option<String> {
+    pub(super) fn note(&self, usual: Usual) -> Option<Note> {
         let (times, more) = WITHOUT_NOTE;
         let slowness = self.elapsed.div_duration_f64(usual.time).max(1.0);
         let needed = usual.rpcs.max(usual.points / POINTS_PER_UNBATCHED_CALL);
         let is_many = self.calls() as f64 > needed as f64 * slowness * times + more;
         let calm = CALM_CALLS_PER_SECOND * self.elapsed.as_secs_f64();
-        (usual.rpcs > 0 && is_many && self.busiest()?.1.calls as f64 > calm)
-            .then(|| format!("{}{}", Run::MANY_RPCS, self.describe_with_advice(usual)))
+        (usual.rpcs > 0 && is_many && self.busiest()?.1.calls as f64 > calm).then(|| {
+            let text = format!("many RPCs: {}", self.describe_with_advice(usual));
+            Note::new(NoteId::ManyRpcs, text).at(self.busiest_line())
+        })
     }
 
     fn busiest(&self) -> Option<(&FlowKey, &Flow)> {

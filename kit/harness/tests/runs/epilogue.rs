@@ -53,7 +53,11 @@ fn whatever_threads_do_after_the_story_is_a_note() {
         FIGURES
     });
     assert_eq!(left.seeds(RunVerdict::Pass), [0, 1, 2, 3, 4], "{}", left.output);
-    let notes: Vec<_> = left.ended.iter().map(|outcome| outcome.notes.join("\n")).collect();
+    let notes: Vec<_> = left
+        .ended
+        .iter()
+        .map(|outcome| outcome.notes.iter().map(|note| &**note).collect::<Vec<_>>().join("\n"))
+        .collect();
     let after = "after every server was killed, S1/clerk went on: ";
     for (note, what) in notes.iter().zip(["livelock: ", "panicked at ", "deadlock: "]) {
         assert!(note.starts_with(&format!("{after}{what}")), "{note}");

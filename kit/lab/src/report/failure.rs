@@ -11,7 +11,6 @@ use crate::select::SelectedTest;
 use crate::text::{after, counted, is_backtrace_line, short};
 use conclusion::Conclusion;
 use course::{CauseKind, Run, RunVerdict, seed_with_version};
-use std::fs;
 use std::path::Path;
 use trace::file::{self, AnnotatedTrace};
 
@@ -123,7 +122,7 @@ impl Failure<'_> {
         let after = after.map_or(String::new(), |after| format!(", after {after}"));
         lines.add("seed", &format!("{}{after}", seed_with_version(run.seed)));
         match &run.files {
-            Some(kept) => add_files(kept, lines),
+            Some(kept) => add_files(kept, run.printed_lines, lines),
             None => lines.add("files", "not kept"),
         }
         if let Some(command) = command_to_shrink(self.selected, run) {
@@ -148,24 +147,16 @@ impl Failure<'_> {
         let mut clues = clues.into_iter().flatten().map(|clue| clue.text);
         clues.next().iter().for_each(|text| it.clue.add("clue", text));
         let late = run.lateness.map(|lateness| ("late", lateness.to_string()));
-        let notes = run.notes.iter().map(|note| ("note", note.clone()));
+        let notes = run.notes.iter().map(|note| ("note", note.text.clone()));
         for (label, text) in late.into_iter().chain(notes).chain(clues.map(|it| ("clue", it))) {
             let mut remark = Lines::new(width);
             remark.add(label, &text);
             it.remarks.push(remark);
         }
-        (it.threads, it.hangs) =
-            (threads::folded(self.threads().unwrap_or_default()), self.hangs());
+        it.threads = threads::rows(run);
+        it.hangs = self.hangs();
         self.add_next(&mut it.next);
         it
-    }
-
-    /// Returns what each thread is waiting for, if this may be the reason and the message does not
-    /// show it.
-    fn threads(&self) -> Option<&str> {
-        let failed_at = self.run.failed_at.as_ref()?;
-        let first = failed_at.threads.lines().next()?;
-        (!failed_at.shown_by.contains(first.trim())).then_some(&failed_at.threads)
     }
 
     /// Adds the last line of the student's code, and the commands to try next.
@@ -196,7 +187,7 @@ impl Failure<'_> {
 }
 
 /// Names the files of a run.
-fn add_files(kept: &Path, lines: &mut Lines) {
+fn add_files(kept: &Path, printed_lines: u64, lines: &mut Lines) {
     let files = short(kept);
     // Drawing a long run takes seconds, and most kept failures are never reported, so the
     // picture is drawn only here. A run without events has no picture, and `lab picture` says
@@ -207,17 +198,9 @@ fn add_files(kept: &Path, lines: &mut Lines) {
     let files = format!("{}/", files.display());
     lines.add(
         "files",
-        &match count_printed_lines(kept) {
+        &match usize::try_from(printed_lines).unwrap_or(usize::MAX) {
             0 => files,
             count => format!("{files} (output.txt has {})", counted(count, "printed line")),
         },
     );
-}
-
-/// Counts the lines that the solution printed. They are between the test's heading and its failure.
-fn count_printed_lines(kept: &Path) -> usize {
-    let output = fs::read(kept.join("output.txt")).unwrap_or_default();
-    let output = String::from_utf8_lossy(&output);
-    let lines = output.lines().skip_while(|line| !line.ends_with(" ...")).skip(1);
-    lines.take_while(|line| !line.contains(" FAILED: ")).filter(|line| !line.is_empty()).count()
 }

@@ -8,6 +8,7 @@ use crate::run::results::{Results, Score, TestResults, group_by_cause};
 use course::{ReferenceCoverage, Run, RunVerdict, VERSION};
 use serde::Serialize;
 use std::cmp::{Ordering, Reverse};
+use std::collections::BTreeSet;
 
 /// Increases when a field is renamed, removed or changes its meaning. New fields do not change it.
 const FORMAT_VERSION: u32 = 1;
@@ -28,7 +29,7 @@ pub struct TestReportJson<'r> {
     /// What grading would refuse or ignore. The points do not depend on it.
     grading_warnings: Vec<WarningJson>,
     /// The facts without which some rules were not checked.
-    missing_facts: Vec<&'r str>,
+    missing_facts: BTreeSet<String>,
     parts: Vec<PartJson<'r>>,
     tests: Vec<TestJson<'r>>,
 }
@@ -93,7 +94,7 @@ impl<'r> TestReportJson<'r> {
             peak_memory_bytes: results.peak_memory().map_or(0, |(_, bytes)| bytes),
             total: results.total_score(),
             grading_warnings: findings.iter().map(WarningJson::from).collect(),
-            missing_facts: missing_facts(results),
+            missing_facts: missing_facts(results).iter().map(ToString::to_string).collect(),
             parts: PartJson::all(results),
             tests: tests.map(|test| TestJson::new(test, results.runs_per_test())).collect(),
         }

@@ -3,11 +3,10 @@
 
 use crate::next::SEEDS;
 use crate::report::color::Colors;
-use crate::report::notes::key;
 use crate::run::results::{Results, Score, TestResults};
 use crate::select::SelectedTest;
 use crate::text::{counted, printable, wrapped};
-use course::{Course, Mode, Part, Run, RunVerdict};
+use course::{Course, MissingFact, Mode, NoteId, Part, Run, RunVerdict};
 use signal_hook::low_level::signal_name;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
@@ -36,12 +35,12 @@ pub fn figures_legend(tests: &[SelectedTest]) -> String {
 /// Lists the notes of runs that passed, each note once. The output of many runs is not shown.
 pub fn notes_of_passed_runs(results: &Results) -> String {
     // The number of runs with each note, and the test, seed and words of the first of them.
-    let mut notes: BTreeMap<String, (usize, &str, u64, &str)> = BTreeMap::new();
+    let mut notes: BTreeMap<(NoteId, String), (usize, &str, u64, &str)> = BTreeMap::new();
     for test in &results.tests {
         for run in test.runs.iter().filter(|run| run.verdict == RunVerdict::Pass) {
             // The end of the summary names the missing facts.
-            for note in run.notes.iter().filter(|note| !note.starts_with(Run::MISSING_FACTS)) {
-                let (runs, ..) = notes.entry(key(note)).or_insert((
+            for note in run.notes.iter().filter(|note| note.id != NoteId::MissingFacts) {
+                let (runs, ..) = notes.entry(note.key()).or_insert((
                     0,
                     &test.selected().test.name,
                     run.seed,
@@ -62,8 +61,8 @@ pub fn notes_of_passed_runs(results: &Results) -> String {
     text
 }
 
-/// Returns the facts that any run lacked, each once: "no fact for Raft.RequestVote".
-pub fn missing_facts<'r>(results: &'r Results) -> Vec<&'r str> {
+/// Returns the facts that any run lacked, each once.
+pub fn missing_facts<'r>(results: &'r Results) -> Vec<&'r MissingFact> {
     let runs = results.tests.iter().flat_map(|test| &test.runs);
     runs.flat_map(Run::missing_facts).collect::<BTreeSet<_>>().into_iter().collect()
 }
@@ -74,16 +73,17 @@ pub fn skipped_rules(results: &Results, width: usize) -> String {
     if missing.is_empty() {
         return String::new();
     }
-    let (of_messages, of_shards): (Vec<&str>, Vec<&str>) =
-        missing.iter().partition(|it| it.starts_with("no fact for "));
+    let of_messages: Vec<String> = missing.iter().filter_map(|fact| fact.message()).collect();
+    let of_shards = missing.iter().filter(|fact| matches!(fact, MissingFact::Shards(_)));
+    let of_shards: Vec<String> = of_shards.map(ToString::to_string).collect();
     let mut text = String::new();
     let mut warn = |what: String| {
         let what = format!("some rules were not checked: {}", printable(&what));
         text += &(wrapped(&what, width, ["warning ", "        "]).join("\n") + "\n");
     };
     if !of_messages.is_empty() {
-        let messages = of_messages.join(", ").replace(", no fact for ", ", ");
-        warn(format!("{messages}; implement fact and reply_fact (docs/the-kit.md)"));
+        let messages = of_messages.join(", ");
+        warn(format!("no fact for {messages}; implement fact and reply_fact (docs/the-kit.md)"));
     }
     if !of_shards.is_empty() {
         warn(format!(
@@ -269,9 +269,10 @@ fn each_missing_fact_is_named_once_with_what_to_do() {
     let mut results = Results::new(&tests[..3], course::Mode::Os, 1);
     results.add(0, crate::sample::run(RunVerdict::Pass, 1, 3));
     assert_eq!(skipped_rules(&results, 80), "");
-    for (test, facts) in [(1, "no fact for Raft.A"), (2, "no fact for Raft.A, no fact for Raft.B")]
-    {
-        let notes = vec![format!("{}{facts}", Run::MISSING_FACTS), String::from("another note")];
+    for (test, rpcs) in [(1, &["Raft.A"][..]), (2, &["Raft.A", "Raft.B"])] {
+        let facts = rpcs.iter().map(|rpc| MissingFact::Request(rpc.to_string())).collect();
+        let own = course::Note::new(NoteId::Other, "rules not checked: a scenario's own note");
+        let notes = vec![course::Note::of_missing_facts(facts), own];
         results.add(test, Run { notes, ..crate::sample::run(RunVerdict::Pass, 1, 3) });
     }
     assert_eq!(

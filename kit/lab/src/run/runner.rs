@@ -6,7 +6,7 @@ use crate::run::cargo::Executables;
 use crate::run::process::TestProcess;
 use crate::run::verdict::{ProcessEvidence, TestLimits};
 use crate::select::SelectedTest;
-use course::{Run, RunVerdict, SeedLog, Seeds, Supervisor, TestRequest};
+use course::{Note, NoteId, Run, RunVerdict, SeedLog, Seeds, Supervisor, TestRequest};
 use std::collections::BTreeMap;
 use std::hash::{BuildHasher, RandomState};
 use std::path::{Path, PathBuf};
@@ -92,12 +92,16 @@ impl Runner<'_> {
         match self.keep_or_discard_files(files, id, &run, &output) {
             Ok(files) => run.files = files,
             // The verdict stands even if the files are lost.
-            Err(error) => run.notes.push(format!("could not save the run's files: {error}")),
+            Err(error) => {
+                let text = format!("could not save the run's files: {error}");
+                run.notes.push(Note::new(NoteId::FilesNotSaved, text));
+            }
         }
         // A note on the RPCs already explains the CPU time, and names the line.
-        let is_explained = run.notes.iter().any(|note| note.starts_with(Run::MANY_RPCS));
+        let is_explained = run.notes.iter().any(|note| note.id == NoteId::ManyRpcs);
         if run.verdict == RunVerdict::Pass && !is_explained {
-            run.notes.extend(high_cpu_note(selected, &run));
+            let text = high_cpu_note(selected, &run);
+            run.notes.extend(text.map(|text| Note::new(NoteId::HighCpu, text)));
         }
         Ok(Some(run))
     }

@@ -1,5 +1,6 @@
 //! What reports know about a channel: where it was created, and which thread receives from it.
 
+use std::any::type_name;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use super::Site;
@@ -8,6 +9,7 @@ use crate::thread_info::{ThreadInfo, ThreadNumber};
 /// Information for reports that both sides of a channel share.
 pub(crate) struct ChannelInfo {
     pub(crate) created_at: Site,
+    pub(super) message_type: &'static str,
     /// Do the channel's messages come from a timer?
     pub(crate) is_timer: bool,
     /// The only thread that has received from the channel. Relaxed: this guards no data.
@@ -20,8 +22,13 @@ const NO_RECEIVER: ThreadNumber = 0;
 const SEVERAL_RECEIVERS: ThreadNumber = ThreadNumber::MAX;
 
 impl ChannelInfo {
-    pub(crate) fn new(made: Site, timed: bool) -> ChannelInfo {
-        ChannelInfo { created_at: made, is_timer: timed, receiver: AtomicU64::new(NO_RECEIVER) }
+    pub(crate) fn new<T>(made: Site, timed: bool) -> ChannelInfo {
+        ChannelInfo {
+            created_at: made,
+            message_type: type_name::<T>(),
+            is_timer: timed,
+            receiver: AtomicU64::new(NO_RECEIVER),
+        }
     }
 
     /// Called when the calling thread receives from the channel, or tries to.

@@ -31,10 +31,12 @@ pub(super) struct ThreadSnapshot {
     pub(super) limit: Option<Duration>,
     /// Whether the thread is in a call, or sends to a channel.
     pub(super) is_communicating: bool,
+    /// The type of the messages, if the thread receives from a channel.
+    pub(super) received_type: Option<&'static str>,
     /// The lock that the thread is waiting for.
     pub(super) wanted_lock: Option<WantedLock>,
     /// The threads that this one is waiting for.
-    awaited_threads: Vec<ThreadNumber>,
+    pub(super) awaited_threads: Vec<ThreadNumber>,
     /// The number of threads that wait for this one, directly or indirectly.
     pub(super) awaited_by: usize,
 }
@@ -131,6 +133,10 @@ impl ThreadSnapshot {
                 .and_then(|wait| wait.limit),
             is_communicating: operation.is_some()
                 || wait.is_some_and(|wait| matches!(wait.kind, WaitKind::Send(_))),
+            received_type: wait.and_then(|wait| match &wait.kind {
+                WaitKind::Receive(channel) => Some(channel.message_type),
+                _ => None,
+            }),
             wanted_lock: wants,
             awaited_threads: wait.map(|wait| wait.blocking_threads(now)).unwrap_or_default(),
             awaited_by: 0,

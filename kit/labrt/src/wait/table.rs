@@ -8,6 +8,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::names::most_frequent_name;
+use super::rows::{ThreadRow, ThreadTable};
 use super::snapshot::{Activity, ThreadSnapshot, WantedLock, snapshot_threads};
 use super::suspicious::{LONG_WAIT, suspicious_waits};
 use super::{Site, file_line};
@@ -25,23 +26,20 @@ const MAX_BLOCKED_LINES: usize = 3;
 /// leak.
 const MANY_THREADS: usize = 300;
 
-/// Shorter names are padded to this width, so that the descriptions line up.
-const NAME_WIDTH: usize = 18;
-
 /// Describes what the threads of `world` are doing (or all threads, if it is `None`). Threads that
 /// others are waiting for come first, then running threads, then threads that wait without a
 /// deadline, then the rest; longer waits come first.
-pub(crate) fn report(world: Option<&Arc<World>>) -> String {
+pub(crate) fn report(world: Option<&Arc<World>>) -> ThreadTable {
     let threads = threads_of(world);
     let snapshots = snapshot_threads(&threads);
     let all = (0..snapshots.len()).collect();
-    format_table(&snapshots, &all) + &thread_leak_line(&threads)
+    table(&threads, &snapshots, &all)
 }
 
 /// The threads of `world` that may be the reason why something did not happen in time: threads that
 /// have waited a long time for a lock, its holder, and [some](suspicious_waits) that wait without a
 /// deadline.
-pub(crate) fn report_stuck(world: &Arc<World>) -> String {
+pub(crate) fn report_stuck(world: &Arc<World>) -> ThreadTable {
     let threads = world.threads();
     let snapshots = snapshot_threads(&threads);
     let mut told = suspicious_waits(&snapshots);
@@ -58,7 +56,7 @@ pub(crate) fn report_stuck(world: &Arc<World>) -> String {
         holders.contains(&thread.info.number) || thread.info.endless_loop.get().is_some()
     };
     told.extend((0..snapshots.len()).filter(|index| matters(&snapshots[*index])));
-    format_table(&snapshots, &told) + &thread_leak_line(&threads)
+    table(&threads, &snapshots, &told)
 }
 
 /// The table's line about a lock that its holder keeps during a call or a send, while other threads
@@ -69,7 +67,7 @@ pub(crate) fn lock_held_in_call(world: &Arc<World>) -> Option<String> {
         snapshots.iter().filter(|thread| thread.is_communicating).collect();
     holders.sort_by_key(|thread| Reverse((thread.awaited_by, thread.duration)));
     let lock_of = |holder| ThreadGroup(vec![holder]).held_lock_lines(&snapshots).into_iter().next();
-    holders.into_iter().find_map(lock_of).map(|line| line.trim().to_owned())
+    holders.into_iter().find_map(lock_of)
 }
 
 /// Returns the threads of `world`, or of all worlds if it is `None`.
@@ -83,15 +81,17 @@ pub(crate) fn threads_of(world: Option<&Arc<World>>) -> Vec<Arc<ThreadInfo>> {
     }
 }
 
-fn thread_leak_line(threads: &[Arc<ThreadInfo>]) -> String {
-    let most = most_frequent_name(threads).filter(|_| threads.len() > MANY_THREADS);
-    let text =
-        |(name, count)| format!("  {} threads are alive: {count} are {name}\n", threads.len());
-    most.map(text).unwrap_or_default()
+fn thread_leak_line(threads: &[Arc<ThreadInfo>]) -> Option<String> {
+    let (name, count) = most_frequent_name(threads).filter(|_| threads.len() > MANY_THREADS)?;
+    Some(format!("{} threads are alive: {count} are {name}", threads.len()))
 }
 
 /// The table of the threads in `told`. Similar threads share a line.
-fn format_table(snapshots: &[ThreadSnapshot], told: &BTreeSet<usize>) -> String {
+fn table(
+    threads: &[Arc<ThreadInfo>],
+    snapshots: &[ThreadSnapshot],
+    told: &BTreeSet<usize>,
+) -> ThreadTable {
     let mut groups: BTreeMap<_, Vec<&ThreadSnapshot>> = BTreeMap::new();
     for thread in told.iter().map(|index| &snapshots[*index]) {
         let ThreadSnapshot {
@@ -106,7 +106,10 @@ fn format_table(snapshots: &[ThreadSnapshot], told: &BTreeSet<usize>) -> String 
     }
     let mut groups: Vec<ThreadGroup<'_>> = groups.into_values().map(ThreadGroup).collect();
     groups.sort_by_cached_key(|group| group.sort_key(snapshots));
-    let (mut text, mut lines, mut victims, mut left) = (String::new(), 0, 0, 0);
+    let mut table = ThreadTable::default();
+    let mut lines = 0;
+    let mut victims = 0;
+    let mut left = 0;
     for group in groups {
         let locks = group.held_lock_lines(snapshots);
         victims += usize::from(group.only_waits_for_lock());
@@ -116,17 +119,11 @@ fn format_table(snapshots: &[ThreadSnapshot], told: &BTreeSet<usize>) -> String 
             continue;
         }
         lines += 1 + locks.len();
-        let (line, longest) = (group.line(), group.longest_waiting());
-        text += &line;
-        if longest.duration > LONG_WAIT && longest.limit.is_none() {
-            *longest.info.listed_wait.lock() = Some((line, longest.duration));
-        }
-        text.extend(locks);
+        table.rows.push(group.row(locks));
     }
-    match left {
-        0 => text,
-        left => text + &format!("  and {left} more\n"),
-    }
+    table.remarks.extend((left > 0).then(|| format!("and {left} more")));
+    table.remarks.extend(thread_leak_line(threads));
+    table
 }
 
 /// Threads that do the same thing.
@@ -152,15 +149,48 @@ impl ThreadGroup<'_> {
         self.0.iter().max_by_key(|thread| thread.duration).expect("a group has a thread")
     }
 
-    fn line(&self) -> String {
-        let (first, who) = (self.0[0], self.label());
+    fn servers(&self) -> BTreeSet<&str> {
+        self.0.iter().filter_map(|thread| thread.info.server.as_deref()).collect()
+    }
+
+    fn row(&self, details: Vec<String>) -> ThreadRow {
+        let first = self.0[0];
+        let longest = self.longest_waiting();
+        let is_long = longest.duration > LONG_WAIT && longest.limit.is_none();
+        let waits_for_work = first.activity == Activity::Waits && !first.is_communicating;
+        ThreadRow {
+            name: self.label(),
+            family: self.family(),
+            doing: self.doing(),
+            waited: self.duration_text(),
+            place: first.site.map(file_line),
+            details,
+            is_test: first.info.server.is_none() && first.info.name() == "test",
+            servers: self.servers().len(),
+            is_resting: waits_for_work && first.awaited_by == 0 && first.awaited_threads.is_empty(),
+            received_type: first.received_type,
+            long_wait: is_long.then_some((longest.info.id, longest.duration)),
+        }
+    }
+
+    fn doing(&self) -> String {
+        let first = self.0[0];
         let same = self.0.iter().all(|thread| thread.description == first.description);
         let what = if same { &first.description } else { &first.generic_description };
         let limit = self.0.iter().map(|thread| thread.limit).max().flatten();
         let limit = limit.map(|limit| format!(" up to {:.3} s", limit.as_secs_f64()));
         let site = first.site.map(|site| format!(", in {}", file_line(site)));
-        let (limit, site) = (limit.unwrap_or_default(), site.unwrap_or_default());
-        format!("  {who:<NAME_WIDTH$} {what}{limit}{site}{}\n", self.duration_text())
+        format!("{what}{}{}", limit.unwrap_or_default(), site.unwrap_or_default())
+    }
+
+    /// See [`ThreadRow::family`]. A thread without a given name has none, because its name is a
+    /// source line.
+    fn family(&self) -> Option<String> {
+        let [thread] = &self.0[..] else { return None };
+        thread.info.given_name()?;
+        let name = thread.info.to_string();
+        let stem = name.trim_end_matches(|character: char| character.is_ascii_digit());
+        (stem != name).then(|| stem.to_owned())
     }
 
     /// The group's name, such as `S1/ticker`, `S1/replicator (x4)` or `S0 to S6/replicator (x42)`.
@@ -169,19 +199,17 @@ impl ThreadGroup<'_> {
         if let [one] = &self.0[..] {
             return one.name.clone();
         }
-        let servers: BTreeSet<&str> =
-            self.0.iter().filter_map(|thread| thread.info.server.as_deref()).collect();
-        let servers = list_servers(servers.into_iter().collect());
+        let servers = list_servers(self.servers().into_iter().collect());
         let slash = if servers.is_empty() { "" } else { "/" };
         format!("{servers}{slash}{} (x{})", first.role, self.0.len())
     }
 
-    /// How long the threads have been doing this, such as `, for 2.300 s`. For several threads,
-    /// this gives the shortest and the longest time, and the server with the longest.
-    fn duration_text(&self) -> String {
+    /// How long the threads have been doing this, such as `2.300 s`. For several threads, this
+    /// gives the shortest and the longest time, and the server with the longest.
+    fn duration_text(&self) -> Option<String> {
         let longest = self.longest_waiting();
         if longest.activity == Activity::Runs {
-            return String::new();
+            return None;
         }
         let seconds = |time: Duration| match time.as_secs_f64() {
             long @ 10.0.. => format!("{long:.1}"),
@@ -190,13 +218,13 @@ impl ThreadGroup<'_> {
         let most = seconds(longest.duration);
         let least = self.0.iter().map(|thread| thread.duration).min().map_or(most.clone(), seconds);
         let servers: BTreeSet<_> = self.0.iter().map(|thread| &thread.info.server).collect();
-        match &longest.info.server {
-            _ if least == most => format!(", for {most} s"),
+        Some(match &longest.info.server {
+            _ if least == most => format!("{most} s"),
             Some(server) if servers.len() > 1 => {
-                format!(", for {least} to {most} s, longest on {server}")
+                format!("{least} to {most} s, longest on {server}")
             }
-            _ => format!(", for {least} to {most} s"),
-        }
+            _ => format!("{least} to {most} s"),
+        })
     }
 
     /// A line for each lock that this group holds and other threads are waiting for.
@@ -212,8 +240,8 @@ impl ThreadGroup<'_> {
             }
         }
         let line = |(what, names): (&str, Vec<&str>)| match &names[..] {
-            [one] => format!("    and holds {what}: {one} waits for it\n"),
-            more => format!("    and holds {what}: {} threads wait for it\n", more.len()),
+            [one] => format!("and holds {what}: {one} waits for it"),
+            more => format!("and holds {what}: {} threads wait for it", more.len()),
         };
         waiting.into_iter().map(line).collect()
     }

@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use super::World;
 use crate::thread_info::ThreadInfo;
+use crate::wait::ThreadTable;
 
 /// What kind of thing went wrong.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -54,6 +55,10 @@ pub struct Failure {
 #[doc(hidden)]
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct FailureClues {
+    /// The values of [`Failure::threads`].
+    pub threads: ThreadTable,
+    /// The number that was given to [`fail_check`](super::fail_check), if that failed the world.
+    pub check: Option<usize>,
     /// The line of the table of threads that names a lock which its holder keeps during a call or a
     /// send, while others wait for it.
     pub lock_held_in_call: Option<String>,
@@ -90,12 +95,10 @@ impl World {
         self.clues.get().is_some_and(|clues| clues.follows_short_timeout)
     }
 
-    /// Changes the failure, if there is one.
-    pub(crate) fn amend_failure(&self, amend: impl FnOnce(&mut Failure)) {
-        if let Some(mut failure) = self.failure() {
-            amend(&mut failure);
-            self.outcome.lock().failure = Some(failure);
-        }
+    /// The index of the row in the failure's table that shows a long wait of this thread.
+    pub(crate) fn row_with_long_wait_of(&self, thread: u64) -> Option<usize> {
+        let rows = &self.clues.get()?.threads.rows;
+        rows.iter().position(|row| row.long_wait.is_some_and(|(id, _)| id == thread))
     }
 }
 

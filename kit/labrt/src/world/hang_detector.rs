@@ -38,9 +38,9 @@ impl HangDetector {
         let threads = world.threads();
         let message =
             if describe_lasting_cycle(world, CHECK_INTERVAL * CHECKS_UNTIL_DEADLOCK).is_some() {
-                "deadlock: they have waited for 5 s"
+                "they have waited for 5 s"
             } else if self.check_standstill(&threads) {
-                "deadlock: no thread can run, and none waits for a timeout"
+                "no thread can run, and none waits for a timeout"
             } else {
                 #[cfg(target_os = "linux")]
                 self.endless_loops.check(world, &threads);

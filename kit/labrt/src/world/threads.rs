@@ -1,5 +1,6 @@
 //! What a test can ask about the threads of its world.
 
+use std::panic::Location;
 use std::sync::Arc;
 
 use crate::sim::guard::foreign_threads;
@@ -10,7 +11,7 @@ use crate::wait::{report, threads_of};
 /// when and where. Outside a world, this covers all worlds.
 #[must_use]
 pub fn threads_report() -> String {
-    report(ThreadInfo::current().world.as_ref())
+    report(ThreadInfo::current().world.as_ref()).to_string()
 }
 
 /// A thread that works for a server.
@@ -28,11 +29,30 @@ pub struct ServerThread {
     pub waits_for_ever: bool,
 }
 
+/// A [`ServerThread`], with the parts of its name and the line that spawned it.
+#[doc(hidden)]
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ServerThreadDetails {
+    pub thread: ServerThread,
+    pub server: Arc<str>,
+    /// The thread's name without its server.
+    pub own_name: String,
+    pub waits_at: Option<String>,
+    pub spawned_at: Option<&'static Location<'static>>,
+}
+
 /// The threads of the current world that work for a server, oldest first, except the test's own.
 /// (Those wait for the server's threads. For example, the thread that receives what Raft applies
 /// waits until the last handle to that Raft is dropped, and it holds one itself.)
 #[must_use]
 pub fn server_threads() -> Vec<ServerThread> {
+    server_thread_details().into_iter().map(|details| details.thread).collect()
+}
+
+/// Like [`server_threads`], with details for a test harness.
+#[doc(hidden)]
+#[must_use]
+pub fn server_thread_details() -> Vec<ServerThreadDetails> {
     let Some(world) = &ThreadInfo::current().world else { return Vec::new() };
     let threads = world.threads();
     let servers = threads.iter().filter(|it| it.server.is_some() && !it.is_test_thread());

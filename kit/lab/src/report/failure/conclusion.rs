@@ -2,6 +2,7 @@
 //! move above the line `what`, so that they scroll away first.
 
 use super::Lines;
+use super::threads::Row;
 use crate::report::screen::Screen;
 
 /// The maximum number of lines in each part of the table of threads.
@@ -19,7 +20,7 @@ pub struct Conclusion {
     /// Other clues, and notes.
     pub remarks: Vec<Lines>,
     /// The table of waiting threads. It begins with the most suspicious ones.
-    pub threads: String,
+    pub threads: Vec<Row>,
     /// Whether the threads are certainly the problem.
     pub hangs: bool,
     /// The student's line and the commands.
@@ -34,7 +35,7 @@ impl Conclusion {
             evidence,
             clue,
             remarks: Vec::new(),
-            threads: String::new(),
+            threads: Vec::new(),
             hangs: false,
             next,
         }
@@ -47,7 +48,7 @@ impl Conclusion {
         let mut left = screen.above(&clue).above(&next);
         let mut moved = String::new();
         if screen.rows(&self.what.text()) > left.height.max(MIN_WHAT_LINES) {
-            moved = self.what.text().replacen("  what   ", "  in full", 1);
+            moved = self.what.relabeled("in full").text();
             self.what.truncate(left.height.max(MIN_WHAT_LINES));
         }
         let what = self.what.text();
@@ -68,12 +69,12 @@ impl Conclusion {
 
     /// Returns as much of the table of threads as fits on the screen, and the rest.
     fn split_threads(&self, screen: Screen) -> (String, String) {
-        let rows: Vec<&str> = self.threads.lines().collect();
-        let table = |heading: &str, rows: &[&str]| {
+        let rows = &self.threads;
+        let table = |heading: &str, rows: &[Row]| {
             let mut lines = Lines::new(screen.width);
             if !rows.is_empty() {
                 lines.add("threads", heading);
-                lines.add_preformatted(rows.iter().copied(), MAX_THREAD_LINES);
+                lines.add_preformatted(rows.iter().flatten().map(String::as_str), MAX_THREAD_LINES);
             }
             lines.text()
         };
@@ -81,10 +82,8 @@ impl Conclusion {
             true => "what each thread is waiting for:",
             false => "these are waiting, which may be normal or the cause:",
         };
-        // An indented row continues the row above it.
-        let is_boundary = |end: &usize| rows.get(*end).is_none_or(|row| !row.starts_with("    "));
         let fits = |end: &usize| screen.rows(&table(heading, &rows[..*end])) <= screen.height;
-        let end = (1..=rows.len()).rev().filter(is_boundary).find(fits).unwrap_or(0);
+        let end = (1..=rows.len()).rev().find(fits).unwrap_or(0);
         let other = if end == 0 { heading } else { "besides those below, these are waiting:" };
         (table(heading, &rows[..end]), table(other, &rows[end..]))
     }

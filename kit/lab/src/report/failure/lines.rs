@@ -29,6 +29,16 @@ impl Lines {
         self.lines.concat()
     }
 
+    /// Returns these lines with another label on the first of them.
+    pub(super) fn relabeled(&self, label: &str) -> Lines {
+        let mut relabeled = self.clone();
+        if let Some(first) = relabeled.lines.first_mut() {
+            let text: String = first.chars().skip(LABEL_WIDTH).collect();
+            *first = format!("{:<LABEL_WIDTH$}{text}", format!("  {label}"));
+        }
+        relabeled
+    }
+
     /// Keeps only the first lines, and marks the cut.
     pub(super) fn truncate(&mut self, count: usize) {
         if self.lines.len() > count {

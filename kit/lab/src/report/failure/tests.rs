@@ -2,15 +2,18 @@
 
 use super::*;
 use crate::sample;
-use course::{Cause, CauseId, FailedAt};
+use course::{Cause, CauseId, FailedAt, Note, NoteId, ThreadRow, WaitingThreads};
 
-const THREAD: &str = "  S1/applier  waits for a condvar, no deadline, in raft/src/lib.rs:549\n";
+fn appliers(count: usize) -> Vec<ThreadRow> {
+    let doing = String::from("waits for a condvar, no deadline, in raft/src/lib.rs:549");
+    vec![ThreadRow { name: String::from("S1/applier"), doing, ..ThreadRow::default() }; count]
+}
 
-fn failed(what: &str, shown_by: &str, threads: &str) -> Run {
+fn failed(what: &str, shown_by: &str, rows: Vec<ThreadRow>) -> Run {
     let failed_at = FailedAt {
         shown_by: shown_by.to_owned(),
         servers: "  S0       leads term 4\n".repeat(500),
-        threads: threads.to_owned(),
+        waiting: WaitingThreads { rows, remarks: Vec::new() },
         thread: String::from("test"),
         your_line: Some(String::from("raft/src/lib.rs:455")),
         ..FailedAt::default()
@@ -36,9 +39,8 @@ fn the_last_screen_shows_what_is_wrong_the_line_and_the_next_command() {
     let long = "word ".repeat(400);
     for what in ["lost entry 7", &long] {
         for (evidence, threads, notes) in [(0, 0, 0), (500, 0, 0), (2, 500, 1), (500, 500, 30)] {
-            let mut run =
-                failed(what, &"  1.5 ms  get\n".repeat(evidence), &THREAD.repeat(threads));
-            run.notes = vec!["a long note ".repeat(15); notes];
+            let mut run = failed(what, &"  1.5 ms  get\n".repeat(evidence), appliers(threads));
+            run.notes = vec![Note::new(NoteId::Other, "a long note ".repeat(15)); notes];
             for (width, height) in [(80, 24), (80, 16), (60, 24), (40, 20), (132, 43)] {
                 let text = last_screen(&run, Screen::new(width, Some(height)));
                 for part in ["  what     ", "lib.rs:455", "  again    make ", "  hint     make "] {
@@ -51,8 +53,13 @@ fn the_last_screen_shows_what_is_wrong_the_line_and_the_next_command() {
 
 #[test]
 fn the_first_threads_stay_on_the_screen() {
-    let holder = "  S1/ticker  calls S2, in raft/src/lib.rs:7\n    and holds the Mutex<State>\n";
-    let mut run = failed("deadlock", "", &(holder.to_owned() + &THREAD.repeat(11)));
+    let holder = ThreadRow {
+        name: String::from("S1/ticker"),
+        doing: String::from("calls S2, in raft/src/lib.rs:7"),
+        details: vec![String::from("and holds the Mutex<State>")],
+        ..ThreadRow::default()
+    };
+    let mut run = failed("deadlock", "", [vec![holder], appliers(11)].concat());
     run.cause = Some(Cause::new(CauseKind::Hang, CauseId::Deadlock, "deadlock"));
     let screen = Screen::new(80, Some(14));
     let text = last_screen(&run, screen);
@@ -63,7 +70,7 @@ fn the_first_threads_stay_on_the_screen() {
 #[test]
 fn a_report_is_short_and_has_no_control_characters() {
     let evidence = "    \x1b[2J1.5 ms  append\n".repeat(500);
-    let run = failed(&"deadlock ".repeat(40), &evidence, &THREAD.repeat(500));
+    let run = failed(&"deadlock ".repeat(40), &evidence, appliers(500));
     let text = report(&run, Screen::new(100, None));
     assert!(!text.contains('\x1b'));
     assert!(text.contains("    ... and 4"), "the report does not count the missing lines: {text}");

@@ -1,43 +1,82 @@
-//! Folds the rows of threads that differ only in the number that ends their names, and in how long
-//! they have waited.
+//! The rows of a report's table of threads. Threads that differ only in the number that ends their
+//! names, and in how long they have waited, share a row.
 
-/// Returns the table with one row for each run of such threads.
-pub fn folded(table: &str) -> String {
-    let rows: Vec<&str> = table.lines().collect();
-    let alike = |one: &&str, next: &&str| parts(one).is_some() && parts(one) == parts(next);
-    let mut text = String::new();
-    let mut runs = rows.chunk_by(alike).peekable();
-    while let Some(mut run) = runs.next() {
-        // An indented row belongs to the thread above it, which therefore keeps its own row.
-        let is_continued = runs.peek().is_some_and(|next| next[0].starts_with("    "));
-        let own_row = if is_continued { run.split_off_last() } else { None };
-        match (run, run.first().and_then(|row| parts(row))) {
-            ([_, _, ..], Some((name, what))) => {
-                text += &format!("  {name}* (x{}) {what}\n", run.len());
-            }
-            _ => text.extend(run.iter().map(|row| format!("{row}\n"))),
-        }
-        text.extend(own_row.map(|row| format!("{row}\n")));
+use course::{CauseKind, Run, ThreadRow};
+
+/// Shorter names are padded to this width, so that the descriptions line up.
+const NAME_WIDTH: usize = 18;
+
+/// The lines of one row, which must stay together.
+pub type Row = Vec<String>;
+
+/// Returns the rows, the most suspicious first. Idle appliers matter only if all threads hang.
+pub fn rows(run: &Run) -> Vec<Row> {
+    let Some(failed_at) = &run.failed_at else { return Vec::new() };
+    let hangs = run.failure_cause().kind == CauseKind::Hang;
+    let shown = failed_at.waiting.rows.iter().filter(|row| hangs || !row.is_idle_applier);
+    let shown: Vec<&ThreadRow> = shown.collect();
+    let rows = shown.chunk_by(|one, next| are_alike(one, next)).map(lines);
+    rows.chain(failed_at.waiting.remarks.iter().map(|remark| vec![format!("  {remark}")])).collect()
+}
+
+fn are_alike(one: &ThreadRow, next: &ThreadRow) -> bool {
+    let is_plain = |row: &ThreadRow| row.family.is_some() && row.details.is_empty();
+    is_plain(one) && is_plain(next) && one.family == next.family && one.doing == next.doing
+}
+
+fn lines(alike: &[&ThreadRow]) -> Row {
+    let ThreadRow { name, family, doing, waited, details, .. } = alike[0];
+    if let (Some(family), count @ 2..) = (family, alike.len()) {
+        return vec![format!("  {family}* (x{count}) {doing}")];
     }
-    text
+    let waited = waited.as_ref().map(|time| format!(", for {time}")).unwrap_or_default();
+    let mut lines = vec![format!("  {name:<NAME_WIDTH$} {doing}{waited}")];
+    lines.extend(details.iter().map(|detail| format!("    {detail}")));
+    lines
 }
 
-/// Returns a thread's name without its number, and what it does. A name such as `node.rs:14` has
-/// no number, because it names a line.
-fn parts(row: &str) -> Option<(&str, &str)> {
-    let (name, what) = row.strip_prefix("  ")?.split_once(' ')?;
-    let stem = name.trim_end_matches(|it: char| it.is_ascii_digit());
-    let what = what.rsplit_once(", for ").map_or(what, |(what, _)| what).trim();
-    (stem != name && !stem.ends_with(':')).then_some((stem, what))
-}
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use course::{Cause, CauseId, FailedAt, RunVerdict, WaitingThreads};
 
-#[test]
-fn numbered_threads_that_do_the_same_share_a_row() {
-    let row = |name: &str, line: u32| format!("  {name}   waits, in a.rs:{line}, for 1.{line} s\n");
-    let same = row("S2/submits-9", 1) + &row("S2/submits-10", 1);
-    let others = row("S2/submits-11", 2) + &row("S2/a.rs:1", 2) + &row("S2/a.rs:2", 2);
-    let expected = format!("  S2/submits-* (x2) waits, in a.rs:1\n{others}");
-    assert_eq!(folded(&(same.clone() + &others)), expected);
-    let holder = same + "    and holds the lock\n";
-    assert_eq!(folded(&holder), holder);
+    fn submitter(number: u32, doing: &str) -> ThreadRow {
+        ThreadRow {
+            name: format!("S2/submits-{number}"),
+            family: Some(String::from("S2/submits-")),
+            doing: doing.to_owned(),
+            waited: Some(format!("1.{number} s")),
+            ..ThreadRow::default()
+        }
+    }
+
+    fn shown(kind: CauseKind, threads: &[ThreadRow]) -> Vec<Row> {
+        let waiting = WaitingThreads { rows: threads.to_vec(), remarks: Vec::new() };
+        rows(&Run {
+            verdict: RunVerdict::Fail,
+            cause: Some(Cause::new(kind, CauseId::ClerkAnswered, "")),
+            failed_at: Some(FailedAt { waiting, ..FailedAt::default() }),
+            ..Run::default()
+        })
+    }
+
+    #[test]
+    fn numbered_threads_that_do_the_same_share_a_row() {
+        let holder = ThreadRow { details: vec!["and holds it".into()], ..submitter(3, "waits") };
+        let threads =
+            [submitter(1, "waits"), submitter(2, "waits"), holder, submitter(4, "sleeps")];
+        let expected = [
+            &["  S2/submits-* (x2) waits"][..],
+            &["  S2/submits-3       waits, for 1.3 s", "    and holds it"],
+            &["  S2/submits-4       sleeps, for 1.4 s"],
+        ];
+        assert_eq!(shown(CauseKind::Check, &threads), expected);
+    }
+
+    #[test]
+    fn idle_appliers_are_left_out_unless_all_threads_hang() {
+        let idle = [ThreadRow { is_idle_applier: true, ..submitter(1, "receives") }];
+        assert_eq!(shown(CauseKind::Check, &idle).len(), 0);
+        assert_eq!(shown(CauseKind::Hang, &idle).len(), 1);
+    }
 }

@@ -5,7 +5,7 @@ use super::{describe_difference, same_behavior};
 use crate::run::artifacts::{CHOICES_FILE, LOG_FILE, MAX_KEPT_RUNS, RunFiles, RunId};
 use crate::run::runner::Runner;
 use crate::select::SelectedTest;
-use course::{ChoicesFile, LogFilter, Run, RunVerdict, Seeds, TestRequest};
+use course::{ChoicesFile, LogFilter, Note, NoteId, Run, RunVerdict, Seeds, TestRequest};
 use std::fs;
 use std::io;
 use std::sync::PoisonError;
@@ -91,7 +91,8 @@ impl Runner<'_> {
     /// Simulates the seed again to keep its log. If the second run differs, a note says so.
     pub fn keep_full_log(&self, selected: &SelectedTest, result: &mut Run) {
         if let Err(error) = self.simulate_and_keep(selected, result) {
-            result.notes.push(format!("could not save the run's files: {error}"));
+            let text = format!("could not save the run's files: {error}");
+            result.notes.push(Note::new(NoteId::FilesNotSaved, text));
         }
     }
 
@@ -110,7 +111,7 @@ impl Runner<'_> {
                 again = with_others;
             }
             result.needs_earlier_seeds = same_behavior(result, &again.result);
-            result.notes.push(match result.needs_earlier_seeds {
+            let text = match result.needs_earlier_seeds {
                 true => {
                     format!(
                         "without the earlier seeds, the run differs ({difference}): \
@@ -118,7 +119,8 @@ impl Runner<'_> {
                     )
                 }
                 false => format!("with logging, the run differs: {difference}"),
-            });
+            };
+            result.notes.push(Note::new(NoteId::ReplayDiffers, text));
         }
         again.files.set_report(&result.report)?;
         if !same_behavior(result, &again.result) {

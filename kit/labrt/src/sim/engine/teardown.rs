@@ -198,7 +198,7 @@ impl Engine {
         let world = self.world();
         let (message, site) = match verdict {
             WorldFault::Deadlock => {
-                let message = "deadlock: no thread can run, and none waits for a timeout";
+                let message = "no thread can run, and none waits for a timeout";
                 return world.fail_without_thread(FailureKind::Deadlock, message.into());
             }
             WorldFault::TimeLimit => return world.fail_at_time_limit(),

@@ -1,0 +1,38 @@
+//! The threads that were waiting when a test failed.
+
+use serde::{Deserialize, Serialize};
+
+/// The table of waiting threads. It begins with the most suspicious ones.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct WaitingThreads {
+    pub rows: Vec<ThreadRow>,
+    /// The lines below the rows, such as `and 3 more`.
+    pub remarks: Vec<String>,
+}
+
+/// One thread, or several that do the same thing.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct ThreadRow {
+    /// Such as `S1/ticker`, or `S0 to S6/replicator (x42)`.
+    pub name: String,
+    /// The name without its number, for a single thread with a name such as `S2/submits-9`.
+    pub family: Option<String>,
+    /// What the threads are doing, and where: `sleeps up to 0.100 s, in raft/src/lib.rs:7`.
+    pub doing: String,
+    /// How long they have been waiting, such as `2.300 s`.
+    pub waited: Option<String>,
+    /// The line at which they wait (`file:line`).
+    pub place: Option<String>,
+    /// More lines about these threads: their callers, and their locks that others wait for.
+    pub details: Vec<String>,
+    /// Whether the threads only wait for the next entry that a service can apply.
+    pub is_idle_applier: bool,
+}
+
+impl WaitingThreads {
+    pub fn is_empty(&self) -> bool {
+        self.rows.is_empty() && self.remarks.is_empty()
+    }
+}

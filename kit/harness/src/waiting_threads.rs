@@ -1,0 +1,157 @@
+//! The waiting threads of a failure. In a simulation, a long wait gets the student's callers,
+//! because the waiting line alone says little if it is in a helper.
+
+use crate::failing::lock;
+use crate::panics::{Frame, students_frames};
+use crate::run_context::RunContext;
+use crate::settings::current;
+use course::WaitingThreads;
+use labrt::world::{Failure, FailureKind, ThreadRow, ThreadTable};
+use std::backtrace::Backtrace;
+use std::collections::BTreeMap;
+use std::path::Path;
+
+/// A row shows at most this many callers.
+const MAX_CALLERS: usize = 3;
+
+/// The student's frames of each long wait, the innermost first, by the index of its row.
+pub(crate) type FramesOfRows = BTreeMap<usize, Vec<Frame>>;
+
+/// Runs on the stack of the thread that this row of the failure's table describes.
+pub(crate) fn record_callers(row: usize) {
+    let context = RunContext::current();
+    if lock(&context.frames_of_rows).contains_key(&row) {
+        return;
+    }
+    let backtrace = Backtrace::force_capture().to_string();
+    // A coroutine's backtrace continues with the frames that resumed it.
+    let own = backtrace.split("corosensei").next().unwrap_or_default();
+    let mut frames = students_frames(own);
+    // The closure that a thread begins with is in the thread's name or role.
+    frames.pop_if(|frame| frame.is_closure);
+    lock(&context.frames_of_rows).insert(row, frames);
+}
+
+impl RunContext {
+    /// Returns the failure with the callers in its table. If the test has waited in a call until
+    /// its time limit, the message names that call.
+    pub(crate) fn with_callers(&self, mut failure: Failure) -> Failure {
+        let table = self.clues().threads;
+        let frames = lock(&self.frames_of_rows);
+        if frames.is_empty() {
+            return failure;
+        }
+        if failure.kind == FailureKind::TimeLimit {
+            failure.message += &describe_call_of_test(&table, &frames).unwrap_or_default();
+        }
+        Failure { threads: add_callers(table, &frames).to_string(), ..failure }
+    }
+
+    /// The table of the failure, as the run's record contains it.
+    pub(crate) fn waiting_threads(&self) -> WaitingThreads {
+        let table = add_callers(self.clues().threads, &lock(&self.frames_of_rows));
+        let has_service = current().is_some_and(|current| current.usual.has_service);
+        let convert = |row: ThreadRow| course::ThreadRow {
+            is_idle_applier: has_service && is_idle_applier(&row),
+            name: row.name,
+            family: row.family,
+            doing: row.doing,
+            waited: row.waited,
+            place: row.place,
+            details: row.details,
+        };
+        WaitingThreads {
+            rows: table.rows.into_iter().map(convert).collect(),
+            remarks: table.remarks,
+        }
+    }
+}
+
+fn describe_call_of_test(table: &ThreadTable, frames: &FramesOfRows) -> Option<String> {
+    let index = table.rows.iter().position(|row| row.is_test)?;
+    let Frame { place, function, .. } = frames.get(&index)?.last()?;
+    let seconds = table.rows[index].long_wait?.1.as_secs_f64();
+    Some(format!("\nthe test's call of `{function}` has waited at {place} for {seconds:.1} s"))
+}
+
+fn add_callers(mut table: ThreadTable, frames: &FramesOfRows) -> ThreadTable {
+    let mut has_callers = false;
+    for (index, row) in table.rows.iter_mut().enumerate() {
+        let callers = frames.get(&index).into_iter().flatten().skip(1).take(MAX_CALLERS);
+        let callers: Vec<_> =
+            callers.map(|frame| format!("{} ({})", frame.place, frame.function)).collect();
+        if !callers.is_empty() {
+            row.details.insert(0, format!("called from {}", callers.join(", from ")));
+            has_callers = true;
+        }
+    }
+    if has_callers {
+        // A thread that waits in its main loop is probably idle. The rows that say more come first.
+        table.rows.sort_by_key(|row| !row.is_test && row.details.is_empty());
+    }
+    table
+}
+
+/// Whether the threads of a service wait only because nothing is committed. The receiver of an
+/// empty apply channel cannot have missed a wake-up. A thread of Raft can, so it counts only if it
+/// rests on several servers alike.
+fn is_idle_applier(row: &ThreadRow) -> bool {
+    let receives_entries = row.received_type.is_some_and(|name| name.contains("::ApplyMsg"));
+    let is_in_raft = row.place.as_ref().is_some_and(|place| Path::new(place).starts_with("raft"));
+    row.is_resting && (receives_entries || is_in_raft && row.servers > 1)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use labrt::time::Duration;
+
+    fn frames(frames: &[(&str, &str)]) -> Vec<Frame> {
+        let frame = |&(place, function): &(&str, &str)| Frame {
+            place: place.into(),
+            function: function.into(),
+            is_closure: false,
+        };
+        frames.iter().map(frame).collect()
+    }
+
+    #[test]
+    fn a_wait_in_a_helper_gets_its_callers_and_comes_before_idle_threads() {
+        let row = |name: &str| ThreadRow {
+            name: name.into(),
+            is_test: name == "test",
+            long_wait: Some((1, Duration::from_secs(9))),
+            ..ThreadRow::default()
+        };
+        let table =
+            ThreadTable { rows: ["test", "applier", "node"].map(row).into(), remarks: vec![] };
+        let frames = FramesOfRows::from([
+            (0, frames(&[("l.rs:3", "start")])),
+            (1, frames(&[("a.rs:1", "run")])),
+            (2, frames(&[("m.rs:1", "ask"), ("n.rs:2", "compact")])),
+        ]);
+        let call = "\nthe test's call of `start` has waited at l.rs:3 for 9.0 s";
+        assert_eq!(describe_call_of_test(&table, &frames).as_deref(), Some(call));
+        let rows = add_callers(table, &frames).rows;
+        let names: Vec<&str> = rows.iter().map(|row| &*row.name).collect();
+        assert_eq!(names, ["test", "node", "applier"]);
+        assert_eq!(rows[1].details, ["called from n.rs:2 (compact)"]);
+    }
+
+    #[test]
+    fn a_thread_that_may_have_missed_a_wake_up_is_not_an_idle_applier() {
+        let resting = |place: &str, servers, received_type| ThreadRow {
+            place: Some(place.into()),
+            servers,
+            received_type,
+            is_resting: true,
+            ..ThreadRow::default()
+        };
+        let applier = resting("rsm/src/lib.rs:75", 1, Some("raft::api::ApplyMsg"));
+        assert!(is_idle_applier(&applier));
+        assert!(is_idle_applier(&resting("raft/src/lib.rs:43", 3, None)));
+        assert!(!is_idle_applier(&ThreadRow { is_resting: false, ..applier }));
+        assert!(!is_idle_applier(&resting("raft/src/lib.rs:43", 1, None)));
+        assert!(!is_idle_applier(&resting("shardkv/src/lib.rs:9", 3, Some("shardkv::Reply"))));
+    }
+}

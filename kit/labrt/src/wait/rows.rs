@@ -1,0 +1,55 @@
+//! A table of threads as values, and its text.
+
+use std::fmt;
+use std::time::Duration;
+
+/// Shorter names are padded to this width, so that the descriptions line up.
+const NAME_WIDTH: usize = 18;
+
+/// What the threads of a world are doing.
+#[doc(hidden)]
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct ThreadTable {
+    pub rows: Vec<ThreadRow>,
+    /// The lines below the rows, such as `and 3 more`.
+    pub remarks: Vec<String>,
+}
+
+/// One thread, or several that do the same thing.
+#[doc(hidden)]
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct ThreadRow {
+    /// Such as `S1/ticker`, or `S0 to S6/replicator (x42)`.
+    pub name: String,
+    /// The name without its number, for a single thread with a name such as `S2/submits-9`.
+    pub family: Option<String>,
+    /// What the threads are doing, and where.
+    pub doing: String,
+    /// How long they have been waiting, such as `2.300 s`.
+    pub waited: Option<String>,
+    /// The line at which they wait.
+    pub place: Option<String>,
+    /// More lines about these threads, such as their locks that others wait for.
+    pub details: Vec<String>,
+    /// Whether this is the world's first thread.
+    pub is_test: bool,
+    /// The number of servers that these threads work for.
+    pub servers: usize,
+    /// Whether the threads wait for work without a deadline, and no other thread waits for them.
+    pub is_resting: bool,
+    /// The type of the messages, if the threads receive from a channel.
+    pub received_type: Option<&'static str>,
+    /// The longest wait, if it is long and has no deadline: the thread's id, and the length.
+    pub long_wait: Option<(u64, Duration)>,
+}
+
+impl fmt::Display for ThreadTable {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        for ThreadRow { name, doing, waited, details, .. } in &self.rows {
+            let waited = waited.as_ref().map(|time| format!(", for {time}")).unwrap_or_default();
+            writeln!(f, "  {name:<NAME_WIDTH$} {doing}{waited}")?;
+            details.iter().try_for_each(|detail| writeln!(f, "    {detail}"))?;
+        }
+        self.remarks.iter().try_for_each(|remark| writeln!(f, "  {remark}"))
+    }
+}
