@@ -44,8 +44,10 @@ impl Used {
             let follows_macro = matches!(&tokens[..position],
                 [.., TokenTree::Ident(name), TokenTree::Punct(mark)]
                     if name == "sentence" && mark.as_char() == '!');
+            let is_attribute = matches!(&tokens[..position], [.., TokenTree::Punct(mark)] if mark.as_char() == '#');
             match token {
                 TokenTree::Group(group) if follows_macro => self.see_sentence(group.stream()),
+                TokenTree::Group(_) if is_attribute => {}
                 TokenTree::Group(group) => self.see(group.stream()),
                 _ => self.other_ids.extend(string(token).filter(|text| is_id(text))),
             }

@@ -140,21 +140,13 @@ impl Failure<'_> {
             conclusion.add_remark("late", &lateness.to_string());
         }
         conclusion.add_findings(&explain::explain(&kept.evidence()));
-        conclusion.threads = threads::folded(self.threads().unwrap_or_default());
+        conclusion.threads = threads::rows(run);
         conclusion.hangs = self.hangs();
         if !conclusion.has_wrong_step() {
             self.add_last_line(&mut conclusion.next);
         }
         self.add_commands(&mut conclusion.next);
         conclusion
-    }
-
-    /// Returns what each thread is waiting for, if this may be the reason and the message does not
-    /// show it.
-    fn threads(&self) -> Option<&str> {
-        let failed_at = self.run.failed_at.as_ref()?;
-        let first = failed_at.threads.lines().next()?;
-        (!failed_at.shown_by.contains(first.trim())).then_some(&failed_at.threads)
     }
 
     /// Adds the last line of the student's code.
