@@ -2,7 +2,7 @@
 
 pub use arguments::TestArguments;
 use course::Make;
-pub use files::{ExportFormat, LogArguments, ShownRun};
+pub use files::{ExplainArguments, ExportFormat, LogArguments, ShownRun};
 pub use help::{overview, page};
 use lexopt::prelude::{Long, Short, Value};
 use options::Subcommand;
@@ -39,8 +39,8 @@ pub enum Command {
     Next,
     /// Prints the guide's hints for a test, at a level from 1 to 3.
     Hint(Vec<String>, u32),
-    /// Prints the findings of a kept run as JSON. The text names the run's test.
-    Explain(PathBuf, Option<String>),
+    /// Prints the findings of a kept run as JSON.
+    Explain(ExplainArguments),
     /// Checks recorded histories. The checker reads these arguments itself.
     Linear(Vec<OsString>),
     /// Starts a real cluster. Its program reads these arguments itself.
@@ -130,7 +130,7 @@ pub fn parse(words: impl IntoIterator<Item = OsString>) -> Result<Command, Usage
             let level = parsed.get(options::LEVEL)?.unwrap_or(1);
             Ok(Command::Hint(parsed.words()?, level))
         }
-        Some("explain") => explain(parser),
+        Some("explain") => files::explain(parser).map(Command::Explain),
         Some("events") => files::events(&read(Some(Subcommand::Events))?),
         Some("log") => files::log(&read(Some(Subcommand::Log))?),
         Some("tasks") => read(None)?.words().map(Command::Tasks),
@@ -147,24 +147,6 @@ pub fn parse(words: impl IntoIterator<Item = OsString>) -> Result<Command, Usage
             Err(format!("{of_staff} is a command for staff: make {of_staff}").into())
         }
         _ => Err(format!("no such command: {}", command.display()).into()),
-    }
-}
-
-fn explain(mut parser: lexopt::Parser) -> Result<Command, UsageError> {
-    let mut folder = None;
-    let mut test = None;
-    let mut wants_json = false;
-    while let Some(argument) = parser.next()? {
-        match argument {
-            Long("json") => wants_json = true,
-            Long("test") => test = Some(parser.value()?.to_string_lossy().into_owned()),
-            Value(path) if folder.is_none() => folder = Some(PathBuf::from(path)),
-            other => return Err(other.unexpected()),
-        }
-    }
-    match folder.filter(|_| wants_json) {
-        Some(folder) => Ok(Command::Explain(folder, test)),
-        None => usage_error("explain needs the folder of a kept run, and --json"),
     }
 }
 

@@ -1,19 +1,23 @@
 //! `lab explain FOLDER --json` prints the findings of a kept run for programs. The zoo measures the
 //! explanations with it.
 
+use crate::cli::ExplainArguments;
 use crate::exit::CommandError;
 use crate::findings::{KeptRun, lists_guesses};
 use course::Course;
 use serde_json::json;
 use std::path::Path;
 
-/// Without a test, the folder must be where the runner kept it: in a folder named after its test.
-pub fn json(course: &Course, folder: &Path, test: Option<&str>) -> Result<String, CommandError> {
+pub fn json(course: &Course, arguments: &ExplainArguments) -> Result<String, CommandError> {
+    let ExplainArguments { folder, test, sources } = arguments;
     let missing = || format!("{} is not the folder of a kept run", folder.display());
-    let kept = KeptRun::in_folder(folder).ok_or_else(missing)?;
+    let mut kept = KeptRun::in_folder(folder).ok_or_else(missing)?;
+    if let Some(sources) = sources {
+        kept.sources.clone_from(sources);
+    }
     let folder = folder.canonicalize()?;
     let parent = folder.parent().and_then(Path::file_name).unwrap_or_default().to_string_lossy();
-    let test = test.unwrap_or(&parent);
+    let test = test.as_deref().unwrap_or(&parent);
     if course.test(test).is_none() {
         return Err(format!("unknown test {test}; name the run's test with --test").into());
     }

@@ -12,7 +12,7 @@ use trace::file::{self, AnnotatedTrace};
 pub struct KeptRun {
     pub run: Run,
     pub trace: Option<AnnotatedTrace>,
-    sources: PathBuf,
+    pub sources: PathBuf,
 }
 
 impl KeptRun {

@@ -1,6 +1,7 @@
 //! The arguments of the commands that show the files of a run: `lab log`, `lab events`.
 
 use super::{Command, ParsedArgs, UsageError, options, usage_error};
+use lexopt::prelude::{Long, Value};
 use std::path::PathBuf;
 use std::time::Duration;
 
@@ -61,4 +62,32 @@ pub enum ExportFormat {
     Perfetto,
     /// <https://bestchai.bitbucket.io/shiviz/>
     Shiviz,
+}
+
+/// The arguments of `lab explain`.
+#[derive(Debug, Default, PartialEq)]
+pub struct ExplainArguments {
+    pub folder: PathBuf,
+    /// The run's test. By default, the name of the folder above the run's.
+    pub test: Option<String>,
+    /// The folder that contains the solution's crates. By default, the workspace.
+    pub sources: Option<PathBuf>,
+}
+
+pub(super) fn explain(mut parser: lexopt::Parser) -> Result<ExplainArguments, UsageError> {
+    let mut arguments = ExplainArguments::default();
+    let mut folder = None;
+    let mut wants_json = false;
+    while let Some(argument) = parser.next()? {
+        match argument {
+            Long("json") => wants_json = true,
+            Long("test") => arguments.test = Some(parser.value()?.to_string_lossy().into_owned()),
+            Long("sources") => arguments.sources = Some(parser.value()?.into()),
+            Value(path) if folder.is_none() => folder = Some(PathBuf::from(path)),
+            other => return Err(other.unexpected()),
+        }
+    }
+    let missing = "explain needs the folder of a kept run, and --json";
+    arguments.folder = folder.filter(|_| wants_json).ok_or(missing)?;
+    Ok(arguments)
 }
