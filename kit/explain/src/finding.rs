@@ -16,6 +16,9 @@ pub struct Finding {
     pub place: Option<Place>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub details: Vec<Detail>,
+    /// The step that the finding is about.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub step: Option<Moment>,
     /// The ids of the catalogue's mistakes that fit, the most likely first.
     pub mistakes: Vec<&'static str>,
 }
@@ -46,6 +49,14 @@ pub struct Detail {
     pub place: Option<Place>,
 }
 
+/// When a server did something.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+pub struct Moment {
+    /// The server's number in the events.
+    pub server: usize,
+    pub nanoseconds: u64,
+}
+
 /// A line of the solution.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 pub struct Place {
@@ -55,7 +66,15 @@ pub struct Place {
 
 impl Finding {
     pub fn new(kind: Kind, id: &'static str, seen: Sentence) -> Finding {
-        Finding { id, kind, seen, place: None, details: Vec::new(), mistakes: Vec::new() }
+        Finding {
+            id,
+            kind,
+            seen,
+            place: None,
+            details: Vec::new(),
+            step: None,
+            mistakes: Vec::new(),
+        }
     }
 
     pub(crate) fn clue(

@@ -6,8 +6,8 @@ use names::Names;
 use parse::Function;
 use std::fs;
 use std::path::{Path, PathBuf};
-use trace::FactKind;
 use trace::states::{State, Step, Variable};
+use trace::{Event, EventKind, Fact, FactKind};
 
 mod names;
 mod parse;
@@ -36,13 +36,13 @@ pub struct Solution {
 /// What is known about one step.
 #[derive(Debug, Clone, Copy)]
 pub struct Observed<'o> {
-    pub step: &'o Step,
-    pub before: &'o State,
-    pub after: &'o State,
+    pub(crate) step: &'o Step,
+    pub(crate) before: &'o State,
+    pub(crate) after: &'o State,
     /// The kind of the request or the reply that it handles.
-    pub message: Option<FactKind>,
+    message: Option<FactKind>,
     /// If it handles a reply: whether that says yes.
-    pub is_accepted: Option<bool>,
+    is_accepted: Option<bool>,
 }
 
 /// A line of the solution.
@@ -105,6 +105,34 @@ impl Solution {
             function: function.name.clone(),
             text: statement.text.clone(),
         }
+    }
+}
+
+impl<'o> Observed<'o> {
+    /// `handles` is the event that the step names.
+    pub fn new(
+        step: &'o Step,
+        before: &'o State,
+        after: &'o State,
+        handles: Option<&Event>,
+    ) -> Observed<'o> {
+        let (message, is_accepted) = handles.and_then(message_of).unzip();
+        Observed { step, before, after, message, is_accepted: is_accepted.flatten() }
+    }
+}
+
+/// Returns the kind of the message that arrives in an event, and whether a reply says yes.
+pub(crate) fn message_of(event: &Event) -> Option<(FactKind, Option<bool>)> {
+    match &event.what {
+        EventKind::Arrived { call, .. } => Some((call.fact.as_ref()?.kind(), None)),
+        EventKind::Delivered { fact: Some(fact), .. } => {
+            let is_refused = matches!(
+                fact,
+                Fact::Vote { granted: false, .. } | Fact::Appended { matched: false, .. }
+            );
+            Some((fact.kind(), Some(!is_refused)))
+        }
+        _ => None,
     }
 }
 

@@ -1,12 +1,12 @@
 //! The first step that departs from figure 2, as a finding: what is wrong, which message the step
 //! handled, what it changed, and where to look. `rules::steps` finds the step.
 
-use crate::solution::{Observed, Solution};
-use crate::{Evidence, Finding, Kind, Place, Sentence, sentence};
+use crate::solution::{Observed, Solution, message_of};
+use crate::{Evidence, Finding, Kind, Moment, Place, Sentence, sentence};
 use rules::steps::{self, Departure, Judgement};
 use trace::file::AnnotatedTrace;
 use trace::states::{ViewProblem, file};
-use trace::{Event, EventKind, Fact, FactKind};
+use trace::{Event, EventKind};
 use words::Words;
 
 #[cfg(test)]
@@ -86,17 +86,16 @@ fn why_unusable(problem: ViewProblem) -> Sentence {
 fn wrong_step(departure: &Departure, trace: &AnnotatedTrace, solution: &Solution) -> Finding {
     let words = Words::new(&trace.header, departure.first_of_group);
     let mut finding = Finding::new(Kind::Wrong, "wrong-step", words.departure(departure));
+    let nanoseconds = (departure.at * 1e9).round() as u64;
+    finding.step = Some(Moment { server: departure.server, nanoseconds });
     let event = departure
         .handles
         .and_then(|number| trace.events.iter().find(|event| event.number == number));
-    let (message, is_accepted) = event.and_then(message_of).unzip();
-    let observed = departure.step.as_ref().map(|(step, before, after)| Observed {
-        step,
-        before,
-        after,
-        message,
-        is_accepted: is_accepted.flatten(),
-    });
+    let message = event.and_then(message_of).map(|(kind, _)| kind);
+    let observed = departure
+        .step
+        .as_ref()
+        .map(|(step, before, after)| Observed::new(step, before, after, event));
     finding.place = observed.and_then(|observed| Place::parse(observed.step.places.first()?));
     let thread =
         observed.map(|observed| sentence!("no-message", thread = observed.step.thread.as_str()));
@@ -119,21 +118,6 @@ fn wrong_step(departure: &Departure, trace: &AnnotatedTrace, solution: &Solution
         finding.add_detail(sentence!("label-look-at"), text, Some(line.place));
     }
     finding
-}
-
-/// Returns the kind of the message that arrives in an event, and whether a reply says yes.
-pub(crate) fn message_of(event: &Event) -> Option<(FactKind, Option<bool>)> {
-    match &event.what {
-        EventKind::Arrived { call, .. } => Some((call.fact.as_ref()?.kind(), None)),
-        EventKind::Delivered { fact: Some(fact), .. } => {
-            let is_refused = matches!(
-                fact,
-                Fact::Vote { granted: false, .. } | Fact::Appended { matched: false, .. }
-            );
-            Some((fact.kind(), Some(!is_refused)))
-        }
-        _ => None,
-    }
 }
 
 fn shortened(code: &str) -> String {

@@ -28,6 +28,16 @@ pub fn read(path: &Path) -> io::Result<Vec<Record>> {
     read_from(BufReader::new(File::open(path)?))
 }
 
+/// Returns the `file:line` of the view, if the file shows that one was called.
+#[must_use]
+pub fn place_of_view(path: &Path) -> Option<String> {
+    let lines = lines(BufReader::new(File::open(path).ok()?)).map_while(Result::ok);
+    lines.skip(1).find_map(|(_, line)| match serde_json::from_slice(&line).ok()? {
+        Record::First { place, .. } | Record::Problem { place, .. } => Some(place),
+        _ => None,
+    })
+}
+
 fn read_from(file: impl BufRead) -> io::Result<Vec<Record>> {
     let mut lines = lines(file).map_while(Result::ok).map(|(_, line)| line);
     let first = lines.next().unwrap_or_default();

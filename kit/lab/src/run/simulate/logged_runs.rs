@@ -5,10 +5,11 @@ use super::{describe_difference, same_behavior};
 use crate::run::artifacts::{CHOICES_FILE, LOG_FILE, MAX_KEPT_RUNS, RunFiles, RunId};
 use crate::run::runner::Runner;
 use crate::select::SelectedTest;
-use course::{ChoicesFile, LogFilter, Note, NoteId, Run, RunVerdict, Seeds, TestRequest};
+use course::{ChoicesFile, LogFilter, Note, NoteId, Run, RunVerdict, Seeds, TestRequest, Views};
 use std::fs;
 use std::io;
 use std::sync::PoisonError;
+use trace::states::{self, Record, ViewProblem};
 
 /// At most this many failures of one kind are kept per test.
 const MAX_KEPT_PER_CAUSE: usize = 3;
@@ -31,6 +32,62 @@ impl Runner<'_> {
         selected: &SelectedTest,
         seeds: Seeds,
     ) -> io::Result<Option<LoggedRun>> {
+        self.simulate_like(selected, seeds, None)
+    }
+
+    /// Like [`simulate_with_log`](Self::simulate_with_log). `expected` is the result without a log,
+    /// if it is known. The solution's view runs only here, so a view that changes the run is left
+    /// out, and the file of states says so.
+    fn simulate_like(
+        &self,
+        selected: &SelectedTest,
+        seeds: Seeds,
+        expected: Option<&Run>,
+    ) -> io::Result<Option<LoggedRun>> {
+        let logged = self.log_once(selected, seeds, self.request.views)?;
+        let Some(logged) = logged else { return Ok(None) };
+        let view = states::file::place_of_view(&logged.files.file(states::file::NAME));
+        let Some(place) = view.filter(|_| self.request.views == Views::Logged) else {
+            return Ok(Some(logged));
+        };
+        let unlogged = match expected {
+            Some(expected) => Some(expected.clone()),
+            None => self.simulate_without_log(selected, seeds)?,
+        };
+        let is_like =
+            |run: &Run| run.verdict == RunVerdict::Stopped || same_behavior(run, &logged.result);
+        if unlogged.as_ref().is_none_or(is_like) || logged.result.verdict == RunVerdict::Stopped {
+            return Ok(Some(logged));
+        }
+        match self.log_once(selected, seeds, Views::Off)? {
+            Some(without) if !is_like(&without.result) => {
+                let problem = Record::Problem { place, problem: ViewProblem::ChangesRun };
+                let text =
+                    [states::file::FIRST_LINE.as_bytes(), &states::file::line(&problem)].concat();
+                fs::write(without.files.file(states::file::NAME), text)?;
+                Ok(Some(without))
+            }
+            _ => Ok(Some(logged)),
+        }
+    }
+
+    fn simulate_without_log(
+        &self,
+        selected: &SelectedTest,
+        seeds: Seeds,
+    ) -> io::Result<Option<Run>> {
+        let files = self.artifacts.begin(&RunId::simulated(&selected.test.name, seeds.last()))?;
+        let request = TestRequest { only_last: true, ..self.request.clone() };
+        let (outcome, _) = self.run_process(selected, seeds, &files, &request)?;
+        Ok(outcome.results.into_iter().next_back())
+    }
+
+    fn log_once(
+        &self,
+        selected: &SelectedTest,
+        seeds: Seeds,
+        views: Views,
+    ) -> io::Result<Option<LoggedRun>> {
         let files = self.artifacts.begin(&RunId::simulated(&selected.test.name, seeds.last()))?;
         let request = self.request.clone();
         let request = TestRequest {
@@ -38,6 +95,7 @@ impl Runner<'_> {
             log_filter: Some(request.log_filter.unwrap_or_else(LogFilter::everything)),
             only_last: true,
             choices: Some(files.file(CHOICES_FILE)),
+            views,
             ..request
         };
         let (outcome, output) = self.run_process(selected, seeds, &files, &request)?;
@@ -100,12 +158,16 @@ impl Runner<'_> {
         let after_seeds = result.after_seeds.filter(|seeds| seeds.count() != Some(1));
         let alone = if result.needs_earlier_seeds { after_seeds } else { None };
         let alone = alone.unwrap_or(Seeds::one(result.seed));
-        let Some(mut again) = self.simulate_unless_stopped(selected, alone)? else { return Ok(()) };
+        let Some(mut again) = self.simulate_unless_stopped(selected, alone, result)? else {
+            return Ok(());
+        };
         if let Some(difference) = describe_difference(result, &again.result)
             && result.verdict != RunVerdict::Differs
         {
             if let Some(after_seeds) = after_seeds {
-                let Some(with_others) = self.simulate_unless_stopped(selected, after_seeds)? else {
+                let Some(with_others) =
+                    self.simulate_unless_stopped(selected, after_seeds, result)?
+                else {
                     return Ok(());
                 };
                 again = with_others;
@@ -135,9 +197,10 @@ impl Runner<'_> {
         &self,
         selected: &SelectedTest,
         seeds: Seeds,
+        expected: &Run,
     ) -> io::Result<Option<LoggedRun>> {
         Ok(self
-            .simulate_with_log(selected, seeds)?
+            .simulate_like(selected, seeds, Some(expected))?
             .filter(|played| played.result.verdict != RunVerdict::Stopped))
     }
 }
