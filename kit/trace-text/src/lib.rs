@@ -40,7 +40,10 @@
 
 mod event_builder;
 mod facts;
+mod states;
 mod words;
+
+pub use states::states;
 
 use event_builder::EventBuilder;
 use std::collections::BTreeMap;

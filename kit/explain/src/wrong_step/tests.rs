@@ -1,1 +1,85 @@
-//! Tests.
+use super::*;
+use crate::Language;
+use crate::catalogue::Catalogue;
+use crate::sentence::first_gap;
+use std::cell::RefCell;
+use std::collections::BTreeSet;
+
+/// The cases of the rules, which have every fault.
+const CASES: [(&str, &str); 4] = [
+    ("elections.txt", include_str!("../../../rules/src/steps/elections.txt")),
+    ("logs.txt", include_str!("../../../rules/src/steps/logs.txt")),
+    ("commits.txt", include_str!("../../../rules/src/steps/commits.txt")),
+    ("restarts.txt", include_str!("../../../rules/src/steps/restarts.txt")),
+];
+
+fn gaps(mut template: &str) -> BTreeSet<&str> {
+    let mut names = BTreeSet::new();
+    while let Some((_, name, rest)) = first_gap(template) {
+        names.insert(name);
+        template = rest;
+    }
+    names
+}
+
+fn finding(steps: &str) -> Finding {
+    let trace = AnnotatedTrace::from(trace_text::trace(steps));
+    let judgement = steps::judge(&trace.header, &trace.events, &trace_text::states(&trace.events));
+    describe(judgement, &trace, |_| Solution::default()).expect("a finding")
+}
+
+fn rows(finding: &Finding) -> Vec<String> {
+    let text = |sentence: &Sentence| sentence.text(Language::English);
+    let details =
+        finding.details.iter().map(|row| format!("{} {}", text(&row.label), text(&row.text)));
+    std::iter::once(text(&finding.seen)).chain(details).collect()
+}
+
+#[test]
+fn each_fault_has_a_sentence_whose_gaps_it_fills() {
+    let checked = RefCell::new(BTreeSet::new());
+    let judged = |(header, events): &(_, Vec<Event>), _: &str| {
+        let judgement = steps::judge(header, events, &trace_text::states(events));
+        if let Judgement::Departs { departure, .. } = &judgement {
+            let id = departure.fault.id;
+            let names: BTreeSet<&str> =
+                departure.fault.values.iter().map(|(name, _)| *name).collect();
+            let words = Catalogue::get().template(id).unwrap_or_else(|| panic!("no sentence {id}"));
+            let [english, chinese] = Language::ALL.map(|language| gaps(words.text(language)));
+            assert!(english == chinese && english.is_subset(&names), "{id}");
+            checked.borrow_mut().insert(id);
+        }
+        judgement.name().to_owned()
+    };
+    let see = |(_, events): &mut (_, Vec<Event>), event: &Event| events.push(event.clone());
+    trace_text::check(&CASES, |header| (header.clone(), Vec::new()), see, judged);
+    let catalogue = include_str!("../../catalogue/wrong_step.toml");
+    let (_, faults) = catalogue.split_once("# Faults").expect("a heading");
+    let ids: BTreeSet<&str> =
+        faults.lines().filter_map(|line| Some(line.split_once(".en =")?.0)).collect();
+    assert_eq!(ids, checked.into_inner());
+}
+
+#[test]
+fn a_wrong_step_has_its_message_and_its_changes() {
+    let steps = "-- S0 term=1 vote=0 candidate\nS0 -> S1 RequestVote t1 granted\n\
+        -- S0 leader log=1,1,1,1 match1=0 next1=1\nS0 -> S1 AppendEntries t1 [1] matched\n\
+        -- S0 match1=4 next1=2 commit=4";
+    let expected = [
+        "S0 at 0.018 s: matchIndex of S1 is 4, but S1 has acknowledged only 1 in t1 (5.3)",
+        "handling S1's reply to a request of t1: entry 1 accepted, t1",
+        "changed matchIndex[S1]: 0 -> 4",
+        "changed nextIndex[S1]: 1 -> 2",
+        "changed commitIndex: 0 -> 4",
+    ];
+    assert_eq!(rows(&finding(steps)), expected);
+}
+
+#[test]
+fn a_view_that_is_missing_or_doubted_is_only_a_note() {
+    let missing = finding("S0 -> S1 RequestVote t1");
+    assert_eq!((missing.id, missing.kind), ("view-missing", Kind::Note));
+    let doubted = finding("-- S0 starts log=0\n-- S0 term=1 vote=0\nS0 -> S1 RequestVote t1");
+    assert_eq!((doubted.id, doubted.kind), ("view-doubted", Kind::Note));
+    assert!(rows(&doubted)[0].contains("src/view.rs:1 may be filled wrongly: `log_terms`"));
+}

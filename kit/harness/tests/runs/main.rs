@@ -16,6 +16,7 @@ mod processes;
 mod simulated;
 #[cfg(target_os = "linux")]
 mod threads;
+mod views;
 
 use course::{Mode, Role, Run, RunVerdict, SeedLog, TestRequest};
 use harness::graded::{outcome_of, test_name};

@@ -40,6 +40,9 @@ pub(super) fn check<'r>(
     let term = request.fact.term();
     let current = states.iter().copied().filter(|state| state.term == term).collect();
     let exchange = Exchange { request, answered, states, current };
+    if !exchange.current.is_empty() {
+        agreement.confirm(Variable::Term);
+    }
     let fault = match *reply {
         Fact::Vote { granted: true, .. } => exchange.granted(server, agreement),
         Fact::Vote { granted: false, .. } => exchange.refused_vote(truth),

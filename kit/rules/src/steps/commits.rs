@@ -9,6 +9,10 @@ use trace::states::{State, Variable};
 use trace::{Append, Entries as _, Role};
 
 pub(super) fn check(server: &Server, truth: &Truth, change: Change) -> Option<Fault> {
+    if change.step.is_mixed {
+        let has_led = change.before.role == Role::Leader && change.before.term == change.after.term;
+        return commit_index(server, truth, change).filter(|_| has_led);
+    }
     match_index(server, truth, change)
         .or_else(|| next_index(server, change))
         .or_else(|| commit_index(server, truth, change))
@@ -70,7 +74,7 @@ fn commit_index(server: &Server, truth: &Truth, change: Change) -> Option<Fault>
     let has_led = before.role == Role::Leader && before.term == after.term;
     match after.role == Role::Leader || has_led {
         true => leaders_commit(server, truth, change),
-        false if change.step.is_mixed || truth.is_committed(after, after.commit) => None,
+        false if truth.is_committed(after, after.commit) => None,
         false => followers_commit(server, change),
     }
 }

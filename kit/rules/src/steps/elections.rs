@@ -17,7 +17,7 @@ pub(super) fn check(server: &Server, truth: &Truth, change: Change) -> Option<Fa
         return Some(fault.number("from", before.term).number("to", after.term));
     }
     if step.is_mixed {
-        return new_leader(server, truth, change);
+        return new_leader(server, truth, change).filter(|_| before.role != Role::Leader);
     }
     let term = match after.term > before.term {
         true if adopts(server, change) => adopted_term(server, change),

@@ -58,8 +58,10 @@ impl<'r> Group<'r> {
     pub(super) fn lacks_facts(&self) -> bool {
         self.events.iter().any(|event| match &event.what {
             EventKind::Sent { call } => self.is_inside(call) && call.fact.is_none(),
-            // A server that was killed may answer anything.
             EventKind::Delivered { call, fact: None } => self.is_inside(call),
+            EventKind::Delivered { call, fact: Some(Fact::Other) } => {
+                matches!(call.fact, Some(Fact::RequestVote { .. } | Fact::AppendEntries { .. }))
+            }
             _ => false,
         })
     }

@@ -47,7 +47,10 @@ impl Members {
     }
 
     pub(super) fn check(&self, truth: &Truth, change: Change) -> Option<Fault> {
-        let Change { before, after, .. } = change;
+        let Change { before, after, step } = change;
+        if step.is_mixed {
+            return None;
+        }
         let blame = match before.members == after.members {
             true => Blame::Missing(Variable::Members),
             false => Blame::Value(Variable::Members),
@@ -59,9 +62,9 @@ impl Members {
 
     /// The conditions under which a leader may append a change (dissertation, 4.1).
     fn new_entry(&self, truth: &Truth, change: Change) -> Option<Fault> {
-        let Change { before, after, step } = change;
+        let Change { before, after, .. } = change;
         let has_appended = before.role == Role::Leader && after.log.last() > before.log.last();
-        let is_change = has_appended && before.members != after.members && !step.is_mixed;
+        let is_change = has_appended && before.members != after.members;
         let new = after.members.as_ref().filter(|_| is_change && before.term == after.term)?;
         let old = before.members.as_ref()?;
         let moved =

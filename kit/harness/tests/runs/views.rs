@@ -1,0 +1,170 @@
+//! The recording of a solution's view, for each design, and for views that cannot be used.
+
+use super::{Directory, FIGURES, seeds_of, simulate_as};
+use course::{RunVerdict, TestRequest, Views};
+use harness::{Events, Figures};
+use labrpc::view::{self, View};
+use labrt::channel::unbounded;
+use labrt::sync::atomic::{AtomicU64, Ordering::SeqCst};
+use labrt::sync::{Mutex, RwLock};
+use labrt::thread;
+use labrt::time::Duration;
+use std::sync::Arc;
+use trace::states::{Record, ViewProblem, file};
+use trace::{EventKind, Incarnation};
+
+#[derive(Default)]
+struct Shared {
+    term: AtomicU64,
+    commit: Mutex<u64>,
+    applied: RwLock<u64>,
+}
+
+fn begin() -> Events {
+    let events = Events::begin(1, |violation| panic!("{violation}"));
+    events.record(EventKind::Started { server: Incarnation::default() });
+    events
+}
+
+/// Three threads each raise all three variables.
+fn with_view(view: fn(&Shared) -> View) -> Figures {
+    let events = begin();
+    let shared = Arc::new(Shared::default());
+    view::watch(&shared, view);
+    let raise = || {
+        shared.term.fetch_add(1, SeqCst);
+        let mut commit = shared.commit.lock();
+        *commit += 1;
+        *shared.applied.write() += 1;
+        drop(commit);
+        thread::sleep(Duration::from_millis(labrt::rand::random_range(1..9)));
+    };
+    thread::scope(|scope| (0..3).for_each(|_| drop(scope.spawn(raise))));
+    events.end().expect("no fact is missing");
+    FIGURES
+}
+
+/// Returns the records of the last of some seeds. They pass, and behave as they do without a view.
+fn records(scenario: fn() -> Figures) -> Vec<Record> {
+    let directory = Directory::new();
+    let log_file = Some(directory.0.join("log.txt"));
+    let request = TestRequest { log_file, ..seeds_of("0..20") };
+    let [without, with] = [Views::Off, Views::Logged].map(|views| {
+        let left = simulate_as(&TestRequest { views, ..request.clone() }, &[], scenario);
+        assert_eq!(left.seeds(RunVerdict::Pass).len(), 20, "{}", left.output);
+        left.ended.iter().map(course::Run::hash).collect::<Vec<_>>()
+    });
+    assert_eq!(with, without);
+    file::read(&directory.0.join(file::NAME)).expect("a file of states")
+}
+
+/// Returns the term, commitIndex and lastApplied after each step.
+fn values(records: &[Record]) -> Vec<[u64; 3]> {
+    let states = records.iter().filter_map(|record| match record {
+        Record::Step(step) => step.state.as_ref(),
+        _ => None,
+    });
+    states.map(|state| [state.term, state.commit, state.applied]).collect()
+}
+
+fn problem(records: &[Record]) -> &ViewProblem {
+    match records.last() {
+        Some(Record::Problem { place, problem }) if place.starts_with(file!()) => problem,
+        last => panic!("the last record is {last:?}"),
+    }
+}
+
+#[test]
+fn each_critical_section_of_one_lock_is_a_step() {
+    let records = records(|| {
+        with_view(|shared| View { commit_index: *shared.commit.lock(), ..View::default() })
+    });
+    assert_eq!(values(&records), [[0, 1, 0], [0, 2, 0], [0, 3, 0]]);
+    let is_whole = |record: &Record| !matches!(record, Record::Step(step) if step.is_mixed);
+    assert!(records.iter().all(is_whole));
+}
+
+#[test]
+fn a_view_of_several_locks_and_an_atomic_waits_until_all_are_free() {
+    let records = records(|| {
+        with_view(|shared| View {
+            current_term: shared.term.load(SeqCst),
+            last_applied: *shared.applied.read(),
+            commit_index: *shared.commit.lock() + labrt::rand::random_range(0..1),
+            ..View::default()
+        })
+    });
+    let values = values(&records);
+    assert!(values.iter().all(|[_, commit, applied]| commit == applied), "{values:?}");
+    assert_eq!(values.last(), Some(&[3, 3, 3]));
+}
+
+#[test]
+fn an_owner_that_takes_two_messages_between_views_makes_a_mixed_step() {
+    let records = records(|| {
+        let events = begin();
+        let (sender, receiver) = unbounded();
+        (1..=3).for_each(|term| sender.send(term).unwrap());
+        let owner = move || {
+            let show = |current_term| view::show(|| View { current_term, ..View::default() });
+            show(0);
+            show(receiver.recv().unwrap());
+            show(receiver.try_iter().last().unwrap());
+        };
+        thread::spawn(owner).join().unwrap();
+        events.end().expect("no fact is missing");
+        FIGURES
+    });
+    let is_mixed = |record: &Record| matches!(record, Record::Step(step) if step.is_mixed);
+    assert_eq!(values(&records), [[1, 0, 0], [3, 0, 0]]);
+    assert_eq!(records.iter().map(is_mixed).collect::<Vec<bool>>(), [false, false, true, false]);
+}
+
+#[test]
+fn a_view_that_panics_is_named() {
+    let records = records(|| {
+        with_view(|shared| {
+            assert!(*shared.commit.lock() < 2, "on purpose");
+            View::default()
+        })
+    });
+    assert!(
+        matches!(problem(&records), ViewProblem::Panics { message, .. } if message == "on purpose")
+    );
+}
+
+#[test]
+fn a_view_that_sleeps_is_named() {
+    let records = records(|| {
+        with_view(|shared| {
+            thread::sleep(Duration::from_millis(*shared.commit.lock() + 1));
+            View::default()
+        })
+    });
+    assert!(matches!(problem(&records), ViewProblem::Acts { place } if place.starts_with(file!())));
+}
+
+#[test]
+fn a_view_that_changes_an_atomic_is_named() {
+    let records = records(|| {
+        with_view(|shared| View { current_term: shared.term.swap(7, SeqCst), ..View::default() })
+    });
+    assert!(matches!(problem(&records), ViewProblem::Acts { .. }));
+}
+
+#[test]
+fn a_view_that_takes_its_lock_twice_is_named() {
+    let records = records(|| {
+        with_view(|shared| View {
+            commit_index: *shared.commit.lock(),
+            last_applied: *shared.commit.lock(),
+            ..View::default()
+        })
+    });
+    assert_eq!(problem(&records), &ViewProblem::Blocked);
+}
+
+#[test]
+fn a_view_without_a_lock_is_named() {
+    assert_eq!(problem(&records(|| with_view(|_| View::default()))), &ViewProblem::Unguarded);
+}
