@@ -1,6 +1,8 @@
 //! The tables of mistakes in the guide are those of the catalogue.
 //! `REWRITE=1 cargo test -p explain --test tables` rewrites them.
 
+#![forbid(unsafe_code)]
+
 use course::Course;
 use explain::Language;
 use explain::catalogue::{Catalogue, Symptom};
