@@ -44,7 +44,7 @@ impl Used {
             let follows_macro = matches!(&tokens[..position],
                 [.., TokenTree::Ident(name), TokenTree::Punct(mark)]
                     if name == "sentence" && mark.as_char() == '!');
-            let is_attribute = matches!(&tokens[..position], [.., TokenTree::Punct(mark)] if mark.as_char() == '#');
+            let is_attribute = position > 0 && tokens[position - 1].to_string() == "#";
             match token {
                 TokenTree::Group(group) if follows_macro => self.see_sentence(group.stream()),
                 TokenTree::Group(_) if is_attribute => {}

@@ -138,6 +138,8 @@ impl Accused<'_> {
             (has_led, "request-term-read-late"),
             (true, "old-vote-counted"),
             (true, "lock-released-midway"),
+            // Its own vote may have been enough, so it led before its requests were sent.
+            (!has_led, "majority-too-small"),
             (!has_led, "role-not-checked"),
         ]);
         Some(finding(sentence!("leads-without-election", server = self.name(), term), mistakes))
@@ -166,8 +168,12 @@ impl Accused<'_> {
         let mistakes = fitting([
             (matches!(self.events.last()?.what, EventKind::Took { .. }), "role-not-checked"),
             (refused > 0, "refusal-counted-as-vote"),
+            (true, "non-members-counted"),
+            (true, "members-not-saved"),
+            (true, "snapshot-members-wrong"),
             (true, "majority-too-small"),
             (has_stood, "votes-kept"),
+            (has_stood, "lock-released-midway"),
             (true, "vote-counted-twice"),
             (true, "role-not-checked"),
         ]);

@@ -151,6 +151,7 @@ impl Change {
                 (saved.1 > 0, "snapshot-last-applied-wrong"),
                 (saved.1 > 0, "snapshot-end-not-restored"),
                 (true, "log-not-restored"),
+                (true, "log-not-saved"),
             ]),
             Kind::Conflict(_) => {
                 vec!["conflicts-kept", "truncates-without-conflict", "index-outdated"]

@@ -1,6 +1,6 @@
 //! The report of a failure. A terminal shows only the end of a long output, so the details come
 //! first: the files, the state of the servers and the last events. The report ends with its
-//! [`conclusion`]: what is wrong, the wrong step or the clue, the student's line and what to type next.
+//! [`conclusion`]: what is wrong, the wrong step or the clue, and what to type next.
 
 use crate::findings::KeptRun;
 use crate::picture;

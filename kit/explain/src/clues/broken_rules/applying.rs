@@ -52,7 +52,9 @@ pub(super) fn clue(events: &[Event], header: &Header) -> Option<Finding> {
     let skips = wrong > index;
     let mistakes = fitting([
         (is_snapshot, "snapshot-last-applied-wrong"),
+        (skips && index == 0, "snapshot-not-saved"),
         (skips && index == 0, "restart-index-too-high"),
+        (skips && (index == 0 || is_snapshot), "saved-in-two-steps"),
         (skips && events.iter().any(brings_snapshot), "snapshot-overtaken"),
         (true, "last-applied-wrong"),
         (true, "several-appliers"),

@@ -107,7 +107,11 @@ impl Accused<'_> {
     pub(super) fn unsaved(&self) -> Option<Finding> {
         let EventKind::Answered { call, fact: Some(reply), .. } = &self.events.last()?.what else {
             let seen = sentence!("counted-unsaved-entry", server = self.name());
-            return Some(Finding::hunch("change-not-saved", seen, ["log-not-saved"]));
+            return Some(Finding::hunch(
+                "change-not-saved",
+                seen,
+                ["log-not-saved", "saved-too-late"],
+            ));
         };
         let (request, own) = (call.fact.as_ref()?, self.events_of_all_lives().collect::<Vec<_>>());
         let save = own.iter().rposition(|event| is_save(event));
@@ -131,7 +135,7 @@ impl Accused<'_> {
         };
         let mut mistakes: Vec<_> = changed.iter().map(|part| part.not_saved()).collect();
         mistakes.push("saved-too-late");
-        mistakes.extend(save.is_none().then_some("nothing-saved"));
+        mistakes.push(if save.is_some() { "saved-too-early" } else { "nothing-saved" });
         Some(Finding::clue("change-not-saved", seen, mistakes))
     }
 }

@@ -29,6 +29,7 @@ impl Accused<'_> {
             (!stood, "vote-not-recorded"),
             (true, "vote-not-checked"),
             (true, "vote-cleared-in-same-term"),
+            (true, "lock-released-midway"),
         ]);
         Some(finding(seen, mistakes))
     }
