@@ -2,6 +2,7 @@
 
 use crate::Rpc;
 use crate::calls::{CallDeadline, Route, perform_call, sleep_for};
+use crate::contents::describe;
 use crate::in_flight::{CounterGuard, UNREACHABLE_CALLS};
 use crate::network::Inner;
 use crate::record::Parties;
@@ -86,7 +87,10 @@ impl ClientEnd {
         let _call = thread::operation("call", R::NAME);
         let answer = match (&self.link, limit) {
             (Link::Simulated(port), _) => {
-                port.call(limit, R::NAME, &|| request.fact(), &|| labgob::encode(request))
+                let contents = || describe(request);
+                port.call(limit, R::NAME, &|| request.fact(), &contents, &|| {
+                    labgob::encode(request)
+                })
             }
             (Link::Other(transport), None) => {
                 transport.call(R::NAME, &labgob::encode(request), request.fact().as_ref())
@@ -145,7 +149,9 @@ fn call_on_a_thread(
 impl Transport for ClientEnd {
     fn call(&self, rpc: &'static str, request: &[u8], fact: Option<&Fact>) -> Option<Answer> {
         match &self.link {
-            Link::Simulated(port) => port.call(None, rpc, &|| fact.cloned(), &|| request.to_vec()),
+            Link::Simulated(port) => {
+                port.call(None, rpc, &|| fact.cloned(), &|| None, &|| request.to_vec())
+            }
             Link::Other(transport) => transport.call(rpc, request, fact),
         }
     }
@@ -159,7 +165,7 @@ impl Transport for ClientEnd {
     ) -> Option<Answer> {
         match &self.link {
             Link::Simulated(port) => {
-                port.call(Some(limit), rpc, &|| fact.cloned(), &|| request.to_vec())
+                port.call(Some(limit), rpc, &|| fact.cloned(), &|| None, &|| request.to_vec())
             }
             Link::Other(transport) => transport.call_within(limit, rpc, request, fact),
         }
@@ -180,6 +186,7 @@ impl SimulatedEnd {
         limit: Option<Duration>,
         rpc: &'static str,
         fact: &dyn Fn() -> Option<Fact>,
+        contents: &dyn Fn() -> Option<String>,
         request: &dyn Fn() -> Vec<u8>,
     ) -> Option<Answer> {
         let deadline = CallDeadline::of(limit);
@@ -187,7 +194,7 @@ impl SimulatedEnd {
             sleep_for(CLOSED_NETWORK_DELAY);
             return None;
         };
-        let record = network.recorder.record_sent(self.parties, rpc, fact);
+        let record = network.recorder.record_sent(self.parties, rpc, fact, contents);
         let request = request();
         labrt::sim::scheduling_point();
         let outcome = match network.begin_call(self.number, request.len(), &record) {

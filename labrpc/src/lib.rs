@@ -82,6 +82,7 @@
 mod calls;
 mod client_end;
 mod connection;
+mod contents;
 mod faults;
 mod in_flight;
 mod interception;

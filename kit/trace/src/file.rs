@@ -6,8 +6,10 @@
 
 #[allow(deprecated)]
 pub use crate::earlier::{ReadError, is_meant};
-use crate::event::{Event, EventKind};
+use crate::event::{Call, Event, EventKind};
+use crate::fact::Fact;
 pub use crate::group::{Group, Header, name_parts, selects_server};
+use crate::states;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::fs::File;
@@ -69,11 +71,53 @@ pub struct AnnotatedTrace {
     pub trace: Trace,
     /// The label of each step that has one, by the number of its event.
     pub step_labels: BTreeMap<u64, StepLabel>,
+    /// The shortened contents of each request that no fact describes, by the number of its call.
+    pub requests: BTreeMap<u64, String>,
+    /// The same for replies, by the number of the event in which one is sent or delivered.
+    pub replies: BTreeMap<u64, String>,
+    /// The records of the file of states that belongs to the events, if there is one.
+    #[doc(hidden)]
+    pub states: Vec<states::Record>,
+}
+
+impl AnnotatedTrace {
+    /// Adds an event, with the other fields of its line. `answers` contains the reply to each call
+    /// that has not ended, or `None` if a duplicate of its request got another reply.
+    fn add(&mut self, event: Event, line: &[u8], answers: &mut BTreeMap<u64, Option<String>>) {
+        match &event.what {
+            EventKind::Step { .. } => {
+                let label = serde_json::from_slice(line).ok();
+                self.step_labels.extend(label.map(|label| (event.number, label)));
+            }
+            EventKind::Sent { call } => {
+                self.requests.extend(read_contents(call, line).map(|text| (call.number, text)));
+            }
+            EventKind::Answered { call, .. } => {
+                if let Some(text) = read_contents(call, line) {
+                    let answer = answers.entry(call.number).or_insert_with(|| Some(text.clone()));
+                    answer.take_if(|first| *first != text);
+                    self.replies.insert(event.number, text);
+                }
+            }
+            EventKind::Delivered { call, .. } => {
+                let answer = answers.remove(&call.number).flatten();
+                self.replies.extend(answer.map(|text| (event.number, text)));
+            }
+            _ => {}
+        }
+        self.trace.events.push(event);
+    }
 }
 
 impl From<Trace> for AnnotatedTrace {
     fn from(trace: Trace) -> AnnotatedTrace {
-        AnnotatedTrace { trace, step_labels: BTreeMap::new() }
+        AnnotatedTrace {
+            trace,
+            step_labels: BTreeMap::new(),
+            requests: BTreeMap::new(),
+            replies: BTreeMap::new(),
+            states: Vec::new(),
+        }
     }
 }
 
@@ -115,7 +159,16 @@ impl<W: Write> Writer<W> {
 
     /// Like [`write`](Writer::write), and adds the label of a step.
     pub fn write_with_label(&mut self, event: &Event, label: Option<&StepLabel>) {
-        let Some(line) = line(event, label) else { return };
+        self.write_annotated(event, label, None);
+    }
+
+    pub(crate) fn write_annotated(
+        &mut self,
+        event: &Event,
+        label: Option<&StepLabel>,
+        contents: Option<&str>,
+    ) {
+        let Some(line) = line(event, label, contents) else { return };
         if line.len() > self.left || self.out.write_all(&line).is_err() {
             self.left = 0;
         }
@@ -130,15 +183,17 @@ impl<W: Write> Writer<W> {
 
 /// Returns an event's line. Not generic, for the same reason as
 /// [`EventKind::to_json`](crate::EventKind::to_json).
-fn line(event: &Event, label: Option<&StepLabel>) -> Option<Vec<u8>> {
+fn line(event: &Event, label: Option<&StepLabel>, contents: Option<&str>) -> Option<Vec<u8>> {
     #[derive(Serialize)]
     struct Line<'l> {
         #[serde(flatten)]
         event: &'l Event,
         #[serde(flatten)]
         label: Option<&'l StepLabel>,
+        #[serde(skip_serializing_if = "Option::is_none")]
+        contents: Option<&'l str>,
     }
-    let mut line = serde_json::to_vec(&Line { event, label }).ok()?;
+    let mut line = serde_json::to_vec(&Line { event, label, contents }).ok()?;
     line.push(b'\n');
     Some(line)
 }
@@ -148,22 +203,33 @@ fn line(event: &Event, label: Option<&StepLabel>) -> Option<Vec<u8>> {
 /// # Errors
 /// If the file cannot be read, is not a trace, or has another version of the format.
 pub fn read(path: &Path) -> io::Result<Trace> {
-    Ok(read_annotated(path)?.trace)
+    Ok(read_from(BufReader::new(File::open(path)?))?.trace)
 }
 
-/// Reads a trace with the labels of its steps.
+/// Reads a trace with the labels of its steps and the contents of its messages.
 ///
 /// # Errors
 /// Returns the errors that [`read`] returns.
 pub fn read_annotated(path: &Path) -> io::Result<AnnotatedTrace> {
-    read_from(BufReader::new(File::open(path)?))
+    let mut trace = read_from(BufReader::new(File::open(path)?))?;
+    // Other files of events in a run's folder belong to other runs.
+    if path.ends_with(NAME) {
+        let states = states::file::read(&path.with_file_name(states::file::NAME));
+        trace.states = states.unwrap_or_default();
+    }
+    Ok(trace)
 }
 
-/// Reads the line of an event, and its label if it is a step.
-fn read_event(line: &[u8]) -> serde_json::Result<(Event, Option<StepLabel>)> {
-    let event: Event = serde_json::from_slice(line)?;
-    let is_step = matches!(event.what, EventKind::Step { .. });
-    Ok((event, is_step.then(|| serde_json::from_slice(line).ok()).flatten()))
+/// Returns the contents in the line of a message, if no fact describes the call.
+fn read_contents(call: &Call, line: &[u8]) -> Option<String> {
+    #[derive(Deserialize)]
+    struct Line {
+        contents: String,
+    }
+    if !matches!(call.fact, None | Some(Fact::Other)) {
+        return None;
+    }
+    serde_json::from_slice(line).ok().map(|line: Line| line.contents)
 }
 
 /// Returns the lines of a file that are not blank, with their numbers from 1. A line longer than
@@ -203,22 +269,20 @@ fn read_from(file: impl BufRead) -> io::Result<AnnotatedTrace> {
         first => first,
     }?;
     let header = read_header(&first, number).map_err(io::Error::other)?;
-    let mut trace = Trace { header, events: Vec::new(), cut_off: None };
-    let mut step_labels = BTreeMap::new();
+    let mut trace = AnnotatedTrace::from(Trace { header, events: Vec::new(), cut_off: None });
+    let mut answers = BTreeMap::new();
     for line in lines {
         let event = match line {
-            Ok((number, line)) => read_event(&line)
+            Ok((number, line)) => serde_json::from_slice(&line)
+                .map(|event| (event, line))
                 .map_err(|error| format!("line {number} is not an event ({error})")),
             Err(error) if is_too_long(&error) => Err(error.to_string()),
             Err(error) => return Err(error),
         };
         match event {
-            Ok((event, label)) => {
-                step_labels.extend(label.map(|label| (event.number, label)));
-                trace.events.push(event);
-            }
+            Ok((event, line)) => trace.add(event, &line, &mut answers),
             Err(problem) => {
-                trace.cut_off = Some(format!(
+                trace.trace.cut_off = Some(format!(
                     "{problem}: the file is truncated or damaged there. The {} events before it \
                      were read",
                     trace.events.len()
@@ -227,7 +291,7 @@ fn read_from(file: impl BufRead) -> io::Result<AnnotatedTrace> {
             }
         }
     }
-    Ok(AnnotatedTrace { trace, step_labels })
+    Ok(trace)
 }
 
 fn read_header(line: &[u8], number: u64) -> Result<Header, String> {
