@@ -7,6 +7,7 @@
 //! the course leaves a choice, so do these rules: for example, a Join of an existing group may or
 //! may not make a configuration.
 
+use crate::origins::Origins;
 use harness::{CauseId, CheckFailure, failure};
 use shardctrler::{Config, Gid, SHARDS};
 use std::collections::BTreeMap;
@@ -28,12 +29,18 @@ impl Configurations {
     }
 
     /// Checks and records a configuration that a client received. `event` is the number of the
-    /// event at which the client received it.
+    /// event at which the client received it. A failure names the request that made the wrong
+    /// configuration, if `origins` knows it.
     ///
     /// # Errors
     /// If the configuration breaks a rule, by itself or together with those seen before. The
     /// error says what must hold, and how the configuration violates it.
-    pub(crate) fn see(&mut self, config: &Config, event: u64) -> Result<(), CheckFailure> {
+    pub(crate) fn see(
+        &mut self,
+        config: &Config,
+        event: u64,
+        origins: &Origins,
+    ) -> Result<(), CheckFailure> {
         let number = config.number;
         let beside = |number: Option<u64>| number.and_then(|number| self.seen.get(&number));
         let (same, before) = (beside(Some(number)), beside(number.checked_sub(1)));
@@ -42,7 +49,12 @@ impl Configurations {
             true => Ok(()),
             false => check_change(one, other),
         };
-        let complain = |failure: CheckFailure, other: Option<&(Config, u64)>| {
+        let complain = |mut failure: CheckFailure, other: Option<&(Config, u64)>| {
+            let later = other.map_or(number, |(other, _)| other.number.max(number));
+            if let Some(origin) = origins.of(later) {
+                let made = format!("the request `{}` made configuration {later}", origin.text);
+                failure = failure.with_details(&made).with_evidence(origin.returned);
+            }
             failure.with_evidence(other.map(|(_, event)| *event).into_iter().chain([event]))
         };
         if let Some((first, _)) = same {

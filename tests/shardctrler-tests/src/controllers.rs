@@ -3,6 +3,7 @@
 
 use crate::configurations::{Configurations, list};
 use crate::history::{Operation, check_history, stamped};
+use crate::origins::Origins;
 use cluster::{ClientLinks, Cluster, Done, Service, Start};
 use harness::{CheckFailure, Figures, NetworkMode, ScenarioResult, failure, proved_wrong};
 use labrpc::Server;
@@ -31,12 +32,14 @@ struct ObservedHistory {
     /// Each operation, with the event at which it returned.
     operations: Mutex<Vec<(Timed<Operation>, u64)>>,
     stamps: Stamps,
+    origins: Origins,
 }
 
 impl ObservedHistory {
     fn new(configs: Configurations) -> Arc<ObservedHistory> {
         let (configs, operations) = (Mutex::internal(configs), Mutex::internal(Vec::new()));
-        Arc::new(ObservedHistory { configs, operations, stamps: Stamps::default() })
+        let origins = Origins::default();
+        Arc::new(ObservedHistory { configs, operations, stamps: Stamps::default(), origins })
     }
 }
 
@@ -181,7 +184,9 @@ impl Client {
     }
 
     fn change(&mut self, change: Operation, work: impl FnOnce(&mut Clerk)) {
+        let ticket = self.record.origins.begin_change(change.to_string());
         let done = self.perform(change.to_string(), work, |()| String::new());
+        self.record.origins.end_change(ticket, done.event);
         self.record(&done, change);
     }
 
@@ -206,7 +211,9 @@ impl Client {
             None => "query the newest".to_owned(),
             Some(number) => format!("query {number}"),
         };
+        let earlier = if number.is_none() { self.record.origins.begin_query() } else { Vec::new() };
         let done = self.perform(what, |clerk| clerk.query(number), |it| it.number.to_string());
+        self.record.origins.end_query(&earlier, done.answer.number);
         if let Some(asked) = number
             && done.answer.number > asked
         {
@@ -217,7 +224,7 @@ impl Client {
             ));
         }
         self.record(&done, Operation::Query(number, done.answer.number));
-        let can_be = self.record.configs.lock().see(&done.answer, done.event);
+        let can_be = self.record.configs.lock().see(&done.answer, done.event, &self.record.origins);
         if let Err(violation) = can_be {
             self.fail(violation);
         }

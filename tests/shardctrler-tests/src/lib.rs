@@ -29,6 +29,7 @@
 
 // This module comes first, so that its errors are reported first.
 #[allow(dead_code, reason = "Rust 1.88 calls a type unused if only unnamed constants use it")]
+mod origins;
 mod signatures;
 
 mod configurations;

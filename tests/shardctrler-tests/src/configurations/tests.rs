@@ -13,7 +13,7 @@ fn wrong(configs: &[Config]) -> Option<String> {
         let mut all = Configurations::default();
         order
             .into_iter()
-            .find_map(|config| all.see(config, config.number).err())
+            .find_map(|config| all.see(config, config.number, &Origins::default()).err())
             .map(|it| it.to_string())
     };
     let there = see(configs.iter().collect());
@@ -92,8 +92,20 @@ fn the_tests_of_4b_ask_for_no_even_division() {
     let uneven = config(2, &[1, 2], [1, 1, 1, 1, 1, 1, 1, 1, 1, 2]);
     let stranger = config(3, &[1], [2; SHARDS]);
     let mut all = Configurations::with_any_division();
-    let mut see = |config: &Config| all.see(config, config.number).map_err(|it| it.to_string());
+    let mut see = |config: &Config| {
+        all.see(config, config.number, &Origins::default()).map_err(|it| it.to_string())
+    };
     assert_eq!(see(&config(1, &[1], [1; SHARDS])), Ok(()));
     assert_eq!(see(&uneven), Ok(()));
     assert!(see(&stranger).is_err_and(|text| text.starts_with("every shard is with a group")));
+}
+
+#[test]
+fn a_failure_names_the_request_that_made_the_configuration() {
+    let origins = Origins::default();
+    origins.end_change(origins.begin_change(String::from("move shard 0 to 3")), 7);
+    let wrong = config(1, &[1], [3; SHARDS]);
+    let failure = Configurations::default().see(&wrong, 9, &origins).expect_err("no group 3");
+    assert!(failure.to_string().ends_with("the request `move shard 0 to 3` made configuration 1"));
+    assert_eq!(failure.evidence(), [7, 9]);
 }
