@@ -31,6 +31,7 @@ pub mod shiviz;
 mod steps;
 #[cfg(test)]
 mod tests;
+mod views;
 mod words;
 
 pub use clues::{Clue, clues, clues_in_thread};
