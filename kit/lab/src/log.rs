@@ -66,7 +66,7 @@ fn read(path: &Path) -> Result<Log, CommandError> {
             false => Ok(log),
         };
     }
-    let trace = file::read(&file).map_err(|error| problem(&error))?;
+    let trace = file::read_annotated(&file).map_err(|error| problem(&error))?;
     let header = &trace.header;
     let entries = Entry::of_trace(&trace).into_iter().map(printable_entry).collect();
     let name = |server| without_controls(&header.server_name(server));

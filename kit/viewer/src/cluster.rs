@@ -11,7 +11,7 @@ use crate::shards::Shards;
 use clients::Clients;
 use std::collections::BTreeMap;
 use trace::file::Header;
-use trace::{Append, Entries as _, Event, EventKind, Fact, Incarnation, Server};
+use trace::{Append, Entries as _, Event, EventKind, Fact, Incarnation, Role, Server};
 use truncated_start::KnownStatus;
 
 /// A larger term or index comes from a subtraction that went below 0, and is ignored.
@@ -82,6 +82,10 @@ struct LastEvents {
     /// granted or refused, or the last acknowledgement to a leader.
     replies: Vec<u64>,
     known_status: KnownStatus,
+    /// Whether this incarnation has reported its term.
+    has_said: bool,
+    /// Whether this incarnation has received any request or reply.
+    has_received: bool,
 }
 
 /// The events of one call.
@@ -123,6 +127,7 @@ impl ClusterState {
         let moves_shards = self.shards.see(event);
         self.record_group_message(event);
         self.infer_from(event);
+        self.record_silent_election(event);
         self.record_changes(event);
         self.record_members(event);
         let changed = std::mem::take(&mut self.changed);
@@ -145,6 +150,29 @@ impl ClusterState {
             EventKind::Sent { .. } => steps.sent = event.number,
             EventKind::Arrived { arrival, .. } => steps.arrived.push((arrival, event.number)),
             EventKind::Answered { .. } => steps.answered = event.number,
+            _ => {}
+        }
+    }
+
+    /// If the term of a server rises although the server has never received a message, it has begun
+    /// an election. A single server sends no request that would show this.
+    fn record_silent_election(&mut self, event: &Event) {
+        let Some(server) = event.what.incarnation().and_then(|by| self.of(by)) else { return };
+        let since = &mut self.since[server];
+        match event.what {
+            EventKind::Arrived { .. } | EventKind::Delivered { .. } => since.has_received = true,
+            EventKind::Said { term, leads: false, .. } => {
+                let is_alone = std::mem::replace(&mut since.has_said, true) && !since.has_received;
+                if is_alone
+                    && self.lacks_beginning != Some(true)
+                    && term > self.servers[server].term
+                {
+                    self.change(server, |known| {
+                        known.observe_term(term);
+                        known.role = Role::Candidate;
+                    });
+                }
+            }
             _ => {}
         }
     }
@@ -229,6 +257,8 @@ impl ClusterState {
         (since.role, since.commit) = (event, event);
         since.replies.clear();
         since.accepted_up_to = None;
+        since.has_said = false;
+        since.has_received = false;
         let persistence = self.header.persistence;
         self.change(it.server, |server| server.start_incarnation(it.number, persistence));
     }

@@ -5,6 +5,7 @@ use crate::cluster::ClusterState;
 use crate::evidence::{self, RequestBetween};
 use crate::shards::Shards;
 use crate::steps::teardown;
+use crate::views::Views;
 use course::StepKind;
 use lines::{event_lines, merge_repeats};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -14,6 +15,7 @@ use trace::file::{AnnotatedTrace, Header};
 use trace::{Event, EventKind, Fact, Failure, Party, Role, Server};
 
 mod lines;
+mod service;
 
 /// The largest number of events that are marked as leading to a failure. If everything is marked,
 /// the marks mean nothing.
@@ -65,7 +67,7 @@ enum Need {
     Evidence,
     /// A request between the events of the evidence that [is short](RequestBetween::is_short).
     ShortRequest,
-    /// One of the [`turning_points`].
+    /// One of the [`turning_points`], or an event of the operation that has waited longest.
     TurningPoint,
     RequestBetween,
     Context,
@@ -83,6 +85,8 @@ enum Routine {
 pub enum FailureFocus<'f> {
     /// A check failed. Its event is explained.
     Check,
+    /// A rule of the paper or a rule on shards is broken. Its event is explained.
+    Rule,
     /// This thread panicked. Its last event is explained.
     Panic(&'f str),
     /// The run hung. What the threads are waiting for says more than any event.
@@ -103,18 +107,18 @@ impl RunEnding {
         let (scenario, shutdown) = events.split_at(until);
         let mut shown = Replay::new(&trace.header);
         scenario.iter().for_each(|event| shown.see(event));
-        let (servers, shards) = (shown.cluster.servers.to_vec(), shown.cluster.shards.clone());
+        let mut views = Views::new(trace);
+        scenario.iter().for_each(|event| views.skip_to(event));
+        let servers = shown.cluster.servers.iter().enumerate();
+        let servers = servers.map(|(number, server)| views.correct(number, server)).collect();
+        let shards = shown.cluster.shards.clone();
         let away_since = shown.away_since.clone();
         shutdown.iter().for_each(|event| shown.see(event));
-        if let Some(event) = failure(events, explained) {
-            let has_clients = events.iter().any(|it| matches!(it.what, EventKind::Called { .. }));
-            let most = if has_clients { MAX_MARKED_WITH_CLIENTS } else { MAX_MARKED };
-            shown.led_to_failure = causal_past(&shown.causes, event, most);
-            shown.evidence = evidence::of(events).iter().copied().collect();
-            shown.evidence.retain(|event| shown.led_to_failure.contains(event));
-            let between = evidence::requests_between(events).into_iter();
-            shown.between = between.map(|request| (request.arrived, request)).collect();
-            shown.turning_points = turning_points(events, event);
+        let event = failure(events, explained);
+        shown.is_about_service = service::has_clients(events)
+            && !points_to_raft(events, &trace.header, explained, event);
+        if let Some(event) = event {
+            shown.explain(events, event);
         }
         let lost = |event: &&Event| match event.what {
             EventKind::Failed { why, .. } => {
@@ -168,6 +172,10 @@ struct Replay {
     evidence: BTreeSet<u64>,
     /// The requests between these events, by the event of their arrival.
     between: BTreeMap<u64, RequestBetween>,
+    /// Whether a service has failed, and nothing points to its Raft.
+    is_about_service: bool,
+    /// The events of the operation that has waited longest.
+    waiting: BTreeSet<u64>,
     /// The last snapshots and restarts of the accused server.
     turning_points: BTreeSet<u64>,
     /// The role and term in which a server answered a client. An answer from a server that is not
@@ -181,6 +189,35 @@ impl Replay {
     fn new(header: &Header) -> Replay {
         let away_since = vec![None; header.servers];
         Replay { cluster: ClusterState::new(header), away_since, ..Replay::default() }
+    }
+
+    /// Finds the events that explain this one.
+    fn explain(&mut self, events: &[Event], event: u64) {
+        let has_clients = service::has_clients(events);
+        let most = if has_clients { MAX_MARKED_WITH_CLIENTS } else { MAX_MARKED };
+        if self.is_about_service {
+            let header = &self.cluster.header;
+            for message in events.iter().filter(|event| service::is_raft_message(event, header)) {
+                self.causes.remove(&message.number);
+            }
+        }
+        self.led_to_failure = causal_past(&self.causes, event, most);
+        self.evidence = evidence::of(events).iter().copied().collect();
+        self.evidence.retain(|event| self.led_to_failure.contains(event));
+        if self.evidence.is_empty() && has_clients {
+            // A check that follows an operation directly is about that operation.
+            let causes = self.causes.get(&event).map_or(&[][..], Vec::as_slice);
+            let is_checked = |event: &&Event| {
+                matches!(event.what, EventKind::Returned { .. }) && causes.contains(&event.number)
+            };
+            self.evidence.extend(events.iter().filter(is_checked).map(|event| event.number));
+            self.waiting.extend(service::longest_wait(events));
+        }
+        self.evidence.extend(service::beginnings(events, &self.evidence));
+        self.led_to_failure.extend(self.evidence.iter().chain(&self.waiting));
+        let between = evidence::requests_between(events).into_iter();
+        self.between = between.map(|request| (request.arrived, request)).collect();
+        self.turning_points = turning_points(events, event);
     }
 
     fn see(&mut self, event: &Event) {
@@ -205,6 +242,21 @@ impl Replay {
     }
 }
 
+/// Whether the failure may lie in Raft's messages. `event` is the one that is explained.
+fn points_to_raft(
+    events: &[Event],
+    header: &Header,
+    explained: FailureFocus<'_>,
+    event: Option<u64>,
+) -> bool {
+    let evidence = evidence::of(events);
+    let is_rafts = |other: &Event| {
+        evidence.contains(&other.number) && !service::is_service_action(&other.what)
+            || Some(other.number) == event && service::is_raft_message(other, header)
+    };
+    matches!(explained, FailureFocus::Rule) && evidence.is_empty() || events.iter().any(is_rafts)
+}
+
 /// Returns the number of events up to the failure. Later events only show how the servers are shut
 /// down.
 fn end_of_run(events: &[Event], failed_at: Duration) -> usize {
@@ -224,7 +276,9 @@ fn end_of_run(events: &[Event], failed_at: Duration) -> usize {
 fn failure(events: &[Event], explained: FailureFocus<'_>) -> Option<u64> {
     let is_failure = |event: &&Event| matches!(event.what, EventKind::Violated { .. });
     match explained {
-        FailureFocus::Check => events.last().filter(is_failure).map(|event| event.number),
+        FailureFocus::Check | FailureFocus::Rule => {
+            events.last().filter(is_failure).map(|event| event.number)
+        }
         FailureFocus::Panic(thread) => {
             let is_its = |event: &&Event| event.thread.as_deref() == Some(thread);
             let its = events.iter().rev().filter(is_its);

@@ -2,10 +2,11 @@
 //! An entry is made from an event, or from a line of a log.
 
 use crate::shard_action::ShardAction;
+use crate::views::{Change, Views};
 use crate::words;
 use std::collections::BTreeSet;
 use std::time::Duration;
-use trace::file::{Header, Trace, name_parts};
+use trace::file::{AnnotatedTrace, Header, name_parts};
 use trace::{Call, Event, EventKind, Fact, ShardFact};
 
 /// One thing that happened, in words.
@@ -21,23 +22,39 @@ pub struct Entry {
 }
 
 /// The topics of entries that do not come from a log.
-pub const TOPICS: [&str; 9] =
-    ["test", "violation", "message", "heartbeat", "disk", "apply", "shards", "writes", "client"];
+pub const TOPICS: [&str; 11] = [
+    "test",
+    "violation",
+    "message",
+    "heartbeat",
+    "disk",
+    "apply",
+    "shards",
+    "writes",
+    "client",
+    "change",
+    "last-applied",
+];
 
 /// Frequent topics that seldom matter. They are shown only on request.
-pub const QUIET: [&str; 3] = ["heartbeat", "disk", "writes"];
+pub const QUIET: [&str; 4] = ["heartbeat", "disk", "writes", "last-applied"];
 
 /// The topic of events that prove a violation, if their own topic is hidden by default.
 const EVIDENCE_TOPIC: &str = "evidence";
 
 impl Entry {
     /// Returns the entries of a trace, in order.
-    pub fn of_trace(trace: &Trace) -> Vec<Entry> {
+    pub fn of_trace(trace: &AnnotatedTrace) -> Vec<Entry> {
         let evidence: BTreeSet<u64> = trace.events.iter().flat_map(evidence).copied().collect();
         let mut entries: Vec<Entry> = Vec::new();
         let mut action: Option<ShardAction> = None;
+        let mut views = Views::new(trace);
         for event in &trace.events {
-            let Some(mut entry) = Entry::of_event(event, &trace.header) else { continue };
+            while let Some(change) = views.next_before(event) {
+                entries.push(Entry::of_change(&change, event, &trace.header));
+                action = None;
+            }
+            let Some(mut entry) = Entry::of_event(event, trace) else { continue };
             let next = ShardAction::of(event);
             if let (Some(action), Some(next), Some(last)) = (&mut action, &next, entries.last_mut())
                 && action.try_merge(next)
@@ -54,9 +71,20 @@ impl Entry {
         entries
     }
 
+    /// Returns the entry of a step that changes the state of a server, before this event.
+    fn of_change(change: &Change<'_>, next: &Event, header: &Header) -> Entry {
+        Entry {
+            at: change.time_before(next),
+            server: Some(header.server_name(change.step.server.server)),
+            topic: String::from(if change.only_applies() { "last-applied" } else { "change" }),
+            text: change.lines().join("; "),
+        }
+    }
+
     /// Returns the entry of an event, unless another event says the same. A message is shown when
     /// it arrives, and when the sender learns of its reply or its loss.
-    fn of_event(event: &Event, header: &Header) -> Option<Entry> {
+    fn of_event(event: &Event, trace: &AnnotatedTrace) -> Option<Entry> {
+        let header = &trace.header;
         let topic = match &event.what {
             EventKind::Arrived { call, .. }
             | EventKind::Delivered { call, .. }
@@ -78,7 +106,7 @@ impl Entry {
             // arrives.
             _ => return None,
         };
-        let (who, _, what) = words::parts(event, header);
+        let (who, _, what) = words::parts_with_contents(event, trace);
         let text = match &event.what {
             EventKind::Arrived { call, .. } => {
                 format!("<- {}: {what}", words::sender(call, header))
@@ -88,8 +116,9 @@ impl Entry {
             }
             EventKind::Failed { call, why } => {
                 let (client, receiver) = (client(call, header), words::receiver(call, header));
-                let (request, failure) = (words::request(call), words::failure(*why));
-                format!("{client}x {receiver}: {request}, {failure}")
+                let contents = trace.requests.get(&call.number).cloned();
+                let request = contents.unwrap_or_else(|| words::request(call));
+                format!("{client}x {receiver}: {request}, {}", words::failure(*why))
             }
             EventKind::Called { .. } | EventKind::Returned { .. } => format!("{who}: {what}"),
             _ => what,

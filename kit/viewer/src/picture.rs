@@ -73,8 +73,9 @@ impl Picture {
     }
 
     fn max_event_count(&self) -> usize {
-        let events =
-            |trace: &Option<AnnotatedTrace>| trace.as_ref().map_or(0, |it| it.events.len());
+        let events = |trace: &Option<AnnotatedTrace>| {
+            trace.as_ref().map_or(0, |trace| trace.events.len() + trace.states.len())
+        };
         events(&self.trace).max(events(&self.passing)).max(1)
     }
 

@@ -3,7 +3,7 @@
 
 use std::fmt::Write;
 use std::time::Duration;
-use trace::file::Header;
+use trace::file::{AnnotatedTrace, Header};
 use trace::{Call, Event, EventKind, Fact, Failure, Party, ShardFact};
 
 /// Formats a time: `3.366 s`.
@@ -78,6 +78,46 @@ pub fn parts(event: &Event, header: &Header) -> (String, &'static str, String) {
         },
     };
     (who, verb, what)
+}
+
+/// Like [`parts`], but shows the contents of a service's message, if the trace has them.
+pub fn parts_with_contents(
+    event: &Event,
+    trace: &AnnotatedTrace,
+) -> (String, &'static str, String) {
+    let (who, verb, plain) = parts(event, &trace.header);
+    let request = event.what.call().and_then(|call| trace.requests.get(&call.number));
+    let what = match (&event.what, request, trace.replies.get(&event.number)) {
+        (EventKind::Sent { .. } | EventKind::Arrived { .. }, Some(request), _) => request.clone(),
+        (EventKind::Failed { why, .. }, Some(request), _) => {
+            format!("{request}: {}", failure(*why))
+        }
+        (EventKind::Answered { .. } | EventKind::Delivered { .. }, _, Some(reply)) => {
+            format!("{plain}: {reply}")
+        }
+        _ => plain,
+    };
+    (who, verb, what)
+}
+
+/// Describes a request and the reply that is sent in this event, if the trace has their contents:
+/// `101.0 -> 100.0  Push { config: 2, shard: 5 } -> NotYet`.
+pub fn exchange(event: &Event, trace: &AnnotatedTrace) -> Option<String> {
+    let EventKind::Answered { call, .. } = &event.what else { return None };
+    let request = shortened(trace.requests.get(&call.number)?);
+    let reply = shortened(trace.replies.get(&event.number)?);
+    let header = &trace.header;
+    Some(format!("{} -> {}  {request} -> {reply}", sender(call, header), receiver(call, header)))
+}
+
+/// Cuts the contents of a message for a report, after a field if possible.
+fn shortened(contents: &str) -> String {
+    const CHARACTERS: usize = 100;
+    let Some((limit, _)) = contents.char_indices().nth(CHARACTERS) else {
+        return contents.to_owned();
+    };
+    let end = contents[..limit].rfind(", ").map_or(limit, |comma| comma + 2);
+    format!("{}..", &contents[..end])
 }
 
 /// Describes what a server does, or what is done to it, in a few words.

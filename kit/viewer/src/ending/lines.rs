@@ -1,11 +1,11 @@
 //! Selects the events that deserve a line in a report, and merges those that repeat.
 
-use super::{EventLine, Need, Replay, Routine};
+use super::{EventLine, Need, Replay, Routine, service};
 use crate::shard_action::ShardAction;
 use crate::{steps, words};
 use course::StepKind;
 use std::collections::{BTreeMap, BTreeSet};
-use trace::file::{AnnotatedTrace, Header};
+use trace::file::AnnotatedTrace;
 use trace::{Event, EventKind, Fact};
 
 /// What an event is about: the request or the reply of a call, or another event, by its number.
@@ -32,11 +32,17 @@ impl Subject {
 
 /// Returns the events to mark because they led to the failure. Marks each request and each reply
 /// only once.
-fn marked_events(events: &[Event], led_to_failure: &BTreeSet<u64>) -> BTreeSet<u64> {
+fn marked_events(
+    events: &[Event],
+    led_to_failure: &BTreeSet<u64>,
+    shown: &Replay,
+) -> BTreeSet<u64> {
     // These events would add nothing: a server's messages show its term, and the report begins with
     // the violation.
-    let is_told = |event: &&Event| {
-        !matches!(event.what, EventKind::Said { leads: false, .. } | EventKind::Violated { .. })
+    let is_told = |event: &&Event| match event.what {
+        EventKind::Said { leads: false, .. } => shown.evidence.contains(&event.number),
+        EventKind::Violated { .. } => false,
+        _ => true,
     };
     let led_to_failure = events.iter().filter(|event| led_to_failure.contains(&event.number));
     let subjects: BTreeSet<Subject> = led_to_failure.filter(is_told).map(Subject::of).collect();
@@ -62,8 +68,10 @@ pub(super) fn event_lines(
     trace: &AnnotatedTrace,
     shown: &Replay,
 ) -> Vec<EventLine> {
-    let (header, marked) = (&trace.header, marked_events(events, &shown.led_to_failure));
-    let decisive = marked_events(events, &shown.evidence);
+    let header = &trace.header;
+    let marked = marked_events(events, &shown.led_to_failure, shown);
+    let decisive = marked_events(events, &shown.evidence, shown);
+    let exchanges = exchanges(events, trace, &marked);
     let mut lines: Vec<EventLine> = Vec::new();
     let mut action: Option<ShardAction> = None;
     // The last step: its event, whether it changes the network, and its position among the moments.
@@ -72,6 +80,7 @@ pub(super) fn event_lines(
     for event in events {
         let (between, kind) = (shown.between.get(&event.number), steps::kind(trace, event));
         let led_to_failure = marked.contains(&event.number) || between.is_some();
+        let need = need(event, &decisive, shown);
         // At first, every server starts and is connected. Then the test begins. An event that a
         // step announces is recorded immediately after the step.
         let is_known = match &event.what {
@@ -94,13 +103,17 @@ pub(super) fn event_lines(
         {
             let announced: &mut EventLine = &mut lines[place];
             announced.led_to_failure |= led_to_failure;
+            announced.need = announced.need.min(need);
             announced.routine_step = Some(Routine::Accepted { leader: server.server, term: *term });
             continue;
         }
         let has_begun = events[0].number > 1 || connected.len() >= started.len().max(1);
-        let is_notable = is_notable(&event.what) || shown.moves.contains(&event.number);
-        let is_turning_point = shown.turning_points.contains(&event.number);
-        if !is_turning_point && (is_known || !(led_to_failure || has_begun && is_notable)) {
+        let is_needed = matches!(need, Need::Evidence | Need::TurningPoint)
+            || shown.turning_points.contains(&event.number);
+        let is_wanted = led_to_failure || has_begun && is_notable(event, trace, shown);
+        let is_in_exchange =
+            matches!(Subject::of(event), Subject::Request(call) if exchanges.contains(&call));
+        if !is_needed && (is_known || is_in_exchange || !is_wanted) {
             continue;
         }
         let next = ShardAction::of(event);
@@ -109,28 +122,43 @@ pub(super) fn event_lines(
         {
             last.text = format!("{}  {}", words::actor_name(event, header), action.text());
             last.led_to_failure |= led_to_failure;
+            last.need = last.need.min(need);
             continue;
         }
         action = next;
-        let need = match between {
-            _ if decisive.contains(&event.number) => Need::Evidence,
-            Some(request) if request.is_short => Need::ShortRequest,
-            _ if is_turning_point => Need::TurningPoint,
-            Some(_) => Need::RequestBetween,
-            None => Need::Context,
-        };
         line = kind.map(|_| lines.len()).or(line);
         let agrees = |kind: &StepKind| matches!(kind, StepKind::AwaitAgreement | StepKind::Agreed);
         let routine_step = kind.filter(agrees).map(Routine::Step);
-        let (at, text) = (event.at, text(event, header, shown));
+        let (at, text) = (event.at, text(event, trace, shown));
         lines.push(EventLine { at, text, repeated: None, led_to_failure, routine_step, need });
     }
     lines
 }
 
-fn text(event: &Event, header: &Header, shown: &Replay) -> String {
-    let (who, _, what) = words::parts(event, header);
-    let mut text = format!("{who}  {what}");
+fn need(event: &Event, decisive: &BTreeSet<u64>, shown: &Replay) -> Need {
+    let is_in = |events: &BTreeSet<u64>| events.contains(&event.number);
+    match shown.between.get(&event.number) {
+        _ if is_in(decisive) => Need::Evidence,
+        Some(request) if request.is_short => Need::ShortRequest,
+        _ if is_in(&shown.turning_points) || is_in(&shown.waiting) => Need::TurningPoint,
+        Some(_) => Need::RequestBetween,
+        None => Need::Context,
+    }
+}
+
+/// Returns the numbers of the calls whose request is shown on the marked line of its reply.
+fn exchanges(events: &[Event], trace: &AnnotatedTrace, marked: &BTreeSet<u64>) -> BTreeSet<u64> {
+    let replies = events.iter().filter(|event| marked.contains(&event.number));
+    let replies = replies.filter(|event| trace.replies.contains_key(&event.number));
+    let calls = replies.filter_map(|event| Some(event.what.call()?.number));
+    calls.filter(|call| trace.requests.contains_key(call)).collect()
+}
+
+fn text(event: &Event, trace: &AnnotatedTrace, shown: &Replay) -> String {
+    let mut text = words::exchange(event, trace).unwrap_or_else(|| {
+        let (who, _, what) = words::parts_with_contents(event, trace);
+        format!("{who}  {what}")
+    });
     if let Some((role, term)) = shown.answered_as.get(&event.number) {
         text += &format!(", as a {role} in t{term}");
     }
@@ -141,8 +169,18 @@ fn text(event: &Event, header: &Header, shown: &Replay) -> String {
 }
 
 /// Whether an event deserves a line even if it did not lead to the failure.
-fn is_notable(what: &EventKind) -> bool {
-    match what {
+fn is_notable(event: &Event, trace: &AnnotatedTrace, shown: &Replay) -> bool {
+    let shards = &shown.cluster.shards;
+    match &event.what {
+        EventKind::Called { .. } | EventKind::Returned { .. } => shown.is_about_service,
+        // In a sharded service, groups and clerks ask the controllers all the time.
+        EventKind::Answered { by, .. } if shown.is_about_service => {
+            trace.replies.contains_key(&event.number)
+                && !service::is_raft_message(event, &trace.header)
+                && (!shards.has_any_group() || shards.group_of(by.server).is_some())
+        }
+        EventKind::Arrived { .. } if shown.is_about_service => false,
+        EventKind::Sharded { .. } => shown.moves.contains(&event.number),
         EventKind::Arrived { call, .. } => matches!(call.fact, Some(Fact::RequestVote { .. })),
         EventKind::Answered { fact, .. } => {
             matches!(fact, Some(Fact::Vote { .. } | Fact::Appended { matched: false, .. }))

@@ -4,19 +4,24 @@
 use crate::cluster::ClusterState;
 use crate::evidence;
 use crate::steps::{self, teardown};
+use crate::views::{Change, Views};
 use crate::words;
 use course::StepKind;
+use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 use trace::file::{AnnotatedTrace, Header};
 use trace::{Call, Event, EventKind, Fact, Party, Server};
 
 /// An event to draw.
 pub struct Row<'t> {
-    pub event: &'t Event,
+    /// A change of state is drawn like a line of the log, with the number of the event before it.
+    pub event: Cow<'t, Event>,
+    /// What `causes` calls this row: the number of its event, or a number that no event has.
+    pub id: u64,
     pub kind: Kind,
     /// The servers that it changed, as they are afterwards.
     pub servers: Vec<(usize, Server)>,
-    /// The numbers of the events that it follows from.
+    /// The ids of the rows that it follows from.
     pub causes: Vec<u64>,
     /// Whether this event, or another event of its call, changes the state of a server.
     pub changes_state: bool,
@@ -38,12 +43,16 @@ pub enum Kind {
     Client = b'c',
     /// A message without a fact.
     Message = b'm',
+    /// A request to the controllers of a sharded service, which groups and clerks repeat.
+    Poll = b'p',
     /// A save.
     Disk = b'd',
     /// A command, a snapshot or a question that passes between a server and its service.
     Service = b'a',
     /// A group adopts a configuration, gives up a shard, or gets one.
     Shards = b'g',
+    /// A step of the solution changes the state that its view shows.
+    State = b'r',
     /// A line of the log.
     Log = b'l',
     /// A step of the test.
@@ -106,9 +115,19 @@ pub fn rows(trace: &AnnotatedTrace) -> Vec<Row<'_>> {
     let mut instead: BTreeMap<u64, Vec<u64>> = BTreeMap::new();
     // The last event of each thread.
     let mut did: BTreeMap<&str, u64> = BTreeMap::new();
+    let mut views = Views::new(trace);
+    // The step that handled a message, by the event in which the message came.
+    let mut handled_by: BTreeMap<u64, u64> = BTreeMap::new();
     for (place, event) in events.iter().enumerate() {
-        if teardown.is_some_and(|began| place >= began) && !violated(event) {
+        let is_ending = teardown.is_some_and(|began| place >= began);
+        if is_ending && !violated(event) {
             continue;
+        }
+        while !is_ending && let Some(change) = views.next_before(event) {
+            let id = u64::MAX - rows.len() as u64;
+            handled_by.extend(change.step.handles.map(|message| (message, id)));
+            let servers = current(views.take_changed(), &cluster, &views);
+            rows.push(Row { servers, ..Row::of_change(&change, id, event, &trace.header) });
         }
         let seen = cluster.see(event);
         let mut causes = resolve_hidden_causes(seen.causes, &instead);
@@ -116,6 +135,8 @@ pub fn rows(trace: &AnnotatedTrace) -> Vec<Row<'_>> {
             let between = evidence::requests_between(events).into_iter();
             causes.extend(between.flat_map(|it| [it.sent, it.arrived, it.answered.unwrap_or(0)]));
         }
+        let steps = causes.iter().filter_map(|cause| handled_by.get(cause).copied());
+        causes.extend(steps.collect::<Vec<_>>());
         let thread = event.thread.as_deref().unwrap_or_default();
         match event.what {
             EventKind::Logged { .. } => causes.extend(did.get(thread)),
@@ -131,6 +152,8 @@ pub fn rows(trace: &AnnotatedTrace) -> Vec<Row<'_>> {
         }
         let kind = if seen.moves_shards {
             Kind::Shards
+        } else if event.what.call().is_some_and(|call| is_poll(call, &cluster)) {
+            Kind::Poll
         } else {
             Kind::of(event, steps::kind(trace, event))
         };
@@ -140,17 +163,67 @@ pub fn rows(trace: &AnnotatedTrace) -> Vec<Row<'_>> {
         if let (true, Some(call)) = (changes_state, event.what.call()) {
             matter.insert(call.number);
         }
-        let servers = seen.changed.into_iter().map(|(it, _)| (it, now(it).clone())).collect();
-        rows.push(Row { event, kind, servers, causes, changes_state });
+        let mut changed = views.take_changed();
+        changed.extend(seen.changed.iter().map(|(server, _)| server));
+        let servers = current(changed, &cluster, &views);
+        let id = event.number;
+        rows.push(Row { event: Cow::Borrowed(event), id, kind, servers, causes, changes_state });
     }
-    for row in &mut rows {
+    mark_whole_calls(&mut rows, &matter);
+    rows
+}
+
+impl Row<'_> {
+    /// Returns the row of a step that comes before the event `next`, without its servers.
+    fn of_change(change: &Change<'_>, id: u64, next: &Event, header: &Header) -> Self {
+        let what = EventKind::Logged {
+            server: Some(header.server_name(change.step.server.server)),
+            topic: String::new(),
+            text: change.lines().join("; ").replace("->", "→"),
+        };
+        let event = Event {
+            number: next.number.saturating_sub(1),
+            at: change.time_before(next),
+            thread: Some(change.step.thread.clone()),
+            what,
+        };
+        Row {
+            event: Cow::Owned(event),
+            id,
+            kind: Kind::State,
+            servers: Vec::new(),
+            causes: change.step.handles.into_iter().collect(),
+            changes_state: !change.is_bookkeeping(),
+        }
+    }
+}
+
+/// Returns these servers as they are now.
+fn current(
+    servers: BTreeSet<usize>,
+    cluster: &ClusterState,
+    views: &Views<'_>,
+) -> Vec<(usize, Server)> {
+    let with_state = |server| (server, views.correct(server, &cluster.servers[server]));
+    servers.into_iter().map(with_state).collect()
+}
+
+/// Marks all rows of the calls that have changed a server.
+fn mark_whole_calls(rows: &mut [Row<'_>], matter: &BTreeSet<u64>) {
+    for row in rows {
         row.changes_state |=
             row.event.what.call().is_some_and(|call| matter.contains(&call.number));
         if row.changes_state && row.kind == Kind::Heartbeat {
             row.kind = Kind::Entries;
         }
     }
-    rows
+}
+
+/// Whether a call goes from outside to the controllers of a sharded service.
+fn is_poll(call: &Call, cluster: &ClusterState) -> bool {
+    let shards = &cluster.shards;
+    let is_controller = |server| shards.has_any_group() && shards.group_of(server).is_none();
+    call.to.is_some_and(is_controller) && !call.sender().is_some_and(|by| is_controller(by.server))
 }
 
 /// Whether a change deserves a row far from the failure. A leader's bookkeeping does not.
@@ -166,8 +239,8 @@ fn resolve_hidden_causes(causes: Vec<u64>, instead: &BTreeMap<u64, Vec<u64>>) ->
 
 /// Returns who an event is about, and what happened. Many events have the same second part, so a
 /// page contains few different strings.
-pub fn words(event: &Event, header: &Header) -> (String, String) {
-    match words::parts(event, header) {
+pub fn words(event: &Event, trace: &AnnotatedTrace) -> (String, String) {
+    match words::parts_with_contents(event, trace) {
         (who, _, what) if who == "--" => (String::new(), what),
         (who, verb, what) => (format!("{who} {verb}").trim_end().replace("->", "→"), what),
     }

@@ -76,7 +76,7 @@ impl PageRun {
         let (causes, rows) = kept_rows_with_causes(all, &kept);
         let (mut words, mut names) = (StringTable::default(), StringTable::default());
         let text = |row: &Row<'_>| {
-            let (who, what) = rows::words(row.event, header);
+            let (who, what) = rows::words(&row.event, trace);
             (names.intern(who), words.intern(what))
         };
         let (who, texts) = rows.iter().map(text).unzip();
@@ -91,7 +91,7 @@ impl PageRun {
             kinds: rows.iter().map(|row| row.kind.letter()).collect(),
             times: column(&|row| u64::try_from(row.event.at.as_micros()).unwrap_or(u64::MAX)),
             numbers: column(&|row| row.event.number),
-            lanes: rows.iter().map(|row| rows::lane(row.event, header)).collect(),
+            lanes: rows.iter().map(|row| rows::lane(&row.event, header)).collect(),
             who,
             texts,
             thread_name_indexes: rows.iter().map(thread).collect(),
@@ -219,11 +219,11 @@ fn kept_rows_with_causes<'t>(all: Vec<Row<'t>>, kept: &[bool]) -> (Vec<Value>, V
             causes.truncate(MAX_CAUSES);
         }
         if !is_kept {
-            stand_for.insert(row.event.number, causes);
+            stand_for.insert(row.id, causes);
             continue;
         }
         let place = rows.len();
-        stand_for.insert(row.event.number, vec![place]);
+        stand_for.insert(row.id, vec![place]);
         columns.push(match causes.as_slice() {
             [] => json!(0),
             [cause] => json!(place - cause),
@@ -245,7 +245,7 @@ fn bars(trace: &AnnotatedTrace, rows: &[Row<'_>]) -> Vec<(usize, usize, String)>
     let mut bars: Vec<(usize, usize, String)> = Vec::new();
     let mut open: Option<(usize, &str)> = None;
     for (place, row) in rows.iter().enumerate() {
-        let state = steps::kind(trace, row.event).and_then(steps::network_state);
+        let state = steps::kind(trace, &row.event).and_then(steps::network_state);
         let Some(name) = state else { continue };
         if let Some((first, name)) = open.take() {
             bars.push((first, place, name.to_owned()));

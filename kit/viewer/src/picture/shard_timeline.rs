@@ -46,7 +46,7 @@ impl ShardTimeline {
         };
         let mut place = 0;
         for (row, is_kept) in rows.iter().zip(kept) {
-            moving.see(place, row.event);
+            moving.see(place, &row.event);
             place += usize::from(*is_kept);
         }
         moving.known.has_reports().then_some(moving)

@@ -4,6 +4,7 @@
 use super::Lines;
 use crate::text::counted;
 use course::{CauseKind, FailedAt, Run};
+use rules::Rule;
 use std::ops::Range;
 use std::time::Duration;
 use trace::file::{AnnotatedTrace, Header, Trace};
@@ -23,6 +24,9 @@ pub fn describe(trace: &AnnotatedTrace, run: &Run, failed_at: &FailedAt, lines: 
     let (explained, room) = match cause.kind {
         CauseKind::Hang => (FailureFocus::Nothing, EVENTS_OF_HANG),
         _ if cause.is_panic() => (FailureFocus::Panic(&failed_at.thread), EVENTS),
+        _ if Rule::ALL.iter().any(|rule| rule.id().as_str() == cause.id) => {
+            (FailureFocus::Rule, EVENTS)
+        }
         _ => (FailureFocus::Check, EVENTS),
     };
     let ending = RunEnding::of(trace, explained, at);
@@ -34,9 +38,7 @@ pub fn describe(trace: &AnnotatedTrace, run: &Run, failed_at: &FailedAt, lines: 
     lines.add("so far", &availability_summary(&ending, &trace.header));
     add_list("shards", shards(&ending.shards), lines);
     add_list("servers", servers(&ending.servers, trace), lines);
-    if ending.shards.has_any_group() && !ending.shards.has_reports() {
-        add_list("status", failed_at.leader_statuses.clone(), lines);
-    }
+    add_list("status", failed_at.leader_statuses.clone(), lines);
     let (room, left_out) = ending.room_for_evidence(room);
     events(&ending.last(room), lines);
     if left_out > 0 {

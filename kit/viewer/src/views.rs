@@ -1,0 +1,181 @@
+//! The real state of the servers, as the solution's view has shown it, and each change in words.
+//! Without a view, the events alone show the state ([`crate::cluster`]).
+
+use std::collections::BTreeSet;
+use std::ops::Range;
+use trace::file::{AnnotatedTrace, Header};
+use trace::states::{Record, State, Variable};
+use trace::{Append, Entries as _, Event, EventKind, Incarnation, Log, Role, Server};
+
+mod change;
+#[cfg(test)]
+mod tests;
+
+pub(crate) use change::Change;
+
+/// Follows the records of states, in step with the events.
+pub(crate) struct Views<'t> {
+    header: &'t Header,
+    /// The records that are still to come.
+    records: &'t [Record],
+    /// For each server: its latest state, and the incarnation that showed it.
+    latest: Vec<Option<(Incarnation, &'t State)>>,
+    /// The variables that the view provides. One that it leaves out has its default in every state.
+    provided: BTreeSet<Variable>,
+    /// The servers that have changed since the last call of `take_changed`.
+    changed: BTreeSet<usize>,
+}
+
+impl<'t> Views<'t> {
+    pub(crate) fn new(trace: &'t AnnotatedTrace) -> Views<'t> {
+        let has_problem =
+            trace.states.iter().any(|record| matches!(record, Record::Problem { .. }));
+        let records = if has_problem { &[] } else { &trace.states[..] };
+        let unset = State::default();
+        let states = records.iter().filter_map(|record| match record {
+            Record::First { state, .. } => Some(state),
+            Record::Step(step) => step.state.as_ref(),
+            _ => None,
+        });
+        let for_any_peer = |variable| match variable {
+            Variable::Match(_) => Variable::Match(0),
+            Variable::Next(_) => Variable::Next(0),
+            other => other,
+        };
+        Views {
+            header: &trace.header,
+            records,
+            latest: vec![None; trace.header.servers],
+            provided: states.flat_map(|state| unset.changes(state)).map(for_any_peer).collect(),
+            changed: BTreeSet::new(),
+        }
+    }
+
+    /// Goes on to the next step before this event that changes more than a timer. A violation also
+    /// comes after the step in which it happens.
+    pub(crate) fn next_before(&mut self, event: &Event) -> Option<Change<'t>> {
+        let is_violation = matches!(event.what, EventKind::Violated { .. });
+        loop {
+            let Some((record, rest)) = self.records.split_first() else {
+                self.forget();
+                return None;
+            };
+            let position = match record {
+                Record::Step(step) if is_violation => step.after,
+                Record::Step(step) => step.until,
+                Record::First { after, .. } | Record::End { after, is_early: true } => *after,
+                Record::End { .. } => return None,
+                _ => 0,
+            };
+            if position >= event.number {
+                return None;
+            }
+            self.records = rest;
+            if let Some(change) = self.apply(record) {
+                return Some(change);
+            }
+        }
+    }
+
+    /// Goes on to the state at this event.
+    pub(crate) fn skip_to(&mut self, event: &Event) {
+        while self.next_before(event).is_some() {}
+    }
+
+    fn apply(&mut self, record: &'t Record) -> Option<Change<'t>> {
+        match record {
+            Record::First { server, state, .. } => {
+                *self.latest.get_mut(server.server)? = Some((*server, state));
+                self.changed.insert(server.server);
+                None
+            }
+            Record::Step(step) => {
+                let after = step.state.as_ref()?;
+                let (shown_by, latest) = self.latest.get_mut(step.server.server)?.as_mut()?;
+                if *shown_by != step.server {
+                    return None;
+                }
+                let before = std::mem::replace(latest, after);
+                let change = Change::new(self.header, step, before, after)?;
+                self.changed.insert(step.server.server);
+                Some(change)
+            }
+            _ => None,
+        }
+    }
+
+    /// Called if the recording ends before the run does. From then on, only the events count.
+    fn forget(&mut self) {
+        for (server, latest) in self.latest.iter_mut().enumerate() {
+            if latest.take().is_some() {
+                self.changed.insert(server);
+            }
+        }
+    }
+
+    pub(crate) fn take_changed(&mut self) -> BTreeSet<usize> {
+        std::mem::take(&mut self.changed)
+    }
+
+    /// Returns what the events show of a server, with the real value of each variable that its view
+    /// provides.
+    pub(crate) fn correct(&self, number: usize, inferred: &Server) -> Server {
+        let mut server = inferred.clone();
+        let latest = self.latest[number].filter(|(shown_by, _)| shown_by.number == server.life);
+        let Some((_, state)) = latest else { return server };
+        let group = group_of(self.header, number);
+        let in_run = |peer: usize| group.clone().nth(peer);
+        let by_server = |indexes: &[(usize, u64)]| {
+            let mut all = vec![0; self.header.servers];
+            for (peer, index) in indexes {
+                if let Some(peer) = in_run(*peer).filter(|peer| *peer != number) {
+                    all[peer] = *index;
+                }
+            }
+            all
+        };
+        for variable in &self.provided {
+            match variable {
+                Variable::Term => server.term = state.term,
+                Variable::Vote => server.vote = state.vote.and_then(in_run),
+                Variable::Role => server.role = state.role,
+                Variable::Log => server.log = log_of(state),
+                Variable::SnapshotIndex => server.snapshot = state.log.snapshot_index,
+                Variable::Commit => server.commit = state.commit,
+                Variable::Applied => server.applied = state.applied,
+                Variable::Match(_) if state.role == Role::Leader => {
+                    server.matched = by_server(&state.matched);
+                }
+                Variable::Next(_) if state.role == Role::Leader => {
+                    server.next = by_server(&state.next);
+                }
+                _ => {}
+            }
+        }
+        server
+    }
+}
+
+/// Returns the numbers of the servers in a server's group.
+pub(crate) fn group_of(header: &Header, server: usize) -> Range<usize> {
+    let mut first = 0;
+    for group in &header.groups {
+        if server < first + group.servers {
+            return first..first + group.servers;
+        }
+        first += group.servers;
+    }
+    first..header.servers
+}
+
+fn log_of(state: &State) -> Log {
+    let (previous_index, previous_term) = state.log.start();
+    let mut log = Log::default();
+    // An index that comes from a subtraction below 0 leaves no room for entries.
+    if state.log.last() < u64::MAX / 2 {
+        let entry_terms = &state.log.terms;
+        log.start_at(previous_index, previous_term);
+        log.merge(&Append { term: 0, previous_index, previous_term, entry_terms, commit: 0 });
+    }
+    log
+}

@@ -1,0 +1,171 @@
+//! What one step of a server changes, in words: `matchIndex[S1]: 0 -> 4  progress.rs:213`.
+
+use super::group_of;
+use std::time::Duration;
+use trace::file::Header;
+use trace::states::{State, StateLog, Step, Variable};
+use trace::{Entries as _, Event};
+
+/// A step that changes the state of a server.
+pub(crate) struct Change<'t> {
+    pub step: &'t Step,
+    header: &'t Header,
+    before: &'t State,
+    after: &'t State,
+    variables: Vec<Variable>,
+}
+
+/// The change of a variable, or the same change for several peers.
+struct Phrase {
+    name: &'static str,
+    peers: Vec<String>,
+    values: String,
+    place: String,
+}
+
+impl<'t> Change<'t> {
+    /// Returns `None` if only the timer changes, which it does with every heartbeat.
+    pub(super) fn new(
+        header: &'t Header,
+        step: &'t Step,
+        before: &'t State,
+        after: &'t State,
+    ) -> Option<Change<'t>> {
+        let mut variables = before.changes(after);
+        // A leader's own entries in these lists only repeat the end of its log.
+        let own = step.server.server - group_of(header, step.server.server).start;
+        let omitted = [Variable::Timer, Variable::Match(own), Variable::Next(own)];
+        variables.retain(|variable| !omitted.contains(variable));
+        (!variables.is_empty()).then_some(Change { step, header, before, after, variables })
+    }
+
+    /// Returns the time of the step, which comes before this event.
+    pub(crate) fn time_before(&self, event: &Event) -> Duration {
+        Duration::try_from_secs_f64(self.step.at).map_or(event.at, |at| at.min(event.at))
+    }
+
+    /// Whether the step only follows the progress of the peers or of the service.
+    pub(crate) fn is_bookkeeping(&self) -> bool {
+        let follows = |variable: &Variable| {
+            matches!(variable, Variable::Match(_) | Variable::Next(_) | Variable::Applied)
+        };
+        self.variables.iter().all(follows)
+    }
+
+    pub(crate) fn only_applies(&self) -> bool {
+        self.variables == [Variable::Applied]
+    }
+
+    /// Returns a text for each line of code, with the changes that it makes.
+    pub(crate) fn lines(&self) -> Vec<String> {
+        let phrases = self.phrases();
+        let line = |phrases: &[Phrase]| {
+            let texts: Vec<String> = phrases.iter().map(Phrase::text).collect();
+            format!("{}  {}", texts.join(", "), phrases[0].place).trim_end().to_owned()
+        };
+        phrases.chunk_by(|one, next| one.place == next.place).map(line).collect()
+    }
+
+    fn phrases(&self) -> Vec<Phrase> {
+        let mut phrases: Vec<Phrase> = Vec::new();
+        for variable in &self.variables {
+            let phrase = self.phrase(*variable);
+            match phrases.last_mut() {
+                Some(last) if last.is_like(&phrase) => last.peers.extend(phrase.peers),
+                _ => phrases.push(phrase),
+            }
+        }
+        phrases
+    }
+
+    fn phrase(&self, variable: Variable) -> Phrase {
+        let (name, peer) = match variable {
+            Variable::Term => ("currentTerm", None),
+            Variable::Vote => ("votedFor", None),
+            Variable::Role => ("role", None),
+            Variable::Log => ("log", None),
+            Variable::SnapshotIndex => ("lastIncludedIndex", None),
+            Variable::Snapshot => ("snapshot", None),
+            Variable::Members => ("members", None),
+            Variable::Match(peer) => ("matchIndex", Some(peer)),
+            Variable::Next(peer) => ("nextIndex", Some(peer)),
+            Variable::Commit => ("commitIndex", None),
+            Variable::Applied => ("lastApplied", None),
+            Variable::Timer => ("timer", None),
+        };
+        let now = self.value(variable, self.after).unwrap_or_default();
+        let mut values = match self.value(variable, self.before) {
+            Some(before) => format!("{before} -> {now}"),
+            None => now,
+        };
+        if variable == Variable::Log
+            && let Some(index) = self.before.log.first_difference(&self.after.log)
+        {
+            values += &format!(" (replaced from {index})");
+        }
+        let peers = peer.map(|peer| self.name(peer)).into_iter().collect();
+        Phrase { name, peers, values, place: place_of(self.step, variable) }
+    }
+
+    /// Returns `None` if the server does not have the variable in this state.
+    fn value(&self, variable: Variable, state: &State) -> Option<String> {
+        let none = || String::from("none");
+        Some(match variable {
+            Variable::Term => state.term.to_string(),
+            Variable::Vote => state.vote.map_or_else(none, |peer| self.name(peer)),
+            Variable::Role => state.role.to_string(),
+            Variable::Log => log_end(&state.log),
+            Variable::SnapshotIndex => entry(state.log.snapshot_index, state.log.snapshot_term),
+            Variable::Snapshot => {
+                state.snapshot.map_or_else(none, |digest| format!("{} bytes", digest.bytes()))
+            }
+            Variable::Members => {
+                let names = state.members.as_ref()?.iter().map(|member| self.name(*member));
+                names.collect::<Vec<_>>().join(" ")
+            }
+            Variable::Match(peer) => state.match_of(peer)?.to_string(),
+            Variable::Next(peer) => state.next_of(peer)?.to_string(),
+            Variable::Commit => state.commit.to_string(),
+            Variable::Applied => state.applied.to_string(),
+            Variable::Timer => return None,
+        })
+    }
+
+    /// Returns the name of a server of the same group, or its number if the group has no such one.
+    fn name(&self, peer: usize) -> String {
+        let server = group_of(self.header, self.step.server.server).nth(peer);
+        server.map_or_else(|| peer.to_string(), |server| self.header.server_name(server))
+    }
+}
+
+impl Phrase {
+    fn is_like(&self, other: &Phrase) -> bool {
+        self.name == other.name && self.values == other.values && self.place == other.place
+    }
+
+    fn text(&self) -> String {
+        let Phrase { name, peers, values, .. } = self;
+        if peers.is_empty() {
+            format!("{name}: {values}")
+        } else {
+            format!("{name}[{}]: {values}", peers.join(" "))
+        }
+    }
+}
+
+/// Returns the line to show beside the change of a variable, without its folders.
+fn place_of(step: &Step, _variable: Variable) -> String {
+    let place = step.places.first().map_or("", String::as_str);
+    place.rsplit('/').next().unwrap_or(place).to_owned()
+}
+
+fn log_end(log: &StateLog) -> String {
+    match log.last() {
+        0 => String::from("empty"),
+        last => format!("to {}", entry(last, log.last_term())),
+    }
+}
+
+fn entry(index: u64, term: u64) -> String {
+    if index == 0 { String::from("0") } else { format!("{index} (t{term})") }
+}
