@@ -10,9 +10,10 @@ use course::StepKind;
 use lines::{event_lines, merge_repeats};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::mem::replace;
+use std::ops::Range;
 use std::time::Duration;
 use trace::file::{AnnotatedTrace, Header};
-use trace::{Event, EventKind, Fact, Failure, Party, Role, Server};
+use trace::{Entries as _, Event, EventKind, Fact, Failure, Party, Role, Server};
 
 mod lines;
 mod service;
@@ -85,8 +86,8 @@ enum Routine {
 pub enum FailureFocus<'f> {
     /// A check failed. Its event is explained.
     Check,
-    /// A rule of the paper or a rule on shards is broken. Its event is explained.
-    Rule,
+    /// A check of what Raft says about itself failed. Its event is explained.
+    RaftCheck,
     /// This thread panicked. Its last event is explained.
     Panic(&'f str),
     /// The run hung. What the threads are waiting for says more than any event.
@@ -134,6 +135,22 @@ impl RunEnding {
             lost: is_whole.then(|| scenario.iter().filter(lost).count()),
             lines: merge_repeats(event_lines(scenario, trace, &shown)),
         }
+    }
+
+    /// Returns the one of these servers that leads their latest term, and is up and connected.
+    pub fn leader(&self, mut numbers: Range<usize>) -> Option<usize> {
+        let latest = self.servers[numbers.clone()].iter().map(|server| server.term).max();
+        numbers.find(|number| {
+            let Server { is_up, is_connected, role, term, .. } = self.servers[*number];
+            is_up && is_connected && role == Role::Leader && Some(term) == latest
+        })
+    }
+
+    /// Whether a leader has uncommitted entries, but none of its own term. In Lab 4, the group may
+    /// have no clients whose next request would add such an entry.
+    pub fn lacks_entry_of_own_term(&self, leader: usize) -> bool {
+        let Server { log, commit, term, .. } = &self.servers[leader];
+        log.last() > *commit && log.last_term() < *term
     }
 
     /// Enlarges `room` for the evidence and the requests between its events. Also returns how many
@@ -254,7 +271,7 @@ fn points_to_raft(
         evidence.contains(&other.number) && !service::is_service_action(&other.what)
             || Some(other.number) == event && service::is_raft_message(other, header)
     };
-    matches!(explained, FailureFocus::Rule) && evidence.is_empty() || events.iter().any(is_rafts)
+    matches!(explained, FailureFocus::RaftCheck) || events.iter().any(is_rafts)
 }
 
 /// Returns the number of events up to the failure. Later events only show how the servers are shut
@@ -276,7 +293,7 @@ fn end_of_run(events: &[Event], failed_at: Duration) -> usize {
 fn failure(events: &[Event], explained: FailureFocus<'_>) -> Option<u64> {
     let is_failure = |event: &&Event| matches!(event.what, EventKind::Violated { .. });
     match explained {
-        FailureFocus::Check | FailureFocus::Rule => {
+        FailureFocus::Check | FailureFocus::RaftCheck => {
             events.last().filter(is_failure).map(|event| event.number)
         }
         FailureFocus::Panic(thread) => {

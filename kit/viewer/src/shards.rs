@@ -4,12 +4,16 @@
 //! Each server reports what it applies, in order, and again after a restart. The first server that
 //! reports an action shows what its group has done. The other reports say nothing new.
 
-use crate::words::{seconds, shard_list};
+use crate::words::shard_list;
 use std::collections::BTreeMap;
 use std::fmt;
 use std::time::Duration;
 use trace::file::Header;
 use trace::{Event, EventKind, ShardFact};
+
+mod missing;
+
+pub use missing::{Absence, MissingShards};
 
 /// All groups that have shards, and all shards.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -24,11 +28,11 @@ pub struct Shards {
 /// The state of one group.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Holdings {
-    pub(crate) configuration: u64,
+    pub configuration: u64,
     /// The event that reported this configuration.
     pub(crate) event: u64,
     /// The last event that reported anything new about the group.
-    pub(crate) last: u64,
+    pub last: u64,
     shards: BTreeMap<usize, ShardStatus>,
 }
 
@@ -140,12 +144,12 @@ impl Shards {
     }
 
     /// Returns the number of shards, if a configuration has shown it.
-    pub(crate) fn count(&self) -> usize {
+    pub fn count(&self) -> usize {
         self.owners.values().next_back().map_or(0, Vec::len)
     }
 
     /// Returns the owner of a shard in the latest known configuration, or 0 if it has none.
-    pub(crate) fn owner(&self, shard: usize) -> u64 {
+    pub fn owner(&self, shard: usize) -> u64 {
         let owners = self.owners.values().next_back();
         owners.and_then(|owners| owners.get(shard)).copied().unwrap_or_default()
     }
@@ -160,66 +164,6 @@ impl Shards {
         let held = |(group, known): (&u64, &Holdings)| Some((*group, known.held(shard)?));
         let has = |(_, held): &(u64, ShardStatus)| held.hold == hold;
         self.groups.iter().filter_map(held).filter(has).max_by_key(|(_, held)| held.configuration)
-    }
-
-    /// Returns one sentence for all shards with the same problem: nobody serves them, or a group is
-    /// waiting for them while another group still serves them.
-    pub fn missing(&self) -> Vec<String> {
-        let mut alike: Vec<(String, Vec<usize>)> = Vec::new();
-        for shard in 0..self.count() {
-            let Some(problem) = self.problem(shard) else { continue };
-            match alike.iter_mut().find(|(known, _)| *known == problem) {
-                Some((_, shards)) => shards.push(shard),
-                None => alike.push((problem, vec![shard])),
-            }
-        }
-        let in_words = |(problem, shards): (String, Vec<usize>)| {
-            let (shard, them, have) = match shards.len() {
-                1 => ("shard", "it", "it has"),
-                _ => ("shards", "them", "they have"),
-            };
-            let shards = format!("{shard} {}", shard_list(&shards));
-            problem.replace("SHARDS", &shards).replace("THEM", them).replace("THEY HAVE", have)
-        };
-        alike.into_iter().map(in_words).collect()
-    }
-
-    /// Returns why a shard is not where it belongs. `SHARDS`, `THEM` and `THEY HAVE` stand for the
-    /// shard, because others may have the same problem.
-    fn problem(&self, shard: usize) -> Option<String> {
-        let waits = self.group_with_state(shard, ShardState::Waits);
-        if let Some((from, _)) = self.group_with_state(shard, ShardState::Serves) {
-            let (to, waits) = waits?;
-            let number = self.groups[&from].configuration;
-            let why = match number < waits.configuration {
-                true => format!("{from} is still in configuration {number} and owns THEM there"),
-                false => format!(
-                    "{from}, also in configuration {number}, has not reported giving THEM up"
-                ),
-            };
-            return Some(format!("{to} is waiting for SHARDS, but {why}"));
-        }
-        let owner = self.owner(shard);
-        let why = match (self.group_with_state(shard, ShardState::Keeps), waits) {
-            (Some((from, kept)), Some((to, waits))) => {
-                let since = seconds(kept.since.max(waits.since));
-                format!("THEY HAVE been on the way from {from} to {to} since {since}")
-            }
-            (Some((from, kept)), None) if owner != 0 => {
-                let (since, to) = (seconds(kept.since), self.groups.get(&owner));
-                format!(
-                    "{from} gave THEM up at {since}, but the new owner, {owner}, is still in \
-                     configuration {}",
-                    to.map_or(0, |to| to.configuration)
-                )
-            }
-            (None, Some((to, waits))) => {
-                let since = seconds(waits.since);
-                format!("{to} has been waiting since {since}, but no group has the contents")
-            }
-            _ => return None,
-        };
-        Some(format!("no group serves SHARDS: {why}"))
     }
 }
 

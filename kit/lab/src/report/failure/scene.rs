@@ -3,19 +3,21 @@
 
 use super::Lines;
 use crate::text::counted;
-use course::{CauseKind, FailedAt, Run};
-use rules::Rule;
-use std::ops::Range;
+use course::{CauseId, CauseKind, FailedAt, Run};
 use std::time::Duration;
+use trace::EventKind;
 use trace::file::{AnnotatedTrace, Header, Trace};
-use trace::{Entries, EventKind};
-use viewer::{EventLine, FailureFocus, Role, RunEnding, Server, Shards};
+use viewer::{EventLine, FailureFocus, RunEnding, Shards};
 
 /// A report shows this many of the last events, or more if a broken rule needs them.
 const EVENTS: usize = 12;
 
 /// If the test hangs, the threads explain more than the events before it.
 const EVENTS_OF_HANG: usize = 5;
+
+/// The rules that a Raft under a service can break without any event as the evidence.
+const RAFT_CHECKS: [CauseId; 3] =
+    [CauseId::ElectionSafety, CauseId::MonotonicTerms, CauseId::Persistence];
 
 /// Adds the scene.
 pub fn describe(trace: &AnnotatedTrace, run: &Run, failed_at: &FailedAt, lines: &mut Lines) {
@@ -24,8 +26,8 @@ pub fn describe(trace: &AnnotatedTrace, run: &Run, failed_at: &FailedAt, lines: 
     let (explained, room) = match cause.kind {
         CauseKind::Hang => (FailureFocus::Nothing, EVENTS_OF_HANG),
         _ if cause.is_panic() => (FailureFocus::Panic(&failed_at.thread), EVENTS),
-        _ if Rule::ALL.iter().any(|rule| rule.id().as_str() == cause.id) => {
-            (FailureFocus::Rule, EVENTS)
+        _ if RAFT_CHECKS.iter().any(|id| id.as_str() == cause.id) => {
+            (FailureFocus::RaftCheck, EVENTS)
         }
         _ => (FailureFocus::Check, EVENTS),
     };
@@ -37,7 +39,7 @@ pub fn describe(trace: &AnnotatedTrace, run: &Run, failed_at: &FailedAt, lines: 
     add_list("missing", viewer::missing_events(trace, at).into_iter().collect(), lines);
     lines.add("so far", &availability_summary(&ending, &trace.header));
     add_list("shards", shards(&ending.shards), lines);
-    add_list("servers", servers(&ending.servers, trace), lines);
+    add_list("servers", servers(&ending, trace), lines);
     add_list("status", failed_at.leader_statuses.clone(), lines);
     let (room, left_out) = ending.room_for_evidence(room);
     events(&ending.last(room), lines);
@@ -85,19 +87,20 @@ fn shards(shards: &Shards) -> Vec<String> {
 
 /// Describes the state of the servers. Servers with the same state share a line. If there are
 /// several groups, each has its own lines, and a group with a leader shows only the leader.
-fn servers(servers: &[Server], trace: &Trace) -> Vec<String> {
+fn servers(ending: &RunEnding, trace: &Trace) -> Vec<String> {
+    let servers = &ending.servers;
     let applies = trace.events.iter().any(|event| matches!(event.what, EventKind::Applied { .. }));
     let groups = trace.header.all_groups();
     let mut lines = Vec::new();
     for (_, numbers) in &groups {
-        let leader = leader(servers, numbers.clone()).filter(|_| groups.len() > 1);
+        let leader = ending.leader(numbers.clone()).filter(|_| groups.len() > 1);
         let shown = leader.map_or(numbers.clone(), |leader| leader..leader + 1);
         let mut alike = Vec::new();
         for number in shown {
             // A Lab 3 service does not report what it applies.
             let server = &servers[number];
             let mut state = if applies { server.to_string() } else { format!("{server:#}") };
-            if leader.is_some() && lacks_entry_of_own_term(&servers[number]) {
+            if leader.is_some() && ending.lacks_entry_of_own_term(number) {
                 let term = servers[number].term;
                 state += &format!(": it commits nothing until it has an entry of t{term} (5.4.2)");
             }
@@ -111,20 +114,6 @@ fn servers(servers: &[Server], trace: &Trace) -> Vec<String> {
         lines.extend(alike.into_iter().map(line));
     }
     lines
-}
-
-fn leader(servers: &[Server], mut numbers: Range<usize>) -> Option<usize> {
-    let latest = servers[numbers.clone()].iter().map(|server| server.term).max();
-    numbers.find(|number| {
-        let Server { is_up, is_connected, role, term, .. } = servers[*number];
-        is_up && is_connected && role == Role::Leader && Some(term) == latest
-    })
-}
-
-/// Whether a leader has uncommitted entries, but none of its own term. In Lab 4, the group may have
-/// no clients whose next request would add such an entry.
-fn lacks_entry_of_own_term(leader: &Server) -> bool {
-    leader.log.last() > leader.commit && leader.log.last_term() < leader.term
 }
 
 fn add_to_group(groups: &mut Vec<(String, Vec<String>)>, what: String, name: String) {

@@ -1,0 +1,167 @@
+//! What the groups of a sharded service could do when a run failed, and what they did last.
+
+use std::collections::BTreeSet;
+use std::ops::Range;
+use std::time::Duration;
+use trace::file::AnnotatedTrace;
+use trace::{Event, EventKind, ShardFact};
+use viewer::{FailureFocus, RunEnding, Shards, words};
+
+/// Correct groups move a shard in far less time, even if they have to elect leaders first.
+pub(super) const LONG_WAIT: Duration = Duration::from_secs(5);
+
+pub(super) struct Groups<'t> {
+    /// The time of the failure.
+    pub now: Duration,
+    trace: &'t AnnotatedTrace,
+    ending: RunEnding,
+    /// The events of the last [`LONG_WAIT`].
+    recent: &'t [Event],
+}
+
+impl<'t> Groups<'t> {
+    pub(super) fn at(trace: &'t AnnotatedTrace, now: Duration) -> Groups<'t> {
+        let ending = RunEnding::of(trace, FailureFocus::Nothing, now);
+        let first = trace.events.partition_point(|event| event.at < now.saturating_sub(LONG_WAIT));
+        let end = trace.events.partition_point(|event| event.at < now).max(first);
+        Groups { now, trace, ending, recent: &trace.events[first..end] }
+    }
+
+    pub(super) fn shards(&self) -> &Shards {
+        &self.ending.shards
+    }
+
+    pub(super) fn configuration(&self, group: u64) -> u64 {
+        self.shards().groups().get(&group).map_or(0, |known| known.configuration)
+    }
+
+    fn servers(&self, group: u64) -> Range<usize> {
+        let name = group.to_string();
+        let mut all = self.trace.header.all_groups().into_iter();
+        all.find(|(known, _)| known.name == name).map_or(0..0, |(_, servers)| servers)
+    }
+
+    /// Whether the solution reports the shards that arrive, which is optional. If it does not, a
+    /// shard is deleted or a group goes on although nothing seems to have arrived.
+    pub(super) fn reports_arrivals(&self) -> bool {
+        let mut installed = BTreeSet::new();
+        let mut deleted = BTreeSet::new();
+        for event in &self.trace.events {
+            let EventKind::Sharded { did, .. } = &event.what else { continue };
+            match *did {
+                ShardFact::Installed { shard, configuration, .. } => {
+                    installed.insert((shard, configuration));
+                }
+                ShardFact::Deleted { shard, configuration } => {
+                    deleted.insert((shard, configuration));
+                }
+                _ => {}
+            }
+        }
+        let mut groups = self.shards().groups().keys();
+        let goes_on = groups.any(|group| self.shards().has_left_a_wait_behind(*group));
+        deleted.is_subset(&installed) && !(installed.is_empty() && goes_on)
+    }
+
+    /// Whether the leader of each group that reports on its shards does so too. The reports of the
+    /// other servers may be out of date.
+    pub(super) fn leaders_report(&self) -> bool {
+        let reports = self.trace.events.iter().filter_map(|event| match event.what {
+            EventKind::Sharded { server, .. } => Some(server.server),
+            _ => None,
+        });
+        let reporters: BTreeSet<usize> = reports.collect();
+        self.trace.header.all_groups().into_iter().all(|(_, servers)| {
+            let leader = self.ending.leader(servers.clone());
+            reporters.range(servers).next().is_none()
+                || leader.is_none_or(|leader| reporters.contains(&leader))
+        })
+    }
+
+    /// Whether the group has reported nothing new about its shards for a long time.
+    pub(super) fn stands_still(&self, group: u64) -> bool {
+        let last = self.shards().groups().get(&group).map_or(0, |known| known.last);
+        self.recent.first().is_none_or(|first| last < first.number)
+    }
+
+    /// Returns the groups with which a group has unfinished moves.
+    pub(super) fn partners(&self, group: u64) -> Vec<u64> {
+        let moves = self.shards().open_moves(group).into_iter();
+        moves.map(|(_, other)| other).collect::<BTreeSet<u64>>().into_iter().collect()
+    }
+
+    /// Whether the test lets a group work: a majority of it is there, and also of the controllers
+    /// and of every group that it depends on.
+    pub(super) fn can_work(&self, group: u64) -> bool {
+        let mut needed = vec![group];
+        let mut next = 0;
+        while let Some(group) = needed.get(next) {
+            let mut partners = self.partners(*group);
+            partners.retain(|partner| !needed.contains(partner));
+            needed.extend(partners);
+            next += 1;
+        }
+        let mut all = self.trace.header.all_groups().into_iter();
+        all.all(|(known, servers)| {
+            known.name.parse().is_ok_and(|group| !needed.contains(&group))
+                || self.has_majority(servers)
+        })
+    }
+
+    /// Whether most of these servers have been up and connected for a long time.
+    fn has_majority(&self, servers: Range<usize>) -> bool {
+        let has_come_back = |server: usize| {
+            self.recent.iter().any(|event| {
+                matches!(event.what, EventKind::Started { .. } | EventKind::Connected { .. })
+                    && event.what.server() == Some(server)
+            })
+        };
+        let is_there =
+            |server: &usize| self.ending.away_since[*server].is_none() && !has_come_back(*server);
+        servers.clone().filter(is_there).count() > servers.len() / 2
+    }
+
+    /// Returns the name and the term of the group's leader, if it cannot commit its entries.
+    pub(super) fn idle_leader(&self, group: u64) -> Option<(String, u64)> {
+        let leader = self.ending.leader(self.servers(group))?;
+        let name = self.trace.header.server_name(leader);
+        self.ending
+            .lacks_entry_of_own_term(leader)
+            .then_some((name, self.ending.servers[leader].term))
+    }
+
+    /// Whether the latest configuration gives the group no shard.
+    pub(super) fn has_left(&self, group: u64) -> bool {
+        (0..self.shards().count()).all(|shard| self.shards().owner(shard) != group)
+    }
+
+    /// Whether the group has sent nothing to other groups or to the controllers for a long time.
+    pub(super) fn is_silent(&self, group: u64) -> bool {
+        let servers = self.servers(group);
+        !self.recent.iter().filter_map(|event| event.what.call()).any(|call| {
+            call.sender().is_some_and(|from| servers.contains(&from.server))
+                && call.to.is_some_and(|to| !servers.contains(&to))
+        })
+    }
+
+    /// Describes the last answered request between two groups, if there is a recent one. Prefers
+    /// the answer of a leader, because the others only send the caller on.
+    pub(super) fn last_exchange(&self, one: u64, other: u64) -> Option<String> {
+        let both = [self.servers(one), self.servers(other)];
+        let side = |server: usize| both.iter().position(|servers| servers.contains(&server));
+        let leaders = both.clone().map(|servers| self.ending.leader(servers));
+        let answers = self.recent.iter().filter_map(|event| match &event.what {
+            EventKind::Answered { call, by, .. }
+                if side(call.sender()?.server)? != side(by.server)? =>
+            {
+                Some((leaders.contains(&Some(by.server)), event))
+            }
+            _ => None,
+        });
+        let (_, last) = answers.max_by_key(|(is_by_leader, _)| *is_by_leader)?;
+        Some(
+            words::exchange(last, self.trace)
+                .unwrap_or_else(|| words::line(last, &self.trace.header)),
+        )
+    }
+}

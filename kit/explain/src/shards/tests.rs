@@ -1,0 +1,85 @@
+//! When shards count as stuck, and what the finding says.
+
+use super::*;
+use crate::Language;
+use course::{FailedAt, Run, RunVerdict};
+use std::path::Path;
+use trace::EventKind;
+use trace::file::AnnotatedTrace;
+
+/// Group 102 begins to wait for shard 1 of group 100.
+const MOVE: &str = "groups C:1 100:3 102:1 103:1
+    100.0 102.0 103.0 configured c1 [100,100,100]
+    102.0 configured c2 [100,102,100]";
+
+const GIVEN_UP: &str = "100.0 configured c2 [100,102,100]\n100.0 released c2 shard 1";
+
+/// Returns the finding for a run that fails a minute after it began.
+fn finding(steps: &[&str]) -> Option<Finding> {
+    let steps = format!("{MOVE}\n{}\nat 60000\n!! a clerk waits", steps.join("\n"));
+    let mut trace = AnnotatedTrace::from(trace_text::trace(&steps));
+    for event in &trace.trace.events {
+        if let EventKind::Answered { call, .. } = &event.what {
+            trace.requests.insert(call.number, String::from("Push { shard: 1 }"));
+            trace.replies.insert(event.number, String::from("NotYet"));
+        }
+    }
+    let leader_statuses = vec![String::from("100.0  configuration 1")];
+    let failed_at = Some(FailedAt { seconds: 60.0, leader_statuses, ..FailedAt::default() });
+    let run = Run { verdict: RunVerdict::Fail, failed_at, ..Run::default() };
+    stuck_shards(&Evidence { run: &run, trace: Some(&trace), folder: None, sources: Path::new("") })
+}
+
+fn rows(finding: &Finding) -> Vec<String> {
+    let details = finding.details.iter().map(|detail| &detail.text);
+    [&finding.seen].into_iter().chain(details).map(|row| row.text(Language::English)).collect()
+}
+
+#[test]
+fn a_leader_without_an_entry_of_its_term_holds_its_group_up() {
+    let leads = "100.0 -> 100.1 AppendEntries t6 after 0(t0) [3,3] commit 0 matched";
+    let finding = finding(&[leads]).expect("shard 1 is stuck");
+    let rows = rows(&finding);
+    assert!(rows[0].starts_with("102 has been waiting for shard 1 since "), "{rows:?}");
+    assert!(rows[0].ends_with("but the old owner, 100, is stuck in configuration 1"), "{rows:?}");
+    let reason = "100.0 leads t6, but commits nothing until it has an entry of t6 (5.4.2)";
+    assert_eq!(rows[1..], [reason, "100.0  configuration 1"]);
+    assert_eq!(finding.mistakes, ["no-entry-of-own-term"]);
+}
+
+#[test]
+fn a_sender_that_has_gone_on_took_the_configuration_early() {
+    let finding = finding(&[GIVEN_UP, "100.0 configured c3 [100,102,100]"]).expect("stuck");
+    let seen = "the move of shard 1 from 100 to 102 in configuration 2 has been stuck since";
+    assert!(rows(&finding)[0].starts_with(seen), "{finding:?}");
+    assert_eq!(finding.mistakes[0], "configuration-taken-early");
+}
+
+#[test]
+fn a_shard_that_is_sent_again_and_again_to_a_later_configuration_is_refused() {
+    let goes_on = "102.0 installed c2 shard 1\n102.0 configured c3 [102,102,100]";
+    let sends = "at 59000\n100.0 -> 102.0 other other";
+    let finding = finding(&[GIVEN_UP, goes_on, sends]).expect("shard 0 is stuck");
+    assert_eq!(rows(&finding)[1], "100.0 -> 102.0  Push { shard: 1 } -> NotYet");
+    assert_eq!(finding.mistakes[0], "old-transfer-refused");
+}
+
+#[test]
+fn a_move_is_not_stuck_if_correct_groups_could_be_where_these_are() {
+    let waits_for_103 =
+        "100.0 configured c2 [100,102,103]\n100.0 released c2 shard 2\n103.0 crashed";
+    let innocent: [&[&str]; 8] = [
+        &[GIVEN_UP, "102.0 installed c2 shard 1"],
+        &["at 58000", GIVEN_UP],
+        &["100.0 100.1 crashed\n-- wait"],
+        &["at 58000\n100.0 100.1 restarted"],
+        &["C0 crashed\n-- wait"],
+        &[waits_for_103, "-- wait"],
+        // These solutions do not report every shard that arrives.
+        &[GIVEN_UP, "100.0 deleted c2 shard 1"],
+        &[GIVEN_UP, "102.0 configured c3 [100,102,100]"],
+    ];
+    for steps in innocent {
+        assert_eq!(finding(steps), None, "{steps:?}");
+    }
+}
