@@ -42,5 +42,5 @@ pub use entry::Entry;
 pub use gaps::missing_events;
 pub use parting::parting;
 pub use picture::{PAGE_BYTES, PASSING_FILE, Picture};
-pub use shards::Shards;
+pub use shards::{Absence, MissingShards, Shards};
 pub use trace::{Role, Server};
