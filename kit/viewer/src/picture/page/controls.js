@@ -127,6 +127,7 @@ down, and pale while it is disconnected."),
 line."),
       says("A tick on the left of a column marks a higher commit index, and one on the right an \
 applied entry."),
+      says("A diamond is a step of your code that changes the state which your view shows."),
       says("Click a server's name to hide it.")));
   page.byId("help-button").onclick = () => page.byId("help").showModal();
 }

@@ -27,6 +27,7 @@ class Run {
     this.bars = data.bars;
     // In Lab 3 only the student's service sees what is applied.
     this.knowsApplied = data.states.some((state) => state.applied.some(([, index]) => index > 0));
+    this.hasViews = data.kinds.includes("r");
     this.states = data.states.map((state) => new ServerStates(state, this.servers));
     this.arrows = arrowsOf(this);
     this.begins = Int32Array.from(this.arrows, (arrow) => arrow.from);

@@ -9,6 +9,7 @@ const MESSAGE_KINDS = {
   h: { width: 1, dash: [] },
   s: { width: 4, dash: [] },
   c: { width: 1.2, dash: [1.5, 2.5] },
+  p: { width: 1, dash: [1.5, 4] },
   m: { width: 1.2, dash: [8, 2, 2, 2] },
 };
 

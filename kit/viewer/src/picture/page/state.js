@@ -33,7 +33,8 @@ function showState(panel, run, row) {
   const width = panel.clientWidth - TABLE_PIXELS;
   panel.replaceChildren(
     ...run.shardsAt?.(row, at) ?? [],
-    element("h2", "", "Known state of the servers"),
+    element("h2", "", run.hasViews ? "State of the servers, from your view"
+      : "Known state of the servers"),
     ...run.groups.map((group) => groupTable(run, group, row, at, width)));
 }
 

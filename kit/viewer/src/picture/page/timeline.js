@@ -3,8 +3,8 @@
 /** The kinds of events that can be hidden: their letters, and their name. */
 const FILTERS = [
   ["v", "Votes"], ["e", "Entries"], ["h", "Heartbeats"], ["s", "Snapshots"], ["c", "Clients"],
-  ["m", "Other messages"], ["g", "Shards"], ["d", "Disk"], ["a", "Service"], ["l", "Log"],
-  ["tkfu", "Test, faults"],
+  ["m", "Other messages"], ["p", "Polling"], ["g", "Shards"], ["r", "Changes"], ["d", "Disk"],
+  ["a", "Service"], ["l", "Log"], ["tkfu", "Test, faults"],
 ];
 
 Object.assign(Run.prototype, {
@@ -65,6 +65,7 @@ const MARKS = {
   d: (context, x, y) => { context.strokeRect(x - 2.5, y - 2.5, 5, 5); },
   a: (context, x, y) => { circle(context, x, y, 2); context.fill(); },
   g: (context, x, y) => { circle(context, x, y, 3); context.fill(); },
+  r: (context, x, y) => { diamond(context, x, y, 4); },
   l: (context, x, y) => { flag(context, x + 6, y - 4); },
   t: (context, x, y) => { circle(context, x, y, 3); context.fill(); },
   k: (context, x, y) => { tick(context, x, y, colors.good); },
@@ -96,6 +97,16 @@ function drawMarks(chart) {
 function flag(context, x, y) {
   context.fillRect(x, y, 1, 8);
   context.fillRect(x, y, 6, 4);
+}
+
+/** A step that changes the state of a server. */
+function diamond(context, x, y, radius) {
+  context.beginPath();
+  context.moveTo(x - radius, y);
+  context.lineTo(x, y - radius);
+  context.lineTo(x + radius, y);
+  context.lineTo(x, y + radius);
+  context.fill();
 }
 
 function circle(context, x, y, radius) {

@@ -19,6 +19,7 @@ class View {
     });
     const heartbeats = subject.data.kinds?.split("h").length - 1;
     if (heartbeats > FEW_HEARTBEATS) this.hiddenKinds.add("h");
+    this.hiddenKinds.add("p");
   }
 
   /** Shows the rows that pass the filters. */
