@@ -10,6 +10,7 @@ use trace::file::AnnotatedTrace;
 /// Group 102 begins to wait for shard 1 of group 100.
 const MOVE: &str = "groups C:1 100:3 102:1 103:1
     100.0 102.0 103.0 configured c1 [100,100,100]
+    100.0 100.1 100.2 connected
     102.0 configured c2 [100,102,100]";
 
 const GIVEN_UP: &str = "100.0 configured c2 [100,102,100]\n100.0 released c2 shard 1";
@@ -66,15 +67,18 @@ fn a_shard_that_is_sent_again_and_again_to_a_later_configuration_is_refused() {
 
 #[test]
 fn a_move_is_not_stuck_if_correct_groups_could_be_where_these_are() {
-    let waits_for_103 =
-        "100.0 configured c2 [100,102,103]\n100.0 released c2 shard 2\n103.0 crashed";
+    let waits_for_103 = "102.0 installed c2 shard 1
+        100.0 102.0 configured c3 [100,102,103]
+        100.0 released c3 shard 2
+        102.0 configured c4 [102,102,103]
+        103.0 crashed";
     let innocent: [&[&str]; 8] = [
         &[GIVEN_UP, "102.0 installed c2 shard 1"],
         &["at 58000", GIVEN_UP],
         &["100.0 100.1 crashed\n-- wait"],
         &["at 58000\n100.0 100.1 restarted"],
         &["C0 crashed\n-- wait"],
-        &[waits_for_103, "-- wait"],
+        &[GIVEN_UP, waits_for_103, "-- wait"],
         // These solutions do not report every shard that arrives.
         &[GIVEN_UP, "100.0 deleted c2 shard 1"],
         &[GIVEN_UP, "102.0 configured c3 [100,102,100]"],
