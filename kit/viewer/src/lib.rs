@@ -29,6 +29,7 @@ pub mod shiviz;
 mod steps;
 #[cfg(test)]
 mod tests;
+mod views;
 pub mod words;
 
 pub use cluster::{ClusterState, EventEffects};
@@ -38,5 +39,5 @@ pub use entry::Entry;
 pub use gaps::missing_events;
 pub use parting::parting;
 pub use picture::{PAGE_BYTES, PASSING_FILE, Picture};
-pub use shards::Shards;
+pub use shards::{Absence, MissingShards, Shards};
 pub use trace::{Role, Server};
