@@ -46,20 +46,18 @@ fn hint(
         return Err(CommandError { exit: Exit::KitFault, message });
     };
     let name = &test.name;
-    let failure = progress.failure_of(name);
+    let failure = progress.failure_of(name).unwrap_or_default();
     let command = |level: u32, shows| format!("make hint TEST={name} LEVEL={level}   {shows}");
     let (text, next) = match level {
         1 => (
             test_description(page, part, test, language)
-                + &steps(&pages, &failure.unwrap_or_default(), &open(&workspace()), language),
+                + &steps(&pages, &failure, &open(&workspace()), language),
             command(2, language.choose("shows the hints of this part", "显示这一部分的提示")),
         ),
         2 => (hints(page), command(3, language.choose("shows common mistakes", "显示常见错误"))),
         _ => {
-            let text = match &failure {
-                Some(failure) => {
-                    explained(course, name, &kept_run(name, failure), &pages, language)
-                }
+            let text = match last_failure(name, progress) {
+                Some(kept) => explained(course, name, &kept, &pages, language),
                 None => mistakes::all(page, language),
             };
             (text, format!("{} {}", language.choose("read more in", "详见"), page.path))
@@ -105,14 +103,18 @@ fn hints(page: &Page) -> String {
     page.points("hints").iter().map(|point| paragraph("", point)).collect()
 }
 
-/// Returns the last kept run of this test, or only its cause if that run has another one.
-fn kept_run(test: &str, failure: &Cause) -> KeptRun {
+/// Returns the last failure of this test: its kept run, or else only its cause.
+fn last_failure(test: &str, progress: &Progress) -> Option<KeptRun> {
     let outcome = kept_runs::newest(test, OUTCOME_FILE);
     let kept = outcome.and_then(|path| KeptRun::in_folder(path.parent()?));
-    kept.filter(|kept| kept.run.failure_cause().id == failure.id).unwrap_or_else(|| {
-        let cause = Some(failure.clone());
-        KeptRun::of(Run { verdict: RunVerdict::Fail, cause, ..Run::default() })
-    })
+    // The progress does not contain replays.
+    if progress.of(test).is_none() {
+        return kept.filter(|kept| kept.run.verdict.is_failure());
+    }
+    let cause = progress.failure_of(test)?;
+    let kept = kept.filter(|kept| kept.run.failure_cause().id == cause.id);
+    let run = Run { verdict: RunVerdict::Fail, cause: Some(cause), ..Run::default() };
+    Some(kept.unwrap_or_else(|| KeptRun::of(run)))
 }
 
 fn explained(
