@@ -200,16 +200,18 @@ fn missed(
         read = how(answered),
         between = between.sentence.clone(),
     );
+    // If the read is wrong in an unknown way, only a missing round singles out a mistake.
     let mistakes = fitting([
         (!answered.had_majority, "read-bypasses-log"),
         (!wrote.had_majority, "answered-before-applied"),
-        (between.has_loaded_snapshot, "service-snapshot-index-wrong"),
-        (between.has_loaded_snapshot, "service-snapshot-not-loaded"),
-        (between.has_new_leader, "answered-by-index"),
-        (true, "new-request-taken-for-duplicate"),
-        (!is_lost, "duplicates-not-detected"),
-        (true, "operation-wrong"),
+        (!wrote.had_majority, "recorded-before-applied"),
+        (!(wrote.had_majority && answered.had_majority), "clerk-gives-up"),
+        (is_lost && between.has_loaded_snapshot, "service-snapshot-index-wrong"),
+        (is_lost && between.has_loaded_snapshot, "service-snapshot-not-loaded"),
+        (is_lost && between.has_new_leader, "answered-by-index"),
+        (is_lost, "new-request-taken-for-duplicate"),
+        (is_lost, "operation-wrong"),
     ]);
     let id = if answered.had_majority { "write-lost" } else { "read-without-majority" };
-    Some(Finding::clue(id, seen, mistakes))
+    Some(Finding::hunch(id, seen, mistakes))
 }
