@@ -1,6 +1,6 @@
 //! Finds a single member that waits for a reply, and a server that its leader does not let join.
 
-use super::{MIN_STANDSTILL, Repeats};
+use super::{MIN_STANDSTILL, Repeats, fitting};
 use crate::{Finding, sentence};
 use course::{Cause, CauseId};
 use std::collections::{BTreeMap, BTreeSet};
@@ -141,9 +141,12 @@ impl RefusedJoiner {
             let seen = sentence!("joiner-had-log", leader, joiner, count, complete = self.complete);
             return Some(Finding::clue("joiner-refused", seen, ["joiner-refused-wrongly"]));
         }
-        let mistake =
-            if known.log.last() == 0 { "joiner-not-sent-log" } else { "joiner-left-behind" };
+        let has_heard = known.term == cluster.servers[self.leader].term;
+        let mistakes = fitting([
+            (has_heard, "joiner-left-behind"),
+            (known.log.last() == 0, "joiner-not-sent-log"),
+        ]);
         let seen = sentence!("joiner-lacked-entry", leader, joiner, count);
-        (self.lacking == count).then(|| Finding::clue("joiner-refused", seen, [mistake]))
+        (self.lacking == count).then(|| Finding::clue("joiner-refused", seen, mistakes))
     }
 }

@@ -74,7 +74,7 @@ fn a_clue_comes_first_in_the_language_of_the_user() {
         explained("rejoin_2b", &check(CauseId::FatalSignal), clue, language)
     };
     let english = "clue it lacks entry 7 may be nextIndex goes back by too few entries per \
-                   refusal (section 5.3) hint 2B, 10. Back up";
+                   refusal; see section 5.3 hint 2B, 10. Back up";
     assert!(shown(English).starts_with(english), "{}", shown(English));
     assert!(
         shown(Chinese).starts_with("线索 它没有条目 7 可能是 每次拒绝后"),
