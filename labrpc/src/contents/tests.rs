@@ -103,3 +103,14 @@ proptest! {
         prop_assert!(!line.contains(char::is_control), "{line}");
     }
 }
+
+#[test]
+fn a_message_that_panics_does_not_fail_the_run() {
+    struct Panics;
+    impl Serialize for Panics {
+        fn serialize<S: Serializer>(&self, _: S) -> Result<S::Ok, S::Error> {
+            panic!("this message expects another serializer")
+        }
+    }
+    labrt::Simulation::new().run(0..1, || assert_eq!(describe(&Panics), None));
+}

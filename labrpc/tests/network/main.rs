@@ -3,6 +3,7 @@
 #![forbid(unsafe_code)]
 
 mod calls;
+mod contents;
 mod course;
 mod faults;
 mod late;
