@@ -77,3 +77,6 @@ pub(super) fn longest_wait(events: &[Event]) -> Vec<u64> {
         answers.into_values().chain([called.number]).collect()
     })
 }
+
+#[cfg(test)]
+mod tests;
