@@ -2,7 +2,7 @@
 
 pub use arguments::TestArguments;
 use course::Make;
-pub use files::{ExportFormat, LogArguments, ShownRun};
+pub use files::{ExplainArguments, ExportFormat, LogArguments, ShownRun};
 pub use help::{overview, page};
 use lexopt::prelude::{Long, Short, Value};
 use options::Subcommand;
@@ -39,6 +39,8 @@ pub enum Command {
     Next,
     /// Prints the guide's hints for a test, at a level from 1 to 3.
     Hint(Vec<String>, u32),
+    /// Prints the findings of a kept run as JSON.
+    Explain(ExplainArguments),
     /// Checks recorded histories. The checker reads these arguments itself.
     Linear(Vec<OsString>),
     /// Starts a real cluster. Its program reads these arguments itself.
@@ -128,6 +130,7 @@ pub fn parse(words: impl IntoIterator<Item = OsString>) -> Result<Command, Usage
             let level = parsed.get(options::LEVEL)?.unwrap_or(1);
             Ok(Command::Hint(parsed.words()?, level))
         }
+        Some("explain") => files::explain(parser).map(Command::Explain),
         Some("events") => files::events(&read(Some(Subcommand::Events))?),
         Some("log") => files::log(&read(Some(Subcommand::Log))?),
         Some("tasks") => read(None)?.words().map(Command::Tasks),
