@@ -6,6 +6,7 @@ use crate::exit::{CommandError, Exit};
 use crate::kept_runs::folder;
 use crate::report::{color, terminal};
 use crate::shown_run;
+use crate::step_notes;
 use crate::text::without_controls;
 use crate::user_files;
 use course::Course;
@@ -66,9 +67,11 @@ fn read(path: &Path) -> Result<Log, CommandError> {
             false => Ok(log),
         };
     }
-    let trace = file::read_annotated(&file).map_err(|error| problem(&error))?;
+    let mut trace = file::read_annotated(&file).map_err(|error| problem(&error))?;
+    let notes = step_notes::of(&mut trace);
     let header = &trace.header;
-    let entries = Entry::of_trace(&trace).into_iter().map(printable_entry).collect();
+    let entries =
+        Entry::of_trace(&trace, notes.as_deref()).into_iter().map(printable_entry).collect();
     let name = |server| without_controls(&header.server_name(server));
     let servers = (0..header.servers).map(name).collect();
     Ok(Log { entries, servers, problem: trace.cut_off.as_deref().map(without_controls) })

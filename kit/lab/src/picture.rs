@@ -3,6 +3,7 @@
 
 use crate::exit::{CommandError, Exit};
 use crate::other_programs::Program;
+use crate::step_notes;
 use crate::text::short;
 use crate::user_files;
 use std::fs;
@@ -34,6 +35,7 @@ pub fn draw(path: &Path) -> Result<PathBuf, String> {
 fn write(mut picture: Picture, source: &Path) -> Result<PathBuf, CommandError> {
     let page =
         if source.is_dir() { source.join(PICTURE_FILE) } else { source.with_extension("html") };
+    picture.notes = picture.trace.as_mut().and_then(step_notes::of);
     picture.failure = fs::read_to_string(source.join("report.txt")).ok().and_then(first_line);
     user_files::write(&page, &picture.html(), PICTURE_MARK)?;
     Ok(page)

@@ -115,7 +115,7 @@ const PALETTE: [u8; 6] = [33, 172, 36, 169, 99, 138];
 fn coloured(topic: &str, line: &str) -> String {
     let colour = match topic {
         "test" => return format!("\x1b[1m{line}\x1b[0m"),
-        "violation" => return format!("\x1b[1;38;5;196m{line}\x1b[0m"),
+        "violation" | "wrong-step" => return format!("\x1b[1;38;5;196m{line}\x1b[0m"),
         "message" | "heartbeat" | "disk" => 244,
         "election" => PALETTE[0],
         "replication" => PALETTE[1],

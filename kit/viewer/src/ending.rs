@@ -108,7 +108,7 @@ impl RunEnding {
         let (scenario, shutdown) = events.split_at(until);
         let mut shown = Replay::new(&trace.header);
         scenario.iter().for_each(|event| shown.see(event));
-        let mut views = Views::new(trace);
+        let mut views = Views::new(trace, None);
         scenario.iter().for_each(|event| views.skip_to(event));
         let servers = shown.cluster.servers.iter().enumerate();
         let servers = servers.map(|(number, server)| views.correct(number, server)).collect();

@@ -2,7 +2,7 @@
 //! An entry is made from an event, or from a line of a log.
 
 use crate::shard_action::ShardAction;
-use crate::views::{Change, Views};
+use crate::views::{Change, StepNotes, Views};
 use crate::words;
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -22,7 +22,7 @@ pub struct Entry {
 }
 
 /// The topics of entries that do not come from a log.
-pub const TOPICS: [&str; 11] = [
+pub const TOPICS: [&str; 12] = [
     "test",
     "violation",
     "message",
@@ -33,6 +33,7 @@ pub const TOPICS: [&str; 11] = [
     "writes",
     "client",
     "change",
+    "wrong-step",
     "last-applied",
 ];
 
@@ -44,11 +45,11 @@ const EVIDENCE_TOPIC: &str = "evidence";
 
 impl Entry {
     /// Returns the entries of a trace, in order.
-    pub fn of_trace(trace: &AnnotatedTrace) -> Vec<Entry> {
+    pub fn of_trace(trace: &AnnotatedTrace, notes: Option<&dyn StepNotes>) -> Vec<Entry> {
         let evidence: BTreeSet<u64> = trace.events.iter().flat_map(evidence).copied().collect();
         let mut entries: Vec<Entry> = Vec::new();
         let mut action: Option<ShardAction> = None;
-        let mut views = Views::new(trace);
+        let mut views = Views::new(trace, notes);
         for event in &trace.events {
             while let Some(change) = views.next_before(event) {
                 entries.push(Entry::of_change(&change, event, &trace.header));
@@ -73,11 +74,13 @@ impl Entry {
 
     /// Returns the entry of a step that changes the state of a server, before this event.
     fn of_change(change: &Change<'_>, next: &Event, header: &Header) -> Entry {
+        let usual = if change.only_applies() { "last-applied" } else { "change" };
+        let topic = if change.is_wrong { "wrong-step" } else { usual };
         Entry {
             at: change.time_before(next),
             server: Some(header.server_name(change.step.server.server)),
-            topic: String::from(if change.only_applies() { "last-applied" } else { "change" }),
-            text: change.lines().join("; "),
+            topic: String::from(topic),
+            text: change.text(),
         }
     }
 

@@ -20,9 +20,11 @@ mod states;
 pub use read::PASSING_FILE;
 
 use crate::parting::parting;
+use crate::views::StepNotes;
 use page::Data;
 use run::PageRun;
 use serde_json::Value;
+use std::rc::Rc;
 use std::time::Duration;
 use trace::file::{AnnotatedTrace, Trace};
 use trace::{Event, EventKind};
@@ -41,6 +43,8 @@ const AFTER_THE_FAILURE: Duration = Duration::from_millis(500);
 pub struct Picture {
     /// The events of the test.
     pub trace: Option<AnnotatedTrace>,
+    /// What is known about the steps in its states.
+    pub notes: Option<Rc<dyn StepNotes>>,
     /// The events of a run that passed and began in the same way.
     pub passing: Option<AnnotatedTrace>,
     /// The history of the clients' operations, as `linear` writes it.
@@ -89,9 +93,9 @@ impl Picture {
                 .as_ref()
                 .map(|it| truncated_at(it, end_time(trace) + AFTER_THE_FAILURE));
             let max_rows = if passing.is_some() { max_rows / 2 } else { max_rows };
-            let run = PageRun::new(trace, max_rows, &mut notices);
+            let run = PageRun::new(trace, self.notes.as_deref(), max_rows, &mut notices);
             if let Some(passing) = passing {
-                let beside = PageRun::new(&passing, max_rows, &mut Vec::new());
+                let beside = PageRun::new(&passing, None, max_rows, &mut Vec::new());
                 let parting = parting(trace, &passing);
                 parts = parting.map(|(one, other)| [run.row_at(one.at), beside.row_at(other.at)]);
                 runs.push(run);

@@ -49,13 +49,13 @@ fn actual_value(trace: &Trace, first: &str, rest: &str) -> String {
             format!("from: {}", joined(causes.map(|event| words::line(event, header))))
         }
         "highlighted:" => {
-            let causes = crate::picture::rows::rows(trace).pop().map(|row| row.causes);
+            let causes = crate::picture::rows::rows(trace, None).pop().map(|row| row.causes);
             let is_cause =
                 |it: &&Event| causes.as_ref().is_some_and(|all| all.contains(&it.number));
             joined(events.iter().filter(is_cause).map(|event| words::line(event, header)))
         }
         "missing:" => joined(cluster.shards.missing()),
-        "entries:" => joined(Entry::of_trace(trace).into_iter().map(|it| {
+        "entries:" => joined(Entry::of_trace(trace, None).into_iter().map(|it| {
             let server = it.server.unwrap_or_default();
             format!("{} {server}: {}", it.topic, it.text)
         })),

@@ -2,9 +2,10 @@
 //! Without a view, the events alone show the state ([`crate::cluster`]).
 
 use std::collections::BTreeSet;
+use std::fmt::Debug;
 use std::ops::Range;
 use trace::file::{AnnotatedTrace, Header};
-use trace::states::{Record, State, Variable};
+use trace::states::{Record, State, Step, Variable};
 use trace::{Append, Entries as _, Event, EventKind, Incarnation, Log, Role, Server};
 
 mod change;
@@ -13,9 +14,19 @@ mod tests;
 
 pub(crate) use change::Change;
 
+/// What the rules and the solution's sources say about the steps of a run.
+pub trait StepNotes: Debug {
+    /// Whether this is the first step that departs from figure 2.
+    fn is_wrong(&self, step: &Step) -> bool;
+
+    /// Returns the `file:line` that changes a variable, given the states before and after the step.
+    fn line_of(&self, step: &Step, states: [&State; 2], variable: Variable) -> Option<String>;
+}
+
 /// Follows the records of states, in step with the events.
 pub(crate) struct Views<'t> {
     header: &'t Header,
+    notes: Option<&'t dyn StepNotes>,
     /// The records that are still to come.
     records: &'t [Record],
     /// For each server: its latest state, and the incarnation that showed it.
@@ -27,7 +38,7 @@ pub(crate) struct Views<'t> {
 }
 
 impl<'t> Views<'t> {
-    pub(crate) fn new(trace: &'t AnnotatedTrace) -> Views<'t> {
+    pub(crate) fn new(trace: &'t AnnotatedTrace, notes: Option<&'t dyn StepNotes>) -> Views<'t> {
         let has_problem =
             trace.states.iter().any(|record| matches!(record, Record::Problem { .. }));
         let records = if has_problem { &[] } else { &trace.states[..] };
@@ -44,6 +55,7 @@ impl<'t> Views<'t> {
         };
         Views {
             header: &trace.header,
+            notes,
             records,
             latest: vec![None; trace.header.servers],
             provided: states.flat_map(|state| unset.changes(state)).map(for_any_peer).collect(),
@@ -51,8 +63,8 @@ impl<'t> Views<'t> {
         }
     }
 
-    /// Goes on to the next step before this event that changes more than a timer. A violation also
-    /// comes after the step in which it happens.
+    /// Goes on to the next step before this event that is wrong or changes more than a timer. A
+    /// violation also comes after the step in which it happens.
     pub(crate) fn next_before(&mut self, event: &Event) -> Option<Change<'t>> {
         let is_violation = matches!(event.what, EventKind::Violated { .. });
         loop {
@@ -90,13 +102,13 @@ impl<'t> Views<'t> {
                 None
             }
             Record::Step(step) => {
-                let after = step.state.as_ref()?;
                 let (shown_by, latest) = self.latest.get_mut(step.server.server)?.as_mut()?;
                 if *shown_by != step.server {
                     return None;
                 }
+                let after = step.state.as_ref().unwrap_or(latest);
                 let before = std::mem::replace(latest, after);
-                let change = Change::new(self.header, step, before, after)?;
+                let change = Change::new(self.header, self.notes, step, before, after)?;
                 self.changed.insert(step.server.server);
                 Some(change)
             }

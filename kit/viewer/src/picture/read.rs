@@ -39,7 +39,7 @@ impl Picture {
         }
         // A damaged file next to the failure must not prevent the drawing.
         let passing = optional(&path.join(PASSING_FILE), read_trace).ok().flatten();
-        Ok(Picture { trace, passing, history, failure: None })
+        Ok(Picture { trace, passing, history, ..Picture::default() })
     }
 }
 

@@ -4,7 +4,7 @@
 use crate::cluster::ClusterState;
 use crate::evidence;
 use crate::steps::{self, teardown};
-use crate::views::{Change, Views};
+use crate::views::{Change, StepNotes, Views};
 use crate::words;
 use course::StepKind;
 use std::borrow::Cow;
@@ -53,6 +53,8 @@ pub enum Kind {
     Shards = b'g',
     /// A step of the solution changes the state that its view shows.
     State = b'r',
+    /// The first step that departs from figure 2.
+    WrongStep = b'w',
     /// A line of the log.
     Log = b'l',
     /// A step of the test.
@@ -102,7 +104,7 @@ impl Kind {
 }
 
 /// Returns the rows of a trace, in order.
-pub fn rows(trace: &AnnotatedTrace) -> Vec<Row<'_>> {
+pub fn rows<'t>(trace: &'t AnnotatedTrace, notes: Option<&'t dyn StepNotes>) -> Vec<Row<'t>> {
     let mut cluster = ClusterState::new(&trace.header);
     let violated = |event: &Event| matches!(event.what, EventKind::Violated { .. });
     let last = trace.events.iter().rposition(violated);
@@ -115,7 +117,7 @@ pub fn rows(trace: &AnnotatedTrace) -> Vec<Row<'_>> {
     let mut instead: BTreeMap<u64, Vec<u64>> = BTreeMap::new();
     // The last event of each thread.
     let mut did: BTreeMap<&str, u64> = BTreeMap::new();
-    let mut views = Views::new(trace);
+    let mut views = Views::new(trace, notes);
     // The step that handled a message, by the event in which the message came.
     let mut handled_by: BTreeMap<u64, u64> = BTreeMap::new();
     for (place, event) in events.iter().enumerate() {
@@ -132,8 +134,7 @@ pub fn rows(trace: &AnnotatedTrace) -> Vec<Row<'_>> {
         let seen = cluster.see(event);
         let mut causes = resolve_hidden_causes(seen.causes, &instead);
         if place + 1 == events.len() {
-            let between = evidence::requests_between(events).into_iter();
-            causes.extend(between.flat_map(|it| [it.sent, it.arrived, it.answered.unwrap_or(0)]));
+            causes.extend(further_causes_of_failure(events, &rows));
         }
         let steps = causes.iter().filter_map(|cause| handled_by.get(cause).copied());
         causes.extend(steps.collect::<Vec<_>>());
@@ -179,7 +180,7 @@ impl Row<'_> {
         let what = EventKind::Logged {
             server: Some(header.server_name(change.step.server.server)),
             topic: String::new(),
-            text: change.lines().join("; ").replace("->", "→"),
+            text: change.text().replace("->", "→"),
         };
         let event = Event {
             number: next.number.saturating_sub(1),
@@ -190,12 +191,21 @@ impl Row<'_> {
         Row {
             event: Cow::Owned(event),
             id,
-            kind: Kind::State,
+            kind: if change.is_wrong { Kind::WrongStep } else { Kind::State },
             servers: Vec::new(),
             causes: change.step.handles.into_iter().collect(),
             changes_state: !change.is_bookkeeping(),
         }
     }
+}
+
+/// Returns the requests between the events of the evidence, and the wrong step.
+fn further_causes_of_failure(events: &[Event], rows: &[Row<'_>]) -> Vec<u64> {
+    let requests = evidence::requests_between(events).into_iter();
+    let requests =
+        requests.flat_map(|request| [request.sent, request.arrived, request.answered.unwrap_or(0)]);
+    let wrong = rows.iter().filter(|row| row.kind == Kind::WrongStep).map(|row| row.id);
+    requests.chain(wrong).collect()
 }
 
 /// Returns these servers as they are now.

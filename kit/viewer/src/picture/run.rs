@@ -5,6 +5,7 @@ use crate::picture::rows::{self, Kind, Row};
 use crate::picture::shard_timeline::ShardTimeline;
 use crate::picture::states::{self, States};
 use crate::steps;
+use crate::views::StepNotes;
 use serde::Serialize;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
@@ -48,7 +49,7 @@ pub struct PageRun {
     states: Vec<States>,
     /// States of the network: first row, last row, name.
     bars: Vec<(usize, usize, String)>,
-    /// The rows that `n` and `p` go to: violations, crashes and new leaders.
+    /// The rows that `n` and `p` go to: violations, the wrong step, crashes and new leaders.
     stops: Vec<usize>,
     /// The shards of a sharded service.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -65,9 +66,14 @@ struct StringTable {
 impl PageRun {
     /// Creates a run from at most `most_rows` rows of a trace. Adds to `notices` what the reader
     /// must know.
-    pub fn new(trace: &AnnotatedTrace, most_rows: usize, notices: &mut Vec<String>) -> PageRun {
+    pub fn new(
+        trace: &AnnotatedTrace,
+        notes: Option<&dyn StepNotes>,
+        most_rows: usize,
+        notices: &mut Vec<String>,
+    ) -> PageRun {
         notices.extend(file_notice(trace));
-        let all = rows::rows(trace);
+        let all = rows::rows(trace, notes);
         let (kept, notice) = select_rows(&all, most_rows);
         notices.extend(notice);
         let header = &trace.header;
@@ -185,6 +191,9 @@ fn select_rows(rows: &[Row<'_>], most: usize) -> (Vec<bool>, Option<String>) {
             left -= 1;
         }
     }
+    for (row, is_kept) in rows.iter().zip(&mut kept) {
+        *is_kept |= row.kind == Kind::WrongStep;
+    }
     let at = |place: usize| rows[place].event.at.as_secs_f64();
     let count = rows.len() - kept.iter().filter(|kept| **kept).count();
     let mut notice = format!(
@@ -258,7 +267,8 @@ fn bars(trace: &AnnotatedTrace, rows: &[Row<'_>]) -> Vec<(usize, usize, String)>
 
 fn stops(rows: &[Row<'_>], states: &[States]) -> Vec<usize> {
     let worth = |row: &Row<'_>| {
-        row.kind == Kind::Violation || matches!(row.event.what, EventKind::Crashed { .. })
+        matches!(row.kind, Kind::Violation | Kind::WrongStep)
+            || matches!(row.event.what, EventKind::Crashed { .. })
     };
     let mut stops: Vec<usize> =
         rows.iter().enumerate().filter(|(_, row)| worth(row)).map(|(place, _)| place).collect();

@@ -1,6 +1,6 @@
 //! What one step of a server changes, in words: `matchIndex[S1]: 0 -> 4  progress.rs:213`.
 
-use super::group_of;
+use super::{StepNotes, group_of};
 use std::time::Duration;
 use trace::file::Header;
 use trace::states::{State, StateLog, Step, Variable};
@@ -9,7 +9,10 @@ use trace::{Entries as _, Event};
 /// A step that changes the state of a server.
 pub(crate) struct Change<'t> {
     pub step: &'t Step,
+    /// Whether it is the first step that departs from figure 2.
+    pub is_wrong: bool,
     header: &'t Header,
+    notes: Option<&'t dyn StepNotes>,
     before: &'t State,
     after: &'t State,
     variables: Vec<Variable>,
@@ -24,9 +27,11 @@ struct Phrase {
 }
 
 impl<'t> Change<'t> {
-    /// Returns `None` if only the timer changes, which it does with every heartbeat.
+    /// Returns `None` if only the timer changes, which it does with every heartbeat, unless the
+    /// step is wrong.
     pub(super) fn new(
         header: &'t Header,
+        notes: Option<&'t dyn StepNotes>,
         step: &'t Step,
         before: &'t State,
         after: &'t State,
@@ -35,8 +40,10 @@ impl<'t> Change<'t> {
         // A leader's own entries in these lists only repeat the end of its log.
         let own = step.server.server - group_of(header, step.server.server).start;
         let omitted = [Variable::Timer, Variable::Match(own), Variable::Next(own)];
-        variables.retain(|variable| !omitted.contains(variable));
-        (!variables.is_empty()).then_some(Change { step, header, before, after, variables })
+        let is_wrong = notes.is_some_and(|notes| notes.is_wrong(step));
+        variables.retain(|variable| is_wrong || !omitted.contains(variable));
+        let is_shown = is_wrong || !variables.is_empty();
+        is_shown.then_some(Change { step, is_wrong, header, notes, before, after, variables })
     }
 
     /// Returns the time of the step, which comes before this event.
@@ -49,15 +56,27 @@ impl<'t> Change<'t> {
         let follows = |variable: &Variable| {
             matches!(variable, Variable::Match(_) | Variable::Next(_) | Variable::Applied)
         };
-        self.variables.iter().all(follows)
+        !self.is_wrong && self.variables.iter().all(follows)
     }
 
     pub(crate) fn only_applies(&self) -> bool {
         self.variables == [Variable::Applied]
     }
 
+    pub(crate) fn text(&self) -> String {
+        let changes = self.lines().join("; ");
+        if !self.is_wrong {
+            return changes;
+        }
+        if !changes.is_empty() {
+            return format!("WRONG STEP: {changes}");
+        }
+        let place = self.step.places.first().map_or("", |place| without_folders(place));
+        format!("WRONG STEP: nothing changes  {place}")
+    }
+
     /// Returns a text for each line of code, with the changes that it makes.
-    pub(crate) fn lines(&self) -> Vec<String> {
+    fn lines(&self) -> Vec<String> {
         let phrases = self.phrases();
         let line = |phrases: &[Phrase]| {
             let texts: Vec<String> = phrases.iter().map(Phrase::text).collect();
@@ -91,20 +110,33 @@ impl<'t> Change<'t> {
             Variable::Next(peer) => ("nextIndex", Some(peer)),
             Variable::Commit => ("commitIndex", None),
             Variable::Applied => ("lastApplied", None),
-            Variable::Timer => ("timer", None),
+            Variable::Timer => ("election timer", None),
         };
-        let now = self.value(variable, self.after).unwrap_or_default();
+        let now = self.value(variable, self.after).unwrap_or_else(|| String::from("none"));
         let mut values = match self.value(variable, self.before) {
             Some(before) => format!("{before} -> {now}"),
             None => now,
         };
+        if variable == Variable::Timer {
+            values = String::from("reset");
+        }
         if variable == Variable::Log
             && let Some(index) = self.before.log.first_difference(&self.after.log)
         {
             values += &format!(" (replaced from {index})");
         }
         let peers = peer.map(|peer| self.name(peer)).into_iter().collect();
-        Phrase { name, peers, values, place: place_of(self.step, variable) }
+        Phrase { name, peers, values, place: self.place_of(variable) }
+    }
+
+    /// Returns the line that changes a variable, or else the line that takes the step's lock.
+    fn place_of(&self, variable: Variable) -> String {
+        let states = [self.before, self.after];
+        let line = self.notes.and_then(|notes| notes.line_of(self.step, states, variable));
+        line.as_ref()
+            .or(self.step.places.first())
+            .map_or("", |place| without_folders(place))
+            .to_owned()
     }
 
     /// Returns `None` if the server does not have the variable in this state.
@@ -127,7 +159,7 @@ impl<'t> Change<'t> {
             Variable::Next(peer) => state.next_of(peer)?.to_string(),
             Variable::Commit => state.commit.to_string(),
             Variable::Applied => state.applied.to_string(),
-            Variable::Timer => return None,
+            Variable::Timer => String::new(),
         })
     }
 
@@ -153,10 +185,8 @@ impl Phrase {
     }
 }
 
-/// Returns the line to show beside the change of a variable, without its folders.
-fn place_of(step: &Step, _variable: Variable) -> String {
-    let place = step.places.first().map_or("", String::as_str);
-    place.rsplit('/').next().unwrap_or(place).to_owned()
+fn without_folders(place: &str) -> &str {
+    place.rsplit('/').next().unwrap_or(place)
 }
 
 fn log_end(log: &StateLog) -> String {

@@ -1,9 +1,11 @@
 //! The real states in the log, in the report and in the picture.
 
+use super::StepNotes;
 use crate::{Entry, FailureFocus, Picture, RunEnding};
+use std::rc::Rc;
 use std::time::Duration;
 use trace::file::AnnotatedTrace;
-use trace::states::{Record, State, Step, ViewProblem};
+use trace::states::{Record, State, Step, Variable, ViewProblem};
 use trace::{Incarnation, Role};
 
 const S0: Incarnation = Incarnation { server: 0, number: 1 };
@@ -45,7 +47,7 @@ fn first_server(trace: &AnnotatedTrace) -> String {
 #[test]
 fn the_log_has_each_change_with_its_line_but_not_those_of_the_timer() {
     let states = [candidate(), State { timer: Some(5), ..candidate() }, leader(0), leader(4)];
-    let mut entries = Entry::of_trace(&run(&states, end()));
+    let mut entries = Entry::of_trace(&run(&states, end()), None);
     entries.retain(|entry| entry.topic == "change");
     let texts: Vec<&str> = entries.iter().map(|entry| entry.text.as_str()).collect();
     let expected = [
@@ -88,4 +90,25 @@ fn servers_and_indexes_that_cannot_exist_are_shown_as_they_are() {
     state.log.snapshot_index = u64::MAX;
     let trace = Some(run(&[state], end()));
     assert!(Picture { trace, ..Picture::default() }.html().contains("nextIndex[99]: 1"));
+}
+
+#[test]
+fn the_wrong_step_is_marked_even_if_it_only_resets_the_timer() {
+    #[derive(Debug)]
+    struct Notes;
+    impl StepNotes for Notes {
+        fn is_wrong(&self, step: &Step) -> bool {
+            step.state.as_ref().is_some_and(|state| state.timer.is_some())
+        }
+
+        fn line_of(&self, _: &Step, _: [&State; 2], variable: Variable) -> Option<String> {
+            (variable == Variable::Timer).then(|| String::from("raft/src/timer.rs:9"))
+        }
+    }
+    let trace = run(&[candidate(), State { timer: Some(5), ..candidate() }], end());
+    let mut entries = Entry::of_trace(&trace, Some(&Notes));
+    entries.retain(|entry| entry.topic == "wrong-step");
+    assert_eq!(entries[0].text, "WRONG STEP: election timer: reset  timer.rs:9");
+    let picture = Picture { trace: Some(trace), notes: Some(Rc::new(Notes)), ..Picture::default() };
+    assert!(picture.html().contains(r#""kinds":"uuurwttx""#));
 }

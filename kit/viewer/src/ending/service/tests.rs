@@ -81,7 +81,9 @@ fn the_retries_of_a_waiting_client_share_a_line() {
 fn the_log_and_the_picture_have_the_contents_too() {
     let trace = with_contents(OPERATION);
     assert!(
-        Entry::of_trace(&trace).iter().any(|entry| entry.text == "<- client 1: Get { key: \"a\" }")
+        Entry::of_trace(&trace, None)
+            .iter()
+            .any(|entry| entry.text == "<- client 1: Get { key: \"a\" }")
     );
     let html = Picture { trace: Some(trace), ..Picture::default() }.html();
     assert!(html.contains("reply to KV.Get: NoKey"));

@@ -25,6 +25,8 @@ class Chart {
     /** How important the text of each row is (`LEVEL`). */
     this.levels = new Uint8Array(subject.count);
     this.hiddenLanes = new Set();
+    /** The boxes of the labels that are painted. */
+    this.labels = [];
     this.element = document.createElement("div");
     this.element.className = "chart";
     this.canvas = document.createElement("canvas");
@@ -58,9 +60,21 @@ class Chart {
     return [x, y, x + (toX - x) * 0.55, y + Math.min(12, Math.max(3, this.zoom * 0.5))];
   }
 
-  /** Text on the lanes, readable on any background. */
+  /** Reserves a box for a label. Returns false if it would overlap an earlier one. */
+  claim(left, y, width, height = 11) {
+    const overlaps = (box) => left < box.left + box.width && box.left < left + width
+      && Math.abs(y - box.y) < (height + box.height) / 2;
+    if (this.labels.some(overlaps)) return false;
+    this.labels.push({ left, y, width, height });
+    return true;
+  }
+
+  /** Text on the lanes, readable on any background. It is left out if there is no room. */
   label(words, x, y, color) {
     const { context } = this;
+    const { width } = context.measureText(words);
+    const share = { center: 0.5, right: 1 }[context.textAlign] ?? 0;
+    if (!this.claim(x - width * share, y, width)) return;
     context.lineWidth = 3;
     context.lineJoin = "round";
     context.strokeStyle = colors.page;

@@ -6,7 +6,7 @@ const FEW_HEARTBEATS = 60;
 
 const KEYS = [
   ["↓ ↑ or → ←", "next event, previous event"],
-  ["n  p", "next or previous violation, crash or new leader"],
+  ["n  p", "next or previous violation, wrong step, crash or new leader"],
   ["x", "go to the failure"],
   ["Enter, click", "highlight what led to this event"],
   ["Esc", "clear the highlighting"],
@@ -127,7 +127,8 @@ down, and pale while it is disconnected."),
 line."),
       says("A tick on the left of a column marks a higher commit index, and one on the right an \
 applied entry."),
-      says("A diamond is a step of your code that changes the state which your view shows."),
+      says("A diamond is a step of your code that changes the state which your view shows. A red \
+one is the first step that departs from figure 2."),
       says("Click a server's name to hide it.")));
   page.byId("help-button").onclick = () => page.byId("help").showModal();
 }

@@ -6,7 +6,7 @@
  * An arrow is a shard that moves. */
 
 /** The distance between the lines of two shards, and the room on either side of all lines. */
-const SHARD_PIXELS = { pitch: 4, before: 18, after: 6 };
+const SHARD_PIXELS = { pitch: 6, before: 18, after: 2 };
 const NARROW_SHARD_PIXELS = { pitch: 2, before: 7, after: 3 };
 
 /** Room before a group without shards. */
@@ -61,7 +61,7 @@ Object.assign(Run.prototype, {
 
   /** The names of the groups, above those of their servers. */
   groupHeads(chart) {
-    return this.groups.map(({ name, first, count }) => {
+    const names = this.groups.map(({ name, first, count }) => {
       const lanes = Array.from({ length: count }, (_, at) => first + at + FIRST_SERVER_LANE);
       const isHidden = lanes.every((lane) => chart.hiddenLanes.has(lane));
       const head = element("button", isHidden ? "group hidden" : "group", name);
@@ -76,6 +76,8 @@ Object.assign(Run.prototype, {
       };
       return head;
     });
+    if (chart.isNarrow) return names;
+    return names.concat(this.groups.flatMap((group) => shardHeads(chart, group)));
   },
 
   /** Who has which shard at a row, and which shards are not where they belong. */
@@ -111,6 +113,20 @@ Object.assign(Run.prototype, {
   },
 });
 
+/** The numbers of the shards above their lines, and the word "shards" above these. */
+function shardHeads(chart, group) {
+  const run = chart.subject;
+  if (!run.holdsOf(group).length) return [];
+  const { count } = run.data.shards;
+  const head = (className, text, shard) => {
+    const made = element("span", className, text);
+    made.style.left = `${run.shardX(chart, group.place, shard)}px`;
+    return made;
+  };
+  const numbers = Array.from({ length: count }, (_, shard) => head("shard", `${shard}`, shard));
+  return [head("shard word", "shards", (count - 1) / 2), ...numbers];
+}
+
 /** The shards of a group, and the rows at which it adopts another configuration. */
 function drawHolds(chart, group) {
   const { context, subject: run } = chart;
@@ -138,6 +154,7 @@ function drawNumber(chart, number, end, y) {
   context.textAlign = "center";
   context.textBaseline = "middle";
   const width = context.measureText(`${number}`).width + 5;
+  if (!chart.claim(end - width, y, width, 13)) return;
   context.fillStyle = colors.soft;
   context.beginPath();
   context.roundRect(end - width, y - 6.5, width, 13, 3);

@@ -16,6 +16,7 @@ Chart.prototype.paint = function paint() {
   this.first = rows.at(this.scroll / this.zoom);
   this.last = rows.at((this.scroll + height) / this.zoom);
   this.worded = wordedRows(this);
+  this.labels = [];
   paintCursor(this);
   this.subject.draw(this);
   let time = "";
@@ -59,7 +60,7 @@ function levelOf(chart, row) {
   const isLit = chart.isLit(row);
   if (!isLit && !chart.shows(row)) return 0;
   const kind = chart.subject.kind(row);
-  if (kind === "x") return LEVEL.violation;
+  if (kind === "x" || kind === "w") return LEVEL.violation;
   if (isLit) return LEVEL.lit;
   return "tkfug".includes(kind) || chart.subject.isStop(row) ? LEVEL.step : LEVEL.plain;
 }
@@ -87,7 +88,7 @@ function paintRow(chart, { row, y, level }, before) {
 }
 
 function wordColor(kind, isBright) {
-  if (kind === "x") return colors.bad;
+  if (kind === "x" || kind === "w") return colors.bad;
   if (!isBright) return colors.faint;
   if (kind === "k") return colors.good;
   return colors.ink;

@@ -23,7 +23,7 @@ function showEvent(panel, run, row, headline) {
   const text = first === headline ? "The failure" : first;
   panel.replaceChildren(
     element("p", "about", about.filter(Boolean).join(" · ")),
-    element("p", run.kind(row) === "x" ? "text bad" : "text", text),
+    element("p", "xw".includes(run.kind(row)) ? "text bad" : "text", text),
     more.length ? element("pre", "", more.join("\n")) : "");
 }
 

@@ -66,6 +66,7 @@ const MARKS = {
   a: (context, x, y) => { circle(context, x, y, 2); context.fill(); },
   g: (context, x, y) => { circle(context, x, y, 3); context.fill(); },
   r: (context, x, y) => { diamond(context, x, y, 4); },
+  w: (context, x, y) => { context.fillStyle = colors.bad; diamond(context, x, y, 8); },
   l: (context, x, y) => { flag(context, x + 6, y - 4); },
   t: (context, x, y) => { circle(context, x, y, 3); context.fill(); },
   k: (context, x, y) => { tick(context, x, y, colors.good); },
@@ -84,7 +85,7 @@ function drawMarks(chart) {
     const mark = MARKS[run.kind(row)];
     const isShown = chart.shows(row) || chart.isLit(row);
     if (!mark || !isShown || !chart.showsLane(run.lane(row))) continue;
-    const isOfTest = "xkt".includes(run.kind(row));
+    const isOfTest = "xktw".includes(run.kind(row));
     if (chart.rowHeight(row) < 6 && !isOfTest) continue;
     const isBright = !chart.past || chart.isLit(row) || isOfTest;
     context.fillStyle = context.strokeStyle = isBright ? colors.ink : colors.faint;

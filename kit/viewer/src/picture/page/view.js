@@ -42,7 +42,7 @@ class View {
     chart.relay((row) => {
       if (chart.isLit(row) || row === chart.cursor) return 1;
       if (!chart.shows(row)) return 0;
-      if (!isFolded) return 1;
+      if (!isFolded || this.subject.kind(row) === "w") return 1;
       return chart.levels[row] === LEVEL.step ? FOLDED_STEP : FOLDED;
     }, chart.cursor, moves);
   }
