@@ -4,9 +4,9 @@
 use super::doubts::Agreement;
 use super::group::Truth;
 use super::life::Change;
-use super::server::{Found, Server, has_entry};
+use super::server::{Found, Server, has_all, has_entry};
 use super::{Blame, Fault, Value};
-use trace::states::{State, Variable};
+use trace::states::{State, StateLog, Variable};
 use trace::{Append, Entries as _, Event, EventKind, Fact, FactKind, Role};
 
 pub(super) fn check<'r>(
@@ -19,14 +19,19 @@ pub(super) fn check<'r>(
     match event.what {
         EventKind::Sent { ref call } => {
             let fact = call.fact.as_ref().filter(|fact| **fact != Fact::Other)?;
-            let fault = request(server, fact, number, agreement).map(|fault| fault.in_step(None));
+            let fault = request(server, fact, number, agreement);
+            let fault = fault.filter(|_| !may_hide_states(server, fact.term(), number));
+            let fault = fault.map(|fault| fault.in_step(None));
             fault.or_else(|| promise(server, truth, Append::of(fact)?, number))
         }
         EventKind::Said { term, leads: true, .. } => {
             let fault = Fault::new("claims-to-lead", Blame::Call("state")).number("term", term);
-            (!has_led(server, term, number)).then(|| fault.in_step(None))
+            let is_true = has_led(server, term, number) || may_hide_states(server, term, number);
+            (!is_true).then(|| fault.in_step(None))
         }
-        EventKind::Took { index, term, .. } => took(server, index, term, number),
+        EventKind::Took { index, term, .. } => {
+            took(server, index, term, number).filter(|_| !may_hide_states(server, term, number))
+        }
         EventKind::Restored { index, .. } => {
             server.delivered = index;
             None
@@ -34,6 +39,8 @@ pub(super) fn check<'r>(
         EventKind::Applied { index, .. } => {
             let is_next = index == server.delivered.saturating_add(1);
             delivered(server, index, is_next, number)
+                .or_else(|| no_op(server, index, number))
+                .or_else(|| own_entry_saved(server, truth, index, number))
         }
         EventKind::AppliedSnapshot { index, .. } => {
             let is_ahead = index >= server.delivered;
@@ -49,13 +56,22 @@ fn states_of<'r>(server: &Server<'r>, term: u64, event: u64) -> impl Iterator<It
     states.take_while(move |state| state.term == term)
 }
 
+/// Whether a mixed step may hide a state of this term.
+fn may_hide_states(server: &Server, term: u64, event: u64) -> bool {
+    let changes = server.life.changes_before(event).iter().rev();
+    let mut own = changes.take_while(|change| change.after.term >= term);
+    own.any(|change| change.step.is_mixed && change.before.term <= term)
+}
+
 fn has_led(server: &Server, term: u64, event: u64) -> bool {
     states_of(server, term, event).any(|state| state.role == Role::Leader)
 }
 
 fn request(server: &Server, fact: &Fact, event: u64, agreement: &mut Agreement) -> Option<Fault> {
     let term = fact.term();
-    let fault = |id| Fault::new(id, Blame::Request(fact.kind())).number("term", term);
+    let about =
+        |id, variable| Fault::new(id, Blame::Request(fact.kind(), variable)).number("term", term);
+    let fault = |id| about(id, Variable::Term);
     let Some(latest) = states_of(server, term, event).next() else {
         return Some(fault("sends-other-term"));
     };
@@ -68,12 +84,8 @@ fn request(server: &Server, fact: &Fact, event: u64, agreement: &mut Agreement) 
         agreement.confirm(Variable::Role);
     }
     let entry = |id, index, entry_term| {
-        Some(
-            fault(id)
-                .number("index", index)
-                .number("entry_term", entry_term)
-                .log("log", &latest.log),
-        )
+        let fault = about(id, Variable::Log).number("index", index);
+        Some(fault.number("entry_term", entry_term).log("log", &latest.log))
     };
     match *fact {
         Fact::RequestVote { .. } if !states().any(|state| state.vote == Some(server.me)) => {
@@ -99,19 +111,21 @@ fn entries(
     event: u64,
     agreement: &mut Agreement,
 ) -> Option<Fault> {
-    let fault = |id| Fault::new(id, Blame::Request(FactKind::AppendEntries));
+    let fault = |id, variable| Fault::new(id, Blame::Request(FactKind::AppendEntries, variable));
     let leaders =
         || states_of(server, append.term, event).filter(|state| state.role == Role::Leader);
     // A heartbeat may name an entry that a snapshot covers by now, such as entry 0.
-    let fitting = leaders().find(|state| super::server::has_all(state, append));
+    let fitting = leaders().find(|state| has_all(state, append));
     let Some(fitting) = fitting else {
-        let sent = trace::states::StateLog {
+        let sent = StateLog {
             snapshot_index: append.previous_index,
             snapshot_term: append.previous_term,
             terms: append.entry_terms.clone(),
         };
         return Some(
-            fault("sends-other-entries").log("sent", &sent).log("log", &leaders().next()?.log),
+            fault("sends-other-entries", Variable::Log)
+                .log("sent", &sent)
+                .log("log", &leaders().next()?.log),
         );
     };
     if append.last() > fitting.log.snapshot_index {
@@ -120,7 +134,9 @@ fn entries(
     let commit = leaders().next()?.commit;
     if append.commit > commit {
         return Some(
-            fault("sends-other-commit").number("sent", append.commit).number("commit", commit),
+            fault("sends-other-commit", Variable::Commit)
+                .number("sent", append.commit)
+                .number("commit", commit),
         );
     }
     if append.commit > 0 {
@@ -147,9 +163,23 @@ fn promise<'r>(
     if (saved.term, saved.vote) != (term, Some(server.me)) {
         return Some(unsaved(server, Variable::Term, event));
     }
-    let state = states_of(server, term, event).next()?;
+    own_entry_saved(server, truth, index, event)
+}
+
+/// A leader that counts its own log for an entry has saved it, before anyone learns of the commit.
+fn own_entry_saved<'r>(
+    server: &Server<'r>,
+    truth: &Truth,
+    index: u64,
+    event: u64,
+) -> Option<Found<'r>> {
+    let state = server.life.states_before(event).next()?;
+    let (term, saved) = (state.term, server.saved);
+    if state.role != Role::Leader || !truth.persistence {
+        return None;
+    }
     let entry_term = state.log.term_at(index).filter(|entry_term| *entry_term == term)?;
-    let has = |peer| peer != server.me && truth.has(peer, index, entry_term);
+    let has = |peer| peer != server.me && server.acknowledged(term, peer) >= index;
     let is_safe = has_entry(saved, index, entry_term)
         || truth.members.may_change()
         || truth.is_majority(state, has)?;
@@ -209,4 +239,17 @@ fn delivered<'r>(
     };
     let fault = Fault::new("delivers-out-of-order", blame).number("index", index);
     Some(fault.number("last", last).in_step(change))
+}
+
+/// Section 8 adds an entry when a leader is elected, but the tests' services expect only commands.
+fn no_op<'r>(server: &Server<'r>, index: u64, event: u64) -> Option<Found<'r>> {
+    let changes = server.life.changes_before(event);
+    let term = changes.last()?.after.term;
+    let election = changes[changes.partition_point(|change| change.after.term < term)..]
+        .iter()
+        .find(|change| change.after.role == Role::Leader)?;
+    let added = election.before.log.last().saturating_add(1)..=election.after.log.last();
+    let fault = Fault::new("appends-own-entry", Blame::Decision(Variable::Log));
+    let is_own = added.contains(&index) && !election.step.is_mixed;
+    is_own.then(|| fault.number("index", index).in_step(*election))
 }
