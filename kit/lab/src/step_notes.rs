@@ -1,14 +1,38 @@
 //! Tells the log and the picture which step is wrong, and on which line each change is made.
 
+use crate::tasks::workspace;
+use explain::{Observed, Solution};
 use rules::steps::{Judgement, judge};
+use std::cell::RefCell;
+use std::collections::BTreeMap;
 use std::rc::Rc;
+use trace::Entries as _;
 use trace::file::AnnotatedTrace;
-use trace::states::{State, Step, Variable};
+use trace::states::{Record, State, Step, Variable};
+use trace::{Event, FactKind};
 use viewer::StepNotes;
 
 #[derive(Debug)]
 struct Notes {
     wrong: Option<Step>,
+    solution: Solution,
+    /// The events in which the messages came that the steps handle, by their numbers.
+    messages: BTreeMap<u64, Event>,
+    /// A search of the sources is slow, and most steps are like an earlier one.
+    known: RefCell<BTreeMap<Likeness, Option<String>>>,
+}
+
+/// Changes that agree in all of this come from the same line.
+#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
+struct Likeness {
+    places: Vec<String>,
+    message: Option<FactKind>,
+    variable: Variable,
+    /// Everything that the step changes.
+    changes: Vec<Variable>,
+    role: u8,
+    /// Whether the log gets shorter, a nextIndex falls, or the server has no vote afterwards.
+    resets: [bool; 3],
 }
 
 /// Judges the states of a trace. Removes them if the view cannot be trusted.
@@ -24,7 +48,20 @@ pub fn of(trace: &mut AnnotatedTrace) -> Option<Rc<dyn StepNotes>> {
         }
         _ => None,
     };
-    Some(Rc::new(Notes { wrong }))
+    let view = trace.states.iter().find_map(|record| match record {
+        Record::First { place, .. } => Some(place),
+        _ => None,
+    });
+    let solution = Solution::read(&workspace(), view?);
+    let handled = trace.states.iter().filter_map(|record| match record {
+        Record::Step(step) if step.state.is_some() => {
+            let position = trace.events.binary_search_by_key(&step.handles?, |event| event.number);
+            trace.events.get(position.ok()?)
+        }
+        _ => None,
+    });
+    let messages = handled.map(|event| (event.number, event.clone())).collect();
+    Some(Rc::new(Notes { wrong, solution, messages, known: RefCell::default() }))
 }
 
 impl StepNotes for Notes {
@@ -32,7 +69,42 @@ impl StepNotes for Notes {
         self.wrong.as_ref() == Some(step)
     }
 
-    fn line_of(&self, step: &Step, _states: [&State; 2], _variable: Variable) -> Option<String> {
-        step.places.first().cloned()
+    fn line_of(
+        &self,
+        step: &Step,
+        [before, after]: [&State; 2],
+        variable: Variable,
+    ) -> Option<String> {
+        let event = step.handles.and_then(|number| self.messages.get(&number));
+        let search = || {
+            let observed = Observed::new(step, before, after, event);
+            self.solution.line_of(observed, variable).map(|(line, _)| line.place.to_string())
+        };
+        if self.is_wrong(step) {
+            return search();
+        }
+        let falls =
+            |(peer, next): &(usize, u64)| before.next_of(*peer).is_some_and(|old| *next < old);
+        let likeness = Likeness {
+            places: step.places.clone(),
+            message: event.and_then(|event| Some(event.what.call()?.fact.as_ref()?.kind())),
+            variable: for_any_peer(variable),
+            changes: before.changes(after).into_iter().map(for_any_peer).collect(),
+            role: after.role as u8,
+            resets: [
+                after.log.last() < before.log.last(),
+                after.next.iter().any(falls),
+                after.vote.is_none(),
+            ],
+        };
+        self.known.borrow_mut().entry(likeness).or_insert_with(search).clone()
+    }
+}
+
+fn for_any_peer(variable: Variable) -> Variable {
+    match variable {
+        Variable::Match(_) => Variable::Match(0),
+        Variable::Next(_) => Variable::Next(0),
+        other => other,
     }
 }
