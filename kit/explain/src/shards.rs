@@ -23,16 +23,19 @@ fn stuck_shards(evidence: &Evidence<'_>) -> Option<Finding> {
     if !matches!(evidence.run.failure_cause().kind, CauseKind::Check | CauseKind::Aborted) {
         return None;
     }
-    let groups = Groups::at(trace, Duration::try_from_secs_f64(failed_at.seconds).ok()?);
+    let mut groups = Groups::at(trace, Duration::try_from_secs_f64(failed_at.seconds).ok()?);
     if !groups.reports_arrivals() || !groups.leaders_report() {
         return None;
     }
-    let missing = groups.shards().missing_shards().into_iter();
-    let stuck = missing.filter(|missing| is_stuck(missing, &groups));
+    let mut missing = groups.shards().missing_shards();
     // Later moves usually wait for the first one.
-    let first = stuck.min_by_key(|missing| (missing.moved_in, missing.since))?;
-    let mut finding = Finding::new(Kind::Clue, "shard-stuck", seen(&first));
-    let mistakes = add_reason(&mut finding, &first, &groups);
+    missing.sort_by_key(|missing| (missing.moved_in, missing.since));
+    let first = groups.ends_of_periods().into_iter().find_map(|end| {
+        groups.judge_period(end);
+        missing.iter().find(|missing| is_stuck(missing, &groups))
+    })?;
+    let mut finding = Finding::new(Kind::Clue, "shard-stuck", seen(first));
+    let mistakes = add_reason(&mut finding, first, &groups);
     for status in &failed_at.leader_statuses {
         finding.add_detail(
             sentence!("label-status"),

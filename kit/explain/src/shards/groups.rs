@@ -4,27 +4,55 @@ use std::collections::BTreeSet;
 use std::ops::Range;
 use std::time::Duration;
 use trace::file::AnnotatedTrace;
-use trace::{Event, EventKind, ShardFact};
+use trace::{Event, EventKind, Role, ShardFact};
 use viewer::{FailureFocus, RunEnding, Shards, words};
 
 /// Correct groups move a shard in far less time, even if they have to elect leaders first.
 pub(super) const LONG_WAIT: Duration = Duration::from_secs(5);
 
 pub(super) struct Groups<'t> {
-    /// The time of the failure.
+    /// The end of the period in which the groups are judged. It lasts for [`LONG_WAIT`].
     pub now: Duration,
     trace: &'t AnnotatedTrace,
+    /// The servers and the shards at the failure.
     ending: RunEnding,
-    /// The events of the last [`LONG_WAIT`].
+    /// The events of the period.
     recent: &'t [Event],
+    /// The events before the failure in which a server comes or goes.
+    faults: Vec<&'t Event>,
+}
+
+fn goes_away(event: &Event) -> bool {
+    matches!(event.what, EventKind::Crashed { .. } | EventKind::Disconnected { .. })
 }
 
 impl<'t> Groups<'t> {
     pub(super) fn at(trace: &'t AnnotatedTrace, now: Duration) -> Groups<'t> {
         let ending = RunEnding::of(trace, FailureFocus::Nothing, now);
-        let first = trace.events.partition_point(|event| event.at < now.saturating_sub(LONG_WAIT));
-        let end = trace.events.partition_point(|event| event.at < now).max(first);
-        Groups { now, trace, ending, recent: &trace.events[first..end] }
+        let is_fault = |event: &&Event| {
+            goes_away(event)
+                || matches!(event.what, EventKind::Started { .. } | EventKind::Connected { .. })
+        };
+        let faults = trace.events.iter().take_while(|event| event.at < now).filter(is_fault);
+        Groups { now, trace, ending, recent: &[], faults: faults.collect() }
+    }
+
+    /// Returns the times until which the groups may have been able to work, the latest first. Some
+    /// tests give a move its time, and then shut its groups down.
+    pub(super) fn ends_of_periods(&self) -> Vec<Duration> {
+        let mut ends = vec![self.now];
+        ends.extend(
+            self.faults.iter().rev().filter(|event| goes_away(event)).map(|event| event.at),
+        );
+        ends.dedup();
+        ends
+    }
+
+    pub(super) fn judge_period(&mut self, end: Duration) {
+        let events = &self.trace.events;
+        let first = events.partition_point(|event| event.at < end.saturating_sub(LONG_WAIT));
+        self.recent = &events[first..events.partition_point(|event| event.at < end).max(first)];
+        self.now = end;
     }
 
     pub(super) fn shards(&self) -> &Shards {
@@ -78,10 +106,11 @@ impl<'t> Groups<'t> {
         })
     }
 
-    /// Whether the group has reported nothing new about its shards for a long time.
+    /// Whether the group has reported nothing new about its shards since the period began.
     pub(super) fn stands_still(&self, group: u64) -> bool {
         let last = self.shards().groups().get(&group).map_or(0, |known| known.last);
-        self.recent.first().is_none_or(|first| last < first.number)
+        let position = self.trace.events.partition_point(|event| event.number < last);
+        self.trace.events.get(position).is_some_and(|last| last.at + LONG_WAIT <= self.now)
     }
 
     /// Returns the groups with which a group has unfinished moves.
@@ -108,26 +137,39 @@ impl<'t> Groups<'t> {
         })
     }
 
-    /// Whether most of these servers have been up and connected for a long time.
+    /// Whether most of these servers are up and connected during the whole period.
     fn has_majority(&self, servers: Range<usize>) -> bool {
-        let has_come_back = |server: usize| {
-            self.recent.iter().any(|event| {
-                matches!(event.what, EventKind::Started { .. } | EventKind::Connected { .. })
-                    && event.what.server() == Some(server)
-            })
+        let is_there = |server: &usize| {
+            let mut is_up = true;
+            let mut is_connected = true;
+            let earlier = self.faults.iter().take_while(|event| event.at < self.now);
+            for event in earlier.filter(|event| event.what.server() == Some(*server)) {
+                match event.what {
+                    _ if event.at + LONG_WAIT > self.now => return false,
+                    EventKind::Started { .. } | EventKind::Crashed { .. } => {
+                        is_up = !goes_away(event)
+                    }
+                    _ => is_connected = !goes_away(event),
+                }
+            }
+            is_up && is_connected
         };
-        let is_there =
-            |server: &usize| self.ending.away_since[*server].is_none() && !has_come_back(*server);
         servers.clone().filter(is_there).count() > servers.len() / 2
+    }
+
+    /// Returns the one of these servers that has led their latest term, even if it is down now.
+    fn last_leader(&self, mut servers: Range<usize>) -> Option<usize> {
+        let all = &self.ending.servers;
+        let latest = all[servers.clone()].iter().map(|server| server.term).max()?;
+        servers.find(|server| all[*server].role == Role::Leader && all[*server].term == latest)
     }
 
     /// Returns the name and the term of the group's leader, if it cannot commit its entries.
     pub(super) fn idle_leader(&self, group: u64) -> Option<(String, u64)> {
-        let leader = self.ending.leader(self.servers(group))?;
+        let leader = self.last_leader(self.servers(group))?;
         let name = self.trace.header.server_name(leader);
-        self.ending
-            .lacks_entry_of_own_term(leader)
-            .then_some((name, self.ending.servers[leader].term))
+        let term = self.ending.servers[leader].term;
+        self.ending.lacks_entry_of_own_term(leader).then_some((name, term))
     }
 
     /// Whether the latest configuration gives the group no shard.
@@ -135,7 +177,7 @@ impl<'t> Groups<'t> {
         (0..self.shards().count()).all(|shard| self.shards().owner(shard) != group)
     }
 
-    /// Whether the group has sent nothing to other groups or to the controllers for a long time.
+    /// Whether the group has sent nothing to other groups or to the controllers in the period.
     pub(super) fn is_silent(&self, group: u64) -> bool {
         let servers = self.servers(group);
         !self.recent.iter().filter_map(|event| event.what.call()).any(|call| {
@@ -144,12 +186,12 @@ impl<'t> Groups<'t> {
         })
     }
 
-    /// Describes the last answered request between two groups, if there is a recent one. Prefers
+    /// Describes the last answered request between two groups, if the period has one. Prefers
     /// the answer of a leader, because the others only send the caller on.
     pub(super) fn last_exchange(&self, one: u64, other: u64) -> Option<String> {
         let both = [self.servers(one), self.servers(other)];
         let side = |server: usize| both.iter().position(|servers| servers.contains(&server));
-        let leaders = both.clone().map(|servers| self.ending.leader(servers));
+        let leaders = both.clone().map(|servers| self.last_leader(servers));
         let answers = self.recent.iter().filter_map(|event| match &event.what {
             EventKind::Answered { call, by, .. }
                 if side(call.sender()?.server)? != side(by.server)? =>

@@ -43,9 +43,15 @@ fn a_leader_without_an_entry_of_its_term_holds_its_group_up() {
     let rows = rows(&finding);
     assert!(rows[0].starts_with("102 has been waiting for shard 1 since "), "{rows:?}");
     assert!(rows[0].ends_with("but the old owner, 100, is stuck in configuration 1"), "{rows:?}");
-    let reason = "100.0 leads t6, but commits nothing until it has an entry of t6 (5.4.2)";
+    let reason = "100.0, leader of t6, commits nothing until it has an entry of t6 (5.4.2)";
     assert_eq!(rows[1..], [reason, "100.0  configuration 1"]);
     assert_eq!(finding.mistakes, ["no-entry-of-own-term"]);
+}
+
+#[test]
+fn a_move_that_has_had_its_time_is_stuck_even_if_its_group_is_shut_down_afterwards() {
+    let finding = finding(&["at 10000\n100.0 100.1 100.2 crashed\n-- wait"]).expect("stuck");
+    assert!(rows(&finding)[0].ends_with("100, is stuck in configuration 1"), "{finding:?}");
 }
 
 #[test]
@@ -76,7 +82,7 @@ fn a_move_is_not_stuck_if_correct_groups_could_be_where_these_are() {
         &[GIVEN_UP, "102.0 installed c2 shard 1"],
         &["at 58000", GIVEN_UP],
         &["100.0 100.1 crashed\n-- wait"],
-        &["at 58000\n100.0 100.1 restarted"],
+        &["100.0 100.1 crashed\nat 58000\n100.0 100.1 started"],
         &["C0 crashed\n-- wait"],
         &[GIVEN_UP, waits_for_103, "-- wait"],
         // These solutions do not report every shard that arrives.
