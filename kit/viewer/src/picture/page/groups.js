@@ -19,6 +19,9 @@ Object.assign(Run.prototype, {
   /** These lanes are narrower than those of a single cluster, because there are many. */
   serverWeight: 0.7,
 
+  /** Clerks and groups retry all the time, which would cover the lines of the shards. */
+  drawsSqueezed: false,
+
   /** The group whose first lane this is. */
   groupAt(lane) { return this.groups.find(({ first }) => first + FIRST_SERVER_LANE === lane); },
 

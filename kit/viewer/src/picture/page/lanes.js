@@ -60,6 +60,7 @@ function drawTicks(chart, changes, x, length, color) {
     if (changes[at][0] > chart.last) break;
     const y = Math.round(chart.middle(changes[at][0])) + 0.5;
     if (y - drawn < 2 || !changes[at][1]) continue;
+    if (!chart.subject.drawsSqueezed && isSqueezed(chart, changes[at][0])) continue;
     drawn = y;
     context.moveTo(x, y);
     context.lineTo(x + length, y);

@@ -11,6 +11,9 @@ Object.assign(Run.prototype, {
   /** The width of a server's lane, relative to the others. */
   serverWeight: 1,
 
+  /** Whether squeezed rows have their ticks, and the density of their messages. */
+  drawsSqueezed: true,
+
   isStop(row) {
     const at = lowerBound(this.stops, row);
     return this.stops[at] === row;
