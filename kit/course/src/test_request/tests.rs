@@ -41,7 +41,7 @@ fn full() -> TestRequest {
         simulation: all_settings(),
         rules_required: true,
         events: true,
-        views: Views::Required,
+        views: crate::Views::Required,
         log_filter: Some("warn,raft=debug,labrpc=off".parse().expect("a valid filter")),
         log_file: Some(PathBuf::from("/a directory/log.txt")),
         result: Some(PathBuf::from("/outcome.json")),
@@ -88,7 +88,7 @@ fn a_process_is_not_asked_for_what_its_starter_was() {
     full().apply_to(&mut command);
     TestRequest::default().apply_to(&mut command);
     assert_eq!(command.get_envs().filter(|(_, value)| value.is_some()).count(), 0);
-    assert_eq!(command.get_envs().count(), 29, "inherited variables are removed");
+    assert_eq!(command.get_envs().count(), 30, "inherited variables are removed");
 }
 
 #[test]
