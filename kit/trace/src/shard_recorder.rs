@@ -3,11 +3,17 @@
 use crate::event::{EventKind, Incarnation};
 use crate::shards::ShardFact;
 use crate::stream::Stream;
+use std::cell::Cell;
 use std::fmt;
 use std::panic::Location;
 use std::sync::OnceLock;
 
 static ON_LOST_REPORT: OnceLock<fn(&Location<'_>)> = OnceLock::new();
+
+thread_local! {
+    /// Simulated threads share this, but none of them runs between a report and its watchers.
+    static REPORTED_AT: Cell<Option<&'static Location<'static>>> = const { Cell::new(None) };
+}
 
 /// Sets the function that learns of each report to a default recorder, with the line that made it.
 /// Only the first call in a process has an effect.
@@ -37,10 +43,18 @@ impl ShardRecorder {
     #[track_caller]
     pub fn record(&self, did: ShardFact) {
         if let Some((stream, server)) = &self.stream {
+            REPORTED_AT.set(Some(Location::caller()));
             stream.record(EventKind::Sharded { server: *server, did });
         } else if let Some(handler) = ON_LOST_REPORT.get() {
             handler(Location::caller());
         }
+    }
+
+    /// The line that made the report which the calling watcher is looking at.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn reported_at() -> Option<&'static Location<'static>> {
+        REPORTED_AT.get()
     }
 }
 
