@@ -23,7 +23,7 @@ pub(crate) use traffic::TrafficWatcher;
 use crate::failing::lock;
 use crate::run_context::RunContext;
 use crate::settings::current;
-use crate::students_code::students_place;
+use crate::students_code::students_line;
 use course::Note;
 use labrt::observer::{self, LockedWait, Observer};
 use labrt::time::Duration;
@@ -101,11 +101,6 @@ impl RunContext {
     fn has_passed_checks(&self) -> bool {
         lock(&self.passed_checks).is_some()
     }
-}
-
-/// `file:line`, if the site is in the student's code.
-fn students_line(site: Site) -> Option<String> {
-    students_place(&format!("{}:{}", site.file(), site.line()))
 }
 
 /// `91,432`.

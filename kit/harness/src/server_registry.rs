@@ -28,6 +28,8 @@ struct Entry<S> {
     /// incarnations reported do not count, because a server has to save only the terms that it told
     /// others (figure 2).
     known_term: u64,
+    /// Whether this incarnation has reported its term.
+    has_reported: bool,
     /// The last report of any incarnation. Its term never goes back.
     last: Sighting,
 }
@@ -40,6 +42,8 @@ pub struct Poll<S> {
     server: usize,
     incarnation: u64,
     known_term: u64,
+    /// Whether this is the first poll of the incarnation.
+    is_first: bool,
     /// The server's last report, in any incarnation.
     last: Sighting,
 }
@@ -50,6 +54,19 @@ impl<S> Poll<S> {
         self.last != seen
     }
 
+    /// Says where a term that went back came from. `has_sent` is whether this incarnation may have
+    /// sent a message. The term on the disk may be right, although `state` returns another.
+    pub(crate) fn origin_of_term(&self, term: u64, has_sent: bool) -> String {
+        if !self.is_first {
+            return String::from("`Raft::state` returned both terms");
+        }
+        let returned = format!("`Raft::state` returned term {term}, right after `Raft::new`");
+        if has_sent {
+            return returned;
+        }
+        format!("{returned}. No message has shown term {term} since the restart")
+    }
+
     pub fn incarnation(&self) -> Incarnation {
         Incarnation { server: self.server, number: self.incarnation }
     }
@@ -58,7 +75,8 @@ impl<S> Poll<S> {
 impl<S: Clone> ServerRegistry<S> {
     pub fn new(servers: usize) -> ServerRegistry<S> {
         let last = Sighting::default();
-        let entry = |_| Entry { running: None, incarnation: 0, known_term: 0, last };
+        let entry =
+            |_| Entry { running: None, incarnation: 0, known_term: 0, has_reported: false, last };
         ServerRegistry { servers: (0..servers).map(entry).collect(), leaders: BTreeMap::new() }
     }
 
@@ -99,11 +117,20 @@ impl<S: Clone> ServerRegistry<S> {
         let entry = &mut self.servers[server];
         entry.running = Some(running);
         entry.known_term = term;
+        entry.has_reported = false;
     }
 
     pub fn poll(&self, server: usize) -> Option<Poll<S>> {
-        let Entry { ref running, incarnation, known_term, last } = self.servers[server];
-        Some(Poll { running: running.clone()?, server, incarnation, known_term, last })
+        let Entry { ref running, incarnation, known_term, has_reported, last } =
+            self.servers[server];
+        Some(Poll {
+            running: running.clone()?,
+            server,
+            incarnation,
+            known_term,
+            is_first: !has_reported,
+            last,
+        })
     }
 
     /// Records the answer to a poll. Returns `None` if the incarnation that gave the answer has
@@ -114,6 +141,7 @@ impl<S: Clone> ServerRegistry<S> {
         if entry.incarnation != incarnation {
             return None;
         }
+        entry.has_reported = true;
         entry.known_term = entry.known_term.max(seen.term);
         if seen.term >= entry.last.term {
             entry.last = seen;

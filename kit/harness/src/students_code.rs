@@ -1,6 +1,7 @@
 //! Which source lines are the student's. This affects only reports, never a run.
 
 use labrt::source::{self, Owner};
+use std::panic::Location;
 use std::sync::Once;
 
 /// The folders of the workspace that students do not write. All others are theirs, including the
@@ -25,6 +26,11 @@ pub(crate) fn students_place(place: &str) -> Option<String> {
     let (file, line) = place.rsplit_once(':')?;
     let file = source::from_workspace_root(file);
     (source::owner_of(&file) == Owner::User).then(|| format!("{}:{line}", file.display()))
+}
+
+/// `file:line`, if the site is in the student's code.
+pub(crate) fn students_line(site: &Location<'_>) -> Option<String> {
+    students_place(&format!("{}:{}", site.file(), site.line()))
 }
 
 /// The student's place in a line of a backtrace, such as `at ./raft/src/log.rs:31:9`.

@@ -2,7 +2,7 @@
 //! 2 says nothing about threads. But each incarnation of a server leaves more threads behind.
 
 use crate::run_context::RunContext;
-use crate::students_code::students_place;
+use crate::students_code::students_line;
 use course::{Note, NoteId};
 use labrt::thread;
 use labrt::time::{Duration, Instant};
@@ -90,6 +90,5 @@ fn whereabouts(thread: &ServerThreadDetails) -> String {
 /// The student's line that spawned the thread. The thread may wait in another crate, which cannot
 /// know that the server was killed.
 fn spawning_line(thread: &ServerThreadDetails) -> Option<String> {
-    let site = thread.spawned_at?;
-    students_place(&format!("{}:{}", site.file(), site.line()))
+    students_line(thread.spawned_at?)
 }

@@ -93,3 +93,17 @@ fn only_a_term_that_was_promised_must_survive_a_crash() {
     let violation = ask(&mut registry, 0, 0, false).unwrap_err();
     assert!(violation.what.contains("S0 was in term 7 and went back to term 0"), "{violation}");
 }
+
+#[test]
+fn a_term_that_goes_back_names_its_origin() {
+    let mut registry = ServerRegistry::new(1);
+    registry.begin_incarnation(0, "again", 1);
+    let first = registry.poll(0).unwrap();
+    let returned = "`Raft::state` returned term 0, right after `Raft::new`";
+    let silent = format!("{returned}. No message has shown term 0 since the restart");
+    assert_eq!(first.origin_of_term(0, false), silent);
+    assert_eq!(first.origin_of_term(0, true), returned);
+    registry.note(&first, Sighting { term: 1, leads: false });
+    let later = registry.poll(0).unwrap();
+    assert_eq!(later.origin_of_term(0, false), "`Raft::state` returned both terms");
+}

@@ -187,6 +187,33 @@ fn each_seed_leaves_what_it_reached_until_its_servers_are_ended() {
     assert_eq!(reached, [Some(vec![]), voter_restarted, Some(vec![])], "{}", left.output);
 }
 
+const REPORTING_LINE: u32 = line!() + 3;
+
+fn adopt(recorder: &ShardRecorder, owner: u64) {
+    recorder.record(ShardFact::Configured { configuration: 1, owners: vec![owner] });
+}
+
+/// Two servers report different contents for one configuration, under an applier's lock.
+fn adopts_different_configurations() -> Figures {
+    let broken = |violation: harness::Violation| world::fail(violation.to_string());
+    let group = |name: &str| trace::file::Group { name: name.to_owned(), servers: 1 };
+    let events = Events::begin_groups(2, vec![group("100"), group("101")], broken);
+    let applier = labrt::sync::Mutex::new(());
+    let _applying = applier.lock();
+    for number in 0..2 {
+        events.record(EventKind::Started { server: server(number) });
+        adopt(&ShardRecorder::new(events.stream(), server(number)), 100 + number as u64);
+    }
+    FIGURES
+}
+
+#[test]
+fn a_broken_rule_on_shards_names_the_line_that_reported_the_fact() {
+    let left = simulate("5..6", adopts_different_configurations);
+    let failed_at = left.ended[0].failed_at.as_ref().expect(&left.output);
+    assert_eq!(failed_at.your_line, Some(format!("{}:{REPORTING_LINE}", file!())));
+}
+
 /// Ends its servers as a cluster does, even while a panic unwinds.
 struct Cluster(Events);
 

@@ -209,6 +209,9 @@ fn threads_that_ignore_that_their_server_was_killed_are_noted() {
     assert_eq!(outcome.notes.len(), 2, "{:?}", outcome.notes);
     for note in &outcome.notes {
         assert!(note.starts_with("still running after kill: 1 thread at "), "{note}");
+        let spawned_at = note.place.as_deref().expect("the line that spawned the thread");
+        assert!(spawned_at.starts_with(file!()), "{note}");
+        assert!(note.contains(&format!(", spawned at {spawned_at}, ")), "{note}");
     }
     assert!(outcome.notes.iter().any(|note| note.contains("runs/threads.rs:")));
 }
