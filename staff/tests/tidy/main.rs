@@ -17,6 +17,7 @@ mod lengths;
 mod links;
 mod nevers;
 mod orphans;
+mod own_text;
 mod seeds;
 mod shared_target;
 mod translations;
