@@ -12,13 +12,17 @@ use std::time::Duration;
 
 /// Returns the first line, which says what will run.
 pub fn heading(results: &Results, time: Option<Duration>) -> String {
-    let noun = if results.is_hunt() { "hunt" } else { "test" };
-    let tests = counted(results.tests.len() / results.modes().len(), noun);
+    let count = results.tests.len() / results.modes().len();
     let how = match results.modes().as_slice() {
         [Mode::Os] => "on real threads",
         [Mode::Process] => "each server in its own process",
         [Mode::Sim] => "simulated",
         _ => "alternately on real threads and simulated",
+    };
+    let what = if results.is_hunt() {
+        format!("Hunting for bugs in {}", counted(count, "part"))
+    } else {
+        format!("{} {how}", counted(count, "test"))
     };
     let until = match (results.setup.runs, time) {
         (Some(runs), _) => format!("{} each", counted_runs(results, runs.into())),
@@ -33,7 +37,7 @@ pub fn heading(results: &Results, time: Option<Duration>) -> String {
         0 => String::new(),
         done => format!(" {} are already done.", with_thousands_separators(done)),
     };
-    format!("{tests} {how}, {until}{share}.{earlier}\n")
+    format!("{what}, {until}{share}.{earlier}\n")
 }
 
 /// Returns the number of finished runs or elapsed seconds, the total if there is a limit, and a
