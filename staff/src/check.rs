@@ -14,6 +14,7 @@ mod reference;
 mod seed_hashes;
 mod sources;
 mod stand_ins;
+mod stored_reports;
 mod test_programs;
 mod valgrind;
 
@@ -33,7 +34,7 @@ const IN_CHECK: Option<Command> = Some(Command::Check);
 const IN_CHECK_ALL: Option<Command> = Some(Command::CheckAll);
 
 /// All steps. Within a command, those that are quick and fail most often come first.
-const STEPS: [Step; 32] = [
+const STEPS: [Step; 34] = [
     ("unit-tests", IN_CHECK, test_programs::run_unit_tests),
     ("simulated", IN_CHECK, reference::simulate_each_test_once),
     ("short-real-threads", IN_CHECK, reference::test_short_on_real_threads),
@@ -63,9 +64,11 @@ const STEPS: [Step; 32] = [
     ("selftest", IN_CHECK_ALL, |check| check.run_zoo(Command::Selftest, None)),
     ("variations", IN_CHECK_ALL, |check| check.run_zoo(Command::ZooCorrect, Some(10))),
     ("bugs", IN_CHECK_ALL, |check| check.run_zoo(Command::ZooBugs, None)),
+    ("stored-reports", IN_CHECK_ALL, stored_reports::compare),
     ("packages", IN_CHECK_ALL, packages::check_packages),
     ("example", IN_CHECK_ALL, packages::check_example),
     ("quick-tests", None, test_programs::run_quick_tests),
+    ("rewrite-reports", None, stored_reports::rewrite),
 ];
 
 /// A running check, with its totals.

@@ -4,5 +4,6 @@
 #![forbid(unsafe_code)]
 
 pub mod links;
+pub mod reports;
 pub mod tools;
 pub mod tree;

@@ -153,6 +153,11 @@ impl WorkTree {
         Ok((output.status.success(), combined_output(&output)))
     }
 
+    /// Runs make, and keeps its standard output apart from its errors.
+    pub fn make_output(&self, arguments: &[&str]) -> Result<Output, String> {
+        self.output(self.command("make").args(arguments))
+    }
+
     /// Compiles the runner that make starts.
     pub fn build_runner(&self) -> Result<(), String> {
         self.succeed(self.command("make").arg("list"))

@@ -47,6 +47,7 @@ const READERS: &[(&str, &str)] = &[
     ("kit/viewer/src/entry.rs", "the columns of log.txt"),
     ("kit/viewer/src/picture/page.rs", "the template of the page"),
     ("kit/viewer/src/shards.rs", "the templates of its sentences"),
+    ("kit/viewer/src/words.rs", "the contents of the student's messages"),
 ];
 
 /// The methods that search or cut text.

@@ -1,0 +1,71 @@
+//! Chooses lines of the runner's output by their labels, so that a sample follows its report.
+//!
+//! An *entry* is a line with a label, and the lines that continue it. Commas separate the parts of
+//! an excerpt. If several entries begin with the same words, a part means the last of them.
+//!
+//! | part | lines |
+//! |---|---|
+//! | `what` | the entry that begins with these words |
+//! | `what..again` | both entries, and all between them |
+//! | `events -3` | the entry's first line, and its last three |
+
+use std::collections::BTreeSet;
+use std::ops::Range;
+
+/// Marks the lines that an excerpt leaves out.
+const GAP: &str = "  ...\n";
+
+/// Returns the chosen lines, in the order of the output.
+pub fn excerpt(output: &str, parts: &str) -> Result<String, String> {
+    let lines: Vec<&str> = output.lines().collect();
+    let mut chosen = BTreeSet::new();
+    for part in parts.split(", ") {
+        chosen.extend(lines_of_part(&lines, part)?);
+    }
+    let mut text = String::new();
+    for &index in &chosen {
+        if !text.is_empty() && !chosen.contains(&(index - 1)) {
+            text += GAP;
+        }
+        text.extend([lines[index], "\n"]);
+    }
+    Ok(text)
+}
+
+fn lines_of_part(lines: &[&str], part: &str) -> Result<Vec<usize>, String> {
+    if let Some((first, last)) = part.split_once("..") {
+        let range = entry(lines, first)?.start..entry(lines, last)?.end;
+        if range.is_empty() {
+            return Err(format!("`{last}` comes before `{first}`"));
+        }
+        return Ok(range.collect());
+    }
+    let Some((label, count)) = part.rsplit_once(" -") else {
+        return Ok(entry(lines, part)?.collect());
+    };
+    let count: usize = count.parse().map_err(|_| format!("`{count}` is not a number of lines"))?;
+    let entry = entry(lines, label)?;
+    let is_shown = |index: &usize| *index == entry.start || entry.end - index <= count;
+    Ok(entry.clone().filter(is_shown).collect())
+}
+
+/// Returns the lines of the last entry that begins with these words.
+fn entry(lines: &[&str], words: &str) -> Result<Range<usize>, String> {
+    let start = lines.iter().rposition(|line| begins_entry(line) && has_label(line, words));
+    let start = start.ok_or_else(|| format!("no line begins with `{words}`"))?;
+    let more = lines[start + 1..].iter().take_while(|line| !begins_entry(line)).count();
+    Ok(start..start + 1 + more)
+}
+
+/// Whether a line begins with these whole words.
+pub fn has_label(line: &str, words: &str) -> bool {
+    let rest = line.trim_start().strip_prefix(words);
+    rest.is_some_and(|rest| rest.is_empty() || rest.starts_with(' '))
+}
+
+/// A line continues an entry if it is indented further than a label, or begins with a time.
+pub fn begins_entry(line: &str) -> bool {
+    let first_word = line.split_whitespace().next().unwrap_or_default();
+    let is_event = line.starts_with(' ') && first_word.parse::<f64>().is_ok();
+    !line.starts_with("   ") && !is_event
+}

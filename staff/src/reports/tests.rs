@@ -1,0 +1,70 @@
+//! What the samples of a page show of a stored report.
+
+use super::excerpt::excerpt;
+use super::*;
+use proptest::prelude::*;
+use proptest::test_runner::RngSeed;
+
+const OUTPUT: &str = "\
+FAIL  a  Test
+  events   newest last
+  0.1000 * one
+ 10.2000 * two
+  what     broken: a long
+           sentence
+  wrong    S0
+  again    make replay
+";
+
+/// The pieces of which the parts of an excerpt consist, in any order.
+const PARTS: &str = r"(what|events|again|FAIL|\.\.|, | -|[0-9]){0,6}";
+
+fn stored() -> StoredReport {
+    let text = format!("Bug: b\nCommand: make sim SEED=1\nScreen: 80x24\n\n{OUTPUT}");
+    let report = StoredReport::parse("a", &text).expect("a stored report");
+    assert_eq!(report.text(), text);
+    report
+}
+
+#[test]
+fn an_excerpt_has_whole_entries_and_marks_its_gaps() {
+    let what = "  what     broken: a long\n           sentence\n";
+    let shown = |parts| excerpt(OUTPUT, parts).expect("known labels");
+    assert_eq!(shown("FAIL, what"), format!("FAIL  a  Test\n  ...\n{what}"));
+    assert_eq!(shown("what..again"), format!("{what}  wrong    S0\n  again    make replay\n"));
+    assert_eq!(shown("events -1"), "  events   newest last\n  ...\n 10.2000 * two\n");
+    for wrong in ["clue", "wha", "again..what", "events -x", "sentence"] {
+        assert!(excerpt(OUTPUT, wrong).is_err(), "{wrong}");
+    }
+}
+
+#[test]
+fn only_the_marked_blocks_of_a_page_are_rewritten() {
+    let page =
+        |sample| format!("```\nown\n```\n<!-- report a: wrong -->\n```console\n{sample}```\n");
+    let rewritten = with_samples(&Source::new("a.md", &page("stale\n")), &[stored()]);
+    assert_eq!(rewritten, Ok(page("$ make sim SEED=1\n  wrong    S0\n")));
+    for broken in ["<!-- report a: wrong -->\ntext\n", "<!-- report a -->\n```\n```\n"] {
+        assert!(with_samples(&Source::new("a.md", broken), &[stored()]).is_err(), "{broken}");
+    }
+}
+
+#[test]
+fn a_header_needs_a_command_and_a_screen() {
+    for header in ["Screen: 80x24", "Command: make sim", "Command: ls\nScreen: 80x24", "Seed: 1"] {
+        assert!(StoredReport::parse("a", header).is_err(), "{header}");
+    }
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(0), ..Default::default() })]
+
+    #[test]
+    fn an_excerpt_has_only_lines_of_the_output(parts in PARTS) {
+        let text = excerpt(OUTPUT, &parts).unwrap_or_default();
+        let mut rest = OUTPUT.lines();
+        for line in text.lines().filter(|line| *line != "  ...") {
+            prop_assert!(rest.any(|known| known == line), "{}", text);
+        }
+    }
+}
