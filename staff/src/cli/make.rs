@@ -5,11 +5,12 @@ use course::Make;
 use std::ffi::OsString;
 
 /// The targets that run some steps of the checks.
-const STEP_TARGETS: [(&str, &str); 9] = [
+const STEP_TARGETS: [(&str, &str); 10] = [
     ("quick", "format clippy quick-tests"),
     ("unit-tests", "unit-tests"),
     ("packages", "packages example"),
     ("example", "example"),
+    ("reports", "rewrite-reports"),
     ("check-sources", "clippy rustdoc other-targets"),
     ("check-seeds", "seeds"),
     ("check-reference", "seeds chaos processes real-threads"),
