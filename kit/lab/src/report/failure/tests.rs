@@ -5,7 +5,7 @@ use crate::sample;
 use course::{Cause, CauseId, FailedAt, Note, NoteId, ThreadRow, WaitingThreads};
 
 fn appliers(count: usize) -> Vec<ThreadRow> {
-    let doing = String::from("waits for a condvar, no deadline, in raft/src/lib.rs:549");
+    let doing = String::from("waits for a condvar, in raft/src/lib.rs:549");
     vec![ThreadRow { name: String::from("S1/applier"), doing, ..ThreadRow::default() }; count]
 }
 
