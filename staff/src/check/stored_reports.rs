@@ -16,10 +16,10 @@ use staff::tree::{replace_file, root, sources};
 const SETTINGS: [&str; 4] = ["JOBS=1", "LC_ALL=C", "NO_COLOR=1", "RUST_BACKTRACE=0"];
 
 /// The labels of the entries that depend on this machine's paths or on real time.
-const NOISY_LABELS: [&str; 4] = ["picture", "files", "shrinking:", "shrunk"];
+const NOISY_LABELS: [&str; 3] = ["picture", "files", "shrunk"];
 
-/// Words of the last lines of a test and of a hunt, which contain real times.
-const NOISY_WORDS: [&str; 2] = [" s of CPU", " scenarios of "];
+/// Words of the lines that sum up a command or show its progress, in real time.
+const NOISY_WORDS: [&str; 3] = [" s of CPU", " scenarios of ", " tests done, "];
 
 /// Checks that each command still prints its stored report. Tidy compares the samples with these.
 pub(super) fn compare(check: &CheckRun) -> Result<(), Problem> {
@@ -102,11 +102,14 @@ fn without_counter(mut tree: Tree, sources: Tree) -> Tree {
     tree
 }
 
-/// Leaves out the entries that differ from machine to machine, and the empty lines at the end.
+/// Leaves out the entries that differ from machine to machine. The output of a failure begins with
+/// the heading of its report, because the lines above it show the progress in real time.
 fn without_noise(output: &str) -> String {
     let mut text = String::new();
     let mut is_noise = false;
-    for line in output.lines() {
+    let lines: Vec<&str> = output.lines().collect();
+    let heading = lines.iter().rposition(|line| begins_entry(line) && line.contains("  Test ("));
+    for &line in &lines[heading.unwrap_or(0)..] {
         if begins_entry(line) {
             is_noise = NOISY_LABELS.iter().any(|label| has_label(line, label))
                 || NOISY_WORDS.iter().any(|words| line.contains(words));
@@ -129,6 +132,8 @@ fn paths_and_real_times_are_left_out() {
     let output = "  seed     6\n  files    /a/long\n           /path/\n  what     lost\n\
                   0.3 s, 0.1 s of CPU, largest test process 9 MiB\n";
     assert_eq!(without_noise(output), "  seed     6\n  what     lost\n");
+    let hunt = "0 scenarios, 0 per minute\nFAIL  a  Test (2A): b\n  shrunk   in 9 s\n\n";
+    assert_eq!(without_noise(hunt), "FAIL  a  Test (2A): b\n");
 }
 
 #[test]
