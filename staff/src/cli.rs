@@ -49,6 +49,8 @@ pub enum Command {
     ZooCheck,
     ZooCorrect,
     ZooBugs,
+    /// Measures how well the reports explain the bugs.
+    ZooExplain,
     /// Measures how soon the hunt finds each bug.
     ZooHunt,
     /// Compares the ways to order threads and messages, by running the tests on the bugs with each
@@ -263,11 +265,12 @@ impl Arguments {
 }
 
 fn parse_zoo_command(word: OsString) -> Result<Command, Error> {
-    const USE: &str = "use staff zoo check, correct, bugs, hunt or schedules";
+    const USE: &str = "use staff zoo check, correct, bugs, explain, hunt or schedules";
     match word.string()?.as_str() {
         "check" => Ok(Command::ZooCheck),
         "correct" => Ok(Command::ZooCorrect),
         "bugs" => Ok(Command::ZooBugs),
+        "explain" => Ok(Command::ZooExplain),
         "hunt" => Ok(Command::ZooHunt),
         "schedules" => Ok(Command::ZooSchedules),
         "" => Err(format!("no action given: {USE}").into()),

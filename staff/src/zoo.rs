@@ -8,6 +8,7 @@
 
 mod bugs;
 mod correct;
+mod explain;
 pub mod firing;
 mod hunt;
 mod page;
@@ -39,6 +40,7 @@ pub fn zoo(course: &Course, arguments: &Arguments) -> Result<String, Problem> {
         Command::ZooCheck => check(&runner)?,
         Command::ZooCorrect => correct::correct(&runner, arguments)?,
         Command::ZooBugs => bugs::bugs(&runner, arguments)?,
+        Command::ZooExplain => explain::explain(&runner, arguments)?,
         Command::ZooHunt => hunt::hunt(&runner, arguments)?,
         Command::ZooSchedules => schedules::schedules(&runner, arguments)?,
         _ => selftest::selftest(&runner, arguments)?,

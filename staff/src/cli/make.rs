@@ -35,6 +35,7 @@ pub fn to_command_line(mut make: Make) -> Vec<OsString> {
         "check-course" => make.add(["check-course"]).options("THROUGH SEEDS").flags("BARE FULL"),
         "selftest" | "reached" => make.add([&target]).options("SEEDS"),
         "zoo" => make.add(["zoo", "bugs"]).flags("KEPT").options("SEEDS").add_words("NAMES"),
+        "zoo-explain" => make.add(["zoo", "explain"]).flags("KEPT").add_words("NAMES"),
         "zoo-hunt" => make.add(["zoo", "hunt"]).flags("KEPT").add_words("NAMES"),
         "zoo-correct" | "zoo-schedules" => {
             make.add(target.split('-')).options("SEEDS").add_words("NAMES")

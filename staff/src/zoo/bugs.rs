@@ -60,7 +60,7 @@ fn write_pages(runner: &ZooRunner, rows: &[Row]) -> Result<(), Problem> {
         if rows.len() < all.iter().filter(|specimen| specimen.patch.lab == *lab).count() {
             continue;
         }
-        let path = PathBuf::from(format!("docs/zoo/lab-{lab}.md"));
+        let path = page::path(lab);
         let text = page::page(runner.course, lab, rows, &reference(runner, lab)?);
         write_atomically(&root().join(&path), text.as_bytes()).map_err(about(&path))?;
         println!("wrote {}", path.display());
@@ -235,7 +235,7 @@ impl<'k> TreeUnderTest<'k> {
 
 /// Returns a hash of everything that decides what the tests find in a tree. It leaves out the rules
 /// that name the bug, which are applied afterwards.
-fn fingerprint(tree: &Tree) -> String {
+pub fn fingerprint(tree: &Tree) -> String {
     let mut hasher = DefaultHasher::new();
     let is_page = |path: &Path| path.extension().is_some_and(|extension| extension == "md");
     for file in tree.iter().filter(|(path, _)| !is_page(path)) {

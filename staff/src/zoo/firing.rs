@@ -18,23 +18,40 @@ const COUNTER_SOURCE: &str = r#"//! Counts how often the planted bug took effect
 
 use std::fs::OpenOptions;
 use std::io::Write;
+use std::path::Path;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 /// The maximum number of firings that a process writes.
 const AT_MOST: u64 = 1000;
 
+/// The maximum number of firings whose time and thread a simulation writes beside its log.
+const AT_MOST_TIMES: u64 = 20_000;
+
 static FIRED: AtomicU64 = AtomicU64::new(0);
 
 /// Counts a firing of the bug if the condition holds.
 pub(crate) fn fired(condition: bool) {
-    if !condition || FIRED.fetch_add(1, Ordering::Relaxed) >= AT_MOST {
+    if !condition {
         return;
     }
-    if let Some(file) = std::env::var_os("ZOO_FIRED") {
-        let opened = OpenOptions::new().append(true).create(true).open(file);
-        // If this fails, the bug is reported as one that never fired.
-        let _ = opened.and_then(|mut file| file.write_all(b"."));
+    let earlier = FIRED.fetch_add(1, Ordering::Relaxed);
+    if let Some(file) = std::env::var_os("ZOO_FIRED").filter(|_| earlier < AT_MOST) {
+        append(file.as_ref(), ".");
     }
+    let log = std::env::var_os("LAB_LOG_FILE").filter(|_| earlier < AT_MOST_TIMES);
+    if let Some(log) = log.filter(|_| labrt::world::simulated()) {
+        let at = labrt::world::elapsed().as_secs_f64();
+        let thread = labrt::thread::current();
+        let server = thread.server().map_or_else(String::new, |server| format!("{server}/"));
+        let line = format!("{at} {server}{}\n", thread.name());
+        append(&Path::new(&log).with_file_name("fired.txt"), &line);
+    }
+}
+
+fn append(file: &Path, text: &str) {
+    let opened = OpenOptions::new().append(true).create(true).open(file);
+    // If this fails, the bug is reported as one that never fired.
+    let _ = opened.and_then(|mut file| file.write_all(text.as_bytes()));
 }
 "#;
 
@@ -86,14 +103,23 @@ pub fn add_counter(sources: &mut Tree) {
 
 /// Removes the calls to the counter from source code.
 pub fn without_calls(text: &str) -> String {
+    with_calls_replaced(text, "")
+}
+
+/// Replaces the calls to the counter with empty lines, so that all other lines keep their numbers.
+pub fn with_calls_blanked(text: &str) -> String {
+    with_calls_replaced(text, "\n")
+}
+
+fn with_calls_replaced(text: &str, each_line_with: &str) -> String {
+    let mut result = String::new();
     let mut is_call = false;
-    let is_kept = |line: &&str| {
+    for line in text.split_inclusive('\n') {
         is_call |= line.trim_start().starts_with(COUNTER_CALL);
-        let is_kept = !is_call;
+        result += if is_call { each_line_with } else { line };
         is_call &= !line.trim_end().ends_with(");");
-        is_kept
-    };
-    text.split_inclusive('\n').filter(is_kept).collect()
+    }
+    result
 }
 
 #[cfg(test)]

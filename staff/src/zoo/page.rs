@@ -8,6 +8,7 @@ use super::record::{Detections, Record, Suite};
 use super::run::Specimen;
 use crate::problem::Problem;
 use course::Course;
+use std::path::PathBuf;
 use std::fmt::Write;
 
 /// The page lists this many of the bugs that were hardest to find.
@@ -263,6 +264,21 @@ fn add_detections(page: &mut String, rows: &[&Row]) {
             row.cpu_seconds(),
         );
     }
+}
+
+pub fn path(lab: &str) -> PathBuf {
+    PathBuf::from(format!("docs/zoo/lab-{lab}.md"))
+}
+
+/// Reads the columns *by* and *first* of a bug from a page: a test that fails, and its seed.
+pub fn first_failure(page: &str, bug: &str, base: &str) -> Option<(String, u32)> {
+    page.lines().find_map(|line| {
+        let cells: Vec<&str> =
+            line.split('|').map(|cell| cell.trim_matches([' ', '`', '*', '_'])).collect();
+        let [_, name, on, _, seed, test, ..] = cells[..] else { return None };
+        let is_meant = name == bug && on.split(',').next() == Some(base);
+        Some((test.to_owned(), seed.parse().ok()?)).filter(|_| is_meant)
+    })
 }
 
 #[cfg(test)]

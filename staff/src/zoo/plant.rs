@@ -74,6 +74,13 @@ impl Planter {
         work_tree.make(tree)?;
         Ok(work_tree)
     }
+
+    /// Makes a tree whose sources keep the line numbers that they have in `tree`.
+    pub fn make_unformatted(&self, tree: &Tree) -> Result<WorkTree, String> {
+        let work_tree = WorkTree::in_folder(&self.target.join("course"))?;
+        work_tree.replace(tree)?;
+        Ok(work_tree)
+    }
 }
 
 /// Switches off the assertions of the students' crates. The reference's own assertions would catch

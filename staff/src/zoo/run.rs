@@ -4,7 +4,7 @@ use super::patch::{Kind, Patch, REFERENCE, Zoo};
 use super::plant::Planter;
 use crate::handout::tree::Tree;
 use crate::problem::Problem;
-use crate::results::Results;
+use crate::results::{Results, has_passed};
 use crate::work_tree::{WorkTree, target_directory};
 use course::Course;
 use std::ffi::OsString;
@@ -94,7 +94,8 @@ fn unknown(kind: Kind, name: &str, mut known: Vec<&str>) -> String {
     format!("there is no {name:?} in {}; did you mean {known}?", folder.display())
 }
 
-/// Runs tests in a tree. If one of them has no run, this is an error.
+/// Runs tests in a tree. If one of them has no run, this is an error, unless `FIRST=1` has stopped
+/// them at a failure.
 pub fn run(
     work_tree: &WorkTree,
     arguments: &[&str],
@@ -107,7 +108,9 @@ pub fn run(
         "interrupted" | "kit-fault" => return Err(said.into()),
         _ => {}
     }
-    let Some(test) = results.not_run() else { return Ok(results) };
+    let has_stopped_early =
+        arguments.contains(&"FIRST=1") && results.all().any(|(_, run)| !has_passed(run));
+    let Some(test) = results.not_run().filter(|_| !has_stopped_early) else { return Ok(results) };
     let place = work_tree.tree.display();
     Err(format!("{test} was not run; is the disk full? In {place}: {said}").into())
 }
