@@ -48,6 +48,8 @@ pub enum Command {
     /// Applies every patch, and builds nothing.
     ZooCheck,
     ZooCorrect,
+    /// Checks that no step of a correct Raft is called wrong.
+    ZooAlarms,
     ZooBugs,
     /// Measures how well the reports explain the bugs.
     ZooExplain,
@@ -265,10 +267,11 @@ impl Arguments {
 }
 
 fn parse_zoo_command(word: OsString) -> Result<Command, Error> {
-    const USE: &str = "use staff zoo check, correct, bugs, explain, hunt or schedules";
+    const USE: &str = "use staff zoo check, correct, alarms, bugs, explain, hunt or schedules";
     match word.string()?.as_str() {
         "check" => Ok(Command::ZooCheck),
         "correct" => Ok(Command::ZooCorrect),
+        "alarms" => Ok(Command::ZooAlarms),
         "bugs" => Ok(Command::ZooBugs),
         "explain" => Ok(Command::ZooExplain),
         "hunt" => Ok(Command::ZooHunt),

@@ -116,6 +116,13 @@ impl WorkTree {
         tree::read(&self.tree, self.files()?)
     }
 
+    /// Copies a folder, such as that of a failed run, to a place where later trees leave it alone.
+    pub fn copy_out(&self, folder: &Path, to: &Path) -> Result<(), String> {
+        let parent = to.parent().expect("the copy is in a folder");
+        fs::create_dir_all(parent).map_err(about(parent))?;
+        copy_with_times(&self.tree.join(folder), to).map_err(about(to))
+    }
+
     fn files(&self) -> Result<Vec<PathBuf>, String> {
         // Links are not followed, because they may lead out of the tree.
         let is_folder = |path: &Path| path.is_dir() && !path.is_symlink();

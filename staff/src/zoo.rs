@@ -6,6 +6,7 @@
 //! same directory, one after another ([`WorkTree`](crate::work_tree::WorkTree)), so that Cargo
 //! rebuilds only the students' crates and the packages that depend on them.
 
+mod alarms;
 mod bugs;
 mod correct;
 mod explain;
@@ -39,6 +40,7 @@ pub fn zoo(course: &Course, arguments: &Arguments) -> Result<String, Problem> {
     let done = match arguments.command {
         Command::ZooCheck => check(&runner)?,
         Command::ZooCorrect => correct::correct(&runner, arguments)?,
+        Command::ZooAlarms => alarms::alarms(&runner, arguments)?,
         Command::ZooBugs => bugs::bugs(&runner, arguments)?,
         Command::ZooExplain => explain::explain(&runner, arguments)?,
         Command::ZooHunt => hunt::hunt(&runner, arguments)?,

@@ -37,7 +37,7 @@ pub fn to_command_line(mut make: Make) -> Vec<OsString> {
         "zoo" => make.add(["zoo", "bugs"]).flags("KEPT").options("SEEDS").add_words("NAMES"),
         "zoo-explain" => make.add(["zoo", "explain"]).flags("KEPT").add_words("NAMES"),
         "zoo-hunt" => make.add(["zoo", "hunt"]).flags("KEPT").add_words("NAMES"),
-        "zoo-correct" | "zoo-schedules" => {
+        "zoo-correct" | "zoo-alarms" | "zoo-schedules" => {
             make.add(target.split('-')).options("SEEDS").add_words("NAMES")
         }
         "bench" => make.add(["bench"]).options("COURSE HISTORIES"),

@@ -1,4 +1,5 @@
-//! Correct variations of the reference: every test of the labs that they can affect must pass.
+//! Correct variations of the reference: every test of the labs that they can affect must pass,
+//! and their views must show no step that departs from the paper.
 
 use super::patch::Kind;
 use super::run::{Specimen, ZooRunner, run};
@@ -7,7 +8,7 @@ use crate::problem::Problem;
 use crate::reached::SHARES;
 use crate::turns;
 use course::CauseId;
-use std::collections::BTreeSet;
+use std::ffi::OsString;
 use std::num::NonZeroU32;
 use std::time::Instant;
 
@@ -51,6 +52,29 @@ fn concerns(name: &str, lab: &str) -> bool {
     }
 }
 
+/// Returns the labs or the part whose tests a variation must pass, each with its share of the seeds.
+pub fn tested<'z>(runner: &ZooRunner<'z>, specimen: &Specimen<'z>) -> Vec<(&'z str, u32)> {
+    let patch = specimen.patch;
+    let stack = runner.zoo.stack(patch, specimen.base);
+    let whole = stack.iter().rfind(|patch| patch.solution().is_some());
+    let is_affected = |lab: &str| match whole {
+        Some(whole) => whole.solved_labs.iter().any(|solved| solved == lab),
+        None => stack.iter().flat_map(|patch| &patch.crates).any(|name| concerns(name, lab)),
+    };
+    let labs = SHARES.into_iter().filter(|(lab, _)| is_affected(lab));
+    // A variation may be correct only for a single part.
+    let narrow = |(lab, share)| match patch.part.as_str() {
+        "" => Some((lab, share)),
+        part => (patch.lab == lab).then_some((part, share)),
+    };
+    labs.filter_map(narrow).collect()
+}
+
+/// Returns the variable with which a simulated run fails unless every step follows the paper.
+pub fn views_required() -> (&'static str, OsString) {
+    ("LAB_VIEWS", "required".into())
+}
+
 /// Whether a variation passes every test, or every test of its part. Prints its failures.
 fn passes(runner: &ZooRunner, specimen: &Specimen, seeds: u32) -> Result<bool, Problem> {
     let began = Instant::now();
@@ -58,24 +82,13 @@ fn passes(runner: &ZooRunner, specimen: &Specimen, seeds: u32) -> Result<bool, P
     let work_tree = runner.plant(specimen)?;
     let (mut runs, mut failed) = (0, 0);
     let patch = specimen.patch;
-    let stack = runner.zoo.stack(patch, specimen.base);
-    let crates: BTreeSet<&String> = stack.iter().flat_map(|patch| &patch.crates).collect();
-    for (lab, share) in SHARES {
-        let is_solved = patch.solved_labs.iter().any(|solved| solved == lab);
-        if !is_solved && !crates.iter().any(|name| concerns(name, lab)) {
-            continue;
-        }
-        // A variation may be correct only for a single part.
-        let tested = match patch.part.as_str() {
-            "" => lab,
-            part if patch.lab == lab => part,
-            _ => continue,
-        };
+    for (tested, share) in tested(runner, specimen) {
         let seeds = seeds.div_ceil(share);
         let mut tests =
             vec![tested.to_owned(), format!("beyond-{tested}"), format!("hunt-{tested}")];
         tests.retain(|name| !runner.course.parts_named(name).is_empty());
-        let results = run(&work_tree, &["sim", &format!("SEEDS={seeds}")], &tests, &[])?;
+        let arguments = ["sim", &format!("SEEDS={seeds}")];
+        let results = run(&work_tree, &arguments, &tests, &[views_required()])?;
         for (test, run) in results.all() {
             runs += 1;
             if run.verdict != "pass" {

@@ -101,7 +101,7 @@ pub fn switch_assertions_off(tree: &mut Tree) {
 
 /// Optimizes less in the crates that are compiled again for each bug. That takes seconds instead of
 /// half a minute, and a seed takes only a little longer, because most of its time is the kit's.
-fn shorten_builds(tree: &mut Tree) {
+pub fn shorten_builds(tree: &mut Tree) {
     let manifest = tree.get_mut(Path::new("Cargo.toml")).expect("the tree has no Cargo.toml");
     let mut text = String::from_utf8_lossy(manifest).into_owned();
     for name in STUDENT_CRATES {

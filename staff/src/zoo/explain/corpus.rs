@@ -8,7 +8,7 @@
 
 use super::guilt::{self, Guilt};
 use crate::handout::build;
-use crate::handout::tree::{self, Tree};
+use crate::handout::tree::Tree;
 use crate::problem::Problem;
 use crate::results::has_passed;
 use crate::work_tree::{WorkTree, remove};
@@ -83,8 +83,7 @@ pub fn kept_or_found(
     remove(&folder)?;
     let guilt = keep_sources(runner, specimen, &folder)?;
     if let Some(files) = failure.as_ref().and_then(|failure| failure.run.files.as_ref()) {
-        let files = tree::read_crates(&work_tree.tree.join(files))?;
-        build::write(&folder.join(RUN_FOLDER), &files)?;
+        work_tree.copy_out(files, &folder.join(RUN_FOLDER))?;
     }
     let bug = KeptBug { fingerprint, guilt, failure };
     let json = serde_json::to_vec_pretty(&bug).expect("a kept bug is plain data");
