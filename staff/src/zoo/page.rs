@@ -7,9 +7,9 @@ use super::patch::Patch;
 use super::record::{Detections, Record, Suite};
 use super::run::Specimen;
 use crate::problem::Problem;
-use course::Course;
-use std::path::PathBuf;
+use course::{Course, VERSION};
 use std::fmt::Write;
+use std::path::PathBuf;
 
 /// The page lists this many of the bugs that were hardest to find.
 const HARDEST_LISTED: usize = 5;
@@ -167,7 +167,7 @@ pub fn verdict(rows: &[Row]) -> Result<String, Problem> {
 /// Returns the page of a lab. All rows must belong to that lab. `reference` is the record of the
 /// tests on the reference, which shows their cost.
 pub fn page(course: &Course, lab: &str, rows: &[Row], reference: &Record) -> String {
-    let mut page = format!("# Lab {lab}\n\n{PAGE_INTRO}");
+    let mut page = heading_of_page(&format!("Lab {lab}"), "zoo", "read-a-page");
     summary::add(&mut page, lab, rows, reference);
     add_survivors(&mut page, rows);
     add_hardest(&mut page, rows);
@@ -185,9 +185,14 @@ pub fn page(course: &Course, lab: &str, rows: &[Row], reference: &Record) -> Str
     page
 }
 
-const PAGE_INTRO: &str = "\
-This page is not handed out. `make zoo` writes it; [The zoo](../zoo.md) says how to read it.
-";
+/// Returns the first lines of a page that a target of make writes. `section` is the place in
+/// docs/zoo.md that explains the page.
+pub fn heading_of_page(title: &str, target: &str, section: &str) -> String {
+    format!(
+        "# {title}\n\nThis page describes version {VERSION} of the kit, and is not handed out. \
+         `make {target}` writes it;\n[The zoo](../zoo.md#{section}) says how to read it.\n"
+    )
+}
 
 fn add_survivors(page: &mut String, rows: &[Row]) {
     page.push_str("\n## What survives\n\n");

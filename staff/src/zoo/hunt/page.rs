@@ -1,6 +1,7 @@
 //! The results of the hunt on the planted bugs: as lines for the terminal, and as a page.
 
 use super::SLOW_BASE;
+use crate::zoo::page::heading_of_page;
 use crate::zoo::patch::Patch;
 use crate::zoo::plan::hunt_budget;
 use crate::zoo::record::{Failure, Record, Suite};
@@ -8,13 +9,6 @@ use crate::zoo::run::Specimen;
 use course::Course;
 use std::collections::BTreeMap;
 use std::fmt::Write;
-
-const INTRO: &str = "\
-# The hunt
-
-This page is not handed out. `make zoo-hunt` writes it;
-[The zoo](../zoo.md#measure-the-hunt) says how to read it.
-";
 
 pub struct Row<'r> {
     pub specimen: Specimen<'r>,
@@ -60,7 +54,8 @@ fn share<'r>(rows: impl Iterator<Item = &'r Row<'r>> + Clone) -> String {
 
 /// Returns the page. The rows are sorted by lab. `bugs` includes those that were not hunted.
 pub fn page<'p>(course: &Course, rows: &[Row], bugs: impl Iterator<Item = &'p Patch>) -> String {
-    let mut page = format!("{INTRO}\n## In short\n\n");
+    let mut page = heading_of_page("The hunt", "zoo-hunt", "measure-the-hunt");
+    page += "\n## In short\n\n";
     page += "The hunt finds this many of the bugs that break safety or progress:\n\n";
     page += "| lab | budget | eager leaders | heartbeats only |\n|---|---:|---:|---:|\n";
     for rows in rows.chunk_by(|one, next| one.specimen.patch.lab == next.specimen.patch.lab) {

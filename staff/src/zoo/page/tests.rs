@@ -37,6 +37,10 @@ fn the_page_has_the_key_the_kills_and_the_survivors() {
     ];
     let page = page(&sample::course(), "2", &rows, &reference());
     for line in [
+        &format!(
+            "This page describes version {VERSION} of the kit, and is not handed out. `make zoo` \
+             writes it;"
+        ),
         "## 2A: part 2A",
         "| 17 | 2 | `votes-twice` | votes-twice does it \\| so |",
         "| `votes-twice` | reference | 1 of 10 | 3 | `initial_2a` | one-vote-per-term | 1 |  | \
@@ -55,6 +59,9 @@ fn the_page_has_the_key_the_kills_and_the_survivors() {
         ),
         "{page}"
     );
+    assert_eq!(first_failure(&page, "votes-twice", "reference"), Some(("initial_2a".into(), 3)));
+    assert_eq!(first_failure(&page, "votes-twice", "naive"), None);
+    assert_eq!(first_failure(&page, "waits", "reference"), None);
     assert_eq!(page, super::page(&sample::course(), "2", &rows, &reference()));
 }
 
@@ -111,4 +118,14 @@ fn a_row_says_who_found_the_bug() {
     let words: Vec<&str> = line.split_whitespace().collect();
     let expected = "votes-twice reference 1 of 10 3 initial_2a 1 of 10 2 2 s one-vote-per-term (1)";
     assert_eq!(words.join(" "), expected);
+}
+
+#[test]
+fn each_page_states_the_version_that_it_describes() {
+    let folder = staff::tree::root().join("docs/zoo");
+    for entry in std::fs::read_dir(folder).expect("the folder exists") {
+        let file = entry.expect("readable").path();
+        let text = std::fs::read_to_string(&file).expect("readable");
+        assert!(text.contains("\nThis page describes version 20"), "{}", file.display());
+    }
 }
