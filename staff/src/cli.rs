@@ -90,10 +90,11 @@ const SEEDED_COMMANDS: &[Command] = &[CheckCourse, Selftest, Reached, ZooCheck];
 const SEED_COUNT: &str = "a whole number from 1 to 4294967295";
 
 /// The name of each option, the commands that accept it, and its effect.
-const OPTIONS: [(&str, &[Command], Setter); 20] = [
+const OPTIONS: [(&str, &[Command], Setter); 21] = [
     ("bare", &[Handout, CheckCourse], Flag(|to| to.bare = true)),
     ("bug", &[Exercise], Number("the number of a bug", |to, it| parse_into(&mut to.bug, it))),
     ("course", &[Bench], Path(|to, it| to.go_kit = Some(it))),
+    ("dir", &[ZooCheck], Path(|to, folder| to.dir = Some(folder))),
     ("full", &[Check, CheckAll, CheckCourse], Flag(|to| to.full = true)),
     ("git", &[Handout], Flag(|to| to.git = true)),
     ("histories", &[Bench], Path(|to, it| to.histories = Some(it))),
@@ -131,6 +132,8 @@ pub struct Arguments {
     pub paths: Vec<PathBuf>,
     /// The patches of the zoo, or the steps of a check, to run. An empty list means all of them.
     pub names: Vec<String>,
+    /// The folder with the bugs that `zoo explain` measures instead of those of the zoo.
+    pub dir: Option<PathBuf>,
     /// Whether to check all handouts and patches, and to test handouts on real threads as well.
     pub full: bool,
     /// Whether the crates of a handout contain only what the tests call.
@@ -259,6 +262,9 @@ impl Arguments {
             }
             Command::Grade if has_parts && has_rules => {
                 "PARTS and RULES are both set: remove PARTS, because the rules name the parts"
+            }
+            command if self.dir.is_some() && command != Command::ZooExplain => {
+                "only staff zoo explain takes --dir"
             }
             _ => return Ok(()),
         };

@@ -34,7 +34,10 @@ use std::time::Instant;
 
 pub fn zoo(course: &Course, arguments: &Arguments) -> Result<String, Problem> {
     let began = Instant::now();
-    let zoo = Zoo::read(course)?;
+    let mut zoo = Zoo::read(course)?;
+    if let Some(folder) = &arguments.dir {
+        zoo = zoo.with_bugs_from(folder, course).map_err(Problem::Usage)?;
+    }
     let planter = Planter::new(course, &target_directory())?;
     let runner = ZooRunner { course, zoo: &zoo, planter: &planter };
     let done = match arguments.command {

@@ -35,7 +35,9 @@ pub fn to_command_line(mut make: Make) -> Vec<OsString> {
         "check-course" => make.add(["check-course"]).options("THROUGH SEEDS").flags("BARE FULL"),
         "selftest" | "reached" => make.add([&target]).options("SEEDS"),
         "zoo" => make.add(["zoo", "bugs"]).flags("KEPT").options("SEEDS").add_words("NAMES"),
-        "zoo-explain" => make.add(["zoo", "explain"]).flags("KEPT").add_words("NAMES"),
+        "zoo-explain" => {
+            make.add(["zoo", "explain"]).flags("KEPT").options("DIR").add_words("NAMES")
+        }
         "zoo-hunt" => make.add(["zoo", "hunt"]).flags("KEPT").add_words("NAMES"),
         "zoo-correct" | "zoo-alarms" | "zoo-schedules" => {
             make.add(target.split('-')).options("SEEDS").add_words("NAMES")
@@ -81,6 +83,8 @@ mod tests {
             ("reached", "SEEDS=3", "reached|--seeds=3"),
             ("zoo", "KEPT=1 NAMES=a+b", "zoo|bugs|--kept|a|b"),
             ("zoo-correct", "SEEDS=3", "zoo|correct|--seeds=3"),
+            ("zoo-alarms", "SEEDS=3 NAMES=a", "zoo|alarms|--seeds=3|a"),
+            ("zoo-explain", "KEPT=1 DIR=a", "zoo|explain|--kept|--dir=a"),
             ("bench", "COURSE=a", "bench|--course=a"),
             ("check-all", "FULL=1 STEPS=book+bugs", "check-all|--full|book|bugs"),
             ("unit-tests", "UNOPTIMIZED=", "check|--optimized|unit-tests"),

@@ -80,6 +80,30 @@ impl Firings {
     }
 }
 
+/// A moment at which the bug took effect, in a simulated run that has a log.
+#[derive(Debug, PartialEq)]
+pub struct Firing {
+    /// In seconds.
+    pub at: f64,
+    /// The thread's name, after that of its server: `S1/ticker`.
+    pub thread: String,
+}
+
+impl Firing {
+    /// Reads the firings from the folder of a run. If the bug has not fired, there is no file.
+    pub fn of_run(folder: &Path) -> Vec<Firing> {
+        Firing::parse_all(&fs::read_to_string(folder.join("fired.txt")).unwrap_or_default())
+    }
+
+    pub fn parse_all(text: &str) -> Vec<Firing> {
+        let parse = |line: &str| {
+            let (at, thread) = line.split_once(' ')?;
+            Some(Firing { at: at.parse().ok()?, thread: thread.to_owned() })
+        };
+        text.lines().filter_map(parse).collect()
+    }
+}
+
 /// Whether a patch marks where its bug takes effect.
 pub fn is_marked(patch: &str) -> bool {
     patch.lines().any(|line| line.starts_with('+') && line.contains(COUNTER_CALL))

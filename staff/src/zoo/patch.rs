@@ -10,6 +10,7 @@
 //! Level: 1
 //! Part: 2A
 //! Rule: one-vote-per-term
+//! Mistake: vote-not-checked
 //! Paper: figure 2, RequestVote, receiver 2: "if votedFor is null or candidateId"
 //! Base: reference, naive
 //! ```
@@ -17,11 +18,14 @@
 //! `Number` identifies the bug as an exercise (`BUG=17`). `Level` says how hard the bug is to find
 //! from a failure, from 1 to 3. If nothing finds a bug, `Survives` says why, and what was tried.
 //!
+//! `Mistake` is the entry of the catalogue that a report should name.
+//!
 //! A correct variation may be a whole solution instead of a diff. Its crates are in a folder with
 //! the name of the patch, which has only a header. `Labs` lists the labs that it solves.
 
 use super::firing;
 use course::{CauseId, Course, Part};
+use explain::catalogue::Catalogue;
 use staff::tree::{about, files_below, root};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -32,6 +36,10 @@ use std::path::{Path, PathBuf};
 pub const REFERENCE: &str = "reference";
 
 const FOLDER: &str = "staff/zoo";
+const MISTAKES_FOLDER: &str = "kit/explain/catalogue/mistakes";
+
+/// The fields that a bug from outside the zoo must have.
+const NEEDED_OUTSIDE: [&str; 2] = ["What", "Part"];
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Kind {
@@ -50,6 +58,14 @@ impl Kind {
             Kind::Bug => "bugs",
             Kind::Cheat => "cheats",
         })
+    }
+
+    fn needed_fields(self) -> &'static [&'static str] {
+        match self {
+            Kind::Correct => &["What"],
+            Kind::Bug => &["What", "Number", "Level", "Part", "Rule", "Mistake", "Paper"],
+            Kind::Cheat => &["What", "Rule"],
+        }
     }
 }
 
@@ -73,6 +89,8 @@ pub struct Patch {
     pub lab: String,
     /// The ids of the causes that name a bug or a cheat. The failure must have one of them.
     pub rules: Vec<String>,
+    /// The id of the catalogue's mistake that describes a bug.
+    pub mistake: Option<String>,
     /// The number of a bug, which no other bug has, or 0 for a correct variation.
     pub number: u32,
     /// How hard a bug is to find, from 1 to 3, or 0 for a correct variation.
@@ -84,12 +102,13 @@ pub struct Patch {
     pub too_slow_for: String,
 }
 
-const FIELDS: [&str; 11] = [
+const FIELDS: [&str; 12] = [
     "What",
     "Number",
     "Level",
     "Part",
     "Rule",
+    "Mistake",
     "Paper",
     "Base",
     "Survives",
@@ -107,19 +126,25 @@ impl Zoo {
         let mut patches = Vec::new();
         for kind in [Kind::Correct, Kind::Bug, Kind::Cheat] {
             let folder = root().join(kind.folder());
-            let is_other = |path: &Path| path.extension().is_none_or(|it| it != "patch");
-            let mut files = files_below(&folder, Path::is_dir, is_other)?;
-            files.sort();
-            for file in files.iter().map(|file| folder.join(file)) {
-                let text = fs::read_to_string(&file).map_err(about(&file))?;
-                let patch = Patch::read(kind, &file, &text, course);
-                patches.push(patch.map_err(about(&file))?);
-            }
+            patches.extend(Patch::read_all(kind, kind.needed_fields(), &folder, course)?);
         }
         let zoo = Zoo(patches);
         zoo.0.iter().try_for_each(|patch| zoo.check_bases(patch))?;
         zoo.check_unique_numbers()?;
         Ok(zoo)
+    }
+
+    /// Replaces the bugs with the patches in a folder.
+    pub fn with_bugs_from(mut self, folder: &Path, course: &Course) -> Result<Zoo, String> {
+        let folder = folder.canonicalize().map_err(about(folder))?;
+        let bugs = Patch::read_all(Kind::Bug, &NEEDED_OUTSIDE, &folder, course)?;
+        if bugs.is_empty() {
+            return Err(format!("{} contains no file that ends in .patch", folder.display()));
+        }
+        bugs.iter().try_for_each(|bug| self.check_bases(bug))?;
+        self.0.retain(|patch| patch.kind != Kind::Bug);
+        self.0.extend(bugs);
+        Ok(self)
     }
 
     fn check_unique_numbers(&self) -> Result<(), String> {
@@ -187,14 +212,33 @@ impl Patch {
         self.bases.first()?.as_deref()
     }
 
-    /// Reads a header. The parts and causes in it must exist.
-    fn read(kind: Kind, file: &Path, text: &str, course: &Course) -> Result<Patch, String> {
-        let fields = Fields::read(text)?;
-        let needed: &[&str] = match kind {
-            Kind::Correct => &["What"],
-            Kind::Bug => &["What", "Number", "Level", "Part", "Rule", "Paper"],
-            Kind::Cheat => &["What", "Rule"],
+    /// Reads all patches in a folder, in the order of their names.
+    fn read_all(
+        kind: Kind,
+        needed: &[&str],
+        folder: &Path,
+        course: &Course,
+    ) -> Result<Vec<Patch>, String> {
+        let is_other = |path: &Path| path.extension().is_none_or(|extension| extension != "patch");
+        let mut files = files_below(folder, Path::is_dir, is_other)?;
+        files.sort();
+        let read = |file: PathBuf| {
+            let text = fs::read_to_string(&file).map_err(about(&file))?;
+            Patch::read(kind, needed, &file, &text, course).map_err(about(&file))
         };
+        files.iter().map(|file| folder.join(file)).map(read).collect()
+    }
+
+    /// Reads a header, which must have the `needed` fields. The parts, the causes and the mistake in
+    /// it must exist.
+    fn read(
+        kind: Kind,
+        needed: &[&str],
+        file: &Path,
+        text: &str,
+        course: &Course,
+    ) -> Result<Patch, String> {
+        let fields = Fields::read(text)?;
         if let Some(missing) = needed.iter().find(|field| fields.value(field).is_empty()) {
             return Err(format!("the header has no field {missing:?}"));
         }
@@ -214,6 +258,10 @@ impl Patch {
         }
         let rules: Vec<&str> = list(fields.value("Rule"), ";").collect();
         rules.iter().try_for_each(|rule| check_cause_id(rule))?;
+        let mistake = fields.value("Mistake");
+        if !mistake.is_empty() && Catalogue::get().mistake(mistake).is_none() {
+            return Err(format!("no mistake has the id {mistake:?}; {MISTAKES_FOLDER} lists all"));
+        }
         let bases = match fields.value("Base") {
             "" => vec![None],
             bases => list(bases, ",").map(|it| (it != REFERENCE).then(|| it.to_owned())).collect(),
@@ -233,6 +281,7 @@ impl Patch {
             number: fields.number("Number", 1..=u32::MAX)?,
             level: fields.number("Level", LEVELS)?,
             too_slow_for: fields.value("TooSlowFor").to_owned(),
+            mistake: optional("Mistake"),
             survives: optional("Survives"),
             harmless: optional("Harmless"),
         })

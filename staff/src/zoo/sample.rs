@@ -18,6 +18,7 @@ pub fn bug(name: &str, number: u32) -> Patch {
         part: "2A".to_owned(),
         lab: "2".to_owned(),
         rules: vec!["one-vote-per-term".to_owned()],
+        mistake: Some("vote-not-checked".to_owned()),
         number,
         level: 2,
         survives: None,

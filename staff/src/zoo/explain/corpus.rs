@@ -16,13 +16,13 @@ use crate::zoo::bugs::fingerprint;
 use crate::zoo::firing;
 use crate::zoo::page;
 use crate::zoo::record::write_atomically;
-use crate::zoo::run::{Specimen, ZooRunner, kept, run};
+use crate::zoo::run::{Specimen, ZooRunner, run};
 use course::Run;
 use serde::{Deserialize, Serialize};
 use staff::tree::{about, root};
 use std::fs;
 use std::ops::Range;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 const BUG_FILE: &str = "bug.json";
 pub const RUN_FOLDER: &str = "run";
@@ -52,18 +52,13 @@ pub struct KeptFailure {
     pub run: Run,
 }
 
-pub fn folder(specimen: &Specimen) -> PathBuf {
-    kept().join("explain").join(specimen.file_name()).with_extension("")
-}
-
-/// Returns what is kept of a bug. Runs the tests first if nothing is kept, or if that is outdated
-/// and must not be.
+/// Returns what a folder keeps of a bug. If that is missing or outdated, runs the tests first.
 pub fn kept_or_found(
     runner: &ZooRunner,
     specimen: &Specimen,
+    folder: &Path,
     accepts_outdated: bool,
 ) -> Result<KeptBug, Problem> {
-    let folder = folder(specimen);
     let file = folder.join(BUG_FILE);
     let json = fs::read(&file).unwrap_or_default();
     let earlier: Option<KeptBug> = serde_json::from_slice(&json).ok();
@@ -80,8 +75,8 @@ pub fn kept_or_found(
     let known = earlier.and_then(|earlier| earlier.failure);
     let known = known.map(|failure| (failure.test, failure.run.seed as u32));
     let failure = find(runner, &work_tree, specimen, known.or_else(|| on_the_page(specimen)))?;
-    remove(&folder)?;
-    let guilt = keep_sources(runner, specimen, &folder)?;
+    remove(folder)?;
+    let guilt = keep_sources(runner, specimen, folder)?;
     if let Some(files) = failure.as_ref().and_then(|failure| failure.run.files.as_ref()) {
         work_tree.copy_out(files, &folder.join(RUN_FOLDER))?;
     }
@@ -132,7 +127,8 @@ fn find(
         !runner.course.parts_named(name).is_empty()
             || runner.course.tests().any(|(_, test)| test.name == name)
     };
-    let attempts = attempts(&specimen.patch.part, known).filter(|(tests, _)| exists(tests));
+    let part = runner.course.parts_named(&specimen.patch.part)[0].in_course();
+    let attempts = attempts(part, known).filter(|(tests, _)| exists(tests));
     let mut cpu_seconds = 0.0;
     for (tests, seeds) in attempts {
         let seeds = format!("SEEDS={}..{}", seeds.start, seeds.end);
@@ -156,9 +152,8 @@ fn attempts(
     known: Option<(String, u32)>,
 ) -> impl Iterator<Item = (String, Range<u32>)> {
     let known = known.map(|(test, seed)| (test, seed..seed + 1));
-    let hunt = move |round: u32| {
-        (format!("hunt-{part}"), round * SCENARIOS..(round + 1) * SCENARIOS)
-    };
+    let hunt =
+        move |round: u32| (format!("hunt-{part}"), round * SCENARIOS..(round + 1) * SCENARIOS);
     let once = [hunt(0), (part.to_owned(), 0..1), (format!("beyond-{part}"), 0..2)];
     known.into_iter().chain(once).chain((1..100).map(hunt))
 }

@@ -37,6 +37,14 @@ fn calls_are_taken_out_whole() {
 }
 
 #[test]
+fn blanked_calls_leave_the_other_lines_in_their_places() {
+    let blanked = with_calls_blanked(SOURCE);
+    assert_eq!(blanked.lines().count(), SOURCE.lines().count());
+    let code = blanked.split_inclusive('\n').filter(|line| *line != "\n");
+    assert_eq!(code.collect::<String>(), without_calls(SOURCE));
+}
+
+#[test]
 fn a_patch_is_marked_if_it_adds_a_call() {
     assert!(is_marked("+++ b/raft/src/log.rs\n+        crate::planted::fired(true);\n"));
     assert!(!is_marked(" crate::planted::fired(true);\n+let x = 1;\n"));

@@ -11,6 +11,7 @@ Number: 17
 Level: 3
 Part: 2A
 Rule: one-vote-per-term; monotonic-terms
+Mistake: vote-not-checked
 Paper: 5.2
 Base: reference, naive
 
@@ -20,7 +21,7 @@ diff --git a/raft/src/election.rs b/raft/src/election.rs
 
 fn read(kind: Kind, text: &str) -> Result<Patch, String> {
     let file = Path::new("zoo/bugs/votes-twice.patch");
-    Patch::read(kind, file, text, &sample::course())
+    Patch::read(kind, kind.needed_fields(), file, text, &sample::course())
 }
 
 #[test]
@@ -50,6 +51,8 @@ fn what_is_wrong_with_a_header_is_said() {
     };
     for (text, expected) in [
         (without("Rule"), "the header has no field \"Rule\""),
+        (without("Mistake"), "the header has no field \"Mistake\""),
+        (BUG.replace("vote-not-checked", "votes"), "no mistake has the id \"votes\"; kit/"),
         (without("Paper"), "the header has no field \"Paper\""),
         (without("Number"), "the header has no field \"Number\""),
         (BUG.replace("17", "0"), "Number is \"0\", but must be a number from 1 to "),
@@ -112,4 +115,21 @@ fn every_patch_of_the_zoo_has_a_header() {
     let zoo = Zoo::read(&Course::load()).expect("valid headers");
     assert!(zoo.of(Kind::Correct).count() >= 12);
     assert!(zoo.of(Kind::Bug).count() >= 20);
+}
+
+#[test]
+fn bugs_from_outside_replace_those_of_the_zoo_and_need_fewer_fields() {
+    let course = Course::load();
+    let folder = tempfile::tempdir().expect("a temporary folder");
+    let read = || Zoo::read(&course).expect("valid headers").with_bugs_from(folder.path(), &course);
+    assert!(read().is_err_and(|problem| problem.ends_with("no file that ends in .patch")));
+
+    let patch = "What: wrong\nPart: 2B\nBase: plain-mutex\n\n+crate::planted::fired(true);\n";
+    fs::write(folder.path().join("new.patch"), patch).expect("writable");
+    let zoo = read().expect("a valid header");
+    let bugs: Vec<_> = zoo.of(Kind::Bug).map(|bug| (bug.name.as_str(), bug.base())).collect();
+    assert_eq!(bugs, [("new", Some("plain-mutex"))]);
+
+    fs::write(folder.path().join("new.patch"), patch.replace("plain", "odd")).expect("writable");
+    assert!(read().is_err_and(|problem| problem.contains("the base \"odd-mutex\" is neither")));
 }
