@@ -29,10 +29,12 @@ pub const RUN_FOLDER: &str = "run";
 pub const SOURCES_FOLDER: &str = "sources";
 
 /// The CPU time in seconds after which no further tests are started on a bug.
-const BUDGET: f64 = 8.0;
+const BUDGET: f64 = 12.0;
 
-/// How many scenarios of the hunt are started at a time.
-const SCENARIOS: u32 = 40;
+/// How many seeds of a test or a hunt are started at a time. A service's seeds take longer.
+const RAFT_BATCH: u32 = 40;
+const SERVICE_BATCH: u32 = 5;
+const MAX_BATCHES: u32 = 100;
 
 /// The code that only reads a run's files. A change to it does not outdate a kept run.
 const READERS: [&str; 4] = ["kit/explain", "kit/lab", "kit/rules/src/steps", "kit/viewer"];
@@ -151,9 +153,15 @@ fn attempts(
     part: &str,
     known: Option<(String, u32)>,
 ) -> impl Iterator<Item = (String, Range<u32>)> {
-    let known = known.map(|(test, seed)| (test, seed..seed + 1));
-    let hunt =
-        move |round: u32| (format!("hunt-{part}"), round * SCENARIOS..(round + 1) * SCENARIOS);
-    let once = [hunt(0), (part.to_owned(), 0..1), (format!("beyond-{part}"), 0..2)];
-    known.into_iter().chain(once).chain((1..100).map(hunt))
+    let is_of_raft = part.starts_with(['2', '5']);
+    let size = if is_of_raft { RAFT_BATCH } else { SERVICE_BATCH };
+    let batch = move |tests: &str, round: u32| (tests.to_owned(), round * size..(round + 1) * size);
+    let hunt = format!("hunt-{part}");
+    let mut first = Vec::new();
+    if let Some((test, seed)) = known {
+        // The seed may be from another version.
+        first.extend([(test.clone(), seed..seed + 1), batch(&test, 0)]);
+    }
+    first.extend([batch(&hunt, 0), (part.to_owned(), 0..1), (format!("beyond-{part}"), 0..2)]);
+    first.into_iter().chain((1..MAX_BATCHES).map(move |round| batch(&hunt, round)))
 }
