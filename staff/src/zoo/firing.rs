@@ -16,10 +16,11 @@ const COUNTER_CALL: &str = "crate::planted::fired(";
 /// the file each time, because a lock would be a wait that the simulation does not see.
 const COUNTER_SOURCE: &str = r#"//! Counts how often the planted bug took effect.
 
+// The atomics of the labs' `std` are scheduling points, which would change the run.
+use core::sync::atomic::{AtomicU64, Ordering};
 use std::fs::OpenOptions;
 use std::io::Write;
 use std::path::Path;
-use std::sync::atomic::{AtomicU64, Ordering};
 
 /// The maximum number of firings that a process writes.
 const AT_MOST: u64 = 1000;
