@@ -2,6 +2,7 @@
 
 use super::*;
 use crate::sample::Folder;
+use explain::catalogue::Catalogue;
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -66,7 +67,11 @@ fn the_files_that_all_exercises_share_name_no_bug() {
     // Few words have a hyphen, so only these are compared with all names.
     assert!(names.iter().all(|name| name.contains('-')), "a bug's name needs a hyphen");
     let is_of_names = |letter: char| letter.is_ascii_alphanumeric() || letter == '-';
-    let tells = |word: &&str| word.contains('-') && names.iter().any(|name| word.contains(name));
+    // The catalogue lists every mistake, so its ids do not say which one is planted.
+    let catalogue = Catalogue::get();
+    let is_id = |word: &str| catalogue.mistake(word).is_some() || catalogue.has_finding(word);
+    let has_name = |word: &str| names.iter().any(|name| word.contains(name));
+    let tells = |word: &&str| word.contains('-') && has_name(word) && !is_id(word);
     for (path, text) in &tree {
         let text = String::from_utf8_lossy(text);
         let told = text.split(|letter| !is_of_names(letter)).find(tells);
