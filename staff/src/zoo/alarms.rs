@@ -1,5 +1,5 @@
-//! `staff zoo alarms`: plays scenarios of the hunt on each correct variation of Raft. A run fails if
-//! the rules call one of its steps wrong, which is a false alarm.
+//! `staff zoo alarms`: plays scenarios of the hunt on each correct variation of Raft. A run fails
+//! if the rules call one of its steps wrong, which is a false alarm.
 
 use super::correct::{tested, views_required};
 use super::patch::Kind;

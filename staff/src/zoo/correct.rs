@@ -52,7 +52,7 @@ fn concerns(name: &str, lab: &str) -> bool {
     }
 }
 
-/// Returns the labs or the part whose tests a variation must pass, each with its share of the seeds.
+/// Returns the labs or the part whose tests a variation must pass, with their shares of seeds.
 pub fn tested<'z>(runner: &ZooRunner<'z>, specimen: &Specimen<'z>) -> Vec<(&'z str, u32)> {
     let patch = specimen.patch;
     let stack = runner.zoo.stack(patch, specimen.base);

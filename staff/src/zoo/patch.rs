@@ -229,8 +229,8 @@ impl Patch {
         files.iter().map(|file| folder.join(file)).map(read).collect()
     }
 
-    /// Reads a header, which must have the `needed` fields. The parts, the causes and the mistake in
-    /// it must exist.
+    /// Reads a header, which must have the `needed` fields. The parts, the causes and the mistake
+    /// in it must exist.
     fn read(
         kind: Kind,
         needed: &[&str],
