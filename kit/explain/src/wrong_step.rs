@@ -10,7 +10,7 @@ use trace::{Event, EventKind};
 use words::Words;
 
 #[cfg(test)]
-mod tests;
+pub(crate) mod tests;
 mod words;
 
 /// The number of changes, and of lines to look at, that fit on a small screen.

@@ -3,6 +3,7 @@
 use super::*;
 use crate::sentence;
 use crate::sentence::first_gap;
+use crate::wrong_step::tests::fault_ids;
 use course::{CauseId, ClueId, Course};
 use proc_macro2::{TokenStream, TokenTree};
 use std::collections::BTreeSet;
@@ -101,8 +102,9 @@ fn each_other_id_is_a_finding_or_a_mistake() {
 
 #[test]
 fn each_template_is_used() {
-    let used: BTreeSet<String> =
-        Used::in_sources().sentences.into_iter().map(|(id, _)| id).collect();
+    let sentences = Used::in_sources().sentences.into_iter().map(|(id, _)| id);
+    // The rules on steps name these, and the tests of `wrong_step` find each of them.
+    let used: BTreeSet<String> = sentences.chain(fault_ids().map(String::from)).collect();
     assert_eq!(Catalogue::get().templates.keys().find(|id| !used.contains(*id)), None);
 }
 

@@ -22,6 +22,13 @@ fn gaps(mut template: &str) -> BTreeSet<&str> {
     names
 }
 
+/// Returns the ids of the catalogue's sentences for faults.
+pub(crate) fn fault_ids() -> impl Iterator<Item = &'static str> {
+    let catalogue = include_str!("../../catalogue/wrong_step.toml");
+    let (_, faults) = catalogue.split_once("# Faults").expect("a heading");
+    faults.lines().filter_map(|line| Some(line.split_once(".en =")?.0))
+}
+
 fn finding(steps: &str) -> Finding {
     let trace = AnnotatedTrace::from(trace_text::trace(steps));
     let judgement = steps::judge(&trace.header, &trace.events, &trace_text::states(&trace.events));
@@ -53,10 +60,7 @@ fn each_fault_has_a_sentence_whose_gaps_it_fills() {
     };
     let see = |(_, events): &mut (_, Vec<Event>), event: &Event| events.push(event.clone());
     trace_text::check(&CASES, |header| (header.clone(), Vec::new()), see, judged);
-    let catalogue = include_str!("../../catalogue/wrong_step.toml");
-    let (_, faults) = catalogue.split_once("# Faults").expect("a heading");
-    let ids: BTreeSet<&str> =
-        faults.lines().filter_map(|line| Some(line.split_once(".en =")?.0)).collect();
+    let ids: BTreeSet<&str> = fault_ids().collect();
     assert_eq!(ids, checked.into_inner());
 }
 
