@@ -3,9 +3,10 @@
 
 use crate::solution::{Observed, Solution, message_of};
 use crate::{Evidence, Finding, Kind, Moment, Place, Sentence, sentence};
+use course::CauseKind;
 use rules::steps::{self, Departure, Judgement};
 use trace::file::AnnotatedTrace;
-use trace::states::{ViewProblem, file};
+use trace::states::{Record, ViewProblem, file};
 use trace::{Event, EventKind};
 use words::Words;
 
@@ -20,7 +21,45 @@ pub(crate) fn find(evidence: &Evidence<'_>) -> Vec<Finding> {
     let (Some(trace), Some(folder)) = (evidence.trace, evidence.folder) else { return Vec::new() };
     let Ok(records) = file::read(&folder.join(file::NAME)) else { return Vec::new() };
     let judgement = steps::judge(&trace.header, &trace.events, &records);
-    describe(judgement, trace, |view| Solution::read(evidence.sources, view)).into_iter().collect()
+    let cause = evidence.run.failure_cause();
+    let is_of_one_thread = matches!(cause.kind, CauseKind::Panic | CauseKind::Hang);
+    match judgement {
+        _ if cause.kind == CauseKind::OpenTask => Vec::new(),
+        // Nothing suggests a step of the paper here, so it is no news that all are right.
+        Judgement::Follows { .. } if is_of_one_thread => {
+            let failed_at = evidence.run.failed_at.as_ref().filter(|_| cause.is_panic());
+            Vec::from_iter(failed_at.and_then(|at| panic_in_step(&at.thread, trace, &records)))
+        }
+        _ => Vec::from_iter(describe(judgement, trace, |view| {
+            Solution::read(evidence.sources, view)
+        })),
+    }
+}
+
+/// If a server's thread has panicked in the middle of a step, returns the state before that step.
+fn panic_in_step(thread: &str, trace: &AnnotatedTrace, records: &[Record]) -> Option<Finding> {
+    let (name, _) = thread.split_once('/')?;
+    let step = records.iter().rev().map_while(|record| match record {
+        Record::Unfinished(step) => Some(Some(step)),
+        Record::End { is_early: false, .. } => Some(None),
+        _ => None,
+    });
+    let step = step.flatten().find(|step| trace.header.server_name(step.server.server) == name)?;
+    let state = records.iter().rev().find_map(|record| match record {
+        Record::Step(earlier) if earlier.server == step.server => earlier.state.as_ref(),
+        Record::First { server, state, .. } if *server == step.server => Some(state),
+        _ => None,
+    })?;
+    let mut groups = trace.header.all_groups().into_iter().map(|(_, numbers)| numbers);
+    let group = groups.find(|numbers| numbers.contains(&step.server.server))?;
+    let words = Words::new(&trace.header, group.start);
+    let seen = sentence!("panic-in-step", server = name, state = words.state(state));
+    let mut finding = Finding::new(Kind::Clue, "panic-in-step", seen);
+    let event = trace.events.iter().find(|event| Some(event.number) == step.handles);
+    if let Some(message) = event.and_then(|event| words.message(event)) {
+        finding.add_detail(sentence!("label-handling"), message, None);
+    }
+    Some(finding)
 }
 
 fn describe(

@@ -87,3 +87,21 @@ fn a_view_that_is_missing_or_doubted_is_only_a_note() {
     assert_eq!((doubted.id, doubted.kind), ("view-doubted", Kind::Note));
     assert!(rows(&doubted)[0].contains("src/view.rs:1 may be filled wrongly: `log_terms`"));
 }
+
+#[test]
+fn a_panic_in_a_step_has_the_state_before_it_and_its_message() {
+    let steps = "S0 -> S1 AppendEntries t1 [1] arrived\n-- S1 term=1 log=1\n\
+        S0 -> S1 AppendEntries t1 after 5(t1) arrived\n-- S1";
+    let trace = AnnotatedTrace::from(trace_text::trace(steps));
+    let mut records = trace_text::states(&trace.events);
+    assert_eq!(panic_in_step("S1/handler", &trace, &records), None);
+    let Record::Step(step) = records[2].clone() else { panic!("no step") };
+    records[2] = Record::Unfinished(step);
+    assert_eq!(panic_in_step("S2/handler", &trace, &records), None);
+    let expected = [
+        "before the step that panicked, S1 had: role follower, currentTerm 1, log [1:t1], \
+         commitIndex 0, lastApplied 0",
+        "handling AppendEntries t1, no entries after 5 (t1), commit 0, from S0",
+    ];
+    assert_eq!(rows(&panic_in_step("S1/handler", &trace, &records).expect("a finding")), expected);
+}

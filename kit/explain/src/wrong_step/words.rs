@@ -10,6 +10,9 @@ use trace::{Entries as _, Event, EventKind, Role};
 /// A log shows at most this many of its last runs of equal terms.
 const RUNS_SHOWN: usize = 4;
 
+/// A view may list any number of servers.
+const MAX_SERVERS: usize = 16;
+
 /// Names the servers of one group.
 pub(super) struct Words<'w> {
     header: &'w Header,
@@ -67,6 +70,21 @@ impl<'w> Words<'w> {
         }
     }
 
+    /// Lists the variables that an index may be computed from.
+    pub(super) fn state(&self, state: &State) -> Vec<Sentence> {
+        let own =
+            [Variable::Role, Variable::Term, Variable::Log, Variable::Commit, Variable::Applied];
+        let next = state.next.iter().take(MAX_SERVERS).map(|(peer, _)| Variable::Next(*peer));
+        let named = |variable| {
+            sentence!(
+                "variable-is",
+                name = self.variable(variable),
+                value = self.of(variable, state)
+            )
+        };
+        own.into_iter().chain(next).map(named).collect()
+    }
+
     fn value(&self, value: &steps::Value) -> Value {
         match value {
             steps::Value::Number(number) => Value::Number(*number),
@@ -85,7 +103,7 @@ impl<'w> Words<'w> {
 
     fn servers(&self, servers: &[usize]) -> Value {
         let names: Vec<String> =
-            servers.iter().take(16).map(|server| self.server(*server)).collect();
+            servers.iter().take(MAX_SERVERS).map(|server| self.server(*server)).collect();
         format!("{{{}}}", names.join(" ")).into()
     }
 
