@@ -56,7 +56,8 @@ pub fn label(finding: &Finding, language: Language) -> Option<&'static str> {
 /// Returns what was seen, and where.
 pub fn seen(finding: &Finding, language: Language) -> String {
     let text = finding.seen.text(language);
-    match &finding.place {
+    // A note names its place in its own words.
+    match finding.place.as_ref().filter(|_| finding.kind != Kind::Note) {
         Some(place) => format!("{text} ({place})"),
         None => text,
     }
