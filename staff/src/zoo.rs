@@ -6,8 +6,10 @@
 //! same directory, one after another ([`WorkTree`](crate::work_tree::WorkTree)), so that Cargo
 //! rebuilds only the students' crates and the packages that depend on them.
 
+mod alarms;
 mod bugs;
 mod correct;
+mod explain;
 pub mod firing;
 mod hunt;
 mod page;
@@ -32,13 +34,18 @@ use std::time::Instant;
 
 pub fn zoo(course: &Course, arguments: &Arguments) -> Result<String, Problem> {
     let began = Instant::now();
-    let zoo = Zoo::read(course)?;
+    let mut zoo = Zoo::read(course)?;
+    if let Some(folder) = &arguments.dir {
+        zoo = zoo.with_bugs_from(folder, course).map_err(Problem::Usage)?;
+    }
     let planter = Planter::new(course, &target_directory())?;
     let runner = ZooRunner { course, zoo: &zoo, planter: &planter };
     let done = match arguments.command {
         Command::ZooCheck => check(&runner)?,
         Command::ZooCorrect => correct::correct(&runner, arguments)?,
+        Command::ZooAlarms => alarms::alarms(&runner, arguments)?,
         Command::ZooBugs => bugs::bugs(&runner, arguments)?,
+        Command::ZooExplain => explain::explain(&runner, arguments)?,
         Command::ZooHunt => hunt::hunt(&runner, arguments)?,
         Command::ZooSchedules => schedules::schedules(&runner, arguments)?,
         _ => selftest::selftest(&runner, arguments)?,

@@ -74,6 +74,13 @@ impl Planter {
         work_tree.make(tree)?;
         Ok(work_tree)
     }
+
+    /// Makes a tree whose sources keep the line numbers that they have in `tree`.
+    pub fn make_unformatted(&self, tree: &Tree) -> Result<WorkTree, String> {
+        let work_tree = WorkTree::in_folder(&self.target.join("course"))?;
+        work_tree.replace(tree)?;
+        Ok(work_tree)
+    }
 }
 
 /// Switches off the assertions of the students' crates. The reference's own assertions would catch
@@ -94,7 +101,7 @@ pub fn switch_assertions_off(tree: &mut Tree) {
 
 /// Optimizes less in the crates that are compiled again for each bug. That takes seconds instead of
 /// half a minute, and a seed takes only a little longer, because most of its time is the kit's.
-fn shorten_builds(tree: &mut Tree) {
+pub fn shorten_builds(tree: &mut Tree) {
     let manifest = tree.get_mut(Path::new("Cargo.toml")).expect("the tree has no Cargo.toml");
     let mut text = String::from_utf8_lossy(manifest).into_owned();
     for name in STUDENT_CRATES {

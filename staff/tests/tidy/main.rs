@@ -17,6 +17,8 @@ mod lengths;
 mod links;
 mod nevers;
 mod orphans;
+mod own_text;
+mod samples;
 mod seeds;
 mod shared_target;
 mod translations;
