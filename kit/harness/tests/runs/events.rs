@@ -195,7 +195,9 @@ fn adopt(recorder: &ShardRecorder, owner: u64) {
 
 /// Two servers report different contents for one configuration, under an applier's lock.
 fn adopts_different_configurations() -> Figures {
-    let broken = |violation: harness::Violation| world::fail(violation.to_string());
+    // A pointer has no caller, so the place of the failure is in the kit, as in a graded test.
+    let fail: fn(String) = world::fail;
+    let broken = move |violation: harness::Violation| fail(violation.to_string());
     let group = |name: &str| trace::file::Group { name: name.to_owned(), servers: 1 };
     let events = Events::begin_groups(2, vec![group("100"), group("101")], broken);
     let applier = labrt::sync::Mutex::new(());
