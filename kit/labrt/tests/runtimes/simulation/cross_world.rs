@@ -224,8 +224,9 @@ fn worlds_that_run_at_once_may_ask_whose_code_a_file_is() {
             thread::yield_now();
         }
     };
-    let worlds = [1, 2, 3, 4].map(|seed| std::thread::spawn(move || clean(seed, asks).result));
+    let passes = move |seed| clean(seed, asks).result.unwrap();
+    let worlds = [1, 2, 3, 4].map(|seed| std::thread::spawn(move || passes(seed)));
     for world in worlds {
-        world.join().unwrap().unwrap();
+        world.join().unwrap();
     }
 }
