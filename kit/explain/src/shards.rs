@@ -112,7 +112,9 @@ fn add_reason(
     }
     let is_ahead = |group| groups.configuration(group) > missing.moved_in;
     let mut mistakes = match (missing.absence, repeated) {
-        (Absence::NoContents { .. }, _) => vec!["ownerless-shard-wrong", "shard-deleted-early"],
+        (Absence::NoContents { .. }, _) => {
+            vec!["shard-deleted-early", "configuration-taken-early", "ownerless-shard-wrong"]
+        }
         (Absence::OnTheWay { from, to }, _) if is_ahead(from) || is_ahead(to) => {
             vec!["configuration-taken-early", "transfer-not-resumed"]
         }

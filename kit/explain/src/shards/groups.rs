@@ -88,7 +88,13 @@ impl<'t> Groups<'t> {
         }
         let mut groups = self.shards().groups().keys();
         let goes_on = groups.any(|group| self.shards().has_left_a_wait_behind(*group));
-        deleted.is_subset(&installed) && !(installed.is_empty() && goes_on)
+        if installed.is_empty() {
+            return deleted.is_empty() && !goes_on;
+        }
+        // A shard that was deleted too early is still awaited.
+        deleted
+            .difference(&installed)
+            .all(|(shard, _)| !goes_on && self.shards().is_awaited(*shard))
     }
 
     /// Whether the leader of each group that reports on its shards does so too. The reports of the

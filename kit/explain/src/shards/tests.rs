@@ -55,6 +55,16 @@ fn a_move_that_has_had_its_time_is_stuck_even_if_its_group_is_shut_down_afterwar
 }
 
 #[test]
+fn a_shard_that_is_deleted_before_it_arrives_is_lost() {
+    let loses = "102.0 installed c2 shard 1
+        100.0 102.0 configured c3 [102,102,100]
+        100.0 released c3 shard 0
+        100.0 deleted c3 shard 0";
+    let finding = finding(&[GIVEN_UP, loses]).expect("shard 0 is lost");
+    assert!(rows(&finding)[0].ends_with("no group has the contents"), "{finding:?}");
+}
+
+#[test]
 fn a_sender_that_has_gone_on_took_the_configuration_early() {
     let finding = finding(&[GIVEN_UP, "100.0 configured c3 [100,102,100]"]).expect("stuck");
     let seen = "the move of shard 1 from 100 to 102 in configuration 2 has been stuck since";

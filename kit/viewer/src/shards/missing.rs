@@ -110,6 +110,10 @@ impl Shards {
         moves.filter(|(_, other)| *other != 0).collect()
     }
 
+    pub fn is_awaited(&self, shard: usize) -> bool {
+        self.group_with_state(shard, ShardState::Waits).is_some()
+    }
+
     /// Whether a group still waits for a shard that an earlier configuration than its own gave it.
     pub fn has_left_a_wait_behind(&self, group: u64) -> bool {
         self.groups.get(&group).is_some_and(|known| {
