@@ -10,7 +10,7 @@ use std::fmt::{self, Debug, Write};
 /// No value begins after this many bytes of the line.
 const LINE_BYTES: usize = 160;
 
-/// The same for one collection, so that the fields after a large collection still fit.
+/// A collection is cut after this many bytes, so that the fields after it still fit.
 const COLLECTION_BYTES: usize = 32;
 
 /// A string or a name is cut after this many characters.
@@ -282,7 +282,7 @@ impl<'p> Serializer for &'p mut Printer {
         items.close()
     }
 
-    /// The same as in `labgob`, so that a message's code does what it does when it is sent.
+    /// Answers as `labgob` does, so that a message's code does what it does when it is sent.
     fn is_human_readable(&self) -> bool {
         false
     }

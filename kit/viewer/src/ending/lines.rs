@@ -127,12 +127,15 @@ pub(super) fn event_lines(
         }
         action = next;
         line = kind.map(|_| lines.len()).or(line);
-        let agrees = |kind: &StepKind| matches!(kind, StepKind::AwaitAgreement | StepKind::Agreed);
-        let routine_step = kind.filter(agrees).map(Routine::Step);
+        let routine_step = kind.and_then(routine);
         let (at, text) = (event.at, text(event, trace, shown));
         lines.push(EventLine { at, text, repeated: None, led_to_failure, routine_step, need });
     }
     lines
+}
+
+fn routine(kind: StepKind) -> Option<Routine> {
+    matches!(kind, StepKind::AwaitAgreement | StepKind::Agreed).then_some(Routine::Step(kind))
 }
 
 fn need(event: &Event, decisive: &BTreeSet<u64>, shown: &Replay) -> Need {
