@@ -1,7 +1,7 @@
 //! The real state of the servers, as the solution's view has shown it, and each change in words.
 //! Without a view, the events alone show the state ([`crate::cluster`]).
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Debug;
 use std::ops::Range;
 use trace::file::{AnnotatedTrace, Header};
@@ -33,6 +33,9 @@ pub(crate) struct Views<'t> {
     latest: Vec<Option<(Incarnation, &'t State)>>,
     /// The variables that the view provides. One that it leaves out has its default in every state.
     provided: BTreeSet<Variable>,
+    /// The event in which each incarnation crashed. What it does later, such as stepping down when
+    /// it is killed, does not count.
+    crashes: BTreeMap<Incarnation, u64>,
     /// The servers that have changed since the last call of `take_changed`.
     changed: BTreeSet<usize>,
 }
@@ -53,12 +56,17 @@ impl<'t> Views<'t> {
             Variable::Next(_) => Variable::Next(0),
             other => other,
         };
+        let crashes = trace.events.iter().filter_map(|event| match event.what {
+            EventKind::Crashed { server } => Some((server, event.number)),
+            _ => None,
+        });
         Views {
             header: &trace.header,
             notes,
             records,
             latest: vec![None; trace.header.servers],
             provided: states.flat_map(|state| unset.changes(state)).map(for_any_peer).collect(),
+            crashes: crashes.collect(),
             changed: BTreeSet::new(),
         }
     }
@@ -103,7 +111,8 @@ impl<'t> Views<'t> {
             }
             Record::Step(step) => {
                 let (shown_by, latest) = self.latest.get_mut(step.server.server)?.as_mut()?;
-                if *shown_by != step.server {
+                let crash = self.crashes.get(&step.server);
+                if *shown_by != step.server || crash.is_some_and(|crash| *crash <= step.after) {
                     return None;
                 }
                 let after = step.state.as_ref().unwrap_or(latest);

@@ -112,3 +112,20 @@ fn the_wrong_step_is_marked_even_if_it_only_resets_the_timer() {
     let picture = Picture { trace: Some(trace), notes: Some(Rc::new(Notes)), ..Picture::default() };
     assert!(picture.html().contains(r#""kinds":"uuurwttx""#));
 }
+
+#[test]
+fn a_server_keeps_the_state_in_which_it_crashed() {
+    let mut trace = run(&[leader(4)], None);
+    trace.trace = trace_text::trace("S0 crashed\n-- wait\n!! broken");
+    let state = Some(State { role: Role::Follower, ..leader(4) });
+    trace.states.push(Record::Step(Step {
+        server: S0,
+        after: 4,
+        until: 4,
+        state,
+        ..Step::default()
+    }));
+    trace.states.extend(end());
+    let ending = RunEnding::of(&trace, FailureFocus::Check, Duration::from_secs(9));
+    assert_eq!(ending.servers[0].role, Role::Leader);
+}
