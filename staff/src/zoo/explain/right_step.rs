@@ -8,6 +8,9 @@ use trace::states::{Record, Step};
 /// The files contain times as fractions of seconds, so equal times may differ by this much.
 const ROUNDING: f64 = 2e-9;
 
+/// A finding about a restart gives its beginning. The state is restored within this many seconds.
+const RESTART: f64 = 1e-4;
+
 /// The step that a finding is about.
 #[derive(Debug, Clone, Copy, Deserialize)]
 pub struct NamedStep {
@@ -18,6 +21,7 @@ pub struct NamedStep {
 
 /// Whether the bug fired on the step's server, after the server's previous step and no later than
 /// the end of this one. If the recording knows the step's thread, the bug must have fired on it.
+/// Otherwise the finding is about a message or a restart, which may end a little later.
 pub fn is_right(named: NamedStep, records: &[Record], firings: &[Firing]) -> bool {
     let end = Duration::from_nanos(named.nanoseconds).as_secs_f64();
     let steps = records.iter().filter_map(|record| match record {
@@ -29,13 +33,14 @@ pub fn is_right(named: NamedStep, records: &[Record], firings: &[Firing]) -> boo
     let (earlier, meant): (Vec<&Step>, Vec<&Step>) =
         steps.partition(|step| step.at < end - ROUNDING);
     let previous_end = earlier.last().map_or(-1.0, |step| step.at);
+    let latest = end + if meant.is_empty() { RESTART } else { ROUNDING };
 
     let on_server = format!("S{}/", named.server);
     let is_its_thread = |thread: &str| {
         meant.is_empty() || meant.iter().any(|step| step.is_mixed || step.thread == thread)
     };
     firings.iter().any(|firing| {
-        (previous_end + ROUNDING..end + ROUNDING).contains(&firing.at)
+        (previous_end + ROUNDING..latest).contains(&firing.at)
             && firing.thread.starts_with(&on_server)
             && is_its_thread(&firing.thread)
     })
@@ -65,6 +70,8 @@ mod tests {
             (3, "2.5 S1/b", true),
             (3, "2.5 S10/b", false),
             (3, "2 S1/a", false),
+            (3, "3.00001 S1/test", true),
+            (3, "3.001 S1/test", false),
         ] {
             let named = NamedStep { server: 1, nanoseconds: seconds * 1_000_000_000 };
             let firings = Firing::parse_all(firing);
