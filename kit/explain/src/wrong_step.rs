@@ -6,7 +6,7 @@ use crate::{Evidence, Finding, Kind, Moment, Place, Sentence, sentence};
 use course::CauseKind;
 use rules::steps::{self, Departure, Judgement};
 use trace::file::AnnotatedTrace;
-use trace::states::{Record, ViewProblem, file};
+use trace::states::{Record, ViewProblem};
 use trace::{Event, EventKind};
 use words::Words;
 
@@ -18,9 +18,10 @@ mod words;
 const ROWS: usize = 3;
 
 pub(crate) fn find(evidence: &Evidence<'_>) -> Vec<Finding> {
-    let (Some(trace), Some(folder)) = (evidence.trace, evidence.folder) else { return Vec::new() };
-    let Ok(records) = file::read(&folder.join(file::NAME)) else { return Vec::new() };
-    let judgement = steps::judge(&trace.header, &trace.events, &records);
+    let Some(trace) = evidence.trace.filter(|trace| !trace.states.is_empty()) else {
+        return Vec::new();
+    };
+    let judgement = steps::judge(&trace.header, &trace.events, &trace.states);
     let cause = evidence.run.failure_cause();
     let is_of_one_thread = matches!(cause.kind, CauseKind::Panic | CauseKind::Hang);
     match judgement {
@@ -28,7 +29,7 @@ pub(crate) fn find(evidence: &Evidence<'_>) -> Vec<Finding> {
         // Nothing suggests a step of the paper here, so it is no news that all are right.
         Judgement::Follows { .. } if is_of_one_thread => {
             let failed_at = evidence.run.failed_at.as_ref().filter(|_| cause.is_panic());
-            Vec::from_iter(failed_at.and_then(|at| panic_in_step(&at.thread, trace, &records)))
+            Vec::from_iter(failed_at.and_then(|at| panic_in_step(&at.thread, trace, &trace.states)))
         }
         _ => Vec::from_iter(describe(judgement, trace, |view| {
             Solution::read(evidence.sources, view)

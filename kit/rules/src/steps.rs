@@ -10,7 +10,7 @@
 //! - A value that no message justifies is accepted if it is true, such as a matchIndex that the
 //!   peer's log really has. Correct designs know more than figure 2 uses.
 //! - Something that is left undone counts only after several chances to do it (`duties`).
-//! - If the view never agrees with the messages about a variable, the view is doubted, not the code.
+//! - If the view never agrees with the messages about a variable, it is the view that is doubted.
 
 use group::Group;
 use trace::file::Header;

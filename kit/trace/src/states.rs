@@ -25,7 +25,7 @@ pub struct State {
     /// matchIndex, sorted by server. Only a leader has any.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub matched: Vec<(usize, u64)>,
-    /// The instant that a reset of the election timer changes, in nanoseconds since the world began.
+    /// The instant that a reset of the election timer changes, in nanoseconds of the run.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub timer: Option<i64>,
     #[serde(skip_serializing_if = "Option::is_none")]

@@ -63,7 +63,7 @@ impl Kind {
     fn needed_fields(self) -> &'static [&'static str] {
         match self {
             Kind::Correct => &["What"],
-            Kind::Bug => &["What", "Number", "Level", "Part", "Rule", "Mistake", "Paper"],
+            Kind::Bug => &["What", "Number", "Level", "Part", "Rule", "Paper"],
             Kind::Cheat => &["What", "Rule"],
         }
     }

@@ -186,7 +186,8 @@ impl Splitter {
     }
 
     fn ends_with_output_macro(&self) -> bool {
-        matches!(&self.open.tokens[..], [.., name, mark] if mark == "!" && OUTPUT_MACROS.contains(&name.as_str()))
+        let [.., name, mark] = &self.open.tokens[..] else { return false };
+        mark == "!" && OUTPUT_MACROS.contains(&name.as_str())
     }
 
     fn push(&mut self, token: &str, line: u32) {

@@ -109,7 +109,10 @@ fn sources_that_are_missing_or_deeply_nested_have_no_lines() {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(1), cases: 200, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig {
+        rng_seed: RngSeed::Fixed(1),
+        ..ProptestConfig::with_cases(200)
+    })]
 
     #[test]
     fn a_source_without_some_words_gives_only_lines_that_it_has(

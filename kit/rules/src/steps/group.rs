@@ -160,7 +160,7 @@ impl<'r> Walk<'r> {
         server.state = change.after;
         self.truth.states[me] = Some(change.after);
         let truth = &self.truth;
-        let is_judged = change.step.until < server.life.known_until && self.departure.is_none();
+        let is_judged = change.step.until < server.life.crashed && self.departure.is_none();
         let has_changed = change.step.state.is_some();
         let fault = (is_judged && has_changed).then(|| {
             elections::check(server, truth, change)

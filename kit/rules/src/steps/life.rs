@@ -25,6 +25,8 @@ pub(super) struct Life<'r> {
     pub(super) steps: Vec<Change<'r>>,
     /// The steps that have changed something.
     changes: Vec<Change<'r>>,
+    /// The event in which it crashes. What it does afterwards does not count.
+    pub(super) crashed: u64,
     /// The last event that can be judged. Afterwards it has crashed, or its state is unknown.
     pub(super) known_until: u64,
     /// Whether it may have had a state that was not recorded.
@@ -47,8 +49,10 @@ impl<'r> Life<'r> {
         for record in records {
             let (Record::Step(step) | Record::Unfinished(step)) = record else {
                 if let Record::First { server, after, state, .. } = record {
+                    let crashed = crashes.get(server).copied().unwrap_or(u64::MAX);
                     lives.push(Life {
-                        known_until: crashes.get(server).copied().unwrap_or(u64::MAX),
+                        crashed,
+                        known_until: crashed,
                         first_arrival: arrivals.get(server).copied().unwrap_or(u64::MAX),
                         ..Life::new(*server, *after, state)
                     });
@@ -76,6 +80,7 @@ impl<'r> Life<'r> {
             first_arrival: u64::MAX,
             steps: Vec::new(),
             changes: Vec::new(),
+            crashed: u64::MAX,
             known_until: u64::MAX,
             is_unfinished: false,
         }

@@ -32,6 +32,15 @@ fn nothing_is_judged_after_a_gap_in_the_events_or_the_end_of_the_records() {
 }
 
 #[test]
+fn a_step_is_judged_if_the_run_ends_in_the_next_one() {
+    let trace = trace_text::trace("-- S0 term=1 vote=0 candidate\n-- S0 term=0");
+    let mut records = trace_text::states(&trace.events);
+    let Record::Step(last) = records[2].clone() else { panic!("no step") };
+    records.insert(3, Record::Unfinished(Step { after: last.until, state: None, ..last }));
+    assert_eq!(judge(&trace.header, &trace.events, &records).name(), "term-goes-back");
+}
+
+#[test]
 fn the_largest_numbers_in_a_view_cause_no_panic() {
     let huge = u64::MAX;
     for variables in ["term", "vote", "commit", "applied", "snapshot", "next1", "match1", "members"]

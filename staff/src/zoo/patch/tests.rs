@@ -51,7 +51,6 @@ fn what_is_wrong_with_a_header_is_said() {
     };
     for (text, expected) in [
         (without("Rule"), "the header has no field \"Rule\""),
-        (without("Mistake"), "the header has no field \"Mistake\""),
         (BUG.replace("vote-not-checked", "votes"), "no mistake has the id \"votes\"; kit/"),
         (without("Paper"), "the header has no field \"Paper\""),
         (without("Number"), "the header has no field \"Number\""),

@@ -5,7 +5,9 @@ use super::{describe_difference, same_behavior};
 use crate::run::artifacts::{CHOICES_FILE, LOG_FILE, MAX_KEPT_RUNS, RunFiles, RunId};
 use crate::run::runner::Runner;
 use crate::select::SelectedTest;
-use course::{ChoicesFile, LogFilter, Note, NoteId, Run, RunVerdict, Seeds, TestRequest, Views};
+use course::{
+    CauseId, ChoicesFile, LogFilter, Note, NoteId, Run, RunVerdict, Seeds, TestRequest, Views,
+};
 use std::fs;
 use std::io;
 use std::sync::PoisonError;
@@ -59,7 +61,14 @@ impl Runner<'_> {
         if unlogged.as_ref().is_none_or(is_like) || logged.result.verdict == RunVerdict::Stopped {
             return Ok(Some(logged));
         }
+        // A long run on a busy machine may reach a limit with any view.
+        let cause = logged.result.failure_cause();
+        let is_at_limit = logged.result.verdict == RunVerdict::Timeout
+            || cause.is(CauseId::TimeLimit)
+            || cause.is(CauseId::MemoryLimit);
         match self.log_once(selected, seeds, Views::Off)? {
+            Some(without) if is_at_limit => Ok(Some(without)),
+
             Some(without) if !is_like(&without.result) => {
                 let problem = Record::Problem { place, problem: ViewProblem::ChangesRun };
                 let text =
@@ -76,10 +85,24 @@ impl Runner<'_> {
         selected: &SelectedTest,
         seeds: Seeds,
     ) -> io::Result<Option<Run>> {
-        let files = self.artifacts.begin(&RunId::simulated(&selected.test.name, seeds.last()))?;
+        let files = self.begin_beside(selected, seeds, "unlogged")?;
         let request = TestRequest { only_last: true, ..self.request.clone() };
         let (outcome, _) = self.run_process(selected, seeds, &files, &request)?;
         Ok(outcome.results.into_iter().next_back())
+    }
+
+    /// Creates a second folder for a seed whose logged run has one.
+    fn begin_beside(
+        &self,
+        selected: &SelectedTest,
+        seeds: Seeds,
+        purpose: &str,
+    ) -> io::Result<RunFiles> {
+        self.artifacts.create_named_directory(format!(
+            "{}-{purpose}-{}",
+            selected.test.name,
+            seeds.last()
+        ))
     }
 
     fn log_once(
@@ -88,7 +111,10 @@ impl Runner<'_> {
         seeds: Seeds,
         views: Views,
     ) -> io::Result<Option<LoggedRun>> {
-        let files = self.artifacts.begin(&RunId::simulated(&selected.test.name, seeds.last()))?;
+        let files = match views {
+            Views::Off => self.begin_beside(selected, seeds, "without-view")?,
+            _ => self.artifacts.begin(&RunId::simulated(&selected.test.name, seeds.last()))?,
+        };
         let request = self.request.clone();
         let request = TestRequest {
             log_file: Some(files.file(LOG_FILE)),
