@@ -13,7 +13,7 @@
 //! the block shows. A `console` block begins with the command.
 //!
 //! ```text
-//! <!-- report votes-twice: servers, events -3, what..again -->
+//! <!-- report broken-rule: servers, events -3, what..again -->
 //! ```
 //!
 //! To add a sample, write the header, the comment and an empty block, and run `make reports`.

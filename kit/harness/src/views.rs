@@ -81,11 +81,16 @@ impl ViewRecording {
 
     /// Runs the solution's view. It may log, so the recorder must not be locked meanwhile.
     fn look(&self, site: Site, view: impl FnOnce() -> Option<View>) -> Sight {
-        lock(&self.0).looking_at = Some(site);
+        lock(&self.0).begin_look(site);
         let began = watch::real_time();
-        let (view, parts) = watch::look(view);
+        let (mut view, mut parts) = watch::look(view);
         let took = watch::real_time().saturating_duration_since(began);
         lock(&self.0).looking_at = None;
+        // A timer that is computed from the clock changes without a reset.
+        if let (Ok(Some(view)), true) = (&mut view, parts.contains(&Part::Clock)) {
+            view.election_timer = None;
+        }
+        parts.retain(|part| *part != Part::Clock);
         Sight { state: view.map(|view| view.map(state_of)), parts, took }
     }
 }

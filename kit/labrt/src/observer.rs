@@ -13,6 +13,7 @@ use std::ptr;
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::Relaxed};
 
+use crate::output::is_unobserved;
 use crate::sim::guard::bypass;
 use crate::thread_info::ThreadInfo;
 use crate::wait::{LastSite, Site, WaitKind};
@@ -103,7 +104,7 @@ impl ServerLock {
 
     /// Called when the calling thread has to wait for the lock.
     pub(crate) fn on_contention(&self) {
-        if ThreadInfo::try_current().is_some_and(|info| info.is_internal) {
+        if ThreadInfo::try_current().is_some_and(|info| info.is_internal) && !is_unobserved() {
             self.0.store(true, Relaxed);
         }
     }
@@ -113,7 +114,9 @@ impl ServerLock {
         let Some(info) = ThreadInfo::try_current() else { return };
         let held = &info.server_lock;
         if info.is_observer {
-            self.0.store(true, Relaxed);
+            if !is_unobserved() {
+                self.0.store(true, Relaxed);
+            }
         } else if self.0.load(Relaxed) && held.address.load(Relaxed) == 0 {
             held.address.store(ptr::from_ref(self).addr(), Relaxed);
             held.site.set(site);

@@ -11,6 +11,7 @@
 //! | `log=1,1,2`, `snapshot=4(t1)`, `bytes=abc` | the terms of the entries; the snapshot |
 //! | `next1=3`, `match1=2`, `members=0,1` | as named |
 //! | `mixed` | the step is mixed |
+//! | `keeps` | the step leaves the message to the next one |
 
 use std::collections::BTreeMap;
 use trace::states::{Digest, Record, State, Step};
@@ -85,7 +86,7 @@ impl Shown {
                 at: event.at.as_secs_f64(),
                 thread: String::from("thread"),
                 places: vec![String::from("src/lib.rs:1")],
-                handles: self.message.take(),
+                handles: if words.contains(&"keeps") { None } else { self.message.take() },
                 is_mixed: words.contains(&"mixed"),
                 state: (state != before).then_some(state),
             }));
@@ -126,7 +127,7 @@ fn set(state: &mut State, word: &str) {
         "next" => put(&mut state.next),
         "match" => put(&mut state.matched),
         "members" => state.members = Some(numbers().map(|member| member as usize).collect()),
-        "starts" | "mixed" => {}
+        "starts" | "mixed" | "keeps" => {}
         _ => panic!("unknown variable in {word:?}"),
     }
 }

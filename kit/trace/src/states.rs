@@ -73,6 +73,10 @@ pub enum Variable {
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(tag = "what", rename_all = "snake_case")]
 pub enum Record {
+    /// The view at this `file:line` is about to be called for the first time.
+    View {
+        place: String,
+    },
     /// A server shows its state for the first time. `place` is the `file:line` of its view.
     First {
         server: Incarnation,

@@ -173,7 +173,7 @@ fn log_text(log: &StateLog) -> String {
 /// Says what to check in a view that no message agrees with.
 pub(super) fn advice_on_view(variable: Variable) -> Sentence {
     match variable {
-        Variable::Term => sentence!("doubt-term"),
+        Variable::Term | Variable::Timer => sentence!("doubt-term"),
         Variable::Vote => sentence!("doubt-vote"),
         Variable::Role => sentence!("doubt-role"),
         Variable::Log => sentence!("doubt-log"),
@@ -182,6 +182,5 @@ pub(super) fn advice_on_view(variable: Variable) -> Sentence {
         }
         Variable::Match(_) | Variable::Next(_) => sentence!("doubt-peers"),
         Variable::Commit | Variable::Applied => sentence!("doubt-commit"),
-        Variable::Timer => sentence!("doubt-timer"),
     }
 }

@@ -48,7 +48,7 @@ impl Output {
             self.write(&file::line(&record));
         }
         // If the view ends the process, the runner must still find out that there was one.
-        if let (Record::First { .. }, Some(file)) = (&record, &mut self.file) {
+        if let (Record::View { .. }, Some(file)) = (&record, &mut self.file) {
             let _ = file.flush();
         }
         if let Some((_, records)) = &mut self.kept {

@@ -117,7 +117,10 @@ fn an_owner_that_takes_two_messages_between_views_makes_a_mixed_step() {
     });
     let is_mixed = |record: &Record| matches!(record, Record::Step(step) if step.is_mixed);
     assert_eq!(values(&records), [[1, 0, 0], [3, 0, 0]]);
-    assert_eq!(records.iter().map(is_mixed).collect::<Vec<bool>>(), [false, false, true, false]);
+    assert_eq!(
+        records.iter().map(is_mixed).collect::<Vec<bool>>(),
+        [false, false, false, true, false]
+    );
 }
 
 #[test]

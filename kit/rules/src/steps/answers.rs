@@ -3,35 +3,41 @@
 use super::doubts::Agreement;
 use super::elections::{is_up_to_date, vote_for_short_log};
 use super::group::{Truth, candidates_end};
+use super::life::Life;
 use super::logs::wrong_entries;
 use super::server::{Found, Request, Server, has_all, has_entry};
 use super::{Blame, Fault, Value};
 use trace::states::{State, Variable};
-use trace::{Append, Entries as _, Fact, Role};
+use trace::{Append, Entries as _, Event, Fact, Role};
 
 /// A server may refuse a few requests that match, for example while it installs a snapshot.
 const MAX_NEEDLESS_REFUSALS: usize = 5;
 
+/// A handler may leave its timer or its commit index to another thread, which needs less than this.
+const SECONDS_FOR_ANOTHER_THREAD: f64 = 0.15;
+
 /// A request and its reply.
 struct Exchange<'r> {
     request: Request<'r>,
-    /// The number of the reply's event.
+    /// The number of the reply's event, and its time.
     answered: u64,
+    at: f64,
+    life: &'r Life<'r>,
     /// The states since the request has arrived. Never empty.
     states: Vec<&'r State>,
     /// Those in the request's term.
     current: Vec<&'r State>,
 }
 
-/// `numbers` are those of the arrival, and of the reply's event.
+/// `event` is that of the reply.
 pub(super) fn check<'r>(
     server: &mut Server<'r>,
     truth: &Truth,
-    numbers: (u64, u64),
+    (event, arrival): (&Event, u64),
     reply: &Fact,
     agreement: &mut Agreement,
 ) -> Option<Found<'r>> {
-    let (arrival, answered) = numbers;
+    let answered = event.number;
     let request = *server.requests.iter().rfind(|request| request.arrival == arrival)?;
     if request.fact.kind().reply() != Some(reply.kind()) || *reply == Fact::Other {
         return None;
@@ -39,16 +45,17 @@ pub(super) fn check<'r>(
     let states = server.life.states_between(request.arrived, answered);
     let term = request.fact.term();
     let current = states.iter().copied().filter(|state| state.term == term).collect();
-    let exchange = Exchange { request, answered, states, current };
+    let at = event.at.as_secs_f64();
+    let exchange = Exchange { request, answered, at, life: server.life, states, current };
     if !exchange.current.is_empty() {
         agreement.confirm(Variable::Term);
     }
     let fault = match *reply {
-        Fact::Vote { granted: true, .. } => exchange.granted(server, agreement),
+        Fact::Vote { granted: true, .. } => exchange.granted(server, truth, agreement),
         Fact::Vote { granted: false, .. } => exchange.refused_vote(truth),
-        Fact::Appended { matched: true, .. } => exchange.matched(),
-        Fact::Appended { matched: false, .. } => exchange.refused_entries(server),
-        _ => exchange.follows(),
+        Fact::Appended { matched: true, .. } => exchange.matched(truth),
+        Fact::Appended { matched: false, .. } => exchange.refused_entries(server, truth),
+        _ => exchange.follows(truth),
     };
     let blame_step = |fault: Fault| {
         let found = fault.in_step(server.life.step_handling(request.arrived, answered));
@@ -81,7 +88,7 @@ impl<'r> Exchange<'r> {
         fault.number("asked", self.term()).number("term", own)
     }
 
-    fn granted(&self, server: &Server, agreement: &mut Agreement) -> Option<Fault> {
+    fn granted(&self, server: &Server, truth: &Truth, agreement: &mut Agreement) -> Option<Fault> {
         let peer = self.request.from;
         let Some(first) = self.current.first() else { return Some(self.other_term()) };
         if !self.current.iter().any(|state| state.vote == Some(peer)) {
@@ -101,7 +108,7 @@ impl<'r> Exchange<'r> {
         if !self.states.iter().any(|state| is_up_to_date(end, state)) {
             return Some(vote_for_short_log(end, first, peer, Blame::Reply(Variable::Log)));
         }
-        self.timer("vote-keeps-timer")
+        self.timer("vote-keeps-timer", truth)
     }
 
     /// A server that has a leader may ignore a candidate (6), but then it keeps its own term.
@@ -120,21 +127,27 @@ impl<'r> Exchange<'r> {
         })
     }
 
-    fn matched(&self) -> Option<Fault> {
+    fn matched(&self, truth: &Truth) -> Option<Fault> {
         let append = Append::of(self.request.fact)?;
         let Some(last) = self.current.last() else { return Some(self.other_term()) };
         if !self.current.iter().any(|state| has_all(state, &append)) {
             return Some(wrong_entries(&append, self.first(), last));
         }
         let commit = append.commit.min(append.last());
-        if self.states.iter().all(|state| state.commit.max(state.log.snapshot_index) < commit) {
+        let is_behind = |state: &State| state.commit.max(state.log.snapshot_index) < commit;
+        let stays_behind = || {
+            let later = self.life.changes_after(self.answered);
+            let mut behind = later.take_while(|change| is_behind(change.after));
+            behind.any(|change| self.is_long_after(change.step.at, truth))
+        };
+        if self.states.iter().all(|state| is_behind(state)) && stays_behind() {
             let fault = Fault::new("commit-not-adopted", Blame::Missing(Variable::Commit));
             return Some(fault.number("index", commit).number("commit", last.commit));
         }
-        self.follows()
+        self.follows(truth)
     }
 
-    fn refused_entries(&self, server: &mut Server) -> Option<Fault> {
+    fn refused_entries(&self, server: &mut Server, truth: &Truth) -> Option<Fault> {
         let append = Append::of(self.request.fact)?;
         let index = append.previous_index;
         let has_previous = |state: &&State| state.log.term_at(index) == Some(append.previous_term);
@@ -148,11 +161,11 @@ impl<'r> Exchange<'r> {
         let is_wrong = is_promised || server.needless_refusals > MAX_NEEDLESS_REFUSALS;
         (is_needless && is_wrong)
             .then(|| fault.log("log", &self.last().log))
-            .or_else(|| self.follows())
+            .or_else(|| self.follows(truth))
     }
 
     /// A request of a leader makes a server its follower, unless the request is stale.
-    fn follows(&self) -> Option<Fault> {
+    fn follows(&self, truth: &Truth) -> Option<Fault> {
         if self.last().term < self.term() {
             return Some(self.other_term());
         }
@@ -163,14 +176,26 @@ impl<'r> Exchange<'r> {
             let fault = Fault::new("candidate-ignores-leader", Blame::Missing(Variable::Role));
             return Some(fault.number("term", self.term()).peer(self.request.from));
         }
-        self.timer("leader-keeps-timer").filter(|_| self.last().role == Role::Follower)
+        self.timer("leader-keeps-timer", truth).filter(|_| self.last().role == Role::Follower)
     }
 
-    /// Each reading of the clock takes some time, so a reset always changes the timer.
-    fn timer(&self, id: &'static str) -> Option<Fault> {
+    /// Whether a step comes too late to be the work of another thread on this request.
+    fn is_long_after(&self, at: f64, truth: &Truth) -> bool {
+        at > self.at + SECONDS_FOR_ANOTHER_THREAD && !truth.was_stalled(self.at, at)
+    }
+
+    /// A design may reset its timer much later, for example when it elapses and a flag is set. So
+    /// the reset is missing only if the timer stays until the server stands for election.
+    fn timer(&self, id: &'static str, truth: &Truth) -> Option<Fault> {
         let timer = self.first().timer?;
-        let stays = self.states.iter().all(|state| state.timer == Some(timer));
-        stays.then(|| Fault::new(id, Blame::Missing(Variable::Timer)).peer(self.request.from))
+        if self.states.iter().any(|state| state.timer != Some(timer)) {
+            return None;
+        }
+        let mut later = self.life.changes_after(self.answered);
+        let next = later
+            .find(|change| change.after.timer != Some(timer) || change.after.term > self.term())?;
+        let stands = next.after.role == Role::Candidate && self.is_long_after(next.step.at, truth);
+        stands.then(|| Fault::new(id, Blame::Missing(Variable::Timer)).peer(self.request.from))
     }
 
     /// Records what the reply promises, and checks that it can be on the disk.
@@ -185,6 +210,10 @@ impl<'r> Exchange<'r> {
             }
             (Fact::Appended { matched: true, .. }, Some(append)) => {
                 server.needless_refusals = 0;
+                let commit = append.commit.min(append.last());
+                server.commit_told = server
+                    .commit_told
+                    .max(self.last().log.term_at(commit).map(|term| (commit, term)));
                 let (index, entry_term) = (append.last(), append.last_term());
                 let known = server.promises.entry;
                 if known.is_none_or(|(known, term, _)| (entry_term, index) > (term, known)) {

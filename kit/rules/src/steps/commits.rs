@@ -8,7 +8,7 @@ use super::{Blame, Fault};
 use trace::states::{State, Variable};
 use trace::{Append, Entries as _, Role};
 
-pub(super) fn check(server: &Server, truth: &Truth, change: Change) -> Option<Fault> {
+pub(super) fn check<'r>(server: &Server<'r>, truth: &Truth, change: Change<'r>) -> Option<Fault> {
     if change.step.is_mixed {
         let has_led = change.before.role == Role::Leader && change.before.term == change.after.term;
         return commit_index(server, truth, change).filter(|_| has_led);
@@ -26,14 +26,20 @@ fn peer_has(server: &Server, truth: &Truth, state: &State, peer: usize, index: u
 }
 
 /// What the leader's snapshot covers is committed, so a matchIndex up to it cannot do harm.
-fn match_index(server: &Server, truth: &Truth, change: Change) -> Option<Fault> {
+fn match_index<'r>(server: &Server<'r>, truth: &Truth, change: Change<'r>) -> Option<Fault> {
     let Change { before, after, .. } = change;
     let is_wrong = |(peer, index): &&(usize, u64)| {
         let is_new = before.term != after.term || before.match_of(*peer) != Some(*index);
         let is_harmless = before.match_of(*peer).is_none() && *index <= after.log.snapshot_index;
         let is_covered = *index < after.log.snapshot_index && truth.covers(*peer, *index);
         let is_true = is_covered || peer_has(server, truth, after, *peer, *index);
-        *peer != server.me && is_new && !is_harmless && !is_true
+        let is_used = || {
+            server
+                .life
+                .state_in_use(change)
+                .is_some_and(|used| used.match_of(*peer) == Some(*index))
+        };
+        *peer != server.me && is_new && !is_harmless && !is_true && is_used()
     };
     let (peer, index) = *after.matched.iter().find(is_wrong)?;
     let fault = Fault::new("match-too-high", Blame::Value(Variable::Match(peer))).peer(peer);
@@ -46,12 +52,15 @@ fn match_index(server: &Server, truth: &Truth, change: Change) -> Option<Fault> 
     )
 }
 
-fn next_index(server: &Server, change: Change) -> Option<Fault> {
+fn next_index<'r>(server: &Server<'r>, change: Change<'r>) -> Option<Fault> {
     let Change { before, after, .. } = change;
     let last = after.log.last();
     let is_wrong = |(peer, index): &&(usize, u64)| {
         let is_new = before.next_of(*peer) != Some(*index);
-        *peer != server.me && is_new && !(1..=last.saturating_add(1)).contains(index)
+        let is_used = || {
+            server.life.state_in_use(change).is_some_and(|used| used.next_of(*peer) == Some(*index))
+        };
+        *peer != server.me && is_new && !(1..=last.saturating_add(1)).contains(index) && is_used()
     };
     let (peer, index) = *after.next.iter().find(is_wrong)?;
     let fault = Fault::new("next-outside-log", Blame::Value(Variable::Next(peer))).peer(peer);
@@ -112,7 +121,11 @@ fn followers_commit(server: &Server, change: Change) -> Option<Fault> {
     };
     // The service may install this snapshot later.
     let is_snapshot = server.snapshots_received.keys().any(|(last, _)| *last == index);
-    if is_snapshot || appends.iter().any(allows) {
+    // Another thread may adopt the commit index after the reply.
+    let is_known = server
+        .commit_told
+        .is_some_and(|(told, term)| told >= index && has_entry(after, told, term));
+    if is_snapshot || is_known || appends.iter().any(allows) {
         return None;
     }
     let fault = |id, blame| Fault::new(id, blame).number("index", index);

@@ -102,10 +102,6 @@ fn implausible(events: &[Event], records: &[Record]) -> Option<Variable> {
         (Variable::Applied, is_swapped(applied.collect())),
         (Variable::Match(0), is_swapped(states.iter().flat_map(peers).collect())),
         (Variable::SnapshotIndex, lacks_snapshot),
-        (
-            Variable::Timer,
-            new.timer.is_some() && states.iter().all(|state| state.timer == new.timer),
-        ),
     ];
     checks.into_iter().find(|(_, is_odd)| *is_odd).map(|(variable, _)| variable)
 }

@@ -157,7 +157,11 @@ impl<'r> Duties<'r> {
             let index = state.next_of(peer)?;
             let fault =
                 fault("next-stays", next).number("previous", previous).number("index", index);
-            return self.count(next, index > previous, change).map(|first| fault.in_step(first));
+            // A refusal may be older than what the peer has acknowledged since.
+            let is_news = state.match_of(peer).is_none_or(|matched| matched < previous);
+            return self
+                .count(next, is_news && index > previous, change)
+                .map(|first| fault.in_step(first));
         };
         // A heartbeat need not move matchIndex, and a piece of a snapshot must not.
         let is_news = match (append, reply.request) {

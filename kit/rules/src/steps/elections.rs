@@ -155,13 +155,18 @@ fn reset_by_refusal(server: &Server, change: Change) -> Option<Fault> {
         return None;
     }
     let blame = Blame::Decision(Variable::Timer);
-    match *server.message_of(change)? {
+    let message = server.message_of(change)?;
+    // A handler may accept a request in one critical section, and reset the timer in the next.
+    let mut states = server.life.states_between(change.step.handles?, change.step.until + 1);
+    states.retain(|state| state.term == message.term());
+    match *message {
         Fact::AppendEntries { term, .. } | Fact::InstallSnapshot { term, .. } => {
             let fault = Fault::new("stale-request-resets-timer", blame);
-            (term < after.term).then(|| fault.number("term", after.term))
+            (term < after.term && states.is_empty()).then(|| fault.number("term", after.term))
         }
-        Fact::RequestVote { term, candidate, .. } => {
-            let is_granted = term == after.term && after.vote == usize::try_from(candidate).ok();
+        Fact::RequestVote { candidate, .. } => {
+            let is_granted =
+                states.iter().any(|state| state.vote == usize::try_from(candidate).ok());
             (!is_granted).then(|| Fault::new("refused-vote-resets-timer", blame))
         }
         _ => None,

@@ -10,6 +10,9 @@ use std::ops::Range;
 use trace::states::{Record, State};
 use trace::{Call, Entries as _, Event, EventKind, Fact, Incarnation, Role};
 
+/// After a departure, this many events may still show whether the view agrees with the messages.
+const EVENTS_FOR_THE_VIEW: u64 = 5_000;
+
 pub(super) struct Group<'r> {
     /// The numbers of its servers in the events.
     numbers: Range<usize>,
@@ -94,6 +97,11 @@ impl<'r> Group<'r> {
                 walk.on_step(change, agreement);
             }
             walk.on_time(event);
+            let is_over =
+                |(found, _): &(u64, Departure)| event.number > found + EVENTS_FOR_THE_VIEW;
+            if walk.departure.as_ref().is_some_and(is_over) {
+                break;
+            }
         }
         walk.departure
     }
@@ -132,7 +140,7 @@ impl<'r> Walk<'r> {
         }
         let found = match &event.what {
             EventKind::Answered { arrival, fact: Some(fact), .. } => {
-                answers::check(server, &self.truth, (*arrival, event.number), fact, agreement)
+                answers::check(server, &self.truth, (event, *arrival), fact, agreement)
             }
             _ => outputs::check(server, &self.truth, event, agreement),
         };

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 use trace::states::{Record, State, Step, Variable};
-use trace::{Event, EventKind, Incarnation, Role};
+use trace::{Append, Event, EventKind, Incarnation, Role};
 
 /// A step, with the states before and after it.
 #[derive(Debug, Clone, Copy)]
@@ -22,6 +22,11 @@ pub(super) struct Life<'r> {
     pub(super) first_after: u64,
     /// The event in which its first request arrives.
     first_arrival: u64,
+    /// The first event in which it does or gets anything.
+    first_act: u64,
+    /// The event of its first AppendEntries in each term.
+    first_appends: BTreeMap<u64, u64>,
+
     pub(super) steps: Vec<Change<'r>>,
     /// The steps that have changed something.
     changes: Vec<Change<'r>>,
@@ -38,12 +43,21 @@ impl<'r> Life<'r> {
     pub(super) fn all(events: &[Event], records: &'r [Record]) -> Vec<Life<'r>> {
         let mut crashes = BTreeMap::new();
         let mut arrivals = BTreeMap::new();
+        let mut acts = BTreeMap::new();
+        let mut requests: BTreeMap<Incarnation, BTreeMap<u64, u64>> = BTreeMap::new();
         for event in events.iter().rev() {
-            match event.what {
-                EventKind::Crashed { server } => crashes.insert(server, event.number),
-                EventKind::Arrived { at_server, .. } => arrivals.insert(at_server, event.number),
+            let Some(server) = event.what.incarnation() else { continue };
+            let number = event.number;
+            match &event.what {
+                EventKind::Started { .. } | EventKind::Restored { .. } => continue,
+                EventKind::Crashed { .. } => crashes.insert(server, number),
+                EventKind::Arrived { .. } => arrivals.insert(server, number),
+                EventKind::Sent { call } => Append::of_call(call).and_then(|append| {
+                    requests.entry(server).or_default().insert(append.term, number)
+                }),
                 _ => None,
             };
+            acts.insert(server, number);
         }
         let mut lives: Vec<Life> = Vec::new();
         for record in records {
@@ -54,6 +68,8 @@ impl<'r> Life<'r> {
                         crashed,
                         known_until: crashed,
                         first_arrival: arrivals.get(server).copied().unwrap_or(u64::MAX),
+                        first_act: acts.get(server).copied().unwrap_or(u64::MAX),
+                        first_appends: requests.remove(server).unwrap_or_default(),
                         ..Life::new(*server, *after, state)
                     });
                 }
@@ -78,6 +94,8 @@ impl<'r> Life<'r> {
             start,
             first_after,
             first_arrival: u64::MAX,
+            first_act: u64::MAX,
+            first_appends: BTreeMap::new(),
             steps: Vec::new(),
             changes: Vec::new(),
             crashed: u64::MAX,
@@ -95,12 +113,8 @@ impl<'r> Life<'r> {
         let before = self.last_state();
         let after = step.state.as_ref().unwrap_or(before);
         // A solution may provide its view first, and restore its state afterwards.
-        let is_restoring = self.steps.is_empty()
-            && step.handles.is_none()
-            && after.role == Role::Follower
-            && before.term == 0
-            && after.term > 0
-            && step.until < self.first_arrival;
+        let is_restoring =
+            self.steps.is_empty() && after.role == Role::Follower && step.until < self.first_act;
         if is_restoring {
             self.start = after;
             return;
@@ -135,6 +149,28 @@ impl<'r> Life<'r> {
         let ended = self.changes.partition_point(|change| change.step.until < event);
         let begun = self.changes[ended..].iter().take_while(|change| change.step.after < event);
         &self.changes[..ended + begun.count()]
+    }
+
+    /// Returns the changes that end after an event, up to the last event that can be judged.
+    pub(super) fn changes_after(&self, event: u64) -> impl Iterator<Item = Change<'r>> {
+        // A duty is over long before so many steps.
+        const MAX_CHANGES: usize = 2000;
+        let ended = self.changes.partition_point(|change| change.step.until < event);
+        let later = self.changes[ended..].iter().take(MAX_CHANGES).copied();
+        later.take_while(|change| change.step.until < self.known_until)
+    }
+
+    /// A new leader may fill in nextIndex and matchIndex in a later step. Returns the state in which
+    /// it first uses the values of this step, if it does.
+    pub(super) fn state_in_use(&self, change: Change<'r>) -> Option<&'r State> {
+        let term = change.after.term;
+        let used = match self.first_appends.get(&term) {
+            Some(first) if *first <= change.step.until => change.after,
+            Some(first) => self.states_before(*first).find(|state| state.term == term)?,
+            // It may have panicked at its first request.
+            None => Some(self.last_state()).filter(|_| self.crashed == u64::MAX)?,
+        };
+        Some(used).filter(|used| used.term == term)
     }
 
     /// Whether a mixed step between two events may hide a state that no look has seen.

@@ -244,7 +244,7 @@ fn delivered<'r>(
 /// Section 8 adds an entry when a leader is elected, but the tests' services expect only commands.
 fn no_op<'r>(server: &Server<'r>, index: u64, event: u64) -> Option<Found<'r>> {
     let changes = server.life.changes_before(event);
-    let term = changes.last()?.after.term;
+    let term = changes.last().filter(|last| last.after.role == Role::Leader)?.after.term;
     let election = changes[changes.partition_point(|change| change.after.term < term)..]
         .iter()
         .find(|change| change.after.role == Role::Leader)?;

@@ -65,6 +65,8 @@ pub(super) struct Server<'r> {
     acknowledged: BTreeMap<(u64, usize), (u64, f64)>,
     /// The term and the index of each command that it has accepted from the test.
     pub(super) commands: BTreeSet<(u64, u64)>,
+    /// The index and the term of the last entry that an accepted request has committed.
+    pub(super) commit_told: Option<(u64, u64)>,
     /// The last index that its service has received.
     pub(super) delivered: u64,
     /// How many requests in a row it has refused although it had their previous entries.
@@ -101,6 +103,7 @@ impl<'r> Server<'r> {
             votes: BTreeSet::new(),
             acknowledged: BTreeMap::new(),
             commands: BTreeSet::new(),
+            commit_told: None,
             delivered: 0,
             needless_refusals: 0,
             promises: Promises::default(),

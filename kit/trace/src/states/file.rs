@@ -33,7 +33,7 @@ pub fn read(path: &Path) -> io::Result<Vec<Record>> {
 pub fn place_of_view(path: &Path) -> Option<String> {
     let lines = lines(BufReader::new(File::open(path).ok()?)).map_while(Result::ok);
     lines.skip(1).find_map(|(_, line)| match serde_json::from_slice(&line).ok()? {
-        Record::First { place, .. } | Record::Problem { place, .. } => Some(place),
+        Record::View { place } => Some(place),
         _ => None,
     })
 }

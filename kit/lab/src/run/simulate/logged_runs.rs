@@ -66,18 +66,17 @@ impl Runner<'_> {
         let is_at_limit = logged.result.verdict == RunVerdict::Timeout
             || cause.is(CauseId::TimeLimit)
             || cause.is(CauseId::MemoryLimit);
-        match self.log_once(selected, seeds, Views::Off)? {
-            Some(without) if is_at_limit => Ok(Some(without)),
-
-            Some(without) if !is_like(&without.result) => {
-                let problem = Record::Problem { place, problem: ViewProblem::ChangesRun };
-                let text =
-                    [states::file::FIRST_LINE.as_bytes(), &states::file::line(&problem)].concat();
-                fs::write(without.files.file(states::file::NAME), text)?;
-                Ok(Some(without))
-            }
-            _ => Ok(Some(logged)),
-        }
+        let Some(without) = self.log_once(selected, seeds, Views::Off)? else { return Ok(None) };
+        let mut records = states::file::read(&logged.files.file(states::file::NAME))?;
+        let problem = match records.pop() {
+            _ if is_like(&without.result) => return Ok(Some(logged)),
+            Some(slow @ Record::Problem { problem: ViewProblem::Slow { .. }, .. }) => slow,
+            _ if is_at_limit => return Ok(Some(without)),
+            _ => Record::Problem { place, problem: ViewProblem::ChangesRun },
+        };
+        let text = [states::file::FIRST_LINE.as_bytes(), &states::file::line(&problem)].concat();
+        fs::write(without.files.file(states::file::NAME), text)?;
+        Ok(Some(without))
     }
 
     fn simulate_without_log(
