@@ -6,8 +6,8 @@ use crate::{Evidence, Finding, Kind, Moment, Place, Sentence, sentence};
 use course::CauseKind;
 use rules::steps::{self, Departure, Judgement};
 use trace::file::AnnotatedTrace;
-use trace::states::{Record, ViewProblem};
-use trace::{Event, EventKind};
+use trace::states::{Record, Variable, ViewProblem};
+use trace::{Event, EventKind, Role};
 use words::Words;
 
 #[cfg(test)]
@@ -136,15 +136,22 @@ fn wrong_step(departure: &Departure, trace: &AnnotatedTrace, solution: &Solution
         .step
         .as_ref()
         .map(|(step, before, after)| Observed::new(step, before, after, event));
-    finding.place = observed.and_then(|observed| Place::parse(observed.step.places.first()?));
+    let place = observed.and_then(|observed| Place::parse(observed.step.places.first()?));
     let thread =
         observed.map(|observed| sentence!("no-message", thread = observed.step.thread.as_str()));
     if let Some(text) = event.and_then(|event| words.message(event)).or(thread) {
-        finding.add_detail(sentence!("label-handling"), text, finding.place.clone());
+        finding.add_detail(sentence!("label-handling"), text, place);
     }
     if let Some(observed) = observed {
         let mut changes = observed.before.changes(observed.after);
-        changes.sort_by_key(|variable| Some(*variable) != departure.fault.blame.variable());
+        let blamed = departure.fault.blame.variable();
+        // Each election gives all peers their first indexes.
+        let is_elected = observed.before.role != Role::Leader;
+        let is_routine = |variable: &Variable| {
+            is_elected && matches!(variable, Variable::Match(_) | Variable::Next(_))
+        };
+        changes.retain(|variable| Some(*variable) == blamed || !is_routine(variable));
+        changes.sort_by_key(|variable| Some(*variable) != blamed);
         for variable in changes.into_iter().take(ROWS) {
             let change = words.change(variable, observed.before, observed.after);
             let (line, is_only) = solution.line_of(observed, variable).unzip();

@@ -244,6 +244,8 @@ impl Statement {
             ![".", "::"].contains(&self.before(*position))
                 && !["(", "::", "!", ":"].contains(&self.token(position + 1))
                 && self.token(*position).starts_with(char::is_lowercase)
+                // A statement that only calls a method says nothing about the method's owner.
+                && !(*position == 0 && self.token(1) == "." && self.token(3) == "(")
         };
         (0..self.tokens.len()).filter(is_local).map(|position| self.token(position))
     }

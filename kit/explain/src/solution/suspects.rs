@@ -159,7 +159,8 @@ impl Solution {
             (true, true) => 3,
             (false, true) => 22,
             (false, false) if stores_argument || statement.has("=>") => 14,
-            (false, false) => 7,
+            (false, false) if statement.token(0) == "let" => 3,
+            (false, false) => 8,
         }
     }
 }

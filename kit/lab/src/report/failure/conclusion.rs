@@ -142,7 +142,9 @@ impl Conclusion {
             false => "these are waiting, which may be normal or the cause:",
         };
         let fits = |end: &usize| screen.rows(&table(heading, &rows[..*end])) <= screen.height;
-        let end = (1..=rows.len()).rev().find(fits).unwrap_or(0);
+        // Beside a wrong step, threads that may be waiting normally are no news.
+        let shown = if self.has_wrong_step() && !self.hangs { 0 } else { rows.len() };
+        let end = (1..=shown).rev().find(fits).unwrap_or(0);
         let other = if end == 0 { heading } else { "besides those below, these are waiting:" };
         (table(heading, &rows[..end]), table(other, &rows[end..]))
     }
