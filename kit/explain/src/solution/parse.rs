@@ -240,14 +240,14 @@ impl Statement {
 
     /// Returns the local variables that it reads or changes, and some other names.
     pub(super) fn locals(&self) -> impl Iterator<Item = &str> {
+        // A statement that only calls a method says nothing about the method's owner.
+        let first = usize::from(self.token(1) == "." && self.token(3) == "(");
         let is_local = |position: &usize| {
             ![".", "::"].contains(&self.before(*position))
                 && !["(", "::", "!", ":"].contains(&self.token(position + 1))
                 && self.token(*position).starts_with(char::is_lowercase)
-                // A statement that only calls a method says nothing about the method's owner.
-                && !(*position == 0 && self.token(1) == "." && self.token(3) == "(")
         };
-        (0..self.tokens.len()).filter(is_local).map(|position| self.token(position))
+        (first..self.tokens.len()).filter(is_local).map(|position| self.token(position))
     }
 
     /// Whether it gives a local variable a value: with `let` or `for`, or by changing it.

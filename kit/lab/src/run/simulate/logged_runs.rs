@@ -61,19 +61,17 @@ impl Runner<'_> {
         if unlogged.as_ref().is_none_or(is_like) || logged.result.verdict == RunVerdict::Stopped {
             return Ok(Some(logged));
         }
-        // A long run on a busy machine may reach a limit with any view.
-        let cause = logged.result.failure_cause();
-        let is_at_limit = logged.result.verdict == RunVerdict::Timeout
-            || cause.is(CauseId::TimeLimit)
-            || cause.is(CauseId::MemoryLimit);
-        let Some(without) = self.log_once(selected, seeds, Views::Off)? else { return Ok(None) };
-        let mut records = states::file::read(&logged.files.file(states::file::NAME))?;
-        let problem = match records.pop() {
-            _ if is_like(&without.result) => return Ok(Some(logged)),
+        let last = states::file::read(&logged.files.file(states::file::NAME))?.pop();
+        let problem = match last {
             Some(slow @ Record::Problem { problem: ViewProblem::Slow { .. }, .. }) => slow,
-            _ if is_at_limit => return Ok(Some(without)),
+            // The log of a storm takes much longer than its view, which stops early.
+            _ if is_at_limit(&logged.result) => return Ok(Some(logged)),
             _ => Record::Problem { place, problem: ViewProblem::ChangesRun },
         };
+        let Some(without) = self.log_once(selected, seeds, Views::Off)? else { return Ok(None) };
+        if is_like(&without.result) {
+            return Ok(Some(logged));
+        }
         let text = [states::file::FIRST_LINE.as_bytes(), &states::file::line(&problem)].concat();
         fs::write(without.files.file(states::file::NAME), text)?;
         Ok(Some(without))
@@ -228,4 +226,12 @@ impl Runner<'_> {
             .simulate_like(selected, seeds, Some(expected))?
             .filter(|played| played.result.verdict != RunVerdict::Stopped))
     }
+}
+
+/// Whether the machine has ended a run, which says nothing about the view.
+fn is_at_limit(run: &Run) -> bool {
+    let cause = run.failure_cause();
+    matches!(run.verdict, RunVerdict::Timeout | RunVerdict::Kit)
+        || cause.is(CauseId::TimeLimit)
+        || cause.is(CauseId::MemoryLimit)
 }
