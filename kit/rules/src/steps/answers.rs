@@ -151,7 +151,11 @@ impl<'r> Exchange<'r> {
         let append = Append::of(self.request.fact)?;
         let index = append.previous_index;
         let has_previous = |state: &&State| state.log.term_at(index) == Some(append.previous_term);
-        let is_needless = self.last().term == append.term && self.states.iter().all(has_previous);
+        // Before the first entry any term is allowed, and so is a refusal of any but 0.
+        let is_plain = matches!(self.request.fact, Fact::AppendEntries { previous_term, .. }
+            if *previous_term == append.previous_term);
+        let is_needless =
+            is_plain && self.last().term == append.term && self.states.iter().all(has_previous);
         server.needless_refusals += usize::from(is_needless);
         let fault = Fault::new("matching-entries-refused", Blame::Reply(Variable::Log));
         let fault = fault.number("index", index).number("term", append.previous_term);

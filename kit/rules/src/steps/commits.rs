@@ -120,7 +120,7 @@ fn followers_commit(server: &Server, change: Change) -> Option<Fault> {
             && append.commit.min(append.last()) >= index
     };
     // The service may install this snapshot later.
-    let is_snapshot = server.snapshots_received.keys().any(|(last, _)| *last == index);
+    let is_snapshot = server.snapshots_received.iter().any(|(last, _)| *last == index);
     // Another thread may adopt the commit index after the reply.
     let is_known = server
         .commit_told

@@ -26,9 +26,25 @@ pub(super) struct Duties<'r> {
     open: Vec<Duty<'r>>,
     /// The term and the voter of each vote that a step has handled.
     counted_votes: BTreeSet<(u64, usize)>,
-    /// For each variable of a peer: the first of the replies that have not moved it, and their
-    /// number.
-    useless_replies: BTreeMap<Variable, (Change<'r>, usize)>,
+    /// For each variable of a peer: the replies in a row that have not moved it.
+    useless_replies: BTreeMap<Variable, UselessReplies<'r>>,
+}
+
+#[derive(Debug)]
+struct UselessReplies<'r> {
+    first: Change<'r>,
+    /// The last call that had been sent by then. A pipeline may ignore the replies to all of these.
+    last_call: u64,
+    count: usize,
+}
+
+/// A step that handles a reply.
+#[derive(Debug, Clone, Copy)]
+struct Handling<'r> {
+    change: Change<'r>,
+    reply: Reply<'r>,
+    /// The last call that the server has sent.
+    last_call: u64,
 }
 
 #[derive(Debug)]
@@ -77,7 +93,8 @@ pub(super) fn on_step<'r>(
         duties.useless_replies.clear();
         return None;
     }
-    duties.on_reply(reply.filter(|_| later.is_none())?, truth, change)
+    let reply = reply.filter(|_| later.is_none())?;
+    duties.on_reply(Handling { change, reply, last_call: server.last_call }, truth)
 }
 
 /// Returns the last entry that the leader's own matchIndex lets it commit.
@@ -147,7 +164,8 @@ impl<'r> Duties<'r> {
     }
 
     /// Counts the replies in a row that should have moved a peer's index, and have not.
-    fn on_reply(&mut self, reply: Reply, truth: &Truth, change: Change<'r>) -> Option<Found<'r>> {
+    fn on_reply(&mut self, handling: Handling<'r>, truth: &Truth) -> Option<Found<'r>> {
+        let Handling { change, reply, .. } = handling;
         let (peer, state) = (reply.from, change.after);
         let (next, matched) = (Variable::Next(peer), Variable::Match(peer));
         let append = Append::of(reply.request);
@@ -160,7 +178,7 @@ impl<'r> Duties<'r> {
             // A refusal may be older than what the peer has acknowledged since.
             let is_news = state.match_of(peer).is_none_or(|matched| matched < previous);
             return self
-                .count(next, is_news && index > previous, change)
+                .count(next, is_news && index > previous, handling)
                 .map(|first| fault.in_step(first));
         };
         // A heartbeat need not move matchIndex, and a piece of a snapshot must not.
@@ -172,9 +190,9 @@ impl<'r> Duties<'r> {
         let is_behind =
             |index: Option<u64>, wanted| is_news && index.is_some_and(|index| index < wanted);
         let next_stays =
-            self.count(next, is_behind(state.next_of(peer), last.saturating_add(1)), change);
+            self.count(next, is_behind(state.next_of(peer), last.saturating_add(1)), handling);
         let match_stays =
-            is_news.then(|| self.count(matched, is_behind(state.match_of(peer), last), change));
+            is_news.then(|| self.count(matched, is_behind(state.match_of(peer), last), handling));
         let (first, id, variable) = match (match_stays.flatten(), next_stays) {
             (Some(first), _) => (first, "match-stays", matched),
             (None, Some(first)) => (first, "next-stays-behind", next),
@@ -188,17 +206,19 @@ impl<'r> Duties<'r> {
         &mut self,
         variable: Variable,
         is_useless: bool,
-        change: Change<'r>,
+        handling: Handling<'r>,
     ) -> Option<Change<'r>> {
+        let Handling { change, reply, last_call } = handling;
         let has_moved = change.before.changes(change.after).contains(&variable);
         if !is_useless || has_moved {
             self.useless_replies.remove(&variable);
             return None;
         }
-        let (first, count) = self.useless_replies.entry(variable).or_insert((change, 0));
-        *count += 1;
+        let first = UselessReplies { first: change, last_call, count: 1 };
+        let useless = self.useless_replies.entry(variable).or_insert(first);
+        useless.count += usize::from(reply.call > useless.last_call);
         let (few, seconds) = USELESS_REPLIES;
-        let lasts = *count >= few && change.step.at >= first.step.at + seconds;
-        (lasts || *count >= MANY_USELESS_REPLIES).then_some(*first)
+        let lasts = useless.count >= few && change.step.at >= useless.first.step.at + seconds;
+        (lasts || useless.count >= MANY_USELESS_REPLIES).then_some(useless.first)
     }
 }

@@ -225,13 +225,13 @@ fn note_input<'r>(server: &mut Server<'r>, event: &'r Event, first: usize) {
             let arrival = *arrival;
             server.on_request(Request { arrived: number, arrival, answered: None, from, fact });
         }
-        EventKind::Answered { arrival, .. } => {
-            let request = server.requests.iter_mut().rfind(|request| request.arrival == *arrival);
-            request.into_iter().for_each(|request| request.answered = Some(number));
+        EventKind::Sent { call } => server.last_call = server.last_call.max(call.number),
+        EventKind::Answered { arrival, fact, .. } => {
+            server.on_answer(number, *arrival, fact.as_ref())
         }
         EventKind::Delivered { call, fact: Some(fact) } => {
             let (Some(to), Some(request)) = (call.to, &call.fact) else { return };
-            let reply = Reply { from: to - first, request, fact };
+            let reply = Reply { call: call.number, from: to - first, request, fact };
             server.on_reply(number, event.at.as_secs_f64(), reply);
         }
         EventKind::Saved { .. } => {

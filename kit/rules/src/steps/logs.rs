@@ -30,7 +30,7 @@ fn snapshot_index(server: &Server, truth: &Truth, change: Change) -> Option<Faul
         return Some(fault.number("from", old).number("to", index));
     }
     let own_term = before.log.term_at(index);
-    if server.snapshots_received.contains_key(&(index, term)) {
+    if server.snapshots_received.contains(&(index, term)) {
         let keeps = own_term != Some(term) && after.log.last() > index;
         let fault = Fault::new("snapshot-keeps-entries", Blame::Decision(Variable::Log));
         return keeps.then(|| fault.number("index", index).log("log", &before.log));

@@ -23,6 +23,8 @@ pub(super) struct Request<'r> {
 /// A reply that was delivered.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Reply<'r> {
+    /// The number of its call.
+    pub(super) call: u64,
     pub(super) from: usize,
     pub(super) request: &'r Fact,
     pub(super) fact: &'r Fact,
@@ -55,8 +57,12 @@ pub(super) struct Server<'r> {
     pub(super) terms_seen: BTreeSet<u64>,
     /// Whether it has received a message of the solution's own, which may contain any term.
     pub(super) has_other_messages: bool,
-    /// The index and the term of each snapshot that a leader has sent, with its last arrival.
-    pub(super) snapshots_received: BTreeMap<(u64, u64), u64>,
+    /// The number of the last call that it has sent.
+    pub(super) last_call: u64,
+    /// The index and the term of each snapshot that a leader has sent, whole or in part.
+    pub(super) snapshots_received: BTreeSet<(u64, u64)>,
+    /// Those that it has answered as installed, each with the event in which the request arrived.
+    pub(super) snapshots_confirmed: BTreeMap<(u64, u64), u64>,
     /// The indexes of the snapshots that its service has taken, if the test records that.
     pub(super) snapshots_taken: BTreeSet<u64>,
     /// The term and the voter of each vote that it has received.
@@ -98,7 +104,9 @@ impl<'r> Server<'r> {
             replies: BTreeMap::new(),
             terms_seen: BTreeSet::new(),
             has_other_messages: false,
-            snapshots_received: BTreeMap::new(),
+            last_call: 0,
+            snapshots_received: BTreeSet::new(),
+            snapshots_confirmed: BTreeMap::new(),
             snapshots_taken: BTreeSet::new(),
             votes: BTreeSet::new(),
             acknowledged: BTreeMap::new(),
@@ -122,9 +130,21 @@ impl<'r> Server<'r> {
         self.requests.retain(|request| !request.answered.is_some_and(is_over));
         self.on_message(request.fact);
         if let Fact::InstallSnapshot { last_index, last_term, .. } = *request.fact {
-            self.snapshots_received.insert((last_index, last_term), request.arrived);
+            self.snapshots_received.insert((last_index, last_term));
         }
         self.requests.push(request);
+    }
+
+    /// `event` is that of the answer.
+    pub(super) fn on_answer(&mut self, event: u64, arrival: u64, answer: Option<&Fact>) {
+        let request = self.requests.iter_mut().rfind(|request| request.arrival == arrival);
+        let Some(request) = request else { return };
+        request.answered = Some(event);
+        if let Fact::InstallSnapshot { term, last_index, last_term, .. } = *request.fact
+            && answer.is_some_and(|answer| *answer == Fact::Installed { term })
+        {
+            self.snapshots_confirmed.insert((last_index, last_term), request.arrived);
+        }
     }
 
     pub(super) fn on_reply(&mut self, event: u64, at: f64, reply: Reply<'r>) {

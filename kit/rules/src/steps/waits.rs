@@ -65,7 +65,7 @@ pub(super) fn on_event<'r>(
             let lacks =
                 !matched && server.state.log.term_at(last.0).is_none_or(|term| term != last.1);
             let arrived =
-                server.snapshots_received.get(&last).filter(|_| lacks && last.0 > covered);
+                server.snapshots_confirmed.get(&last).filter(|_| lacks && last.0 > covered);
             let Some(&arrived) = arrived else {
                 waits.uninstalled = None;
                 return None;
