@@ -14,6 +14,7 @@ use std::sync::OnceLock;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::Relaxed};
 
 use crate::output::is_unobserved;
+use crate::record::off_the_record;
 use crate::sim::guard::bypass;
 use crate::thread_info::ThreadInfo;
 use crate::wait::{LastSite, Site, WaitKind};
@@ -155,6 +156,7 @@ fn report_wait(info: &ThreadInfo, what: &WaitKind, site: Site) {
         (None, _) => return,
     };
     if let (Some(observer), Some(locked_at)) = (OBSERVER.get(), info.server_lock.site.get()) {
-        (observer.wait)(LockedWait { locked_at, waits_at, kind });
+        // Whether a lock is known as a server's depends on contention, which no record has.
+        off_the_record(|| (observer.wait)(LockedWait { locked_at, waits_at, kind }));
     }
 }

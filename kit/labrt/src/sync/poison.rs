@@ -38,14 +38,14 @@ impl Poison {
     #[must_use]
     #[track_caller]
     pub fn is_set(&self) -> bool {
-        scheduling_point(Op::Load, self);
+        let _ordered = scheduling_point(Op::Load, self);
         self.0.load(Ordering::Relaxed)
     }
 
     /// Clears the mark.
     #[track_caller]
     pub fn clear(&self) {
-        scheduling_point(Op::Atomic, self);
+        let _ordered = scheduling_point(Op::Atomic, self);
         self.0.store(false, Ordering::Relaxed);
     }
 

@@ -17,6 +17,7 @@ use std::time::Duration;
 
 use super::names::ThreadNames;
 use super::{AwaitedLock, WaitKind, file_line};
+use crate::record::{self, Kind, Operation};
 use crate::runtime::current_sim;
 use crate::thread_info::{ThreadInfo, ThreadNumber};
 use crate::world::{FailureKind, World};
@@ -28,11 +29,12 @@ type Cycle = Vec<CycleMember>;
 /// Ends the test if the thread's wait has closed a cycle. Outside a world, it prints the cycle and
 /// aborts: a panic would leave a scope, or release a lock that the thread does not hold.
 #[cold]
-pub(super) fn fail_on_cycle(info: &Arc<ThreadInfo>) {
+pub(crate) fn fail_on_cycle(info: &Arc<ThreadInfo>) {
     // If several threads close a cycle at the same time, the last to get here sees them all
     // waiting.
     fence(Ordering::SeqCst);
     let Some(cycle) = find_cycle(info, None) else { return };
+    record::note(Operation::new(Kind::Deadlock), 0);
     let threads = match &info.world {
         Some(world) => world.threads(),
         None => cycle.iter().map(|(info, _)| info.clone()).collect(),

@@ -5,6 +5,7 @@ use std::time::Duration;
 use parking_lot::{Condvar, Mutex};
 
 use super::{Site, WaitKind, with_recorded_wait};
+use crate::record::{self, Kind, Operation, Reason};
 use crate::runtime::current_sim;
 use crate::sim::engine::{WaitKey, WakeReason};
 
@@ -37,6 +38,16 @@ impl<T> WaitCell<T> {
     ) {
         let mut value = self.value.lock();
         let Some(sim) = current_sim() else {
+            let woken = Operation::at(Kind::Woken, site);
+            if let Some(replayer) = record::replayer() {
+                let what = what(&value);
+                drop(value);
+                // A replayed thread is not parked until it gets a permit, but until its turn.
+                let is_park = matches!(what, WaitKind::Permit);
+                with_recorded_wait(what, limit, site, || replayer.take(woken));
+                let has_come = || is_park || is_there(&self.value.lock());
+                return replayer.ensure(has_come, Reason::ThreadGoesOn, site);
+            }
             if !is_there(&value) {
                 with_recorded_wait(what(&value), limit, site, || match limit {
                     None => self.changed.wait_while(&mut value, |value| !is_there(value)),
@@ -45,7 +56,8 @@ impl<T> WaitCell<T> {
                     }
                 });
             }
-            return;
+            drop(value);
+            return record::note(woken, 0);
         };
         let (key, deadline) = (WaitKey::of(self), limit.map(|limit| sim.deadline(limit)));
         let mut woken = WakeReason::Directly;

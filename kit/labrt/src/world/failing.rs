@@ -5,6 +5,7 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use super::{Failure, FailureClues, FailureKind, Options, World, panic_hook};
+use crate::record::{self, Kind, Operation};
 use crate::simulate::complete_failure;
 use crate::thread_info::{CurrentThread, ThreadInfo};
 use crate::wait::{ThreadTable, describe_lasting_cycle, lock_held_in_call, report, report_stuck};
@@ -49,6 +50,8 @@ impl World {
         message: String,
         place: Option<String>,
     ) -> (Failure, ThreadTable) {
+        record::note(Operation::new(Kind::Failing), 0);
+        let elapsed = self.elapsed();
         let (info, proved) = (CurrentThread::get(), self.outcome.lock().is_violation_proved);
         let stuck = kind == FailureKind::Violation && !proved;
         let threads = match kind {
@@ -64,7 +67,7 @@ impl World {
         let is_panic = kind == FailureKind::Panic;
         let backtrace = is_panic.then(|| panic_hook::backtrace(place.as_deref())).flatten();
         let backtrace = backtrace.map(|backtrace| backtrace.to_string());
-        let failure = Failure::new(kind, message, Some(&info), self.elapsed());
+        let failure = Failure::new(kind, message, Some(&info), elapsed);
         (Failure { place, backtrace, ..failure }, threads)
     }
 
@@ -101,8 +104,10 @@ impl World {
         match &self.engine {
             None => {
                 let clues = self.collect_clues(&failure, threads, check);
-                // Both are set under one lock, so that they describe the same failure.
+                record::replayer().inspect(|thread| _ = thread.take(Operation::new(Kind::Failed)));
+                // All three are set under one lock, so that they describe the same failure.
                 let mut outcome = self.outcome.lock();
+                self.record.iter().for_each(|record| record.end_with_failure());
                 let _ = self.clues.set(clues);
                 outcome.failure.get_or_insert(failure);
                 drop(outcome);

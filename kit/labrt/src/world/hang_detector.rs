@@ -49,6 +49,11 @@ impl HangDetector {
         world.fail_without_thread(FailureKind::Deadlock, message.into());
     }
 
+    /// Ends the test if it hangs, without waiting. No thread may run meanwhile.
+    pub(super) fn check_at_rest(&mut self, world: &Arc<World>) {
+        (0..=CHECKS_UNTIL_DEADLOCK).for_each(|_| self.check(world));
+    }
+
     /// Notes which threads are in an endless loop when the time limit has passed.
     pub(super) fn check_at_time_limit(&mut self, world: &Arc<World>) {
         #[cfg(target_os = "linux")]

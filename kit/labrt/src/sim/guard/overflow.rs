@@ -41,6 +41,7 @@ pub(super) fn install() {
 }
 
 extern "C" fn handle_signal(signal: libc::c_int, info: *mut libc::siginfo_t, _: *mut c_void) {
+    crate::record::on_fatal_signal();
     // SAFETY: the kernel passes a valid description of the fault.
     let address = unsafe { (*info).si_addr() } as usize;
     if signal != libc::SIGABRT && report_if_overflow(address) {

@@ -9,6 +9,7 @@ use std::time::Duration;
 use parking_lot::lock_api::{self, GuardNoSend};
 
 use super::{Access, RawRwLock, time_until};
+use crate::record;
 use crate::sim::trace::Op;
 use crate::time::Instant;
 
@@ -54,14 +55,14 @@ unsafe impl lock_api::RawRwLock for RawRwLock {
 
     #[track_caller]
     fn is_locked(&self) -> bool {
-        self.is_locked_exclusive() || self.os_lock.is_locked()
+        self.is_locked_exclusive() || record::value(|| self.os_lock.is_locked().into()) == 1
     }
 
     #[track_caller]
     fn is_locked_exclusive(&self) -> bool {
         let sim = self.binding.enter_with_point(Op::TryLock, Location::caller());
         let waits = sim.is_some() && self.readers.has_waiting_writer();
-        waits || self.os_lock.is_locked_exclusive()
+        waits || record::value(|| self.os_lock.is_locked_exclusive().into()) == 1
     }
 }
 
@@ -177,7 +178,7 @@ unsafe impl lock_api::RawRwLockUpgrade for RawRwLock {
     unsafe fn try_upgrade(&self) -> bool {
         let site = Location::caller();
         let is_upgraded = match self.binding.enter_with_point(Op::TryLock, site) {
-            None => self.try_os_lock(Access::Upgrade),
+            None => self.try_on_os(Access::Upgrade, site),
             Some(_) => self.try_simulated(Access::Upgrade),
         };
         if is_upgraded {

@@ -1,0 +1,101 @@
+//! Runs a world that follows a record, and ends it as the recorded world ended.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use super::hang_detector::{CHECK_INTERVAL, HangDetector};
+use super::{Failure, Options, World};
+use crate::record::{Departure, Progress, Reason, Record, Replay, Side};
+
+/// Time is measured in ticks, not by the clock, because a debugger may stop the process.
+const TICK: Duration = Duration::from_millis(50);
+
+/// A thread is detached if it keeps the turn for this many ticks after its last entry. It was in an
+/// endless loop, or in a long computation, when the record ended.
+const TICKS_FOR_LAST_STEP: u32 = 20;
+
+/// Any other thread may wait for a lock that the record does not know.
+const TICKS_FOR_A_STEP: u32 = 200;
+
+/// An endless loop is reported after a few checks.
+const MAX_CHECKS_FOR_A_LOOP: u32 = 30;
+
+/// Why a replay has no value.
+#[derive(Debug)]
+pub enum ReplayEnd {
+    /// The world has failed where the recorded one did.
+    Failed(Box<Failure>),
+    /// The record ends after this time, although the world has not.
+    RecordEnded(Duration),
+    /// The world has done something else than the recorded one.
+    Departed(Departure),
+}
+
+/// Like [`run`](super::run), but follows the record of an earlier run with the same options. The
+/// threads that are left at the end wait forever.
+///
+/// # Errors
+/// If `body` has not returned.
+pub fn replay<T: Send + 'static>(
+    options: Options,
+    replay: Replay,
+    body: impl FnOnce() -> T + Send + 'static,
+) -> Result<T, ReplayEnd> {
+    let record = Record::new(Side::Replay(replay));
+    let (world, value) = super::begin(options, Some(record.clone()), body);
+    let Side::Replay(replay) = &record.side else { unreachable!("this is a replay") };
+    world.wait_for_replay(replay)?;
+    Ok(value.lock().take().expect("a finished test has stored its value"))
+}
+
+impl World {
+    fn wait_for_replay(self: &Arc<World>, replay: &Replay) -> Result<(), ReplayEnd> {
+        let mut last_position = 0;
+        let mut idle_ticks = 0;
+        loop {
+            let progress = replay.wait(TICK);
+            if let Some(failure) = self.failure() {
+                return Err(ReplayEnd::Failed(failure.into()));
+            }
+            if self.outcome.lock().is_finished {
+                return Ok(());
+            }
+            match progress {
+                Progress::Departed(departure) => return Err(ReplayEnd::Departed(departure)),
+                Progress::AtEnd { is_declared: true } => return Err(self.declare_failure(replay)),
+                Progress::AtEnd { .. } => return Err(ReplayEnd::RecordEnded(self.elapsed())),
+                Progress::Running { position, is_in_last_step } => {
+                    idle_ticks = if position == last_position { idle_ticks + 1 } else { 0 };
+                    last_position = position;
+                    let limit =
+                        if is_in_last_step { TICKS_FOR_LAST_STEP } else { TICKS_FOR_A_STEP };
+                    if idle_ticks >= limit {
+                        idle_ticks = 0;
+                        replay.detach();
+                    }
+                }
+            }
+        }
+    }
+
+    /// Finds the hang or the time limit again, with the checks that ended the recorded world.
+    fn declare_failure(self: &Arc<World>, replay: &Replay) -> ReplayEnd {
+        let mut hang_detector = HangDetector::default();
+        if self.elapsed() >= self.options.time_limit {
+            self.fail_at_time_limit();
+        } else {
+            hang_detector.check_at_rest(self);
+        }
+        for _ in 0..MAX_CHECKS_FOR_A_LOOP {
+            if self.failure().is_some() || !replay.has_detached_threads() {
+                break;
+            }
+            std::thread::sleep(CHECK_INTERVAL);
+            hang_detector.check(self);
+        }
+        match self.failure() {
+            Some(failure) => ReplayEnd::Failed(failure.into()),
+            None => ReplayEnd::Departed(Departure::new(self.elapsed(), Reason::NothingHangs, None)),
+        }
+    }
+}
