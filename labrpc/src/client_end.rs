@@ -196,6 +196,7 @@ impl SimulatedEnd {
         };
         let record = network.recorder.record_sent(self.parties, rpc, fact, contents);
         let request = request();
+        labrt::record::check_message(&request);
         labrt::sim::scheduling_point();
         let outcome = match network.begin_call(self.number, request.len(), &record) {
             Route::Closed => {

@@ -2,6 +2,7 @@
 //! out of memory shows them, so they are plain numbers that can be read without a lock.
 
 use std::fmt;
+// Off the record: only a report reads the numbers.
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 pub(crate) static UNREACHABLE_CALLS: AtomicUsize = AtomicUsize::new(0);

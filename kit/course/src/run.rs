@@ -9,7 +9,7 @@ use crate::{
 use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::ops::Not;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
@@ -49,6 +49,12 @@ pub struct Run {
     /// The figures of a simulated run; `None` for a run on real threads.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub simulated: Option<Simulated>,
+    /// What became of the record of a run on real threads.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub record: Option<RunRecord>,
+    /// The search for a simulated run that fails like this one on real threads, if there was one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub seed_search: Option<SeedSearch>,
 
     /// The full reason why the run did not pass. The results do not contain this field or the
     /// fields below it.
@@ -68,6 +74,27 @@ pub struct Run {
     /// because the seed alone does not reproduce it.
     #[serde(skip)]
     pub needs_choices: bool,
+}
+
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[serde(tag = "state", rename_all = "lowercase")]
+pub enum RunRecord {
+    Kept {
+        file: PathBuf,
+    },
+    Missing {
+        reason: String,
+    },
+    /// The run is a replay that has left its record. It says nothing about the solution.
+    Departed,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SeedSearch {
+    /// How many seeds were simulated, from 0 on.
+    pub tried: u64,
+    /// The first seed whose failure has the same id.
+    pub found: Option<u64>,
 }
 
 fn is_zero(count: &u64) -> bool {
@@ -166,10 +193,23 @@ impl Run {
     /// One word for how the run ended. Failed checks, panics and hangs have different words.
     pub fn word(&self) -> String {
         match self.failure_cause().kind {
+            _ if self.has_departed() => String::from("DEPARTED"),
             CauseKind::OpenTask => String::from("TODO"),
             CauseKind::Panic => String::from("PANIC"),
             CauseKind::Hang => String::from("HANG"),
             _ => self.verdict.to_string(),
+        }
+    }
+
+    pub fn has_departed(&self) -> bool {
+        self.record == Some(RunRecord::Departed)
+    }
+
+    /// The file with the record of a run on real threads, if it is kept.
+    pub fn record_file(&self) -> Option<&Path> {
+        match &self.record {
+            Some(RunRecord::Kept { file }) => Some(file),
+            _ => None,
         }
     }
 

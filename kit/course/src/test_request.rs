@@ -29,6 +29,7 @@ const MEMORY: &str = "LAB_MEMORY_MIB";
 const LOG: &str = "LOG";
 const MODE: &str = "MODE";
 const CHOICES: &str = "LAB_CHOICES";
+const RECORD: &str = "LAB_RECORD";
 const FOLLOW: &str = "LAB_FOLLOW";
 const SHRINK: &str = "LAB_SHRINK";
 const SCENARIO: &str = "LAB_SCENARIO";
@@ -61,7 +62,7 @@ pub struct TestRequest {
     /// `EVENTS`, set by users: whether a run on the OS also writes all events next to the log.
     /// Otherwise it writes only the last events, and only if it fails.
     pub events: bool,
-    /// `LAB_VIEWS`: what a simulation does with the solution's view.
+    /// `LAB_VIEWS`: what a simulation or a replay does with the solution's view.
     pub views: Views,
     /// `LOG`, set by users: the log lines to write, if not the default, such as
     /// `raft=debug,labrpc=info`.
@@ -80,7 +81,10 @@ pub struct TestRequest {
     pub trace: Option<PathBuf>,
     /// `LAB_CHOICES`: the file for the choices of the last seed's schedule.
     pub choices: Option<PathBuf>,
-    /// `LAB_FOLLOW`: the file with the choices that the last seed must follow.
+    /// `LAB_RECORD`: the file for the record of a run on real threads.
+    pub record: Option<PathBuf>,
+    /// `LAB_FOLLOW`: the file with the choices that the last seed must follow. On real threads, the
+    /// file with the record to replay.
     pub follow: Option<PathBuf>,
     /// `LAB_SHRINK`: the directory for a smaller run that fails like the seed, if the process
     /// should look for one.
@@ -96,7 +100,7 @@ pub enum Views {
     /// It records the states beside the log, if there is a log.
     #[default]
     Logged,
-    /// `off`: it never calls the view.
+    /// `off`: it never calls the view. A failure on real threads is then not replayed for its report.
     Off,
     /// `required`, for the kit's own checks: a run fails unless every step follows the paper.
     Required,
@@ -179,6 +183,12 @@ impl TestRequest {
         self.variables().filter(move |(name, _)| counts(name))
     }
 
+    /// The user's settings that affect a run on real threads.
+    pub(crate) fn recorded_variables(&self) -> impl Iterator<Item = (&'static str, OsString)> {
+        self.variables()
+            .filter(|(name, _)| [TIME_LIMIT, MEMORY, RULES, LOG, SCENARIO].contains(name))
+    }
+
     /// All variables. A variable without a value must not be set.
     fn all_variables(&self) -> impl Iterator<Item = (&'static str, Option<OsString>)> {
         let (seed, seeds) = match (self.role, self.mode) {
@@ -209,6 +219,7 @@ impl TestRequest {
             (RESULT, path(&self.result)),
             (TRACE, path(&self.trace)),
             (CHOICES, path(&self.choices)),
+            (RECORD, path(&self.record)),
             (FOLLOW, path(&self.follow)),
             (SHRINK, path(&self.shrink)),
             (SCENARIO, path(&self.scenario)),
@@ -288,6 +299,7 @@ impl<V: Fn(&str) -> Option<OsString>> VariableReader<V> {
                 until_failure: self.raw(UNTIL_FAILURE).is_some(),
                 trace: self.path(TRACE),
                 choices: self.path(CHOICES),
+                record: self.path(RECORD),
                 follow: self.path(FOLLOW),
                 shrink: self.path(SHRINK),
                 ..from_user

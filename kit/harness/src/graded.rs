@@ -20,11 +20,14 @@ mod lateness;
 pub(crate) mod memory;
 mod overtime;
 mod parent;
+mod recording;
+mod replaying;
 mod schedule;
 mod shrink;
 mod simulated;
 mod test;
 
+pub(crate) use epilogue::PassedChecks;
 pub use epilogue::end_story;
 
 #[allow(deprecated)]
@@ -35,7 +38,7 @@ pub use course::{Figures, Work};
 pub use test::{Limits, ScenarioResult};
 
 use crate::process;
-use course::{Course, InvalidRequest, Mode, Role, Run, RunVerdict, TestRequest, Titles};
+use course::{Course, InvalidRequest, Mode, Role, Run, RunRecord, RunVerdict, TestRequest, Titles};
 use std::sync::Arc;
 use test::{Scenario, Test};
 
@@ -67,13 +70,17 @@ fn grade(scenario: Scenario) {
     let run = run(request, part.titles(test), Limits::default(), scenario);
     if run.verdict != RunVerdict::Pass {
         let undecided = if run.verdict == RunVerdict::Undecided { "undecided: " } else { "" };
-        panic!(
-            "{name}: {undecided}{}\n  again    {}cargo test -p {} --test {} -- --exact {name}",
-            run.what.as_deref().unwrap_or("no reason is known"),
-            settings_of(mode, run.seed),
-            part.package,
-            part.binary,
-        );
+        let again = match &run.record {
+            Some(RunRecord::Kept { file }) => format!("make replay RECORD={}", file.display()),
+            _ => format!(
+                "{}cargo test -p {} --test {} -- --exact {name}",
+                settings_of(mode, run.seed),
+                part.package,
+                part.binary,
+            ),
+        };
+        let what = run.what.as_deref().unwrap_or("no reason is known");
+        panic!("{name}: {undecided}{what}\n  again    {again}");
     }
 }
 

@@ -20,7 +20,6 @@ mod traffic;
 
 pub(crate) use traffic::TrafficWatcher;
 
-use crate::failing::lock;
 use crate::run_context::RunContext;
 use crate::settings::current;
 use crate::students_code::students_line;
@@ -77,7 +76,7 @@ pub(crate) fn observe() {
 impl RunContext {
     /// The notes on the habits of the run.
     pub(crate) fn notes_on_habits(&self) -> Vec<Note> {
-        let (habits, usual) = (lock(&self.habits), Usual::of_this_test());
+        let (habits, usual) = (self.habits.lock(), Usual::of_this_test());
         let mut notes = locked_waits::notes(&habits.locked_waits);
         notes.extend(habits.delays.notes());
         if !habits.is_over_budget {
@@ -89,7 +88,7 @@ impl RunContext {
 
     /// Describes where the run has worked most. Also returns the student's line.
     pub(crate) fn describe_work(&self) -> (String, Option<String>) {
-        let (habits, usual) = (lock(&self.habits), Usual::of_this_test());
+        let (habits, usual) = (self.habits.lock(), Usual::of_this_test());
         let (calls, points) = (habits.traffic.describe(usual), habits.points.describe(usual));
         let line = match habits.points.is_due_to_calls(habits.traffic.calls()) {
             true => habits.traffic.busiest_line(),
@@ -99,7 +98,7 @@ impl RunContext {
     }
 
     fn has_passed_checks(&self) -> bool {
-        lock(&self.passed_checks).is_some()
+        self.passed_checks.lock().is_some()
     }
 }
 

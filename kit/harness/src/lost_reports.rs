@@ -1,7 +1,6 @@
 //! Notices a service that reports to a default `ShardRecorder`, usually because restoring a
 //! snapshot replaced its own. The service may be correct, so this is only a note.
 
-use crate::failing::lock;
 use crate::run_context::RunContext;
 use course::{Note, NoteId};
 use labrt::source;
@@ -13,12 +12,12 @@ pub(crate) fn watch() {
 
 /// Whether a report of the current run was lost.
 pub(crate) fn any() -> bool {
-    *lock(&RunContext::current().has_lost_reports)
+    *RunContext::current().has_lost_reports.lock()
 }
 
 fn note_first(location: &Location<'_>) {
     let context = RunContext::current();
-    if std::mem::replace(&mut lock(&context.has_lost_reports), true) {
+    if std::mem::replace(&mut context.has_lost_reports.lock(), true) {
         return;
     }
     let file = source::from_workspace_root(location.file());

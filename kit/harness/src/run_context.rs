@@ -6,19 +6,19 @@
 
 use crate::events::Recording;
 use crate::failing::Findings;
-use crate::graded::ScenarioResult;
+use crate::graded::PassedChecks;
 use crate::habits::Habits;
 use crate::log::ShownTerms;
 use crate::views::ViewRecording;
 use crate::waiting_threads::FramesOfRows;
 use course::{Playback, Reached};
-use labrt::time::Duration;
+use labrt::record::Mutex;
+use labrt::record::atomic::Number;
 use labrt::world::{self, FailureClues};
-use std::sync::atomic::AtomicU64;
-use std::sync::{Arc, Mutex, OnceLock, PoisonError};
+use std::sync::{Arc, OnceLock};
 use trace::EventKind;
 
-/// The locks are std's, because the context is also used outside its world.
+/// The context is also used outside its world, so its locks belong to none.
 #[derive(Default)]
 pub(crate) struct RunContext {
     /// Whether services and disks are never slow, whatever the seed says.
@@ -38,13 +38,13 @@ pub(crate) struct RunContext {
     /// The terms that the servers of the latest cluster have shown, if a log is written.
     pub(crate) terms: Mutex<Option<ShownTerms>>,
     /// How many lines the solution has printed.
-    pub(crate) printed_lines: AtomicU64,
+    pub(crate) printed_lines: Number,
     /// How far a hunt has played its scenario.
     pub(crate) playback: Mutex<Option<Playback>>,
     /// The milestones of the run, if they are wanted.
     pub(crate) milestones: Option<Arc<Mutex<Vec<EventKind>>>>,
-    /// When the last check passed, as the time since the world began, and the scenario's result.
-    pub(crate) passed_checks: Mutex<Option<(Duration, ScenarioResult)>>,
+    /// Set when the story of the test is over.
+    pub(crate) passed_checks: Mutex<Option<PassedChecks>>,
     /// The callers of the threads that waited long when the run failed.
     pub(crate) frames_of_rows: Mutex<FramesOfRows>,
     /// Where the run's world leaves its clues when it fails.
@@ -55,12 +55,12 @@ pub(crate) struct RunContext {
 #[doc(hidden)]
 pub fn record_playback(change: impl FnOnce(&mut Playback)) {
     let context = RunContext::current();
-    change(context.playback.lock().unwrap_or_else(PoisonError::into_inner).get_or_insert_default());
+    change(context.playback.lock().get_or_insert_default());
 }
 
 impl RunContext {
     pub(crate) fn take_playback(&self) -> Option<Playback> {
-        self.playback.lock().unwrap_or_else(PoisonError::into_inner).take()
+        self.playback.lock().take()
     }
 
     /// The context of the calling thread's world. A world without one gets an empty context.

@@ -12,7 +12,6 @@
 //! share of a real machine: the more clients there are, the longer. On an unreliable network, the
 //! pauses hardly matter, because messages are delayed anyway.
 
-use crate::failing::lock;
 use crate::run_context::RunContext;
 use labrt::rand::{random_bool, random_range};
 use labrt::thread::sleep;
@@ -34,7 +33,7 @@ pub fn think(clients: usize) {
     // Twice the mean pause.
     let longest = (MEAN_PAUSE_PER_CLIENT * clients as u32 * 2).div_f64(1.0 - SHARE_WITHOUT_PAUSE);
     if !world::simulated() {
-        lock(&RunContext::current().habits).has_unpaced_clients = true;
+        RunContext::current().habits.lock().has_unpaced_clients = true;
     } else if !random_bool(SHARE_WITHOUT_PAUSE) {
         sleep(random_range(Duration::ZERO..=longest));
     }

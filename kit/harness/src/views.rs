@@ -1,19 +1,19 @@
 //! Records the steps of each server through the solution's view (`labrpc::view`), in the replay of
-//! a simulated run. This module calls the solution's code, and [`Recorder`] keeps the books.
+//! a run. This module calls the solution's code, and [`Recorder`] keeps the books.
 
-use crate::failing::lock;
 use crate::run_context::RunContext;
 use crate::settings::{beside, current};
 use course::Views;
 use labrpc::view::{Role, View};
 use labrpc::view_observer::{self, Look, ViewObserver};
+use labrt::record::{self, Mutex, off_the_record};
 use labrt::time::Instant;
 use labrt::watch::{self, Action, Interruption, Part};
 use labrt::world;
 use output::Output;
 use recorder::Recorder;
 use std::panic::Location;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 use trace::file::Header;
 use trace::states::{State, StateLog, file};
@@ -40,9 +40,9 @@ struct Sight {
 pub(crate) struct ViewRecording(Arc<Mutex<Recorder>>);
 
 impl ViewRecording {
-    /// Begins to record, if this run is simulated and its states are wanted.
+    /// Begins to record, if this run is simulated or replayed, and its states are wanted.
     pub(crate) fn begin(stream: &Stream, header: &Header) -> Option<ViewRecording> {
-        let views = current().filter(|_| header.simulated)?.request.views;
+        let views = current().filter(|_| header.simulated || record::is_replay())?.request.views;
         let path = beside(file::NAME).filter(|_| views != Views::Off);
         if path.is_none() && views != Views::Required {
             return None;
@@ -58,7 +58,7 @@ impl ViewRecording {
     /// Ends the recording, unless it has ended. A report must not wait, so this does nothing while
     /// the recorder is locked.
     pub(crate) fn end(&self) {
-        if let Ok(mut recorder) = self.0.try_lock() {
+        if let Some(mut recorder) = self.0.try_lock() {
             recorder.end();
         }
     }
@@ -66,7 +66,7 @@ impl ViewRecording {
     /// With `LAB_VIEWS=required`: returns an error unless the views show a correct Raft.
     pub(crate) fn check(&self, header: &Header) -> Result<(), String> {
         self.end();
-        let Some((events, records)) = lock(&self.0).output.take_kept() else { return Ok(()) };
+        let Some((events, records)) = self.0.lock().output.take_kept() else { return Ok(()) };
         match rules::steps::judge(header, &events, &records) {
             rules::steps::Judgement::Follows { .. } => Ok(()),
             judgement => Err(format!("LAB_VIEWS=required: {}", judgement.name())),
@@ -74,18 +74,18 @@ impl ViewRecording {
     }
 
     fn current() -> Option<ViewRecording> {
-        let recording = lock(&RunContext::current().views).clone()?;
-        let is_running = lock(&recording.0).output.is_open();
+        let recording = RunContext::current().views.lock().clone()?;
+        let is_running = recording.0.lock().output.is_open();
         is_running.then_some(recording)
     }
 
     /// Runs the solution's view. It may log, so the recorder must not be locked meanwhile.
     fn look(&self, site: Site, view: impl FnOnce() -> Option<View>) -> Sight {
-        lock(&self.0).begin_look(site);
+        self.0.lock().begin_look(site);
         let began = watch::real_time();
         let (mut view, mut parts) = watch::look(view);
         let took = watch::real_time().saturating_duration_since(began);
-        lock(&self.0).looking_at = None;
+        self.0.lock().looking_at = None;
         // A timer that is computed from the clock changes without a reset.
         if let (Ok(Some(view)), true) = (&mut view, parts.contains(&Part::Clock)) {
             view.election_timer = None;
@@ -97,30 +97,34 @@ impl ViewRecording {
 
 impl Watcher for ViewRecording {
     fn see(&mut self, event: &Event) -> Option<Reaction> {
-        lock(&self.0).see(event);
+        self.0.lock().see(event);
         None
     }
 }
 
 fn on_action(action: Action) {
     let Some(recording) = ViewRecording::current() else { return };
-    let due = lock(&recording.0).on_action(action);
+    let due = recording.0.lock().on_action(action);
     for (server, site, look) in due {
         let sight = recording.look(site, &*look);
-        lock(&recording.0).on_sight(server, sight);
+        recording.0.lock().on_sight(server, sight);
     }
 }
 
 fn on_watch(look: Look, site: Site) {
-    let Some(recording) = ViewRecording::current() else { return };
-    let sight = recording.look(site, &*look);
-    lock(&recording.0).on_watch(look, site, sight);
+    off_the_record(|| {
+        let Some(recording) = ViewRecording::current() else { return };
+        let sight = recording.look(site, &*look);
+        recording.0.lock().on_watch(look, site, sight);
+    });
 }
 
 fn on_show(view: &dyn Fn() -> View, site: Site) {
-    let Some(recording) = ViewRecording::current() else { return };
-    let sight = recording.look(site, || Some(view()));
-    lock(&recording.0).on_show(site, sight);
+    off_the_record(|| {
+        let Some(recording) = ViewRecording::current() else { return };
+        let sight = recording.look(site, || Some(view()));
+        recording.0.lock().on_show(site, sight);
+    });
 }
 
 fn state_of(mut view: View) -> State {

@@ -1,7 +1,6 @@
 //! The waiting threads of a failure. In a simulation, a long wait gets the student's callers,
 //! because the waiting line alone says little if it is in a helper.
 
-use crate::failing::lock;
 use crate::panics::{Frame, students_frames};
 use crate::run_context::RunContext;
 use crate::settings::current;
@@ -20,7 +19,7 @@ pub(crate) type FramesOfRows = BTreeMap<usize, Vec<Frame>>;
 /// Runs on the stack of the thread that this row of the failure's table describes.
 pub(crate) fn record_callers(row: usize) {
     let context = RunContext::current();
-    if lock(&context.frames_of_rows).contains_key(&row) {
+    if context.frames_of_rows.lock().contains_key(&row) {
         return;
     }
     let backtrace = Backtrace::force_capture().to_string();
@@ -29,7 +28,7 @@ pub(crate) fn record_callers(row: usize) {
     let mut frames = students_frames(own);
     // The closure that a thread begins with is in the thread's name or role.
     frames.pop_if(|frame| frame.is_closure);
-    lock(&context.frames_of_rows).insert(row, frames);
+    context.frames_of_rows.lock().insert(row, frames);
 }
 
 impl RunContext {
@@ -37,7 +36,7 @@ impl RunContext {
     /// its time limit, the message names that call.
     pub(crate) fn with_callers(&self, mut failure: Failure) -> Failure {
         let table = self.clues().threads;
-        let frames = lock(&self.frames_of_rows);
+        let frames = self.frames_of_rows.lock();
         if frames.is_empty() {
             return failure;
         }
@@ -49,7 +48,7 @@ impl RunContext {
 
     /// The table of the failure, as the run's record contains it.
     pub(crate) fn waiting_threads(&self) -> WaitingThreads {
-        let table = add_callers(self.clues().threads, &lock(&self.frames_of_rows));
+        let table = add_callers(self.clues().threads, &self.frames_of_rows.lock());
         let has_service = current().is_some_and(|current| current.usual.has_service);
         let convert = |row: ThreadRow| course::ThreadRow {
             is_idle_applier: has_service && is_idle_applier(&row),

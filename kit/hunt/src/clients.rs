@@ -2,29 +2,29 @@
 //! goes on.
 
 use labrt::channel::{Sender, unbounded};
+use labrt::record::atomic::Number;
 use labrt::thread;
 use scenario::Client;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicUsize, Ordering};
 
 type Operation<C> = Box<dyn FnOnce(&mut C) + Send>;
 
 /// The clients of a scenario, whose clerks have type `C`. Their threads end when this is dropped.
 pub struct ClientQueues<C> {
     /// For each client, its queue, and the number of its operations that have not returned.
-    queues: Vec<(Sender<Operation<C>>, Arc<AtomicUsize>)>,
+    queues: Vec<(Sender<Operation<C>>, Arc<Number>)>,
 }
 
 impl<C: Send + 'static> ClientQueues<C> {
     /// Starts clients 1 to 3. `make_client` gets the number.
     pub fn start(mut make_client: impl FnMut(usize) -> C) -> ClientQueues<C> {
         let start = |number| {
-            let (mut client, pending) = (make_client(number), Arc::new(AtomicUsize::new(0)));
+            let (mut client, pending) = (make_client(number), Arc::new(Number::new(0)));
             let ((queue, operations), count) = (unbounded::<Operation<C>>(), pending.clone());
             let work = move || {
                 for operation in operations {
                     operation(&mut client);
-                    count.fetch_sub(1, Ordering::SeqCst);
+                    count.update(|count| count.checked_sub(1));
                 }
             };
             let thread = thread::Builder::new().name(format!("client-{number}"));
@@ -37,7 +37,7 @@ impl<C: Send + 'static> ClientQueues<C> {
     /// Lets the client carry out the operation after its earlier ones.
     pub fn push(&self, client: Client, operation: impl FnOnce(&mut C) + Send + 'static) {
         let (queue, pending) = &self.queues[client.0 as usize - 1];
-        pending.fetch_add(1, Ordering::SeqCst);
+        pending.add(1);
         // The thread has ended only if the test has failed.
         let _ = queue.send(Box::new(operation));
     }
@@ -45,9 +45,7 @@ impl<C: Send + 'static> ClientQueues<C> {
     /// The clients that have operations left.
     pub fn busy(&self) -> impl Iterator<Item = Client> {
         let clients = self.queues.iter().zip(1..);
-        clients
-            .filter(|((_, pending), _)| pending.load(Ordering::SeqCst) > 0)
-            .map(|it| Client(it.1))
+        clients.filter(|((_, pending), _)| pending.get() > 0).map(|it| Client(it.1))
     }
 
     pub fn is_idle(&self) -> bool {

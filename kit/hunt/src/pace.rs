@@ -5,11 +5,12 @@
 //! slower heartbeat allows more time for progress.
 
 use harness::ServerGroup;
+use labrt::record::{Mutex, MutexGuard};
 use labrt::sync::ReplySlot;
 use labrt::time::Duration;
 use std::collections::BTreeMap;
 use std::ops::Range;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use trace::{Call, Event, EventKind, Fact, Reaction, Watcher};
 
 /// The range of the election timeout. It is the first value until a server has timed out.
@@ -82,7 +83,7 @@ impl Pace {
     }
 
     fn lock(&self) -> MutexGuard<'_, Measured> {
-        self.measured.lock().unwrap_or_else(PoisonError::into_inner)
+        self.measured.lock()
     }
 }
 

@@ -1,6 +1,11 @@
-//! `lab replay`: simulates one seed of one test again with its whole log. With `BACKEND=threads`,
-//! it also prints the command line that runs the seed under a debugger. If a seed fails only after
-//! other seeds in the same process, `--seeds` lists them all.
+//! `lab replay`: repeats one run of one test with its whole log. It simulates a seed again, or
+//! follows the record of a run on real threads. With `BACKEND=threads`, it also prints the command
+//! line that repeats the run under a debugger. If a seed fails only after other seeds in the same
+//! process, `--seeds` lists them all.
+
+mod recorded;
+
+pub use recorded::replay_and_keep;
 
 use crate::cli::TestArguments;
 use crate::exit::{CommandError, Exit};
@@ -12,7 +17,8 @@ use crate::report::failure::Failure;
 use crate::report::json::TestReportJson;
 use crate::report::json_file::open_json;
 use crate::report::{one_run, steps, terminal};
-use crate::run::artifacts::{CHOICES_FILE, LOG_FILE, OUTCOME_FILE, RunFiles, RunId};
+use crate::run::artifacts::{CHOICES_FILE, LOG_FILE, OUTCOME_FILE, RECORD_FILE, RunFiles, RunId};
+use crate::run::process::TestProcess;
 use crate::run::profile::Profile;
 use crate::run::results::Results;
 use crate::run::runner::Runner;
@@ -22,7 +28,8 @@ use crate::session::Session;
 use crate::test::test;
 use crate::text::{after, counted, labelled, short, without_controls};
 use course::{
-    ChoicesFile, ChoicesHeader, Course, Mode, Run, RunVerdict, SeedLog, Seeds, TestRequest,
+    ChoicesFile, ChoicesHeader, Course, Mode, RecordFile, Run, RunVerdict, SeedLog, Seeds,
+    TestRequest,
 };
 use std::fs;
 use std::io;
@@ -44,14 +51,18 @@ const NO_FAILURE_MESSAGE: &str = "no failure has been recorded yet: run tests fi
     make sim-2A, or name a test and its seed, as in make replay TEST=figure_8_2c SEED=417";
 
 pub fn replay(course: &Course, arguments: &TestArguments) -> Result<Exit, CommandError> {
-    if arguments.choices.is_none()
+    let is_last = arguments.choices.is_none()
         && arguments.request.seeds.is_none()
-        && last_choices(course, &arguments.selectors).is_none()
-        && let Some((name, seed)) = last_on_real_threads(course, &arguments.selectors)
-    {
+        && last_kept(course, &arguments.selectors, CHOICES_FILE).is_none();
+    let last_record = is_last.then(|| last_kept(course, &arguments.selectors, RECORD_FILE));
+    let named_record = arguments.choices.clone().filter(|file| RecordFile::is_record(file));
+    if let Some(record) = named_record.or(last_record.flatten()) {
+        return recorded::replay(course, arguments, &record);
+    }
+    if is_last && let Some((name, seed)) = last_on_real_threads(course, &arguments.selectors) {
         eprintln!(
             "{name} failed on real threads, so it runs on real threads again. Seed {seed} repeats \
-             the network's faults, but not the order in which threads run."
+             the network's faults. The order of the threads may differ, because it has no record."
         );
         let (selectors, seed, keep) = (vec![name], Some(seed), true);
         let mut arguments = TestArguments { selectors, seed, keep, ..arguments.clone() };
@@ -159,11 +170,14 @@ impl Replay<'_> {
         }
         let seeds = Some(self.seeds);
         let request = TestRequest { seeds, only_last: true, ..runner.request.clone() };
-        let process = runner.process(&self.selected, request)?;
-        let with = |debugger| process.debugger_command_line(debugger);
-        let (gdb, lldb) = (with("rust-gdb --args"), with("rust-lldb --"));
-        Ok(format!("\nunder gdb:\n{gdb}\n\nor under lldb:\n{lldb}\n"))
+        Ok(debugger_commands(&runner.process(&self.selected, request)?))
     }
+}
+
+fn debugger_commands(process: &TestProcess) -> String {
+    let with = |debugger| process.debugger_command_line(debugger);
+    let (gdb, lldb) = (with("rust-gdb --args"), with("rust-lldb --"));
+    format!("\nunder gdb:\n{gdb}\n\nor under lldb:\n{lldb}\n")
 }
 
 /// Completes the arguments from the file of choices, if there is one. If the user names neither a
@@ -174,7 +188,7 @@ fn with_choices(
     mut arguments: TestArguments,
 ) -> Result<(TestArguments, Option<u64>), CommandError> {
     if arguments.choices.is_none() && arguments.request.seeds.is_none() {
-        arguments.choices = last_choices(course, &arguments.selectors);
+        arguments.choices = last_kept(course, &arguments.selectors, CHOICES_FILE);
     }
     let Some(file) = &arguments.choices else {
         return match arguments.selectors.is_empty() {
@@ -221,15 +235,15 @@ fn last_on_real_threads(course: &Course, words: &[String]) -> Option<(String, u6
     is_meant.then_some((test, seed))
 }
 
-/// Returns the choices of the simulated run that was kept last. If `words` name a test, the run
+/// Returns the file with this name of the run that was kept last. If `words` name a test, the run
 /// must belong to it.
-fn last_choices(course: &Course, words: &[String]) -> Option<PathBuf> {
+fn last_kept(course: &Course, words: &[String], name: &str) -> Option<PathBuf> {
     if words.is_empty() {
-        return Some(kept_runs::latest().ok()?.join(CHOICES_FILE)).filter(|file| file.is_file());
+        return Some(kept_runs::latest().ok()?.join(name)).filter(|file| file.is_file());
     }
     let tests = select(course, words).ok()?;
     let [only] = tests.as_slice() else { return None };
-    kept_runs::newest(&only.test.name, CHOICES_FILE)
+    kept_runs::newest(&only.test.name, name)
 }
 
 /// Returns the choices that were kept with a seed's failure. They reproduce the run even after

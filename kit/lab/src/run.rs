@@ -8,6 +8,7 @@ pub mod interrupt;
 pub mod process;
 pub mod profile;
 pub mod ranges;
+mod recorded;
 pub mod reproduce;
 pub mod results;
 pub mod runner;

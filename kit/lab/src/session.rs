@@ -13,19 +13,15 @@ use crate::run::artifacts::Artifacts;
 use crate::run::cargo::{Cargo, Executables};
 use crate::run::interrupt::Interrupt;
 use crate::run::profile::Profile;
+use crate::run::results::Results;
 use crate::run::runner::{Runner, draw_seed};
 use crate::run::schedule::default_jobs;
 use crate::run::verdict::TestLimits;
 use crate::select::{SelectedTest, check_all_in_part, runnable_in_processes, select};
 use crate::tasks::workspace;
-use course::{Course, MEMORY_MIB, Mode, Part, Seeds, TIME_LIMIT_SECONDS, TestRequest};
+use course::{Course, Mode, Part, Run, Seeds};
 use std::sync::Mutex;
 use std::thread::available_parallelism;
-use std::time::Duration;
-
-/// How much longer than its time limit a test's process may run. At the limit, the process reports
-/// a failure by itself. If it is still running after this additional time, the runner kills it.
-const KILL_GRACE: Duration = Duration::from_secs(15);
 
 pub fn selected<'c>(
     course: &'c Course,
@@ -118,7 +114,7 @@ impl<'s> Session<'s> {
             executables: &built.executables,
             supervisor: &self.interrupt.supervisor,
             artifacts: &built.artifacts,
-            limits: self.limits(),
+            limits: TestLimits::of(&self.arguments.request),
             request: self.arguments.request.clone(),
             seed: self.arguments.seed,
             seeds: self.tests.iter().map(|_| seeds()).collect(),
@@ -129,10 +125,13 @@ impl<'s> Session<'s> {
         }
     }
 
-    fn limits(&self) -> TestLimits {
-        let TestRequest { time_limit_seconds, memory_mib, .. } = self.arguments.request;
-        let time = time_limit_seconds.unwrap_or(TIME_LIMIT_SECONDS).get();
-        let memory_mib = memory_mib.unwrap_or(MEMORY_MIB).get().into();
-        TestLimits { time: Duration::from_secs(time.into()), grace: KILL_GRACE, memory_mib }
+    /// Examines the failure that is reported in full, if it has happened on real threads.
+    pub fn examine(&self, built: &BuildOutput, results: &mut Results, failure: &Run) {
+        for test in &mut results.tests {
+            let selected = *test.selected();
+            if let Some(run) = test.runs.iter_mut().find(|run| *run == failure) {
+                return self.runner(built).examine(&selected, run, built.profile);
+            }
+        }
     }
 }

@@ -1,17 +1,47 @@
 //! Finds the run that `lab log` and `lab picture` show. If the user names a run that is not kept,
-//! it is simulated first.
+//! it is simulated first. A run on real threads is replayed first, unless that has happened.
 
-use crate::cli::{self, Command, ShownRun};
+use crate::cli::{self, Command, ShownRun, TestArguments};
 use crate::exit::CommandError;
 use crate::kept_runs;
-use crate::replay::simulate_and_keep;
+use crate::replay::{replay_and_keep, simulate_and_keep};
+use crate::run::artifacts::RECORD_FILE;
 use crate::select::{is_known, select};
-use course::Course;
+use course::{Course, RecordFile};
 use std::ffi::OsString;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 /// Returns the file or the folder to show.
-pub fn find(course: &Course, ShownRun { name, seed }: &ShownRun) -> Result<PathBuf, CommandError> {
+pub fn find(course: &Course, run: &ShownRun) -> Result<PathBuf, CommandError> {
+    let found = find_kept(course, run)?;
+    if RecordFile::is_record(&found) {
+        return replay(course, &found);
+    }
+    let record = found.join(RECORD_FILE);
+    // Only a replay writes the states.
+    if !record.is_file() || found.join(trace::states::file::NAME).exists() {
+        return Ok(found);
+    }
+    Ok(replay(course, &record).unwrap_or_else(|error| {
+        eprintln!("warning: showing only what the run itself has kept: {}", error.message);
+        found
+    }))
+}
+
+fn replay(course: &Course, record: &Path) -> Result<PathBuf, CommandError> {
+    eprintln!("replaying the record of this run, to get its whole log");
+    replay_and_keep(course, &arguments_of_replay(&[])?, record)
+}
+
+fn arguments_of_replay(words: &[&str]) -> Result<TestArguments, CommandError> {
+    let words = ["replay"].iter().chain(words).map(OsString::from);
+    match cli::parse(words).map_err(|wrong| wrong.to_string())? {
+        Command::Replay(arguments) => Ok(arguments),
+        other => unreachable!("{other:?} is not a replay"),
+    }
+}
+
+fn find_kept(course: &Course, ShownRun { name, seed }: &ShownRun) -> Result<PathBuf, CommandError> {
     let word = match (name, seed) {
         (None, None) => return kept_runs::latest(),
         (None, Some(_)) => {
@@ -44,9 +74,5 @@ pub fn find(course: &Course, ShownRun { name, seed }: &ShownRun) -> Result<PathB
 
 fn simulate(course: &Course, test: &str, seed: u64) -> Result<PathBuf, CommandError> {
     eprintln!("simulating {test} with seed {seed}, because no such run is kept");
-    let words = ["replay", test, &format!("--seed={seed}")].map(OsString::from);
-    match cli::parse(words).map_err(|wrong| wrong.to_string())? {
-        Command::Replay(arguments) => simulate_and_keep(course, &arguments),
-        other => unreachable!("{other:?} is not a replay"),
-    }
+    simulate_and_keep(course, &arguments_of_replay(&[test, &format!("--seed={seed}")])?)
 }

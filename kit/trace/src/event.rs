@@ -77,6 +77,44 @@ pub enum Failure {
 }
 
 impl EventKind {
+    /// A number that is the same in a run and in its replay. `None` for an event that only readers
+    /// need, which a run may leave out. The contents of a message are compared elsewhere.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn digest(&self) -> Option<u64> {
+        let (kind, first, second) = match self {
+            EventKind::Planned { duplicate: None, .. }
+            | EventKind::Step { .. }
+            | EventKind::Violated { .. }
+            | EventKind::Logged { .. } => return None,
+            EventKind::Sent { call } => (0, call.to.unwrap_or(0) as u64, call.rpc.len() as u64),
+            EventKind::Planned { call, .. } => (1, call.number, 0),
+            EventKind::Arrived { call, .. } => (2, call.number, 0),
+            EventKind::Answered { call, .. } => (3, call.number, 0),
+            EventKind::Delivered { call, .. } => (4, call.number, 0),
+            EventKind::Failed { call, why } => (5, call.number, *why as u64),
+            EventKind::Started { server } => (6, server.server as u64, 0),
+            EventKind::Crashed { server } => (7, server.server as u64, 0),
+            EventKind::Connected { server } => (8, *server as u64, 0),
+            EventKind::Disconnected { server } => (9, *server as u64, 0),
+            EventKind::Saved { state_bytes, snapshot_bytes, .. } => {
+                (10, *state_bytes as u64, *snapshot_bytes as u64)
+            }
+            EventKind::Took { index, term, .. } => (11, *index, *term),
+            EventKind::AskedMembers { members, .. } => (12, members.len() as u64, 0),
+            EventKind::AnsweredMembers { entry, .. } => (13, entry.unwrap_or_default().0, 0),
+            EventKind::Restored { index, .. } => (14, *index, 0),
+            EventKind::Applied { index, .. } => (15, *index, 0),
+            EventKind::TookSnapshot { index, .. } => (16, *index, 0),
+            EventKind::AppliedSnapshot { index, .. } => (17, *index, 0),
+            EventKind::Said { term, leads, .. } => (18, *term, *leads as u64),
+            EventKind::Sharded { server, .. } => (19, server.server as u64, 0),
+            EventKind::Called { client, .. } => (20, *client as u64, 0),
+            EventKind::Returned { client, .. } => (21, *client as u64, 0),
+        };
+        Some(kind ^ first.rotate_left(8) ^ second.rotate_left(36))
+    }
+
     /// Returns the call that this event belongs to, if any.
     #[must_use]
     #[inline]

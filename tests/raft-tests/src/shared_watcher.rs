@@ -1,7 +1,8 @@
 //! Watchers of the event stream whose findings a scenario can read.
 
 use crate::cluster::Cluster;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use labrt::record::{Mutex, MutexGuard};
+use std::sync::Arc;
 use trace::{Event, Reaction, Watcher};
 
 /// A handle to a watcher that also belongs to the event stream.
@@ -16,7 +17,7 @@ impl<W> Watched<W> {
     }
 
     pub(crate) fn lock(&self) -> MutexGuard<'_, W> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.lock()
     }
 }
 

@@ -3,7 +3,7 @@
 //! Clients work concurrently, and a change may make no configuration. A request is therefore named
 //! only if no other one can have made the configuration. Nothing here affects a verdict.
 
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use labrt::record::{Mutex, MutexGuard};
 
 /// The changes and the queries of all clients. The mutex is that of std, because it must not be a
 /// scheduling point.
@@ -36,7 +36,7 @@ pub(crate) struct Origin {
 
 impl Origins {
     fn lock(&self) -> MutexGuard<'_, Requests> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.lock()
     }
 
     /// Notes that a change begins. Returns its ticket.

@@ -49,6 +49,7 @@ fn full() -> TestRequest {
         until_failure: true,
         trace: Some(PathBuf::from("/trace.txt")),
         choices: Some(PathBuf::from("/choices.txt")),
+        record: Some(PathBuf::from("/record.bin")),
         follow: Some(PathBuf::from("/earlier/choices.txt")),
         shrink: Some(PathBuf::from("/smaller")),
         scenario: Some(PathBuf::from("/scenario.txt")),
@@ -70,6 +71,7 @@ fn what_is_written_is_read_back() {
         until_failure: false,
         trace: None,
         choices: None,
+        record: None,
         follow: None,
         shrink: None,
         ..full()

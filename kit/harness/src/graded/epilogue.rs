@@ -9,21 +9,44 @@
 
 use super::test::ScenarioResult;
 use crate::checks::stop_if_failed;
-use crate::failing::{first_line, lock};
+use crate::failing::first_line;
 use crate::run_context::RunContext;
 use course::{Note, NoteId};
+use labrt::record;
+use labrt::time::Duration;
 use labrt::world::{self, Failure, FailureKind};
+
+#[derive(Clone)]
+pub(crate) struct PassedChecks {
+    /// When the last check passed, as the time since the world began.
+    at: Duration,
+    result: ScenarioResult,
+    record_length: Option<usize>,
+}
 
 /// Ends the story of the test: all checks have passed, and the servers are about to be killed.
 pub fn end_story(result: impl Into<ScenarioResult>) {
     stop_if_failed();
-    *lock(&RunContext::current().passed_checks) = Some((world::elapsed(), result.into()));
+    let context = RunContext::current();
+    let mut passed_checks = context.passed_checks.lock();
+    let record_length = record::position();
+    *passed_checks =
+        Some(PassedChecks { at: world::elapsed(), result: result.into(), record_length });
 }
 
 impl RunContext {
     /// Makes failures count again, because the scenario starts another cluster.
     pub(crate) fn resume_checks(&self) {
-        *lock(&self.passed_checks) = None;
+        *self.passed_checks.lock() = None;
+    }
+
+    pub(super) fn result_of_story(&self) -> Option<ScenarioResult> {
+        Some(self.passed_checks.lock().clone()?.result)
+    }
+
+    /// The length of the record when the story ended. A replay needs no more.
+    pub(super) fn record_length_of_story(&self) -> Option<usize> {
+        self.passed_checks.lock().as_ref()?.record_length
     }
 
     /// The result of a run that has ended. A failure after its story becomes a note.
@@ -37,7 +60,7 @@ impl RunContext {
 
     /// If this failure came after the story, notes it and returns the scenario's result.
     pub(super) fn excuse_failure(&self, failure: &Failure) -> Option<ScenarioResult> {
-        let (at, result) = lock(&self.passed_checks).clone()?;
+        let PassedChecks { at, result, .. } = self.passed_checks.lock().clone()?;
         if failure.elapsed < at {
             return None;
         }
@@ -53,7 +76,7 @@ impl RunContext {
 
     /// Handles a run that exceeded its limit on memory or on real time.
     pub(super) fn excuse_limit(&self, problem: &str) -> Option<ScenarioResult> {
-        let result = lock(&self.passed_checks).clone()?.1;
+        let result = self.result_of_story()?;
         let text = format!("after every server was killed, {problem}");
         self.note(Note::new(NoteId::FailureAfterKill, text));
         Some(result)

@@ -2,11 +2,14 @@
 
 use super::test::Test;
 use crate::process::disks_beside;
-use course::{Mode, Role, Run, RunVerdict, SeedLog, Seeds, Simulated, Supervisor, TestRequest};
+use course::{
+    Course, KeptRecords, Mode, Role, Run, RunRecord, RunVerdict, SeedLog, Seeds, Simulated,
+    Supervisor, TestRequest,
+};
 use labrt::time::{Duration, Instant};
 use std::env;
 use std::fs;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::{self, ExitStatus};
 
 /// How much longer than its time limit a child may run, so that it can report the timeout.
@@ -35,6 +38,7 @@ pub(super) fn run(test: &Test, request: TestRequest, settings: Result<(), String
         role: Role::Child,
         seeds: Some(Seeds::one(seed)),
         result: Some(result.path.clone()),
+        record: Some(result.record.clone()),
         ..request
     };
     let ran = env::current_exe().and_then(|program| {
@@ -46,7 +50,20 @@ pub(super) fn run(test: &Test, request: TestRequest, settings: Result<(), String
     let (exit, text) =
         ran.expect("cannot run the test's child process").expect("nobody stops this supervisor");
     print!("{text}");
-    result.read().unwrap_or_else(|| failed(exit_reason(&text, exit.status), text))
+    let mut run = result.read().unwrap_or_else(|| failed(exit_reason(&text, exit.status), text));
+    let is_of_course = || Course::with_test(&test.name).test(&test.name).is_some();
+    if run.verdict != RunVerdict::Pass && result.record.exists() && is_of_course() {
+        run.record =
+            keep_record(&result.record, &test.name, seed).map(|file| RunRecord::Kept { file });
+    }
+    run
+}
+
+/// Keeps a record where the runner would. The test program is in `target/debug/deps`.
+fn keep_record(record: &Path, test: &str, seed: u64) -> Option<PathBuf> {
+    let records = KeptRecords::in_folder(&env::current_exe().ok()?.ancestors().nth(3)?.join("lab"));
+    records.remove_old(test);
+    records.add(record, test, seed).ok()
 }
 
 /// Why a child ended without an outcome, as far as the parent can tell.
@@ -58,15 +75,17 @@ fn exit_reason(text: &str, status: ExitStatus) -> String {
     }
 }
 
-/// The file in which the child leaves its outcome. Dropping this value removes the file.
+/// The files in which the child leaves its outcome and its record. Dropping this value removes them.
 struct ResultFile {
     path: PathBuf,
+    record: PathBuf,
 }
 
 impl ResultFile {
     fn new(name: &str) -> ResultFile {
         let file = format!("raftlab-{}-{name}.json", process::id());
-        ResultFile { path: env::temp_dir().join(file) }
+        let path = env::temp_dir().join(file);
+        ResultFile { record: path.with_extension("bin"), path }
     }
 
     fn read(&self) -> Option<Run> {
@@ -78,6 +97,7 @@ impl Drop for ResultFile {
     fn drop(&mut self) {
         // A child that died has left no file.
         let _ = fs::remove_file(&self.path);
+        let _ = fs::remove_file(&self.record);
         // A child that was killed has left its servers' disks.
         let _ = fs::remove_dir_all(disks_beside(&self.path));
     }

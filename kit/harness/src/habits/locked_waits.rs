@@ -2,7 +2,6 @@
 //! which locks count.
 
 use super::students_line;
-use crate::failing::lock;
 use crate::run_context::RunContext;
 use course::{Note, NoteId};
 use labrt::observer::{LockedWait, LockedWaitKind};
@@ -11,7 +10,7 @@ use std::collections::BTreeSet;
 pub(super) fn record(wait: LockedWait) {
     let context = RunContext::current();
     if !context.has_passed_checks() {
-        lock(&context.habits).locked_waits.insert(wait);
+        context.habits.lock().locked_waits.insert(wait);
     }
 }
 

@@ -1,7 +1,7 @@
 //! The budget of scheduling points of a simulated run, and the line that uses most of them.
 
 use super::{Site, Usual, students_line, usually, with_commas};
-use crate::failing::{self, lock};
+use crate::failing;
 use crate::failure;
 use crate::run_context::RunContext;
 use course::{Note, NoteId};
@@ -34,7 +34,7 @@ pub(super) struct Points {
 /// Counts a sampled point of the calling thread, and fails the run if it is over its budget.
 pub(super) fn sample(site: Site) {
     let (context, usual) = (RunContext::current(), Usual::of_this_test());
-    let mut habits = lock(&context.habits);
+    let mut habits = context.habits.lock();
     let calls = habits.traffic.calls();
     let points = &mut habits.points;
     (points.count, points.elapsed) = (points.count + POINTS_PER_SAMPLE, world::elapsed());

@@ -1,7 +1,7 @@
 //! The budget of RPCs of a simulated run, and who sends most of them to whom from which line.
 
 use super::{Site, Usual, students_line, usually, with_commas};
-use crate::failing::{self, lock};
+use crate::failing;
 use crate::run_context::RunContext;
 use crate::settings::current;
 use crate::{Testbed, failure};
@@ -89,13 +89,13 @@ impl Watcher for TrafficWatcher {
         if self.measures_delays
             && let Some(context) = self.context.upgrade()
         {
-            lock(&context.habits).delays.see(&event.what, event.at);
+            context.habits.lock().delays.see(&event.what, event.at);
         }
         match &event.what {
             EventKind::Sent { call } => self.on_sent(call, event.at),
             EventKind::Delivered { call, fact } => {
                 let context = self.context.upgrade()?;
-                let mut habits = lock(&context.habits);
+                let mut habits = context.habits.lock();
                 let flow = habits.traffic.flows.get_mut(&key_of(call)?)?;
                 flow.last_reply = Some(event.at);
                 flow.refusals +=
@@ -127,7 +127,7 @@ impl TrafficWatcher {
 
     fn on_sent(&self, call: &Arc<Call>, at: Duration) -> Option<Reaction> {
         let context = self.context.upgrade().filter(|context| !context.has_passed_checks())?;
-        let (mut habits, usual) = (lock(&context.habits), Usual::of_this_test());
+        let (mut habits, usual) = (context.habits.lock(), Usual::of_this_test());
         let traffic = &mut habits.traffic;
         let flow = traffic.flows.entry(key_of(call)?).or_insert_with_key(|key| self.new_flow(key));
         flow.count(call, at);

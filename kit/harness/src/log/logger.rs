@@ -8,12 +8,15 @@
 //!   real threads, they are evaluated only if `LOG` selects their level.
 //! - `debug!` and `trace!` are formatted only if they are written, because they often print a whole
 //!   log. Formatting them changes a simulated run only if it has to wait for a lock.
+//! - No formatting is in the record of a run on real threads.
 
 use crate::run_context::RunContext;
 use ::log::{Level, LevelFilter, Log, Metadata, Record};
 use labrt::output;
+use labrt::record::off_the_record;
 use std::fmt::{self, Write};
 use std::sync::OnceLock;
+// Off the record: only a simulation pauses its log.
 use std::sync::atomic::{AtomicBool, Ordering};
 
 /// What to do about a logger that a solution tries to install.
@@ -81,9 +84,9 @@ impl Log for Logger {
     fn log(&self, record: &Record<'_>) {
         let is_always_formatted = record.level() <= Level::Info;
         if record.target() == course::PRINTED_TOPIC {
-            RunContext::current().printed_lines.fetch_add(1, Ordering::Relaxed);
+            RunContext::current().printed_lines.add(1);
         }
-        match self.writer_of(record.metadata()) {
+        off_the_record(|| match self.writer_of(record.metadata()) {
             Some(writer) if is_always_formatted => writer.log(record),
             Some(writer) => {
                 let text = output::format_unobserved(*record.args());
@@ -93,7 +96,7 @@ impl Log for Logger {
             }
             None if is_always_formatted => drop(Discard.write_fmt(*record.args())),
             None => {}
-        }
+        });
     }
 
     fn flush(&self) {

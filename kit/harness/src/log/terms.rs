@@ -2,9 +2,9 @@
 //! asking the server would run the student's code. So it lags behind until the server sends a
 //! message, replies, or answers the test.
 
-use crate::failing::lock;
 use crate::run_context::RunContext;
-use std::sync::{Arc, Mutex};
+use labrt::record::Mutex;
+use std::sync::Arc;
 use trace::file::Header;
 use trace::{Event, EventKind, Fact, Incarnation, Reaction, Stream, Watcher};
 
@@ -26,14 +26,14 @@ pub(crate) struct ShownTerms {
 pub(crate) fn watch_terms(stream: &Stream, header: &Header) {
     let shown = Arc::new(Mutex::new(vec![Some(AT_FIRST); header.servers]));
     let terms = ShownTerms { header: Arc::new(header.clone()), shown };
-    *lock(&RunContext::current().terms) = Some(terms.clone());
+    *RunContext::current().terms.lock() = Some(terms.clone());
     stream.watch(terms);
 }
 
 /// The term that the server with this name showed last, if it is known.
 pub(super) fn term_of(server: &str) -> Option<u64> {
-    let terms = lock(&RunContext::current().terms).clone()?;
-    let shown = *lock(&terms.shown).get(terms.header.server_called(server)?)?;
+    let terms = RunContext::current().terms.lock().clone()?;
+    let shown = *terms.shown.lock().get(terms.header.server_called(server)?)?;
     shown.map(|(_, term)| term)
 }
 
@@ -44,12 +44,12 @@ impl Watcher for ShownTerms {
             && call.sender().is_some()
             && call.fact.is_none()
         {
-            for shown in lock(&self.shown).iter_mut() {
+            for shown in self.shown.lock().iter_mut() {
                 shown.take_if(|shown| *shown == AT_FIRST);
             }
         }
         let (Incarnation { server, number }, term) = shown_by(&event.what)?;
-        let mut shown = lock(&self.shown);
+        let mut shown = self.shown.lock();
         let shown = shown.get_mut(server)?;
         *shown = (*shown).max(Some((number, term)));
         None

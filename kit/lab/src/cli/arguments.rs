@@ -18,7 +18,7 @@ pub struct TestArguments {
     /// The seed of every run on real threads. Without it, each run draws its own.
     pub seed: Option<u64>,
     pub check_determinism: bool,
-    /// A file of recorded choices that the simulation follows.
+    /// The record to follow: the choices of a simulated run, or that of a run on real threads.
     pub choices: Option<PathBuf>,
     /// How many tests run at a time. By default, the number of cores decides.
     pub jobs: Option<NonZeroU32>,
@@ -39,6 +39,9 @@ pub struct TestArguments {
 
 /// Reads the words after `lab test`.
 pub fn test(parsed: ParsedArgs) -> Result<TestArguments, UsageError> {
+    if parsed.has(options::RECORD) {
+        return usage_error("RECORD (--record) works only with make replay (lab replay)");
+    }
     if parsed.has(options::CHOICES) {
         return usage_error("CHOICES (--choices) works only with make replay (lab replay)");
     }
@@ -74,7 +77,7 @@ fn parse_test_options(parsed: ParsedArgs) -> Result<TestArguments, UsageError> {
     let arguments = TestArguments {
         check_determinism: parsed.get(options::CHECK)?.is_some(),
         runs: parsed.get(options::RUNS)?,
-        choices: parsed.get(options::CHOICES)?,
+        choices: parsed.get(options::RECORD)?.or(parsed.get(options::CHOICES)?),
         keep: parsed.has(options::KEEP) || parsed.has(options::NOCAPTURE),
         shows_printed: parsed.has(options::NOCAPTURE),
         with_scenarios: parsed.has(options::SCENARIOS),

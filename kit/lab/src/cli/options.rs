@@ -68,6 +68,8 @@ options! {
     CHECK:       bool        = parse_check,    "check",      "CHECK",     [Test];
     JSON:        PathBuf     = parse_path,     "json",       "JSON",
         [Test, Stress, Hunt, Merge];
+    RECORD:      PathBuf     = parse_path,     "record",     "RECORD",    [Test];
+    // The name that RECORD had in earlier releases.
     CHOICES:     PathBuf     = parse_path,     "choices",    "CHOICES",   [Test];
     OPTIMIZED:   bool        = parse_boolean,  "optimized",  "OPTIMIZED", [Test, Stress, Hunt];
     KEEP:        ()          = |_| Ok(()),     "keep",       "KEEP",      [Test];

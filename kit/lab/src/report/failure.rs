@@ -7,11 +7,11 @@ use crate::picture;
 use crate::report::color::Colors;
 use crate::report::screen::Screen;
 use crate::report::steps::add_steps;
-use crate::run::reproduce::{command_to_reproduce, command_to_shrink};
+use crate::run::reproduce::{command_to_reproduce, command_to_shrink, command_to_simulate};
 use crate::select::SelectedTest;
 use crate::text::{after, counted, is_backtrace_line, short};
 use conclusion::Conclusion;
-use course::{CauseKind, Run, RunVerdict, seed_with_version};
+use course::{CauseKind, Run, RunRecord, RunVerdict, SeedSearch, seed_with_version};
 use std::path::Path;
 use trace::file;
 
@@ -65,6 +65,10 @@ impl Failure<'_> {
             details.add("what", &run.in_full());
             self.add_other_tests(&mut details);
             self.add_hint(&mut details);
+            return heading + &details.text();
+        }
+        if run.has_departed() {
+            self.add_departure(&mut details);
             return heading + &details.text();
         }
         self.add_other_tests(&mut details);
@@ -163,7 +167,11 @@ impl Failure<'_> {
     /// Adds the commands to try next.
     fn add_commands(&self, lines: &mut Lines) {
         let run = self.run;
+        if let Some(RunRecord::Missing { reason }) = &run.record {
+            lines.add("record", &format!("none, because {reason}"));
+        }
         lines.command("again", &command_to_reproduce(self.selected, run));
+        run.seed_search.iter().for_each(|search| self.add_similar_seed(*search, lines));
         if let Some(kept) = run.files.as_ref().filter(|kept| kept.join(file::NAME).exists()) {
             let latest = kept.with_file_name("../latest").canonicalize().ok();
             match latest.is_some() && latest == kept.canonicalize().ok() {
@@ -174,6 +182,29 @@ impl Failure<'_> {
         if run.verdict.is_failure() {
             self.add_hint(lines);
         }
+    }
+
+    fn add_similar_seed(&self, search: SeedSearch, lines: &mut Lines) {
+        let Some(seed) = search.found else {
+            let tried = counted(search.tried, "simulated seed");
+            return lines.add("similar", &format!("no such failure in {tried}"));
+        };
+        lines.add(
+            "similar",
+            &format!("seed {seed} fails like this in simulation, and can test a fix:"),
+        );
+        lines.command("", &command_to_simulate(self.selected, seed));
+    }
+
+    fn add_departure(&self, lines: &mut Lines) {
+        lines.add("what", &self.run.in_full());
+        lines.add(
+            "why",
+            "the code differs from the recorded code by more than log lines, or it depends on \
+             something that a record lacks (docs/debugging-by-seed.md)",
+        );
+        lines.add("next", "this is neither a pass nor a failure; only a new run can test a fix:");
+        lines.command("", &format!("make sim TEST={}", self.selected.test.name));
     }
 
     fn add_hint(&self, lines: &mut Lines) {

@@ -2,13 +2,13 @@
 //! command line that starts the same process under a debugger.
 
 use crate::run::cargo::Executable;
-use crate::run::verdict::TestLimits;
 use course::{ProcessExit, Supervisor, TestRequest};
 use std::env;
 use std::ffi::OsStr;
 use std::io;
 use std::iter;
 use std::process::Command;
+use std::time::Duration;
 
 const BACKTRACE_VARIABLE: &str = "RUST_BACKTRACE";
 
@@ -20,14 +20,14 @@ pub struct TestProcess<'p> {
 }
 
 impl TestProcess<'_> {
-    /// Runs the process to its end. Returns how it ended and its output, or `None` if all runs were
-    /// stopped before it began.
+    /// Runs the process to its end, or kills it after `time`. Returns how it ended and its output,
+    /// or `None` if all runs were stopped before it began.
     pub fn run(
         &self,
         supervisor: &Supervisor,
-        limits: TestLimits,
+        time: Duration,
     ) -> io::Result<Option<(ProcessExit, String)>> {
-        supervisor.run(self.command(), limits.time + limits.grace)
+        supervisor.run(self.command(), time)
     }
 
     fn command(&self) -> Command {

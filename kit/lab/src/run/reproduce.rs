@@ -11,7 +11,10 @@ pub fn command_to_reproduce(selected: &SelectedTest, run: &Run) -> String {
     let (name, seed) = (&selected.test.name, run.seed);
     let settings = seed_settings();
     if let Some(files) = run.files.as_deref().filter(|_| run.needs_choices) {
-        return format!("make replay CHOICES={}", short(&files.join(CHOICES_FILE)).display());
+        return format!("make replay RECORD={}", short(&files.join(CHOICES_FILE)).display());
+    }
+    if let Some(record) = run.record_file() {
+        return format!("make replay RECORD={}", short(record).display());
     }
     match (&run.simulated, run.verdict, run.after_seeds.filter(|_| run.needs_earlier_seeds)) {
         (None, ..) => format!("make test TEST={name} SEED={seed}"),
@@ -19,8 +22,13 @@ pub fn command_to_reproduce(selected: &SelectedTest, run: &Run) -> String {
         (_, RunVerdict::Differs, _) => {
             format!("make sim TEST={name} SEED={seed} CHECK=determinism{settings}")
         }
-        _ => format!("make replay TEST={name} SEED={seed}{settings}"),
+        _ => command_to_simulate(selected, seed),
     }
+}
+
+/// Returns the command that simulates a seed of a test.
+pub fn command_to_simulate(selected: &SelectedTest, seed: u64) -> String {
+    format!("make replay TEST={} SEED={seed}{}", selected.test.name, seed_settings())
 }
 
 /// Returns the command that shrinks a run. `lab shrink` cannot shrink a run that needs earlier

@@ -1,12 +1,12 @@
 //! Runs one test once on real threads: starts its process, waits for its end, finds the verdict,
 //! and keeps or discards its files. `simulate` adds the simulated runs.
 
-use crate::run::artifacts::{Artifacts, LOG_FILE, OUTCOME_FILE, RunFiles, RunId};
+use crate::run::artifacts::{Artifacts, LOG_FILE, OUTCOME_FILE, RECORD_FILE, RunFiles, RunId};
 use crate::run::cargo::Executables;
 use crate::run::process::TestProcess;
 use crate::run::verdict::{ProcessEvidence, TestLimits};
 use crate::select::SelectedTest;
-use course::{Note, NoteId, Run, RunVerdict, SeedLog, Seeds, Supervisor, TestRequest};
+use course::{Note, NoteId, Run, RunRecord, RunVerdict, SeedLog, Seeds, Supervisor, TestRequest};
 use std::collections::BTreeMap;
 use std::hash::{BuildHasher, RandomState};
 use std::path::{Path, PathBuf};
@@ -47,6 +47,14 @@ pub struct Runner<'r> {
     pub cause_counts: Mutex<BTreeMap<String, BTreeMap<String, CauseCounts>>>,
 }
 
+/// The process of a run on real threads, after its end.
+pub(super) struct EndedProcess {
+    pub(super) run: Run,
+    /// What the process itself has reported.
+    pub(super) reported: Option<Run>,
+    pub(super) output: String,
+}
+
 /// Simulated runs of a test that ended in the same way.
 #[derive(Debug, Default)]
 pub struct CauseCounts {
@@ -78,17 +86,14 @@ impl Runner<'_> {
             seeds: Some(Seeds::one(id.seed)),
             log_file: Some(files.file(LOG_FILE)),
             result: Some(files.file(OUTCOME_FILE)),
+            record: Some(files.file(RECORD_FILE)),
             ..self.request.clone()
         };
-        let process = self.process(selected, request)?;
-        let Some((ended, output)) = process.run(self.supervisor, self.limits)? else {
+        let Some(ended) = self.run_on_real_threads(selected, request, &files, self.limits)? else {
             return Ok(None);
         };
-        let reported = read_result(&files.file(OUTCOME_FILE)).map(|mut log| log.ended.pop());
-        let reported = reported.map_err(|error| error.to_string()).transpose();
-        let evidence = ProcessEvidence { ended: &ended, output: &output, limits: self.limits };
-        let mut run = Run { simulated: None, ..evidence.run(reported) };
-        (run.cpu, run.peak_memory) = (ended.cpu, ended.peak_memory);
+        let EndedProcess { mut run, reported, output } = ended;
+        let why_no_record = files.why_no_record(self.request.mode, reported);
         match self.keep_or_discard_files(files, id, &run, &output) {
             Ok(files) => run.files = files,
             // The verdict stands even if the files are lost.
@@ -97,6 +102,10 @@ impl Runner<'_> {
                 run.notes.push(Note::new(NoteId::FilesNotSaved, text));
             }
         }
+        run.record = match why_no_record {
+            Some(reason) => run.is_reported().then_some(RunRecord::Missing { reason }),
+            None => run.files.as_deref().map(|folder| self.keep_record(folder, id, run.verdict)),
+        };
         // A note on the RPCs already explains the CPU time, and names the line.
         let is_explained = run.notes.iter().any(|note| note.id == NoteId::ManyRpcs);
         if run.verdict == RunVerdict::Pass && !is_explained {
@@ -104,6 +113,34 @@ impl Runner<'_> {
             run.notes.extend(text.map(|text| Note::new(NoteId::HighCpu, text)));
         }
         Ok(Some(run))
+    }
+
+    /// Returns `None` if all runs were stopped before this one began.
+    pub(super) fn run_on_real_threads(
+        &self,
+        selected: &SelectedTest,
+        request: TestRequest,
+        files: &RunFiles,
+        limits: TestLimits,
+    ) -> io::Result<Option<EndedProcess>> {
+        let process = self.process(selected, request)?;
+        let Some((ended, output)) = process.run(self.supervisor, limits.time + limits.grace)?
+        else {
+            return Ok(None);
+        };
+        let reported = read_result(&files.file(OUTCOME_FILE)).map(|mut log| log.ended.pop());
+        let reported = reported.map_err(|error| error.to_string()).transpose();
+        let evidence = ProcessEvidence { ended: &ended, output: &output, limits };
+        let mut run = Run { simulated: None, ..evidence.run(reported.clone()) };
+        (run.cpu, run.peak_memory) = (ended.cpu, ended.peak_memory);
+        Ok(Some(EndedProcess { run, reported: reported.and_then(Result::ok), output }))
+    }
+
+    /// The record of a failure outlives the other files of its run.
+    fn keep_record(&self, folder: &Path, id: &RunId, verdict: RunVerdict) -> RunRecord {
+        let file = folder.join(RECORD_FILE);
+        let add = || self.artifacts.records().add(&file, id.test, id.seed).ok();
+        RunRecord::Kept { file: verdict.is_failure().then(add).flatten().unwrap_or(file) }
     }
 
     pub fn process<'p>(

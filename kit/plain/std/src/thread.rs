@@ -166,5 +166,11 @@ const SIMULATED_CORES: NonZero<usize> = NonZero::new(4).expect("4 is not zero");
 /// # Errors
 /// If the OS does not provide the number.
 pub fn available_parallelism() -> io::Result<NonZero<usize>> {
-    if world::simulated() { Ok(SIMULATED_CORES) } else { std::thread::available_parallelism() }
+    if world::simulated() {
+        return Ok(SIMULATED_CORES);
+    }
+    let cores = std::thread::available_parallelism()?;
+    // A record may be replayed on another machine.
+    let recorded = labrt::record::value(|| cores.get() as u64);
+    Ok(NonZero::new(recorded as usize).unwrap_or(cores))
 }

@@ -4,19 +4,20 @@
 use super::{
     FailingTrial, TIME_SLACK_FACTOR, Trial, TrialOutcome, TrialResult, TrialRunner, shrink,
 };
-use crate::failing::{self, lock};
+use crate::failing;
 use crate::graded::ScenarioResult;
 use crate::graded::schedule::{context_of, schedule_of};
 use crate::graded::test::Test;
 use crate::run_context::RunContext;
 use course::{Cause, ChoicesFile, ChoicesHeader, RunSize, ShrinkResult, TestRequest};
+use labrt::record::Mutex;
 use labrt::sim::{Choices, OnDivergence, Replay, Schedule, Simulated, simulate};
 use labrt::time::{Duration, Instant};
 use labrt::world::{Failure, FailureKind, Options};
 use std::fs;
 use std::mem;
 use std::path::Path;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use trace::EventKind;
 
 /// How long to search. The runner's limit for the whole process is far longer.
@@ -123,7 +124,7 @@ impl Search<'_> {
         let context = context_of(&trial.simulation);
         let context = Arc::new(RunContext { milestones: Some(milestones.clone()), ..context });
         let ended = simulate(options, schedule, context.attach_to(move || scenario()));
-        self.milestones = mem::take(&mut *lock(&milestones));
+        self.milestones = mem::take(&mut *milestones.lock());
         let result = context.result_of(ended.result);
         self.cause = result.as_ref().err().map(|failure| context.cause_of(failure));
         Simulated { result, ..ended }

@@ -1,0 +1,75 @@
+//! The folder `target/lab/records`. A run on real threads cannot be made again, so its record stays
+//! there when the other files of its test are deleted.
+
+use std::fs;
+use std::io;
+use std::path::{Path, PathBuf};
+
+/// This many records of a test survive a later command that runs it.
+const KEPT_PER_TEST: usize = 10;
+
+#[derive(Debug, Clone)]
+pub struct KeptRecords {
+    folder: PathBuf,
+}
+
+impl KeptRecords {
+    /// `lab` is the folder `target/lab`.
+    pub fn in_folder(lab: &Path) -> KeptRecords {
+        KeptRecords { folder: lab.join("records") }
+    }
+
+    /// Adds a record unless it is there already, and returns its path. It replaces no other one.
+    pub fn add(&self, record: &Path, test: &str, seed: u64) -> io::Result<PathBuf> {
+        fs::create_dir_all(&self.folder)?;
+        let name = |number| match number {
+            1 => format!("{test}-{seed}.bin"),
+            _ => format!("{test}-{seed}-{number}.bin"),
+        };
+        let mut paths = (1..).map(|number| self.folder.join(name(number)));
+        let is_same = |path: &Path| fs::read(path).ok() == fs::read(record).ok();
+        let path =
+            paths.find(|path| !path.exists() || is_same(path)).expect("there are enough numbers");
+        if !path.exists() && fs::hard_link(record, &path).is_err() {
+            fs::copy(record, &path).inspect_err(|_| _ = fs::remove_file(&path))?;
+        }
+        Ok(path)
+    }
+
+    /// Removes all but the newest records of a test.
+    pub fn remove_old(&self, test: &str) {
+        let is_of_test = |entry: &fs::DirEntry| {
+            let name = entry.file_name().to_string_lossy().into_owned();
+            let numbers = name.strip_prefix(test).and_then(|rest| rest.strip_prefix('-'));
+            let numbers = numbers.and_then(|rest| rest.strip_suffix(".bin"));
+            numbers.is_some_and(|numbers| numbers.split('-').all(|it| it.parse::<u64>().is_ok()))
+        };
+        let entries = fs::read_dir(&self.folder).into_iter().flatten().flatten();
+        let mut records: Vec<fs::DirEntry> = entries.filter(is_of_test).collect();
+        records.sort_by_cached_key(|entry| entry.metadata().and_then(|it| it.modified()).ok());
+        for old in records.iter().rev().skip(KEPT_PER_TEST) {
+            // A record that remains does no harm.
+            let _ = fs::remove_file(old.path());
+        }
+    }
+}
+
+#[test]
+fn the_newest_records_of_a_test_stay_and_so_do_files_with_other_names() {
+    use std::time::{Duration, UNIX_EPOCH};
+    let lab = tempfile::tempdir().expect("writable");
+    let records = KeptRecords::in_folder(lab.path());
+    let add = |test: &str, second: u64| {
+        let record = lab.path().join(format!("{test}{second}"));
+        fs::write(&record, second.to_string()).expect("writable");
+        let file = fs::File::open(&record).expect("readable");
+        file.set_modified(UNIX_EPOCH + Duration::from_secs(second)).expect("writable");
+        records.add(&record, test, 7).expect("writable")
+    };
+    let others = [add("basic_2b_too", 0), add("basic_2b-mine", 0)];
+    let own: Vec<PathBuf> = (1..=12).map(|second| add("basic_2b", second)).collect();
+    assert_eq!(add("basic_2b", 12), own[11]);
+    records.remove_old("basic_2b");
+    assert!(own[..2].iter().all(|path| !path.exists()));
+    assert!(own[2..].iter().chain(&others).all(|path| path.exists()));
+}

@@ -1,0 +1,210 @@
+//! What a failure on real threads allows afterwards: a replay of its record, with the whole log and
+//! the view, and a search for a simulated seed that fails in the same way.
+
+use crate::run::artifacts::{LOG_FILE, OUTCOME_FILE, RECORD_FILE, RunFiles};
+use crate::run::profile::Profile;
+use crate::run::runner::Runner;
+use crate::run::simulate::LoggedRun;
+use crate::run::verdict::TestLimits;
+use crate::select::SelectedTest;
+use course::{
+    CauseKind, LogFilter, Mode, RecordFile, RecordHeader, Run, RunRecord, RunVerdict, SeedSearch,
+    Seeds, TestRequest, Views,
+};
+use std::path::Path;
+use std::time::Duration;
+use std::{fs, io};
+use trace::states::{self, Record, ViewProblem};
+
+/// A report waits for the replay of a record up to this size, which takes a few seconds.
+const MAX_BYTES_FOR_A_REPORT: u64 = 1 << 20;
+
+/// A replay runs one thread at a time and writes everything, so it may take longer than its run.
+const TIME_LIMITS_PER_REPLAY: u32 = 4;
+
+/// The work of a search for a seed, in scheduling points. It takes about five seconds.
+const UNOPTIMIZED_POINTS: u64 = 1_200_000;
+const OPTIMIZED_POINTS: u64 = 12_000_000;
+
+/// Starting a seed, and starting a process, count as this many points.
+const POINTS_PER_SEED: u64 = 2_000;
+const POINTS_PER_PROCESS: u64 = 20_000;
+
+/// A seed may need far more work than the reference does. This ends its process.
+const MAX_TIME_OF_A_SEARCH: Duration = Duration::from_secs(15);
+
+impl Runner<'_> {
+    /// Completes a failure on real threads for its report. Its verdict stays as it is.
+    pub fn examine(&self, selected: &SelectedTest, run: &mut Run, profile: Profile) {
+        let is_wanted = self.request.views != Views::Off && run.open_task().is_none();
+        if !is_wanted || run.simulated.is_some() || !run.verdict.is_failure() {
+            return;
+        }
+        // Without the replay, the report has the last events, and `make replay` tries again.
+        let _ = self.complete_files(selected, run);
+        run.seed_search = self.search_seed(selected, run, profile);
+    }
+
+    /// Replaces the log and the events of a run with those of its replay.
+    fn complete_files(&self, selected: &SelectedTest, run: &Run) -> io::Result<()> {
+        let Some(folder) = &run.files else { return Ok(()) };
+        let record = folder.join(RECORD_FILE);
+        if fs::metadata(&record)?.len() > MAX_BYTES_FOR_A_REPORT {
+            return Ok(());
+        }
+        let header = RecordFile::read(&record).map_err(io::Error::other)?.header;
+        let replayed = self.replay_record(selected, &record, &header)?;
+        let Some(LoggedRun { files, .. }) = replayed.filter(|it| it.result.verdict.is_failure())
+        else {
+            return Ok(());
+        };
+        let names = [LOG_FILE, trace::file::NAME, states::file::NAME];
+        names.iter().try_for_each(|name| fs::rename(files.file(name), folder.join(name)))
+    }
+
+    /// Replays a record. If the whole log or the view makes the replay depart, it is left out.
+    /// Returns `None` if all runs were stopped before it began.
+    pub fn replay_record(
+        &self,
+        selected: &SelectedTest,
+        record: &Path,
+        header: &RecordHeader,
+    ) -> io::Result<Option<LoggedRun>> {
+        let mut request = self.request_to_follow(record, header)?;
+        let recorded_filter = request.log_filter.take();
+        let asked = &self.request.log_filter;
+        request.log_filter = Some(asked.clone().unwrap_or_else(LogFilter::everything));
+        let has_departed = |run: &Option<LoggedRun>| run.iter().any(|it| it.result.has_departed());
+        let mut replayed = self.replay_once(selected, header, &request)?;
+        if has_departed(&replayed) && asked.is_none() {
+            request.log_filter = recorded_filter;
+            replayed = self.replay_once(selected, header, &request)?;
+        }
+        let states = replayed.as_ref().map(|it| it.files.file(states::file::NAME));
+        let view = states.as_deref().and_then(states::file::place_of_view);
+        if let (true, Some(states), Some(place)) = (has_departed(&replayed), states, view) {
+            request.views = Views::Off;
+            replayed = self.replay_once(selected, header, &request)?;
+            let problem = Record::Problem { place, problem: ViewProblem::ChangesRun };
+            let text = [states::file::FIRST_LINE.as_bytes(), &states::file::line(&problem)];
+            fs::write(states, text.concat())?;
+        }
+        Ok(replayed)
+    }
+
+    /// Returns the request that repeats a recorded run, with the settings that it had.
+    pub fn request_to_follow(
+        &self,
+        record: &Path,
+        header: &RecordHeader,
+    ) -> io::Result<TestRequest> {
+        Ok(TestRequest {
+            role: self.request.role,
+            mode: Mode::Os,
+            seeds: Some(Seeds::one(header.seed)),
+            views: self.request.views,
+            // The process runs in another directory.
+            follow: Some(record.canonicalize()?),
+            ..header.request().map_err(io::Error::other)?
+        })
+    }
+
+    fn replay_once(
+        &self,
+        selected: &SelectedTest,
+        header: &RecordHeader,
+        request: &TestRequest,
+    ) -> io::Result<Option<LoggedRun>> {
+        let files = self.artifacts.create_named_directory(format!("{}-replay", header.test))?;
+        let request = TestRequest {
+            log_file: Some(files.file(LOG_FILE)),
+            result: Some(files.file(OUTCOME_FILE)),
+            events: true,
+            ..request.clone()
+        };
+        let limits = TestLimits::of(&request);
+        let limits = TestLimits { grace: limits.time * TIME_LIMITS_PER_REPLAY, ..limits };
+        let Some(ended) = self.run_on_real_threads(selected, request, &files, limits)? else {
+            return Ok(None);
+        };
+        let run = Run { seed: header.seed, number: 1, ..ended.run };
+        let result = judge_replay(run, ended.reported, header);
+        files.add(&ended.output, &result.report)?;
+        Ok(Some(LoggedRun { files, result }))
+    }
+
+    /// Simulates the seeds from 0 on, until one fails like the run or the work is done.
+    pub fn search_seed(
+        &self,
+        selected: &SelectedTest,
+        run: &Run,
+        profile: Profile,
+    ) -> Option<SeedSearch> {
+        let budget =
+            if profile == Profile::Optimized { OPTIMIZED_POINTS } else { UNOPTIMIZED_POINTS };
+        let usual = selected.test.scheduling_points + POINTS_PER_SEED;
+        let request = TestRequest { mode: Mode::Sim, until_failure: true, ..self.request.clone() };
+
+        let mut search = SeedSearch { tried: 0, found: None };
+        let mut left = budget;
+        while search.found.is_none() && left > 0 && usual <= 2 * budget {
+            let seeds = format!("{}..{}", search.tried, search.tried + (left / usual).max(1));
+            let outcome = self
+                .simulate_within(selected, seeds.parse().ok()?, &request, MAX_TIME_OF_A_SEARCH)
+                .ok()?;
+            let is_killed =
+                |seed: &Run| seed.verdict == RunVerdict::Timeout && seed.hash().is_none();
+            let has_ended = |seed: &&Run| seed.verdict.is_telling() && !is_killed(seed);
+            let ended: Vec<&Run> = outcome.results.iter().take_while(has_ended).collect();
+            search.tried += ended.len() as u64;
+            search.found = ended.iter().find(|seed| fails_like(seed, run)).map(|seed| seed.seed);
+            let points = |seed: &&Run| seed.simulated.as_ref().and_then(|it| it.points);
+            let work =
+                ended.iter().map(|seed| points(seed).map_or(usual, |it| it + POINTS_PER_SEED));
+            left = left.saturating_sub(work.sum::<u64>() + POINTS_PER_PROCESS);
+            if ended.is_empty() || ended.len() < outcome.results.len() {
+                break;
+            }
+        }
+        (search.tried > 0).then_some(search)
+    }
+}
+
+fn fails_like(seed: &Run, run: &Run) -> bool {
+    let one = seed.failure_cause();
+    let other = run.failure_cause();
+    let is_at_same_place = one.kind != CauseKind::Panic || one.place == other.place;
+    seed.verdict.is_failure() && one.id == other.id && is_at_same_place
+}
+
+/// A process that reports has compared its outcome with the recorded one. A process that dies has
+/// followed its record only if the recorded process died, too.
+fn judge_replay(run: Run, reported: Option<Run>, header: &RecordHeader) -> Run {
+    match reported {
+        Some(Run { verdict: RunVerdict::Kit, record, .. }) => {
+            Run { verdict: RunVerdict::Kit, record, cause: None, ..run }
+        }
+        None if run.verdict == RunVerdict::Timeout
+            || run.verdict.is_failure() && header.outcome.is_some() =>
+        {
+            let what = run.what.map(|what| format!("the replay left its record: {what}"));
+            let record = Some(RunRecord::Departed);
+            Run { verdict: RunVerdict::Kit, what, record, cause: None, ..run }
+        }
+        _ => run,
+    }
+}
+
+impl RunFiles {
+    /// Says why a run on real threads has left no record here, or `None` if it has left one.
+    pub(super) fn why_no_record(&self, mode: Mode, reported: Option<Run>) -> Option<String> {
+        if self.file(RECORD_FILE).is_file() {
+            return None;
+        }
+        Some(match reported.and_then(|run| run.record) {
+            _ if mode == Mode::Process => String::from("MODE=process cannot be recorded"),
+            Some(RunRecord::Missing { reason }) => reason,
+            _ => String::from("the process ended before it could write one"),
+        })
+    }
+}
