@@ -58,7 +58,9 @@ fn awaited(absence: Absence) -> Vec<u64> {
 fn is_stuck(missing: &MissingShards, groups: &Groups<'_>) -> bool {
     let is_moving = matches!(missing.absence, Absence::OnTheWay { .. });
     // A group that is behind may be catching up.
-    let stands_still = |group: &u64| is_moving || groups.stands_still(*group);
+    let stands_still = |group: &u64| {
+        is_moving || groups.stands_still(*group) || !groups.lost_partners(*group).is_empty()
+    };
     groups.now.saturating_sub(missing.since) >= LONG_WAIT
         && awaited(missing.absence)
             .iter()
@@ -97,7 +99,10 @@ fn add_reason(
 ) -> Vec<&'static str> {
     let awaited = awaited(missing.absence);
     let mut add = |label, text| finding.add_detail(label, text, None);
-    if let Some((leader, term)) = awaited.iter().find_map(|group| groups.idle_leader(*group)) {
+    let lost = awaited.iter().flat_map(|group| groups.lost_partners(*group));
+    if let Some((leader, term)) =
+        lost.chain(awaited.clone()).find_map(|group| groups.idle_leader(group))
+    {
         add(sentence!("label-because"), sentence!("leader-commits-nothing", leader, term));
         return vec!["no-entry-of-own-term"];
     }

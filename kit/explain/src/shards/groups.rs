@@ -125,6 +125,22 @@ impl<'t> Groups<'t> {
         moves.map(|(_, other)| other).collect::<BTreeSet<u64>>().into_iter().collect()
     }
 
+    /// Returns the partners of a group that did nothing in the period, and were then shut down for
+    /// good. The group may have moved on since, but it cannot finish its moves.
+    pub(super) fn lost_partners(&self, group: u64) -> Vec<u64> {
+        let is_gone = |server: usize| {
+            let is_its = |event: &&&Event| event.what.server() == Some(server);
+            self.faults
+                .iter()
+                .rfind(is_its)
+                .is_some_and(|last| goes_away(last) && last.at >= self.now)
+        };
+        let mut partners = self.partners(group);
+        partners
+            .retain(|partner| self.stands_still(*partner) && self.servers(*partner).all(is_gone));
+        partners
+    }
+
     /// Whether the test lets a group work: a majority of it is there, and also of the controllers
     /// and of every group that it depends on.
     pub(super) fn can_work(&self, group: u64) -> bool {

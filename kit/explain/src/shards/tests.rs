@@ -55,6 +55,15 @@ fn a_move_that_has_had_its_time_is_stuck_even_if_its_group_is_shut_down_afterwar
 }
 
 #[test]
+fn a_group_that_wakes_up_still_waits_for_a_partner_that_was_shut_down_while_it_was_stuck() {
+    let needs_it = "103.0 configured c2 [100,102,100]\n103.0 configured c3 [103,102,100]";
+    let stuck =
+        finding(&[needs_it, "at 10000\n102.0 crashed", GIVEN_UP]).expect("shard 0 is stuck");
+    assert!(rows(&stuck)[0].starts_with("103 has been waiting for shard 0"), "{stuck:?}");
+    assert_eq!(finding(&[needs_it, "at 3000\n102.0 crashed", GIVEN_UP]), None);
+}
+
+#[test]
 fn a_shard_that_is_deleted_before_it_arrives_is_lost() {
     let loses = "102.0 installed c2 shard 1
         100.0 102.0 configured c3 [102,102,100]
