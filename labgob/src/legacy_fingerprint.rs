@@ -4,6 +4,7 @@
 //! commands within the log, and in snapshots.
 
 use crate::shape::{FINGERPRINT_MARKER, Fingerprint};
+// Off the record: a program sets the flag before it starts a server.
 use std::sync::atomic::{AtomicBool, Ordering};
 
 static ACCEPTS_RENAMED_TYPES: AtomicBool = AtomicBool::new(false);

@@ -10,6 +10,7 @@ mod originals;
 mod packages;
 mod platforms;
 pub mod programs;
+mod records;
 mod reference;
 mod seed_hashes;
 mod sources;
@@ -34,7 +35,7 @@ const IN_CHECK: Option<Command> = Some(Command::Check);
 const IN_CHECK_ALL: Option<Command> = Some(Command::CheckAll);
 
 /// All steps. Within a command, those that are quick and fail most often come first.
-const STEPS: [Step; 34] = [
+const STEPS: [Step; 35] = [
     ("unit-tests", IN_CHECK, test_programs::run_unit_tests),
     ("simulated", IN_CHECK, reference::simulate_each_test_once),
     ("short-real-threads", IN_CHECK, reference::test_short_on_real_threads),
@@ -56,6 +57,7 @@ const STEPS: [Step; 34] = [
     ("chaos", IN_CHECK_ALL, reference::run_chaos),
     ("processes", IN_CHECK_ALL, reference::test_in_processes),
     ("real-threads", IN_CHECK_ALL, reference::test_on_real_threads),
+    ("records", IN_CHECK_ALL, records::record_and_replay),
     ("handouts", IN_CHECK_ALL, |check| check.check_handouts()),
     ("keep", IN_CHECK_ALL, hunts::hunt_and_keep_in_handout),
     ("grading", IN_CHECK_ALL, grading::grade_sample_class),

@@ -130,6 +130,8 @@ impl<'s> Session<'s> {
         for test in &mut results.tests {
             let selected = *test.selected();
             if let Some(run) = test.runs.iter_mut().find(|run| *run == failure) {
+                // The first failure may have stopped the other runs.
+                self.interrupt.supervisor.resume();
                 return self.runner(built).examine(&selected, run, built.profile);
             }
         }

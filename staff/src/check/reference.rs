@@ -14,7 +14,7 @@ use std::fs;
 use std::path::Path;
 
 /// Tests that take a few seconds each, and do not measure speed. Each crate has at least one.
-const SHORT_TESTS: &str = "2A basic_agree_2b persist_1_2c snapshot_basic_2d ask_servers_3r \
+pub const SHORT_TESTS: &str = "2A basic_agree_2b persist_1_2c snapshot_basic_2d ask_servers_3r \
     one_partition_3a snapshot_rpc_3b basic_4a join_leave_4b grow_and_shrink_5a";
 
 /// Tests with crashes and snapshots, for Raft and for a service.
@@ -68,7 +68,7 @@ pub fn run_chaos(_: &CheckRun) -> Result<(), Problem> {
 }
 
 fn simulate(check: &CheckRun, arguments: &str) -> Result<(), Problem> {
-    let results = run_lab_test(check, arguments, &[], &target_directory().join("check.json"))?;
+    let results = run_lab_test(check, arguments, &[], &[], &target_directory().join("check.json"))?;
     // Settings such as PCT change what a seed does.
     let request = TestRequest::from_environment();
     let is_default =
@@ -81,16 +81,18 @@ fn test_in_real_time(check: &CheckRun, arguments: &str) -> Result<(), Problem> {
     let jobs = given.jobs.map(|jobs| format!("--jobs={jobs}"));
     let options: Vec<String> = given.runner_options.iter().cloned().chain(jobs).collect();
     let json = given.json.clone().unwrap_or_else(|| target_directory().join("check.json"));
-    run_lab_test(check, arguments, &options, &json).map(drop)
+    run_lab_test(check, arguments, &options, &[], &json).map(drop)
 }
 
-fn run_lab_test(
+pub fn run_lab_test(
     check: &CheckRun,
     arguments: &str,
     options: &[String],
+    variables: &[(&str, &str)],
     json: &Path,
 ) -> Result<Results, Problem> {
     let mut lab = lab(&["test", "--first"]);
+    lab.envs(variables.iter().copied());
     run(lab.args(arguments.split(' ')).args(options).arg("--json").arg(json))?;
     let results = Results::read(&fs::read(json).map_err(about(json))?)?;
     // The runner repeats a run that fails on a busy machine. That would hide a rare failure.

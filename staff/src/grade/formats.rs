@@ -68,6 +68,10 @@ pub fn to_markdown(grade: &Grade) -> String {
                 escape_table_cell(title)
             );
         }
+        for record in part.tests.iter().filter_map(|test| test.record.as_ref()) {
+            let advice = "With the code that you handed in, this repeats a failed run";
+            let _ = writeln!(text, "\n{advice}: `make replay RECORD={record}`");
+        }
     }
     text
 }

@@ -3,6 +3,7 @@
 
 use crate::grade::class::Student;
 use crate::grade::formats::format_points;
+use crate::grade::records;
 use crate::grade::saved_grades;
 use crate::grade::sheet::{Grade, NoResults, PartGrade};
 use crate::grade::submission::{Submission, SubmissionError};
@@ -87,8 +88,9 @@ impl<'g> Grader<'g> {
         let tester = worker.tester.get_or_insert_with(|| self.new_tester(number));
         match tester.as_ref().map_err(String::clone).and_then(|tester| tester.test(submission)) {
             Ok(found) => {
-                let found = |part: &Part| &found[results_key(part)];
-                let grade = Grade::new(name, course, rules, found).with_key(&key);
+                let of_part = |part: &Part| &found[results_key(part)];
+                let mut grade = Grade::new(name, course, rules, of_part).with_key(&key);
+                records::save(&mut grade, &found, self.output_folder, rules.records);
                 Grade {
                     needs_review: grade.score.is_none() && submission.unread.is_some(),
                     ..grade

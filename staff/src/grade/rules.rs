@@ -30,6 +30,9 @@ pub struct GradingRules {
     /// The seeds that each test is simulated with: `"7000..8000"`.
     #[serde(default, deserialize_with = "text::seeds")]
     pub seeds: Option<String>,
+    /// Whether students get the records of their failures on real threads.
+    #[serde(default)]
+    pub records: bool,
     /// How long a test may take, in seconds.
     pub time_limit: Option<NonZeroU32>,
     /// The scoring of every part that has no scoring of its own.
@@ -122,6 +125,10 @@ impl GradingRules {
         if self.processes && self.runs == 0 {
             let why = "simulated servers share a process";
             return Err(format!("processes = true needs runs, because {why}"));
+        }
+        if self.records && (self.runs == 0 || self.processes) {
+            let why = "only runs on real threads in one process are recorded";
+            return Err(format!("records = true needs runs, and no `processes`, because {why}"));
         }
         let needs_one =
             tested.iter().find_map(|part| Some((&part.name, part.in_one_process.as_ref()?)));

@@ -58,6 +58,9 @@ pub struct TestGrade {
     pub runs: usize,
     /// The first failure.
     pub what: Option<String>,
+    /// The record of a failure on real threads, in the student's folder.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub record: Option<String>,
 }
 
 /// The results of a part's tests on real threads, in simulation or both, or the reason why the
@@ -252,6 +255,7 @@ impl TestGrade {
             possible: 0.0,
             passed: all.iter().filter(|passed| **passed).count(),
             runs: all.len(),
+            record: None,
             what: what.map(|what| match rules.seeds {
                 Some(_) => escape_control_characters(&mask_seeds(&what)),
                 None => escape_control_characters(&what),

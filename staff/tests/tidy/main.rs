@@ -22,5 +22,6 @@ mod samples;
 mod seeds;
 mod shared_target;
 mod translations;
+mod unrecorded;
 mod unsafe_code;
 mod workspace;

@@ -13,6 +13,7 @@ mod events;
 mod habits;
 mod memory;
 mod processes;
+mod records;
 mod simulated;
 #[cfg(target_os = "linux")]
 mod threads;

@@ -126,16 +126,12 @@ impl<T> Mailbox<T> {
         Ok(self.remove(replay_receive(site)?, true, site))
     }
 
-    /// Tags repeat. A receiver gets the oldest message with its tag, and a sender the newest.
+    /// Takes a message out, for its receiver or for a sender that gets it back.
     fn remove(&self, tag: u64, is_received: bool, site: Site) -> T {
         let mut found = None;
         let mut is_found = || {
             let mut messages = self.messages.lock();
-            let has_tag = |(other, _): &Tagged<T>| *other == tag;
-            let position = match is_received {
-                true => messages.iter().position(has_tag),
-                false => messages.iter().rposition(has_tag),
-            };
+            let position = messages.iter().position(|(other, _)| *other == tag);
             found = position.and_then(|position| Some((position, messages.remove(position)?)));
             found.is_some()
         };

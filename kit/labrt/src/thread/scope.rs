@@ -10,6 +10,7 @@ use std::sync::Arc;
 use parking_lot::Mutex;
 
 use super::{Builder, JoinHandle, Result, Thread, start};
+use crate::record;
 use crate::runtime::current_sim;
 use crate::thread_info::ThreadInfo;
 use crate::wait::{WaitCell, WaitKind};
@@ -76,6 +77,7 @@ impl<F: FnOnce() -> T, T> ScopedBody<F, T> {
             world::report_panic_of_spawned(payload.as_ref());
             self.end.0.value.lock().panicked += 1;
         }
+        record::body_ended();
         *self.result.lock() = Some(value);
     }
 }

@@ -5,6 +5,7 @@
 //! alone decides the order of the messages, and whether there is room.
 
 use std::collections::VecDeque;
+// Off the record: the channel decides the order, and a message travels with its ticket.
 use std::sync::{Arc, Mutex, MutexGuard};
 
 /// Identifies a message in its store.

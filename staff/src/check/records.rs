@@ -1,0 +1,64 @@
+//! The step that records graded tests on real threads, and replays each of them.
+
+use super::CheckRun;
+use super::programs::{cannot_start, lab};
+use super::reference::{SHORT_TESTS, run_lab_test};
+use crate::problem::Problem;
+use crate::results::Results;
+use crate::work_tree::target_directory;
+use course::{Run, RunVerdict};
+use staff::tree::about;
+use std::fs;
+use std::path::Path;
+use trace::Event;
+
+/// A full check replays all graded tests.
+pub fn record_and_replay(check: &CheckRun) -> Result<(), Problem> {
+    let batches: &[&str] = if check.arguments.full { &["2 5", "3", "4"] } else { &[SHORT_TESTS] };
+    let json = target_directory().join("check.json");
+    for tests in batches {
+        let arguments = format!("--mode=os --optimized=1 --keep {tests}");
+        let results = run_lab_test(check, &arguments, &[], &[("EVENTS", "1")], &json)?;
+        for (test, run) in results.all() {
+            let events = replay(run, &json).map_err(|why| format!("{test}: {why}"))?;
+            let kib = run.record_file().and_then(|file| file.metadata().ok());
+            let kib = kib.map_or(0, |file| file.len() >> 10);
+            println!("{test}: the replay has the same {events} events, from {kib} KiB");
+        }
+    }
+    Ok(())
+}
+
+/// Returns the number of events that were compared.
+fn replay(run: &Run, json: &Path) -> Result<usize, String> {
+    let record = run.record_file().ok_or("the run has left no record")?;
+    let mut lab = lab(&["replay", "--optimized=1", "--record"]);
+    lab.arg(record).arg("--json").arg(json);
+    lab.output().map_err(cannot_start(&lab))?;
+    let results = Results::read(&fs::read(json).map_err(about(json))?)?;
+    let (_, again) = results.all().next().ok_or("the replay has not run")?;
+    if again.verdict != RunVerdict::Pass {
+        return Err(format!("{}; its record is {}", again.summary(), record.display()));
+    }
+    if again.figures != run.figures {
+        return Err(format!("the figures are {:?}, then {:?}", run.figures, again.figures));
+    }
+    // The recorded run goes on after the end of its record.
+    let first = events(run)?;
+    let second = events(again)?;
+    match first.iter().zip(&second).find(|(one, other)| one != other) {
+        Some((one, other)) => Err(format!("the run has {one:?}, but its replay has {other:?}")),
+        None if second.is_empty() => Err(String::from("the replay has no events")),
+        None => Ok(first.len().min(second.len())),
+    }
+}
+
+/// Returns the events up to the first gap in their file, with their times and threads. Their
+/// numbers are left out, because log lines have numbers too.
+fn events(run: &Run) -> Result<Vec<Event>, String> {
+    let file = run.files.as_ref().ok_or("the run has left no files")?.join(trace::file::NAME);
+    let events = trace::file::read(&file).map_err(about(&file))?.events;
+    let whole = events.into_iter().zip(1..).take_while(|(event, number)| event.number == *number);
+    let recorded = whole.filter(|(event, _)| event.what.digest().is_some());
+    Ok(recorded.map(|(event, _)| Event { number: 0, ..event }).collect())
+}
