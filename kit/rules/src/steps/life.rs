@@ -160,8 +160,8 @@ impl<'r> Life<'r> {
         later.take_while(|change| change.step.until < self.known_until)
     }
 
-    /// A new leader may fill in nextIndex and matchIndex in a later step. Returns the state in which
-    /// it first uses the values of this step, if it does.
+    /// A new leader may fill in nextIndex and matchIndex in a later step. Returns the state in
+    /// which it first uses the values of this step, if it does.
     pub(super) fn state_in_use(&self, change: Change<'r>) -> Option<&'r State> {
         let term = change.after.term;
         let used = match self.first_appends.get(&term) {
