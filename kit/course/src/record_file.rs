@@ -1,4 +1,4 @@
-//! Reads and writes the record of a run on real threads (`docs/formats.md`). The first line is JSON
+//! Reads and writes the record of a run on real threads (`docs/results.md`). The first line is JSON
 //! and identifies the run. A length and a checksum follow, and then the entries of `labrt`.
 
 use crate::{Run, RunVerdict, TestRequest, VERSION};

@@ -1,4 +1,4 @@
-//! The entries of a record, and their bytes (`docs/formats.md`).
+//! The entries of a record, and their bytes (`docs/results.md`).
 //!
 //! Every operation of a recorded run passes through [`Encoder`], also in builds without
 //! optimization. So it avoids iterators and other calls.
