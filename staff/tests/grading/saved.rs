@@ -1,6 +1,7 @@
 //! A later command keeps what an earlier one has saved, and reuses only what is still valid.
 
 use crate::{Office, expect_exit};
+use course::{RecordFile, RecordHeader, TestRequest};
 use std::fs;
 
 #[test]
@@ -73,4 +74,29 @@ fn staff_learn_where_the_grades_are_and_what_deletes_them() {
     assert!(said.ends_with("1 submission graded: target/grades/grades.csv\n"), "{said}");
     assert!(!office.grade("--part=2A ann", 0).contains("cargo clean"));
     expect_exit(&mut office.command("--part=2A ann --out=target/course/tree"), 64);
+}
+
+#[test]
+fn the_rules_decide_who_gets_the_record_of_a_failure() {
+    let office = Office::with(&[("ann", "re_election_2a=fail")]);
+    let header = RecordHeader::new("re_election_2a", 417, &TestRequest::default());
+    let mut record = Vec::new();
+    RecordFile::write(&mut record, &header.line(), b"entries").expect("a vector has room");
+    fs::write(office.at("made.bin"), &record).expect("writable");
+    let only_file = |folder: &str| {
+        assert_eq!(fs::read_dir(office.at(folder)).expect("a folder").count(), 1);
+        fs::read(office.at(folder).join("re_election_2a-417.bin")).expect("readable")
+    };
+
+    office.grade("--part=2A ann", 0);
+    assert_eq!(only_file("out/.records/ann"), record);
+    assert!(!office.at("out/ann/records").exists());
+    assert!(!office.read("out/ann/grade.md").contains("417"));
+
+    office.write("grade.toml", "parts = \"2A\"\nruns = 1\nrecords = true\n");
+    office.grade("--rules=grade.toml ann", 0);
+    assert_eq!(only_file("out/ann/records"), record);
+    let command = "`make replay RECORD=records/re_election_2a-417.bin`";
+    assert!(office.read("out/ann/grade.md").contains(command));
+    assert_eq!(office.rows(), ["ann,65,100,65,"]);
 }

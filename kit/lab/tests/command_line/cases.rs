@@ -19,6 +19,7 @@
 //! | `lines PATH 3 9`              | the file has from 3 to 9 lines                               |
 //! | `json PATH {"tests":[{}]}`    | the file has these fields; `null` is a missing field         |
 //! | `write PATH X`                | write X to this file                                         |
+//! | `record PATH TEST 7 KIT`      | write a record of a failure with this seed; KIT is optional  |
 //! | `edit PATH OTHER A -> B`      | write the file OTHER to PATH, with B instead of each A       |
 //! | `given PATH FILE`             | link to a file or folder in `kit/lab/tests`                  |
 //! | `stored PATH COMMIT/FILE`     | copy a file or folder out of an archive in `tests/stored`    |
@@ -28,7 +29,7 @@
 //! argument.
 
 use crate::bench::{Bench, COMMITS, Ran, await_file, await_gone, await_that, names_in, signal};
-use course::VERSION;
+use course::{RecordFile, RecordHeader, RecordedOutcome, Run, RunVerdict, TestRequest, VERSION};
 use serde_json::Value;
 use std::fs;
 use std::io::{BufRead, BufReader, Read};
@@ -59,6 +60,11 @@ fn simulated() {
 #[test]
 fn repeated_and_made_smaller() {
     check(include_str!("cases/replay.txt"));
+}
+
+#[test]
+fn recorded() {
+    check(include_str!("cases/records.txt"));
 }
 
 #[test]
@@ -188,6 +194,18 @@ fn text(written: &str) -> String {
     written.replace("\\n", "\n").replace("\\s", " ")
 }
 
+fn record_of(words: &str) -> Vec<u8> {
+    let words: Vec<&str> = words.split(' ').collect();
+    let header = RecordHeader {
+        kit: words.get(2).unwrap_or(&VERSION).to_string(),
+        outcome: Some(RecordedOutcome::of(&Run { verdict: RunVerdict::Fail, ..Run::default() })),
+        ..RecordHeader::new(words[0], words[1].parse().expect("a seed"), &TestRequest::default())
+    };
+    let mut bytes = Vec::new();
+    RecordFile::write(&mut bytes, &header.line(), &[]).expect("a vector has room");
+    bytes
+}
+
 fn holds_of(step: &str, ran: &Ran, bench: &Bench) -> bool {
     let (verb, words) = step.split_once(' ').expect("a step has a verb and more words");
     let words = text(words);
@@ -221,6 +239,7 @@ fn holds_of(step: &str, ran: &Ran, bench: &Bench) -> bool {
             true
         }
         "write" => fs::write(new(), rest).is_ok(),
+        "record" => fs::write(new(), record_of(rest)).is_ok(),
         "edit" => {
             let (other, change) = rest.split_once(' ').expect("a file to edit");
             let (old, instead) = change.split_once(" -> ").expect("a text and its replacement");
