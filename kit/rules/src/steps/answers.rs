@@ -114,7 +114,9 @@ impl<'r> Exchange<'r> {
     /// A server that has a leader may ignore a candidate (6), but then it keeps its own term.
     fn refused_vote(&self, truth: &Truth) -> Option<Fault> {
         let end = candidates_end(self.request.fact)?;
-        let has_adopted = self.first().term < self.term() && self.last().term == self.term();
+        // Another message may have brought the term, after this request was ignored.
+        let step = self.life.step_handling(self.request.arrived, self.answered)?;
+        let has_adopted = step.before.term < self.term() && step.after.term == self.term();
         let is_free = |state: &&State| state.vote.is_none() && is_up_to_date(end, state);
         let is_needless = has_adopted
             && self.states.len() == 2
