@@ -176,7 +176,9 @@ impl<'r> Duties<'r> {
             let fault =
                 fault("next-stays", next).number("previous", previous).number("index", index);
             // A refusal may be older than what the peer has acknowledged since.
-            let is_news = state.match_of(peer).is_none_or(|matched| matched < previous);
+            // Without the leader's term, it may be meant for a leader that is out of date.
+            let is_news = state.match_of(peer).is_none_or(|matched| matched < previous)
+                && reply.fact.term() == state.term;
             return self
                 .count(next, is_news && index > previous, handling)
                 .map(|first| fault.in_step(first));
