@@ -51,7 +51,7 @@ pub(crate) struct RunContext {
     pub(crate) clues: OnceLock<Arc<OnceLock<FailureClues>>>,
 }
 
-/// Changes the record of how far a hunt has played its scenario.
+/// Changes the record of how far a hunt has played its scenario. `change` must not take a lock.
 #[doc(hidden)]
 pub fn record_playback(change: impl FnOnce(&mut Playback)) {
     let context = RunContext::current();

@@ -24,7 +24,7 @@ const SHORTEST_HEARTBEAT: Duration = Duration::from_millis(20);
 /// The heartbeat interval is the median of this many measurements.
 const HEARTBEAT_SAMPLES: usize = 5;
 
-/// A handle on the measurements. The lock is std's, because it is held while an event is recorded.
+/// A handle on the measurements. Its lock is held while an event is recorded.
 #[derive(Clone)]
 pub(crate) struct Pace {
     measured: Arc<Mutex<Measured>>,

@@ -1,5 +1,6 @@
 //! Time stamps that keep the order of calls and returns, even if the clock stands still.
 
+// Off the record: a cluster takes each stamp in a section of its record.
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 

@@ -4,11 +4,12 @@
 use staff::tree::{Source, assert_tidy, sources};
 
 /// The code that runs in a test's world, apart from labrt and the students' crates.
-const CHECKED: [&str; 10] = [
+const CHECKED: [&str; 11] = [
     "kit/cluster/src",
     "kit/harness/src",
     "kit/hunt/src",
     "kit/labdisk/src",
+    "kit/linear/src/stamps.rs",
     "kit/plain/std/src/sync/",
     "kit/rules/src",
     "kit/trace/src",
@@ -56,7 +57,7 @@ fn unrecorded(source: &Source) -> Vec<String> {
     let what = format!(
         "a record would miss this: use labrt or `labrt::record`, or explain it with `{EXCEPTION}`"
     );
-    let lines: Vec<&str> = source.text.lines().take_while(|line| *line != "#[cfg(test)]").collect();
+    let lines: Vec<&str> = source.text.lines().take_while(|line| *line != "mod tests {").collect();
     let is_excused = |at: usize| at > 0 && lines[at - 1].trim_start().starts_with(EXCEPTION);
     let found = (0..lines.len()).filter(|at| synchronizes(&lines[*at..]) && !is_excused(*at));
     found.map(|at| source.finding(at + 1, &what)).collect()

@@ -7,8 +7,7 @@ use trace::{Event, Reaction, Watcher};
 
 /// A handle to a watcher that also belongs to the event stream.
 ///
-/// This is a std lock, because it is held while an event is recorded, when no simulated thread may
-/// be switched.
+/// Its lock is held while an event is recorded, so it must not be a scheduling point.
 pub struct Watched<W>(Arc<Mutex<W>>);
 
 impl<W> Watched<W> {

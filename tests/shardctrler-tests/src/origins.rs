@@ -5,8 +5,7 @@
 
 use labrt::record::{Mutex, MutexGuard};
 
-/// The changes and the queries of all clients. The mutex is that of std, because it must not be a
-/// scheduling point.
+/// The changes and the queries of all clients. The mutex must not be a scheduling point.
 #[derive(Default)]
 pub(crate) struct Origins(Mutex<Requests>);
 

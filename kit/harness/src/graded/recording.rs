@@ -5,9 +5,13 @@ use labrt::record::{self, Recording};
 use std::fs::{self, File};
 use std::io;
 use std::path::PathBuf;
-// Off the record: a signal handler uses the flag.
+// Off the record: a signal handler uses the flags.
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};
+use std::time::Duration;
+
+/// How long a thread that ends the process waits for another one that is writing the record.
+const MILLISECONDS_TO_SAVE: u32 = 3000;
 
 /// A process runs one test.
 static RECORDER: OnceLock<Recorder> = OnceLock::new();
@@ -18,6 +22,7 @@ pub(super) struct Recorder {
     header: RecordHeader,
     /// The first lines for a run without an outcome: while the record has room, and once it is full.
     lines: [Vec<u8>; 2],
+    is_saving: AtomicBool,
     is_saved: AtomicBool,
 }
 
@@ -26,9 +31,15 @@ impl Recorder {
     pub(super) fn start(path: PathBuf, header: RecordHeader) -> &'static Recorder {
         let lines = [false, true].map(|is_full| RecordHeader { is_full, ..header.clone() }.line());
         let recording = Arc::new(Recording::new(MAX_RECORD_BYTES));
-        let recorder = Recorder { recording, path, header, lines, is_saved: false.into() };
-        record::at_fatal_signal(save_without_outcome);
-        save_at_exit();
+        let recorder = Recorder {
+            recording,
+            path,
+            header,
+            lines,
+            is_saving: false.into(),
+            is_saved: false.into(),
+        };
+        at_any_end(save_without_outcome);
         RECORDER.get_or_init(|| recorder)
     }
 
@@ -44,12 +55,22 @@ impl Recorder {
     }
 
     fn write(&self, line: &[u8], entries: &[u8]) -> io::Result<()> {
-        if self.is_saved.swap(true, Ordering::Relaxed) {
+        if self.is_saving.swap(true, Ordering::Relaxed) {
+            let is_under_way = |_: &u32| !self.is_saved.load(Ordering::Relaxed);
+            for _ in (0..MILLISECONDS_TO_SAVE).take_while(is_under_way) {
+                // Off the record: the process is about to end.
+                std::thread::sleep(Duration::from_millis(1));
+            }
             return Ok(());
         }
-        let written = RecordFile::write(&mut File::create(&self.path)?, line, entries);
-        // On a full disk, the other files of the run need the room.
-        written.inspect_err(|_| _ = fs::remove_file(&self.path))
+        let write = |mut file: File| {
+            // On a full disk, the other files of the run need the room.
+            RecordFile::write(&mut file, line, entries)
+                .inspect_err(|_| _ = fs::remove_file(&self.path))
+        };
+        let written = File::create(&self.path).and_then(write);
+        self.is_saved.store(true, Ordering::Relaxed);
+        written
     }
 }
 
@@ -66,11 +87,15 @@ fn save_without_outcome() {
     }
 }
 
+/// Lets this process call a function when it exits or aborts, perhaps in a signal handler.
 #[expect(unsafe_code, reason = "std has no hook for the end of a process")]
-fn save_at_exit() {
-    extern "C" fn save() {
-        save_without_outcome();
+pub(super) fn at_any_end(last: fn()) {
+    static LAST: OnceLock<fn()> = OnceLock::new();
+    extern "C" fn at_exit() {
+        LAST.get().inspect(|last| last());
     }
+    LAST.get_or_init(|| last);
+    record::at_fatal_signal(last);
     // SAFETY: the function lives as long as the process, and does not unwind.
-    unsafe { libc::atexit(save) };
+    unsafe { libc::atexit(at_exit) };
 }

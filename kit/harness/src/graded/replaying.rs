@@ -2,10 +2,34 @@
 //! verdict. Any other says nothing about the solution.
 
 use super::child::RunReporter;
+use super::memory::cap_violation;
+use super::recording::at_any_end;
 use crate::students_code::students_line;
-use course::{CauseId, MAX_RECORD_BYTES, RecordHeader, Run, RunRecord, RunVerdict};
-use labrt::record::Departure;
+use course::{CauseId, MAX_RECORD_BYTES, RecordHeader, Run, RunRecord, RunVerdict, SeedEvent};
+use labrt::record::{self, Departure};
 use labrt::time::Duration;
+use std::fs;
+use std::path::PathBuf;
+use std::sync::OnceLock;
+
+/// The file for the outcome, and its text if a thread ends the process before its last entry.
+static EARLY_END: OnceLock<(PathBuf, Vec<u8>)> = OnceLock::new();
+
+/// From now on, a thread that aborts or exits where the recorded one went on counts as a departure.
+pub(super) fn watch_for_early_end(result_file: PathBuf) {
+    let what =
+        "the replay left its record: a thread ends the process, but in the record it goes on";
+    let record = Some(RunRecord::Departed);
+    let run = Run { verdict: RunVerdict::Kit, what: Some(what.into()), record, ..Run::default() };
+    let mut line = Vec::new();
+    SeedEvent::Ended(run).append(&mut line).expect("a vector has room");
+    EARLY_END.get_or_init(|| (result_file, line));
+    at_any_end(|| {
+        if let (true, Some((file, line))) = (record::is_far_from_end(), EARLY_END.get()) {
+            let _ = fs::write(file, line);
+        }
+    });
+}
 
 impl RunReporter {
     pub(super) fn report_departure(&self, departure: &Departure) -> Run {
@@ -16,7 +40,12 @@ impl RunReporter {
     }
 
     /// For a replay that has followed all entries, while its world goes on.
-    pub(super) fn report_end_of_record(&self, header: &RecordHeader, elapsed: Duration) -> Run {
+    pub(super) fn report_end_of_record(
+        &self,
+        header: &RecordHeader,
+        elapsed: Duration,
+        memory_mib: u64,
+    ) -> Run {
         if let Some(held) = self.context.result_of_story() {
             return self.report_result(&held);
         }
@@ -24,8 +53,10 @@ impl RunReporter {
         let why = match &header.outcome {
             _ if header.is_full => format!("it has reached {} MiB", MAX_RECORD_BYTES >> 20),
             Some(outcome) if outcome.cause.as_deref() == Some(memory.as_str()) => {
-                let what = outcome.what.as_deref().unwrap_or_default();
-                return self.aborted(memory, what, what);
+                match cap_violation(memory_mib) {
+                    Some(what) => return self.aborted(memory, &what, &what),
+                    None => String::from("the run used too much memory, but this replay does not"),
+                }
             }
             Some(_) => return self.departed("at its end: the test goes on"),
             None => String::from("the run was stopped or aborted there"),

@@ -10,7 +10,7 @@ struct Page(Arc<Mutex<Vec<u8>>>);
 
 impl Write for Page {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
-        self.0.lock().write(bytes)
+        self.0.lock().unwrap().write(bytes)
     }
 
     fn flush(&mut self) -> io::Result<()> {
@@ -29,7 +29,7 @@ fn logged(filter: &str, level: Level, topic: &'static str, message: &'static str
         log.log(&record.level(level).target(topic).args(format_args!("{message}")).build());
     };
     thread::Builder::new().name("ticker").server("S3").spawn(write).unwrap().join().unwrap();
-    String::from_utf8(page.0.lock().clone()).unwrap()
+    String::from_utf8(page.0.lock().unwrap().clone()).unwrap()
 }
 
 #[test]

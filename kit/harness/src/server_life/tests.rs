@@ -1,7 +1,7 @@
 //! A crash is recorded once, and a server crashes at a reply that makes the chosen promise.
 
 use super::*;
-use std::sync::atomic::AtomicUsize;
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 use trace::Source;
 

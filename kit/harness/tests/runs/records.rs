@@ -1,10 +1,11 @@
 //! A run on real threads leaves its record however it ends, and a replay ends in the same way.
 
 use crate::{Directory, FIGURES, Left, is_child, run};
-use course::{CauseId, RecordFile, Run, RunRecord, RunVerdict, Seeds, TestRequest};
+use course::{CauseId, CauseKind, RecordFile, Run, RunRecord, RunVerdict, Seeds, TestRequest};
 use harness::{Figures, end_story};
 use labrt::record::{self, Replay};
 use labrt::sync::Mutex;
+use labrt::sync::atomic::{AtomicBool, Ordering};
 use labrt::thread;
 use labrt::time::{Duration, Instant};
 use std::hint::black_box;
@@ -144,9 +145,38 @@ fn the_memory_limit_is_reached_again() {
             thread::sleep(Duration::from_millis(10));
         }
     });
-    let (first, again) = both.runs();
-    assert!(again.failure_cause().is(CauseId::MemoryLimit), "{}", both.again.output);
-    assert_eq!(again.what, first.what);
+    assert!(both.runs().1.failure_cause().is(CauseId::MemoryLimit), "{}", both.again.output);
+}
+
+#[test]
+fn a_replay_that_needs_less_memory_does_not_fail() {
+    let both = record_and_replay(|| {
+        let _hoard = black_box(vec![1_u8; if record::is_replay() { 1 } else { 300 << 20 }]);
+        loop {
+            thread::sleep(Duration::from_millis(10));
+        }
+    });
+    assert_eq!(both.runs().1.verdict, RunVerdict::Kit, "{}", both.again.output);
+}
+
+#[test]
+fn a_replay_that_aborts_too_early_has_departed() {
+    let both = record_and_replay(|| {
+        if !record::is_replay() {
+            thread::sleep(Duration::from_millis(300));
+        }
+        process::abort()
+    });
+    assert!(both.runs().1.has_departed(), "{}", both.again.output);
+}
+
+#[test]
+fn an_ordering_that_an_atomic_refuses_is_a_panic() {
+    let both = record_and_replay(|| {
+        AtomicBool::new(false).store(true, Ordering::Acquire);
+        FIGURES
+    });
+    assert_eq!(both.runs().1.failure_cause().kind, CauseKind::Panic, "{}", both.again.output);
 }
 
 #[cfg(target_os = "linux")]

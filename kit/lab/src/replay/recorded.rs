@@ -102,7 +102,7 @@ impl Replay<'_> {
         let built = self.session.build(profile)?;
         let Some((mut run, log)) = self.follow(&built)? else { return Ok(String::new()) };
         let runner = self.session.runner(&built);
-        if run.verdict.is_failure() && run.open_task().is_none() {
+        if run.verdict.is_failure() && run.open_task().is_none() && !is_for_debugger {
             run.seed_search = runner.search_seed(self.selected(), &run, profile);
         }
         let mut last = match run.verdict.is_telling() {

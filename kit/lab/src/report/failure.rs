@@ -191,7 +191,7 @@ impl Failure<'_> {
         };
         lines.add(
             "similar",
-            &format!("seed {seed} fails like this in simulation, and can test a fix:"),
+            &format!("seed {seed} fails like this in simulation, and can be shrunk:"),
         );
         lines.command("", &command_to_simulate(self.selected, seed));
     }
@@ -203,8 +203,10 @@ impl Failure<'_> {
             "the code differs from the recorded code by more than log lines, or it depends on \
              something that a record lacks (docs/debugging-by-seed.md)",
         );
-        lines.add("next", "this is neither a pass nor a failure; only a new run can test a fix:");
-        lines.command("", &format!("make sim TEST={}", self.selected.test.name));
+        lines.add("next", "this is neither a pass nor a failure; only new runs can test a fix:");
+        let name = &self.selected.test.name;
+        lines.command("", &format!("make sim TEST={name}"));
+        lines.command("", &format!("make test TEST={name} RUNS=20"));
     }
 
     fn add_hint(&self, lines: &mut Lines) {

@@ -8,16 +8,19 @@ use crate::run::simulate::LoggedRun;
 use crate::run::verdict::TestLimits;
 use crate::select::SelectedTest;
 use course::{
-    CauseKind, LogFilter, Mode, RecordFile, RecordHeader, Run, RunRecord, RunVerdict, SeedSearch,
-    Seeds, TestRequest, Views,
+    CauseKind, LogFilter, Mode, Note, NoteId, RecordFile, RecordHeader, Run, RunRecord, RunVerdict,
+    SeedSearch, Seeds, TestRequest, Views,
 };
 use std::path::Path;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 use std::{fs, io};
 use trace::states::{self, Record, ViewProblem};
 
 /// A report waits for the replay of a record up to this size, which takes a few seconds.
 const MAX_BYTES_FOR_A_REPORT: u64 = 1 << 20;
+
+/// A report waits at most this long for a replay.
+const MAX_TIME_FOR_A_REPORT: Duration = Duration::from_secs(20);
 
 /// A replay runs one thread at a time and writes everything, so it may take longer than its run.
 const TIME_LIMITS_PER_REPLAY: u32 = 4;
@@ -30,7 +33,7 @@ const OPTIMIZED_POINTS: u64 = 12_000_000;
 const POINTS_PER_SEED: u64 = 2_000;
 const POINTS_PER_PROCESS: u64 = 20_000;
 
-/// A seed may need far more work than the reference does. This ends its process.
+/// A seed may need far more work than the reference does. This ends the search.
 const MAX_TIME_OF_A_SEARCH: Duration = Duration::from_secs(15);
 
 impl Runner<'_> {
@@ -53,7 +56,7 @@ impl Runner<'_> {
             return Ok(());
         }
         let header = RecordFile::read(&record).map_err(io::Error::other)?.header;
-        let replayed = self.replay_record(selected, &record, &header)?;
+        let replayed = self.replay_within(selected, &record, &header, MAX_TIME_FOR_A_REPORT)?;
         let Some(LoggedRun { files, .. }) = replayed.filter(|it| it.result.verdict.is_failure())
         else {
             return Ok(());
@@ -70,26 +73,50 @@ impl Runner<'_> {
         record: &Path,
         header: &RecordHeader,
     ) -> io::Result<Option<LoggedRun>> {
+        let time = TestLimits::of(&header.request().map_err(io::Error::other)?).time;
+        self.replay_within(selected, record, header, time * TIME_LIMITS_PER_REPLAY)
+    }
+
+    fn replay_within(
+        &self,
+        selected: &SelectedTest,
+        record: &Path,
+        header: &RecordHeader,
+        time: Duration,
+    ) -> io::Result<Option<LoggedRun>> {
+        let deadline = Instant::now() + time;
+        let once = |request: &TestRequest| {
+            let left = deadline.saturating_duration_since(Instant::now());
+            self.replay_once(selected, header, request, left)
+        };
+        let may_retry = |run: &LoggedRun| run.result.has_departed() && Instant::now() < deadline;
         let mut request = self.request_to_follow(record, header)?;
         let recorded_filter = request.log_filter.take();
         let asked = &self.request.log_filter;
         request.log_filter = Some(asked.clone().unwrap_or_else(LogFilter::everything));
-        let has_departed = |run: &Option<LoggedRun>| run.iter().any(|it| it.result.has_departed());
-        let mut replayed = self.replay_once(selected, header, &request)?;
-        if has_departed(&replayed) && asked.is_none() {
+        let Some(mut replayed) = once(&request)? else { return Ok(None) };
+        let mut without_lines = None;
+        if may_retry(&replayed) && asked.is_none() {
+            without_lines = replayed.result.what.clone();
             request.log_filter = recorded_filter;
-            replayed = self.replay_once(selected, header, &request)?;
+            let Some(again) = once(&request)? else { return Ok(None) };
+            replayed = again;
         }
-        let states = replayed.as_ref().map(|it| it.files.file(states::file::NAME));
-        let view = states.as_deref().and_then(states::file::place_of_view);
-        if let (true, Some(states), Some(place)) = (has_departed(&replayed), states, view) {
+        let states = replayed.files.file(states::file::NAME);
+        if let (true, Some(place)) = (may_retry(&replayed), states::file::place_of_view(&states)) {
             request.views = Views::Off;
-            replayed = self.replay_once(selected, header, &request)?;
+            let Some(again) = once(&request)? else { return Ok(None) };
+            replayed = again;
             let problem = Record::Problem { place, problem: ViewProblem::ChangesRun };
             let text = [states::file::FIRST_LINE.as_bytes(), &states::file::line(&problem)];
             fs::write(states, text.concat())?;
         }
-        Ok(replayed)
+        if let Some(why) = without_lines {
+            let text =
+                format!("this log lacks the lines that the run did not log; with them, {why}");
+            replayed.result.notes.push(Note::new(NoteId::ReplayDiffers, text));
+        }
+        Ok(Some(replayed))
     }
 
     /// Returns the request that repeats a recorded run, with the settings that it had.
@@ -114,6 +141,7 @@ impl Runner<'_> {
         selected: &SelectedTest,
         header: &RecordHeader,
         request: &TestRequest,
+        time: Duration,
     ) -> io::Result<Option<LoggedRun>> {
         let files = self.artifacts.create_named_directory(format!("{}-replay", header.test))?;
         let request = TestRequest {
@@ -123,8 +151,7 @@ impl Runner<'_> {
             ..request.clone()
         };
         let limits = TestLimits::of(&request);
-        let limits = TestLimits { grace: limits.time * TIME_LIMITS_PER_REPLAY, ..limits };
-        let Some(ended) = self.run_on_real_threads(selected, request, &files, limits)? else {
+        let Some(ended) = self.run_on_real_threads(selected, request, &files, limits, time)? else {
             return Ok(None);
         };
         let run = Run { seed: header.seed, number: 1, ..ended.run };
@@ -147,11 +174,12 @@ impl Runner<'_> {
 
         let mut search = SeedSearch { tried: 0, found: None };
         let mut left = budget;
+        let deadline = Instant::now() + MAX_TIME_OF_A_SEARCH;
         while search.found.is_none() && left > 0 && usual <= 2 * budget {
+            let time = deadline.saturating_duration_since(Instant::now());
             let seeds = format!("{}..{}", search.tried, search.tried + (left / usual).max(1));
-            let outcome = self
-                .simulate_within(selected, seeds.parse().ok()?, &request, MAX_TIME_OF_A_SEARCH)
-                .ok()?;
+            let outcome =
+                self.simulate_within(selected, seeds.parse().ok()?, &request, time).ok()?;
             let is_killed =
                 |seed: &Run| seed.verdict == RunVerdict::Timeout && seed.hash().is_none();
             let has_ended = |seed: &&Run| seed.verdict.is_telling() && !is_killed(seed);
@@ -187,7 +215,11 @@ fn judge_replay(run: Run, reported: Option<Run>, header: &RecordHeader) -> Run {
         None if run.verdict == RunVerdict::Timeout
             || run.verdict.is_failure() && header.outcome.is_some() =>
         {
-            let what = run.what.map(|what| format!("the replay left its record: {what}"));
+            let why = match run.verdict {
+                RunVerdict::Timeout => Some(format!("it did not end within {:.0?}", run.wall)),
+                _ => run.what,
+            };
+            let what = why.map(|why| format!("the replay left its record: {why}"));
             let record = Some(RunRecord::Departed);
             Run { verdict: RunVerdict::Kit, what, record, cause: None, ..run }
         }

@@ -89,7 +89,9 @@ impl Runner<'_> {
             record: Some(files.file(RECORD_FILE)),
             ..self.request.clone()
         };
-        let Some(ended) = self.run_on_real_threads(selected, request, &files, self.limits)? else {
+        let time = self.limits.time + self.limits.grace;
+        let Some(ended) = self.run_on_real_threads(selected, request, &files, self.limits, time)?
+        else {
             return Ok(None);
         };
         let EndedProcess { mut run, reported, output } = ended;
@@ -102,9 +104,13 @@ impl Runner<'_> {
                 run.notes.push(Note::new(NoteId::FilesNotSaved, text));
             }
         }
-        run.record = match why_no_record {
-            Some(reason) => run.is_reported().then_some(RunRecord::Missing { reason }),
-            None => run.files.as_deref().map(|folder| self.keep_record(folder, id, run.verdict)),
+        run.record = match (why_no_record, &run.files) {
+            (None, Some(folder)) => Some(self.keep_record(folder, id, run.verdict)),
+            (reason, _) => {
+                let reason =
+                    reason.unwrap_or_else(|| String::from("this run's files are not kept"));
+                run.verdict.is_failure().then_some(RunRecord::Missing { reason })
+            }
         };
         // A note on the RPCs already explains the CPU time, and names the line.
         let is_explained = run.notes.iter().any(|note| note.id == NoteId::ManyRpcs);
@@ -115,17 +121,17 @@ impl Runner<'_> {
         Ok(Some(run))
     }
 
-    /// Returns `None` if all runs were stopped before this one began.
+    /// Kills the process after `time`. Returns `None` if all runs were stopped before it began.
     pub(super) fn run_on_real_threads(
         &self,
         selected: &SelectedTest,
         request: TestRequest,
         files: &RunFiles,
         limits: TestLimits,
+        time: Duration,
     ) -> io::Result<Option<EndedProcess>> {
         let process = self.process(selected, request)?;
-        let Some((ended, output)) = process.run(self.supervisor, limits.time + limits.grace)?
-        else {
+        let Some((ended, output)) = process.run(self.supervisor, time)? else {
             return Ok(None);
         };
         let reported = read_result(&files.file(OUTCOME_FILE)).map(|mut log| log.ended.pop());

@@ -25,6 +25,7 @@ pub(crate) enum Reason {
     MessageIsMissing,
     ThreadGoesOn,
     NothingHangs,
+    Stalls,
 }
 
 impl Departure {
@@ -65,6 +66,9 @@ impl fmt::Display for Departure {
             Reason::LockIsHeld => f.write_str("needs a lock that another thread still holds"),
             Reason::MessageIsMissing => f.write_str("expects a message that was not sent"),
             Reason::ThreadGoesOn => f.write_str("expects the end of a thread that goes on"),
+            Reason::Stalls => {
+                f.write_str("a thread computes or blocks for long, unlike in the record")
+            }
             Reason::NothingHangs => f.write_str("the recorded run hung, but this one does not"),
         }
     }

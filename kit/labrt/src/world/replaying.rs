@@ -6,6 +6,7 @@ use std::time::Duration;
 use super::hang_detector::{CHECK_INTERVAL, HangDetector};
 use super::{Failure, Options, World};
 use crate::record::{Departure, Progress, Reason, Record, Replay, Side};
+use crate::sim::guard::watchdog_limit;
 
 /// Time is measured in ticks, not by the clock, because a debugger may stop the process.
 const TICK: Duration = Duration::from_millis(50);
@@ -16,6 +17,9 @@ const TICKS_FOR_LAST_STEP: u32 = 20;
 
 /// Any other thread may wait for a lock that the record does not know.
 const TICKS_FOR_A_STEP: u32 = 200;
+
+/// If detaching has not helped either, the replay has left its record.
+const TICKS_FOR_A_STALL: u32 = 300;
 
 /// An endless loop is reported after a few checks.
 const MAX_CHECKS_FOR_A_LOOP: u32 = 30;
@@ -69,9 +73,11 @@ impl World {
                     last_position = position;
                     let limit =
                         if is_in_last_step { TICKS_FOR_LAST_STEP } else { TICKS_FOR_A_STEP };
-                    if idle_ticks >= limit {
-                        idle_ticks = 0;
+                    if idle_ticks > 0 && idle_ticks % limit == 0 {
                         replay.detach();
+                    }
+                    if idle_ticks >= TICKS_FOR_A_STALL && !self.may_pause() {
+                        return Err(self.departed(Reason::Stalls));
                     }
                 }
             }
@@ -95,7 +101,16 @@ impl World {
         }
         match self.failure() {
             Some(failure) => ReplayEnd::Failed(failure.into()),
-            None => ReplayEnd::Departed(Departure::new(self.elapsed(), Reason::NothingHangs, None)),
+            None => self.departed(Reason::NothingHangs),
         }
+    }
+
+    /// Whether a person may be debugging, or the kit is in one of its long computations.
+    fn may_pause(self: &Arc<World>) -> bool {
+        watchdog_limit().is_none() || self.threads().iter().any(|info| info.computes_for_kit())
+    }
+
+    fn departed(&self, reason: Reason) -> ReplayEnd {
+        ReplayEnd::Departed(Departure::new(self.elapsed(), reason, None))
     }
 }
