@@ -12,7 +12,7 @@ use std::path::Path;
 const FORMAT_VERSION: u32 = 1;
 
 /// The size limit of the entries. A longer run keeps only its beginning.
-pub const MAX_RECORD_BYTES: usize = 64 << 20;
+pub const MAX_RECORD_BYTES: usize = 128 << 20;
 
 const MAX_HEADER_BYTES: usize = 1 << 20;
 
