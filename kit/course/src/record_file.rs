@@ -224,7 +224,7 @@ mod tests {
         }
 
         #[test]
-        fn no_change_goes_unnoticed(entries: Vec<u8>, at: usize, bits in 1..=u8::MAX, inserts: bool) {
+        fn each_change_shows(entries: Vec<u8>, at: usize, bits in 1..=u8::MAX, inserts: bool) {
             let mut bytes = bytes_of(&header(), &entries);
             let at = at % bytes.len();
             if inserts { bytes.insert(at, bits) } else { bytes[at] ^= bits }

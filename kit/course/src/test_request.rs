@@ -100,7 +100,7 @@ pub enum Views {
     /// It records the states beside the log, if there is a log.
     #[default]
     Logged,
-    /// `off`: it never calls the view. A failure on real threads is then not replayed for its report.
+    /// `off`: it never calls the view. The runner then does not examine a failure on real threads.
     Off,
     /// `required`, for the kit's own checks: a run fails unless every step follows the paper.
     Required,

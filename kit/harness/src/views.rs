@@ -22,6 +22,7 @@ use trace::{Event, Reaction, Stream, Watcher};
 mod output;
 mod pieces;
 mod recorder;
+mod server;
 mod threads;
 
 type Site = &'static Location<'static>;

@@ -22,6 +22,7 @@ const READERS: &[(&str, &str)] = &[
     ("kit/cluster/src/appends.rs", "the values that clients append"),
     ("kit/course/src/cause.rs", "the message of std's `todo!`"),
     ("kit/course/src/legacy.rs", "the files of earlier releases"),
+    ("kit/course/src/record_file.rs", "the first bytes of a record"),
     ("kit/course/src/table.rs", "course.toml, and the names of parts"),
     ("kit/explain/src/solution", "the student's source code"),
     ("kit/harness/src/earlier.rs", "the source code of tests"),

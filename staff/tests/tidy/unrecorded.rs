@@ -1,5 +1,5 @@
-//! The code that runs in a test's world synchronizes only through labrt, so that the record of a run
-//! on real threads has every race. An exception says above its line why no run depends on it.
+//! The code that runs in a test's world synchronizes only through labrt, so that a record has every
+//! race. An exception says above its line why no run depends on it.
 
 use staff::tree::{Source, assert_tidy, sources};
 

@@ -75,7 +75,7 @@ fn exit_reason(text: &str, status: ExitStatus) -> String {
     }
 }
 
-/// The files in which the child leaves its outcome and its record. Dropping this value removes them.
+/// The files for the child's outcome and its record. Dropping this value removes them.
 struct ResultFile {
     path: PathBuf,
     record: PathBuf,

@@ -20,7 +20,7 @@ pub(super) struct Recorder {
     pub(super) recording: Arc<Recording>,
     path: PathBuf,
     header: RecordHeader,
-    /// The first lines for a run without an outcome: while the record has room, and once it is full.
+    /// The first lines for a run without an outcome: while the record has room, and when full.
     lines: [Vec<u8>; 2],
     is_saving: AtomicBool,
     is_saved: AtomicBool,

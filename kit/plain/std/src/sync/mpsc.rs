@@ -9,6 +9,7 @@ use std::time::Duration;
 
 use labrt::channel;
 
+// Off the record: these are only the types of errors.
 pub use std::sync::mpsc::{RecvError, RecvTimeoutError, SendError, TryRecvError, TrySendError};
 
 mod store;
