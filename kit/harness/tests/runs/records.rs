@@ -167,7 +167,7 @@ fn a_replay_that_aborts_too_early_has_departed() {
         }
         process::abort()
     });
-    assert!(both.runs().1.has_departed(), "{}", both.again.output);
+    assert!(both.again.ended[0].has_departed(), "{}", both.again.output);
 }
 
 #[test]
