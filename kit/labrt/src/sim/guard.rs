@@ -46,7 +46,6 @@ use backtrace_probe::current_thread_id as os_thread;
 pub(crate) use culprit_frame::culprit_frame;
 pub use fatal::on_fatal;
 pub(crate) use fatal::{abort, write_to_stderr};
-#[cfg(target_os = "linux")]
 pub(crate) use watchdog::configured_limit as watchdog_limit;
 
 /// This module's file. Reports leave out the frames of the guard.

@@ -30,7 +30,7 @@ unsafe impl lock_api::RawMutex for RawMutex {
     type GuardMarker = GuardNoSend;
 
     /// Called by guards that have released their lock temporarily.
-    /// [`Mutex::lock`](super::Mutex::lock) does not use it.
+    /// [`Mutex::lock`](crate::sync::Mutex::lock) does not use it.
     #[track_caller]
     fn lock(&self) {
         self.reacquire(site_of_guard(Location::caller()));
