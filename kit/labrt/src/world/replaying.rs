@@ -45,7 +45,7 @@ pub fn replay<T: Send + 'static>(
     replay: Replay,
     body: impl FnOnce() -> T + Send + 'static,
 ) -> Result<T, ReplayEnd> {
-    let record = Record::new(Side::Replay(replay));
+    let record = Record::new(Side::Replay(Box::new(replay)));
     let (world, value) = super::begin(options, Some(record.clone()), body);
     let Side::Replay(replay) = &record.side else { unreachable!("this is a replay") };
     world.wait_for_replay(replay)?;
