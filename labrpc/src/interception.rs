@@ -4,17 +4,24 @@ use labrt::sync::ReplySlot;
 use labrt::time::Duration;
 use std::sync::Arc;
 
-/// A fault of one call. A call whose message is lost fails after the same delay as a call to
+/// The faults of one call. A call whose message is lost fails after the same delay as a call to
 /// an unreachable server.
 #[doc(hidden)]
-pub enum Interception {
-    LoseRequest,
-    LoseReply,
-    HoldRequest(Hold),
-    /// The reply arrives even if its server has crashed in the meantime.
-    HoldReply(Hold),
-    /// The request arrives as usual, and once more when this copy is released.
-    HoldCopy(Hold),
+#[derive(Default)]
+pub struct Interception {
+    pub request: Option<Fate>,
+    /// A reply that is held arrives even if its server has crashed in the meantime.
+    pub reply: Option<Fate>,
+}
+
+/// The fault of one message.
+#[doc(hidden)]
+pub enum Fate {
+    Lost,
+    Held(Hold),
+    /// A request arrives as usual, and once more when this copy is released. A call returns one
+    /// reply, so this does nothing to replies.
+    Copied(Hold),
 }
 
 /// Keeps a message in the network until `release` is filled, or for at most `limit`.

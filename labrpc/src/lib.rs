@@ -102,7 +102,7 @@ pub use connection::{Connection, MAX_FRAME_BYTES, Peer, Request, RequestHandler,
 pub use faults::{Cut, Faults, LinkFaults};
 pub use in_flight::CallsInFlight;
 #[doc(hidden)]
-pub use interception::{Hold, Interception};
+pub use interception::{Fate, Hold, Interception};
 pub use labrt::Simulation;
 #[expect(deprecated, reason = "programs of earlier releases call it")]
 pub use labrt::simulate;

@@ -1,6 +1,6 @@
 //! Faults of single messages: the network asks here what to do with each call.
 
-use labrpc::{Hold, Interception};
+use labrpc::{Fate, Hold, Interception};
 use labrt::rand::random_range;
 use labrt::sync::ReplySlot;
 use labrt::time::Duration;
@@ -67,7 +67,7 @@ enum Endpoint {
 /// The faults that are in force, and the messages that they have stopped.
 #[derive(Default)]
 pub(crate) struct Interceptor {
-    /// If several faults fit a call, the last one applies.
+    /// If several faults fit a message, the last one applies.
     pub(crate) faults: Vec<MessageFault>,
     held: Vec<HeldMessage>,
     /// The steps whose faults have met a message.
@@ -82,18 +82,32 @@ impl Interceptor {
             Party::Client(number) => Endpoint::Client(number),
         };
         let server = Endpoint::Server(call.to?);
-        let endpoints = |is_reply| if is_reply { (server, caller) } else { (caller, server) };
+        let request = self.decide_fate(call, (caller, server), false);
+        let reply = match request {
+            Some(Fate::Lost) => None,
+            _ => self.decide_fate(call, (server, caller), true),
+        };
+        (request.is_some() || reply.is_some()).then_some(Interception { request, reply })
+    }
+
+    fn decide_fate(
+        &mut self,
+        call: &Call,
+        (from, to): (Endpoint, Endpoint),
+        is_reply: bool,
+    ) -> Option<Fate> {
         let index = self.faults.iter().rposition(|fault| {
-            fault.route.contains(endpoints(fault.is_reply)) && is_about(call, fault.subject)
+            fault.is_reply == is_reply
+                && fault.route.contains((from, to))
+                && is_about(call, fault.subject)
         })?;
-        let MessageFault { step, is_reply, is_once, effect, .. } = self.faults[index];
+        let MessageFault { step, is_once, effect, .. } = self.faults[index];
         self.effective_steps.insert(step);
         if is_once {
             self.faults.remove(index);
         }
         let limit = match effect {
-            Effect::Lose if is_reply => return Some(Interception::LoseReply),
-            Effect::Lose => return Some(Interception::LoseRequest),
+            Effect::Lose => return Some(Fate::Lost),
             Effect::Hold | Effect::Duplicate => None,
             Effect::Delay(delay) => Some(delay),
             // All orders of magnitude are equally likely.
@@ -101,15 +115,11 @@ impl Interceptor {
                 Some(longest.mul_f64(SHORTEST_SCATTER.powf(random_range(0.0..1.0))))
             }
         };
-        let ((from, to), release) = (endpoints(is_reply), Arc::new(ReplySlot::empty()));
+        let release = Arc::new(ReplySlot::empty());
         let is_delayed = limit.is_some();
         self.held.push(HeldMessage { from, to, is_delayed, release: release.clone() });
         let hold = Hold { release, limit };
-        Some(match effect {
-            Effect::Duplicate => Interception::HoldCopy(hold),
-            _ if is_reply => Interception::HoldReply(hold),
-            _ => Interception::HoldRequest(hold),
-        })
+        Some(if effect == Effect::Duplicate { Fate::Copied(hold) } else { Fate::Held(hold) })
     }
 
     /// Whether a fault is still waiting for its one message.
@@ -165,5 +175,32 @@ fn is_about(call: &Call, subject: Option<Subject>) -> bool {
             !entry_terms.is_empty()
         }
         _ => false,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use trace::Incarnation;
+
+    fn fault(step: usize, effect: Effect, is_reply: bool) -> MessageFault {
+        let route = Route { from: Endpoints::Anyone, to: Endpoints::Anyone };
+        MessageFault { step, route, subject: None, is_reply, is_once: false, effect }
+    }
+
+    fn intercept(faults: &[MessageFault]) -> Option<Interception> {
+        let from = Some(Party::Server(Incarnation::default()));
+        let call = Call { number: 1, from, to: Some(1), rpc: "Raft.Any".into(), fact: None };
+        Interceptor { faults: faults.to_vec(), ..Interceptor::default() }.intercept(&call)
+    }
+
+    #[test]
+    fn a_request_and_its_reply_each_meet_their_own_last_fault() {
+        let lost_reply = fault(3, Effect::Lose, true);
+        let both = intercept(&[fault(2, Effect::Lose, false), lost_reply.clone()]);
+        assert!(matches!(both, Some(Interception { request: Some(Fate::Lost), reply: None })));
+        let faults = [fault(2, Effect::Lose, false), lost_reply, fault(4, Effect::Hold, false)];
+        let Some(Interception { request, reply }) = intercept(&faults) else { panic!("no fault") };
+        assert!(matches!((request, reply), (Some(Fate::Held(_)), Some(Fate::Lost))));
     }
 }

@@ -64,8 +64,12 @@ impl Pace {
 
     /// The longest that the election timeout may be, as far as is known.
     pub(crate) fn longest_timeout(&self) -> Duration {
-        let is_measured = self.lock().first_timeout.is_some();
-        if is_measured { self.timeout() } else { TIMEOUTS.end }
+        if self.is_measured() { self.timeout() } else { TIMEOUTS.end }
+    }
+
+    /// Whether a server has timed out yet.
+    pub(crate) fn is_measured(&self) -> bool {
+        self.lock().first_timeout.is_some()
     }
 
     /// The time between two heartbeats, or a guess until there have been two.

@@ -56,7 +56,9 @@ pub use guard::on_fatal;
 pub use options::{Backend, LateKind, LatenessSettings, Policy, Reorder, Schedule};
 pub use script::{Followed, OnDivergence, Replay};
 #[doc(hidden)]
-pub use stalls::{Stall, end_stalls, release_late_threads, stall_server};
+pub use stalls::{
+    Stall, end_stalls, hold_timers, release_late_threads, release_timers, stall_server,
+};
 use trace::{HARNESS_OBJECT, Op};
 use world_rules::{LeftoverThreads, RunPurpose, WorldRules};
 

@@ -2,7 +2,7 @@
 
 use crate::calls::{Call, CallId, InFlight, PendingCall, Route, fail_calls_where};
 use crate::faults::{CallRng, Cut, FaultPlan, Faults, LinkFaults, Modes, draw_unreachable_delay};
-use crate::interception::Interception;
+use crate::interception::{Fate, Interception};
 use crate::life::Life;
 use crate::record::CallRecord;
 use crate::server::Instance;
@@ -58,12 +58,15 @@ impl NetworkState {
         };
         let mut plan = FaultPlan::draw(modes, faults, &end.link, rng);
         let interception = self.interceptor.as_ref().and_then(|choose| choose(record.call()?));
+        let interception = interception.unwrap_or_default();
         let mut lost_after = || draw_unreachable_delay(modes, faults, rng);
-        match interception {
-            Some(Interception::LoseRequest) => return Route::Unreachable(lost_after()),
-            Some(Interception::LoseReply) => plan.reply_lost = Some(lost_after()),
-            Some(Interception::HoldCopy(_)) => plan.duplicate = Some(Duration::ZERO),
-            _ => {}
+        match interception.request {
+            Some(Fate::Lost) => return Route::Unreachable(lost_after()),
+            Some(Fate::Copied(_)) => plan.duplicate = Some(Duration::ZERO),
+            Some(Fate::Held(_)) | None => {}
+        }
+        if matches!(interception.reply, Some(Fate::Lost)) {
+            plan.reply_lost = Some(lost_after());
         }
         if labrt::world::simulated() {
             plan.add_latency(rng);

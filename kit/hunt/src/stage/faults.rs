@@ -1,6 +1,6 @@
 //! The steps that cause and end faults of the network and the servers.
 
-use super::{LAST_STEP, Stage};
+use super::{EVENT_TIMEOUTS, LAST_STEP, Stage};
 use crate::interceptor::{Effect, Endpoints, MessageFault, Route};
 use harness::{Promise, ServerGroup, ServerLife, Slow};
 use labrt::sim::{self, Stall};
@@ -103,14 +103,26 @@ impl Stage {
 
     /// Loses the requests of the other servers until this one leads. It wins only if its log is up
     /// to date, and if it reaches a majority.
+    ///
+    /// At first, the others' timers are held too, or they would spend their votes on themselves.
+    /// Later they run again, because a solution may need a timer to answer a request.
     fn elect(&mut self, server: usize) -> bool {
         let group = self.group();
         if group.has_crashed(server) || !group.is_connected(server) {
             return false;
         }
         let (from, to) = (self.endpoints(group.others(server)), self.endpoints(group.servers()));
+        let others: Vec<String> = group.others(server).map(|it| group.server_name(it)).collect();
         self.block(Route { from, to });
-        let has_won = self.wait_for_event(|stage| stage.leads_latest_term(server));
+        let leads = |stage: &Stage| stage.leads_latest_term(server);
+        // The first timeout of any server sets the pace.
+        self.wait_for_event(|stage| stage.pace.is_measured() || leads(stage));
+        let half = self.pace.longest_timeout() * EVENT_TIMEOUTS / 2;
+        sim::hold_timers(&others, half);
+        let has_won_at_once = self.wait_at_most(half, leads);
+        sim::release_timers();
+        let has_won = has_won_at_once || self.wait_at_most(half, leads);
+
         self.interceptor.lock().faults.pop();
         has_won
     }

@@ -41,6 +41,7 @@ use crate::world::Options;
 
 mod allocator;
 mod decisions;
+mod held_timers;
 mod keys;
 mod late_threads;
 mod points;

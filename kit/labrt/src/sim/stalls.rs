@@ -43,6 +43,24 @@ pub fn release_late_threads() {
     }
 }
 
+/// Keeps the sleeps and timeouts of these servers from ending, until [`release_timers`], but for
+/// no longer than `longest`. Their threads still wake for what they wait for.
+/// This has no effect on the OS.
+#[doc(hidden)]
+pub fn hold_timers(servers: &[String], longest: Duration) {
+    if let Some(sim) = current_sim() {
+        sim.hold_timers(servers.iter().map(|name| name.as_str().into()).collect(), longest);
+    }
+}
+
+/// Ends the sleeps and timeouts that [`hold_timers`] has held.
+#[doc(hidden)]
+pub fn release_timers() {
+    if let Some(sim) = current_sim() {
+        sim.release_timers();
+    }
+}
+
 /// The stalls that a test has asked for. Each has its server and the time at which it ends.
 #[derive(Default)]
 pub(super) struct Stalls(pub(super) Vec<(Arc<str>, Stall, u64)>);

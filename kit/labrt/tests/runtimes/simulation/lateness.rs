@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use labrt::channel::unbounded;
 use labrt::sim::{Backend, LateKind, LatenessSettings, Schedule, Stall};
-use labrt::sim::{end_stalls, release_late_threads, stall_server};
+use labrt::sim::{end_stalls, hold_timers, release_late_threads, release_timers, stall_server};
 use labrt::sync::atomic::{AtomicBool, Ordering};
 use labrt::sync::{Condvar, Mutex};
 use labrt::thread;
@@ -140,6 +140,34 @@ fn a_stall_delays_only_its_server_and_ends_on_time() {
     };
     for seed in 0..20 {
         late_world(seed, COROUTINES, moderate(LateKind::Relock), body).result.unwrap();
+    }
+}
+
+#[test]
+fn a_held_timer_ends_at_a_message_at_its_release_or_on_time() {
+    const SECOND: Duration = Duration::from_secs(1);
+    let body = || {
+        let (sender, receiver) = unbounded::<()>();
+        let wait = || {
+            let receiver = receiver.clone();
+            of_server(move || (receiver.recv_timeout(SECOND / 10).is_ok(), now().as_secs()))
+        };
+        hold_timers(&[String::from("S0")], SECOND * 50);
+        let woken = wait();
+        thread::sleep(SECOND);
+        sender.send(()).unwrap();
+        assert_eq!(woken.join().unwrap(), (true, 1));
+
+        let released = wait();
+        thread::sleep(SECOND);
+        release_timers();
+        assert_eq!(released.join().unwrap(), (false, 2));
+
+        hold_timers(&[String::from("S0")], SECOND * 3);
+        assert_eq!(wait().join().unwrap(), (false, 5));
+    };
+    for seed in 0..20 {
+        late_world(seed, COROUTINES, moderate(LateKind::Off), body).result.unwrap();
     }
 }
 
