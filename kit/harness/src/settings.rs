@@ -51,6 +51,15 @@ pub fn scenario_file() -> Option<&'static Path> {
     current()?.request.scenario.as_deref()
 }
 
+/// The simulation setting that keeps the hunt from starting a group of one server.
+pub(crate) const ALONE: &str = "ALONE";
+
+/// Whether a generated scenario may start a group of one server.
+#[doc(hidden)]
+pub fn allows_lone_server() -> bool {
+    current().is_none_or(|it| it.request.simulation.get(ALONE).is_none())
+}
+
 /// Whether a test of this part requires persistence. 2A, 2B and the parts beyond them do not.
 fn asks_for_persistence(part: Option<&Part>) -> bool {
     part.is_none_or(|part| !["2A", "2B"].contains(&part.in_course()))

@@ -6,6 +6,7 @@
 //! probably leads. They are the same in all labs, and only the work that they ask for differs
 //! ([`workloads`]).
 
+mod chains;
 mod message_moves;
 mod moves;
 mod service_moves;
@@ -37,10 +38,25 @@ const STREAM: u64 = 0x68_75_6e_74;
 /// How many moves a scenario has.
 const MOVE_COUNTS: RangeInclusive<u32> = 6..=30;
 
+/// The share of the scenarios that go on with one motif, after their first few moves.
+const MOTIF_CHANCE: f64 = 0.2;
+
+/// The share of the scenarios of Lab 2 that end by requiring a steady leader.
+const STEADY_CHANCE: f64 = 0.1;
+
 /// Returns the scenario of this seed.
 pub fn generate(part: Part, seed: u64) -> Scenario {
     let mut generator = Generator::new(part, seed);
     let (start, move_count) = (generator.choose_start(), generator.within(MOVE_COUNTS));
+    generator.generate(start, move_count)
+}
+
+/// Like [`generate`], but a group of one server becomes a group of three.
+pub(crate) fn generate_for_several(part: Part, seed: u64) -> Scenario {
+    let mut generator = Generator::new(part, seed);
+    generator.allows_lone_server = false;
+    let start = generator.choose_start();
+    let move_count = generator.within(MOVE_COUNTS);
     generator.generate(start, move_count)
 }
 
@@ -56,6 +72,7 @@ struct Generator {
     leader: Role,
     former_leaders: Vec<Role>,
     commands_left: u32,
+    allows_lone_server: bool,
     /// Clients use the keys below this number. With few keys, they see each other's writes.
     key_count: u32,
     /// The groups that may join, and whether each is probably present.
@@ -72,6 +89,7 @@ impl Generator {
             leader: Role::Leader,
             former_leaders: Vec::new(),
             commands_left: COMMAND_BUDGET,
+            allows_lone_server: true,
             key_count: 1,
             groups: Vec::new(),
             members: Vec::new(),
@@ -80,6 +98,7 @@ impl Generator {
 
     fn choose_start(&mut self) -> Step {
         let size = if self.has(Feature::Configurations) { 3 } else { self.pick(&SIZES) };
+        let size = if size == 1 && !self.allows_lone_server { 3 } else { size };
         let servers = Servers(size);
         if self.has(Feature::Members) {
             Step::StartWithSpares { servers, spares: Number(self.within(0..=2).min(7 - size)) }
@@ -103,13 +122,20 @@ impl Generator {
         }
         self.prepare_work();
         let (bag, pause_chance) = (self.choose_moves(), self.pick(&[0.3, 0.6, 0.9]));
-        for _ in 0..move_count {
+        let motif_at = self.chance(MOTIF_CHANCE).then(|| self.below(move_count.min(4)));
+        for number in 0..move_count {
+            if motif_at == Some(number) {
+                chains::repeat_motif(&mut self, &bag);
+                break;
+            }
             self.pick(&bag)(&mut self);
             if self.chance(pause_chance) {
                 self.pause();
             }
         }
-        if self.has(Feature::Crashes) && self.chance(0.5) {
+        if self.has(Feature::FixedGroup) && self.chance(STEADY_CHANCE) {
+            self.end_steadily();
+        } else if self.has(Feature::Crashes) && self.chance(0.5) {
             self.end_with_restart();
         }
         self.scenario
@@ -143,6 +169,15 @@ impl Generator {
             self.push(Step::Settle {});
         }
         self.push(Step::Crash { outage: scenario::Outage::Restart, server: Role::All });
+    }
+
+    /// Whatever has happened, a healthy group must keep its leader, with and without commands.
+    fn end_steadily(&mut self) {
+        let step = match self.has(Feature::Commands) && self.chance(0.6) {
+            true => Step::SettleUnderLoad { span: Span::Heartbeats(self.log_uniform(5.0..80.0)) },
+            false => Step::SettleIdle {},
+        };
+        self.push(step);
     }
 
     fn elect(&mut self, server: Role) {
@@ -249,5 +284,16 @@ mod tests {
             assert_eq!(scenario.to_string().parse(), Ok(scenario), "{} {seed}", part.name);
         }
         assert_eq!(kinds.len(), Step::TEMPLATES.len());
+    }
+
+    #[test]
+    fn leaving_out_lone_servers_changes_no_other_scenario() {
+        let part = Part::ALL[1];
+        for seed in 0..100 {
+            let usual = generate(part, seed);
+            let several = generate_for_several(part, seed);
+            assert!(several.servers() > 1);
+            assert_eq!(usual == several, usual.servers() > 1, "{seed}");
+        }
     }
 }

@@ -151,7 +151,13 @@ impl Stage {
         AGREEMENT_LIMIT + self.pace.heartbeat() * 2 * self.entry_count
     }
 
-    pub(crate) fn are_steps_over(&self) -> bool {
+    /// Allows more time for progress, because a workload has asked for so many more entries.
+    pub fn count_entries(&mut self, count: u32) {
+        self.entry_count += count;
+    }
+
+    /// Whether the scenario has used up its time or its traffic.
+    pub fn are_steps_over(&self) -> bool {
         let traffic = self.group().testbed().network().total_bytes();
         world::elapsed() >= LAST_STEP || traffic >= MAX_TRAFFIC_BYTES
     }
@@ -216,6 +222,8 @@ impl Stage {
                 }
                 _ => false,
             },
+            Step::SettleIdle {} => self.settle_steadily(None, workload),
+            Step::SettleUnderLoad { span } => self.settle_steadily(Some(span), workload),
             Step::TurnToGroup { group } => self.turn_to(group.index()),
             Step::TurnToControllers {} => self.turn_to(self.groups.len() - 1),
             _ => self.cause_fault(step).unwrap_or_else(|| {
@@ -230,8 +238,21 @@ impl Stage {
         true
     }
 
-    /// Ends all faults, except that `absent` is down or isolated. Then requires progress.
     fn settle(&mut self, absent: Option<usize>, workload: &mut dyn Workload) -> bool {
+        self.end_faults(absent);
+        workload.check_progress(self);
+        self.entry_count += 1;
+        true
+    }
+
+    fn settle_steadily(&mut self, gap: Option<Span>, workload: &mut dyn Workload) -> bool {
+        self.end_faults(None);
+        workload.check_steady(gap, self);
+        true
+    }
+
+    /// Ends all faults, except that `absent` is down or isolated.
+    fn end_faults(&mut self, absent: Option<usize>) {
         self.planned_crashes.clear();
         for group in &self.groups {
             group.servers().for_each(|server| group.life(server).cancel_crashes());
@@ -243,8 +264,5 @@ impl Stage {
         let leave =
             if self.part.has(Feature::Crashes) { ServerGroup::crash } else { ServerGroup::isolate };
         absent.into_iter().for_each(|server| leave(self.group(), server));
-        workload.check_progress(self);
-        self.entry_count += 1;
-        true
     }
 }

@@ -49,7 +49,11 @@ pub fn hunt(runner: &ZooRunner, arguments: &Arguments) -> Result<String, Problem
 fn specimens<'z>(runner: &ZooRunner<'z>, names: &[String]) -> Result<Vec<Specimen<'z>>, Problem> {
     let mut specimens = runner.chosen(Kind::Bug, names)?;
     specimens.retain(|it| it.patch.harmless.is_none());
-    let on_slow_base = specimens.iter().filter(|it| it.is_on_first_base());
+    // A bug in a variation's own code fits no other base.
+    let fits = |it: &&Specimen| {
+        runner.planter.sources(&runner.zoo.stack(it.patch, Some(SLOW_BASE))).is_ok()
+    };
+    let on_slow_base = specimens.iter().filter(|it| it.is_on_first_base()).filter(fits);
     let on_slow_base: Vec<_> =
         on_slow_base.map(|it| Specimen { base: Some(SLOW_BASE), ..*it }).collect();
     specimens.extend(on_slow_base);

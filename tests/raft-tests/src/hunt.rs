@@ -2,13 +2,14 @@
 //! members.
 
 mod members;
+mod steady;
 
 pub(crate) use members::play_with_members;
 pub use members::{MemberFunctions, hunt_members};
 
 use crate::agreement::Repeat;
 use crate::{Cluster, NetworkMode, Service, Slow, Snapshots, Value};
-use ::hunt::scenario::{Feature, Scenario, Step};
+use ::hunt::scenario::{Feature, Scenario, Span, Step};
 use ::hunt::{Stage, Workload};
 use harness::{Figures, ServerGroup, failure, step};
 use labrt::time::Duration;
@@ -149,5 +150,9 @@ impl Workload for Commands<'_> {
         let cluster = self.cluster;
         let connected = cluster.servers().filter(|it| cluster.is_connected(*it)).count();
         self.agree(connected, Repeat::ToNewLeader, stage);
+    }
+
+    fn check_steady(&mut self, gap: Option<Span>, stage: &mut Stage) {
+        self.require_steady_leader(gap, stage);
     }
 }

@@ -90,7 +90,7 @@ fn a_process_is_not_asked_for_what_its_starter_was() {
     full().apply_to(&mut command);
     TestRequest::default().apply_to(&mut command);
     assert_eq!(command.get_envs().filter(|(_, value)| value.is_some()).count(), 0);
-    assert_eq!(command.get_envs().count(), 31, "inherited variables are removed");
+    assert_eq!(command.get_envs().count(), 32, "inherited variables are removed");
 }
 
 #[test]
@@ -121,7 +121,7 @@ fn what_is_set_to_nothing_is_not_set() {
 fn a_seed_is_run_again_under_what_changes_it() {
     let again: Vec<_> = full().seed_affecting_variables().map(|(name, _)| name).collect();
     let limits = ["LAB_TIME_LIMIT", "LAB_MEMORY_MIB", "RULES"];
-    let simulation = ["PREEMPT", "LATE", "REORDER", "NETWORK", "SLOW", "CLOCK"];
+    let simulation = ["PREEMPT", "LATE", "REORDER", "NETWORK", "SLOW", "ALONE", "CLOCK"];
     assert_eq!(again, [&limits[..], &simulation].concat());
 }
 

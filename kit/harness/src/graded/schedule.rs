@@ -1,7 +1,7 @@
 //! The schedule of a simulated run, from the user's settings.
 
 use crate::run_context::RunContext;
-use crate::settings::current;
+use crate::settings::{ALONE, current};
 use crate::slowness;
 use course::Simulation;
 use labrt::sim::{LatenessSettings, Reorder, Schedule, Simulated};
@@ -14,7 +14,7 @@ pub(super) fn schedule_of(simulation: &Simulation) -> Schedule {
         current().map_or((0, false), |it| (it.usual.points, it.is_beyond_course));
     let lateness = Some(LatenessSettings { kind: None, severe });
     let mut schedule = Schedule { expected_points, lateness, ..Schedule::default() };
-    let settings = simulation.iter().filter(|(name, _)| *name != slowness::SETTING);
+    let settings = simulation.iter().filter(|(name, _)| ![slowness::SETTING, ALONE].contains(name));
     settings.for_each(|(name, value)| {
         schedule.set(name, value).unwrap_or_else(|| panic!("labrt does not know {name}={value}"));
     });

@@ -1,6 +1,7 @@
 //! The moves of the generator. A move is a kind of fault, never a recipe for one bug.
 
 use super::Generator;
+use super::chains::{lead_again, use_both_leaders};
 use super::message_moves::{fault, intercept_all, intercept_one, release, scatter};
 use super::service_moves::{
     change_members, disturb_client, disturb_migration, reconfigure, turn_to_group,
@@ -26,6 +27,7 @@ pub(super) const MOVES: &[(Move, u8, Option<Feature>)] = &[
     (change_leader, 50, None),
     (depose_leader, 40, None),
     (lead_briefly, 40, None),
+    (lead_again, 30, None),
     (pile_up, 20, None),
     (replicate_to_few, 40, None),
     (leave_behind, 40, None),
@@ -48,6 +50,8 @@ pub(super) const MOVES: &[(Move, u8, Option<Feature>)] = &[
     (change_members, 50, Some(Members)),
     (disturb_client, 70, Some(Keys)),
     (disturb_client, 70, Some(Configurations)),
+    (use_both_leaders, 30, Some(Keys)),
+    (use_both_leaders, 20, Some(Configurations)),
     (reconfigure, 100, Some(Groups)),
     (disturb_migration, 70, Some(Groups)),
     (Generator::replace_groups, 10, Some(Groups)),

@@ -80,6 +80,18 @@ impl Generator {
 
     /// One client changes something at the first server, and then another reads at the second.
     pub(super) fn write_and_read(&mut self, first: Role, second: Role) {
+        self.write_then_read(first, second, |it| {
+            it.push(Step::Wait { span: Span::Heartbeats(250) });
+        });
+    }
+
+    /// Like [`Generator::write_and_read`], with these steps between the write and the read.
+    pub(super) fn write_then_read(
+        &mut self,
+        first: Role,
+        second: Role,
+        between: impl FnOnce(&mut Generator),
+    ) {
         let (writer, reader) = (Client(1), Client(2));
         let (key, times) = (Number(self.below(self.key_count)), Times(1));
         if self.spend(2) < 2 {
@@ -92,13 +104,44 @@ impl Generator {
         } else {
             self.reconfigure(writer);
         }
-        self.push(Step::Wait { span: Span::Heartbeats(250) });
+        between(self);
         self.confine(reader, second);
         self.push(match self.has(Keys) {
             true => Step::UseKey { client: reader, operation: KeyOperation::Get, key, times },
             false => Step::Query { client: reader },
         });
         self.push(Step::Wait { span: Span::Heartbeats(150) });
+    }
+
+    /// Lets each client ask something, so that its clerk will try this leader first.
+    pub(super) fn introduce_clients(&mut self, leader: Role) {
+        if !self.scenario.part.has_clients() || self.spend(3) < 3 {
+            return;
+        }
+        self.push(Step::Elect { server: leader });
+        for client in [1, 2, 3].map(Client) {
+            self.push(match self.has(Keys) {
+                true => Step::UseKey {
+                    client,
+                    operation: KeyOperation::Get,
+                    key: Number(0),
+                    times: Times(1),
+                },
+                false => Step::Query { client },
+            });
+        }
+        self.push(Step::WaitForClients {});
+    }
+
+    /// Asks this server for one log entry, and does not wait for it. If the part has clients, the
+    /// one with this number asks.
+    pub(super) fn one_request(&mut self, server: Role, client: u32) {
+        if self.scenario.part.has_clients() {
+            self.confine(Client(client), server);
+            self.use_client(Client(client), 1);
+        } else {
+            self.work(server, 1);
+        }
     }
 
     fn confine(&mut self, client: Client, server: Role) {

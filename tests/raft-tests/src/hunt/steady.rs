@@ -1,0 +1,115 @@
+//! The steps that require a steady leader: `settle while idle`, and `settle under a command every
+//! ..`.
+//!
+//! # Why no correct solution fails
+//!
+//! All faults have ended, and all servers follow one leader. A late thread or an old message may
+//! still cost a leader its term, so only the loss of several leaders in a row is a failure. Under
+//! load, every server has applied the whole log when the commands begin. Only the first few of them
+//! must be committed, so a leader may send one entry per heartbeat.
+
+use super::Commands;
+use ::hunt::{Stage, Workload, scenario::Span};
+use harness::{failure, step};
+use labrt::time::{Duration, Instant};
+use labrt::world;
+use raft::{ServerId, Term};
+
+/// So many leaders in a row must lose their terms for the step to fail.
+const LEADERS: u32 = 5;
+
+/// How long a leader must last without commands.
+const IDLE_SPAN: Span = Span::Timeouts(250);
+
+/// Commands come at most twenty times per heartbeat, and at least once.
+const SHORTEST_GAP: Span = Span::Heartbeats(5);
+const LONGEST_GAP: Span = Span::Heartbeats(100);
+
+/// A leader must last for this many commands.
+const GIVEN: usize = 30;
+
+/// It must commit this many of them before they stop coming.
+const COMMITTED: usize = 3;
+
+/// The time for that, besides the gaps and the heartbeats that the leader may wait for. The graded
+/// tests allow 2 s for each attempt at an agreement.
+const COMMIT_LIMIT: Duration = Duration::from_secs(5);
+
+impl Commands<'_> {
+    /// Fails the test unless a leader keeps its term. With a `gap`, it gets commands at that
+    /// interval, and must commit some.
+    pub(super) fn require_steady_leader(&mut self, gap: Option<Span>, stage: &mut Stage) {
+        let since = world::elapsed();
+        let mut lost = 0;
+        while lost < LEADERS {
+            match gap {
+                Some(_) => self.check_progress(stage),
+                None => self.await_leader(stage),
+            }
+            if stage.are_steps_over() {
+                return;
+            }
+            let Some((term, server)) = stage.latest_leader() else {
+                stage.wait_until(stage.duration(LONGEST_GAP), |_| false);
+                continue;
+            };
+            let leader = (ServerId(server), Term(term));
+            let has_lasted = match gap {
+                Some(gap) => self.lasts_under_load(leader, gap, stage),
+                None => self.lasts(leader, stage.duration(IDLE_SPAN), stage),
+            };
+            if has_lasted {
+                return step!(CheckHeld, "{} has kept its term", leader.0);
+            }
+            lost += 1;
+        }
+        let when = match gap {
+            Some(_) => "while commands kept coming",
+            None => "while the group was idle",
+        };
+        let failure = failure!(
+            SteadyLeader,
+            "{LEADERS} leaders in a row lost their terms {when}, although there was no fault"
+        );
+        self.cluster.fail_since(since, failure);
+    }
+
+    /// Waits for this time. Returns whether the server still leads the term.
+    fn lasts(&self, (server, term): (ServerId, Term), time: Duration, stage: &mut Stage) -> bool {
+        !stage.wait_until(time, |_| self.cluster.led_by(server) != Some(term))
+    }
+
+    fn lasts_under_load(&mut self, leader: (ServerId, Term), gap: Span, stage: &mut Stage) -> bool {
+        let (server, term) = leader;
+        let heartbeat = stage.duration(LONGEST_GAP);
+        let gap = stage.duration(gap).clamp(stage.duration(SHORTEST_GAP), heartbeat);
+        let limit = COMMIT_LIMIT + (gap + 2 * heartbeat) * COMMITTED as u32;
+        let began = Instant::now();
+        let since = world::elapsed();
+        let mut indexes = Vec::new();
+        while !stage.are_steps_over() {
+            let command = self.next_command();
+            let accepted = self.cluster.start_command(server, &command);
+            stage.count_entries(1);
+            let Some((index, _)) = accepted.filter(|(_, of)| *of == term) else { return false };
+            indexes.push(index);
+            if !self.lasts(leader, gap, stage) {
+                return false;
+            }
+            let required = indexes.get(COMMITTED - 1);
+            let has_committed = required.is_some_and(|it| self.cluster.applied_at(*it).0 > 0);
+            if has_committed && indexes.len() >= GIVEN {
+                break;
+            }
+            if !has_committed && began.elapsed() > limit {
+                let failure = failure!(
+                    SteadyLeader,
+                    "{server} got a command every {gap:.0?} for {limit:.0?}, and there was no \
+                     fault, but no server applied the first {COMMITTED} of them"
+                );
+                self.cluster.fail_since(since, failure);
+            }
+        }
+        true
+    }
+}
