@@ -33,6 +33,8 @@ pub struct GradingRules {
     /// Whether students get the records of their failures on real threads.
     #[serde(default)]
     pub records: bool,
+    /// Whether a hunt may start a group of one server. By default, it may.
+    pub lone_servers: Option<bool>,
     /// How long a test may take, in seconds.
     pub time_limit: Option<NonZeroU32>,
     /// The scoring of every part that has no scoring of its own.
@@ -193,7 +195,9 @@ impl GradingRules {
     /// A hunt must be the only part.
     pub fn run_batches(&self, parts: &[&Part]) -> Vec<String> {
         let all_must_pass = parts.iter().all(|part| self.scoring_for(part).above >= 1.0);
-        let simulated = |seeds: Seeds| format!("MODE=sim SEEDS={seeds}");
+        let is_hunt = parts.iter().all(|part| part.is_hunt());
+        let alone = if is_hunt && self.lone_servers == Some(false) { " ALONE=off" } else { "" };
+        let simulated = |seeds: Seeds| format!("MODE=sim SEEDS={seeds}{alone}");
         let mode = if self.processes { "MODE=process " } else { "" };
         let on_real_threads = |runs: u32| format!("{mode}RUNS={runs}");
         let (seeds, runs) = match parts {

@@ -108,6 +108,11 @@ fn a_hunt_is_graded_by_its_own_number_of_scenarios() {
         batches(&format!("{both}[part.hunt-2B]\npoints = 10\nscenarios = 500")),
         ["MODE=sim SEEDS=70..71", "MODE=sim SEEDS=71..570"]
     );
+    let shipped = include_str!("../../../grade/with-hunts.toml");
+    let rules = read(shipped).expect("the shipped rules are valid");
+    let of_2d = rules.run_batches(&course.parts_named("hunt-2D"));
+    assert_eq!(of_2d[1], "MODE=sim SEEDS=1..2000 ALONE=off");
+    assert_eq!(rules.run_batches(&course.parts_named("2D")), ["RUNS=1"]);
     assert_eq!(batches("parts = [\"hunt-2\"]\n[score]\nabove = 0.9"), ["MODE=sim SEEDS=0..100"]);
     let refused = read(format!("{both}[part.2B]\nscenarios = 5")).expect_err("2B is not a hunt");
     assert!(refused.contains("[part.2B] has `scenarios`, but only a hunt plays any"), "{refused}");
