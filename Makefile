@@ -1,5 +1,5 @@
-# The kit's commands: `make help` lists them. Each target is forwarded to the runner, kit/lab, which
-# reads settings such as SEEDS=1000 from the environment (kit/lab/src/cli/make.rs).
+# The kit's commands: `make help-all` lists them. Each target is forwarded to the runner, kit/lab,
+# which reads settings such as SEEDS=1000 from the environment (kit/lab/src/cli/make.rs).
 
 CARGO ?= cargo
 
@@ -17,16 +17,17 @@ FORWARD = $(RUN) make '$@' $(GIVEN)
 COMMANDS = next hint list linear events log picture merge replay shrink keep cluster chaos book \
 	upgrade
 # These commands take a part or a lab, as in `make test-2A`.
-OF_PARTS = test sim stress hunt watch tasks
+OF_PARTS = finish test sim stress hunt watch tasks
 
-.PHONY: help clean force tests docs $(COMMANDS) $(OF_PARTS)
+.PHONY: help help-all clean force tests docs $(COMMANDS) $(OF_PARTS)
 
-help:
-	@cat kit/lab/help.txt
+help help-all:
+	@cat kit/lab/$@.txt
 
 $(COMMANDS) $(OF_PARTS) $(OF_PARTS:=-) beyond beyond-:
 	@$(call FORWARD,lab)
 
+finish-%: force ; @$(call FORWARD,lab)
 test-%: force ; @$(call FORWARD,lab)
 sim-%: force ; @$(call FORWARD,lab)
 beyond-%: force ; @$(call FORWARD,lab)

@@ -11,7 +11,7 @@ STAFF += reports
 $(STAFF):
 	@$(call FORWARD,staff)
 
-help: staff-help
+help-all: staff-help
 
 staff-help:
 	@cat staff/help.txt; echo; echo 'For students and staff:'

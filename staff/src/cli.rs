@@ -13,7 +13,7 @@ use std::num::{NonZeroU32, NonZeroUsize, ParseIntError};
 use std::path::PathBuf;
 use std::str::FromStr;
 
-/// The text that `make help` prints, and how to do without make.
+/// The text that `make help-all` prints, and how to do without make.
 pub const HELP: &str = concat!(
     include_str!("../help.txt"),
     "
@@ -178,7 +178,7 @@ pub fn command_line_words() -> Vec<OsString> {
 /// Reads a command line. The error says what is wrong with it.
 pub fn parse(words: impl IntoIterator<Item = OsString>) -> Result<Arguments, String> {
     parse_arguments(&mut Parser::from_args(words))
-        .map_err(|wrong| format!("{wrong}\n`make help` lists the commands and their settings"))
+        .map_err(|wrong| format!("{wrong}\n`make help-all` lists the commands and their settings"))
 }
 
 fn parse_arguments(parser: &mut Parser) -> Result<Arguments, Error> {

@@ -4,7 +4,7 @@
 //! zoo` runs them on correct variations of the reference and on bugs planted in it, and `staff
 //! grade` grades what students hand in. `staff check` and `staff check-all` check this tree.
 //!
-//! No handout contains this package, and no other package depends on it. `make help` lists the
+//! No handout contains this package, and no other package depends on it. `make help-all` lists the
 //! targets that call it; docs/for-staff.md explains them.
 
 #![forbid(unsafe_code)]

@@ -83,6 +83,16 @@ impl Make {
         value.map(OsString::as_os_str).filter(|value| !value.as_bytes().trim_ascii().is_empty())
     }
 
+    /// Lets a setting on make's command line stand for another one, unless that has a value itself.
+    pub fn use_instead(&mut self, given: &str, meant: &str) {
+        if self.is_given(given)
+            && self.value(meant).is_none()
+            && let Some(value) = self.variables.remove(OsStr::new(given))
+        {
+            self.variables.insert(meant.into(), value);
+        }
+    }
+
     /// Whether a setting is set, and not to 0.
     pub fn is_on(&self, name: &str) -> bool {
         self.value(name).is_some_and(|value| value != "0")
@@ -165,7 +175,7 @@ fn unknown_setting_notice(name: &str) -> Option<String> {
     let is_close = |known: &&str| distance(known) <= usize::from(known.len() > 3);
     let advice = match Make::settings().filter(is_close).min_by_key(distance) {
         Some(known) => format!("did you mean {known}?"),
-        None => String::from("`make help` lists the settings"),
+        None => String::from("`make help-all` lists the settings"),
     };
     Some(format!("NOTICE: unknown setting {name} is ignored; {advice}"))
 }

@@ -23,6 +23,9 @@ const HUNT_PREFIX: &str = "hunt-";
 /// The prefix of the names of the parts that consist of a student's scenario files.
 const SCENARIOS_PREFIX: &str = "scenarios-";
 
+/// The prefix of the names of the parts that consist of the scenario files of the kit.
+const EXAMPLES_PREFIX: &str = "examples-";
+
 /// All parts of the course, in the order in which they are taught.
 #[derive(Debug, Clone, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -138,6 +141,11 @@ impl Course {
         self.companion(SCENARIOS_PREFIX, part)
     }
 
+    /// The kit's own scenarios for a part of the course, if any were added.
+    pub fn examples(&self, part: &Part) -> Option<&Part> {
+        self.companion(EXAMPLES_PREFIX, part)
+    }
+
     fn companion(&self, prefix: &str, part: &Part) -> Option<&Part> {
         self.parts.iter().find(|it| it.name.strip_prefix(prefix) == Some(&part.name))
     }
@@ -145,6 +153,15 @@ impl Course {
     /// Adds scenario files as the tests of a part such as "scenarios-2C". Each file comes after its
     /// test's name. Does nothing without files, or if the part has no hunt.
     pub fn add_scenarios(&mut self, part: &str, files: Vec<(String, PathBuf)>) {
+        self.add_files(part, SCENARIOS_PREFIX, "your scenarios", files);
+    }
+
+    /// Like [`Course::add_scenarios`], for the kit's own files, as a part such as "examples-2C".
+    pub fn add_examples(&mut self, part: &str, files: Vec<(String, PathBuf)>) {
+        self.add_files(part, EXAMPLES_PREFIX, "scenarios from the paper", files);
+    }
+
+    fn add_files(&mut self, part: &str, prefix: &str, title: &str, files: Vec<(String, PathBuf)>) {
         let hunt = self.parts.iter().find(|it| it.is_hunt() && it.in_course() == part);
         let Some(hunt) = hunt.filter(|_| !files.is_empty()) else { return };
         let test = |(name, file)| Test {
@@ -153,9 +170,9 @@ impl Course {
             scenario: Some(file),
             ..hunt.tests[0].clone()
         };
-        let (name, title) = (format!("{SCENARIOS_PREFIX}{part}"), String::from("your scenarios"));
+        let name = format!("{prefix}{part}");
         let tests = files.into_iter().map(test).collect();
-        self.parts.push(Part { name, title, tests, ..hunt.clone() });
+        self.parts.push(Part { name, title: title.into(), tests, ..hunt.clone() });
     }
 
     pub fn test(&self, name: &str) -> Option<(&Part, &Test)> {
@@ -183,7 +200,7 @@ impl Part {
     /// The name of the part itself or, if it goes beyond the course, of the part that it extends:
     /// "2A" for "beyond-2A".
     pub fn in_course(&self) -> &str {
-        [BEYOND_PREFIX, HUNT_PREFIX, SCENARIOS_PREFIX]
+        [BEYOND_PREFIX, HUNT_PREFIX, SCENARIOS_PREFIX, EXAMPLES_PREFIX]
             .iter()
             .find_map(|it| self.name.strip_prefix(it))
             .unwrap_or(&self.name)
@@ -217,7 +234,7 @@ impl Part {
 
     /// Whether the part is a hunt, or consists of scenario files.
     pub fn plays_scenarios(&self) -> bool {
-        self.is_hunt() || self.name.starts_with(SCENARIOS_PREFIX)
+        [HUNT_PREFIX, SCENARIOS_PREFIX, EXAMPLES_PREFIX].iter().any(|it| self.name.starts_with(it))
     }
 
     /// The name of the `#[test]` function that runs a test of this part.

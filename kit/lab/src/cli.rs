@@ -22,6 +22,7 @@ mod stress;
 #[derive(Debug, PartialEq)]
 pub enum Command {
     Test(TestArguments),
+    Finish(TestArguments),
     Replay(TestArguments),
     Shrink(TestArguments),
     Stress(StressArguments),
@@ -71,6 +72,7 @@ impl Command {
     pub fn names_mut(&mut self) -> Vec<&mut String> {
         match self {
             Command::Test(tests)
+            | Command::Finish(tests)
             | Command::Replay(tests)
             | Command::Shrink(tests)
             | Command::Stress(StressArguments { tests, .. })
@@ -111,6 +113,7 @@ pub fn parse(words: impl IntoIterator<Item = OsString>) -> Result<Command, Usage
     let mut read = |command| ParsedArgs::read(&mut parser, command);
     match command.to_str() {
         Some("test") => arguments::test(read(Some(Subcommand::Test))?).map(Command::Test),
+        Some("finish") => arguments::finish(read(Some(Subcommand::Finish))?).map(Command::Finish),
         Some("replay") => arguments::simulated(read(Some(Subcommand::Test))?).map(Command::Replay),
         Some("shrink") => arguments::simulated(read(Some(Subcommand::Test))?).map(Command::Shrink),
         Some("stress") => stress::stress(read(Some(Subcommand::Stress))?).map(Command::Stress),

@@ -2,7 +2,8 @@
 //!
 //! The search is that of `lab stress`, with the same results and the same loop. The loop adds the
 //! runs of a hunt in the order of their seeds, so the first failure does not depend on the number
-//! of workers.
+//! of workers. The first scenarios are played in the unoptimized build, because a seed gives the
+//! same run in both builds, and most bugs show before the optimizer would be done.
 
 mod shrinker;
 
@@ -13,7 +14,7 @@ use crate::report::console::Console;
 use crate::report::failure::{Failure, Lines};
 use crate::report::json_file::open_json;
 use crate::report::{stress as report, terminal};
-use crate::run::profile::Profile;
+use crate::run::profile::{Profile, first_scenarios};
 use crate::run::reproduce::command_to_reproduce;
 use crate::run::results::{Results, ShrunkScenario, TestResults};
 use crate::run::share::RunShare;
@@ -23,14 +24,15 @@ use crate::stress::{lock_folder, setup};
 use crate::text::counted;
 use course::{Course, Run, RunVerdict};
 use std::fs;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 pub fn hunt(course: &Course, arguments: &StressArguments) -> Result<Exit, CommandError> {
     let StressArguments { tests, modes, time, share, .. } = arguments;
     let selected = selected(course, tests)?;
     let json = open_json(tests.json.as_deref())?;
     let session = Session::begin(tests, selected)?;
-    let mut built = session.build(Profile::for_search(tests))?;
+    let is_optimized = tests.optimized == Some(true);
+    let mut built = session.build(Profile::optimized_if(is_optimized))?;
     // The student may rebuild the tests in the meantime, so the runs use copies of the binaries.
     built.executables.copy_to(&built.artifacts.invocation_folder)?;
     let _locked = lock_folder(&built.artifacts.root, *share)?;
@@ -38,10 +40,67 @@ pub fn hunt(course: &Course, arguments: &StressArguments) -> Result<Exit, Comman
         session.remove_kept_runs(&built)?;
     }
     let mut results = Results::unbounded(&session.tests, modes, setup(arguments)?, *share);
+    if !tests.is_stage {
+        Console::open_plain().print(&report::heading(&results, *time));
+    }
+    let numbers = results.run_numbers();
+    let end_of_first_build = match tests.optimized {
+        None => numbers.end.min(numbers.start + u64::from(first_scenarios(&session.tests))),
+        Some(_) => numbers.end,
+    };
+    search(&session, &built, &mut results, *time, end_of_first_build);
+    let goes_on = end_of_first_build < numbers.end
+        && results.first_missing_run() == end_of_first_build
+        && results.exit_by_failures() == Exit::Passed
+        && session.interrupt.signal().is_none();
+    if goes_on {
+        match session.rebuild(&mut built, Profile::Optimized) {
+            Ok(()) => {
+                built.executables.copy_to(&built.artifacts.invocation_folder)?;
+                search(&session, &built, &mut results, *time, numbers.end);
+            }
+            // The scenarios so far still count.
+            Err(_) if session.interrupt.signal().is_some() => {}
+            Err(error) => return Err(error),
+        }
+    }
     let mut console = Console::open();
-    console.print(&report::heading(&results, *time));
-    let deadline = time.map(|time| Instant::now() + time);
-    RunLoop::new(&session, &built, deadline).run(&mut results, &mut |event, results| match event {
+    let exit = match (results.exit_by_failures(), session.interrupt.signal()) {
+        (Exit::Passed, Some(signal)) => Exit::Interrupted(signal),
+        _ => results.exit_of_search(),
+    };
+    let mut text = String::new();
+    if let Some(test) = results.tests.iter_mut().find(|test| !test.failures.is_empty()) {
+        text = shrink_and_report(&session, &built, test, &mut console)?;
+    }
+    console.close_live_display();
+    let mut text = text + &report::final_summary(&results, exit, console.colors);
+    if exit == Exit::Passed {
+        text += &passed_advice(&built, &results);
+    }
+    if exit != Exit::Passed || !tests.is_stage {
+        console.print(&text);
+    }
+    if let Some(json) = json {
+        json.write(&results)?;
+    }
+    Ok(exit)
+}
+
+/// Plays the missing scenarios with seeds below `end`, until one fails. `time` is for all searches
+/// of these results.
+fn search(
+    session: &Session,
+    built: &BuildOutput,
+    results: &mut Results,
+    time: Option<Duration>,
+    end: u64,
+) {
+    let mut console = Console::open();
+    let used = Duration::from_secs_f64(results.wall_seconds);
+    let deadline = time.map(|time| Instant::now() + time.saturating_sub(used));
+    let run_loop = RunLoop::new(session, built, deadline).before(end);
+    run_loop.run(results, &mut |event, results| match event {
         RunEvent::Ended(job, run) if run.is_reported() => {
             console.print(&report::new_failure_line(&session.tests[job.test], run, console.colors));
         }
@@ -52,23 +111,7 @@ pub fn hunt(course: &Course, arguments: &StressArguments) -> Result<Exit, Comman
         }
         _ => {}
     });
-    let exit = match (results.exit_by_failures(), session.interrupt.signal()) {
-        (Exit::Passed, Some(signal)) => Exit::Interrupted(signal),
-        _ => results.exit_of_search(),
-    };
-    let mut text = String::new();
-    if let Some(test) = results.tests.iter_mut().find(|test| !test.failures.is_empty()) {
-        text = shrink_and_report(&session, &built, test, &mut console)?;
-    }
     console.close_live_display();
-    console.print(&(text + &report::final_summary(&results, exit, console.colors)));
-    if exit == Exit::Passed {
-        console.print(&passed_advice(&built, &results));
-    }
-    if let Some(json) = json {
-        json.write(&results)?;
-    }
-    Ok(exit)
 }
 
 /// Shrinks the failure of a test, and puts the smaller one into its results. Returns the report.
@@ -89,7 +132,7 @@ fn shrink_and_report(
         end = describe_shrinking(shrunk, began, width);
     }
     // An empty line and the summary follow. The summary may take two rows.
-    let screen = terminal::screen().above(&end).above("\n\n\n");
+    let screen = session.screen().above(&end).above("\n\n\n");
     let text = format!("\n{}{end}", failure.report(console.colors, screen));
     let shortest = &mut test.failures[0].shortest;
     (shortest.again, shortest.files, shortest.scenario) = (again, run.files, shrunk);
@@ -121,12 +164,8 @@ fn passed_advice(built: &BuildOutput, results: &Results) -> String {
     for test in results.tests.iter().filter(|test| test.runs_with(RunVerdict::Pass) > 0) {
         Progress::set(&built.artifacts.root, &test.name, Last::Passed);
     }
-    let numbers = results.run_numbers();
-    let untried = results.tests.iter().map(|test| {
-        test.done.gaps_within(numbers.clone()).first().map_or(numbers.end, |gap| gap.start)
-    });
-    match (untried.min(), results.setup.asked.as_slice(), results.share) {
-        (Some(seed), [target], RunShare::WHOLE) if seed < u32::MAX.into() => {
+    match (results.first_missing_run(), results.setup.asked.as_slice(), results.share) {
+        (seed, [target], RunShare::WHOLE) if seed < u32::MAX.into() => {
             format!("more  make {target} SEED={seed} FOR=10m continues with the next scenarios\n")
         }
         _ => String::new(),

@@ -24,7 +24,7 @@ pub fn merge(files: &[PathBuf], json: Option<&Path>) -> Result<Exit, CommandErro
     let colors = Colors::for_stdout();
     let unfinished = unfinished_share_lines(&whole);
     let exit = if unfinished.is_empty() { whole.exit_of_search() } else { Exit::KitFault };
-    let table = table(&whole.tests, colors, terminal::width());
+    let table = table(&whole.tests, true, colors, terminal::width());
     let failures = whole.tests.iter().flat_map(|test| &test.failures);
     let scenarios = failures.filter_map(|it| it.shortest.scenario.as_ref());
     let lines = scenarios.flat_map(|scenario| [""].into_iter().chain(scenario.text.lines()));

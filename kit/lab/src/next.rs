@@ -22,11 +22,12 @@ pub fn next(course: &Course) -> Result<String, CommandError> {
     let steps = if is_done { None } else { step_advice::advise(part, &open)? };
     // The graded tests decide, because a student may have left the design that the steps assume.
     let has_passed = count_passed(part, &progress) == part.tests.len();
+    let finishes = finish_lines(course, &progress);
     let mut text = match steps {
-        Some(StepAdvice { table, advice: Some(step) }) if !has_passed => table + &step,
+        Some(StepAdvice { table, advice: Some(step) }) if !has_passed => finishes + &table + &step,
         Some(StepAdvice { table, advice: step }) => {
             let also = step.unwrap_or_default().replacen("next", "also", 1);
-            table + &advice(course, &progress, &open) + &also
+            finishes + &table + &advice(course, &progress, &open) + &also
         }
         None => overview(course, &progress, &open),
     };
@@ -60,9 +61,30 @@ fn overview(course: &Course, progress: &Progress, open: &[Task]) -> String {
     for part in of_course() {
         let passed = count_passed(part, progress);
         let count = format!("{passed}/{} tests", part.tests.len());
-        text += &format!("{}  {:<width$}  {count:>11}\n", part.name, part.title);
+        let finish = describe_finish(course, part, progress);
+        text += &format!("{}  {:<width$}  {count:>11}{finish}\n", part.name, part.title);
     }
     format!("{text}\n{}", advice(course, progress, open))
+}
+
+/// Returns a line for each part that `lab finish` has run.
+fn finish_lines(course: &Course, progress: &Progress) -> String {
+    let finished = course.parts.iter().filter(|part| progress.finish_of(part).is_some());
+    let line = |part: &Part| format!("{}{}\n", part.name, describe_finish(course, part, progress));
+    finished.map(line).collect()
+}
+
+/// Says what `lab finish` has found, unless something has failed since it passed.
+fn describe_finish(course: &Course, part: &Part, progress: &Progress) -> &'static str {
+    let Some(finish) = progress.finish_of(part) else { return "" };
+    let played = [Some(part), course.scenarios(part), course.beyond(part), course.hunt(part)];
+    let has_failure = played.into_iter().flatten().any(|it| failure_advice(it, progress).is_some());
+    match (finish.why_not_done.is_none() && !has_failure, finish.is_old(part)) {
+        (true, false) => "  done",
+        (true, true) => "  done, on older code",
+        (false, false) => "  not done",
+        (false, true) => "  not done, on older code",
+    }
 }
 
 fn advice(course: &Course, progress: &Progress, open: &[Task]) -> String {
@@ -82,7 +104,7 @@ fn hunting_step(course: &Course, progress: &Progress, open: &[Task]) -> Option<S
                 course.hunt(done.last()?).filter(|hunt| count_passed(hunt, progress) == 0)?;
             Some(format_advice(
                 &format!("look for bugs that the tests of {} miss", hunt.in_course()),
-                &[(&format!("make {}", hunt.name), "invents scenarios"), ("docs/hunt.md", "")],
+                &[(&format!("make finish-{}", hunt.in_course()), "also invents scenarios")],
             ))
         })?;
     Some(advice.replacen("next", "also", 1))
@@ -129,26 +151,26 @@ fn next_step_in(part: &Part, progress: &Progress, open: &[Task]) -> Option<Strin
         ));
     }
     let start = || {
+        let run = if part.is_beyond() { run } else { format!("make finish-{name}") };
         format_advice(&format!("{name}, {}", part.title), &[(&run, "runs its tests"), (&page, "")])
     };
     let advice = failure_advice(part, progress).or_else(|| (!is_done).then(start));
     advice.or_else(|| confirmation_advice(part, progress))
 }
 
-/// Asks for many seeds and for real threads, because one run finds few races.
+/// Asks for `lab finish`, because one run finds few races. For a student who has never used it,
+/// many seeds and a run on real threads are enough.
 fn confirmation_advice(part: &Part, progress: &Progress) -> Option<String> {
     let name = &part.name;
-    let all = || part.tests.iter().filter_map(|test| progress.passes_of(&test.name));
-    let lacks = |is_enough: fn(Passes) -> bool| !part.is_beyond() && !all().all(is_enough);
-    let (what, command, does) = if lacks(|it| it.seeds >= SEEDS) {
-        (format!("has not been simulated with {SEEDS} seeds"), "sim", "looks for rare bugs")
-    } else if lacks(|it| it.on_real_threads) {
-        (String::from("has not run on real threads"), "test", "runs it as grading does")
-    } else {
-        return None;
+    let is_enough = |passes: Passes| passes.seeds >= SEEDS && passes.on_real_threads;
+    let mut passes = part.tests.iter().filter_map(|test| progress.passes_of(&test.name));
+    let what = match progress.finish_of(part) {
+        Some(finish) => format!("{name} is not done: {}", finish.why_not_done.as_ref()?),
+        None if part.is_beyond() || passes.all(is_enough) => return None,
+        None => format!("{name} passes, but a few runs find few bugs"),
     };
-    let command = format!("make {command}-{name}");
-    Some(format_advice(&format!("{name} passes, but {what}"), &[(&command, does)]))
+    let command = format!("make finish-{name}");
+    Some(format_advice(&what, &[(&command, "runs all that the guide asks for")]))
 }
 
 /// Describes the first test of a part that failed last time.

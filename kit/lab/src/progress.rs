@@ -1,6 +1,7 @@
 //! Stores the latest result of each test in `target/lab/progress.json`, for `lab next` and `lab
 //! hint`.
 
+use crate::finish::code_of;
 use crate::kept_runs;
 use crate::report::failures;
 use crate::report::json_file::JsonFile;
@@ -8,7 +9,7 @@ use crate::run::reproduce::command_to_reproduce;
 use crate::run::results::Results;
 use crate::select::SelectedTest;
 use crate::tasks::workspace;
-use course::{Cause, Mode, Run, RunVerdict, legacy};
+use course::{Cause, Mode, Part, Run, RunVerdict, legacy};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::fs;
@@ -31,6 +32,28 @@ pub struct Progress {
     /// How each test has passed since its last failure. Files of earlier releases lack this.
     #[serde(default)]
     passes: BTreeMap<String, Passes>,
+    /// The latest result of `lab finish` for each part.
+    #[serde(default)]
+    finishes: BTreeMap<String, Finish>,
+}
+
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+pub struct Finish {
+    /// See [`code_of`].
+    code: String,
+    /// `None` if the part is done.
+    pub why_not_done: Option<String>,
+}
+
+impl Finish {
+    pub fn new(code: String, why_not_done: Option<String>) -> Finish {
+        Finish { code, why_not_done }
+    }
+
+    /// Whether the part's code has changed since.
+    pub fn is_old(&self, part: &Part) -> bool {
+        self.code != code_of(part)
+    }
 }
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Serialize, Deserialize)]
@@ -99,6 +122,19 @@ impl Progress {
         let mut progress = Progress::read(folder);
         progress.tests.insert(test.to_owned(), last);
         progress.write(folder);
+    }
+
+    /// Stores the result of `lab finish`. One without a verdict, as after Ctrl-C, replaces nothing.
+    pub fn set_finish(folder: &Path, part: &Part, finish: Finish, has_verdict: bool) {
+        let mut progress = Progress::read(folder);
+        if has_verdict || progress.finish_of(part).is_none() {
+            progress.finishes.insert(part.name.clone(), finish);
+        }
+        progress.write(folder);
+    }
+
+    pub fn finish_of(&self, part: &Part) -> Option<&Finish> {
+        self.finishes.get(&part.name)
     }
 
     /// Forgets the failure of a test, because the command that reproduced it now passes. Whether

@@ -14,6 +14,9 @@ use std::path::{Path, PathBuf};
 
 const FOLDER: &str = "scenarios";
 
+/// The folder of the scenarios that come with the kit.
+const EXAMPLES_FOLDER: &str = "docs/scenarios";
+
 /// The file in `target/lab` with the scenario that the last failed hunt reported.
 pub const LAST_SHRUNK_FILE: &str = "last-scenario.txt";
 
@@ -61,7 +64,24 @@ pub fn add_to(course: &mut Course, workspace: &Path) -> Vec<InvalidFile> {
         let files = valid.extract_if(.., |(of, ..)| *of == part);
         course.add_scenarios(part.name, files.map(|(_, name, file)| (name, file)).collect());
     }
+    add_examples(course, workspace, &used);
     invalid
+}
+
+/// Adds the kit's own scenarios. A student's file with the same name takes the place of one.
+fn add_examples(course: &mut Course, workspace: &Path, used: &BTreeSet<String>) {
+    let folder = workspace.join(EXAMPLES_FOLDER);
+    let mut files = Vec::new();
+    find_files(&folder, &mut BTreeSet::new(), &mut files, &mut Vec::new());
+    files.sort();
+    let named = test_names(&folder, &files).into_iter().zip(files);
+    let named = named.filter(|(name, _)| !used.contains(name) && check_name(course, name).is_ok());
+    let mut valid: Vec<_> =
+        named.filter_map(|(name, file)| Some((read(&file).ok()?.part, name, file))).collect();
+    for part in Part::ALL {
+        let files = valid.extract_if(.., |(of, ..)| *of == part);
+        course.add_examples(part.name, files.map(|(_, name, file)| (name, file)).collect());
+    }
 }
 
 impl InvalidFile {

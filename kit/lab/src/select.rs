@@ -129,7 +129,7 @@ fn unknown_word_error(course: &Course, word: Option<&str>) -> CommandError {
     let suggestion = word.and_then(|word| suggestion(course, word));
     let suggestion = suggestion.map(|it| format!("; did you mean {it}?")).unwrap_or_default();
     let mut parts = course.part_names();
-    parts.retain(|name| !name.starts_with("hunt-"));
+    parts.retain(|name| !name.starts_with("hunt-") && !name.starts_with("examples-"));
     let parts = parts.join(" ");
     CommandError::from(format!(
         "{problem}{suggestion}\nparts  {parts}\n`make list` shows the tests of each"

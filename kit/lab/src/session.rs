@@ -9,6 +9,8 @@ pub use run_loop::{RunEvent, RunLoop};
 use crate::cli::TestArguments;
 use crate::exit::CommandError;
 use crate::log_topics;
+use crate::report::screen::Screen;
+use crate::report::terminal;
 use crate::run::artifacts::Artifacts;
 use crate::run::cargo::{Cargo, Executables};
 use crate::run::interrupt::Interrupt;
@@ -85,6 +87,11 @@ impl<'s> Session<'s> {
         jobs.min(self.tests.len().saturating_mul(self.arguments.runs() as usize))
     }
 
+    /// The screen for the last report. The verdict of `lab finish` follows that of a stage.
+    pub fn screen(&self) -> Screen {
+        terminal::screen().above(if self.arguments.is_stage { "\n" } else { "" })
+    }
+
     pub fn profile(&self) -> Profile {
         Profile::of(self.arguments, &self.tests)
     }
@@ -98,6 +105,14 @@ impl<'s> Session<'s> {
         let artifacts = cargo.open_artifacts()?;
         let executables = cargo.build_tests(&self.tests, profile, &artifacts)?;
         Ok(BuildOutput { executables, artifacts, profile })
+    }
+
+    /// Replaces the test binaries by those of another build.
+    pub fn rebuild(&self, built: &mut BuildOutput, profile: Profile) -> Result<(), CommandError> {
+        let cargo = Cargo::new(&self.interrupt);
+        built.executables = cargo.build_tests(&self.tests, profile, &built.artifacts)?;
+        built.profile = profile;
+        Ok(())
     }
 
     /// Removes the files that earlier invocations kept of these tests. Called only after a

@@ -44,10 +44,26 @@ const SELECTED_PATCHES: [(&str, &str); 16] = [
     ("saves-in-memory", "persist_1_2c"),
 ];
 
+/// The scenarios in `docs/scenarios`, each with a bug that it must find.
+const EXAMPLES: [(&str, &str); 12] = [
+    ("votes-twice", "paper-one-vote"),
+    ("stale-vote-counted", "paper-late-vote"),
+    ("old-append-accepted", "paper-old-leader"),
+    ("truncates-always", "paper-late-request"),
+    ("votes-for-any-log", "paper-short-log"),
+    ("votes-by-length", "paper-longer-log"),
+    ("old-terms-counted", "paper-figure-8"),
+    ("commands-postpone-messages", "paper-steady-commands"),
+    ("vote-not-restored", "paper-saved-vote"),
+    ("old-snapshot-installed", "paper-stale-snapshot"),
+    ("retries-applied-again", "paper-retried-write"),
+    ("get-from-the-leaders-store", "paper-stale-read"),
+];
+
 pub fn selftest(runner: &ZooRunner, arguments: &Arguments) -> Result<String, Problem> {
     let seeds = arguments.seeds.map_or(SEEDS, NonZeroU32::get);
     let mut missed = Vec::new();
-    let mut selected = SELECTED_PATCHES.to_vec();
+    let mut selected = [&SELECTED_PATCHES[..], &EXAMPLES].concat();
     if arguments.sample {
         selected = turns::sample(selected, SAMPLE, |(name, _)| (*name).to_owned());
     }
@@ -67,7 +83,7 @@ pub fn selftest(runner: &ZooRunner, arguments: &Arguments) -> Result<String, Pro
         }
     }
     match missed.len() {
-        0 => Ok(format!("the graded tests catch {all} broken solutions")),
+        0 => Ok(format!("the tests catch {all} broken solutions")),
         _ => Err(Problem::Found(format!("not caught as expected: {}", missed.join(", ")))),
     }
 }
@@ -91,7 +107,8 @@ fn catch(runner: &ZooRunner, patch: &Patch, test: &str, seeds: u32) -> Result<St
     }
     let simulated = stage(&["sim", &format!("SEEDS={seeds}")])?;
     caught.push(format!("simulated: {}", judge(&simulated, &patch.rules)?));
-    if ["2", "5"].contains(&patch.lab.as_str()) {
+    let is_graded = runner.course.test(test).is_some();
+    if is_graded && ["2", "5"].contains(&patch.lab.as_str()) {
         let runs = run_until_named(|| stage(&["test"]), &patch.rules)?;
         caught.push(format!("on real threads: {runs}"));
     }
@@ -139,6 +156,17 @@ mod tests {
         }
         for cheat in zoo.of(Kind::Cheat) {
             assert!(SELECTED_PATCHES.iter().any(|(name, _)| *name == cheat.name), "{}", cheat.name);
+        }
+    }
+
+    #[test]
+    fn each_example_has_a_bug() {
+        let zoo = Zoo::read(&Course::load()).expect("valid headers");
+        let folder = course::root().join("docs/scenarios");
+        assert_eq!(folder.read_dir().expect("readable").count(), EXAMPLES.len());
+        for (name, example) in EXAMPLES {
+            assert!(folder.join(example).with_extension("txt").is_file(), "{example}");
+            assert!(patch(&zoo, name).is_some(), "{name}");
         }
     }
 

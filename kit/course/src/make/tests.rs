@@ -13,8 +13,8 @@ fn an_unknown_setting_gets_a_notice() {
         ("seed", "did you mean SEED?"),
         ("JBOS", "did you mean JOBS?"),
         ("n", "did you mean N?"),
-        ("DEBUG", "`make help` lists the settings"),
-        ("V", "`make help` lists the settings"),
+        ("DEBUG", "`make help-all` lists the settings"),
+        ("V", "`make help-all` lists the settings"),
     ] {
         let expected = format!("NOTICE: unknown setting {name} is ignored; {advice}");
         assert_eq!(unknown_setting_notice(name), Some(expected));

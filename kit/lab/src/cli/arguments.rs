@@ -35,6 +35,8 @@ pub struct TestArguments {
     pub with_scenarios: bool,
     /// Whether to run the optimized build. By default, the amount of work decides.
     pub optimized: Option<bool>,
+    /// Whether this is a stage of `lab finish`, which says little unless it fails.
+    pub is_stage: bool,
 }
 
 /// Reads the words after `lab test`.
@@ -47,6 +49,11 @@ pub fn test(parsed: ParsedArgs) -> Result<TestArguments, UsageError> {
     }
     let mode = parsed.get(options::MODE)?;
     parse_test_options(parsed)?.resolve_mode(mode)
+}
+
+/// Reads the words after `lab finish`. Its stages choose their modes and seeds themselves.
+pub fn finish(parsed: ParsedArgs) -> Result<TestArguments, UsageError> {
+    TestArguments::from_environment(&["MODE", "LAB_SEED"])?.with(parsed)
 }
 
 /// Reads the words after `lab replay` and `lab shrink`, which only simulate.

@@ -1,9 +1,9 @@
-//! The help texts. `make help` and `lab help` print the same overview. `lab COMMAND --help` prints
-//! the command's page of `pages.txt`. All texts fit a terminal of 80 columns.
+//! The help texts. `make help-all` and `lab help` print the same overview. `lab COMMAND --help`
+//! prints the command's page of `pages.txt`. All texts fit a terminal of 80 columns.
 
 use crate::exit::Exit;
 
-const OVERVIEW: &str = include_str!("../../help.txt");
+const OVERVIEW: &str = include_str!("../../help-all.txt");
 
 /// The options that several commands share, then the pages. In a page, `{RUNS}` stands for these
 /// options.

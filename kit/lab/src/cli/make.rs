@@ -1,7 +1,7 @@
 //! Turns a target of the Makefile and its settings into a command line of `lab`. `MODE`, `LOG` and
 //! the simulation settings need no option, because the runner reads them from the environment.
 
-use super::options::Subcommand::{Events, Hint, Hunt, Log, Merge, Stress, Test};
+use super::options::Subcommand::{Events, Finish, Hint, Hunt, Log, Merge, Stress, Test};
 use super::options::{ALL, BACKEND, MODE, Subcommand};
 use crate::next::SEEDS;
 use course::Make;
@@ -18,7 +18,11 @@ pub fn line(mut make: Make) -> Result<Vec<OsString>, String> {
             "make {command} always simulates: leave MODE={mode} out, or use make test"
         ));
     }
+    accept_other_counts(&mut make, command);
     match command {
+        "finish" => {
+            forward_options(make.add([command]), &[Finish]).add((!part.is_empty()).then_some(part))
+        }
         "test" | "replay" | "shrink" => {
             add_selection(forward_options(make.add([command]), &[Test]), part)
         }
@@ -52,14 +56,31 @@ pub fn line(mut make: Make) -> Result<Vec<OsString>, String> {
     };
     for name in make.unused_settings() {
         let advice = match (command, name) {
-            ("sim" | "beyond", "N") => "use SEEDS",
-            ("test", "N") => "use RUNS, or SEEDS to simulate",
+            ("test" | "sim" | "beyond", "N") => "another setting says how many",
+
             ("test" | "sim" | "beyond", "FOR") => "use make stress",
-            _ => "`make help` lists the settings of each command",
+            _ => "`make help-all` lists the settings of each command",
         };
         eprintln!("NOTICE: make {command} ignores {name}; {advice}");
     }
     Ok(make.line())
+}
+
+/// `RUNS`, `SEEDS` and `N` all say how many. Only `make test` gives two of them different meanings:
+/// its `SEEDS` also chooses simulation.
+fn accept_other_counts(make: &mut Make, command: &str) {
+    let simulates = match command {
+        "test" => make.value("MODE").is_some_and(|mode| mode == "sim"),
+        _ => ["sim", "beyond"].contains(&command),
+    };
+    let (meant, others) = match command {
+        _ if simulates && make.value("SEED").is_some() => return,
+        _ if simulates => ("SEEDS", &["N", "RUNS"][..]),
+        "test" if make.value("SEEDS").is_none() => ("RUNS", &["N"][..]),
+        "hunt" | "stress" => ("N", &["RUNS", "SEEDS"][..]),
+        _ => return,
+    };
+    others.iter().for_each(|given| make.use_instead(given, meant));
 }
 
 /// Adds the options of these commands whose settings are set.
@@ -126,6 +147,15 @@ mod tests {
             ("test-beyond-2A OPTIMIZED=0", "test --optimized=0 beyond-2A"),
             ("sim-2", "test --mode=sim --seeds=100 --scenarios 2"),
             ("hunt-2C N=9 SEED=4 SHARD=1/2", "hunt --runs=9 --seed=4 --shard=1/2 2C"),
+            ("finish-2B JOBS=2", "finish --jobs=2 2B"),
+            ("finish", "finish"),
+            ("sim-2 N=7", "test --mode=sim --seeds=7 --scenarios 2"),
+            ("beyond-2 RUNS=7", "test --mode=sim --seeds=7 beyond-2"),
+            ("test-2 MODE=sim RUNS=7", "test --seeds=7 2"),
+            ("test-2 N=7", "test --runs=7 2"),
+            ("test-2 N=7 RUNS=2", "test --runs=2 2"),
+            ("hunt-2 SEEDS=7", "hunt --runs=7 2"),
+            ("stress-2 RUNS=7", "stress --runs=7 2"),
             ("keep NAME=late", "keep late"),
             ("keep", "keep"),
             ("picture TEST=late", "picture late"),

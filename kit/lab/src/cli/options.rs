@@ -3,7 +3,7 @@
 
 use super::ExportFormat;
 use crate::run::share::RunShare;
-use Subcommand::{Events, Hint, Hunt, Log, Merge, Picture, Stress, Test, Watch};
+use Subcommand::{Events, Finish, Hint, Hunt, Log, Merge, Picture, Stress, Test, Watch};
 use course::{Mode, SETTINGS};
 use std::ffi::OsStr;
 use std::num::NonZeroU32;
@@ -17,6 +17,7 @@ pub enum Subcommand {
     Test,
     Stress,
     Hunt,
+    Finish,
     Merge,
     Watch,
     Hint,
@@ -60,7 +61,8 @@ macro_rules! options {
 }
 
 options! {
-    JOBS:        NonZeroU32  = parse_count,    "jobs",       "JOBS",      [Test, Stress, Hunt];
+    JOBS:        NonZeroU32  = parse_count,    "jobs",       "JOBS",
+        [Test, Stress, Hunt, Finish];
     RUNS:        NonZeroU32  = parse_count,    "runs",       "RUNS",      [Test];
     STRESS_RUNS: NonZeroU32  = parse_count,    "runs",       "N",         [Stress, Hunt];
     SEED:        u64         = parse_seed,     "seed",       "SEED",      [Test, Hunt];
@@ -71,7 +73,8 @@ options! {
     RECORD:      PathBuf     = parse_path,     "record",     "RECORD",    [Test];
     // The name that RECORD had in earlier releases.
     CHOICES:     PathBuf     = parse_path,     "choices",    "CHOICES",   [Test];
-    OPTIMIZED:   bool        = parse_boolean,  "optimized",  "OPTIMIZED", [Test, Stress, Hunt];
+    OPTIMIZED:   bool        = parse_boolean,  "optimized",  "OPTIMIZED",
+        [Test, Stress, Hunt, Finish];
     KEEP:        ()          = |_| Ok(()),     "keep",       "KEEP",      [Test];
     NOCAPTURE:   ()          = |_| Ok(()),     "nocapture",  "",          [Test];
     SHOWN_SEED:  u64         = parse_seed,     "seed",       "",          [Log, Picture];

@@ -73,10 +73,25 @@ pub fn hunt(parsed: ParsedArgs) -> Result<StressArguments, UsageError> {
     for word in tests.selectors.iter_mut().filter(|word| !word.starts_with("hunt-")) {
         word.insert_str(0, "hunt-");
     }
-    (tests.runs, tests.request.seeds) = (Some(NonZeroU32::MAX), u32::MAX.to_string().parse().ok());
-    tests.request.mode = Mode::Sim;
-    let (modes, hunt_from) = (vec![Mode::Sim], Some(seed));
-    Ok(StressArguments { tests, modes, time, runs, resume: false, share, hunt_from })
+    Ok(StressArguments { time, runs, share, ..StressArguments::hunt(tests, seed) })
+}
+
+impl StressArguments {
+    /// A hunt without an end, from this seed.
+    pub fn hunt(mut tests: TestArguments, seed: u32) -> StressArguments {
+        tests.runs = Some(NonZeroU32::MAX);
+        tests.request.seeds = u32::MAX.to_string().parse().ok();
+        tests.request.mode = Mode::Sim;
+        StressArguments {
+            tests,
+            modes: vec![Mode::Sim],
+            time: None,
+            runs: None,
+            resume: false,
+            share: RunShare::WHOLE,
+            hunt_from: Some(seed),
+        }
+    }
 }
 
 pub fn merge(parsed: ParsedArgs) -> Result<Command, UsageError> {

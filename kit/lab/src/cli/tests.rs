@@ -27,17 +27,18 @@ fn the_overview_has_each_command_and_each_simulation_setting() {
     let commands = help::pages().map(|(name, _)| format!("\n  make {name}"));
     let settings = course::SETTINGS.iter().map(|it| format!("\n  {}={} ", it.name, it.example));
     for line in commands.chain(settings) {
-        assert!(help::overview().contains(&line), "kit/lab/help.txt lacks {line}");
+        assert!(help::overview().contains(&line), "kit/lab/help-all.txt lacks {line}");
     }
 }
 
 #[test]
 fn the_pages_describe_the_options_of_the_table() {
-    use Subcommand::{Events, Hint, Hunt, Log, Merge, Stress, Test};
+    use Subcommand::{Events, Finish, Hint, Hunt, Log, Merge, Stress, Test};
     for (command, pages, not_described) in [
         (Test, "test replay", None),
         (Stress, "stress", Some(options::BACKEND.syntax.name)),
         (Hunt, "hunt", None),
+        (Finish, "finish", None),
         (Merge, "merge", None),
         (Hint, "hint", None),
         (Events, "events", None),
@@ -71,6 +72,12 @@ fn examples_are_command_lines() {
             assert!(parsed(line).is_ok(), "{line}: {:?}", parsed(line));
         }
     }
+}
+
+#[test]
+fn the_short_help_fits_one_screen() {
+    let help = include_str!("../../help.txt");
+    assert!(help.lines().count() <= 22 && help.lines().all(|line| line.len() <= 80), "{help}");
 }
 
 #[test]

@@ -6,6 +6,7 @@
 
 use crate::report::console::Console;
 use crate::run::artifacts::{CHOICES_FILE, RunId};
+use crate::run::profile::Profile;
 use crate::run::results::ShrunkScenario;
 use crate::run::runner::Runner;
 use crate::run::simulate::LoggedRun;
@@ -21,6 +22,10 @@ use std::{fs, io};
 
 /// The work of shrinking, in scheduling points. They take about 15 s of CPU time.
 const SHRINKING_POINTS: u64 = 24_000_000;
+
+/// In the unoptimized build, a run counts as this many times its points, so that the search still
+/// ends before the optimizer would.
+const UNOPTIMIZED_WEIGHT: u64 = 4;
 
 /// The work of measuring how often the shrunk scenario fails.
 const MEASURING_POINTS: u64 = 4_000_000;
@@ -69,6 +74,9 @@ pub fn shrink(
     }
     let file = built.artifacts.invocation_folder.join(scenario::FILE_NAME);
     let mut trials = Trials::new(session, runner, selected, file);
+    if built.profile != Profile::Optimized {
+        trials.weight = UNOPTIMIZED_WEIGHT;
+    }
     trials.count_work(&failure);
     let (cause, mut is_minimal) = (failure.cause(), true);
     let (best, seed) = scenario::shrink(original, failure.seed, |scenario, seeds| {
@@ -98,6 +106,8 @@ struct Trials<'t> {
     /// The file from which the test's process reads the scenario.
     file: PathBuf,
     points_left: u64,
+    /// How many points each point of a run counts as.
+    weight: u64,
     time_of_deaths: Duration,
 }
 
@@ -110,7 +120,7 @@ impl<'t> Trials<'t> {
     ) -> Trials<'t> {
         runner.request.scenario = Some(file.clone());
         let (points_left, time_of_deaths) = (SHRINKING_POINTS, Duration::ZERO);
-        Trials { session, runner, selected, file, points_left, time_of_deaths }
+        Trials { session, runner, selected, file, points_left, weight: 1, time_of_deaths }
     }
 
     /// Plays the seeds in order, until one fails with this cause.
@@ -162,7 +172,8 @@ impl<'t> Trials<'t> {
 
     fn count_work(&mut self, run: &Run) {
         let points = run.simulated.as_ref().and_then(|it| it.points);
-        self.points_left = self.points_left.saturating_sub(POINTS_PER_RUN + points.unwrap_or(0));
+        let work = (POINTS_PER_RUN + points.unwrap_or(0)) * self.weight;
+        self.points_left = self.points_left.saturating_sub(work);
         if points.is_none() {
             self.time_of_deaths += run.wall;
         }

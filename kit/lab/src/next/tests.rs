@@ -1,7 +1,8 @@
 //! Checks that the next step is the first one that is not done.
 
 use super::{first_not_done, overview};
-use crate::progress::{Last, Progress};
+use crate::finish::code_of;
+use crate::progress::{Finish, Last, Progress};
 use crate::run::results::Results;
 use crate::sample::{self, TempDirectory};
 use crate::tasks::Task;
@@ -40,11 +41,14 @@ fn progress(course: &Course, name: &str, failing: Option<&str>) -> Progress {
 fn a_part_is_done_only_after_many_seeds_and_real_threads() {
     let (course, folder) = (sample::course(), TempDirectory::new("next-confirmed"));
     let after = |run, failing| overview(&course, &note(&course, &folder, run, failing), &[]);
-    assert!(after((Mode::Sim, 1), None).contains("  make sim-2A "));
-    assert!(after((Mode::Sim, 100), None).contains("  make test-2A "));
+    assert!(after((Mode::Sim, 1), None).contains("  make finish-2A "));
+    assert!(after((Mode::Sim, 100), None).contains("  make finish-2A "));
     assert!(after((Mode::Os, 1), None).contains("everything is done"));
     assert!(after((Mode::Sim, 1), Some("many_2a")).contains("fix many_2a"));
-    assert!(after((Mode::Sim, 1), None).contains("  make sim-2A "), "a failure resets the count");
+    assert!(
+        after((Mode::Sim, 1), None).contains("  make finish-2A "),
+        "a failure resets the count"
+    );
 }
 
 #[test]
@@ -59,7 +63,7 @@ fn tasks_come_first_then_failures_then_what_never_ran() {
     };
     let nothing = overview(&course, &Progress::default(), from_ref(&task));
     assert!(nothing.contains("2A  part 2A    0/2 tests\n"), "{nothing}");
-    assert!(nothing.contains("\nnext  2A, part 2A\n      make test-2A"), "{nothing}");
+    assert!(nothing.contains("\nnext  2A, part 2A\n      make finish-2A"), "{nothing}");
     let failed = progress(&course, "next-failed", Some("many_2a"));
     assert_eq!(failed.failure_of("many_2a").map(|it| it.headline).as_deref(), Some("lost entry 7"));
     let failed = overview(&course, &failed, from_ref(&task));
@@ -79,12 +83,33 @@ fn tasks_come_first_then_failures_then_what_never_ran() {
 fn a_finished_part_leads_to_its_hunt() {
     let (course, folder) = (Course::load(), TempDirectory::new("next-hunt"));
     let shown = || overview(&course, &Progress::read(&folder), &[]);
-    assert!(!shown().contains("hunt"), "{}", shown());
+    assert!(!shown().contains("also"), "{}", shown());
     course.parts[0].tests.iter().for_each(|test| Progress::set(&folder, &test.name, Last::Passed));
-    assert!(shown().contains("\nnext  2B") && shown().contains("  make hunt-2A "), "{}", shown());
+    assert!(shown().contains("\nnext  2B") && shown().contains("  make finish-2A "), "{}", shown());
     let failed = Last::failed(&sample::run(RunVerdict::Fail, 1, 1), String::from("make replay"));
     Progress::set(&folder, "hunt_2a", failed);
     assert!(shown().contains("\nalso  fix hunt_2a (lost entry 7)\n"), "{}", shown());
     Progress::set(&folder, "hunt_2a", Last::Passed);
-    assert!(!shown().contains("hunt"), "{}", shown());
+    assert!(!shown().contains("also"), "{}", shown());
+}
+
+#[test]
+fn the_result_of_finish_decides_and_gets_old() {
+    let course = Course::load();
+    let part = &course.parts[0];
+    let folder = TempDirectory::new("next-finish");
+    part.tests.iter().for_each(|test| Progress::set(&folder, &test.name, Last::Passed));
+    let after = |code: &str, why_not: Option<&str>, has_verdict| {
+        let finish = Finish::new(code.into(), why_not.map(String::from));
+        Progress::set_finish(&folder, part, finish, has_verdict);
+        overview(&course, &Progress::read(&folder), &[])
+    };
+    let code = code_of(part);
+    let failed = after(&code, Some("the hunt failed"), true);
+    assert!(failed.contains("3/3 tests  not done\n"), "{failed}");
+    assert!(failed.contains("next  2A is not done: the hunt failed\n"), "{failed}");
+    assert!(after(&code, None, true).contains("3/3 tests  done\n"));
+    assert!(after(&code, Some("it was stopped"), false).contains("3/3 tests  done\n"));
+    let old = after("other code", None, true);
+    assert!(old.contains("  done, on older code\n") && old.contains("\nnext  2B"), "{old}");
 }

@@ -43,11 +43,16 @@ impl Console {
     /// standard error are terminals.
     pub fn open() -> Console {
         let live = stdout().is_terminal() && stderr().is_terminal() && !color::is_dumb();
-        let last_progress = Instant::now();
+        Console { live: live.then(LiveDisplay::new), ..Console::open_plain() }
+    }
+
+    /// Opens a console without a live display.
+    pub fn open_plain() -> Console {
         Console {
             colors: Colors::for_stdout(),
-            live: live.then(LiveDisplay::new),
-            last_progress,
+            live: None,
+            last_progress: Instant::now(),
+
             notes: PrintedNotes::default(),
         }
     }

@@ -38,17 +38,10 @@ fn by_part<'c>(
     parts.filter_map(|(part, tests)| Some((part, reached(tests)?))).collect()
 }
 
-/// Returns a paragraph for each part, with the number of runs in which each situation occurred.
-pub fn lines(results: &Results, reference: &ReferenceCoverage) -> String {
+/// Names the situations that a part never reached. Only the JSON results count the others.
+pub fn never_reached(results: &Results, reference: &ReferenceCoverage) -> String {
     let parts = by_part(results, reference);
-    let width = parts.iter().map(|(part, _)| part.name.len()).max().unwrap_or(0);
     let mut text = String::new();
-    for (part, reached) in parts.iter().filter(|(_, reached)| !reached.situations.is_empty()) {
-        let (runs, counts) = (reached.runs, &reached.situations);
-        let items = counts.iter().map(|(situation, count)| format!("{situation} {count}"));
-        let head = format!("reached {:<width$}  in {runs} runs: ", part.name);
-        text += &paragraph(&head, items);
-    }
     for (part, reached) in &parts {
         for (situation, expected) in &reached.never {
             text += &never_reached_line(part, *situation, *expected, reached.runs);
@@ -63,7 +56,7 @@ fn never_reached_line(part: &Part, situation: Situation, expected: usize, runs: 
     let sentence =
         format!("{situation} (the reference reaches it in about {expected} of {runs} runs){why}");
     let head = format!("never reached in {}: ", part.name);
-    wrap_with_head(&head, &sentence)
+    wrapped(&sentence, WIDTH, [&head, "        "]).join("\n") + "\n"
 }
 
 impl PartCoverage {
@@ -103,17 +96,6 @@ fn reached_per_run(test: &TestResults) -> impl Iterator<Item = Reached> {
 fn count_passed_runs(test: &TestResults) -> usize {
     let passed = test.runs.iter().filter(|run| run.verdict == RunVerdict::Pass);
     passed.filter(|run| run.reached().is_some()).count()
-}
-
-/// Joins items into lines of limited width, without breaking an item. All lines but the first are
-/// indented.
-fn paragraph(head: &str, items: impl Iterator<Item = String>) -> String {
-    let whole: Vec<String> = items.map(|item| item.replace(' ', "\u{a0}")).collect();
-    wrap_with_head(head, &whole.join(", ")).replace('\u{a0}', " ")
-}
-
-fn wrap_with_head(head: &str, text: &str) -> String {
-    wrapped(text, WIDTH, [head, "        "]).join("\n") + "\n"
 }
 
 #[cfg(test)]

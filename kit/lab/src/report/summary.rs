@@ -153,28 +153,18 @@ pub fn final_summary(
     text + "\n"
 }
 
-/// If everything passed, returns a line that suggests the tests beyond the parts that were run
-/// completely. Otherwise, returns an empty string.
-pub fn beyond(results: &Results, course: &Course) -> String {
-    let beyond: Vec<&Part> = passed_parts(results).filter_map(|part| course.beyond(part)).collect();
-    if beyond.is_empty() {
+/// If everything passed, returns a line that suggests to finish the parts that were run completely.
+/// Otherwise, returns an empty string.
+pub fn finish(results: &Results, course: &Course) -> String {
+    let parts: Vec<&Part> = passed_parts(results).filter(|part| !part.is_beyond()).collect();
+    if parts.is_empty() {
         return String::new();
     }
-    let targets = make_targets(&beyond, course);
-    let tests = counted(beyond.iter().map(|part| part.tests.len()).sum::<usize>(), "test");
-    format!("beyond  make {targets} asks for more than the course does ({tests}, no points)\n")
+    let targets = make_targets(&parts, course).replace(' ', " finish-");
+    format!("finish  make finish-{targets} also looks for the bugs that these tests miss\n")
 }
 
-/// Like [`beyond`], but suggests the hunts of these parts.
-pub fn hunt(results: &Results, course: &Course) -> String {
-    let hunts: Vec<&Part> = passed_parts(results).filter_map(|part| course.hunt(part)).collect();
-    if hunts.is_empty() {
-        return String::new();
-    }
-    format!("hunt    make {} looks for bugs that these tests miss\n", make_targets(&hunts, course))
-}
-
-/// Like [`beyond`], but suggests many seeds after a simulation with only one.
+/// Like [`finish`], but suggests many seeds after a simulation with only one.
 pub fn sim(results: &Results, course: &Course) -> String {
     let parts: Vec<&Part> = passed_parts(results).filter(|part| !part.is_beyond()).collect();
     if parts.is_empty() || results.modes() != [Mode::Sim] || results.has_many_seeds() {

@@ -21,13 +21,15 @@ const MAX_LISTED_KINDS: usize = 10;
 
 /// Returns a line for each test, then the failures, grouped by cause. If `columns` is small, the
 /// table leaves out how long the runs took.
-pub fn table(tests: &[TestResults], colors: Colors, columns: usize) -> String {
+pub fn table(tests: &[TestResults], has_rates: bool, colors: Colors, columns: usize) -> String {
     let width = tests.iter().map(|test| test.name.len()).max().unwrap_or(0);
     let is_wide = columns >= MIN_WIDTH_WITH_TIMES;
-    let mut text = format!("{:<width$}         runs  failed  failure rate (95 % bounds)", "test");
-    text += if is_wide { "  seconds, mean ± sd    max\n" } else { "\n" };
+    let rate = if has_rates { "failure rate (95 % bounds)" } else { "" };
+    let times = if is_wide { "  seconds, mean ± sd    max" } else { "" };
+    let heading = format!("{:<width$}         runs  failed  {rate:<26}{times}", "test");
+    let mut text = heading.trim_end().to_owned() + "\n";
     for test in tests {
-        text += &test_row(test, width, is_wide);
+        text += &test_row(test, has_rates, width, is_wide);
     }
     if is_wide && tests.iter().any(|test| test.mode == Mode::Sim) {
         text += "(simulated: the seconds are virtual)\n";
@@ -47,10 +49,11 @@ pub fn table(tests: &[TestResults], colors: Colors, columns: usize) -> String {
     text
 }
 
-fn test_row(test: &TestResults, width: usize, is_wide: bool) -> String {
+fn test_row(test: &TestResults, has_rates: bool, width: usize, is_wide: bool) -> String {
     let TestResults { name, mode, failed, .. } = test;
     let (mode, runs) = (mode.to_string(), with_thousands_separators(test.counted_runs()));
-    let failure_rate_text = failure_rate_text(*failed, test.counted_runs());
+    let failure_rate_text =
+        if has_rates { failure_rate_text(*failed, test.counted_runs()) } else { String::new() };
     let mut text =
         format!("{name:<width$}  {mode:<3} {runs:>7}  {failed:>6}  {failure_rate_text:<27}");
     if let Some((mean, deviation, most)) = test.seconds.summary().filter(|_| is_wide) {
@@ -88,6 +91,7 @@ fn failures_line(test: &TestResults, failures: &FailureGroup, colors: Colors) ->
 /// limit for the rate.
 fn failure_rate_text(failed: u64, runs: u64) -> String {
     let (failed, runs) = (failed as f64, runs as f64);
+
     if runs == 0.0 {
         return String::from("-");
     }

@@ -9,6 +9,11 @@ use course::Mode;
 /// minute of CPU time, a quarter of what the optimized build takes to compile.
 const MAX_UNOPTIMIZED_POINTS: u64 = 8_000_000;
 
+/// A hunt plays this many scenarios before it needs the optimizer, if they have at most this many
+/// scheduling points. Most bugs show by then.
+const FIRST_SCENARIOS: u64 = 100;
+const POINTS_OF_FIRST_SCENARIOS: u64 = 3_000_000;
+
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Profile {
     /// Compiles quickly. Plain `cargo test` uses this build, too.
@@ -25,10 +30,11 @@ impl Profile {
         let has_service = tests.iter().any(|it| it.part.package != "raft-tests");
         let points: u64 = tests.iter().map(|it| it.test.scheduling_points).sum();
         let times = u64::from(arguments.runs()) * if arguments.check_determinism { 2 } else { 1 };
-        let is_long = arguments.request.mode == Mode::Sim
-            && points.saturating_mul(times) > MAX_UNOPTIMIZED_POINTS;
-        // A hunt has already made the optimized build, so its replay need not make another.
-        let is_heavy = has_service || is_long || tests.iter().any(|it| it.part.is_hunt());
+        let is_heavy = match arguments.request.mode {
+            Mode::Sim => points.saturating_mul(times) > MAX_UNOPTIMIZED_POINTS,
+            Mode::Os | Mode::Process => has_service,
+        };
+
         Profile::optimized_if(arguments.optimized.unwrap_or(is_heavy))
     }
 
@@ -37,7 +43,7 @@ impl Profile {
         Profile::optimized_if(arguments.optimized.unwrap_or(true))
     }
 
-    fn optimized_if(is_optimized: bool) -> Profile {
+    pub fn optimized_if(is_optimized: bool) -> Profile {
         if is_optimized { Profile::Optimized } else { Profile::Unoptimized }
     }
 
@@ -49,4 +55,10 @@ impl Profile {
             Profile::Debugger => ("debugger", "debugger"),
         }
     }
+}
+
+/// How many scenarios of each of these hunts are played in the unoptimized build.
+pub fn first_scenarios(hunts: &[SelectedTest]) -> u32 {
+    let points: u64 = hunts.iter().map(|it| it.test.scheduling_points).sum();
+    (POINTS_OF_FIRST_SCENARIOS / points.max(1)).clamp(1, FIRST_SCENARIOS) as u32
 }

@@ -40,7 +40,7 @@ pub struct Results<'c> {
     /// When this invocation began to run tests.
     #[serde(skip, default = "Instant::now")]
     pub began: Instant,
-    /// The time that the invocations before this one took.
+    /// The time that the runs before `began` took.
     #[serde(skip)]
     earlier_seconds: f64,
 }
@@ -142,7 +142,7 @@ impl<'c> Results<'c> {
 
     /// Continues from earlier results of the same tests.
     pub fn resume_from(&mut self, earlier: Results) {
-        (self.wall_seconds, self.earlier_seconds) = (earlier.wall_seconds, earlier.wall_seconds);
+        self.wall_seconds = earlier.wall_seconds;
         self.tests.iter_mut().zip(earlier.tests).for_each(|(test, earlier)| test.merge(earlier));
     }
 
@@ -150,6 +150,12 @@ impl<'c> Results<'c> {
     pub fn merge(&mut self, other: Results) {
         self.wall_seconds += other.wall_seconds;
         self.tests.iter_mut().zip(other.tests).for_each(|(test, other)| test.merge(other));
+    }
+
+    /// Called when runs begin. The time since the last run does not count.
+    pub fn begin(&mut self) {
+        self.earlier_seconds = self.wall_seconds;
+        self.began = Instant::now();
     }
 
     /// Adds a run of a test. Returns kept files that are no longer needed.
@@ -183,6 +189,16 @@ impl<'c> Results<'c> {
         let first = self.setup.hunt_from.unwrap_or(0);
         let numbers = share.run_numbers(self.runs_per_test().min(u32::MAX - first));
         u64::from(first) + numbers.start..u64::from(first) + numbers.end
+    }
+
+    /// The lowest number of a run that some test lacks, or the end of the numbers.
+    pub fn first_missing_run(&self) -> u64 {
+        let numbers = self.run_numbers();
+        let first_gaps = self
+            .tests
+            .iter()
+            .filter_map(|test| test.done.gaps_within(numbers.clone()).first().map(|gap| gap.start));
+        first_gaps.min().unwrap_or(numbers.end)
     }
 
     pub fn is_hunt(&self) -> bool {

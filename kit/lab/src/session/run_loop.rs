@@ -40,6 +40,8 @@ pub struct RunLoop<'l> {
     session: &'l Session<'l>,
     built: &'l BuildOutput,
     deadline: Option<Instant>,
+    /// Only the runs with numbers below this are performed.
+    end: u64,
     is_stopped: AtomicBool,
     consecutive_faults: AtomicU32,
 }
@@ -66,13 +68,18 @@ impl<'l> RunLoop<'l> {
         deadline: Option<Instant>,
     ) -> RunLoop<'l> {
         let (is_stopped, consecutive_faults) = Default::default();
-        RunLoop { session, built, deadline, is_stopped, consecutive_faults }
+        RunLoop { session, built, deadline, end: u64::MAX, is_stopped, consecutive_faults }
+    }
+
+    /// Leaves out the runs from this number on.
+    pub fn before(self, end: u64) -> RunLoop<'l> {
+        RunLoop { end, ..self }
     }
 
     /// Performs the runs that the results lack. Two modes take turns: all tests run once on real
     /// threads, then simulations run for as long as that took.
     pub fn run(&self, results: &mut Results, listen: &mut Listener) {
-        results.began = Instant::now();
+        results.begin();
         let tests = self.session.tests.len();
         let first_tests = (0..results.tests.len()).step_by(tests);
         let mut queues: Vec<_> = first_tests.map(|first| self.queue(results, first)).collect();
@@ -97,7 +104,9 @@ impl<'l> RunLoop<'l> {
     }
 
     fn queue(&self, results: &Results, first_test: usize) -> ModeQueue<'l> {
-        let (tests, numbers) = (&results.tests[first_test..], results.run_numbers());
+        let tests = &results.tests[first_test..];
+        let mut numbers = results.run_numbers();
+        numbers.end = numbers.end.min(self.end);
         let mode = tests[0].mode;
         let runs = u32::try_from(numbers.end - numbers.start).unwrap_or(u32::MAX);
         let (profile, workers) = (self.built.profile, self.session.jobs(mode));

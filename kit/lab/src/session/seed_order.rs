@@ -15,7 +15,7 @@ pub struct SeedOrder {
 
 impl SeedOrder {
     pub fn new(results: &Results) -> SeedOrder {
-        let next = (results.run_numbers().start, 0);
+        let next = (results.first_missing_run(), 0);
         SeedOrder { tests: results.tests.len(), next, waiting: BTreeMap::new() }
     }
 

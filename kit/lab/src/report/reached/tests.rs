@@ -1,7 +1,7 @@
 //! Checks that situations are counted per run, and that a situation that never occurred is reported
 //! only if this is unusual.
 
-use super::{by_part, lines, paragraph};
+use super::{by_part, never_reached};
 use crate::run::results::Results;
 use crate::sample;
 use course::RunVerdict::{self, Fail, Pass};
@@ -16,7 +16,6 @@ type Runs = (usize, RunVerdict, Option<&'static [Situation]>);
 type OfBoth<'r> = [&'r [Runs]; 2];
 
 const NONE: Option<&[Situation]> = Some(&[]);
-const SPLIT: Option<&[Situation]> = Some(&[Situation::SplitVotes]);
 const CONFLICTS: Option<&[Situation]> = Some(&[Situation::Conflicts]);
 const BOTH: Option<&[Situation]> = Some(&[Situation::SplitVotes, Situation::Conflicts]);
 
@@ -47,49 +46,25 @@ fn with(
 }
 
 #[test]
-fn a_part_is_a_line_and_what_never_occurred_is_told_if_that_is_unusual() {
-    let mixed: &[Runs] = &[(2, Pass, BOTH), (1, Fail, SPLIT)];
-    let rows: [(OfBoth, [[u32; 2]; 2], &str); 7] = [
-        (
-            [mixed, &[(10, Pass, CONFLICTS)]],
-            [[0, 0], [29, 0]],
-            "reached 2A  in 3 runs: split votes 3, conflicts 2\n\
-             reached 2B  in 10 runs: conflicts 10\n",
-        ),
-        // The reference would reach split votes three times.
-        (
-            [&[], &[(10, Pass, CONFLICTS)]],
-            [[0, 0], [30, 0]],
-            "reached 2B  in 10 runs: split votes 0, conflicts 10\n",
-        ),
+fn what_never_occurred_is_told_if_that_is_unusual() {
+    let rows: [(OfBoth, [[u32; 2]; 2], &str); 5] = [
         // The reference surely reaches split votes in 49 - 2 * 7 of 100 runs.
         (
             [&[], &[(58, Pass, CONFLICTS)]],
             [[100, 100], [49, 0]],
-            "reached 2B  in 58 runs: split votes 0, conflicts 58\n\
-             never reached in 2B: split votes (the reference reaches it in about 28 of 58 runs); \
+            "never reached in 2B: split votes (the reference reaches it in about 28 of 58 runs); \
              your election\n        timeouts may leave no room for it\n",
         ),
-        (
-            [&[], &[(57, Pass, CONFLICTS)]],
-            [[100, 100], [49, 0]],
-            "reached 2B  in 57 runs: split votes 0, conflicts 57\n",
-        ),
-        (
-            [&[(99, Pass, NONE), (1, Fail, SPLIT)], &[]],
-            [[90, 0], [0, 0]],
-            "reached 2A  in 100 runs: split votes 1\n",
-        ),
+        ([&[], &[(57, Pass, CONFLICTS)]], [[100, 100], [49, 0]], ""),
+        ([&[(99, Pass, NONE), (1, Fail, BOTH)], &[]], [[90, 0], [0, 0]], ""),
         // Failed runs end early.
-        (
-            [&[(100, Fail, CONFLICTS)], &[]],
-            [[90, 90], [0, 0]],
-            "reached 2A  in 100 runs: conflicts 100\n",
-        ),
+        ([&[(100, Fail, CONFLICTS)], &[]], [[90, 90], [0, 0]], ""),
         ([&[(100, Pass, None)], &[]], [[90, 90], [90, 90]], ""),
     ];
     for (runs, reference, text) in rows {
-        with(runs, reference, |results, reference| assert_eq!(lines(results, reference), text));
+        with(runs, reference, |results, reference| {
+            assert_eq!(never_reached(results, reference), text);
+        });
     }
 }
 
@@ -108,14 +83,4 @@ fn machines_read_the_same() {
                 "never": { "split votes": 32 } })
         );
     });
-}
-
-#[test]
-fn a_long_line_is_broken_between_two_items() {
-    let items = (10..40).map(|number| format!("an item {number}"));
-    let text = paragraph("reached: ", items);
-    assert!(text.lines().all(|line| line.chars().count() <= 100 && !line.ends_with(' ')));
-    // Each line has seven items.
-    assert_eq!(text.matches("\n        an item").count(), 4);
-    assert!(text.ends_with("an item 38, an item 39\n"));
 }

@@ -1,0 +1,129 @@
+//! `lab finish`: runs everything that the guide asks of a part, and says whether the part is done.
+
+mod stages;
+
+use crate::cli::TestArguments;
+use crate::exit::{CommandError, Exit};
+use crate::progress::{Finish, Progress};
+use crate::report::console::Console;
+use crate::scenario_files::InvalidFile;
+use crate::stress::code_version;
+use crate::tasks::{Task, open, workspace};
+use crate::text::{counted, printable, short};
+use crate::{grading, hunt, kept_runs, next, test};
+use course::{Course, Part, RunVerdict, STUDENT_CRATES, VERSION};
+use stages::{Stage, Work};
+
+pub fn finish(
+    course: &Course,
+    arguments: &TestArguments,
+    invalid: &[InvalidFile],
+) -> Result<Exit, CommandError> {
+    for part in parts(course, &arguments.selectors)? {
+        let exit = finish_part(course, part, arguments, invalid)?;
+        if exit != Exit::Passed {
+            return Ok(exit);
+        }
+    }
+    Ok(Exit::Passed)
+}
+
+/// Identifies the code that a part runs: its own crate, and those before it.
+pub fn code_of(part: &Part) -> String {
+    let own = STUDENT_CRATES.iter().position(|name| *name == part.student_crate());
+    let crates = STUDENT_CRATES.iter().take(own.map_or(0, |own| own + 1));
+    let hashes = crates.map(|name| code_version::hash(&workspace().join(name)).unwrap_or_default());
+    format!("{VERSION} {}", hashes.collect::<Vec<_>>().join(" "))
+}
+
+/// Without words, this is the part that `lab next` is at.
+fn parts<'c>(course: &'c Course, words: &[String]) -> Result<Vec<&'c Part>, CommandError> {
+    if words.is_empty() {
+        return Ok(course.parts_named(&next::current_part(course)));
+    }
+    let mut parts = Vec::new();
+    for word in words {
+        let named = course.parts_named(word);
+        if named.is_empty() || named[0].is_beyond() {
+            let of_course = course.parts.iter().filter(|part| !part.is_beyond());
+            let names: Vec<&str> = of_course.map(|part| part.name.as_str()).collect();
+            return Err(format!("no part is called {word:?}\nparts  {}", names.join(" ")).into());
+        }
+        parts.extend(named);
+    }
+    Ok(parts)
+}
+
+fn finish_part(
+    course: &Course,
+    part: &Part,
+    arguments: &TestArguments,
+    invalid: &[InvalidFile],
+) -> Result<Exit, CommandError> {
+    let mut tasks = open(&workspace());
+    tasks.retain(|task| task.part == part.name);
+    if let Some(task) = tasks.first() {
+        print(&describe_task(task));
+        print_verdict(part, Some(&format!("it has {}", counted(tasks.len(), "open task"))));
+        return Ok(Exit::Failed);
+    }
+    let code = code_of(part);
+    let stages = stages::of(course, part, arguments)?;
+    for (stage, number) in stages.iter().zip(1..) {
+        print(&format!("[{number}/{}] {}\n", stages.len(), stage.command));
+        let exit = run(course, stage, invalid).unwrap_or_else(|error| {
+            eprintln!("error: {}", error.message);
+            error.exit
+        });
+        if exit != Exit::Passed {
+            let why = why_not_done(stage, exit);
+            let finish = Finish::new(code, Some(why.clone()));
+            Progress::set_finish(&kept_runs::folder()?, part, finish, exit == Exit::Failed);
+            print_verdict(part, Some(&why));
+            return Ok(exit);
+        }
+    }
+    Progress::set_finish(&kept_runs::folder()?, part, Finish::new(code, None), true);
+    print(&grading::all_warnings(&workspace()));
+    print_verdict(part, None);
+    Ok(Exit::Passed)
+}
+
+fn run(course: &Course, stage: &Stage, invalid: &[InvalidFile]) -> Result<Exit, CommandError> {
+    match &stage.work {
+        Work::Test(arguments) => test::test(course, arguments, invalid),
+        Work::Hunt(arguments) => hunt::hunt(course, arguments),
+    }
+}
+
+fn why_not_done(stage: &Stage, exit: Exit) -> String {
+    let command = &stage.command;
+    match exit {
+        Exit::Passed | Exit::Failed => format!("{command} failed"),
+        Exit::NotBuilt => String::from("the code does not compile"),
+        Exit::Undecided => format!("{command} was undecided"),
+        Exit::Interrupted(_) => format!("{command} was stopped"),
+        Exit::KitFault | Exit::Usage => format!("{command} could not run"),
+    }
+}
+
+fn describe_task(task: &Task) -> String {
+    let file = short(&task.file);
+    format!("next  {}:{}  {}\n", file.display(), task.line, printable(&task.what))
+}
+
+fn print_verdict(part: &Part, why_not: Option<&str>) {
+    let colors = Console::open_plain().colors;
+    print(&match why_not {
+        None => {
+            format!("{}  {}, {}\n", colors.paint(RunVerdict::Pass, "DONE"), part.name, part.title)
+        }
+        Some(why) => {
+            format!("{}  {}: {why}\n", colors.paint(RunVerdict::Fail, "NOT DONE"), part.name)
+        }
+    });
+}
+
+fn print(text: &str) {
+    Console::open_plain().print(text);
+}

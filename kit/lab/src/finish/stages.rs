@@ -1,0 +1,173 @@
+//! The commands that finish a part, and their order.
+
+use crate::cli::{StressArguments, TestArguments};
+use crate::exit::CommandError;
+use crate::run::profile::{Profile, first_scenarios};
+use crate::select::SelectedTest;
+use crate::session::selected;
+use course::{Course, Mode, Part, Simulation};
+use std::num::NonZeroU32;
+
+/// The scheduling points of a first look at some tests, which needs no optimizer.
+const POINTS_OF_FIRST_LOOK: u64 = 2_000_000;
+
+/// The graded tests get many seeds if one seed of all of them has at most this many points.
+const POINTS_OF_LIGHT_PART: u64 = 500_000;
+
+const SEEDS: u64 = crate::next::SEEDS;
+const MANY_SEEDS: u64 = 1000;
+
+const SCENARIOS: u32 = 2000;
+
+/// About how many points the two builds simulate in a second.
+const UNOPTIMIZED_SPEED: u64 = 300_000;
+const OPTIMIZED_SPEED: u64 = 3_000_000;
+
+pub struct Stage {
+    /// The command of make that does the same.
+    pub command: String,
+    pub work: Work,
+}
+
+pub enum Work {
+    Test(TestArguments),
+    Hunt(StressArguments),
+}
+
+/// Returns the stages, the cheapest first. Those that need the optimized build come last. `common`
+/// has the settings of all stages.
+pub fn of(
+    course: &Course,
+    part: &Part,
+    common: &TestArguments,
+) -> Result<Vec<Stage>, CommandError> {
+    let mut stages = vec![on_real_threads(course, part, common)];
+    let is_light = points_of(part) <= POINTS_OF_LIGHT_PART;
+    stages.extend(simulations(part, if is_light { MANY_SEEDS } else { SEEDS }, common));
+    for extra in [course.examples(part), course.beyond(part)].into_iter().flatten() {
+        stages.extend(simulations(extra, SEEDS, common));
+    }
+    if let Some(hunt) = course.hunt(part) {
+        let first = first_scenarios(&[SelectedTest { part: hunt, test: &hunt.tests[0] }]);
+        stages.push(hunting(hunt, 0, first, common));
+        let optimized = common.optimized.or(Some(true));
+        stages.push(hunting(
+            hunt,
+            first,
+            SCENARIOS,
+            &TestArguments { optimized, ..common.clone() },
+        ));
+    }
+    let mut costed = Vec::new();
+    for stage in stages {
+        costed.push((stage.cost(course)?, stage));
+    }
+    costed.sort_by_key(|(cost, _)| *cost);
+    Ok(costed.into_iter().map(|(_, stage)| stage).collect())
+}
+
+impl Stage {
+    /// Whether the stage needs the optimized build, and about how many milliseconds it takes.
+    fn cost(&self, course: &Course) -> Result<(bool, u64), CommandError> {
+        let (arguments, runs) = match &self.work {
+            Work::Test(arguments) => (arguments, arguments.runs()),
+            Work::Hunt(hunt) => (&hunt.tests, hunt.runs.map_or(0, u32::from)),
+        };
+        let tests = selected(course, arguments)?;
+        let is_optimized = match &self.work {
+            Work::Test(_) => Profile::of(arguments, &tests) == Profile::Optimized,
+            Work::Hunt(_) => arguments.optimized == Some(true),
+        };
+        let speed = if is_optimized { OPTIMIZED_SPEED } else { UNOPTIMIZED_SPEED };
+        let milliseconds = |it: &SelectedTest| match arguments.request.mode {
+            Mode::Sim => it.test.scheduling_points * u64::from(runs) * 1000 / speed,
+            Mode::Os | Mode::Process => it.test.seconds * 1000 / it.part.tests_per_core as u64,
+        };
+        Ok((is_optimized, tests.iter().map(milliseconds).sum()))
+    }
+}
+
+fn points_of(part: &Part) -> u64 {
+    part.tests.iter().map(|test| test.scheduling_points).sum()
+}
+
+/// A first look at the part's tests, and then all seeds, unless the first look covers them.
+fn simulations(part: &Part, seeds: u64, common: &TestArguments) -> Vec<Stage> {
+    let first = (POINTS_OF_FIRST_LOOK / points_of(part).max(1)).clamp(1, SEEDS);
+    let mut counts = vec![first, seeds];
+    counts.dedup();
+    let is_named_alone = part.is_beyond() && !part.plays_scenarios();
+    let prefix = if is_named_alone { "" } else { "sim-" };
+    let stage = |count: u64| {
+        let mut arguments = selecting(vec![part.name.clone()], common);
+        arguments.request.mode = Mode::Sim;
+        arguments.request.seeds = count.to_string().parse().ok();
+        arguments.with_scenarios = true;
+        let command = format!("make {prefix}{} SEEDS={count}", part.name);
+        Stage { command, work: Work::Test(arguments) }
+    };
+    counts.into_iter().map(stage).collect()
+}
+
+/// Runs the part, and the earlier ones in the same crate, because work on it may have broken them.
+fn on_real_threads(course: &Course, part: &Part, common: &TestArguments) -> Stage {
+    let earlier = course.parts.iter().take_while(|it| it.name != part.name);
+    let earlier = earlier.filter(|it| !it.is_beyond() && it.package == part.package);
+    let names: Vec<String> = earlier.chain([part]).map(|it| it.name.clone()).collect();
+    let command = match &names[..] {
+        [name] => format!("make test-{name}"),
+        names => format!("make test TEST=\"{}\"", names.join(" ")),
+    };
+    let mut arguments = selecting(names, common);
+    arguments.request.mode = Mode::Os;
+    arguments.request.simulation = Simulation::default();
+    Stage { command, work: Work::Test(arguments) }
+}
+
+fn hunting(hunt: &Part, from: u32, count: u32, common: &TestArguments) -> Stage {
+    let seed = if from == 0 { String::new() } else { format!(" SEED={from}") };
+    let command = format!("make {} N={count}{seed}", hunt.name);
+    let tests = selecting(vec![hunt.name.clone()], common);
+    let runs = NonZeroU32::new(count);
+    Stage {
+        command,
+        work: Work::Hunt(StressArguments { runs, ..StressArguments::hunt(tests, from) }),
+    }
+}
+
+fn selecting(selectors: Vec<String>, common: &TestArguments) -> TestArguments {
+    TestArguments { selectors, first: true, is_stage: true, ..common.clone() }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn commands(name: &str) -> Vec<String> {
+        let course = Course::load();
+        let stages = of(&course, course.parts_named(name)[0], &TestArguments::default());
+        stages.expect("the part exists").into_iter().map(|stage| stage.command).collect()
+    }
+
+    #[test]
+    fn the_cheapest_stages_come_first_and_the_optimizer_last() {
+        let expected = [
+            "make hunt-2B N=100",
+            "make beyond-2B SEEDS=6",
+            "make sim-2B SEEDS=48",
+            "make test TEST=\"2A 2B\"",
+            "make hunt-2B N=2000 SEED=100",
+            "make beyond-2B SEEDS=100",
+            "make sim-2B SEEDS=1000",
+        ];
+        assert_eq!(commands("2B"), expected);
+    }
+
+    #[test]
+    fn a_service_is_simulated_before_it_needs_the_optimizer() {
+        let commands = commands("3A");
+        let place = |command: &str| commands.iter().position(|it| it == command).expect(command);
+        assert!(place("make sim-3A SEEDS=1") < place("make test-3A"));
+        assert!(place("make sim-3A SEEDS=1") < place("make sim-3A SEEDS=100"));
+    }
+}
