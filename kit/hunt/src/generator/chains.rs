@@ -1,7 +1,7 @@
 //! The moves that make long chains of events likely.
 
 use super::Generator;
-use super::moves::Move;
+use super::moves::{Move, hold_every};
 use labrt::rand::{RngExt, seeded};
 use scenario::Feature::Crashes;
 use scenario::{Action, Message, Outage, Party, Role, Selection, Span, Step, Subject};
@@ -43,6 +43,12 @@ pub(super) fn lead_again(generator: &mut Generator) {
     let between = generator.follower();
     generator.push(Step::Heal {});
     generator.introduce_clients(old);
+    let has_late_replies = generator.chance(0.5);
+    if has_late_replies {
+        let reached = generator.other_than(between);
+        generator.push(hold_every(ENTRIES_REPLY, Party::Anyone, Party::Server(old)));
+        reach_only(generator, old, reached, 6);
+    }
     generator.push(Step::Isolate { server: old });
     let is_early = generator.chance(0.3);
     if is_early {
@@ -66,7 +72,22 @@ pub(super) fn lead_again(generator: &mut Generator) {
     generator.push(Step::Wait { span: Span::Heartbeats(120) });
     generator.push(Step::Isolate { server: between });
     generator.elect(old);
-    generator.one_request(old, 3);
+    if has_late_replies {
+        let reached = generator.follower();
+        reach_only(generator, old, reached, 1);
+        generator.push(Step::Release { from: Party::Anyone, to: Party::Server(old) });
+    } else {
+        generator.one_request(old, 3);
+    }
+    generator.push(Step::Wait { span: Span::Heartbeats(150) });
+}
+
+/// The leader gets work that reaches at most this one server.
+fn reach_only(generator: &mut Generator, leader: Role, reached: Role, most: u32) {
+    for other in generator.letters().into_iter().filter(|it| ![leader, reached].contains(it)) {
+        generator.push(Step::Cut { one: leader, other });
+    }
+    generator.work(leader, most);
     generator.push(Step::Wait { span: Span::Heartbeats(150) });
 }
 

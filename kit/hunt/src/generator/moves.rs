@@ -118,7 +118,7 @@ fn pile_up(generator: &mut Generator) {
     }
 }
 
-fn hold_every(message: Message, from: Party, to: Party) -> Step {
+pub(super) fn hold_every(message: Message, from: Party, to: Party) -> Step {
     Step::Intercept { action: Action::Hold, selection: Selection::Every, message, from, to }
 }
 
