@@ -6,6 +6,7 @@ use crate::cli::TestArguments;
 use crate::exit::{CommandError, Exit};
 use crate::progress::{Finish, Progress};
 use crate::report::console::Console;
+use crate::run::interrupt::Interrupt;
 use crate::scenario_files::InvalidFile;
 use crate::stress::code_version;
 use crate::tasks::{Task, open, workspace};
@@ -69,21 +70,32 @@ fn finish_part(
     }
     let code = code_of(part);
     let stages = stages::of(course, part, arguments)?;
+    // A stage overlooks a signal that comes after its last run.
+    let interrupt = Interrupt::watch()?;
     for (stage, number) in stages.iter().zip(1..) {
         print(&format!("[{number}/{}] {}\n", stages.len(), stage.command));
         let exit = run(course, stage, invalid).unwrap_or_else(|error| {
             eprintln!("error: {}", error.message);
             error.exit
         });
+        let exit = match (exit, interrupt.signal()) {
+            (Exit::Passed, Some(signal)) => Exit::Interrupted(signal),
+            _ => exit,
+        };
         if exit != Exit::Passed {
             let why = why_not_done(stage, exit);
-            let finish = Finish::new(code, Some(why.clone()));
-            Progress::set_finish(&kept_runs::folder()?, part, finish, exit == Exit::Failed);
             print_verdict(part, Some(&why));
+            if exit == Exit::Failed {
+                Progress::set_finish(&kept_runs::folder()?, part, Finish::new(code, Some(why)));
+            }
             return Ok(exit);
         }
     }
-    Progress::set_finish(&kept_runs::folder()?, part, Finish::new(code, None), true);
+    if code_of(part) != code {
+        print_verdict(part, Some("all passed, but the code has changed meanwhile; run this again"));
+        return Ok(Exit::Undecided);
+    }
+    Progress::set_finish(&kept_runs::folder()?, part, Finish::new(code, None));
     print(&grading::all_warnings(&workspace()));
     print_verdict(part, None);
     Ok(Exit::Passed)

@@ -14,13 +14,15 @@ use crate::report::console::Console;
 use crate::report::failure::{Failure, Lines};
 use crate::report::json_file::open_json;
 use crate::report::{stress as report, terminal};
+use crate::run::cargo::Cargo;
 use crate::run::profile::{Profile, first_scenarios};
 use crate::run::reproduce::command_to_reproduce;
 use crate::run::results::{Results, ShrunkScenario, TestResults};
 use crate::run::share::RunShare;
 use crate::scenario_files::LAST_SHRUNK_FILE;
 use crate::session::{BuildOutput, RunEvent, RunLoop, Session, selected};
-use crate::stress::{lock_folder, setup};
+use crate::stress::{code_version, lock_folder, setup};
+use crate::tasks::workspace;
 use crate::text::counted;
 use course::{Course, Run, RunVerdict};
 use std::fs;
@@ -52,17 +54,11 @@ pub fn hunt(course: &Course, arguments: &StressArguments) -> Result<Exit, Comman
     let goes_on = end_of_first_build < numbers.end
         && results.first_missing_run() == end_of_first_build
         && results.exit_by_failures() == Exit::Passed
+        && time.is_none_or(|time| results.wall_seconds < time.as_secs_f64())
         && session.interrupt.signal().is_none();
     if goes_on {
-        match session.rebuild(&mut built, Profile::Optimized) {
-            Ok(()) => {
-                built.executables.copy_to(&built.artifacts.invocation_folder)?;
-                search(&session, &built, &mut results, *time, numbers.end);
-            }
-            // The scenarios so far still count.
-            Err(_) if session.interrupt.signal().is_some() => {}
-            Err(error) => return Err(error),
-        }
+        optimize(&session, &mut built, &results.setup.code)?;
+        search(&session, &built, &mut results, *time, numbers.end);
     }
     let mut console = Console::open();
     let exit = match (results.exit_by_failures(), session.interrupt.signal()) {
@@ -85,6 +81,21 @@ pub fn hunt(course: &Course, arguments: &StressArguments) -> Result<Exit, Comman
         json.write(&results)?;
     }
     Ok(exit)
+}
+
+/// Switches to the optimized build. The old one stays if the sources no longer have the hash `code`,
+/// because a hunt is about one version of them.
+fn optimize(session: &Session, built: &mut BuildOutput, code: &str) -> Result<(), CommandError> {
+    let cargo = Cargo::new(&session.interrupt);
+    let optimized = cargo.build_tests(&session.tests, Profile::Optimized, &built.artifacts);
+    if code_version::hash(&workspace())? != code {
+        eprintln!("NOTICE: your code has changed; the hunt goes on with the earlier, slower build");
+    } else if session.interrupt.signal().is_none() {
+        built.executables = optimized?;
+        built.profile = Profile::Optimized;
+        built.executables.copy_to(&built.artifacts.invocation_folder)?;
+    }
+    Ok(())
 }
 
 /// Plays the missing scenarios with seeds below `end`, until one fails. `time` is for all searches

@@ -124,12 +124,10 @@ impl Progress {
         progress.write(folder);
     }
 
-    /// Stores the result of `lab finish`. One without a verdict, as after Ctrl-C, replaces nothing.
-    pub fn set_finish(folder: &Path, part: &Part, finish: Finish, has_verdict: bool) {
+    /// Stores the result of `lab finish`.
+    pub fn set_finish(folder: &Path, part: &Part, finish: Finish) {
         let mut progress = Progress::read(folder);
-        if has_verdict || progress.finish_of(part).is_none() {
-            progress.finishes.insert(part.name.clone(), finish);
-        }
+        progress.finishes.insert(part.name.clone(), finish);
         progress.write(folder);
     }
 

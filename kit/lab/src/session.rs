@@ -107,14 +107,6 @@ impl<'s> Session<'s> {
         Ok(BuildOutput { executables, artifacts, profile })
     }
 
-    /// Replaces the test binaries by those of another build.
-    pub fn rebuild(&self, built: &mut BuildOutput, profile: Profile) -> Result<(), CommandError> {
-        let cargo = Cargo::new(&self.interrupt);
-        built.executables = cargo.build_tests(&self.tests, profile, &built.artifacts)?;
-        built.profile = profile;
-        Ok(())
-    }
-
     /// Removes the files that earlier invocations kept of these tests. Called only after a
     /// successful build.
     pub fn remove_kept_runs(&self, built: &BuildOutput) -> Result<(), CommandError> {

@@ -79,10 +79,14 @@ impl<'c> Commands<'c> {
 
     /// Ends the slowness of the services, and waits until this many servers apply a new command.
     fn agree(&mut self, servers: usize, repeat: Repeat, stage: &Stage) -> raft::Index {
+        self.end_slowness();
+        self.cluster.agree_within(self.next_command(), servers, repeat, stage.progress_limit())
+    }
+
+    fn end_slowness(&mut self) {
         for server in std::mem::take(&mut self.slow_services) {
             self.cluster.set_slow_service(server, Slow::default());
         }
-        self.cluster.agree_within(self.next_command(), servers, repeat, stage.progress_limit())
     }
 
     /// Waits until a connected server leads, and all connected servers are in its term.

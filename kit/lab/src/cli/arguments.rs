@@ -53,7 +53,12 @@ pub fn test(parsed: ParsedArgs) -> Result<TestArguments, UsageError> {
 
 /// Reads the words after `lab finish`. Its stages choose their modes and seeds themselves.
 pub fn finish(parsed: ParsedArgs) -> Result<TestArguments, UsageError> {
-    TestArguments::from_environment(&["MODE", "LAB_SEED"])?.with(parsed)
+    let arguments = TestArguments::from_environment(&["MODE", "LAB_SEED"])?.with(parsed)?;
+    let setting = arguments.request.simulation.iter().find(|(name, _)| *name != "ALONE");
+    if let Some((name, _)) = setting {
+        return Err(format!("make finish uses the usual simulation: leave {name} out").into());
+    }
+    Ok(arguments)
 }
 
 /// Reads the words after `lab replay` and `lab shrink`, which only simulate.

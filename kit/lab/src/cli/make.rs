@@ -70,11 +70,17 @@ pub fn line(mut make: Make) -> Result<Vec<OsString>, String> {
 /// its `SEEDS` also chooses simulation.
 fn accept_other_counts(make: &mut Make, command: &str) {
     let simulates = match command {
-        "test" => make.value("MODE").is_some_and(|mode| mode == "sim"),
+        "test" => {
+            make.value("MODE").is_some_and(|mode| mode == "sim") || make.value("CHECK").is_some()
+        }
         _ => ["sim", "beyond"].contains(&command),
     };
     let (meant, others) = match command {
         _ if simulates && make.value("SEED").is_some() => return,
+        // RUNS=1 is accepted in simulation, where it means once for each seed.
+        _ if simulates && make.value("RUNS").is_some_and(|runs| runs == "1") => {
+            ("SEEDS", &["N"][..])
+        }
         _ if simulates => ("SEEDS", &["N", "RUNS"][..]),
         "test" if make.value("SEEDS").is_none() => ("RUNS", &["N"][..]),
         "hunt" | "stress" => ("N", &["RUNS", "SEEDS"][..]),
@@ -152,6 +158,7 @@ mod tests {
             ("sim-2 N=7", "test --mode=sim --seeds=7 --scenarios 2"),
             ("beyond-2 RUNS=7", "test --mode=sim --seeds=7 beyond-2"),
             ("test-2 MODE=sim RUNS=7", "test --seeds=7 2"),
+            ("sim-2 RUNS=1", "test --mode=sim --seeds=100 --runs=1 --scenarios 2"),
             ("test-2 N=7", "test --runs=7 2"),
             ("test-2 N=7 RUNS=2", "test --runs=2 2"),
             ("hunt-2 SEEDS=7", "hunt --runs=7 2"),

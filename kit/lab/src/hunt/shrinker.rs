@@ -125,6 +125,9 @@ impl<'t> Trials<'t> {
 
     /// Plays the seeds in order, until one fails with this cause.
     fn find_failure(&mut self, scenario: &Scenario, mut seeds: Range<u64>, cause: &str) -> Trial {
+        if scenario.servers() == 1 && self.runner.request.simulation.get("ALONE").is_some() {
+            return Trial::Survived;
+        }
         self.runner.request.until_failure = true;
         while !seeds.is_empty() {
             let Some(last) = self.play(scenario, seeds.clone()).pop() else {

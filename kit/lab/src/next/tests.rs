@@ -99,17 +99,16 @@ fn the_result_of_finish_decides_and_gets_old() {
     let part = &course.parts[0];
     let folder = TempDirectory::new("next-finish");
     part.tests.iter().for_each(|test| Progress::set(&folder, &test.name, Last::Passed));
-    let after = |code: &str, why_not: Option<&str>, has_verdict| {
+    let after = |code: &str, why_not: Option<&str>| {
         let finish = Finish::new(code.into(), why_not.map(String::from));
-        Progress::set_finish(&folder, part, finish, has_verdict);
+        Progress::set_finish(&folder, part, finish);
         overview(&course, &Progress::read(&folder), &[])
     };
     let code = code_of(part);
-    let failed = after(&code, Some("the hunt failed"), true);
+    let failed = after(&code, Some("the hunt failed"));
     assert!(failed.contains("3/3 tests  not done\n"), "{failed}");
     assert!(failed.contains("next  2A is not done: the hunt failed\n"), "{failed}");
-    assert!(after(&code, None, true).contains("3/3 tests  done\n"));
-    assert!(after(&code, Some("it was stopped"), false).contains("3/3 tests  done\n"));
-    let old = after("other code", None, true);
+    assert!(after(&code, None).contains("3/3 tests  done\n"));
+    let old = after("other code", None);
     assert!(old.contains("  done, on older code\n") && old.contains("\nnext  2B"), "{old}");
 }

@@ -9,6 +9,9 @@ use course::Mode;
 /// minute of CPU time, a quarter of what the optimized build takes to compile.
 const MAX_UNOPTIMIZED_POINTS: u64 = 8_000_000;
 
+/// The most points of one such run. A much slower solution must still meet the limit on real time.
+const MAX_POINTS_OF_ONE_RUN: u64 = 1_000_000;
+
 /// A hunt plays this many scenarios before it needs the optimizer, if they have at most this many
 /// scheduling points. Most bugs show by then.
 const FIRST_SCENARIOS: u64 = 100;
@@ -30,8 +33,10 @@ impl Profile {
         let has_service = tests.iter().any(|it| it.part.package != "raft-tests");
         let points: u64 = tests.iter().map(|it| it.test.scheduling_points).sum();
         let times = u64::from(arguments.runs()) * if arguments.check_determinism { 2 } else { 1 };
+        let has_long_test =
+            tests.iter().any(|it| it.test.scheduling_points > MAX_POINTS_OF_ONE_RUN);
         let is_heavy = match arguments.request.mode {
-            Mode::Sim => points.saturating_mul(times) > MAX_UNOPTIMIZED_POINTS,
+            Mode::Sim => has_long_test || points.saturating_mul(times) > MAX_UNOPTIMIZED_POINTS,
             Mode::Os | Mode::Process => has_service,
         };
 

@@ -39,6 +39,7 @@ impl Commands<'_> {
     /// Fails the test unless a leader keeps its term. With a `gap`, it gets commands at that
     /// interval, and must commit some.
     pub(super) fn require_steady_leader(&mut self, gap: Option<Span>, stage: &mut Stage) {
+        self.end_slowness();
         let since = world::elapsed();
         let mut lost = 0;
         while lost < LEADERS {
