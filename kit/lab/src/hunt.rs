@@ -83,8 +83,8 @@ pub fn hunt(course: &Course, arguments: &StressArguments) -> Result<Exit, Comman
     Ok(exit)
 }
 
-/// Switches to the optimized build. The old one stays if the sources no longer have the hash `code`,
-/// because a hunt is about one version of them.
+/// Switches to the optimized build. The old one stays if the sources no longer have the hash
+/// `code`, because a hunt is about one version of them.
 fn optimize(session: &Session, built: &mut BuildOutput, code: &str) -> Result<(), CommandError> {
     let cargo = Cargo::new(&session.interrupt);
     let optimized = cargo.build_tests(&session.tests, Profile::Optimized, &built.artifacts);
