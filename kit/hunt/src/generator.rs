@@ -41,8 +41,8 @@ const MOVE_COUNTS: RangeInclusive<u32> = 6..=30;
 /// The share of the scenarios that go on with one motif, after their first few moves.
 const MOTIF_CHANCE: f64 = 0.2;
 
-/// The share of the scenarios of Lab 2 that end by requiring a steady leader.
-const STEADY_CHANCE: f64 = 0.1;
+/// The share of the scenarios of Lab 2 that end with `settle`, and so require a steady leader.
+const STEADY_CHANCE: f64 = 0.05;
 
 /// Returns the scenario of this seed.
 pub fn generate(part: Part, seed: u64) -> Scenario {
@@ -133,8 +133,8 @@ impl Generator {
                 self.pause();
             }
         }
-        if self.has(Feature::FixedGroup) && self.chance(STEADY_CHANCE) {
-            self.end_steadily();
+        if self.scenario.part.name.starts_with('2') && self.chance(STEADY_CHANCE) {
+            self.push(Step::Settle {});
         } else if self.has(Feature::Crashes) && self.chance(0.5) {
             self.end_with_restart();
         }
@@ -169,15 +169,6 @@ impl Generator {
             self.push(Step::Settle {});
         }
         self.push(Step::Crash { outage: scenario::Outage::Restart, server: Role::All });
-    }
-
-    /// Whatever has happened, a healthy group must keep its leader, with and without commands.
-    fn end_steadily(&mut self) {
-        let step = match self.has(Feature::Commands) && self.chance(0.6) {
-            true => Step::SettleUnderLoad { span: Span::Heartbeats(self.log_uniform(5.0..80.0)) },
-            false => Step::SettleIdle {},
-        };
-        self.push(step);
     }
 
     fn elect(&mut self, server: Role) {

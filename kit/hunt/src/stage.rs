@@ -222,8 +222,6 @@ impl Stage {
                 }
                 _ => false,
             },
-            Step::SettleIdle {} => self.settle_steadily(None, workload),
-            Step::SettleUnderLoad { span } => self.settle_steadily(Some(span), workload),
             Step::TurnToGroup { group } => self.turn_to(group.index()),
             Step::TurnToControllers {} => self.turn_to(self.groups.len() - 1),
             _ => self.cause_fault(step).unwrap_or_else(|| {
@@ -238,21 +236,8 @@ impl Stage {
         true
     }
 
+    /// Ends all faults, except that `absent` is down or isolated. Then requires progress.
     fn settle(&mut self, absent: Option<usize>, workload: &mut dyn Workload) -> bool {
-        self.end_faults(absent);
-        workload.check_progress(self);
-        self.entry_count += 1;
-        true
-    }
-
-    fn settle_steadily(&mut self, gap: Option<Span>, workload: &mut dyn Workload) -> bool {
-        self.end_faults(None);
-        workload.check_steady(gap, self);
-        true
-    }
-
-    /// Ends all faults, except that `absent` is down or isolated.
-    fn end_faults(&mut self, absent: Option<usize>) {
         self.planned_crashes.clear();
         for group in &self.groups {
             group.servers().for_each(|server| group.life(server).cancel_crashes());
@@ -264,5 +249,8 @@ impl Stage {
         let leave =
             if self.part.has(Feature::Crashes) { ServerGroup::crash } else { ServerGroup::isolate };
         absent.into_iter().for_each(|server| leave(self.group(), server));
+        workload.check_progress(self);
+        self.entry_count += 1;
+        true
     }
 }

@@ -122,10 +122,8 @@ impl Scenario {
             Party::Anyone | Party::Server(_) => true,
         };
         let needs_clients = matches!(step, Step::Confine { .. } | Step::WaitForClients {});
-        let needs_commands = matches!(step, Step::SettleUnderLoad { .. });
         step.feature().is_none_or(|feature| self.part.has(feature))
             && step.parties().into_iter().all(exists)
-            && (!needs_commands || self.part.has(Feature::Commands))
             && (!needs_clients || self.part.has_clients())
     }
 }

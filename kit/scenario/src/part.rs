@@ -1,8 +1,8 @@
 //! The parts of the course, and what a solution can do once it has finished each of them.
 
 use Feature::{
-    Commands, Configurations, Crashes, FixedGroup, Groups, Keys, Members, RawCommands,
-    ServiceSnapshots, TestSnapshots,
+    Commands, Configurations, Crashes, Groups, Keys, Members, RawCommands, ServiceSnapshots,
+    TestSnapshots,
 };
 
 /// Something that only some parts can do. A scenario may use only the features of its part.
@@ -12,8 +12,6 @@ pub enum Feature {
     Commands,
     /// These commands go to Raft itself, so the test chooses their contents.
     RawCommands,
-    /// The test drives a Raft whose members never change.
-    FixedGroup,
     Crashes,
     /// The test plays the service, and decides when it takes snapshots.
     TestSnapshots,
@@ -41,10 +39,10 @@ pub struct Part {
 
 impl Part {
     pub const ALL: [Part; 10] = [
-        Part { name: "2A", features: &[FixedGroup] },
-        Part { name: "2B", features: &[FixedGroup, Commands, RawCommands] },
-        Part { name: "2C", features: &[FixedGroup, Commands, RawCommands, Crashes] },
-        Part { name: "2D", features: &[FixedGroup, Commands, RawCommands, Crashes, TestSnapshots] },
+        Part { name: "2A", features: &[] },
+        Part { name: "2B", features: &[Commands, RawCommands] },
+        Part { name: "2C", features: &[Commands, RawCommands, Crashes] },
+        Part { name: "2D", features: &[Commands, RawCommands, Crashes, TestSnapshots] },
         Part { name: "3R", features: &[Commands, Crashes, ServiceSnapshots] },
         Part { name: "3A", features: &[Keys, Crashes] },
         Part { name: "3B", features: &[Keys, Crashes, ServiceSnapshots] },

@@ -79,7 +79,7 @@ steps! {
     StartWithSnapshots { servers: Servers, size: Bytes }
         "start {servers} with snapshots at {size}" ServiceSnapshots;
 
-    /// Holds back all other servers until this one leads.
+    /// Loses the requests of all other servers until this one leads.
     Elect { server: Role } "elect {server}";
     Wait { span: Span } "wait {span}";
     WaitForElection {} "wait for an election";
@@ -108,10 +108,6 @@ steps! {
     /// Ends all faults, releases all messages, and requires progress.
     Settle {} "settle";
     SettleWithout { server: Role } "settle without {server}";
-    /// Ends all faults, and requires that a leader keeps its term.
-    SettleIdle {} "settle while idle" FixedGroup;
-    /// Settles, and requires that a leader keeps its term and commits while commands keep coming.
-    SettleUnderLoad { span: Span } "settle under a command every {span}" FixedGroup;
 
     Give { server: Role, commands: Commands } "give {server} {commands}" Commands;
     GiveAtOnce { server: Role, commands: Commands } "give {server} {commands} at once" Commands;
@@ -175,7 +171,6 @@ impl Step {
             | Step::GiveAtOnce { commands, .. }
             | Step::GiveLarge { commands, .. } => commands.0,
             Step::UseKey { times, .. } => times.0,
-            Step::SettleUnderLoad { .. } => 30,
             // Each group polls for the configuration, logs it, and then moves its shards.
             Step::Join { .. } | Step::Leave { .. } | Step::Move { .. } => 5,
             Step::Query { .. }

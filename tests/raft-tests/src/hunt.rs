@@ -9,7 +9,7 @@ pub use members::{MemberFunctions, hunt_members};
 
 use crate::agreement::Repeat;
 use crate::{Cluster, NetworkMode, Service, Slow, Snapshots, Value};
-use ::hunt::scenario::{Feature, Scenario, Span, Step};
+use ::hunt::scenario::{Feature, Scenario, Step};
 use ::hunt::{Stage, Workload};
 use harness::{Figures, ServerGroup, failure, step};
 use labrt::time::Duration;
@@ -156,7 +156,7 @@ impl Workload for Commands<'_> {
         self.agree(connected, Repeat::ToNewLeader, stage);
     }
 
-    fn check_steady(&mut self, gap: Option<Span>, stage: &mut Stage) {
-        self.require_steady_leader(gap, stage);
+    fn check_steady(&mut self, stage: &mut Stage) {
+        self.require_steady_leader(stage);
     }
 }

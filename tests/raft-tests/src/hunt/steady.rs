@@ -1,5 +1,5 @@
-//! The steps that require a steady leader: `settle while idle`, and `settle under a command every
-//! ..`.
+//! The demand of a scenario that ends with `settle`: a leader keeps its term, without commands and
+//! while they keep coming.
 //!
 //! # Why no correct solution fails
 //!
@@ -15,15 +15,17 @@ use labrt::time::{Duration, Instant};
 use labrt::world;
 use raft::{ServerId, Term};
 
-/// So many leaders in a row must lose their terms for the step to fail.
+/// So many leaders in a row must lose their terms for the check to fail.
 const LEADERS: u32 = 5;
 
 /// How long a leader must last without commands.
 const IDLE_SPAN: Span = Span::Timeouts(250);
 
-/// Commands come at most twenty times per heartbeat, and at least once.
-const SHORTEST_GAP: Span = Span::Heartbeats(5);
-const LONGEST_GAP: Span = Span::Heartbeats(100);
+const HEARTBEAT: Span = Span::Heartbeats(100);
+
+/// The times between two commands. The short one finds a leader that waits for a lull before it
+/// sends. With the long one, the commands go on for longer than an election timeout.
+const GAPS: [Span; 2] = [Span::Heartbeats(5), Span::Heartbeats(50)];
 
 /// A leader must last for this many commands.
 const GIVEN: usize = 30;
@@ -36,22 +38,29 @@ const COMMITTED: usize = 3;
 const COMMIT_LIMIT: Duration = Duration::from_secs(5);
 
 impl Commands<'_> {
+    pub(super) fn require_steady_leader(&mut self, stage: &mut Stage) {
+        step!("a healthy group must keep its leader");
+        self.require_lasting_term(None, stage);
+        if self.has_log {
+            GAPS.into_iter().for_each(|gap| self.require_lasting_term(Some(gap), stage));
+        }
+    }
+
     /// Fails the test unless a leader keeps its term. With a `gap`, it gets commands at that
     /// interval, and must commit some.
-    pub(super) fn require_steady_leader(&mut self, gap: Option<Span>, stage: &mut Stage) {
-        self.end_slowness();
+    fn require_lasting_term(&mut self, gap: Option<Span>, stage: &mut Stage) {
         let since = world::elapsed();
         let mut lost = 0;
         while lost < LEADERS {
+            if stage.are_steps_over() {
+                return;
+            }
             match gap {
                 Some(_) => self.check_progress(stage),
                 None => self.await_leader(stage),
             }
-            if stage.are_steps_over() {
-                return;
-            }
             let Some((term, server)) = stage.latest_leader() else {
-                stage.wait_until(stage.duration(LONGEST_GAP), |_| false);
+                stage.wait_until(stage.duration(HEARTBEAT), |_| false);
                 continue;
             };
             let leader = (ServerId(server), Term(term));
@@ -82,8 +91,8 @@ impl Commands<'_> {
 
     fn lasts_under_load(&mut self, leader: (ServerId, Term), gap: Span, stage: &mut Stage) -> bool {
         let (server, term) = leader;
-        let heartbeat = stage.duration(LONGEST_GAP);
-        let gap = stage.duration(gap).clamp(stage.duration(SHORTEST_GAP), heartbeat);
+        let heartbeat = stage.duration(HEARTBEAT);
+        let gap = stage.duration(gap);
         let limit = COMMIT_LIMIT + (gap + 2 * heartbeat) * COMMITTED as u32;
         let began = Instant::now();
         let since = world::elapsed();
