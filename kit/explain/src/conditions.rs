@@ -3,9 +3,8 @@
 
 use crate::Evidence;
 use crate::clues::{is_only_member, leader};
-use course::CauseKind;
+use course::{CauseKind, SortedMap, SortedSet};
 use serde::Deserialize;
-use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 use trace::file::Header;
 use trace::{Call, Entries as _, Event, EventKind, Fact};
@@ -58,7 +57,7 @@ pub enum Condition {
 
 /// The conditions that the events of a run refute.
 #[derive(Debug, Default)]
-pub(crate) struct Refuted(BTreeSet<Condition>);
+pub(crate) struct Refuted(SortedSet<Condition>);
 
 impl Refuted {
     pub(crate) fn by(evidence: &Evidence<'_>) -> Refuted {
@@ -92,8 +91,8 @@ impl Refuted {
 #[derive(Default)]
 struct Summary {
     /// The conditions that a single event shows.
-    seen: BTreeSet<Condition>,
-    started: BTreeSet<usize>,
+    seen: SortedSet<Condition>,
+    started: SortedSet<usize>,
     has_clients: bool,
     /// Whether a message inside a group does not say what it means.
     lacks_facts: bool,
@@ -192,7 +191,7 @@ impl Summary {
     /// Decides the conditions on how a single group ended.
     fn of_end(&self, events: &[Event], header: &Header, kind: CauseKind) -> Vec<(Condition, bool)> {
         let mut cluster = ClusterState::new(header);
-        let mut last_rise = BTreeMap::new();
+        let mut last_rise = SortedMap::new();
         for event in events {
             for (server, before) in cluster.see(event).changed {
                 if cluster.servers[server].term > before.term {

@@ -2,7 +2,7 @@
 //! however correct it is.
 
 use crate::{Evidence, Finding, Kind, Sentence, sentence};
-use course::CauseKind;
+use course::{CauseKind, sorted};
 use groups::{Groups, LONG_WAIT};
 use std::time::Duration;
 use viewer::words::shard_list;
@@ -29,7 +29,7 @@ fn stuck_shards(evidence: &Evidence<'_>) -> Option<Finding> {
     }
     let mut missing = groups.shards().missing_shards();
     // Later moves usually wait for the first one.
-    missing.sort_by_key(|missing| (missing.moved_in, missing.since));
+    sorted::sort_by_key(&mut missing, |missing| (missing.moved_in, missing.since));
     let first = groups.ends_of_periods().into_iter().find_map(|end| {
         groups.judge_period(end);
         missing.iter().find(|missing| is_stuck(missing, &groups))

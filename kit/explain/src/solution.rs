@@ -2,6 +2,7 @@
 //! step did below that line is read from the text, without types, so each result is a guess.
 
 use crate::Place;
+use course::sorted;
 use names::Names;
 use parse::Function;
 use std::fs;
@@ -156,7 +157,7 @@ fn list_files(root: &Path, path: PathBuf, files: &mut Vec<PathBuf>) {
     if metadata.is_dir() {
         let entries = fs::read_dir(root.join(&path)).into_iter().flatten().flatten();
         let mut paths: Vec<PathBuf> = entries.map(|entry| path.join(entry.file_name())).collect();
-        paths.sort();
+        sorted::sort(&mut paths);
         paths.into_iter().for_each(|path| list_files(root, path, files));
     } else if metadata.is_file()
         && metadata.len() <= MAX_FILE_BYTES

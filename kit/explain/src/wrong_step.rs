@@ -3,7 +3,7 @@
 
 use crate::solution::{Observed, Solution, message_of};
 use crate::{Evidence, Finding, Kind, Moment, Place, Sentence, sentence};
-use course::CauseKind;
+use course::{CauseKind, sorted};
 use rules::steps::{self, Departure, Judgement};
 use trace::file::AnnotatedTrace;
 use trace::states::{Record, Variable, ViewProblem};
@@ -151,7 +151,7 @@ fn wrong_step(departure: &Departure, trace: &AnnotatedTrace, solution: &Solution
             is_elected && matches!(variable, Variable::Match(_) | Variable::Next(_))
         };
         changes.retain(|variable| Some(*variable) == blamed || !is_routine(variable));
-        changes.sort_by_key(|variable| Some(*variable) != blamed);
+        sorted::sort_by_key(&mut changes, |variable| Some(*variable) != blamed);
         for variable in changes.into_iter().take(ROWS) {
             let change = words.change(variable, observed.before, observed.after);
             let (line, is_only) = solution.line_of(observed, variable).unzip();

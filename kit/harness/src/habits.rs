@@ -23,10 +23,9 @@ pub(crate) use traffic::TrafficWatcher;
 use crate::run_context::RunContext;
 use crate::settings::current;
 use crate::students_code::students_line;
-use course::Note;
+use course::{Note, SortedSet};
 use labrt::observer::{self, LockedWait, Observer};
 use labrt::time::Duration;
-use std::collections::BTreeSet;
 use std::panic::Location;
 
 type Site = &'static Location<'static>;
@@ -37,7 +36,7 @@ pub(crate) struct Habits {
     traffic: traffic::Traffic,
     points: spinning::Points,
     delays: delays::Delays,
-    locked_waits: BTreeSet<LockedWait>,
+    locked_waits: SortedSet<LockedWait>,
     /// Whether clients have worked as fast as the machine allows, so that no count is usual.
     pub(crate) has_unpaced_clients: bool,
     /// Whether the run has used up a budget. Its failure then says what a note would say.

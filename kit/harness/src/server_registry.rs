@@ -6,8 +6,8 @@
 //! which its next incarnation starts.
 
 use crate::checks::{Sighting, broken};
+use course::SortedMap;
 use rules::{Rule, Violation};
-use std::collections::BTreeMap;
 use trace::Incarnation;
 
 /// The servers of one cluster. `S` is a handle to a running server, which is cheap to clone.
@@ -15,7 +15,7 @@ use trace::Incarnation;
 pub struct ServerRegistry<S> {
     servers: Vec<Entry<S>>,
     /// The leader of each term that had one. An entry never changes.
-    leaders: BTreeMap<u64, usize>,
+    leaders: SortedMap<u64, usize>,
 }
 
 #[derive(Debug)]
@@ -77,7 +77,7 @@ impl<S: Clone> ServerRegistry<S> {
         let last = Sighting::default();
         let entry =
             |_| Entry { running: None, incarnation: 0, known_term: 0, has_reported: false, last };
-        ServerRegistry { servers: (0..servers).map(entry).collect(), leaders: BTreeMap::new() }
+        ServerRegistry { servers: (0..servers).map(entry).collect(), leaders: SortedMap::new() }
     }
 
     pub fn size(&self) -> usize {

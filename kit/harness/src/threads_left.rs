@@ -3,11 +3,10 @@
 
 use crate::run_context::RunContext;
 use crate::students_code::students_line;
-use course::{Note, NoteId};
+use course::{Note, NoteId, SortedMap, SortedSet};
 use labrt::thread;
 use labrt::time::{Duration, Instant};
 use labrt::world::{self, ServerThreadDetails};
-use std::collections::{BTreeMap, BTreeSet};
 
 /// How long threads may take to end under simulation: a call to an unreachable server takes up to 7
 /// s.
@@ -29,12 +28,12 @@ pub fn note_threads_left() {
         false => (OS_GRACE_PERIOD, Duration::from_millis(10)),
     };
     let rounds = |thread: world::ServerThread| (thread.id, thread.rounds);
-    let before: BTreeMap<u64, u64> = world::server_threads().into_iter().map(rounds).collect();
+    let before: SortedMap<u64, u64> = world::server_threads().into_iter().map(rounds).collect();
     let began = Instant::now();
     while began.elapsed() < patience && world::server_threads().iter().any(is_worth_waiting_for) {
         thread::sleep(poll);
     }
-    let mut counts: BTreeMap<(String, Option<String>), usize> = BTreeMap::new();
+    let mut counts: SortedMap<(String, Option<String>), usize> = SortedMap::new();
     for thread in culprits(&world::server_thread_details(), &before) {
         *counts.entry((whereabouts(thread), spawning_line(thread))).or_default() += 1;
     }
@@ -60,11 +59,11 @@ fn is_worth_waiting_for(thread: &world::ServerThread) -> bool {
 /// when the servers were killed.
 fn culprits<'t>(
     left: &'t [ServerThreadDetails],
-    before: &BTreeMap<u64, u64>,
+    before: &SortedMap<u64, u64>,
 ) -> Vec<&'t ServerThreadDetails> {
     let (calling, others): (Vec<_>, Vec<_>) = left.iter().partition(|left| left.thread.calls);
     // A call ends by itself, and so may the wait of a thread that collects the replies.
-    let calling: BTreeSet<&str> = calling.iter().map(|caller| &*caller.server).collect();
+    let calling: SortedSet<&str> = calling.iter().map(|caller| &*caller.server).collect();
     let keeps_running = |ServerThreadDetails { thread, server, .. }: &&ServerThreadDetails| {
         world::simulated()
             || thread.rounds > before[&thread.id] + MAX_SLEEPS_AFTER_KILL

@@ -4,17 +4,16 @@
 use crate::panics::{Frame, students_frames};
 use crate::run_context::RunContext;
 use crate::settings::current;
-use course::WaitingThreads;
+use course::{SortedMap, WaitingThreads, sorted};
 use labrt::world::{Failure, FailureKind, ThreadRow, ThreadTable};
 use std::backtrace::Backtrace;
-use std::collections::BTreeMap;
 use std::path::Path;
 
 /// A row shows at most this many callers.
 const MAX_CALLERS: usize = 3;
 
 /// The student's frames of each long wait, the innermost first, by the index of its row.
-pub(crate) type FramesOfRows = BTreeMap<usize, Vec<Frame>>;
+pub(crate) type FramesOfRows = SortedMap<usize, Vec<Frame>>;
 
 /// Runs on the stack of the thread that this row of the failure's table describes.
 pub(crate) fn record_callers(row: usize) {
@@ -86,7 +85,7 @@ fn add_callers(mut table: ThreadTable, frames: &FramesOfRows) -> ThreadTable {
     }
     if has_callers {
         // A thread that waits in its main loop is probably idle. The rows that say more come first.
-        table.rows.sort_by_key(|row| !row.is_test && row.details.is_empty());
+        sorted::sort_by_key(&mut table.rows, |row| !row.is_test && row.details.is_empty());
     }
     table
 }

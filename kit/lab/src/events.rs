@@ -6,8 +6,8 @@ use crate::exit::{CommandError, Exit};
 use crate::report::console::Console;
 use crate::text::{printable, short, without_controls};
 use crate::user_files;
+use course::SortedMap;
 use rules::{Groups, Violation};
-use std::collections::BTreeMap;
 use std::fmt::Write;
 use std::path::Path;
 use trace::file::{self, Trace};
@@ -93,8 +93,8 @@ fn describe(trace: &Trace, violation: &FirstViolation<'_>) -> String {
 }
 
 /// Counts the requests of each RPC that were sent and that arrived, and its delivered replies.
-fn count_calls(trace: &Trace) -> BTreeMap<&str, [u64; 3]> {
-    let mut calls: BTreeMap<&str, [u64; 3]> = BTreeMap::new();
+fn count_calls(trace: &Trace) -> SortedMap<&str, [u64; 3]> {
+    let mut calls: SortedMap<&str, [u64; 3]> = SortedMap::new();
     for event in &trace.events {
         let (call, place) = match &event.what {
             EventKind::Sent { call } => (call, 0),

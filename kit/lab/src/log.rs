@@ -9,8 +9,7 @@ use crate::shown_run;
 use crate::step_notes;
 use crate::text::without_controls;
 use crate::user_files;
-use course::Course;
-use std::collections::{BTreeMap, BTreeSet};
+use course::{Course, SortedMap, SortedSet};
 use std::fmt::Display;
 use std::fs::File;
 use std::io::{self, BufRead, BufReader, Read, Write, stdin, stdout};
@@ -122,7 +121,7 @@ fn lines(text: impl BufRead) -> Log {
 #[derive(Default)]
 struct ServerNames {
     /// The names, shortest first, so that `S10` comes after `S9`, and `100.0` after `C0`.
-    known: BTreeSet<(usize, String)>,
+    known: SortedSet<(usize, String)>,
 }
 
 impl ServerNames {
@@ -155,7 +154,7 @@ fn print(log: Log, arguments: &LogArguments) -> Result<io::Result<()>, CommandEr
     let end = failure.filter(|_| !arguments.shows_all()).map_or(log.entries.len(), |at| at + 1);
     let columns = arguments.columns(log.servers.clone());
     let mut out = io::BufWriter::new(stdout().lock());
-    let mut hidden: BTreeMap<&str, usize> = BTreeMap::new();
+    let mut hidden: SortedMap<&str, usize> = SortedMap::new();
     let mut write = || {
         write!(out, "{}", columns.heading())?;
         for entry in log.entries[..end].iter().filter(|entry| arguments.is_in_view(entry)) {
@@ -198,7 +197,7 @@ impl LogArguments {
     /// Refuses topics and servers that the log does not contain, because they are most likely
     /// typos.
     fn check(&self, log: &Log) -> Result<(), String> {
-        let found: BTreeSet<&str> = log.entries.iter().map(|entry| entry.topic.as_str()).collect();
+        let found: SortedSet<&str> = log.entries.iter().map(|entry| entry.topic.as_str()).collect();
         let known =
             |topic: &str| topic == "all" || found.contains(topic) || TOPICS.contains(&topic);
         if let Some(unknown) = self.topics.iter().find(|topic| !known(topic)) {

@@ -4,8 +4,7 @@
 use crate::progress::{Last, Progress};
 use crate::select::is_known;
 use crate::tasks::{open, workspace};
-use course::{Course, Part, Test, meaning_at_mit, our_part};
-use std::collections::BTreeSet;
+use course::{Course, Part, SortedSet, Test, meaning_at_mit, our_part};
 
 /// Translates the words that name parts or tests. The notices go to standard error, to keep them
 /// out of the results.
@@ -56,9 +55,9 @@ fn replace(course: &Course, word: &mut String) -> Result<Option<String>, String>
 /// How far the student has come.
 struct Standing {
     /// The parts in which a test has passed.
-    passed: BTreeSet<String>,
+    passed: SortedSet<String>,
     /// The parts with open tasks.
-    open: BTreeSet<String>,
+    open: SortedSet<String>,
 }
 
 impl Standing {

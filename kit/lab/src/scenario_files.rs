@@ -5,9 +5,8 @@ use crate::exit::CommandError;
 use crate::kept_runs;
 use crate::run::artifacts::{RUNNING_PREFIX, cannot_write};
 use crate::text::{printable, short};
-use course::{Course, our_part};
+use course::{Course, SortedMap, SortedSet, our_part, sorted};
 use scenario::{Part, Scenario};
-use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, File};
 use std::io::{self, ErrorKind, Read, Write};
 use std::path::{Path, PathBuf};
@@ -42,10 +41,10 @@ pub fn add_to(course: &mut Course, workspace: &Path) -> Vec<InvalidFile> {
     let folder = workspace.join(FOLDER);
     let mut files = Vec::new();
     let mut invalid = Vec::new();
-    find_files(&folder, &mut BTreeSet::new(), &mut files, &mut invalid);
-    files.sort();
+    find_files(&folder, &mut SortedSet::new(), &mut files, &mut invalid);
+    sorted::sort(&mut files);
     let mut valid = Vec::new();
-    let mut used = BTreeSet::new();
+    let mut used = SortedSet::new();
     for (file, name) in files.iter().zip(test_names(&folder, &files)) {
         let named = if !has_right_extension(file) {
             Err(String::from("the name of a scenario must end with .txt"))
@@ -69,11 +68,11 @@ pub fn add_to(course: &mut Course, workspace: &Path) -> Vec<InvalidFile> {
 }
 
 /// Adds the kit's own scenarios. A student's file with the same name takes the place of one.
-fn add_examples(course: &mut Course, workspace: &Path, used: &BTreeSet<String>) {
+fn add_examples(course: &mut Course, workspace: &Path, used: &SortedSet<String>) {
     let folder = workspace.join(EXAMPLES_FOLDER);
     let mut files = Vec::new();
-    find_files(&folder, &mut BTreeSet::new(), &mut files, &mut Vec::new());
-    files.sort();
+    find_files(&folder, &mut SortedSet::new(), &mut files, &mut Vec::new());
+    sorted::sort(&mut files);
     let named = test_names(&folder, &files).into_iter().zip(files);
     let named = named.filter(|(name, _)| !used.contains(name) && check_name(course, name).is_ok());
     let mut valid: Vec<_> =
@@ -97,7 +96,7 @@ impl InvalidFile {
 /// so `visited` has the folders that were searched.
 fn find_files(
     folder: &Path,
-    visited: &mut BTreeSet<PathBuf>,
+    visited: &mut SortedSet<PathBuf>,
     files: &mut Vec<PathBuf>,
     invalid: &mut Vec<InvalidFile>,
 ) {
@@ -138,7 +137,7 @@ fn test_names(folder: &Path, files: &[PathBuf]) -> Vec<String> {
         // Notepad adds `.txt` to a name that has it already.
         stem.trim_end_matches(".txt").to_owned()
     };
-    let mut counts: BTreeMap<String, usize> = BTreeMap::new();
+    let mut counts: SortedMap<String, usize> = SortedMap::new();
     for file in files {
         *counts.entry(stem(file)).or_default() += 1;
     }

@@ -2,8 +2,7 @@
 //! ("2"), a test, or the start of a test's name.
 
 use crate::exit::CommandError;
-use course::{Course, Part, Test};
-use std::collections::BTreeSet;
+use course::{Course, Part, SortedSet, Test};
 
 #[derive(Debug, Clone, Copy)]
 pub struct SelectedTest<'c> {
@@ -19,7 +18,7 @@ pub fn select<'c>(
     if words.is_empty() {
         return Err(unknown_word_error(course, None));
     }
-    let mut names = BTreeSet::new();
+    let mut names = SortedSet::new();
     for word in words {
         let named = tests_named_by(course, word);
         if named.is_empty() {
@@ -60,7 +59,7 @@ pub fn runnable_in_processes(tests: Vec<SelectedTest>) -> Result<Vec<SelectedTes
         let why = part.in_one_process.as_deref().unwrap_or_default();
         format!("{} does not run with MODE=process: {why}", part.name)
     });
-    let reasons: BTreeSet<String> = reasons.collect();
+    let reasons: SortedSet<String> = reasons.collect();
     let reasons = reasons.into_iter().collect::<Vec<_>>().join("\n");
     if ours.is_empty() {
         return Err(reasons.into());

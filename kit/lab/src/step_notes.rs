@@ -1,10 +1,10 @@
 //! Tells the log and the picture which step is wrong, and on which line each change is made.
 
 use crate::tasks::workspace;
+use course::SortedMap;
 use explain::{Observed, Solution};
 use rules::steps::{Judgement, judge};
 use std::cell::RefCell;
-use std::collections::BTreeMap;
 use std::rc::Rc;
 use trace::Entries as _;
 use trace::file::AnnotatedTrace;
@@ -17,9 +17,9 @@ struct Notes {
     wrong: Option<Step>,
     solution: Solution,
     /// The events in which the messages came that the steps handle, by their numbers.
-    messages: BTreeMap<u64, Event>,
+    messages: SortedMap<u64, Event>,
     /// A search of the sources is slow, and most steps are like an earlier one.
-    known: RefCell<BTreeMap<Likeness, Option<String>>>,
+    known: RefCell<SortedMap<Likeness, Option<String>>>,
 }
 
 /// Changes that agree in all of this come from the same line.

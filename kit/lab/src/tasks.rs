@@ -7,7 +7,7 @@ use crate::guide::Page;
 use crate::report::terminal;
 use crate::steps;
 use crate::text::{counted, short, wrapped};
-use course::{Course, Part, STUDENT_CRATES};
+use course::{Course, Part, STUDENT_CRATES, sorted};
 use std::fmt::Write;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -130,7 +130,7 @@ pub fn sources(folder: &Path) -> Vec<PathBuf> {
         });
     let mut found: Vec<PathBuf> =
         paths.filter(|path| path.extension().is_some_and(|extension| extension == "rs")).collect();
-    found.sort();
+    sorted::sort(&mut found);
     found
 }
 
@@ -151,7 +151,7 @@ fn tasks_in(text: &str) -> Vec<Task> {
     let in_comments = text.match_indices(TODO_COMMENT);
     let in_comments = in_comments.map(|(at, it)| (at, Some(comment_in(&text[at + it.len()..]))));
     let mut found: Vec<(usize, Option<String>)> = in_functions.chain(in_comments).collect();
-    found.sort();
+    sorted::sort(&mut found);
     let task = |(at, said): (usize, Option<String>)| {
         let said = said?;
         let (part, what) = said.split_once(": ")?;

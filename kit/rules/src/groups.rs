@@ -7,8 +7,8 @@
 //! on shards see all groups together.
 
 use crate::{Options, Rules, ShardRules, Situations, Violation};
-use course::CauseId;
 use course::Reached;
+use course::{CauseId, sorted};
 use std::borrow::Cow;
 use std::ops::Range;
 use std::sync::Arc;
@@ -93,7 +93,7 @@ impl Groups {
     pub fn missing_facts(&self) -> Vec<course::MissingFact> {
         let mut missing_facts: Vec<_> =
             self.groups.iter().flat_map(|group| group.rules.missing_facts.values()).collect();
-        missing_facts.sort_unstable();
+        sorted::sort(&mut missing_facts);
         missing_facts.dedup();
         let of_shards = self.shards.as_ref().and_then(ShardRules::missing_facts);
         missing_facts.extend(of_shards.map(course::MissingFact::Shards));

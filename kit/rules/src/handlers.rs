@@ -1,11 +1,11 @@
 //! The handlers that have not returned yet. A rule stores a value with each of them when it starts.
 
 use crate::liveness::Actor;
-use std::collections::BTreeMap;
+use course::SortedMap;
 use trace::{Call, EventKind, Fact};
 
 /// Keyed by arrival, not by call, because a request may arrive twice.
-pub(crate) type Handlers<T> = BTreeMap<u64, T>;
+pub(crate) type Handlers<T> = SortedMap<u64, T>;
 
 /// An answer to a request. Both have facts that say something.
 pub(crate) struct Answer<'a, T> {

@@ -24,14 +24,13 @@ use ack_matches_log::ReceivedRanges;
 use acknowledged::{AckHistory, AckedEntry, Handler};
 use commit_knowledge::CommitKnowledge;
 use configurations::Configurations;
-use course::CauseId;
+use course::{CauseId, SortedMap};
 use follower_commits::FollowerCommits;
 use leader_commits::{LastAcknowledged, LeaderCommits};
 use leader_logs::LeaderLogs;
 use log_matching::LogMatching;
 use own_entries::OwnEntries;
 use snapshots::Snapshots;
-use std::collections::BTreeMap;
 use std::sync::Arc;
 use trace::{Append, Call, EventKind, Fact, TermRun};
 
@@ -40,7 +39,7 @@ pub(crate) struct LogRules {
     options: Options,
     servers: Vec<ServerLogState>,
     /// The leader of each term.
-    leaders: BTreeMap<u64, usize>,
+    leaders: SortedMap<u64, usize>,
     leader_logs: LeaderLogs,
     log_matching: LogMatching,
     configurations: Configurations,

@@ -15,7 +15,7 @@
 //! timer in one step and starts its election in another may do this by accident, so a few needless
 //! elections mean nothing.
 
-use std::collections::{BTreeMap, BTreeSet};
+use course::{SortedMap, SortedSet};
 use std::time::Duration;
 use trace::{Call, Event, EventKind, Fact, Incarnation};
 
@@ -30,9 +30,9 @@ const MIN_REPORTED: usize = 3;
 #[derive(Debug, Default)]
 pub struct NeedlessElections {
     /// When the requests that are being handled arrived, by the number of the arrival.
-    arrival_times: BTreeMap<u64, Duration>,
+    arrival_times: SortedMap<u64, Duration>,
     /// What each server has heard from its leader.
-    contact: BTreeMap<usize, LeaderContact>,
+    contact: SortedMap<usize, LeaderContact>,
     /// The server that started each needless election.
     candidates: Vec<usize>,
 }
@@ -136,7 +136,7 @@ impl NeedlessElections {
     /// Returns "S0 S2 started 7 elections although ...", or `None` if there are so few that they
     /// may be accidents.
     pub fn in_words(&self) -> Option<String> {
-        let servers: BTreeSet<usize> = self.candidates.iter().copied().collect();
+        let servers: SortedSet<usize> = self.candidates.iter().copied().collect();
         let servers: Vec<String> = servers.iter().map(|server| format!("S{server}")).collect();
         (self.candidates.len() >= MIN_REPORTED).then(|| {
             format!(

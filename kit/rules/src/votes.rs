@@ -21,7 +21,7 @@
 use crate::liveness::{Actor, Options, quorum};
 use crate::logs::{LogRules, Members, members_suffix, names};
 use crate::rule::{EventStamp, Rule, Violation};
-use std::collections::{BTreeMap, BTreeSet};
+use course::{SortedMap, SortedSet};
 use trace::{Call, EventKind, Fact};
 
 /// Checks the votes and leaders of a cluster.
@@ -38,14 +38,14 @@ pub(crate) struct VoteRules {
 #[derive(Debug, Default, Clone)]
 struct Voter {
     /// The server's first vote in each term.
-    voted: BTreeMap<u64, Vote>,
+    voted: SortedMap<u64, Vote>,
     /// For each term: the servers that gave this incarnation their votes.
-    received: BTreeMap<u64, Voters>,
+    received: SortedMap<u64, Voters>,
     /// The latest term in which this incarnation asked for votes, and the servers that it asked.
     asked: (u64, Voters),
     /// The terms in which this incarnation is known to have led. A late thread may still send in an
     /// earlier one.
-    led: BTreeSet<u64>,
+    led: SortedSet<u64>,
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -58,7 +58,7 @@ struct Vote {
 }
 
 /// A set of servers. `None` is an unknown one, which may be any server.
-type Voters = BTreeSet<Option<usize>>;
+type Voters = SortedSet<Option<usize>>;
 
 impl VoteRules {
     pub(crate) fn new(options: Options) -> VoteRules {

@@ -3,6 +3,9 @@
 //!
 //! A process may die while it writes, so the last line may be incomplete. A reader then gets every
 //! event before it, and a note about the damage.
+//!
+//! The functions that read are `#[inline]`, so that only a crate that calls them compiles the
+//! parser. The tests never do, and their optimized build would take much longer.
 
 #[allow(deprecated)]
 pub use crate::earlier::{ReadError, is_meant};
@@ -83,6 +86,7 @@ pub struct AnnotatedTrace {
 impl AnnotatedTrace {
     /// Adds an event, with the other fields of its line. `answers` contains the reply to each call
     /// that has not ended, or `None` if a duplicate of its request got another reply.
+    #[inline]
     fn add(&mut self, event: Event, line: &[u8], answers: &mut BTreeMap<u64, Option<String>>) {
         match &event.what {
             EventKind::Step { .. } => {
@@ -202,6 +206,7 @@ fn line(event: &Event, label: Option<&StepLabel>, contents: Option<&str>) -> Opt
 ///
 /// # Errors
 /// If the file cannot be read, is not a trace, or has another version of the format.
+#[inline]
 pub fn read(path: &Path) -> io::Result<Trace> {
     Ok(read_from(BufReader::new(File::open(path)?))?.trace)
 }
@@ -210,6 +215,7 @@ pub fn read(path: &Path) -> io::Result<Trace> {
 ///
 /// # Errors
 /// Returns the errors that [`read`] returns.
+#[inline]
 pub fn read_annotated(path: &Path) -> io::Result<AnnotatedTrace> {
     let mut trace = read_from(BufReader::new(File::open(path)?))?;
     // Other files of events in a run's folder belong to other runs.
@@ -221,6 +227,7 @@ pub fn read_annotated(path: &Path) -> io::Result<AnnotatedTrace> {
 }
 
 /// Returns the contents in the line of a message, if no fact describes the call.
+#[inline]
 fn read_contents(call: &Call, line: &[u8]) -> Option<String> {
     #[derive(Deserialize)]
     struct Line {
@@ -294,6 +301,7 @@ fn read_from(file: impl BufRead) -> io::Result<AnnotatedTrace> {
     Ok(trace)
 }
 
+#[inline]
 fn read_header(line: &[u8], number: u64) -> Result<Header, String> {
     #[derive(Deserialize)]
     struct Version {

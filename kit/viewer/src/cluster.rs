@@ -9,6 +9,7 @@ mod truncated_start;
 
 use crate::shards::Shards;
 use clients::Clients;
+use course::{SortedMap, sorted};
 use std::collections::BTreeMap;
 use trace::file::Header;
 use trace::{Append, Entries as _, Event, EventKind, Fact, Incarnation, Role, Server};
@@ -26,7 +27,7 @@ pub struct ClusterState {
     /// For each server: the first server of its group. Messages number the servers from there.
     first: Vec<usize>,
     /// The steps of each call, by the call's number.
-    calls: BTreeMap<u64, CallEvents>,
+    calls: SortedMap<u64, CallEvents>,
     /// By the first server of the group, and the index: the events in which leaders accepted a
     /// command for this index, and those in which servers applied it.
     entries: BTreeMap<(usize, u64), Vec<u64>>,
@@ -34,13 +35,13 @@ pub struct ClusterState {
     /// The groups of a sharded service, and their shards.
     pub shards: Shards,
     /// The members from each of these entries on, by its index and term.
-    pub members: BTreeMap<(u64, u64), Vec<usize>>,
+    pub members: SortedMap<(u64, u64), Vec<usize>>,
     /// The members that a server was last asked for.
     asked: Vec<usize>,
     /// The last message from one group to another: the event in which a request arrived or a reply
     /// was delivered. The key contains the first server of each group, with the receiving group
     /// first.
-    told: BTreeMap<(usize, usize), u64>,
+    told: SortedMap<(usize, usize), u64>,
     /// The servers that the current event has changed so far, as they were before it.
     changed: Vec<(usize, Server)>,
     /// Whether the beginning of the run is missing. `None` before the first event.
@@ -120,7 +121,7 @@ impl ClusterState {
         }
         let mut causes = self.causes(event);
         causes.retain(|cause| *cause > 0);
-        causes.sort_unstable();
+        sorted::sort(&mut causes);
         causes.dedup();
         self.record_call(event);
         self.clients.see(event);

@@ -6,7 +6,7 @@ use crate::evidence::{self, RequestBetween};
 use crate::shards::Shards;
 use crate::steps::teardown;
 use crate::views::Views;
-use course::StepKind;
+use course::{SortedMap, StepKind, sorted};
 use lines::{event_lines, merge_repeats};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::mem::replace;
@@ -166,12 +166,12 @@ impl RunEnding {
     pub fn last(&self, room: usize) -> Vec<&EventLine> {
         let explained = self.lines.iter().rposition(|it| it.led_to_failure);
         let mut places: Vec<usize> = (0..self.lines.len()).rev().collect();
-        places.sort_by_key(|place| {
+        sorted::sort_by_key(&mut places, |place| {
             let EventLine { need, led_to_failure, .. } = self.lines[*place];
             (need, !led_to_failure, explained.is_some_and(|last| *place > last))
         });
         places.truncate(room);
-        places.sort_unstable();
+        sorted::sort(&mut places);
         places.into_iter().map(|place| &self.lines[place]).collect()
     }
 }
@@ -188,7 +188,7 @@ struct Replay {
     /// The events that the failure names.
     evidence: BTreeSet<u64>,
     /// The requests between these events, by the event of their arrival.
-    between: BTreeMap<u64, RequestBetween>,
+    between: SortedMap<u64, RequestBetween>,
     /// Whether a service has failed, and nothing points to its Raft.
     is_about_service: bool,
     /// The events of the operation that has waited longest.
@@ -197,7 +197,7 @@ struct Replay {
     turning_points: BTreeSet<u64>,
     /// The role and term in which a server answered a client. An answer from a server that is not
     /// the leader may be out of date.
-    answered_as: BTreeMap<u64, (Role, u64)>,
+    answered_as: SortedMap<u64, (Role, u64)>,
     /// The events in which a group did something with its shards, except for writes.
     moves: BTreeSet<u64>,
 }
@@ -323,7 +323,7 @@ fn turning_points(events: &[Event], explained: u64) -> BTreeSet<u64> {
         }
         what => what.and_then(EventKind::server),
     };
-    let (mut found, mut saved, mut has_started) = (BTreeMap::new(), 0, false);
+    let (mut found, mut saved, mut has_started) = (SortedMap::new(), 0, false);
     for event in events.iter().filter(|it| accused.is_some() && it.what.server() == accused) {
         let kind = match &event.what {
             EventKind::Arrived { call, .. }

@@ -2,7 +2,7 @@
 //! contradiction. The damage was done in between, usually by a request that the server handled.
 
 use crate::words::seconds;
-use std::collections::BTreeMap;
+use course::SortedMap;
 use std::time::Duration;
 use trace::{Append, Call, Entries as _, Event, EventKind, Fact};
 
@@ -40,7 +40,7 @@ pub fn requests_between(events: &[Event]) -> Vec<RequestBetween> {
     let accused = events.iter().rfind(|event| event.number == last).map(|event| &event.what);
     let accused = accused.filter(|what| first < last && !matches!(what, EventKind::Sharded { .. }));
     let Some(accused) = accused.and_then(EventKind::server) else { return Vec::new() };
-    let (mut sent, mut open) = (BTreeMap::new(), BTreeMap::new());
+    let (mut sent, mut open) = (SortedMap::new(), SortedMap::new());
     let (mut found, mut acknowledged) = (Vec::new(), (0, 0));
     for event in events.iter().take_while(|event| event.number <= last) {
         match &event.what {

@@ -9,9 +9,10 @@
 use crate::cluster::ClusterState;
 use crate::shards::{ShardState, Shards};
 use crate::words;
+use course::{SortedMap, sorted};
 use serde_json::{Value, json};
 use std::cmp::Reverse;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::time::Duration;
 use trace::file::{Header, Trace};
 use trace::{Event, EventKind, Server};
@@ -45,7 +46,7 @@ pub fn json(trace: &Trace) -> String {
     let mut cluster = ClusterState::new(&trace.header);
     let (mut list, tracks) = tracks(&trace.header);
     let mut slices: Vec<Slice> = Vec::new();
-    let mut spans: BTreeMap<Track, Span> = BTreeMap::new();
+    let mut spans: SortedMap<Track, Span> = SortedMap::new();
     let after_servers = TEST_TRACK.thread + trace.header.servers + 1;
     let process = trace.header.groups.len() + 2;
     let of_shard = |shard| Track { process, thread: after_servers + shard };
@@ -80,7 +81,7 @@ pub fn json(trace: &Trace) -> String {
 /// Sorts the slices so that a state comes before the events that happen during it. An event ends
 /// where the next slice of its track begins, or where the slice around it ends.
 fn sort_for_nesting(mut slices: Vec<Slice>) -> Vec<Value> {
-    let mut borders: BTreeMap<Track, BTreeSet<u64>> = BTreeMap::new();
+    let mut borders: SortedMap<Track, BTreeSet<u64>> = SortedMap::new();
     for slice in &slices {
         let ends = slice.event.is_none().then_some(slice.until);
         borders.entry(slice.track).or_default().extend([slice.from].into_iter().chain(ends));
@@ -89,7 +90,7 @@ fn sort_for_nesting(mut slices: Vec<Slice>) -> Vec<Value> {
         let next = borders[&slice.track].range(slice.from + 1..).next();
         slice.until = next.map_or(slice.until, |next| slice.until.min(*next));
     }
-    slices.sort_by_key(|it| (it.from, Reverse(it.until), it.event));
+    sorted::sort_by_key(&mut slices, |it| (it.from, Reverse(it.until), it.event));
     let in_json = |Slice { track, from, until, name, event }: Slice| {
         let mut slice = json!({
             "ph": "X", "pid": track.process, "tid": track.thread, "name": name, "ts": from,
@@ -247,7 +248,7 @@ mod tests {
         let file = json(&trace);
         let file: Value = serde_json::from_str(&file).expect("valid JSON");
         let slices = file["traceEvents"].as_array().expect("a list").iter();
-        let mut open: BTreeMap<u64, Vec<u64>> = BTreeMap::new();
+        let mut open: SortedMap<u64, Vec<u64>> = SortedMap::new();
         for slice in slices.filter(|it| it["ph"] == "X") {
             let number = |field: &str| slice[field].as_u64().expect("a number");
             let (thread, from, until) = (number("tid"), number("ts"), number("ts") + number("dur"));

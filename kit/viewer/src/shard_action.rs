@@ -2,6 +2,7 @@
 //! number become one line.
 
 use crate::words;
+use course::sorted;
 use std::mem::{Discriminant, discriminant};
 use trace::{Event, EventKind, Incarnation, ShardFact};
 
@@ -34,7 +35,7 @@ impl ShardAction {
         let is_same = self.how == next.how;
         if is_same {
             self.shards.extend(&next.shards);
-            self.shards.sort_unstable();
+            sorted::sort(&mut self.shards);
         }
         is_same
     }

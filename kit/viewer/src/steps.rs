@@ -2,8 +2,7 @@
 //! and steps that change the network for a while. After the last step, the test only shuts its
 //! servers down.
 
-use course::{StepKind, legacy};
-use std::collections::BTreeSet;
+use course::{SortedSet, StepKind, legacy};
 use trace::file::AnnotatedTrace;
 use trace::{Event, EventKind};
 
@@ -57,7 +56,7 @@ pub fn is_announced(trace: &AnnotatedTrace, place: usize) -> bool {
 /// the servers are shut down one after the other until none is left, and nothing else happens. A
 /// violation that is recorded during the teardown is about the run before it.
 pub fn teardown(trace: &AnnotatedTrace, end: usize) -> Option<usize> {
-    let mut down = BTreeSet::new();
+    let mut down = SortedSet::new();
     let mut began = None;
     for (place, event) in trace.events[..end].iter().enumerate() {
         match &event.what {

@@ -1,7 +1,7 @@
 //! The real state of the servers, as the solution's view has shown it, and each change in words.
 //! Without a view, the events alone show the state ([`crate::cluster`]).
 
-use std::collections::{BTreeMap, BTreeSet};
+use course::{SortedMap, SortedSet};
 use std::fmt::Debug;
 use std::ops::Range;
 use trace::file::{AnnotatedTrace, Header};
@@ -32,12 +32,12 @@ pub(crate) struct Views<'t> {
     /// For each server: its latest state, and the incarnation that showed it.
     latest: Vec<Option<(Incarnation, &'t State)>>,
     /// The variables that the view provides. One that it leaves out has its default in every state.
-    provided: BTreeSet<Variable>,
+    provided: SortedSet<Variable>,
     /// The event in which each incarnation crashed. What it does later, such as stepping down when
     /// it is killed, does not count.
-    crashes: BTreeMap<Incarnation, u64>,
+    crashes: SortedMap<Incarnation, u64>,
     /// The servers that have changed since the last call of `take_changed`.
-    changed: BTreeSet<usize>,
+    changed: SortedSet<usize>,
 }
 
 impl<'t> Views<'t> {
@@ -67,7 +67,7 @@ impl<'t> Views<'t> {
             latest: vec![None; trace.header.servers],
             provided: states.flat_map(|state| unset.changes(state)).map(for_any_peer).collect(),
             crashes: crashes.collect(),
-            changed: BTreeSet::new(),
+            changed: SortedSet::new(),
         }
     }
 
@@ -134,7 +134,7 @@ impl<'t> Views<'t> {
         }
     }
 
-    pub(crate) fn take_changed(&mut self) -> BTreeSet<usize> {
+    pub(crate) fn take_changed(&mut self) -> SortedSet<usize> {
         std::mem::take(&mut self.changed)
     }
 

@@ -2,7 +2,7 @@
 
 use super::names;
 use crate::{Finding, sentence};
-use std::collections::{BTreeMap, BTreeSet};
+use course::{SortedMap, SortedSet};
 use std::time::Duration;
 use trace::file::Header;
 use trace::{Event, EventKind, Party, Role};
@@ -14,7 +14,7 @@ const MIN_CLIENT_WAIT: Duration = Duration::from_secs(5);
 /// The operations that are in progress.
 #[derive(Default)]
 pub(super) struct Clients {
-    waiting: BTreeMap<usize, PendingOperation>,
+    waiting: SortedMap<usize, PendingOperation>,
 }
 
 /// An operation of one client.
@@ -23,7 +23,7 @@ struct PendingOperation {
     /// The number of requests that the client has sent.
     requests: usize,
     /// The servers that it has sent them to.
-    asked: BTreeSet<usize>,
+    asked: SortedSet<usize>,
     last: Option<Request>,
 }
 
@@ -40,7 +40,7 @@ impl Clients {
     pub(super) fn see(&mut self, event: &Event, cluster: &ClusterState) {
         match &event.what {
             EventKind::Called { client, .. } => {
-                let (since, asked) = (event.at, BTreeSet::new());
+                let (since, asked) = (event.at, SortedSet::new());
                 let waiting = PendingOperation { since, requests: 0, asked, last: None };
                 self.waiting.insert(*client, waiting);
             }

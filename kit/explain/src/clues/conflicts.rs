@@ -2,7 +2,7 @@
 
 use super::{LeaderAndFollower, Repeats, fitting, leader_and_follower};
 use crate::{Finding, Sentence, sentence};
-use std::collections::BTreeMap;
+use course::SortedMap;
 use std::time::Duration;
 use trace::{Append, Call, Entries as _, Event, EventKind, Fact};
 use viewer::ClusterState;
@@ -13,11 +13,11 @@ const MANY_REFUSALS: usize = 15;
 /// The refusals that no acceptance has followed yet.
 #[derive(Default)]
 pub(super) struct Conflicts {
-    refused: BTreeMap<LeaderAndFollower, UnansweredRefusal>,
+    refused: SortedMap<LeaderAndFollower, UnansweredRefusal>,
     /// The last call in which a leader went back, or which matched. The refusal of an earlier call
     /// is out of date.
-    settled: BTreeMap<LeaderAndFollower, u64>,
-    searches: BTreeMap<LeaderAndFollower, Search>,
+    settled: SortedMap<LeaderAndFollower, u64>,
+    searches: SortedMap<LeaderAndFollower, Search>,
     /// Whether any leader has gone back after a refusal.
     has_gone_back: bool,
 }

@@ -2,8 +2,8 @@
 
 use super::{fitting, names};
 use crate::{Finding, sentence};
+use course::{SortedMap, SortedSet};
 use rules::NeedlessElections;
-use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 use trace::file::Header;
 use trace::{Event, EventKind, Fact};
@@ -26,23 +26,23 @@ const MAX_SILENCE: Duration = Duration::from_secs(2);
 #[derive(Default)]
 pub(super) struct Elections {
     /// By term and candidate: the servers that it asked, and when.
-    asked: BTreeMap<(u64, usize), Vec<(usize, Duration)>>,
+    asked: SortedMap<(u64, usize), Vec<(usize, Duration)>>,
     /// The votes that servers gave, including the candidates' votes for themselves.
-    voted: BTreeSet<(u64, usize)>,
+    voted: SortedSet<(u64, usize)>,
     /// By voter and candidate: the terms in which the voter refused, although the candidate's log
     /// was as good as its own.
-    refused: BTreeMap<(usize, usize), Vec<Refusal>>,
+    refused: SortedMap<(usize, usize), Vec<Refusal>>,
     /// The servers that have voted for another server, although they had voted in an earlier term.
-    voted_again: BTreeSet<usize>,
+    voted_again: SortedSet<usize>,
     /// The latest term in which each server is known to have been before the current event.
-    terms: BTreeMap<usize, u64>,
+    terms: SortedMap<usize, u64>,
     /// By term and candidate: the servers whose votes have arrived, and when the last of these
     /// votes did.
-    won: BTreeMap<(u64, usize), (BTreeSet<usize>, Duration)>,
+    won: SortedMap<(u64, usize), (SortedSet<usize>, Duration)>,
     /// The terms in which a server acted as the leader.
-    led: BTreeSet<u64>,
+    led: SortedSet<u64>,
     /// The terms in which a server said that it leads.
-    claimed: BTreeSet<u64>,
+    claimed: SortedSet<u64>,
     /// When a server last sent a request to another.
     last_request: Duration,
 }
@@ -138,7 +138,7 @@ impl Elections {
 
     /// A candidate has votes from a majority, but has not become leader.
     fn silent_winner(&self, now: Duration, header: &Header) -> Option<Finding> {
-        let elected = |(key, (voters, at)): &(&(u64, usize), &(BTreeSet<usize>, Duration))| {
+        let elected = |(key, (voters, at)): &(&(u64, usize), &(SortedSet<usize>, Duration))| {
             // The candidate also has its own vote.
             (voters.len() + 1) * 2 > header.servers
                 && !self.led.contains(&key.0)
@@ -200,7 +200,7 @@ impl Elections {
     fn unjustified_refusals(&self, header: &Header) -> Option<Finding> {
         self.refused.iter().find_map(|(&(voter, candidate), refusals)| {
             let is_free = |it: &&Refusal| !self.voted.contains(&(it.term, voter));
-            let refusals: BTreeMap<u64, &Refusal> =
+            let refusals: SortedMap<u64, &Refusal> =
                 refusals.iter().filter(is_free).map(|it| (it.term, it)).collect();
             let last = refusals.values().last().filter(|_| refusals.len() >= MIN_TERMS)?;
             let [theirs, own] = last.last_entries.map(|(term, index)| format!("{index} (t{term})"));
@@ -237,7 +237,7 @@ impl Elections {
 
     /// All servers start elections at the same moment.
     fn simultaneous_elections(&self, header: &Header) -> Option<Finding> {
-        let mut began: BTreeMap<u64, Vec<(usize, Duration)>> = BTreeMap::new();
+        let mut began: SortedMap<u64, Vec<(usize, Duration)>> = SortedMap::new();
         for ((term, candidate), asked) in &self.asked {
             began.entry(*term).or_default().push((*candidate, asked[0].1));
         }
@@ -250,7 +250,7 @@ impl Elections {
                     .is_some_and(|(last, first)| last - first < SIMULTANEOUS_WITHIN)
         };
         let together: Vec<_> = began.values().filter(is_together).collect();
-        let who: BTreeSet<usize> = together.last()?.iter().map(|(server, _)| *server).collect();
+        let who: SortedSet<usize> = together.last()?.iter().map(|(server, _)| *server).collect();
         (together.len() >= MIN_TERMS && together.len() * 2 > began.len()).then(|| {
             let seen = sentence!(
                 "simultaneous-elections",
@@ -267,7 +267,7 @@ impl Elections {
 /// Followers start elections although they hear from their leader.
 pub(super) fn needless(elections: &NeedlessElections, header: &Header) -> Option<Finding> {
     let candidates = elections.reported_candidates()?;
-    let servers: BTreeSet<usize> = candidates.iter().copied().collect();
+    let servers: SortedSet<usize> = candidates.iter().copied().collect();
     let seen =
         sentence!("needless-elections", servers = names(servers, header), count = candidates.len());
     let mistakes = ["leader-message-keeps-timer", "timeout-too-short"];

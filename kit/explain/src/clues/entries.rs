@@ -2,6 +2,7 @@
 
 use super::{MIN_STANDSTILL, fitting, names};
 use crate::{Finding, sentence};
+use course::sorted;
 use std::time::Duration;
 use trace::{Append, Entries as _, Event, EventKind, Fact, Server};
 use viewer::{ClusterState, EventEffects};
@@ -88,7 +89,7 @@ impl Entries {
         let known = &cluster.servers[server];
         let mut matched = known.matched.clone();
         matched[server] = known.log.last();
-        matched.sort_unstable();
+        sorted::sort(&mut matched);
         let on_majority = matched[(matched.len() - 1) / 2];
         let is_ready =
             on_majority > known.commit && known.log.term_at(on_majority) == Some(known.term);

@@ -2,8 +2,8 @@
 
 use super::{MIN_STANDSTILL, Repeats, fitting};
 use crate::{Finding, sentence};
-use course::{Cause, CauseId};
-use std::collections::{BTreeMap, BTreeSet};
+use course::{Cause, CauseId, SortedMap};
+use std::collections::BTreeSet;
 use std::time::Duration;
 use trace::{Entries as _, Event, EventKind, Role};
 use viewer::ClusterState;
@@ -14,9 +14,9 @@ const MIN_TERMS: u64 = 3;
 #[derive(Default)]
 pub(super) struct Members {
     /// For each server: the last term in which it led or had company.
-    last_excused_term: BTreeMap<usize, u64>,
+    last_excused_term: SortedMap<usize, u64>,
     /// By server, term and index: when the server accepted the entry.
-    accepted: BTreeMap<(usize, u64, u64), Duration>,
+    accepted: SortedMap<(usize, u64, u64), Duration>,
     /// The members that a server was last asked for.
     asked: BTreeSet<usize>,
     refused: Option<RefusedJoiner>,

@@ -2,7 +2,7 @@
 
 use super::{LeaderAndFollower, Repeats, leader_and_follower};
 use crate::{Finding, sentence};
-use std::collections::BTreeMap;
+use course::SortedMap;
 use std::time::Duration;
 use trace::{Append, Event, EventKind};
 use viewer::ClusterState;
@@ -13,10 +13,10 @@ const MAX_SILENCE: Duration = Duration::from_secs(1);
 #[derive(Default)]
 pub(super) struct Sending {
     /// When each server last sent anything to another.
-    last: BTreeMap<LeaderAndFollower, Duration>,
+    last: SortedMap<LeaderAndFollower, Duration>,
     /// The consecutive requests with the same leaderCommit, which is below what their sender has
     /// applied.
-    outdated: BTreeMap<LeaderAndFollower, (u64, Repeats)>,
+    outdated: SortedMap<LeaderAndFollower, (u64, Repeats)>,
 }
 
 impl Sending {

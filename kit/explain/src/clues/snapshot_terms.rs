@@ -3,7 +3,7 @@
 
 use super::fitting;
 use crate::{Finding, sentence};
-use std::collections::{BTreeMap, BTreeSet};
+use course::{SortedMap, SortedSet};
 use trace::file::Header;
 use trace::{Append, Event, EventKind, Fact};
 use viewer::gaps::is_whole;
@@ -11,13 +11,13 @@ use viewer::gaps::is_whole;
 #[derive(Default)]
 struct Known {
     /// For each term: the first and the last index of its entries.
-    terms: BTreeMap<u64, (u64, u64)>,
+    terms: SortedMap<u64, (u64, u64)>,
     /// The servers, each with the last indexes of its snapshots.
-    snapshots: BTreeSet<(usize, u64)>,
+    snapshots: SortedSet<(usize, u64)>,
     /// The servers that have saved a snapshot.
-    have_saved: BTreeSet<usize>,
+    have_saved: SortedSet<usize>,
     /// For each server: the mistake in the code that last set its snapshot's index and term.
-    origins: BTreeMap<usize, &'static str>,
+    origins: SortedMap<usize, &'static str>,
 }
 
 /// Describes the first such message. The servers that receive it may repeat the wrong term.

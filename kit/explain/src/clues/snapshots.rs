@@ -2,13 +2,13 @@
 
 use super::{LeaderAndFollower, Repeats, fitting, leader_and_follower};
 use crate::{Finding, sentence};
-use std::collections::BTreeMap;
+use course::SortedMap;
 use trace::{Append, Entries as _, Event, EventKind, Fact};
 use viewer::ClusterState;
 
 /// The snapshots after which the followers have accepted no entries yet.
 #[derive(Default)]
-pub(super) struct Snapshots(BTreeMap<LeaderAndFollower, AnsweredSnapshot>);
+pub(super) struct Snapshots(SortedMap<LeaderAndFollower, AnsweredSnapshot>);
 
 /// A snapshot whose reply has reached the leader, and what has happened since.
 struct AnsweredSnapshot {

@@ -1,6 +1,6 @@
 //! What the groups of a sharded service could do when a run failed, and what they did last.
 
-use std::collections::BTreeSet;
+use course::SortedSet;
 use std::ops::Range;
 use std::time::Duration;
 use trace::file::AnnotatedTrace;
@@ -72,8 +72,8 @@ impl<'t> Groups<'t> {
     /// Whether the solution reports the shards that arrive, which is optional. If it does not, a
     /// shard is deleted or a group goes on although nothing seems to have arrived.
     pub(super) fn reports_arrivals(&self) -> bool {
-        let mut installed = BTreeSet::new();
-        let mut deleted = BTreeSet::new();
+        let mut installed = SortedSet::new();
+        let mut deleted = SortedSet::new();
         for event in &self.trace.events {
             let EventKind::Sharded { did, .. } = &event.what else { continue };
             match *did {
@@ -104,7 +104,7 @@ impl<'t> Groups<'t> {
             EventKind::Sharded { server, .. } => Some(server.server),
             _ => None,
         });
-        let reporters: BTreeSet<usize> = reports.collect();
+        let reporters: SortedSet<usize> = reports.collect();
         self.trace.header.all_groups().into_iter().all(|(_, servers)| {
             let leader = self.ending.leader(servers.clone());
             reporters.range(servers).next().is_none()
@@ -122,7 +122,7 @@ impl<'t> Groups<'t> {
     /// Returns the groups with which a group has unfinished moves.
     pub(super) fn partners(&self, group: u64) -> Vec<u64> {
         let moves = self.shards().open_moves(group).into_iter();
-        moves.map(|(_, other)| other).collect::<BTreeSet<u64>>().into_iter().collect()
+        moves.map(|(_, other)| other).collect::<SortedSet<u64>>().into_iter().collect()
     }
 
     /// Returns the partners of a group that did nothing in the period, and were then shut down for

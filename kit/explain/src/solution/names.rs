@@ -2,7 +2,7 @@
 //! messages, read from their facts.
 
 use super::parse::{Function, Statement, is_name};
-use std::collections::BTreeMap;
+use course::SortedMap;
 use trace::FactKind;
 use trace::states::Variable;
 
@@ -29,11 +29,11 @@ const CALL_DEPTH: usize = 4;
 #[derive(Debug, Default)]
 pub(super) struct Names {
     /// For each field of the view: the solution's fields behind it, the innermost first.
-    fields: BTreeMap<&'static str, Vec<String>>,
+    fields: SortedMap<&'static str, Vec<String>>,
     /// The type of each kind of request.
-    requests: BTreeMap<FactKind, String>,
+    requests: SortedMap<FactKind, String>,
     /// The names in the type of each kind of reply.
-    replies: BTreeMap<FactKind, Vec<String>>,
+    replies: SortedMap<FactKind, Vec<String>>,
 }
 
 impl Names {

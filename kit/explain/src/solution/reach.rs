@@ -4,7 +4,8 @@
 use super::parse::{Function, Statement, is_name};
 use super::{At, Observed, Solution};
 use crate::Place;
-use std::collections::{BTreeMap, VecDeque};
+use course::SortedMap;
+use std::collections::VecDeque;
 use std::ops::Range;
 use trace::FactKind;
 
@@ -16,13 +17,13 @@ const MAX_DEPTH: usize = 7;
 pub(super) struct Reach {
     pub(super) statements: Vec<At>,
     /// For each function that is called: the statements that call it, the nearest first.
-    callers: BTreeMap<usize, Vec<At>>,
+    callers: SortedMap<usize, Vec<At>>,
 }
 
 impl Reach {
     /// These statements, without the functions that they call.
     pub(super) fn only(statements: Vec<At>) -> Reach {
-        Reach { statements, callers: BTreeMap::new() }
+        Reach { statements, callers: SortedMap::new() }
     }
 
     pub(super) fn add_caller(&mut self, function: usize, call: At) {

@@ -5,8 +5,8 @@ use super::reach::Reach;
 use super::suspects::{Costs, Distance, Search};
 use super::writers::INCREMENTS;
 use super::{At, Observed, Solution};
+use course::SortedSet;
 use rules::steps::Blame;
-use std::collections::BTreeSet;
 use trace::FactKind;
 use trace::states::Variable;
 
@@ -116,7 +116,7 @@ impl Solution {
     /// Returns the functions of these statements, and what calls them, up to two calls away.
     fn ways_to(&self, seeds: &[(At, Distance)]) -> Reach {
         let mut reach = Reach::only(Vec::new());
-        let mut functions: BTreeSet<usize> = seeds.iter().map(|(at, _)| at.0).collect();
+        let mut functions: SortedSet<usize> = seeds.iter().map(|(at, _)| at.0).collect();
         for _ in 0..2 {
             let wanted = std::mem::take(&mut functions);
             for at in self.everything().statements {

@@ -3,9 +3,8 @@
 
 use super::students_line;
 use crate::run_context::RunContext;
-use course::{Note, NoteId};
+use course::{Note, NoteId, SortedSet};
 use labrt::observer::{LockedWait, LockedWaitKind};
-use std::collections::BTreeSet;
 
 pub(super) fn record(wait: LockedWait) {
     let context = RunContext::current();
@@ -15,8 +14,8 @@ pub(super) fn record(wait: LockedWait) {
 }
 
 /// One note per line that waits. The kit's own waits, such as those of a slow disk, get none.
-pub(super) fn notes(waits: &BTreeSet<LockedWait>) -> Vec<Note> {
-    let mut lines = BTreeSet::new();
+pub(super) fn notes(waits: &SortedSet<LockedWait>) -> Vec<Note> {
+    let mut lines = SortedSet::new();
     let note = |wait: &LockedWait| {
         let does = match wait.kind {
             LockedWaitKind::Sleep => "sleeps",

@@ -4,11 +4,10 @@ use super::{Site, Usual, students_line, usually, with_commas};
 use crate::failing;
 use crate::failure;
 use crate::run_context::RunContext;
-use course::{Note, NoteId};
+use course::{Note, NoteId, SortedMap};
 use labrt::observer::POINTS_PER_SAMPLE;
 use labrt::time::Duration;
 use labrt::world;
-use std::collections::BTreeMap;
 
 /// The fixed part of the budget, and the part per second. The second part alone lets 50 threads
 /// poll every millisecond.
@@ -28,7 +27,7 @@ pub(super) struct Points {
     /// The time of the last sample.
     elapsed: Duration,
     /// The number of samples per line, and the thread of the latest one.
-    lines: BTreeMap<Site, (u64, String)>,
+    lines: SortedMap<Site, (u64, String)>,
 }
 
 /// Counts a sampled point of the calling thread, and fails the run if it is over its budget.

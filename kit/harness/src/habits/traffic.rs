@@ -5,11 +5,10 @@ use crate::failing;
 use crate::run_context::RunContext;
 use crate::settings::current;
 use crate::{Testbed, failure};
-use course::{Note, NoteId};
+use course::{Note, NoteId, SortedMap};
 use labrt::time::Duration;
 use labrt::{observer, world};
 use std::borrow::Cow;
-use std::collections::BTreeMap;
 use std::ops::Range;
 use std::sync::{Arc, Weak};
 use trace::file::Group;
@@ -43,7 +42,7 @@ pub(super) struct Traffic {
     clerk_calls: u64,
     /// The time of the last call.
     elapsed: Duration,
-    flows: BTreeMap<FlowKey, Flow>,
+    flows: SortedMap<FlowKey, Flow>,
 }
 
 /// The sender, the receiver, and the name of the RPC.
@@ -62,7 +61,7 @@ struct Flow {
     names: (String, String),
     is_between_peers: bool,
     calls: u64,
-    calls_by_line: BTreeMap<Site, u64>,
+    calls_by_line: SortedMap<Site, u64>,
     /// The calls that followed a reply at once.
     reactions: u64,
     refusals: u64,
@@ -71,7 +70,7 @@ struct Flow {
     last_reply: Option<Duration>,
     last_heartbeat: Option<Duration>,
     /// How often each number of whole milliseconds has passed between two heartbeats.
-    heartbeat_gaps: BTreeMap<u128, u64>,
+    heartbeat_gaps: SortedMap<u128, u64>,
 }
 
 /// Counts the calls of a testbed.

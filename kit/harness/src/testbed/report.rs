@@ -3,10 +3,10 @@
 use super::group::GroupState;
 use super::{ServerGroup, Testbed};
 use crate::{CheckFailure, Violation};
+use course::SortedMap;
 use labrt::channel::unbounded;
 use labrt::time::{Duration, Instant};
 use labrt::{thread, world};
-use std::collections::BTreeMap;
 use std::fmt::Write;
 
 /// How long a report waits for the services' status lines. The cause of the failure may be a lock
@@ -14,7 +14,7 @@ use std::fmt::Write;
 const STATUS_TIMEOUT: Duration = Duration::from_millis(50);
 
 /// The services' status lines, by the servers' numbers in the events.
-type Statuses = BTreeMap<usize, String>;
+type Statuses = SortedMap<usize, String>;
 
 impl Testbed {
     /// Fails the test. The calling thread goes on, because others may be waiting for it. Any thread

@@ -1,7 +1,7 @@
 //! Joins the changes that looks have seen into steps. If a state has several locks or atomics, a
 //! thread may need several changes for one step of the paper, and other threads may come between.
 
-use std::collections::BTreeSet;
+use course::SortedSet;
 use trace::states::{State, Step, Variable};
 
 /// The changes of one server since all its threads were last at rest.
@@ -9,7 +9,7 @@ use trace::states::{State, Step, Variable};
 pub(super) struct Pieces {
     pieces: Vec<Piece>,
     /// The threads that have changed something, and may change more.
-    at_work: BTreeSet<u64>,
+    at_work: SortedSet<u64>,
 }
 
 struct Piece {
@@ -20,11 +20,11 @@ struct Piece {
 
 impl Pieces {
     /// Adds a change from `before` to the step's state, which these threads have made.
-    pub(super) fn add_change(&mut self, threads: &BTreeSet<u64>, before: &State, mut step: Step) {
+    pub(super) fn add_change(&mut self, threads: &SortedSet<u64>, before: &State, mut step: Step) {
         let changed = step.state.as_ref().map(|after| before.changes(after)).unwrap_or_default();
         let thread = threads.first().copied().unwrap_or_default();
         let continues = self.at_work.contains(&thread);
-        self.at_work.extend(threads);
+        self.at_work.extend(threads.iter().copied());
         step.is_mixed |= threads.len() > 1;
         let last =
             self.pieces.iter().rposition(|piece| piece.thread == thread && piece.is_change());
@@ -88,7 +88,7 @@ mod tests {
         for &(thread, term, commit) in changes {
             let after = State { term, commit, ..State::default() };
             let step = Step { state: Some(after.clone()), ..Step::default() };
-            pieces.add_change(&BTreeSet::from([thread]), &before, step);
+            pieces.add_change(&SortedSet::from([thread]), &before, step);
             before = after;
         }
         let steps = [1, 2].into_iter().flat_map(|thread| pieces.finish(thread, None));

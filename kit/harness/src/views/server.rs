@@ -2,9 +2,9 @@
 
 use super::Site;
 use super::pieces::Pieces;
+use course::{SortedMap, SortedSet};
 use labrpc::view_observer::Look;
 use labrt::watch::Part;
-use std::collections::{BTreeMap, BTreeSet};
 use trace::Incarnation;
 use trace::states::State;
 
@@ -22,9 +22,9 @@ pub(super) struct Server {
     pub(super) seen_after: u64,
     pub(super) busy_looks: usize,
     /// The steps that threads have begun, and that have changed nothing so far.
-    pub(super) begun: BTreeMap<u64, Begun>,
+    pub(super) begun: SortedMap<u64, Begun>,
     /// The threads that may have changed something since the last look that succeeded.
-    pub(super) unseen: BTreeSet<u64>,
+    pub(super) unseen: SortedSet<u64>,
     pub(super) pieces: Pieces,
 }
 

@@ -2,8 +2,8 @@
 
 use super::UsageError;
 use super::options::{ALL, NOCAPTURE, OptionSyntax, SHORT_NAMES, Subcommand, TypedOption};
+use course::SortedMap;
 use lexopt::prelude::{Long, Short, Value};
-use std::collections::BTreeMap;
 use std::ffi::{OsStr, OsString};
 use std::path::PathBuf;
 
@@ -12,7 +12,7 @@ const NOCAPTURE_WORDS: [&str; 3] = ["--nocapture", "--no-capture", "--show-outpu
 #[derive(Debug, Default)]
 pub struct ParsedArgs {
     /// The last value of each option.
-    values: BTreeMap<&'static str, OsString>,
+    values: SortedMap<&'static str, OsString>,
     words: Vec<OsString>,
 }
 

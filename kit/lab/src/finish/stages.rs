@@ -5,7 +5,7 @@ use crate::exit::CommandError;
 use crate::run::profile::{Profile, first_scenarios};
 use crate::select::SelectedTest;
 use crate::session::selected;
-use course::{Course, Mode, Part, Simulation};
+use course::{Course, Mode, Part, Simulation, sorted};
 use std::num::NonZeroU32;
 
 /// The scheduling points of a first look at some tests, which needs no optimizer.
@@ -62,7 +62,7 @@ pub fn of(
     for stage in stages {
         costed.push((stage.cost(course)?, stage));
     }
-    costed.sort_by_key(|(cost, _)| *cost);
+    sorted::sort_by_key(&mut costed, |(cost, _)| *cost);
     Ok(costed.into_iter().map(|(_, stage)| stage).collect())
 }
 

@@ -4,7 +4,7 @@
 use super::{ServerNames, entry_in};
 use crate::cli::LogArguments;
 use crate::run::artifacts::RUNNING_PREFIX;
-use std::collections::BTreeSet;
+use course::{SortedSet, sorted};
 use std::fs::{self, File};
 use std::io::{self, BufRead, BufReader, Write, stdout};
 use std::path::{Path, PathBuf};
@@ -18,7 +18,7 @@ const POLL_INTERVAL: Duration = Duration::from_millis(100);
 /// Follows the logs below this folder, one after the other.
 pub fn follow(kept: &Path, arguments: &LogArguments) -> io::Result<()> {
     println!("waiting for a test: run make test in another terminal (Ctrl-C stops)");
-    let mut seen = BTreeSet::new();
+    let mut seen = SortedSet::new();
     loop {
         match running_logs(kept).into_iter().find(|log| !seen.contains(log)) {
             Some(log) => {
@@ -44,7 +44,7 @@ fn running_logs(kept: &Path) -> Vec<PathBuf> {
         invocations.flat_map(|invocation| folders(&invocation)).map(|run| run.join("log.txt"));
     let mut logs: Vec<_> =
         logs.filter_map(|log| Some((fs::metadata(&log).ok()?.modified().ok()?, log))).collect();
-    logs.sort();
+    sorted::sort(&mut logs);
     logs.into_iter().rev().map(|(_, log)| log).collect()
 }
 

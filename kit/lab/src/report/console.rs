@@ -9,9 +9,8 @@ use crate::run::results::{Results, TestResults};
 use crate::run::schedule::Job;
 use crate::select::SelectedTest;
 use crate::session::RunEvent;
-use course::{Run, RunVerdict};
+use course::{Run, RunVerdict, SortedMap};
 use indicatif::{MultiProgress, ProgressBar, ProgressDrawTarget, ProgressStyle};
-use std::collections::BTreeMap;
 use std::io::{IsTerminal, Stderr, Write, stderr, stdout};
 use std::time::{Duration, Instant};
 
@@ -35,7 +34,7 @@ struct LiveDisplay {
     bars: MultiProgress,
     total: ProgressBar,
     /// The running tests, by the run's number and the test's index.
-    running: BTreeMap<(u32, usize), (Instant, ProgressBar)>,
+    running: SortedMap<(u32, usize), (Instant, ProgressBar)>,
 }
 
 impl Console {
@@ -178,7 +177,7 @@ impl LiveDisplay {
             _hidden_controls: hide_control_characters(),
             bars,
             total,
-            running: BTreeMap::new(),
+            running: SortedMap::new(),
         }
     }
 

@@ -5,7 +5,7 @@ use crate::grading::WarningJson;
 use crate::report::reached::PartCoverage;
 use crate::report::summary::missing_facts;
 use crate::run::results::{Results, Score, TestResults, group_by_cause};
-use course::{ReferenceCoverage, Run, RunVerdict, VERSION};
+use course::{ReferenceCoverage, Run, RunVerdict, VERSION, sorted};
 use serde::Serialize;
 use std::cmp::{Ordering, Reverse};
 use std::collections::BTreeSet;
@@ -160,13 +160,13 @@ impl<'r> FailureGroupJson<'r> {
         };
         let mut kinds: Vec<FailureGroupJson> =
             group_by_cause(failed, |run| run).into_iter().map(of_kind).collect();
-        kinds.sort_by_key(|failures| (Reverse(failures.count), failures.first_seed));
+        sorted::sort_by_key(&mut kinds, |failures| (Reverse(failures.count), failures.first_seed));
         kinds
     }
 }
 
 /// Returns `None` if there are no values.
 fn median<T: Copy>(mut values: Vec<T>, order: impl Fn(&T, &T) -> Ordering) -> Option<T> {
-    values.sort_by(order);
+    sorted::sort_by(&mut values, order);
     values.get(values.len() / 2).copied()
 }

@@ -1,11 +1,10 @@
 //! Prints each note once for all tests and seeds.
 
-use course::{NoteId, Run};
-use std::collections::BTreeSet;
+use course::{NoteId, Run, SortedSet};
 
 /// The keys of the notes that have been printed.
 #[derive(Debug, Default)]
-pub struct PrintedNotes(BTreeSet<(NoteId, String)>);
+pub struct PrintedNotes(SortedSet<(NoteId, String)>);
 
 impl PrintedNotes {
     /// Returns the run with only those notes that have not been printed. They count as printed.

@@ -4,8 +4,7 @@ use crate::report::failure::Lines;
 use crate::run::results::{Results, TestResults};
 use crate::scenario_files;
 use crate::text::short;
-use course::{Playback, Run, RunVerdict};
-use std::collections::BTreeSet;
+use course::{Playback, Run, RunVerdict, SortedSet};
 use std::fmt::Write;
 
 /// A report lists at most this many steps, which end near the failure.
@@ -56,7 +55,7 @@ fn never_effective_steps(test: &TestResults) -> Option<String> {
     let mut steps = scenario.steps.iter().zip(1..).collect::<Vec<_>>();
     for run in &test.runs {
         let passed = playback(run).filter(|_| run.verdict == RunVerdict::Pass)?;
-        let missed: BTreeSet<&usize> = passed.steps_without_effect.iter().collect();
+        let missed: SortedSet<&usize> = passed.steps_without_effect.iter().collect();
         steps.retain(|(_, number)| missed.contains(number));
     }
     let (path, runs) = (short(file), test.runs.len());

@@ -6,9 +6,8 @@ use crate::report::color::Colors;
 use crate::run::results::{Results, Score, TestResults};
 use crate::select::SelectedTest;
 use crate::text::{counted, printable, wrapped};
-use course::{Course, MissingFact, Mode, NoteId, Part, Run, RunVerdict};
+use course::{Course, MissingFact, Mode, NoteId, Part, Run, RunVerdict, SortedMap, SortedSet};
 use signal_hook::low_level::signal_name;
-use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
 
 const MAX_LISTED_NOTES: usize = 10;
@@ -35,7 +34,7 @@ pub fn figures_legend(tests: &[SelectedTest]) -> String {
 /// Lists the notes of runs that passed, each note once. The output of many runs is not shown.
 pub fn notes_of_passed_runs(results: &Results) -> String {
     // The number of runs with each note, and the test, seed and words of the first of them.
-    let mut notes: BTreeMap<(NoteId, String), (usize, &str, u64, &str)> = BTreeMap::new();
+    let mut notes: SortedMap<(NoteId, String), (usize, &str, u64, &str)> = SortedMap::new();
     for test in &results.tests {
         for run in test.runs.iter().filter(|run| run.verdict == RunVerdict::Pass) {
             // The end of the summary names the missing facts.
@@ -64,7 +63,7 @@ pub fn notes_of_passed_runs(results: &Results) -> String {
 /// Returns the facts that any run lacked, each once.
 pub fn missing_facts<'r>(results: &'r Results) -> Vec<&'r MissingFact> {
     let runs = results.tests.iter().flat_map(|test| &test.runs);
-    runs.flat_map(Run::missing_facts).collect::<BTreeSet<_>>().into_iter().collect()
+    runs.flat_map(Run::missing_facts).collect::<SortedSet<_>>().into_iter().collect()
 }
 
 /// If rules were skipped for lack of facts, says which facts are missing and how to add them.

@@ -3,7 +3,7 @@
 use crate::report::color::Colors;
 use crate::run::results::{FailureGroup, TestResults};
 use crate::text::printable;
-use course::{Mode, RunVerdict};
+use course::{Mode, RunVerdict, sorted};
 use std::fmt::Write;
 
 /// On average, one confidence interval in twenty does not contain the true rate.
@@ -37,7 +37,7 @@ pub fn table(tests: &[TestResults], has_rates: bool, colors: Colors, columns: us
     text += &tests.iter().map(uncounted_runs_notes).collect::<String>();
     for test in tests {
         let mut failures: Vec<&FailureGroup> = test.failures.iter().collect();
-        failures.sort_by_key(|failures| (u64::MAX - failures.count, failures.first));
+        sorted::sort_by_key(&mut failures, |failures| (u64::MAX - failures.count, failures.first));
         for failures in failures.iter().take(MAX_LISTED_KINDS) {
             text += &failures_line(test, failures, colors);
         }

@@ -1,13 +1,12 @@
 //! Finds the lines of `signatures.rs` that a solution does not satisfy. The compiler reports them
 //! among the many errors in the tests that follow from them.
 
-use course::cargo_messages;
-use std::collections::BTreeMap;
+use course::{SortedMap, cargo_messages};
 
 /// Returns each line of a `signatures.rs` that has an error in Cargo's JSON messages, as its place
 /// and its comment, or its code if it has no comment.
 pub fn unmet_lines(messages: &[u8]) -> Vec<String> {
-    let mut lines = BTreeMap::new();
+    let mut lines = SortedMap::new();
     for message in cargo_messages(messages).filter(|it| it["message"]["level"] == "error") {
         let spans = message["message"]["spans"].as_array().into_iter().flatten();
         for span in spans.filter(|span| span["is_primary"] == true) {

@@ -1,5 +1,6 @@
 //! Records which runs of a test are done, in as few ranges as possible.
 
+use course::sorted;
 use serde::{Deserialize, Serialize};
 use std::ops::Range;
 
@@ -29,7 +30,7 @@ impl Ranges {
     /// Adds numbers, some of which may already be in the set.
     pub fn add(&mut self, range: Range<u64>) {
         self.0.push(range);
-        self.0.sort_by_key(|range| range.start);
+        sorted::sort_by_key(&mut self.0, |range| range.start);
         let mut joined: Vec<Range<u64>> = Vec::with_capacity(self.0.len());
         for range in self.0.drain(..).filter(|range| !range.is_empty()) {
             match joined.last_mut() {

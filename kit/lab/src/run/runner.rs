@@ -6,8 +6,9 @@ use crate::run::cargo::Executables;
 use crate::run::process::TestProcess;
 use crate::run::verdict::{ProcessEvidence, TestLimits};
 use crate::select::SelectedTest;
-use course::{Note, NoteId, Run, RunRecord, RunVerdict, SeedLog, Seeds, Supervisor, TestRequest};
-use std::collections::BTreeMap;
+use course::{
+    Note, NoteId, Run, RunRecord, RunVerdict, SeedLog, Seeds, SortedMap, Supervisor, TestRequest,
+};
 use std::hash::{BuildHasher, RandomState};
 use std::path::{Path, PathBuf};
 use std::sync::Mutex;
@@ -44,7 +45,7 @@ pub struct Runner<'r> {
     /// is kept instead of the first ones, and a test is given up only after consecutive deaths.
     pub is_stress: bool,
     /// The simulated runs so far, by test and cause.
-    pub cause_counts: Mutex<BTreeMap<String, BTreeMap<String, CauseCounts>>>,
+    pub cause_counts: Mutex<SortedMap<String, SortedMap<String, CauseCounts>>>,
 }
 
 /// The process of a run on real threads, after its end.

@@ -4,7 +4,7 @@
 use crate::run::profile::Profile;
 use crate::run::ranges::Ranges;
 use crate::select::SelectedTest;
-use course::Mode;
+use course::{Mode, sorted};
 use std::cmp::Reverse;
 use std::collections::VecDeque;
 use std::ops::Range;
@@ -58,11 +58,11 @@ pub fn chunk_sizes(
 ) -> Vec<(usize, u32)> {
     let mut order: Vec<usize> = (0..tests.len()).collect();
     if mode != Mode::Sim {
-        order.sort_by_key(|test| Reverse(tests[*test].test.seconds));
+        sorted::sort_by_key(&mut order, |test| Reverse(tests[*test].test.seconds));
         return order.into_iter().map(|test| (test, 1)).collect();
     }
     let points = |test: usize| tests[test].test.scheduling_points.max(1);
-    order.sort_by_key(|test| Reverse(points(*test)));
+    sorted::sort_by_key(&mut order, |test| Reverse(points(*test)));
     let each = order.iter().map(|test| points(*test)).fold(0, u64::saturating_add);
     let all = each.saturating_mul(runs.into());
     let slowdown = if profile == Profile::Optimized { 1 } else { SLOWDOWN_WITHOUT_OPTIMIZATION };

@@ -3,20 +3,19 @@
 
 use crate::run::results::Results;
 use crate::run::schedule::Job;
-use course::Run;
-use std::collections::BTreeMap;
+use course::{Run, SortedMap};
 
 pub struct SeedOrder {
     tests: usize,
     /// The seed and the test of the next run.
     next: (u64, usize),
-    waiting: BTreeMap<(u64, usize), (Job, Run)>,
+    waiting: SortedMap<(u64, usize), (Job, Run)>,
 }
 
 impl SeedOrder {
     pub fn new(results: &Results) -> SeedOrder {
         let next = (results.first_missing_run(), 0);
-        SeedOrder { tests: results.tests.len(), next, waiting: BTreeMap::new() }
+        SeedOrder { tests: results.tests.len(), next, waiting: SortedMap::new() }
     }
 
     /// Takes runs that have ended. Returns the runs before which none is missing any more.
@@ -39,7 +38,7 @@ impl SeedOrder {
 
 #[test]
 fn a_run_waits_for_earlier_seeds_and_tests() {
-    let mut order = SeedOrder { tests: 2, next: (5, 0), waiting: BTreeMap::new() };
+    let mut order = SeedOrder { tests: 2, next: (5, 0), waiting: SortedMap::new() };
     let mut release = |test, seeds: &[u64]| {
         let job = Job { test, first: 1, count: 1 };
         let runs = seeds.iter().map(|&seed| (job, Run { seed, ..Run::default() })).collect();

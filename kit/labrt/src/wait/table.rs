@@ -105,7 +105,7 @@ fn table(
         groups.entry((state, *awaited_by > 0, role, alike, site)).or_default().push(thread);
     }
     let mut groups: Vec<ThreadGroup<'_>> = groups.into_values().map(ThreadGroup).collect();
-    groups.sort_by_cached_key(|group| group.sort_key(snapshots));
+    groups.sort_by_key(|group| group.sort_key(snapshots));
     let mut table = ThreadTable::default();
     let mut lines = 0;
     let mut victims = 0;

@@ -10,13 +10,13 @@
 use super::acknowledged::Handler;
 use crate::liveness::Actor;
 use crate::rule::{Rule, Violation};
-use std::collections::BTreeMap;
+use course::SortedMap;
 use std::ops::RangeInclusive;
 use trace::{Append, Fact, TermRun};
 
 /// For each term: the lowest and the highest index that the server received.
 #[derive(Debug, Default, Clone)]
-pub(crate) struct ReceivedRanges(BTreeMap<u64, RangeInclusive<u64>>);
+pub(crate) struct ReceivedRanges(SortedMap<u64, RangeInclusive<u64>>);
 
 impl ReceivedRanges {
     pub(crate) fn on_arrived(&mut self, append: &Append) {
@@ -47,7 +47,7 @@ impl ReceivedRanges {
     pub(crate) fn on_acknowledged(
         &self,
         handler: &Handler,
-        leaders: &BTreeMap<u64, usize>,
+        leaders: &SortedMap<u64, usize>,
         snapshot: u64,
         Actor { by, at, .. }: Actor,
     ) -> Option<Violation> {

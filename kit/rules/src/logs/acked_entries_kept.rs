@@ -30,7 +30,7 @@ use super::acknowledged::{AckHistory, AckedEntry};
 use super::snapshots::Snapshots;
 use crate::liveness::Actor;
 use crate::rule::{Rule, Violation};
-use std::collections::BTreeSet;
+use course::SortedSet;
 use trace::{Append, Entries};
 
 /// Returns the claim by which the answer to this request will be judged.
@@ -72,7 +72,7 @@ pub(crate) fn on_candidacy(
 
 /// What to ask if a candidate's log ends at or before the end of a snapshot that it took or
 /// received. `snapshots` are their last indexes.
-fn snapshot_question(last: u64, acknowledged: u64, snapshots: &BTreeSet<u64>) -> Option<String> {
+fn snapshot_question(last: u64, acknowledged: u64, snapshots: &SortedSet<u64>) -> Option<String> {
     let end = *snapshots.range(last.max(1)..).next()?;
     let question = match (end == last, last < acknowledged) {
         (true, false) => "is the snapshot's term kept, and used when no entry follows it?",

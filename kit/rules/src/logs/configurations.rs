@@ -18,7 +18,7 @@
 //! from the commits of a server that may have been the only member.
 
 use super::log_matching::LogMatching;
-use std::collections::BTreeMap;
+use course::SortedMap;
 use trace::{EventKind, Incarnation};
 
 /// The numbers of the members.
@@ -27,17 +27,17 @@ pub(crate) type Members = Vec<usize>;
 #[derive(Debug, Default)]
 pub(crate) struct Configurations {
     /// The members from each of these entries on, by its index and term.
-    entries: BTreeMap<(u64, u64), Members>,
+    entries: SortedMap<(u64, u64), Members>,
     /// The members that servers were asked for, without an answer yet.
-    asked: BTreeMap<Incarnation, Members>,
+    asked: SortedMap<Incarnation, Members>,
     /// For each server: the latest term in which it asked for votes or changed the members, and the
     /// last entry of its log at that moment.
-    logs: BTreeMap<usize, (u64, (u64, u64))>,
+    logs: SortedMap<usize, (u64, (u64, u64))>,
 }
 
 impl Configurations {
     pub(crate) fn new(servers: usize) -> Configurations {
-        let entries = BTreeMap::from([((0, 0), (0..servers).collect())]);
+        let entries = SortedMap::from_iter([((0, 0), (0..servers).collect())]);
         Configurations { entries, ..Configurations::default() }
     }
 

@@ -19,7 +19,7 @@ use super::acknowledged::Handler;
 use super::commit_knowledge::CommitKnowledge;
 use crate::liveness::Actor;
 use crate::rule::{EventStamp, Rule, Violation};
-use std::collections::BTreeMap;
+use course::SortedMap;
 use trace::{Append, Call, Entries};
 
 /// What a server received in one term.
@@ -35,7 +35,7 @@ struct TermReceipts {
 
 #[derive(Debug, Clone, Default)]
 pub(crate) struct FollowerCommits {
-    terms: BTreeMap<u64, TermReceipts>,
+    terms: SortedMap<u64, TermReceipts>,
     /// The highest index that the server may apply.
     max_applicable: u64,
     /// The latest term in which the server heard from a leader.

@@ -9,7 +9,7 @@
 
 use crate::liveness::Actor;
 use crate::rule::{EventStamp, Rule, Violation};
-use std::collections::BTreeMap;
+use course::SortedMap;
 use trace::TermRun;
 
 /// Where the entries of a term were seen.
@@ -23,7 +23,7 @@ struct SeenRange {
 
 /// For each term: the leader, and the entries in its log, as its messages show them.
 #[derive(Debug, Default)]
-pub(crate) struct LeaderLogs(BTreeMap<u64, (usize, BTreeMap<u64, SeenRange>)>);
+pub(crate) struct LeaderLogs(SortedMap<u64, (usize, SortedMap<u64, SeenRange>)>);
 
 impl LeaderLogs {
     /// Called when the leader of a term sends a message, which shows that it has these entries.
@@ -33,7 +33,7 @@ impl LeaderLogs {
         runs: impl Iterator<Item = TermRun>,
         now: Actor,
     ) -> Option<Violation> {
-        let (leader, entries) = self.0.entry(term).or_insert((now.by.server, BTreeMap::new()));
+        let (leader, entries) = self.0.entry(term).or_insert((now.by.server, SortedMap::new()));
         if *leader != now.by.server {
             // There are two leaders in one term. The rules on votes report that.
             return None;

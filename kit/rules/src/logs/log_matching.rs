@@ -13,7 +13,7 @@
 
 use crate::liveness::Actor;
 use crate::rule::{Rule, Violation};
-use std::collections::BTreeMap;
+use course::SortedMap;
 use std::fmt;
 use trace::{Append, TermRun};
 
@@ -29,7 +29,7 @@ struct TermStart {
 }
 
 #[derive(Debug, Default)]
-pub(crate) struct LogMatching(BTreeMap<u64, TermStart>);
+pub(crate) struct LogMatching(SortedMap<u64, TermStart>);
 
 impl LogMatching {
     /// Called when a server sends entries of its log.

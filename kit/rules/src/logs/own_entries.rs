@@ -25,7 +25,7 @@ use super::commit_knowledge::CommitKnowledge;
 use super::leader_commits::LeaderCommits;
 use crate::liveness::Actor;
 use crate::rule::{EventStamp, Rule, Violation};
-use std::collections::BTreeSet;
+use course::SortedSet;
 use trace::{Call, Fact};
 
 /// The votes of an incarnation for its latest term.
@@ -34,7 +34,7 @@ struct Election {
     number: u64,
     term: u64,
     /// The servers whose votes were delivered, not counting the candidate itself.
-    voters: BTreeSet<usize>,
+    voters: SortedSet<usize>,
     /// When these servers and the candidate first formed a majority.
     won_at: Option<SaveCheckpoint>,
 }

@@ -8,14 +8,14 @@
 
 use crate::liveness::Actor;
 use crate::rule::{EventStamp, Rule, Violation};
-use std::collections::BTreeSet;
+use course::SortedSet;
 
 #[derive(Debug, Default, Clone)]
 pub(crate) struct Snapshots {
     /// The last index that this incarnation of the service has applied, and when.
     pub latest: (u64, EventStamp),
     /// The last indexes of the snapshots that the server received from a leader, or took.
-    pub received: BTreeSet<u64>,
+    pub received: SortedSet<u64>,
 }
 
 impl Snapshots {

@@ -14,20 +14,20 @@
 use super::shard_report::{Shard, ShardReport, group};
 use crate::liveness::Actor;
 use crate::rule::{Rule, Violation};
-use std::collections::BTreeMap;
+use course::SortedMap;
 
 /// The configurations that the servers have reported.
 #[derive(Debug, Default)]
 pub(super) struct Configurations {
     /// The owners of the shards in each configuration, and the first report of them.
-    owners: BTreeMap<u64, (Vec<u64>, Actor)>,
+    owners: SortedMap<u64, (Vec<u64>, Actor)>,
     /// For each group: the configurations that one of its servers has adopted.
-    adopted: BTreeMap<u64, BTreeMap<u64, Actor>>,
+    adopted: SortedMap<u64, SortedMap<u64, Actor>>,
     /// For each group: the last configuration up to which it adopted all configurations in order.
     /// What a server reports after its crash does not count.
-    adopted_in_order: BTreeMap<u64, u64>,
+    adopted_in_order: SortedMap<u64, u64>,
     /// For each server: the last configuration that its current incarnation has adopted.
-    pub(super) last: BTreeMap<usize, (u64, Actor)>,
+    pub(super) last: SortedMap<usize, (u64, Actor)>,
     /// The first time that a group went back or skipped a configuration: a likely cause if the test
     /// fails.
     pub(super) out_of_order: Option<Violation>,

@@ -27,7 +27,7 @@ use super::configurations::Report;
 use super::shard_report::{Shard, group};
 use crate::liveness::Actor;
 use crate::rule::{Rule, Violation};
-use std::collections::{BTreeMap, BTreeSet};
+use course::{SortedMap, SortedSet};
 use std::ops::Bound;
 use trace::{Incarnation, ShardFact};
 
@@ -37,17 +37,17 @@ pub(super) const GAVE_UP: &str = "gave up";
 #[derive(Debug, Default)]
 pub(super) struct Moves {
     /// The contents that were given up or installed, as each group first reported them.
-    contents: BTreeMap<Shard, Vec<Contents>>,
+    contents: SortedMap<Shard, Vec<Contents>>,
     /// The shards that some server has installed.
-    installed: BTreeSet<Shard>,
+    installed: SortedSet<Shard>,
     /// The first deletion before any report of the installation.
     pub(super) early_deletion: Option<Violation>,
     /// Each installation that an incarnation has reported.
-    installations: BTreeSet<(Incarnation, Shard)>,
+    installations: SortedSet<(Incarnation, Shard)>,
     /// The first installation that was reported after a later action on the shard.
     pub(super) late_installation: Option<Violation>,
     /// For each server: the last thing that its current incarnation did with each shard.
-    pub(super) last: BTreeMap<usize, BTreeMap<usize, LastAction>>,
+    pub(super) last: SortedMap<usize, SortedMap<usize, LastAction>>,
 }
 
 #[derive(Debug, Clone, Copy)]

@@ -22,6 +22,7 @@ use super::configurations::Report;
 use super::shard_report::{Shard, ShardReport, group};
 use crate::liveness::Actor;
 use crate::rule::{EventStamp, Rule, Violation};
+use course::SortedMap;
 use std::collections::BTreeMap;
 
 /// The writes that the servers have reported.
@@ -29,7 +30,7 @@ use std::collections::BTreeMap;
 pub(super) struct Writes {
     accepted: BTreeMap<Request, AcceptedWrite>,
     /// For each shard: a write in the latest configuration that has any.
-    latest: BTreeMap<usize, Write>,
+    latest: SortedMap<usize, Write>,
     /// The first write that was first reported after a later owner's write.
     pub(super) outdated: Option<Violation>,
 }
@@ -54,7 +55,7 @@ struct AcceptedWrite {
     /// The first report by a server that had not crashed.
     write: Option<Write>,
     /// For each server that applied it: the last report of that.
-    by: BTreeMap<usize, Write>,
+    by: SortedMap<usize, Write>,
 }
 
 impl Writes {

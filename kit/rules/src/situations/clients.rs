@@ -2,17 +2,16 @@
 //! that received an operation, and that server's role in Raft.
 
 use super::cluster_state::ClusterState;
-use course::Situation;
-use std::collections::BTreeMap;
+use course::{Situation, SortedMap};
 use trace::{Call, Failure, Incarnation, Party};
 
 #[derive(Debug, Default)]
 pub(super) struct Clients {
     /// For each client: the leader that its current operation reached last, and the leader's term.
-    at_leader: BTreeMap<usize, (usize, u64)>,
+    at_leader: SortedMap<usize, (usize, u64)>,
     /// The requests that have arrived at a leader and are not answered yet, by arrival: the server,
     /// and the term that it led.
-    open: BTreeMap<u64, (Incarnation, u64)>,
+    open: SortedMap<u64, (Incarnation, u64)>,
 }
 
 impl Clients {

@@ -2,8 +2,7 @@
 //! sender has crashed or the receiver has restarted.
 
 use super::cluster_state::ClusterState;
-use course::Situation;
-use std::collections::BTreeMap;
+use course::{Situation, SortedMap};
 use trace::{Append, Call};
 
 #[derive(Debug, Default)]
@@ -12,7 +11,7 @@ pub(super) struct Delivery {
     duplicated: Vec<(u64, bool)>,
     /// For each pair of servers: the leader's term, and the number of the latest request with
     /// entries that has arrived.
-    latest: BTreeMap<(usize, usize), (u64, u64)>,
+    latest: SortedMap<(usize, usize), (u64, u64)>,
 }
 
 impl Delivery {

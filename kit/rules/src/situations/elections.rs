@@ -1,8 +1,7 @@
 //! Votes and candidates (5.2, 5.4.1).
 
 use super::cluster_state::ClusterState;
-use course::Situation;
-use std::collections::BTreeMap;
+use course::{Situation, SortedMap};
 use trace::{Call, Incarnation};
 
 #[derive(Debug, Default)]
@@ -10,11 +9,11 @@ pub(super) struct Elections {
     /// The latest term with an election.
     term: u64,
     /// For each candidate of that term: the number of other servers that voted for it.
-    candidates: BTreeMap<usize, usize>,
+    candidates: SortedMap<usize, usize>,
     /// Whether a server refused its vote in that term because it had voted for another candidate.
     contested: bool,
     /// For each server: its latest vote.
-    votes: BTreeMap<usize, Vote>,
+    votes: SortedMap<usize, Vote>,
 }
 
 #[derive(Debug, Default, Clone, Copy)]

@@ -1,15 +1,14 @@
 //! Conflicts and commits (5.3, 5.4.2).
 
 use super::cluster_state::ClusterState;
-use course::Situation;
-use std::collections::BTreeMap;
+use course::{Situation, SortedMap};
 use trace::{Append, Call, Entries};
 
 #[derive(Debug, Default)]
 pub(super) struct Replication {
     /// For each follower: the leader's term, and the term of the previous entry that it refused
     /// last.
-    refused: BTreeMap<usize, (u64, u64)>,
+    refused: SortedMap<usize, (u64, u64)>,
 }
 
 impl Replication {

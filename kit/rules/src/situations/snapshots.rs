@@ -1,13 +1,12 @@
 //! Snapshots (7, figure 13).
 
 use super::cluster_state::ClusterState;
-use course::Situation;
-use std::collections::BTreeMap;
+use course::{Situation, SortedMap};
 use trace::{Append, Call, Entries, Fact};
 
 #[derive(Debug, Default)]
 pub(super) struct Snapshots {
-    latest: BTreeMap<usize, LatestRequests>,
+    latest: SortedMap<usize, LatestRequests>,
 }
 
 /// The requests that have arrived at a server from its latest leader.

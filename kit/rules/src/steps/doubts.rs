@@ -3,7 +3,7 @@
 
 use super::life::Change;
 use super::{Departure, Fault};
-use std::collections::{BTreeMap, BTreeSet};
+use course::{SortedMap, SortedSet};
 use trace::states::{Record, State, Variable};
 use trace::{Entries as _, Event, EventKind};
 
@@ -11,9 +11,9 @@ use trace::{Entries as _, Event, EventKind};
 #[derive(Debug, Default)]
 pub(super) struct Agreement {
     /// The variables whose values some message has shown too.
-    confirmed: BTreeSet<Variable>,
+    confirmed: SortedSet<Variable>,
     /// The first message that contradicts each variable.
-    contradictions: BTreeMap<Variable, Departure>,
+    contradictions: SortedMap<Variable, Departure>,
 }
 
 /// Returns the variable that a fault shows to differ between the view and a message.

@@ -5,7 +5,7 @@ use super::group::Truth;
 use super::life::Change;
 use super::server::{Found, Reply, Server};
 use super::{Blame, Fault};
-use std::collections::{BTreeMap, BTreeSet};
+use course::{SortedMap, SortedSet};
 use trace::states::{State, Variable};
 use trace::{Append, Entries as _, Fact, Role};
 
@@ -25,9 +25,9 @@ const MANY_USELESS_REPLIES: usize = 200;
 pub(super) struct Duties<'r> {
     open: Vec<Duty<'r>>,
     /// The term and the voter of each vote that a step has handled.
-    counted_votes: BTreeSet<(u64, usize)>,
+    counted_votes: SortedSet<(u64, usize)>,
     /// For each variable of a peer: the replies in a row that have not moved it.
-    useless_replies: BTreeMap<Variable, UselessReplies<'r>>,
+    useless_replies: SortedMap<Variable, UselessReplies<'r>>,
 }
 
 #[derive(Debug)]

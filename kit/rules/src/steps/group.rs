@@ -5,7 +5,7 @@ use super::life::{Change, Life};
 use super::members::Members;
 use super::server::{Found, Reply, Request, Server, has_entry};
 use super::{Departure, answers, commits, duties, elections, logs, outputs, restarts, waits};
-use std::collections::BTreeMap;
+use course::{SortedMap, sorted};
 use std::ops::Range;
 use trace::states::{Record, State};
 use trace::{Call, Entries as _, Event, EventKind, Fact, Incarnation, Role};
@@ -31,7 +31,7 @@ pub(super) struct Truth<'r> {
     /// The latest state of each server.
     states: Vec<Option<&'r State>>,
     /// The term of each entry that is committed.
-    committed: BTreeMap<u64, u64>,
+    committed: SortedMap<u64, u64>,
     /// When each stall of the test begins and ends.
     stalls: Vec<(f64, f64)>,
 }
@@ -40,9 +40,9 @@ pub(super) struct Truth<'r> {
 struct Walk<'r> {
     first: usize,
     truth: Truth<'r>,
-    lives: BTreeMap<Incarnation, &'r Life<'r>>,
+    lives: SortedMap<Incarnation, &'r Life<'r>>,
     /// The latest incarnation of each server.
-    servers: BTreeMap<usize, Server<'r>>,
+    servers: SortedMap<usize, Server<'r>>,
     /// The first departure, and the last event before it was found.
     departure: Option<(u64, Departure)>,
 }
@@ -79,12 +79,14 @@ impl<'r> Group<'r> {
         let mut lives = Life::all(self.events, self.records);
         lives.retain(|life| self.numbers.contains(&life.incarnation.server));
         let mut steps: Vec<Change> = lives.iter().flat_map(|life| &life.steps).copied().collect();
-        steps.sort_by(|a, b| a.step.until.cmp(&b.step.until).then(a.step.at.total_cmp(&b.step.at)));
+        sorted::sort_by(&mut steps, |a, b| {
+            a.step.until.cmp(&b.step.until).then(a.step.at.total_cmp(&b.step.at))
+        });
         let mut walk = Walk {
             first: self.numbers.start,
             truth: self.truth(&steps),
             lives: lives.iter().map(|life| (life.incarnation, life)).collect(),
-            servers: BTreeMap::new(),
+            servers: SortedMap::new(),
             departure: None,
         };
         let mut steps = steps.into_iter().peekable();
@@ -117,7 +119,7 @@ impl<'r> Group<'r> {
             shows_candidates: steps.iter().any(|change| change.after.role == Role::Candidate),
             members: Members::of(self.events, &self.numbers),
             states: vec![None; self.numbers.len()],
-            committed: BTreeMap::new(),
+            committed: SortedMap::new(),
             stalls: stalls.collect(),
         }
     }

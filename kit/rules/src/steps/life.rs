@@ -1,7 +1,7 @@
 //! The states of one incarnation, known in advance. A message may leave in the middle of the step
 //! that has decided on it, so judging an event needs the state after that step.
 
-use std::collections::BTreeMap;
+use course::SortedMap;
 use trace::states::{Record, State, Step, Variable};
 use trace::{Append, Event, EventKind, Incarnation, Role};
 
@@ -25,7 +25,7 @@ pub(super) struct Life<'r> {
     /// The first event in which it does or gets anything.
     first_act: u64,
     /// The event of its first AppendEntries in each term.
-    first_appends: BTreeMap<u64, u64>,
+    first_appends: SortedMap<u64, u64>,
 
     pub(super) steps: Vec<Change<'r>>,
     /// The steps that have changed something.
@@ -41,10 +41,10 @@ pub(super) struct Life<'r> {
 impl<'r> Life<'r> {
     /// Returns the incarnations that have a view, in the order of their first views.
     pub(super) fn all(events: &[Event], records: &'r [Record]) -> Vec<Life<'r>> {
-        let mut crashes = BTreeMap::new();
-        let mut arrivals = BTreeMap::new();
-        let mut acts = BTreeMap::new();
-        let mut requests: BTreeMap<Incarnation, BTreeMap<u64, u64>> = BTreeMap::new();
+        let mut crashes = SortedMap::new();
+        let mut arrivals = SortedMap::new();
+        let mut acts = SortedMap::new();
+        let mut requests: SortedMap<Incarnation, SortedMap<u64, u64>> = SortedMap::new();
         for event in events.iter().rev() {
             let Some(server) = event.what.incarnation() else { continue };
             let number = event.number;
@@ -95,7 +95,7 @@ impl<'r> Life<'r> {
             first_after,
             first_arrival: u64::MAX,
             first_act: u64::MAX,
-            first_appends: BTreeMap::new(),
+            first_appends: SortedMap::new(),
             steps: Vec::new(),
             changes: Vec::new(),
             crashed: u64::MAX,

@@ -3,7 +3,7 @@
 use super::group::Truth;
 use super::life::Change;
 use super::{Blame, Fault, Value};
-use std::collections::BTreeMap;
+use course::{SortedMap, sorted};
 use std::ops::Range;
 use trace::states::{State, Variable};
 use trace::{Entries as _, Event, EventKind, Role};
@@ -13,7 +13,7 @@ use trace::{Entries as _, Event, EventKind, Role};
 pub(super) struct Members {
     may_change: bool,
     /// The members that each entry names, by its index and its term.
-    entries: BTreeMap<(u64, u64), Vec<usize>>,
+    entries: SortedMap<(u64, u64), Vec<usize>>,
     /// Whether the test has not learned the result of a change, which may have made an entry.
     has_unknown_entry: bool,
 }
@@ -21,13 +21,13 @@ pub(super) struct Members {
 impl Members {
     pub(super) fn of(events: &[Event], group: &Range<usize>) -> Members {
         let mut all = Members::default();
-        let mut asked = BTreeMap::new();
+        let mut asked = SortedMap::new();
         for event in events {
             match &event.what {
                 EventKind::AskedMembers { server, members } if group.contains(&server.server) => {
                     let mut members: Vec<usize> =
                         members.iter().map(|member| member.wrapping_sub(group.start)).collect();
-                    members.sort_unstable();
+                    sorted::sort(&mut members);
                     all.may_change = true;
                     all.has_unknown_entry |= asked.insert(*server, members).is_some();
                 }

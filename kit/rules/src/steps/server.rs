@@ -4,7 +4,7 @@ use super::duties::Duties;
 use super::life::{Change, Life};
 use super::waits::Waits;
 use super::{Departure, Fault};
-use std::collections::{BTreeMap, BTreeSet};
+use course::{SortedMap, SortedSet, sorted};
 use trace::states::State;
 use trace::{Append, Entries as _, Fact};
 
@@ -53,24 +53,24 @@ pub(super) struct Server<'r> {
     /// The requests that it may still be handling.
     pub(super) requests: Vec<Request<'r>>,
     /// The replies, by the numbers of their events.
-    pub(super) replies: BTreeMap<u64, Reply<'r>>,
-    pub(super) terms_seen: BTreeSet<u64>,
+    pub(super) replies: SortedMap<u64, Reply<'r>>,
+    pub(super) terms_seen: SortedSet<u64>,
     /// Whether it has received a message of the solution's own, which may contain any term.
     pub(super) has_other_messages: bool,
     /// The number of the last call that it has sent.
     pub(super) last_call: u64,
     /// The index and the term of each snapshot that a leader has sent, whole or in part.
-    pub(super) snapshots_received: BTreeSet<(u64, u64)>,
+    pub(super) snapshots_received: SortedSet<(u64, u64)>,
     /// Those that it has answered as installed, each with the event in which the request arrived.
-    pub(super) snapshots_confirmed: BTreeMap<(u64, u64), u64>,
+    pub(super) snapshots_confirmed: SortedMap<(u64, u64), u64>,
     /// The indexes of the snapshots that its service has taken, if the test records that.
-    pub(super) snapshots_taken: BTreeSet<u64>,
+    pub(super) snapshots_taken: SortedSet<u64>,
     /// The term and the voter of each vote that it has received.
-    pub(super) votes: BTreeSet<(u64, usize)>,
+    pub(super) votes: SortedSet<(u64, usize)>,
     /// For each term and peer: the last entry that the peer has acknowledged, and when it answered.
-    acknowledged: BTreeMap<(u64, usize), (u64, f64)>,
+    acknowledged: SortedMap<(u64, usize), (u64, f64)>,
     /// The term and the index of each command that it has accepted from the test.
-    pub(super) commands: BTreeSet<(u64, u64)>,
+    pub(super) commands: SortedSet<(u64, u64)>,
     /// The index and the term of the last entry that an accepted request has committed.
     pub(super) commit_told: Option<(u64, u64)>,
     /// The last index that its service has received.
@@ -101,16 +101,16 @@ impl<'r> Server<'r> {
             saved: life.start,
             saves: Vec::new(),
             requests: Vec::new(),
-            replies: BTreeMap::new(),
-            terms_seen: BTreeSet::new(),
+            replies: SortedMap::new(),
+            terms_seen: SortedSet::new(),
             has_other_messages: false,
             last_call: 0,
-            snapshots_received: BTreeSet::new(),
-            snapshots_confirmed: BTreeMap::new(),
-            snapshots_taken: BTreeSet::new(),
-            votes: BTreeSet::new(),
-            acknowledged: BTreeMap::new(),
-            commands: BTreeSet::new(),
+            snapshots_received: SortedSet::new(),
+            snapshots_confirmed: SortedMap::new(),
+            snapshots_taken: SortedSet::new(),
+            votes: SortedSet::new(),
+            acknowledged: SortedMap::new(),
+            commands: SortedSet::new(),
             commit_told: None,
             delivered: 0,
             needless_refusals: 0,
@@ -181,7 +181,7 @@ impl<'r> Server<'r> {
                 || Some(request.arrived) == change.step.handles
         };
         let mut requests: Vec<Request> = self.requests.iter().copied().filter(is_open).collect();
-        requests.sort_by_key(|request| Some(request.arrived) != change.step.handles);
+        sorted::sort_by_key(&mut requests, |request| Some(request.arrived) != change.step.handles);
         requests
     }
 

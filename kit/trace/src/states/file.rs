@@ -24,12 +24,14 @@ pub fn line(record: &Record) -> Vec<u8> {
 ///
 /// # Errors
 /// If the file cannot be opened, or is not a file of states in this version.
+#[inline]
 pub fn read(path: &Path) -> io::Result<Vec<Record>> {
     read_from(BufReader::new(File::open(path)?))
 }
 
 /// Returns the `file:line` of the view, if the file shows that one was called.
 #[must_use]
+#[inline]
 pub fn place_of_view(path: &Path) -> Option<String> {
     let lines = lines(BufReader::new(File::open(path).ok()?)).map_while(Result::ok);
     lines.skip(1).find_map(|(_, line)| match serde_json::from_slice(&line).ok()? {

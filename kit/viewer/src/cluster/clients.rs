@@ -1,14 +1,14 @@
 //! The clients of the service: the operation that each client has begun, and the last result of its
 //! calls.
 
-use std::collections::BTreeMap;
+use course::SortedMap;
 use std::time::Duration;
 use trace::{Call, Event, EventKind, Party};
 
 /// For each client, by its number: the events that its next event follows from.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Clients {
-    since: BTreeMap<usize, LastEvents>,
+    since: SortedMap<usize, LastEvents>,
     /// When an operation last returned, and the event of that return.
     returned: (Duration, u64),
 }

@@ -1,6 +1,7 @@
 //! Explains the failure of a service (Labs 3 and 4) by its own requests, not by Raft's messages.
 
-use std::collections::{BTreeMap, BTreeSet};
+use course::SortedMap;
+use std::collections::BTreeSet;
 use std::time::Duration;
 use trace::file::Header;
 use trace::{Call, Event, EventKind, Fact, Party};
@@ -36,7 +37,7 @@ pub(super) fn is_service_action(what: &EventKind) -> bool {
 
 /// Returns the events in which the operations began that returned in these events.
 pub(super) fn beginnings(events: &[Event], returns: &BTreeSet<u64>) -> Vec<u64> {
-    let mut pending = BTreeMap::new();
+    let mut pending = SortedMap::new();
     let mut found = Vec::new();
     for event in events {
         match event.what {
@@ -53,11 +54,11 @@ pub(super) fn beginnings(events: &[Event], returns: &BTreeSet<u64>) -> Vec<u64> 
 /// Returns the events of the operation that has waited longest, if it has waited long: its
 /// beginning, and the last answer to each kind of its requests.
 pub(super) fn longest_wait(events: &[Event]) -> Vec<u64> {
-    let mut pending: BTreeMap<usize, (&Event, BTreeMap<&str, u64>)> = BTreeMap::new();
+    let mut pending: SortedMap<usize, (&Event, SortedMap<&str, u64>)> = SortedMap::new();
     for event in events {
         match &event.what {
             EventKind::Called { client, .. } => {
-                pending.insert(*client, (event, BTreeMap::new()));
+                pending.insert(*client, (event, SortedMap::new()));
             }
             EventKind::Returned { client, .. } => drop(pending.remove(client)),
             EventKind::Answered { call, .. } => {

@@ -1,9 +1,9 @@
 //! The messages: for each call, the rows of its events, and what the network did to the call.
 
 use crate::picture::rows::{Row, lane_of_server};
+use course::SortedMap;
 use serde::Serialize;
 use serde::ser::Serializer;
-use std::collections::BTreeMap;
 use trace::EventKind;
 use trace::file::Trace;
 
@@ -33,7 +33,7 @@ pub struct Arrow {
 /// Returns the calls whose sending has a row, in the order of these rows.
 pub fn arrows(trace: &Trace, rows: &[Row<'_>]) -> Vec<Arrow> {
     let mut arrows: Vec<Arrow> = Vec::new();
-    let mut places: BTreeMap<u64, usize> = BTreeMap::new();
+    let mut places: SortedMap<u64, usize> = SortedMap::new();
     for (row, event) in rows.iter().map(|row| &row.event.what).enumerate() {
         if let EventKind::Sent { call } = event {
             places.insert(call.number, arrows.len());

@@ -6,7 +6,7 @@ use crate::evidence;
 use crate::steps::{self, teardown};
 use crate::views::{Change, StepNotes, Views};
 use crate::words;
-use course::StepKind;
+use course::{SortedMap, SortedSet, StepKind};
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 use trace::file::{AnnotatedTrace, Header};
@@ -116,10 +116,10 @@ pub fn rows<'t>(trace: &'t AnnotatedTrace, notes: Option<&'t dyn StepNotes>) -> 
     // The causes of events that have no row.
     let mut instead: BTreeMap<u64, Vec<u64>> = BTreeMap::new();
     // The last event of each thread.
-    let mut did: BTreeMap<&str, u64> = BTreeMap::new();
+    let mut did: SortedMap<&str, u64> = SortedMap::new();
     let mut views = Views::new(trace, notes);
     // The step that handled a message, by the event in which the message came.
-    let mut handled_by: BTreeMap<u64, u64> = BTreeMap::new();
+    let mut handled_by: SortedMap<u64, u64> = SortedMap::new();
     for (place, event) in events.iter().enumerate() {
         let is_ending = teardown.is_some_and(|began| place >= began);
         if is_ending && !violated(event) {
@@ -165,7 +165,7 @@ pub fn rows<'t>(trace: &'t AnnotatedTrace, notes: Option<&'t dyn StepNotes>) -> 
             matter.insert(call.number);
         }
         let mut changed = views.take_changed();
-        changed.extend(seen.changed.iter().map(|(server, _)| server));
+        changed.extend(seen.changed.iter().map(|(server, _)| *server));
         let servers = current(changed, &cluster, &views);
         let id = event.number;
         rows.push(Row { event: Cow::Borrowed(event), id, kind, servers, causes, changes_state });
@@ -210,7 +210,7 @@ fn further_causes_of_failure(events: &[Event], rows: &[Row<'_>]) -> Vec<u64> {
 
 /// Returns these servers as they are now.
 fn current(
-    servers: BTreeSet<usize>,
+    servers: SortedSet<usize>,
     cluster: &ClusterState,
     views: &Views<'_>,
 ) -> Vec<(usize, Server)> {

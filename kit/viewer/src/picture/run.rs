@@ -6,6 +6,7 @@ use crate::picture::shard_timeline::ShardTimeline;
 use crate::picture::states::{self, States};
 use crate::steps;
 use crate::views::StepNotes;
+use course::sorted;
 use serde::Serialize;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
@@ -222,7 +223,7 @@ fn kept_rows_with_causes<'t>(all: Vec<Row<'t>>, kept: &[bool]) -> (Vec<Value>, V
     for (row, is_kept) in all.into_iter().zip(kept) {
         let of = |cause: &u64| stand_for.get(cause).into_iter().flatten().copied();
         let mut causes: Vec<usize> = row.causes.iter().flat_map(of).collect();
-        causes.sort_unstable_by(|one, other| other.cmp(one));
+        sorted::sort_by(&mut causes, |one, other| other.cmp(one));
         causes.dedup();
         if row.kind != Kind::Violation {
             causes.truncate(MAX_CAUSES);
@@ -273,7 +274,7 @@ fn stops(rows: &[Row<'_>], states: &[States]) -> Vec<usize> {
     let mut stops: Vec<usize> =
         rows.iter().enumerate().filter(|(_, row)| worth(row)).map(|(place, _)| place).collect();
     stops.extend(states.iter().flat_map(States::elections));
-    stops.sort_unstable();
+    sorted::sort(&mut stops);
     stops.dedup();
     stops
 }

@@ -3,8 +3,8 @@
 
 use crate::picture::rows::Row;
 use crate::shards::{ShardState, Shards};
+use course::SortedMap;
 use serde::Serialize;
-use std::collections::BTreeMap;
 use trace::file::{Group, Header};
 use trace::{Event, EventKind, ShardFact};
 
@@ -26,12 +26,12 @@ pub struct ShardTimeline {
     moves: Vec<[usize; 5]>,
     /// The shards that were given up and have not arrived yet: positions in `moves`.
     #[serde(skip)]
-    under_way: BTreeMap<usize, usize>,
+    under_way: SortedMap<usize, usize>,
     #[serde(skip)]
     known: Shards,
     /// The position of each group, by its number.
     #[serde(skip)]
-    position_by_group: BTreeMap<u64, usize>,
+    position_by_group: SortedMap<u64, usize>,
 }
 
 impl ShardTimeline {

@@ -160,7 +160,7 @@ impl Accused<'_> {
             what => Append::of_call(what.call()?)?.commit,
         };
         let (known, (mut old, mut refused)) = (self.state_before(), (false, false));
-        let mut accepting = std::collections::BTreeSet::new();
+        let mut accepting = course::SortedSet::new();
         for (call, reply) in self.replies_in(term) {
             match reply {
                 Fact::Vote { .. } => {}

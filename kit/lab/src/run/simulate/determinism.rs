@@ -5,8 +5,8 @@ use super::{describe_difference, same_behavior};
 use crate::run::artifacts::RunId;
 use crate::run::runner::Runner;
 use crate::select::SelectedTest;
-use course::{Run, RunVerdict, Seeds, TestRequest};
-use std::collections::{BTreeMap, VecDeque};
+use course::{Run, RunVerdict, Seeds, SortedMap, TestRequest};
+use std::collections::VecDeque;
 use std::fs::File;
 use std::io::{self, BufRead, BufReader};
 use std::path::Path;
@@ -41,7 +41,7 @@ impl Runner<'_> {
                 self.simulate(selected, half, &self.request_with_discarded_log(), |_| true),
             );
         }
-        let again: BTreeMap<u64, Run> =
+        let again: SortedMap<u64, Run> =
             again.into_iter().map(|result| (result.seed, result)).collect();
         for result in results {
             let Some(again) = again.get(&result.seed) else { continue };
