@@ -12,7 +12,7 @@ use crate::handout::tree::{self, Tree};
 use crate::isolation::Isolation;
 use crate::problem::Problem;
 use crate::results::Results;
-use course::{Make, Supervisor};
+use course::{Make, OPTIMIZED_BUILD, Supervisor};
 use staff::tree::{about, files_below, root};
 use std::collections::BTreeSet;
 use std::env;
@@ -30,9 +30,6 @@ pub struct WorkTree {
     isolation: Option<Isolation>,
     _lock: FolderLock,
 }
-
-/// Selects the build in which submissions are graded.
-const OPTIMIZED_PROFILE: &str = "--profile=optimized";
 
 const NEVER_STOPPED: &str = "nobody stops this supervisor";
 
@@ -67,9 +64,8 @@ impl WorkTree {
     /// Keeps the current build, without these packages, for [`reset_build`](WorkTree::reset_build).
     pub fn keep_build<'p>(&self, without: impl Iterator<Item = &'p str>) -> Result<(), String> {
         let packages = without.flat_map(|name| ["--package", name]);
-        self.succeed(
-            self.command(cargo()).args(["clean", "--quiet", OPTIMIZED_PROFILE]).args(packages),
-        )?;
+        let mut clean = self.command(cargo());
+        self.succeed(clean.args(["clean", "--quiet"]).args(OPTIMIZED_BUILD).args(packages))?;
         let kept = self.kept_build();
         remove(&kept)?;
         fs::rename(&self.build, &kept).map_err(about(&kept))
@@ -177,7 +173,7 @@ impl WorkTree {
 
     /// Returns the files that the compiler read for a crate.
     pub fn files_compiled_for(&self, name: &str) -> Result<BTreeSet<PathBuf>, String> {
-        let folder = self.build.join("optimized/deps");
+        let folder = self.build.join("debug/deps");
         let is_other = |path: &Path| path.extension().is_none_or(|extension| extension != "d");
         let mut read = BTreeSet::new();
         // Submissions can write to this folder, so a link in it could lead anywhere.

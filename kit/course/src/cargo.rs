@@ -4,6 +4,12 @@ use std::env;
 use std::path::Path;
 use std::process::Command;
 
+/// Cargo's options for the optimized build. Unlike `--profile=optimized`, they build into the folder
+/// `debug`. So the crates with the same settings in both builds, such as serde's macros, are
+/// compiled only once.
+pub const OPTIMIZED_BUILD: [&str; 2] =
+    ["--profile=test", "--config=profile.test.inherits=\"optimized\""];
+
 /// Returns a command for the cargo that started this program, or else for the one on the path.
 pub fn cargo() -> Command {
     let mut command = Command::new(env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));

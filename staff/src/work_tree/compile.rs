@@ -1,7 +1,7 @@
 //! Compiles the tests in a work tree within limits, and collects the evidence if that fails.
 
-use super::{NEVER_STOPPED, OPTIMIZED_PROFILE, WorkTree, cargo};
-use course::{Part, Supervisor, cargo_messages, limit_resources};
+use super::{NEVER_STOPPED, WorkTree, cargo};
+use course::{OPTIMIZED_BUILD, Part, Supervisor, cargo_messages, limit_resources};
 use serde_json::Value;
 use std::fs;
 use std::time::Duration;
@@ -48,7 +48,7 @@ impl WorkTree {
         let mut command = self.command("sh");
         command.args(["-c", SCRIPT, "sh", &cpu_time.as_secs().to_string()]).arg(&messages);
         command.arg(cargo()).args(["test", "--quiet", "--no-run", "--message-format=json"]);
-        command.args([OPTIMIZED_PROFILE, "--package", &parts[0].package]);
+        command.args(OPTIMIZED_BUILD).args(["--package", &parts[0].package]);
         command.args(parts.iter().flat_map(|part| ["--test", &part.binary]));
         limit_resources(
             &mut command,

@@ -102,8 +102,8 @@ fn the_files_of_a_crate_are_listed_in_the_compilers_folder_and_not_below_it() {
     let (folder, work_tree) = opened();
     let list =
         "/b/libraft.rlib: raft/src/lib.rs\n\nraft/src/lib.rs:\n/etc/a\\ b:\n# env-dep:A=b:\n";
-    folder.write("build/optimized/deps/raft-1.d", list);
-    folder.write("build/optimized/deps/below.d/raft-2.d", "elsewhere.rs:\n");
+    folder.write("build/debug/deps/raft-1.d", list);
+    folder.write("build/debug/deps/below.d/raft-2.d", "elsewhere.rs:\n");
     let files = ["raft/src/lib.rs", "/etc/a b"].map(PathBuf::from);
     assert_eq!(work_tree.files_compiled_for("raft"), Ok(files.into()));
 }

@@ -3,7 +3,7 @@
 
 use crate::cli::TestArguments;
 use crate::select::SelectedTest;
-use course::Mode;
+use course::{Mode, OPTIMIZED_BUILD};
 
 /// The most scheduling points that are simulated without optimization. They take up to half a
 /// minute of CPU time, a quarter of what the optimized build takes to compile.
@@ -52,12 +52,11 @@ impl Profile {
         if is_optimized { Profile::Optimized } else { Profile::Unoptimized }
     }
 
-    /// The name of the profile in Cargo.toml, and its folder in the target directory.
-    pub fn name_and_folder(self) -> (&'static str, &'static str) {
+    pub fn cargo_options(self) -> &'static [&'static str] {
         match self {
-            Profile::Unoptimized => ("test", "debug"),
-            Profile::Optimized => ("optimized", "optimized"),
-            Profile::Debugger => ("debugger", "debugger"),
+            Profile::Unoptimized => &["--profile", "test"],
+            Profile::Optimized => &OPTIMIZED_BUILD,
+            Profile::Debugger => &["--profile", "debugger"],
         }
     }
 }
