@@ -27,7 +27,7 @@ pub struct ThreadRow {
     pub place: Option<String>,
     /// More lines about these threads: their callers, and their locks that others wait for.
     pub details: Vec<String>,
-    /// Whether the threads only wait for the next entry that a service can apply.
+    /// Whether the threads only wait for work, such as the next entry to apply.
     pub is_idle_applier: bool,
 }
 

@@ -3,7 +3,6 @@
 
 use crate::panics::{Frame, students_frames};
 use crate::run_context::RunContext;
-use crate::settings::current;
 use course::{SortedMap, WaitingThreads, sorted};
 use labrt::world::{Failure, FailureKind, ThreadRow, ThreadTable};
 use std::backtrace::Backtrace;
@@ -48,9 +47,8 @@ impl RunContext {
     /// The table of the failure, as the run's record contains it.
     pub(crate) fn waiting_threads(&self) -> WaitingThreads {
         let table = add_callers(self.clues().threads, &self.frames_of_rows.lock());
-        let has_service = current().is_some_and(|current| current.usual.has_service);
         let convert = |row: ThreadRow| course::ThreadRow {
-            is_idle_applier: has_service && is_idle_applier(&row),
+            is_idle_applier: is_idle_applier(&row),
             name: row.name,
             family: row.family,
             doing: row.doing,
@@ -90,7 +88,7 @@ fn add_callers(mut table: ThreadTable, frames: &FramesOfRows) -> ThreadTable {
     table
 }
 
-/// Whether the threads of a service wait only because nothing is committed. The receiver of an
+/// Whether the threads wait only because they have no work. The receiver of an
 /// empty apply channel cannot have missed a wake-up. A thread of Raft can, so it counts only if it
 /// rests on several servers alike.
 fn is_idle_applier(row: &ThreadRow) -> bool {

@@ -162,6 +162,18 @@ impl Step {
         )
     }
 
+    /// Whether the step waits for something. If that never happens, the time has still passed.
+    pub fn waits_for_event(&self) -> bool {
+        matches!(
+            self,
+            Step::Elect { .. }
+                | Step::WaitForElection {}
+                | Step::WaitForNewLeader {}
+                | Step::WaitForMessage {}
+                | Step::WaitForClients {}
+        )
+    }
+
     /// About how many log entries the step asks for.
     pub fn entry_count(&self) -> u32 {
         #[cfg(test)]

@@ -26,8 +26,8 @@ const SEEDS_TO_TRY: u64 = 100;
 /// How many failing seeds are enough. The seed that fails soonest is taken.
 const ENOUGH_FAILING_SEEDS: usize = 5;
 
-/// The share of the time after which no further faults are turned off.
-const TIME_SHARE_FOR_FAULTS: f64 = 0.6;
+/// The share of the work after which no further faults are turned off.
+const WORK_SHARE_FOR_FAULTS: f64 = 0.6;
 
 /// Schedules with few interruptions preempt a thread at these shares of all scheduling points. They
 /// have fewer choices to begin with.
@@ -78,8 +78,8 @@ struct FailingTrial {
 trait TrialRunner {
     fn run(&mut self, trial: &Trial) -> TrialResult;
 
-    /// The share of the time that has been used. At 1 or more, the time is up.
-    fn share_of_time_spent(&self) -> f64;
+    /// The share of the work that has been done. At 1 or more, the search ends.
+    fn share_of_work_done(&self) -> f64;
 
     fn report_progress(&mut self, doing: &str, smallest: &FailingTrial);
 
@@ -124,7 +124,7 @@ fn with_fewer_faults(runs: &mut impl TrialRunner, mut smallest: FailingTrial) ->
         let with = |all: Simulation, (name, value): &(&str, &str)| all.with(name, value);
         let simulation = change.iter().fold(smallest.trial.simulation.clone(), with);
         if simulation != smallest.trial.simulation
-            && runs.share_of_time_spent() < TIME_SHARE_FOR_FAULTS
+            && runs.share_of_work_done() < WORK_SHARE_FOR_FAULTS
         {
             runs.report_progress("leaving out faults", &smallest);
             let trial = Trial { simulation, choices: None, ..smallest.trial.clone() };
@@ -141,7 +141,7 @@ fn same_or_other_seed(runs: &mut impl TrialRunner, trial: Trial) -> Option<Faili
 fn soonest_failing_seed(runs: &mut impl TrialRunner, trial: &Trial) -> Option<FailingTrial> {
     let mut found = Vec::new();
     for seed in (0..SEEDS_TO_TRY).filter(|seed| *seed != trial.seed) {
-        if runs.share_of_time_spent() > TIME_SHARE_FOR_FAULTS || found.len() == ENOUGH_FAILING_SEEDS
+        if runs.share_of_work_done() > WORK_SHARE_FOR_FAULTS || found.len() == ENOUGH_FAILING_SEEDS
         {
             break;
         }
@@ -192,7 +192,7 @@ fn with_plainer_schedule(runs: &mut impl TrialRunner, mut smallest: FailingTrial
 fn with_shortest_prefix(runs: &mut impl TrialRunner, mut smallest: FailingTrial) -> FailingTrial {
     let Some(all) = smallest.trial.choices.clone() else { return smallest };
     let (mut passes, mut fails) = (0, all.len());
-    while passes + 1 < fails && runs.share_of_time_spent() < 1.0 {
+    while passes + 1 < fails && runs.share_of_work_done() < 1.0 {
         runs.report_progress("shortening the schedule", &smallest);
         let middle = passes + (fails - passes) / 2;
         match with_choices(runs, &smallest, all.retain(|number| number < middle)) {
@@ -214,7 +214,7 @@ fn without_needless_choices(
     while part > 0 {
         let before = number_of(&smallest);
         let mut from = 0;
-        while from < number_of(&smallest) && runs.share_of_time_spent() < 1.0 {
+        while from < number_of(&smallest) && runs.share_of_work_done() < 1.0 {
             runs.report_progress("leaving out interruptions", &smallest);
             let Some(choices) = &smallest.trial.choices else { break };
             let fewer = choices.retain(|number| !(from..from + part).contains(&number));
@@ -223,7 +223,7 @@ fn without_needless_choices(
                 None => from += part,
             }
         }
-        let again = part == 1 && number_of(&smallest) < before && runs.share_of_time_spent() < 1.0;
+        let again = part == 1 && number_of(&smallest) < before && runs.share_of_work_done() < 1.0;
         part = if again { 1 } else { part / 2 };
     }
     smallest

@@ -5,6 +5,7 @@ use crate::run::results::{Results, TestResults};
 use crate::scenario_files;
 use crate::text::short;
 use course::{Playback, Run, RunVerdict, SortedSet};
+use scenario::Step;
 use std::fmt::Write;
 
 /// A report lists at most this many steps, which end near the failure.
@@ -36,8 +37,9 @@ pub fn add_steps(run: &Run, lines: &mut Lines) {
     for (step, number) in steps.iter().zip(1..).take(end).skip(start) {
         let remark = match number {
             _ if number == played.last_step => "   # the failure came here",
-            _ if played.steps_without_effect.contains(&number) => "   # had no effect",
-            _ => "",
+            _ if !played.steps_without_effect.contains(&number) => "",
+            _ if scenario.steps.get(number - 1).is_some_and(Step::waits_for_event) => "   # waited in vain",
+            _ => "   # had no effect",
         };
         lines.command(&format!("{number:>7}"), &format!("{step}{remark}"));
     }

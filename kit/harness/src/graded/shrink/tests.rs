@@ -52,7 +52,7 @@ impl TrialRunner for Made {
         }
     }
 
-    fn share_of_time_spent(&self) -> f64 {
+    fn share_of_work_done(&self) -> f64 {
         f64::from(self.runs) / f64::from(self.most)
     }
 

@@ -20,8 +20,15 @@ use std::path::Path;
 use std::sync::Arc;
 use trace::EventKind;
 
-/// How long to search. The runner's limit for the whole process is far longer.
-const SEARCH_TIME_LIMIT: Duration = Duration::from_secs(20);
+/// The work of a search, in scheduling points, so that it finds the same run on every machine.
+/// They take about 15 s of CPU time.
+const SEARCH_POINTS: u64 = 24_000_000;
+
+/// The work of setting up a run.
+const POINTS_PER_RUN: u64 = 1_000;
+
+/// A very slow solution or build must still end before the runner's limit for the process.
+const SEARCH_TIME_LIMIT: Duration = Duration::from_secs(60);
 
 /// How often to report progress.
 const PROGRESS_INTERVAL: Duration = Duration::from_millis(500);
@@ -39,6 +46,7 @@ struct Search<'s> {
     began: Instant,
     last_progress_at: Instant,
     run_count: u32,
+    points_spent: u64,
     /// The key of the cause to keep. Runs with the same key fail in the same way.
     wanted: Option<String>,
     /// The cause of the latest trial's failure.
@@ -68,6 +76,7 @@ pub(in crate::graded) fn search(
         began,
         last_progress_at: told,
         run_count: 1,
+        points_spent: 0,
         wanted: None,
         cause: None,
         what,
@@ -124,6 +133,7 @@ impl Search<'_> {
         let context = context_of(&trial.simulation);
         let context = Arc::new(RunContext { milestones: Some(milestones.clone()), ..context });
         let ended = simulate(options, schedule, context.attach_to(move || scenario()));
+        self.points_spent += POINTS_PER_RUN + ended.points;
         self.milestones = mem::take(&mut *milestones.lock());
         let result = context.result_of(ended.result);
         self.cause = result.as_ref().err().map(|failure| context.cause_of(failure));
@@ -187,7 +197,7 @@ impl Search<'_> {
         let failing = mem::take(&mut self.milestones);
         let mut nearest: Option<(usize, Trial)> = None;
         for seed in (0..PASSING_SEEDS_TO_TRY).filter(|seed| *seed != trial.seed) {
-            if self.share_of_time_spent() > 1.5 {
+            if self.share_of_work_done() > 1.5 {
                 break;
             }
             let other = Trial { seed, give_up_at: None, ..trial.clone() };
@@ -211,8 +221,11 @@ impl TrialRunner for Search<'_> {
         self.judge(ended, cut)
     }
 
-    fn share_of_time_spent(&self) -> f64 {
-        self.began.elapsed().as_secs_f64() / SEARCH_TIME_LIMIT.as_secs_f64()
+    fn share_of_work_done(&self) -> f64 {
+        match self.began.elapsed() < SEARCH_TIME_LIMIT {
+            true => self.points_spent as f64 / SEARCH_POINTS as f64,
+            false => f64::INFINITY,
+        }
     }
 
     fn report_progress(&mut self, doing: &str, smallest: &FailingTrial) {

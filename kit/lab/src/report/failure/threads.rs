@@ -1,7 +1,7 @@
 //! The rows of a report's table of threads. Threads that differ only in the number that ends their
 //! names, and in how long they have waited, share a row.
 
-use course::{CauseKind, Run, ThreadRow};
+use course::{CauseId, CauseKind, Run, ThreadRow};
 
 /// Shorter names are padded to this width, so that the descriptions line up.
 const NAME_WIDTH: usize = 18;
@@ -9,11 +9,13 @@ const NAME_WIDTH: usize = 18;
 /// The lines of one row, which must stay together.
 pub type Row = Vec<String>;
 
-/// Returns the rows, the most suspicious first. Idle appliers matter only if all threads hang.
+/// Returns the rows, the most suspicious first. Idle threads matter only if all threads hang, or if
+/// Raft has not applied a command: one of them may have missed a notification.
 pub fn rows(run: &Run) -> Vec<Row> {
     let Some(failed_at) = &run.failed_at else { return Vec::new() };
-    let hangs = run.failure_cause().kind == CauseKind::Hang;
-    let shown = failed_at.waiting.rows.iter().filter(|row| hangs || !row.is_idle_applier);
+    let cause = run.failure_cause();
+    let shows_idle = cause.kind == CauseKind::Hang || cause.id == CauseId::NoAgreement.as_str();
+    let shown = failed_at.waiting.rows.iter().filter(|row| shows_idle || !row.is_idle_applier);
     let shown: Vec<&ThreadRow> = shown.collect();
     let rows = shown.chunk_by(|one, next| are_alike(one, next)).map(lines);
     rows.chain(failed_at.waiting.remarks.iter().map(|remark| vec![format!("  {remark}")])).collect()
@@ -38,7 +40,7 @@ fn lines(alike: &[&ThreadRow]) -> Row {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use course::{Cause, CauseId, FailedAt, RunVerdict, WaitingThreads};
+    use course::{Cause, FailedAt, RunVerdict, WaitingThreads};
 
     fn submitter(number: u32, doing: &str) -> ThreadRow {
         ThreadRow {
@@ -50,11 +52,11 @@ mod tests {
         }
     }
 
-    fn shown(kind: CauseKind, threads: &[ThreadRow]) -> Vec<Row> {
+    fn shown(kind: CauseKind, id: CauseId, threads: &[ThreadRow]) -> Vec<Row> {
         let waiting = WaitingThreads { rows: threads.to_vec(), remarks: Vec::new() };
         rows(&Run {
             verdict: RunVerdict::Fail,
-            cause: Some(Cause::new(kind, CauseId::ClerkAnswered, "")),
+            cause: Some(Cause::new(kind, id, "")),
             failed_at: Some(FailedAt { waiting, ..FailedAt::default() }),
             ..Run::default()
         })
@@ -70,13 +72,15 @@ mod tests {
             &["  S2/submits-3       waits, for 1.3 s", "    and holds it"],
             &["  S2/submits-4       sleeps, for 1.4 s"],
         ];
-        assert_eq!(shown(CauseKind::Check, &threads), expected);
+        assert_eq!(shown(CauseKind::Check, CauseId::ClerkAnswered, &threads), expected);
     }
 
     #[test]
-    fn idle_appliers_are_left_out_unless_all_threads_hang() {
+    fn idle_threads_are_left_out_unless_they_may_be_the_cause() {
         let idle = [ThreadRow { is_idle_applier: true, ..submitter(1, "receives") }];
-        assert_eq!(shown(CauseKind::Check, &idle).len(), 0);
-        assert_eq!(shown(CauseKind::Hang, &idle).len(), 1);
+        assert_eq!(shown(CauseKind::Check, CauseId::ClerkAnswered, &idle).len(), 0);
+        assert_eq!(shown(CauseKind::Check, CauseId::NoLeader, &idle).len(), 0);
+        assert_eq!(shown(CauseKind::Check, CauseId::NoAgreement, &idle).len(), 1);
+        assert_eq!(shown(CauseKind::Hang, CauseId::ClerkAnswered, &idle).len(), 1);
     }
 }
