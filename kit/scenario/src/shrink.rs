@@ -9,7 +9,7 @@
 //! Most of the work goes into scenarios that no longer fail. So a round has fewer seeds while the
 //! best scenario fails often, and no scenario is rejected twice.
 
-use crate::{Role, Scenario};
+use crate::{Feature, Role, Scenario};
 use std::collections::BTreeSet;
 use std::mem::discriminant;
 use std::ops::{Range, RangeInclusive};
@@ -21,6 +21,9 @@ const SEEDS_PER_ROUND: RangeInclusive<u64> = 4..=12;
 const FAILURES_PER_ROUND: u64 = 3;
 
 const MAX_ROUNDS: u32 = 4;
+
+/// A run with several groups takes ten times as long, so it gets fewer rounds.
+const MAX_ROUNDS_WITH_GROUPS: u32 = 2;
 
 /// The first steps of a generated scenario start the servers, and prepare them for the others.
 const SETUP_STEPS: usize = 3;
@@ -42,7 +45,9 @@ pub fn shrink(
     seed: u64,
     play: impl FnMut(&Scenario, Range<u64>) -> Trial,
 ) -> (Scenario, u64) {
+    let has_groups = scenario.part.has(Feature::Groups);
     let mut search = Search {
+        max_rounds: if has_groups { MAX_ROUNDS_WITH_GROUPS } else { MAX_ROUNDS },
         best: scenario,
         seed,
         next_seed: 0,
@@ -57,6 +62,7 @@ pub fn shrink(
 }
 
 struct Search<P> {
+    max_rounds: u32,
     best: Scenario,
     /// A seed with which `best` fails.
     seed: u64,
@@ -186,15 +192,15 @@ impl<P: FnMut(&Scenario, Range<u64>) -> Trial> Search<P> {
 
     fn adopt_rounds(&mut self, rounds: &Rounds) {
         self.failed_rounds = rounds.failed;
-        if rounds.failed == MAX_ROUNDS {
-            let seeds = (FAILURES_PER_ROUND * rounds.seed_count).div_ceil(MAX_ROUNDS.into());
+        if rounds.failed == self.max_rounds {
+            let seeds = (FAILURES_PER_ROUND * rounds.seed_count).div_ceil(self.max_rounds.into());
             self.seeds_per_round = seeds.clamp(*SEEDS_PER_ROUND.start(), *SEEDS_PER_ROUND.end());
         }
     }
 
     fn play_rounds(&mut self, scenario: &Scenario) -> Option<Rounds> {
         let mut rounds = Rounds::default();
-        while rounds.failed < MAX_ROUNDS {
+        while rounds.failed < self.max_rounds {
             let first = self.next_seed;
             self.next_seed += self.seeds_per_round;
             let Some(seed) = self.find_failing_seed(scenario, first..self.next_seed)? else {

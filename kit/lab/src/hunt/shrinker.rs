@@ -14,7 +14,7 @@ use crate::select::SelectedTest;
 use crate::session::{BuildOutput, Session};
 use crate::text::counted;
 use course::{ChoicesFile, ChoicesHeader, Run, RunVerdict, Seeds};
-use scenario::{Scenario, Trial};
+use scenario::{Feature, Scenario, Step, Trial};
 use std::ops::Range;
 use std::path::PathBuf;
 use std::time::Duration;
@@ -22,6 +22,13 @@ use std::{fs, io};
 
 /// The work of shrinking, in scheduling points. They take about 15 s of CPU time.
 const SHRINKING_POINTS: u64 = 24_000_000;
+
+/// With several groups, a point takes longer, and most searches use up their work. So each counts
+/// as this many.
+const WEIGHT_OF_GROUPS: u64 = 3;
+
+/// The seeds with which a scenario may fail after it has lost its steps without effect.
+const SEEDS_FOR_TIDYING: Range<u64> = 0..8;
 
 /// In the unoptimized build, a run counts as this many times its points, so that the search still
 /// ends before the optimizer would.
@@ -41,7 +48,7 @@ const MAX_TIME_OF_DEATHS: Duration = Duration::from_secs(20);
 const MEASURED_SEEDS: Range<u64> = 0..100;
 
 /// How many seeds one process measures.
-const MEASURED_PER_TRIAL: usize = 10;
+const MEASURED_PER_TRIAL: usize = 5;
 
 /// Returns the run to report, with its files. If the failure could be shrunk, this is a run of the
 /// shrunk scenario. After Ctrl-C, the best scenario so far is the result.
@@ -76,6 +83,8 @@ pub fn shrink(
     let mut trials = Trials::new(session, runner, selected, file);
     if built.profile != Profile::Optimized {
         trials.weight = UNOPTIMIZED_WEIGHT;
+    } else if original.part.has(Feature::Groups) {
+        trials.weight = WEIGHT_OF_GROUPS;
     }
     trials.count_work(&failure);
     let (cause, mut is_minimal) = (failure.cause(), true);
@@ -88,6 +97,9 @@ pub fn shrink(
         is_minimal &= trial != Trial::Stopped;
         trial
     });
+    // A search that has reached its end has tried to remove each step.
+    let tidied = (!is_minimal).then(|| trials.without_idle_steps(&best, seed, &cause));
+    let (best, seed) = tidied.flatten().unwrap_or((best, seed));
     let (failed_seeds, tried_seeds) = trials.measure(&best);
     let (text, steps) = (best.to_string(), best.steps.len());
     let shrunk =
@@ -139,6 +151,36 @@ impl<'t> Trials<'t> {
             seeds.start = last.seed + 1;
         }
         Trial::Survived
+    }
+
+    /// Returns the scenario without the steps that have no effect with this seed, and a seed that
+    /// still fails.
+    fn without_idle_steps(
+        &mut self,
+        scenario: &Scenario,
+        seed: u64,
+        cause: &str,
+    ) -> Option<(Scenario, u64)> {
+        self.points_left = MEASURING_POINTS;
+        let same_seed = seed..seed.saturating_add(1);
+        let run = self.play(scenario, same_seed.clone()).pop()?;
+        let played = run.simulated?.playback?;
+        let is_needed = |(step, number): &(&Step, usize)| {
+            let is_idle = played.steps_without_effect.contains(number) && !step.waits_for_event();
+            *number <= played.last_step && !is_idle
+        };
+        let steps = scenario.steps.iter().zip(1..).filter(is_needed).map(|(step, _)| step.clone());
+        let shorter = Scenario { steps: steps.collect(), ..*scenario };
+        if shorter == *scenario || !shorter.is_playable() {
+            return None;
+        }
+        self.points_left = MEASURING_POINTS;
+        for seeds in [same_seed, SEEDS_FOR_TIDYING] {
+            if let Trial::FailedAlike(seed) = self.find_failure(&shorter, seeds, cause) {
+                return Some((shorter, seed));
+            }
+        }
+        None
     }
 
     /// Returns how many seeds failed, and how many were tried.

@@ -38,7 +38,9 @@ pub fn add_steps(run: &Run, lines: &mut Lines) {
         let remark = match number {
             _ if number == played.last_step => "   # the failure came here",
             _ if !played.steps_without_effect.contains(&number) => "",
-            _ if scenario.steps.get(number - 1).is_some_and(Step::waits_for_event) => "   # waited in vain",
+            _ if scenario.steps.get(number - 1).is_some_and(Step::waits_for_event) => {
+                "   # waited in vain"
+            }
             _ => "   # had no effect",
         };
         lines.command(&format!("{number:>7}"), &format!("{step}{remark}"));
