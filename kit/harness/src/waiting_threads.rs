@@ -121,7 +121,7 @@ mod tests {
         };
         let table =
             ThreadTable { rows: ["test", "applier", "node"].map(row).into(), remarks: vec![] };
-        let frames = FramesOfRows::from([
+        let frames = FramesOfRows::from_iter([
             (0, frames(&[("l.rs:3", "start")])),
             (1, frames(&[("a.rs:1", "run")])),
             (2, frames(&[("m.rs:1", "ask"), ("n.rs:2", "compact")])),

@@ -88,7 +88,7 @@ mod tests {
         for &(thread, term, commit) in changes {
             let after = State { term, commit, ..State::default() };
             let step = Step { state: Some(after.clone()), ..Step::default() };
-            pieces.add_change(&SortedSet::from([thread]), &before, step);
+            pieces.add_change(&SortedSet::from_iter([thread]), &before, step);
             before = after;
         }
         let steps = [1, 2].into_iter().flat_map(|thread| pieces.finish(thread, None));

@@ -110,7 +110,8 @@ fn violation(claim: AckedEntry, does: &str, other: Option<u64>, now: Actor) -> V
 
 #[test]
 fn a_log_that_ends_with_a_snapshot_gets_a_question_about_it() {
-    let ask = |last, acknowledged| snapshot_question(last, acknowledged, &[9].into());
+    let ask =
+        |last, acknowledged| snapshot_question(last, acknowledged, &SortedSet::from_iter([9]));
     assert!(ask(9, 9).unwrap().contains("the snapshot's term"));
     assert!(ask(9, 12).unwrap().contains("dropped"));
     assert!(ask(0, 9).unwrap().starts_with("index 9 is the last index of a snapshot"));

@@ -13,7 +13,7 @@ fn heartbeats(calls: u64, seconds: u64) -> Traffic {
             Flow { names, is_between_peers: true, calls, heartbeats: calls, ..Flow::default() };
         ((Sender::Server(0), to, "AppendEntries".into()), flow)
     };
-    let (elapsed, flows) = (Duration::from_secs(seconds), [flow(1), flow(2)].into());
+    let (elapsed, flows) = (Duration::from_secs(seconds), [flow(1), flow(2)].into_iter().collect());
     Traffic { peer_calls: 2 * calls, clerk_calls: 0, elapsed, flows }
 }
 
@@ -38,7 +38,7 @@ fn only_a_storm_between_peers_uses_up_the_small_budget() {
 
 #[test]
 fn the_usual_gap_is_the_median() {
-    let heartbeat_gaps = [(0, 2), (5, 6), (900, 1)].into();
+    let heartbeat_gaps = [(0, 2), (5, 6), (900, 1)].into_iter().collect();
     let flow = Flow { calls: 12, heartbeats: 10, heartbeat_gaps, ..Flow::default() };
     assert_eq!(flow.usual_gap().unwrap(), " The usual gap between its heartbeats was 5 ms.");
     assert_eq!(Flow { calls: 30, ..flow }.usual_gap(), None);
