@@ -45,21 +45,21 @@ pub fn seed_counts(lab: &str) -> SeedCounts {
 
 /// The CPU time in seconds within which the hunt should find a bug of this lab.
 pub fn hunt_budget(lab: &str) -> f64 {
-    if ["2", "5"].contains(&lab) { 30.0 } else { 120.0 }
+    if ["2", "5"].contains(&lab) { 30.0 } else { 60.0 }
 }
 
 /// Returns the hunt's next seeds, unless it has found a failure or used up its budget.
 pub fn next_hunt(record: &Record, lab: &str) -> Option<ZooStep> {
-    more_hunting(record, lab).filter(|_| record.of(Suite::Hunt).all(|it| it.failures.is_empty()))
+    more_hunting(record, hunt_budget(lab))
+        .filter(|_| record.of(Suite::Hunt).all(|it| it.failures.is_empty()))
 }
 
 /// Returns about as many seeds as the rest of the budget allows, from the last failure on.
-fn more_hunting(record: &Record, lab: &str) -> Option<ZooStep> {
+fn more_hunting(record: &Record, budget: f64) -> Option<ZooStep> {
     let cpu: f64 = record.of(Suite::Hunt).map(|stage| stage.cpu_seconds).sum();
     let last = record.of(Suite::Hunt).last();
     let failed = last.and_then(|it| it.failures.iter().map(|it| it.seed as u32 + 1).max());
-    let (done, left) =
-        (failed.or(last.map(|it| it.seeds.end)).unwrap_or(0), hunt_budget(lab) - cpu);
+    let (done, left) = (failed.or(last.map(|it| it.seeds.end)).unwrap_or(0), budget - cpu);
     let affordable = (f64::from(done) * left / cpu) as u32;
     let count = affordable.clamp(FIRST_HUNT_SEEDS, FIRST_HUNT_SEEDS.max(done.saturating_mul(100)));
     (left > 0.0).then_some(ZooStep { suite: Suite::Hunt, seeds: done..done + count })
@@ -110,7 +110,8 @@ impl Plan<'_> {
 
     fn hunt_until_named(&self, record: &Record) -> Option<ZooStep> {
         let is_named = !Detections::of(record, Suite::Hunt, self.rules).named.is_empty();
-        more_hunting(record, self.lab).filter(|_| !is_named)
+        // A failure that names the bug may come later than the first failure.
+        more_hunting(record, 2.0 * hunt_budget(self.lab)).filter(|_| !is_named)
     }
 
     /// Returns a step with more seeds for a suite, if they are needed.
