@@ -40,7 +40,7 @@ clean:
 	@CARGO='$(CARGO)' sh kit/lab/clean.sh
 
 .DEFAULT tests docs:
-	@echo 'error: unknown target $@; `make help` lists the targets' >&2; exit 64
+	@echo 'error: unknown target $@; `make help-all` lists the targets' >&2; exit 64
 
 # `make -B` would report these files as unknown targets.
 Makefile staff/staff.mk: ;

@@ -1,8 +1,8 @@
 //! Ordered collections and sorting that compile quickly.
 //!
-//! The compiler generates some forty functions for each pair of types in a `BTreeMap`, and nearly as
-//! many for each call of `sort`. With them, most of the machine code of the rules is that of std,
-//! and every student waits for it (`docs/performance.md`).
+//! The compiler generates dozens of functions for each pair of types in a `BTreeMap`, and for each
+//! call of `sort`. They would be most of the machine code of the rules, and every student would
+//! wait for them.
 //!
 //! These collections are vectors, so an insertion or removal moves all later elements. Use them if
 //! there are few keys, or if the keys come nearly in order, as terms and the numbers of events do.

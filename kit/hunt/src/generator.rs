@@ -46,16 +46,13 @@ const STEADY_CHANCE: f64 = 0.05;
 
 /// Returns the scenario of this seed.
 pub fn generate(part: Part, seed: u64) -> Scenario {
-    let mut generator = Generator::new(part, seed);
-    let (start, move_count) = (generator.choose_start(), generator.within(MOVE_COUNTS));
-    generator.generate(start, move_count)
+    generate_with(part, seed, true)
 }
 
-/// Like [`generate`], but a group of one server becomes a group of three.
-pub(crate) fn generate_for_several(part: Part, seed: u64) -> Scenario {
+/// Unless a lone server is allowed, a group of one server becomes a group of three.
+pub(crate) fn generate_with(part: Part, seed: u64, allows_lone_server: bool) -> Scenario {
     let mut generator = Generator::new(part, seed);
-    generator.allows_lone_server = false;
-    let start = generator.choose_start();
+    let start = generator.choose_start(allows_lone_server);
     let move_count = generator.within(MOVE_COUNTS);
     generator.generate(start, move_count)
 }
@@ -72,7 +69,6 @@ struct Generator {
     leader: Role,
     former_leaders: Vec<Role>,
     commands_left: u32,
-    allows_lone_server: bool,
     /// Clients use the keys below this number. With few keys, they see each other's writes.
     key_count: u32,
     /// The groups that may join, and whether each is probably present.
@@ -89,16 +85,15 @@ impl Generator {
             leader: Role::Leader,
             former_leaders: Vec::new(),
             commands_left: COMMAND_BUDGET,
-            allows_lone_server: true,
             key_count: 1,
             groups: Vec::new(),
             members: Vec::new(),
         }
     }
 
-    fn choose_start(&mut self) -> Step {
+    fn choose_start(&mut self, allows_lone_server: bool) -> Step {
         let size = if self.has(Feature::Configurations) { 3 } else { self.pick(&SIZES) };
-        let size = if size == 1 && !self.allows_lone_server { 3 } else { size };
+        let size = if size == 1 && !allows_lone_server { 3 } else { size };
         let servers = Servers(size);
         if self.has(Feature::Members) {
             Step::StartWithSpares { servers, spares: Number(self.within(0..=2).min(7 - size)) }
@@ -282,7 +277,7 @@ mod tests {
         let part = Part::ALL[1];
         for seed in 0..100 {
             let usual = generate(part, seed);
-            let several = generate_for_several(part, seed);
+            let several = generate_with(part, seed, false);
             assert!(several.servers() > 1);
             assert_eq!(usual == several, usual.servers() > 1, "{seed}");
         }

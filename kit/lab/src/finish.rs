@@ -4,10 +4,12 @@ mod stages;
 
 use crate::cli::TestArguments;
 use crate::exit::{CommandError, Exit};
-use crate::progress::{Finish, Progress};
+use crate::progress::{Finish, Last, Progress};
 use crate::report::console::Console;
 use crate::run::interrupt::Interrupt;
+use crate::run::reproduce::command_to_simulate;
 use crate::scenario_files::InvalidFile;
+use crate::select::SelectedTest;
 use crate::stress::code_version;
 use crate::tasks::{Task, open, workspace};
 use crate::text::{counted, printable, short};
@@ -29,12 +31,21 @@ pub fn finish(
     Ok(Exit::Passed)
 }
 
-/// Identifies the code that a part runs: its own crate, and those before it.
+/// Identifies the code that a part runs: its own crate, and those that it is built on.
 pub fn code_of(part: &Part) -> String {
     let own = STUDENT_CRATES.iter().position(|name| *name == part.student_crate());
     let crates = STUDENT_CRATES.iter().take(own.map_or(0, |own| own + 1));
+    // Lab 4 does not use the key/value service.
+    let crates = crates.filter(|name| **name != "kvraft" || part.student_crate() == "kvraft");
     let hashes = crates.map(|name| code_version::hash(&workspace().join(name)).unwrap_or_default());
     format!("{VERSION} {}", hashes.collect::<Vec<_>>().join(" "))
+}
+
+/// The part itself, and the other tests and scenarios that finishing it plays.
+pub fn played_for<'c>(course: &'c Course, part: &'c Part) -> impl Iterator<Item = &'c Part> {
+    let others =
+        [course.scenarios(part), course.examples(part), course.beyond(part), course.hunt(part)];
+    [part].into_iter().chain(others.into_iter().flatten())
 }
 
 /// Without words, this is the part that `lab next` is at.
@@ -70,6 +81,7 @@ fn finish_part(
     }
     let code = code_of(part);
     let stages = stages::of(course, part, arguments)?;
+    let reminders = failures_out_of_reach(course, part, &stages);
     // A stage overlooks a signal that comes after its last run.
     let interrupt = Interrupt::watch()?;
     for (stage, number) in stages.iter().zip(1..) {
@@ -97,8 +109,31 @@ fn finish_part(
     }
     Progress::set_finish(&kept_runs::folder()?, part, Finish::new(code, None));
     print(&grading::all_warnings(&workspace()));
+    print(&reminders);
     print_verdict(part, None);
     Ok(Exit::Passed)
+}
+
+/// Names the earlier failures whose seeds no stage plays, because the stages replace their results.
+/// They do not decide the verdict: the code may have been fixed since.
+fn failures_out_of_reach(course: &Course, part: &Part, stages: &[Stage]) -> String {
+    let progress = Progress::kept();
+    let mut text = String::new();
+    for part in played_for(course, part) {
+        for test in &part.tests {
+            let Some(Last::Failed { seed: Some(seed), .. }) = progress.of(&test.name) else {
+                continue;
+            };
+            if !stages.iter().any(|stage| stage.plays(part, *seed)) {
+                let name = &test.name;
+                let again = command_to_simulate(&SelectedTest { part, test }, *seed);
+                text +=
+                    &format!("note  {name} failed earlier, with a seed that was not tried now\n");
+                text += &format!("check {again}\n");
+            }
+        }
+    }
+    text
 }
 
 fn run(course: &Course, stage: &Stage, invalid: &[InvalidFile]) -> Result<Exit, CommandError> {

@@ -135,7 +135,8 @@ fn shrink_and_report(
     let (selected, began) = (*test.selected(), Instant::now());
     let (run, shrunk) = shrinker::shrink(session, built, &selected, test.runs[0].clone(), console)?;
     let (again, width) = (command_to_reproduce(&selected, &run), terminal::width());
-    Progress::set(&built.artifacts.root, &test.name, Last::failed(&run, again.clone()));
+    let as_generated = Run { seed: test.runs[0].seed, ..run.clone() };
+    Progress::set(&built.artifacts.root, &test.name, Last::failed(&as_generated, again.clone()));
     let failure = Failure { selected: &selected, run: &run, also: &[] };
     let mut end = String::new();
     if let Some(shrunk) = &shrunk {

@@ -3,6 +3,7 @@
 mod step_advice;
 
 use crate::exit::CommandError;
+use crate::finish::played_for;
 use crate::guide::Page;
 use crate::progress::{Last, Passes, Progress};
 use crate::report::terminal;
@@ -77,8 +78,7 @@ fn finish_lines(course: &Course, progress: &Progress) -> String {
 /// Says what `lab finish` has found, unless something has failed since it passed.
 fn describe_finish(course: &Course, part: &Part, progress: &Progress) -> &'static str {
     let Some(finish) = progress.finish_of(part) else { return "" };
-    let played = [Some(part), course.scenarios(part), course.beyond(part), course.hunt(part)];
-    let has_failure = played.into_iter().flatten().any(|it| failure_advice(it, progress).is_some());
+    let has_failure = played_for(course, part).any(|it| failure_advice(it, progress).is_some());
     match (finish.why_not_done.is_none() && !has_failure, finish.is_old(part)) {
         (true, false) => "  done",
         (true, true) => "  done, on older code",
@@ -97,7 +97,9 @@ fn hunting_step(course: &Course, progress: &Progress, open: &[Task]) -> Option<S
     let of_course = course.parts.iter().filter(|part| !part.is_beyond());
     let done: Vec<&Part> =
         of_course.filter(|part| next_step_in(part, progress, open).is_none()).collect();
-    let played = done.iter().flat_map(|part| [course.scenarios(part), course.hunt(part)]);
+    let played = done
+        .iter()
+        .flat_map(|part| [course.scenarios(part), course.examples(part), course.hunt(part)]);
     let advice =
         played.flatten().find_map(|part| failure_advice(part, progress)).or_else(|| {
             let hunt =

@@ -71,13 +71,18 @@ pub enum Last {
         again: String,
         #[serde(default)]
         cause: Option<Box<Cause>>,
+        /// The seed, if the run was simulated.
+        #[serde(default)]
+        seed: Option<u64>,
     },
 }
 
 impl Last {
     /// `again` is the command that reproduces the run.
     pub fn failed(run: &Run, again: String) -> Last {
-        Last::Failed { what: run.in_brief(), cause: Some(Box::new(run.failure_cause())), again }
+        let cause = Some(Box::new(run.failure_cause()));
+        let seed = run.simulated.as_ref().map(|_| run.seed);
+        Last::Failed { what: run.in_brief(), cause, again, seed }
     }
 }
 

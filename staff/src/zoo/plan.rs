@@ -110,8 +110,9 @@ impl Plan<'_> {
 
     fn hunt_until_named(&self, record: &Record) -> Option<ZooStep> {
         let is_named = !Detections::of(record, Suite::Hunt, self.rules).named.is_empty();
-        // A failure that names the bug may come later than the first failure.
-        more_hunting(record, 2.0 * hunt_budget(self.lab)).filter(|_| !is_named)
+        // The first failure of a service often does not name the bug.
+        let factor = if ["3", "4"].contains(&self.lab) { 2.0 } else { 1.0 };
+        more_hunting(record, factor * hunt_budget(self.lab)).filter(|_| !is_named)
     }
 
     /// Returns a step with more seeds for a suite, if they are needed.

@@ -79,14 +79,10 @@ impl<'c> Commands<'c> {
 
     /// Ends the slowness of the services, and waits until this many servers apply a new command.
     fn agree(&mut self, servers: usize, repeat: Repeat, stage: &Stage) -> raft::Index {
-        self.end_slowness();
-        self.cluster.agree_within(self.next_command(), servers, repeat, stage.progress_limit())
-    }
-
-    fn end_slowness(&mut self) {
         for server in std::mem::take(&mut self.slow_services) {
             self.cluster.set_slow_service(server, Slow::default());
         }
+        self.cluster.agree_within(self.next_command(), servers, repeat, stage.progress_limit())
     }
 
     /// Waits until a connected server leads, and all connected servers are in its term.
@@ -156,7 +152,7 @@ impl Workload for Commands<'_> {
         self.agree(connected, Repeat::ToNewLeader, stage);
     }
 
-    fn check_steady(&mut self, stage: &mut Stage) {
-        self.require_steady_leader(stage);
+    fn check_steady(&mut self, stage: &mut Stage) -> bool {
+        self.require_steady_leader(stage)
     }
 }

@@ -26,7 +26,10 @@ proptest! {
             match kind {
                 0 => assert_eq!(ours.insert(key, value), theirs.insert(key, value)),
                 1 => assert_eq!(ours.remove(&key), theirs.remove(&key)),
-                _ => assert_eq!(ours.entry(key).or_insert(value), theirs.entry(key).or_insert(value)),
+                _ => {
+                    *ours.entry(key).or_insert(value) += 1;
+                    *theirs.entry(key).or_insert(value) += 1;
+                }
             }
             assert_eq!(ours.get(&key), theirs.get(&key));
             assert!(ours.iter().eq(theirs.iter()));

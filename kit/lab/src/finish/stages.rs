@@ -67,6 +67,25 @@ pub fn of(
 }
 
 impl Stage {
+    /// Whether the stage simulates this seed of the part's tests.
+    pub fn plays(&self, part: &Part, seed: u64) -> bool {
+        match &self.work {
+            Work::Test(arguments) => {
+                let is_meant = |name: &String| {
+                    *name == part.name || part.plays_scenarios() && name == part.in_course()
+                };
+                arguments.selectors.iter().any(is_meant)
+                    && !part.is_hunt()
+                    && arguments.request.seeds.is_some_and(|seeds| seeds.contains(seed))
+            }
+            Work::Hunt(hunt) => {
+                let first = u64::from(hunt.hunt_from.unwrap_or(0));
+                let count = u64::from(hunt.runs.map_or(0, u32::from));
+                part.is_hunt() && (first..first + count).contains(&seed)
+            }
+        }
+    }
+
     /// Whether the stage needs the optimized build, and about how many milliseconds it takes.
     fn cost(&self, course: &Course) -> Result<(bool, u64), CommandError> {
         let (arguments, runs) = match &self.work {
@@ -126,7 +145,8 @@ fn on_real_threads(course: &Course, part: &Part, common: &TestArguments) -> Stag
 
 fn hunting(hunt: &Part, from: u32, count: u32, common: &TestArguments) -> Stage {
     let seed = if from == 0 { String::new() } else { format!(" SEED={from}") };
-    let command = format!("make {} N={count}{seed}", hunt.name);
+    let build = if common.optimized == Some(true) { " OPTIMIZED=1" } else { "" };
+    let command = format!("make {} N={count}{seed}{build}", hunt.name);
     let tests = selecting(vec![hunt.name.clone()], common);
     let runs = NonZeroU32::new(count);
     Stage {
@@ -156,7 +176,7 @@ mod tests {
             "make beyond-2B SEEDS=6",
             "make sim-2B SEEDS=48",
             "make test TEST=\"2A 2B\"",
-            "make hunt-2B N=2000 SEED=100",
+            "make hunt-2B N=2000 SEED=100 OPTIMIZED=1",
             "make beyond-2B SEEDS=100",
             "make sim-2B SEEDS=1000",
         ];

@@ -3,8 +3,8 @@
 use super::{EventLine, Need, Replay, Routine, service};
 use crate::shard_action::ShardAction;
 use crate::{steps, words};
-use course::{SortedMap, StepKind};
-use std::collections::BTreeSet;
+use course::StepKind;
+use std::collections::{BTreeMap, BTreeSet};
 use trace::file::AnnotatedTrace;
 use trace::{Event, EventKind, Fact};
 
@@ -203,7 +203,7 @@ fn is_notable(event: &Event, trace: &AnnotatedTrace, shown: &Replay) -> bool {
 
 /// Keeps only the last of several moments with the same text or routine, and counts them.
 pub(super) fn merge_repeats(lines: Vec<EventLine>) -> Vec<EventLine> {
-    let mut places = SortedMap::new();
+    let mut places = BTreeMap::new();
     let mut kept: Vec<Option<EventLine>> = Vec::new();
     for mut moment in lines {
         // A rule names the times of its evidence, so each of these events keeps its own line.

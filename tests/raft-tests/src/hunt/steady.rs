@@ -38,12 +38,14 @@ const COMMITTED: usize = 3;
 const COMMIT_LIMIT: Duration = Duration::from_secs(5);
 
 impl Commands<'_> {
-    pub(super) fn require_steady_leader(&mut self, stage: &mut Stage) {
+    /// Returns false if the scenario's time or traffic ran out before all was checked.
+    pub(super) fn require_steady_leader(&mut self, stage: &mut Stage) -> bool {
         step!("a healthy group must keep its leader");
         self.require_lasting_term(None, stage);
         if self.has_log {
             GAPS.into_iter().for_each(|gap| self.require_lasting_term(Some(gap), stage));
         }
+        !stage.are_steps_over()
     }
 
     /// Fails the test unless a leader keeps its term. With a `gap`, it gets commands at that
@@ -68,6 +70,9 @@ impl Commands<'_> {
                 Some(gap) => self.lasts_under_load(leader, gap, stage),
                 None => self.lasts(leader, stage.duration(IDLE_SPAN), stage),
             };
+            if stage.are_steps_over() {
+                return;
+            }
             if has_lasted {
                 return step!(CheckHeld, "{} has kept its term", leader.0);
             }
