@@ -119,7 +119,7 @@ fn help_and_an_unknown_target_need_no_build() {
     for target in ["tset-2A", "tests"] {
         let said = errors(&make(&[target], &cargo));
         assert!(
-            said.starts_with(&format!("error: unknown target {target}; `make help`")),
+            said.starts_with(&format!("error: unknown target {target}; `make help-all`")),
             "{said}"
         );
     }
