@@ -35,7 +35,7 @@ pub struct ClusterState {
     /// The groups of a sharded service, and their shards.
     pub shards: Shards,
     /// The members from each of these entries on, by its index and term.
-    pub members: SortedMap<(u64, u64), Vec<usize>>,
+    pub members: BTreeMap<(u64, u64), Vec<usize>>,
     /// The members that a server was last asked for.
     asked: Vec<usize>,
     /// The last message from one group to another: the event in which a request arrived or a reply

@@ -5,7 +5,7 @@
 //! reports an action shows what its group has done. The other reports say nothing new.
 
 use crate::words::shard_list;
-use course::SortedMap;
+use std::collections::BTreeMap;
 use std::fmt;
 use std::time::Duration;
 use trace::file::Header;
@@ -20,9 +20,9 @@ pub use missing::{Absence, MissingShards};
 pub struct Shards {
     /// For each server: the number of its group, if the group has shards.
     group_of: Vec<Option<u64>>,
-    groups: SortedMap<u64, Holdings>,
+    groups: BTreeMap<u64, Holdings>,
     /// The owner of each shard, by the number of the configuration.
-    owners: SortedMap<u64, Vec<u64>>,
+    owners: BTreeMap<u64, Vec<u64>>,
 }
 
 /// The state of one group.
@@ -33,7 +33,7 @@ pub struct Holdings {
     pub(crate) event: u64,
     /// The last event that reported anything new about the group.
     pub last: u64,
-    shards: SortedMap<usize, ShardStatus>,
+    shards: BTreeMap<usize, ShardStatus>,
 }
 
 /// The state of a shard in a group.
@@ -69,7 +69,7 @@ impl Shards {
         let group_of: Vec<Option<u64>> =
             groups.flat_map(|(number, servers)| vec![number; servers]).collect();
         let known = group_of.iter().flatten().map(|group| (*group, Holdings::default()));
-        Shards { groups: known.collect(), group_of, owners: SortedMap::new() }
+        Shards { groups: known.collect(), group_of, owners: BTreeMap::new() }
     }
 
     /// Handles the next event. Returns whether a group has done something that no other server of
@@ -130,7 +130,7 @@ impl Shards {
     }
 
     /// Returns every group that has shards, by its number.
-    pub fn groups(&self) -> &SortedMap<u64, Holdings> {
+    pub fn groups(&self) -> &BTreeMap<u64, Holdings> {
         &self.groups
     }
 
