@@ -4,12 +4,14 @@ mod stages;
 
 use crate::cli::TestArguments;
 use crate::exit::{CommandError, Exit};
+use crate::guide::Page;
 use crate::progress::{Finish, Last, Progress};
 use crate::report::console::Console;
 use crate::run::interrupt::Interrupt;
 use crate::run::reproduce::command_to_simulate;
 use crate::scenario_files::InvalidFile;
 use crate::select::SelectedTest;
+use crate::steps::with_tasks;
 use crate::stress::code_version;
 use crate::tasks::{Task, open, workspace};
 use crate::text::{counted, printable, short};
@@ -74,8 +76,8 @@ fn finish_part(
 ) -> Result<Exit, CommandError> {
     let mut tasks = open(&workspace());
     tasks.retain(|task| task.part == part.name);
-    if let Some(task) = tasks.first() {
-        print(&describe_task(task));
+    if let Some(task) = first_task(part, &tasks) {
+        print(&describe_task(&task));
         print_verdict(part, Some(&format!("it has {}", counted(tasks.len(), "open task"))));
         return Ok(Exit::Failed);
     }
@@ -152,6 +154,12 @@ fn why_not_done(stage: &Stage, exit: Exit) -> String {
         Exit::Interrupted(_) => format!("{command} was stopped"),
         Exit::KitFault | Exit::Usage => format!("{command} could not run"),
     }
+}
+
+/// The task that comes first in the guide's steps, as in `lab next`.
+fn first_task(part: &Part, open: &[Task]) -> Option<Task> {
+    let steps = Page::of(part).map(|page| with_tasks(&page, open).0).unwrap_or_default();
+    steps.into_iter().flat_map(|step| step.tasks).next().or_else(|| open.first().cloned())
 }
 
 fn describe_task(task: &Task) -> String {
