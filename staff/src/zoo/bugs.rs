@@ -18,10 +18,15 @@ use std::ffi::OsString;
 use std::fs;
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::num::NonZeroU32;
+use std::ops::Range;
 use std::path::{Path, PathBuf};
 
 /// How many bugs a sample has.
 const SAMPLE: usize = 4;
+
+/// The numbers of the bugs that measure what the kit finds by itself. No check requires that it
+/// finds them, because it would then be tuned on them.
+const UNSEEN: Range<u32> = 500..600;
 
 /// The time limit of a test on real threads, in seconds. The tests report a stuck Lab 4 clerk
 /// earlier.
@@ -73,6 +78,7 @@ fn write_pages(runner: &ZooRunner, rows: &[Row]) -> Result<(), Problem> {
 fn check_each_is_named(runner: &ZooRunner, is_sample: bool) -> Result<String, Problem> {
     let mut specimens = runner.chosen(Kind::Bug, &[])?;
     specimens.retain(|specimen| specimen.patch.survives.is_none());
+    specimens.retain(|specimen| !UNSEEN.contains(&specimen.patch.number));
     if is_sample {
         specimens = turns::sample(specimens, SAMPLE, Specimen::to_string);
     }
