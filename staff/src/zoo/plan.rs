@@ -7,7 +7,8 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 /// The total number of seeds after each step. The second step is taken if fewer than half of the
-/// seeds name the bug. The later steps are taken if no seed names it.
+/// seeds name the bug, and the third if none does. The last step takes longest, so it is taken only
+/// if no test and no scenario of the hunt has named the bug.
 pub type SeedCounts = [u32; 4];
 
 /// How many graded tests are run on real threads, and how long each of them may usually take, in
@@ -33,13 +34,12 @@ pub struct Plan<'p> {
     pub on_real_threads: bool,
 }
 
-/// Returns the numbers for a lab. A seed of all graded tests of Lab 2 or 5 takes 0.3 s of CPU, a
-/// seed of Lab 3 takes seven times as long, and a seed of Lab 4 takes twice as long as that.
+/// Returns the numbers for a lab. A seed of Lab 3 or 4 takes several times as long as one of Lab 2.
 pub fn seed_counts(lab: &str) -> SeedCounts {
     match lab {
-        "2" | "5" => [5, 20, 100, 200],
-        "3" => [4, 12, 24, 48],
-        _ => [2, 6, 20, 100],
+        "2" | "5" => [4, 10, 40, 200],
+        "3" => [2, 4, 10, 48],
+        _ => [2, 4, 10, 100],
     }
 }
 
@@ -48,21 +48,29 @@ pub fn hunt_budget(lab: &str) -> f64 {
     if ["2", "5"].contains(&lab) { 30.0 } else { 60.0 }
 }
 
-/// Returns the hunt's next seeds, unless it has found a failure or used up its budget.
-pub fn next_hunt(record: &Record, lab: &str) -> Option<ZooStep> {
-    more_hunting(record, hunt_budget(lab))
-        .filter(|_| record.of(Suite::Hunt).all(|it| it.failures.is_empty()))
+/// The number of scenarios within which the hunt must name a bug of this lab. It is a count, so
+/// that the verdict does not depend on the machine's speed.
+fn scenarios_to_name(lab: &str) -> u32 {
+    if lab == "4" { 4000 } else { 12_000 }
 }
 
-/// Returns about as many seeds as the rest of the budget allows, from the last failure on.
-fn more_hunting(record: &Record, budget: f64) -> Option<ZooStep> {
+/// Returns about as many seeds as the rest of the hunt's budget allows, unless it has found a
+/// failure.
+pub fn next_hunt(record: &Record, lab: &str) -> Option<ZooStep> {
+    let has_failed = record.of(Suite::Hunt).any(|stage| !stage.failures.is_empty());
     let cpu: f64 = record.of(Suite::Hunt).map(|stage| stage.cpu_seconds).sum();
-    let last = record.of(Suite::Hunt).last();
-    let failed = last.and_then(|it| it.failures.iter().map(|it| it.seed as u32 + 1).max());
-    let (done, left) = (failed.or(last.map(|it| it.seeds.end)).unwrap_or(0), budget - cpu);
+    let left = hunt_budget(lab) - cpu;
+    let done = scenarios_played(record);
     let affordable = (f64::from(done) * left / cpu) as u32;
     let count = affordable.clamp(FIRST_HUNT_SEEDS, FIRST_HUNT_SEEDS.max(done.saturating_mul(100)));
-    (left > 0.0).then_some(ZooStep { suite: Suite::Hunt, seeds: done..done + count })
+    (left > 0.0 && !has_failed).then_some(ZooStep { suite: Suite::Hunt, seeds: done..done + count })
+}
+
+/// Returns the seed with which the hunt goes on. A step may have ended at a failure.
+fn scenarios_played(record: &Record) -> u32 {
+    let Some(last) = record.of(Suite::Hunt).last() else { return 0 };
+    let after_failure = last.failures.iter().map(|failure| failure.seed as u32 + 1).max();
+    after_failure.unwrap_or(last.seeds.end)
 }
 
 impl Plan<'_> {
@@ -71,15 +79,19 @@ impl Plan<'_> {
         let graded = Detections::of(record, Suite::Graded, self.rules);
         let beyond = Detections::of(record, Suite::Beyond, self.rules);
         let is_found = !graded.named.is_empty();
-        // The graded tests run with the last seeds only if the tests beyond the course do not find
-        // the bug either.
-        let is_last = |step: &ZooStep| step.seeds.end == self.seed_counts[3];
-        let is_found_beyond = !beyond.named.is_empty();
-        self.step_with_more_seeds(Suite::Graded, &graded, false)
-            .filter(|step| !is_last(step))
-            .or_else(|| self.step_with_more_seeds(Suite::Beyond, &beyond, is_found))
-            .or_else(|| self.step_with_more_seeds(Suite::Graded, &graded, is_found_beyond))
-            .or_else(|| self.hunt_until_named(record).filter(|_| !is_found && !is_found_beyond))
+        let is_found_by_tests = is_found || !beyond.named.is_empty();
+        let is_hunted = !Detections::of(record, Suite::Hunt, self.rules).named.is_empty();
+        let is_early = |step: &ZooStep| step.seeds.end < self.seed_counts[3];
+        let more_graded = || self.step_with_more_seeds(Suite::Graded, &graded, false);
+        let more_beyond = || self.step_with_more_seeds(Suite::Beyond, &beyond, is_found);
+        let last_resort = || {
+            let last_seeds = || more_beyond().or_else(more_graded).filter(|_| !is_hunted);
+            self.hunt_until_named(record).or_else(last_seeds)
+        };
+        more_graded()
+            .filter(is_early)
+            .or_else(|| more_beyond().filter(is_early))
+            .or_else(|| last_resort().filter(|_| !is_found_by_tests))
             .or_else(|| {
                 let is_open = record.of(Suite::RealThreads).next().is_none();
                 (is_open && self.on_real_threads)
@@ -110,9 +122,9 @@ impl Plan<'_> {
 
     fn hunt_until_named(&self, record: &Record) -> Option<ZooStep> {
         let is_named = !Detections::of(record, Suite::Hunt, self.rules).named.is_empty();
-        // The first failure of a service often does not name the bug.
-        let factor = if ["3", "4"].contains(&self.lab) { 2.0 } else { 1.0 };
-        more_hunting(record, factor * hunt_budget(self.lab)).filter(|_| !is_named)
+        let done = scenarios_played(record);
+        let end = (done + FIRST_HUNT_SEEDS).max(done * 10).min(scenarios_to_name(self.lab));
+        (done < end && !is_named).then_some(ZooStep { suite: Suite::Hunt, seeds: done..end })
     }
 
     /// Returns a step with more seeds for a suite, if they are needed.

@@ -78,10 +78,10 @@ fn certainty_summary(lab: &str, rows: &[Row]) -> String {
     let graded: Vec<_> = rows.iter().map(|row| row.detections(Suite::Graded)).collect();
     let surely = graded.iter().filter(|kills| kills.named.len() == kills.of as usize).count();
     let never = graded.iter().filter(|kills| kills.named.is_empty()).count();
-    let most = seed_counts(lab)[3];
+    let seeds = seed_counts(lab)[2];
     format!(
         "\nIn simulation, the graded tests were run on {} planted trees.\nThey find {surely} of \
-         the bugs on every seed that was tried, and miss {never} on all {most} seeds.\n",
+         the bugs on every seed that was tried, and miss {never} on {seeds} seeds or more.\n",
         rows.len()
     )
 }

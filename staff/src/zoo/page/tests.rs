@@ -48,14 +48,14 @@ fn the_page_has_the_key_the_kills_and_the_survivors() {
         "- `waits` on reference: it waits; 200 seeds.",
         "| `votes-twice` | reference | 1 of 10 | 0 of 10 |",
         "| `make test-2 MODE=sim` | the course's tests once, simulated | 5 % | 0.3 s |",
-        "| `make sim-2 SEEDS=100` | the same with 100 seeds, simulated | 50 % | 30.0 s |",
-        "| `make beyond-2 SEEDS=100` | beyond the course as well, 100 seeds | 50 % | 80.0 s |",
+        "| `make sim-2 SEEDS=40` | the same with 40 seeds, simulated | 50 % | 12.0 s |",
+        "| `make beyond-2 SEEDS=40` | beyond the course as well, 40 seeds | 50 % | 32.0 s |",
     ] {
         assert!(page.lines().any(|it| it == line), "no line {line:?} in\n{page}");
     }
     assert!(
         page.contains(
-            "find 0 of the bugs on every seed that was tried, and miss 1 on all 200 seeds."
+            "find 0 of the bugs on every seed that was tried, and miss 1 on 40 seeds or more."
         ),
         "{page}"
     );

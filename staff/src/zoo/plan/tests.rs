@@ -19,43 +19,41 @@ fn followed(named: fn(Suite, u32) -> bool, until_named: bool) -> Vec<(Suite, Ran
         let failed = seeds.clone().filter(|seed| named(suite, *seed));
         let failures: Vec<Failure> =
             failed.map(|seed| failure("test_2a", u64::from(seed), RULE)).collect();
-        // A seed of the hunt takes 10 ms.
-        let cpu_seconds = f64::from(seeds.end - seeds.start) / 100.0;
-        record.stages.push(Stage { cpu_seconds, ..stage(suite, seeds.clone(), failures) });
+        record.stages.push(stage(suite, seeds.clone(), failures));
         steps.push((suite, seeds));
-        assert!(steps.len() < 12, "{steps:?}");
+        assert!(steps.len() < 14, "{steps:?}");
     }
     steps
 }
 
 use Suite::{Beyond, Graded, Hunt, RealThreads};
 
+/// The steps of a hunt that names nothing.
+const HUNT: [(Suite, Range<u32>); 4] =
+    [(Hunt, 0..50), (Hunt, 50..500), (Hunt, 500..5000), (Hunt, 5000..12_000)];
+
 #[test]
 fn a_bug_is_run_with_as_many_seeds_as_it_takes() {
     let few = |suite| [0..10, 10..40, 40..100].map(|seeds| (suite, seeds));
-    let last = [
-        (Beyond, 100..200),
-        (Graded, 100..200),
-        (Hunt, 0..50),
-        (Hunt, 50..3000),
-        (RealThreads, 0..1),
-    ];
+    let last = [(Beyond, 100..200), (Graded, 100..200), (RealThreads, 0..1)];
     let every_seed = followed(|_, _| true, false);
     assert_eq!(every_seed, [(Graded, 0..10), (Beyond, 0..10), (RealThreads, 0..1)]);
     let every_tenth = followed(|suite, seed| suite == Graded && seed % 10 == 5, false);
     let expected = [(Graded, 0..10), (Graded, 10..40), (Beyond, 0..10), (RealThreads, 0..1)];
     assert_eq!(every_tenth, expected);
-    let expected = [&few(Graded)[..], &few(Beyond), &last].concat();
+    let expected = [&few(Graded)[..], &few(Beyond), &HUNT, &last].concat();
     assert_eq!(followed(|_, _| false, false), expected);
     let on_seed_70 = followed(|suite, seed| suite == Beyond && seed == 70, false);
-    assert_eq!(on_seed_70, [&few(Graded)[..], &few(Beyond), &last[4..]].concat());
+    assert_eq!(on_seed_70, [&few(Graded)[..], &few(Beyond), &last[2..]].concat());
+    let hunted = followed(|suite, seed| suite == Hunt && seed == 70, false);
+    assert_eq!(hunted, [&few(Graded)[..], &few(Beyond), &HUNT[..2], &last[2..]].concat());
 }
 
 #[test]
 fn on_real_threads_only_the_first_base_is_run() {
     let plan =
         Plan { lab: "2", seed_counts: [10, 40, 100, 200], rules: &[], on_real_threads: false };
-    let spent = |suite| Stage { cpu_seconds: 30.0, ..stage(suite, 0..200, Vec::new()) };
+    let spent = |suite| stage(suite, 0..12_000, Vec::new());
     let whole = [Graded, Beyond, Hunt].map(spent);
     assert_eq!(plan.next(&record(whole.to_vec())), None);
     assert!(Plan { on_real_threads: true, ..plan }.next(&record(whole.to_vec())).is_some());
@@ -65,10 +63,22 @@ fn on_real_threads_only_the_first_base_is_run() {
 fn of_a_day_the_cheapest_that_names_the_bug_is_enough() {
     assert_eq!(followed(|_, _| true, true), [(Graded, 0..10)]);
     let beyond = followed(|suite, seed| suite == Beyond && seed == 20, true);
-    let first = [(Graded, 0..10), (Beyond, 0..10), (Hunt, 0..50), (Hunt, 50..3000)];
+    let first = [&[(Graded, 0..10), (Beyond, 0..10)][..], &HUNT].concat();
     assert_eq!(beyond, [&first[..], &[(Graded, 10..40), (Beyond, 10..40)]].concat());
-    assert_eq!(followed(|suite, seed| suite == Hunt && seed == 70, true), first);
-    assert_eq!(followed(|_, _| false, true).len(), 10);
+    assert_eq!(followed(|suite, seed| suite == Hunt && seed == 70, true), first[..4]);
+    assert_eq!(followed(|_, _| false, true).len(), 12);
+}
+
+#[test]
+fn only_the_measured_hunt_ends_earlier_on_a_slow_machine() {
+    let plan = Plan { lab: "2", seed_counts: seed_counts("2"), rules: &[], on_real_threads: false };
+    let after = |cpu_seconds| record(vec![Stage { cpu_seconds, ..stage(Hunt, 0..50, Vec::new()) }]);
+    assert_eq!(next_hunt(&after(0.5), "2").map(|step| step.seeds), Some(50..3000));
+    assert_eq!(next_hunt(&after(31.0), "2"), None);
+    for cpu_seconds in [0.5, 31.0] {
+        let step = plan.hunt_until_named(&after(cpu_seconds));
+        assert_eq!(step.map(|step| step.seeds), Some(50..500));
+    }
 }
 
 #[test]
