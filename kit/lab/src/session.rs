@@ -126,6 +126,7 @@ impl<'s> Session<'s> {
             seed: self.arguments.seed,
             seeds: self.tests.iter().map(|_| seeds()).collect(),
             keep: self.arguments.keep,
+            logs_failures: !self.arguments.skips_reports,
             check_determinism: self.arguments.check_determinism,
             is_stress: false,
             cause_counts: Mutex::default(),

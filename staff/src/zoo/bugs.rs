@@ -207,7 +207,9 @@ impl<'k> TreeUnderTest<'k> {
     ) -> Result<Stage, Problem> {
         let firings = Firings::in_file(work_tree.build.join("fired"));
         let mut variables: Vec<(&str, OsString)> = vec![firings.variable()];
-        variables.extend(self.is_measured.then(|| ("OPTIMIZED", "1".into())));
+        if self.is_measured {
+            variables.extend([("OPTIMIZED", "1".into()), ("REPORTS", "0".into())]);
+        }
         let seeds = format!("SEEDS={}..{}", step.seeds.start, step.seeds.end);
         let beyond = format!("beyond-{}", self.lab);
         if step.suite == Suite::Beyond && self.runner.course.parts_named(&beyond).is_empty() {

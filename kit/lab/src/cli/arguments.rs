@@ -29,6 +29,8 @@ pub struct TestArguments {
     pub first: bool,
     /// Whether to keep the files of runs that passed.
     pub keep: bool,
+    /// Whether failures are only counted, without the work that their reports need.
+    pub skips_reports: bool,
     /// Whether to show the lines that the solution prints.
     pub shows_printed: bool,
     /// Whether the student's scenarios run with the parts that the selectors name.
@@ -91,6 +93,7 @@ fn parse_test_options(parsed: ParsedArgs) -> Result<TestArguments, UsageError> {
         runs: parsed.get(options::RUNS)?,
         choices: parsed.get(options::RECORD)?.or(parsed.get(options::CHOICES)?),
         keep: parsed.has(options::KEEP) || parsed.has(options::NOCAPTURE),
+        skips_reports: parsed.get(options::REPORTS)? == Some(false),
         shows_printed: parsed.has(options::NOCAPTURE),
         with_scenarios: parsed.has(options::SCENARIOS),
         ..arguments

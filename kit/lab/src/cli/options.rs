@@ -76,6 +76,7 @@ options! {
     OPTIMIZED:   bool        = parse_boolean,  "optimized",  "OPTIMIZED",
         [Test, Stress, Hunt, Finish];
     KEEP:        ()          = |_| Ok(()),     "keep",       "KEEP",      [Test];
+    REPORTS:     bool        = parse_boolean,  "reports",    "REPORTS",   [Test];
     NOCAPTURE:   ()          = |_| Ok(()),     "nocapture",  "",          [Test];
     SHOWN_SEED:  u64         = parse_seed,     "seed",       "",          [Log, Picture];
     FIRST:       ()          = |_| Ok(()),     "first",      "FIRST",     [Test, Stress];

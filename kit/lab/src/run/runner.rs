@@ -40,6 +40,8 @@ pub struct Runner<'r> {
     pub seeds: Vec<Seeds>,
     /// Whether to keep the files of runs that passed.
     pub keep: bool,
+    /// Whether the first failed seeds of each kind are simulated again, to keep their files.
+    pub logs_failures: bool,
     pub check_determinism: bool,
     /// Whether the runs belong to `lab stress`. If so, the shortest simulated failure of each kind
     /// is kept instead of the first ones, and a test is given up only after consecutive deaths.

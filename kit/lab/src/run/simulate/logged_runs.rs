@@ -145,6 +145,8 @@ impl Runner<'_> {
         match result.verdict {
             RunVerdict::Stopped | RunVerdict::Kit => return false,
             RunVerdict::Pass if !self.keep => return false,
+            RunVerdict::Pass => {}
+            _ if !self.logs_failures => return false,
             _ => {}
         }
         let mut cause_counts = self.cause_counts.lock().unwrap_or_else(PoisonError::into_inner);
