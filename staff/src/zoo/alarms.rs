@@ -1,5 +1,5 @@
-//! `staff zoo alarms`: plays scenarios of the hunt on each correct variation of Raft. A run fails
-//! if the rules call one of its steps wrong, which is a false alarm.
+//! `staff zoo alarms`: plays scenarios of the hunt on each correct variation. Every failure is a
+//! false alarm, and a run also fails if the rules call one of its steps wrong.
 
 use super::correct::{tested, views_required};
 use super::patch::Kind;
@@ -9,10 +9,11 @@ use crate::cli::Arguments;
 use crate::problem::Problem;
 use crate::results::has_passed;
 use crate::work_tree::remove;
+use course::{Part, STUDENT_CRATES};
 use std::num::NonZeroU32;
 
 /// The number of scenarios for each variation in Lab 2, whose hunts share them equally. The hunt of
-/// Lab 5 gets as many as each of those.
+/// Lab 5 gets as many as each of those. The hunts of the services share as many again.
 const SCENARIOS: u32 = 1000;
 
 /// For so few scenarios, the optimized build takes longer than it saves.
@@ -20,8 +21,7 @@ const MAX_UNOPTIMIZED_SCENARIOS: u32 = 200;
 
 pub fn alarms(runner: &ZooRunner, arguments: &Arguments) -> Result<String, Problem> {
     let scenarios = arguments.seeds.map_or(SCENARIOS, NonZeroU32::get);
-    let mut specimens = runner.chosen(Kind::Correct, &arguments.names)?;
-    specimens.retain(|specimen| !hunts(runner, specimen).is_empty());
+    let specimens = runner.chosen(Kind::Correct, &arguments.names)?;
     let mut accused = Vec::new();
     for specimen in &specimens {
         let name = specimen.patch.name.as_str();
@@ -31,8 +31,7 @@ pub fn alarms(runner: &ZooRunner, arguments: &Arguments) -> Result<String, Probl
     }
     let all = specimens.len();
     match accused.len() {
-        0 if all == 0 => Err(Problem::Usage("none of these variations changes Raft".to_owned())),
-        0 => Ok(format!("no false alarm in {all} correct variations of Raft")),
+        0 => Ok(format!("no false alarm in {all} correct variations")),
         some => {
             let names = accused.join(", ");
             Err(Problem::Found(format!("scenarios fail on {some} of {all} variations: {names}")))
@@ -40,10 +39,36 @@ pub fn alarms(runner: &ZooRunner, arguments: &Arguments) -> Result<String, Probl
     }
 }
 
-/// Returns the hunts of Raft itself, as far as the variation concerns them.
-fn hunts(runner: &ZooRunner, specimen: &Specimen) -> Vec<String> {
-    let parts = tested(runner, specimen).into_iter().map(|(part, _)| part);
-    parts.filter(|part| part.starts_with(['2', '5'])).map(|part| format!("hunt-{part}")).collect()
+/// Hunts that play the same number of scenarios.
+struct Hunts {
+    names: Vec<String>,
+    scenarios: u32,
+}
+
+/// Returns the hunts of Raft, and those of the services from the first one that the variation
+/// changes. A variation of Raft alone is not played under a service.
+fn hunts(runner: &ZooRunner, specimen: &Specimen, scenarios: u32) -> Vec<Hunts> {
+    let course = runner.course;
+    let stack = runner.zoo.stack(specimen.patch, specimen.base);
+    let is_changed = |name: &str| {
+        stack.iter().any(|patch| patch.solution().is_some() || patch.crates.contains(name))
+    };
+    let services = STUDENT_CRATES[1..].iter().skip_while(|name| !is_changed(name));
+    let services: Vec<&str> = services.copied().collect();
+    let parts = tested(runner, specimen).into_iter().flat_map(|(name, _)| course.parts_named(name));
+    let hunts: Vec<&Part> = parts.filter_map(|part| course.hunt(part)).collect();
+    let names_in = |crates: &[&str]| {
+        let hunts = hunts.iter().filter(|hunt| crates.contains(&hunt.student_crate()));
+        hunts.map(|hunt| hunt.name.clone()).collect::<Vec<_>>()
+    };
+    let of_raft = (names_in(&STUDENT_CRATES[..1]), course.parts_named("hunt-2").len());
+    let of_services = names_in(&services);
+    let shares = of_services.len();
+    let groups = [of_raft, (of_services, shares)].into_iter();
+    groups
+        .filter(|(names, _)| !names.is_empty())
+        .map(|(names, shares)| Hunts { names, scenarios: scenarios.div_ceil(shares as u32) })
+        .collect()
 }
 
 /// Returns the number of scenarios that fail. Prints those whose files are kept.
@@ -52,21 +77,52 @@ fn failures(runner: &ZooRunner, specimen: &Specimen, scenarios: u32) -> Result<u
     let mut tree = runner.tree(specimen)?;
     shorten_builds(&mut tree);
     let work_tree = runner.planter.make(&tree)?;
-    let hunts_of_lab_2 = runner.course.parts_named("hunt-2").len() as u32;
-    let seeds = format!("SEEDS={}", scenarios.div_ceil(hunts_of_lab_2));
     let build = format!("OPTIMIZED={}", u8::from(scenarios > MAX_UNOPTIMIZED_SCENARIOS));
-    let arguments = ["sim", &seeds, &build];
-    let results = run(&work_tree, &arguments, &hunts(runner, specimen), &[views_required()])?;
-
     let folder = kept().join("alarms").join(name);
     remove(&folder)?;
-    let failed: Vec<_> = results.all().filter(|(_, run)| !has_passed(run)).collect();
-    for (hunt, run) in &failed {
-        let Some(files) = &run.files else { continue };
-        let copy = folder.join(format!("{hunt}-seed-{}", run.seed));
-        work_tree.copy_out(files, &copy)?;
-        println!("{name}: {hunt}: {}\n  {}", run.summary(), copy.display());
+    let mut played = 0;
+    let mut failed = 0;
+    for Hunts { names, scenarios } in hunts(runner, specimen, scenarios) {
+        let arguments = ["sim", &format!("SEEDS={scenarios}"), &build];
+        let results = run(&work_tree, &arguments, &names, &[views_required()])?;
+        played += results.all().count();
+        for (hunt, run) in results.all().filter(|(_, run)| !has_passed(run)) {
+            failed += 1;
+            let Some(files) = &run.files else { continue };
+            let copy = folder.join(format!("{hunt}-seed-{}", run.seed));
+            work_tree.copy_out(files, &copy)?;
+            println!("{name}: {hunt}: {}\n  {}", run.summary(), copy.display());
+        }
     }
-    println!("{name}: {} of {} scenarios fail", failed.len(), results.all().count());
-    Ok(failed.len())
+    println!("{name}: {failed} of {played} scenarios fail");
+    Ok(failed)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::sample::Folder;
+    use crate::zoo::patch::Zoo;
+    use crate::zoo::plant::Planter;
+    use course::Course;
+
+    #[test]
+    fn a_variation_meets_the_hunts_of_what_it_changes() {
+        let course = Course::load();
+        let zoo = Zoo::read(&course).expect("valid headers");
+        let target = Folder::with(&[]);
+        let planter = Planter::new(&course, &target.at("")).expect("the tree is readable");
+        let runner = ZooRunner { course: &course, zoo: &zoo, planter: &planter };
+        let played = |name: &str| {
+            let specimens = runner.chosen(Kind::Correct, &[name.to_owned()]).expect("it exists");
+            let groups = hunts(&runner, &specimens[0], 1200).into_iter();
+            let line = |it: Hunts| format!("{} {}", it.scenarios, it.names.join(" "));
+            groups.map(line).collect::<Vec<_>>()
+        };
+        let lab_2 = "300 hunt-2A hunt-2B hunt-2C hunt-2D";
+        assert_eq!(played("naive"), [format!("{lab_2} hunt-5A")]);
+        assert_eq!(played("copies-kept"), ["1200 hunt-4B"]);
+        assert_eq!(played("rendezvous"), ["240 hunt-3R hunt-3A hunt-3B hunt-4A hunt-4B"]);
+        assert_eq!(played("owner-thread"), [lab_2, "400 hunt-3R hunt-3A hunt-3B"]);
+    }
 }
