@@ -156,6 +156,9 @@ impl<'r> Walk<'r> {
         let mut server = Server::new(me, life);
         let found = restarts::check(&mut server, earlier.as_ref(), &self.truth);
         self.truth.states[me] = Some(life.start);
+        if let Some(earlier) = earlier {
+            self.truth.forget_lost_commits(&earlier);
+        }
         self.servers.insert(me, server);
         self.report(me, found, (event.number, event.at.as_secs_f64()), agreement);
     }
@@ -273,6 +276,22 @@ impl Truth<'_> {
         for run in state.log.runs_from(first) {
             let indexes = run.first.max(first)..=run.last.min(state.commit);
             self.committed.extend(indexes.map(|index| (index, run.term)));
+        }
+    }
+
+    /// A server that is a majority by itself may go on committing while it crashes. Such an entry
+    /// was never saved, so another one may take its place.
+    fn forget_lost_commits(&mut self, crashed: &Server) {
+        let life = crashed.life;
+        let finished = life.changes_before(life.crashed).iter();
+        let finished = finished.rev().find(|change| change.step.until < life.crashed);
+        let certain = finished.map_or(life.start, |change| change.after).commit;
+        let doubtful = self.committed.iter().map(|(index, term)| (*index, *term));
+        let doubtful = doubtful.filter(|(index, _)| *index > certain);
+        let is_kept = |index, term| (0..self.servers).any(|server| self.has(server, index, term));
+        let lost: Vec<_> = doubtful.filter(|(index, term)| !is_kept(*index, *term)).collect();
+        for (index, _) in lost.into_iter().filter(|(index, _)| *index <= crashed.state.commit) {
+            self.committed.remove(&index);
         }
     }
 
