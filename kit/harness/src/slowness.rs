@@ -6,6 +6,7 @@
 //! slow for the tests, because the course's limits assume machines that keep up.
 
 use crate::run_context::RunContext;
+use crate::views;
 use labrt::rand::{RngExt, random_range, seeded};
 use labrt::thread;
 use labrt::time::Duration;
@@ -51,7 +52,12 @@ impl Slow {
     #[track_caller]
     pub fn pause(self) {
         if self.one_in > 0 && random_range(0..self.one_in) == 0 {
-            thread::sleep(random_range(Duration::ZERO..=self.longest));
+            let delay = random_range(Duration::ZERO..=self.longest);
+            // The rules on steps allow for the delays of a seed, but not for those of a scenario.
+            if delay > MAX_SERVICE_DELAY {
+                views::on_delay(delay);
+            }
+            thread::sleep(delay);
         }
     }
 }

@@ -112,6 +112,12 @@ fn on_action(action: Action) {
     }
 }
 
+/// Records that the test is about to delay the calling thread. What a server leaves undone
+/// meanwhile is not its fault.
+pub(crate) fn on_delay(duration: Duration) {
+    off_the_record(|| on_action(Action::Delayed(duration)));
+}
+
 fn on_watch(look: Look, site: Site) {
     off_the_record(|| {
         let Some(recording) = ViewRecording::current() else { return };

@@ -171,3 +171,23 @@ fn a_view_that_takes_its_lock_twice_is_named() {
 fn a_view_without_a_lock_is_named() {
     assert_eq!(problem(&records(|| with_view(|_| View::default()))), &ViewProblem::Unguarded);
 }
+
+#[test]
+fn only_the_long_pauses_of_a_slow_service_are_stalls() {
+    let records = records(|| {
+        let events = begin();
+        let shared = Arc::new(Shared::default());
+        view::watch(&shared, |it| View { commit_index: *it.commit.lock(), ..View::default() });
+        for longest in [60, 500].map(Duration::from_millis) {
+            (0..20).for_each(|_| harness::Slow { one_in: 1, longest }.pause());
+        }
+        events.end().expect("no fact is missing");
+        FIGURES
+    });
+    let stalls = records.iter().filter_map(|record| match record {
+        Record::Stall { at, until } => Some(until - at),
+        _ => None,
+    });
+    let stalls: Vec<f64> = stalls.collect();
+    assert!(stalls.len() > 10 && stalls.iter().all(|seconds| *seconds > 0.06), "{stalls:?}");
+}
