@@ -71,6 +71,9 @@ pub fn simulated(parsed: ParsedArgs) -> Result<TestArguments, UsageError> {
     if parsed.has(options::FIRST) {
         return usage_error("FIRST (--first) works only with make test, make sim and make stress");
     }
+    if parsed.has(options::REPORTS) {
+        return usage_error("REPORTS (--reports) works only with make test, sim and beyond");
+    }
     let mode = parsed.get(options::MODE)?.unwrap_or(Mode::Sim);
     let arguments = parse_test_options(parsed)?.resolve_mode(Some(mode))?;
     if mode != Mode::Sim && arguments.seed.is_some() {
