@@ -94,6 +94,9 @@ fn failures(runner: &ZooRunner, specimen: &Specimen, scenarios: u32) -> Result<u
             println!("{name}: {hunt}: {}\n  {}", run.summary(), copy.display());
         }
     }
+    if played == 0 {
+        return Err(Problem::Usage("no hunt of its part runs the crates that it changes".into()));
+    }
     println!("{name}: {failed} of {played} scenarios fail");
     Ok(failed)
 }

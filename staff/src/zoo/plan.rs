@@ -16,6 +16,9 @@ pub type SeedCounts = [u32; 4];
 const REAL_TESTS: usize = 3;
 const REAL_SECONDS: u64 = 12;
 
+/// A step of the hunt ends early if its processes keep dying, so the steps have a limit too.
+const MAX_HUNT_STEPS: usize = 8;
+
 /// The hunt's first step shows how long a seed takes.
 const FIRST_HUNT_SEEDS: u32 = 50;
 
@@ -70,7 +73,7 @@ pub fn next_hunt(record: &Record, lab: &str) -> Option<ZooStep> {
 fn scenarios_played(record: &Record) -> u32 {
     let Some(last) = record.of(Suite::Hunt).last() else { return 0 };
     let after_failure = last.failures.iter().map(|failure| failure.seed as u32 + 1).max();
-    after_failure.unwrap_or(last.seeds.end)
+    after_failure.filter(|_| last.runs < last.seeds.len()).unwrap_or(last.seeds.end)
 }
 
 impl Plan<'_> {
@@ -124,7 +127,8 @@ impl Plan<'_> {
         let is_named = !Detections::of(record, Suite::Hunt, self.rules).named.is_empty();
         let done = scenarios_played(record);
         let end = (done + FIRST_HUNT_SEEDS).max(done * 10).min(scenarios_to_name(self.lab));
-        (done < end && !is_named).then_some(ZooStep { suite: Suite::Hunt, seeds: done..end })
+        let goes_on = done < end && record.of(Suite::Hunt).count() < MAX_HUNT_STEPS;
+        (goes_on && !is_named).then_some(ZooStep { suite: Suite::Hunt, seeds: done..end })
     }
 
     /// Returns a step with more seeds for a suite, if they are needed.

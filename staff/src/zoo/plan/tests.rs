@@ -82,6 +82,16 @@ fn only_the_measured_hunt_ends_earlier_on_a_slow_machine() {
 }
 
 #[test]
+fn a_hunt_goes_on_after_its_last_scenario_but_not_for_ever() {
+    let plan = Plan { lab: "2", seed_counts: seed_counts("2"), rules: &[], on_real_threads: false };
+    let played = |runs| Stage { runs, ..stage(Hunt, 0..50, vec![failure("hunt_2a", 7, "panic")]) };
+    let next = |stages| plan.hunt_until_named(&record(stages)).map(|step| step.seeds.start);
+    assert_eq!(next(vec![played(50)]), Some(50));
+    assert_eq!(next(vec![played(8)]), Some(8));
+    assert_eq!(next((0..MAX_HUNT_STEPS).map(|_| played(8)).collect()), None);
+}
+
+#[test]
 fn tests_on_real_threads_failed_before_and_are_short() {
     let course = Course::load();
     let part =
