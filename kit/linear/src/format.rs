@@ -8,6 +8,8 @@
 //!
 //! The reader recognizes the format from the content. If calls and returns are separate events, the
 //! times are their line numbers.
+//!
+//! The history of a versioned store has a format and a reader of its own ([`read_versioned`]).
 
 mod edn;
 mod encoding;
@@ -18,9 +20,11 @@ mod jepsen;
 mod json;
 mod log;
 mod recording;
+mod versioned;
 
 pub use file::File;
 pub use recording::{AnyHistory, Event, FailedWrite, Recording, Written};
+pub use versioned::read_versioned;
 
 use std::fmt::{self, Display};
 use std::str::FromStr;

@@ -14,7 +14,8 @@ mod state;
 mod visible_values;
 
 #[cfg(feature = "files")]
-pub(crate) use json::{VERSION, append_json_line};
+pub(crate) use json::VERSION;
+pub(crate) use json::append_json_line;
 
 pub use history::{Action, History, Operation};
 pub use plain::{Plain, PlainAction, PlainOperation};

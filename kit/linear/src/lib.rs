@@ -55,6 +55,8 @@
 //! make a legal history illegal. If no steps are left for the second search, the verdict relies on
 //! 128-bit hashes of the dead ends. The probability that any two of them are equal is about 2^-83.
 //!
+//! A store whose puts name a version needs no search at all. It has its own check ([`versioned`]).
+//!
 //! The crate starts no threads, reads no clock and draws no random numbers.
 
 #![forbid(unsafe_code)]
@@ -84,6 +86,7 @@ mod stamps;
 mod timeline;
 mod trie;
 mod verdict;
+pub mod versioned;
 mod view;
 
 pub use limits::Limits;

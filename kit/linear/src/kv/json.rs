@@ -28,7 +28,8 @@ struct KeyFields<'a> {
     value: &'a str,
 }
 
-/// Adds the line of an operation. `fields` contains everything except the client and the times.
+/// Adds the line of an operation. `fields` contains everything except the client and the times. If
+/// it is the first line of the text, it also gets the version of the format.
 pub(crate) fn append_json_line(
     text: &mut String,
     client: u64,

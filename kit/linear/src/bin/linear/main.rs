@@ -8,6 +8,7 @@
 mod arguments;
 mod folder;
 mod progress;
+mod versioned;
 
 use arguments::Arguments;
 use folder::{files_at, may_be_non_history};
@@ -19,6 +20,9 @@ use std::io::{self, ErrorKind, Read, Write};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::time::{Duration, Instant};
+
+const NO_OPERATIONS: &str = "it contains no operations, so there is nothing to check";
+const NO_ANSWERS: &str = "no operation succeeded with a known result, so there is nothing to check";
 
 /// The result of checking some histories. For several histories, the worst result counts. The exit
 /// codes are the same as those of `lab`.
@@ -93,7 +97,12 @@ fn is_replaceable(path: &Path) -> bool {
 /// Handles `file`, which is one of `files`.
 fn check_or_print(file: &Path, files: &[PathBuf], arguments: &Arguments) -> ExitStatus {
     with_progress_notices(&file.display().to_string(), || {
-        match (read_history(file, arguments), arguments.output_format) {
+        let bytes = read_bytes(file).map_err(|error| error.to_string());
+        if let Some(read) = bytes.as_deref().ok().and_then(format::read_versioned) {
+            return versioned::check_or_print(file, read, arguments);
+        }
+        let read = bytes.and_then(|bytes| read_history(&bytes, arguments));
+        match (read, arguments.output_format) {
             (Err(_), _) if may_be_non_history(file, files) => {
                 eprintln!("note: skipped {}, which cannot be read as a history", file.display());
                 ExitStatus::Linearizable
@@ -111,23 +120,23 @@ fn check_or_print(file: &Path, files: &[PathBuf], arguments: &Arguments) -> Exit
 /// Explains why a history without answers is refused. It would count as linearizable whatever the
 /// service did.
 fn no_answers_message(read: &format::File) -> String {
-    let problem = "no operation succeeded with a known result, so there is nothing to check";
     match read.silent_reads() {
-        0 => problem.to_owned(),
-        _ => format!("{problem} (if a read of nil found the register empty, add --nil-read empty)"),
+        0 => NO_ANSWERS.to_owned(),
+        _ => format!(
+            "{NO_ANSWERS} (if a read of nil found the register empty, add --nil-read empty)"
+        ),
     }
 }
 
 /// Reads a history. Refuses a history without operations: it would count as linearizable, but most
 /// likely the program that recorded it failed.
-fn read_history(file: &Path, arguments: &Arguments) -> Result<format::File, String> {
-    let bytes = read_bytes(file).map_err(|error| error.to_string())?;
+fn read_history(bytes: &[u8], arguments: &Arguments) -> Result<format::File, String> {
     let mut read =
-        format::File::read(&bytes, arguments.failed_cas).map_err(|error| error.to_string())?;
+        format::File::read(bytes, arguments.failed_cas).map_err(|error| error.to_string())?;
     let recording = read.recording();
     if recording.history.is_empty() {
         return Err(match recording.failed.len() {
-            0 => "it contains no operations, so there is nothing to check".into(),
+            0 => NO_OPERATIONS.into(),
             failed => format!("all its writes ({failed}) failed, so there is nothing to check"),
         });
     }

@@ -1,0 +1,69 @@
+//! Checks or prints the history of a versioned store.
+
+use crate::arguments::Arguments;
+use crate::{ExitStatus, NO_ANSWERS, NO_OPERATIONS, print, report_file_error};
+use linear::format::{Format, Malformed};
+use linear::versioned::{self, Action, Operation, Status};
+use std::path::Path;
+use std::time::Instant;
+
+/// Handles a file that begins with the header of a versioned history.
+pub fn check_or_print(
+    file: &Path,
+    read: Result<Vec<Operation>, Malformed>,
+    arguments: &Arguments,
+) -> ExitStatus {
+    let history = match read {
+        Ok(history) => history,
+        Err(malformed) => return report_file_error(file, &malformed.to_string()),
+    };
+    if let Some(problem) = problem(&history, arguments) {
+        return report_file_error(file, problem);
+    }
+    let (text, exit) = match arguments.output_format {
+        Some(_) => (versioned::to_json(&history), ExitStatus::Linearizable),
+        None => check(file, &history),
+    };
+    if print(&text) { exit } else { ExitStatus::CannotWrite }
+}
+
+/// Returns the reason why the command cannot be applied to this history, if there is one.
+fn problem(history: &[Operation], arguments: &Arguments) -> Option<&'static str> {
+    match arguments.output_format {
+        _ if history.is_empty() => Some(NO_OPERATIONS),
+        _ if arguments.view_file.is_some() => {
+            Some("a versioned history has no picture: check it with make linear, without --view")
+        }
+        _ if arguments.initial.is_some() => {
+            Some("only registers can have an initial value; versioned keys start out absent")
+        }
+        Some(Format::Porcupine | Format::Jepsen) => {
+            Some("only json can represent a versioned history")
+        }
+        None if !history.iter().any(has_answer) => Some(NO_ANSWERS),
+        Some(Format::Json) | None => None,
+    }
+}
+
+fn has_answer(operation: &Operation) -> bool {
+    let is_uncertain = matches!(operation.action, Action::Put { status: Status::Maybe, .. });
+    operation.returned.is_some() && !is_uncertain
+}
+
+/// Returns a line about the file, with the report if its history is not linearizable.
+fn check(file: &Path, history: &[Operation]) -> (String, ExitStatus) {
+    let began = Instant::now();
+    let result = versioned::check(history);
+    let milliseconds = began.elapsed().as_secs_f64() * 1e3;
+    let (verdict, report, exit) = match result {
+        Ok(()) => ("ok", String::new(), ExitStatus::Linearizable),
+        Err(violation) => ("illegal", violation.report(history), ExitStatus::Illegal),
+    };
+    let mut text = format!(
+        "{verdict:<8} {}  {} operations, {milliseconds:.1} ms\n",
+        file.display(),
+        history.len()
+    );
+    text.extend(report.lines().map(|line| format!("  {line}\n")));
+    (text, exit)
+}

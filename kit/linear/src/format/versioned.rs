@@ -1,0 +1,96 @@
+//! Reads the history of a versioned store: a header, and then one line of JSON per operation.
+
+use super::{Malformed, encoding, non_blank_lines};
+use crate::versioned::{Action, FORMAT_NAME, FORMAT_VERSION, Operation, STATUS_NAMES, Status};
+use serde::Deserialize;
+use serde_json::Value;
+use std::time::Duration;
+
+#[derive(Deserialize)]
+#[serde(expecting = "an object with one operation")]
+struct OperationLine {
+    client: u64,
+    call: u64,
+    #[serde(rename = "return")]
+    returned: Option<u64>,
+    op: String,
+    key: String,
+    value: Option<String>,
+    version: Option<u64>,
+    status: Option<String>,
+}
+
+/// Reads a file that [`to_json`](crate::versioned::to_json) has written. Returns `None` if the file
+/// does not begin with the header of a versioned history.
+pub fn read_versioned(bytes: &[u8]) -> Option<Result<Vec<Operation>, Malformed>> {
+    let (text, damage) = encoding::decode(bytes).ok()?;
+    let mut lines = non_blank_lines(&text);
+    let (number, first) = lines.next()?;
+    // Another format may have a whole history in its first line, which need not be parsed here.
+    if !first.trim_start().starts_with('{') {
+        return None;
+    }
+    let header: Value = serde_json::from_str(first).ok()?;
+    if header["history"] != FORMAT_NAME {
+        return None;
+    }
+    if let Some(malformed) = version_problem(&header, number).or(damage) {
+        return Some(Err(malformed));
+    }
+    let read = |(number, line)| operation(line).map_err(|problem| Malformed::at(number, problem));
+    Some(lines.map(read).collect())
+}
+
+fn version_problem(header: &Value, line: u64) -> Option<Malformed> {
+    let version = header.get("version").filter(|version| **version != FORMAT_VERSION)?;
+    let problem = format!(
+        "the history has version {version}, but this program reads version {FORMAT_VERSION}: use \
+         the program that wrote it"
+    );
+    Some(Malformed::at(line, problem))
+}
+
+fn operation(text: &str) -> Result<Operation, String> {
+    let line: OperationLine = serde_json::from_str(text).map_err(describe_error)?;
+    if line.returned.is_some_and(|returned| returned < line.call) {
+        return Err("the operation returns before it is called".into());
+    }
+    let action = match (line.op.as_str(), line.value, line.version) {
+        ("get", None, None) => Action::Get { read: None },
+        ("get", Some(value), Some(version)) => Action::Get { read: Some((value, version)) },
+        ("get", ..) => return Err("a get has both a value and a version, or neither".into()),
+        ("put", Some(value), Some(version)) => {
+            let status = status(line.status.as_deref(), line.returned.is_none())?;
+            Action::Put { value, version, status }
+        }
+        ("put", ..) => return Err("a put needs a value and a version".into()),
+        (other, ..) => return Err(format!("op is {other:?}; it must be get or put")),
+    };
+    Ok(Operation {
+        client: line.client,
+        key: line.key,
+        action,
+        call: Duration::from_nanos(line.call),
+        returned: line.returned.map(Duration::from_nanos),
+    })
+}
+
+fn status(name: Option<&str>, is_pending: bool) -> Result<Status, String> {
+    const CHOICES: &str = "ok, no_key, version or maybe";
+    match name {
+        None if is_pending => Ok(Status::Maybe),
+        None => Err(format!("a put that has returned needs a status: {CHOICES}")),
+        Some(name) => {
+            let found = STATUS_NAMES.iter().find(|(_, known)| *known == name);
+            let status = found.map(|(status, _)| *status);
+            status.ok_or_else(|| format!("status is {name:?}; it must be {CHOICES}"))
+        }
+    }
+}
+
+/// Describes an error by its column. Its line is always 1, because each line is parsed alone.
+fn describe_error(error: serde_json::Error) -> String {
+    let message = error.to_string();
+    let problem = message.rsplit_once(" at line ").map_or(message.as_str(), |(problem, _)| problem);
+    format!("column {}: {problem}", error.column())
+}
