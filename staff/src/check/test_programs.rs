@@ -9,14 +9,16 @@ use super::programs::{
 use super::{CheckRun, reference};
 use crate::parallel;
 use crate::problem::Problem;
-use course::{CargoArtifact, Make};
+use course::{CargoArtifact, Make, Supervisor};
 use staff::tools;
 use std::cmp::Reverse;
-use std::io::{self, Read};
 use std::iter;
-use std::process::{Command, Stdio};
+use std::process::Command;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::time::Instant;
+use std::time::Duration;
+
+/// A test program that runs for this long hangs. The longest one takes a minute or two.
+const TIME_LIMIT: Duration = Duration::from_secs(10 * 60);
 
 pub fn run_unit_tests(check: &CheckRun) -> Result<(), Problem> {
     // The tests of handouts and of the zoo use these tools.
@@ -64,7 +66,8 @@ fn run_all(check: &CheckRun, programs: Vec<(String, Command)>) -> Result<(), Pro
         if has_failed.load(Ordering::Relaxed) {
             return Ok(0);
         }
-        run_test_program(&name, command).inspect_err(|_| has_failed.store(true, Ordering::Relaxed))
+        run_test_program(&name, command, TIME_LIMIT)
+            .inspect_err(|_| has_failed.store(true, Ordering::Relaxed))
     });
     counts.into_iter().try_for_each(|count| count.map(|count| check.add_passed(count)))
 }
@@ -88,28 +91,26 @@ fn named_command(artifact: CargoArtifact) -> Option<(String, Command)> {
     Some((format!("{} ({name})", package.display()), command))
 }
 
-/// Runs tests, and returns their number. Prints one line, or all their output if they fail.
-fn run_test_program(name: &str, mut command: Command) -> Result<usize, Problem> {
-    let began = Instant::now();
+/// Runs tests, and returns their number. Prints one line, or all their output if they fail or hang.
+/// That output names each test that has been running for a minute.
+fn run_test_program(name: &str, command: Command, limit: Duration) -> Result<usize, Problem> {
     let cannot_start = cannot_start(&command);
-    let run = move || {
-        let (mut reader, writer) = io::pipe()?;
-        let mut child =
-            command.stdin(Stdio::null()).stdout(writer.try_clone()?).stderr(writer).spawn()?;
-        // The command holds the writing end of the pipe open.
-        drop(command);
-        let mut output = Vec::new();
-        reader.read_to_end(&mut output)?;
-        Ok((child.wait()?, String::from_utf8_lossy(&output).into_owned()))
-    };
-    let (status, output) = run().map_err(cannot_start)?;
-    if !status.success() {
-        print!("{output}");
-        return Err(Problem::Found(format!("the tests of {name} failed (see above)")));
+    let ran = Supervisor::with_watchdog().run(command, limit).map_err(cannot_start)?;
+    let (exit, output) = ran.expect("nobody stops this supervisor");
+    if !exit.status.success() {
+        println!("{}", output.trim_end());
+        let what = match exit.killed {
+            Some(_) => format!("did not end within {} s", limit.as_secs()),
+            None => String::from("failed"),
+        };
+        return Err(Problem::Found(format!("the tests of {name} {what} (see above)")));
     }
     let count = count_passed(&output).unwrap_or(0);
     if count > 0 {
-        println!("{count:>5} passed  {:>5.1} s  {name}", began.elapsed().as_secs_f64());
+        println!("{count:>5} passed  {:>5.1} s  {name}", exit.wall.as_secs_f64());
     }
     Ok(count)
 }
+
+#[cfg(test)]
+mod tests;
