@@ -243,6 +243,7 @@ pub(crate) fn runs_simulated_code() -> bool {
 /// of a process.
 #[cfg(unix)]
 pub(crate) fn forget_other_worlds() {
+    overflow::install();
     watchdog::reset_after_fork();
 }
 

@@ -178,9 +178,11 @@ fn serve(mut socket: &UnixStream, files: &OutputFiles, run: RunSeed<'_>) -> io::
     }
 }
 
-/// Takes the locks that a run takes, in std, the C library, parking_lot and labrt.
+/// Takes the locks that a run takes, in std, the C library, parking_lot and labrt. A `OnceLock`
+/// that another thread was filling counts as one.
 fn touch_global_locks() -> io::Result<()> {
     guard::forget_other_worlds();
+    crate::limits::stack_size();
     crate::runtime::with_live_worlds(|worlds| std::mem::forget(std::mem::take(worlds)));
     drop((ThreadInfo::all(), std::env::var_os("RUST_BACKTRACE")));
     std::panic::set_hook(std::panic::take_hook());

@@ -114,3 +114,6 @@ pub(super) fn own_guard_page() -> (usize, usize) {
 pub(super) fn own_guard_page() -> (usize, usize) {
     (0, 0)
 }
+
+#[cfg(all(test, target_os = "linux"))]
+mod tests;
