@@ -10,7 +10,8 @@ use std::env;
 use std::fmt::Write;
 use std::fs::{self, File, OpenOptions};
 use std::io;
-use std::net::{SocketAddr, TcpListener, TcpStream};
+use std::net::{Shutdown, SocketAddr, TcpListener, TcpStream};
+use std::os::fd::OwnedFd;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 
@@ -227,15 +228,21 @@ fn write_config(file: &Path, servers: usize, settings: &str) -> io::Result<()> {
 pub(crate) fn free_addresses(count: usize) -> io::Result<Vec<SocketAddr>> {
     // Bind all ports at the same time. Otherwise two addresses could be equal.
     let listeners = (0..count).map(|_| TcpListener::bind("127.0.0.1:0"));
-    listeners.collect::<io::Result<Vec<_>>>()?.iter().map(reserve_port).collect()
+    listeners.collect::<io::Result<Vec<_>>>()?.into_iter().map(reserve_port).collect()
 }
 
 /// Returns the listener's address, and keeps other programs from getting its port before the server
 /// starts. The side that closes a connection first stays in TIME-WAIT, for a minute on Linux.
 /// During that time, the OS gives the port only to a server that asks for it by number.
-fn reserve_port(listener: &TcpListener) -> io::Result<SocketAddr> {
+fn reserve_port(listener: TcpListener) -> io::Result<SocketAddr> {
     let address = listener.local_addr()?;
     let _caller = TcpStream::connect(address)?;
     drop(listener.accept()?);
+    // A child that another thread is starting has a copy of the socket, which would go on listening
+    // after this one is closed. Only Linux can shut down a listener.
+    let _ = TcpStream::from(OwnedFd::from(listener)).shutdown(Shutdown::Both);
     Ok(address)
 }
+
+#[cfg(test)]
+mod tests;
