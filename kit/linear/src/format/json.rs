@@ -22,6 +22,7 @@ use crate::report::Unit;
 use serde::de::IgnoredAny;
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
+use std::fmt::Display;
 use std::time::Duration;
 
 #[derive(Deserialize)]
@@ -111,14 +112,18 @@ fn refuse_other_version(text: &str) -> Result<(), Malformed> {
     match serde_json::Deserializer::from_str(begin).into_iter().next() {
         Some(Ok(VersionHeader { version })) if version != VERSION => {
             let line = text[..text.len() - begin.len()].matches('\n').count() as u64 + 1;
-            let problem = format!(
-                "the history has version {version}, but this program reads version {VERSION}: use \
-                 the program that wrote it"
-            );
-            Err(Malformed::at(line, problem))
+            Err(other_version(line, version, VERSION))
         }
         _ => Ok(()),
     }
+}
+
+pub(super) fn other_version(line: u64, found: impl Display, known: u64) -> Malformed {
+    let problem = format!(
+        "the history has version {found}, but this program reads version {known}: use the program \
+         that wrote it"
+    );
+    Malformed::at(line, problem)
 }
 
 /// Reads the objects of a file one by one, each with its line.
@@ -181,7 +186,7 @@ impl<'a> ObjectReader<'a> {
 
 /// Converts serde's error about JSON that begins in this line and column. serde counts lines from
 /// the start of the JSON.
-fn convert_error(error: &serde_json::Error, line: u64, column: usize) -> Malformed {
+pub(super) fn convert_error(error: &serde_json::Error, line: u64, column: usize) -> Malformed {
     let said = error.to_string();
     let said = said.split(" at line ").next().unwrap_or(&said);
     let before = if error.line() > 1 { 0 } else { column };

@@ -1,5 +1,6 @@
 //! Reads the history of a versioned store: a header, and then one line of JSON per operation.
 
+use super::json::{convert_error, other_version};
 use super::{Malformed, encoding, non_blank_lines};
 use crate::versioned::{Action, FORMAT_NAME, FORMAT_VERSION, Operation, STATUS_NAMES, Status};
 use serde::Deserialize;
@@ -34,24 +35,18 @@ pub fn read_versioned(bytes: &[u8]) -> Option<Result<Vec<Operation>, Malformed>>
     if header["history"] != FORMAT_NAME {
         return None;
     }
-    if let Some(malformed) = version_problem(&header, number).or(damage) {
-        return Some(Err(malformed));
+    if let Some(version) = header.get("version").filter(|version| **version != FORMAT_VERSION) {
+        return Some(Err(other_version(number, version, FORMAT_VERSION)));
     }
-    let read = |(number, line)| operation(line).map_err(|problem| Malformed::at(number, problem));
-    Some(lines.map(read).collect())
+    Some(damage.map_or_else(|| lines.map(read_line).collect(), Err))
 }
 
-fn version_problem(header: &Value, line: u64) -> Option<Malformed> {
-    let version = header.get("version").filter(|version| **version != FORMAT_VERSION)?;
-    let problem = format!(
-        "the history has version {version}, but this program reads version {FORMAT_VERSION}: use \
-         the program that wrote it"
-    );
-    Some(Malformed::at(line, problem))
+fn read_line((number, text): (u64, &str)) -> Result<Operation, Malformed> {
+    let line = serde_json::from_str(text).map_err(|error| convert_error(&error, number, 0))?;
+    operation(line).map_err(|problem| Malformed::at(number, problem))
 }
 
-fn operation(text: &str) -> Result<Operation, String> {
-    let line: OperationLine = serde_json::from_str(text).map_err(describe_error)?;
+fn operation(line: OperationLine) -> Result<Operation, String> {
     if line.returned.is_some_and(|returned| returned < line.call) {
         return Err("the operation returns before it is called".into());
     }
@@ -86,11 +81,4 @@ fn status(name: Option<&str>, is_pending: bool) -> Result<Status, String> {
             status.ok_or_else(|| format!("status is {name:?}; it must be {CHOICES}"))
         }
     }
-}
-
-/// Describes an error by its column. Its line is always 1, because each line is parsed alone.
-fn describe_error(error: serde_json::Error) -> String {
-    let message = error.to_string();
-    let problem = message.rsplit_once(" at line ").map_or(message.as_str(), |(problem, _)| problem);
-    format!("column {}: {problem}", error.column())
 }

@@ -3,6 +3,7 @@
 use super::{Action, Fault, Operation, Status, Violation};
 use crate::excerpt::excerpt;
 use crate::report::Unit;
+use crate::trie::common_prefix;
 use std::time::Duration;
 
 impl Violation {
@@ -106,8 +107,6 @@ fn value(operation: &Operation) -> Option<&str> {
 
 /// Returns the first byte at which some of the values differ, or 0 if all are equal.
 fn first_difference(values: Vec<&str>) -> usize {
-    let common = |pair: &[&str]| {
-        pair[0].bytes().zip(pair[1].bytes()).take_while(|(one, other)| one == other).count()
-    };
+    let common = |pair: &[&str]| common_prefix(pair[0].as_bytes(), pair[1].as_bytes());
     values.windows(2).filter(|pair| pair[0] != pair[1]).map(common).min().unwrap_or(0)
 }
