@@ -59,7 +59,7 @@ fn check_history(path: &Path) -> Result<Picture, CommandError> {
     }
     let path = path.display();
     if status.code() == Some(Exit::Usage.code().into()) {
-        return Err(format!("{path} contains neither events nor a history: see above").into());
+        return Err(format!("{path} contains no events or history to draw: see above").into());
     }
     Err(CommandError::kit_fault(format!("the checker of {path} ended with {status}")))
 }

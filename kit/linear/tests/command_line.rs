@@ -104,6 +104,10 @@ fn the_folder_of_a_run_may_contain_files_that_are_not_histories() {
     assert_eq!(run(&directory, ".").0, Some(1), "a history with another name is checked");
     write("bad", &STALE.as_bytes()[..90]);
     assert_eq!(run(&directory, ".").0, Some(64), "a damaged history is an error");
+    for header in [r#"{"history":"Versioned","version":1}"#, r#"{"history":"vers"#] {
+        write("bad", header.as_bytes());
+        assert_eq!(run(&directory, ".").0, Some(64), "a damaged header is an error: {header}");
+    }
     fs::remove_file(directory.join("bad")).unwrap();
     let (code, _, notes) = run(&directory, ".");
     assert!(notes.contains("note: skipped ./results.edn, which cannot be read as"), "{notes}");

@@ -19,8 +19,10 @@ use crate::kv::{PlainAction, PlainOperation, VERSION, append_json_line};
 use crate::model::Timed;
 use crate::register::{self, StringTable, ValueSemantics};
 use crate::report::Unit;
+use crate::versioned::{self, STATUS_NAMES};
 use serde::de::IgnoredAny;
 use serde::{Deserialize, Serialize};
+use serde_json::Value;
 use std::borrow::Cow;
 use std::fmt::Display;
 use std::time::Duration;
@@ -29,8 +31,10 @@ use std::time::Duration;
 struct OperationLine<'a> {
     /// [`refuse_other_version`] checks the version in the first object. Elsewhere, any number will
     /// do.
-    #[serde(default, rename = "version")]
-    _version: Option<u64>,
+    version: Option<u64>,
+    /// Only read for [`refuse_versioned_put`].
+    #[serde(default)]
+    status: Value,
     client: u64,
     call: u64,
     #[serde(default, rename = "return")]
@@ -89,6 +93,7 @@ pub(super) fn read(text: &str) -> Result<File, Malformed> {
     refuse_other_version(text)?;
     let mut objects = ObjectReader { rest: text, line: 1, column: 0, is_array: false };
     while let Some((number, line)) = objects.next()? {
+        refuse_versioned_put(number, line.version, &line.status)?;
         if line.returned.is_some_and(|returned| returned < line.call) {
             return Err(Malformed::at(number, "the operation returns before it is called"));
         }
@@ -107,15 +112,35 @@ fn refuse_other_version(text: &str) -> Result<(), Malformed> {
     #[derive(Deserialize)]
     struct VersionHeader {
         version: u64,
+        #[serde(default)]
+        status: Value,
     }
     let begin = text.trim_start_matches(|it: char| it == '[' || it.is_whitespace());
     match serde_json::Deserializer::from_str(begin).into_iter().next() {
-        Some(Ok(VersionHeader { version })) if version != VERSION => {
+        Some(Ok(VersionHeader { version, status })) if version != VERSION => {
             let line = text[..text.len() - begin.len()].matches('\n').count() as u64 + 1;
+            refuse_versioned_put(line, Some(version), &status)?;
             Err(other_version(line, version, VERSION))
         }
         _ => Ok(()),
     }
+}
+
+/// Refuses a put of a versioned history that has lost its header. Without its status it would count
+/// as done, and the verdict could be wrong.
+fn refuse_versioned_put(line: u64, version: Option<u64>, status: &Value) -> Result<(), Malformed> {
+    let is_versioned = version.is_some() && STATUS_NAMES.iter().any(|(_, name)| status == name);
+    // This format has the same version, and other programs may add such a field to it.
+    let may_be_plain = version == Some(VERSION) && status == "ok";
+    if !is_versioned || may_be_plain {
+        return Ok(());
+    }
+    let header = versioned::to_json(&[]);
+    let problem = format!(
+        "this put has a version and a status, so the first line must be {}",
+        header.trim_end()
+    );
+    Err(Malformed::at(line, problem))
 }
 
 pub(super) fn other_version(line: u64, found: impl Display, known: u64) -> Malformed {

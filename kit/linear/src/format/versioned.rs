@@ -51,6 +51,9 @@ fn operation(line: OperationLine) -> Result<Operation, String> {
         return Err("the operation returns before it is called".into());
     }
     let action = match (line.op.as_str(), line.value, line.version) {
+        ("get", ..) if line.status.is_some() => {
+            return Err("a get has no status; if it has no result, omit its return".into());
+        }
         ("get", None, None) => Action::Get { read: None },
         ("get", Some(value), Some(version)) => Action::Get { read: Some((value, version)) },
         ("get", ..) => return Err("a get has both a value and a version, or neither".into()),

@@ -1,6 +1,6 @@
 //! Writes versioned histories and reads them back.
 
-use linear::format::read_versioned;
+use linear::format::{FailedCas, File, read_versioned};
 use linear::versioned::{Action, Operation, Status, to_json};
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
@@ -58,12 +58,35 @@ fn other_formats_are_left_to_their_readers() {
 }
 
 #[test]
+fn a_history_without_its_header_is_not_read_as_a_plain_one() {
+    let get = r#"{"client":2,"call":5,"return":8,"op":"get","key":"k"}"#;
+    let put = |fields: &str| {
+        format!(r#"{{"client":1,"call":0,"return":9,"op":"put","key":"k","value":"x",{fields}}}"#)
+    };
+    let read = |text: &str| File::read(text.as_bytes(), FailedCas::NotDone).map(drop);
+    for (version, status) in [(0, "ok"), (2, "ok"), (1, "no_key"), (0, "version"), (1, "maybe")] {
+        let put = put(&format!(r#""version":{version},"status":"{status}""#));
+        for (text, line) in [(format!("{get}\n{put}"), 2), (format!("[{put},\n{get}]"), 1)] {
+            let error = read(&text).unwrap_err();
+            assert_eq!(error.line, line, "{text}");
+            assert!(error.problem.ends_with(to_json(&[]).trim_end()), "{error}");
+        }
+    }
+    let plain =
+        [r#""status":"maybe""#, r#""version":1,"status":"ok""#, r#""version":1,"status":200"#];
+    for fields in plain {
+        assert_eq!(read(&format!("{}\n{get}", put(fields))), Ok(()), "{fields}");
+    }
+}
+
+#[test]
 fn bad_input_is_refused_with_its_line() {
     let error = |bytes: &[u8]| read_versioned(bytes).unwrap().unwrap_err().to_string();
     let header = to_json(&[]);
     for (fields, expected) in [
         (r#""op":"get","return":4"#, "returns before it is called"),
         (r#""op":"get","value":"x""#, "both a value and a version, or neither"),
+        (r#""op":"get","status":"maybe""#, "a get has no status"),
         (r#""op":"put","value":"x""#, "a put needs a value and a version"),
         (r#""op":"put","value":"x","version":0,"return":6"#, "needs a status"),
         (r#""op":"put","value":"x","version":0,"status":"done""#, r#"status is "done""#),

@@ -26,12 +26,13 @@ pub fn files_at(path: &Path) -> io::Result<Vec<PathBuf>> {
 pub fn may_be_non_history(file: &Path, files: &[PathBuf]) -> bool {
     let is_history = |file: &Path| HISTORY_FILE_NAMES.iter().any(|name| file.ends_with(name));
     // The results of a failed run quote operations.
-    let is_other = || file.ends_with("results.edn") || !begins_with_operation(file);
+    let is_other = || file.ends_with("results.edn") || !begins_like_history(file);
     !is_history(file) && files.iter().any(|file| is_history(file)) && is_other()
 }
 
-/// Whether the first line of a file mentions an operation, in any of the formats.
-fn begins_with_operation(file: &Path) -> bool {
+/// Whether the first line of a file mentions an operation, in any of the formats, or begins like
+/// the header of a versioned history.
+fn begins_like_history(file: &Path) -> bool {
     let mut beginning = Vec::new();
     // A file that cannot be opened may be a history.
     if File::open(file).and_then(|file| file.take(1024).read_to_end(&mut beginning)).is_err() {
@@ -39,5 +40,6 @@ fn begins_with_operation(file: &Path) -> bool {
     }
     let beginning = String::from_utf8_lossy(&beginning);
     let first = beginning.lines().find(|line| line.contains(char::is_alphanumeric));
-    first.is_some_and(|line| [":invoke", "\"invoke\"", "\"op\""].iter().any(|it| line.contains(it)))
+    let marks = [":invoke", "\"invoke\"", "\"op\"", "{\"history\""];
+    first.is_some_and(|line| marks.iter().any(|mark| line.contains(mark)))
 }

@@ -32,7 +32,7 @@ fn problem(history: &[Operation], arguments: &Arguments) -> Option<&'static str>
     match arguments.output_format {
         _ if history.is_empty() => Some(NO_OPERATIONS),
         _ if arguments.view_file.is_some() => {
-            Some("a versioned history has no picture: check it with make linear, without --view")
+            Some("a versioned history has no picture: make linear only checks it")
         }
         _ if arguments.initial.is_some() => {
             Some("only registers can have an initial value; versioned keys start out absent")
