@@ -8,11 +8,11 @@ CARGO ?= cargo
 PROGRAM = $(or $(CARGO_TARGET_DIR),$(CARGO_BUILD_TARGET_DIR),target)/debug/$1
 IS_BUILT = $(and $(wildcard $(PROGRAM)),$(shell $(CARGO) --version 2>/dev/null))
 START = exec env $(CARGO) run --package $1
-RUN = $(if $(IS_BUILT),$(START) --quiet,CARGO='$(CARGO)' sh kit/lab/needs.sh && $(START)) --
+LAUNCH = $(if $(IS_BUILT),$(START) --quiet,CARGO='$(CARGO)' sh kit/lab/needs.sh && $(START)) --
 
 # Passes on the target, and the names of the settings on make's command line.
 GIVEN = $(foreach name,$(.VARIABLES),$(if $(findstring command,$(origin $(name))),'$(name)'))
-FORWARD = $(RUN) make '$@' $(GIVEN)
+FORWARD = $(LAUNCH) make '$@' $(GIVEN)
 
 COMMANDS = next hint list linear events log picture merge replay shrink keep cluster chaos book \
 	upgrade

@@ -4,6 +4,7 @@
 //! another, because a compiler would disturb the tests on real threads.
 
 mod compatibility;
+mod editions;
 mod grading;
 mod hunts;
 mod originals;
@@ -35,7 +36,7 @@ const IN_CHECK: Option<Command> = Some(Command::Check);
 const IN_CHECK_ALL: Option<Command> = Some(Command::CheckAll);
 
 /// All steps. Within a command, those that are quick and fail most often come first.
-const STEPS: [Step; 35] = [
+const STEPS: [Step; 36] = [
     ("unit-tests", IN_CHECK, test_programs::run_unit_tests),
     ("simulated", IN_CHECK, reference::simulate_each_test_once),
     ("short-real-threads", IN_CHECK, reference::test_short_on_real_threads),
@@ -59,6 +60,7 @@ const STEPS: [Step; 35] = [
     ("real-threads", IN_CHECK_ALL, reference::test_on_real_threads),
     ("records", IN_CHECK_ALL, records::record_and_replay),
     ("handouts", IN_CHECK_ALL, |check| check.check_handouts()),
+    ("editions", IN_CHECK_ALL, editions::check_editions),
     ("keep", IN_CHECK_ALL, hunts::hunt_and_keep_in_handout),
     ("grading", IN_CHECK_ALL, grading::grade_sample_class),
     ("old-programs", IN_CHECK_ALL, compatibility::check_old_programs),

@@ -24,7 +24,7 @@ use crate::handout::tree::{read_crates, tree, with_crates};
 use crate::problem::Problem;
 use crate::turns;
 use crate::work_tree::{WorkTree, target_directory};
-use course::{Course, Part};
+use course::{Course, LabKind, Part};
 use earlier::EarlierSolution;
 use staff::links::dead_links;
 use staff::tree::root;
@@ -223,7 +223,7 @@ impl TreeCheck<'_> {
         let names = parts.join(" ");
         let (what, seeds, with_seeds) = match expected {
             Expected::Passes => {
-                let is_cheap = first.starts_with(['2', '5']) && !is_earlier;
+                let is_cheap = LabKind::of(first) == Some(LabKind::Raft) && !is_earlier;
                 let usual = if is_cheap { SEEDS_OF_LAB_2 } else { SEEDS_OF_LATER_LABS };
                 let seeds = self.arguments.seeds.map_or(usual, NonZeroU32::get);
                 (format!("passes {names}"), seeds, format!(" with {seeds} seeds"))

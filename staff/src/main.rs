@@ -13,6 +13,7 @@ mod bench;
 mod check;
 mod check_course;
 mod cli;
+mod edition;
 mod exercise;
 mod folder_lock;
 mod grade;
@@ -31,6 +32,7 @@ mod zoo;
 use cli::Command;
 use course::Course;
 use problem::{KIT_FAULT, Problem, print_outcome};
+use std::ffi::OsString;
 use std::panic::catch_unwind;
 use std::process::ExitCode;
 
@@ -41,8 +43,12 @@ fn main() -> ExitCode {
 
 /// Returns what the command did. If a check found no problem, this begins with PASS.
 fn run_command_line() -> Result<String, Problem> {
-    if std::env::args_os().nth(1).is_some_and(|word| word == "make") {
+    let words: Vec<OsString> = std::env::args_os().skip(1).collect();
+    if words.first().is_some_and(|word| word == "make" || word == "edition") {
         course::restart_if_outdated().map_err(|error| error.to_string())?;
+    }
+    if words.first().is_some_and(|word| word == "edition") {
+        return Err(edition::forward(&words[1..]));
     }
     let arguments = cli::parse(cli::command_line_words()).map_err(Problem::Usage)?;
     let course = Course::try_load()?;

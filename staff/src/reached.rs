@@ -5,7 +5,7 @@ use crate::check::programs::lab;
 use crate::problem::Problem;
 use crate::results::Results;
 use crate::work_tree::target_directory;
-use course::{Course, Make, Part, Situation};
+use course::{Course, LABS, LabKind, Make, Part, Situation};
 use staff::tree::{about, replace_file, root};
 use std::fmt::Write;
 use std::fs;
@@ -13,10 +13,6 @@ use std::num::NonZeroU32;
 
 /// The default number of seeds per test.
 const DEFAULT_SEEDS: u32 = 200;
-
-/// The divisor of the number of seeds for each lab. A seed of Labs 3 and 4 takes at least ten times
-/// as long as one of the Raft labs.
-pub const SHARES: [(&str, u32); 4] = [("2", 1), ("3", 4), ("4", 10), ("5", 1)];
 
 const TABLE_FILE: &str = "tests/reached.toml";
 
@@ -26,10 +22,20 @@ const FILE_HEADER: &str = "\
 # `Situation` (kit/course/src/reached.rs) defines the names.
 ";
 
+/// Returns each lab with the divisor of its number of seeds, because a seed of a service takes
+/// longer than one of Raft.
+pub fn shares() -> impl Iterator<Item = (&'static str, u32)> {
+    LABS.iter().map(|(lab, kind)| match kind {
+        LabKind::Raft => (*lab, 1),
+        LabKind::Service => (*lab, 4),
+        LabKind::Sharded => (*lab, 10),
+    })
+}
+
 pub fn record_reached(course: &Course, seeds: Option<NonZeroU32>) -> Result<String, Problem> {
     let seeds = seeds.map_or(DEFAULT_SEEDS, NonZeroU32::get);
     let mut text = FILE_HEADER.to_owned();
-    for (lab, share) in SHARES {
+    for (lab, share) in shares() {
         let is_recorded = |part: &Part| part.lab() == lab && !part.is_hunt();
         let parts = course.parts.iter().filter(|part| is_recorded(part));
         let names: Vec<&str> = parts.map(|part| part.name.as_str()).collect();

@@ -1,6 +1,8 @@
 //! The crates that a solution may use. These are the dependencies in the manifests of a handout.
 //! Solutions are graded with these manifests, so a crate that a student adds is not available.
 
+use crate::edition::STUDENT_DEPENDENCIES;
+
 /// The dependencies that every student's crate may use.
 const COMMON_DEPENDENCIES: [&str; 10] = [
     "bytes",
@@ -18,14 +20,6 @@ const COMMON_DEPENDENCIES: [&str; 10] = [
 /// Solutions for earlier handouts use this crate. The manifests contain it, but messages do not
 /// list it among the allowed crates.
 const LEGACY_DEPENDENCY: &str = "labrt";
-
-/// The other student crates that each student crate may use.
-const STUDENT_DEPENDENCIES: [(&str, &[&str]); 4] = [
-    ("rsm", &["raft"]),
-    ("kvraft", &["raft", "rsm"]),
-    ("shardctrler", &["rsm"]),
-    ("shardkv", &["rsm", "shardctrler"]),
-];
 
 /// Crates that the kit replaces with its own crates of the same name, each with the reason why the
 /// real crate does not work in simulation.

@@ -2,43 +2,12 @@
 //! the names of the tests in Go. Our own names always come first, so these functions are for words
 //! that name nothing here.
 
+use crate::edition::{FREE_MIT_NAMES, GO_NAMES, LETTERS, MIT_NAMES, MIT_NAMES_OF_2024};
 use crate::{Course, Test};
-
-/// The letters of Raft's parts, which may follow "Part", each with our part.
-const LETTERS: [(&str, &str); 4] = [("A", "2A"), ("B", "2B"), ("C", "2C"), ("D", "2D")];
-
-/// MIT's labs and parts since 2025, each with ours. Its Lab 5 has a different design, so each of
-/// its parts stands for our whole Lab 4.
-const MIT_NAMES: [(&str, &str); 14] = [
-    ("3", "2"),
-    ("3A", "2A"),
-    ("3B", "2B"),
-    ("3C", "2C"),
-    ("3D", "2D"),
-    ("4", "3"),
-    ("4A", "3R"),
-    ("4B", "3A"),
-    ("4C", "3B"),
-    ("5", "4"),
-    ("5A", "4"),
-    ("5B", "4"),
-    ("5C", "4"),
-    ("5D", "4"),
-];
-
-/// Those of MIT's names that we do not use, and that stand for one part.
-const FREE_MIT_NAMES: [&str; 3] = ["3C", "3D", "4C"];
-
-/// The parts that MIT named differently in 2024. They matter only at the end of a test's name.
-const MIT_NAMES_OF_2024: [(&str, &str); 2] = [("4A", "3A"), ("4B", "3B")];
-
-/// The tests whose names in Go do not follow from ours.
-const GO_NAMES: [(&str, &str); 2] =
-    [("SnapshotInstallUnCrash", "snapshot_install_unreliable_crash_2d"), ("Basic", "basic_4a")];
 
 /// Returns our part or lab for MIT's name, even if we use that name for something else.
 pub fn meaning_at_mit(name: &str) -> Option<&'static str> {
-    look_up(&MIT_NAMES, name)
+    look_up(MIT_NAMES, name)
 }
 
 /// Returns our part for another name of exactly that part: "2A" for "PartA", "part-a" and "A", and
@@ -47,7 +16,7 @@ pub fn our_part(name: &str) -> Option<&'static str> {
     let name = simplified(name);
     let name = name.strip_prefix("part").unwrap_or(&name);
     let is_free = FREE_MIT_NAMES.iter().any(|free| free.eq_ignore_ascii_case(name));
-    look_up(&LETTERS, name).or(meaning_at_mit(name).filter(|_| is_free))
+    look_up(LETTERS, name).or(meaning_at_mit(name).filter(|_| is_free))
 }
 
 impl Course {
@@ -60,7 +29,8 @@ impl Course {
         let of_course = || self.tests().filter(|(part, _)| !part.is_beyond());
         // Of several tests that fit, the one whose part has the likeliest meaning is the best.
         let ranked = of_course().filter_map(|(part, test)| {
-            let subject = simplified(test.name.rsplit_once('_')?.0);
+            let (subject, own_ending) = test.name.rsplit_once('_')?;
+            let subject = simplified(subject);
             let renamed = GO_NAMES.iter().find(|(_, ours)| *ours == test.name);
             let renamed = renamed.and_then(|(go, _)| name.strip_prefix(&simplified(go)));
             let rank = match renamed.or(name.strip_prefix(&subject))? {
@@ -68,11 +38,11 @@ impl Course {
                 ending => {
                     // Without "Test", this would be our own name, misspelled.
                     let own = in_go.map(|_| ending);
-                    let older = look_up(&MIT_NAMES_OF_2024, ending);
+                    let older = look_up(MIT_NAMES_OF_2024, ending);
                     let meanings = [own, meaning_at_mit(ending), older, our_part(ending)];
                     meanings.into_iter().position(|meaning| {
                         meaning.is_some_and(|it| {
-                            it == part.lab() || it.eq_ignore_ascii_case(&part.name)
+                            it == part.lab() || it.eq_ignore_ascii_case(own_ending)
                         })
                     })
                 }
@@ -85,6 +55,20 @@ impl Course {
             [(one, _), (other, _), ..] if one == other => None,
             _ => Some(ranked.first()?.1),
         }
+    }
+}
+
+impl Test {
+    /// The name that the test has, or would have, in Go: `TestInitialElection2A`.
+    pub fn name_in_go(&self) -> String {
+        let (subject, part) = self.name.rsplit_once('_').unwrap_or((&self.name, ""));
+        let capitalized = |word: &str| word[..1].to_uppercase() + &word[1..];
+        let words = subject.split('_').filter(|word| !word.is_empty());
+        let subject = match GO_NAMES.iter().find(|(_, ours)| *ours == self.name) {
+            Some((in_go, _)) => (*in_go).to_owned(),
+            None => words.map(capitalized).collect(),
+        };
+        format!("Test{subject}{}", part.to_uppercase())
     }
 }
 

@@ -1,6 +1,6 @@
 //! The table of the course: its parts and tests, read from `course.toml`.
 
-use crate::root;
+use crate::{LABS, STUDENT_CRATES, dependencies, root};
 use serde::Deserialize;
 use std::path::PathBuf;
 
@@ -8,11 +8,6 @@ const TABLE_FILE: &str = "tests/course.toml";
 
 /// The line in the table with which a part begins.
 const PART_HEADER: &str = "\n[[part]]\n";
-
-/// The crates that students complete, each in a folder with the same name. No crate depends on a
-/// later one. The kit marks tasks in these crates, names their lines in failures, and uses their
-/// modules as log topics.
-pub const STUDENT_CRATES: [&str; 5] = ["raft", "rsm", "kvraft", "shardctrler", "shardkv"];
 
 /// The prefix of the names of parts beyond the course.
 const BEYOND_PREFIX: &str = "beyond-";
@@ -25,6 +20,23 @@ const SCENARIOS_PREFIX: &str = "scenarios-";
 
 /// The prefix of the names of the parts that consist of the scenario files of the kit.
 const EXAMPLES_PREFIX: &str = "examples-";
+
+/// What a lab builds. That says roughly how long a simulated seed of its tests takes.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum LabKind {
+    Raft,
+    /// A service on one group of servers. A seed takes several times as long as one of Raft.
+    Service,
+    /// A service on several groups. A seed takes over ten times as long.
+    Sharded,
+}
+
+impl LabKind {
+    /// The kind of the lab that a name such as "2" or "2A" belongs to.
+    pub fn of(name: &str) -> Option<LabKind> {
+        LABS.iter().find(|(lab, _)| *lab == without_letter(name)).map(|(_, kind)| *kind)
+    }
+}
 
 /// All parts of the course, in the order in which they are taught.
 #[derive(Debug, Clone, Deserialize)]
@@ -214,6 +226,18 @@ impl Part {
     /// The student's crate that the part is written in: "raft" for "2A".
     pub fn student_crate(&self) -> &str {
         self.package.trim_end_matches("-tests")
+    }
+
+    /// The students' crates that the part runs: its own, and those that it is built on.
+    pub fn student_crates(&self) -> Vec<&'static str> {
+        let mut crates = Vec::new();
+        for name in STUDENT_CRATES.into_iter().rev() {
+            let is_used = crates.iter().any(|user: &&str| dependencies(user).contains(&name));
+            if is_used || name == self.student_crate() {
+                crates.insert(0, name);
+            }
+        }
+        crates
     }
 
     /// The name for all parts of this kind in the lab: "2" for "2A", "beyond-2" for "beyond-2A".

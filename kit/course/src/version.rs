@@ -1,8 +1,13 @@
 //! The version of the kit. A seed reproduces a run only with the same version.
 
 /// The version, such as `2026.2`: the workspace's version in `Cargo.toml` without its third number.
-pub const VERSION: &str =
-    concat!(env!("CARGO_PKG_VERSION_MAJOR"), ".", env!("CARGO_PKG_VERSION_MINOR"));
+/// Any edition but the default adds its name, so that it takes no other's files for its own.
+pub const VERSION: &str = concat!(
+    env!("CARGO_PKG_VERSION_MAJOR"),
+    ".",
+    env!("CARGO_PKG_VERSION_MINOR"),
+    crate::edition::version_suffix!()
+);
 
 /// Formats a seed for the report of a failure. The seed reproduces the run only with the same code
 /// and this version of the kit.

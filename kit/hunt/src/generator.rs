@@ -128,7 +128,7 @@ impl Generator {
                 self.pause();
             }
         }
-        if self.scenario.part.name.starts_with('2') && self.chance(STEADY_CHANCE) {
+        if self.scenario.part.is_plain_raft() && self.chance(STEADY_CHANCE) {
             self.push(Step::Settle {});
         } else if self.has(Feature::Crashes) && self.chance(0.5) {
             self.end_with_restart();

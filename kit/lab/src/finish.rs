@@ -16,7 +16,7 @@ use crate::stress::code_version;
 use crate::tasks::{Task, open, workspace};
 use crate::text::{counted, printable, short};
 use crate::{grading, hunt, kept_runs, next, test};
-use course::{Course, Part, RunVerdict, STUDENT_CRATES, VERSION};
+use course::{Course, Part, RunVerdict, VERSION};
 use stages::{Stage, Work};
 
 pub fn finish(
@@ -35,10 +35,7 @@ pub fn finish(
 
 /// Identifies the code that a part runs: its own crate, and those that it is built on.
 pub fn code_of(part: &Part) -> String {
-    let own = STUDENT_CRATES.iter().position(|name| *name == part.student_crate());
-    let crates = STUDENT_CRATES.iter().take(own.map_or(0, |own| own + 1));
-    // Lab 4 does not use the key/value service.
-    let crates = crates.filter(|name| **name != "kvraft" || part.student_crate() == "kvraft");
+    let crates = part.student_crates().into_iter();
     let hashes = crates.map(|name| code_version::hash(&workspace().join(name)).unwrap_or_default());
     format!("{VERSION} {}", hashes.collect::<Vec<_>>().join(" "))
 }

@@ -1,9 +1,6 @@
 //! Checks that a part can play the steps of a scenario, and that they stay within its limits.
 
-use crate::{Action, Feature, GroupName, Party, Role, Scenario, Step};
-
-/// The number of servers in each group of Lab 4.
-const LAB_4_SERVERS: usize = 3;
+use crate::{Action, Feature, GroupName, Party, Role, Scenario, Servers, Step};
 
 /// With more commands, the slowest correct leader could not catch up within a test's time.
 const MAX_COMMANDS: u32 = 200;
@@ -88,13 +85,21 @@ impl Scenario {
         if !self.has_features_for(step) {
             return Err(format!("part {} cannot play the step `{step}`", part.name));
         }
-        if part.has(Feature::Configurations) && servers != LAB_4_SERVERS {
-            return Err(format!("part {} needs {LAB_4_SERVERS} servers, not {servers}", part.name));
+        if let Some(needed) = part.servers.filter(|needed| *needed != servers) {
+            let needed = Servers(needed as u32);
+            return Err(format!("part {} needs {needed}, not {servers}", part.name));
+        }
+        if part.is_versioned {
+            check_versioned(step)?;
         }
         if part.has(Feature::Groups)
             && let Some(group) = step.groups().iter().find(|name| !GroupName::REAL.contains(name))
         {
-            return Err(format!("part {} has the groups 100 to 102, not {group}", part.name));
+            let [first, .., last] = GroupName::REAL;
+            return Err(format!(
+                "part {} has the groups {first} to {last}, not {group}",
+                part.name
+            ));
         }
         if servers > MAX_SERVERS {
             return Err(format!("{servers} servers are too many; the limit is {MAX_SERVERS}"));
@@ -126,4 +131,20 @@ impl Scenario {
             && step.parties().into_iter().all(exists)
             && (!needs_clients || self.part.has_clients())
     }
+}
+
+/// Refuses the steps that do not fit a service with versioned writes.
+fn check_versioned(step: &Step) -> Result<(), String> {
+    let why = match step {
+        // If the copy of a put is done first, even a correct clerk reports the put as refused.
+        Step::Intercept {
+            action: Action::Duplicate,
+            from: Party::Client(_) | Party::Anyone,
+            ..
+        } => "only a server's requests can be duplicated, because a clerk cannot notice a copy",
+        Step::TurnToControllers {} => "a controller is a client here, and its store never fails",
+        Step::QueryNumber { .. } => "only the current configuration can be queried",
+        _ => return Ok(()),
+    };
+    Err(why.to_owned())
 }

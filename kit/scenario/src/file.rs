@@ -14,6 +14,12 @@ use std::str::FromStr;
 /// The name of the scenario among the files of a run.
 pub const FILE_NAME: &str = "scenario.txt";
 
+/// The edition of the course to which a scenario belongs if it names none.
+const DEFAULT_EDITION: &str = "2023";
+
+/// The edition that this kit plays. Its parts may have the names of other parts elsewhere.
+const EDITION: &str = DEFAULT_EDITION;
+
 const FIRST_LINE: &str = "raftlab scenario 1";
 
 /// Units that people may expect, but that no step has.
@@ -51,6 +57,7 @@ impl FromStr for Scenario {
         let missing = Line { number: end, text: String::new() };
         let (part, steps) = match find_heading(&lines) {
             Some((heading, name)) => {
+                lines[heading].read(check_edition)?;
                 (lines[heading].read(|_| read_part(&name))?, pasted::step_lines(&lines, heading)?)
             }
             None => {
@@ -117,11 +124,27 @@ fn find_heading(lines: &[Line]) -> Option<(usize, String)> {
 
 fn check_version(line: &Line) -> Result<(), String> {
     match line.text.to_lowercase().split_whitespace().collect::<Vec<_>>()[..] {
-        ["raftlab", "scenario", "1"] => Ok(()),
-        ["raftlab", "scenario", version] => {
+        ["raftlab", "scenario", "1"] | ["raftlab", "scenario", "1" | "1,", "edition", _] => {
+            check_edition(line)
+        }
+        ["raftlab", "scenario", version] | ["raftlab", "scenario", version, "edition", _] => {
+            let version = version.trim_end_matches(',');
             Err(format!("this kit reads version 1, not version {version}"))
         }
         _ => Err(format!("a scenario must begin with the line `{FIRST_LINE}`")),
+    }
+}
+
+/// Checks the edition that the first line of a file, or the heading in a report, names.
+fn check_edition(line: &Line) -> Result<(), String> {
+    let text = line.text.to_lowercase();
+    let mut after = text.split([' ', ',']).skip_while(|word| *word != "edition").skip(1);
+    match after.find(|word| !word.is_empty()).unwrap_or(DEFAULT_EDITION) {
+        EDITION => Ok(()),
+        other => Err(format!(
+            "this scenario is for the edition {other}, but this tree has the edition {EDITION}; \
+             its own scenarios begin with `{FIRST_LINE}`"
+        )),
     }
 }
 

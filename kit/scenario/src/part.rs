@@ -35,21 +35,33 @@ const OTHER_NAMES: [(&str, &str); 7] =
 pub struct Part {
     pub name: &'static str,
     features: &'static [Feature],
+    /// The number of servers in each group, unless a scenario may choose it.
+    pub(crate) servers: Option<usize>,
+    /// Whether writes have versions instead of request numbers, and a controller is a client.
+    pub(crate) is_versioned: bool,
+}
+
+const fn part(name: &'static str, features: &'static [Feature]) -> Part {
+    Part { name, features, servers: None, is_versioned: false }
 }
 
 impl Part {
     pub const ALL: [Part; 10] = [
-        Part { name: "2A", features: &[] },
-        Part { name: "2B", features: &[Commands, RawCommands] },
-        Part { name: "2C", features: &[Commands, RawCommands, Crashes] },
-        Part { name: "2D", features: &[Commands, RawCommands, Crashes, TestSnapshots] },
-        Part { name: "3R", features: &[Commands, Crashes, ServiceSnapshots] },
-        Part { name: "3A", features: &[Keys, Crashes] },
-        Part { name: "3B", features: &[Keys, Crashes, ServiceSnapshots] },
-        Part { name: "4A", features: &[Configurations, Crashes] },
-        Part { name: "4B", features: &[Keys, Configurations, Groups, Crashes, ServiceSnapshots] },
-        Part { name: "5A", features: &[Commands, RawCommands, Crashes, TestSnapshots, Members] },
+        part("2A", &[]),
+        part("2B", &[Commands, RawCommands]),
+        part("2C", &[Commands, RawCommands, Crashes]),
+        part("2D", &[Commands, RawCommands, Crashes, TestSnapshots]),
+        part("3R", &[Commands, Crashes, ServiceSnapshots]),
+        part("3A", &[Keys, Crashes]),
+        part("3B", &[Keys, Crashes, ServiceSnapshots]),
+        part("4A", &[Configurations, Crashes]).with_servers(3),
+        part("4B", &[Keys, Configurations, Groups, Crashes, ServiceSnapshots]).with_servers(3),
+        part("5A", &[Commands, RawCommands, Crashes, TestSnapshots, Members]),
     ];
+
+    const fn with_servers(self, servers: usize) -> Part {
+        Part { servers: Some(servers), ..self }
+    }
 
     /// The part with this name, regardless of case.
     pub fn named(name: &str) -> Option<Part> {
@@ -64,6 +76,11 @@ impl Part {
 
     pub fn has(self, feature: Feature) -> bool {
         self.features.contains(&feature)
+    }
+
+    /// Whether the part tests Raft by itself, with members that never change.
+    pub fn is_plain_raft(self) -> bool {
+        !(self.has_clients() || self.has(ServiceSnapshots) || self.has(Members))
     }
 
     pub fn has_clients(self) -> bool {

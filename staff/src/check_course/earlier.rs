@@ -25,6 +25,10 @@ impl EarlierSolution {
     pub fn all() -> Result<Vec<EarlierSolution>, String> {
         let folder = root().join(SOLUTIONS_FOLDER);
         let mut all = Vec::new();
+        // A new edition has no earlier handouts.
+        if !folder.exists() {
+            return Ok(all);
+        }
         for entry in fs::read_dir(&folder).map_err(about(&folder))? {
             let entry = entry.map_err(about(&folder))?;
             let kit_version = entry.file_name().to_string_lossy().into_owned();

@@ -39,6 +39,7 @@ pub fn to_command_line(mut make: Make) -> Vec<OsString> {
         "zoo-explain" => {
             make.add(["zoo", "explain"]).flags("KEPT").options("DIR").add_words("NAMES")
         }
+        "zoo-check" => make.add(["zoo", "check"]),
         "zoo-hunt" => make.add(["zoo", "hunt"]).flags("KEPT").add_words("NAMES"),
         "zoo-correct" | "zoo-alarms" | "zoo-schedules" => {
             make.add(target.split('-')).options("SEEDS").add_words("NAMES")
@@ -55,7 +56,8 @@ pub fn to_command_line(mut make: Make) -> Vec<OsString> {
 
 /// Returns the settings on make's command line that have no effect on a grade.
 fn ignored_by_grading(make: &Make) -> Vec<&'static str> {
-    let used = [&["DIRS", "JOBS", "OUT", "PARTS", "RULES"][..], &LIMIT_VARIABLES].concat();
+    let used =
+        [&["DIRS", "EDITION", "JOBS", "OUT", "PARTS", "RULES"][..], &LIMIT_VARIABLES].concat();
     Make::settings().filter(|name| make.is_given(name) && !used.contains(name)).collect()
 }
 

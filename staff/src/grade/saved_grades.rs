@@ -1,9 +1,10 @@
 //! The saved grades: a folder for each submission, and a table of the class.
 
+use crate::edition::DEFAULT_EDITION;
 use crate::grade::formats;
 use crate::grade::own_files::OwnFiles;
 use crate::grade::sheet::Grade;
-use course::Course;
+use course::{Course, EDITION};
 use serde_json::Value;
 use std::collections::BTreeSet;
 use std::fs;
@@ -21,6 +22,10 @@ pub fn load_grade(folder: &Path) -> Result<Grade, String> {
         fs::read(folder.join("grade.json")).map_err(|it| format!("cannot be read ({it})"))?;
     let damaged = |error| format!("is damaged ({error})");
     let json: Value = serde_json::from_slice(&text).map_err(damaged)?;
+    let edition = json["edition"].as_str().unwrap_or(DEFAULT_EDITION);
+    if edition != EDITION {
+        return Err(format!("belongs to the edition {edition}, not {EDITION}"));
+    }
     match json.get("version").filter(|version| **version != FORMAT_VERSION) {
         Some(version) => {
             Err(format!("has version {version}, but this kit reads only {FORMAT_VERSION}"))
@@ -77,6 +82,9 @@ pub fn save_grade(folder: &Path, latest: &Grade, whole: &Grade) -> Result<Vec<Pa
     // This file comes first, because the next command can make the others from it.
     let mut json = serde_json::to_value(whole).map_err(|error| error.to_string())?;
     json["version"] = FORMAT_VERSION.into();
+    if EDITION != DEFAULT_EDITION {
+        json["edition"] = EDITION.into();
+    }
     files.write("grade.json", &pretty(&json))?;
     files.write("grade.md", &formats::to_markdown(whole))?;
     files.write("junit.xml", &formats::to_junit(latest)?)?;
@@ -118,10 +126,12 @@ mod tests {
     fn a_grade_that_cannot_be_read_keeps_its_row_without_points() {
         let folder = Folder::with(&["cut/grade.json", "half/grade.md"]);
         folder.write("judy/grade.json", "{\"version\": 2}");
+        folder.write("kim/grade.json", "{\"version\": 1, \"edition\": \"2026\"}");
         let all = merge_with_saved(&folder.at(""), Vec::new());
         let table = formats::to_csv(&Course::load(), &all).expect("the table can be written");
         for row in [
             "\ncut,,,\"cut/grade.json is damaged (",
+            "\nkim,,,\"kim/grade.json belongs to the edition 2026, not 2023",
             "\nhalf,,,\"half/grade.json cannot be read (",
             "\njudy,,,\"judy/grade.json has version 2, but this kit reads only 1: grade judy again",
         ] {

@@ -2,10 +2,11 @@
 //! else. Students hand in the whole tree, one crate, or only its `src` folder. These may be in any
 //! folder, next to older copies.
 
+use crate::edition::OWN_CRATES;
 use crate::grade::files::{SubmittedFile, SubmittedFiles, entries_within};
 use crate::grade::files::{is_archive, name_without_archive_ending};
 use crate::handout::tree::Tree;
-use course::STUDENT_CRATES;
+use course::{EDITION, STUDENT_CRATES};
 use restrictions::{MAX_SOURCE_BYTES, MAX_SOURCE_FILES, is_source};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::OsStr;
@@ -30,6 +31,9 @@ pub enum SubmissionError {
 }
 
 pub fn read(files: &SubmittedFiles) -> Result<Submission, SubmissionError> {
+    if let Some(why) = other_edition(files) {
+        return Err(SubmissionError::NeedsReview(why));
+    }
     let found = find_crates(files);
     let mut submission = Submission { unread: find_unread(files, &found), ..Submission::default() };
     for name in STUDENT_CRATES {
@@ -59,6 +63,22 @@ pub fn read(files: &SubmittedFiles) -> Result<Submission, SubmissionError> {
         }
         false => Ok(submission),
     }
+}
+
+/// Says why a submission belongs to another edition, if it has crates of that one and none that
+/// only this one has. Raft is the same in all editions.
+fn other_edition(files: &SubmittedFiles) -> Option<String> {
+    let has = |name: &&&str| {
+        let library = Path::new(name).join("src/lib.rs");
+        files.keys().any(|path| path.ends_with(&library))
+    };
+    let with_crate = |(edition, crates): (_, &[_])| Some((edition, *crates.iter().find(has)?));
+    let found: Vec<(&str, &str)> = OWN_CRATES.into_iter().filter_map(with_crate).collect();
+    let (edition, name) = found.first().filter(|_| found.iter().all(|it| it.0 != EDITION))?;
+    Some(format!(
+        "its crate {name} belongs to the edition {edition}, not {EDITION}: grade it with \
+         EDITION={edition}"
+    ))
 }
 
 /// Returns the first archive or folder that cannot be read and may contain a crate. An archive does

@@ -19,16 +19,18 @@ use std::path::{Path, PathBuf};
 
 /// The paths that are not handed out. Marked code, the kit's own tests and hidden files are
 /// left out as well.
-const LEFT_OUT: [&str; 14] = [
+const LEFT_OUT: [&str; 16] = [
     "CHANGELOG.md",
     "CONTRIBUTING.md",
     "docs/ARCHITECTURE.md",
     "docs/any-threads.md",
     "docs/api.md",
+    "docs/editions.md",
     "docs/for-staff.md",
     "docs/performance.md",
     "docs/zoo",
     "docs/zoo.md",
+    "editions",
     "fuzz",
     "kit/plain/example",
     "kit/plain/suite",

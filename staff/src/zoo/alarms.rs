@@ -53,15 +53,15 @@ fn hunts(runner: &ZooRunner, specimen: &Specimen, scenarios: u32) -> Vec<Hunts> 
     let is_changed = |name: &str| {
         stack.iter().any(|patch| patch.solution().is_some() || patch.crates.contains(name))
     };
-    let services = STUDENT_CRATES[1..].iter().skip_while(|name| !is_changed(name));
-    let services: Vec<&str> = services.copied().collect();
+    let services = STUDENT_CRATES.into_iter().filter(|name| *name != "raft");
+    let services: Vec<&str> = services.skip_while(|name| !is_changed(name)).collect();
     let parts = tested(runner, specimen).into_iter().flat_map(|(name, _)| course.parts_named(name));
     let hunts: Vec<&Part> = parts.filter_map(|part| course.hunt(part)).collect();
     let names_in = |crates: &[&str]| {
         let hunts = hunts.iter().filter(|hunt| crates.contains(&hunt.student_crate()));
         hunts.map(|hunt| hunt.name.clone()).collect::<Vec<_>>()
     };
-    let of_raft = (names_in(&STUDENT_CRATES[..1]), course.parts_named("hunt-2").len());
+    let of_raft = (names_in(&["raft"]), course.parts_named("hunt-2").len());
     let of_services = names_in(&services);
     let shares = of_services.len();
     let groups = [of_raft, (of_services, shares)].into_iter();

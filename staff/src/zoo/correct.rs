@@ -5,9 +5,9 @@ use super::patch::Kind;
 use super::run::{Specimen, ZooRunner, run};
 use crate::cli::Arguments;
 use crate::problem::Problem;
-use crate::reached::SHARES;
+use crate::reached::shares;
 use crate::turns;
-use course::CauseId;
+use course::{CauseId, Course};
 use std::ffi::OsString;
 use std::num::NonZeroU32;
 use std::time::Instant;
@@ -43,13 +43,8 @@ pub fn correct(runner: &ZooRunner, arguments: &Arguments) -> Result<String, Prob
 }
 
 /// Whether a change to a student's crate can change the results of a lab's tests.
-fn concerns(name: &str, lab: &str) -> bool {
-    match name {
-        "raft" => true,
-        "rsm" => ["3", "4"].contains(&lab),
-        "kvraft" => lab == "3",
-        _ => lab == "4",
-    }
+fn concerns(course: &Course, name: &str, lab: &str) -> bool {
+    course.parts_named(lab).iter().any(|part| part.student_crates().contains(&name))
 }
 
 /// Returns the labs or the part whose tests a variation must pass, with their shares of seeds.
@@ -57,11 +52,12 @@ pub fn tested<'z>(runner: &ZooRunner<'z>, specimen: &Specimen<'z>) -> Vec<(&'z s
     let patch = specimen.patch;
     let stack = runner.zoo.stack(patch, specimen.base);
     let whole = stack.iter().rfind(|patch| patch.solution().is_some());
+    let changed = || stack.iter().flat_map(|patch| &patch.crates);
     let is_affected = |lab: &str| match whole {
         Some(whole) => whole.solved_labs.iter().any(|solved| solved == lab),
-        None => stack.iter().flat_map(|patch| &patch.crates).any(|name| concerns(name, lab)),
+        None => changed().any(|name| concerns(runner.course, name, lab)),
     };
-    let labs = SHARES.into_iter().filter(|(lab, _)| is_affected(lab));
+    let labs = shares().filter(|(lab, _)| is_affected(lab));
     // A variation may be correct only for a single part.
     let narrow = |(lab, share)| match patch.part.as_str() {
         "" => Some((lab, share)),
@@ -109,8 +105,9 @@ mod tests {
 
     #[test]
     fn a_change_concerns_the_labs_above_its_crate() {
-        let all = SHARES.map(|(lab, _)| lab);
-        let labs = |name| all.into_iter().filter(|lab| concerns(name, lab)).collect();
+        let course = Course::load();
+        let all = || shares().map(|(lab, _)| lab);
+        let labs = |name| all().filter(|lab| concerns(&course, name, lab)).collect();
         let expected = [("raft", "2345"), ("rsm", "34"), ("kvraft", "3"), ("shardkv", "4")];
         for (name, expected) in expected {
             let labs: String = labs(name);

@@ -2,6 +2,7 @@
 //! seeds, and get more if they do not find the bug.
 
 use super::record::{Detections, Record, Suite};
+use course::LabKind;
 use course::{Course, Part};
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -39,22 +40,22 @@ pub struct Plan<'p> {
 
 /// Returns the numbers for a lab. A seed of Lab 3 or 4 takes several times as long as one of Lab 2.
 pub fn seed_counts(lab: &str) -> SeedCounts {
-    match lab {
-        "2" | "5" => [4, 10, 40, 200],
-        "3" => [2, 4, 10, 48],
+    match LabKind::of(lab) {
+        Some(LabKind::Raft) => [4, 10, 40, 200],
+        Some(LabKind::Service) => [2, 4, 10, 48],
         _ => [2, 4, 10, 100],
     }
 }
 
 /// The CPU time in seconds within which the hunt should find a bug of this lab.
 pub fn hunt_budget(lab: &str) -> f64 {
-    if ["2", "5"].contains(&lab) { 30.0 } else { 60.0 }
+    if LabKind::of(lab) == Some(LabKind::Raft) { 30.0 } else { 60.0 }
 }
 
 /// The number of scenarios within which the hunt must name a bug of this lab. It is a count, so
 /// that the verdict does not depend on the machine's speed.
 fn scenarios_to_name(lab: &str) -> u32 {
-    if lab == "4" { 4000 } else { 12_000 }
+    if LabKind::of(lab) == Some(LabKind::Sharded) { 4000 } else { 12_000 }
 }
 
 /// Returns about as many seeds as the rest of the hunt's budget allows, unless it has found a

@@ -108,7 +108,7 @@ fn catch(runner: &ZooRunner, patch: &Patch, test: &str, seeds: u32) -> Result<St
     let simulated = stage(&["sim", &format!("SEEDS={seeds}")])?;
     caught.push(format!("simulated: {}", judge(&simulated, &patch.rules)?));
     let is_graded = runner.course.test(test).is_some();
-    if is_graded && ["2", "5"].contains(&patch.lab.as_str()) {
+    if is_graded && course::LabKind::of(&patch.lab) == Some(course::LabKind::Raft) {
         let runs = run_until_named(|| stage(&["test"]), &patch.rules)?;
         caught.push(format!("on real threads: {runs}"));
     }

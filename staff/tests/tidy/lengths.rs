@@ -16,6 +16,8 @@ fn too_long(source: &Source) -> Vec<String> {
     let lines: Vec<&str> = source.text.lines().collect();
     let code = ["rs", "toml", "sh", "mk", "yml", "js", "css", "html"];
     let is_code = source.path.ends_with("Makefile") || code.iter().any(|it| source.is(it));
+    // These contain passages of pages.
+    let is_code = is_code && !source.path.to_string_lossy().contains("/edits/guide");
     let is_rust = source.is("rs");
     let mut findings = Vec::new();
     let mut add = |at: usize, length: usize, limit: usize, unit: &str, advice: &str| {

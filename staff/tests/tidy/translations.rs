@@ -17,15 +17,16 @@ fn chinese_pages_follow_their_originals() {
 }
 
 fn strayed(sources: &[Source]) -> Vec<String> {
-    let pages: Vec<&Source> =
-        sources.iter().filter(|it| it.path.starts_with(TRANSLATIONS)).collect();
+    let is_translation = |it: &&Source| it.path.with_file_name("").ends_with(TRANSLATIONS);
+    let pages: Vec<&Source> = sources.iter().filter(is_translation).collect();
     assert!(!pages.is_empty(), "{TRANSLATIONS} has no pages");
     pages.into_iter().filter_map(|page| strayed_page(page, sources)).collect()
 }
 
 /// Returns the first place where a page does not follow its original.
 fn strayed_page(page: &Source, sources: &[Source]) -> Option<String> {
-    let path = Path::new("docs").join(page.path.file_name().expect("a page is a file"));
+    let folder = page.path.ancestors().nth(2).unwrap_or(Path::new(""));
+    let path = folder.join(page.path.file_name().expect("a page is a file"));
     let Some(original) = sources.iter().find(|source| source.path == path) else {
         let what = format!("its original {} does not exist: rename the page", path.display());
         return Some(page.finding(1, what));

@@ -6,7 +6,7 @@ use crate::Course;
 #[test]
 fn the_tables_name_what_the_course_has() {
     let course = Course::load();
-    assert!(LETTERS.iter().chain(&MIT_NAMES).all(|(_, ours)| !course.parts_named(ours).is_empty()));
+    assert!(LETTERS.iter().chain(MIT_NAMES).all(|(_, ours)| !course.parts_named(ours).is_empty()));
     assert!(GO_NAMES.iter().all(|(_, ours)| course.test(ours).is_some()));
     assert!(course.part_names().iter().all(|name| our_part(name).is_none()));
 }

@@ -4,11 +4,16 @@
 use super::options::Subcommand::{Events, Finish, Hint, Hunt, Log, Merge, Stress, Test};
 use super::options::{ALL, BACKEND, MODE, Subcommand};
 use crate::next::SEEDS;
-use course::Make;
+use course::{Course, EDITION, MIT_TARGETS, Make};
 use std::ffi::OsString;
 
 pub fn line(mut make: Make) -> Result<Vec<OsString>, String> {
+    refuse_other_edition(&make)?;
     let target = make.target.clone();
+    if let Some((_, parts)) = MIT_TARGETS.iter().find(|(name, _)| *name == target) {
+        let tests = tests_to_run(&Course::try_load()?, parts, &make.words("RUN"))?;
+        return Ok(forward_options(make.add(["test"]), &[Test]).add(tests).line());
+    }
     let (command, part) = target.split_once('-').unwrap_or((&target, ""));
     let always_simulates = ["sim", "beyond", "replay", "shrink", "hunt"].contains(&command);
     let on_real_threads = make.value("MODE").filter(|mode| *mode == "os" || *mode == "process");
@@ -64,6 +69,39 @@ pub fn line(mut make: Make) -> Result<Vec<OsString>, String> {
         eprintln!("NOTICE: make {command} ignores {name}; {advice}");
     }
     Ok(make.line())
+}
+
+/// The same name means different parts in different editions. Other programs may set `EDITION` in
+/// the environment.
+fn refuse_other_edition(make: &Make) -> Result<(), String> {
+    let asked = make.value("EDITION").filter(|_| make.is_given("EDITION"));
+    match asked.filter(|asked| *asked != EDITION) {
+        Some(asked) => Err(format!(
+            "this tree has only the edition {EDITION}, not {}: leave EDITION out",
+            asked.display()
+        )),
+        None => Ok(()),
+    }
+}
+
+/// Selects among these parts as MIT's `RUN="-run 3A|Basic"` does: by pieces of the names in Go.
+fn tests_to_run(course: &Course, parts: &[&str], run: &[String]) -> Result<Vec<String>, String> {
+    let words: Vec<&str> = run.iter().flat_map(|word| word.split('=')).collect();
+    let pattern = match words[..] {
+        [] => return Ok(parts.iter().map(|part| (*part).to_owned()).collect()),
+        ["-run" | "--run", pattern] => pattern,
+        _ => return Err(String::from("RUN must look like RUN=\"-run Basic\"")),
+    };
+    let pieces = || pattern.split('|').map(|piece| piece.trim_matches(['^', '$']));
+    let is_selected = |test: &course::Test| pieces().any(|piece| test.name_in_go().contains(piece));
+    let tests = course.tests().filter(|(part, _)| parts.contains(&part.name.as_str()));
+    let selected = tests.filter(|(_, test)| is_selected(test));
+    let names: Vec<String> = selected.map(|(_, test)| test.name.clone()).collect();
+    if names.is_empty() {
+        let parts = parts.join(" ");
+        return Err(format!("no test of {parts} matches {pattern}; make list shows the tests"));
+    }
+    Ok(names)
 }
 
 /// `RUNS`, `SEEDS` and `N` all say how many. Only `make test` gives two of them different meanings:
@@ -205,5 +243,25 @@ mod tests {
         assert_eq!(translated("sim-2A MODE=os"), Err(refused.to_owned()));
         assert!(translated("replay MODE=process").is_err());
         assert!(translated("stress-2A MODE=os").is_ok());
+    }
+
+    #[test]
+    fn another_edition_is_refused() {
+        assert_eq!(translated(&format!("test-3A EDITION={EDITION}")), Ok("test 3A".to_owned()));
+        let refused = translated("test-3A EDITION=1999").expect_err("another edition");
+        assert!(refused.contains(&format!("only the edition {EDITION}, not 1999")), "{refused}");
+    }
+
+    #[test]
+    fn run_selects_tests_by_their_names_in_go() {
+        let course = Course::load();
+        let select = |run: &str| {
+            let words: Vec<String> = run.split_whitespace().map(String::from).collect();
+            tests_to_run(&course, &["2A", "2B"], &words).map(|names| names.join(" "))
+        };
+        assert_eq!(select(""), Ok("2A 2B".to_owned()));
+        assert_eq!(select("-run=^TestReElection2A$"), Ok("re_election_2a".to_owned()));
+        assert_eq!(select("-run Initial|Rejoin"), Ok("initial_election_2a rejoin_2b".to_owned()));
+        assert!(select("-run Persist").is_err() && select("-race").is_err());
     }
 }

@@ -197,3 +197,17 @@ proptest! {
         }
     }
 }
+
+#[test]
+fn a_scenario_of_another_edition_is_named() {
+    let read = |head: &str| format!("{head}\nstart 3 servers\n").parse::<Scenario>();
+    assert!(read("raftlab scenario 1, edition 2023\npart 3A").is_ok());
+    for head in [
+        "raftlab scenario 1, edition 2026\npart 3A",
+        "Raftlab scenario 1 Edition 2026\npart 5C",
+        "scenario of part 3A, edition 2026, where A is S0",
+    ] {
+        let problem = read(head).expect_err(head).problem;
+        assert!(problem.starts_with("this scenario is for the edition 2026, but"), "{problem}");
+    }
+}

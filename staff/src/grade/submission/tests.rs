@@ -142,3 +142,14 @@ fn an_impossible_name_is_the_students_fault_but_an_error_of_the_disk_is_not() {
         assert!(matches!(with("log.rs", file), Err(SubmissionError::NeedsReview(_))));
     }
 }
+
+#[test]
+fn a_submission_of_another_edition_is_named_and_not_graded() {
+    let with = |crates: &[&str]| {
+        let library = |name| Path::new("mine").join(name).join("src/lib.rs");
+        read(&crates.iter().map(|it| (library(it), SubmittedFile::Text(Vec::new()))).collect())
+    };
+    let why = "its crate kvsrv1 belongs to the edition 2026, not 2023: grade it with EDITION=2026";
+    assert_eq!(with(&["raft", "kvsrv1"]), Err(SubmissionError::NeedsReview(why.to_owned())));
+    assert!(with(&["raft"]).is_ok() && with(&["raft", "kvraft", "kvsrv1"]).is_ok());
+}

@@ -153,7 +153,7 @@ fn attempts(
     part: &str,
     known: Option<(String, u32)>,
 ) -> impl Iterator<Item = (String, Range<u32>)> {
-    let is_of_raft = part.starts_with(['2', '5']);
+    let is_of_raft = course::LabKind::of(part) == Some(course::LabKind::Raft);
     let size = if is_of_raft { RAFT_BATCH } else { SERVICE_BATCH };
     let batch = move |tests: &str, round: u32| (tests.to_owned(), round * size..(round + 1) * size);
     let hunt = format!("hunt-{part}");

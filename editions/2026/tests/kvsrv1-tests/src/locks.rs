@@ -1,0 +1,36 @@
+//! Checks that no two clients hold a lock at the same time.
+
+use crate::client::Client;
+use harness::{failure, proved_wrong, step};
+use kvsrv1::Lock;
+use labrt::record::Mutex;
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+/// The client that holds each lock. A client is listed only after `acquire` has returned and before
+/// `release` is called, so a correct lock never has two. Clones share the list.
+#[derive(Clone, Default)]
+pub struct Holders(Arc<Mutex<BTreeMap<String, usize>>>);
+
+impl Holders {
+    #[track_caller]
+    pub fn acquire(&self, name: &str, lock: &mut Lock, client: &mut Client) {
+        lock.acquire(client);
+        let number = client.number();
+        step!("client {number} has acquired the lock {name:?}");
+        let other = self.0.lock().insert(name.to_owned(), number);
+        if let Some(other) = other {
+            proved_wrong();
+            client.fail(failure!(
+                LockExclusive,
+                "client {number} has acquired the lock {name:?}, which client {other} holds"
+            ));
+        }
+    }
+
+    pub fn release(&self, name: &str, lock: &mut Lock, client: &mut Client) {
+        self.0.lock().remove(name);
+        step!("client {} releases the lock {name:?}", client.number());
+        lock.release(client);
+    }
+}
