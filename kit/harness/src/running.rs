@@ -21,6 +21,11 @@ pub trait Service: Any + Send + Sync {
     /// Ends the server. Must not block.
     fn kill(&self);
 
+    /// Whether the student's server is told about its end. If not, its threads may go on.
+    fn has_kill(&self) -> bool {
+        true
+    }
+
     /// A line about the service for failure reports.
     fn status(&self) -> Option<String> {
         None

@@ -23,6 +23,11 @@ const MAX_SLEEPS_AFTER_KILL: u64 = 2;
 /// Warns about server threads that do not end, once per line of code. Must be called when all
 /// servers have been killed.
 pub fn note_threads_left() {
+    note_threads_left_except(&[]);
+}
+
+/// Like [`note_threads_left`], but ignores the threads of the servers with these names.
+pub(crate) fn note_threads_left_except(excused: &[String]) {
     let (patience, poll) = match world::simulated() {
         true => (SIMULATED_GRACE_PERIOD, Duration::from_millis(250)),
         false => (OS_GRACE_PERIOD, Duration::from_millis(10)),
@@ -34,7 +39,9 @@ pub fn note_threads_left() {
         thread::sleep(poll);
     }
     let mut counts: SortedMap<(String, Option<String>), usize> = SortedMap::new();
-    for thread in culprits(&world::server_thread_details(), &before) {
+    let mut left = world::server_thread_details();
+    left.retain(|thread| !excused.iter().any(|server| *server == *thread.server));
+    for thread in culprits(&left, &before) {
         *counts.entry((whereabouts(thread), spawning_line(thread))).or_default() += 1;
     }
     for ((whereabouts, line), count) in counts {

@@ -2,7 +2,7 @@
 
 use crate::{FIGURES, seeds_of, simulate, simulate_as};
 use course::{CauseId, Run, RunVerdict, TestRequest};
-use harness::{Figures, note_threads_left};
+use harness::{Figures, Running, ServerGroup, Service, Testbed, note_threads_left};
 use labrt::channel::bounded;
 use labrt::sync::{Mutex, RwLock};
 use labrt::thread::{self, Builder};
@@ -145,4 +145,39 @@ fn a_ticker_that_outlives_kill_gets_one_note_and_its_calls_get_none() {
         let [note] = &run.notes[..] else { panic!("{:?}", run.notes) };
         assert!(note.starts_with("still running after kill: 2 threads at kit/harness/"), "{note}");
     }
+}
+
+/// A server with a thread that never ends.
+struct Endless {
+    has_kill: bool,
+}
+
+impl Service for Endless {
+    fn serve(&self, _: &mut labrpc::Server) {}
+
+    fn term_and_role(&self) -> (u64, bool) {
+        (0, false)
+    }
+
+    fn kill(&self) {}
+
+    fn has_kill(&self) -> bool {
+        self.has_kill
+    }
+}
+
+#[test]
+fn a_server_without_kill_may_keep_its_threads() {
+    let left = simulate("0..1", || {
+        let testbed = Testbed::new(3, Vec::new());
+        let group = ServerGroup::new(&testbed, 0, |group, boot| {
+            thread::for_server(group.server_name(boot.me), || thread::spawn(thread::park));
+            Running::Here(Arc::new(Endless { has_kill: boot.me == 0 }))
+        });
+        group.servers().for_each(|server| group.start(server));
+        testbed.finish(FIGURES);
+        FIGURES
+    });
+    let [note] = &left.ended[0].notes[..] else { panic!("{}", left.output) };
+    assert!(note.starts_with("still running after kill: 1 thread "), "{note}");
 }

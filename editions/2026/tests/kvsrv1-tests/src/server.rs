@@ -48,4 +48,8 @@ impl Service for StoreService {
     }
 
     fn kill(&self) {}
+
+    fn has_kill(&self) -> bool {
+        false
+    }
 }
