@@ -65,9 +65,11 @@ mod report;
 mod schedule;
 mod versions;
 
+pub use crate::view::versioned_view as view;
 pub use json::to_json;
 #[cfg(feature = "files")]
 pub(crate) use json::{FORMAT_NAME, FORMAT_VERSION, STATUS_NAMES};
+pub(crate) use report::describe_action;
 
 use std::collections::BTreeMap;
 use std::time::Duration;

@@ -7,7 +7,8 @@ use crate::model::Timed;
 use crate::partition::{OrderingProblem, Partition};
 use crate::report::Unit;
 use crate::sole_writers::Decision;
-use crate::verdict::{Checked, Verdict, Violation};
+use crate::verdict::{Checked, Verdict};
+use crate::versioned;
 use serde::Serialize;
 use serde_json::Value;
 use std::time::Duration;
@@ -38,6 +39,9 @@ struct ViewHeader {
     unit: &'static str,
     events: Vec<ShownEvent>,
     left_out: usize,
+    /// Whether the check decides without looking for an order, so that no operation has a place.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    unordered: bool,
 }
 
 #[derive(Serialize)]
@@ -70,6 +74,38 @@ impl kv::History {
     }
 }
 
+/// Checks a versioned history, and returns it in the format of the viewer. All operations that
+/// prove a violation are marked.
+///
+/// # Panics
+/// If an operation returns before it is called.
+pub fn versioned_view(history: &[versioned::Operation]) -> String {
+    let shown = |operation: &versioned::Operation| {
+        let versioned::Operation { client, ref key, call, returned, .. } = *operation;
+        let says = versioned::describe_action(operation, 0);
+        let timed = Timed { client, call, returned, operation: says };
+        shown_operation(Unit::Time, Some(key.clone()), timed, None)
+    };
+    let mut operations: Vec<ShownOperation> = history.iter().map(shown).collect();
+    let violation = versioned::check(history).err();
+    let proof = violation.as_ref().map_or(&[][..], |violation| &violation.operations);
+    for &index in proof {
+        operations[index].stuck = true;
+    }
+    let moment = proof.last().map(|&index| history[index].call).unwrap_or_default();
+    let head = ViewHeader {
+        raftlab_history: 1,
+        verdict: if violation.is_some() { "illegal" } else { "linearizable" },
+        reason: violation.as_ref().map(versioned::Violation::sentence),
+        key: violation.map(|violation| violation.key),
+        unit: "s",
+        events: Vec::new(),
+        left_out: 0,
+        unordered: true,
+    };
+    join_view(head, operations, moment)
+}
+
 fn render_view(
     mut operations: Vec<ShownOperation>,
     events: Vec<ShownEvent>,
@@ -86,8 +122,7 @@ fn render_view(
         let sentence = format!("Client {client}, {at}: {reason}");
         [&[sentence][..], remarks].concat().join(". ")
     });
-    let all = operations.len();
-    let lines = operations_near_violation(operations, violation);
+    let moment = violation.map(|violation| operations[violation.stuck].called).unwrap_or_default();
     let head = ViewHeader {
         raftlab_history: 1,
         verdict: match checked.verdict {
@@ -103,24 +138,32 @@ fn render_view(
             Unit::Event => "event",
         },
         events,
-        left_out: all - lines.len(),
+        left_out: 0,
+        unordered: false,
     };
+    join_view(head, operations, moment)
+}
+
+/// Returns the whole view. `moment` is that of the violation, or zero.
+fn join_view(mut head: ViewHeader, operations: Vec<ShownOperation>, moment: Duration) -> String {
+    let all = operations.len();
+    let lines = operations_near(operations, &head.key, moment);
+    head.left_out = all - lines.len();
     let head = to_json(&head);
     let head = head.strip_suffix('}').unwrap_or(&head);
     format!("{head},\"operations\":[\n{}\n]}}\n", lines.join(",\n"))
 }
 
 /// Returns the operations as JSON, in the order of their calls. If there are too many, returns the
-/// operations nearest to the one that cannot be placed, or the first ones.
-fn operations_near_violation(
+/// marked ones, and those nearest to this moment on this key.
+fn operations_near(
     mut operations: Vec<ShownOperation>,
-    violation: Option<&Violation>,
+    key: &Option<String>,
+    moment: Duration,
 ) -> Vec<String> {
-    let stuck = violation
-        .map(|violation| (non_empty_key(&violation.key), operations[violation.stuck].called));
-    let (key, moment) = stuck.unwrap_or_default();
     operations.sort_by_key(|operation| {
-        (operation.key != key, operation.called.abs_diff(moment), operation.called)
+        let distance = operation.called.abs_diff(moment);
+        (operation.key != *key, !operation.stuck, distance, operation.called)
     });
     let mut bytes = 0;
     let mut kept: Vec<(Duration, String)> = operations

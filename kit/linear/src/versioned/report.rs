@@ -15,14 +15,17 @@ impl Violation {
     pub fn report(&self, history: &[Operation]) -> String {
         let operations = self.operations.iter().map(|&index| &history[index]);
         let point = first_difference(operations.clone().filter_map(value).collect());
-        let key = excerpt(self.key.as_bytes(), 0);
-        let mut report = format!("On key {key}, {}.\n", describe_fault(self.fault));
+        let mut report = self.sentence() + "\n";
         for operation in operations {
             let times = describe_times(operation);
             let action = describe_action(operation, point);
             report += &format!("  client {}, {times}: {action}\n", operation.client);
         }
         report
+    }
+
+    pub(crate) fn sentence(&self) -> String {
+        format!("On key {}, {}.", excerpt(self.key.as_bytes(), 0), describe_fault(self.fault))
     }
 }
 
@@ -78,7 +81,7 @@ fn describe_times(operation: &Operation) -> String {
 }
 
 /// Describes the request and its answer. A long value is shown around the byte at `point`.
-fn describe_action(operation: &Operation, point: usize) -> String {
+pub(crate) fn describe_action(operation: &Operation, point: usize) -> String {
     let quote = |value: &str| excerpt(value.as_bytes(), point);
     let request = match &operation.action {
         Action::Get { .. } => "get".into(),

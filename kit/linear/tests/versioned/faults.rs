@@ -2,7 +2,8 @@
 
 use crate::{get, get_nothing, pending, put};
 use linear::versioned::Status::{Maybe, NoKey, Ok as Done, Version};
-use linear::versioned::{Fault, Operation, check};
+use linear::versioned::{Fault, Operation, check, view};
+use serde_json::Value;
 
 /// Asserts the fault and its operations, and that the history is legal if `repair` replaces its
 /// last operation.
@@ -13,6 +14,29 @@ fn assert_fault(history: &[Operation], fault: Fault, operations: &[usize], repai
     assert_eq!(violation.report(history).lines().count(), 1 + operations.len());
     let repaired = [&history[..history.len() - 1], &[repair]].concat();
     assert_eq!(check(&repaired), Ok(()));
+    assert_eq!(marked_in_view(history), operations.len());
+    assert_eq!(marked_in_view(&repaired), 0);
+}
+
+/// Counts the operations that the picture shows in red.
+fn marked_in_view(history: &[Operation]) -> usize {
+    let view: Value = serde_json::from_str(&view(history)).unwrap();
+    let operations = view["operations"].as_array().unwrap();
+    operations.iter().filter(|operation| operation["stuck"] == true).count()
+}
+
+#[test]
+fn the_view_of_a_long_history_keeps_the_whole_proof() {
+    let mut history = vec![put("a", 0, Done, 0..=1)];
+    history.extend((1..20_000).map(|at| get("a", 1, at..=at + 1)));
+    history.push(put("b", 0, Done, 30_000..=30_001));
+    assert_eq!(marked_in_view(&history), 2);
+    let view: Value = serde_json::from_str(&view(&history)).unwrap();
+    assert!(view["left_out"].as_u64() > Some(0) && view["unordered"] == true);
+    assert_eq!(
+        view["reason"],
+        r#"On key "k", two puts said Ok, but only one can have made version 1."#
+    );
 }
 
 #[test]

@@ -17,8 +17,9 @@ use std::fs;
 use std::sync::Arc;
 use trace::{Event, EventKind, Party, Reaction, Watcher};
 
-/// The file next to the log for a history that is wrong. `make linear` reads it.
+/// The files next to the log for a history that is wrong: for `make linear`, and for the picture.
 const HISTORY_FILE: &str = "history.jsonl";
+const VIEW_FILE: &str = "history-view.json";
 
 /// The operations of all clients of a test. Clones are handles on the same history.
 #[derive(Clone)]
@@ -77,7 +78,8 @@ impl History {
             (recorded.operations.clone(), recorded.events.clone())
         };
         let Err(violation) = versioned::check(&operations) else { return };
-        save(&operations);
+        save(HISTORY_FILE, || versioned::to_json(&operations));
+        save(VIEW_FILE, || versioned::view(&operations));
         let id = match violation.fault {
             Fault::RefusedButDone { .. } => CauseId::RefusedPutNotDone,
             _ => CauseId::Linearizable,
@@ -137,9 +139,9 @@ impl Watcher for CallCounts {
     }
 }
 
-fn save(operations: &[Operation]) {
-    let Some(path) = harness::log::beside(HISTORY_FILE) else { return };
-    if let Err(error) = fs::write(&path, versioned::to_json(operations)) {
+fn save(name: &str, text: impl FnOnce() -> String) {
+    let Some(path) = harness::log::beside(name) else { return };
+    if let Err(error) = fs::write(&path, text()) {
         info!(target: "history", "cannot write {}: {error}", path.display());
     }
 }

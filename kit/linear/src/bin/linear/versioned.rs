@@ -4,6 +4,7 @@ use crate::arguments::Arguments;
 use crate::{ExitStatus, NO_ANSWERS, NO_OPERATIONS, print, report_file_error};
 use linear::format::{Format, Malformed};
 use linear::versioned::{self, Action, Operation, Status};
+use std::fs;
 use std::path::Path;
 use std::time::Instant;
 
@@ -24,16 +25,21 @@ pub fn check_or_print(
         Some(_) => (versioned::to_json(&history), ExitStatus::Linearizable),
         None => check(file, &history),
     };
-    if print(&text) { exit } else { ExitStatus::CannotWrite }
+    if !print(&text) {
+        return ExitStatus::CannotWrite;
+    }
+    if let Some(view) = &arguments.view_file
+        && let Err(error) = fs::write(view, versioned::view(&history))
+    {
+        return report_file_error(view, &error.to_string());
+    }
+    exit
 }
 
 /// Returns the reason why the command cannot be applied to this history, if there is one.
 fn problem(history: &[Operation], arguments: &Arguments) -> Option<&'static str> {
     match arguments.output_format {
         _ if history.is_empty() => Some(NO_OPERATIONS),
-        _ if arguments.view_file.is_some() => {
-            Some("a versioned history has no picture: make linear only checks it")
-        }
         _ if arguments.initial.is_some() => {
             Some("only registers can have an initial value; versioned keys start out absent")
         }

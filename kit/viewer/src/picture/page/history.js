@@ -1,6 +1,7 @@
 /* A history of clients' operations as the subject of a chart. Each operation is a bar on its
  * client's lane, from its call to its return. A line runs through the longest order that explains
- * the operations. The first operation that does not fit into this order is red. */
+ * the operations. The first operation that does not fit into this order is red. An `unordered`
+ * history has no line, and all operations that prove its fault are red. */
 
 class History {
   /** Each key has its own order. A key without a valid order is shown first. */
@@ -23,8 +24,8 @@ class History {
     this.events.forEach((event, row) => {
       if (event.operation) event.operation[event.isReturn ? "last" : "first"] = row;
     });
-    this.stuck = this.operations.find((it) => it.stuck);
-    this.stops = this.stuck ? [this.stuck.last] : [];
+    const stuck = this.operations.filter((it) => it.stuck);
+    this.stops = stuck.map((it) => it.last).sort((one, other) => one - other);
     this.order = orderOf(this.operations);
   }
 
@@ -39,7 +40,8 @@ class History {
     const { operation, isReturn, says } = this.events[row];
     if (!operation) return says;
     const client = `client ${operation.client}`;
-    if (isReturn) return `${client} returns${operation.stuck ? ": does not fit any order" : ""}`;
+    const fault = this.data.unordered ? ": part of the proof" : ": does not fit any order";
+    if (isReturn) return `${client} returns${operation.stuck ? fault : ""}`;
     return `${client} ${operation.says}${operation.return === null ? " (never returned)" : ""}`;
   }
 
@@ -131,14 +133,18 @@ function showOperation(panel, history, row) {
   const times = operation.return === null
     ? `called at ${unit}${operation.call}, never returned`
     : `${unit}${operation.call} to ${operation.return}`;
-  const place = operation.place === null ? "It is not in the longest valid order that was found."
-    : `Number ${operation.place + 1} in the longest valid order that was found.`;
   const state = operation.state === null || operation.state === undefined ? null
     : element("p", "", "Value afterwards: ", element("code", "", operation.state));
   panel.replaceChildren(
     element("p", "about", `client ${operation.client} · ${times}`),
     element("p", operation.stuck ? "text bad" : "text", operation.says),
-    element("p", "",
-      operation.stuck ? "The first operation that does not fit into any order." : place),
+    element("p", "", describePlace(operation, history.data.unordered)),
     ...(state ? [state] : []));
+}
+
+function describePlace({ stuck, place }, isUnordered) {
+  if (isUnordered) return stuck ? "One of the operations that no order explains." : "";
+  if (stuck) return "The first operation that does not fit into any order.";
+  if (place === null) return "It is not in the longest valid order that was found.";
+  return `Number ${place + 1} in the longest valid order that was found.`;
 }
