@@ -5,30 +5,48 @@ use super::CheckRun;
 use super::programs::{cargo, run};
 use crate::edition::{OWN_CRATES, make_tree, other_editions};
 use crate::problem::Problem;
+use crate::turns;
 use course::{Make, root};
 use std::path::Path;
 use std::process::Command;
 
-/// The commands of make that must succeed in each edition.
-const COMMANDS: [&[&str]; 5] = [
-    &["sim", "TEST=2 3 4 5 6", "SEEDS=3", "OPTIMIZED=1"],
-    &["sim", "TEST=hunt-2 hunt-4 hunt-5", "SEEDS=200", "OPTIMIZED=1"],
-    &["test", "TEST=2 one_partition_4b snapshot_rpc_4c paused_move_5a late_requests_5c"],
-    &["check-course", "BARE=1"],
+/// The commands of make that must succeed in each edition. They share one build.
+const COMMANDS: [&[&str]; 4] = [
+    &["sim", "TEST=2 3 4 5 6", "SEEDS=1", "OPTIMIZED=0"],
+    &["sim", "TEST=hunt-2 hunt-4 hunt-5", "SEEDS=10", "OPTIMIZED=0"],
+    &["test", "TEST=2 one_partition_4b paused_move_5a lost_claim_5c", "OPTIMIZED=0"],
     &["zoo-check"],
 ];
 
+/// Each of these needs another build, so they take turns.
+const SAMPLED_COMMANDS: [&[&str]; 5] = [
+    &["check-course", "BARE=1"],
+    &["check-course", "THROUGH=2A"],
+    &["check-course", "THROUGH=5B", "SEEDS=1"],
+    &["zoo", "NAMES=2 5C", "SEEDS=2"],
+    &["zoo-correct", "NAMES=parallel-moves", "SEEDS=1"],
+];
+
+/// What a full check runs instead of a sample.
+const FULL_COMMANDS: [&[&str]; 5] = [
+    &["sim", "TEST=2 4 5", "SEEDS=200"],
+    &["sim", "TEST=hunt-2 hunt-4 hunt-5", "SEEDS=5000"],
+    &["check-course"],
+    &["zoo", "NAMES=2 4B 5", "SEEDS=2"],
+    &["zoo-correct", "NAMES=parallel-moves"],
+];
+
 pub fn check_editions(check: &CheckRun) -> Result<(), Problem> {
+    let further = match check.arguments.full {
+        true => FULL_COMMANDS.to_vec(),
+        false => turns::sample(SAMPLED_COMMANDS.to_vec(), 1, |words| words.join(" ")),
+    };
     for name in other_editions() {
         check_own_code(&name, &make_tree(&name)?)?;
-        let handouts: &[&str] = match check.arguments.full {
-            true => &["check-course"],
-            false => &["check-course", "THROUGH=2B"],
-        };
-        for words in COMMANDS.into_iter().chain([handouts]) {
+        for words in COMMANDS.iter().chain(&further) {
             let mut make = Command::new("make");
             Make::clear(&mut make);
-            run(make.current_dir(root()).args(words).arg(format!("EDITION={name}")))?;
+            run(make.current_dir(root()).args(*words).arg(format!("EDITION={name}")))?;
         }
     }
     Ok(())

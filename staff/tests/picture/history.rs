@@ -3,7 +3,9 @@
 
 use super::{done, shown};
 use crate::browser::LAPTOP;
+use linear::versioned::{Action, Operation, Status, view};
 use serde_json::{Value, json};
+use std::time::Duration;
 use viewer::Picture;
 
 fn operation(client: u64, key: &str, times: [f64; 2], says: &str, place: Option<u64>) -> Value {
@@ -62,4 +64,24 @@ fn another_key_has_an_order_of_its_own() {
     browser.frame();
     assert_eq!(browser.number("page.view.subject.operations.length"), 1.0);
     done("keys", browser);
+}
+
+#[test]
+fn a_versioned_history_stops_at_each_operation_of_its_proof() {
+    let put = |client, value: &str| Operation {
+        client,
+        key: String::from("k"),
+        action: Action::Put { value: value.to_owned(), version: 0, status: Status::Ok },
+        call: Duration::from_millis(10 * client),
+        returned: Some(Duration::from_millis(10 * client + 5)),
+    };
+    let history = serde_json::from_str(&view(&[put(1, "a"), put(2, "b")])).expect("a view is JSON");
+    let picture = Picture { history: Some(history), ..Picture::default() };
+    let Some(mut browser) = shown("versioned", &picture, LAPTOP) else { return };
+    let title = browser.text("document.querySelector('h1').textContent");
+    assert!(title.contains("two puts said Ok"), "{title}");
+    assert_eq!(browser.number("page.view.subject.stops.length"), 2.0);
+    let text = browser.text("document.querySelector('#event').textContent");
+    assert!(text.contains("One of the operations that no order explains."), "{text}");
+    done("versioned", browser);
 }
