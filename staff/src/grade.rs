@@ -56,6 +56,7 @@ pub fn grade(course: &Course, arguments: &Arguments) -> Result<String, Problem> 
     let out = arguments.out.clone().unwrap_or_else(|| target_directory().join("grades"));
     let of_folder = check_output_folder(&out, &target_directory()).map_err(Problem::Usage)?;
     let _lock = FolderLock::acquire(&out)?;
+    saved_grades::check_edition(&out).map_err(Problem::Usage)?;
     let of_names = class.decode_names();
     class.adopt_saved_names(&saved_grades::saved_names(&out));
     let of_points = rules.replaced_points_notice(course);

@@ -18,20 +18,39 @@ const FORMAT_VERSION: u32 = 1;
 
 /// Reads a saved grade. The error continues a sentence that begins with the file's name.
 pub fn load_grade(folder: &Path) -> Result<Grade, String> {
-    let text =
-        fs::read(folder.join("grade.json")).map_err(|it| format!("cannot be read ({it})"))?;
-    let damaged = |error| format!("is damaged ({error})");
-    let json: Value = serde_json::from_slice(&text).map_err(damaged)?;
-    let edition = json["edition"].as_str().unwrap_or(DEFAULT_EDITION);
-    if edition != EDITION {
-        return Err(format!("belongs to the edition {edition}, not {EDITION}"));
-    }
+    let json = read_json(folder)?;
     match json.get("version").filter(|version| **version != FORMAT_VERSION) {
         Some(version) => {
             Err(format!("has version {version}, but this kit reads only {FORMAT_VERSION}"))
         }
         None => serde_json::from_value(json).map_err(damaged),
     }
+}
+
+fn read_json(folder: &Path) -> Result<Value, String> {
+    let text =
+        fs::read(folder.join("grade.json")).map_err(|it| format!("cannot be read ({it})"))?;
+    serde_json::from_slice(&text).map_err(damaged)
+}
+
+fn damaged(error: serde_json::Error) -> String {
+    format!("is damaged ({error})")
+}
+
+/// Refuses a folder with grades of another edition, whose parts have the same names as ours.
+pub fn check_edition(out: &Path) -> Result<(), String> {
+    for name in saved_names(out) {
+        let Ok(json) = read_json(&out.join(&name)) else { continue };
+        let edition = json["edition"].as_str().unwrap_or(DEFAULT_EDITION);
+        if edition != EDITION {
+            let found =
+                format!("{} has a grade of the edition {edition}", out.join(name).display());
+            return Err(format!(
+                "{found}, not {EDITION}: grade with EDITION={edition}, or name another OUT"
+            ));
+        }
+    }
+    Ok(())
 }
 
 /// Returns the names of the grades in a folder, sorted.
@@ -126,17 +145,25 @@ mod tests {
     fn a_grade_that_cannot_be_read_keeps_its_row_without_points() {
         let folder = Folder::with(&["cut/grade.json", "half/grade.md"]);
         folder.write("judy/grade.json", "{\"version\": 2}");
-        folder.write("kim/grade.json", "{\"version\": 1, \"edition\": \"2026\"}");
         let all = merge_with_saved(&folder.at(""), Vec::new());
         let table = formats::to_csv(&Course::load(), &all).expect("the table can be written");
         for row in [
             "\ncut,,,\"cut/grade.json is damaged (",
-            "\nkim,,,\"kim/grade.json belongs to the edition 2026, not 2023",
             "\nhalf,,,\"half/grade.json cannot be read (",
             "\njudy,,,\"judy/grade.json has version 2, but this kit reads only 1: grade judy again",
         ] {
             assert!(table.contains(row), "{table}");
         }
+    }
+
+    #[test]
+    fn a_folder_with_a_grade_of_another_edition_is_refused() {
+        let folder = Folder::with(&["cut/grade.json"]);
+        folder.write("judy/grade.json", "{\"version\": 1}");
+        assert_eq!(check_edition(&folder.at("")), Ok(()));
+        folder.write("kim/grade.json", "{\"version\": 1, \"edition\": \"2026\"}");
+        let error = check_edition(&folder.at("")).expect_err("the editions differ");
+        assert!(error.contains("kim has a grade of the edition 2026, not 2023"), "{error}");
     }
 
     #[test]
