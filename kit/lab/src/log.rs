@@ -135,15 +135,18 @@ impl ServerNames {
     }
 
     fn names(&self) -> Vec<String> {
-        self.known.iter().map(|(_, name)| name.clone()).collect()
+        let names = || self.known.iter().map(|(_, name)| name);
+        // `G2` looks like a server, but is a group if `G2.0` exists.
+        let groups: SortedSet<&str> = names().filter_map(|it| Some(name_parts(it)?.0)).collect();
+        names().filter(|name| !groups.contains(name.as_str())).cloned().collect()
     }
 }
 
-/// Whether a word looks like `S1` or `100.1`, and not like `key1` or `2.5`.
+/// Whether a word looks like `S1`, `100.1` or `G2.0`, and not like `key1` or `2.5`.
 fn is_server_name(word: &str) -> bool {
     name_parts(word).is_some_and(|(group, _)| match group.parse::<u32>() {
         Ok(number) => number >= 100,
-        Err(_) => matches!(group.as_bytes(), [b'A'..=b'Z']),
+        Err(_) => matches!(group.as_bytes(), [b'A'..=b'Z'] | [b'A'..=b'Z', b'0'..=b'9']),
     })
 }
 
@@ -239,4 +242,11 @@ fn servers_are_found_however_a_step_is_worded() {
     let steps = ["start S0", "S10 boots after 2.5 s", "crash 100.1, C2", "put key1"];
     let log: String = steps.map(|step| format!("0.1 -- cluster {step}  [test]\n")).concat();
     assert_eq!(lines(log.as_bytes()).servers, ["C2", "S0", "S10", "100.1"]);
+}
+
+#[test]
+fn a_group_whose_name_looks_like_a_server_gets_no_column() {
+    let steps = ["start G2.0", "shut down G2", "start C0"];
+    let log: String = steps.map(|step| format!("0.1 -- cluster {step}  [test]\n")).concat();
+    assert_eq!(lines(log.as_bytes()).servers, ["C0", "G2.0"]);
 }

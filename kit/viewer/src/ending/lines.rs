@@ -162,7 +162,8 @@ fn text(event: &Event, trace: &AnnotatedTrace, shown: &Replay) -> String {
         let (who, _, what) = words::parts_with_contents(event, trace);
         format!("{who}  {what}")
     });
-    if let Some((role, term)) = shown.answered_as.get(&event.number) {
+    // A server without Raft stays in term 0.
+    if let Some((role, term @ 1..)) = shown.answered_as.get(&event.number) {
         text += &format!(", as a {role} in t{term}");
     }
     if let Some(request) = shown.between.get(&event.number) {
