@@ -17,11 +17,13 @@ pub struct Client {
     history: History,
     number: usize,
     clerk: Box<dyn KvClerk + Send>,
+    /// The event in which its last put has returned.
+    pub(crate) last_put: Option<u64>,
 }
 
 impl Client {
     pub(crate) fn new(history: History, number: usize, clerk: Box<dyn KvClerk + Send>) -> Client {
-        Client { history, number, clerk }
+        Client { history, number, clerk, last_put: None }
     }
 
     /// The client's number in reports and in the history.
@@ -109,7 +111,7 @@ impl Client {
 
 impl KvClerk for Client {
     fn get(&mut self, key: &str) -> Option<(String, u64)> {
-        let Client { history, number, clerk } = self;
+        let Client { history, number, clerk, .. } = self;
         let index = history.begin(*number, key, Action::Get { read: None });
         let what = format!("get {key:?}");
         let done = history.cluster.operation(*number, what, || clerk.get(key), describe_read);
@@ -120,7 +122,7 @@ impl KvClerk for Client {
     /// `Maybe` needs an attempt in doubt, and a later one that was refused. A correct clerk has
     /// therefore made two calls. It may make them on other threads, but has waited for the first.
     fn put(&mut self, key: &str, value: &str, version: u64) -> Result<(), PutError> {
-        let Client { history, number, clerk } = self;
+        let Client { history, number, clerk, last_put } = self;
         let action = |status| Action::Put { value: value.to_owned(), version, status };
         let index = history.begin(*number, key, action(Status::Maybe));
         let calls_before = history.calls_of(*number);
@@ -129,6 +131,7 @@ impl KvClerk for Client {
         let done =
             history.cluster.operation(*number, what, work, |it| format!("{:?}", status(*it)));
         history.end(index, action(status(done.answer)), done.event);
+        *last_put = Some(done.event);
         let has_repeated = history.calls_of(*number) > calls_before + 1;
         let has_waited = done.returned.saturating_sub(done.call) >= SHORTEST_PATIENCE;
         if done.answer == Err(PutError::Maybe) && !has_repeated && !has_waited {

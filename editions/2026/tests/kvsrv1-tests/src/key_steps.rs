@@ -45,9 +45,12 @@ impl KeySteps {
         }
     }
 
-    /// Returns work that reads every key that has been used, and one more.
+    /// Returns work that reads every key that has been used, or one key if none has.
     pub fn read_all(&self) -> impl FnOnce(&mut Client) + Send + use<> {
-        let keys = &self.used_keys | &BTreeSet::from([String::from("0")]);
+        let mut keys = self.used_keys.clone();
+        if keys.is_empty() {
+            keys.insert(String::from("0"));
+        }
         move |client| keys.iter().for_each(|key| drop(client.get(key)))
     }
 }

@@ -10,7 +10,14 @@ use std::sync::Arc;
 /// The client that holds each lock. A client is listed only after `acquire` has returned and before
 /// `release` is called, so a correct lock never has two. Clones share the list.
 #[derive(Clone, Default)]
-pub struct Holders(Arc<Mutex<BTreeMap<String, usize>>>);
+pub struct Holders(Arc<Mutex<BTreeMap<String, Holder>>>);
+
+#[derive(Clone, Copy)]
+struct Holder {
+    client: usize,
+    /// The event in which its last put has returned.
+    last_put: Option<u64>,
+}
 
 impl Holders {
     #[track_caller]
@@ -18,13 +25,15 @@ impl Holders {
         lock.acquire(client);
         let number = client.number();
         step!("client {number} has acquired the lock {name:?}");
-        let other = self.0.lock().insert(name.to_owned(), number);
-        if let Some(other) = other {
+        let holder = Holder { client: number, last_put: client.last_put };
+        let earlier = self.0.lock().insert(name.to_owned(), holder);
+        if let Some(Holder { client: other, last_put }) = earlier {
             proved_wrong();
-            client.fail(failure!(
+            let failure = failure!(
                 LockExclusive,
                 "client {number} has acquired the lock {name:?}, which client {other} holds"
-            ));
+            );
+            client.fail(failure.with_evidence(last_put.into_iter().chain(holder.last_put)));
         }
     }
 
