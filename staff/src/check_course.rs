@@ -139,7 +139,7 @@ impl TreeCheck<'_> {
             let check = || steps::check(self.work_tree, self.course, through);
             self.run_step("has a step for each task, and passes those that are done", check)?;
         }
-        self.test_parts(&self.parts_that_must_fail(), Expected::FailsByName)?;
+        self.test_parts(&self.parts_that_must_fail()?, Expected::FailsByName)?;
         if through.style == Style::Bare {
             self.run_step("needs no more than signatures.rs lists", || self.check_contract())?;
         }
@@ -207,13 +207,21 @@ impl TreeCheck<'_> {
     }
 
     /// Returns the next part, or every part if nothing is filled in. A hunt's scenario need not
-    /// reach an open task.
-    fn parts_that_must_fail(&self) -> Vec<String> {
-        let tested = self.course.parts.iter().filter(|part| !part.is_hunt());
-        match self.tree.through.filled() {
-            [] => tested.map(|part| part.name.clone()).collect(),
-            _ => self.tree.through.open().first().cloned().into_iter().collect(),
+    /// reach an open task, and a part that only extends earlier code has none.
+    fn parts_that_must_fail(&self) -> Result<Vec<String>, Problem> {
+        if self.tree.through.filled().is_empty() {
+            let tested = self.course.parts.iter().filter(|part| !part.is_hunt());
+            return Ok(tested.map(|part| part.name.clone()).collect());
         }
+        let mut sources = Vec::new();
+        for name in course::STUDENT_CRATES {
+            sources.extend(read_crates(&root().join(name).join("src"))?.into_values());
+        }
+        let has_task = |part: &&String| {
+            let marker = format!("// TASK {part}:");
+            sources.iter().any(|text| String::from_utf8_lossy(text).contains(&marker))
+        };
+        Ok(self.tree.through.open().first().filter(has_task).cloned().into_iter().collect())
     }
 
     /// Runs the tests of these parts in simulation, and in a full check also on real threads.

@@ -70,6 +70,8 @@ impl ViewRecording {
         let Some((events, records)) = self.0.lock().output.take_kept() else { return Ok(()) };
         match rules::steps::judge(header, &events, &records) {
             rules::steps::Judgement::Follows { .. } => Ok(()),
+            // Servers that never call each other have no Raft.
+            rules::steps::Judgement::NoView if !events.iter().any(is_call_by_server) => Ok(()),
             judgement => Err(format!("LAB_VIEWS=required: {}", judgement.name())),
         }
     }
@@ -101,6 +103,10 @@ impl Watcher for ViewRecording {
         self.0.lock().see(event);
         None
     }
+}
+
+fn is_call_by_server(event: &Event) -> bool {
+    event.what.call().is_some_and(|call| call.sender().is_some())
 }
 
 fn on_action(action: Action) {
