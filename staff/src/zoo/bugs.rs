@@ -13,6 +13,7 @@ use crate::problem::Problem;
 use crate::results::Results;
 use crate::turns;
 use crate::work_tree::WorkTree;
+use course::CauseId;
 use staff::tree::{about, root};
 use std::ffi::OsString;
 use std::fs;
@@ -80,6 +81,9 @@ fn check_each_is_named(runner: &ZooRunner, is_sample: bool) -> Result<String, Pr
     specimens.retain(|specimen| specimen.patch.survives.is_none());
     specimens.retain(|specimen| !UNSEEN.contains(&specimen.patch.number));
     if is_sample {
+        // Each failing run of a storm uses up its budget of calls, which takes too long here.
+        let storm = CauseId::MessageStorm.as_str();
+        specimens.retain(|specimen| specimen.patch.rules.iter().all(|rule| rule != storm));
         specimens = turns::sample(specimens, SAMPLE, Specimen::to_string);
     }
     let all = specimens.len();
