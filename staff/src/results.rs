@@ -77,7 +77,7 @@ impl Results {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::sample::{COMMITS, Folder};
+    use crate::sample::Folder;
     use std::fs;
 
     #[test]
@@ -91,14 +91,22 @@ mod tests {
     #[test]
     fn stored_results_are_read() {
         let folder = Folder::stored();
-        for (commit, (tests, passed)) in COMMITS.into_iter().zip([(3, 1), (3, 1), (4, 3)]) {
-            for (ended, expected) in [("passed", tests), ("failed", passed)] {
-                let file = folder.at(format!("{commit}/results/results-{ended}.json"));
-                let results = Results::read(&fs::read(file).expect("readable")).expect("valid");
-                let passed = results.tests.iter().filter(|it| it.runs.iter().all(has_passed));
-                assert_eq!((&*results.ended, results.tests.len()), (ended, tests));
-                assert_eq!((passed.count(), results.not_run()), (expected, None), "{commit}");
-            }
+        for (file, ended, tests, expected) in [
+            ("69c7067/results/results-passed.json", "passed", 3, 3),
+            ("69c7067/results/results-failed.json", "failed", 3, 1),
+            ("3bc8241/results/results-passed.json", "passed", 3, 3),
+            ("3bc8241/results/results-failed.json", "failed", 3, 1),
+            ("786efc8/results/results-passed.json", "passed", 4, 4),
+            ("786efc8/results/results-failed.json", "failed", 4, 3),
+            ("b2e19dd/results/passed.json", "passed", 3, 3),
+            ("b2e19dd/results/failed-simulated.json", "failed", 1, 0),
+            ("b2e19dd/results/failed-on-threads.json", "failed", 1, 0),
+        ] {
+            let json = fs::read(folder.at(file)).expect("readable");
+            let results = Results::read(&json).expect("valid");
+            let passed = results.tests.iter().filter(|it| it.runs.iter().all(has_passed));
+            assert_eq!((&*results.ended, results.tests.len()), (ended, tests), "{file}");
+            assert_eq!((passed.count(), results.not_run()), (expected, None), "{file}");
         }
         assert!(Results::read(b"make: no such target").is_err());
     }

@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 use tempfile::TempDir;
 
 /// The earlier releases whose files are in `kit/lab/tests/stored`.
-pub const COMMITS: [&str; 3] = ["69c7067", "3bc8241", "786efc8"];
+const COMMITS: [&str; 4] = ["69c7067", "3bc8241", "786efc8", "b2e19dd"];
 
 /// The parts 2A, 2B and 3A, with one test each.
 pub fn course() -> Course {

@@ -13,6 +13,7 @@ fn a_later_grading_keeps_the_rows_of_earlier_releases() {
         ("69c7067", ["bob,200,", "grace,125,", "judy,0,"], "200,300,100,100,0,"),
         ("3bc8241", ["Alice Smith_101_", "Dave Typo_104_", "Erin Hang_105_"], "100,200,100,0,"),
         ("786efc8", ["Alice Smith_101_", "\"'=1+1 <b>", "张三_103_"], "120,220,100,0,20,"),
+        ("b2e19dd", ["alice", "bob,30,", "carol,,"], "100,200,100,0,"),
     ] {
         let folder = tempfile::tempdir().expect("writable");
         let archive = course::root().join(format!("kit/lab/tests/stored/{commit}.tar.gz"));

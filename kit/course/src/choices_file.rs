@@ -1,6 +1,7 @@
 //! Reads and writes `choices.txt`, which records the scheduling choices of a run. The first line is
 //! JSON and identifies the run. The choices follow, in the format of `labrt`.
 
+use crate::version::can_replay;
 use crate::{Simulation, TestRequest, VERSION};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -87,7 +88,7 @@ impl ChoicesFile {
         let (first, choices) = text.split_once('\n').unwrap_or((text, ""));
         let no_record = |error| format!("this is not a choices file: line 1: {error}");
         let Version { raftlab_choices, kit } = serde_json::from_str(first).map_err(no_record)?;
-        if raftlab_choices != FORMAT_VERSION || kit != VERSION {
+        if raftlab_choices != FORMAT_VERSION || !can_replay(&kit) {
             return Err(format!(
                 "choices of version {kit} (format {raftlab_choices}), but this kit has version \
                  {VERSION} (format {FORMAT_VERSION}) and may order events differently: replay them \

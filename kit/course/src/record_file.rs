@@ -1,6 +1,7 @@
 //! Reads and writes the record of a run on real threads (`docs/results.md`). The first line is JSON
 //! and identifies the run. A length and a checksum follow, and then the entries of `labrt`.
 
+use crate::version::can_replay;
 use crate::{Run, RunVerdict, TestRequest, VERSION};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -116,7 +117,7 @@ impl RecordFile {
         let record = RecordFile::parse(&bytes.map_err(|error| problem(error.to_string()))?);
         let record = record.map_err(problem)?;
         match &record.header.kit {
-            kit if kit == VERSION => Ok(record),
+            kit if can_replay(kit) => Ok(record),
             kit => Err(problem(of_other_version(kit))),
         }
     }

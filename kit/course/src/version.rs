@@ -9,6 +9,15 @@ pub const VERSION: &str = concat!(
     crate::edition::version_suffix!()
 );
 
+/// The earlier versions whose runs are the same as this version's. Empty the list when a release
+/// changes what a seed does.
+const VERSIONS_WITH_SAME_RUNS: [&str; 1] = [concat!("2026.5", crate::edition::version_suffix!())];
+
+/// Whether this kit can follow the records and choices that a version has written.
+pub(crate) fn can_replay(version: &str) -> bool {
+    version == VERSION || VERSIONS_WITH_SAME_RUNS.contains(&version)
+}
+
 /// Formats a seed for the report of a failure. The seed reproduces the run only with the same code
 /// and this version of the kit.
 pub fn seed_with_version(seed: u64) -> String {
