@@ -14,7 +14,6 @@ use crate::problem::Problem;
 use crate::results::Results;
 use course::{Make, OPTIMIZED_BUILD, Supervisor};
 use staff::tree::{about, files_below, root};
-use std::collections::BTreeSet;
 use std::env;
 use std::ffi::{OsStr, OsString};
 use std::fs;
@@ -171,23 +170,6 @@ impl WorkTree {
         self.succeed(self.command("make").args(["--silent", "upgrade"]))
     }
 
-    /// Returns the files that the compiler read for a crate.
-    pub fn files_compiled_for(&self, name: &str) -> Result<BTreeSet<PathBuf>, String> {
-        let folder = self.build.join("debug/deps");
-        let is_other = |path: &Path| path.extension().is_none_or(|extension| extension != "d");
-        let mut read = BTreeSet::new();
-        // Submissions can write to this folder, so a link in it could lead anywhere.
-        for file in files_below(&folder, |_| false, is_other)? {
-            let stem = file.file_stem().unwrap_or_default().to_string_lossy();
-            if stem.rsplit_once('-').is_some_and(|(of, _)| of == name) {
-                let file = folder.join(&file);
-                let list = fs::read(&file).map_err(about(&file))?;
-                read.extend(files_in_dependency_list(&String::from_utf8_lossy(&list)));
-            }
-        }
-        Ok(read)
-    }
-
     /// Runs tests with make, as a student does. Returns the results, and the output of make.
     /// The variables are set in the environment of the tests.
     pub fn run_make_tests(
@@ -276,13 +258,6 @@ fn copy_with_times(from: &Path, to: &Path) -> io::Result<()> {
         fs::copy(from, to)?;
     }
     fs::File::open(to)?.set_modified(from.metadata()?.modified()?)
-}
-
-/// Returns the files in a dependency list that the compiler writes for make. Each file has its own
-/// line, which ends with a colon.
-fn files_in_dependency_list(list: &str) -> impl Iterator<Item = PathBuf> {
-    let files = list.lines().filter(|line| !line.starts_with('#'));
-    files.filter_map(|line| Some(PathBuf::from(line.strip_suffix(':')?.replace("\\ ", " "))))
 }
 
 /// Removes a folder, if it exists.

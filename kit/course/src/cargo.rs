@@ -1,7 +1,8 @@
 //! Starts Cargo from a program that Cargo itself may have started, and explains a full disk.
 
+use serde_json::Value;
 use std::env;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::Command;
 
 /// Cargo's options for the optimized build. Unlike `--profile=optimized`, they build into the
@@ -22,6 +23,15 @@ pub fn cargo() -> Command {
         }
     }
     command
+}
+
+/// Asks Cargo for the target directory of this tree. The path of a test program does not tell,
+/// because Cargo may put that program anywhere.
+pub fn ask_for_target_directory() -> Option<PathBuf> {
+    let mut cargo = cargo();
+    cargo.args(["metadata", "--no-deps", "--format-version=1"]).current_dir(crate::root());
+    let metadata: Value = serde_json::from_slice(&cargo.output().ok()?.stdout).ok()?;
+    metadata["target_directory"].as_str().map(PathBuf::from)
 }
 
 /// Returns the explanation of a failed build if the disk of the target directory is full. The

@@ -25,6 +25,11 @@ impl CargoArtifact {
         cargo_messages(output).filter_map(|message| CargoArtifact::from_message(&message)).collect()
     }
 
+    /// Returns the file with this extension, such as `rlib`.
+    pub fn file(&self, extension: &str) -> Option<&PathBuf> {
+        self.files.iter().find(|file| file.extension().is_some_and(|found| found == extension))
+    }
+
     fn from_message(message: &Value) -> Option<CargoArtifact> {
         let path = |value: &Value| value.as_str().map(PathBuf::from);
         let is_test = message["profile"]["test"] == true;

@@ -40,6 +40,12 @@ pub fn build_artifacts(cargo: &mut Command) -> Result<Vec<CargoArtifact>, Proble
     Ok(CargoArtifact::all_in(answer(cargo).ok_or_else(failed)?.as_bytes()))
 }
 
+/// Returns the options with which the compiler finds the dependencies of what Cargo has built.
+pub fn dependency_options(built: &[CargoArtifact]) -> BTreeSet<String> {
+    let folders = built.iter().flat_map(|artifact| &artifact.files).filter_map(|it| it.parent());
+    folders.map(|folder| format!("-Ldependency={}", folder.display())).collect()
+}
+
 /// Returns Cargo's description of each package. `options` are those of `cargo metadata`.
 pub fn package_metadata(tree: &Path, options: &str) -> Result<Vec<Value>, String> {
     let mut cargo = cargo(&["metadata", "--format-version=1", options]);

@@ -9,14 +9,12 @@ mod header;
 mod pages;
 
 use super::CheckRun;
-use super::programs::{build_artifacts, cargo, empty_folder, run};
+use super::programs::{build_artifacts, cargo, dependency_options, empty_folder, run};
 use crate::problem::Problem;
-use course::root;
+use course::{CargoArtifact, root};
 use pages::{Api, ApiEntry};
 use staff::tree::{read_text, write_file};
-use std::collections::BTreeMap;
 use std::env;
-use std::path::{Path, PathBuf};
 use std::process::Command;
 
 const DIFFERENCES_PAGE: &str = "docs/stand-ins.md";
@@ -78,21 +76,20 @@ fn replaced_modules() -> Result<Vec<String>, Problem> {
     Ok(source.lines().filter_map(module).collect())
 }
 
-/// Compiles the stand-ins, which depend on the originals. Returns the file of each library.
-fn build_libraries() -> Result<BTreeMap<String, PathBuf>, Problem> {
+/// Compiles the stand-ins, which depend on the originals.
+fn build_libraries() -> Result<Vec<CargoArtifact>, Problem> {
     let mut command = cargo(&["check", "--quiet"]);
     for name in REPLACED_CRATES.iter().chain(&["std"]) {
         command.arg(format!("--package=plain-{}", name.replace('_', "-")));
     }
-    let built = build_artifacts(&mut command)?.into_iter();
-    Ok(built.filter_map(|it| Some((it.name, it.files.into_iter().next()?))).collect())
+    build_artifacts(&mut command)
 }
 
 /// Documents the libraries whose names have this prefix, and reads their pages.
 fn document_api(
     prefix: &str,
     modules: &[String],
-    libraries: &BTreeMap<String, PathBuf>,
+    libraries: &[CargoArtifact],
 ) -> Result<Api, Problem> {
     let folder = empty_folder(&format!("stand-ins/{prefix}docs"))?;
     let source = folder.join("probe.rs");
@@ -100,11 +97,10 @@ fn document_api(
     let mut rustdoc = Command::new(env::var_os("RUSTDOC").unwrap_or("rustdoc".into()));
     rustdoc.args(["--edition=2024", "--cap-lints=allow", "--out-dir"]).args([&folder, &source]);
     let is_used = |name: &str| name.strip_prefix(prefix).is_some_and(is_replaced);
-    for (name, file) in libraries.iter().filter(|(name, _)| is_used(name)) {
-        let others = file.parent().unwrap_or(Path::new("."));
-        rustdoc.arg(format!("--extern={name}={}", file.display()));
-        rustdoc.arg(format!("-Ldependency={}", others.display()));
+    for CargoArtifact { name, files, .. } in libraries.iter().filter(|it| is_used(&it.name)) {
+        rustdoc.args(files.iter().map(|file| format!("--extern={name}={}", file.display())));
     }
+    rustdoc.args(dependency_options(libraries));
     run(rustdoc.current_dir(root()))?;
     pages::read(&folder.join("probe"))
 }

@@ -1,9 +1,12 @@
 //! Compiles the tests in a work tree within limits, and collects the evidence if that fails.
 
 use super::{NEVER_STOPPED, WorkTree, cargo};
-use course::{OPTIMIZED_BUILD, Part, Supervisor, cargo_messages, limit_resources};
+use course::{CargoArtifact, OPTIMIZED_BUILD, Part, Supervisor, cargo_messages, limit_resources};
 use serde_json::Value;
+use staff::tree::about;
+use std::collections::BTreeSet;
 use std::fs;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 pub struct CompileLimits {
@@ -22,6 +25,9 @@ pub struct BuildFailure {
     /// Everything else that Cargo, the compiler and the sandbox printed.
     pub said: String,
 }
+
+/// The file with Cargo's messages about the last build.
+const MESSAGES_FILE: &str = "messages.json";
 
 /// The size of the largest file that a compiler may write.
 const MAX_FILE_MIB: u64 = 1024;
@@ -42,7 +48,7 @@ impl WorkTree {
         limits: &CompileLimits,
     ) -> Result<Result<(), BuildFailure>, String> {
         let CompileLimits { time, cpu_time, memory_mib } = *limits;
-        let messages = self.build.join("messages.json");
+        let messages = self.build.join(MESSAGES_FILE);
         // The errors of an earlier build must not count.
         let _ = fs::remove_file(&messages);
         let mut command = self.command("sh");
@@ -71,4 +77,38 @@ impl WorkTree {
         let errors = cargo_messages(&messages).filter(|line| line["message"]["level"] == "error");
         Ok(Err(BuildFailure { errors: errors.collect(), said }))
     }
+
+    /// Returns the files that the compiler read for a student's crate in the last call of
+    /// [`compile_tests`](WorkTree::compile_tests). Grading refuses `include_str!` and `#[path]` by
+    /// this list, so it is an error if the list is missing or lacks the crate's root.
+    pub fn files_compiled_for(&self, name: &str) -> Result<BTreeSet<PathBuf>, String> {
+        let messages = self.build.join(MESSAGES_FILE);
+        let built = CargoArtifact::all_in(&fs::read(&messages).map_err(about(&messages))?);
+        let mut read = BTreeSet::new();
+        for library in built.iter().filter(|artifact| artifact.name == name) {
+            let file = dependency_list_of(library);
+            let file = file.ok_or_else(|| format!("Cargo names no metadata of {name}"))?;
+            let list = fs::read(&file).map_err(about(&file))?;
+            read.extend(files_in_dependency_list(&String::from_utf8_lossy(&list)));
+        }
+        if !read.contains(&Path::new(name).join("src/lib.rs")) {
+            return Err(format!("the compiler has not listed the files of {name}"));
+        }
+        Ok(read)
+    }
+}
+
+/// The compiler writes `NAME.d` beside `libNAME.rmeta`. Cargo's own list would not do, because it
+/// includes the files of the crate's dependencies.
+fn dependency_list_of(library: &CargoArtifact) -> Option<PathBuf> {
+    let metadata = library.file("rmeta")?;
+    let name = metadata.file_stem()?.to_str()?.strip_prefix("lib")?;
+    Some(metadata.with_file_name(format!("{name}.d")))
+}
+
+/// Returns the files in a dependency list that the compiler writes for make. Each file has its own
+/// line, which ends with a colon.
+fn files_in_dependency_list(list: &str) -> impl Iterator<Item = PathBuf> {
+    let files = list.lines().filter(|line| !line.starts_with('#'));
+    files.filter_map(|line| Some(PathBuf::from(line.strip_suffix(':')?.replace("\\ ", " "))))
 }

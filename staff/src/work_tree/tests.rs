@@ -98,14 +98,21 @@ fn a_build_starts_from_what_was_kept_and_from_nothing_else() {
 }
 
 #[test]
-fn the_files_of_a_crate_are_listed_in_the_compilers_folder_and_not_below_it() {
+fn the_files_of_a_crate_are_listed_where_cargo_says_and_a_missing_list_is_an_error() {
     let (folder, work_tree) = opened();
+    let message = json!({ "target": { "name": "raft" }, "manifest_path": "/raft/Cargo.toml",
+        "filenames": [folder.at("build/libraft.rlib"), folder.at("build/any/libraft-1.rmeta")] });
+    folder.write("build/messages.json", message.to_string());
+    assert!(work_tree.files_compiled_for("raft").is_err(), "there is no list");
+    folder.write("build/any/raft-1.d", "");
+    assert!(work_tree.files_compiled_for("raft").is_err(), "the list is empty");
     let list =
         "/b/libraft.rlib: raft/src/lib.rs\n\nraft/src/lib.rs:\n/etc/a\\ b:\n# env-dep:A=b:\n";
-    folder.write("build/debug/deps/raft-1.d", list);
-    folder.write("build/debug/deps/below.d/raft-2.d", "elsewhere.rs:\n");
+    folder.write("build/any/raft-1.d", list);
+    folder.write("build/any/raft-2.d", "of-another-build.rs:\n");
     let files = ["raft/src/lib.rs", "/etc/a b"].map(PathBuf::from);
     assert_eq!(work_tree.files_compiled_for("raft"), Ok(files.into()));
+    assert!(work_tree.files_compiled_for("rsm").is_err(), "Cargo has not built it");
 }
 
 #[test]

@@ -45,7 +45,7 @@ fn a_restored_file_is_touched_once_and_no_other_file_is() {
     };
     let touched = || touch_restored_sources(&tree, &target).unwrap();
     let modified = |path: &str| fs::metadata(tree.join(path)).unwrap().modified().unwrap();
-    for path in ["target/debug/.cargo-lock", "raft/src/lib.rs", "kit/a/src/lib.rs", "kit/a/b.rs"] {
+    for path in ["target/debug/lab", "raft/src/lib.rs", "kit/a/src/lib.rs", "kit/a/b.rs"] {
         restore(path, "one");
     }
     assert_eq!(touched(), ["raft/src/lib.rs"], "plain Cargo may have built it");

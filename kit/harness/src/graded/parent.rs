@@ -59,9 +59,11 @@ pub(super) fn run(test: &Test, request: TestRequest, settings: Result<(), String
     run
 }
 
-/// Keeps a record where the runner would. The test program is in `target/debug/deps`.
+/// Keeps a record where the runner would.
 fn keep_record(record: &Path, test: &str, seed: u64) -> Option<PathBuf> {
-    let records = KeptRecords::in_folder(&env::current_exe().ok()?.ancestors().nth(3)?.join("lab"));
+    let target = course::ask_for_target_directory();
+    let target = target.unwrap_or_else(|| course::root().join("target"));
+    let records = KeptRecords::in_folder(&target.join("lab"));
     records.remove_old(test);
     records.add(record, test, seed).ok()
 }

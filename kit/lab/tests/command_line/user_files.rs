@@ -7,9 +7,9 @@ use std::os::unix::fs::{FileTypeExt, PermissionsExt, symlink};
 use std::process::{Command, Stdio};
 
 const BUILT: [&str; 9] = [
-    "debug/.cargo-lock",
-    "optimized/.cargo-lock",
-    "aarch64-apple-darwin/debug/.cargo-lock",
+    "debug/anything",
+    "optimized/anything",
+    "aarch64-apple-darwin/CACHEDIR.TAG",
     "course/tree/Makefile",
     "book/index.html",
     "lab/rejoin_2b/seed-7/log.txt",
@@ -31,7 +31,7 @@ fn create(bench: &Bench, folder: &str, files: &[&str]) {
 /// Runs `make clean` in the bench, which has no other files of the kit.
 fn clean(bench: &Bench, settings: &[(&str, &str)]) -> Ran {
     fs::create_dir_all(bench.file("kit/lab")).expect("writable");
-    for file in ["Makefile", "kit/lab/clean.sh"] {
+    for file in ["Cargo.toml", "Makefile", "kit/lab/clean.sh"] {
         fs::copy(root().join(file), bench.file(file)).expect("writable");
     }
     Ran::from(bench.program("make", &["clean"], settings).output().expect("make is installed"))
@@ -50,7 +50,7 @@ fn clean_keeps_what_cannot_be_made_again_wherever_cargo_builds() {
         let ran = clean(&bench, &[(setting, "other place"), ("CARGO", cargo.to_str().unwrap())]);
         for folder in ["target", "other place"] {
             let kept = "grades, my class, lab/stress.json\n";
-            ran.exits(0).says(&format!("kept in {folder}: aarch64-apple-darwin, cluster, {kept}"));
+            ran.exits(0).says(&format!("kept in {folder}: cluster, {kept}"));
             let exists = |file: &str| bench.file(folder).join(file).exists();
             assert_eq!(BUILT.map(exists), [false; 9]);
             assert_eq!(KEPT.map(exists), [true; 5]);
@@ -61,7 +61,7 @@ fn clean_keeps_what_cannot_be_made_again_wherever_cargo_builds() {
 #[test]
 fn clean_deletes_no_folder_by_its_name_alone_in_a_directory_of_the_user() {
     let bench = Bench::new("clean-home");
-    create(&bench, "home", &["debug/.cargo-lock", "doc/a", "course/b", "lab/notes/c"]);
+    create(&bench, "home", &["debug/lab", "doc/a", "course/b", "lab/notes/c"]);
     clean(&bench, &[("FAKE_TARGET", "home")]).says("kept in home: course, doc, lab/notes\n");
 }
 

@@ -6,13 +6,15 @@
 
 use super::{RELEASES_FOLDER, Release, crate_name, json_array, sorted_entries, unpack_releases};
 use crate::check::CheckRun;
-use crate::check::programs::{build_artifacts, cargo, package_metadata, run, rustc};
+use crate::check::programs::{
+    build_artifacts, cargo, dependency_options, package_metadata, run, rustc,
+};
 use crate::problem::Problem;
 use course::{CargoArtifact, STUDENT_CRATES, TestRequest, root};
 use serde_json::Value;
 use staff::tools::answer;
 use staff::tree::{about, files_below, read_text, write_file};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -100,21 +102,20 @@ fn apply_changelog_edits(release: &Release) -> Result<usize, String> {
 #[derive(Clone)]
 struct Compiler {
     packages: Vec<Value>,
-    /// The file of each compiled crate.
-    crates: BTreeMap<String, PathBuf>,
+    /// The files of each compiled crate.
+    crates: BTreeMap<String, Vec<PathBuf>>,
+    dependency_options: BTreeSet<String>,
 }
 
 impl Compiler {
     fn new() -> Result<Compiler, Problem> {
         let built =
             build_artifacts(&mut cargo(&["build", "--quiet", "--package=*-tests", "--lib"]))?;
-        let library = |artifact: CargoArtifact| {
-            // Unlike the copy of an archive, the metadata is next to the crate's dependencies.
-            let file = artifact.files.iter().find(|it| it.extension() == Some("rmeta".as_ref()))?;
-            Some((artifact.name.replace('-', "_"), file.with_extension("rlib")))
-        };
-        let crates = built.into_iter().filter_map(library).collect();
-        Ok(Compiler { packages: package_metadata(root(), "--no-deps")?, crates })
+        let dependency_options = dependency_options(&built);
+        let libraries = built.into_iter().filter(|artifact| artifact.file("rlib").is_some());
+        let crates = libraries.map(|it| (it.name.replace('-', "_"), it.files)).collect();
+        let packages = package_metadata(root(), "--no-deps")?;
+        Ok(Compiler { packages, crates, dependency_options })
     }
 
     /// Compiles a release's solution, and the libraries of this tree's tests against it. These
@@ -130,7 +131,7 @@ impl Compiler {
                 self.rustc_command(&folder.join("src/lib.rs"), self.dependencies(&package));
             rustc.args(["--crate-type=lib", "--emit=metadata", "--crate-name", &name]);
             compile(rustc.arg("-L").arg(&release.folder), &output)?;
-            self.crates.insert(name, output);
+            self.crates.insert(name, vec![output]);
         }
         Ok(())
     }
@@ -190,12 +191,10 @@ impl Compiler {
     ) -> Command {
         let mut rustc = rustc();
         rustc.arg(source).args(["--edition=2024", "--cap-lints=allow"]).current_dir(root());
-        let built = self.crates.get("labrt").and_then(|file| file.parent()).unwrap_or(root());
-        rustc.arg(format!("-Ldependency={}", built.display()));
-        for (name, file) in
-            crates.into_iter().filter_map(|(name, of)| Some((name, self.crates.get(&of)?)))
-        {
-            rustc.arg(format!("--extern={name}={}", file.display()));
+        rustc.args(&self.dependency_options);
+        for (name, of) in crates {
+            let files = self.crates.get(&of).into_iter().flatten();
+            rustc.args(files.map(|file| format!("--extern={name}={}", file.display())));
         }
         rustc
     }
