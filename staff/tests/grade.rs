@@ -41,7 +41,13 @@ fn a_later_grading_keeps_the_rows_of_earlier_releases() {
             after.lines().skip(1).filter(|row| !row.starts_with("zoe,")).collect();
         assert_eq!((rows.len(), expected.len()), (3, 3), "{before}{after}");
         // The table of 69c7067 lacks a reason that its `grade.json` contains.
-        assert!(rows.iter().zip(expected).all(|(row, old)| row.starts_with(old)), "{after}");
+        // That of b2e19dd has an empty column, for students whose folders were not stored.
+        let filled = |row: &str| row.replace(",,,", ",").replace(",,", ",");
+        let is_kept = |(row, old): (&&str, &str)| match commit {
+            "b2e19dd" => filled(row) == filled(old),
+            _ => row.starts_with(old),
+        };
+        assert!(rows.iter().zip(expected).all(is_kept), "{after}");
 
         let graded = fs::read_dir(&out).expect("readable").flatten();
         let mut graded = graded.map(|entry| entry.file_name().into_string().expect("UTF-8"));

@@ -93,6 +93,7 @@ fn files_of_earlier_releases() {
         check(&include_str!("cases/stored.txt").replace("{COMMIT}", commit));
     }
     check(include_str!("cases/stored-2026.3.txt"));
+    check(include_str!("cases/stored-2026.5.txt"));
 }
 
 #[test]
