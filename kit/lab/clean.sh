@@ -8,8 +8,8 @@ cargo=${CARGO:-cargo}
 status=0
 
 # Cargo names the folder of a build after its profile. What is inside is Cargo's own business.
-profiles="debug release $(sed -n 's/^\[profile\.\([A-Za-z0-9_-]*\)\].*/\1/p' Cargo.toml 2>/dev/null |
-	grep -vx -e dev -e test -e bench)"
+profiles=$(sed -n 's/^\[profile\.\([A-Za-z0-9_-]*\)\].*/\1/p' Cargo.toml 2>/dev/null |
+	grep -vx -e dev -e test -e bench)
 
 # What Cargo, the runner and the checks write into a target directory, besides Cargo's profiles.
 written='.future-incompat-report.json .rustc_info.json .rustdoc_fingerprint.json api.txt book
@@ -30,13 +30,15 @@ remove() {
 
 # Cleans the current directory, whose name is $1.
 clean() {
-	# The runner shows that this folder is a build, even in a directory of the user.
-	[ -f debug/lab ] && remove debug
+	# A program of the kit shows that Cargo builds here, even in a directory of the user.
+	if [ -f debug/lab ] || [ -f debug/staff ]; then
+		remove debug release $profiles
+	fi
 	remove lab/*/seed-* lab/*/run-*-seed-* lab/running-* lab/latest lab/progress*.json \
 		lab/last-scenario.txt
 	# Cargo marks the directories that it has created. In any other, `doc` may be the user's.
 	if [ -e CACHEDIR.TAG ] || [ "$1" = target ]; then
-		remove $profiles $written
+		remove debug release $profiles $written
 		# A build for another system has a directory of its own.
 		for tag in *-*-*/CACHEDIR.TAG; do
 			[ -e "$tag" ] && remove "${tag%/*}"
