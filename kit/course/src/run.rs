@@ -190,6 +190,14 @@ impl Run {
         }
     }
 
+    /// Whether a simulated run has used up its budget of RPCs or of scheduling points. Such a run
+    /// may take a thousand times as long as one that passes.
+    pub fn is_over_budget(&self) -> bool {
+        let is_budget =
+            |cause: &Cause| cause.is(CauseId::MessageStorm) || cause.is(CauseId::Livelock);
+        self.verdict == RunVerdict::Fail && self.cause.as_ref().is_some_and(is_budget)
+    }
+
     /// One word for how the run ended. Failed checks, panics and hangs have different words.
     pub fn word(&self) -> String {
         match self.failure_cause().kind {

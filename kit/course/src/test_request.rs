@@ -23,6 +23,7 @@ const SEED: &str = "LAB_SEED";
 const SEEDS: &str = "LAB_SEEDS";
 const ONLY_LAST: &str = "LAB_LAST";
 const UNTIL_FAILURE: &str = "LAB_UNTIL_FAILURE";
+const EVERY_SEED: &str = "LAB_EVERY_SEED";
 const TRACE: &str = "LAB_TRACE";
 const TIME_LIMIT: &str = "LAB_TIME_LIMIT";
 const MEMORY: &str = "LAB_MEMORY_MIB";
@@ -77,6 +78,9 @@ pub struct TestRequest {
     pub only_last: bool,
     /// `LAB_UNTIL_FAILURE`: whether the process ends after the first seed that does not pass.
     pub until_failure: bool,
+    /// `LAB_EVERY_SEED`, set by users: whether a test gets its remaining seeds even after one of
+    /// them was [over its budget](crate::Run::is_over_budget).
+    pub every_seed: bool,
     /// `LAB_TRACE`: the file for every event of the last seed.
     pub trace: Option<PathBuf>,
     /// `LAB_CHOICES`: the file for the choices of the last seed's schedule.
@@ -209,6 +213,7 @@ impl TestRequest {
             (SEEDS, text(seeds)),
             (ONLY_LAST, flag(self.only_last)),
             (UNTIL_FAILURE, flag(self.until_failure)),
+            (EVERY_SEED, flag(self.every_seed)),
             (RULES, self.rules_required.then(|| OsString::from(RULES_REQUIRED))),
             (EVENTS, flag(self.events)),
             (VIEWS, text(self.views.word())),
@@ -282,6 +287,7 @@ impl<V: Fn(&str) -> Option<OsString>> VariableReader<V> {
             simulation: self.simulation(),
             rules_required: self.value(RULES, required).is_some(),
             events: self.raw(EVENTS).is_some(),
+            every_seed: self.raw(EVERY_SEED).is_some_and(|value| value != "0"),
             views: self.value(VIEWS, Views::from_word).unwrap_or_default(),
             log_filter: self.text(LOG).and_then(|text| self.record_problem(text.parse())),
             log_file: self.path(LOG_FILE),

@@ -47,6 +47,7 @@ fn full() -> TestRequest {
         result: Some(PathBuf::from("/outcome.json")),
         only_last: true,
         until_failure: true,
+        every_seed: true,
         trace: Some(PathBuf::from("/trace.txt")),
         choices: Some(PathBuf::from("/choices.txt")),
         record: Some(PathBuf::from("/record.bin")),

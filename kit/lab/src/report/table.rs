@@ -63,13 +63,15 @@ fn test_row(test: &TestResults, has_rates: bool, width: usize, is_wide: bool) ->
 }
 
 /// Mentions the runs that are missing from the numbers of a test.
-fn uncounted_runs_notes(TestResults { name, busy, given_up, .. }: &TestResults) -> String {
+fn uncounted_runs_notes(TestResults { name, busy, given_up, runs, .. }: &TestResults) -> String {
     let mut text = String::new();
     if *given_up {
-        let _ = writeln!(
-            text,
-            "{name}: skipped the remaining runs, because its processes kept crashing"
-        );
+        let why = if runs.iter().any(course::Run::is_over_budget) {
+            "a run used up its budget"
+        } else {
+            "its processes kept crashing"
+        };
+        let _ = writeln!(text, "{name}: skipped the remaining runs, because {why}");
     }
     if *busy > 0 {
         let _ =

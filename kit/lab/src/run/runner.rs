@@ -65,6 +65,8 @@ pub struct CauseCounts {
     pub kept: usize,
     /// The length of the shortest run, if only that one is kept.
     pub shortest: (u64, u64),
+    /// Whether they used up a budget, so that the test gets no further seeds.
+    pub is_over_budget: bool,
     /// How many of them ended their process.
     pub deaths: usize,
     /// How long these ran in total until their processes died.

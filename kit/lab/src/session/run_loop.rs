@@ -141,7 +141,6 @@ impl<'l> RunLoop<'l> {
         let (tests, runner) = (&self.session.tests, &queue.runner);
         let next = || {
             let mut jobs = queue.jobs();
-            // A test whose processes keep dying is given up.
             jobs.skip_tests(|test| runner.is_given_up(&tests[test].test.name));
             if has_passed(until) || self.should_end() { None } else { jobs.next() }
         };

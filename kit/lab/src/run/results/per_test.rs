@@ -26,7 +26,8 @@ pub struct TestResults<'c> {
     pub failed: u64,
     /// The runs that failed on a busy machine. They count neither as failures nor as passed.
     pub busy: u64,
-    /// Whether the remaining runs were skipped because the processes kept dying.
+    /// Whether the remaining runs were skipped, because the processes kept dying or a run was over
+    /// its budget.
     pub given_up: bool,
     /// How long the runs took, except those in `busy`. In simulation, this is virtual time.
     pub seconds: Statistics,

@@ -150,6 +150,13 @@ impl Runner<'_> {
             _ => {}
         }
         let mut cause_counts = self.cause_counts.lock().unwrap_or_else(PoisonError::into_inner);
+        // The log of such a run takes even longer than the run, and a report needs only one.
+        let is_kept = |cause: &String| {
+            cause_counts.values().filter_map(|test| test.get(cause)).any(|alike| alike.kept > 0)
+        };
+        if result.is_over_budget() && is_kept(&result.cause()) {
+            return false;
+        }
         let cause_counts = cause_counts.entry(selected.test.name.clone()).or_default();
         // Runs that passed are counted separately, so that they leave room for the failures.
         let (passes, limit) = match result.verdict {
@@ -186,7 +193,10 @@ impl Runner<'_> {
         let Some(mut again) = self.simulate_unless_stopped(selected, alone, result)? else {
             return Ok(());
         };
-        if let Some(difference) = describe_difference(result, &again.result)
+        if result.is_over_budget() && is_at_limit(&again.result) {
+            let text = "the log has only the beginning of this run, because it is too long";
+            result.notes.push(Note::new(NoteId::FilesNotSaved, text));
+        } else if let Some(difference) = describe_difference(result, &again.result)
             && result.verdict != RunVerdict::Differs
         {
             if let Some(after_seeds) = after_seeds {
