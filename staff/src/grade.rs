@@ -14,6 +14,7 @@ mod grader;
 pub mod limits;
 mod name_encoding;
 mod own_files;
+mod profile;
 mod records;
 mod restricted_handout;
 pub mod rules;

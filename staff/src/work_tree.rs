@@ -4,7 +4,7 @@
 
 mod compile;
 
-pub use compile::{BuildFailure, CompileLimits};
+pub use compile::{BuildFailure, CompileLimits, Profile};
 
 use crate::folder_lock::FolderLock;
 use crate::handout::build;
@@ -193,7 +193,7 @@ impl WorkTree {
 
     /// Returns a command that runs a program in the tree, without our own settings in its
     /// environment.
-    fn command(&self, program: impl AsRef<OsStr>) -> Command {
+    pub fn command(&self, program: impl AsRef<OsStr>) -> Command {
         let mut command = match &self.isolation {
             None => Command::new(program),
             Some(isolation) => isolation.command(program),

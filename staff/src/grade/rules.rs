@@ -236,7 +236,7 @@ impl GradingRules {
         (!replaced.is_empty()).then(|| format!("`points` replaces the course's points: {replaced}"))
     }
 
-    fn seeds(&self) -> Option<Seeds> {
+    pub fn seeds(&self) -> Option<Seeds> {
         self.seeds.as_ref()?.parse().ok()
     }
 

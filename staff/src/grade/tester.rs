@@ -4,13 +4,14 @@
 use crate::grade::compile_errors::{self, Blame, SUBMISSION_COMPILE_LIMITS, explain_compile_error};
 use crate::grade::forbidden_code::find_forbidden_code;
 use crate::grade::limits::TestLimits;
+use crate::grade::profile;
 use crate::grade::rules::GradingRules;
 use crate::grade::sanitize::{escape_control_characters, one_line};
 use crate::grade::sheet::{self, NoResults, PartResults};
 use crate::grade::submission::Submission;
 use crate::handout::tree::{Tree, with_crates};
 use crate::results::Results;
-use crate::work_tree::{CompileLimits, WorkTree, target_directory};
+use crate::work_tree::{CompileLimits, Profile, WorkTree, target_directory};
 use course::{Course, Part, RunVerdict, STUDENT_CRATES, full_disk_message, without_values};
 use std::collections::BTreeMap;
 use std::fs;
@@ -40,12 +41,14 @@ pub struct Setup<'s> {
 pub struct Tester<'s> {
     setup: Setup<'s>,
     work_tree: WorkTree,
+    profile: Profile,
 }
 
 impl<'s> Tester<'s> {
     pub fn new(setup: Setup<'s>, folder: &Path) -> Result<Tester<'s>, String> {
         let work_tree = WorkTree::in_folder(folder).map_err(|why| describe_fault(&why, folder))?;
-        let mut tester = Tester { setup, work_tree };
+        let profile = profile::choose(setup.course, setup.rules, setup.limits);
+        let mut tester = Tester { setup, work_tree, profile };
         match tester.compile_kit() {
             Ok(()) => Ok(tester),
             Err(why) => Err(format!("the kit does not build: {}", describe_fault(&why, folder))),
@@ -63,8 +66,10 @@ impl<'s> Tester<'s> {
             );
         }
         let packages = self.parts_by_package();
+        let of_stubs =
+            if self.profile == Profile::Optimized { Profile::OptimizedKit } else { self.profile };
         for parts in &packages {
-            let built = self.work_tree.compile_tests(parts, &KIT_COMPILE_LIMITS)?;
+            let built = self.work_tree.compile_tests(parts, of_stubs, &KIT_COMPILE_LIMITS)?;
             built.map_err(|failure| compile_errors::describe(&failure))?;
         }
         self.work_tree.build_runner()?;
@@ -157,7 +162,8 @@ impl<'s> Tester<'s> {
 
     /// Returns the reason if the build fails because of the submission.
     fn compile(&self, parts: &[&Part], submission: &Submission) -> Result<Option<String>, String> {
-        let build = || self.work_tree.compile_tests(parts, &SUBMISSION_COMPILE_LIMITS);
+        let build =
+            || self.work_tree.compile_tests(parts, self.profile, &SUBMISSION_COMPILE_LIMITS);
         let Err(mut failure) = build()? else { return Ok(None) };
         // If a file of the build disappears, the compiler reports that at a line of the student's.
         // Cargo makes such a file again, so only an error that repeats counts.
@@ -199,6 +205,7 @@ impl<'s> Tester<'s> {
     /// of the next batch, because it may take a long time to fail.
     fn run_tests(&self, parts: &[&Part]) -> Result<Vec<Results>, String> {
         let Setup { rules, limits, .. } = self.setup;
+        let optimized = format!("OPTIMIZED={}", u8::from(self.profile == Profile::Optimized));
         let mut found = Vec::new();
         for batch in rules.run_batches(parts) {
             let open: Vec<String> = parts
@@ -209,9 +216,12 @@ impl<'s> Tester<'s> {
                 break;
             }
             let arguments: Vec<&str> =
-                ["test", "OPTIMIZED=1"].into_iter().chain(batch.split(' ')).collect();
+                ["test", &optimized].into_iter().chain(batch.split(' ')).collect();
             // Nobody reads the reports, so the runner need not explain a failure.
-            let variables = [limits.variables.clone(), vec![("LAB_VIEWS", "off".into())]].concat();
+            let mut variables = vec![("LAB_VIEWS", "off".into())];
+            // A grade counts the runs that pass, so no seed of a batch may be skipped.
+            variables.push(("LAB_EVERY_SEED", "1".into()));
+            variables.extend(limits.variables.clone());
             let made = self.work_tree.run_make_tests(&arguments, &open, &variables);
             let (results, said) = made.map_err(|said| self.redact_for_student(&said))?;
             // If the runs show which tests the machine has spoiled, the other parts still count.

@@ -1,13 +1,39 @@
 //! Compiles the tests in a work tree within limits, and collects the evidence if that fails.
 
 use super::{NEVER_STOPPED, WorkTree, cargo};
-use course::{CargoArtifact, OPTIMIZED_BUILD, Part, Supervisor, cargo_messages, limit_resources};
+use course::{
+    CargoArtifact, OPTIMIZED_BUILD, Part, STUDENT_CRATES, Supervisor, cargo_messages,
+    limit_resources,
+};
 use serde_json::Value;
 use staff::tree::about;
 use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
+
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub enum Profile {
+    Unoptimized,
+    Optimized,
+    /// Optimizes only the kit, because the students' crates are stubs.
+    OptimizedKit,
+}
+
+impl Profile {
+    fn cargo_options(self) -> Vec<String> {
+        let optimized = OPTIMIZED_BUILD.map(String::from).into_iter();
+        let stubs =
+            STUDENT_CRATES.iter().flat_map(|name| [name.to_string(), format!("{name}-tests")]);
+        let stubs =
+            stubs.map(|name| format!("--config=profile.optimized.package.{name}.opt-level=0"));
+        match self {
+            Profile::Unoptimized => Vec::new(),
+            Profile::Optimized => optimized.collect(),
+            Profile::OptimizedKit => optimized.chain(stubs).collect(),
+        }
+    }
+}
 
 pub struct CompileLimits {
     /// The time limit for the whole build.
@@ -45,6 +71,7 @@ impl WorkTree {
     pub fn compile_tests(
         &self,
         parts: &[&Part],
+        profile: Profile,
         limits: &CompileLimits,
     ) -> Result<Result<(), BuildFailure>, String> {
         let CompileLimits { time, cpu_time, memory_mib } = *limits;
@@ -54,7 +81,7 @@ impl WorkTree {
         let mut command = self.command("sh");
         command.args(["-c", SCRIPT, "sh", &cpu_time.as_secs().to_string()]).arg(&messages);
         command.arg(cargo()).args(["test", "--quiet", "--no-run", "--message-format=json"]);
-        command.args(OPTIMIZED_BUILD).args(["--package", &parts[0].package]);
+        command.args(profile.cargo_options()).args(["--package", &parts[0].package]);
         command.args(parts.iter().flat_map(|part| ["--test", &part.binary]));
         limit_resources(
             &mut command,

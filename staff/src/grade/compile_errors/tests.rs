@@ -4,7 +4,7 @@
 use super::{Blame, blame, describe, explain_compile_error};
 use crate::handout::tree::Tree;
 use crate::sample::Folder;
-use crate::work_tree::{BuildFailure, CompileLimits, WorkTree};
+use crate::work_tree::{BuildFailure, CompileLimits, Profile, WorkTree};
 use std::collections::BTreeMap;
 use std::time::Duration;
 
@@ -31,7 +31,7 @@ fn compile(code: &[u8], seconds: [u64; 2]) -> Result<(), BuildFailure> {
     work_tree.isolate().expect("cargo starts");
     let [time, cpu_time] = seconds.map(Duration::from_secs);
     let limits = CompileLimits { time, cpu_time, memory_mib: 4096 };
-    work_tree.compile_tests(&[&part], &limits).expect("cargo starts")
+    work_tree.compile_tests(&[&part], Profile::Optimized, &limits).expect("cargo starts")
 }
 
 #[test]
