@@ -18,11 +18,11 @@ mod steps;
 mod verdicts;
 
 use crate::cli::Arguments;
+use crate::gate_sample;
 use crate::handout::leak_check::SolutionLines;
 use crate::handout::through::{Style, Through};
 use crate::handout::tree::{read_crates, tree, with_crates};
 use crate::problem::Problem;
-use crate::turns;
 use crate::work_tree::{WorkTree, target_directory};
 use course::{Course, LabKind, Part};
 use earlier::EarlierSolution;
@@ -35,9 +35,6 @@ use verdicts::Expected;
 
 /// The folder with crates that contain only what `signatures.rs` lists.
 const CONTRACT: &str = "staff/contract";
-
-/// How many trees a sample has, besides the two with nothing filled in.
-const SAMPLED_TREES: usize = 1;
 
 /// Seeds for each test of Lab 2 or 5 that must pass.
 const SEEDS_OF_LAB_2: u32 = 20;
@@ -53,8 +50,10 @@ pub fn check_course(course: &Course, arguments: &Arguments) -> Result<String, Pr
     let began = Instant::now();
     let mut trees = trees_to_check(course, arguments.through.as_deref(), arguments.bare)?;
     if arguments.sample && trees.len() > 1 {
-        let filled = trees.split_off(2);
-        trees.extend(turns::sample(filled, SAMPLED_TREES, |tree| tree.name.clone()));
+        trees.retain(|tree| gate_sample::HANDOUTS.contains(&tree.short_name()));
+    }
+    if let [name] = &arguments.names[..] {
+        trees.retain(|tree| tree.short_name() == name);
     }
     let work_tree = WorkTree::in_folder(&target_directory().join("course"))?;
     for subject in &trees {
@@ -73,6 +72,23 @@ struct TreeToCheck {
     through: Through,
     /// The solution from an earlier handout, if the tree contains one.
     earlier: Option<EarlierSolution>,
+}
+
+impl TreeToCheck {
+    fn short_name(&self) -> &str {
+        match (&self.earlier, self.through.filled().last()) {
+            (Some(earlier), _) => &earlier.kit_version,
+            (None, Some(part)) => part,
+            (None, None) if self.through.style == Style::Bare => "bare",
+            (None, None) => "guided",
+        }
+    }
+}
+
+/// Returns a word for each tree, by which the gate and the sweep select it.
+pub fn tree_names(course: &Course) -> Result<Vec<String>, Problem> {
+    let trees = trees_to_check(course, None, false)?;
+    Ok(trees.iter().map(|tree| tree.short_name().to_owned()).collect())
 }
 
 /// Returns the tree that `THROUGH` and `BARE` name. Without them, returns all trees, the bare and
@@ -233,6 +249,7 @@ impl TreeCheck<'_> {
             Expected::Passes => {
                 let is_cheap = LabKind::of(first) == Some(LabKind::Raft) && !is_earlier;
                 let usual = if is_cheap { SEEDS_OF_LAB_2 } else { SEEDS_OF_LATER_LABS };
+                let usual = if self.arguments.sample { gate_sample::SEEDS } else { usual };
                 let seeds = self.arguments.seeds.map_or(usual, NonZeroU32::get);
                 (format!("passes {names}"), seeds, format!(" with {seeds} seeds"))
             }
@@ -261,9 +278,20 @@ impl TreeCheck<'_> {
         parts: &[String],
         expected: Expected,
     ) -> Result<(), Problem> {
-        let (results, _) = self.work_tree.run_make_tests(make, parts, &[])?;
+        let mut make = make.to_vec();
+        // A test that ends at an open task gains nothing from the optimizer.
+        if self.arguments.sample || expected == Expected::FailsByName {
+            make.push("OPTIMIZED=0");
+        }
+        let mut names = parts.to_vec();
+        if self.arguments.sample && expected == Expected::Passes {
+            names = gate_sample::short_tests(self.course, parts);
+        }
+        let (results, _) = self.work_tree.run_make_tests(&make, &names, &[])?;
         let open = self.tree.through.open();
-        let mut tests = self.course.tests().filter(|(part, _)| parts.contains(&part.name));
+        let tests = self.course.tests();
+        let mut tests =
+            tests.filter(|(part, test)| names.contains(&part.name) || names.contains(&test.name));
         let judged = tests.try_for_each(|(part, test)| results.judge(part, test, expected, open));
         judged.map_err(Problem::Found)
     }

@@ -3,8 +3,8 @@
 mod make;
 
 use Command::{Bench, Check, CheckAll, CheckCourse, Exercise, Grade, Handout, Reached};
-use Command::{Selftest, ZooCheck};
-use Setter::{Flag, Number, Path, Text};
+use Command::{Selftest, Sweep, ZooCheck};
+use Setter::{Flag, Number, Path, Text, Time};
 use course::Make;
 use lexopt::prelude::{Long, Short, Value, ValueExt};
 use lexopt::{Error, Parser};
@@ -12,6 +12,7 @@ use std::ffi::OsString;
 use std::num::{NonZeroU32, NonZeroUsize, ParseIntError};
 use std::path::PathBuf;
 use std::str::FromStr;
+use std::time::Duration;
 
 /// The text that `make help-all` prints, and how to do without make.
 pub const HELP: &str = concat!(
@@ -20,7 +21,7 @@ pub const HELP: &str = concat!(
 Without make, a setting is an option or a word: `make zoo-correct SEEDS=9 NAMES=4`
 is `staff zoo correct --seeds 9 4`, `make zoo` is `staff zoo bugs`, and PARTS is
 --part. `staff zoo check` checks that every patch applies. With --sample,
-check-course, selftest and zoo check only the sample of this commit.
+check-course, selftest and zoo check only the sample of the gate.
 
 Exit codes:
   0    success: no check found a problem
@@ -38,8 +39,10 @@ pub enum Command {
     Grade,
     /// Runs the project's tests.
     Check,
-    /// Checks everything that `Check` does not.
+    /// Runs the rest of the gate.
     CheckAll,
+    /// Works through the checks that are not in the gate.
+    Sweep,
     Bench,
     CheckCourse,
     Reached,
@@ -62,12 +65,13 @@ pub enum Command {
 
 /// The name of each command, and the maximum number of words after it. The first word after `zoo`
 /// selects one of its commands.
-const COMMANDS: [(&str, Command, usize); 10] = [
+const COMMANDS: [(&str, Command, usize); 11] = [
     ("handout", Handout, 1),
     ("exercise", Exercise, 1),
     ("grade", Grade, usize::MAX),
     ("check", Check, usize::MAX),
     ("check-all", CheckAll, usize::MAX),
+    ("sweep", Sweep, usize::MAX),
     ("bench", Bench, 0),
     ("check-course", CheckCourse, 0),
     ("selftest", Selftest, 0),
@@ -80,24 +84,29 @@ enum Setter {
     Flag(fn(&mut Arguments)),
     Path(fn(&mut Arguments, PathBuf)),
     Text(fn(&mut Arguments, String)),
+    Time(fn(&mut Arguments, Duration)),
     /// The text says what the number must be.
     Number(&'static str, fn(&mut Arguments, &str) -> Result<(), ParseIntError>),
 }
 
 const CHECK_COMMANDS: &[Command] = &[Check, CheckAll];
+const STEP_COMMANDS: &[Command] = &[Check, CheckAll, Sweep];
 const SAMPLING_COMMANDS: &[Command] = &[CheckCourse, Selftest, ZooCheck];
 const SEEDED_COMMANDS: &[Command] = &[CheckCourse, Selftest, Reached, ZooCheck];
 const SEED_COUNT: &str = "a whole number from 1 to 4294967295";
 
 /// The name of each option, the commands that accept it, and its effect.
-const OPTIONS: [(&str, &[Command], Setter); 21] = [
+const OPTIONS: [(&str, &[Command], Setter); 24] = [
     ("bare", &[Handout, CheckCourse], Flag(|to| to.bare = true)),
     ("bug", &[Exercise], Number("the number of a bug", |to, it| parse_into(&mut to.bug, it))),
     ("course", &[Bench], Path(|to, it| to.go_kit = Some(it))),
+    ("deadline", STEP_COMMANDS, Time(|to, time| to.deadline = Some(time))),
     ("dir", &[ZooCheck], Path(|to, folder| to.dir = Some(folder))),
+    ("for", &[Sweep], Time(|to, time| to.budget = Some(time))),
     ("full", &[Check, CheckAll, CheckCourse], Flag(|to| to.full = true)),
     ("git", &[Handout], Flag(|to| to.git = true)),
     ("histories", &[Bench], Path(|to, it| to.histories = Some(it))),
+    ("in-step", STEP_COMMANDS, Text(|to, name| to.in_step = Some(name))),
     (
         "jobs",
         &[Check, CheckAll, Grade],
@@ -110,7 +119,7 @@ const OPTIONS: [(&str, &[Command], Setter); 21] = [
     ("out", &[Grade], Path(|to, it| to.out = Some(it))),
     ("part", &[Grade], Text(|to, it| to.parts.push(it))),
     ("rules", &[Grade], Path(|to, it| to.rules = Some(it))),
-    ("runs", CHECK_COMMANDS, Text(|to, it| to.runner_options.push(format!("--runs={it}")))),
+    ("runs", CHECK_COMMANDS, Number("at least 1", |to, it| parse_into(&mut to.runs, it))),
     ("sample", SAMPLING_COMMANDS, Flag(|to| to.sample = true)),
     ("seed", CHECK_COMMANDS, Text(|to, it| to.runner_options.push(format!("--seed={it}")))),
     ("seeds", SEEDED_COMMANDS, Number(SEED_COUNT, |to, it| parse_into(&mut to.seeds, it))),
@@ -142,12 +151,20 @@ pub struct Arguments {
     pub git: bool,
     /// Whether results from an earlier state of the kit count as well.
     pub kept: bool,
-    /// Whether to check only the sample that the commit selects.
+    /// Whether to check only the sample of the gate.
     pub sample: bool,
+    /// How long each step of a check may take, if not the default.
+    pub deadline: Option<Duration>,
+    /// For how long the sweep starts further steps. `None` means until the end of its round.
+    pub budget: Option<Duration>,
+    /// The step that this process runs, if a check has started it for that.
+    pub in_step: Option<String>,
     /// Whether to run the unit tests in the optimized build.
     pub optimized: bool,
     /// The options that a check passes to the runner, for the tests on real threads.
     pub runner_options: Vec<String>,
+    /// How often each of those tests runs.
+    pub runs: Option<NonZeroU32>,
     /// The file for the results of those tests.
     pub json: Option<PathBuf>,
     /// The folders with the course's Go kit and with histories, for the benchmarks.
@@ -215,7 +232,7 @@ fn parse_arguments(parser: &mut Parser) -> Result<Arguments, Error> {
         let mut words = words.into_iter();
         given.command = parse_zoo_command(words.next().unwrap_or_default())?;
         given.names = words.map(ValueExt::string).collect::<Result<_, _>>()?;
-    } else if matches!(command, Command::Check | Command::CheckAll) {
+    } else if STEP_COMMANDS.contains(&command) {
         given.names = words.into_iter().map(ValueExt::string).collect::<Result<_, _>>()?;
     } else {
         given.paths = words.into_iter().map(PathBuf::from).collect();
@@ -232,6 +249,14 @@ impl Arguments {
             Flag(set) => set(self),
             Path(set) => set(self, parser.value()?.into()),
             Text(set) => set(self, parser.value()?.string()?),
+            Time(set) => {
+                let variable = name.to_uppercase();
+                let value = parser.value()?;
+                let invalid = |expected| {
+                    format!("{variable} (--{name}) is {value:?}, but must be {expected}")
+                };
+                set(self, course::parse_duration(&value).map_err(invalid)?);
+            }
             Number(expected, set) => {
                 let (variable, value) = (name.to_uppercase(), parser.value()?.string()?);
                 let invalid =

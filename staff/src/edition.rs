@@ -33,7 +33,8 @@ const FOLDER: &str = "editions";
 
 /// The targets that concern this tree as a whole, or programs that only its own edition has.
 const TARGETS_OF_THIS_TREE: &str = "bench chaos check check-all check-handouts check-reference \
-    check-seeds check-sources check-zoo cluster example packages quick reports selftest unit-tests";
+    check-seeds check-sources check-zoo cluster example packages quick reports selftest sweep \
+    unit-tests";
 
 /// Starts a program in the edition that `EDITION` names. The words are the program's name, `make`,
 /// the target and the names of its settings. Returns only if that fails.

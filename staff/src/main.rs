@@ -2,7 +2,8 @@
 //! `staff check-course` checks every such tree, `staff selftest` checks that the graded tests catch
 //! broken solutions, `staff reached` records which situations the reference reaches in them, `staff
 //! zoo` runs them on correct variations of the reference and on bugs planted in it, and `staff
-//! grade` grades what students hand in. `staff check` and `staff check-all` check this tree.
+//! grade` grades what students hand in. `staff check`, `staff check-all` and `staff sweep` check
+//! this tree.
 //!
 //! No handout contains this package, and no other package depends on it. `make help-all` lists the
 //! targets that call it; docs/for-staff.md explains them.
@@ -10,12 +11,14 @@
 #![forbid(unsafe_code)]
 
 mod bench;
+mod capture;
 mod check;
 mod check_course;
 mod cli;
 mod edition;
 mod exercise;
 mod folder_lock;
+mod gate_sample;
 mod grade;
 mod handout;
 mod isolation;
@@ -25,7 +28,6 @@ mod reached;
 mod results;
 #[cfg(test)]
 mod sample;
-mod turns;
 mod work_tree;
 mod zoo;
 
@@ -50,7 +52,8 @@ fn run_command_line() -> Result<String, Problem> {
     if words.first().is_some_and(|word| word == "edition") {
         return Err(edition::forward(&words[1..]));
     }
-    let arguments = cli::parse(cli::command_line_words()).map_err(Problem::Usage)?;
+    let words = cli::command_line_words();
+    let arguments = cli::parse(words.clone()).map_err(Problem::Usage)?;
     let course = Course::try_load()?;
     let passed = match arguments.command {
         Command::Help => return Ok(cli::HELP.to_owned()),
@@ -58,7 +61,9 @@ fn run_command_line() -> Result<String, Problem> {
         Command::Exercise => return exercise::exercise(&course, &arguments),
         Command::Grade => return grade::grade(&course, &arguments),
         Command::Bench => return bench::bench(&arguments),
-        Command::Check | Command::CheckAll => check::check(&course, &arguments)?,
+        Command::Check | Command::CheckAll | Command::Sweep => {
+            check::check(&course, &arguments, &words)?
+        }
         Command::CheckCourse => check_course::check_course(&course, &arguments)?,
         Command::Reached => reached::record_reached(&course, arguments.seeds)?,
         _ => zoo::zoo(&course, &arguments)?,

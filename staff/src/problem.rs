@@ -1,10 +1,12 @@
 //! The reasons why a `staff` command fails, and the exit codes, which have the same meaning as
 //! those of `lab`.
 
+use serde::{Deserialize, Serialize};
+
 /// The exit code if the kit or the machine is at fault.
 pub const KIT_FAULT: u8 = 4;
 
-#[derive(Debug, PartialEq)]
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub enum Problem {
     /// The tree is wrong.
     Found(String),
@@ -15,6 +17,11 @@ pub enum Problem {
 }
 
 impl Problem {
+    pub fn message(&self) -> &str {
+        let (Problem::Found(what) | Problem::NotChecked(what) | Problem::Usage(what)) = self;
+        what
+    }
+
     /// Puts the place where the problem came up in front of its message.
     pub fn at(mut self, place: &str) -> Problem {
         let (Problem::Found(what) | Problem::NotChecked(what) | Problem::Usage(what)) = &mut self;

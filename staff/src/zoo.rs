@@ -7,7 +7,7 @@
 //! rebuilds only the students' crates and the packages that depend on them.
 
 mod alarms;
-mod bugs;
+pub mod bugs;
 mod correct;
 mod explain;
 pub mod firing;
@@ -21,7 +21,7 @@ mod run;
 #[cfg(test)]
 mod sample;
 mod schedules;
-mod selftest;
+pub mod selftest;
 
 use crate::cli::{Arguments, Command};
 use crate::problem::Problem;

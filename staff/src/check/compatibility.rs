@@ -5,9 +5,11 @@
 
 mod api;
 mod old_programs;
+mod stored_runs;
 
 pub use api::check_api;
 pub use old_programs::check_old_programs;
+pub use stored_runs::replay_stored_runs;
 
 use crate::work_tree::{remove, target_directory};
 use course::root;
@@ -25,22 +27,34 @@ struct Release {
     folder: PathBuf,
 }
 
-/// Unpacks the archives of all releases.
-fn unpack_releases() -> Result<Vec<Release>, String> {
+/// Unpacks the archives of all releases. Steps run side by side, so each has its own copy.
+fn unpack_releases(step: &str) -> Result<Vec<Release>, String> {
     let mut releases = Vec::new();
     for archive in sorted_entries(&root().join(RELEASES_FOLDER))? {
         let name = archive.file_name().unwrap_or_default().to_string_lossy();
         let Some(name) = name.strip_suffix(".tar.gz") else { continue };
-        let folder = target_directory().join("releases").join(name);
-        remove(&folder)?;
-        let archive_file = File::open(&archive).map_err(about(&archive))?;
-        tar::Archive::new(GzDecoder::new(archive_file)).unpack(&folder).map_err(about(&archive))?;
+        let folder = target_directory().join("releases").join(step).join(name);
+        unpack(&archive, &folder)?;
         releases.push(Release { name: name.to_owned(), folder });
     }
     if releases.is_empty() {
         return Err(format!("{RELEASES_FOLDER} contains no archive of a release; see docs/api.md"));
     }
     Ok(releases)
+}
+
+/// Replaces a folder with the contents of an archive.
+fn unpack(archive: &Path, folder: &Path) -> Result<(), String> {
+    remove(folder)?;
+    let file = File::open(archive).map_err(about(archive))?;
+    tar::Archive::new(GzDecoder::new(file)).unpack(folder).map_err(about(archive))
+}
+
+/// Unpacks the files that a release has stored, and returns their folder.
+pub fn unpack_stored(name: &str) -> Result<PathBuf, String> {
+    let folder = target_directory().join("releases").join(name);
+    unpack(&root().join(format!("kit/lab/tests/stored/{name}.tar.gz")), &folder)?;
+    Ok(folder.join(name))
 }
 
 /// Returns the sorted paths in a folder, or none if the folder does not exist.

@@ -1,11 +1,11 @@
-//! The step that grades a small class as the staff do: with the sandbox, without it, and through
-//! the two scripts for Gradescope in `docs/for-staff.md`.
+//! The step that grades a small class as the staff do: with the sandbox and the optimizer, without
+//! them, and through the two scripts for Gradescope in `docs/for-staff.md`.
 //!
 //! The tests are simulated, so the points do not depend on the speed of the machine. All commands
 //! share the build of the kit that `make grade` keeps.
 
 use super::CheckRun;
-use super::programs::{cannot_start, empty_folder};
+use super::programs::{empty_folder, output};
 use crate::handout::{build, tree};
 use crate::isolation::{cargo_home, rustup_home};
 use crate::problem::Problem;
@@ -23,8 +23,11 @@ use std::process::Command;
 
 const GRADING_RULES: &str = "parts = [\"2A\"]\nseeds = \"7000..7003\"\n";
 
+/// With a time limit of its own, grading uses the optimizer, as it does for most parts.
+const OPTIMIZING_RULE: &str = "time_limit = 120\n";
+
 /// Each student hands in the reference's Raft, with another text in place of this one.
-const MAJORITY_CONDITION: &str = "granted < quorum(self.members().count())";
+pub const MAJORITY_CONDITION: &str = "granted < quorum(self.members().count())";
 
 /// The name of each student, the text, and the start of the row in `grades.csv`.
 const SAMPLE_CLASS: [(&str, &str, &str); 3] = [
@@ -72,13 +75,14 @@ fn can_make_sandbox() -> bool {
 }
 
 /// A temporary folder with the class, the rules and the mocks. It remains if the step fails.
-struct GradingFolder {
-    path: PathBuf,
+pub struct GradingFolder {
+    pub path: PathBuf,
 }
 
 impl GradingFolder {
-    fn new(path: PathBuf) -> Result<GradingFolder, Problem> {
+    pub fn new(path: PathBuf) -> Result<GradingFolder, Problem> {
         write_file(&path.join("grade.toml"), GRADING_RULES)?;
+        write_file(&path.join("optimized.toml"), [GRADING_RULES, OPTIMIZING_RULE].concat())?;
         for (name, script) in MOCK_PROGRAMS {
             write_script(&path.join("mocks").join(name), &format!("#!/bin/sh\n{script}\n"))?;
         }
@@ -97,7 +101,7 @@ impl GradingFolder {
 
     /// Writes the reference's Raft into a folder, with this text in place of
     /// [`MAJORITY_CONDITION`].
-    fn write_submission(&self, folder: &str, text: &str) -> Result<(), Problem> {
+    pub fn write_submission(&self, folder: &str, text: &str) -> Result<(), Problem> {
         let mut files = tree::files(root())?;
         files.retain(|path, _| path.starts_with("raft"));
         build::write(&self.path.join(folder), &files)?;
@@ -109,10 +113,11 @@ impl GradingFolder {
 
     fn grade_class(&self, in_sandbox: bool) -> Result<(), Problem> {
         let out = if in_sandbox { "with-sandbox" } else { "without-sandbox" };
+        let rules = if in_sandbox { "optimized.toml" } else { "grade.toml" };
         println!("make grade, {}", out.replace('-', " a "));
         let mut make = Command::new("make");
         make.arg("grade").current_dir(root());
-        for (name, path) in [("DIRS", "class"), ("RULES", "grade.toml"), ("OUT", out)] {
+        for (name, path) in [("DIRS", "class"), ("RULES", rules), ("OUT", out)] {
             make.arg(format!("{name}={}", self.path.join(path).display()));
         }
         if !in_sandbox {
@@ -179,14 +184,14 @@ impl GradingFolder {
     }
 
     /// Puts the mocks first on the path of a command.
-    fn put_mocks_on_path(&self, command: &mut Command) -> Result<(), String> {
+    pub fn put_mocks_on_path(&self, command: &mut Command) -> Result<(), String> {
         let (mocks, path) = (self.path.join("mocks"), env::var_os("PATH").unwrap_or_default());
         let folders = iter::once(mocks.clone()).chain(env::split_paths(&path));
         command.env("PATH", env::join_paths(folders).map_err(about(&mocks))?);
         Ok(())
     }
 
-    fn read(&self, name: &str) -> Result<String, String> {
+    pub fn read(&self, name: &str) -> Result<String, String> {
         read_text(&self.path.join(name))
     }
 }
@@ -222,7 +227,7 @@ fn adapt_script(script: &str) -> Result<String, Problem> {
 /// Runs a program, which must succeed. Shows its output, and returns it.
 fn run_and_echo(command: &mut Command) -> Result<String, Problem> {
     Make::clear(command);
-    let output = command.output().map_err(cannot_start(command))?;
+    let output = output(command)?;
     let text = String::from_utf8_lossy(&[output.stderr, output.stdout].concat()).into_owned();
     text.lines().for_each(|line| println!("    {line}"));
     let program = Path::new(command.get_program()).display();
@@ -230,7 +235,7 @@ fn run_and_echo(command: &mut Command) -> Result<String, Problem> {
     output.status.success().then_some(text).ok_or_else(failed)
 }
 
-fn require_text(name: &str, text: &str, expected: &str) -> Result<(), Problem> {
+pub fn require_text(name: &str, text: &str, expected: &str) -> Result<(), Problem> {
     let missing = || Problem::Found(format!("{name} does not contain {expected:?}:\n{text}"));
     text.contains(expected).then_some(()).ok_or_else(missing)
 }

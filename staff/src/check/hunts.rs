@@ -2,7 +2,7 @@
 //! from a bug to a regression test.
 
 use super::CheckRun;
-use super::programs::{lab, run};
+use super::programs::{self, lab, run};
 use crate::handout::{through::Through, tree::tree};
 use crate::problem::Problem;
 use crate::work_tree::{WorkTree, target_directory};
@@ -38,14 +38,8 @@ pub fn hunt_and_keep_in_handout(check: &CheckRun) -> Result<(), Problem> {
     files.insert(file.into(), broken.into_bytes());
     work_tree.replace(&files)?;
     let expect = |call: &str, must_pass: bool, words: &str| {
-        let arguments: Vec<&str> = call.split(' ').chain(["OPTIMIZED=0"]).collect();
-        let (has_passed, said) = work_tree.run_make(&arguments)?;
-        if has_passed == must_pass && said.contains(words) {
-            println!("make {call}: {words}");
-            return Ok(());
-        }
-        let end = if must_pass { "pass" } else { "fail" };
-        Err(Problem::Found(format!("make {call} must {end} and print {words:?}:\n{said}")))
+        let mut make = work_tree.command("make");
+        programs::expect(make.args(call.split(' ')).arg("OPTIMIZED=0"), must_pass, words).map(drop)
     };
     expect("hunt-2B N=500", false, "make keep NAME=")?;
     expect("replay", false, "both runs behaved identically")?;

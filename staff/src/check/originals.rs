@@ -38,7 +38,7 @@ pub fn run_upstream_tests(check: &CheckRun) -> Result<(), Problem> {
     let found = package::build(&suites, package::STAND_INS).or_else(|error| {
         let std = suites.pop_if(|suite| suite.name == "std" && verdicts.is_other_rust);
         std.ok_or_else(|| error.clone())?;
-        check.skip("std's test suite", &format!("with this version of Rust, {error}"));
+        check.leave_open("std's test suite", &format!("with this version of Rust, {error}"));
         package::build(&suites, package::STAND_INS)
     })?;
     done("built");
@@ -163,7 +163,7 @@ impl FailureTally {
                 }
                 Comparison::BothFail => {
                     self.failed.push((name.to_owned(), FailureMode::OnRealThreads));
-                    check.skip(name, "it also fails with the original; is the machine busy?");
+                    check.leave_open(name, "it also fails with the original; is the machine busy?");
                 }
             }
         }

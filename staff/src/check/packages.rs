@@ -1,7 +1,7 @@
 //! The steps that use the kit as another project would: as packages, and from its repository.
 
 use super::CheckRun;
-use super::programs::{cannot_start, cargo, empty_folder, run};
+use super::programs::{cannot_start, cargo, cargo_minor_version, empty_folder, run};
 use crate::handout::manifests;
 use crate::problem::Problem;
 use crate::work_tree::remove;
@@ -28,8 +28,7 @@ pub fn check_packages(check: &CheckRun) -> Result<(), Problem> {
     let folder = empty_folder("packages/elsewhere")?;
     let now = UNIX_EPOCH.elapsed().unwrap_or_default().as_secs();
     let build = folder.join(format!("build-{now}"));
-    let version = answer(&mut cargo(&["--version"])).unwrap_or_default();
-    if version.split('.').nth(1).and_then(|minor| minor.parse().ok()) < Some(90) {
+    if cargo_minor_version() < Some(90) {
         check.skip("packaging", "packages that depend on each other need Cargo 1.90");
     } else {
         let mut package = cargo(&["package", "--quiet", "--allow-dirty", "--target-dir"]);

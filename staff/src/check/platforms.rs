@@ -1,7 +1,7 @@
 //! The steps that check what the README says about platforms and versions of Rust.
 
 use super::CheckRun;
-use super::programs::{cannot_start, lab, run};
+use super::programs::{lab, output, run};
 use super::sources::lint;
 use crate::problem::Problem;
 use crate::work_tree::target_directory;
@@ -66,7 +66,7 @@ pub fn test_without_data_limit(_: &CheckRun) -> Result<(), Problem> {
     }
     let mut refused = lab(&["test", "2A", "--mode=os"]);
     refused.env("LD_PRELOAD", &library).env("THREADS", "12");
-    let ended = refused.output().map_err(cannot_start(&refused))?;
+    let ended = output(&mut refused)?;
     let output = String::from_utf8_lossy(&ended.stdout);
     if ended.status.code() != Some(KIT_FAULT) || !output.contains("too few threads") {
         let blamed = format!("{output}a refused thread must be the machine's fault (see above)");
@@ -75,7 +75,8 @@ pub fn test_without_data_limit(_: &CheckRun) -> Result<(), Problem> {
     Ok(())
 }
 
-/// Runs 2A with the oldest supported Rust, and checks that everything else compiles with it.
+/// Checks that the libraries and programs compile with the oldest supported Rust. The case of the
+/// sweep names a part, which must pass. It also compiles all tests.
 pub fn test_with_oldest_rust(check: &CheckRun) -> Result<(), Problem> {
     let Some(programs) = oldest_toolchain(check, &format!("Rust {OLDEST_RUST}")) else {
         return Ok(());
@@ -87,9 +88,13 @@ pub fn test_with_oldest_rust(check: &CheckRun) -> Result<(), Problem> {
         Make::clear(command.env("CARGO_TARGET_DIR", target_directory().join("oldest")));
         command
     };
-    run(&mut with_oldest("make", &["test-2A"]))?;
     let cargo = programs.join("cargo").display().to_string();
-    run(&mut with_oldest(&cargo, &["check", "--quiet", "--workspace", "--tests"]))
+    let mut compile = with_oldest(&cargo, &["check", "--quiet", "--workspace"]);
+    if !check.case.is_empty() {
+        run(&mut with_oldest("make", &[&format!("test-{}", check.case)]))?;
+        compile.arg("--tests");
+    }
+    run(&mut compile)
 }
 
 /// Returns the folder with the oldest `cargo` and `rustc`: `RUST_OLDEST`, or that of rustup. If

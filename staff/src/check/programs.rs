@@ -1,5 +1,6 @@
 //! Starts Cargo, the runner and other programs in this tree. Their output goes to the screen.
 
+use crate::capture;
 use crate::problem::Problem;
 use crate::work_tree::{remove, target_directory};
 use course::{CargoArtifact, root};
@@ -8,7 +9,7 @@ use staff::tools::answer;
 use staff::tree::about;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
+use std::process::{Command, Output, Stdio};
 use std::{env, fs, io};
 
 /// Returns a command for Cargo. Settings such as `LOG` and `PCT` stay in its environment.
@@ -24,13 +25,35 @@ pub fn lab(arguments: &[&str]) -> Command {
 
 /// Runs a program, which must succeed.
 pub fn run(command: &mut Command) -> Result<(), Problem> {
-    if command.status().map_err(cannot_start(command))?.success() {
+    if command.stdin(Stdio::null()).status().map_err(cannot_start(command))?.success() {
         return Ok(());
     }
+    Err(Problem::Found(format!("`{}` failed (see above)", command_line(command))))
+}
+
+fn command_line(command: &Command) -> String {
     let program = Path::new(command.get_program()).file_name().unwrap_or_default();
     let words = [program].into_iter().chain(command.get_args());
     let words: Vec<_> = words.map(|word| word.to_string_lossy()).collect();
-    Err(Problem::Found(format!("`{}` failed (see above)", words.join(" "))))
+    words.join(" ")
+}
+
+/// Runs a program, whether it fails or not, and returns its output instead of showing it.
+pub fn output(command: &mut Command) -> Result<Output, String> {
+    capture::output(command).map_err(cannot_start(command))
+}
+
+/// Runs a program, which must end as expected and print these words. Returns its output.
+pub fn expect(command: &mut Command, must_succeed: bool, words: &str) -> Result<String, Problem> {
+    let Output { status, stdout, stderr } = output(command)?;
+    let said = String::from_utf8_lossy(&[stderr, stdout].concat()).into_owned();
+    let command = command_line(command);
+    if status.success() == must_succeed && said.contains(words) {
+        println!("{command}: {words}");
+        return Ok(said);
+    }
+    let end = if must_succeed { "succeed" } else { "fail" };
+    Err(Problem::Found(format!("`{command}` must {end} and print {words:?}:\n{said}")))
 }
 
 /// Runs a Cargo command that builds something, and returns what it has built.
@@ -69,6 +92,11 @@ pub fn count_passed(output: &str) -> Option<usize> {
     results.filter_map(|it| it.split(' ').nth(1)?.parse().ok()).reduce(|sum, count| sum + count)
 }
 
+/// Returns 95 for Cargo 1.95.
+pub fn cargo_minor_version() -> Option<u32> {
+    answer(&mut cargo(&["--version"]))?.split('.').nth(1)?.parse().ok()
+}
+
 /// Returns a command for the compiler that Cargo uses.
 pub fn rustc() -> Command {
     Command::new(env::var_os("RUSTC").unwrap_or_else(|| "rustc".into()))
@@ -97,4 +125,9 @@ pub fn require_git() -> Result<(), Problem> {
 pub fn cannot_start(command: &Command) -> impl FnOnce(io::Error) -> String + use<> {
     let program = command.get_program().display().to_string();
     move |error| format!("{program} cannot be started: {error}; is it installed?")
+}
+
+/// Quotes a path for the shell.
+pub fn quoted(path: &Path) -> String {
+    format!("'{}'", path.display().to_string().replace('\'', r"'\''"))
 }

@@ -1,7 +1,7 @@
 //! The step that records graded tests on real threads, and replays each of them.
 
 use super::CheckRun;
-use super::programs::{cannot_start, lab};
+use super::programs::{lab, output};
 use super::reference::{SHORT_TESTS, run_lab_test};
 use crate::problem::Problem;
 use crate::results::Results;
@@ -12,19 +12,17 @@ use std::fs;
 use std::path::Path;
 use trace::Event;
 
-/// A full check replays all graded tests.
+/// The gate replays some short tests. In the sweep, each lab is a case.
 pub fn record_and_replay(check: &CheckRun) -> Result<(), Problem> {
-    let batches: &[&str] = if check.arguments.full { &["2 5", "3", "4"] } else { &[SHORT_TESTS] };
+    let tests = if check.case.is_empty() { SHORT_TESTS } else { check.case };
     let json = target_directory().join("check.json");
-    for tests in batches {
-        let arguments = format!("--mode=os --optimized=1 --keep {tests}");
-        let results = run_lab_test(check, &arguments, &[], &[("EVENTS", "1")], &json)?;
-        for (test, run) in results.all() {
-            let events = replay(run, &json).map_err(|why| format!("{test}: {why}"))?;
-            let kib = run.record_file().and_then(|file| file.metadata().ok());
-            let kib = kib.map_or(0, |file| file.len() >> 10);
-            println!("{test}: the replay has the same {events} events, from {kib} KiB");
-        }
+    let arguments = format!("--mode=os --optimized=1 --keep {tests}");
+    let results = run_lab_test(check, &arguments, &[], &[("EVENTS", "1")], &json)?;
+    for (test, run) in results.all() {
+        let events = replay(run, &json).map_err(|why| format!("{test}: {why}"))?;
+        let kib = run.record_file().and_then(|file| file.metadata().ok());
+        let kib = kib.map_or(0, |file| file.len() >> 10);
+        println!("{test}: the replay has the same {events} events, from {kib} KiB");
     }
     Ok(())
 }
@@ -34,7 +32,7 @@ fn replay(run: &Run, json: &Path) -> Result<usize, String> {
     let record = run.record_file().ok_or("the run has left no record")?;
     let mut lab = lab(&["replay", "--optimized=1", "--record"]);
     lab.arg(record).arg("--json").arg(json);
-    lab.output().map_err(cannot_start(&lab))?;
+    output(&mut lab)?;
     let results = Results::read(&fs::read(json).map_err(about(json))?)?;
     let (_, again) = results.all().next().ok_or("the replay has not run")?;
     if again.verdict != RunVerdict::Pass {

@@ -5,6 +5,7 @@
 
 use super::programs::{lab, run};
 use super::{CheckRun, seed_hashes};
+use crate::gate_sample;
 use crate::problem::Problem;
 use crate::results::Results;
 use crate::work_tree::target_directory;
@@ -32,12 +33,14 @@ const SEED_BATCHES: [&str; 6] = [
     "--seeds=1 --check=determinism 4",
 ];
 
-/// Leaves the tests beyond the course to [`simulate_many_seeds`]. Without optimization, they would
-/// take as long as all others.
-pub fn simulate_each_test_once(check: &CheckRun) -> Result<(), Problem> {
-    let parts = check.course.parts.iter().filter(|part| !part.is_beyond());
-    let parts: Vec<&str> = parts.map(|part| part.name.as_str()).collect();
-    simulate(check, &format!("--optimized=0 --seeds=1 {}", parts.join(" ")))
+/// Leaves the long tests, and those beyond the course, to [`simulate_many_seeds`]. If this version
+/// has no record of its seeds yet, the long tests run too, so that the record lists them.
+pub fn simulate_short_tests(check: &CheckRun) -> Result<(), Problem> {
+    let is_recorded = course::root().join(seed_hashes::record_in("staff")).exists();
+    let tests = check.course.tests().filter(|(part, _)| !part.is_beyond());
+    let tests = tests.filter(|(_, test)| gate_sample::is_short(test) || !is_recorded);
+    let names: Vec<&str> = tests.map(|(_, test)| test.name.as_str()).collect();
+    simulate(check, &format!("--optimized=0 --seeds=1 {}", names.join(" ")))
 }
 
 pub fn simulate_few_seeds(check: &CheckRun) -> Result<(), Problem> {
@@ -73,13 +76,15 @@ fn simulate(check: &CheckRun, arguments: &str) -> Result<(), Problem> {
     let request = TestRequest::from_environment();
     let is_default =
         request.is_ok_and(|request| request.seed_affecting_variables().next().is_none());
-    if is_default { seed_hashes::compare_with_record(&results) } else { Ok(()) }
+    if is_default { seed_hashes::compare_with_record(&results, "staff") } else { Ok(()) }
 }
 
 fn test_in_real_time(check: &CheckRun, arguments: &str) -> Result<(), Problem> {
     let given = check.arguments;
     let jobs = given.jobs.map(|jobs| format!("--jobs={jobs}"));
-    let options: Vec<String> = given.runner_options.iter().cloned().chain(jobs).collect();
+    let runs = given.runs.map(|runs| format!("--runs={runs}"));
+    let options: Vec<String> =
+        given.runner_options.iter().cloned().chain(jobs).chain(runs).collect();
     let json = given.json.clone().unwrap_or_else(|| target_directory().join("check.json"));
     run_lab_test(check, arguments, &options, &[], &json).map(drop)
 }

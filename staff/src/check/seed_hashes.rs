@@ -6,12 +6,17 @@ use crate::results::Results;
 use course::{VERSION, root};
 use staff::tree::{read_text, replace_file};
 
-/// Compares the runs with seed 0 with this version's record. Writes the record if there is none.
-pub fn compare_with_record(results: &Results) -> Result<(), Problem> {
+pub fn record_in(folder: &str) -> String {
+    format!("{folder}/seeds-{VERSION}.txt")
+}
+
+/// Compares the runs with seed 0 with this version's record in a folder of the tree. Writes the
+/// record if there is none.
+pub fn compare_with_record(results: &Results, folder: &str) -> Result<(), Problem> {
     let first = results.all().filter(|(_, run)| run.seed == 0);
     let hashes = first.filter_map(|(test, run)| Some((test, run.simulated.as_ref()?.hash?)));
     let lines: Vec<String> = hashes.map(|(test, hash)| format!("{test} {hash:016x}")).collect();
-    let path = format!("staff/seeds-{VERSION}.txt");
+    let path = record_in(folder);
     let file = root().join(&path);
     if !file.exists() {
         replace_file(&file, lines.join("\n") + "\n")?;

@@ -35,7 +35,10 @@ pub fn compare_with_originals(check: &CheckRun) -> Result<(), Problem> {
     let (lacking, newer) = differences(&original, &ours, &page);
     if !newer.is_empty() {
         let advice = format!("add {}, and raise COMPLETE_UP_TO in {}", newer.join(", "), file!());
-        check.skip(&format!("what std has gained since Rust 1.{COMPLETE_UP_TO_RUST}"), &advice);
+        check.leave_open(
+            &format!("what std has gained since Rust 1.{COMPLETE_UP_TO_RUST}"),
+            &advice,
+        );
     }
     println!("compared {} items, methods and trait implementations", original.len());
     if lacking.is_empty() {

@@ -13,19 +13,45 @@ use course::{CargoArtifact, Make, Supervisor};
 use staff::tools;
 use std::cmp::Reverse;
 use std::iter;
+use std::path::Path;
 use std::process::Command;
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 /// A test program that runs for this long hangs. The longest one takes a minute or two.
 const TIME_LIMIT: Duration = Duration::from_secs(10 * 60);
 
+/// The packages that know nothing of the course's tests, with their folders. They seldom change and
+/// their tests are long, so `make check` leaves them to `make check-all`.
+const LIBRARIES: [(&str, &str); 7] = [
+    ("labdisk", "kit/labdisk"),
+    ("labgob", "labgob"),
+    ("labrpc", "labrpc"),
+    ("labrt", "kit/labrt"),
+    ("linear", "kit/linear"),
+    ("plain-*", "kit/plain"),
+    ("raftlab", "kit/raftlab"),
+];
+
 pub fn run_unit_tests(check: &CheckRun) -> Result<(), Problem> {
     // The tests of handouts and of the zoo use these tools.
     require_component("rustfmt", "fmt")?;
     require_git()?;
+    let excluded = LIBRARIES.map(|(package, _)| format!("--exclude={package}"));
+    let mut what = vec!["--tests"];
+    what.extend(excluded.iter().map(String::as_str));
+    run_all(check, build_test_programs(check, &what)?)
+}
+
+/// Runs the tests of the [`LIBRARIES`], and the examples in the documentation of all crates.
+pub fn run_library_tests(check: &CheckRun) -> Result<(), Problem> {
     let examples = ("doc tests".to_owned(), cargo_test(check, &["--quiet", "--doc"]));
-    run_all(check, iter::once(examples).chain(build_test_programs(check, &["--tests"])?).collect())
+    // Built alone, the libraries would get other features, and be compiled again.
+    let mut programs = build_test_programs(check, &["--tests"])?;
+    let is_library = |package: &Path| {
+        LIBRARIES.iter().any(|(_, folder)| package.starts_with(course::root().join(folder)))
+    };
+    programs.retain(|(_, command)| command.get_current_dir().is_some_and(is_library));
+    run_all(check, iter::once(examples).chain(programs).collect())
 }
 
 /// Leaves out most programs in `tests` folders, because they take longer.
@@ -59,17 +85,14 @@ fn cargo_test(check: &CheckRun, what: &[&str]) -> Command {
     cargo
 }
 
-/// Runs test programs. After a failure, no further program starts.
+/// Runs test programs. The error names each one that has failed.
 fn run_all(check: &CheckRun, programs: Vec<(String, Command)>) -> Result<(), Problem> {
-    let has_failed = AtomicBool::new(false);
     let counts = parallel::map(programs, parallel::cores(), |(name, command)| {
-        if has_failed.load(Ordering::Relaxed) {
-            return Ok(0);
-        }
         run_test_program(&name, command, TIME_LIMIT)
-            .inspect_err(|_| has_failed.store(true, Ordering::Relaxed))
     });
-    counts.into_iter().try_for_each(|count| count.map(|count| check.add_passed(count)))
+    check.add_passed(counts.iter().flatten().sum());
+    let failures = counts.into_iter().filter_map(Result::err);
+    failures.reduce(|all, next| all.and("; ").and(next.message())).map_or(Ok(()), Err)
 }
 
 /// Builds test programs. Returns the name and the command of each one that is not graded.

@@ -4,9 +4,7 @@
 //! with a limit on real time may fail here. The step names such a test, and `unit-tests` judges it.
 
 use super::CheckRun;
-use super::programs::{
-    build_artifacts, cannot_start, cargo, count_passed, empty_folder, list_tests,
-};
+use super::programs::{build_artifacts, cargo, count_passed, empty_folder, list_tests, output};
 use crate::parallel;
 use crate::problem::Problem;
 use course::Make;
@@ -142,7 +140,7 @@ impl TestProgram {
         }
         let mut command = valgrind_command(logs);
         command.arg(&self.path).args(["--test-threads=1", "--exact"]).args(tests);
-        let output = command.output().map_err(cannot_start(&command))?;
+        let output = output(&mut command)?;
         let printed = String::from_utf8_lossy(&output.stdout);
         let Some(passed) = count_passed(&printed) else {
             println!("{printed}{}", String::from_utf8_lossy(&output.stderr));

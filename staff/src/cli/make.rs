@@ -7,7 +7,7 @@ use std::ffi::OsString;
 /// The targets that run some steps of the checks.
 const STEP_TARGETS: [(&str, &str); 10] = [
     ("quick", "format clippy quick-tests"),
-    ("unit-tests", "unit-tests"),
+    ("unit-tests", "unit-tests library-tests"),
     ("packages", "packages example"),
     ("example", "example"),
     ("reports", "rewrite-reports"),
@@ -45,6 +45,7 @@ pub fn to_command_line(mut make: Make) -> Vec<OsString> {
             make.add(target.split('-')).options("SEEDS").add_words("NAMES")
         }
         "bench" => make.add(["bench"]).options("COURSE HISTORIES"),
+        "sweep" => make.add(["sweep"]).options("FOR DEADLINE").add_words("STEPS"),
         "check" | "check-all" => add_check_options(&mut make, &target).add_words("STEPS"),
         _ => match STEP_TARGETS.iter().find(|(name, _)| *name == target) {
             Some((_, steps)) => add_check_options(&mut make, "check").add(steps.split(' ')),
@@ -65,13 +66,13 @@ fn add_check_options<'m>(make: &'m mut Make, command: &str) -> &'m mut Make {
     // `UNOPTIMIZED=`, without a value, is an earlier name of `OPTIMIZED=1`.
     let is_optimized = make.is_given("UNOPTIMIZED") && make.value("UNOPTIMIZED").is_none();
     make.add([command]).add(is_optimized.then_some("--optimized"));
-    make.flags("FULL KEEP OPTIMIZED").options("JOBS JSON RUNS SEED")
+    make.flags("FULL KEEP OPTIMIZED").options("DEADLINE JOBS JSON RUNS SEED")
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::check::steps_named;
+    use crate::check::steps::STEPS;
     use crate::cli::parse;
 
     #[test]
@@ -90,7 +91,8 @@ mod tests {
             ("zoo-explain", "KEPT=1 DIR=a", "zoo|explain|--kept|--dir=a"),
             ("bench", "COURSE=a", "bench|--course=a"),
             ("check-all", "FULL=1 STEPS=book+bugs", "check-all|--full|book|bugs"),
-            ("unit-tests", "UNOPTIMIZED=", "check|--optimized|unit-tests"),
+            ("sweep", "FOR=30m STEPS=bugs", "sweep|--for=30m|bugs"),
+            ("unit-tests", "UNOPTIMIZED=", "check|--optimized|unit-tests|library-tests"),
             ("example", "JOBS=1 RUNS=2", "check|--jobs=1|--runs=2|example"),
         ] {
             let settings = settings.split(' ').filter_map(|setting| setting.split_once('='));
@@ -112,8 +114,8 @@ mod tests {
     #[test]
     fn each_target_names_steps_that_exist() {
         for (target, steps) in STEP_TARGETS {
-            let names: Vec<String> = steps.split(' ').map(String::from).collect();
-            assert!(steps_named(&names).is_ok(), "{target}");
+            let exists = |name| STEPS.iter().any(|step| step.name == name);
+            assert!(steps.split(' ').all(exists), "{target}");
         }
     }
 }

@@ -70,6 +70,7 @@ fn what_is_wrong_is_named() {
         ("check-course --seeds 0", "SEEDS (--seeds) is \"0\", but must be a whole number from 1 "),
         ("check-course --seeds x", "SEEDS (--seeds) is \"x\", but must be "),
         ("reached 2A", "unexpected argument \"2A\""),
+        ("sweep --for 30", "FOR (--for) is \"30\", but must be a number of seconds, minutes or "),
         ("selftest x", "unexpected argument \"x\""),
         ("zoo", "no action given: use staff zoo check, "),
         ("zoo bug", "there is no action \"bug\": use staff zoo check, "),

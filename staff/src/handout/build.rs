@@ -2,6 +2,7 @@
 //! when the handout is complete.
 
 use super::tree::{Tree, notice_of_unknown};
+use crate::capture;
 use course::{STUDENT_CRATES, cargo};
 use staff::tree::{about, root};
 use std::fs::{self, Permissions};
@@ -107,7 +108,7 @@ pub fn output(command: &mut Command) -> Result<Output, String> {
     for name in ["GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE"] {
         command.env_remove(name);
     }
-    let output = command.output();
+    let output = capture::output(command);
     let program = command.get_program().display();
     output.map_err(|error| format!("{program} cannot be started: {error}"))
 }

@@ -7,13 +7,13 @@ use super::patch::{Kind, Patch, REFERENCE};
 use super::plan::{Plan, ZooStep, real_tests, seed_counts};
 use super::record::{Detections, Record, Stage, Suite, write_atomically};
 use super::run::{Specimen, ZooRunner, kept, run};
+use super::selftest::judge;
 use crate::cli::Arguments;
+use crate::gate_sample;
 use crate::handout::tree::Tree;
 use crate::problem::Problem;
 use crate::results::Results;
-use crate::turns;
 use crate::work_tree::WorkTree;
-use course::CauseId;
 use staff::tree::{about, root};
 use std::ffi::OsString;
 use std::fs;
@@ -22,8 +22,8 @@ use std::num::NonZeroU32;
 use std::ops::Range;
 use std::path::{Path, PathBuf};
 
-/// How many bugs a sample has.
-const SAMPLE: usize = 4;
+/// The number of seeds for each bug of the sample.
+const SAMPLE_SEEDS: u32 = 2;
 
 /// The numbers of the bugs that measure what the kit finds by itself. No check requires that it
 /// finds them, because it would then be tuned on them.
@@ -35,8 +35,11 @@ const REAL_THREADS_TIME_LIMIT: &str = "90";
 
 /// Runs the tests on the selected bugs. If they include all bugs of a lab, its page is written.
 pub fn bugs(runner: &ZooRunner, arguments: &Arguments) -> Result<String, Problem> {
-    if arguments.sample || arguments.full {
-        return check_each_is_named(runner, arguments.sample);
+    if arguments.sample {
+        return check_sample(runner);
+    }
+    if arguments.full {
+        return check_each_is_named(runner, &arguments.names);
     }
     let specimens = runner.chosen(Kind::Bug, &arguments.names)?;
     fs::create_dir_all(kept()).map_err(about(&kept()))?;
@@ -74,18 +77,31 @@ fn write_pages(runner: &ZooRunner, rows: &[Row]) -> Result<(), Problem> {
     Ok(())
 }
 
-/// Runs all bugs or a sample. Each bug must cause a failure that names it, within the seeds that
-/// the plan allows.
-fn check_each_is_named(runner: &ZooRunner, is_sample: bool) -> Result<String, Problem> {
-    let mut specimens = runner.chosen(Kind::Bug, &[])?;
-    specimens.retain(|specimen| specimen.patch.survives.is_none());
-    specimens.retain(|specimen| !UNSEEN.contains(&specimen.patch.number));
-    if is_sample {
-        // Each failing run of a storm uses up its budget of calls, which takes too long here.
-        let storm = CauseId::MessageStorm.as_str();
-        specimens.retain(|specimen| specimen.patch.rules.iter().all(|rule| rule != storm));
-        specimens = turns::sample(specimens, SAMPLE, Specimen::to_string);
+/// Whether the checks require that the tests find a bug.
+pub fn must_be_found(bug: &Patch) -> bool {
+    bug.survives.is_none() && !UNSEEN.contains(&bug.number)
+}
+
+/// Runs one test on each bug of the gate's sample.
+fn check_sample(runner: &ZooRunner) -> Result<String, Problem> {
+    let seeds = format!("SEEDS={SAMPLE_SEEDS}");
+    let arguments = ["sim", &seeds, "JOBS=1", "REPORTS=0", gate_sample::BUILD];
+    for (name, test) in gate_sample::BUGS {
+        let specimen = runner.chosen(Kind::Bug, &[name.to_owned()])?[0];
+        let results = run(&runner.plant(&specimen)?, &arguments, &[test.to_owned()], &[])?;
+        let stage = Stage::of(Suite::Graded, 0..SAMPLE_SEEDS, &results, 0);
+        let caught = judge(&stage, &specimen.patch.rules).map_err(|problem| problem.at(name))?;
+        if results.all().filter(|(_, run)| run.is_over_budget()).count() > 1 {
+            return Err(Problem::Found(format!("{name}: {test} went on after a storm")));
+        }
+        println!("{name}: {test} names it in {caught}");
     }
+    Ok(format!("{} planted bugs are caught, and named correctly", gate_sample::BUGS.len()))
+}
+
+/// Each of these bugs must cause a failure that names it, within the seeds that the plan allows.
+fn check_each_is_named(runner: &ZooRunner, names: &[String]) -> Result<String, Problem> {
+    let specimens = runner.chosen(Kind::Bug, names)?;
     let all = specimens.len();
     let mut missed = Vec::new();
     for specimen in specimens {
@@ -165,7 +181,7 @@ pub struct TreeUnderTest<'k> {
     lab: &'k str,
     /// The bug that is planted in the tree. The reference has none.
     bug: Option<&'k Patch>,
-    /// Whether the CPU times are reported. They are comparable only within the same build.
+    /// Whether the CPU times and the number of failing seeds are reported.
     is_measured: bool,
 }
 
@@ -211,8 +227,9 @@ impl<'k> TreeUnderTest<'k> {
     ) -> Result<Stage, Problem> {
         let firings = Firings::in_file(work_tree.build.join("fired"));
         let mut variables: Vec<(&str, OsString)> = vec![firings.variable()];
+        variables.push(("OPTIMIZED", "1".into()));
         if self.is_measured {
-            variables.extend([("OPTIMIZED", "1".into()), ("REPORTS", "0".into())]);
+            variables.extend([("LAB_EVERY_SEED", "1".into()), ("REPORTS", "0".into())]);
         }
         let seeds = format!("SEEDS={}..{}", step.seeds.start, step.seeds.end);
         let beyond = format!("beyond-{}", self.lab);

@@ -4,9 +4,9 @@
 use super::patch::Kind;
 use super::run::{Specimen, ZooRunner, run};
 use crate::cli::Arguments;
+use crate::gate_sample;
 use crate::problem::Problem;
 use crate::reached::shares;
-use crate::turns;
 use course::{CauseId, Course};
 use std::ffi::OsString;
 use std::num::NonZeroU32;
@@ -16,21 +16,15 @@ use std::time::Instant;
 /// get fewer.
 const SEEDS: u32 = 20;
 
-/// How many variations a sample has, besides the whole solutions, which it always has.
-const SAMPLE: usize = 1;
-
 pub fn correct(runner: &ZooRunner, arguments: &Arguments) -> Result<String, Problem> {
-    let seeds = arguments.seeds.map_or(SEEDS, NonZeroU32::get);
     let mut specimens = runner.chosen(Kind::Correct, &arguments.names)?;
     if arguments.sample {
-        let (whole, diffs): (Vec<_>, _) =
-            specimens.into_iter().partition(|it| it.patch.solution().is_some());
-        specimens = [turns::sample(diffs, SAMPLE, Specimen::to_string), whole].concat();
+        specimens.retain(|specimen| !sampled_parts(specimen).is_empty());
     }
     let mut accused = Vec::new();
     for specimen in &specimens {
         let name = specimen.patch.name.as_str();
-        if !passes(runner, specimen, seeds).map_err(|problem| problem.at(name))? {
+        if !passes(runner, specimen, arguments).map_err(|problem| problem.at(name))? {
             accused.push(name);
         }
     }
@@ -66,25 +60,38 @@ pub fn tested<'z>(runner: &ZooRunner<'z>, specimen: &Specimen<'z>) -> Vec<(&'z s
     labs.filter_map(narrow).collect()
 }
 
+/// Returns the labs and parts that a variation must pass in the gate, each with all seeds.
+fn sampled_parts(specimen: &Specimen) -> Vec<(&'static str, u32)> {
+    let rows = gate_sample::VARIATIONS.iter().filter(|(name, _)| *name == specimen.patch.name);
+    rows.flat_map(|(_, parts)| parts.iter().map(|part| (*part, 1))).collect()
+}
+
 /// Returns the variable with which a simulated run fails unless every step follows the paper.
 pub fn views_required() -> (&'static str, OsString) {
     ("LAB_VIEWS", "required".into())
 }
 
 /// Whether a variation passes every test, or every test of its part. Prints its failures.
-fn passes(runner: &ZooRunner, specimen: &Specimen, seeds: u32) -> Result<bool, Problem> {
+fn passes(runner: &ZooRunner, specimen: &Specimen, arguments: &Arguments) -> Result<bool, Problem> {
+    let usual = if arguments.sample { gate_sample::SEEDS } else { SEEDS };
+    let seeds = arguments.seeds.map_or(usual, NonZeroU32::get);
+    let parts = if arguments.sample { sampled_parts(specimen) } else { tested(runner, specimen) };
     let began = Instant::now();
     let name = &specimen.patch.name;
     let work_tree = runner.plant(specimen)?;
     let (mut runs, mut failed) = (0, 0);
     let patch = specimen.patch;
-    for (tested, share) in tested(runner, specimen) {
-        let seeds = seeds.div_ceil(share);
+    for (tested, share) in parts {
+        let seeds = format!("SEEDS={}", seeds.div_ceil(share));
         let mut tests =
             vec![tested.to_owned(), format!("beyond-{tested}"), format!("hunt-{tested}")];
         tests.retain(|name| !runner.course.parts_named(name).is_empty());
-        let arguments = ["sim", &format!("SEEDS={seeds}")];
-        let results = run(&work_tree, &arguments, &tests, &[views_required()])?;
+        let mut make = vec!["sim", &seeds];
+        if arguments.sample {
+            make.push(gate_sample::BUILD);
+            tests = gate_sample::short_tests(runner.course, &tests);
+        }
+        let results = run(&work_tree, &make, &tests, &[views_required()])?;
         for (test, run) in results.all() {
             runs += 1;
             if run.verdict != "pass" {

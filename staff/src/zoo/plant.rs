@@ -64,6 +64,8 @@ impl Planter {
         tree.extend(sources);
         if patches.last().is_some_and(|patch| patch.kind == Kind::Bug) {
             switch_assertions_off(&mut tree);
+        }
+        if !patches.is_empty() {
             shorten_builds(&mut tree);
         }
         Ok(tree)
@@ -99,8 +101,8 @@ pub fn switch_assertions_off(tree: &mut Tree) {
     *manifest = text.into_bytes();
 }
 
-/// Optimizes less in the crates that are compiled again for each bug. That takes seconds instead of
-/// half a minute, and a seed takes only a little longer, because most of its time is the kit's.
+/// Optimizes less in the crates that are compiled again for each patch. That takes seconds instead
+/// of half a minute, and a seed takes only a little longer, because most of its time is the kit's.
 pub fn shorten_builds(tree: &mut Tree) {
     let manifest = tree.get_mut(Path::new("Cargo.toml")).expect("the tree has no Cargo.toml");
     let mut text = String::from_utf8_lossy(manifest).into_owned();

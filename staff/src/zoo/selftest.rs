@@ -9,8 +9,9 @@ use super::patch::{Kind, Patch, Zoo};
 use super::record::{Stage, Suite};
 use super::run::{Specimen, ZooRunner, run};
 use crate::cli::Arguments;
+use crate::gate_sample;
 use crate::problem::Problem;
-use crate::turns;
+use std::collections::BTreeSet;
 use std::num::NonZeroU32;
 use std::time::Instant;
 
@@ -20,9 +21,6 @@ const SEEDS: u32 = 10;
 /// bug. docs/zoo.md has the measured rate. Even if only 30 % of the runs named it, all would miss
 /// it with a chance of 0.7^40, which is below one in a million.
 const REAL_RUNS: usize = 40;
-
-/// How many patches a sample has.
-const SAMPLE: usize = 4;
 
 /// The selected patches, each with the test that must catch it.
 const SELECTED_PATCHES: [(&str, &str); 16] = [
@@ -65,7 +63,10 @@ pub fn selftest(runner: &ZooRunner, arguments: &Arguments) -> Result<String, Pro
     let mut missed = Vec::new();
     let mut selected = [&SELECTED_PATCHES[..], &EXAMPLES].concat();
     if arguments.sample {
-        selected = turns::sample(selected, SAMPLE, |(name, _)| (*name).to_owned());
+        selected.retain(|(name, _)| gate_sample::SELFTESTS.contains(name));
+    }
+    if let [wanted] = &arguments.names[..] {
+        selected.retain(|(name, _)| name == wanted);
     }
     let all = selected.len();
     for (name, test) in selected {
@@ -86,6 +87,10 @@ pub fn selftest(runner: &ZooRunner, arguments: &Arguments) -> Result<String, Pro
         0 => Ok(format!("the tests catch {all} broken solutions")),
         _ => Err(Problem::Found(format!("not caught as expected: {}", missed.join(", ")))),
     }
+}
+
+pub fn patch_names() -> BTreeSet<&'static str> {
+    SELECTED_PATCHES.iter().chain(&EXAMPLES).map(|(name, _)| *name).collect()
 }
 
 fn patch<'z>(zoo: &'z Zoo, name: &str) -> Option<&'z Patch> {
@@ -130,7 +135,7 @@ fn run_until_named(
 }
 
 /// Checks that at least half of the simulated runs fail, and that each failure names the bug.
-fn judge(stage: &Stage, rules: &[String]) -> Result<String, Problem> {
+pub(super) fn judge(stage: &Stage, rules: &[String]) -> Result<String, Problem> {
     if let Some(other) = stage.failures.iter().find(|failure| !rules.contains(&failure.cause)) {
         let (seed, cause, rules) = (other.seed, &other.cause, rules.join(" or "));
         return Err(Problem::Found(format!("seed {seed} fails with {cause:?} instead of {rules}")));

@@ -4,7 +4,7 @@
 use super::ExportFormat;
 use crate::run::share::RunShare;
 use Subcommand::{Events, Finish, Hint, Hunt, Log, Merge, Picture, Stress, Test, Watch};
-use course::{Mode, SETTINGS};
+use course::{Mode, SETTINGS, parse_duration};
 use std::ffi::OsStr;
 use std::num::NonZeroU32;
 use std::path::PathBuf;
@@ -164,14 +164,4 @@ fn parse_list(value: &OsStr) -> Result<Vec<String>, String> {
 fn parse_seconds(value: &OsStr) -> Result<Duration, String> {
     let seconds = from_str(value).ok().and_then(|it| Duration::try_from_secs_f64(it).ok());
     seconds.ok_or("a number of seconds, such as 2.35".into())
-}
-
-/// Reads a number with a unit: `30m`.
-fn parse_duration(value: &OsStr) -> Result<Duration, String> {
-    let in_unit = |(unit, seconds): (char, u64)| {
-        let number: NonZeroU32 = value.to_str()?.strip_suffix(unit)?.parse().ok()?;
-        Some(Duration::from_secs(u64::from(number.get()) * seconds))
-    };
-    let duration = [('s', 1), ('m', 60), ('h', 3600)].into_iter().find_map(in_unit);
-    duration.ok_or("a number of seconds, minutes or hours, such as 90s, 30m or 8h".into())
 }

@@ -12,7 +12,7 @@ mod syntax;
 use super::{RELEASES_FOLDER, crate_name, json_array, json_str, sorted_entries, unpack_releases};
 use crate::check::CheckRun;
 use crate::check::platforms::oldest_toolchain;
-use crate::check::programs::{package_metadata, run};
+use crate::check::programs::{package_metadata, quoted, run};
 use crate::problem::Problem;
 use crate::work_tree::{remove, target_directory};
 use accepted::AcceptedDifferences;
@@ -62,7 +62,7 @@ fn compare_with_releases(present: impl Fn(&ApiRecord) -> ApiRecord) -> Result<()
     let mut accepted = AcceptedDifferences::parse(&read_text(&root().join(&file))?)
         .map_err(about(file.as_ref()))?;
     let mut findings = 0;
-    for release in unpack_releases()? {
+    for release in unpack_releases("api")? {
         let earlier: ApiRecord =
             read_text(&release.folder.join(RECORD_FILE))?.lines().map(Into::into).collect();
         let present = present(&earlier);
@@ -96,11 +96,11 @@ fn feature_lines(package: &Value) -> Vec<String> {
 /// `RUSTC_BOOTSTRAP` in its environment, it could not reuse the build of the step `oldest-rust`.
 fn write_json_rustdoc_script(programs: &Path) -> Result<PathBuf, String> {
     let script = target_directory().join("json-rustdoc");
-    let rustdoc = programs.join("rustdoc").display().to_string().replace('\'', r"'\''");
+    let rustdoc = quoted(&programs.join("rustdoc"));
     // Without private items, the JSON lacks the methods of a type that has no public path.
     let options =
         "-Zunstable-options --output-format=json --document-private-items --cap-lints=allow";
-    let text = format!("#!/bin/sh\nRUSTC_BOOTSTRAP=1 exec '{rustdoc}' {options} \"$@\"\n");
+    let text = format!("#!/bin/sh\nRUSTC_BOOTSTRAP=1 exec {rustdoc} {options} \"$@\"\n");
     write_script(&script, &text)?;
     Ok(script)
 }

@@ -10,7 +10,7 @@ use crate::check::programs::{
     build_artifacts, cargo, dependency_options, package_metadata, run, rustc,
 };
 use crate::problem::Problem;
-use course::{CargoArtifact, STUDENT_CRATES, TestRequest, root};
+use course::{STUDENT_CRATES, TestRequest, root};
 use serde_json::Value;
 use staff::tools::answer;
 use staff::tree::{about, files_below, read_text, write_file};
@@ -28,7 +28,7 @@ const EXPECTED_OUTPUT_PREFIX: &str = "//! Prints: ";
 
 pub fn check_old_programs(check: &CheckRun) -> Result<(), Problem> {
     let compiler = Compiler::new()?;
-    for release in unpack_releases()? {
+    for release in unpack_releases("old-programs")? {
         let check_release = || {
             copy_programs(&release)?;
             let edits = apply_changelog_edits(&release)?;

@@ -2,7 +2,7 @@
 
 use super::rewrite::{remove_items, wrap_tests};
 use super::suites::Suite;
-use crate::check::programs::{cannot_start, cargo, list_tests};
+use crate::check::programs::{cargo, list_tests, output};
 use crate::work_tree::target_directory;
 use course::{CargoArtifact, cargo_messages, root};
 use serde_json::Value;
@@ -45,7 +45,7 @@ pub fn build(suites: &[Suite], side: (&str, &str)) -> Result<CompiledTests, Stri
     loop {
         let mut build = cargo(&["build", "--tests", "--keep-going", "--message-format=json"]);
         build.args(["--offline", "--target-dir"]).arg(folder.with_file_name("build"));
-        let output = build.current_dir(&folder).output().map_err(cannot_start(&build))?;
+        let output = output(build.current_dir(&folder))?;
         if output.status.success() {
             CargoArtifact::all_in(&output.stdout)
                 .iter()

@@ -1,6 +1,6 @@
 //! Runs a test in a process of its own, simulated or on real threads.
 
-use crate::check::programs::cannot_start;
+use crate::check::programs::output;
 use std::path::Path;
 use std::process::Command;
 use std::thread;
@@ -40,7 +40,7 @@ impl UpstreamTest<'_> {
         let path = self.name.split_once("::").map_or(self.name, |(_, path)| path);
         let mut command = Command::new(self.program);
         command.args(["--exact", path, "--nocapture"]).env_clear().env("RUN_AS", mode);
-        let output = command.output().map_err(cannot_start(&command))?;
+        let output = output(&mut command)?;
         if output.status.success() {
             return Ok(());
         }

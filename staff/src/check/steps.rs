@@ -1,0 +1,207 @@
+//! The table of all steps, and the choice of those that a command runs.
+
+use super::{CheckRun, logs_folder};
+use super::{compatibility, editions, grading, hunts, layouts, originals, packages, platforms};
+use super::{programs, records, reference, samples, sources, stand_ins, stored_reports};
+use super::{test_programs, valgrind};
+use crate::check_course::tree_names;
+use crate::cli::{Arguments, Command};
+use crate::problem::Problem;
+use Lane::{Alone, Edition, Grading, Handout, Oldest, Tree};
+use course::Course;
+use std::fmt;
+use std::path::PathBuf;
+use std::time::Duration;
+
+/// The deadlines are several times what the longest step takes on two cores.
+const DEADLINE_IN_GATE: Duration = Duration::from_secs(20 * 60);
+const DEADLINE_IN_SWEEP: Duration = Duration::from_secs(60 * 60);
+
+/// The build that a step works in. Steps of the same lane never run side by side.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub enum Lane {
+    Tree,
+    Handout,
+    Edition,
+    Grading,
+    Oldest,
+    /// The step depends on real time, so a compiler would disturb it.
+    Alone,
+}
+
+type Run = fn(&CheckRun) -> Result<(), Problem>;
+type Cases = fn(&Course) -> Result<Vec<String>, Problem>;
+
+pub struct Step {
+    pub name: &'static str,
+    /// The command that runs this step without being asked for it.
+    command: Option<Command>,
+    pub lane: Lane,
+    pub run: Run,
+    cases: Cases,
+}
+
+/// A name may have a row in the gate, and a row with further cases in the sweep.
+pub const STEPS: &[Step] = &[
+    check("unit-tests", Alone, test_programs::run_unit_tests),
+    check("simulated", Tree, reference::simulate_short_tests),
+    check("short-real-threads", Alone, reference::test_short_on_real_threads),
+    check_all("format", Tree, sources::check_formatting),
+    check_all("patches", Handout, samples::apply_patches),
+    check_all("clippy", Tree, sources::lint_workspace),
+    check_all("rustdoc", Tree, sources::check_rustdoc),
+    check_all("book", Tree, |_| programs::run(&mut programs::lab(&["book"]))),
+    check_all("old-programs", Tree, compatibility::check_old_programs),
+    check_all("seeds", Tree, reference::simulate_many_seeds),
+    check_all("hunts", Tree, hunts::hunt_on_reference),
+    check_all("handouts", Handout, samples::check_handouts),
+    check_all("keep", Handout, hunts::hunt_and_keep_in_handout),
+    check_all("stored-runs", Handout, compatibility::replay_stored_runs),
+    check_all("variations", Handout, samples::check_variations),
+    check_all("bugs", Handout, samples::check_bugs),
+    check_all("stored-reports", Handout, stored_reports::compare),
+    check_all("editions", Edition, editions::check_editions),
+    check_all("grading", Grading, grading::grade_sample_class),
+    check_all("layouts", Grading, layouts::check_both_layouts),
+    check_all("oldest-rust", Oldest, platforms::test_with_oldest_rust),
+    check_all("api", Oldest, compatibility::check_api),
+    check_all("library-tests", Alone, test_programs::run_library_tests),
+    check_all("browser", Alone, test_programs::run_browser_tests),
+    check_all("selftest", Alone, samples::run_selftest),
+    check_all("processes", Alone, reference::test_in_processes),
+    check_all("records", Alone, records::record_and_replay),
+    sweep("other-targets", Tree, platforms::lint_other_targets),
+    sweep("stand-ins", Tree, stand_ins::compare_with_originals),
+    sweep("packages", Tree, packages::check_packages),
+    sweep("example", Tree, packages::check_example),
+    sweep("bugs", Handout, samples::check_bugs).each(samples::all_bugs),
+    sweep("variations", Handout, samples::check_variations).each(samples::all_variations),
+    sweep("editor", Alone, test_programs::run_editor_tests),
+    sweep("no-data-limit", Alone, platforms::test_without_data_limit),
+    sweep("oldest-rust", Alone, platforms::test_with_oldest_rust).each(|_| words("2A")),
+    sweep("valgrind", Alone, valgrind::under_valgrind),
+    sweep("originals", Alone, originals::run_upstream_tests),
+    sweep("chaos", Alone, reference::run_chaos),
+    sweep("real-threads", Alone, reference::test_on_real_threads),
+    sweep("editions", Alone, editions::check_case).each(editions::all_cases),
+    sweep("selftest", Alone, samples::run_selftest).each(samples::all_selftests),
+    sweep("handouts", Alone, samples::check_handouts).each(tree_names),
+    sweep("records", Alone, records::record_and_replay).each(|_| words("5 2 3 4")),
+    on_request("quick-tests", Alone, test_programs::run_quick_tests),
+    on_request("rewrite-reports", Alone, stored_reports::rewrite),
+];
+
+const fn on_request(name: &'static str, lane: Lane, run: Run) -> Step {
+    Step { name, command: None, lane, run, cases: |_| Ok(vec![String::new()]) }
+}
+
+const fn check(name: &'static str, lane: Lane, run: Run) -> Step {
+    Step { command: Some(Command::Check), ..on_request(name, lane, run) }
+}
+
+const fn check_all(name: &'static str, lane: Lane, run: Run) -> Step {
+    Step { command: Some(Command::CheckAll), ..on_request(name, lane, run) }
+}
+
+const fn sweep(name: &'static str, lane: Lane, run: Run) -> Step {
+    Step { command: Some(Command::Sweep), ..on_request(name, lane, run) }
+}
+
+fn words(text: &str) -> Result<Vec<String>, Problem> {
+    Ok(text.split(' ').map(String::from).collect())
+}
+
+impl Step {
+    const fn each(self, cases: Cases) -> Step {
+        Step { cases, ..self }
+    }
+
+    fn is_in_sweep(&self) -> bool {
+        self.command == Some(Command::Sweep)
+    }
+}
+
+/// A step with one of its cases, written as `bugs:votes-twice`. The case may be empty.
+#[derive(Clone)]
+pub struct Job {
+    pub step: &'static Step,
+    pub case: String,
+}
+
+impl Job {
+    pub fn deadline(&self, arguments: &Arguments) -> Duration {
+        let usual = if self.step.is_in_sweep() { DEADLINE_IN_SWEEP } else { DEADLINE_IN_GATE };
+        arguments.deadline.unwrap_or(usual * arguments.runs.map_or(1, u32::from))
+    }
+
+    pub fn log_file(&self) -> PathBuf {
+        logs_folder().join(format!("{self}.log").replace(':', "-"))
+    }
+
+    pub fn outcome_file(&self) -> PathBuf {
+        self.log_file().with_extension("json")
+    }
+}
+
+impl fmt::Display for Job {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let colon = if self.case.is_empty() { "" } else { ":" };
+        write!(formatter, "{}{colon}{}", self.step.name, self.case)
+    }
+}
+
+/// Returns the jobs of a command. `FULL=1` adds those of the sweep.
+pub fn select(course: &Course, arguments: &Arguments) -> Result<Vec<Job>, Problem> {
+    let Arguments { command, full, ref names, .. } = *arguments;
+    if names.is_empty() {
+        let is_added = |step: &Step| command == Command::CheckAll || step.name == "handouts";
+        return jobs_of(course, |step| {
+            step.command == Some(command) || (full && step.is_in_sweep() && is_added(step))
+        });
+    }
+    let mut jobs = Vec::new();
+    for name in names {
+        let of_sweep = || jobs_of(course, |step| step.name == name && step.is_in_sweep());
+        let cases = if full || command == Command::Sweep { of_sweep()? } else { Vec::new() };
+        if cases.is_empty() || (full && !cases[0].case.is_empty()) {
+            jobs.push(job_named(course, name)?);
+        }
+        jobs.extend(cases);
+    }
+    Ok(jobs)
+}
+
+/// Returns the job with this name. The error lists all steps, or similar cases.
+pub fn job_named(course: &Course, name: &str) -> Result<Job, Problem> {
+    let (step_name, case) = name.split_once(':').unwrap_or((name, ""));
+    let Some(step) = STEPS.iter().find(|step| step.name == step_name) else {
+        let mut all: Vec<&str> = STEPS.iter().map(|step| step.name).collect();
+        all.sort();
+        all.dedup();
+        return Err(Problem::Usage(format!(
+            "unknown step {name}; the steps are {}",
+            all.join(", ")
+        )));
+    };
+    if case.is_empty() {
+        return Ok(Job { step, case: String::new() });
+    }
+    let jobs = jobs_of(course, |step| step.name == step_name)?;
+    jobs.iter().find(|job| job.case == case).cloned().ok_or_else(|| {
+        let mut all: Vec<String> = jobs.iter().map(Job::to_string).collect();
+        all.sort_by_key(|known| strsim::osa_distance(name, known));
+        all.truncate(3);
+        Problem::Usage(format!("unknown case {name}; did you mean {}?", all.join(", ")))
+    })
+}
+
+fn jobs_of(course: &Course, is_wanted: impl Fn(&Step) -> bool) -> Result<Vec<Job>, Problem> {
+    let mut jobs = Vec::new();
+    for step in STEPS.iter().filter(|step| is_wanted(step)) {
+        jobs.extend((step.cases)(course)?.into_iter().map(|case| Job { step, case }));
+    }
+    Ok(jobs)
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,45 @@
+//! Which jobs a command runs.
+
+use super::*;
+use crate::cli::parse;
+use std::collections::BTreeSet;
+
+fn selected(line: &str) -> Result<Vec<String>, Problem> {
+    let arguments = parse(line.split(' ').map(Into::into)).expect("a valid command line");
+    Ok(select(&Course::load(), &arguments)?.iter().map(Job::to_string).collect())
+}
+
+fn names(line: &str) -> Vec<String> {
+    selected(line).expect("the steps exist")
+}
+
+#[test]
+fn the_page_for_contributors_names_each_step() {
+    let page = std::fs::read_to_string(course::root().join("CONTRIBUTING.md")).expect("readable");
+    for Step { name, .. } in STEPS {
+        assert!(page.contains(&format!("`{name}`")), "CONTRIBUTING.md lacks the step {name}");
+    }
+}
+
+#[test]
+fn a_full_check_is_the_gate_and_the_sweep_and_no_job_is_in_both() {
+    let full = names("check-all --full");
+    assert_eq!(full, [names("check-all"), names("sweep")].concat());
+    assert_eq!(BTreeSet::from_iter(&full).len(), full.len());
+    assert!(full.iter().any(|name| name == "bugs:refused-request-sent-again"));
+    for job in full.iter().filter_map(|name| name.split_once(':')) {
+        assert!(full.iter().any(|name| name == job.0), "{job:?} needs a row without cases");
+    }
+}
+
+#[test]
+fn a_name_means_the_row_of_the_gate_or_the_cases_of_the_sweep() {
+    let cases = ["records:5", "records:2", "records:3", "records:4"];
+    assert_eq!(names("check records valgrind records:3"), ["records", "valgrind", "records:3"]);
+    assert_eq!(names("sweep records"), cases);
+    assert_eq!(names("check --full records"), [&["records"][..], &cases].concat());
+    assert_eq!(names("check --full valgrind format"), ["valgrind", "format"]);
+    for wrong in ["check record", "sweep record", "check records:9", "check format:a"] {
+        assert!(matches!(selected(wrong), Err(Problem::Usage(_))), "{wrong}");
+    }
+}

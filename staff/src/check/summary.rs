@@ -1,0 +1,55 @@
+//! The end of a check: the time of each step, and the verdict.
+
+use super::schedule::Finished;
+use crate::problem::Problem;
+use course::root;
+use std::time::Duration;
+
+pub(super) fn table(finished: &[Finished], wall: Duration) -> String {
+    let row = |wall: Duration, cpu: Duration, result: &str, name: &str| {
+        format!("{:>6.0} {:>6.0}  {result:<11}  {name}\n", wall.as_secs_f64(), cpu.as_secs_f64())
+    };
+    let mut text = String::from("wall s  CPU s  result       step\n");
+    for Finished { job, outcome, wall, cpu } in finished {
+        let result = match outcome.problem {
+            Some(_) => "FAILED",
+            None if outcome.not_checked.is_empty() => "passed",
+            None => "incomplete",
+        };
+        text += &row(*wall, *cpu, result, &job.to_string());
+    }
+    text + &row(wall, finished.iter().map(|step| step.cpu).sum(), "", "all")
+}
+
+/// Prints the problem of each step that has failed. Returns the last line of the check.
+pub(super) fn verdict(finished: &[Finished], wall: Duration) -> Result<String, Problem> {
+    let mut failed = Vec::new();
+    let mut is_tree_wrong = false;
+    for Finished { job, outcome, .. } in finished {
+        let Some(problem) = &outcome.problem else { continue };
+        let log = job.log_file();
+        let log = log.strip_prefix(root()).unwrap_or(&log).display();
+        println!("{job}: {}\n  log: {log}\n", problem.message());
+        failed.push(job.to_string());
+        is_tree_wrong |= matches!(problem, Problem::Found(_));
+    }
+    let totals = totals(finished, finished.len() - failed.len(), wall);
+    if failed.is_empty() {
+        return Ok(totals);
+    }
+    let line = format!("{totals}; `make check STEPS=\"{}\"` repeats what failed", failed.join(" "));
+    Err(if is_tree_wrong { Problem::Found(line) } else { Problem::NotChecked(line) })
+}
+
+fn totals(finished: &[Finished], passed: usize, wall: Duration) -> String {
+    let tests: usize = finished.iter().map(|step| step.outcome.passed).sum();
+    let all = finished.len();
+    let seconds = wall.as_secs();
+    let mut text = format!("{tests} tests passed, {passed} of {all} steps passed, in {seconds} s");
+    let not_checked: Vec<String> =
+        finished.iter().flat_map(|step| step.outcome.not_checked.clone()).collect();
+    if !not_checked.is_empty() {
+        text += &format!("; not checked: {}", not_checked.join(", "));
+    }
+    text
+}
