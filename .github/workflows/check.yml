@@ -27,14 +27,19 @@ jobs:
       - run: rustup toolchain install 1.88 --profile minimal
       - run: rustup default stable
       - uses: Swatinem/rust-cache@v2
-      - run: make check
-      - run: make check-all
+      - name: Install the sandbox for grading
+        run: |
+          sudo apt-get install -y bubblewrap
+          sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
+      - run: make --keep-going check check-all
       - name: Keep the logs of what failed
         if: failure()
         uses: actions/upload-artifact@v7
         with:
           name: failures
-          path: target/lab
+          path: |
+            target/checks
+            target/lab
       - name: Keep the screens of the picture
         if: always()
         uses: actions/upload-artifact@v7

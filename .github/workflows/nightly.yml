@@ -1,4 +1,4 @@
-# Every night, the whole of what `make check-all` samples on each change.
+# Every night, the sweep goes on where it stopped.
 name: nightly
 
 on:
@@ -10,23 +10,29 @@ permissions:
   contents: read
 
 jobs:
-  full:
-    name: ${{ matrix.step }}
+  sweep:
     runs-on: ubuntu-latest
     timeout-minutes: 360
-    strategy:
-      fail-fast: false
-      matrix:
-        # The steps that FULL=1 changes. Each takes up to a few hours, so each has its own machine.
-        step: [handouts, selftest, variations, bugs]
     steps:
       - uses: actions/checkout@v6
-      - run: rustup toolchain install stable --profile minimal --component rustfmt
+      - run: rustup toolchain install stable --component rust-analyzer,rust-src
+      - run: rustup toolchain install 1.88 --profile minimal
       - run: rustup default stable
-      - run: make check-all FULL=1 STEPS=${{ matrix.step }}
+      - run: sudo apt-get install -y valgrind
+      - uses: actions/cache/restore@v4
+        with:
+          path: target/sweep.json
+          key: sweep-${{ github.run_id }}
+          restore-keys: sweep-
+      - run: make sweep FOR=4h
+      - uses: actions/cache/save@v4
+        if: always()
+        with:
+          path: target/sweep.json
+          key: sweep-${{ github.run_id }}
       - name: Keep the logs of what failed
         if: failure()
         uses: actions/upload-artifact@v7
         with:
-          name: failures-${{ matrix.step }}
-          path: target/course/build/lab
+          name: failures
+          path: target/checks
