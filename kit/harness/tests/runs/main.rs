@@ -73,7 +73,7 @@ fn simulate<H: Into<ScenarioResult> + 'static>(seeds: &str, scenario: fn() -> H)
 }
 
 fn seeds_of(seeds: &str) -> TestRequest {
-    TestRequest { seeds: Some(seeds.parse().unwrap()), ..TestRequest::default() }
+    TestRequest { seeds: Some(seeds.parse().unwrap()), every_seed: true, ..TestRequest::default() }
 }
 
 fn simulate_as<H: Into<ScenarioResult> + 'static>(
