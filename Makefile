@@ -19,10 +19,13 @@ COMMANDS = next hint list linear events log picture merge replay shrink keep clu
 # These commands take a part or a lab, as in `make test-2A`.
 OF_PARTS = finish test sim stress hunt watch tasks
 
-.PHONY: help help-all clean force tests docs $(COMMANDS) $(OF_PARTS)
+.PHONY: help help-all clean force $(COMMANDS) $(OF_PARTS)
+
+# Prints a page without the passages of other editions.
+HELP = sed -e '/^<!--.*-->$$/d' -e '/^<!--/,/^-->/d' docs/$@.txt
 
 help help-all:
-	@cat kit/lab/$@.txt
+	@$(HELP)
 
 $(COMMANDS) $(OF_PARTS) $(OF_PARTS:=-) beyond beyond-:
 	@$(call FORWARD,lab)
@@ -39,15 +42,24 @@ tasks-%: force ; @$(call FORWARD,lab)
 clean:
 	@CARGO='$(CARGO)' sh kit/lab/clean.sh
 
-.DEFAULT tests docs:
+TABLE := $(firstword $(wildcard editions/$(strip $(EDITION))/course.toml) tests/course.toml)
+
+# MIT's own targets, if the edition has them, as in: make RUN="-run Basic" raft1
+OF_MIT := $(shell sed -n '/^\[edition.targets]/,/^\[/s/^\([a-z0-9]*\) *=.*/\1/p' $(TABLE))
+$(OF_MIT): force ; @$(call FORWARD,lab)
+
+# Otherwise, make would say that a folder is up to date.
+FOLDERS := $(filter-out $(OF_MIT),tests docs $(patsubst %/src,%,$(wildcard */src)))
+.PHONY: $(FOLDERS)
+.DEFAULT $(FOLDERS):
 	@echo 'error: unknown target $@; `make help-all` lists the targets' >&2; exit 64
 
 # `make -B` would report these files as unknown targets.
 Makefile staff/staff.mk: ;
 
-# Shells complete only the targets that are named, so these lines name those of tests/course.toml.
-NAMED = 2 2A 2B 2C 2D 3 3R 3A 3B 4 4A 4B 5 5A
+# Shells complete only the targets that are named, so these lines name the labs and parts.
+NAMED := $(sort $(shell sed -n 's/^name = "\(\([0-9]\)[A-Z]\)".*/\1 \2/p' $(TABLE)))
 $(foreach command,$(OF_PARTS),$(NAMED:%=$(command)-%)): force
-$(addprefix beyond-,2A 2B 2C 2D 3A 3B 4A 4B): force
+$(shell sed -n 's/^name = "\(beyond-..\)".*/\1/p' $(TABLE)): force
 
 -include staff/staff.mk

@@ -11,30 +11,18 @@ STAFF += reports sweep zoo-check
 $(STAFF):
 	@$(call FORWARD,staff)
 
-# With EDITION, `staff edition` runs the target in the tree of that edition. Other programs may set
-# this name in the environment, so there it counts only if it names an edition.
-ifneq ($(or $(findstring command,$(origin EDITION)),$(wildcard editions/$(EDITION)/edition.toml)),)
-FORWARD = $(call LAUNCH,staff) edition $1 make '$@' $(GIVEN)
+# Only the runner knows the names of another edition.
+ifneq ($(TABLE),tests/course.toml)
+HELP = $(call FORWARD,lab)
 endif
-
-# MIT's own targets, which only the edition of 2026 has.
-ifeq ($(EDITION),2026)
-kvsrv1 lock1 raft1 rsm1 kvraft1 shardkv: force
-	@$(call FORWARD,lab)
-endif
-
-clean: clean-editions
-
-clean-editions:
-	@for tree in "$(or $(CARGO_TARGET_DIR),target)"/editions/*/; do \
-		[ ! -d "$$tree" ] || (echo "in $$tree:" && cd "$$tree" && \
-			CARGO_TARGET_DIR=target sh kit/lab/clean.sh); \
-	done
 
 help-all: staff-help
 
 staff-help:
 	@cat staff/help.txt; echo; echo 'For students and staff:'
+
+# `make clean` covers all editions.
+clean-editions: clean
 
 # Scripts for earlier versions put these words before a check.
 idle-% logged-%: force

@@ -37,7 +37,7 @@ clean() {
 	remove lab/*/seed-* lab/*/run-*-seed-* lab/running-* lab/latest lab/progress*.json \
 		lab/last-scenario.txt
 	# Cargo marks the directories that it has created. In any other, `doc` may be the user's.
-	if [ -e CACHEDIR.TAG ] || [ "$1" = target ]; then
+	if [ -e CACHEDIR.TAG ] || [ "$1" = target ] || [ "$1" != "${1%/editions/*/target}" ]; then
 		remove debug release $profiles $written
 		# A build for another system has a directory of its own.
 		for tag in *-*-*/CACHEDIR.TAG; do
@@ -68,7 +68,7 @@ fi
 # The book and the clusters are in `target`, wherever Cargo builds.
 tree=$(pwd -P)
 cleaned=:
-for folder in target "$target" "$(path_in build_directory)"; do
+for folder in target "$target" "$(path_in build_directory)" "$target"/editions/*/target; do
 	cd "$tree" || exit 4
 	[ -d "$folder" ] && cd "$folder" >/dev/null || continue
 	case $cleaned in *":$(pwd -P):"*) continue ;; esac

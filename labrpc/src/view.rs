@@ -57,13 +57,13 @@ pub struct View {
     pub next_index: Vec<(usize, u64)>,
     /// matchIndex, as pairs of a server and its index. It counts only on a leader.
     pub match_index: Vec<(usize, u64)>,
-    /// The index of the last entry that the snapshot covers, or 0 (part 2D).
+    /// The index of the last entry that the snapshot covers, or 0.
     pub snapshot_index: u64,
     /// The term of that entry.
     pub snapshot_term: u64,
     /// [`Digest::of`] the snapshot, if your state holds it.
     pub snapshot: Option<Digest>,
-    /// The members of the group (part 5A).
+    /// The members of the group, if they can change.
     pub members: Option<Vec<usize>>,
 }
 

@@ -1,5 +1,5 @@
 //! A replicated state machine: what every service on [`raft`] needs. Lab 3 begins with it, and the
-//! key/value service, the shard controller and the sharded service are all built on it.
+//! replicated services of the course are all built on it.
 //!
 //! A service defines what its state is and how a command changes it (a [`StateMachine`]). An
 //! [`Rsm`] does the rest on each server: it passes commands to Raft, applies the committed commands
@@ -25,8 +25,8 @@
 //! # Requests (8; `request`, `servers`)
 //!
 //! A client that gets no reply retries, although its request may have been applied and only the
-//! reply lost. So each request has a number, a [`RequestId`], which its retries keep. The state
-//! machine decides what to do with a repeated request. [`Servers`] asks one server after another.
+//! reply lost. Unless a repeated request is harmless, as one with a version is, give each a
+//! [`RequestId`], which its retries keep. [`Servers`] asks one server after another.
 
 #![forbid(unsafe_code)]
 

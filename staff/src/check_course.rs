@@ -19,9 +19,10 @@ mod verdicts;
 
 use crate::cli::Arguments;
 use crate::gate_sample;
+use crate::handout::editions;
 use crate::handout::leak_check::SolutionLines;
 use crate::handout::through::{Style, Through};
-use crate::handout::tree::{read_crates, tree, with_crates};
+use crate::handout::tree::{files, read_crates, take_sources, tree, with_crates};
 use crate::problem::Problem;
 use crate::work_tree::{WorkTree, target_directory};
 use course::{Course, LabKind, Part};
@@ -229,13 +230,10 @@ impl TreeCheck<'_> {
             let tested = self.course.parts.iter().filter(|part| !part.is_hunt());
             return Ok(tested.map(|part| part.name.clone()).collect());
         }
-        let mut sources = Vec::new();
-        for name in course::STUDENT_CRATES {
-            sources.extend(read_crates(&root().join(name).join("src"))?.into_values());
-        }
+        let sources = take_sources(&mut editions::with_names(files(&root())?)?);
         let has_task = |part: &&String| {
             let marker = format!("// TASK {part}:");
-            sources.iter().any(|text| String::from_utf8_lossy(text).contains(&marker))
+            sources.values().any(|text| text.contains(&marker))
         };
         Ok(self.tree.through.open().first().filter(has_task).cloned().into_iter().collect())
     }

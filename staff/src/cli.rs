@@ -187,9 +187,11 @@ pub struct Arguments {
 
 /// Returns the words after `staff`. If the Makefile started this program, returns the words that
 /// its target and its settings stand for.
-pub fn command_line_words() -> Vec<OsString> {
+pub fn command_line_words() -> Result<Vec<OsString>, String> {
     let words: Vec<OsString> = std::env::args_os().skip(1).collect();
-    Make::forwarded(&words).map_or(words, make::to_command_line)
+    let Some(make) = Make::forwarded(&words) else { return Ok(words) };
+    course::edition().check_setting(&make)?;
+    Ok(make::to_command_line(make))
 }
 
 /// Reads a command line. The error says what is wrong with it.

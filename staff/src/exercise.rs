@@ -14,7 +14,7 @@ use crate::work_tree::target_directory;
 use crate::zoo::firing;
 use crate::zoo::patch::{Kind, Patch, Zoo};
 use crate::zoo::plant::{self, Planter};
-use course::{Course, STUDENT_CRATES};
+use course::{Course, student_crates};
 use staff::tree::root;
 use std::collections::BTreeSet;
 
@@ -93,7 +93,7 @@ fn without_hints(text: &str, before: &str) -> String {
 
 /// Checks that the tree compiles without the statements that count firings.
 fn compiles(planter: &Planter, tree: &Tree) -> Result<(), String> {
-    let packages: Vec<&str> = STUDENT_CRATES.iter().flat_map(|it| ["--package", it]).collect();
+    let packages: Vec<&str> = student_crates().iter().flat_map(|it| ["--package", it]).collect();
     let compiled = planter.make(tree)?.check_no_warnings(&packages);
     compiled.map_err(|problem| {
         let (Problem::Found(said) | Problem::NotChecked(said) | Problem::Usage(said)) = problem;

@@ -54,7 +54,8 @@ pub fn grade(course: &Course, arguments: &Arguments) -> Result<String, Problem> 
     let rules = rules.map_err(Problem::Usage)?;
     let limits = TestLimits::read(&rules, |name| env::var_os(name)).map_err(Problem::Usage)?;
     let mut class = class::read(&arguments.paths).map_err(Problem::Usage)?;
-    let out = arguments.out.clone().unwrap_or_else(|| target_directory().join("grades"));
+    let results = course::edition().results_in(&target_directory());
+    let out = arguments.out.clone().unwrap_or_else(|| results.join("grades"));
     let of_folder = check_output_folder(&out, &target_directory()).map_err(Problem::Usage)?;
     let _lock = FolderLock::acquire(&out)?;
     saved_grades::check_edition(&out).map_err(Problem::Usage)?;

@@ -1,6 +1,7 @@
 //! `staff handout DIR`: the tree that a student receives, built from the reference.
 //!
 //! [`tree`](mod@tree) chooses the files, and removes the solutions according to their [`marks`].
+//! [`editions`], [`guide`] and [`table`] make its sources, pages and table those of one edition.
 //! [`bare`] replaces the crates for students who design their own solution.
 //! [`kit_tests`] removes the kit's own tests, and [`manifests`] adapts what Cargo reads.
 //! [`leak_check`] looks for lines of a solution that are left. [`build`](mod@build) writes the
@@ -9,10 +10,13 @@
 mod allow_list;
 mod bare;
 pub mod build;
+pub mod editions;
+mod guide;
 mod kit_tests;
 pub mod leak_check;
 pub mod manifests;
 mod marks;
+mod table;
 pub mod through;
 pub mod tree;
 

@@ -7,8 +7,12 @@ use std::path::Path;
 /// This page becomes the README of a handout, so its links start at the root.
 const README_OF_HANDOUTS: &str = "staff/handout/README.md";
 
+/// The pages and the hidden passages of another edition have its names, so their links are checked
+/// in its handout.
 pub fn dead_links(root: &Path) -> Vec<String> {
-    dead_links_among(&sources_in(root), |path| root.join(path).exists())
+    let mut sources = sources_in(root);
+    sources.retain(|source| !source.path.starts_with("editions"));
+    dead_links_among(&sources, |path| root.join(path).exists())
 }
 
 /// Returns the dead links in these sources. `exists` is also true for folders and pictures, which

@@ -15,7 +15,6 @@ mod capture;
 mod check;
 mod check_course;
 mod cli;
-mod edition;
 mod exercise;
 mod folder_lock;
 mod gate_sample;
@@ -46,15 +45,20 @@ fn main() -> ExitCode {
 /// Returns what the command did. If a check found no problem, this begins with PASS.
 fn run_command_line() -> Result<String, Problem> {
     let words: Vec<OsString> = std::env::args_os().skip(1).collect();
-    if words.first().is_some_and(|word| word == "make" || word == "edition") {
+    if words.first().is_some_and(|word| word == "make") {
         course::restart_if_outdated().map_err(|error| error.to_string())?;
     }
-    if words.first().is_some_and(|word| word == "edition") {
-        return Err(edition::forward(&words[1..]));
-    }
-    let words = cli::command_line_words();
-    let arguments = cli::parse(words.clone()).map_err(Problem::Usage)?;
     let course = Course::try_load()?;
+    let words = cli::command_line_words().map_err(Problem::Usage)?;
+    let arguments = cli::parse(words.clone()).map_err(Problem::Usage)?;
+    let concerns_whole_tree = matches!(
+        arguments.command,
+        Command::Bench | Command::Check | Command::CheckAll | Command::Selftest | Command::Sweep
+    );
+    if concerns_whole_tree && !course::edition().is_main() {
+        let advice = "leave EDITION out; `make check-all` checks all editions";
+        return Err(Problem::Usage(format!("this command concerns the whole kit: {advice}")));
+    }
     let passed = match arguments.command {
         Command::Help => return Ok(cli::HELP.to_owned()),
         Command::Handout => return handout::handout(&course, &arguments),

@@ -5,7 +5,7 @@ use crate::check::programs::lab;
 use crate::problem::Problem;
 use crate::results::Results;
 use crate::work_tree::target_directory;
-use course::{Course, LABS, LabKind, Make, Part, Situation};
+use course::{Course, LabKind, Make, Part, Situation, edition};
 use staff::tree::{about, replace_file, root};
 use std::fmt::Write;
 use std::fs;
@@ -13,8 +13,6 @@ use std::num::NonZeroU32;
 
 /// The default number of seeds per test.
 const DEFAULT_SEEDS: u32 = 200;
-
-const TABLE_FILE: &str = "tests/reached.toml";
 
 const FILE_HEADER: &str = "\
 # For each test, the number of simulated runs in which the reference solution reached each
@@ -25,10 +23,10 @@ const FILE_HEADER: &str = "\
 /// Returns each lab with the divisor of its number of seeds, because a seed of a service takes
 /// longer than one of Raft.
 pub fn shares() -> impl Iterator<Item = (&'static str, u32)> {
-    LABS.iter().map(|(lab, kind)| match kind {
-        LabKind::Raft => (*lab, 1),
-        LabKind::Service => (*lab, 4),
-        LabKind::Sharded => (*lab, 10),
+    edition().outline.labs.iter().map(|(lab, kind)| match kind {
+        LabKind::Raft => (lab.as_str(), 1),
+        LabKind::Service => (lab.as_str(), 4),
+        LabKind::Sharded => (lab.as_str(), 10),
     })
 }
 
@@ -47,10 +45,10 @@ pub fn record_reached(course: &Course, seeds: Option<NonZeroU32>) -> Result<Stri
             text += &format_test_counts(&test.name, &results)?;
         }
     }
-    let table = root().join(TABLE_FILE);
-    replace_file(&table, text)?;
+    let table = edition().coverage_file();
+    replace_file(&root().join(&table), text)?;
     let others = "and fewer for the other labs";
-    Ok(format!("wrote {TABLE_FILE}, with {seeds} seeds for each Lab 2 test, {others}"))
+    Ok(format!("wrote {}, with {seeds} seeds for each test of Raft, {others}", table.display()))
 }
 
 /// Returns the rows of one test.
@@ -79,6 +77,7 @@ fn simulate(parts: &[&str], seeds: u32) -> Result<Results, Problem> {
     let _ = fs::remove_file(&json);
     let mut command = lab(&["test"]);
     Make::clear(&mut command);
+    command.env("EDITION", edition().name());
     command.arg(format!("--seeds={seeds}")).arg(format!("--json={}", json.display())).args(parts);
     command.status().map_err(|error| format!("cargo cannot be started: {error}"))?;
     let results = Results::read(&fs::read(&json).map_err(about(&json))?)?;

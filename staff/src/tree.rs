@@ -30,13 +30,15 @@ impl Source {
         self.path.extension().is_some_and(|found| found == extension)
     }
 
-    /// Returns the lines of a page outside of code blocks, with their numbers.
+    /// Returns the lines of a page outside of code blocks and long comments, with their numbers.
     pub fn text_lines(&self) -> impl Iterator<Item = (usize, &str)> {
         let mut fenced = false;
+        let mut is_hidden = false;
         self.lines().filter(move |(_, line)| {
             let fence = is_fence(line);
             fenced ^= fence;
-            !fenced && !fence
+            is_hidden = (is_hidden || line.starts_with("<!--")) && !line.contains("-->");
+            !fenced && !fence && !is_hidden
         })
     }
 

@@ -2,7 +2,7 @@
 //! JSON and identifies the run. The choices follow, in the format of `labrt`.
 
 use crate::version::can_replay;
-use crate::{Simulation, TestRequest, VERSION};
+use crate::{Simulation, TestRequest, version};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::ffi::OsString;
@@ -45,7 +45,7 @@ impl ChoicesHeader {
             raftlab_choices: FORMAT_VERSION,
             test: test.to_owned(),
             seed,
-            kit: VERSION.to_owned(),
+            kit: version(),
             settings: settings.collect(),
             shrunk_from: None,
         }
@@ -91,8 +91,9 @@ impl ChoicesFile {
         if raftlab_choices != FORMAT_VERSION || !can_replay(&kit) {
             return Err(format!(
                 "choices of version {kit} (format {raftlab_choices}), but this kit has version \
-                 {VERSION} (format {FORMAT_VERSION}) and may order events differently: replay them \
-                 with version {kit}"
+                 {} (format {FORMAT_VERSION}) and may order events differently: replay them \
+                 with version {kit}",
+                version()
             ));
         }
         let header = serde_json::from_str(first).map_err(no_record)?;

@@ -1,7 +1,7 @@
 //! The crates that a solution may use. These are the dependencies in the manifests of a handout.
 //! Solutions are graded with these manifests, so a crate that a student adds is not available.
 
-use crate::edition::STUDENT_DEPENDENCIES;
+use crate::edition;
 
 /// The dependencies that every student's crate may use.
 const COMMON_DEPENDENCIES: [&str; 10] = [
@@ -31,9 +31,10 @@ const REPLACED_CRATES: [(&str, &str); 3] = [
 
 /// The dependencies that the student's crate of this name may use.
 pub fn dependencies(name: &str) -> Vec<&'static str> {
-    let below =
-        STUDENT_DEPENDENCIES.iter().find(|(it, _)| *it == name).map_or(&[][..], |(_, below)| below);
-    let mut all: Vec<&str> = COMMON_DEPENDENCIES.iter().chain(below).copied().collect();
+    let mut all = COMMON_DEPENDENCIES.to_vec();
+    for student in edition().outline.crates.iter().filter(|student| student.name == name) {
+        all.extend(student.uses.iter().map(String::as_str));
+    }
     all.sort_unstable();
     all
 }

@@ -1,65 +1,215 @@
-//! What the kit's code must know about the edition of the course. Its parts and tests are in
-//! `tests/course.toml`. Another edition replaces this file.
+//! The edition of the course in which this process works.
+//!
+//! An edition is a table. `tests/course.toml` is the *main* one of its tree, and the only one in a
+//! handout. The staff's tree has others in `editions/NAME/course.toml`, which may share parts of
+//! the main one under other names.
 
-use crate::LabKind::{self, Raft, Service, Sharded};
+mod blocks;
+mod names;
+mod outline;
+mod read;
+mod rows;
+mod shared;
 
-/// The year of the MIT course that this tree follows.
-pub const EDITION: &str = "2023";
+pub use blocks::Rendered;
+pub use names::Names;
+pub use outline::{Outline, StudentCrate};
 
-/// What follows the version of the kit, in reports and in the files that it stores.
-macro_rules! version_suffix {
-    () => {
-        ""
-    };
+use crate::{Course, Make, Part, Test, root, sorted};
+use std::path::{Path, PathBuf};
+use std::sync::OnceLock;
+use std::{env, fs};
+
+/// The edition of stored files that name none. The kit's own texts have its names.
+pub const DEFAULT_EDITION: &str = "2023";
+
+const FOLDER: &str = "editions";
+const MAIN_TABLE: &str = "tests/course.toml";
+
+/// Processes inherit this variable, so a test works in the edition of its runner.
+const VARIABLE: &str = "EDITION";
+
+static CURRENT: OnceLock<&Edition> = OnceLock::new();
+
+#[derive(Debug)]
+pub struct Edition {
+    pub outline: Outline,
+    pub course: Course,
+    pub names: Names,
+    /// `editions/NAME`, or empty for the main edition.
+    folder: PathBuf,
+    /// In a test's process, the parts lack all other tests.
+    has_all_tests: bool,
 }
-pub(crate) use version_suffix;
+
+/// The edition of this process. The first call reads files, so it must not be inside a world.
+///
+/// # Panics
+/// If its table is wrong. Programs call [`Edition::current`] first.
+pub fn edition() -> &'static Edition {
+    Edition::current().unwrap_or_else(|problem| panic!("{problem}"))
+}
 
 /// The crates that students complete, each in a folder with the same name. No crate depends on a
 /// later one. The kit marks tasks in these crates, names their lines in failures, and uses their
 /// modules as log topics.
-pub const STUDENT_CRATES: [&str; 5] = ["raft", "rsm", "kvraft", "shardctrler", "shardkv"];
+pub fn student_crates() -> &'static [&'static str] {
+    static NAMES: OnceLock<Vec<&str>> = OnceLock::new();
+    NAMES.get_or_init(|| edition().outline.crate_names().collect())
+}
 
-/// The other crates of the course that each student's crate may use.
-pub(crate) const STUDENT_DEPENDENCIES: &[(&str, &[&str])] = &[
-    ("rsm", &["raft"]),
-    ("kvraft", &["raft", "rsm"]),
-    ("shardctrler", &["rsm"]),
-    ("shardkv", &["rsm", "shardctrler"]),
-];
+/// Returns a text of the kit with the names that its parts, labs and tests have in this edition.
+pub fn translated(text: &str) -> String {
+    edition().names.translate(text)
+}
 
-pub const LABS: &[(&str, LabKind)] = &[("2", Raft), ("3", Service), ("4", Sharded), ("5", Raft)];
+impl Edition {
+    /// Loads the edition of this process. The error says what is wrong with its table.
+    pub fn current() -> Result<&'static Edition, String> {
+        match CURRENT.get() {
+            Some(edition) => Ok(edition),
+            None => Ok(read::edition(root(), &asked_folder(), None)?.install()),
+        }
+    }
 
-/// The targets of MIT's Makefile, each with the parts that it tests.
-pub const MIT_TARGETS: &[(&str, &[&str])] = &[];
+    /// Keeps this edition for good. The first one becomes the edition of this process.
+    pub fn install(self) -> &'static Edition {
+        let edition = &*Box::leak(Box::new(self));
+        CURRENT.get_or_init(|| edition);
+        edition
+    }
 
-/// The letters of Raft's parts, which may follow "Part", each with our part.
-pub(crate) const LETTERS: &[(&str, &str)] = &[("A", "2A"), ("B", "2B"), ("C", "2C"), ("D", "2D")];
+    /// Loads all editions of a tree, the main one first.
+    pub fn all(tree: &Path) -> Result<Vec<Edition>, String> {
+        folders(tree).iter().map(|folder| read::edition(tree, folder, None)).collect()
+    }
 
-/// MIT's labs and parts since 2025, each with ours. Its Lab 5 has a different design, so each of
-/// its parts stands for our whole Lab 4.
-pub(crate) const MIT_NAMES: &[(&str, &str)] = &[
-    ("3", "2"),
-    ("3A", "2A"),
-    ("3B", "2B"),
-    ("3C", "2C"),
-    ("3D", "2D"),
-    ("4", "3"),
-    ("4A", "3R"),
-    ("4B", "3A"),
-    ("4C", "3B"),
-    ("5", "4"),
-    ("5A", "4"),
-    ("5B", "4"),
-    ("5C", "4"),
-    ("5D", "4"),
-];
+    /// Loads the first edition that has this test, without its other tests. A test's process would
+    /// spend more time on them than on a simulated seed.
+    pub fn with_test(source: &Path, function: &str) -> Result<Option<Edition>, String> {
+        for folder in [asked_folder()].into_iter().chain(folders(root())) {
+            // Only the whole table has the right line for an error.
+            let edition = read::edition(root(), &folder, Some(function))
+                .or_else(|_| read::edition(root(), &folder, None))?;
+            if edition.test_in(source, function).is_some() {
+                return Ok(Some(edition));
+            }
+        }
+        Ok(None)
+    }
 
-/// Those of MIT's names that we do not use, and that stand for one part.
-pub(crate) const FREE_MIT_NAMES: &[&str] = &["3C", "3D", "4C"];
+    /// Finds the test that a function in this source file runs. Functions of different packages may
+    /// have the same name.
+    pub fn test_in(&self, source: &Path, function: &str) -> Option<(&Part, &Test)> {
+        let package = source.iter().filter_map(|it| it.to_str()).rfind(|it| it.ends_with("-tests"));
+        self.course.tests().find(|(part, test)| {
+            test.function == function && package.is_none_or(|package| package == part.package)
+        })
+    }
 
-/// The parts that MIT named differently in 2024. They matter only at the end of a test's name.
-pub(crate) const MIT_NAMES_OF_2024: &[(&str, &str)] = &[("4A", "3A"), ("4B", "3B")];
+    pub(crate) fn whole_course(&self) -> Result<Course, String> {
+        match self.has_all_tests {
+            true => Ok(self.course.clone()),
+            false => Ok(read::edition(root(), &self.folder, None)?.course),
+        }
+    }
 
-/// The tests whose names in Go do not follow from ours.
-pub(crate) const GO_NAMES: &[(&str, &str)] =
-    &[("SnapshotInstallUnCrash", "snapshot_install_unreliable_crash_2d"), ("Basic", "basic_4a")];
+    /// Refuses an unknown edition on make's command line. In the environment, other programs may
+    /// use this variable, so there it counts only if it names an edition.
+    pub fn check_setting(&self, make: &Make) -> Result<(), String> {
+        let asked = make.words(VARIABLE).join(" ");
+        let main = self.name();
+        if !make.is_given(VARIABLE) || asked.is_empty() || asked == main {
+            return Ok(());
+        }
+        Err(match other_names(root()).join(", ").as_str() {
+            "" => format!("this tree has only the edition {main}, not {asked}: leave EDITION out"),
+            others => {
+                let all = format!("{main} (the default), {others}");
+                format!("there is no edition {asked:?}; the editions are {all}")
+            }
+        })
+    }
+
+    pub fn name(&self) -> &str {
+        &self.outline.name
+    }
+
+    /// Whether the files of this tree have this edition's names.
+    pub fn is_main(&self) -> bool {
+        self.folder.as_os_str().is_empty()
+    }
+
+    /// What a command of make needs at its end to run in this edition: ` EDITION=2026`, or nothing.
+    pub fn setting(&self) -> String {
+        if self.is_main() { String::new() } else { format!(" {VARIABLE}={}", self.name()) }
+    }
+
+    /// What follows a version in reports and stored files, so that no edition takes another one's
+    /// files for its own: `, edition 2026`, or nothing.
+    pub fn suffix(&self) -> String {
+        match self.name() {
+            DEFAULT_EDITION => String::new(),
+            name => format!(", edition {name}"),
+        }
+    }
+
+    /// The path of the table in the tree.
+    pub fn table(&self) -> PathBuf {
+        table_in(&self.folder)
+    }
+
+    /// Where this edition has its own version of a path of the tree.
+    pub fn own(&self, path: impl AsRef<Path>) -> PathBuf {
+        self.folder.join(path)
+    }
+
+    /// The folder for this edition's logs, progress and grades, in Cargo's target directory.
+    /// Scripts rely on this path.
+    pub fn results_in(&self, target: &Path) -> PathBuf {
+        if self.is_main() { target.to_owned() } else { target.join(&self.folder).join("target") }
+    }
+
+    /// Whether the sources and the page of a part have its name in the main edition.
+    pub fn shares(&self, part: &Part) -> bool {
+        !self.is_main() && part.key.is_of_default_edition()
+    }
+
+    /// The name that a part has in the files of this tree.
+    pub fn name_in_files<'p>(&self, part: &'p Part) -> &'p str {
+        if self.shares(part) { part.key.as_str() } else { part.in_course() }
+    }
+}
+
+/// The folder of the edition that the environment names, or that of the main edition.
+fn asked_folder() -> PathBuf {
+    let asked = env::var(VARIABLE).unwrap_or_default();
+    let name = other_names(root()).into_iter().find(|name| name == asked.trim());
+    name.map(|name| Path::new(FOLDER).join(name)).unwrap_or_default()
+}
+
+fn folders(tree: &Path) -> Vec<PathBuf> {
+    let mut folders = vec![PathBuf::new()];
+    for name in other_names(tree) {
+        folders.push(Path::new(FOLDER).join(name));
+    }
+    folders
+}
+
+fn other_names(tree: &Path) -> Vec<String> {
+    let mut names = Vec::new();
+    for entry in fs::read_dir(tree.join(FOLDER)).into_iter().flatten().flatten() {
+        if table_in(&entry.path()).exists() {
+            names.push(entry.file_name().to_string_lossy().into_owned());
+        }
+    }
+    sorted::sort(&mut names);
+    names
+}
+
+fn table_in(folder: &Path) -> PathBuf {
+    if folder.as_os_str().is_empty() { MAIN_TABLE.into() } else { folder.join("course.toml") }
+}
+
+#[cfg(test)]
+mod tests;

@@ -2,12 +2,11 @@
 //! the names of the tests in Go. Our own names always come first, so these functions are for words
 //! that name nothing here.
 
-use crate::edition::{FREE_MIT_NAMES, GO_NAMES, LETTERS, MIT_NAMES, MIT_NAMES_OF_2024};
-use crate::{Course, Test};
+use crate::{Course, SortedMap, Test, edition};
 
 /// Returns our part or lab for MIT's name, even if we use that name for something else.
 pub fn meaning_at_mit(name: &str) -> Option<&'static str> {
-    look_up(MIT_NAMES, name)
+    look_up(&edition().outline.mit_names, name)
 }
 
 /// Returns our part for another name of exactly that part: "2A" for "PartA", "part-a" and "A", and
@@ -15,8 +14,7 @@ pub fn meaning_at_mit(name: &str) -> Option<&'static str> {
 pub fn our_part(name: &str) -> Option<&'static str> {
     let name = simplified(name);
     let name = name.strip_prefix("part").unwrap_or(&name);
-    let is_free = FREE_MIT_NAMES.iter().any(|free| free.eq_ignore_ascii_case(name));
-    look_up(LETTERS, name).or(meaning_at_mit(name).filter(|_| is_free))
+    look_up(&edition().outline.other_names, name)
 }
 
 impl Course {
@@ -31,14 +29,14 @@ impl Course {
         let ranked = of_course().filter_map(|(part, test)| {
             let (subject, own_ending) = test.name.rsplit_once('_')?;
             let subject = simplified(subject);
-            let renamed = GO_NAMES.iter().find(|(_, ours)| *ours == test.name);
-            let renamed = renamed.and_then(|(go, _)| name.strip_prefix(&simplified(go)));
+            let renamed = edition().outline.go_names.get(&test.name);
+            let renamed = renamed.and_then(|go| name.strip_prefix(&simplified(go)));
             let rank = match renamed.or(name.strip_prefix(&subject))? {
                 "" => in_go.map(|_| usize::from(renamed.is_none())),
                 ending => {
                     // Without "Test", this would be our own name, misspelled.
                     let own = in_go.map(|_| ending);
-                    let older = look_up(MIT_NAMES_OF_2024, ending);
+                    let older = look_up(&edition().outline.older_mit_names, ending);
                     let meanings = [own, meaning_at_mit(ending), older, our_part(ending)];
                     meanings.into_iter().position(|meaning| {
                         meaning.is_some_and(|it| {
@@ -64,16 +62,19 @@ impl Test {
         let (subject, part) = self.name.rsplit_once('_').unwrap_or((&self.name, ""));
         let capitalized = |word: &str| word[..1].to_uppercase() + &word[1..];
         let words = subject.split('_').filter(|word| !word.is_empty());
-        let subject = match GO_NAMES.iter().find(|(_, ours)| *ours == self.name) {
-            Some((in_go, _)) => (*in_go).to_owned(),
+        let subject = match edition().outline.go_names.get(&self.name) {
+            Some(in_go) => in_go.clone(),
             None => words.map(capitalized).collect(),
         };
         format!("Test{subject}{}", part.to_uppercase())
     }
 }
 
-fn look_up(table: &[(&str, &'static str)], name: &str) -> Option<&'static str> {
-    table.iter().find(|(theirs, _)| theirs.eq_ignore_ascii_case(name)).map(|(_, ours)| *ours)
+fn look_up(table: &'static SortedMap<String, String>, name: &str) -> Option<&'static str> {
+    table
+        .iter()
+        .find(|(theirs, _)| theirs.eq_ignore_ascii_case(name))
+        .map(|(_, ours)| ours.as_str())
 }
 
 fn simplified(name: &str) -> String {

@@ -2,7 +2,7 @@
 //! and identifies the run. A length and a checksum follow, and then the entries of `labrt`.
 
 use crate::version::can_replay;
-use crate::{Run, RunVerdict, TestRequest, VERSION};
+use crate::{Run, RunVerdict, TestRequest, version};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::ffi::OsString;
@@ -72,7 +72,7 @@ impl RecordHeader {
             raftlab_record: FORMAT_VERSION,
             test: test.to_owned(),
             seed,
-            kit: VERSION.to_owned(),
+            kit: version(),
             settings: settings.collect(),
             outcome: None,
             is_full: false,
@@ -156,7 +156,8 @@ impl RecordFile {
 
 fn of_other_version(kit: &str) -> String {
     let kit = kit.escape_debug();
-    format!("the record is of version {kit}, but this kit has version {VERSION}: replay it there")
+    let ours = version();
+    format!("the record is of version {kit}, but this kit has version {ours}: replay it there")
 }
 
 fn read_at_most(path: &Path, limit: usize) -> io::Result<Vec<u8>> {

@@ -9,6 +9,9 @@ use std::sync::LazyLock;
 /// Every tree contains this folder.
 const MARKER_FOLDER: &str = "kit/course";
 
+/// Version 2026.5 left a copy of the tree with this file around the results of another edition.
+const DERIVED_MARKER: &str = ".written.json";
+
 /// The root of the tree: the folder with the Makefile and the students' crates.
 pub fn root() -> &'static Path {
     static ROOT: LazyLock<PathBuf> = LazyLock::new(|| {
@@ -25,12 +28,14 @@ pub fn root() -> &'static Path {
 
 /// Returns the innermost tree around the first place that is in a tree.
 fn first_root(mut places: impl Iterator<Item = PathBuf>) -> Option<PathBuf> {
-    let is_root = |folder: &&Path| folder.join(MARKER_FOLDER).is_dir();
+    let is_root = |folder: &&Path| {
+        folder.join(MARKER_FOLDER).is_dir() && !folder.join(DERIVED_MARKER).exists()
+    };
     places.find_map(|place| place.ancestors().find(is_root).map(Path::to_owned))
 }
 
 /// Reads a file of the tree. The error names the file.
-pub(crate) fn read(path: &str) -> Result<String, String> {
+pub(crate) fn read(path: impl AsRef<Path>) -> Result<String, String> {
     let file = root().join(path);
     fs::read_to_string(&file).map_err(|error| format!("cannot read {}: {error}", file.display()))
 }

@@ -1,13 +1,8 @@
 //! The table of the course: its parts and tests, read from `course.toml`.
 
-use crate::{LABS, STUDENT_CRATES, dependencies, root};
+use crate::{Edition, PartKey, SortedMap, dependencies, edition, student_crates};
 use serde::Deserialize;
 use std::path::PathBuf;
-
-const TABLE_FILE: &str = "tests/course.toml";
-
-/// The line in the table with which a part begins.
-const PART_HEADER: &str = "\n[[part]]\n";
 
 /// The prefix of the names of parts beyond the course.
 const BEYOND_PREFIX: &str = "beyond-";
@@ -22,7 +17,8 @@ const SCENARIOS_PREFIX: &str = "scenarios-";
 const EXAMPLES_PREFIX: &str = "examples-";
 
 /// What a lab builds. That says roughly how long a simulated seed of its tests takes.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "lowercase")]
 pub enum LabKind {
     Raft,
     /// A service on one group of servers. A seed takes several times as long as one of Raft.
@@ -34,26 +30,30 @@ pub enum LabKind {
 impl LabKind {
     /// The kind of the lab that a name such as "2" or "2A" belongs to.
     pub fn of(name: &str) -> Option<LabKind> {
-        LABS.iter().find(|(lab, _)| *lab == without_letter(name)).map(|(_, kind)| *kind)
+        edition().outline.labs.get(without_letter(name)).copied()
     }
 }
 
 /// All parts of the course, in the order in which they are taught.
-#[derive(Debug, Clone, Deserialize)]
-#[serde(deny_unknown_fields)]
+#[derive(Debug, Clone)]
 pub struct Course {
-    #[serde(rename = "part")]
     pub parts: Vec<Part>,
 }
 
 /// One part of a lab, such as 2A: the tests that are graded together.
-#[derive(Debug, Clone, Deserialize)]
-#[serde(deny_unknown_fields)]
+#[derive(Debug, Clone, Default, Deserialize)]
+#[serde(default, deny_unknown_fields)]
 pub struct Part {
     /// The course's name for the part, which is the lab's number and a letter: "2A". A part beyond
     /// the course is named after the part that it extends: "beyond-2A". "3R" is a step of Lab 3
     /// that has no name and no points in the course.
     pub name: String,
+    /// A table gives this only for a part that another edition defines.
+    pub key: PartKey,
+    /// The part of the main table that this one is under another name. Reading resolves it.
+    pub same_as: Option<String>,
+    /// The new names of those shared tests that do not just get the part's ending.
+    pub renamed: SortedMap<String, String>,
     /// The subject of the part, in a few words.
     pub title: String,
     /// The Cargo package that contains the part's tests.
@@ -68,8 +68,11 @@ pub struct Part {
     /// How many of the part's tests may run on one core at a time without disturbing each other.
     pub tests_per_core: usize,
     /// The reason why the part's tests cannot run with `MODE=process`, if there is one.
-    #[serde(default)]
     pub in_one_process: Option<String>,
+    /// What the part's scenarios may do, in the words of `scenario::Part::new`.
+    pub scenarios: Option<Vec<String>>,
+    /// The size of each group in the part's scenarios, unless they may choose it.
+    pub servers: Option<usize>,
     /// The part's tests, in course order.
     #[serde(rename = "test")]
     pub tests: Vec<Test>,
@@ -78,8 +81,11 @@ pub struct Part {
 #[derive(Debug, Clone, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Test {
-    /// The name of the `#[test]` function.
+    /// The name that users type and files store.
     pub name: String,
+    /// The name of the `#[test]` function. A table gives it only if it differs.
+    #[serde(default)]
+    pub function: String,
     /// The course's title, as on the passed line.
     pub title: String,
     /// The titles of the passed lines, if the test has several. Otherwise there is one line, with
@@ -114,25 +120,20 @@ impl Course {
 
     /// Loads the course. The error says what is wrong with `course.toml`.
     pub fn try_load() -> Result<Course, String> {
-        toml::from_str(&root::read(TABLE_FILE)?)
-            .map_err(|error| format!("cannot read {TABLE_FILE}: {error}"))
+        Edition::current()?.whole_course()
     }
 
-    /// Loads only the part with this test, if there is one. A test's process needs no other part,
-    /// and would spend more time on them than on a simulated seed.
-    pub fn with_test(name: &str) -> Course {
-        let line = format!("\nname = \"{name}\"\n");
-        let table = root::read(TABLE_FILE).unwrap_or_default();
-        let part = table.split(PART_HEADER).find(|part| part.contains(&line));
-        let course = part.and_then(|part| toml::from_str(&format!("{PART_HEADER}{part}")).ok());
-        course.unwrap_or_else(Course::load)
+    /// The part of the course with this key.
+    pub fn part(&self, key: &PartKey) -> Option<&Part> {
+        self.parts.iter().find(|part| part.key == *key && !part.is_beyond())
     }
 
     /// The parts that `name` refers to, in course order and regardless of case: one part ("2A",
     /// "beyond-2A"), the parts of a lab ("2"), or the parts beyond the course for a lab
     /// ("beyond-2", or "2X"). Empty if no part matches.
     pub fn parts_named(&self, name: &str) -> Vec<&Part> {
-        let name = if name.eq_ignore_ascii_case("2X") { "beyond-2" } else { name };
+        let raft = self.part(&PartKey::ELECTION).filter(|_| name.eq_ignore_ascii_case("2X"));
+        let name = raft.and_then(|part| self.beyond(part)).map_or(name, Part::group);
         let meant = |part: &&Part| {
             [part.name.as_str(), part.group()].iter().any(|it| it.eq_ignore_ascii_case(name))
         };
@@ -231,7 +232,7 @@ impl Part {
     /// The students' crates that the part runs: its own, and those that it is built on.
     pub fn student_crates(&self) -> Vec<&'static str> {
         let mut crates = Vec::new();
-        for name in STUDENT_CRATES.into_iter().rev() {
+        for &name in student_crates().iter().rev() {
             let is_used = crates.iter().any(|user: &&str| dependencies(user).contains(&name));
             if is_used || name == self.student_crate() {
                 crates.insert(0, name);
@@ -259,14 +260,6 @@ impl Part {
     /// Whether the part is a hunt, or consists of scenario files.
     pub fn plays_scenarios(&self) -> bool {
         [HUNT_PREFIX, SCENARIOS_PREFIX, EXAMPLES_PREFIX].iter().any(|it| self.name.starts_with(it))
-    }
-
-    /// The name of the `#[test]` function that runs a test of this part.
-    pub fn function_of(&self, test: &Test) -> String {
-        match test.scenario {
-            Some(_) => format!("hunt_{}", self.in_course().to_lowercase()),
-            None => test.name.clone(),
-        }
     }
 
     /// The points for the whole part: the sum of its tests' points.
@@ -311,7 +304,7 @@ impl From<&str> for Titles {
     }
 }
 
-fn without_letter(name: &str) -> &str {
+pub(crate) fn without_letter(name: &str) -> &str {
     name.trim_end_matches(|letter: char| letter.is_ascii_alphabetic())
 }
 

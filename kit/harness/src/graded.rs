@@ -38,9 +38,13 @@ pub use course::{Figures, Work};
 pub use test::{Limits, ScenarioResult};
 
 use crate::process;
-use course::{Course, InvalidRequest, Mode, Role, Run, RunRecord, RunVerdict, TestRequest, Titles};
+use course::{
+    Edition, InvalidRequest, Mode, Role, Run, RunRecord, RunVerdict, TestRequest, Titles,
+};
+use std::panic::Location;
+use std::path::Path;
 use std::sync::Arc;
-use test::{Scenario, Test};
+use test::{Row, Scenario, Test};
 
 /// Runs a test of the course. This must be called on the test's own thread, which libtest names
 /// after the test: the course's table lists the test by that name. Under plain Cargo, the test is
@@ -50,37 +54,44 @@ use test::{Scenario, Test};
 /// If the test does not pass. The panic message gives the reason in one line, and the whole report
 /// is printed before it. `cargo test` knows only passed and failed, so an undecided test panics,
 /// too.
+#[track_caller]
 pub fn graded<H: Into<ScenarioResult>>(scenario: impl Fn() -> H + Send + Sync + 'static) {
-    grade(Arc::new(move || scenario().into()));
+    grade(Path::new(Location::caller().file()), Arc::new(move || scenario().into()));
 }
 
 /// Runs the scenario as the test of the course that has this thread's name. [`graded`] is compiled
 /// for every scenario, and this function once.
-fn grade(scenario: Scenario) {
-    let name = test_name();
-    let course = Course::with_test(&name);
-    let Some((part, test)) = course.test(&name) else {
+fn grade(source: &Path, scenario: Scenario) {
+    let function = test_name();
+    let edition = Edition::with_test(source, &function);
+    let Some(edition) = edition.unwrap_or_else(|problem| panic!("{problem}")) else {
         panic!(
-            "{name} is not a test of the course: list it in course.toml, and call graded(|| ..) in \
-             the #[test] function itself"
+            "{function} is not a test of the course: list it in course.toml, and call graded(|| \
+             ..) in the #[test] function itself"
         );
     };
+    // A parent may start tests of several editions, but a child has one.
+    let edition = edition.install();
+    let (part, test) = edition.test_in(source, &function).expect("the edition has the test");
     let request = TestRequest::from_environment_or(Mode::Sim);
     let mode = request.as_ref().map_or_else(|it| it.rest.mode, |it| it.mode);
-    let run = run(request, part.titles(test), Limits::default(), scenario);
+    let row = Some(Row { edition, test });
+    let run = run(request, row, part.titles(test), Limits::default(), scenario);
     if run.verdict != RunVerdict::Pass {
         let undecided = if run.verdict == RunVerdict::Undecided { "undecided: " } else { "" };
         let again = match &run.record {
-            Some(RunRecord::Kept { file }) => format!("make replay RECORD={}", file.display()),
+            Some(RunRecord::Kept { file }) => {
+                format!("make replay RECORD={}{}", file.display(), edition.setting())
+            }
             _ => format!(
-                "{}cargo test -p {} --test {} -- --exact {name}",
+                "{}cargo test -p {} --test {} -- --exact {function}",
                 settings_of(mode, run.seed),
                 part.package,
                 part.binary,
             ),
         };
         let what = run.what.as_deref().unwrap_or("no reason is known");
-        panic!("{name}: {undecided}{what}\n  again    {again}");
+        panic!("{}: {undecided}{what}\n  again    {again}", test.name);
     }
 }
 
@@ -100,11 +111,15 @@ pub fn outcome_of<H: Into<ScenarioResult>>(
     limits: Limits,
     scenario: impl Fn() -> H + Send + Sync + 'static,
 ) -> Run {
-    run(TestRequest::from_environment(), titles.into(), limits, Arc::new(move || scenario().into()))
+    let edition = course::edition();
+    let row = edition.course.test(&test_name()).map(|(_, test)| Row { edition, test });
+    let scenario = Arc::new(move || scenario().into());
+    run(TestRequest::from_environment(), row, titles.into(), limits, scenario)
 }
 
 fn run(
     request: Result<TestRequest, InvalidRequest>,
+    row: Option<Row>,
     titles: Titles,
     limits: Limits,
     scenario: Scenario,
@@ -114,7 +129,8 @@ fn run(
         Err(InvalidRequest { problem, rest }) => (*rest, Err(problem)),
     };
     crate::students_code::declare_kit();
-    let test = Test { name: test_name(), titles, limits: limits.overridden_by(&request), scenario };
+    let name = row.map_or_else(test_name, |row| row.test.name.clone());
+    let test = Test { name, row, titles, limits: limits.overridden_by(&request), scenario };
     match (request.role, request.mode) {
         (Role::Parent, _) => parent::run(&test, request, settings),
         (Role::Host, _) => {

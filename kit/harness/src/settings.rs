@@ -1,7 +1,7 @@
 //! The settings of the test that this process runs, and where its files are.
 
 use crate::habits::{self, Usual};
-use course::{Course, Part, TestRequest};
+use course::{Part, PartKey, TestRequest};
 use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
 use std::time::Duration;
@@ -11,6 +11,9 @@ static CURRENT: OnceLock<TestSettings> = OnceLock::new();
 
 pub(crate) struct TestSettings {
     pub(crate) test: String,
+    /// The name of the test's function.
+    pub(crate) function: String,
+    part: Option<&'static Part>,
     pub(crate) request: TestRequest,
     pub(crate) requires_persistence: bool,
     pub(crate) usual: Usual,
@@ -19,8 +22,7 @@ pub(crate) struct TestSettings {
 
 /// Sets the test that this process runs, and its settings.
 pub(crate) fn install(test: &str, request: &TestRequest) {
-    let course = Course::with_test(test);
-    let listed = course.test(test);
+    let listed = course::edition().course.test(test);
     let usual = listed.map(|(part, test)| Usual {
         rpcs: test.rpcs,
         points: test.scheduling_points,
@@ -30,10 +32,11 @@ pub(crate) fn install(test: &str, request: &TestRequest) {
     habits::observe();
     let beyond = listed.is_some_and(|(part, _)| part.is_beyond());
     let persistence = asks_for_persistence(listed.map(|(part, _)| part));
-    let test = test.to_owned();
     // A process runs one test. The harness's own tests run several, which need no settings.
     let _ = CURRENT.set(TestSettings {
-        test,
+        test: test.to_owned(),
+        function: listed.map_or(test, |(_, test)| &test.function).to_owned(),
+        part: listed.map(|(part, _)| part),
         request: request.clone(),
         requires_persistence: persistence,
         usual: usual.unwrap_or_default(),
@@ -43,6 +46,12 @@ pub(crate) fn install(test: &str, request: &TestRequest) {
 
 pub(crate) fn current() -> Option<&'static TestSettings> {
     CURRENT.get()
+}
+
+/// The part of the test that this process runs, if the course lists the test.
+#[doc(hidden)]
+pub fn running_part() -> Option<&'static Part> {
+    current()?.part
 }
 
 /// The file with the scenario that a hunt must play, if it was given one.
@@ -60,9 +69,9 @@ pub fn allows_lone_server() -> bool {
     current().is_none_or(|it| it.request.simulation.get(ALONE).is_none())
 }
 
-/// Whether a test of this part requires persistence. 2A, 2B and the parts beyond them do not.
+/// Whether a test of this part requires persistence.
 fn asks_for_persistence(part: Option<&Part>) -> bool {
-    part.is_none_or(|part| !["2A", "2B"].contains(&part.in_course()))
+    part.is_none_or(|part| ![PartKey::ELECTION, PartKey::REPLICATION].contains(&part.key))
 }
 
 /// The path of a file next to the log, if there is a log. If the run does not pass, the runner
@@ -78,7 +87,7 @@ fn sibling(log: &Path, name: &str) -> PathBuf {
 
 #[test]
 fn persistence_is_asked_for_from_2c_on_and_beyond_that() {
-    for part in Course::load().parts {
+    for part in course::Course::load().parts {
         let before = part.name.ends_with("2A") || part.name.ends_with("2B");
         assert_eq!(asks_for_persistence(Some(&part)), !before, "{}", part.name);
     }

@@ -45,5 +45,7 @@ pub fn failures<T: Send + 'static>(
 }
 
 fn options(seed: u64) -> Options {
+    // The world must not be the first to ask for the edition, which reads files.
+    course::edition();
     Options { name: "simulated".into(), seed, time_limit: Duration::from_secs(3600) }
 }

@@ -2,7 +2,8 @@
 
 use crate::exit::CommandError;
 use crate::run::cargo::cannot_start;
-use course::root;
+use course::{edition, root};
+use std::fs;
 use std::path::PathBuf;
 use std::process::Command;
 
@@ -10,9 +11,11 @@ const MDBOOK_VERSION: &str = "0.5.4";
 
 /// Builds the book. A warning from mdbook counts as a failure.
 pub fn book() -> Result<String, CommandError> {
+    let tree = tree_with_guide()?;
     let mut build = Command::new(mdbook()?);
-    build.args(["build", "docs"]).current_dir(root()).env("MDBOOK_LOG", "warn");
-    let output = build.output()?;
+    build.args(["build", "docs"]).current_dir(root().join(&tree)).env("MDBOOK_LOG", "warn");
+    let book = edition().results_in("target".as_ref()).join("book");
+    let output = build.arg("--dest-dir").arg(root().join(&book)).output()?;
     let said = String::from_utf8_lossy(&output.stderr);
     if !output.status.success() || said.contains("WARN") || said.contains("ERROR") {
         return Err(CommandError::kit_fault(format!(
@@ -20,7 +23,23 @@ pub fn book() -> Result<String, CommandError> {
             said.trim_end()
         )));
     }
-    Ok(String::from("The book: target/book/index.html\n"))
+    Ok(format!("The book: {}\n", book.join("index.html").display()))
+}
+
+/// Returns the tree whose `docs` are this edition's. Only a handout has another edition's pages
+/// side by side.
+fn tree_with_guide() -> Result<PathBuf, CommandError> {
+    if edition().is_main() {
+        return Ok(PathBuf::new());
+    }
+    let tree = edition().results_in("target".as_ref()).join("course/guide");
+    let _ = fs::remove_dir_all(root().join(&tree));
+    let mut cargo = course::cargo();
+    cargo.args(["run", "--quiet", "--package=staff", "handout"]).arg(&tree).current_dir(root());
+    if !cargo.status().map_err(|error| cannot_start(&cargo, &error))?.success() {
+        return Err(CommandError::kit_fault(String::from("cannot make the pages: see above")));
+    }
+    Ok(tree)
 }
 
 /// Returns the mdbook on the path. If there is none, builds one into `target`, once.

@@ -1,6 +1,6 @@
 //! Warns about real crates that a solution uses instead of the kit's replacements.
 
-use course::{STUDENT_CRATES, real_dependencies};
+use course::{real_dependencies, student_crates};
 use std::fs;
 use std::path::Path;
 
@@ -16,7 +16,7 @@ fn warnings(workspace: &Path) -> Vec<String> {
         let real = real_dependencies(&manifest).into_iter();
         real.map(move |(real, what)| format!("NOTICE: {path} depends on the real {real}: {what}."))
     };
-    STUDENT_CRATES.iter().flat_map(of_crate).collect()
+    student_crates().iter().flat_map(of_crate).collect()
 }
 
 #[cfg(test)]

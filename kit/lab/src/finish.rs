@@ -16,7 +16,7 @@ use crate::stress::code_version;
 use crate::tasks::{Task, open, workspace};
 use crate::text::{counted, printable, short};
 use crate::{grading, hunt, kept_runs, next, test};
-use course::{Course, Part, RunVerdict, VERSION};
+use course::{Course, Part, RunVerdict, version};
 use stages::{Stage, Work};
 
 pub fn finish(
@@ -37,7 +37,7 @@ pub fn finish(
 pub fn code_of(part: &Part) -> String {
     let crates = part.student_crates().into_iter();
     let hashes = crates.map(|name| code_version::hash(&workspace().join(name)).unwrap_or_default());
-    format!("{VERSION} {}", hashes.collect::<Vec<_>>().join(" "))
+    format!("{} {}", version(), hashes.collect::<Vec<_>>().join(" "))
 }
 
 /// The part itself, and the other tests and scenarios that finishing it plays.

@@ -3,10 +3,9 @@
 //!
 //! A heading is followed by the id of its section, such as `<!-- hints -->`.
 
-use crate::tasks::workspace;
-use course::Part;
+use course::{Part, edition};
 use explain::Language;
-use std::{env, fs};
+use std::env;
 
 /// Returns the language of the user's locale.
 pub fn language_of_user() -> Language {
@@ -46,12 +45,9 @@ impl Page {
 
     /// A part beyond the course shares the page of the part that it extends.
     fn in_folder(folder: &str, part: &Part) -> Option<Page> {
-        let part = part.in_course().to_owned();
-        let beginning = format!("{}-", part.to_lowercase());
-        let mut entries = fs::read_dir(workspace().join(folder)).ok()?.flatten();
-        let entry = entries.find(|it| it.file_name().to_string_lossy().starts_with(&beginning))?;
-        let path = format!("{folder}/{}", entry.file_name().to_string_lossy());
-        Some(Page { path, part, text: fs::read_to_string(entry.path()).ok()? })
+        let path = edition().page_of(part, folder)?;
+        let text = edition().read_page(&path).inspect_err(|why| eprintln!("NOTICE: {why}")).ok()?;
+        Some(Page { path: path.display().to_string(), part: part.in_course().to_owned(), text })
     }
 
     /// Returns the lines after the id of a section, up to the next section.

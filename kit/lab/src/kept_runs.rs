@@ -1,6 +1,7 @@
 //! Finds the files that the runner keeps, for the commands that show them.
 
 use crate::exit::CommandError;
+use crate::run::artifacts::Artifacts;
 use crate::run::artifacts::RunId;
 use crate::run::cargo::Cargo;
 use crate::run::interrupt::Interrupt;
@@ -10,7 +11,7 @@ use std::path::{Path, PathBuf};
 /// Returns the folder in which the runner keeps the files of runs.
 pub fn folder() -> Result<PathBuf, CommandError> {
     let interrupt = Interrupt::default();
-    Ok(Cargo::new(&interrupt).target_directory()?.join("lab"))
+    Ok(Artifacts::folder_in(&Cargo::new(&interrupt).target_directory()?))
 }
 
 /// Returns the file with this name of the run of a test that commands show by default. If that run
@@ -43,6 +44,7 @@ pub fn latest_test_and_run() -> Option<(String, String)> {
 
 pub fn latest() -> Result<PathBuf, CommandError> {
     let latest = folder()?.join("latest");
-    let nothing = "there is no failure to show: run tests first, as in make sim-2A";
-    if latest.exists() { Ok(latest) } else { Err(String::from(nothing).into()) }
+    let nothing =
+        course::translated("there is no failure to show: run tests first, as in make sim-2A");
+    if latest.exists() { Ok(latest) } else { Err(nothing.into()) }
 }

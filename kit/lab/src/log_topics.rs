@@ -2,7 +2,7 @@
 //! `LOG=rfat=debug`. It would silently show nothing.
 
 use crate::tasks::sources;
-use course::{LogFilter, PRINTED_TOPIC, STUDENT_CRATES};
+use course::{LogFilter, PRINTED_TOPIC, student_crates};
 use std::collections::BTreeSet;
 use std::fs;
 use std::iter;
@@ -24,7 +24,7 @@ pub fn check(filter: &LogFilter, workspace: &Path) -> Result<(), String> {
 
 fn topics(workspace: &Path) -> BTreeSet<String> {
     let mut topics: BTreeSet<String> = TOPICS_OF_TESTS.map(String::from).into();
-    for name in STUDENT_CRATES {
+    for &name in student_crates() {
         let folder = workspace.join(name).join("src");
         for source in sources(&folder) {
             // A topic is the path of a module, or the `target` that a log line sets.

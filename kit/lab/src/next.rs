@@ -126,7 +126,7 @@ fn step(course: &Course, progress: &Progress, open: &[Task]) -> String {
     step.unwrap_or_else(|| {
         format_advice(
             "everything is done",
-            &[("make stress-2 FOR=1h", "runs your Raft thousands of times")],
+            &[(&course::translated("make stress-2 FOR=1h"), "runs your Raft thousands of times")],
         )
     })
 }

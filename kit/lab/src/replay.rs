@@ -37,9 +37,6 @@ use std::path::{Path, PathBuf};
 use std::time::Instant;
 use viewer::PASSING_FILE;
 
-const USAGE_MESSAGE: &str = "replay needs one test and its seed: make replay TEST=figure_8_2c \
-    SEED=417 (without them, it replays the last failure)";
-
 /// Without `LOG`, a replay prints at most this many lines from the end of its log.
 const MAX_LOG_LINES: usize = 500;
 
@@ -47,8 +44,19 @@ const MAX_LOG_LINES: usize = 500;
 const SHRINK_RESULT_FILES: [&str; 2] = [SHRUNK_FILE, PASSING_FILE];
 pub const SHRUNK_FILE: &str = "shrunk.json";
 
-const NO_FAILURE_MESSAGE: &str = "no failure has been recorded yet: run tests first, as in \
-    make sim-2A, or name a test and its seed, as in make replay TEST=figure_8_2c SEED=417";
+fn usage_error() -> CommandError {
+    CommandError::from(course::translated(
+        "replay needs one test and its seed: make replay TEST=figure_8_2c SEED=417 (without them, \
+         it replays the last failure)",
+    ))
+}
+
+fn no_failure_error() -> CommandError {
+    CommandError::from(course::translated(
+        "no failure has been recorded yet: run tests first, as in make sim-2A, or name a test and \
+         its seed, as in make replay TEST=figure_8_2c SEED=417",
+    ))
+}
 
 pub fn replay(course: &Course, arguments: &TestArguments) -> Result<Exit, CommandError> {
     let is_last = arguments.choices.is_none()
@@ -75,7 +83,7 @@ pub fn replay(course: &Course, arguments: &TestArguments) -> Result<Exit, Comman
     // A scenario file describes its run, so any seed will do.
     let seeds = seeds.or_else(|| tests.first()?.test.scenario.as_ref().map(|_| Seeds::one(0)));
     let ([selected], Some(seeds), false) = (tests.as_slice(), seeds, check) else {
-        return Err(String::from(USAGE_MESSAGE).into());
+        return Err(usage_error());
     };
     let selected = *selected;
     let json = open_json(arguments.json.as_deref())?;
@@ -99,7 +107,7 @@ pub fn simulate_and_keep(
 ) -> Result<PathBuf, CommandError> {
     let session = Session::begin(arguments, select(course, &arguments.selectors)?)?;
     let ([selected], Some(seeds)) = (session.tests.as_slice(), arguments.request.seeds) else {
-        return Err(String::from(USAGE_MESSAGE).into());
+        return Err(usage_error());
     };
     let built = session.build(session.profile())?;
     let played = session.runner(&built).simulate_with_log(selected, seeds)?;
@@ -192,7 +200,7 @@ fn with_choices(
     }
     let Some(file) = &arguments.choices else {
         return match arguments.selectors.is_empty() {
-            true => Err(String::from(NO_FAILURE_MESSAGE).into()),
+            true => Err(no_failure_error()),
             false => Ok((arguments, None)),
         };
     };

@@ -17,7 +17,7 @@ pub fn course() -> Course {
             json!({ "name": test, "title": format!("the {test}"), "points": points,
                 "seconds": seconds, "scheduling_points": 100_000 })
         });
-        json!({ "name": name, "title": format!("part {name}"), "package": "tests",
+        json!({ "name": name, "title": format!("part {name}"), "key": name, "package": "tests",
             "binary": format!("part_{}", name.to_lowercase()), "tests_per_core": tests_per_core,
             "heading": "Test ({part}): {title}", "figures": format!("figures of {}", &name[..1]),
             "test": tests.collect::<Vec<_>>() })
@@ -27,7 +27,7 @@ pub fn course() -> Course {
         part("2B", 4, &[("agree_2b", 50, 1), ("rejoin_2b", 50, 7)]),
         part("3A", 1, &[("clients_3a", 100, 15)]),
     ];
-    serde_json::from_value(json!({ "part": parts })).expect("the sample is a valid course table")
+    Course { parts: serde_json::from_value(json!(parts)).expect("the parts are valid") }
 }
 
 pub fn all(course: &Course) -> Vec<SelectedTest<'_>> {

@@ -5,11 +5,12 @@ use crate::exit::CommandError;
 use crate::kept_runs;
 use crate::run::artifacts::{RUNNING_PREFIX, cannot_write};
 use crate::text::{printable, short};
-use course::{Course, SortedMap, SortedSet, our_part, sorted};
+use course::{Course, SortedMap, SortedSet, edition, our_part, sorted};
 use scenario::{Part, Scenario};
 use std::fs::{self, File};
 use std::io::{self, ErrorKind, Read, Write};
 use std::path::{Path, PathBuf};
+use std::sync::LazyLock;
 
 const FOLDER: &str = "scenarios";
 
@@ -26,6 +27,20 @@ const MAX_NAME_LENGTH: usize = 60;
 /// The endings of the copies that editors and Git leave.
 const BACKUP_ENDINGS: [&str; 7] = ["~", ".bak", ".old", ".orig", ".rej", ".save", ".swp"];
 
+static PARTS: LazyLock<scenario::Edition> = LazyLock::new(|| {
+    let edition = edition();
+    let other_names = edition.outline.other_names.iter();
+    let other_names = other_names.map(|(theirs, ours)| (theirs.as_str(), ours.as_str()));
+    let mut parts = scenario::Edition::new(edition.name(), other_names.collect());
+    for part in &edition.course.parts {
+        parts.add(&part.name, part.scenarios.as_deref(), part.servers);
+    }
+    parts
+});
+
+/// The part of a scenario, the name of its test, and its file.
+type ValidFile = (Part, String, PathBuf);
+
 /// A scenario file that cannot be played.
 #[derive(Debug)]
 pub struct InvalidFile {
@@ -38,7 +53,7 @@ pub struct InvalidFile {
 
 /// Adds the valid scenarios of a workspace to the course, and returns the others.
 pub fn add_to(course: &mut Course, workspace: &Path) -> Vec<InvalidFile> {
-    let folder = workspace.join(FOLDER);
+    let folder = workspace.join(edition().own(FOLDER));
     let mut files = Vec::new();
     let mut invalid = Vec::new();
     find_files(&folder, &mut SortedSet::new(), &mut files, &mut invalid);
@@ -59,34 +74,67 @@ pub fn add_to(course: &mut Course, workspace: &Path) -> Vec<InvalidFile> {
             Err(problem) => invalid.push(InvalidFile::new(name, file, &problem)),
         }
     }
-    for part in Part::ALL {
-        let files = valid.extract_if(.., |(of, ..)| *of == part);
-        course.add_scenarios(part.name, files.map(|(_, name, file)| (name, file)).collect());
+    for folder in shared_folders(workspace) {
+        valid.extend(playable_files(course, &folder, &mut used));
     }
-    add_examples(course, workspace, &used);
+    // A student's file takes the place of an example with the same name.
+    let mut examples = playable_files(course, &workspace.join(EXAMPLES_FOLDER), &mut used);
+    let own_examples = workspace.join(edition().own(EXAMPLES_FOLDER));
+    examples.extend(playable_files(course, &own_examples, &mut used));
+    for part in PARTS.parts() {
+        course.add_scenarios(part.name, take_files_of(part, &mut valid));
+    }
+    for part in PARTS.parts() {
+        course.add_examples(part.name, take_files_of(part, &mut examples));
+    }
     invalid
 }
 
-/// Adds the kit's own scenarios. A student's file with the same name takes the place of one.
-fn add_examples(course: &mut Course, workspace: &Path, used: &SortedSet<String>) {
-    let folder = workspace.join(EXAMPLES_FOLDER);
-    let mut files = Vec::new();
-    find_files(&folder, &mut SortedSet::new(), &mut files, &mut Vec::new());
-    sorted::sort(&mut files);
-    let named = test_names(&folder, &files).into_iter().zip(files);
-    let named = named.filter(|(name, _)| !used.contains(name) && check_name(course, name).is_ok());
-    let mut valid: Vec<_> =
-        named.filter_map(|(name, file)| Some((read(&file).ok()?.part, name, file))).collect();
-    for part in Part::ALL {
-        let files = valid.extract_if(.., |(of, ..)| *of == part);
-        course.add_examples(part.name, files.map(|(_, name, file)| (name, file)).collect());
+/// Another edition also plays the main one's scenarios for the parts that it shares, and those that
+/// version 2026.5 has kept for it in the target directory.
+fn shared_folders(workspace: &Path) -> Vec<PathBuf> {
+    if edition().is_main() {
+        return Vec::new();
     }
+    let target = course::ask_for_target_directory().unwrap_or_else(|| workspace.join("target"));
+    let own = edition().own(FOLDER);
+    let earlier = target.join(&own);
+    if fs::read_dir(&earlier).is_ok_and(|mut files| files.next().is_some()) {
+        eprintln!(
+            "NOTICE: there are scenarios in {}, which `cargo clean` deletes: move them to {}",
+            short(&earlier).display(),
+            own.display()
+        );
+    }
+    vec![workspace.join(FOLDER), earlier]
+}
+
+/// Returns the valid scenarios in a folder whose names are not used yet.
+fn playable_files(course: &Course, folder: &Path, used: &mut SortedSet<String>) -> Vec<ValidFile> {
+    let mut files = Vec::new();
+    find_files(folder, &mut SortedSet::new(), &mut files, &mut Vec::new());
+    sorted::sort(&mut files);
+    let mut playable = Vec::new();
+    for (name, file) in test_names(folder, &files).into_iter().zip(files) {
+        if !used.contains(&name)
+            && check_name(course, &name).is_ok()
+            && let Ok(scenario) = read(&file)
+        {
+            used.insert(name.clone());
+            playable.push((scenario.part, name, file));
+        }
+    }
+    playable
+}
+
+fn take_files_of(part: &Part, files: &mut Vec<ValidFile>) -> Vec<(String, PathBuf)> {
+    files.extract_if(.., |(of, ..)| of == part).map(|(_, name, file)| (name, file)).collect()
 }
 
 impl InvalidFile {
     /// `problem` fits after the file's path and a colon.
     fn new(name: String, file: &Path, problem: &str) -> InvalidFile {
-        let part = read_start(file).ok().and_then(|bytes| Scenario::part_named_in(&bytes));
+        let part = read_start(file).ok().and_then(|bytes| PARTS.part_named_in(&bytes));
         let problem = printable(&format!("{}:{problem}", short(file).display())).into();
         InvalidFile { name, part: part.map(|part| part.name), problem }
     }
@@ -116,7 +164,7 @@ fn find_files(
         if name.starts_with(['.', '#']) || BACKUP_ENDINGS.iter().any(|end| name.ends_with(end)) {
             continue;
         }
-        let is_scenario = || read_start(&path).is_ok_and(|bytes| Scenario::is_meant_by(&bytes));
+        let is_scenario = || read_start(&path).is_ok_and(|bytes| PARTS.is_scenario(&bytes));
         if path.is_dir() {
             find_files(&path, visited, files, invalid);
         } else if name.ends_with(".txt") || is_scenario() {
@@ -166,7 +214,7 @@ pub fn read(file: &Path) -> Result<Scenario, String> {
     if bytes.len() as u64 > MAX_FILE_BYTES {
         return Err(format!(" the file has more than {MAX_FILE_BYTES} bytes; shorten it"));
     }
-    Scenario::from_bytes(&bytes).map_err(|error| error.to_string())
+    PARTS.read(&edition().adopt_scenario(file, bytes)).map_err(|error| error.to_string())
 }
 
 fn read_start(file: &Path) -> io::Result<Vec<u8>> {
@@ -228,10 +276,11 @@ pub fn keep(course: &Course, name: &str, workspace: &Path) -> Result<String, Com
     check_name(course, name)?;
     let last = last_failed_scenario()?;
     let (Ok(text), Ok(scenario)) = (fs::read(&last), read(&last)) else {
-        let nothing = "nothing to keep: a hunt must fail first, as in make hunt-2B";
-        return Err(String::from(nothing).into());
+        let nothing =
+            course::translated("nothing to keep: a hunt must fail first, as in make hunt-2B");
+        return Err(nothing.into());
     };
-    let (folder, part) = (workspace.join(FOLDER), scenario.part.name);
+    let (folder, part) = (workspace.join(edition().own(FOLDER)), scenario.part.name);
     let file = folder.join(format!("{name}.txt"));
     let path = short(&file).display().to_string();
     fs::create_dir_all(&folder).map_err(|error| cannot_write(&folder, &error))?;

@@ -45,8 +45,10 @@ fn find_kept(course: &Course, ShownRun { name, seed }: &ShownRun) -> Result<Path
     let word = match (name, seed) {
         (None, None) => return kept_runs::latest(),
         (None, Some(_)) => {
-            let missing = "SEED (--seed) needs a test, as in make log TEST=rejoin_2b SEED=417";
-            kept_runs::latest_test_and_run().ok_or(String::from(missing))?.0
+            let missing = course::translated(
+                "SEED (--seed) needs a test, as in make log TEST=rejoin_2b SEED=417",
+            );
+            kept_runs::latest_test_and_run().ok_or(missing)?.0
         }
         (Some(name), _) => name.to_string_lossy().into_owned(),
     };

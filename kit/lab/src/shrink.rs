@@ -41,8 +41,10 @@ pub fn shrink(course: &Course, arguments: &TestArguments) -> Result<Exit, Comman
     let seed = arguments.request.seeds.filter(|seeds| seeds.count() == Some(1)).map(Seeds::last);
     let plain = !arguments.check_determinism && arguments.choices.is_none();
     let ([selected], Some(seed), true) = (tests.as_slice(), seed, plain) else {
-        let needed = "shrink needs one test and its seed: make shrink TEST=figure_8_2c SEED=417";
-        return Err(String::from(needed).into());
+        let needed = course::translated(
+            "shrink needs one test and its seed: make shrink TEST=figure_8_2c SEED=417",
+        );
+        return Err(needed.into());
     };
     let selected = *selected;
     let session = Session::begin(arguments, tests)?;

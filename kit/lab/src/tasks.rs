@@ -7,7 +7,7 @@ use crate::guide::Page;
 use crate::report::terminal;
 use crate::steps;
 use crate::text::{counted, short, wrapped};
-use course::{Course, Part, STUDENT_CRATES, sorted};
+use course::{Course, Part, sorted, student_crates};
 use std::fmt::Write;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -108,7 +108,8 @@ impl Task {
 
 pub fn open(workspace: &Path) -> Vec<Task> {
     let mut tasks = Vec::new();
-    for file in STUDENT_CRATES.iter().flat_map(|name| sources(&workspace.join(name).join("src"))) {
+    for file in student_crates().iter().flat_map(|name| sources(&workspace.join(name).join("src")))
+    {
         let text = fs::read_to_string(&file).unwrap_or_default();
         for mut task in tasks_in(&text) {
             task.names.extend(file.file_name().map(|name| name.to_string_lossy().into_owned()));
@@ -142,7 +143,7 @@ pub fn crates_with_stale_allow(workspace: &Path, open: &[Task]) -> Vec<&'static 
         let root = fs::read_to_string(workspace.join(name).join("src/lib.rs")).unwrap_or_default();
         root.lines().skip_while(|line| *line != "#![allow(").nth(1) == Some("    unused,")
     };
-    STUDENT_CRATES.into_iter().filter(|name| is_done(name) && allows(name)).collect()
+    student_crates().iter().copied().filter(|name| is_done(name) && allows(name)).collect()
 }
 
 fn tasks_in(text: &str) -> Vec<Task> {

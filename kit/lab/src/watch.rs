@@ -11,7 +11,7 @@ use crate::report::terminal::KeyReader;
 use crate::run::interrupt::Interrupt;
 use crate::select::{check_all_in_part, select};
 use crate::tasks::{sources, workspace};
-use course::{Course, STUDENT_CRATES};
+use course::{Course, student_crates};
 use rustix::process::{Pid, Signal, kill_process};
 use std::env;
 use std::fs;
@@ -39,8 +39,9 @@ pub fn watch(course: &Course, words: &[String], part: Option<&str>) -> Result<Ex
     let words = if words.is_empty() { &present } else { words };
     let tests = select(course, words)?;
     part.map_or(Ok(()), |part| check_all_in_part(course, part, &tests))?;
-    let no_keys = "lab watch needs a terminal; make test-2A MODE=sim runs the tests once";
-    let keys = KeyReader::begin().ok_or_else(|| String::from(no_keys))?;
+    let no_keys =
+        course::translated("lab watch needs a terminal; make test-2A MODE=sim runs the tests once");
+    let keys = KeyReader::begin().ok_or_else(|| no_keys)?;
     let interrupt = Interrupt::watch()?;
     let mut watch = Watch { course, words, running: None, hint_level: 0, failing: 0 };
     let mut saved = None;
@@ -65,7 +66,7 @@ pub fn watch(course: &Course, words: &[String], part: Option<&str>) -> Result<Ex
 
 /// Returns the student's source file that was saved last, with its time.
 fn last_saved(workspace: &Path) -> Option<(SystemTime, PathBuf)> {
-    let files = STUDENT_CRATES.iter().flat_map(|name| sources(&workspace.join(name).join("src")));
+    let files = student_crates().iter().flat_map(|name| sources(&workspace.join(name).join("src")));
     files.filter_map(|file| Some((fs::metadata(&file).ok()?.modified().ok()?, file))).max()
 }
 

@@ -1,7 +1,7 @@
 //! Which files of a solution grading takes, and how many.
 
 use crate::{Finding, Problem};
-use course::STUDENT_CRATES;
+use course::student_crates;
 use std::fs;
 use std::path::{Path, PathBuf};
 
@@ -15,7 +15,7 @@ pub const MAX_SOURCE_BYTES: u64 = 10 * 1024 * 1024;
 /// name or `..`.
 pub fn is_source(path: &Path) -> bool {
     let in_sources = |name: &&str| path.strip_prefix(Path::new(name).join("src")).ok();
-    let Some(within) = STUDENT_CRATES.iter().find_map(in_sources) else { return false };
+    let Some(within) = student_crates().iter().find_map(in_sources) else { return false };
     within.extension().is_some_and(|extension| extension == "rs")
         && !["main.rs", "bin"].iter().any(|extra| within.starts_with(extra))
         && !within.iter().any(|name| name.as_encoded_bytes().starts_with(b"."))
@@ -26,7 +26,8 @@ pub fn check_files(root: &Path) -> Vec<Finding> {
     let mut findings = Vec::new();
     let mut find = |file, problem| findings.push(Finding { file, line: None, problem });
     let (mut count, mut bytes, mut largest) = (0, 0, (0, PathBuf::new()));
-    let mut open = Vec::from(STUDENT_CRATES.map(|name| Path::new(name).join("src")));
+    let mut open: Vec<PathBuf> =
+        student_crates().iter().map(|name| Path::new(name).join("src")).collect();
     while let Some(path) = open.pop() {
         let Ok(metadata) = root.join(&path).symlink_metadata() else { continue };
         if metadata.is_symlink() {
@@ -44,7 +45,7 @@ pub fn check_files(root: &Path) -> Vec<Finding> {
     if count > MAX_SOURCE_FILES || bytes > MAX_SOURCE_BYTES {
         find(largest.1, Problem::TooLarge);
     }
-    let scripts = STUDENT_CRATES.iter().map(|name| Path::new(name).join("build.rs"));
+    let scripts = student_crates().iter().map(|name| Path::new(name).join("build.rs"));
     scripts.filter(|it| root.join(it).is_file()).for_each(|it| find(it, Problem::BuildScript));
     findings
 }

@@ -5,7 +5,7 @@ use crate::names::hidden_paths;
 use crate::originals::changed_originals;
 use crate::scan::{Included, Scanned, scan};
 use crate::{Finding, Problem, Unreadable, statics, tokens};
-use course::{STUDENT_CRATES, added_dependencies};
+use course::{added_dependencies, student_crates};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -15,7 +15,8 @@ use std::path::{Path, PathBuf};
 pub fn check(root: &Path) -> Vec<Finding> {
     let mut findings = check_files(root);
     findings.extend(changed_originals(root));
-    let crates = STUDENT_CRATES.map(|name| (name, scan_library(root, name, &mut findings)));
+    let scan = |&name| (name, scan_library(root, name, &mut findings));
+    let crates: Vec<_> = student_crates().iter().map(scan).collect();
     let files = || crates.iter().flat_map(|(_, files)| files);
     let own: BTreeSet<String> = files().flat_map(|(_, it)| it.declared.iter().cloned()).collect();
     for (file, scanned) in files() {
@@ -25,7 +26,8 @@ pub fn check(root: &Path) -> Vec<Finding> {
         findings.extend(hidden.chain(unsafe_code).map(|(line, problem)| at(file, line, problem)));
     }
     findings.extend(crates.iter().flat_map(|(name, files)| added_crates(root, name, files)));
-    let position = |it: &Finding| STUDENT_CRATES.iter().position(|name| it.file.starts_with(name));
+    let position =
+        |it: &Finding| student_crates().iter().position(|name| it.file.starts_with(name));
     findings.sort_by_cached_key(|it| (!it.problem.is_refused(), position(it), it.clone()));
     findings.dedup();
     findings

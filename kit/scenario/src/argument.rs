@@ -1,5 +1,9 @@
 //! The arguments of steps: how each is written, and which values are simpler than it.
 
+mod group_name;
+
+pub use group_name::GroupName;
+
 use std::fmt;
 
 /// The words of a line that have not been read yet.
@@ -112,23 +116,9 @@ quantity!(
     Number 0..=9, "", ""
 );
 quantity!(
-    /// The number of a group of servers in Lab 4. Only the first three exist in part 4B.
-    GroupName 100..=111, "", ""
-);
-quantity!(
     /// The number of a client.
     Client 1..=3, "", ""
 );
-
-impl GroupName {
-    /// The groups that have servers in part 4B.
-    pub const REAL: [GroupName; 3] = [GroupName(100), GroupName(101), GroupName(102)];
-
-    /// 0 for the first group.
-    pub fn index(self) -> usize {
-        (self.0 - GroupName::REAL[0].0) as usize
-    }
-}
 
 choice!(
     /// What the network does to a message. A message that is held waits until it is released. So

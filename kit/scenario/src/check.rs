@@ -13,6 +13,9 @@ const MAX_COMMANDS_WITH_LARGE: u32 = 20;
 /// The most servers that have a letter.
 const MAX_SERVERS: usize = 7;
 
+/// The most groups in a part whose groups are only names.
+const MAX_GROUPS: u32 = 12;
+
 /// What the steps that were checked so far add up to. With these totals, the check of a step looks
 /// at no earlier step.
 #[derive(Debug, Default)]
@@ -89,13 +92,12 @@ impl Scenario {
             let needed = Servers(needed as u32);
             return Err(format!("part {} needs {needed}, not {servers}", part.name));
         }
-        if part.is_versioned {
+        if part.is_versioned() {
             check_versioned(step)?;
         }
-        if part.has(Feature::Groups)
-            && let Some(group) = step.groups().iter().find(|name| !GroupName::REAL.contains(name))
-        {
-            let [first, .., last] = GroupName::REAL;
+        let [GroupName(first), .., GroupName(last_real)] = part.groups();
+        let last = if part.has(Feature::Groups) { last_real } else { first + MAX_GROUPS - 1 };
+        if let Some(group) = step.groups().iter().find(|name| !(first..=last).contains(&name.0)) {
             return Err(format!(
                 "part {} has the groups {first} to {last}, not {group}",
                 part.name

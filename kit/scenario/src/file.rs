@@ -6,19 +6,14 @@ mod lines;
 mod pasted;
 
 use crate::check::Totals;
-use crate::{Part, Scenario, Step};
+use crate::edition::DEFAULT_EDITION;
+use crate::{Edition, Part, Scenario, Step};
 use lines::Line;
 use std::fmt;
 use std::str::FromStr;
 
 /// The name of the scenario among the files of a run.
 pub const FILE_NAME: &str = "scenario.txt";
-
-/// The edition of the course to which a scenario belongs if it names none.
-const DEFAULT_EDITION: &str = "2023";
-
-/// The edition that this kit plays. Its parts may have the names of other parts elsewhere.
-const EDITION: &str = DEFAULT_EDITION;
 
 const FIRST_LINE: &str = "raftlab scenario 1";
 
@@ -44,7 +39,7 @@ impl std::error::Error for LineError {}
 
 impl fmt::Display for Scenario {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        writeln!(formatter, "{FIRST_LINE}\npart {}", self.part.name)?;
+        writeln!(formatter, "{}\npart {}", first_line(self.part.edition), self.part.name)?;
         self.steps.iter().try_for_each(|step| writeln!(formatter, "{step}"))
     }
 }
@@ -53,16 +48,46 @@ impl FromStr for Scenario {
     type Err = LineError;
 
     fn from_str(text: &str) -> Result<Scenario, LineError> {
+        Edition::built_in().parse(text)
+    }
+}
+
+impl Scenario {
+    /// Like [`Edition::read`], with the parts of [`Part::ALL`].
+    ///
+    /// # Errors
+    /// If a line is invalid.
+    pub fn from_bytes(bytes: &[u8]) -> Result<Scenario, LineError> {
+        Edition::built_in().read(bytes)
+    }
+
+    /// Like [`Edition::is_scenario`], with the parts of [`Part::ALL`].
+    pub fn is_meant_by(bytes: &[u8]) -> bool {
+        Edition::built_in().is_scenario(bytes)
+    }
+
+    /// Like [`Edition::part_named_in`], with the parts of [`Part::ALL`].
+    pub fn part_named_in(bytes: &[u8]) -> Option<Part> {
+        Edition::built_in().part_named_in(bytes)
+    }
+}
+
+impl Edition {
+    fn parse(&self, text: &str) -> Result<Scenario, LineError> {
         let (lines, end) = lines::split(text);
         let missing = Line { number: end, text: String::new() };
         let (part, steps) = match find_heading(&lines) {
             Some((heading, name)) => {
-                lines[heading].read(check_edition)?;
-                (lines[heading].read(|_| read_part(&name))?, pasted::step_lines(&lines, heading)?)
+                lines[heading].read(|line| check_edition(line, self))?;
+                (
+                    lines[heading].read(|_| read_part(&name, self))?,
+                    pasted::step_lines(&lines, heading)?,
+                )
             }
             None => {
-                lines.first().unwrap_or(&missing).read(check_version)?;
-                let part = lines.get(1).unwrap_or(&missing).read(read_part_line)?;
+                lines.first().unwrap_or(&missing).read(|line| check_version(line, self))?;
+                let part =
+                    lines.get(1).unwrap_or(&missing).read(|line| read_part_line(line, self))?;
                 (part, &lines[2..])
             }
         };
@@ -76,31 +101,29 @@ impl FromStr for Scenario {
         }
         Ok(scenario)
     }
-}
 
-impl Scenario {
     /// Reads a file in UTF-8 or UTF-16. Its comments may have another encoding.
     ///
     /// # Errors
     /// If a line is invalid.
-    pub fn from_bytes(bytes: &[u8]) -> Result<Scenario, LineError> {
-        lines::decode(bytes).parse()
+    pub fn read(&self, bytes: &[u8]) -> Result<Scenario, LineError> {
+        self.parse(&lines::decode(bytes))
     }
 
     /// Whether a file begins like a scenario, even if it is invalid.
-    pub fn is_meant_by(bytes: &[u8]) -> bool {
+    pub fn is_scenario(&self, bytes: &[u8]) -> bool {
         let (lines, _) = lines::split(&lines::decode(bytes));
         lines.first().is_some_and(|line| line.text.to_lowercase().starts_with("raftlab scenario"))
-            || lines.get(1).is_some_and(|line| read_part_line(line).is_ok())
+            || lines.get(1).is_some_and(|line| read_part_line(line, self).is_ok())
             || find_heading(&lines).is_some()
     }
 
     /// Returns the part that a file names, even if the file is invalid.
-    pub fn part_named_in(bytes: &[u8]) -> Option<Part> {
+    pub fn part_named_in(&self, bytes: &[u8]) -> Option<Part> {
         let (lines, _) = lines::split(&lines::decode(bytes));
         match find_heading(&lines) {
-            Some((_, name)) => read_part(&name).ok(),
-            None => lines.iter().find_map(|line| read_part_line(line).ok()),
+            Some((_, name)) => read_part(&name, self).ok(),
+            None => lines.iter().find_map(|line| read_part_line(line, self).ok()),
         }
     }
 }
@@ -122,41 +145,50 @@ fn find_heading(lines: &[Line]) -> Option<(usize, String)> {
     lines.iter().enumerate().find_map(|(index, line)| Some((index, pasted::part_in_heading(line)?)))
 }
 
-fn check_version(line: &Line) -> Result<(), String> {
+fn first_line(edition: &str) -> String {
+    match edition {
+        DEFAULT_EDITION => FIRST_LINE.to_owned(),
+        _ => format!("{FIRST_LINE}, edition {edition}"),
+    }
+}
+
+fn check_version(line: &Line, edition: &Edition) -> Result<(), String> {
     match line.text.to_lowercase().split_whitespace().collect::<Vec<_>>()[..] {
         ["raftlab", "scenario", "1"] | ["raftlab", "scenario", "1" | "1,", "edition", _] => {
-            check_edition(line)
+            check_edition(line, edition)
         }
         ["raftlab", "scenario", version] | ["raftlab", "scenario", version, "edition", _] => {
             let version = version.trim_end_matches(',');
             Err(format!("this kit reads version 1, not version {version}"))
         }
-        _ => Err(format!("a scenario must begin with the line `{FIRST_LINE}`")),
+        _ => Err(format!("a scenario must begin with the line `{}`", first_line(edition.name))),
     }
 }
 
 /// Checks the edition that the first line of a file, or the heading in a report, names.
-fn check_edition(line: &Line) -> Result<(), String> {
+fn check_edition(line: &Line, edition: &Edition) -> Result<(), String> {
     let text = line.text.to_lowercase();
     let mut after = text.split([' ', ',']).skip_while(|word| *word != "edition").skip(1);
     match after.find(|word| !word.is_empty()).unwrap_or(DEFAULT_EDITION) {
-        EDITION => Ok(()),
+        name if name == edition.name => Ok(()),
         other => Err(format!(
-            "this scenario is for the edition {other}, but this tree has the edition {EDITION}; \
-             its own scenarios begin with `{FIRST_LINE}`"
+            "this scenario is for the edition {other}, but this tree has the edition {}; \
+             its own scenarios begin with `{}`",
+            edition.name,
+            first_line(edition.name)
         )),
     }
 }
 
 /// Reads `part 2A`, `part: PartA` or `Part A`.
-fn read_part_line(line: &Line) -> Result<Part, String> {
+fn read_part_line(line: &Line, edition: &Edition) -> Result<Part, String> {
     let text = line.text.to_lowercase().replace([' ', ':', '-', '_'], "");
-    read_part(text.strip_prefix("part").unwrap_or_default())
+    read_part(text.strip_prefix("part").unwrap_or_default(), edition)
 }
 
-fn read_part(name: &str) -> Result<Part, String> {
-    let names = || Part::ALL.map(|part| part.name).join(", ");
-    let part = Part::by_any_name(name.trim_start_matches("part"));
+fn read_part(name: &str, edition: &Edition) -> Result<Part, String> {
+    let names = || edition.parts().iter().map(|part| part.name).collect::<Vec<_>>().join(", ");
+    let part = edition.part(name.trim_start_matches("part"));
     part.ok_or_else(|| format!("expected `part` and one of {}", names()))
 }
 

@@ -16,7 +16,9 @@
 #![forbid(unsafe_code)]
 
 mod argument;
+mod built_in;
 mod check;
+mod edition;
 mod file;
 mod part;
 mod shrink;
@@ -26,6 +28,7 @@ pub use argument::{
     Action, Bytes, Client, Commands, CrashPoint, GroupName, KeyOperation, List, Message, Number,
     Outage, Party, Role, Selection, Servers, Span, Subject, Times,
 };
+pub use edition::Edition;
 pub use file::{FILE_NAME, LineError};
 pub use part::{Feature, Part};
 pub use shrink::{Trial, shrink};

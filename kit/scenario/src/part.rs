@@ -1,9 +1,7 @@
 //! The parts of the course, and what a solution can do once it has finished each of them.
 
-use Feature::{
-    Commands, Configurations, Crashes, Groups, Keys, Members, RawCommands, ServiceSnapshots,
-    TestSnapshots,
-};
+use crate::GroupName;
+use Feature::{Configurations, Keys, Members, ServiceSnapshots};
 
 /// Something that only some parts can do. A scenario may use only the features of its part.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -26,56 +24,71 @@ pub enum Feature {
     Groups,
 }
 
-/// The names that other courses have for our parts, as in `course::our_part`.
-const OTHER_NAMES: [(&str, &str); 7] =
-    [("A", "2A"), ("B", "2B"), ("C", "2C"), ("D", "2D"), ("3C", "2C"), ("3D", "2D"), ("4C", "3B")];
+/// The word of each feature, in their order, and then the word for versioned writes.
+const WORDS: [&str; 10] = [
+    "Commands",
+    "RawCommands",
+    "Crashes",
+    "TestSnapshots",
+    "ServiceSnapshots",
+    "Members",
+    "Keys",
+    "Configurations",
+    "Groups",
+    "Versions",
+];
 
-/// A part of the course, such as 2C.
+/// A part of the course in one edition.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Part {
     pub name: &'static str,
-    features: &'static [Feature],
+    pub(crate) edition: &'static str,
+    /// Whether the part has each of the `WORDS`.
+    has_word: [bool; WORDS.len()],
     /// The number of servers in each group, unless a scenario may choose it.
     pub(crate) servers: Option<usize>,
-    /// Whether writes have versions instead of request numbers, and a controller is a client.
-    pub(crate) is_versioned: bool,
-}
-
-const fn part(name: &'static str, features: &'static [Feature]) -> Part {
-    Part { name, features, servers: None, is_versioned: false }
 }
 
 impl Part {
-    pub const ALL: [Part; 10] = [
-        part("2A", &[]),
-        part("2B", &[Commands, RawCommands]),
-        part("2C", &[Commands, RawCommands, Crashes]),
-        part("2D", &[Commands, RawCommands, Crashes, TestSnapshots]),
-        part("3R", &[Commands, Crashes, ServiceSnapshots]),
-        part("3A", &[Keys, Crashes]),
-        part("3B", &[Keys, Crashes, ServiceSnapshots]),
-        part("4A", &[Configurations, Crashes]).with_servers(3),
-        part("4B", &[Keys, Configurations, Groups, Crashes, ServiceSnapshots]).with_servers(3),
-        part("5A", &[Commands, RawCommands, Crashes, TestSnapshots, Members]),
-    ];
-
-    const fn with_servers(self, servers: usize) -> Part {
-        Part { servers: Some(servers), ..self }
+    /// Creates a part from its row in the table of the course. Each word is a [`Feature`], or
+    /// `Versions`: writes have versions instead of request numbers, and a controller is a client.
+    ///
+    /// # Panics
+    /// If a word is unknown.
+    pub const fn new(
+        edition: &'static str,
+        name: &'static str,
+        mut words: &[&str],
+        servers: Option<usize>,
+    ) -> Part {
+        let mut has_word = [false; WORDS.len()];
+        while let [word, rest @ ..] = words {
+            let mut position = 0;
+            while !are_equal(WORDS[position].as_bytes(), word.as_bytes()) {
+                position += 1;
+            }
+            has_word[position] = true;
+            words = rest;
+        }
+        Part { name, edition, has_word, servers }
     }
 
-    /// The part with this name, regardless of case.
+    /// The part of [`Part::ALL`] with this name, regardless of case.
     pub fn named(name: &str) -> Option<Part> {
         Part::ALL.into_iter().find(|part| part.name.eq_ignore_ascii_case(name))
     }
 
-    /// The part with this name in our course or in another.
-    pub(crate) fn by_any_name(name: &str) -> Option<Part> {
-        let other = OTHER_NAMES.iter().find(|(theirs, _)| theirs.eq_ignore_ascii_case(name));
-        Part::named(other.map_or(name, |(_, ours)| ours))
+    pub fn has(self, feature: Feature) -> bool {
+        self.has_word[feature as usize]
     }
 
-    pub fn has(self, feature: Feature) -> bool {
-        self.features.contains(&feature)
+    pub(crate) fn is_versioned(self) -> bool {
+        self.has_word[WORDS.len() - 1]
+    }
+
+    /// The groups that have servers if the part has several.
+    pub fn groups(self) -> [GroupName; 3] {
+        GroupName::first_three(self.is_versioned())
     }
 
     /// Whether the part tests Raft by itself, with members that never change.
@@ -85,5 +98,13 @@ impl Part {
 
     pub fn has_clients(self) -> bool {
         self.has(Keys) || self.has(Configurations)
+    }
+}
+
+/// `==` cannot be used in a constant.
+const fn are_equal(one: &[u8], other: &[u8]) -> bool {
+    match (one, other) {
+        ([first, one @ ..], [second, other @ ..]) => *first == *second && are_equal(one, other),
+        _ => one.len() == other.len(),
     }
 }

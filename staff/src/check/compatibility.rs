@@ -12,7 +12,7 @@ pub use old_programs::check_old_programs;
 pub use stored_runs::replay_stored_runs;
 
 use crate::work_tree::{remove, target_directory};
-use course::root;
+use course::{DEFAULT_EDITION, root};
 use flate2::read::GzDecoder;
 use serde_json::Value;
 use staff::tree::{about, files_below};
@@ -25,6 +25,12 @@ struct Release {
     name: String,
     /// The folder with the contents of the archive.
     folder: PathBuf,
+}
+
+impl Release {
+    fn edition(&self) -> &str {
+        self.name.split_once("-edition-").map_or(DEFAULT_EDITION, |(_, edition)| edition)
+    }
 }
 
 /// Unpacks the archives of all releases. Steps run side by side, so each has its own copy.
@@ -51,8 +57,8 @@ fn unpack(archive: &Path, folder: &Path) -> Result<(), String> {
 }
 
 /// Unpacks the files that a release has stored, and returns their folder.
-pub fn unpack_stored(name: &str) -> Result<PathBuf, String> {
-    let folder = target_directory().join("releases").join(name);
+pub fn unpack_stored(name: &str, step: &str) -> Result<PathBuf, String> {
+    let folder = target_directory().join("releases").join(step).join(name);
     unpack(&root().join(format!("kit/lab/tests/stored/{name}.tar.gz")), &folder)?;
     Ok(folder.join(name))
 }

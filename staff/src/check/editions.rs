@@ -1,21 +1,29 @@
-//! The step `editions`: each other edition builds, its reference passes, it can be handed out, and
-//! it keeps what its releases promised. The kit itself is checked only in this tree.
+//! The steps for what only the edition of 2026 has: its parts, its handout, its grades and its
+//! stored files. The other steps cover the kit and the shared parts.
 
 mod stored;
+mod third;
+
+pub use third::check_third_edition;
 
 use super::CheckRun;
-use super::platforms::oldest_toolchain;
-use super::programs::{cargo, run};
-use crate::edition::{OWN_CRATES, make_tree, other_editions};
+use super::grading::require_text;
+use super::programs::{empty_folder, expect, run};
+use crate::handout::{build, tree};
 use crate::problem::Problem;
-use crate::work_tree::remove;
 use course::{Course, Make, root};
+use staff::tree::{files_below, read_text, write_file};
 use std::path::Path;
 use std::process::Command;
 
-/// The commands of make that must succeed in each edition. They share one build.
-const COMMANDS: [&[&str]; 2] =
-    [&["sim", "TEST=hunt-2 hunt-4 hunt-5", "SEEDS=10", "OPTIMIZED=0"], &["zoo-check"]];
+const EDITION: &str = "2026";
+
+/// The arguments of `make sim` for the edition's own parts.
+const SEED_BATCHES: [&[&str]; 3] = [
+    &["TEST=2 4B 4C 5", "SEEDS=1..3"],
+    &["TEST=2 5", "SEEDS=1", "CHECK=determinism"],
+    &["TEST=hunt-2 hunt-4B hunt-4C hunt-5", "SEEDS=50"],
+];
 
 /// The cases of the sweep, each with its command.
 const CASES: [(&str, &[&str]); 7] = [
@@ -31,22 +39,36 @@ const CASES: [(&str, &[&str]); 7] = [
     ("more-seeds", &["sim", "TEST=2 4 5", "SEEDS=100..200"]),
 ];
 
-pub fn check_editions(check: &CheckRun) -> Result<(), Problem> {
-    for name in other_editions() {
-        let tree = make_tree(&name)?;
-        check_own_code(&name, &tree)?;
-        COMMANDS.iter().try_for_each(|words| run(&mut make(&name, words)))?;
-        for style in ["BARE=0", "BARE=1"] {
-            let folder = tree.join("target/tmp/handout");
-            remove(&folder)?;
-            run(&mut make(&name, &["handout", style, &format!("DIR={}", folder.display())]))?;
-        }
-        stored::compare_with_release(check, &name, &tree)?;
-        let api = oldest_toolchain(check, &format!("the API of {name}")).map(|_| "api");
-        let steps = ["run", "--quiet", "--package=staff", "--", "check", "old-programs"];
-        run(cargo_in(&tree, &steps).args(api))?;
+pub fn check_reference(check: &CheckRun) -> Result<(), Problem> {
+    stored::compare_with_release(check)?;
+    SEED_BATCHES.iter().try_for_each(|words| run(make(&["sim", "OPTIMIZED=1"]).args(*words)))
+}
+
+/// The handout has solved parts of its own, and a shared part comes next.
+pub fn check_handout(_: &CheckRun) -> Result<(), Problem> {
+    run(&mut make(&["zoo-check"]))?;
+    run(&mut make(&["check-course", "THROUGH=2B", "SEEDS=1"]))?;
+    stored::compare_cargo_tests()
+}
+
+/// Grades a part of its own and a shared one, for two students who each hand in one crate.
+pub fn check_grading(_: &CheckRun) -> Result<(), Problem> {
+    let folder = empty_folder("tmp/check-grading")?;
+    for (student, name) in [("kim", "kvsrv1"), ("lee", "raft")] {
+        let sources = root().join(name).join("src");
+        let files = tree::read(&sources, files_below(&sources, Path::is_dir, |_| false)?)?;
+        build::write(&folder.join("class").join(student).join(name).join("src"), &files)?;
     }
-    Ok(())
+    write_file(&folder.join("grade.toml"), "parts = ['2A', '3A']\nseeds = '0..2'\n")?;
+    let mut grade = make(&["grade"]);
+    for (setting, name) in [("DIRS", "class"), ("RULES", "grade.toml"), ("OUT", "grades")] {
+        grade.arg(format!("{setting}={}", folder.join(name).display()));
+    }
+    expect(&mut grade, true, "2 submissions graded")?;
+    let table = read_text(&folder.join("grades/grades.csv"))?;
+    require_text("grades.csv", &table, "\nkim,100,200,100,0,")?;
+    require_text("grades.csv", &table, "\nlee,100,200,0,100,")?;
+    expect(grade.arg("EDITION=2023"), false, "has a grade of the edition 2026").map(drop)
 }
 
 pub fn all_cases(_: &Course) -> Result<Vec<String>, Problem> {
@@ -55,35 +77,11 @@ pub fn all_cases(_: &Course) -> Result<Vec<String>, Problem> {
 
 pub fn check_case(check: &CheckRun) -> Result<(), Problem> {
     let (_, words) = CASES.iter().find(|(case, _)| *case == check.case).expect("a known case");
-    other_editions().iter().try_for_each(|name| run(&mut make(name, words)))
+    run(&mut make(words))
 }
 
-fn make(edition: &str, words: &[&str]) -> Command {
+fn make(words: &[&str]) -> Command {
     let mut make = Command::new("make");
-    Make::clear(make.current_dir(root()).args(words).arg(format!("EDITION={edition}")));
+    Make::clear(make.current_dir(root()).args(words).arg(format!("EDITION={EDITION}")));
     make
-}
-
-fn cargo_in(tree: &Path, words: &[&str]) -> Command {
-    let mut cargo = cargo(words);
-    let build = tree.join("target");
-    cargo.current_dir(tree).env("CARGO_TARGET_DIR", &build).env("CARGO_BUILD_BUILD_DIR", build);
-    cargo
-}
-
-/// Lints the packages that only this edition has, and runs the unit tests of its own files.
-fn check_own_code(name: &str, tree: &Path) -> Result<(), Problem> {
-    let own = OWN_CRATES.iter().filter(|(edition, _)| *edition == name).flat_map(|it| it.1);
-    let libraries: Vec<String> = own.map(|name| format!("--package={name}")).collect();
-    let tests: Vec<String> = libraries.iter().map(|package| format!("{package}-tests")).collect();
-    let in_tree = |words: &[&str]| cargo_in(tree, words);
-    run(in_tree(&["fmt", "--check"]).args(&libraries).args(&tests))?;
-    let lints = ["--", "-D", "warnings"];
-    run(in_tree(&["clippy", "--quiet", "--all-targets"])
-        .args(&libraries)
-        .args(&tests)
-        .args(lints))?;
-    run(in_tree(&["test", "--quiet", "--package=shardcfg"]).args(&libraries))?;
-    run(&mut in_tree(&["test", "--quiet", "--package=course", "--lib", "edition::"]))?;
-    run(&mut in_tree(&["test", "--quiet", "--package=explain", "--test=tables"]))
 }

@@ -3,11 +3,11 @@
 
 use crate::problem::Problem;
 use crate::results::Results;
-use course::{VERSION, root};
+use course::{RELEASE, root};
 use staff::tree::{read_text, replace_file};
 
 pub fn record_in(folder: &str) -> String {
-    format!("{folder}/seeds-{VERSION}.txt")
+    format!("{folder}/seeds-{RELEASE}.txt")
 }
 
 /// Compares the runs with seed 0 with this version's record in a folder of the tree. Writes the
@@ -26,7 +26,7 @@ pub fn compare_with_record(results: &Results, folder: &str) -> Result<(), Proble
     let Some(test) = first_changed_test(&record, &lines) else { return Ok(()) };
     Err(Problem::Found(format!(
         "seed 0 of {test} differs from {path}: increase the version in Cargo.toml, or delete \
-         that file if {VERSION} is not released yet"
+         that file if {RELEASE} is not released yet"
     )))
 }
 

@@ -7,7 +7,7 @@ use super::{test_programs, valgrind};
 use crate::check_course::tree_names;
 use crate::cli::{Arguments, Command};
 use crate::problem::Problem;
-use Lane::{Alone, Edition, Grading, Handout, Oldest, Tree};
+use Lane::{Alone, Grading, Handout, Oldest, Tree};
 use course::Course;
 use std::fmt;
 use std::path::PathBuf;
@@ -22,7 +22,6 @@ const DEADLINE_IN_SWEEP: Duration = Duration::from_secs(60 * 60);
 pub enum Lane {
     Tree,
     Handout,
-    Edition,
     Grading,
     Oldest,
     /// The step depends on real time, so a compiler would disturb it.
@@ -54,15 +53,18 @@ pub const STEPS: &[Step] = &[
     check_all("old-programs", Tree, compatibility::check_old_programs),
     check_all("seeds", Tree, reference::simulate_many_seeds),
     check_all("hunts", Tree, hunts::hunt_on_reference),
+    check_all("editions", Tree, editions::check_reference),
     check_all("handouts", Handout, samples::check_handouts),
     check_all("keep", Handout, hunts::hunt_and_keep_in_handout),
     check_all("stored-runs", Handout, compatibility::replay_stored_runs),
     check_all("variations", Handout, samples::check_variations),
     check_all("bugs", Handout, samples::check_bugs),
     check_all("stored-reports", Handout, stored_reports::compare),
-    check_all("editions", Edition, editions::check_editions),
+    check_all("edition-handout", Handout, editions::check_handout),
+    check_all("third-edition", Handout, editions::check_third_edition),
     check_all("grading", Grading, grading::grade_sample_class),
     check_all("layouts", Grading, layouts::check_both_layouts),
+    check_all("edition-grading", Grading, editions::check_grading),
     check_all("oldest-rust", Oldest, platforms::test_with_oldest_rust),
     check_all("api", Oldest, compatibility::check_api),
     check_all("library-tests", Alone, test_programs::run_library_tests),

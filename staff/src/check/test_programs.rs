@@ -7,6 +7,7 @@ use super::programs::{
     build_artifacts, cannot_start, cargo, count_passed, require_component, require_git,
 };
 use super::{CheckRun, reference};
+use crate::handout::editions;
 use crate::parallel;
 use crate::problem::Problem;
 use course::{CargoArtifact, Make, Supervisor};
@@ -98,7 +99,8 @@ fn run_all(check: &CheckRun, programs: Vec<(String, Command)>) -> Result<(), Pro
 /// Builds test programs. Returns the name and the command of each one that is not graded.
 fn build_test_programs(check: &CheckRun, what: &[&str]) -> Result<Vec<(String, Command)>, Problem> {
     let mut built = build_artifacts(cargo_test(check, what).arg("--no-run"))?;
-    built.retain(|it| check.course.parts.iter().all(|part| part.binary != it.name));
+    let parts = editions::all()?.iter().flat_map(|edition| &edition.course.parts);
+    built.retain(|it| parts.clone().all(|part| part.binary != it.name));
     // Integration tests take longer. If they came last, the other cores would wait for them.
     built
         .sort_by_key(|it| Reverse((it.is_integration_test, it.directory.clone(), it.name.clone())));

@@ -7,7 +7,7 @@
 
 use crate::handout::through::Through;
 use crate::handout::tree::{Tree, read_crates, tree, with_crates};
-use course::{Course, Part, STUDENT_CRATES};
+use course::{Course, Part, PartKey, edition, student_crates};
 use staff::tree::{about, root};
 use std::fs;
 use std::path::Path;
@@ -23,7 +23,7 @@ pub struct EarlierSolution {
 
 impl EarlierSolution {
     pub fn all() -> Result<Vec<EarlierSolution>, String> {
-        let folder = root().join(SOLUTIONS_FOLDER);
+        let folder = root().join(edition().own(SOLUTIONS_FOLDER));
         let mut all = Vec::new();
         // A new edition has no earlier handouts.
         if !folder.exists() {
@@ -52,12 +52,12 @@ impl EarlierSolution {
     pub fn solved_parts(&self, course: &Course) -> Vec<String> {
         let is_there = |name: &&&str| self.files.contains_key(&Path::new(name).join("src/lib.rs"));
         let packages: Vec<String> =
-            STUDENT_CRATES.iter().filter(is_there).map(|name| format!("{name}-tests")).collect();
+            student_crates().iter().filter(is_there).map(|name| format!("{name}-tests")).collect();
         let has_members = self.files.contains_key(Path::new("raft/src/members.rs"));
         let is_solved = |part: &&Part| {
             !part.is_beyond()
                 && packages.contains(&part.package)
-                && (part.lab() != "5" || has_members)
+                && (part.key != PartKey::MEMBERS || has_members)
         };
         course.parts.iter().filter(is_solved).map(|part| part.name.clone()).collect()
     }

@@ -2,7 +2,7 @@
 //! parts must fail with a message that names an open task.
 
 use crate::results::Results;
-use course::{CauseId, Part, Run, RunVerdict, Test};
+use course::{CauseId, Part, PartKey, Run, RunVerdict, Test, edition};
 
 /// The expected result of every run of a test.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -58,7 +58,8 @@ fn names_a_task(run: &Run, part: &Part, open: &[String]) -> bool {
     let cause = run.failure_cause();
     // A solution without 2C reaches no `todo!`, but saves nothing.
     let saves_nothing = cause.is(CauseId::SavedBeforeReply) || cause.is(CauseId::Persistence);
-    let missing = if saves_nothing { Some("2C") } else { cause.value("part") };
+    let persistence = edition().course.part(&PartKey::PERSISTENCE).map(|part| part.name.as_str());
+    let missing = if saves_nothing { persistence } else { cause.value("part") };
     let named = |open: &String| missing == Some(open);
     let until = open.iter().position(|open| open == part.in_course());
     open.iter().take(until.map_or(0, |last| last + 1)).any(named)

@@ -3,7 +3,7 @@
 
 use crate::grade::sanitize::one_line;
 use crate::work_tree::{BuildFailure, CompileLimits};
-use course::{STUDENT_CRATES, added_dependencies, dependencies, real_dependencies};
+use course::{added_dependencies, dependencies, real_dependencies, student_crates};
 use serde_json::Value;
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -79,7 +79,7 @@ fn is_in_submission(error: &Value) -> bool {
     let is_about_source = !message["spans"][0].is_null()
         || code.is_some()
         || ERRORS_WITHOUT_PLACE.iter().any(|known| text.contains(known));
-    STUDENT_CRATES.contains(&package.trim_end_matches("-tests"))
+    student_crates().contains(&package.trim_end_matches("-tests"))
         && is_about_source
         && !code.is_some_and(|code| DAMAGED_BUILD_CODES.contains(&code))
 }

@@ -11,7 +11,7 @@ use crate::grade::tester::{Setup, Tester, results_key};
 use crate::handout::tree::Tree;
 use crate::parallel;
 use crate::work_tree::target_directory;
-use course::{Part, VERSION};
+use course::{Part, version};
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::{Path, PathBuf};
 use std::sync::Once;
@@ -115,7 +115,7 @@ impl<'g> Grader<'g> {
 fn input_hash(setup: &Setup, sources: &Tree) -> String {
     let mut hasher = DefaultHasher::new();
     let rules = format!("{:?}", setup.rules);
-    (sources, setup.handout, VERSION, rules, &setup.limits.variables).hash(&mut hasher);
+    (sources, setup.handout, version(), rules, &setup.limits.variables).hash(&mut hasher);
     format!("{:016x}", hasher.finish())
 }
 

@@ -5,7 +5,7 @@
 
 use crate::handout::manifests::{self, Entry};
 use crate::handout::tree::{self, Tree};
-use course::STUDENT_CRATES;
+use course::student_crates;
 use staff::tree::{about, root};
 use std::path::Path;
 
@@ -13,7 +13,7 @@ use std::path::Path;
 const RESTRICTED_CRATES: [&str; 5] = ["labdisk", "labrpc", "labrt", "log", "std"];
 
 pub fn restrict_handout(mut handout: Tree) -> Result<Tree, String> {
-    for name in STUDENT_CRATES {
+    for &name in student_crates() {
         edit_manifest(&mut handout, &Path::new(name).join("Cargo.toml"), restrict_manifest_entry)?;
     }
     // Nothing is compiled twice in the same place, so incremental compilation would not help.

@@ -1,10 +1,9 @@
 //! The saved grades: a folder for each submission, and a table of the class.
 
-use crate::edition::DEFAULT_EDITION;
 use crate::grade::formats;
 use crate::grade::own_files::OwnFiles;
 use crate::grade::sheet::Grade;
-use course::{Course, EDITION};
+use course::{Course, DEFAULT_EDITION};
 use serde_json::Value;
 use std::collections::BTreeSet;
 use std::fs;
@@ -39,14 +38,15 @@ fn damaged(error: serde_json::Error) -> String {
 
 /// Refuses a folder with grades of another edition, whose parts have the same names as ours.
 pub fn check_edition(out: &Path) -> Result<(), String> {
+    let ours = course::edition().name();
     for name in saved_names(out) {
         let Ok(json) = read_json(&out.join(&name)) else { continue };
         let edition = json["edition"].as_str().unwrap_or(DEFAULT_EDITION);
-        if edition != EDITION {
+        if edition != ours {
             let found =
                 format!("{} has a grade of the edition {edition}", out.join(name).display());
             return Err(format!(
-                "{found}, not {EDITION}: grade with EDITION={edition}, or name another OUT"
+                "{found}, not {ours}: grade with EDITION={edition}, or name another OUT"
             ));
         }
     }
@@ -101,8 +101,9 @@ pub fn save_grade(folder: &Path, latest: &Grade, whole: &Grade) -> Result<Vec<Pa
     // This file comes first, because the next command can make the others from it.
     let mut json = serde_json::to_value(whole).map_err(|error| error.to_string())?;
     json["version"] = FORMAT_VERSION.into();
-    if EDITION != DEFAULT_EDITION {
-        json["edition"] = EDITION.into();
+    let edition = course::edition().name();
+    if edition != DEFAULT_EDITION {
+        json["edition"] = edition.into();
     }
     files.write("grade.json", &pretty(&json))?;
     files.write("grade.md", &formats::to_markdown(whole))?;

@@ -2,11 +2,11 @@
 //! else. Students hand in the whole tree, one crate, or only its `src` folder. These may be in any
 //! folder, next to older copies.
 
-use crate::edition::OWN_CRATES;
 use crate::grade::files::{SubmittedFile, SubmittedFiles, entries_within};
 use crate::grade::files::{is_archive, name_without_archive_ending};
+use crate::handout::editions;
 use crate::handout::tree::Tree;
-use course::{EDITION, STUDENT_CRATES};
+use course::{Edition, edition, student_crates};
 use restrictions::{MAX_SOURCE_BYTES, MAX_SOURCE_FILES, is_source};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::OsStr;
@@ -36,7 +36,7 @@ pub fn read(files: &SubmittedFiles) -> Result<Submission, SubmissionError> {
     }
     let found = find_crates(files);
     let mut submission = Submission { unread: find_unread(files, &found), ..Submission::default() };
-    for name in STUDENT_CRATES {
+    for &name in student_crates() {
         let mut copies = found.iter().filter(|found| found.name == name);
         // If a crate is missing, the student has not begun its lab.
         let Some(first) = copies.next() else { continue };
@@ -68,17 +68,23 @@ pub fn read(files: &SubmittedFiles) -> Result<Submission, SubmissionError> {
 /// Says why a submission belongs to another edition, if it has crates of that one and none that
 /// only this one has. Raft is the same in all editions.
 fn other_edition(files: &SubmittedFiles) -> Option<String> {
-    let has = |name: &&&str| {
+    let is_submitted = |name: &&str| {
         let library = Path::new(name).join("src/lib.rs");
         files.keys().any(|path| path.ends_with(&library))
     };
-    let with_crate = |(edition, crates): (_, &[_])| Some((edition, *crates.iter().find(has)?));
-    let found: Vec<(&str, &str)> = OWN_CRATES.into_iter().filter_map(with_crate).collect();
-    let (edition, name) = found.first().filter(|_| found.iter().all(|it| it.0 != EDITION))?;
-    Some(format!(
-        "its crate {name} belongs to the edition {edition}, not {EDITION}: grade it with \
-         EDITION={edition}"
-    ))
+    let only_in = |one: &Edition, other: &Edition| {
+        let mut submitted = one.outline.crate_names().filter(is_submitted);
+        submitted.find(|name| other.outline.crate_names().all(|it| it != *name)).map(String::from)
+    };
+    let ours = edition();
+    editions::all().ok()?.iter().filter(|other| only_in(ours, other).is_none()).find_map(|other| {
+        Some(format!(
+            "its crate {} belongs to the edition {theirs}, not {}: grade it with EDITION={theirs}",
+            only_in(other, ours)?,
+            ours.name(),
+            theirs = other.name(),
+        ))
+    })
 }
 
 /// Returns the first archive or folder that cannot be read and may contain a crate. An archive does
@@ -112,7 +118,7 @@ fn explain_no_sources(files: &SubmittedFiles) -> SubmissionError {
         }
         _ => None,
     });
-    let wanted = STUDENT_CRATES.join("/src, ");
+    let wanted = student_crates().join("/src, ");
     match unread {
         Some(why) => SubmissionError::NeedsReview(why),
         None => SubmissionError::NoSolution(format!("it has no sources: there is no {wanted}/src")),
@@ -171,17 +177,6 @@ fn is_possible_path(path: &Path, sources: &Tree) -> bool {
         && path.iter().all(|name| name.len() <= MAX_NAME_BYTES)
         && !path.ancestors().any(|folder| sources.contains_key(folder))
 }
-
-/// For each crate, a name that the tests need and that no other crate exports. It identifies a
-/// `src` folder without a manifest. Later crates may mention the names of earlier ones, so the last
-/// match counts.
-const IDENTIFYING_EXPORTS: [(&str, &str); 5] = [
-    ("raft", "ApplyMsg"),
-    ("rsm", "StateMachine"),
-    ("kvraft", "KvServer"),
-    ("shardctrler", "ShardCtrler"),
-    ("shardkv", "ShardKv"),
-];
 
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct SubmittedCrate {
@@ -264,14 +259,17 @@ fn crate_by_library_file(path: &Path, files: &SubmittedFiles) -> Option<Submitte
             let exports = |name: &str| {
                 library.split(|it: char| !it.is_alphanumeric() && it != '_').any(|it| it == name)
             };
-            IDENTIFYING_EXPORTS.iter().rfind(|(_, name)| exports(name))?.0
+            // Later crates may mention the names of earlier ones, so the last best match counts.
+            let crates = edition().outline.crates.iter();
+            let matching = crates.filter(|student| student.exports.split(' ').all(exports));
+            &matching.max_by_key(|student| student.exports.split(' ').count())?.name
         }
     };
     Some(SubmittedCrate { name, sources: sources.to_owned(), solution_folder: folder.to_owned() })
 }
 
 fn student_crate_named(name: &OsStr) -> Option<&'static str> {
-    STUDENT_CRATES.into_iter().find(|it| name == *it)
+    student_crates().iter().copied().find(|it| name == *it)
 }
 
 #[cfg(test)]

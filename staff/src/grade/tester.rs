@@ -12,7 +12,7 @@ use crate::grade::submission::Submission;
 use crate::handout::tree::{Tree, with_crates};
 use crate::results::Results;
 use crate::work_tree::{CompileLimits, Profile, WorkTree, target_directory};
-use course::{Course, Part, RunVerdict, STUDENT_CRATES, full_disk_message, without_values};
+use course::{Course, Part, RunVerdict, full_disk_message, student_crates, without_values};
 use std::collections::BTreeMap;
 use std::fs;
 use std::iter;
@@ -74,7 +74,7 @@ impl<'s> Tester<'s> {
         }
         self.work_tree.build_runner()?;
         let of_tests = packages.iter().map(|parts| parts[0].package.as_str());
-        self.work_tree.keep_build(STUDENT_CRATES.into_iter().chain(of_tests))
+        self.work_tree.keep_build(student_crates().iter().copied().chain(of_tests))
     }
 
     /// Returns the graded parts in course order, grouped by the package of their tests.
@@ -130,7 +130,7 @@ impl<'s> Tester<'s> {
         let manifest: toml::Table = manifest.parse().unwrap_or_default();
         let dependencies = manifest.get("dependencies");
         let is_needed = |name: &&str| dependencies.is_some_and(|table| table.get(name).is_some());
-        let direct = STUDENT_CRATES.into_iter().filter(is_needed);
+        let direct = student_crates().iter().copied().filter(is_needed);
         direct.flat_map(|name| iter::once(name).chain(self.student_dependencies(name))).collect()
     }
 

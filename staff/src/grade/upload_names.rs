@@ -1,7 +1,7 @@
 //! Reads the names of uploads: the student's part of a name from Canvas, Moodle, Blackboard or
 //! Brightspace, and the words that mark a copy or a lab instead of a person.
 
-use course::STUDENT_CRATES;
+use course::student_crates;
 use std::collections::BTreeSet;
 
 /// The words that people and file managers add to the name of a copy, and that name no person.
@@ -102,7 +102,7 @@ pub fn name_several_people<'n>(names: impl Iterator<Item = &'n str>) -> bool {
 
 fn personal_words(name: &str) -> Vec<String> {
     let is_personal = |word: &String| {
-        let others = [VERSION_WORDS, &STUDENT_CRATES, &["my", "lab", "zip", "tar", "gz", "tgz"]];
+        let others = [VERSION_WORDS, student_crates(), &["my", "lab", "zip", "tar", "gz", "tgz"]];
         !others.concat().contains(&word.as_str()) && !is_count(word) && !names_only_work(word)
     };
     let words = name.split(SEPARATORS).filter(|word| !word.is_empty());
@@ -142,8 +142,8 @@ pub fn original_name<'n>(name: &'n str, marks: &[&str]) -> &'n str {
 /// Returns a name without the crate at its start or end: `bob` for `bob-kvraft`.
 pub fn without_crate(name: &str) -> &str {
     match (split_last_word(name), name.split_once(SEPARATORS)) {
-        ((before, last), _) if STUDENT_CRATES.contains(&last) => before,
-        (_, Some((first, rest))) if STUDENT_CRATES.contains(&first) => rest,
+        ((before, last), _) if student_crates().contains(&last) => before,
+        (_, Some((first, rest))) if student_crates().contains(&first) => rest,
         _ => name,
     }
 }

@@ -1,5 +1,6 @@
 //! Turns a guided handout into a bare one, for students who design their own solution.
 
+use super::editions;
 use super::through::Through;
 use super::tree::{Tree, read_crates, with_crates};
 use course::{Course, Part};
@@ -17,7 +18,7 @@ pub fn make_bare(workspace: &Path, guided: &Tree, through: &Through) -> Result<T
     let course = Course::load();
     let filled = course.parts.iter().filter(|part| through.filled().contains(&part.name));
     let filled: Vec<&str> = filled.map(Part::student_crate).collect();
-    let mut crates = read_crates(&workspace.join(CRATES))?;
+    let mut crates = editions::with_names(read_crates(&workspace.join(CRATES))?)?;
     crates.retain(|path, _| !filled.iter().any(|name| path.starts_with(name)));
     let mut tree = with_crates(guided, &crates);
     for part in course.parts.iter().filter(|part| !filled.contains(&part.student_crate())) {

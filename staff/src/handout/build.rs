@@ -3,7 +3,7 @@
 
 use super::tree::{Tree, notice_of_unknown};
 use crate::capture;
-use course::{STUDENT_CRATES, cargo};
+use course::{cargo, student_crates};
 use staff::tree::{about, root};
 use std::fs::{self, Permissions};
 use std::io;
@@ -60,7 +60,7 @@ fn copy_executable_bit(source: &Path, file: &Path) -> io::Result<()> {
 
 /// Formats the students' crates, and removes the packages that are left out from Cargo.lock.
 pub fn finish(directory: &Path) -> Result<(), String> {
-    let packages = STUDENT_CRATES.iter().flat_map(|name| ["--package", name]);
+    let packages = student_crates().iter().flat_map(|name| ["--package", name]);
     run(directory, cargo(), ["fmt"].into_iter().chain(packages))?;
     run(directory, cargo(), ["metadata", "--format-version", "1"])
 }

@@ -46,6 +46,16 @@ pub fn remove_kit_tests(tree: &mut Tree) -> Result<(), String> {
     Ok(())
 }
 
+/// Returns a source without the `#[test]` functions with these names.
+pub fn without_functions(source: &str, names: &[&str]) -> Result<String, String> {
+    let mut found = SourceScan::default();
+    found.scan(source.parse().map_err(|error| format!("{error}"))?);
+    let lines: Vec<&str> = source.lines().collect();
+    let is_named = |line: &str| names.iter().any(|name| line.contains(&format!("fn {name}(")));
+    found.test_lines.retain(|test| test.clone().any(|number| is_named(lines[number - 1])));
+    Ok(found.without_tests(source))
+}
+
 /// Returns a source with empty lines in place of the items before the first one that may matter.
 /// Parsing all of the kit would take seconds.
 fn blank_irrelevant_start(source: &str) -> String {

@@ -4,6 +4,7 @@
 //! A line belongs to a solution if it is long enough to be specific, and if it appears in the
 //! reference only where marks cover it.
 
+use super::editions;
 use super::marks::MarkedSource;
 use super::through::Through;
 use super::tree::{self, Tree, in_student_crate};
@@ -32,7 +33,7 @@ impl SolutionLines {
     pub fn read(through: &Through) -> Result<SolutionLines, String> {
         let mut solutions = SolutionLines::default();
         let whole = tree::tree(&root(), &through.everything())?;
-        let sources = tree::take_sources(&mut tree::files(&root())?);
+        let sources = tree::take_sources(&mut editions::with_names(tree::files(&root())?)?);
         for (path, text) in sources.iter().filter(|(path, _)| whole.contains_key(*path)) {
             let about = |problem| format!("{}:{problem}", path.display());
             solutions.add_source(text, through).map_err(about)?;

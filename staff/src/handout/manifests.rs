@@ -5,7 +5,7 @@
 //! on features of winnow, and every student's first build would have to compile them.
 
 use super::marks::join_collapsing_blanks;
-use course::STUDENT_CRATES;
+use course::student_crates;
 use std::ops::Range;
 use std::path::Path;
 use toml::Spanned;
@@ -32,7 +32,7 @@ pub fn adapt_workspace_manifest(
         };
         is_left_out(folder.as_ref()).then(String::new)
     })?;
-    let default = [&STUDENT_CRATES[..], &["tests/*", "kit/lab"]].concat();
+    let default = [student_crates(), &["tests/*", "kit/lab"]].concat();
     let with_default = |entry: &Entry| format!("default-members = {default:?}\n{}", entry.source);
     edit(&text, |entry| (entry.path == ["workspace", "members"]).then(|| with_default(entry)))
 }

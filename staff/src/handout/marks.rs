@@ -35,12 +35,16 @@ const MISSPELT_MARK_MESSAGE: &str =
 const MISPLACED_TASK_MESSAGE: &str =
     "a TASK needs a sentence, and must be first in its function's body";
 
+/// The index of a part that the edition lacks, such as `2023/5A`. It is never filled in, and sets
+/// no task.
+const NOT_IN_COURSE: usize = usize::MAX;
+
 /// A mark. Its lines are counted from 0.
 #[derive(Debug)]
 struct Mark<'t> {
     is_task: bool,
     part: &'t str,
-    /// The index of the part in the course.
+    /// The index of the part in the course, or [`NOT_IN_COURSE`].
     part_index: usize,
     sentence: String,
     /// The lines of the mark itself.
@@ -79,7 +83,9 @@ impl<'t> MarkedSource<'t> {
             let mark = Mark::read(&lines, at, through).map_err(about)?;
             let is_inside =
                 |it: &&Mark| it.covered_lines.contains(&at) && it.part_index >= mark.part_index;
-            if let Some(outer) = marks.iter().find(is_inside) {
+            if let Some(outer) = marks.iter().find(is_inside)
+                && outer.part_index != NOT_IN_COURSE
+            {
                 let place = format!("whose mark in line {} covers this", outer.own_lines.start + 1);
                 return Err(about(format!(
                     "{} is not later than {}, {place}",
@@ -168,7 +174,7 @@ impl<'t> Mark<'t> {
     fn read(lines: &[&'t str], at: usize, through: &Through) -> Result<Mark<'t>, String> {
         let (is_task, words) = parse_mark_keyword(lines[at]).ok_or(MISSPELT_MARK_MESSAGE)?;
         let (part, sentence) = words.split_once(':').unwrap_or((words, ""));
-        let part_index = through.position(part)?;
+        let part_index = if part.contains('/') { NOT_IN_COURSE } else { through.position(part)? };
         let here = indent(lines[at]);
         let goes_on = |line: &&&str| indent(line) == here && line.trim().starts_with("//   ");
         let end = at + 1 + lines[at + 1..].iter().take_while(goes_on).count();
@@ -194,6 +200,10 @@ impl<'t> Mark<'t> {
     fn placeholder_lines(&self, in_body: bool, lines: &[&str]) -> Vec<String> {
         let task = format!("{}: {}", self.part, self.sentence);
         let indent = indent(lines[self.own_lines.start]);
+        if self.part_index == NOT_IN_COURSE {
+            let body = " ".repeat(indent) + "unimplemented!(\"this course does not need this\")";
+            return Vec::from_iter(in_body.then_some(body));
+        }
         match (self.sentence.is_empty(), in_body) {
             (true, _) => Vec::new(),
             (false, true) => task_text::task_as_todo(&task, indent),

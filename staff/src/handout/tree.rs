@@ -8,8 +8,8 @@
 
 use super::marks::{MarkedSource, first_mark, first_mark_in_non_rust};
 use super::through::{Style, Through};
-use super::{allow_list, bare, kit_tests, manifests};
-use course::STUDENT_CRATES;
+use super::{allow_list, bare, editions, guide, kit_tests, manifests, table};
+use course::student_crates;
 use staff::tree::{about, files_below};
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -83,7 +83,7 @@ fn is_left_out(path: &Path) -> bool {
 }
 
 pub fn in_student_crate(path: &Path) -> bool {
-    STUDENT_CRATES.iter().any(|name| path.starts_with(name))
+    student_crates().iter().any(|name| path.starts_with(name))
 }
 
 /// Whether a path is a source of a student's crate, which may contain marks.
@@ -99,17 +99,22 @@ pub fn tree(workspace: &Path, through: &Through) -> Result<Tree, String> {
 /// Returns the handout that is made from these files of a workspace.
 pub fn handed_out(workspace: &Path, files: Tree, through: &Through) -> Result<Tree, String> {
     let mut tree = files;
+    editions::remove_foreign_tests(&mut tree)?;
+    let mut tree = editions::with_names(tree)?;
     let sources = take_sources(&mut tree);
     refuse_marks_elsewhere(&tree)?;
     if !sources.values().any(|text| first_mark(text).is_some()) {
-        let crates = STUDENT_CRATES.join(", ");
+        let crates = student_crates().join(", ");
         return Err(format!("no task is marked in {crates}: is this a handout already?"));
     }
     kit_tests::remove_kit_tests(&mut tree)?;
     tree.extend(strip_open_solutions(&sources, through)?);
+    guide::make_guide(&mut tree)?;
+    table::replace_table(&mut tree)?;
     if through.style == Style::Bare {
         tree = bare::make_bare(workspace, &tree, through)?;
     }
+    editions::add_provided(&mut tree)?;
     for (path, text) in &mut tree {
         if let Ok(whole) = str::from_utf8(text) {
             *text = adapt_for_handout(path, whole).map_err(about(path))?.into_bytes();
@@ -117,7 +122,7 @@ pub fn handed_out(workspace: &Path, files: Tree, through: &Through) -> Result<Tr
     }
     let readme = workspace.join(README);
     let text = fs::read(&readme).map_err(about(&readme))?;
-    tree.insert(PathBuf::from("README.md"), text);
+    tree.insert(PathBuf::from("README.md"), guide::render(README.as_ref(), &text)?);
     Ok(tree)
 }
 
@@ -152,9 +157,9 @@ fn strip_open_solutions(
     Ok(kept.map(hand_out).collect())
 }
 
-/// Reads a folder that contains students' crates.
+/// Reads those students' crates in a folder that this edition has.
 pub fn read_crates(folder: &Path) -> Result<Tree, String> {
-    read(folder, files_below(folder, Path::is_dir, |_| false)?)
+    read(folder, files_below(folder, Path::is_dir, |path| !in_student_crate(path))?)
 }
 
 /// Returns a tree in which these crates replace its own. The whole `src` of a crate is replaced,
@@ -172,7 +177,7 @@ fn refuse_marks_elsewhere(tree: &Tree) -> Result<(), String> {
         let is_rust = path.extension().is_some_and(|extension| extension == "rs");
         let first = if is_rust { first_mark } else { first_mark_in_non_rust };
         if let Some(line) = str::from_utf8(text).ok().and_then(first) {
-            let crates = STUDENT_CRATES.join(", ");
+            let crates = student_crates().join(", ");
             let problem =
                 format!("only the students' crates ({crates}) may contain TASK and FROM marks");
             return Err(format!("{}:{line}: {problem}", path.display()));
@@ -201,7 +206,10 @@ fn list_known_and_unknown(workspace: &Path) -> Result<(Vec<PathBuf>, Vec<PathBuf
         }
         !is_known
     };
-    let files = files_below(workspace, Path::is_dir, |it| is_left_out(it) || is_unknown(it))?;
+    let foreign = editions::foreign_folders()?;
+    let is_foreign = |path: &Path| foreign.iter().any(|folder| path == Path::new(folder));
+    let is_skipped = |path: &Path| is_left_out(path) || is_foreign(path) || is_unknown(path);
+    let files = files_below(workspace, Path::is_dir, is_skipped)?;
     Ok((files, unknown.into_inner().into_iter().collect()))
 }
 
@@ -234,26 +242,32 @@ pub fn is_in_module(source: &Path, module: &Path) -> bool {
     source == module || source.starts_with(module.with_extension(""))
 }
 
-/// Removes the lines that name left-out files: members of the workspace, makefiles and pages.
+/// Removes the lines that name left-out files: members of the workspace, and makefiles.
 fn adapt_for_handout(path: &Path, text: &str) -> Result<String, String> {
-    let is_student = |file: &str| STUDENT_CRATES.iter().any(|it| path == Path::new(it).join(file));
-    let named: fn(&str) -> Option<PathBuf> = match path.to_str() {
-        Some("Cargo.toml") => return manifests::adapt_workspace_manifest(text, is_left_out),
-        // `-include staff/staff.mk`
-        Some("Makefile") => {
-            |line| Some(line.trim().trim_start_matches('-').strip_prefix("include ")?.into())
+    match path.to_str() {
+        Some("Cargo.toml") => {
+            let foreign = editions::foreign_folders()?;
+            // A profile names a package without its folder.
+            let is_foreign = |it: &Path| foreign.iter().any(|other| Path::new(other).ends_with(it));
+            manifests::adapt_workspace_manifest(text, |it| is_left_out(it) || is_foreign(it))
         }
-        // `- [For staff](for-staff.md)`
-        Some("docs/SUMMARY.md") => {
-            |line| Some(Path::new("docs").join(line.split_once("](")?.1.split_once(')')?.0))
+        Some("Makefile") => Ok(without_staff_makefiles(text)),
+        _ if path.ends_with("Cargo.toml") => manifests::adapt_package_manifest(path, text),
+        _ if path.ends_with("src/lib.rs") && in_student_crate(path) => {
+            Ok(with_allow_unused(&with_example_not_run(text)))
         }
-        _ if path.ends_with("Cargo.toml") => return manifests::adapt_package_manifest(path, text),
-        _ if is_student("src/lib.rs") => return Ok(with_allow_unused(&with_example_not_run(text))),
-        _ => return Ok(text.to_owned()),
+        _ => Ok(text.to_owned()),
+    }
+}
+
+/// Removes `-include staff/staff.mk`.
+fn without_staff_makefiles(text: &str) -> String {
+    let is_of_staff = |line: &str| {
+        let included = line.trim().trim_start_matches('-').strip_prefix("include ");
+        included.is_some_and(|file| Path::new(file).ancestors().any(is_left_out))
     };
-    let is_left = |line: &str| named(line).is_some_and(|it| it.ancestors().any(is_left_out));
-    let kept: String = text.split_inclusive('\n').filter(|line| !is_left(line)).collect();
-    Ok(format!("{}\n", kept.trim_end()))
+    let kept: String = text.split_inclusive('\n').filter(|line| !is_of_staff(line)).collect();
+    format!("{}\n", kept.trim_end())
 }
 
 /// Keeps the example in the crate's documentation from being run. It compiles before the tasks are

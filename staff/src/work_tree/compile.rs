@@ -2,8 +2,8 @@
 
 use super::{NEVER_STOPPED, WorkTree, cargo};
 use course::{
-    CargoArtifact, OPTIMIZED_BUILD, Part, STUDENT_CRATES, Supervisor, cargo_messages,
-    limit_resources,
+    CargoArtifact, OPTIMIZED_BUILD, Part, Supervisor, cargo_messages, limit_resources,
+    student_crates,
 };
 use serde_json::Value;
 use staff::tree::about;
@@ -24,7 +24,7 @@ impl Profile {
     fn cargo_options(self) -> Vec<String> {
         let optimized = OPTIMIZED_BUILD.map(String::from).into_iter();
         let stubs =
-            STUDENT_CRATES.iter().flat_map(|name| [name.to_string(), format!("{name}-tests")]);
+            student_crates().iter().flat_map(|name| [name.to_string(), format!("{name}-tests")]);
         let stubs =
             stubs.map(|name| format!("--config=profile.optimized.package.{name}.opt-level=0"));
         match self {

@@ -57,7 +57,7 @@ fn what_is_set_for_this_run_does_not_reach_the_trees() {
     let command = work_tree.command("make");
     let cleared: Vec<_> = command.get_envs().filter(|(_, value)| value.is_none()).collect();
     let is_cleared = |name: &str| cleared.iter().any(|(cleared, _)| *cleared == name);
-    let help = fs::read_to_string(root().join("kit/lab/help-all.txt")).expect("readable");
+    let help = fs::read_to_string(root().join("docs/help-all.txt")).expect("readable");
     // `make help-all` describes each setting on a line of its own, which begins with the setting's
     // name.
     let lines = help.lines().filter_map(|line| line.strip_prefix("  "));

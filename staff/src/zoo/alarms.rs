@@ -9,7 +9,7 @@ use crate::cli::Arguments;
 use crate::problem::Problem;
 use crate::results::has_passed;
 use crate::work_tree::remove;
-use course::{Part, STUDENT_CRATES};
+use course::{Part, student_crates};
 use std::num::NonZeroU32;
 
 /// The number of scenarios for each variation in Lab 2, whose hunts share them equally. The hunt of
@@ -53,7 +53,7 @@ fn hunts(runner: &ZooRunner, specimen: &Specimen, scenarios: u32) -> Vec<Hunts> 
     let is_changed = |name: &str| {
         stack.iter().any(|patch| patch.solution().is_some() || patch.crates.contains(name))
     };
-    let services = STUDENT_CRATES.into_iter().filter(|name| *name != "raft");
+    let services = student_crates().iter().copied().filter(|name| *name != "raft");
     let services: Vec<&str> = services.skip_while(|name| !is_changed(name)).collect();
     let parts = tested(runner, specimen).into_iter().flat_map(|(name, _)| course.parts_named(name));
     let hunts: Vec<&Part> = parts.filter_map(|part| course.hunt(part)).collect();
@@ -61,7 +61,8 @@ fn hunts(runner: &ZooRunner, specimen: &Specimen, scenarios: u32) -> Vec<Hunts> 
         let hunts = hunts.iter().filter(|hunt| crates.contains(&hunt.student_crate()));
         hunts.map(|hunt| hunt.name.clone()).collect::<Vec<_>>()
     };
-    let of_raft = (names_in(&["raft"]), course.parts_named("hunt-2").len());
+    let of_raft =
+        (names_in(&["raft"]), course.parts_named(&course::translated("hunt-2")).len().max(1));
     let of_services = names_in(&services);
     let shares = of_services.len();
     let groups = [of_raft, (of_services, shares)].into_iter();

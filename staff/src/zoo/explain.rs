@@ -38,8 +38,9 @@ pub fn explain(runner: &ZooRunner, arguments: &Arguments) -> Result<String, Prob
     println!("\n{}", page::summary(&rows));
     if is_of_zoo && arguments.names.is_empty() {
         let text = page::page(&rows);
-        write_atomically(&root().join(PAGE), text.as_bytes()).map_err(about(Path::new(PAGE)))?;
-        println!("wrote {PAGE}");
+        let path = course::edition().own(PAGE);
+        write_atomically(&root().join(&path), text.as_bytes()).map_err(about(&path))?;
+        println!("wrote {}", path.display());
     }
     let scored = rows.iter().filter(|row| row.score.is_some()).count();
     Ok(format!(

@@ -5,7 +5,7 @@
 //! removed from exercises, because they would reveal the bug ([`without_calls`]).
 
 use crate::handout::tree::Tree;
-use course::STUDENT_CRATES;
+use course::student_crates;
 use std::ffi::OsString;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -111,7 +111,7 @@ pub fn is_marked(patch: &str) -> bool {
 }
 
 pub fn add_counter(sources: &mut Tree) {
-    for name in STUDENT_CRATES {
+    for &name in student_crates() {
         let calls = |(path, text): (&PathBuf, &Vec<u8>)| {
             path.starts_with(name) && String::from_utf8_lossy(text).contains(COUNTER_CALL)
         };

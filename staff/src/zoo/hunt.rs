@@ -14,7 +14,6 @@ use crate::problem::Problem;
 use page::Row;
 use staff::tree::{about, root};
 use std::fs;
-use std::path::Path;
 
 /// The correct variation whose leader sends only with its heartbeat.
 const SLOW_BASE: &str = "heartbeats-only";
@@ -38,8 +37,9 @@ pub fn hunt(runner: &ZooRunner, arguments: &Arguments) -> Result<String, Problem
     }
     if arguments.names.is_empty() {
         let text = page::page(runner.course, &rows, runner.zoo.of(Kind::Bug));
-        write_atomically(&root().join(PAGE), text.as_bytes()).map_err(about(Path::new(PAGE)))?;
-        println!("wrote {PAGE}");
+        let path = course::edition().own(PAGE);
+        write_atomically(&root().join(&path), text.as_bytes()).map_err(about(&path))?;
+        println!("wrote {}", path.display());
     }
     Ok(page::summary(&rows))
 }

@@ -7,7 +7,7 @@ use super::patch::Patch;
 use super::record::{Detections, Record, Suite};
 use super::run::Specimen;
 use crate::problem::Problem;
-use course::{Course, VERSION};
+use course::{Course, RELEASE};
 use std::fmt::Write;
 use std::path::PathBuf;
 
@@ -189,7 +189,7 @@ pub fn page(course: &Course, lab: &str, rows: &[Row], reference: &Record) -> Str
 /// docs/zoo.md that explains the page.
 pub fn heading_of_page(title: &str, target: &str, section: &str) -> String {
     format!(
-        "# {title}\n\nThis page describes version {VERSION} of the kit, and is not handed out. \
+        "# {title}\n\nThis page describes version {RELEASE} of the kit, and is not handed out. \
          `make {target}` writes it;\n[The zoo](../zoo.md#{section}) says how to read it.\n"
     )
 }
@@ -272,7 +272,7 @@ fn add_detections(page: &mut String, rows: &[&Row]) {
 }
 
 pub fn path(lab: &str) -> PathBuf {
-    PathBuf::from(format!("docs/zoo/lab-{lab}.md"))
+    course::edition().own(format!("docs/zoo/lab-{lab}.md"))
 }
 
 /// Reads the columns *by* and *first* of a bug from a page: a test that fails, and its seed.

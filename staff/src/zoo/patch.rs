@@ -23,9 +23,12 @@
 //! A correct variation may be a whole solution instead of a diff. Its crates are in a folder with
 //! the name of the patch, which has only a header. `Labs` lists the labs that it solves.
 
+mod fields;
+
 use super::firing;
-use course::{CauseId, Course, Part};
+use course::{CauseId, Course, Part, edition, student_crates};
 use explain::catalogue::Catalogue;
+use fields::Fields;
 use staff::tree::{about, files_below, root};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -102,21 +105,6 @@ pub struct Patch {
     pub too_slow_for: String,
 }
 
-const FIELDS: [&str; 12] = [
-    "What",
-    "Number",
-    "Level",
-    "Part",
-    "Rule",
-    "Mistake",
-    "Paper",
-    "Base",
-    "Survives",
-    "Harmless",
-    "TooSlowFor",
-    "Labs",
-];
-
 const LEVELS: RangeInclusive<u32> = 1..=3;
 
 pub struct Zoo(Vec<Patch>);
@@ -127,6 +115,10 @@ impl Zoo {
         for kind in [Kind::Correct, Kind::Bug, Kind::Cheat] {
             let folder = root().join(kind.folder());
             patches.extend(Patch::read_all(kind, kind.needed_fields(), &folder, course)?);
+            let own = root().join(edition().own(kind.folder()));
+            if !edition().is_main() && own.exists() {
+                patches.extend(Patch::read_all(kind, kind.needed_fields(), &own, course)?);
+            }
         }
         let zoo = Zoo(patches);
         zoo.0.iter().try_for_each(|patch| zoo.check_bases(patch))?;
@@ -212,7 +204,8 @@ impl Patch {
         self.bases.first()?.as_deref()
     }
 
-    /// Reads all patches in a folder, in the order of their names.
+    /// Reads all patches in a folder, in the order of their names. Of the main zoo, another edition
+    /// gets those for its parts and crates.
     fn read_all(
         kind: Kind,
         needed: &[&str],
@@ -222,11 +215,22 @@ impl Patch {
         let is_other = |path: &Path| path.extension().is_none_or(|extension| extension != "patch");
         let mut files = files_below(folder, Path::is_dir, is_other)?;
         files.sort();
-        let read = |file: PathBuf| {
+        let is_shared = !edition().is_main() && folder == root().join(kind.folder());
+        let mut patches = Vec::new();
+        for file in files.iter().map(|file| folder.join(file)) {
             let text = fs::read_to_string(&file).map_err(about(&file))?;
-            Patch::read(kind, needed, &file, &text, course).map_err(about(&file))
-        };
-        files.iter().map(|file| folder.join(file)).map(read).collect()
+            let mut fields = Fields::read(&text).map_err(about(&file))?;
+            if is_shared {
+                let is_ours = |name: &String| student_crates().contains(&name.as_str());
+                match fields.with_names(&edition().names) {
+                    Some(ours) if changed_crates(&text).iter().all(is_ours) => fields = ours,
+                    _ => continue,
+                }
+            }
+            let patch = Patch::read(kind, needed, &file, &text, &fields, course);
+            patches.push(patch.map_err(about(&file))?);
+        }
+        Ok(patches)
     }
 
     /// Reads a header, which must have the `needed` fields. The parts, the causes and the mistake
@@ -236,9 +240,9 @@ impl Patch {
         needed: &[&str],
         file: &Path,
         text: &str,
+        fields: &Fields,
         course: &Course,
     ) -> Result<Patch, String> {
-        let fields = Fields::read(text)?;
         if let Some(missing) = needed.iter().find(|field| fields.value(field).is_empty()) {
             return Err(format!("the header has no field {missing:?}"));
         }
@@ -306,49 +310,6 @@ fn changed_crates(diff: &str) -> BTreeSet<String> {
 
 fn list<'v>(value: &'v str, separator: &'static str) -> impl Iterator<Item = &'v str> {
     value.split(separator).map(str::trim).filter(|item| !item.is_empty())
-}
-
-/// The fields of a header and their values, without line breaks.
-#[derive(Debug)]
-struct Fields(Vec<(String, String)>);
-
-impl Fields {
-    fn read(text: &str) -> Result<Fields, String> {
-        let mut fields: Vec<(String, String)> = Vec::new();
-        for line in text.lines().take_while(|line| !line.is_empty()) {
-            match (line.starts_with(' '), line.split_once(": "), fields.last_mut()) {
-                (true, _, Some((_, value))) => *value += &format!(" {}", line.trim()),
-                (false, Some((field, value)), _) => fields.push((field.into(), value.into())),
-                _ => {
-                    let why = "an empty line must end the header";
-                    return Err(format!("{line:?} is not a field: {why}"));
-                }
-            }
-        }
-        if let Some((field, _)) = fields.iter().find(|(field, _)| !FIELDS.contains(&&**field)) {
-            let known = FIELDS.join(", ");
-            return Err(format!("there is no field {field:?}; the fields are {known}"));
-        }
-        Ok(Fields(fields))
-    }
-
-    /// Returns the value of a field, or an empty string if the field is missing.
-    fn value(&self, wanted: &str) -> &str {
-        let found = self.0.iter().find(|(field, _)| field == wanted);
-        found.map_or("", |(_, value)| value.as_str())
-    }
-
-    /// Returns the number in a field, or 0 if the field is missing.
-    fn number(&self, field: &str, range: RangeInclusive<u32>) -> Result<u32, String> {
-        let value = self.value(field);
-        if value.is_empty() {
-            return Ok(0);
-        }
-        value.parse().ok().filter(|number| range.contains(number)).ok_or_else(|| {
-            let (first, last) = (range.start(), range.end());
-            format!("{field} is {value:?}, but must be a number from {first} to {last}")
-        })
-    }
 }
 
 #[cfg(test)]

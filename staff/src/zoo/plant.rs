@@ -6,7 +6,7 @@ use crate::handout::build;
 use crate::handout::through::Through;
 use crate::handout::tree::{self, Tree, is_marked_source};
 use crate::work_tree::WorkTree;
-use course::{Course, STUDENT_CRATES};
+use course::{Course, student_crates};
 use staff::tree::root;
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -90,7 +90,7 @@ impl Planter {
 pub fn switch_assertions_off(tree: &mut Tree) {
     let manifest = tree.get_mut(Path::new("Cargo.toml")).expect("the tree has no Cargo.toml");
     let mut text = String::from_utf8_lossy(manifest).into_owned();
-    for name in STUDENT_CRATES {
+    for &name in student_crates() {
         // This is the crate's row in the dev profile, from which the others inherit.
         let row = format!("\n{name} = {{ incremental = true");
         if !text.contains(&row) {
@@ -106,7 +106,7 @@ pub fn switch_assertions_off(tree: &mut Tree) {
 pub fn shorten_builds(tree: &mut Tree) {
     let manifest = tree.get_mut(Path::new("Cargo.toml")).expect("the tree has no Cargo.toml");
     let mut text = String::from_utf8_lossy(manifest).into_owned();
-    for name in STUDENT_CRATES {
+    for &name in student_crates() {
         // This is the row of the crate's tests in the optimized profile.
         let row = format!("\n{name}-tests = {{ codegen-units = 1 }}");
         let rows = format!("\n{name}-tests = {{ opt-level = 0 }}\n{name} = {{ opt-level = 1 }}");

@@ -166,6 +166,7 @@ impl Detections {
 /// Writes a file in one step, so that nobody sees half of it.
 pub fn write_atomically(file: &Path, text: &[u8]) -> io::Result<()> {
     let unfinished = file.with_extension("unfinished");
+    fs::create_dir_all(file.with_file_name(""))?;
     fs::write(&unfinished, text)?;
     fs::rename(&unfinished, file)
 }

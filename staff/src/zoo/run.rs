@@ -117,7 +117,7 @@ pub fn run(
 
 /// Returns the folder that keeps the records of the bugs.
 pub fn kept() -> PathBuf {
-    target_directory().join("course/zoo")
+    course::edition().results_in(&target_directory()).join("course/zoo")
 }
 
 #[cfg(test)]

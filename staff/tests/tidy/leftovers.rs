@@ -1,7 +1,7 @@
 //! Comments contain no notes about unfinished work, and files contain no paths from one person's
 //! machine.
 
-use course::STUDENT_CRATES;
+use crate::workspace::student_crates;
 use staff::tree::{Source, assert_tidy, sources};
 
 /// Words for unfinished work. Each is split in two, because the check would otherwise find it here.
@@ -19,7 +19,7 @@ fn nothing_is_left_over() {
 /// part of the course, as in the guide, is a student's task and is allowed. In the students' crates
 /// it is not, because the tasks there are generated from marks.
 fn leftovers(source: &Source) -> Vec<String> {
-    let is_solution = STUDENT_CRATES.iter().any(|name| source.path.starts_with(name));
+    let is_solution = student_crates().any(|name| source.path.starts_with(name));
     let is_unfinished = |line: &str| {
         let comment = ["// ", "# ", "<!-- "].iter().find_map(|sign| line.split_once(sign));
         let rest =

@@ -6,8 +6,5 @@ use staff::tree::{assert_tidy, root};
 
 #[test]
 fn no_link_is_dead() {
-    let mut dead = dead_links(&root());
-    // The pages of an edition link to shared ones, so they are checked in its handout.
-    dead.retain(|finding| !finding.starts_with("editions/"));
-    assert_tidy(dead);
+    assert_tidy(dead_links(&root()));
 }

@@ -18,6 +18,7 @@ mod links;
 mod nevers;
 mod orphans;
 mod own_text;
+mod part_names;
 mod samples;
 mod seeds;
 mod shared_target;

@@ -1,7 +1,6 @@
 //! The dependencies between packages that docs/ARCHITECTURE.md forbids, under "Layers".
 
-use crate::workspace::{Packages, packages, sample};
-use course::STUDENT_CRATES;
+use crate::workspace::{EDITIONS, Packages, packages, sample, student_crates};
 use staff::tree::{Source, assert_tidy, sources};
 use std::path::Path;
 
@@ -21,14 +20,8 @@ const ONLY: [(&str, &[&str]); 9] = [
 /// The packages that a student's crate may depend on, besides the students' crates below it.
 const GIVEN: [&str; 5] = ["plain", "labgob", "labrpc", "labdisk", "labrt"];
 
-/// Packages that must not depend on these, not even indirectly.
-const NOT: [(&str, &[&str]); 5] = [
-    ("harness", &STUDENT_CRATES),
-    ("cluster", &STUDENT_CRATES),
-    ("hunt", &STUDENT_CRATES),
-    ("lab", &STUDENT_CRATES),
-    ("lab", &["labrt"]),
-];
+/// Packages that must not depend on a student's crate, not even indirectly.
+const WITHOUT_STUDENTS: [&str; 4] = ["cluster", "harness", "hunt", "lab"];
 
 #[test]
 fn no_package_has_a_forbidden_dependency() {
@@ -41,8 +34,9 @@ fn forbidden(packages: &Packages) -> Vec<String> {
     for (name, dependencies) in packages {
         for (on, _) in dependencies {
             let is_only = ONLY.iter().any(|(who, only)| who == name && !only.contains(&&**on));
-            let not = NOT.iter().filter(|(who, _)| who == name).flat_map(|(_, not)| *not);
-            let is_reached = not.into_iter().any(|it| reaches(packages, on, it));
+            let reaches_students = student_crates().any(|student| reaches(packages, on, student));
+            let is_reached = WITHOUT_STUDENTS.contains(&name.as_str()) && reaches_students
+                || name == "lab" && reaches(packages, on, "labrt");
             if is_only || is_reached || !is_for_students(name, on) || on == "staff" {
                 forbidden.push(format!("{name} on {on}"));
             }
@@ -53,9 +47,10 @@ fn forbidden(packages: &Packages) -> Vec<String> {
 
 /// Whether a student's crate may depend on a package. Other packages may depend on any.
 fn is_for_students(name: &str, on: &str) -> bool {
-    let Some(at) = STUDENT_CRATES.iter().position(|it| *it == name) else { return true };
+    let crates = EDITIONS.iter().flat_map(|edition| &edition.outline.crates);
+    let mut rows = crates.filter(|student| student.name == name);
     let on = on.split_once('-').map_or(on, |(first, _)| first);
-    GIVEN.contains(&on) || STUDENT_CRATES[..at].contains(&on)
+    GIVEN.contains(&on) || rows.all(|student| student.uses.iter().any(|used| used == on))
 }
 
 /// Whether `from` is the package `to`, or depends on it, directly or indirectly.

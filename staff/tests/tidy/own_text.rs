@@ -21,6 +21,7 @@ const CHECKED: [&str; 10] = [
 const READERS: &[(&str, &str)] = &[
     ("kit/cluster/src/appends.rs", "the values that clients append"),
     ("kit/course/src/cause.rs", "the message of std's `todo!`"),
+    ("kit/course/src/edition/", "tables, pages and scenarios"),
     ("kit/course/src/legacy.rs", "the files of earlier releases"),
     ("kit/course/src/record_file.rs", "the first bytes of a record"),
     ("kit/course/src/table.rs", "course.toml, and the names of parts"),
@@ -30,6 +31,7 @@ const READERS: &[(&str, &str)] = &[
     ("kit/harness/src/panics.rs", "std's backtraces"),
     ("kit/harness/src/students_code.rs", "std's backtraces"),
     ("kit/lab/src/cli/help.rs", "the pages of help"),
+    ("kit/lab/src/cli/make.rs", "the targets in course.toml"),
     ("kit/lab/src/guide.rs", "the guide"),
     ("kit/lab/src/log/follow.rs", "the names of folders"),
     ("kit/lab/src/log_topics.rs", "the student's source code"),

@@ -1,10 +1,12 @@
 //! The packages of the workspace and their dependencies, as `cargo metadata` reports them.
 
+use course::Edition;
 use serde_json::Value;
 use staff::tree::root;
 use std::collections::BTreeMap;
 use std::env;
 use std::process::Command;
+use std::sync::LazyLock;
 
 /// The packages of the workspace, each with its dependencies that belong to the workspace, and with
 /// whether only its build, tests or benchmarks need them. The names are the real ones, even if a
@@ -34,4 +36,12 @@ pub fn sample(packages: &[(&str, &[&str])]) -> Packages {
     let package =
         |(name, on): &(&str, &[&str])| ((*name).to_owned(), on.iter().map(dependency).collect());
     packages.iter().map(package).collect()
+}
+
+pub static EDITIONS: LazyLock<Vec<Edition>> =
+    LazyLock::new(|| Edition::all(course::root()).expect("valid tables"));
+
+/// Returns the students' crates of all editions.
+pub fn student_crates() -> impl Iterator<Item = &'static str> {
+    EDITIONS.iter().flat_map(|edition| edition.outline.crate_names())
 }

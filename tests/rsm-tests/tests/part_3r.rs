@@ -1,5 +1,4 @@
-//! Part 3R: a replicated state machine on Raft, the basis of the services in Labs 3 and 4. The
-//! course has no such part: there, each service has its own state machine.
+//! Part 3R: a replicated state machine on Raft, the basis of the replicated services.
 
 #![forbid(unsafe_code)]
 
@@ -148,6 +147,50 @@ fn covered_submits_3r() {
     graded(|| {
         let mut replicas = with_snapshots();
         (0..3).for_each(|_| submit_to_a_minority(&mut replicas, MANY));
+        replicas.finish()
+    });
+}
+
+/// Ten commands, one after another.
+#[test]
+fn basic_3r() {
+    graded(|| {
+        let mut replicas = Replicas::start(ALL.len(), NetworkMode::Reliable, None);
+        (0..10).for_each(|_| replicas.commit(&ALL, 1));
+        replicas.finish()
+    });
+}
+
+/// The others go on while the leader is disconnected, and it catches up afterwards.
+#[test]
+fn leader_failure_3r() {
+    graded(|| {
+        let mut replicas = Replicas::start(ALL.len(), NetworkMode::Reliable, None);
+        replicas.commit(&ALL, 1);
+        if let Some((leader, rest)) = replicas.leader_and_others() {
+            replicas.partition(&[leader], &rest);
+            replicas.commit(&rest, 1);
+            replicas.connect_all();
+        }
+        replicas.finish()
+    });
+}
+
+/// All servers restart. Then they are shut down while submits are waiting, and restart again.
+#[test]
+fn restart_submit_3r() {
+    graded(|| {
+        let mut replicas = Replicas::start(ALL.len(), NetworkMode::Reliable, None);
+        replicas.commit(&ALL, PENDING);
+        replicas.shut_down_all();
+        replicas.start_all();
+        replicas.commit(&ALL, 1);
+        let leader = replicas.leader().unwrap_or(0);
+        let pending = replicas.submit(leader, PENDING);
+        sleep(random_range(Duration::ZERO..SOON / 500));
+        replicas.shut_down_all();
+        pending.all_return(&mut replicas, SOON, "it was shut down");
+        replicas.start_all();
         replicas.finish()
     });
 }

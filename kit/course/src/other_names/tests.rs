@@ -1,13 +1,15 @@
 //! Each free name leads to one part or test of ours, and no other word does.
 
-use super::{GO_NAMES, LETTERS, MIT_NAMES, our_part};
+use super::our_part;
 use crate::Course;
 
 #[test]
 fn the_tables_name_what_the_course_has() {
     let course = Course::load();
-    assert!(LETTERS.iter().chain(MIT_NAMES).all(|(_, ours)| !course.parts_named(ours).is_empty()));
-    assert!(GO_NAMES.iter().all(|(_, ours)| course.test(ours).is_some()));
+    let outline = &crate::edition().outline;
+    let mut parts = outline.other_names.values().chain(outline.mit_names.values());
+    assert!(parts.all(|ours| !course.parts_named(ours).is_empty()));
+    assert!(outline.go_names.keys().all(|ours| course.test(ours).is_some()));
     assert!(course.part_names().iter().all(|name| our_part(name).is_none()));
 }
 

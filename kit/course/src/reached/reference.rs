@@ -2,11 +2,9 @@
 //! generates.
 
 use super::Situation;
-use crate::root;
+use crate::edition;
 use serde::Deserialize;
 use std::collections::BTreeMap;
-
-const TABLE_FILE: &str = "tests/reached.toml";
 
 /// How many of the reference's simulated runs reached each situation.
 #[derive(Debug, Clone, Deserialize)]
@@ -28,7 +26,8 @@ struct TestCoverage {
 impl ReferenceCoverage {
     /// Loads the table. Panics only if `reached.toml` itself is wrong, which is the kit's fault.
     pub fn load() -> ReferenceCoverage {
-        root::read(TABLE_FILE).and_then(|table| ReferenceCoverage::read(&table)).expect(TABLE_FILE)
+        let table = edition().read_coverage();
+        table.and_then(|table| ReferenceCoverage::read(&table)).expect("reached.toml")
     }
 
     /// Parses such a table. The error says what is wrong with it.

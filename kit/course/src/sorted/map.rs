@@ -1,6 +1,7 @@
 //! A map in a sorted vector. Its methods are those of `BTreeMap`.
 
 use super::places_of;
+use serde::de::{Deserialize, Deserializer, MapAccess, Visitor};
 use std::borrow::Borrow;
 use std::fmt;
 use std::ops::{Index, RangeBounds};
@@ -209,5 +210,28 @@ impl<'m, K, V> IntoIterator for &'m SortedMap<K, V> {
 
     fn into_iter(self) -> Self::IntoIter {
         self.0.iter()
+    }
+}
+
+impl<'de, V: Deserialize<'de>> Deserialize<'de> for SortedMap<String, V> {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        deserializer.deserialize_map(MapVisitor(SortedMap::new()))
+    }
+}
+
+struct MapVisitor<V>(SortedMap<String, V>);
+
+impl<'de, V: Deserialize<'de>> Visitor<'de> for MapVisitor<V> {
+    type Value = SortedMap<String, V>;
+
+    fn expecting(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.write_str("a table")
+    }
+
+    fn visit_map<A: MapAccess<'de>>(mut self, mut entries: A) -> Result<Self::Value, A::Error> {
+        while let Some((key, value)) = entries.next_entry()? {
+            self.0.insert(key, value);
+        }
+        Ok(self.0)
     }
 }

@@ -1,7 +1,7 @@
 //! Checks `course.toml`: points, names, titles.
 
 use super::*;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 
 #[test]
@@ -31,39 +31,29 @@ fn every_test_has_its_own_name_that_ends_with_its_part_and_scheduling_points() {
 }
 
 #[test]
-fn a_test_is_found_without_the_other_parts() {
-    let course = Course::load();
-    for (part, test) in course.tests() {
-        let alone = Course::with_test(&test.name).parts;
-        assert_eq!(format!("{alone:?}"), format!("{:?}", [part]), "{}", test.name);
+fn the_tables_list_every_test_and_each_is_graded() {
+    let editions = Edition::all(crate::root()).unwrap();
+    let mut programs: BTreeMap<PathBuf, BTreeSet<&str>> = BTreeMap::new();
+    for (part, test) in editions.iter().flat_map(|edition| edition.course.tests()) {
+        let folder = crate::root().join("tests").join(&part.package).join("tests");
+        programs.entry(folder.join(&part.binary)).or_default().insert(&test.function);
     }
-    assert!(Course::with_test("no_test_of_the_course").test("no_test_of_the_course").is_none());
-}
-
-#[test]
-fn the_table_lists_every_test_and_each_is_graded() {
-    let course = Course::load();
-    let folder_of = |package: &str| crate::root().join("tests").join(package).join("tests");
-    for part in &course.parts {
-        let folder = folder_of(&part.package);
-        let in_a_file = fs::read_to_string(folder.join(format!("{}.rs", part.binary)));
-        let source =
-            in_a_file.or_else(|_| fs::read_to_string(folder.join(&part.binary).join("main.rs")));
-        let source = source.expect("the table names a binary");
-        for test in &part.tests {
-            let graded = format!("#[test]\nfn {}() {{\n    graded(", test.name);
-            assert!(source.contains(&graded), "{} must be a test and call graded(..)", test.name);
+    for (program, functions) in &programs {
+        let source = fs::read_to_string(program.with_extension("rs"));
+        let source = source.or_else(|_| fs::read_to_string(program.join("main.rs"))).unwrap();
+        for function in functions {
+            let (_, rest) =
+                source.split_once(&format!("#[test]\nfn {function}()")).expect(function);
+            let (body, _) = rest.split_once("\n}").unwrap();
+            assert!(body.contains("\n    graded("), "{function} must call graded(..)");
         }
-        let written = source.matches("#[test]\n").count();
-        let listed = course.tests().filter(|(it, _)| it.binary == part.binary).count();
-        assert_eq!(written, listed, "the tests in {} and in course.toml", part.binary);
+        assert_eq!(source.matches("#[test]\n").count(), functions.len(), "{program:?}");
+        for file in fs::read_dir(program.with_file_name("")).unwrap().flatten() {
+            let is_listed = programs.contains_key(&file.path().with_extension(""));
+            let is_of_kit = file.file_name().to_string_lossy().starts_with("failing");
+            assert!(is_listed || is_of_kit, "no table lists {file:?}");
+        }
     }
-    let packages: BTreeSet<&str> = course.parts.iter().map(|part| &*part.package).collect();
-    let files = packages.iter().flat_map(|package| fs::read_dir(folder_of(package)).unwrap());
-    let names = files.map(|file| file.expect("a file").file_name());
-    let written = names.filter(|name| !name.to_string_lossy().starts_with("failing")).count();
-    let listed = course.parts.iter().filter(|part| !part.is_hunt()).count();
-    assert_eq!(written, listed, "the test binaries and those in course.toml");
 }
 
 #[test]
@@ -123,7 +113,7 @@ fn the_hunt_of_each_part_plays_its_scenario_files() {
     for part in Course::load().parts.iter().filter(|part| !part.is_beyond()) {
         course.add_scenarios(&part.name, vec![(String::from("late"), PathBuf::from("late.txt"))]);
         let (hunt, kept) = (course.hunt(part).unwrap(), course.scenarios(part).unwrap());
-        assert_eq!(kept.function_of(&kept.tests[0]), hunt.tests[0].name);
+        assert_eq!(kept.tests[0].function, hunt.tests[0].name);
         assert_eq!((kept.points(), kept.in_course(), kept.is_hunt()), (0, &*part.name, false));
     }
 }

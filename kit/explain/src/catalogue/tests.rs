@@ -123,8 +123,12 @@ fn each_mistake_belongs_to_a_part_and_can_be_offered() {
 
 #[test]
 fn each_symptom_names_only_what_exists() {
-    let catalogue = Catalogue::get();
-    let course = Course::load();
+    for edition in Edition::all(course::root()).expect("valid tables") {
+        check_symptoms(&Catalogue::of(&edition), &edition.course);
+    }
+}
+
+fn check_symptoms(catalogue: &Catalogue, course: &Course) {
     for symptom in &catalogue.symptoms {
         for id in &symptom.ids {
             let is_cause = CauseId::from_id(id).is_some() || ClueId::from_id(id).is_some();

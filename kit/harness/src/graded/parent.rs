@@ -1,10 +1,10 @@
 //! The parent: starts the test again as a child and returns what the child reports.
 
-use super::test::Test;
+use super::test::{Row, Test};
 use crate::process::disks_beside;
 use course::{
-    Course, KeptRecords, Mode, Role, Run, RunRecord, RunVerdict, SeedLog, Seeds, Simulated,
-    Supervisor, TestRequest,
+    KeptRecords, Mode, Role, Run, RunRecord, RunVerdict, SeedLog, Seeds, Simulated, Supervisor,
+    TestRequest,
 };
 use labrt::time::{Duration, Instant};
 use std::env;
@@ -42,7 +42,7 @@ pub(super) fn run(test: &Test, request: TestRequest, settings: Result<(), String
         ..request
     };
     let ran = env::current_exe().and_then(|program| {
-        let mut command = request.command(&program, &test.name);
+        let mut command = request.command(&program, &super::test_name());
         // The report of a panic takes the student's callers from the backtrace.
         command.env("RUST_BACKTRACE", env::var_os("RUST_BACKTRACE").unwrap_or("1".into()));
         Supervisor::default().run(command, test.limits.time.saturating_add(GRACE))
@@ -51,21 +51,22 @@ pub(super) fn run(test: &Test, request: TestRequest, settings: Result<(), String
         ran.expect("cannot run the test's child process").expect("nobody stops this supervisor");
     print!("{text}");
     let mut run = result.read().unwrap_or_else(|| failed(exit_reason(&text, exit.status), text));
-    let is_of_course = || Course::with_test(&test.name).test(&test.name).is_some();
-    if run.verdict != RunVerdict::Pass && result.record.exists() && is_of_course() {
-        run.record =
-            keep_record(&result.record, &test.name, seed).map(|file| RunRecord::Kept { file });
+    if run.verdict != RunVerdict::Pass
+        && result.record.exists()
+        && let Some(row) = test.row
+    {
+        run.record = keep_record(&result.record, row, seed).map(|file| RunRecord::Kept { file });
     }
     run
 }
 
 /// Keeps a record where the runner would.
-fn keep_record(record: &Path, test: &str, seed: u64) -> Option<PathBuf> {
+fn keep_record(record: &Path, row: Row, seed: u64) -> Option<PathBuf> {
     let target = course::ask_for_target_directory();
     let target = target.unwrap_or_else(|| course::root().join("target"));
-    let records = KeptRecords::in_folder(&target.join("lab"));
-    records.remove_old(test);
-    records.add(record, test, seed).ok()
+    let records = KeptRecords::in_folder(&row.edition.results_in(&target).join("lab"));
+    records.remove_old(&row.test.name);
+    records.add(record, &row.test.name, seed).ok()
 }
 
 /// Why a child ended without an outcome, as far as the parent can tell.

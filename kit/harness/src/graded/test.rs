@@ -1,6 +1,6 @@
 //! A test with its limits and its scenario, and the result of a scenario in which no check failed.
 
-use course::{Figures, MEMORY_MIB, PassedLine, TIME_LIMIT_SECONDS, TestRequest, Titles};
+use course::{Edition, Figures, MEMORY_MIB, PassedLine, TIME_LIMIT_SECONDS, TestRequest, Titles};
 use labrt::time::Duration;
 use std::num::NonZeroU32;
 use std::sync::Arc;
@@ -17,9 +17,17 @@ pub(super) type Scenario = Arc<dyn Fn() -> ScenarioResult + Send + Sync>;
 
 pub(super) struct Test {
     pub(super) name: String,
+    pub(super) row: Option<Row>,
     pub(super) titles: Titles,
     pub(super) limits: Limits,
     pub(super) scenario: Scenario,
+}
+
+/// Where the table of the course lists a test.
+#[derive(Clone, Copy)]
+pub(super) struct Row {
+    pub(super) edition: &'static Edition,
+    pub(super) test: &'static course::Test,
 }
 
 /// The default is the course's time limit, and several times the memory that any test needs.

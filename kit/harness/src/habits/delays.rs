@@ -15,11 +15,11 @@ const SLOW: Duration = Duration::from_millis(15);
 const MIN_SLOW_STEPS: u32 = 3;
 
 const SLOW_TO_SEND: &str = "slow to send: most new entries left the leader 15 ms or more after \
-    `start`. Do they wait for the next heartbeat? Lab 2 allows that, but Lab 3's speed tests need \
-    `start` to wake the sender.";
+    `start`. Do they wait for the next heartbeat? Raft's tests allow that, but the service's \
+    speed tests need `start` to wake the sender.";
 const SLOW_TO_APPLY: &str = "slow to apply: the leader applied most entries 15 ms or more after \
     it sent them, though replies came at once. Does the commit index or the applier wait for a \
-    timer? Lab 2 allows that, but Lab 3's speed tests need a reply to wake them.";
+    timer? Raft's tests allow that, but the service's speed tests need a reply to wake them.";
 
 #[derive(Default)]
 pub(super) struct Delays {

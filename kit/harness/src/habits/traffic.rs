@@ -5,7 +5,7 @@ use crate::failing;
 use crate::run_context::RunContext;
 use crate::settings::current;
 use crate::{Testbed, failure};
-use course::{Note, NoteId, SortedMap};
+use course::{Note, NoteId, PartKey, SortedMap};
 use labrt::time::Duration;
 use labrt::{observer, world};
 use std::borrow::Cow;
@@ -119,9 +119,11 @@ impl TrafficWatcher {
         testbed: Weak<Testbed>,
         groups: Vec<(Group, Range<usize>)>,
     ) -> TrafficWatcher {
-        let is_2b = current().is_some_and(|it| it.usual.rpcs > 0 && it.test.ends_with("_2b"));
+        let is_replication = crate::running_part().is_some_and(|it| it.key == PartKey::REPLICATION);
+        let has_usual_traffic = current().is_some_and(|it| it.usual.rpcs > 0);
         let context = Arc::downgrade(&RunContext::current());
-        TrafficWatcher { testbed, groups, context, measures_delays: is_2b && world::simulated() }
+        let measures_delays = is_replication && has_usual_traffic && world::simulated();
+        TrafficWatcher { testbed, groups, context, measures_delays }
     }
 
     fn on_sent(&self, call: &Arc<Call>, at: Duration) -> Option<Reaction> {

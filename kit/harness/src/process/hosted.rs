@@ -162,7 +162,7 @@ impl Drop for Process {
 
 /// The command that starts the test's own executable as the host of a server.
 fn command(name: &str, stdin: OwnedFd) -> Command {
-    let TestSettings { test, request, .. } = current().expect("only a test starts hosts");
+    let TestSettings { function, request, .. } = current().expect("only a test starts hosts");
     let seed = request.seeds.map(|_| Seeds::one(labrt::rand::random()));
     let request = TestRequest {
         role: Role::Host,
@@ -175,7 +175,7 @@ fn command(name: &str, stdin: OwnedFd) -> Command {
     };
     let executable = env::current_exe().expect("cannot find the test's own executable");
     let mut command = Command::new(executable);
-    command.args(["--exact", test, "--nocapture", "--test-threads=1"]).stdin(stdin);
+    command.args(["--exact", function, "--nocapture", "--test-threads=1"]).stdin(stdin);
     request.apply_to(&mut command);
     command
 }

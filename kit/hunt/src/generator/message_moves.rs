@@ -2,13 +2,13 @@
 
 use super::Generator;
 use super::service_moves::{reconfigure, two_groups};
-use scenario::Feature::Groups;
+use scenario::Feature::{Commands, Groups};
 use scenario::{Action, Message, Party, Selection, Step, Subject};
 
 /// A kind of message, with its sender and its receiver.
 fn pick_messages(generator: &mut Generator) -> (Message, Party, Party) {
     let mut subjects = vec![None, None, Some(Subject::Vote)];
-    if generator.scenario.part.name != "2A" {
+    if generator.has(Commands) || generator.scenario.part.has_clients() {
         subjects.extend([Some(Subject::Entries); 3]);
     }
     if generator.takes_snapshots() {

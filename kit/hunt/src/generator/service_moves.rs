@@ -4,7 +4,7 @@ use super::Generator;
 use super::message_moves::{fault, release};
 use super::moves::crash;
 use scenario::Feature::Groups;
-use scenario::{GroupName, Message, Party, Role, Selection, Span, Step};
+use scenario::{Message, Party, Role, Selection, Span, Step};
 
 /// A leader can change the members once it has committed a command.
 pub(super) fn change_members(generator: &mut Generator) {
@@ -43,7 +43,7 @@ pub(super) fn disturb_client(generator: &mut Generator) {
 }
 
 pub(super) fn two_groups(generator: &mut Generator) -> [Party; 2] {
-    let mut groups = GroupName::REAL;
+    let mut groups = generator.scenario.part.groups();
     groups.rotate_left(generator.below(3) as usize);
     [groups[0], groups[generator.within(1..=2) as usize]].map(Party::Group)
 }
@@ -51,10 +51,12 @@ pub(super) fn two_groups(generator: &mut Generator) -> [Party; 2] {
 /// A shard moves to a group whose calls with the other groups are lost, late or repeated, while
 /// clients use it.
 pub(super) fn disturb_migration(generator: &mut Generator) {
-    let group = generator.pick(&GroupName::REAL);
+    let group = generator.pick(&generator.scenario.part.groups());
     let (is_reply, is_caller) = (generator.chance(0.5), generator.chance(0.3));
     let (message, one) = (Message { subject: None, is_reply }, Party::Group(group));
-    for other in GroupName::REAL.into_iter().filter(|it| *it != group).map(Party::Group) {
+    for other in
+        generator.scenario.part.groups().into_iter().filter(|it| *it != group).map(Party::Group)
+    {
         let (from, to) = if is_reply == is_caller { (other, one) } else { (one, other) };
         let step = fault(generator, Selection::Every, message, from, to);
         generator.push(step);
@@ -81,7 +83,7 @@ pub(super) fn reconfigure(generator: &mut Generator) {
 pub(super) fn turn_to_group(generator: &mut Generator) {
     let step = match generator.chance(0.15) {
         true => Step::TurnToControllers {},
-        false => Step::TurnToGroup { group: generator.pick(&GroupName::REAL) },
+        false => Step::TurnToGroup { group: generator.pick(&generator.scenario.part.groups()) },
     };
     generator.push(step);
     generator.forget_leader();

@@ -21,7 +21,7 @@ impl Generator {
     pub(super) fn prepare_work(&mut self) {
         self.key_count = self.pick(if self.has(Groups) { &[1, 1, 2, 10] } else { &[1, 3] });
         let group_count = if self.has(Groups) { 3 } else { self.pick(&[2, 3, 5, 12]) };
-        let GroupName(first) = GroupName::REAL[0];
+        let GroupName(first) = self.scenario.part.groups()[0];
         self.groups = (first..first + group_count).map(|it| (GroupName(it), false)).collect();
         self.members = self.letters()[..self.scenario.founders()].to_vec();
         if self.has(Groups) {

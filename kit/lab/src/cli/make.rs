@@ -4,14 +4,18 @@
 use super::options::Subcommand::{Events, Finish, Hint, Hunt, Log, Merge, Stress, Test};
 use super::options::{ALL, BACKEND, MODE, Subcommand};
 use crate::next::SEEDS;
-use course::{Course, EDITION, MIT_TARGETS, Make};
+use course::{Course, Make, Outline, edition};
 use std::ffi::OsString;
 
 pub fn line(mut make: Make) -> Result<Vec<OsString>, String> {
-    refuse_other_edition(&make)?;
+    edition().check_setting(&make)?;
     let target = make.target.clone();
-    if let Some((_, parts)) = MIT_TARGETS.iter().find(|(name, _)| *name == target) {
-        let tests = tests_to_run(&Course::try_load()?, parts, &make.words("RUN"))?;
+    if let Some(parts) = edition().outline.targets.get(&target) {
+        if let Some(lab) = parts.strip_prefix(Outline::LEFT_OUT) {
+            return Err(format!("this course leaves out {lab}; make list shows its parts"));
+        }
+        let parts: Vec<&str> = parts.split_whitespace().collect();
+        let tests = tests_to_run(&edition().course, &parts, &make.words("RUN"))?;
         return Ok(forward_options(make.add(["test"]), &[Test]).add(tests).line());
     }
     let (command, part) = target.split_once('-').unwrap_or((&target, ""));
@@ -57,6 +61,7 @@ pub fn line(mut make: Make) -> Result<Vec<OsString>, String> {
             make.add(["cluster", "--data=target/chaos", "--fresh", "--chaos"]);
             make.add([time]).options("SPARE")
         }
+        "help" => make.add([command]),
         _ => make.add([&target]),
     };
     for name in make.unused_settings() {
@@ -71,19 +76,6 @@ pub fn line(mut make: Make) -> Result<Vec<OsString>, String> {
     Ok(make.line())
 }
 
-/// The same name means different parts in different editions. Other programs may set `EDITION` in
-/// the environment.
-fn refuse_other_edition(make: &Make) -> Result<(), String> {
-    let asked = make.value("EDITION").filter(|_| make.is_given("EDITION"));
-    match asked.filter(|asked| *asked != EDITION) {
-        Some(asked) => Err(format!(
-            "this tree has only the edition {EDITION}, not {}: leave EDITION out",
-            asked.display()
-        )),
-        None => Ok(()),
-    }
-}
-
 /// Selects among these parts as MIT's `RUN="-run 3A|Basic"` does: by pieces of the names in Go.
 fn tests_to_run(course: &Course, parts: &[&str], run: &[String]) -> Result<Vec<String>, String> {
     let words: Vec<&str> = run.iter().flat_map(|word| word.split('=')).collect();
@@ -94,9 +86,17 @@ fn tests_to_run(course: &Course, parts: &[&str], run: &[String]) -> Result<Vec<S
     };
     let pieces = || pattern.split('|').map(|piece| piece.trim_matches(['^', '$']));
     let is_selected = |test: &course::Test| pieces().any(|piece| test.name_in_go().contains(piece));
-    let tests = course.tests().filter(|(part, _)| parts.contains(&part.name.as_str()));
-    let selected = tests.filter(|(_, test)| is_selected(test));
-    let names: Vec<String> = selected.map(|(_, test)| test.name.clone()).collect();
+    let tests = parts.iter().flat_map(|name| course.parts_named(name)).flat_map(|part| &part.tests);
+    let selected = tests.filter(|test| is_selected(test));
+    let names: Vec<String> = selected.map(|test| test.name.clone()).collect();
+    if pattern.contains(['.', '*', '+', '?', '(', '[', '\\']) {
+        let advice = "give pieces of names, as in RUN=\"-run Basic|Rejoin\"";
+        let problem = format!("RUN does not support patterns such as {pattern}: {advice}");
+        if names.is_empty() {
+            return Err(problem);
+        }
+        eprintln!("NOTICE: {problem}");
+    }
     if names.is_empty() {
         let parts = parts.join(" ");
         return Err(format!("no test of {parts} matches {pattern}; make list shows the tests"));
@@ -247,9 +247,9 @@ mod tests {
 
     #[test]
     fn another_edition_is_refused() {
-        assert_eq!(translated(&format!("test-3A EDITION={EDITION}")), Ok("test 3A".to_owned()));
+        assert_eq!(translated("test-3A EDITION=2023"), Ok("test 3A".to_owned()));
         let refused = translated("test-3A EDITION=1999").expect_err("another edition");
-        assert!(refused.contains(&format!("only the edition {EDITION}, not 1999")), "{refused}");
+        assert!(refused.contains("the editions are 2023 (the default), 2026"), "{refused}");
     }
 
     #[test]

@@ -68,7 +68,9 @@ pub fn hunt(parsed: ParsedArgs) -> Result<StressArguments, UsageError> {
     };
     let mut tests = TestArguments { seed: None, ..from_user }.with(parsed)?;
     if tests.selectors.is_empty() {
-        return usage_error("no part given: name a part or a lab, as in make hunt-2C");
+        return usage_error(&course::translated(
+            "no part given: name a part or a lab, as in make hunt-2C",
+        ));
     }
     for word in tests.selectors.iter_mut().filter(|word| !word.starts_with("hunt-")) {
         word.insert_str(0, "hunt-");

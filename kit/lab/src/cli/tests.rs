@@ -27,7 +27,7 @@ fn the_overview_has_each_command_and_each_simulation_setting() {
     let commands = help::pages().map(|(name, _)| format!("\n  make {name}"));
     let settings = course::SETTINGS.iter().map(|it| format!("\n  {}={} ", it.name, it.example));
     for line in commands.chain(settings) {
-        assert!(help::overview().contains(&line), "kit/lab/help-all.txt lacks {line}");
+        assert!(help::overview().contains(&line), "docs/help-all.txt lacks {line}");
     }
 }
 
@@ -76,7 +76,7 @@ fn examples_are_command_lines() {
 
 #[test]
 fn the_short_help_fits_one_screen() {
-    let help = include_str!("../../help.txt");
+    let help = course::edition().read_page("docs/help.txt".as_ref()).expect("a valid page");
     assert!(help.lines().count() <= 22 && help.lines().all(|line| line.len() <= 80), "{help}");
 }
 

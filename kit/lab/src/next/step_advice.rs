@@ -43,7 +43,7 @@ pub fn advise(part: &Part, open: &[Task]) -> Result<Option<StepAdvice>, CommandE
         built => built?,
     };
     let run = |step: &Step| {
-        let prefix = test_prefix(&part.name, step.number);
+        let prefix = test_prefix(course::edition().name_in_files(part), step.number);
         tests.as_ref().map(|tests| tests.run(&prefix)).unwrap_or_default()
     };
     let verdicts = judge(&steps, run);
@@ -88,7 +88,7 @@ fn advice(part: &Part, page: &Page, steps: &[Step], verdicts: &[Verdict]) -> Opt
         Verdict::Fails(failure) => {
             let name = format!("{} fails:", failure.test.trim_start_matches("steps::"));
             let output = failure.output.lines().take(FAILURE_LINES).map(String::from);
-            let tests = test_prefix(&part.name, step.number);
+            let tests = test_prefix(course::edition().name_in_files(part), step.number);
             let command = format!("cargo test -p {} {tests}", part.student_crate());
             ([name].into_iter().chain(output).collect(), command, "")
         }

@@ -5,7 +5,7 @@ use crate::grading::WarningJson;
 use crate::report::reached::PartCoverage;
 use crate::report::summary::missing_facts;
 use crate::run::results::{Results, Score, TestResults, group_by_cause};
-use course::{ReferenceCoverage, Run, RunVerdict, VERSION, sorted};
+use course::{ReferenceCoverage, Run, RunVerdict, sorted, version};
 use serde::Serialize;
 use std::cmp::{Ordering, Reverse};
 use std::collections::BTreeSet;
@@ -16,7 +16,7 @@ const FORMAT_VERSION: u32 = 1;
 #[derive(Debug, Serialize)]
 pub struct TestReportJson<'r> {
     version: u32,
-    kit_version: &'static str,
+    kit_version: String,
     exit_code: u8,
     ended: &'static str,
     jobs: usize,
@@ -83,7 +83,7 @@ impl<'r> TestReportJson<'r> {
         let (tests, findings) = (results.tests.iter(), restrictions::check(course::root()));
         TestReportJson {
             version: FORMAT_VERSION,
-            kit_version: VERSION,
+            kit_version: version(),
             exit_code: exit.code(),
             ended: exit.name(),
             jobs,

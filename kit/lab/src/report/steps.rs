@@ -26,7 +26,7 @@ pub fn add_steps(run: &Run, lines: &mut Lines) {
     }
     let end = played.last_step.max(MAX_LISTED_STEPS).min(steps.len());
     let start = end.saturating_sub(MAX_LISTED_STEPS);
-    let mut heading = format!("of part {}", scenario.part.name);
+    let mut heading = format!("of part {}{}", scenario.part.name, course::edition().suffix());
     if !played.roles.is_empty() {
         let _ = write!(heading, ", where {}", played.roles);
     }

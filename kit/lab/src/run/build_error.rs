@@ -4,7 +4,7 @@
 use crate::exit::{CommandError, Exit};
 use crate::run::contract::unmet_lines;
 use crate::text::short;
-use course::{STUDENT_CRATES, cargo_messages};
+use course::{cargo_messages, student_crates};
 use serde_json::Value;
 use std::path::Path;
 use std::process::Output;
@@ -47,7 +47,7 @@ fn package_folder(line: &Value) -> Option<&Path> {
 /// The tests and `raftlab` do not compile if the student's crates lack something.
 fn uses_students_code(package: &Path) -> bool {
     let name = package.file_name().unwrap_or_default().to_string_lossy();
-    name == "raftlab" || STUDENT_CRATES.contains(&name.trim_end_matches("-tests"))
+    name == "raftlab" || student_crates().contains(&name.trim_end_matches("-tests"))
 }
 
 fn students_error(messages: &[u8]) -> String {

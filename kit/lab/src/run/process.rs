@@ -54,7 +54,11 @@ impl TestProcess<'_> {
             variables.map(|(name, value)| format!(" {name}={}", quote(&value))).collect();
         let command = self.command();
         let words = iter::once(self.executable.original.as_os_str()).chain(command.get_args());
-        format!("env{variables} {debugger} {}", words.map(quote).collect::<Vec<_>>().join(" "))
+        let edition = course::edition().setting();
+        format!(
+            "env{edition}{variables} {debugger} {}",
+            words.map(quote).collect::<Vec<_>>().join(" ")
+        )
     }
 }
 

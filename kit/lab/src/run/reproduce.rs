@@ -3,11 +3,15 @@
 use crate::run::artifacts::CHOICES_FILE;
 use crate::select::SelectedTest;
 use crate::text::short;
-use course::{Run, RunVerdict, TestRequest};
+use course::{Run, RunVerdict, TestRequest, edition};
 
 /// Returns the command that reproduces a run. It includes the simulation settings that the user
 /// set.
 pub fn command_to_reproduce(selected: &SelectedTest, run: &Run) -> String {
+    command_without_edition(selected, run) + &edition().setting()
+}
+
+fn command_without_edition(selected: &SelectedTest, run: &Run) -> String {
     let (name, seed) = (&selected.test.name, run.seed);
     let settings = seed_settings();
     if let Some(files) = run.files.as_deref().filter(|_| run.needs_choices) {
@@ -22,13 +26,14 @@ pub fn command_to_reproduce(selected: &SelectedTest, run: &Run) -> String {
         (_, RunVerdict::Differs, _) => {
             format!("make sim TEST={name} SEED={seed} CHECK=determinism{settings}")
         }
-        _ => command_to_simulate(selected, seed),
+        _ => format!("make replay TEST={name} SEED={seed}{settings}"),
     }
 }
 
 /// Returns the command that simulates a seed of a test.
 pub fn command_to_simulate(selected: &SelectedTest, seed: u64) -> String {
-    format!("make replay TEST={} SEED={seed}{}", selected.test.name, seed_settings())
+    let settings = seed_settings() + &edition().setting();
+    format!("make replay TEST={} SEED={seed}{settings}", selected.test.name)
 }
 
 /// Returns the command that shrinks a run. `lab shrink` cannot shrink a run that needs earlier
@@ -40,7 +45,7 @@ pub fn command_to_shrink(selected: &SelectedTest, run: &Run) -> Option<String> {
             true => format!("make {} N=1", selected.part.name),
             false => format!("make shrink TEST={}", selected.test.name),
         };
-        format!("{command} SEED={}{}", run.seed, seed_settings())
+        format!("{command} SEED={}{}{}", run.seed, seed_settings(), edition().setting())
     })
 }
 

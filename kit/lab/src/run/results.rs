@@ -11,7 +11,7 @@ pub use per_test::{FailureGroup, ShrunkScenario, TestResults};
 use crate::exit::Exit;
 use crate::run::share::RunShare;
 use crate::select::SelectedTest;
-use course::{Mode, Part, Run, RunVerdict, VERSION};
+use course::{Mode, Part, RELEASE, Run, RunVerdict};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::fs;
@@ -326,7 +326,7 @@ fn refuse_other_format(file: &Path, text: &[u8]) -> Result<(), String> {
     }
     let kit = stored["kit_version"].as_str().map(|kit| format!("kit {kit}"));
     Err(format!(
-        "{} has format {version}, but lab {VERSION} reads format {FORMAT_VERSION}: use the lab of \
+        "{} has format {version}, but lab {RELEASE} reads format {FORMAT_VERSION}: use the lab of \
          {}, which wrote it",
         file.display(),
         kit.unwrap_or(String::from("another kit"))

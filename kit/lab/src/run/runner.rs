@@ -7,7 +7,8 @@ use crate::run::process::TestProcess;
 use crate::run::verdict::{ProcessEvidence, TestLimits};
 use crate::select::SelectedTest;
 use course::{
-    Note, NoteId, Run, RunRecord, RunVerdict, SeedLog, Seeds, SortedMap, Supervisor, TestRequest,
+    Note, NoteId, PartKey, Run, RunRecord, RunVerdict, SeedLog, Seeds, SortedMap, Supervisor,
+    TestRequest,
 };
 use std::hash::{BuildHasher, RandomState};
 use std::path::{Path, PathBuf};
@@ -22,7 +23,7 @@ const MAX_RESULT_BYTES: u64 = 16 << 20;
 /// In these parts, the tests sleep nearly all the time, and a correct solution uses the CPU for
 /// about 1/30 of it. A run gets a note if it uses the CPU for at least 1/[`SPIN_CPU_DIVISOR`] of
 /// the time and for at least [`SPIN_MIN_CPU`].
-const MOSTLY_IDLE_PARTS: [&str; 2] = ["2A", "2B"];
+const MOSTLY_IDLE_PARTS: [PartKey; 2] = [PartKey::ELECTION, PartKey::REPLICATION];
 const SPIN_CPU_DIVISOR: u32 = 6;
 const SPIN_MIN_CPU: Duration = Duration::from_millis(500);
 
@@ -161,7 +162,7 @@ impl Runner<'_> {
     ) -> io::Result<TestProcess<'p>> {
         let executable = self.executables.of(selected).ok_or(io::ErrorKind::NotFound)?;
         let scenario = selected.test.scenario.clone().or(request.scenario);
-        let test = selected.part.function_of(selected.test);
+        let test = selected.test.function.clone();
         Ok(TestProcess { executable, test, request: TestRequest { scenario, ..request } })
     }
 
@@ -201,7 +202,7 @@ pub fn kit_fault_run(error: &io::Error) -> Run {
 /// line of a spinning thread.
 fn high_cpu_note(selected: &SelectedTest, run: &Run) -> Option<String> {
     let Run { cpu, wall, .. } = *run;
-    let is_quiet = MOSTLY_IDLE_PARTS.contains(&selected.part.name.as_str());
+    let is_quiet = MOSTLY_IDLE_PARTS.contains(&selected.part.key) && !selected.part.is_beyond();
     (is_quiet && cpu >= SPIN_MIN_CPU && cpu * SPIN_CPU_DIVISOR >= wall).then(|| {
         format!(
             "computed for {:.1} of {:.1} s: does a thread poll without waiting? make sim TEST={} \

@@ -8,7 +8,7 @@ use crate::run::results::{Results, RunSetup};
 use crate::run::share::RunShare;
 use crate::stress::code_version;
 use crate::tasks::workspace;
-use course::{MEMORY_MIB, Mode, TIME_LIMIT_SECONDS, TestRequest, VERSION};
+use course::{MEMORY_MIB, Mode, TIME_LIMIT_SECONDS, TestRequest, version};
 use std::ffi::OsString;
 use std::fs;
 use std::io;
@@ -92,7 +92,7 @@ pub fn setup(arguments: &StressArguments) -> Result<RunSetup, CommandError> {
         asked: arguments.tests.selectors.clone(),
         runs: arguments.runs.map(u32::from),
         hunt_from: arguments.hunt_from,
-        kit_version: VERSION.to_owned(),
+        kit_version: version(),
         settings: settings(arguments),
         code: code_version::hash(&workspace)?,
         commit: code_version::commit(&workspace),

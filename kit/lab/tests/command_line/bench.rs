@@ -1,6 +1,6 @@
 //! Starts the runner with scripts (`tests/fake`) in place of cargo and the test binaries.
 
-use course::{TestRequest, VERSION};
+use course::{RELEASE, TestRequest};
 use serde_json::Value;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -34,7 +34,7 @@ impl Bench {
         let mut command = Command::new(program);
         command.args(arguments).current_dir(&self.directory);
         command.env("CARGO", course::root().join("kit/lab/tests/fake/cargo"));
-        command.env("FAKE_TARGET", &self.directory).env("FAKE_KIT", VERSION);
+        command.env("FAKE_TARGET", &self.directory).env("FAKE_KIT", RELEASE);
         // `cargo test` sets this variable too, but the runner must not build itself again.
         command.env_remove("CARGO_PKG_NAME");
         // Wide enough for every line. Other tests check how lines are wrapped.

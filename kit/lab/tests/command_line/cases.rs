@@ -29,7 +29,7 @@
 //! argument.
 
 use crate::bench::{Bench, COMMITS, Ran, await_file, await_gone, await_that, names_in, signal};
-use course::{RecordFile, RecordHeader, RecordedOutcome, Run, RunVerdict, TestRequest, VERSION};
+use course::{RELEASE, RecordFile, RecordHeader, RecordedOutcome, Run, RunVerdict, TestRequest};
 use serde_json::Value;
 use std::fs;
 use std::io::{BufRead, BufReader, Read};
@@ -108,7 +108,7 @@ fn mistakes() {
 
 /// Runs every case in a text, then lists all steps that failed.
 fn check(cases: &str) {
-    let cases = cases.replace("{VERSION}", VERSION).replace("\n  | ", "\\n");
+    let cases = cases.replace("{VERSION}", RELEASE).replace("\n  | ", "\\n");
     let cases = cases.replace("\\e", "\x1b");
     let (mut title, mut bench) = ("", Bench { directory: PathBuf::new() });
     let (mut started, mut ran) = (None, Ran::default());
@@ -198,7 +198,7 @@ fn text(written: &str) -> String {
 fn record_of(words: &str) -> Vec<u8> {
     let words: Vec<&str> = words.split(' ').collect();
     let header = RecordHeader {
-        kit: words.get(2).unwrap_or(&VERSION).to_string(),
+        kit: words.get(2).unwrap_or(&RELEASE).to_string(),
         outcome: Some(RecordedOutcome::of(&Run { verdict: RunVerdict::Fail, ..Run::default() })),
         ..RecordHeader::new(words[0], words[1].parse().expect("a seed"), &TestRequest::default())
     };

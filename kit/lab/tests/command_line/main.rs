@@ -7,6 +7,7 @@ mod bench;
 mod builds;
 mod cases;
 mod documented;
+mod editions;
 mod makefile;
 mod processes;
 mod shares;

@@ -20,7 +20,7 @@ fn a_shell_can_complete_each_part() {
         let targets = if part.is_beyond() { slice::from_ref(&part.name) } else { &of_course };
         for target in targets {
             let is_named = rules.lines().any(|line| line == format!("{target}: force"));
-            assert!(is_named, "name {target} at the end of the Makefile");
+            assert!(is_named, "the Makefile does not name {target}");
         }
     }
 }

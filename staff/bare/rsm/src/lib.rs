@@ -4,16 +4,20 @@
 
 #![forbid(unsafe_code)]
 
+mod servers;
+
 use std::marker::PhantomData;
 use std::sync::Arc;
 
 use labdisk::Persister;
 use labgob::DecodeError;
-use labrpc::{ClientEnd, Rpc, Server};
+use labrpc::{ClientEnd, Server};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 pub use raft::{Raft, ServerId};
+
+pub use crate::servers::Servers;
 
 /// The state of a service. Each server has a copy, and all apply the same commands in the same
 /// order. So all copies stay equal, as long as only the state and the command decide what happens:
@@ -88,25 +92,5 @@ impl<M: StateMachine> Rsm<M> {
     /// Ends this server and its Raft without waiting. Waiting calls of `submit` soon return `None`.
     pub fn kill(&self) {
         todo!("3R: end the Raft, your threads and the waiting calls")
-    }
-}
-
-/// The servers of one service, as a client sees them.
-pub struct Servers {}
-
-impl Servers {
-    /// Takes an end to each server.
-    pub fn new(ends: Vec<ClientEnd>) -> Servers {
-        todo!("3R: keep the ends")
-    }
-
-    /// Calls one server after the other until `answer` finds an answer in a reply, beginning with
-    /// the server that answered last. Returns `None` after each server was asked once.
-    pub fn ask<R: Rpc, T>(
-        &mut self,
-        request: &R,
-        answer: impl Fn(R::Reply) -> Option<T>,
-    ) -> Option<T> {
-        todo!("3R: ask the servers in turn")
     }
 }

@@ -9,8 +9,9 @@ use crate::check::CheckRun;
 use crate::check::programs::{
     build_artifacts, cargo, dependency_options, package_metadata, run, rustc,
 };
+use crate::handout::editions;
 use crate::problem::Problem;
-use course::{STUDENT_CRATES, TestRequest, root};
+use course::{TestRequest, root};
 use serde_json::Value;
 use staff::tools::answer;
 use staff::tree::{about, files_below, read_text, write_file};
@@ -121,10 +122,16 @@ impl Compiler {
     /// Compiles a release's solution, and the libraries of this tree's tests against it. These
     /// libraries contain the signatures that the tests call.
     fn compile_solution(mut self, release: &Release) -> Result<(), Problem> {
-        let solution = STUDENT_CRATES.map(|name| (name.to_owned(), release.folder.join(name)));
-        let tests = STUDENT_CRATES.map(|name| format!("{name}-tests"));
+        let is_released = |name: &str| release.folder.join(name).exists();
+        let mut outlines = editions::all()?.iter().map(|edition| &edition.outline);
+        let outline = outlines.find(|outline| outline.name == release.edition());
+        let outline =
+            outline.ok_or_else(|| format!("there is no edition {}", release.edition()))?;
+        let crates = || outline.crate_names().filter(|name| is_released(name));
+        let solution = crates().map(|name| (name.to_owned(), release.folder.join(name)));
+        let tests = crates().map(|name| format!("{name}-tests"));
         let tests = tests.map(|package| (package.clone(), root().join("tests").join(package)));
-        for (package, folder) in solution.into_iter().chain(tests) {
+        for (package, folder) in solution.chain(tests) {
             let name = package.replace('-', "_");
             let output = release.folder.join(format!("lib{name}.rmeta"));
             let mut rustc =

@@ -5,7 +5,7 @@ use super::{unpack_releases, unpack_stored};
 use crate::check::CheckRun;
 use crate::check::programs::{expect, run};
 use crate::handout::through::Through;
-use crate::handout::tree::{in_student_crate, read_crates, tree, with_crates};
+use crate::handout::tree::{read_crates, tree, with_crates};
 use crate::problem::Problem;
 use crate::work_tree::{WorkTree, target_directory};
 use course::root;
@@ -20,11 +20,10 @@ const SCENARIOS: [&str; 2] = ["one-vote-short", "pasted-report"];
 const RECORDS: [&str; 2] = ["kept-simulated/choices.txt", "kept-threads/record.bin"];
 
 pub fn replay_stored_runs(check: &CheckRun) -> Result<(), Problem> {
-    let stored = unpack_stored(COMMIT)?;
+    let stored = unpack_stored(COMMIT, "stored-runs")?;
     let release = unpack_releases("stored-runs")?.into_iter().find(|it| it.name == RELEASE);
     let release = release.ok_or_else(|| format!("the archive of {RELEASE} is missing"))?;
-    let mut solution = read_crates(&release.folder)?;
-    solution.retain(|path, _| in_student_crate(path));
+    let solution = read_crates(&release.folder)?;
     let mut files = with_crates(&tree(root(), &Through::nothing(check.course))?, &solution);
     for path in SCENARIOS.map(|name| format!("scenarios/{name}.txt")) {
         files.insert(path.as_str().into(), read_text(&stored.join(&path))?.into());

@@ -5,7 +5,7 @@ use super::{RESTRICTED_CRATES, restrict_handout};
 use crate::handout::through::Through;
 use crate::handout::tree;
 use crate::sample::Folder;
-use course::{Course, STUDENT_CRATES, dependencies};
+use course::{Course, dependencies, student_crates};
 use restrictions::RESTRICTED;
 use staff::tree::root;
 use std::collections::BTreeSet;
@@ -176,7 +176,7 @@ fn a_submission_has_what_stands_in_and_what_cannot_reach_the_machine() {
         ["bytes", "crossbeam-channel", "labgob", "parking_lot", "rand", "serde"];
     let handout = tree::tree(&root(), &Through::nothing(&Course::load()));
     let handout = handout.expect("the handout can be made");
-    for name in STUDENT_CRATES {
+    for &name in student_crates() {
         let manifest = String::from_utf8_lossy(&handout[&PathBuf::from(name).join("Cargo.toml")]);
         let manifest: toml::Table = manifest.parse().expect("a valid manifest");
         let mut named: Vec<&String> =
@@ -186,7 +186,7 @@ fn a_submission_has_what_stands_in_and_what_cannot_reach_the_machine() {
         assert_eq!(named, dependencies(name), "`course::dependencies` is wrong for {name}");
     }
     let tree = restrict_handout(handout).expect("the handout has all manifests");
-    for name in STUDENT_CRATES {
+    for &name in student_crates() {
         let manifest = &tree[&PathBuf::from(name).join("Cargo.toml")];
         let manifest: toml::Table = toml::from_slice(manifest).expect("a valid manifest");
         assert_eq!(manifest["lints"]["rust"]["unsafe_code"].as_str(), Some("forbid"));
@@ -195,7 +195,8 @@ fn a_submission_has_what_stands_in_and_what_cannot_reach_the_machine() {
         for (dependency, from) in dependencies {
             let ours = format!("submission-{dependency}");
             let stands_in = from.get("package").is_some_and(|it| it.as_str() == Some(&ours));
-            let is_known = [&HARMLESS[..], &STUDENT_CRATES].concat().contains(&dependency.as_str());
+            let is_known =
+                [&HARMLESS[..], student_crates()].concat().contains(&dependency.as_str());
             assert!(
                 stands_in || is_known,
                 "{name} depends on {dependency}, which is not restricted"

@@ -1,11 +1,11 @@
 //! A solution is found in any folder. Only its sources are read, and nothing outside the
 //! submission.
 
-use super::{IDENTIFYING_EXPORTS, Submission, SubmissionError, find_crates, read};
+use super::{Submission, SubmissionError, find_crates, read};
 use crate::grade::files::{self, SubmittedFile, SubmittedFiles};
 use crate::grade::sample::zip;
 use crate::sample::Folder;
-use course::STUDENT_CRATES;
+use course::student_crates;
 use staff::tree::root;
 use std::fs;
 use std::os::unix::fs::symlink;
@@ -117,8 +117,7 @@ fn too_much_is_refused() {
 
 #[test]
 fn a_library_without_a_manifest_is_known_by_what_it_exports() {
-    assert_eq!(IDENTIFYING_EXPORTS.map(|(name, _)| name), STUDENT_CRATES);
-    for name in STUDENT_CRATES {
+    for &name in student_crates() {
         let text = fs::read(root().join(name).join("src/lib.rs")).expect("readable");
         let files =
             SubmittedFiles::from([(PathBuf::from("src/lib.rs"), SubmittedFile::Text(text))]);

@@ -8,7 +8,7 @@ use staff::tree::root;
 /// Creates a small workspace. `vote` is the text of `raft/src/vote.rs`.
 fn workspace(vote: &str) -> Folder {
     let workspace = Folder::with(&[]);
-    workspace.write("kit/lab/help.txt", "");
+    workspace.write("docs/help.txt", "");
     workspace.write(README, "the students' own");
     workspace.write("raft/src/vote.rs", vote);
     workspace
@@ -37,7 +37,7 @@ fn the_tree_is_filtered_and_has_a_readme_of_its_own() {
     let tree = handout(&workspace(MARKED)).expect("the handout can be made");
     assert_eq!(text(&tree, "raft/src/vote.rs"), "fn vote() {\n    todo!(\"2A: vote\")\n}\n");
     assert_eq!(text(&tree, "README.md"), "the students' own");
-    assert!(tree.contains_key(Path::new("kit/lab/help.txt")), "{:?}", tree.keys());
+    assert!(tree.contains_key(Path::new("docs/help.txt")), "{:?}", tree.keys());
 }
 
 #[test]
@@ -128,7 +128,7 @@ fn a_file_of_a_later_part_comes_with_it_and_so_does_its_declaration() {
 fn a_wrong_mark_or_one_out_of_place_is_told_with_its_place() {
     let elsewhere = format!(
         "only the students' crates ({}) may contain TASK and FROM marks",
-        STUDENT_CRATES.join(", ")
+        student_crates().join(", ")
     );
     let unknown = "there is no part \"9Z\"; the parts are 2A, 2B, 3A";
     let kit = "//! The kit.\n\n// FROM 2A\nfn a() {}\n";
@@ -170,7 +170,7 @@ fn what_is_left_out_exists() {
 fn the_tasks_of_a_crate_are_of_one_lab_and_of_lab_5() {
     let through = Through::nothing(&Course::load());
     let sources = take_sources(&mut files(&root()).expect("readable"));
-    for name in STUDENT_CRATES {
+    for &name in student_crates() {
         let of_crate = sources.iter().filter(|(path, _)| path.starts_with(name));
         let parts = of_crate.flat_map(|(_, text)| {
             let source = MarkedSource::read(text, &through).expect("valid marks");
@@ -202,11 +202,6 @@ fn lines_that_name_what_is_left_out_go_and_no_others() {
             "Makefile",
             "all:\n\ninclude other.mk\n-include staff/staff.mk\n",
             "all:\n\ninclude other.mk\n",
-        ),
-        (
-            "docs/SUMMARY.md",
-            "- [Start](start-here.md)\n- [For staff](for-staff.md)\nno link\n",
-            "- [Start](start-here.md)\nno link\n",
         ),
         ("raft/Cargo.toml", manifest, "[dependencies]\na = 1\n\n[features]\nc = []\n"),
         ("kit/labrt/Cargo.toml", manifest, "[dependencies]\na = 1\n\n[features]\nc = []\n"),

@@ -38,7 +38,7 @@ fn the_page_has_the_key_the_kills_and_the_survivors() {
     let page = page(&sample::course(), "2", &rows, &reference());
     for line in [
         &format!(
-            "This page describes version {VERSION} of the kit, and is not handed out. `make zoo` \
+            "This page describes version {RELEASE} of the kit, and is not handed out. `make zoo` \
              writes it;"
         ),
         "## 2A: part 2A",

@@ -21,7 +21,7 @@ diff --git a/raft/src/election.rs b/raft/src/election.rs
 
 fn read(kind: Kind, text: &str) -> Result<Patch, String> {
     let file = Path::new("zoo/bugs/votes-twice.patch");
-    Patch::read(kind, kind.needed_fields(), file, text, &sample::course())
+    Patch::read(kind, kind.needed_fields(), file, text, &Fields::read(text)?, &sample::course())
 }
 
 #[test]

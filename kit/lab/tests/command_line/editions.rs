@@ -1,0 +1,65 @@
+//! The runner of this tree, with `EDITION`.
+
+use course::{Edition, Make, root};
+use std::collections::BTreeSet;
+use std::fs;
+use std::process::Command;
+
+/// Returns all that the runner prints. It cannot build anything.
+fn lab(edition: &str, words: &[&str], run: &str) -> String {
+    let mut lab = Command::new(env!("CARGO_BIN_EXE_lab"));
+    Make::clear(lab.args(words).env_remove("CARGO_PKG_NAME").env("CARGO", "false"));
+    let output = lab.env("EDITION", edition).env("RUN", run).env("LC_ALL", "C").output().unwrap();
+    String::from_utf8([output.stderr, output.stdout].concat()).unwrap()
+}
+
+#[test]
+fn each_of_mits_tests_has_a_counterpart_under_its_own_name() {
+    let list = fs::read_to_string(root().join("editions/2026/staff/mit-tests.txt")).unwrap();
+    let names: Vec<&str> = list.lines().filter(|line| line.starts_with("Test")).collect();
+    let said = lab("2026", &[&["test"], &names[..]].concat(), "");
+    let notices = said.lines().filter_map(|line| line.strip_suffix(" here")?.split_once(" is "));
+    let found: BTreeSet<&str> = notices.map(|(_, ours)| ours).collect();
+    assert_eq!((names.len(), found.len()), (91, 91), "{said}");
+}
+
+#[test]
+fn a_command_has_the_names_of_its_edition_or_says_what_that_lacks() {
+    for (edition, words, run, expected) in [
+        ("2026", "hint rejoin_3b", "", "a disconnected leader takes commands"),
+        ("2026", "hint reliable_put_2a", "", "it does"),
+        ("2026", "hint persist_1_3c --level=3", "", "3C: what a reply"),
+        ("2026", "hunt", "", "as in make hunt-3C"),
+        ("2026", "cluster --help", "", "the edition 2026 has no cluster"),
+        ("2026", "make mr", "", "leaves out MIT's Lab 1"),
+        ("2026", "make kvsrv1 RUN", "-run Test.*Put", "RUN does not support patterns"),
+        ("2026", "--version", "", ", edition 2026"),
+        ("../editions/2026", "make list EDITION", "", "the editions are 2023 (the default), 2026"),
+        ("enterprise", "make list", "", "2A  leader election"),
+    ] {
+        let said = lab(edition, &words.split(' ').collect::<Vec<_>>(), run);
+        assert!(said.contains(expected), "{words}: {said}");
+    }
+}
+
+#[test]
+fn the_help_names_only_parts_tests_and_pages_of_its_edition() {
+    for edition in Edition::all(root()).unwrap() {
+        let pages = edition.render("pages.txt", include_str!("../../src/cli/pages.txt")).unwrap();
+        assert_eq!(pages.missing, [""; 0]);
+        for page in pages.text.split(['(', ')']).filter(|words| words.starts_with("docs/")) {
+            assert_ne!(edition.read_page(page.as_ref()).unwrap(), "", "{page}");
+        }
+        for example in pages.text.lines().filter_map(|line| line.strip_prefix("  cargo lab ")) {
+            let words: Vec<&str> = example.split("  ").next().unwrap().split(' ').collect();
+            for pair in words.windows(2).filter(|pair| !pair[0].starts_with('-')) {
+                // The number of a lab would not be translated.
+                let is_name = pair[1].starts_with(char::is_numeric) || pair[1].contains('_');
+                let mut tests = edition.course.tests();
+                let is_known =
+                    tests.any(|(part, test)| part.name == pair[1] || test.name == pair[1]);
+                assert_eq!(is_name, is_known, "{example}");
+            }
+        }
+    }
+}

@@ -1,0 +1,82 @@
+//! Chooses the packages and graded tests of one edition, and gives its names to those that it
+//! shares with the main edition. The kit's own sources never change.
+
+use super::kit_tests;
+use super::tree::{Tree, read_crates};
+use course::{Edition, Part, edition, root};
+use staff::tree::about;
+use std::path::Path;
+use std::sync::LazyLock;
+
+/// The folder of an edition with sources that its students get instead of a task.
+const PROVIDED: &str = "provided";
+
+/// Returns the editions of this tree, the main one first.
+pub fn all() -> Result<&'static [Edition], String> {
+    static ALL: LazyLock<Result<Vec<Edition>, String>> = LazyLock::new(|| Edition::all(root()));
+    ALL.as_deref().map_err(String::clone)
+}
+
+/// Returns the folders of the packages that only other editions have.
+pub fn foreign_folders() -> Result<Vec<String>, String> {
+    let own = edition().outline.package_folders();
+    let folders = all()?.iter().flat_map(|other| other.outline.package_folders());
+    Ok(folders.filter(|folder| !own.contains(folder)).collect())
+}
+
+/// Removes the test programs and the graded tests that only other editions list.
+pub fn remove_foreign_tests(tree: &mut Tree) -> Result<(), String> {
+    let ours = &edition().course;
+    for part in all()?.iter().flat_map(|other| &other.course.parts) {
+        let program = Path::new("tests").join(&part.package).join("tests").join(&part.binary);
+        let sources = [program.with_extension("rs"), program.join("main.rs")];
+        let is_same_program = |it: &Part| it.package == part.package && it.binary == part.binary;
+        let kept = ours.tests().filter(|(own, _)| is_same_program(own));
+        let kept: Vec<&str> = kept.map(|(_, test)| test.function.as_str()).collect();
+        let functions = part.tests.iter().map(|test| test.function.as_str());
+        let foreign: Vec<&str> = functions.filter(|name| !kept.contains(name)).collect();
+        for path in sources.iter().filter(|_| !foreign.is_empty()) {
+            let Some(text) = tree.remove(path) else { continue };
+            if kept.is_empty() {
+                tree.retain(|other, _| !other.starts_with(&program));
+                continue;
+            }
+            let text = kit_tests::without_functions(&String::from_utf8_lossy(&text), &foreign);
+            tree.insert(path.clone(), text.map_err(about(path))?.into_bytes());
+        }
+    }
+    Ok(())
+}
+
+/// Translates the files and marks of the shared students' crates, and of their tests.
+pub fn with_names(tree: Tree) -> Result<Tree, String> {
+    if edition().is_main() {
+        return Ok(tree);
+    }
+    let names = &edition().names;
+    let mut shared = all()?[0].outline.package_folders();
+    shared.retain(|folder| !folder.starts_with("kit/"));
+    let mut renamed = Tree::new();
+    for (mut path, mut text) in tree {
+        if shared.iter().any(|folder| path.starts_with(folder)) {
+            path = names.translate(&path.to_string_lossy()).into();
+            text = names.translate(&String::from_utf8_lossy(&text)).into_bytes();
+        }
+        renamed.insert(path, text);
+    }
+    Ok(renamed)
+}
+
+/// Replaces the files with open tasks that this edition does not set.
+pub fn add_provided(tree: &mut Tree) -> Result<(), String> {
+    let folder = root().join(edition().own(PROVIDED));
+    if edition().is_main() || !folder.exists() {
+        return Ok(());
+    }
+    for (path, provided) in read_crates(&folder)? {
+        if tree.get(&path).is_some_and(|text| String::from_utf8_lossy(text).contains("todo!(")) {
+            tree.insert(path, provided);
+        }
+    }
+    Ok(())
+}
