@@ -1,4 +1,4 @@
-//! The parts that the graded tests of replicated services share (Labs 3 and 4): clients whose
+//! The parts that the graded tests of replicated services share: clients whose
 //! operations are recorded and checked, on top of the [`harness::Testbed`] that all labs use.
 //!
 //! To this package, the student's server is a [`Service`] and the student's clerk is a [`Clerk`].
@@ -53,7 +53,7 @@
 //!
 //! All groups share one stream of events. The paper's rules check each group separately.
 //!
-//! Every operation of every [`Client`] is recorded (`history`). [`Cluster::finish`] checks that the
+//! Every operation of every [`Client`] is recorded. [`Cluster::finish`] checks that the
 //! whole history is linearizable: some order, in which each operation takes effect between its call
 //! and its return, explains every value that was read.
 
@@ -68,6 +68,8 @@ mod group;
 mod history;
 mod key_steps;
 mod links;
+#[doc(hidden)]
+pub mod recorder;
 mod service;
 mod shrinking;
 
@@ -80,10 +82,10 @@ pub use earlier::judge;
 pub use earlier::{Appending, Crowd, OnAnyKey};
 pub use group::{Group, RAFT_STATE_SLACK};
 pub use harness::{NetworkMode, Service};
-pub use history::check_verdict;
 #[doc(hidden)]
 pub use key_steps::KeySteps;
 pub use links::{ClientLinks, MakeEnd};
+pub use recorder::check_verdict;
 pub use service::{Start, host};
 pub use shrinking::await_shrinking;
 

@@ -1,25 +1,19 @@
-//! Records the operations of all clients, and checks the whole history.
+//! The [`Recorder`] that the clients of a test share.
 //!
-//! A client records a call before its clerk sees the operation, and the return after the clerk has
-//! answered. So the recorded interval contains the real one, and no correct solution fails.
+//! A record names each lock by its column in the source. If one moves here, the records of earlier
+//! versions no longer replay.
 
 use crate::client::Client;
 use cluster::Cluster;
-use harness::{CauseId, CheckFailure, Figures, ScenarioResult, ServerGroup, proved_wrong};
+use cluster::recorder::{Recorder, Versioned};
+use harness::{Figures, ScenarioResult, ServerGroup, proved_wrong};
 use kvsrv1::KvClerk;
 use labrt::record::Mutex;
 use labrt::world;
-use linear::Stamps;
-use linear::versioned::{self, Action, Fault, Operation};
-use log::info;
+use linear::versioned::Action;
 use std::collections::BTreeMap;
-use std::fs;
 use std::sync::Arc;
 use trace::{Event, EventKind, Party, Reaction, Watcher};
-
-/// The files next to the log for a history that is wrong: for `make linear`, and for the picture.
-const HISTORY_FILE: &str = "history.jsonl";
-const VIEW_FILE: &str = "history-view.json";
 
 /// The operations of all clients of a test. Clones are handles on the same history.
 #[derive(Clone)]
@@ -29,13 +23,8 @@ pub struct History {
     calls: CallCounts,
 }
 
-#[derive(Default)]
 struct Recorded {
-    operations: Vec<Operation>,
-    /// For each operation that has returned, the number of that event.
-    events: BTreeMap<usize, u64>,
-    /// They order calls and returns at the same virtual moment.
-    stamps: Stamps,
+    recorder: Recorder<Versioned>,
     values_made: u64,
 }
 
@@ -48,7 +37,8 @@ impl History {
     pub fn new(cluster: &Cluster, group: &ServerGroup) -> History {
         let calls = CallCounts::default();
         group.testbed().events().stream().watch(calls.clone());
-        History { cluster: cluster.clone(), recorded: Arc::default(), calls }
+        let recorded = Recorded { recorder: Recorder::new(Versioned::default()), values_made: 0 };
+        History { cluster: cluster.clone(), recorded: Arc::new(Mutex::new(recorded)), calls }
     }
 
     /// Creates a client. Its clerk's ends must have the same number.
@@ -73,47 +63,28 @@ impl History {
     /// may or may not have taken effect.
     #[track_caller]
     pub fn check(&self) {
-        let (operations, events) = {
+        let mut so_far = {
             let recorded = self.recorded.lock();
-            (recorded.operations.clone(), recorded.events.clone())
+            recorded.recorder.snapshot()
         };
-        let Err(violation) = versioned::check(&operations) else { return };
-        save(HISTORY_FILE, || versioned::to_json(&operations));
-        save(VIEW_FILE, || versioned::view(&operations));
-        let id = match violation.fault {
-            Fault::RefusedButDone { .. } => CauseId::RefusedPutNotDone,
-            _ => CauseId::Linearizable,
-        };
-        let evidence = violation.operations.iter().filter_map(|index| events.get(index)).copied();
-        let failure = CheckFailure::new(id, violation.report(&operations).trim_end());
-        proved_wrong();
-        self.cluster.fail(failure.with_evidence(evidence))
+        if let Err(failure) = so_far.check() {
+            proved_wrong();
+            self.cluster.fail(failure);
+        }
     }
 
     /// Records a call. Returns the index of its operation.
     pub(crate) fn begin(&self, client: usize, key: &str, action: Action) -> usize {
         let now = world::elapsed();
         let mut recorded = self.recorded.lock();
-        let call = recorded.stamps.next(now);
-        let key = key.to_owned();
-        recorded.operations.push(Operation {
-            client: client as u64,
-            key,
-            action,
-            call,
-            returned: None,
-        });
-        recorded.operations.len() - 1
+        recorded.recorder.begin(client, (key.to_owned(), action), now)
     }
 
     /// Records the return of an operation, with its result and its event.
     pub(crate) fn end(&self, index: usize, action: Action, event: u64) {
         let now = world::elapsed();
         let mut recorded = self.recorded.lock();
-        let returned = recorded.stamps.next(now);
-        recorded.operations[index].action = action;
-        recorded.operations[index].returned = Some(returned);
-        recorded.events.insert(index, event);
+        recorded.recorder.end(index, &action, event, now);
     }
 
     /// Returns a number that no earlier call has returned.
@@ -136,12 +107,5 @@ impl Watcher for CallCounts {
             *self.0.lock().entry(client).or_default() += 1;
         }
         None
-    }
-}
-
-fn save(name: &str, text: impl FnOnce() -> String) {
-    let Some(path) = harness::log::beside(name) else { return };
-    if let Err(error) = fs::write(&path, text()) {
-        info!(target: "history", "cannot write {}: {error}", path.display());
     }
 }

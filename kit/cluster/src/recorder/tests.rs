@@ -1,13 +1,20 @@
 //! Operations are recorded correctly, and the check reaches the right verdict.
 
 use super::*;
+use crate::client::{Kind, Operation};
+use crate::history::History;
 use harness::simulated;
+use linear::versioned::{Action, Status};
+
+const NOW: Duration = Duration::ZERO;
 
 /// The verdict on these operations, which run one after the other at the same virtual moment. An
 /// operation that ends with `..` never returns.
-fn verdict(steps: u64, operations: &'static str) -> String {
+fn verdict(steps: Option<u64>, operations: &'static str) -> String {
     let ended = simulated(1, move || {
-        let history = History::default();
+        let mut model = Appending::default();
+        model.max_steps = steps;
+        let mut history = Recorder::new(model);
         for operation in operations.split(", ") {
             let (operation, returns) = match operation.strip_suffix("..") {
                 Some(pending) => (pending, false),
@@ -20,12 +27,12 @@ fn verdict(steps: u64, operations: &'static str) -> String {
                 _ => (Kind::Append, value, ""),
             };
             let (key, client) = ("k".to_owned(), if returns { 1 } else { 2 });
-            let ticket = history.begin(client, &Operation { kind, key, value: written.into() });
+            let ticket = history.begin(client, Operation { kind, key, value: written.into() }, NOW);
             if returns {
-                history.end(ticket, read, 1);
+                history.end(ticket, read, 1, NOW);
             }
         }
-        match history.check_within(&Limits { steps, ..CHECK_LIMITS }) {
+        match history.check() {
             Ok(doubt) => doubt.unwrap_or("linearizable".into()),
             Err(wrong) => wrong.to_string(),
         }
@@ -39,12 +46,12 @@ fn each_history_has_its_verdict() {
         "operations are linearizable: no order explains the 3 operations on key \"k\"\n";
     const UNDECIDED: &str = "could not decide whether the 3 operations are linearizable: ";
     for (steps, operations, begin, part) in [
-        (CHECK_LIMITS.steps, "get , put a, get a, append b, get ab", "linearizable", ""),
-        (CHECK_LIMITS.steps, "put a, put b, get a", REFUTED, "get -> \"a\""),
-        (CHECK_LIMITS.steps, "put a, append b.., get a", "linearizable", ""),
-        (CHECK_LIMITS.steps, "put a, append b.., get ab", "linearizable", ""),
-        (CHECK_LIMITS.steps, "put a, get .., get a", "linearizable", ""),
-        (1, "put a, get a, get a", UNDECIDED, ""),
+        (None, "get , put a, get a, append b, get ab", "linearizable", ""),
+        (None, "put a, put b, get a", REFUTED, "get -> \"a\""),
+        (None, "put a, append b.., get a", "linearizable", ""),
+        (None, "put a, append b.., get ab", "linearizable", ""),
+        (None, "put a, get .., get a", "linearizable", ""),
+        (Some(1), "put a, get a, get a", UNDECIDED, ""),
     ] {
         let verdict = verdict(steps, operations);
         assert!(verdict.starts_with(begin) && verdict.contains(part), "{operations}: {verdict}");
@@ -65,5 +72,21 @@ fn operations_that_overlap_at_one_moment_may_come_in_either_order() {
             matches!(history.check(), Ok(None))
         });
         assert!(ended.result.expect("nothing else fails"), "{read:?}");
+    }
+}
+
+#[test]
+fn a_put_that_was_read_is_wrong_only_once_it_says_that_it_was_refused() {
+    let put = |status| Action::Put { value: "a".into(), version: 0, status };
+    for (status, is_legal) in [(Status::Ok, true), (Status::Maybe, true), (Status::Version, false)]
+    {
+        let mut history = Recorder::new(Versioned::default());
+        let writer = history.begin(1, ("k".into(), put(Status::Maybe)), NOW);
+        let reader = history.begin(2, ("k".into(), Action::Get { read: None }), NOW);
+        history.end(reader, &Action::Get { read: Some(("a".into(), 1)) }, 7, NOW);
+        assert!(matches!(history.snapshot().check(), Ok(None)));
+        history.end(writer, &put(status), 8, NOW);
+        assert_eq!(history.events, [8, 7]);
+        assert_eq!(history.check().is_ok(), is_legal, "{status:?}");
     }
 }
