@@ -13,7 +13,7 @@ $(STAFF):
 
 # Only the runner knows the names of another edition.
 ifneq ($(TABLE),tests/course.toml)
-HELP = $(call FORWARD,lab)
+help-all: HELP = $(call FORWARD,lab)
 endif
 
 help-all: staff-help

@@ -32,6 +32,7 @@ fn each_handout_is_its_edition_on_the_same_kit() {
     }
     kit.retain(|_, versions| versions.len() > 1);
     assert_eq!(Vec::from_iter(kit.keys()), [Path::new("kit/scenario/src/built_in.rs")]);
+    assert!(kit.values().flatten().any(|source| source.contains("ALL: [Part; 13]")));
 }
 
 /// The handout has one table, in which only programs and functions have other names.

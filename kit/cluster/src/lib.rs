@@ -72,6 +72,7 @@ mod links;
 pub mod recorder;
 mod service;
 mod shrinking;
+mod verdict;
 
 pub use appends::element;
 pub use client::{Clerk, Client, Kind, Operation};
@@ -85,9 +86,9 @@ pub use harness::{NetworkMode, Service};
 #[doc(hidden)]
 pub use key_steps::KeySteps;
 pub use links::{ClientLinks, MakeEnd};
-pub use recorder::check_verdict;
 pub use service::{Start, host};
 pub use shrinking::await_shrinking;
+pub use verdict::check_verdict;
 
 use labrt::time::Duration;
 

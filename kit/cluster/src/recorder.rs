@@ -17,7 +17,6 @@ mod appending;
 mod versioned;
 
 pub(crate) use appending::Appending;
-pub use appending::check_verdict;
 pub use versioned::Versioned;
 
 use harness::CheckFailure;
@@ -43,7 +42,7 @@ pub trait Model {
     fn add(&mut self, call: &Call<Self::Request>, end: Option<(&Self::Answer, Duration)>) -> usize;
 
     /// Checks all operations. `events` has the event in which each has returned, or 0. Returns what
-    /// [`check_verdict`] returns.
+    /// [`crate::check_verdict`] returns.
     fn check(&mut self, events: &[u64]) -> Result<Option<String>, CheckFailure>;
 
     /// The checked history for `lab linear` and for the picture, unless it is too large.
@@ -121,7 +120,7 @@ impl<M: Model> Recorder<M> {
     /// effect. Unless the history is linearizable, it is saved next to the log.
     ///
     /// # Errors
-    /// As [`check_verdict`].
+    /// As [`crate::check_verdict`].
     pub fn check(&mut self) -> Result<Option<String>, CheckFailure> {
         for call in mem::take(&mut self.pending).values() {
             self.model.add(call, None);

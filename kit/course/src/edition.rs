@@ -16,6 +16,7 @@ pub use names::Names;
 pub use outline::{Outline, StudentCrate};
 
 use crate::{Course, Make, Part, Test, root, sorted};
+use read::Scope;
 use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
 use std::{env, fs};
@@ -68,7 +69,7 @@ impl Edition {
     pub fn current() -> Result<&'static Edition, String> {
         match CURRENT.get() {
             Some(edition) => Ok(edition),
-            None => Ok(read::edition(root(), &asked_folder(), None)?.install()),
+            None => Ok(read::edition(root(), &asked_folder(), Scope::Whole)?.install()),
         }
     }
 
@@ -81,7 +82,13 @@ impl Edition {
 
     /// Loads all editions of a tree, the main one first.
     pub fn all(tree: &Path) -> Result<Vec<Edition>, String> {
-        folders(tree).iter().map(|folder| read::edition(tree, folder, None)).collect()
+        folders(tree).iter().map(|folder| read::edition(tree, folder, Scope::Whole)).collect()
+    }
+
+    /// Like [`Edition::all`], but leaves wrong rows out. So staff can change the main table without
+    /// caring for the editions that they do not teach.
+    pub fn valid_rows_of_all(tree: &Path) -> Result<Vec<Edition>, String> {
+        folders(tree).iter().map(|folder| read::edition(tree, folder, Scope::ValidRows)).collect()
     }
 
     /// Loads the first edition that has this test, without its other tests. A test's process would
@@ -89,8 +96,8 @@ impl Edition {
     pub fn with_test(source: &Path, function: &str) -> Result<Option<Edition>, String> {
         for folder in [asked_folder()].into_iter().chain(folders(root())) {
             // Only the whole table has the right line for an error.
-            let edition = read::edition(root(), &folder, Some(function))
-                .or_else(|_| read::edition(root(), &folder, None))?;
+            let edition = read::edition(root(), &folder, Scope::Test(function))
+                .or_else(|_| read::edition(root(), &folder, Scope::Whole))?;
             if edition.test_in(source, function).is_some() {
                 return Ok(Some(edition));
             }
@@ -110,7 +117,7 @@ impl Edition {
     pub(crate) fn whole_course(&self) -> Result<Course, String> {
         match self.has_all_tests {
             true => Ok(self.course.clone()),
-            false => Ok(read::edition(root(), &self.folder, None)?.course),
+            false => Ok(read::edition(root(), &self.folder, Scope::Whole)?.course),
         }
     }
 
@@ -173,6 +180,11 @@ impl Edition {
     /// Whether the sources and the page of a part have its name in the main edition.
     pub fn shares(&self, part: &Part) -> bool {
         !self.is_main() && part.key.is_of_default_edition()
+    }
+
+    /// The name of a part's test program in a handout.
+    pub fn binary_in_handout(&self, part: &Part) -> String {
+        if self.shares(part) { self.names.translate(&part.binary) } else { part.binary.clone() }
     }
 
     /// The name that a part has in the files of this tree.

@@ -84,8 +84,9 @@ fn grade(source: &Path, scenario: Scenario) {
                 format!("make replay RECORD={}{}", file.display(), edition.setting())
             }
             _ => format!(
-                "{}cargo test -p {} --test {} -- --exact {function}",
+                "{}{}cargo test -p {} --test {} -- --exact {function}",
                 settings_of(mode, run.seed),
+                (edition.setting() + " ").trim_start(),
                 part.package,
                 part.binary,
             ),

@@ -24,7 +24,7 @@ pub fn of(course: &Course, words: &[String], level: u32) -> Result<String, Comma
     let nothing =
         course::translated("no failure is kept: name a test, as in make hint TEST=figure_8_2c");
     let words = match words {
-        [] => vec![kept_runs::latest_test_and_run().ok_or_else(|| nothing)?.0],
+        [] => vec![kept_runs::latest_test_and_run().ok_or(nothing)?.0],
         words => words.to_vec(),
     };
     let tests = select(course, &words)?;

@@ -74,13 +74,23 @@ pub fn add_to(course: &mut Course, workspace: &Path) -> Vec<InvalidFile> {
             Err(problem) => invalid.push(InvalidFile::new(name, file, &problem)),
         }
     }
-    for folder in shared_folders(workspace) {
-        valid.extend(playable_files(course, &folder, &mut used));
+    if !edition().is_main() {
+        // The main edition reports the faults of its own files.
+        let shared = workspace.join(FOLDER);
+        valid.extend(playable_files(course, &shared, &mut used, &mut Vec::new()));
+        valid.extend(playable_files(course, &earlier_folder(workspace), &mut used, &mut invalid));
     }
     // A student's file takes the place of an example with the same name.
-    let mut examples = playable_files(course, &workspace.join(EXAMPLES_FOLDER), &mut used);
-    let own_examples = workspace.join(edition().own(EXAMPLES_FOLDER));
-    examples.extend(playable_files(course, &own_examples, &mut used));
+    let mut examples = Vec::new();
+    let own = (!edition().is_main()).then(|| edition().own(EXAMPLES_FOLDER));
+    for folder in own.into_iter().chain([EXAMPLES_FOLDER.into()]) {
+        examples.extend(playable_files(
+            course,
+            &workspace.join(folder),
+            &mut used,
+            &mut Vec::new(),
+        ));
+    }
     for part in PARTS.parts() {
         course.add_scenarios(part.name, take_files_of(part, &mut valid));
     }
@@ -90,12 +100,8 @@ pub fn add_to(course: &mut Course, workspace: &Path) -> Vec<InvalidFile> {
     invalid
 }
 
-/// Another edition also plays the main one's scenarios for the parts that it shares, and those that
-/// version 2026.5 has kept for it in the target directory.
-fn shared_folders(workspace: &Path) -> Vec<PathBuf> {
-    if edition().is_main() {
-        return Vec::new();
-    }
+/// Returns the folder in which version 2026.5 has kept the scenarios of another edition.
+fn earlier_folder(workspace: &Path) -> PathBuf {
     let target = course::ask_for_target_directory().unwrap_or_else(|| workspace.join("target"));
     let own = edition().own(FOLDER);
     let earlier = target.join(&own);
@@ -106,22 +112,28 @@ fn shared_folders(workspace: &Path) -> Vec<PathBuf> {
             own.display()
         );
     }
-    vec![workspace.join(FOLDER), earlier]
+    earlier
 }
 
 /// Returns the valid scenarios in a folder whose names are not used yet.
-fn playable_files(course: &Course, folder: &Path, used: &mut SortedSet<String>) -> Vec<ValidFile> {
+fn playable_files(
+    course: &Course,
+    folder: &Path,
+    used: &mut SortedSet<String>,
+    invalid: &mut Vec<InvalidFile>,
+) -> Vec<ValidFile> {
     let mut files = Vec::new();
     find_files(folder, &mut SortedSet::new(), &mut files, &mut Vec::new());
     sorted::sort(&mut files);
     let mut playable = Vec::new();
     for (name, file) in test_names(folder, &files).into_iter().zip(files) {
-        if !used.contains(&name)
-            && check_name(course, &name).is_ok()
-            && let Ok(scenario) = read(&file)
-        {
-            used.insert(name.clone());
-            playable.push((scenario.part, name, file));
+        match read(&file) {
+            _ if used.contains(&name) || check_name(course, &name).is_err() => {}
+            Ok(scenario) => {
+                used.insert(name.clone());
+                playable.push((scenario.part, name, file));
+            }
+            Err(problem) => invalid.push(InvalidFile::new(name, &file, &problem)),
         }
     }
     playable

@@ -41,7 +41,7 @@ pub fn watch(course: &Course, words: &[String], part: Option<&str>) -> Result<Ex
     part.map_or(Ok(()), |part| check_all_in_part(course, part, &tests))?;
     let no_keys =
         course::translated("lab watch needs a terminal; make test-2A MODE=sim runs the tests once");
-    let keys = KeyReader::begin().ok_or_else(|| no_keys)?;
+    let keys = KeyReader::begin().ok_or(no_keys)?;
     let interrupt = Interrupt::watch()?;
     let mut watch = Watch { course, words, running: None, hint_level: 0, failing: 0 };
     let mut saved = None;

@@ -25,12 +25,9 @@ impl Edition {
         Edition { parts: Part::ALL.to_vec(), ..empty }
     }
 
-    /// Adds a part, as [`Part::new`] makes it. Tables of 2026.5 and earlier have no words, so then
-    /// it is the part of [`Part::ALL`], if there is one.
+    /// Adds a part, as [`Part::new`] makes it. A part without words has no scenarios.
     pub fn add(&mut self, name: &'static str, words: Option<&[String]>, servers: Option<usize>) {
-        let Some(words) = words else {
-            return self.parts.extend(Part::named(name).filter(|part| part.edition == self.name));
-        };
+        let Some(words) = words else { return };
         let words: Vec<&str> = words.iter().map(String::as_str).collect();
         self.parts.push(Part::new(self.name, name, &words, servers));
     }

@@ -51,10 +51,10 @@ pub fn check_handout(_: &CheckRun) -> Result<(), Problem> {
     stored::compare_cargo_tests()
 }
 
-/// Grades a part of its own and a shared one, for two students who each hand in one crate.
+/// Grades a part of its own and a shared one, for two students, one of whom lacks Raft.
 pub fn check_grading(_: &CheckRun) -> Result<(), Problem> {
     let folder = empty_folder("tmp/check-grading")?;
-    for (student, name) in [("kim", "kvsrv1"), ("lee", "raft")] {
+    for (student, name) in [("kim", "kvsrv1"), ("lee", "kvsrv1"), ("lee", "raft")] {
         let sources = root().join(name).join("src");
         let files = tree::read(&sources, files_below(&sources, Path::is_dir, |_| false)?)?;
         build::write(&folder.join("class").join(student).join(name).join("src"), &files)?;
@@ -67,7 +67,7 @@ pub fn check_grading(_: &CheckRun) -> Result<(), Problem> {
     expect(&mut grade, true, "2 submissions graded")?;
     let table = read_text(&folder.join("grades/grades.csv"))?;
     require_text("grades.csv", &table, "\nkim,100,200,100,0,")?;
-    require_text("grades.csv", &table, "\nlee,100,200,0,100,")?;
+    require_text("grades.csv", &table, "\nlee,200,200,100,100,")?;
     expect(grade.arg("EDITION=2023"), false, "has a grade of the edition 2026").map(drop)
 }
 

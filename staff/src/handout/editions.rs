@@ -3,7 +3,7 @@
 
 use super::kit_tests;
 use super::tree::{Tree, read_crates};
-use course::{Edition, Part, edition, root};
+use course::{DEFAULT_EDITION, Edition, Part, edition, root};
 use staff::tree::about;
 use std::path::Path;
 use std::sync::LazyLock;
@@ -13,7 +13,8 @@ const PROVIDED: &str = "provided";
 
 /// Returns the editions of this tree, the main one first.
 pub fn all() -> Result<&'static [Edition], String> {
-    static ALL: LazyLock<Result<Vec<Edition>, String>> = LazyLock::new(|| Edition::all(root()));
+    static ALL: LazyLock<Result<Vec<Edition>, String>> =
+        LazyLock::new(|| Edition::valid_rows_of_all(root()));
     ALL.as_deref().map_err(String::clone)
 }
 
@@ -56,11 +57,14 @@ pub fn with_names(tree: Tree) -> Result<Tree, String> {
     let names = &edition().names;
     let mut shared = all()?[0].outline.package_folders();
     shared.retain(|folder| !folder.starts_with("kit/"));
+    let foreign_task = format!("TODO {DEFAULT_EDITION}/");
     let mut renamed = Tree::new();
     for (mut path, mut text) in tree {
         if shared.iter().any(|folder| path.starts_with(folder)) {
             path = names.translate(&path.to_string_lossy()).into();
-            text = names.translate(&String::from_utf8_lossy(&text)).into_bytes();
+            let source = names.translate(&String::from_utf8_lossy(&text));
+            let lines = source.split_inclusive('\n').filter(|line| !line.contains(&foreign_task));
+            text = lines.collect::<String>().into_bytes();
         }
         renamed.insert(path, text);
     }

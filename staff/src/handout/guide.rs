@@ -42,7 +42,10 @@ pub fn make_guide(tree: &mut Tree) -> Result<(), String> {
     }
     if !edition().is_main() {
         let own = files(&root().join(edition().own("")))?;
-        tree.extend(own.into_iter().filter(|(path, _)| path.starts_with("docs")));
+        for (path, text) in own.into_iter().filter(|(path, _)| path.starts_with("docs")) {
+            refuse_blocks(&edition().own(&path), &text)?;
+            tree.insert(path, text);
+        }
         remove_unused_pictures(tree);
     }
     if let Some(summary) = summary {
@@ -68,6 +71,15 @@ fn in_this_edition(path: PathBuf, text: Vec<u8>) -> Result<Option<(PathBuf, Vec<
     let rendered = render(&path, &text)?;
     let is_left_out = rendered.is_empty() && !text.is_empty();
     Ok((!is_left_out).then(|| (new_path.into(), rendered)))
+}
+
+fn refuse_blocks(path: &Path, text: &[u8]) -> Result<(), String> {
+    let is_mark =
+        |line: &str| ["only", "not", "row"].iter().any(|it| line.contains(&format!("<!-- {it} ")));
+    match String::from_utf8_lossy(text).lines().position(is_mark) {
+        Some(at) => Err(format!("{}:{}: only a shared page has blocks", path.display(), at + 1)),
+        None => Ok(()),
+    }
 }
 
 fn remove_unused_pictures(tree: &mut Tree) {

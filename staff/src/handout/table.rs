@@ -44,16 +44,12 @@ fn resolved_table(edition: &Edition) -> Result<String, String> {
 }
 
 fn part_section(edition: &Edition, part: &Part) -> String {
-    let binary = match edition.shares(part) {
-        true => edition.names.translate(&part.binary),
-        false => part.binary.clone(),
-    };
     let fields = [
         ("name", json!(part.name)),
         ("key", json!(part.key.as_str())),
         ("title", json!(part.title)),
         ("package", json!(part.package)),
-        ("binary", json!(binary)),
+        ("binary", json!(edition.binary_in_handout(part))),
         ("heading", json!(part.heading)),
         ("figures", json!(part.figures)),
         ("in_one_process", json!(part.in_one_process)),

@@ -82,7 +82,9 @@ impl WorkTree {
         command.args(["-c", SCRIPT, "sh", &cpu_time.as_secs().to_string()]).arg(&messages);
         command.arg(cargo()).args(["test", "--quiet", "--no-run", "--message-format=json"]);
         command.args(profile.cargo_options()).args(["--package", &parts[0].package]);
-        command.args(parts.iter().flat_map(|part| ["--test", &part.binary]));
+        for part in parts {
+            command.arg("--test").arg(course::edition().binary_in_handout(part));
+        }
         limit_resources(
             &mut command,
             cpu_time + HARD_LIMIT_MARGIN,

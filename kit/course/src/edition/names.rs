@@ -65,7 +65,7 @@ impl Names {
         let mut end = 0;
         while end < bytes.len() {
             // Every name has a digit.
-            if !matches!(bytes[end], b'0'..=b'9') {
+            if !bytes[end].is_ascii_digit() {
                 end += 1;
                 continue;
             }

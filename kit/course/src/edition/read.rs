@@ -7,8 +7,8 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use toml::Spanned;
 
-/// The outline of a table that has none.
-const EARLIER_OUTLINE: &str = include_str!("earlier.txt");
+/// What a table without `[edition]` lacks.
+const ADDED_TO_EARLIER: &str = include_str!("earlier.txt");
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -23,34 +23,45 @@ struct TableFile {
     text: String,
 }
 
-/// Reads the edition in a folder of a tree. With a function, it may leave all other tests out.
-pub(super) fn edition(
-    tree: &Path,
-    folder: &Path,
-    function: Option<&str>,
-) -> Result<Edition, String> {
+/// How much of a table is needed.
+#[derive(Clone, Copy, PartialEq)]
+pub(super) enum Scope<'f> {
+    Whole,
+    /// The parts, and the tests with this function.
+    Test(&'f str),
+    /// Whatever is valid.
+    ValidRows,
+}
+
+/// Reads the edition in a folder of a tree.
+pub(super) fn edition(tree: &Path, folder: &Path, scope: Scope) -> Result<Edition, String> {
     let main = match folder.file_name() {
-        Some(_) => Some(edition(tree, Path::new(""), function)?.course),
+        Some(_) => Some(edition(tree, Path::new(""), scope)?.course),
         None => None,
     };
-    let file = TableFile::read(tree, folder, function)?;
-    let table = file.parse(&file.text)?;
+    let file = TableFile::read(tree, folder, scope)?;
+    let mut table = file.parse(&file.text)?;
     let outline = match table.edition {
         Some(outline) => outline,
-        None => file.parse(EARLIER_OUTLINE)?.edition.expect("that text has an outline"),
+        None => file.complete_earlier(&mut table.part)?,
     };
     let mut edition = Edition {
         outline,
         course: Course { parts: Vec::new() },
         names: Names::default(),
         folder: folder.to_owned(),
-        has_all_tests: function.is_none(),
+        has_all_tests: scope == Scope::Whole,
     };
     edition.check_name().map_err(|problem| file.error_at_word("[edition]", &problem))?;
     for row in table.part {
         let start = row.span().start;
         let added = edition.add_row(row.into_inner(), main.as_ref());
-        added.map_err(|problem| file.error_at(start, &problem))?;
+        if scope != Scope::ValidRows {
+            added.map_err(|problem| file.error_at(start, &problem))?;
+        }
+    }
+    if scope == Scope::ValidRows {
+        return Ok(edition);
     }
     if edition.course.parts.is_empty() {
         return Err(file.error_at(0, "the table has no [[part]]"));
@@ -68,14 +79,16 @@ pub(super) fn edition(
 }
 
 impl TableFile {
-    fn read(tree: &Path, folder: &Path, function: Option<&str>) -> Result<TableFile, String> {
+    fn read(tree: &Path, folder: &Path, scope: Scope) -> Result<TableFile, String> {
         let path = table_in(folder);
         let file = tree.join(&path);
         let text = fs::read_to_string(&file);
         let text = text.map_err(|error| format!("cannot read {}: {error}", file.display()))?;
-        match function {
-            None => Ok(TableFile { path, text }),
-            Some(function) => Ok(TableFile { path, text: without_other_tests(&text, function) }),
+        match scope {
+            Scope::Whole | Scope::ValidRows => Ok(TableFile { path, text }),
+            Scope::Test(function) => {
+                Ok(TableFile { path, text: without_other_tests(&text, function) })
+            }
         }
     }
 
@@ -83,6 +96,22 @@ impl TableFile {
         toml::from_str(text).map_err(|error: toml::de::Error| {
             self.error_at(error.span().map_or(0, |span| span.start), error.message())
         })
+    }
+
+    /// Adds what the rows of an earlier table lack, and returns its outline.
+    fn complete_earlier(&self, rows: &mut [Spanned<Part>]) -> Result<Outline, String> {
+        let added = self.parse(ADDED_TO_EARLIER)?;
+        for row in rows.iter_mut().map(Spanned::get_mut) {
+            if row.package == "kvsrv1-tests" {
+                let advice = "make your changes in the table of the present version";
+                return Err(self.error_at(0, &format!("this table of 2026 is outdated: {advice}")));
+            }
+            for known in added.part.iter().map(Spanned::get_ref).filter(|it| it.name == row.name) {
+                row.scenarios = known.scenarios.clone();
+                row.servers = known.servers;
+            }
+        }
+        Ok(added.edition.expect("that text has an outline"))
     }
 
     fn error_at(&self, position: usize, problem: &str) -> String {
@@ -93,7 +122,9 @@ impl TableFile {
     /// Returns an error at the first place in the outline that has this word.
     fn error_at_word(&self, word: &str, problem: &str) -> String {
         let outline = self.text.find("\n[edition]").unwrap_or(0);
-        self.error_at(outline + self.text[outline..].find(word).unwrap_or(0), problem)
+        let forms = [format!("\"{word}\""), format!("'{word}'"), format!(" {word} ="), word.into()];
+        let place = forms.iter().find_map(|form| self.text[outline..].find(form));
+        self.error_at(outline + place.unwrap_or(0), problem)
     }
 }
 
@@ -141,7 +172,7 @@ impl Edition {
                 if !is_earlier && !self.outline.has_package(used) {
                     let problem =
                         format!("{} uses {used}, which is no earlier crate", student.name);
-                    return Err(file.error_at_word(&format!("{used:?}"), &problem));
+                    return Err(file.error_at_word(used, &problem));
                 }
             }
         }

@@ -1,7 +1,7 @@
 //! Checks the rows of a table, and makes the parts of an edition from them.
 
 use super::names::is_in_word;
-use super::{Edition, Names};
+use super::{Edition, MAIN_TABLE, Names};
 use crate::{Course, Part, PartKey};
 
 /// The words of a part's `scenarios`, which `scenario::Part::new` reads.
@@ -30,12 +30,11 @@ impl Edition {
     fn add_shared(&mut self, row: Part, original: &str, main: &Course) -> Result<(), String> {
         let originals: Vec<&Part> =
             main.parts.iter().filter(|part| part.in_course() == original).collect();
-        if originals.is_empty() || row.is_beyond() {
-            return Err(format!(
-                "`same_as` must join two parts of the course, but is {original:?} for {}; their \
-                 hunts and their tests beyond the course come with them",
-                row.name
-            ));
+        if row.is_beyond() {
+            return Err(format!("{} comes with its part, and needs no row", row.name));
+        }
+        if originals.is_empty() {
+            return Err(format!("`same_as` is {original:?}, which is no part of {MAIN_TABLE}"));
         }
         if let Some(other) = self.course.part(&originals[0].key) {
             return Err(format!("{} is already the same as {original}", other.name));
@@ -68,7 +67,7 @@ impl Edition {
                 test.name = names.translate(&test.name);
             }
             if !part.is_beyond() {
-                apply_row(&mut part, &row);
+                apply_row(&mut part, &row, self.has_all_tests)?;
             }
             self.add_part(part)?;
         }
@@ -123,6 +122,9 @@ impl Edition {
                 return Err(format!("`scenarios` has {word:?}; its words are {SCENARIO_WORDS}"));
             }
         }
+        if part.servers.is_some_and(|servers| !(1..=7).contains(&servers)) {
+            return Err(String::from("`servers` must be from 1 to 7"));
+        }
         let student = part.student_crate();
         if !self.is_main() && !self.outline.crate_names().any(|name| name == student) {
             return Err(format!("`crates` in [edition] lacks {student}"));
@@ -132,13 +134,16 @@ impl Edition {
 }
 
 /// Makes the changes that a row with `same_as` asks for.
-fn apply_row(part: &mut Part, row: &Part) {
+fn apply_row(part: &mut Part, row: &Part, has_all_tests: bool) -> Result<(), String> {
     part.renamed = row.renamed.clone();
     if !row.title.is_empty() {
         part.title = row.title.clone();
     }
     for mut test in row.tests.iter().cloned() {
         let Some(replaced) = part.tests.iter_mut().find(|other| other.name == test.name) else {
+            if test.function.is_empty() && has_all_tests {
+                return Err(format!("{} replaces no test, so it needs a `function`", test.name));
+            }
             part.tests.push(test);
             continue;
         };
@@ -147,4 +152,5 @@ fn apply_row(part: &mut Part, row: &Part) {
         }
         *replaced = test;
     }
+    Ok(())
 }

@@ -45,8 +45,21 @@ impl Edition {
         if !text.lines().any(|line| line.trim_end() == SCENARIO_HEADER) {
             return bytes;
         }
-        let header = format!("{SCENARIO_HEADER}{}", self.suffix());
-        self.names.translate(&text).replacen(SCENARIO_HEADER, &header, 1).into_bytes()
+        let mut adopted = String::new();
+        for line in text.lines() {
+            // The parser accepts `Part: 2a` too.
+            let plain = line.to_uppercase().replace([' ', ':', '-', '_'], "");
+            let part = plain.trim().trim_start_matches("PART");
+            if line.trim_end() == SCENARIO_HEADER {
+                adopted += &format!("{SCENARIO_HEADER}{}", self.suffix());
+            } else if plain.trim().starts_with("PART") && part.starts_with(char::is_numeric) {
+                adopted += &format!("part {}", self.names.translate(part));
+            } else {
+                adopted += &self.names.translate(line);
+            }
+            adopted.push('\n');
+        }
+        adopted.into_bytes()
     }
 
     /// The file that `make reached` writes.

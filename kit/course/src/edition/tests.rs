@@ -23,11 +23,11 @@ fn third(table: &str) -> Result<Edition, String> {
     }
     fs::create_dir_all(tree.path().join("editions/third")).unwrap();
     fs::write(tree.path().join("editions/third/course.toml"), table).unwrap();
-    read::edition(tree.path(), "editions/third".as_ref(), None)
+    read::edition(tree.path(), "editions/third".as_ref(), Scope::Whole)
 }
 
 fn of_2026() -> Edition {
-    read::edition(root(), "editions/2026".as_ref(), None).unwrap()
+    read::edition(root(), "editions/2026".as_ref(), Scope::Whole).unwrap()
 }
 
 #[test]
@@ -51,7 +51,7 @@ fn an_error_in_a_table_names_the_file_and_the_line() {
         ("}]", ", uses = [\"rsm\"] }]", "4: raft uses rsm"),
         ("\"1A\"", "\"7A\"", "6: `labs` in [edition] lacks 7"),
         ("\"1A\"", "\"first\"", "6: a part needs a `name`"),
-        ("\"2A\"", "\"2Z\"", "6: `same_as` must join two parts"),
+        ("\"2A\"", "\"2Z\"", "6: `same_as` is \"2Z\", which is no part"),
         ("\"2A\"", "\"2A\"\nbinary = \"a\"", "6: `same_as` allows only"),
         ("same_as = \"2A\"", "", "6: missing field `title`"),
         ("same_as", "same", "8: unknown field `same`"),
@@ -77,7 +77,33 @@ fn a_table_without_an_outline_is_one_of_2023() {
     fs::write(tree.path().join(MAIN_TABLE), parts).unwrap();
     let earlier = Edition::all(tree.path()).unwrap().remove(0);
     assert_eq!((earlier.name(), earlier.outline.crates.len()), ("2023", 5));
-    assert_eq!(earlier.course.part(&PartKey::PERSISTENCE).unwrap().points(), 100);
+    let persistence = earlier.course.part(&PartKey::PERSISTENCE).unwrap();
+    assert_eq!(persistence.scenarios.as_ref().unwrap(), &["Commands", "RawCommands", "Crashes"]);
+}
+
+#[test]
+fn a_change_of_the_main_table_need_not_fit_the_others() {
+    let table = root::read(MAIN_TABLE).unwrap().replace("restart_3r", "a_3r").replace("5A", "5Z");
+    let tree = tempfile::tempdir().unwrap();
+    fs::create_dir(tree.path().join("tests")).unwrap();
+    fs::write(tree.path().join(MAIN_TABLE), table).unwrap();
+    symlink(root().join(FOLDER), tree.path().join(FOLDER)).unwrap();
+    assert!(Edition::all(tree.path()).is_err());
+    let valid = Edition::valid_rows_of_all(tree.path()).unwrap();
+    assert!(valid.iter().any(|other| other.course.test("restart_submit_4a").is_some()));
+}
+
+#[test]
+fn a_scenario_of_the_main_edition_keeps_its_meaning() {
+    let edition = of_2026();
+    for (ours, theirs) in [("2B", "3B"), ("2a", "3A"), ("3a", "2023/3A")] {
+        let text = format!("raftlab scenario 1\npart {ours}\n");
+        let adopted = edition.adopt_scenario(&root().join("scenarios/a.txt"), text.into());
+        assert_eq!(
+            adopted,
+            format!("raftlab scenario 1, edition 2026\npart {theirs}\n").as_bytes()
+        );
+    }
 }
 
 #[test]
@@ -86,7 +112,8 @@ fn a_test_is_found_without_the_other_tests() {
         for part in &whole.course.parts {
             let source = Path::new("tests").join(&part.package).join("tests/a.rs");
             for test in [&part.tests[0], part.tests.last().unwrap()] {
-                let alone = read::edition(root(), &whole.folder, Some(&test.function)).unwrap();
+                let alone =
+                    read::edition(root(), &whole.folder, Scope::Test(&test.function)).unwrap();
                 let (its_part, found) = alone.test_in(&source, &test.function).unwrap();
                 assert_eq!(
                     (&its_part.name, format!("{found:?}")),
@@ -114,6 +141,12 @@ fn each_edition_has_its_points_and_explains_each_test_in_both_languages() {
     for edition in Edition::all(root()).unwrap() {
         for part in edition.course.parts.iter().filter(|part| !part.is_beyond()) {
             assert!([0, 100].contains(&part.points()), "{}", part.name);
+            assert!(edition.outline.labs.contains_key(part.lab()), "`labs` lacks {}", part.lab());
+            let student = part.student_crate();
+            assert!(
+                edition.outline.crate_names().any(|it| it == student),
+                "`crates` lacks {student}"
+            );
             for folder in ["docs", "docs/zh"] {
                 let page = edition.read_page(&edition.page_of(part, folder).unwrap()).unwrap();
                 let names: BTreeSet<&str> = page.split('`').collect();

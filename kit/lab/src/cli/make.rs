@@ -9,14 +9,12 @@ use std::ffi::OsString;
 
 pub fn line(mut make: Make) -> Result<Vec<OsString>, String> {
     edition().check_setting(&make)?;
+    if make.is_given("EDITION") && !edition().is_main() {
+        eprintln!("NOTICE: the commands that are named below need{} too", edition().setting());
+    }
     let target = make.target.clone();
     if let Some(parts) = edition().outline.targets.get(&target) {
-        if let Some(lab) = parts.strip_prefix(Outline::LEFT_OUT) {
-            return Err(format!("this course leaves out {lab}; make list shows its parts"));
-        }
-        let parts: Vec<&str> = parts.split_whitespace().collect();
-        let tests = tests_to_run(&edition().course, &parts, &make.words("RUN"))?;
-        return Ok(forward_options(make.add(["test"]), &[Test]).add(tests).line());
+        return line_of_mits_target(make, parts);
     }
     let (command, part) = target.split_once('-').unwrap_or((&target, ""));
     let always_simulates = ["sim", "beyond", "replay", "shrink", "hunt"].contains(&command);
@@ -74,6 +72,15 @@ pub fn line(mut make: Make) -> Result<Vec<OsString>, String> {
         eprintln!("NOTICE: make {command} ignores {name}; {advice}");
     }
     Ok(make.line())
+}
+
+fn line_of_mits_target(mut make: Make, parts: &str) -> Result<Vec<OsString>, String> {
+    if let Some(lab) = parts.strip_prefix(Outline::LEFT_OUT) {
+        return Err(format!("this course leaves out {lab}; make list shows its parts"));
+    }
+    let parts: Vec<&str> = parts.split_whitespace().collect();
+    let tests = tests_to_run(&edition().course, &parts, &make.words("RUN"))?;
+    Ok(forward_options(make.add(["test"]), &[Test]).add(tests).line())
 }
 
 /// Selects among these parts as MIT's `RUN="-run 3A|Basic"` does: by pieces of the names in Go.
