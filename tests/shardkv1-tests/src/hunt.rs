@@ -95,13 +95,14 @@ impl Workload for Users {
                 let work = self.key_steps.work(operation, key_in("k", key.0 as usize), times);
                 self.clients.push(client, |user| work(&mut user.client));
             }
-            step @ (Step::Join { client, .. }
+            Step::Join { client, .. }
             | Step::Leave { client, .. }
             | Step::Move { client, .. }
-            | Step::Query { client })
+            | Step::Query { client }
                 if self.has_rivals || client == ADMINISTRATOR =>
             {
-                self.changes += u32::from(is_change(&step));
+                self.changes += u32::from(is_change(step));
+                let step = step.clone();
                 let has_rivals = self.has_rivals;
                 self.clients.push(client, move |user| user.configure(&step, has_rivals));
             }
