@@ -21,10 +21,12 @@ mod json;
 mod log;
 mod recording;
 mod versioned;
+mod warnings;
 
 pub use file::File;
 pub use recording::{AnyHistory, Event, FailedWrite, Recording, Written};
 pub use versioned::read_versioned;
+pub use warnings::warnings;
 
 use std::fmt::{self, Display};
 use std::str::FromStr;

@@ -58,6 +58,20 @@ impl File {
         history.operations.iter().filter(|timed| self.values.is_read_without_value(timed)).count()
     }
 
+    /// Returns the number of operations that have not returned.
+    pub fn pending(&self) -> usize {
+        match &self.recording.history {
+            AnyHistory::KeyValue(history) => {
+                let mut pending = 0;
+                history.for_each(|operation| pending += usize::from(operation.returned.is_none()));
+                pending
+            }
+            AnyHistory::Register(history) => {
+                history.operations.iter().filter(|timed| timed.returned.is_none()).count()
+            }
+        }
+    }
+
     /// Whether any operation returned with a known result. Otherwise a check proves nothing.
     pub fn has_answers(&self) -> bool {
         match &self.recording.history {

@@ -91,8 +91,8 @@ enum RegisterValue<'a> {
 pub(super) fn read(text: &str) -> Result<File, Malformed> {
     let (mut operations, mut values) = (MixedHistory::default(), ValueSemantics::default());
     refuse_other_version(text)?;
-    let mut objects = ObjectReader { rest: text, line: 1, column: 0, is_array: false };
-    while let Some((number, line)) = objects.next()? {
+    let mut objects = ObjectReader::new(text);
+    while let Some((number, line)) = objects.next::<OperationLine>()? {
         refuse_versioned_put(number, line.version, &line.status)?;
         if line.returned.is_some_and(|returned| returned < line.call) {
             return Err(Malformed::at(number, "the operation returns before it is called"));
@@ -152,7 +152,7 @@ pub(super) fn other_version(line: u64, found: impl Display, known: u64) -> Malfo
 }
 
 /// Reads the objects of a file one by one, each with its line.
-struct ObjectReader<'a> {
+pub(super) struct ObjectReader<'a> {
     rest: &'a str,
     /// The line in which the rest begins.
     line: u64,
@@ -162,7 +162,11 @@ struct ObjectReader<'a> {
 }
 
 impl<'a> ObjectReader<'a> {
-    fn next(&mut self) -> Result<Option<(u64, OperationLine<'a>)>, Malformed> {
+    pub(super) fn new(text: &'a str) -> ObjectReader<'a> {
+        ObjectReader { rest: text, line: 1, column: 0, is_array: false }
+    }
+
+    pub(super) fn next<T: Deserialize<'a>>(&mut self) -> Result<Option<(u64, T)>, Malformed> {
         loop {
             let blanks = self.rest.len() - self.rest.trim_start().len();
             self.advance(blanks);
@@ -187,7 +191,7 @@ impl<'a> ObjectReader<'a> {
 
     /// Returns the next object and its length. If a line is incomplete, the error refers to that
     /// line and not to the next one.
-    fn parse_object(&self) -> serde_json::Result<(OperationLine<'a>, usize)> {
+    fn parse_object<T: Deserialize<'a>>(&self) -> serde_json::Result<(T, usize)> {
         let line = self.rest.split('\n').next().unwrap_or_default();
         if self.is_array || line.trim_end() == "{" {
             return parse_first_object(self.rest);
@@ -211,7 +215,7 @@ impl<'a> ObjectReader<'a> {
 
 /// Converts serde's error about JSON that begins in this line and column. serde counts lines from
 /// the start of the JSON.
-pub(super) fn convert_error(error: &serde_json::Error, line: u64, column: usize) -> Malformed {
+fn convert_error(error: &serde_json::Error, line: u64, column: usize) -> Malformed {
     let said = error.to_string();
     let said = said.split(" at line ").next().unwrap_or(&said);
     let before = if error.line() > 1 { 0 } else { column };
@@ -226,7 +230,7 @@ pub(super) fn require_valid_json(text: &str, line: u64) -> Result<(), Malformed>
 }
 
 /// Reads the object at the start of the text, and returns its length.
-fn parse_first_object(text: &str) -> serde_json::Result<(OperationLine<'_>, usize)> {
+fn parse_first_object<'a, T: Deserialize<'a>>(text: &'a str) -> serde_json::Result<(T, usize)> {
     let mut objects = serde_json::Deserializer::from_str(text).into_iter();
     let object = objects.next().expect("the text is not blank")?;
     Ok((object, objects.byte_offset()))

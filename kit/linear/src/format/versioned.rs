@@ -1,7 +1,8 @@
-//! Reads the history of a versioned store: a header, and then one line of JSON per operation.
+//! Reads the history of a versioned store: a header, and then one JSON object per operation, in
+//! lines or in an array.
 
-use super::json::{convert_error, other_version};
-use super::{Malformed, encoding, non_blank_lines};
+use super::json::{ObjectReader, other_version};
+use super::{Malformed, encoding};
 use crate::versioned::{Action, FORMAT_NAME, FORMAT_VERSION, Operation, STATUS_NAMES, Status};
 use serde::Deserialize;
 use serde_json::Value;
@@ -25,25 +26,23 @@ struct OperationLine {
 /// does not begin with the header of a versioned history.
 pub fn read_versioned(bytes: &[u8]) -> Option<Result<Vec<Operation>, Malformed>> {
     let (text, damage) = encoding::decode(bytes).ok()?;
-    let mut lines = non_blank_lines(&text);
-    let (number, first) = lines.next()?;
-    // Another format may have a whole history in its first line, which need not be parsed here.
-    if !first.trim_start().starts_with('{') {
-        return None;
-    }
-    let header: Value = serde_json::from_str(first).ok()?;
+    let mut objects = ObjectReader::new(&text);
+    let (number, header) = objects.next::<Value>().ok()??;
     if header["history"] != FORMAT_NAME {
         return None;
     }
     if let Some(version) = header.get("version").filter(|version| **version != FORMAT_VERSION) {
         return Some(Err(other_version(number, version, FORMAT_VERSION)));
     }
-    Some(damage.map_or_else(|| lines.map(read_line).collect(), Err))
+    Some(damage.map_or_else(|| read_operations(objects), Err))
 }
 
-fn read_line((number, text): (u64, &str)) -> Result<Operation, Malformed> {
-    let line = serde_json::from_str(text).map_err(|error| convert_error(&error, number, 0))?;
-    operation(line).map_err(|problem| Malformed::at(number, problem))
+fn read_operations(mut objects: ObjectReader<'_>) -> Result<Vec<Operation>, Malformed> {
+    let mut operations = Vec::new();
+    while let Some((number, line)) = objects.next()? {
+        operations.push(operation(line).map_err(|problem| Malformed::at(number, problem))?);
+    }
+    Ok(operations)
 }
 
 fn operation(line: OperationLine) -> Result<Operation, String> {

@@ -98,6 +98,9 @@ fn is_replaceable(path: &Path) -> bool {
 fn check_or_print(file: &Path, files: &[PathBuf], arguments: &Arguments) -> ExitStatus {
     with_progress_notices(&file.display().to_string(), || {
         let bytes = read_bytes(file).map_err(|error| error.to_string());
+        for warning in bytes.as_deref().map(format::warnings).unwrap_or_default() {
+            eprintln!("warning: {}: {warning}", file.display());
+        }
         if let Some(read) = bytes.as_deref().ok().and_then(format::read_versioned) {
             return versioned::check_or_print(file, read, arguments);
         }
@@ -219,7 +222,7 @@ fn verdict_lines(file: &Path, read: &format::File, checked: &Checked, time: Dura
         line += "  if nil means that the register was empty, add --nil-read empty\n";
     }
     match verdict {
-        Verdict::Ok => line,
+        Verdict::Ok => line + &indented(&pending_remark(read.pending())),
         Verdict::Illegal(violation) => {
             let report = violation.to_string();
             let remarks = read.remarks(violation);
@@ -231,6 +234,19 @@ fn verdict_lines(file: &Path, read: &format::File, checked: &Checked, time: Dura
             line + "  WARNING: no verdict within the limits; --steps N allows more steps\n"
         }
     }
+}
+
+/// Says how much of an `ok` rests on operations whose results are unknown.
+fn pending_remark(pending: usize) -> String {
+    match pending {
+        0 => String::new(),
+        1 => String::from("1 operation is pending, so its result was not checked"),
+        _ => format!("{pending} operations are pending, so their results were not checked"),
+    }
+}
+
+fn indented(text: &str) -> String {
+    text.lines().flat_map(|line| ["  ", line, "\n"]).collect()
 }
 
 /// Prints text, or else reports why it cannot and returns `false`. A closed pipe (`linear ... |

@@ -1,7 +1,9 @@
 //! Checks or prints the history of a versioned store.
 
 use crate::arguments::Arguments;
-use crate::{ExitStatus, NO_ANSWERS, NO_OPERATIONS, print, report_file_error};
+use crate::{
+    ExitStatus, NO_ANSWERS, NO_OPERATIONS, indented, pending_remark, print, report_file_error,
+};
 use linear::format::{Format, Malformed};
 use linear::versioned::{self, Action, Operation, Status};
 use std::fs;
@@ -61,8 +63,9 @@ fn check(file: &Path, history: &[Operation]) -> (String, ExitStatus) {
     let began = Instant::now();
     let result = versioned::check(history);
     let milliseconds = began.elapsed().as_secs_f64() * 1e3;
+    let pending = history.iter().filter(|operation| operation.returned.is_none()).count();
     let (verdict, report, exit) = match result {
-        Ok(()) => ("ok", String::new(), ExitStatus::Linearizable),
+        Ok(()) => ("ok", pending_remark(pending), ExitStatus::Linearizable),
         Err(violation) => ("illegal", violation.report(history), ExitStatus::Illegal),
     };
     let mut text = format!(
@@ -70,6 +73,6 @@ fn check(file: &Path, history: &[Operation]) -> (String, ExitStatus) {
         file.display(),
         history.len()
     );
-    text.extend(report.lines().map(|line| format!("  {line}\n")));
+    text += &indented(&report);
     (text, exit)
 }
