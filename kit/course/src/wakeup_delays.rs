@@ -12,11 +12,13 @@ use std::time::Duration;
 pub const LATE_WAKEUP_DELAY: Duration = Duration::from_millis(20);
 
 /// The number of late wake-ups that may affect a test. The harness measures 50 wake-ups per second.
-/// A single late one has almost no effect, because the course's time limits are seconds long.
 const MIN_LATE_WAKEUPS: u64 = 3;
 
-/// The machine counts as busy if other processes used at least this share of the cores. If they
-/// used less, the test's own threads may just as well have delayed each other.
+/// A single delay of this length may affect a test, because election timers elapse meanwhile.
+const LONG_PAUSE: Duration = Duration::from_millis(150);
+
+/// The machine counts as busy if other processes used at least this share of the cores, or the test
+/// itself used less. Otherwise the test's own threads may just as well have delayed each other.
 const BUSY_CPU_SHARE: f64 = 0.5;
 
 #[derive(Debug, Clone, Copy, PartialEq, Default, Serialize, Deserialize)]
@@ -26,18 +28,28 @@ pub struct WakeupDelays {
     /// The share of the cores that other processes used in the seconds with late wake-ups, from 0
     /// to 1; `None` if the system does not report it.
     pub others_share: Option<f64>,
+    /// The share that the test's process used in those seconds. Earlier releases did not store it.
+    pub own_share: Option<f64>,
 }
 
 impl WakeupDelays {
-    /// Whether enough wake-ups were late to affect the test.
+    /// Whether wake-ups were late often enough or long enough to affect the test.
     pub fn may_affect_test(&self) -> bool {
-        self.late_wakeups >= MIN_LATE_WAKEUPS
+        self.late_wakeups >= MIN_LATE_WAKEUPS || self.worst_seconds >= LONG_PAUSE.as_secs_f64()
     }
 
-    /// Whether a test may have failed because of the machine: threads were late, and other
-    /// processes used most of the cores.
+    /// Whether a test may have failed because of the machine: threads were late, and not because
+    /// of the test. A pause or a CPU quota shows only in the test's own small share.
     pub fn is_machine_busy(&self) -> bool {
-        self.may_affect_test() && self.others_share.is_some_and(|share| share >= BUSY_CPU_SHARE)
+        self.may_affect_test() && (self.were_others_busy() || self.was_test_idle())
+    }
+
+    fn were_others_busy(&self) -> bool {
+        self.others_share.is_some_and(|share| share >= BUSY_CPU_SHARE)
+    }
+
+    fn was_test_idle(&self) -> bool {
+        self.own_share.is_some_and(|share| share < BUSY_CPU_SHARE)
     }
 }
 
@@ -45,18 +57,20 @@ impl WakeupDelays {
 /// (other processes took 83 % of it)`.
 impl fmt::Display for WakeupDelays {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let WakeupDelays { worst_seconds, late_wakeups, others_share } = self;
+        let WakeupDelays { worst_seconds, late_wakeups, others_share, .. } = self;
+        let times = if *late_wakeups == 1 { "time" } else { "times" };
         let limit = LATE_WAKEUP_DELAY.as_millis();
         write!(
             f,
-            "threads woke up to {worst_seconds:.2} s late ({late_wakeups} times by more than \
+            "threads woke up to {worst_seconds:.2} s late ({late_wakeups} {times} by more than \
              {limit} ms)"
         )?;
         let percent = others_share.map(|share| (share * 100.0).round());
         match percent {
-            Some(percent) if self.is_machine_busy() => {
+            Some(percent) if self.were_others_busy() => {
                 write!(f, ": the machine was busy (other processes took {percent} % of it)")
             }
+            _ if self.was_test_idle() => write!(f, ": the machine was paused, limited or busy"),
             Some(percent) => write!(f, "; other processes took {percent} % of the machine"),
             None => Ok(()),
         }

@@ -15,6 +15,7 @@
 //! [`SeedEvent`]: course::SeedEvent
 
 mod child;
+mod cpu_time;
 mod epilogue;
 mod lateness;
 pub(crate) mod memory;

@@ -8,6 +8,7 @@
 
 mod cores;
 
+use super::cpu_time::cpu_time_per_core;
 use crate::run_context::RunContext;
 use cores::CpuUsage;
 use course::{LATE_WAKEUP_DELAY, WakeupDelays};
@@ -32,22 +33,39 @@ struct WakeUpStatistics {
     worst: Duration,
     late_wakeups: u64,
     /// When the current period began, and the CPU usage up to then. `None` before the first period.
-    period: Option<(Instant, Option<CpuUsage>)>,
+    period: Option<(Instant, Reading)>,
     late_in_period: bool,
     /// The CPU usage during the periods with late wake-ups.
     late_periods: CpuUsage,
+    /// The length of those periods, and this process's CPU time in them, per core.
+    late_time: Duration,
+    own_time: Duration,
+    last_wake_up: Option<Instant>,
+}
+
+/// What the system reports about the use of its cores so far.
+#[derive(Clone, Copy, Default)]
+struct Reading {
+    cores: Option<CpuUsage>,
+    /// The CPU time of this process, divided by the number of cores.
+    own: Option<Duration>,
+}
+
+impl Reading {
+    fn now() -> Reading {
+        Reading { cores: CpuUsage::now(), own: cpu_time_per_core() }
+    }
 }
 
 impl LatenessMonitor {
     pub(super) fn start() -> Result<LatenessMonitor, String> {
         let watch = LatenessMonitor::default();
-        watch.statistics.lock().end_period(Instant::now(), CpuUsage::now());
+        watch.statistics.lock().end_period(Instant::now(), Reading::now());
         let measured = watch.statistics.clone();
         let measure = move || {
             loop {
-                let due = Instant::now() + SLEEP_INTERVAL;
                 thread::sleep(SLEEP_INTERVAL);
-                measured.lock().record_wake_up(Instant::now(), due, CpuUsage::now);
+                measured.lock().record_wake_up(Instant::now(), Reading::now);
             }
         };
         let started = thread::Builder::new().name("lateness").spawn(measure);
@@ -62,14 +80,16 @@ impl LatenessMonitor {
             return None;
         }
         let mut measured = self.statistics.lock();
-        measured.end_period(Instant::now(), CpuUsage::now());
+        // After a pause, the test may fail before the watching thread has woken.
+        measured.record_wake_up(Instant::now(), Reading::now);
+        measured.end_period(Instant::now(), Reading::now());
         Some(measured.lateness()).filter(WakeupDelays::may_affect_test)
     }
 }
 
 impl WakeUpStatistics {
-    /// Records a wake-up that was due at `due`.
-    fn record_wake_up(&mut self, now: Instant, due: Instant, cores: impl Fn() -> Option<CpuUsage>) {
+    fn record_wake_up(&mut self, now: Instant, read: impl Fn() -> Reading) {
+        let due = self.last_wake_up.replace(now).unwrap_or(now) + SLEEP_INTERVAL;
         let late = now.saturating_duration_since(due);
         self.worst = self.worst.max(late);
         if late > LATE_WAKEUP_DELAY {
@@ -78,18 +98,23 @@ impl WakeUpStatistics {
         }
         match self.period {
             Some((began, _)) if now.duration_since(began) < CPU_SAMPLE_PERIOD => {}
-            _ => self.end_period(now, cores()),
+            _ => self.end_period(now, read()),
         }
     }
 
-    fn end_period(&mut self, now: Instant, cores: Option<CpuUsage>) {
-        if let (true, Some((_, Some(before))), Some(after)) =
-            (self.late_in_period, self.period, cores)
-        {
-            self.late_periods.add(&before, &after);
+    fn end_period(&mut self, now: Instant, after: Reading) {
+        if let Some((began, before)) = self.period.filter(|_| self.late_in_period) {
+            if let Some((before, after)) = before.cores.zip(after.cores) {
+                self.late_periods.add(&before, &after);
+            }
+            if let Some((before, after)) = before.own.zip(after.own) {
+                self.late_time += now.duration_since(began);
+                self.own_time += after.saturating_sub(before);
+            }
         }
         self.late_in_period = false;
-        self.period = Some((now, cores));
+        self.period = Some((now, after));
+        self.last_wake_up.get_or_insert(now);
     }
 
     fn lateness(&self) -> WakeupDelays {
@@ -97,6 +122,8 @@ impl WakeUpStatistics {
             worst_seconds: self.worst.as_secs_f64(),
             late_wakeups: self.late_wakeups,
             others_share: self.late_periods.others_share(),
+            own_share: (!self.late_time.is_zero())
+                .then(|| self.own_time.div_duration_f64(self.late_time)),
         }
     }
 }

@@ -80,9 +80,9 @@ pub(crate) struct WorldMonitor {
     /// The number of times that the world has asked for entropy.
     #[cfg_attr(not(std_guards), expect(dead_code, reason = "std's entropy is not intercepted"))]
     entropy_requests: AtomicU64,
-    /// The heartbeat that the watchdog last saw, and the number of checks since it changed.
+    /// The heartbeat that the watchdog last saw, and for how long it has not changed.
     last_seen_heartbeat: AtomicU64,
-    checks_without_heartbeat: AtomicU32,
+    silence: parking_lot::Mutex<watchdog::Silence>,
 }
 
 impl WorldMonitor {

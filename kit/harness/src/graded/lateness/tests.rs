@@ -4,15 +4,14 @@ const MS: Duration = Duration::from_millis(1);
 
 /// Measures wake-ups that are late by `lates`, in milliseconds. `cores` gives the CPU usage at a
 /// time.
-fn measured(lates: &[u32], cores: impl Fn(Duration) -> Option<CpuUsage>) -> WakeupDelays {
+fn measured(lates: &[u32], cores: impl Fn(Duration) -> Reading) -> WakeupDelays {
     let began = Instant::now();
     let mut measured = WakeUpStatistics::default();
     measured.end_period(began, cores(Duration::ZERO));
     let mut now = began;
     for late in lates {
-        let due = now + SLEEP_INTERVAL;
-        now = due + MS * *late;
-        measured.record_wake_up(now, due, || cores(now - began));
+        now += SLEEP_INTERVAL + MS * *late;
+        measured.record_wake_up(now, || cores(now - began));
     }
     measured.end_period(now, cores(now - began));
     measured.lateness()
@@ -20,10 +19,13 @@ fn measured(lates: &[u32], cores: impl Fn(Duration) -> Option<CpuUsage>) -> Wake
 
 #[test]
 fn late_wakeups_are_counted_and_the_worst_is_kept() {
-    let lateness = measured(&[0, 21, 3, 700, 20, 21], |_| None);
-    let expected = WakeupDelays { worst_seconds: 0.7, late_wakeups: 3, others_share: None };
+    let lateness = measured(&[0, 21, 3, 700, 20, 21], |_| Reading::default());
+    let expected = WakeupDelays { worst_seconds: 0.7, late_wakeups: 3, ..WakeupDelays::default() };
     assert_eq!(lateness, expected);
-    assert!(!measured(&[20; 1000], |_| None).may_affect_test(), "20 ms are not yet late");
+    assert!(
+        !measured(&[20; 1000], |_| Reading::default()).may_affect_test(),
+        "20 ms are not yet late"
+    );
 }
 
 #[test]
@@ -31,7 +33,8 @@ fn only_seconds_with_late_wakeups_are_judged() {
     // Others use the core for the first two seconds, and this process afterwards.
     let cores = |time: Duration| {
         let ticks = time.as_millis() as u64;
-        Some(CpuUsage { total: ticks, busy: ticks, own: ticks.saturating_sub(2000) })
+        let usage = CpuUsage { total: ticks, busy: ticks, own: ticks.saturating_sub(2000) };
+        Reading { cores: Some(usage), own: None }
     };
     let late_first: Vec<u32> = (0..900).map(|wakeup| if wakeup < 30 { 30 } else { 0 }).collect();
     let share = measured(&late_first, cores).others_share.unwrap();
@@ -51,4 +54,24 @@ fn lateness_is_no_excuse_for_what_is_proved_wrong() {
     let context = RunContext::default();
     context.mark_proved_wrong();
     assert_eq!(watch.lateness(&context), None);
+}
+
+#[test]
+fn the_tests_own_time_tells_a_slow_machine_from_a_solution_that_spins() {
+    let one_pause = [0, 12_000, 0].as_slice();
+    let quota = [80; 30].as_slice();
+    for lates in [one_pause, quota] {
+        let waits = measured(lates, |time| Reading { cores: None, own: Some(time / 10) });
+        assert!(waits.is_machine_busy(), "{waits}");
+        let spins = measured(lates, |time| Reading { cores: None, own: Some(time) });
+        assert!(spins.may_affect_test() && !spins.is_machine_busy(), "{spins}");
+    }
+}
+
+#[test]
+fn a_pause_counts_before_the_watching_thread_has_woken() {
+    let watch = LatenessMonitor::default();
+    watch.statistics.lock().last_wake_up = Instant::now().checked_sub(MS * 2020);
+    let lateness = watch.lateness(&RunContext::default()).expect("a wake-up is overdue");
+    assert!(lateness.worst_seconds >= 2.0, "{lateness}");
 }

@@ -162,9 +162,9 @@ fn a_world_that_reaches_points_is_left_alone() {
     let (world, limit) = (monitor(1), Duration::from_secs(1));
     for _ in 0..15 {
         world.heartbeat.fetch_add(1, Ordering::Relaxed);
-        assert!((0..4).all(|_| !world.check_if_stuck(limit)));
+        assert!((0..4).all(|_| !world.check_if_stuck(limit, None)));
     }
-    assert!(world.check_if_stuck(limit), "the fourth check without a new point");
+    assert!(world.check_if_stuck(limit, None), "the fourth check without a new point");
 }
 
 #[test]
@@ -196,4 +196,17 @@ pub(super) fn assert_told(output: &Output, file: &str, what: &str) {
     let last = told.lines().last().unwrap_or_default();
     assert!(last.starts_with("figure_8_2c, seed 417: thread S2/applier"), "{last}");
     assert!(last.contains(what), "{last}");
+}
+
+#[test]
+fn a_starved_thread_gets_its_cpu_time_and_a_blocked_one_still_ends() {
+    for (milliseconds_per_check, expected) in [(250, 4), (50, 20), (1, 40), (0, 4)] {
+        let world = WorldMonitor::default();
+        world.heartbeat.store(1, Ordering::Relaxed);
+        let is_stuck = |check: &u64| {
+            let cpu_time = Duration::from_millis(check * milliseconds_per_check);
+            world.check_if_stuck(Duration::from_secs(1), Some(cpu_time))
+        };
+        assert_eq!((0..100).find(is_stuck), Some(expected), "{milliseconds_per_check} ms");
+    }
 }

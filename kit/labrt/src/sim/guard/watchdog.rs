@@ -1,7 +1,8 @@
 //! The watchdog finds a simulated thread that no longer reaches scheduling points.
 //!
-//! The watchdog measures time by counting its own checks, not by the clock, so time during which
-//! the process was stopped (in a debugger, or because the machine was asleep) does not count.
+//! The watchdog counts the thread's CPU time, so that a slow machine does not look like an endless
+//! loop. For a thread that is blocked, and on systems that do not report CPU time, it counts its
+//! own checks. Time during which the process was stopped never counts.
 
 use std::env;
 use std::sync::Arc;
@@ -18,6 +19,9 @@ use super::fatal::{self, FatalCause, FatalFailure, report_and_abort};
 
 /// The time between two checks.
 const CHECK_INTERVAL: Duration = Duration::from_millis(250);
+
+/// The least that a check counts, so that a loop which mostly sleeps ends too.
+const MIN_TIME_PER_CHECK: Duration = Duration::from_millis(25);
 
 /// How long a thread may run between two scheduling points, unless `LAB_WATCHDOG` is set. This is a
 /// thousand times what correct code takes, even in a debug build on a busy machine.
@@ -81,7 +85,8 @@ fn run_watchdog(limit: Duration) -> ! {
     loop {
         thread::sleep(CHECK_INTERVAL);
         let limit = |world: &WorldMonitor| world.watchdog_limit.unwrap_or(limit);
-        let late = MONITORS.lock().iter().find(|world| world.check_if_stuck(limit(world))).cloned();
+        let is_stuck = |world: &WorldMonitor| world.check_if_stuck(limit(world), world.cpu_time());
+        let late = MONITORS.lock().iter().find(|world| is_stuck(world)).cloned();
         if let Some(world) = late {
             let limit = limit(&world);
             report_and_abort(probe_stuck_world(world, limit));
@@ -89,19 +94,40 @@ fn run_watchdog(limit: Duration) -> ! {
     }
 }
 
+/// How long a world has gone without a heartbeat.
+#[derive(Debug, Default)]
+pub(super) struct Silence {
+    length: Duration,
+    /// The CPU time of the running thread at the last check.
+    cpu_time: Option<Duration>,
+}
+
 impl WorldMonitor {
-    /// Has the heartbeat not changed for this long?
-    pub(super) fn check_if_stuck(&self, limit: Duration) -> bool {
+    fn cpu_time(&self) -> Option<Duration> {
+        #[cfg(target_os = "linux")]
+        return super::backtrace_probe::cpu_time(self.os_thread.load(Ordering::Relaxed));
+        #[cfg(not(target_os = "linux"))]
+        None
+    }
+
+    /// Has the heartbeat not changed for this long? `cpu_time` is that of the running thread.
+    pub(super) fn check_if_stuck(&self, limit: Duration, cpu_time: Option<Duration>) -> bool {
+        let mut silence = self.silence.lock();
+        let before = std::mem::replace(&mut silence.cpu_time, cpu_time);
         // Relaxed throughout: seeing a heartbeat one check late does no harm.
         let heartbeat = self.heartbeat.load(Ordering::Relaxed);
         if self.last_seen_heartbeat.swap(heartbeat, Ordering::Relaxed) != heartbeat
             || self.is_idle.load(Ordering::Relaxed)
         {
-            self.checks_without_heartbeat.store(0, Ordering::Relaxed);
+            silence.length = Duration::ZERO;
             return false;
         }
-        let looks = self.checks_without_heartbeat.fetch_add(1, Ordering::Relaxed) + 1;
-        CHECK_INTERVAL * looks >= limit
+        let computed = cpu_time.zip(before).map(|(now, before)| now.saturating_sub(before));
+        silence.length += match computed {
+            None | Some(Duration::ZERO) => CHECK_INTERVAL,
+            Some(computed) => computed.clamp(MIN_TIME_PER_CHECK, CHECK_INTERVAL),
+        };
+        silence.length >= limit
     }
 }
 
