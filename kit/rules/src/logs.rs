@@ -24,7 +24,7 @@ use ack_matches_log::ReceivedRanges;
 use acknowledged::{AckHistory, AckedEntry, Handler};
 use commit_knowledge::CommitKnowledge;
 use configurations::Configurations;
-use course::{CauseId, SortedMap};
+use course::{CauseId, SortedMap, SortedSet};
 use follower_commits::FollowerCommits;
 use leader_commits::{LastAcknowledged, LeaderCommits};
 use leader_logs::LeaderLogs;
@@ -48,6 +48,8 @@ pub(crate) struct LogRules {
     is_disabled: bool,
     /// Whether the events show which commands the services apply.
     sees_applied_commands: bool,
+    /// The numbers with which the services have taken snapshots.
+    snapshots_taken: SortedSet<u64>,
 }
 
 /// What the rules remember about one server.
@@ -113,13 +115,16 @@ impl LogRules {
                 self.sees_applied_commands = true;
                 return server.on_applied(index, now);
             }
-            EventKind::TookSnapshot { index, .. } => server.on_snapshot_received(index),
+            EventKind::TookSnapshot { index, .. } => {
+                self.snapshots_taken.insert(index);
+                server.on_snapshot_received(index);
+            }
             EventKind::Restored { index, .. } => {
                 server.snapshots.received.insert(index);
                 server.snapshots.on_applied(index, now.at);
             }
             EventKind::AppliedSnapshot { index, .. } => {
-                return server.snapshots.on_snapshot_applied(index, now);
+                return server.snapshots.on_snapshot_applied(index, &self.snapshots_taken, now);
             }
             EventKind::AskedMembers { .. } | EventKind::AnsweredMembers { .. } => {
                 self.on_members_changed(what)
@@ -252,7 +257,8 @@ impl ServerLogState {
             self.has.on_arrived(&append);
             self.follower_commits.on_arrived(&append, now.at);
         }
-        if let Fact::InstallSnapshot { last_index, .. } = *fact {
+        if let Fact::InstallSnapshot { last_index, last_term, .. } = *fact {
+            self.snapshots.from_leaders.insert((last_index, last_term));
             self.on_snapshot_received(last_index);
         }
         let trusted_up_to = self.acknowledged.on_arrived(fact);

@@ -180,7 +180,7 @@ fn no_events_make_a_rule_panic() {
         all = all.and(situations.reached());
     }
     assert!(
-        broken.min(of_logs) > 1_000,
+        broken.min(of_logs) > 900,
         "only {broken} events broke a rule, and {of_logs} a rule on logs"
     );
     let missed = Situation::ALL.into_iter().filter(|it| !all.has(*it)).collect::<Vec<_>>();

@@ -106,8 +106,8 @@ impl Applier {
         let value = decode().map_err(|error| {
             let what = match command.len() {
                 0 => format!(
-                    "{server} applied an empty command at index {index}: a leader must not append \
-                     entries of its own (no-ops), because the service misses their indexes"
+                    "{server} applied an empty command at index {index}: a leader's own entry \
+                     (a no-op) must neither reach the service nor count in the indexes it sees"
                 ),
                 _ => {
                     format!(

@@ -237,7 +237,11 @@ impl<V: Clone + Ord + Display> Commands<V> {
         if in_order {
             return Ok(());
         }
-        let what = format!("S{server} applied index {index} after index {reached}");
+        let mut what = format!("S{server} applied index {index} after index {reached}");
+        let is_first_command = self.placed.keys().next().is_some_and(|(first, _)| *first == index);
+        if self.applied.is_empty() && is_first_command && index > 1 {
+            what += "; the first command must get index 1, even if a no-op precedes it";
+        }
         Err(broken(Rule::AppliedOrder, index, what))
     }
 }

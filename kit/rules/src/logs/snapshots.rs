@@ -5,6 +5,10 @@
 //! which the service receives them. The snapshot must have one of two sources: a leader sent it, or
 //! the server's own service took it, in any incarnation. A leader's snapshot is recorded before the
 //! handler starts.
+//!
+//! A Raft that hides its no-ops tells its service smaller numbers than its messages have. So a
+//! snapshot also has a source if some service took it, and a leader sent one that ends later by at
+//! most one entry for each term.
 
 use crate::liveness::Actor;
 use crate::rule::{EventStamp, Rule, Violation};
@@ -16,6 +20,8 @@ pub(crate) struct Snapshots {
     pub latest: (u64, EventStamp),
     /// The last indexes of the snapshots that the server received from a leader, or took.
     pub received: SortedSet<u64>,
+    /// The last index and term of each snapshot from a leader.
+    pub from_leaders: SortedSet<(u64, u64)>,
 }
 
 impl Snapshots {
@@ -28,15 +34,19 @@ impl Snapshots {
     pub(crate) fn on_snapshot_applied(
         &mut self,
         index: u64,
+        taken_anywhere: &SortedSet<u64>,
         Actor { by, at, .. }: Actor,
     ) -> Option<Violation> {
         let (applied, when) = self.latest;
+        let mut later = self.from_leaders.range((index, 0)..);
+        let may_be_renumbered =
+            taken_anywhere.contains(&index) && later.any(|(last, term)| last - index <= *term);
         let what = if index < applied {
             format!(
                 "{by} gave its service the snapshot up to index {index} at {at}, but the service \
                  had already applied index {applied} at {when}",
             )
-        } else if !self.received.contains(&index) {
+        } else if !self.received.contains(&index) && !may_be_renumbered {
             format!(
                 "{by} gave its service a snapshot up to index {index} at {at}, but no leader sent \
                  it that snapshot, and its service did not take it",

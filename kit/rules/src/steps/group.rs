@@ -27,6 +27,9 @@ pub(super) struct Truth<'r> {
     pub(super) persistence: bool,
     /// Whether the view tells candidates from followers.
     pub(super) shows_candidates: bool,
+    /// Whether leaders append entries of their own, so that a service's numbers may be smaller than
+    /// the indexes in the log.
+    pub(super) may_renumber: bool,
     pub(super) members: Members,
     /// The latest state of each server.
     states: Vec<Option<&'r State>>,
@@ -113,7 +116,12 @@ impl<'r> Group<'r> {
             Record::Stall { at, until } => Some((*at, *until)),
             _ => None,
         });
+        let of_leaders = steps.iter().filter(|change| change.after.role == Role::Leader);
+        let growth = |it: &Change| it.after.log.last().saturating_sub(it.before.log.last());
+        let appended = of_leaders.map(growth).fold(0, u64::saturating_add);
+        let started = self.events.iter().filter(|it| matches!(it.what, EventKind::Took { .. }));
         Truth {
+            may_renumber: appended > started.count() as u64,
             servers: self.numbers.len(),
             persistence: self.persistence,
             shows_candidates: steps.iter().any(|change| change.after.role == Role::Candidate),

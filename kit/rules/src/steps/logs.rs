@@ -37,12 +37,13 @@ fn snapshot_index(server: &Server, truth: &Truth, change: Change) -> Option<Faul
     }
     let fault = |id| Fault::new(id, Blame::Value(Variable::SnapshotIndex)).number("index", index);
     let taken = &server.snapshots_taken;
+    let may_be_taken = taken.is_empty() || taken.contains(&index) || truth.may_renumber;
     let true_term = own_term.filter(|_| index <= after.commit).or(truth.committed_term(index));
     match true_term {
         Some(own) if own != term => {
             Some(fault("snapshot-term").number("term", term).number("entry_term", own))
         }
-        Some(_) if own_term == Some(term) && (taken.is_empty() || taken.contains(&index)) => None,
+        Some(_) if own_term == Some(term) && may_be_taken => None,
         _ => Some(fault("snapshot-from-nowhere")),
     }
 }

@@ -29,9 +29,8 @@ pub(super) fn check<'r>(
             let is_true = has_led(server, term, number) || may_hide_states(server, term, number);
             (!is_true).then(|| fault.in_step(None))
         }
-        EventKind::Took { index, term, .. } => {
-            took(server, index, term, number).filter(|_| !may_hide_states(server, term, number))
-        }
+        EventKind::Took { index, term, .. } => took(server, truth, index, term, number)
+            .filter(|_| !may_hide_states(server, term, number)),
         EventKind::Restored { index, .. } => {
             server.delivered = index;
             None
@@ -39,7 +38,6 @@ pub(super) fn check<'r>(
         EventKind::Applied { index, .. } => {
             let is_next = index == server.delivered.saturating_add(1);
             delivered(server, index, is_next, number)
-                .or_else(|| no_op(server, index, number))
                 .or_else(|| own_entry_saved(server, truth, index, number))
         }
         EventKind::AppliedSnapshot { index, .. } => {
@@ -201,7 +199,13 @@ pub(super) fn unsaved<'r>(server: &Server<'r>, variable: Variable, event: u64) -
 }
 
 /// `start` may return before the entry is appended, but no two commands get one index.
-fn took<'r>(server: &mut Server<'r>, index: u64, term: u64, event: u64) -> Option<Found<'r>> {
+fn took<'r>(
+    server: &mut Server<'r>,
+    truth: &Truth,
+    index: u64,
+    term: u64,
+    event: u64,
+) -> Option<Found<'r>> {
     let fault =
         |id| Fault::new(id, Blame::Call("start")).number("index", index).number("term", term);
     if !has_led(server, term, event) {
@@ -214,7 +218,8 @@ fn took<'r>(server: &mut Server<'r>, index: u64, term: u64, event: u64) -> Optio
     let has_appended = change.is_some_and(|change| {
         change.after.term == term && !server.commands.contains(&(term, change.after.log.last()))
     });
-    let is_wrong = has_appended && !states_of(server, term, event).any(is_own);
+    let is_wrong =
+        has_appended && !truth.may_renumber && !states_of(server, term, event).any(is_own);
     (is_repeated || is_wrong).then(|| fault("starts-at-other-index").in_step(change))
 }
 
@@ -239,17 +244,4 @@ fn delivered<'r>(
     };
     let fault = Fault::new("delivers-out-of-order", blame).number("index", index);
     Some(fault.number("last", last).in_step(change))
-}
-
-/// Section 8 adds an entry when a leader is elected, but the tests' services expect only commands.
-fn no_op<'r>(server: &Server<'r>, index: u64, event: u64) -> Option<Found<'r>> {
-    let changes = server.life.changes_before(event);
-    let term = changes.last().filter(|last| last.after.role == Role::Leader)?.after.term;
-    let election = changes[changes.partition_point(|change| change.after.term < term)..]
-        .iter()
-        .find(|change| change.after.role == Role::Leader)?;
-    let added = election.before.log.last().saturating_add(1)..=election.after.log.last();
-    let fault = Fault::new("appends-own-entry", Blame::Decision(Variable::Log));
-    let is_own = added.contains(&index) && !election.step.is_mixed;
-    is_own.then(|| fault.number("index", index).in_step(*election))
 }

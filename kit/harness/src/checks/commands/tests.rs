@@ -130,3 +130,13 @@ fn a_command_that_a_crashed_server_took_does_not_reserve_its_index() {
     assert_eq!(commands.place(0, 1, 1, 103), Ok(()));
     assert!(commands.place(0, 1, 1, 104).is_err());
 }
+
+#[test]
+fn a_no_op_is_named_only_if_no_command_has_the_skipped_index() {
+    for first in [1, 2] {
+        let mut log = Log::new(1, Allowed);
+        log.ask(7);
+        (first..=2).for_each(|index| log.place(0, index, 1, 7).unwrap());
+        assert_eq!(log.apply(0, 2, 7).unwrap_err().what.contains("no-op"), first == 2);
+    }
+}
