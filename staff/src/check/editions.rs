@@ -32,7 +32,7 @@ const CASES: [(&str, &[&str]); 7] = [
         &["test", "TEST=2 one_partition_4b paused_move_5a lost_claim_5c", "OPTIMIZED=0"],
     ),
     ("bugs", &["zoo", "NAMES=2 4B 5", "SEEDS=2"]),
-    ("variations", &["zoo-correct", "NAMES=parallel-moves"]),
+    ("variations", &["zoo-correct", "NAMES=parallel-moves queries-always"]),
     ("handouts", &["check-course"]),
     ("hunts", &["sim", "TEST=hunt-2 hunt-4 hunt-5", "SEEDS=5000"]),
     ("seeds", &["sim", "TEST=2 4 5", "SEEDS=0..100"]),

@@ -28,14 +28,20 @@ struct Recorded {
     values_made: u64,
 }
 
-/// How many RPCs each client has sent.
-#[derive(Clone, Default)]
-struct CallCounts(Arc<Mutex<BTreeMap<usize, u64>>>);
+/// How many RPCs each client has sent, and the server whose calls do not count.
+#[derive(Clone)]
+struct CallCounts(Arc<Mutex<BTreeMap<usize, u64>>>, Option<usize>);
 
 impl History {
     /// Begins the history of a cluster. `group` is any of its groups.
     pub fn new(cluster: &Cluster, group: &ServerGroup) -> History {
-        let calls = CallCounts::default();
+        History::with_store(cluster, group, None)
+    }
+
+    /// Like [`History::new`], for clerks that also read configurations from this server. Such a
+    /// call is no attempt of a put.
+    pub fn with_store(cluster: &Cluster, group: &ServerGroup, store: Option<usize>) -> History {
+        let calls = CallCounts(Arc::default(), store);
         group.testbed().events().stream().watch(calls.clone());
         let recorded = Recorded { recorder: Recorder::new(Versioned::default()), values_made: 0 };
         History { cluster: cluster.clone(), recorded: Arc::new(Mutex::new(recorded)), calls }
@@ -103,6 +109,7 @@ impl Watcher for CallCounts {
     fn see(&mut self, event: &Event) -> Option<Reaction> {
         if let EventKind::Sent { call } = &event.what
             && let Some(Party::Client(client)) = call.from
+            && self.1.is_none_or(|store| call.to != Some(store))
         {
             *self.0.lock().entry(client).or_default() += 1;
         }

@@ -3,7 +3,7 @@
 use crate::deployment::Deployment;
 use crate::gates::Trouble;
 use harness::{CauseId, step};
-use kvsrv1_tests::Task;
+use kvsrv1_tests::{Client, Task};
 use labrt::time::{Duration, Instant};
 use shardcfg::Config;
 
@@ -58,6 +58,20 @@ impl Deployment {
     pub fn plan_trouble(&self, client: usize, at: usize, trouble: Trouble) {
         step!("request {} of client {client} will meet trouble: {trouble:?}", at + 1);
         self.gates.close(client, at, trouble);
+    }
+
+    /// Starts a client's work, and holds its request to a group until [`Deployment::end_trouble`].
+    pub fn start_held(
+        &self,
+        what: &str,
+        mut client: Client,
+        work: impl FnOnce(&mut Client) + Send + 'static,
+    ) -> Task<()> {
+        let number = client.number();
+        self.plan_trouble(number, 0, Trouble::HoldAfterQuery);
+        let mut task = Task::start(what, move || work(&mut client));
+        self.await_trouble(number, &mut task);
+        task
     }
 
     /// Waits until a client has met its trouble. Returns false if its task ends first, or is stuck.

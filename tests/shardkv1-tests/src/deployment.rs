@@ -19,6 +19,9 @@ pub const MAX_RAFT_STATE: usize = 1000;
 /// The name of the store's group, whose only server is `C0`.
 const STORE: &str = "C";
 
+/// The number of that server in the network's calls.
+pub(crate) const STORE_SERVER: usize = 0;
+
 /// How many servers each group has.
 const SERVERS: usize = 3;
 
@@ -81,7 +84,7 @@ impl Deployment {
         let mut admin = make_controller(&cluster, &configurations, 0);
         admin.init_config(&Deployment::first_config());
         Deployment {
-            history: History::new(&cluster, store.server_group()),
+            history: History::with_store(&cluster, store.server_group(), Some(STORE_SERVER)),
             gates: Gates::install(cluster.network()),
             groups: BTreeMap::new(),
             last_client: 0,

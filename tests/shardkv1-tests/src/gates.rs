@@ -1,5 +1,6 @@
 //! Faults at the n-th request of one client.
 
+use crate::deployment::STORE_SERVER;
 use labrpc::{Fate, Hold, Interception, Network};
 use labrt::sync::{Mutex, ReplySlot};
 use std::collections::BTreeMap;
@@ -21,6 +22,9 @@ pub enum Trouble {
     LoseReplyThenHold,
     /// It is lost. All later ones are held.
     LoseThenHold,
+    /// Like `Hold`, but the count begins with the first request to a group. So a clerk acts on an
+    /// old configuration, even if it reads the configuration before each operation.
+    HoldAfterQuery,
 }
 
 /// The gate of each client that has one. Clones share the gates.
@@ -63,12 +67,16 @@ impl Gates {
 
     fn intercept(&self, call: &Call) -> Option<Interception> {
         let Party::Client(client) = call.from? else { return None };
-        self.0.lock().get_mut(&client)?.intercept()
+        self.0.lock().get_mut(&client)?.intercept(call)
     }
 }
 
 impl Gate {
-    fn intercept(&mut self) -> Option<Interception> {
+    fn intercept(&mut self, call: &Call) -> Option<Interception> {
+        let is_first_query = self.requests_seen == 0 && call.to == Some(STORE_SERVER);
+        if self.trouble == Trouble::HoldAfterQuery && is_first_query {
+            return None;
+        }
         self.requests_seen += 1;
         let since_trouble = (self.requests_seen - 1).checked_sub(self.at)?;
         let (request, reply) = match (self.trouble, since_trouble) {

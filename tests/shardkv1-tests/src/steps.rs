@@ -1,5 +1,6 @@
 //! The steps that several tests take.
 
+use crate::MAX_RAFT_STATE;
 use crate::deployment::Deployment;
 use crate::gates::Trouble;
 use cluster::SOON;
@@ -100,6 +101,21 @@ impl Deployment {
         }
     }
 
+    /// Writes in a shard until its group must have taken a snapshot. Then restarts the group, and
+    /// waits until it serves again. Held requests survive this if they outlive their receivers.
+    #[track_caller]
+    pub fn restart_from_snapshot(&mut self, shard: usize) {
+        let gid = self.admin.query().shards[shard];
+        let mut client = self.make_client();
+        let key = key_in("filler", shard);
+        for _ in 0..3 {
+            client.write(&key, &(client.new_value() + &".".repeat(MAX_RAFT_STATE / 2)));
+        }
+        let group = self.group(gid);
+        group.servers().for_each(|server| group.restart(server));
+        client.write(&key, &client.new_value());
+    }
+
     /// Shuts a group down for a while. Exactly the shards of the other groups must be served then.
     /// A fix: the course passes if no get at all is answered.
     #[track_caller]
@@ -133,8 +149,6 @@ impl Deployment {
 
     /// Cuts a controller off while group 2 joins or leaves, restarts group 1, and lets another
     /// controller recover. If `comes_back`, the first controller then goes on.
-    ///
-    /// A fix: in the course, the change has usually ended before the cut.
     #[track_caller]
     pub fn cut_controller(&mut self, keys: &Keys, client: &mut Client, comes_back: bool) {
         self.bring_up(2);

@@ -132,7 +132,8 @@ fn late_requests_5c() {
     });
 }
 
-/// What the late controller has read so far is two configurations old.
+/// What the late controller has read so far is two configurations old, and the shard's new group
+/// has restarted.
 #[test]
 fn late_recovery_5c() {
     graded(|| {
@@ -141,6 +142,7 @@ fn late_recovery_5c() {
             &[|it| {
                 it.move_shard(SHARD, 2);
                 it.move_shard(OTHER_SHARD, 2);
+                it.restart_from_snapshot(SHARD);
             }],
         )
     });
@@ -163,6 +165,7 @@ fn retired_group_5c() {
 /// course has no such tests.
 fn late_controller(trouble: Trouble, rivals: &[fn(&mut Deployment)]) -> ScenarioResult {
     let mut deployment = start(2, Reliable);
+    deployment.network().set_requests_outlive(true);
     let (keys, mut client) = deployment.fill_each_shard();
     let moving = [SHARD, OTHER_SHARD].map(|shard| key_in("k", shard));
     let mut keys = keys.only(|key| moving.iter().any(|it| it == key));

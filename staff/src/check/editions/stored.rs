@@ -24,7 +24,9 @@ pub fn compare_with_release(check: &CheckRun) -> Result<(), Problem> {
 
     let list = passes(&["list"], "")?;
     for line in read_text(&stored.join("list.txt"))?.lines() {
-        require_text("make list", &list, line)?;
+        // The stored list has other points for 5C.
+        let name = line.split_whitespace().next().filter(|name| name.ends_with("_5c"));
+        require_text("make list", &list, name.unwrap_or(line))?;
     }
 
     let tests = "TEST=2 3 4 5 6 beyond-3 hunt-2 hunt-3 hunt-4 hunt-5 hunt-6 examples-3 examples-4";

@@ -3,7 +3,7 @@
 
 use harness::{CauseId, ScenarioResult};
 use kvsrv1::KvClerk;
-use kvsrv1_tests::Task;
+use kvsrv1_tests::{Keys, Task};
 use labrt::time::Duration;
 use shardkv1_tests::{Deployment, SOON, Setup, Trouble, at_each_request, key_in};
 
@@ -45,23 +45,25 @@ pub fn paused_move() -> ScenarioResult {
         let mut writer = deployment.make_client();
         let mut reader = deployment.make_client();
         deployment.move_shard(SHARD, 2);
-        writer.get(&key);
+        let version = writer.get(&key).map_or(0, |(_, version)| version);
+        let held = writer.number();
+        let [written, read] = [key.clone(), key.clone()];
+        let mut put = deployment.start_held("a put", writer, move |writer| {
+            writer.write_at(&written, &writer.new_value(), version);
+        });
         deployment.move_shard(SHARD, 1);
         reader.get(&key);
         let new = deployment.admin.query().move_shard(SHARD, 2).expect("group 1 has the shard");
-        let Some(change) = deployment.interrupt_change(&new, request, Trouble::Hold) else {
-            return false;
-        };
-        let [written, read] = [key.clone(), key.clone()];
-        let mut put = Task::start("a put", move || _ = writer.write(&written, &writer.new_value()));
+        let change = deployment.interrupt_change(&new, request, Trouble::Hold);
+        deployment.end_trouble(held);
         put.ends_within(MOMENT);
         let mut get = Task::start("a get", move || _ = reader.get(&read));
         get.ends_within(MOMENT);
-        change.finish(&deployment);
+        let was_paused = change.map(|change| change.finish(&deployment)).is_some();
         put.finish(&deployment, SOON, CauseId::ClerkAnswered);
         get.finish(&deployment, SOON, CauseId::ClerkAnswered);
         deployment.admin.expect(&new);
-        true
+        was_paused
     });
     deployment.finish()
 }
@@ -89,4 +91,19 @@ pub fn doubt_across_groups() -> ScenarioResult {
     }
     keys.verify(&mut client);
     deployment.finish()
+}
+
+/// A get is on its way to group 1, while that group gives the shard away and restarts.
+pub fn late_get_after_restart(deployment: &mut Deployment, keys: &Keys) {
+    deployment.network().set_requests_outlive(true);
+    deployment.move_shard(SHARD, 1);
+    deployment.move_shard(SHARD + 1, 1);
+    let key = keys.only(|key| key == key_in("k", SHARD));
+    let reader = deployment.make_client();
+    let held = reader.number();
+    let get = deployment.start_held("a late get", reader, move |reader| key.verify(reader));
+    deployment.move_shard(SHARD, 2);
+    deployment.restart_from_snapshot(SHARD + 1);
+    deployment.end_trouble(held);
+    get.finish(deployment, 2 * SOON, CauseId::ClerkAnswered);
 }

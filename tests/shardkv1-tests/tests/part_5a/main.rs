@@ -149,6 +149,7 @@ fn shutdown_5a() {
         keys.verify(&mut client);
         let owners = deployment.admin.query().shards;
         keys.only(|key| owners[shard_of(key)] != FIRST_GROUP).verify(&mut sleeper);
+        interruptions::late_get_after_restart(&mut deployment, &keys);
         deployment.finish()
     });
 }
