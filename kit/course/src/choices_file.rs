@@ -28,6 +28,9 @@ pub struct ChoicesHeader {
     /// The seed of the original failure, if this run is a smaller version of it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub shrunk_from: Option<u64>,
+    /// The text of a scenario that a hunt has shrunk, which no seed generates.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub scenario: Option<String>,
 }
 
 #[derive(Debug, Clone, PartialEq)]
@@ -48,6 +51,7 @@ impl ChoicesHeader {
             kit: version(),
             settings: settings.collect(),
             shrunk_from: None,
+            scenario: None,
         }
     }
 
@@ -72,7 +76,7 @@ impl ChoicesFile {
     }
 
     /// Reads a file. Returns an error if the file does not contain choices or has a different
-    /// version.
+    /// format or edition.
     pub fn read(path: &Path) -> Result<ChoicesFile, String> {
         let problem = |what: String| format!("{}: {what}", path.display());
         let text = fs::read_to_string(path).map_err(|error| problem(error.to_string()))?;

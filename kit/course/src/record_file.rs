@@ -25,7 +25,7 @@ pub struct RecordHeader {
     pub raftlab_record: u32,
     pub test: String,
     pub seed: u64,
-    /// The version of the kit. Another version does other operations.
+    /// The version of the kit. Another version may do other operations.
     pub kit: String,
     /// The settings that affect the run, with the names that they have in the environment.
     pub settings: BTreeMap<String, String>,
@@ -110,7 +110,7 @@ impl RecordFile {
             || path.is_file() && path.extension().is_some_and(|extension| extension == "bin")
     }
 
-    /// Reads a record that this version of the kit can replay. The error is one sentence.
+    /// Reads a record of this edition. The error is one sentence.
     pub fn read(path: &Path) -> Result<RecordFile, String> {
         let problem = |what: String| format!("{}: {what}", path.display());
         let bytes = read_at_most(path, MAX_HEADER_BYTES + MAX_RECORD_BYTES);

@@ -6,19 +6,16 @@ use crate::edition;
 pub const RELEASE: &str =
     concat!(env!("CARGO_PKG_VERSION_MAJOR"), ".", env!("CARGO_PKG_VERSION_MINOR"));
 
-/// The releases whose runs are the same as this one's. Remove the earlier ones when a release
-/// changes what a seed does.
-const RELEASES_WITH_SAME_RUNS: [&str; 2] = ["2026.5", RELEASE];
-
 /// The version in reports and stored files: `2026.2`, or `2026.5, edition 2026`.
 pub fn version() -> String {
     format!("{RELEASE}{}", edition().suffix())
 }
 
-/// Whether this kit can follow the records and choices that a version has written.
+/// Whether this kit follows the records and choices that a version has written, as far as they fit.
+/// In another edition, the same name may mean another test.
 pub(crate) fn can_replay(version: &str) -> bool {
     let release = version.strip_suffix(&edition().suffix());
-    release.is_some_and(|release| RELEASES_WITH_SAME_RUNS.contains(&release))
+    release.is_some_and(|release| release.chars().all(|it| it.is_ascii_digit() || it == '.'))
 }
 
 /// Formats a seed for the report of a failure. The seed reproduces the run only with the same code

@@ -5,6 +5,7 @@ mod stages;
 use crate::cli::TestArguments;
 use crate::exit::{CommandError, Exit};
 use crate::guide::Page;
+use crate::next::step_advice::{self, StepProblem};
 use crate::progress::{Finish, Last, Progress};
 use crate::report::console::Console;
 use crate::run::interrupt::Interrupt;
@@ -79,6 +80,12 @@ fn finish_part(
         return Ok(Exit::Failed);
     }
     let code = code_of(part);
+    if has_failing_step(course, part)? {
+        let why = String::from("the unit test of a step fails");
+        print_verdict(part, Some(&why));
+        Progress::set_finish(&kept_runs::folder()?, part, Finish::new(code, Some(why)));
+        return Ok(Exit::Failed);
+    }
     let stages = stages::of(course, part, arguments)?;
     let reminders = failures_out_of_reach(course, part, &stages);
     // A stage overlooks a signal that comes after its last run.
@@ -109,8 +116,31 @@ fn finish_part(
     Progress::set_finish(&kept_runs::folder()?, part, Finish::new(code, None));
     print(&grading::all_warnings(&workspace()));
     print(&reminders);
+    if let Some(command) = stages::further_search(&stages) {
+        print(&format!("more  {command} tries scenarios that were not tried now\n"));
+    }
     print_verdict(part, None);
     Ok(Exit::Passed)
+}
+
+/// Runs the unit tests of the steps, and prints the first failure. Tests that do not compile decide
+/// nothing, because a correct solution may have left the design that they assume.
+fn has_failing_step(course: &Course, part: &Part) -> Result<bool, CommandError> {
+    let parts = stages::with_earlier_parts(course, part);
+    let problem = step_advice::first_problem(&parts, &open(&workspace()))?;
+    match &problem {
+        Some(StepProblem::Fails(advice)) => {
+            print(advice);
+            print(
+                "note  if your design differs from the given one here, adapt or delete the test\n",
+            );
+        }
+        Some(StepProblem::NotBuilt(_)) => {
+            print("note  the unit tests of the steps do not compile, so they are left out\n");
+        }
+        None => {}
+    }
+    Ok(matches!(problem, Some(StepProblem::Fails(_))))
 }
 
 /// Names the earlier failures whose seeds no stage plays, because the stages replace their results.

@@ -1,6 +1,6 @@
 //! `lab next`: shows the student's progress and the next step.
 
-mod step_advice;
+pub mod step_advice;
 
 use crate::exit::CommandError;
 use crate::finish::played_for;
@@ -10,7 +10,7 @@ use crate::report::terminal;
 use crate::tasks::{Task, crates_with_stale_allow, open, workspace};
 use crate::text::{counted, printable, wrapped};
 use course::{Course, Part};
-use step_advice::StepAdvice;
+use step_advice::{StepAdvice, StepProblem};
 
 /// The number of seeds with which each test of a part must pass. It is the default of `make sim`.
 pub const SEEDS: u64 = 100;
@@ -24,14 +24,20 @@ pub fn next(course: &Course) -> Result<String, CommandError> {
     // The graded tests decide, because a student may have left the design that the steps assume.
     let has_passed = count_passed(part, &progress) == part.tests.len();
     let finishes = finish_lines(course, &progress);
+    let is_built = steps.as_ref().is_none_or(|steps| steps.is_built);
     let mut text = match steps {
-        Some(StepAdvice { table, advice: Some(step) }) if !has_passed => finishes + &table + &step,
-        Some(StepAdvice { table, advice: step }) => {
+        Some(StepAdvice { table, advice: Some(step), .. }) if !has_passed => {
+            finishes + &table + &step
+        }
+        Some(StepAdvice { table, advice: step, .. }) => {
             let also = step.unwrap_or_default().replacen("next", "also", 1);
             finishes + &table + &advice(course, &progress, &open) + &also
         }
         None => overview(course, &progress, &open),
     };
+    if is_built {
+        text += &advice_on_earlier_steps(course, &progress, &open)?;
+    }
     for name in crates_with_stale_allow(&workspace, &open) {
         text += &format_advice(
             &format!(
@@ -41,6 +47,25 @@ pub fn next(course: &Course) -> Result<String, CommandError> {
         );
     }
     Ok(text + &crate::grading::all_warnings(&workspace))
+}
+
+/// Describes a step that fails in a part which counts as done.
+fn advice_on_earlier_steps(
+    course: &Course,
+    progress: &Progress,
+    open: &[Task],
+) -> Result<String, CommandError> {
+    Ok(match step_advice::first_problem(&done_parts(course, progress, open), open)? {
+        Some(StepProblem::Fails(advice) | StepProblem::NotBuilt(advice)) => {
+            advice.replacen("next", "also", 1)
+        }
+        None => String::new(),
+    })
+}
+
+fn done_parts<'c>(course: &'c Course, progress: &Progress, open: &[Task]) -> Vec<&'c Part> {
+    let of_course = course.parts.iter().filter(|part| !part.is_beyond());
+    of_course.filter(|part| next_step_in(part, progress, open).is_none()).collect()
 }
 
 /// Returns the first part of the course that is not done. If all are done, returns the first part.
@@ -94,9 +119,7 @@ fn advice(course: &Course, progress: &Progress, open: &[Task]) -> String {
 /// Describes the first failure of a hunt or of a student's scenario among the finished parts.
 /// Without one, suggests the hunt of the last finished part, unless it has passed.
 fn hunting_step(course: &Course, progress: &Progress, open: &[Task]) -> Option<String> {
-    let of_course = course.parts.iter().filter(|part| !part.is_beyond());
-    let done: Vec<&Part> =
-        of_course.filter(|part| next_step_in(part, progress, open).is_none()).collect();
+    let done = done_parts(course, progress, open);
     let played = done
         .iter()
         .flat_map(|part| [course.scenarios(part), course.examples(part), course.hunt(part)]);

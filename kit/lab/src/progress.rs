@@ -15,6 +15,10 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::slice;
+use std::sync::Once;
+
+/// A file without a version has this format too.
+const FORMAT_VERSION: u64 = 1;
 
 /// Returns the file in `target/lab`. If several trees share a target folder outside of them, each
 /// has its own file.
@@ -28,6 +32,8 @@ fn file(folder: &Path) -> PathBuf {
 
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 pub struct Progress {
+    #[serde(default)]
+    version: u64,
     tests: BTreeMap<String, Last>,
     /// How each test has passed since its last failure. Files of earlier releases lack this.
     #[serde(default)]
@@ -94,7 +100,15 @@ impl Progress {
 
     pub fn read(folder: &Path) -> Progress {
         let text = fs::read(file(folder)).unwrap_or_default();
-        serde_json::from_slice(&text).unwrap_or_default()
+        let json: serde_json::Value = serde_json::from_slice(&text).unwrap_or_default();
+        let version = json["version"].as_u64().unwrap_or(FORMAT_VERSION);
+        if version > FORMAT_VERSION {
+            static NOTICE: Once = Once::new();
+            let problem = "is of a newer kit, so this one neither reads nor changes it";
+            NOTICE.call_once(|| eprintln!("NOTICE: {} {problem}", file(folder).display()));
+            return Progress { version, ..Progress::default() };
+        }
+        Progress { version, ..serde_json::from_slice(&text).unwrap_or_default() }
     }
 
     /// Stores the results of an invocation. A test that was stopped or could not run keeps its
@@ -154,7 +168,9 @@ impl Progress {
 
     /// Errors are ignored, because the progress only serves to advise the student.
     fn write(&self, folder: &Path) {
-        let _ = JsonFile::create(&file(folder)).and_then(|file| file.write(self));
+        if self.version <= FORMAT_VERSION {
+            let _ = JsonFile::create(&file(folder)).and_then(|file| file.write(self));
+        }
     }
 
     pub fn of(&self, test: &str) -> Option<&Last> {
@@ -172,4 +188,16 @@ impl Progress {
             Last::Passed => None,
         }
     }
+}
+
+#[test]
+fn a_file_has_a_version_and_a_newer_one_is_left_alone() {
+    let folder = tempfile::tempdir().unwrap();
+    let path = file(folder.path());
+    Progress::set(folder.path(), "a", Last::Passed);
+    let newer = fs::read_to_string(&path).unwrap().replace("\"version\": 1", "\"version\": 2");
+    fs::write(&path, &newer).unwrap();
+    Progress::set(folder.path(), "b", Last::Passed);
+    assert_eq!(fs::read_to_string(&path).unwrap(), newer);
+    assert_eq!(Progress::read(folder.path()).of("a"), None);
 }

@@ -152,6 +152,9 @@ impl Replay<'_> {
         }
         let kept = built.artifacts.replace(files, &which)?;
         (run.files, run.number, run.needs_choices) = (Some(kept), 1, is_smaller);
+        let followed = runner.request.follow.as_deref().and_then(|it| ChoicesFile::read(it).ok());
+        let versions = followed.map(|file| version_line(&file.header.kit)).unwrap_or_default();
+        let summary = final_summary(&run, earlier_hash) + &versions;
         let is_whole = runner.request.log_filter.is_some();
         let log = run.files.as_deref().map(|kept| log_to_print(&kept.join(LOG_FILE), is_whole));
         let text = match run.verdict {
@@ -162,11 +165,11 @@ impl Replay<'_> {
             }
             _ => {
                 let failure = Failure { selected: &self.selected, run: &run, also: &[] };
-                let screen = terminal::screen().above(&final_summary(&run, earlier_hash));
+                let screen = terminal::screen().above(&summary);
                 failure.report(Colors::for_stdout(), screen)
             }
         };
-        let text = log.unwrap_or_default() + &text + &final_summary(&run, earlier_hash);
+        let text = log.unwrap_or_default() + &text + &summary;
         results.add(0, run);
         Ok(text + &self.debugger_commands(&runner)?)
     }
@@ -222,15 +225,37 @@ fn with_choices(
     // The seed alone does not generate a scenario that a hunt has shrunk.
     let is_hunt = course.test(&header.test).is_some_and(|(part, _)| part.is_hunt());
     if is_hunt && header.shrunk_from.is_some() {
-        let scenario = file.with_file_name(scenario::FILE_NAME);
-        let missing = |error| format!("cannot read {}: {error}", scenario.display());
-        arguments.request.scenario = Some(scenario.canonicalize().map_err(missing)?);
+        arguments.request.scenario = Some(shrunk_scenario(file, &header)?);
     }
     arguments.selectors = vec![header.test];
     arguments.request.seeds = Some(Seeds::one(header.seed));
     // The path must be absolute, because the process that reads the file runs in another directory.
     arguments.choices = Some(file.canonicalize().map_err(|error| error.to_string())?);
     Ok((arguments, header.shrunk_from))
+}
+
+/// Returns a file with the scenario that these choices belong to.
+fn shrunk_scenario(choices: &Path, header: &ChoicesHeader) -> Result<PathBuf, CommandError> {
+    let mut file = choices.with_file_name(scenario::FILE_NAME);
+    let is_in_its_folder = choices.file_name() == Some(CHOICES_FILE.as_ref()) && file.is_file();
+    if let Some(text) = header.scenario.as_ref().filter(|_| !is_in_its_folder) {
+        let folder = kept_runs::folder()?;
+        fs::create_dir_all(&folder)?;
+        file = folder.join(format!("replayed-{}-{}.txt", header.test, header.seed));
+        fs::write(&file, text)?;
+    }
+    let advice = "this record does not contain its scenario, so copy its whole folder";
+    let missing = |error| format!("cannot read {}: {error}; {advice}", file.display());
+    Ok(file.canonicalize().map_err(missing)?)
+}
+
+/// Returns a line with both versions, if another version has written a record.
+fn version_line(written_by: &str) -> String {
+    let ours = course::version();
+    if written_by == ours {
+        return String::new();
+    }
+    labelled("version", &format!("the record is of {written_by}, and this kit is {ours}"))
 }
 
 /// Returns the test and the seed of the last failure, if it happened on real threads. If `words`

@@ -84,13 +84,26 @@ pub fn judge(
     verdicts
 }
 
+impl UnitFailure {
+    /// A test gives up with these words if it meets a legal design that it cannot judge.
+    fn applies(&self) -> bool {
+        !self.output.contains("does not apply to this design")
+    }
+
+    /// Whether the test has stopped at this open task.
+    pub fn has_reached(&self, task: &Task) -> bool {
+        let words: Vec<&str> = self.output.split_whitespace().collect();
+        words.join(" ").contains(&task.what)
+    }
+}
+
 /// Judges a step without open tasks. Any open task that a test reaches belongs to a later step.
-fn verdict_on(steps: &[Step], results: Vec<Option<UnitFailure>>) -> Verdict {
+fn verdict_on(steps: &[Step], mut results: Vec<Option<UnitFailure>>) -> Verdict {
+    results.retain(|result| result.as_ref().is_none_or(UnitFailure::applies));
     let mut verdict =
         if results.is_empty() { Verdict::Untested } else { Verdict::Passes(results.len()) };
     for failure in results.into_iter().flatten() {
-        let words = failure.output.split_whitespace().collect::<Vec<_>>().join(" ");
-        let is_reached = |task: &Task| words.contains(&task.what);
+        let is_reached = |task: &Task| failure.has_reached(task);
         match steps.iter().find(|it| it.tasks.iter().any(is_reached)) {
             Some(later) => verdict = Verdict::WaitsFor(later.number),
             None => return Verdict::Fails(failure),

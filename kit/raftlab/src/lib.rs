@@ -9,7 +9,7 @@
 //! The lab crates run here unchanged. [`labrpc::tcp`] carries their calls, and [`labdisk::open`]
 //! stores what they save. A [`Config`] describes the cluster.
 
-#![forbid(unsafe_code)]
+#![deny(unsafe_code)]
 
 mod admin;
 pub mod bench;

@@ -54,6 +54,23 @@ fn step_2_only_a_leader_takes_commands() {
 }
 
 #[test]
+fn step_2_a_leader_that_was_killed_takes_no_commands() {
+    let mut state = win_election(follower(0, 1));
+    let last = state.log.last();
+    state.kill(Instant::now());
+    assert_eq!((state.propose("a".into()), state.log.last()), (None, last));
+}
+
+#[test]
+fn step_3_a_leader_resets_the_timer_even_if_its_entries_are_refused() {
+    let mut state = follower_with(0, 2, &[1]);
+    let now = Instant::now();
+    state.election_deadline = now;
+    receive(&mut state, 2, (5, 2), &[], 0);
+    assert!(state.election_deadline > now, "a follower that is behind would depose its leader");
+}
+
+#[test]
 fn step_3_entries_are_appended_only_after_a_matching_entry() {
     let mut state = follower_with(0, 2, &[1, 1]);
     for previous in [(3, 1), (2, 2)] {

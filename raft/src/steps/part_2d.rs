@@ -72,6 +72,16 @@ fn step_2_a_late_message_may_contain_entries_that_the_snapshot_covers() {
 }
 
 #[test]
+fn step_2_entries_beyond_the_snapshot_are_appended_if_they_are_acknowledged() {
+    let mut state = with_three_applied(&[1, 1, 2]);
+    state.take_snapshot(Index(3), "three".into());
+    let outcome = receive(&mut state, 2, (1, 1), &[1, 2, 2, 2], 0);
+    if matches!(outcome, AppendOutcome::Matched) {
+        assert_eq!(terms_of(&state.log), [2, 2], "the leader now counts entries 4 and 5");
+    }
+}
+
+#[test]
 fn step_3_a_restarted_server_begins_at_its_snapshot() {
     let (mut state, disk) = (with_three_applied(&[1, 1, 2, 2]), Persister::new());
     state.persist(&disk);
@@ -107,6 +117,15 @@ fn step_5_entries_after_a_snapshot_stay_only_if_its_last_entry_matches() {
         assert_eq!(terms_of(log), kept, "[1, 1, 2, 2] after a snapshot that ends with {last:?}");
         assert_eq!((state.term, &state.snapshot[..]), (Term(3), &b"offered"[..]));
     }
+}
+
+#[test]
+fn step_5_a_snapshot_from_the_leader_resets_the_timer() {
+    let mut state = follower_with(0, 2, &[1]);
+    let now = Instant::now();
+    state.election_deadline = now;
+    offer(&mut state, 2, (9, 2));
+    assert!(state.election_deadline > now, "a snapshot is a sign of life, too (7)");
 }
 
 #[test]

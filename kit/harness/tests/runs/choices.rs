@@ -56,9 +56,8 @@ fn who_follows_the_choices_of_a_run_does_the_same() {
     let file = ChoicesFile::read(&path).unwrap();
     let header = ChoicesHeader { kit: String::from("1999.1"), ..file.header };
     ChoicesFile { header, ..file }.write(&path).unwrap();
-    let refused = simulate_as(&follows, &[], loses_updates);
-    let what = refused.ended[0].what.clone().unwrap();
-    assert!(what.contains("choices.txt: choices of version 1999.1 "), "{what}");
+    let of_earlier_version = simulate_as(&follows, &[], loses_updates);
+    assert_eq!(of_earlier_version.ended[0].hash(), simulated.hash);
 }
 
 #[test]

@@ -139,12 +139,28 @@ fn forward_options<'m>(make: &'m mut Make, commands: &[Subcommand]) -> &'m mut M
     let not_forwarded = ["", MODE.syntax.setting, BACKEND.syntax.setting];
     let options = ALL.iter().filter(|option| !not_forwarded.contains(&option.setting));
     for option in options.filter(|option| commands.iter().any(|it| option.commands.contains(it))) {
+        if is_meant_for_another_program(make, option.setting) {
+            continue;
+        }
         match option.takes_value {
             true => make.option(option.setting, option.name),
             false => make.flags(option.setting),
         };
     }
     make
+}
+
+/// Whether a setting with a common name is only in the environment, and makes no sense here.
+fn is_meant_for_another_program(make: &Make, name: &str) -> bool {
+    let command = make.target.split('-').next().unwrap_or_default();
+    let replays = ["replay", "shrink"].contains(&command);
+    match name {
+        _ if make.is_given(name) => false,
+        "RECORD" | "CHOICES" => !replays,
+        "REPORTS" if replays || ["hunt", "stress"].contains(&command) => true,
+        "REPORTS" => make.value(name).is_some_and(|value| value != "0"),
+        _ => false,
+    }
 }
 
 /// Adds the run to show. `TEST` and `SEED` count only on make's command line, because in the
@@ -241,6 +257,21 @@ mod tests {
             ("next SEEDS=3", "next"),
         ] {
             assert_eq!(translated(call).as_deref(), Ok(expected), "{call}");
+        }
+    }
+
+    #[test]
+    fn settings_of_other_programs_are_left_in_the_environment() {
+        for (target, name, value, expected) in [
+            ("test", "REPORTS", "build/reports", "test"),
+            ("test", "REPORTS", "0", "test --reports=0"),
+            ("hunt", "REPORTS", "0", "hunt"),
+            ("test", "RECORD", "true", "test"),
+            ("stress", "CHOICES", "a", "stress"),
+            ("replay", "RECORD", "a", "replay --record=a"),
+        ] {
+            let make = Make::new(&[target.into()], [(name.into(), value.into())].into());
+            assert_eq!(line(make), Ok(expected.split(' ').map(OsString::from).collect()));
         }
     }
 

@@ -128,11 +128,27 @@ fn simulations(part: &Part, seeds: u64, common: &TestArguments) -> Vec<Stage> {
     counts.into_iter().map(stage).collect()
 }
 
-/// Runs the part, and the earlier ones in the same crate, because work on it may have broken them.
-fn on_real_threads(course: &Course, part: &Part, common: &TestArguments) -> Stage {
+/// Returns the command that continues the hunt where these stages end.
+pub fn further_search(stages: &[Stage]) -> Option<String> {
+    let hunts = stages.iter().filter_map(|stage| match &stage.work {
+        Work::Hunt(hunt) => Some(hunt),
+        Work::Test(_) => None,
+    });
+    let last = hunts.max_by_key(|hunt| hunt.hunt_from)?;
+    let end = last.hunt_from? + u32::from(last.runs?);
+    Some(format!("make {} SEED={end} FOR=10m", last.tests.selectors.first()?))
+}
+
+/// The part, and the earlier ones in the same crate, because work on it may have broken them.
+pub fn with_earlier_parts<'c>(course: &'c Course, part: &'c Part) -> Vec<&'c Part> {
     let earlier = course.parts.iter().take_while(|it| it.name != part.name);
     let earlier = earlier.filter(|it| !it.is_beyond() && it.package == part.package);
-    let names: Vec<String> = earlier.chain([part]).map(|it| it.name.clone()).collect();
+    earlier.chain([part]).collect()
+}
+
+fn on_real_threads(course: &Course, part: &Part, common: &TestArguments) -> Stage {
+    let parts = with_earlier_parts(course, part);
+    let names: Vec<String> = parts.iter().map(|it| it.name.clone()).collect();
     let command = match &names[..] {
         [name] => format!("make test-{name}"),
         names => format!("make test TEST=\"{}\"", names.join(" ")),

@@ -241,7 +241,8 @@ impl<'t> Trials<'t> {
         let Some(LoggedRun { files, result }) = logged.filter(is_alike) else { return Ok(None) };
         // A run that ended its process has recorded no choices.
         let header = ChoicesHeader::new(&self.selected.test.name, seed, &self.runner.request);
-        let header = ChoicesHeader { shrunk_from: Some(original.seed), ..header };
+        let scenario = Some(scenario.to_string());
+        let header = ChoicesHeader { shrunk_from: Some(original.seed), scenario, ..header };
         let path = files.file(CHOICES_FILE);
         let choices = ChoicesFile::read(&path).map(|file| file.choices).unwrap_or_default();
         ChoicesFile { header, choices }.write(&path)?;

@@ -19,6 +19,13 @@ pub struct StepAdvice {
     pub table: String,
     /// The advice for the first step that needs work, if one does.
     pub advice: Option<String>,
+    pub is_built: bool,
+}
+
+/// Why the unit tests of some parts' steps do not pass, with the advice for it.
+pub enum StepProblem {
+    NotBuilt(String),
+    Fails(String),
 }
 
 /// Returns `None` if the part has no steps.
@@ -29,29 +36,72 @@ pub fn advise(part: &Part, open: &[Task]) -> Result<Option<StepAdvice>, CommandE
         return Ok(None);
     }
     let interrupt = Interrupt::watch().map_err(|it| CommandError::kit_fault(it.to_string()))?;
-    let name = part.student_crate();
-    let has_tests = workspace().join(name).join("src/steps.rs").exists();
-    let tests = match has_tests.then(|| UnitTests::build(name, &interrupt)).transpose() {
+    let tests = match build(part, &interrupt) {
         Err(CommandError { exit: Exit::NotBuilt, .. }) => {
-            let what = format!(
-                "fix the compiler's errors above. If you have changed the given design and all \
-                 errors are in {name}/src/steps, adapt those tests or delete them"
-            );
-            let advice = Some(format_advice(&what, &[("make next", "tries again")]));
-            return Ok(Some(StepAdvice { table: String::from("\n"), advice }));
+            let advice = Some(advice_to_compile(part));
+            return Ok(Some(StepAdvice { table: String::from("\n"), advice, is_built: false }));
         }
         built => built?,
     };
-    let run = |step: &Step| {
+    let verdicts = run(part, &steps, tests.as_ref(), &interrupt)?;
+    let table = table(part, &steps, &verdicts);
+    Ok(Some(StepAdvice { table, advice: advice(part, &page, &steps, &verdicts), is_built: true }))
+}
+
+/// Runs the steps of parts whose tasks are done. A test that reaches an open task does not count.
+pub fn first_problem(parts: &[&Part], open: &[Task]) -> Result<Option<StepProblem>, CommandError> {
+    let interrupt = Interrupt::watch().map_err(|it| CommandError::kit_fault(it.to_string()))?;
+    for of_crate in parts.chunk_by(|one, other| one.student_crate() == other.student_crate()) {
+        let tests = match build(of_crate[0], &interrupt) {
+            Err(CommandError { exit: Exit::NotBuilt, .. }) => {
+                return Ok(Some(StepProblem::NotBuilt(advice_to_compile(of_crate[0]))));
+            }
+            built => built?,
+        };
+        for part in of_crate {
+            let Some(page) = Page::of(part) else { continue };
+            let (steps, _) = with_tasks(&page, open);
+            let verdicts = run(part, &steps, tests.as_ref(), &interrupt)?;
+            if let Some(Verdict::Fails(failure)) = verdicts.last()
+                && !open.iter().any(|task| failure.has_reached(task))
+            {
+                return Ok(advice(part, &page, &steps, &verdicts).map(StepProblem::Fails));
+            }
+        }
+    }
+    Ok(None)
+}
+
+/// Returns `None` if the part's crate has no tests for its steps.
+fn build<'i>(part: &Part, interrupt: &'i Interrupt) -> Result<Option<UnitTests<'i>>, CommandError> {
+    let name = part.student_crate();
+    let has_tests = workspace().join(name).join("src/steps.rs").exists();
+    has_tests.then(|| UnitTests::build(name, interrupt)).transpose()
+}
+
+fn run(
+    part: &Part,
+    steps: &[Step],
+    tests: Option<&UnitTests>,
+    interrupt: &Interrupt,
+) -> Result<Vec<Verdict>, CommandError> {
+    let verdicts = judge(steps, |step| {
         let prefix = test_prefix(course::edition().name_in_files(part), step.number);
-        tests.as_ref().map(|tests| tests.run(&prefix)).unwrap_or_default()
-    };
-    let verdicts = judge(&steps, run);
+        tests.map(|tests| tests.run(&prefix)).unwrap_or_default()
+    });
     if let Some(signal) = interrupt.signal() {
         return Err(CommandError { exit: Exit::Interrupted(signal), message: "stopped".into() });
     }
-    let (table, advice) = (table(part, &steps, &verdicts), advice(part, &page, &steps, &verdicts));
-    Ok(Some(StepAdvice { table, advice }))
+    Ok(verdicts)
+}
+
+fn advice_to_compile(part: &Part) -> String {
+    let name = part.student_crate();
+    let what = format!(
+        "fix the compiler's errors above. If you have changed the given design and all errors are \
+         in {name}/src/steps, adapt those tests or delete them"
+    );
+    format_advice(&what, &[("make next", "tries again")])
 }
 
 fn table(part: &Part, steps: &[Step], verdicts: &[Verdict]) -> String {

@@ -1,6 +1,6 @@
 //! `lab replay` for a run on real threads: follows its record.
 
-use super::{debugger_commands, log_to_print};
+use super::{debugger_commands, log_to_print, version_line};
 use crate::cli::TestArguments;
 use crate::exit::{CommandError, Exit};
 use crate::report::color::Colors;
@@ -51,9 +51,11 @@ pub fn replay_and_keep(
     let (arguments, header) = arguments_for(course, given, record)?;
     let session = Session::begin(&arguments, select(course, &arguments.selectors)?)?;
     let built = session.build(session.profile())?;
+    let versions = version_line(&header.kit);
     let replayed = Replay { session, record, header }.follow(&built)?;
     let (run, _) = replayed.ok_or(String::from("the replay was stopped"))?;
-    run.files.ok_or_else(|| run.what.unwrap_or_default().into())
+    let problem = format!("{}\n{versions}", run.what.unwrap_or_default());
+    run.files.ok_or_else(|| problem.trim_end().to_owned().into())
 }
 
 /// Returns the arguments with the test and the settings of the record.
@@ -107,7 +109,7 @@ impl Replay<'_> {
         }
         let mut last = match run.verdict.is_telling() {
             true => labelled("record", "followed to its end: this is the same run"),
-            false => String::new(),
+            false => version_line(&self.header.kit),
         };
         if is_for_debugger {
             let request = runner.request_to_follow(self.record, &self.header)?;

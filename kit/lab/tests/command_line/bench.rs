@@ -2,9 +2,12 @@
 
 use course::{RELEASE, TestRequest};
 use serde_json::Value;
+use signal_hook::consts::SIGINT;
+use signal_hook::flag::register_conditional_default;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Output, Stdio};
+use std::sync::{Arc, Once};
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
@@ -31,6 +34,7 @@ impl Bench {
 
     /// Returns the command for a program that starts the runner.
     pub fn program(&self, program: &str, arguments: &[&str], settings: &[(&str, &str)]) -> Command {
+        stop_ignoring_signals();
         let mut command = Command::new(program);
         command.args(arguments).current_dir(&self.directory);
         command.env("CARGO", course::root().join("kit/lab/tests/fake/cargo"));
@@ -68,6 +72,14 @@ impl Bench {
         let text = fs::read_to_string(self.file(name)).expect("the results were written");
         serde_json::from_str(&text).expect("the results are JSON")
     }
+}
+
+/// A shell's background job ignores SIGINT. A child inherits that, but not a handler.
+fn stop_ignoring_signals() {
+    static HANDLED: Once = Once::new();
+    HANDLED.call_once(|| {
+        register_conditional_default(SIGINT, Arc::new(true.into())).expect("SIGINT can be handled");
+    });
 }
 
 /// Returns the names in a folder, except the files that store progress.

@@ -11,4 +11,5 @@ mod editions;
 mod makefile;
 mod processes;
 mod shares;
+mod signals;
 mod user_files;
