@@ -123,6 +123,8 @@ pub fn with_samples(page: &Source, stored: &[StoredReport]) -> Result<String, St
         let shows_command = opening.trim_end().ends_with("console");
         let sample =
             sample(line, shows_command, stored).map_err(|what| page.finding(number, what))?;
+        let is_handed_out = page.path != Path::new("README.md");
+        let sample = if is_handed_out { excerpt::without_code(&sample) } else { sample };
         text.extend([opening, &sample, closing]);
     }
     Ok(text)

@@ -10,12 +10,15 @@ use super::through::Through;
 use super::tree::{self, Tree, in_student_crate};
 use staff::tree::root;
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Bound::{Included, Unbounded};
 use std::path::Path;
 
 #[derive(Debug, Default)]
 pub struct SolutionLines {
     /// The lines of solutions, with the part of each mark that covers them.
     parts_by_line: BTreeMap<String, BTreeSet<String>>,
+    /// Those of them that are not comments. The guide may explain a thing in a comment's words.
+    code_lines: BTreeSet<String>,
     /// The lines that no mark covers.
     given_lines: BTreeSet<String>,
 }
@@ -44,6 +47,9 @@ impl SolutionLines {
     fn add_source(&mut self, text: &str, through: &Through) -> Result<(), String> {
         for (line, part) in text.lines().zip(MarkedSource::read(text, through)?.part_of_each_line())
         {
+            if part.is_some() && !line.trim_start().starts_with("//") {
+                self.code_lines.insert(line.trim().to_owned());
+            }
             let line = without_comment_marker(line).to_owned();
             let _ = match part {
                 Some(part) => self.parts_by_line.entry(line).or_default().insert(part.to_owned()),
@@ -63,11 +69,33 @@ impl SolutionLines {
         let tells = |line: &str| {
             min_leak_length(path).is_some_and(|length| without_comment_marker(line).len() >= length)
         };
-        let is_leak = |line: &str| tells(line) && self.is_secret(line, open);
+        let is_leak = |line: &str| {
+            tells(line) && (self.is_secret(line, open) || self.quotes_secret(line, open))
+        };
         let text = String::from_utf8_lossy(text);
         let leaks = text.lines().zip(1..).filter(|(line, _)| is_leak(line));
         let place = path.display();
         leaks.map(|(line, number)| format!("{place}:{number}: {}", line.trim())).collect()
+    }
+
+    /// Whether a line contains a long line of code from a solution, whole or cut off by `...`.
+    fn quotes_secret(&self, line: &str, open: &[String]) -> bool {
+        if self.given_lines.contains(without_comment_marker(line)) {
+            return false;
+        }
+        let after_separators = line.match_indices([' ', '`', '"', '>']).map(|(at, _)| at + 1);
+        [0].into_iter().chain(after_separators).any(|at| self.begins_with_secret(&line[at..], open))
+    }
+
+    fn begins_with_secret(&self, text: &str, open: &[String]) -> bool {
+        let Some(beginning) = text.get(..MIN_LEAK_LENGTH_IN_GUIDE) else { return false };
+        let is_quoted = |line: &str| {
+            let before_dots = text.split_once("...").map(|(before, _)| before.trim_end());
+            text.starts_with(line) || before_dots.is_some_and(|before| line.starts_with(before))
+        };
+        let later = self.code_lines.range::<str, _>((Included(beginning), Unbounded));
+        let mut alike = later.take_while(|line| line.starts_with(beginning));
+        alike.any(|line| is_quoted(line) && self.is_secret(line, open))
     }
 
     /// Whether a line appears only in solutions that are all still open.

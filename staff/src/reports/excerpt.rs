@@ -32,6 +32,26 @@ pub fn excerpt(output: &str, parts: &str) -> Result<String, String> {
     Ok(text)
 }
 
+/// Replaces the code that `look at` quotes with dots, because it is the reference's.
+pub fn without_code(sample: &str) -> String {
+    let mut text = String::new();
+    let mut is_quoting = false;
+    for line in sample.lines() {
+        if begins_entry(line) {
+            is_quoting = has_label(line, "look at");
+        }
+        let place = line.rsplit("  ").next().filter(|end| end.contains(".rs:"));
+        match (line.split_once(": "), place) {
+            (Some((function, _)), None) if is_quoting => text.extend([function, ": ...\n"]),
+            (Some((function, _)), Some(place)) if is_quoting => {
+                text.extend([function, ": ...  ", place, "\n"]);
+            }
+            _ => text.extend([line, "\n"]),
+        }
+    }
+    text
+}
+
 fn lines_of_part(lines: &[&str], part: &str) -> Result<Vec<usize>, String> {
     if let Some((first, last)) = part.split_once("..") {
         let range = entry(lines, first)?.start..entry(lines, last)?.end;

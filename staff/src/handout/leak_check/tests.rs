@@ -89,3 +89,17 @@ fn what_a_task_says_is_no_leftover() {
     let text = "fn a() {\n    // TODO 2A: say what is\n    // to be done here\n}\n";
     assert_eq!(leaks(source, "raft/src/a.rs", text, &["2A"]), [""; 0]);
 }
+
+#[test]
+fn a_line_is_found_inside_a_longer_one_and_when_it_is_cut_off() {
+    for (text, expected) in [
+        (format!("  look at  vote: {VOTED}  raft/src/vote.rs:6"), 1),
+        (format!("写下`{VOTED}`即可"), 1),
+        (format!("vote: {} ...", &VOTED[..35]), 1),
+        (format!("vote: {} ...  and more words of a report", &VOTED[..14]), 0),
+        (format!("vote: {}other);", &VOTED[..30]), 0),
+    ] {
+        assert_eq!(leaks(SOURCE, "docs/a.md", &text, &["2A"]).len(), expected, "{text}");
+        assert!(leaks(SOURCE, "docs/a.md", &text, &["3A"]).is_empty(), "{text}");
+    }
+}
