@@ -68,7 +68,8 @@ impl Deployment {
         work: impl FnOnce(&mut Client) + Send + 'static,
     ) -> Task<()> {
         let number = client.number();
-        self.plan_trouble(number, 0, Trouble::HoldAfterQuery);
+        step!("the requests of client {number} will be held, from its first one to a group");
+        self.gates.hold_after_query(number);
         let mut task = Task::start(what, move || work(&mut client));
         self.await_trouble(number, &mut task);
         task

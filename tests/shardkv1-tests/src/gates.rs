@@ -22,9 +22,6 @@ pub enum Trouble {
     LoseReplyThenHold,
     /// It is lost. All later ones are held.
     LoseThenHold,
-    /// Like `Hold`, but the count begins with the first request to a group. So a clerk acts on an
-    /// old configuration, even if it reads the configuration before each operation.
-    HoldAfterQuery,
 }
 
 /// The gate of each client that has one. Clones share the gates.
@@ -36,6 +33,8 @@ struct Gate {
     /// The number of the request that meets the trouble, from 0.
     at: usize,
     requests_seen: usize,
+    /// Whether the count begins with the first request to a group.
+    lets_query_pass: bool,
     held: Vec<Arc<ReplySlot<()>>>,
 }
 
@@ -49,7 +48,13 @@ impl Gates {
 
     /// Lets `at` requests of the client pass. The next one meets the trouble.
     pub(crate) fn close(&self, client: usize, at: usize, trouble: Trouble) {
-        self.0.lock().insert(client, Gate { trouble, at, requests_seen: 0, held: Vec::new() });
+        self.0.lock().insert(client, Gate::new(at, trouble));
+    }
+
+    /// Holds the client's first request to a group, and all later requests. So a clerk acts on an
+    /// old configuration, even if it reads the configuration before each operation.
+    pub(crate) fn hold_after_query(&self, client: usize) {
+        self.0.lock().insert(client, Gate { lets_query_pass: true, ..Gate::new(0, Trouble::Hold) });
     }
 
     /// Whether all that was planned for the client has happened.
@@ -72,9 +77,13 @@ impl Gates {
 }
 
 impl Gate {
+    fn new(at: usize, trouble: Trouble) -> Gate {
+        Gate { trouble, at, requests_seen: 0, lets_query_pass: false, held: Vec::new() }
+    }
+
     fn intercept(&mut self, call: &Call) -> Option<Interception> {
         let is_first_query = self.requests_seen == 0 && call.to == Some(STORE_SERVER);
-        if self.trouble == Trouble::HoldAfterQuery && is_first_query {
+        if self.lets_query_pass && is_first_query {
             return None;
         }
         self.requests_seen += 1;
