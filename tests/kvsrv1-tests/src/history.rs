@@ -39,7 +39,7 @@ impl History {
     }
 
     /// Like [`History::new`], for clerks that also read configurations from this server. Such a
-    /// call is no attempt of a put.
+    /// call does not count as an attempt of a put.
     pub fn with_store(cluster: &Cluster, group: &ServerGroup, store: Option<usize>) -> History {
         let calls = CallCounts(Arc::default(), store);
         group.testbed().events().stream().watch(calls.clone());
