@@ -157,7 +157,7 @@ impl Draw {
 #[test]
 fn no_events_make_a_rule_panic() {
     let (mut broken, mut of_logs, mut all) = (0, 0, Reached::default());
-    for seed in 1..=200 {
+    for seed in 1..=220 {
         let mut draw = Draw { dice: Rng(seed), calls: Vec::new() };
         let options = Options { servers: draw.dice.below(6), persistence: !draw.dice.one_in(4) };
         let (mut rules, mut logs) = (Rules::new(options), LogRules::new(options));
@@ -180,7 +180,7 @@ fn no_events_make_a_rule_panic() {
         all = all.and(situations.reached());
     }
     assert!(
-        broken.min(of_logs) > 900,
+        broken.min(of_logs) > 1_000,
         "only {broken} events broke a rule, and {of_logs} a rule on logs"
     );
     let missed = Situation::ALL.into_iter().filter(|it| !all.has(*it)).collect::<Vec<_>>();
