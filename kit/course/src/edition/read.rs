@@ -171,7 +171,7 @@ impl Edition {
                 let is_earlier = crates[..position].iter().any(|other| other.name == *used);
                 if !is_earlier && !self.outline.has_package(used) {
                     let problem =
-                        format!("{} uses {used}, which is no earlier crate", student.name);
+                        format!("{} uses {used}, which is not an earlier crate", student.name);
                     return Err(file.error_at_word(used, &problem));
                 }
             }

@@ -34,7 +34,7 @@ impl Edition {
             return Err(format!("{} comes with its part, and needs no row", row.name));
         }
         if originals.is_empty() {
-            return Err(format!("`same_as` is {original:?}, which is no part of {MAIN_TABLE}"));
+            return Err(format!("`same_as` is {original:?}, which is not a part of {MAIN_TABLE}"));
         }
         if let Some(other) = self.course.part(&originals[0].key) {
             return Err(format!("{} is already the same as {original}", other.name));
@@ -56,7 +56,7 @@ impl Edition {
         }
         for test in row.renamed.keys().filter(|_| self.has_all_tests) {
             if main.test(test).is_none_or(|(part, _)| part.in_course() != original) {
-                return Err(format!("`renamed` has {test}, which is no test of {original}"));
+                return Err(format!("`renamed` has {test}, which is not a test of {original}"));
             }
         }
         let names = Names::new(&[Part { key: originals[0].key.clone(), ..row.clone() }], None);
@@ -92,7 +92,7 @@ impl Edition {
             let is_plain =
                 test.name.starts_with(char::is_alphabetic) && test.name.chars().all(is_in_word);
             if !is_plain && !self.is_main() {
-                return Err(format!("{:?} is no name for a test's function", test.name));
+                return Err(format!("{:?} is not a name for a test's function", test.name));
             }
             if test.function.is_empty() {
                 test.function = test.name.clone();
