@@ -5,8 +5,12 @@
 //! other's way: a log cannot grow long if servers keep crashing. Moves aim at the server that
 //! probably leads. They are the same in all labs, and only the work that they ask for differs
 //! ([`workloads`]).
+//!
+//! The scenarios of some seeds consist of [`crossings`] instead.
 
 mod chains;
+mod crossings;
+mod events;
 mod message_moves;
 mod moves;
 mod service_moves;
@@ -44,6 +48,9 @@ const MOTIF_CHANCE: f64 = 0.2;
 /// The share of the scenarios of Lab 2 that end with `settle`, and so require a steady leader.
 const STEADY_CHANCE: f64 = 0.05;
 
+/// From this seed on, odd seeds get crossings. Moves find the common bugs sooner.
+const FIRST_CROSSING: u64 = 101;
+
 /// Returns the scenario of this seed.
 pub fn generate(part: Part, seed: u64) -> Scenario {
     generate_with(part, seed, true)
@@ -53,6 +60,9 @@ pub fn generate(part: Part, seed: u64) -> Scenario {
 pub(crate) fn generate_with(part: Part, seed: u64, allows_lone_server: bool) -> Scenario {
     let mut generator = Generator::new(part, seed);
     let start = generator.choose_start(allows_lone_server);
+    if seed >= FIRST_CROSSING && seed % 2 == 1 {
+        return generator.generate_crossings(start);
+    }
     let move_count = generator.within(MOVE_COUNTS);
     generator.generate(start, move_count)
 }
@@ -104,7 +114,7 @@ impl Generator {
         }
     }
 
-    fn generate(mut self, start: Step, move_count: u32) -> Scenario {
+    fn begin(&mut self, start: Step) {
         self.push(start);
         if self.has(Feature::TestSnapshots) && self.chance(0.8) {
             let interval = Commands(self.log_uniform(1.0..10.0));
@@ -116,6 +126,19 @@ impl Generator {
             _ => self.elect(Role::Letter(0)),
         }
         self.prepare_work();
+    }
+
+    fn generate_crossings(mut self, start: Step) -> Scenario {
+        self.begin(start);
+        let most = if self.has(Feature::Groups) { 1 } else { 4 };
+        for _ in 0..self.within(1..=most) {
+            crossings::cross(&mut self);
+        }
+        self.scenario
+    }
+
+    fn generate(mut self, start: Step, move_count: u32) -> Scenario {
+        self.begin(start);
         let (bag, pause_chance) = (self.choose_moves(), self.pick(&[0.3, 0.6, 0.9]));
         let motif_at = self.chance(MOTIF_CHANCE).then(|| self.below(move_count.min(4)));
         for number in 0..move_count {
@@ -209,6 +232,13 @@ impl Generator {
         self.other_than(self.leader)
     }
 
+    /// A follower that can probably be elected.
+    fn other_member(&mut self) -> Role {
+        let mut others = self.members.clone();
+        others.retain(|it| *it != self.leader);
+        if others.is_empty() { self.follower() } else { self.pick(&others) }
+    }
+
     /// The next leader: often a server that has led before.
     fn successor(&mut self) -> Role {
         let mut former = self.former_leaders.clone();
@@ -264,7 +294,7 @@ mod tests {
     #[test]
     fn every_scenario_can_be_saved_and_read_and_every_step_is_generated() {
         let mut kinds = BTreeSet::new();
-        for (part, seed) in Part::ALL.into_iter().flat_map(|it| (0..100).map(move |n| (it, n))) {
+        for (part, seed) in Part::ALL.into_iter().flat_map(|it| (0..400).map(move |n| (it, n))) {
             let scenario = generate(part, seed);
             kinds.extend(scenario.steps.iter().map(|step| format!("{:?}", discriminant(step))));
             assert_eq!(scenario.to_string().parse(), Ok(scenario), "{} {seed}", part.name);

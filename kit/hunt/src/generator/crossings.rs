@@ -1,0 +1,158 @@
+//! Scenarios in which a message crosses an event: it is sent before the event, and arrives after it.
+//!
+//! Independent moves rarely do that, because most kinds of message need a situation of their own,
+//! and the next fault stops the group before the event has happened. A crossing draws the situation,
+//! the message and the events independently, and gives each the time that it needs. `make zoo-reach`
+//! counts the combinations that are reached.
+
+use super::Generator;
+use super::events::{self, cause_events, pass_heartbeats};
+use super::moves::{Move, hold_every};
+use super::service_moves::two_groups;
+use scenario::Feature::{Groups, Members};
+use scenario::{Action, Message, Party, Role, Selection, Step, Subject};
+
+const EVERYTHING: Step = Step::Release { from: Party::Anyone, to: Party::Anyone };
+
+pub(super) fn cross(generator: &mut Generator) {
+    let mut kinds: Vec<Move> = vec![between_peers];
+    if generator.scenario.part.has_clients() {
+        kinds.extend([of_client as Move; 3]);
+    }
+    if generator.has(Groups) {
+        kinds.extend([between_groups as Move; 4]);
+        kinds.push(to_controllers);
+    }
+    generator.push(Step::Heal {});
+    generator.pick(&kinds)(generator);
+    if generator.chance(0.3) {
+        events::leave_work_unfinished(generator);
+    }
+    generator.push(EVERYTHING);
+    pass_heartbeats(generator, 2);
+    reveal(generator);
+}
+
+/// What a message has done to one server often shows only when the others depend on that server.
+fn reveal(generator: &mut Generator) {
+    let server = generator.leader;
+    match generator.below(4) {
+        0 => generator.push(Step::Settle {}),
+        1 => generator.push(Step::SettleWithout { server }),
+        2 => events::replace_leader(generator),
+        _ => {}
+    }
+}
+
+/// The messages with which a leader repairs a follower's log, or those of an election.
+fn between_peers(generator: &mut Generator) {
+    events::establish_leader(generator);
+    let follower = match generator.below(5) {
+        0 => generator.follower(),
+        1 | 2 => events::let_follower_lag(generator),
+        _ => events::let_leader_diverge(generator),
+    };
+    if generator.chance(0.15) {
+        return;
+    }
+    generator.push(Step::Heal {});
+    let mut subjects = vec![None, Some(Subject::Entries), Some(Subject::Vote)];
+    subjects.extend(generator.takes_snapshots().then_some(Some(Subject::Snapshot)));
+    let subject = generator.pick(&subjects);
+    let (caller, receiver) = match subject {
+        Some(Subject::Vote) => (Party::Server(follower), Party::Anyone),
+        _ => (Party::Server(generator.leader), Party::Server(follower)),
+    };
+    let is_stuck = generator.chance(0.5);
+    if is_stuck {
+        events::stop_entries(generator);
+    }
+    hold(generator, subject, caller, receiver);
+    if subject == Some(Subject::Vote) {
+        generator.push(Step::Isolate { server: generator.leader });
+        generator.push(Step::WaitForElection {});
+    } else if generator.has(Members) && generator.chance(0.5) {
+        generator.change_members(generator.leader);
+    } else {
+        generator.work(generator.leader, 3);
+    }
+    pass_heartbeats(generator, 3);
+    if !is_stuck && generator.chance(0.7) {
+        generator.push(Step::Heal {});
+    }
+    cause_events(generator, 0..=3);
+}
+
+fn of_client(generator: &mut Generator) {
+    events::establish_leader(generator);
+    let client = generator.client();
+    let lagging = generator.chance(0.3).then(|| {
+        generator.use_client(client, 1);
+        events::let_follower_lag(generator)
+    });
+    hold(generator, None, Party::Client(client), Party::Anyone);
+    generator.use_client(client, 1);
+    pass_heartbeats(generator, 2);
+    generator.push(Step::Heal {});
+    if let Some(server) = lagging {
+        generator.push(Step::Isolate { server });
+        events::fill_log(generator);
+        generator.push(Step::Heal {});
+        pass_heartbeats(generator, 3);
+    }
+    cause_events(generator, 1..=3);
+}
+
+/// The calls with which a shard moves. They may be repeated for a later move of the same shard.
+fn between_groups(generator: &mut Generator) {
+    let [caller, receiver] = two_groups(generator);
+    let (Party::Group(one), Party::Group(other)) = (caller, receiver) else { return };
+    // A solution may send its shards, or fetch them.
+    let (old, new) = if generator.chance(0.7) { (one, other) } else { (other, one) };
+    generator.push(Step::TurnToGroup { group: one });
+    events::establish_leader(generator);
+    events::move_and_use(generator, old);
+    hold(generator, None, caller, receiver);
+    generator.move_to(new);
+    pass_heartbeats(generator, 4);
+    generator.push(Step::Heal {});
+    cause_events(generator, 0..=2);
+    if generator.chance(0.7) {
+        events::move_and_use(generator, old);
+        generator.push(lose_requests(caller, receiver));
+        generator.move_to(new);
+        pass_heartbeats(generator, 4);
+    }
+}
+
+/// The queries with which a group learns of the next configuration.
+fn to_controllers(generator: &mut Generator) {
+    let group = generator.pick(&generator.scenario.part.groups());
+    generator.push(Step::TurnToControllers {});
+    hold(generator, None, Party::Group(group), Party::Server(Role::All));
+    generator.push(Step::TurnToGroup { group });
+    generator.move_to(group);
+    pass_heartbeats(generator, 3);
+    generator.push(Step::Heal {});
+    events::establish_leader(generator);
+    cause_events(generator, 2..=4);
+}
+
+/// Holds the requests of these calls, their replies, or a copy of each request.
+fn hold(generator: &mut Generator, subject: Option<Subject>, caller: Party, receiver: Party) {
+    let request = Message { subject, is_reply: false };
+    let step = match generator.below(3) {
+        0 => hold_every(request, caller, receiver),
+        1 => hold_every(Message { subject, is_reply: true }, receiver, caller),
+        _ => every(Action::Duplicate, request, caller, receiver),
+    };
+    generator.push(step);
+}
+
+fn lose_requests(from: Party, to: Party) -> Step {
+    every(Action::Lose, Message { subject: None, is_reply: false }, from, to)
+}
+
+pub(super) fn every(action: Action, message: Message, from: Party, to: Party) -> Step {
+    Step::Intercept { action, selection: Selection::Every, message, from, to }
+}
