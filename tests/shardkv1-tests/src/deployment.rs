@@ -176,14 +176,21 @@ fn make_controller(
     configurations: &Configurations,
     number: usize,
 ) -> Controller {
-    let make_end = cluster.make_end(number);
     Controller {
-        students: ShardCtrler::new(make_end(&format!("{STORE}0")), make_end),
+        students: students_controller(cluster.make_end(number)),
         cluster: cluster.clone(),
         configurations: configurations.clone(),
         number,
         may_be_cut_off: false,
     }
+}
+
+pub(crate) fn students_controller(make_end: cluster::MakeEnd) -> ShardCtrler {
+    ShardCtrler::new(make_end(&store_name()), make_end)
+}
+
+pub(crate) fn store_name() -> String {
+    format!("{STORE}0")
 }
 
 impl Deref for Deployment {

@@ -1,5 +1,5 @@
-//! Adapts the usual scenarios of the hunt to groups that never call each other, and adds rivals in
-//! part 5C.
+//! Adapts the usual scenarios of the hunt to groups that never call each other, adds deaths in
+//! part 5B, and adds rivals in part 5C.
 
 use hunt::scenario::{Action, Client, GroupName, KeyOperation, Message, Number, Part, Party};
 use hunt::scenario::{Scenario, Selection, Span, Step, Times};
@@ -12,6 +12,9 @@ pub(crate) const ADMINISTRATOR: Client = Client(3);
 
 const RIVAL: Client = Client(2);
 const WRITER: Client = Client(1);
+
+/// In 5B, this step kills the administrator's controller, so that a new one recovers.
+pub(crate) const KILL: Step = Step::Query { client: RIVAL };
 
 /// With more changes, the slowest correct solution could not finish them in time.
 const MOST_CHANGES: usize = 12;
@@ -39,7 +42,26 @@ pub(crate) fn generate(part: Part) -> Scenario {
     while !scenario.is_playable() {
         scenario.steps.pop();
     }
+    if !has_rivals && !hunt::is_part(part, &hunt::PartKey::MOVING_SHARDS) {
+        add_deaths(&mut scenario, &mut random);
+    }
     scenario
+}
+
+/// Kills the controllers of some changes, and sometimes their successors too.
+fn add_deaths(scenario: &mut Scenario, random: &mut impl Rng) {
+    for at in (0..scenario.steps.len()).rev() {
+        while is_change(&scenario.steps[at]) && random.random_bool(0.5) {
+            // A change takes from a fraction of a heartbeat to several.
+            let longest = [20, 100, 400][random.random_range(0..3)];
+            let span = Span::Heartbeats(random.random_range(1..=longest));
+            let mut longer = scenario.clone();
+            longer.steps.splice(at + 1..=at, [Step::Wait { span }, KILL]);
+            if longer.is_playable() {
+                *scenario = longer;
+            }
+        }
+    }
 }
 
 pub(crate) fn is_change(step: &Step) -> bool {

@@ -1,7 +1,8 @@
 //! What the hunt does in Lab 5 besides its faults: clients use keys, and act as controllers.
 
-use crate::deployment::{Deployment, Setup};
-use crate::generator::{ADMINISTRATOR, generate, is_change};
+use crate::deaths::Deaths;
+use crate::deployment::{Deployment, Setup, store_name};
+use crate::generator::{ADMINISTRATOR, KILL, generate, is_change};
 use crate::{Controller, key_in};
 use ::hunt::scenario::{self, GroupName, Step};
 use ::hunt::{ClientQueues, PartKey, Stage, Workload, is_part};
@@ -24,14 +25,21 @@ pub fn hunt(part: &str) -> ScenarioResult {
         deployment.bring_up(gid);
         groups.push(deployment.group(gid).server_group().clone());
     }
+    let has_rivals = is_part(scenario.part, &PartKey::RIVAL_CONTROLLERS);
+    let deaths = (has_recovery && !has_rivals && scenario.steps.contains(&KILL)).then(|| {
+        let servers = (1..=setup.groups).flat_map(|gid| Deployment::member(gid).1);
+        Deaths::new(&groups[0], servers.chain([store_name()]).collect())
+    });
     let clients = ClientQueues::start(|number| User {
         client: deployment.make_client(),
         make_controller: Box::new(deployment.controller_maker(number)),
         has_recovery,
+        deaths: deaths.clone(),
     });
-    let has_rivals = is_part(scenario.part, &PartKey::RIVAL_CONTROLLERS);
     let key_steps = KeySteps::default();
-    ::hunt::play(&scenario, &mut Users { groups, clients, key_steps, has_rivals, changes: 0 });
+    let mut users = Users { groups, clients, key_steps, has_rivals, deaths, changes: 0 };
+    ::hunt::play(&scenario, &mut users);
+    drop(users);
     deployment.history.finish()
 }
 
@@ -40,6 +48,7 @@ struct User {
     client: Client,
     make_controller: Box<dyn Fn() -> Controller + Send>,
     has_recovery: bool,
+    deaths: Option<Deaths>,
 }
 
 impl User {
@@ -54,10 +63,26 @@ impl User {
     fn configure(&self, step: &Step, has_rivals: bool) {
         let mut controller = self.new_controller();
         let Some(new) = after(step, &controller.query()) else { return };
+        if let Some(deaths) = &self.deaths {
+            return self.change_mortally(deaths, &new);
+        }
         controller.change_to(&new);
         if !has_rivals {
             controller.expect(&new);
         }
+    }
+
+    /// If the controller dies, new ones recover until one survives. The change may then be lost.
+    fn change_mortally(&self, deaths: &Deaths, new: &Config) {
+        let asked = new.clone();
+        let change = move |controller: &mut Controller| {
+            controller.recover();
+            controller.change_to(&asked);
+        };
+        if deaths.survives((self.make_controller)(), change) {
+            return (self.make_controller)().expect(new);
+        }
+        while !deaths.survives((self.make_controller)(), Controller::recover) {}
     }
 }
 
@@ -80,6 +105,7 @@ struct Users {
     clients: ClientQueues<User>,
     key_steps: KeySteps,
     has_rivals: bool,
+    deaths: Option<Deaths>,
     /// The changes since progress was last checked.
     changes: u32,
 }
@@ -106,6 +132,7 @@ impl Workload for Users {
                 let has_rivals = self.has_rivals;
                 self.clients.push(client, move |user| user.configure(&step, has_rivals));
             }
+            KILL if self.deaths.as_ref().is_some_and(Deaths::kill) => self.changes += 1,
             _ => return false,
         }
         true

@@ -13,6 +13,7 @@ mod signatures;
 
 mod change;
 mod controller;
+mod deaths;
 mod deployment;
 mod gates;
 mod generator;

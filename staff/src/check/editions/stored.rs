@@ -3,13 +3,13 @@
 use super::{EDITION, make};
 use crate::check::compatibility::unpack_stored;
 use crate::check::grading::require_text;
-use crate::check::programs::{build_artifacts, cargo, expect, output, run};
+use crate::check::programs::{expect, optimized_test_program, output, run};
 use crate::check::{CheckRun, seed_hashes};
 use crate::handout::editions;
 use crate::problem::Problem;
 use crate::results::Results;
 use crate::work_tree::{WorkTree, remove, target_directory};
-use course::{Mode, OPTIMIZED_BUILD, Part, Role, Seeds, TestRequest};
+use course::{Mode, Part, Role, Seeds, TestRequest};
 use staff::tree::{about, read_text, write_file};
 use std::fs;
 use std::num::NonZeroU32;
@@ -77,10 +77,7 @@ fn compare_generated_scenarios(hunt: &Part, stored: &Path) -> Result<(), Problem
     let Ok(scenarios) = read_text(&stored.join(format!("generated/{}.txt", test.name))) else {
         return Ok(());
     };
-    let mut build = cargo(&["test", "--quiet", "--no-run", "--package", &hunt.package]);
-    let built = build_artifacts(build.args(OPTIMIZED_BUILD).args(["--test", &hunt.binary]))?;
-    let program = built.into_iter().find_map(|artifact| artifact.test_program);
-    let program = program.ok_or_else(|| format!("{} was not built", hunt.binary))?;
+    let program = optimized_test_program(hunt)?;
     for (block, seed) in scenarios.split("# seed ").skip(1).zip(0..) {
         // The scenario is saved before it is played, so the run need not end well.
         let request = TestRequest {
@@ -93,7 +90,13 @@ fn compare_generated_scenarios(hunt: &Part, stored: &Path) -> Result<(), Problem
         };
         output(request.command(&program, &test.function).env("EDITION", EDITION))?;
         let generated = format!("{seed}\n{}", read_text(&stored.join("scenario.txt"))?);
-        if generated.trim_end() != block.trim_end() {
+        let mut lines = generated.lines();
+        // The stored scenarios of 5B lack the steps that kill controllers.
+        let is_kept = match hunt.in_course() {
+            "5B" => block.trim_end().lines().all(|stored| lines.any(|line| line == stored)),
+            _ => generated.trim_end() == block.trim_end(),
+        };
+        if !is_kept {
             return Err(Problem::Found(format!("{} now has for seed {generated}", test.name)));
         }
     }
