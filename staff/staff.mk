@@ -2,7 +2,7 @@
 # program `staff` (staff/src/cli/make.rs).
 
 STAFF = check check-all quick unit-tests handout exercise grade check-course packages example \
-	selftest reached zoo zoo-correct zoo-alarms zoo-explain zoo-hunt zoo-schedules bench \
+	selftest reached zoo zoo-correct zoo-alarms zoo-explain zoo-hunt zoo-reach zoo-schedules bench \
 	check-sources check-seeds check-reference check-handouts check-zoo
 STAFF += reports sweep zoo-check
 

@@ -58,6 +58,8 @@ pub enum Command {
     ZooExplain,
     /// Measures how soon the hunt finds each bug.
     ZooHunt,
+    /// Counts the hunt's scenarios in which each kind of message arrives after each kind of event.
+    ZooReach,
     /// Compares the ways to order threads and messages, by running the tests on the bugs with each
     /// way.
     ZooSchedules,
@@ -300,7 +302,8 @@ impl Arguments {
 }
 
 fn parse_zoo_command(word: OsString) -> Result<Command, Error> {
-    const USE: &str = "use staff zoo check, correct, alarms, bugs, explain, hunt or schedules";
+    const USE: &str =
+        "use staff zoo check, correct, alarms, bugs, explain, hunt, reach or schedules";
     match word.string()?.as_str() {
         "check" => Ok(Command::ZooCheck),
         "correct" => Ok(Command::ZooCorrect),
@@ -308,6 +311,7 @@ fn parse_zoo_command(word: OsString) -> Result<Command, Error> {
         "bugs" => Ok(Command::ZooBugs),
         "explain" => Ok(Command::ZooExplain),
         "hunt" => Ok(Command::ZooHunt),
+        "reach" => Ok(Command::ZooReach),
         "schedules" => Ok(Command::ZooSchedules),
         "" => Err(format!("no action given: {USE}").into()),
         word => Err(format!("there is no action {word:?}: {USE}").into()),

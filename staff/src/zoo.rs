@@ -16,6 +16,7 @@ mod page;
 pub mod patch;
 mod plan;
 pub mod plant;
+mod reach;
 mod record;
 mod run;
 #[cfg(test)]
@@ -47,6 +48,7 @@ pub fn zoo(course: &Course, arguments: &Arguments) -> Result<String, Problem> {
         Command::ZooBugs => bugs::bugs(&runner, arguments)?,
         Command::ZooExplain => explain::explain(&runner, arguments)?,
         Command::ZooHunt => hunt::hunt(&runner, arguments)?,
+        Command::ZooReach => reach::reach(course, arguments)?,
         Command::ZooSchedules => schedules::schedules(&runner, arguments)?,
         _ => selftest::selftest(&runner, arguments)?,
     };

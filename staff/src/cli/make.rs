@@ -41,7 +41,7 @@ pub fn to_command_line(mut make: Make) -> Vec<OsString> {
         }
         "zoo-check" => make.add(["zoo", "check"]),
         "zoo-hunt" => make.add(["zoo", "hunt"]).flags("KEPT").add_words("NAMES"),
-        "zoo-correct" | "zoo-alarms" | "zoo-schedules" => {
+        "zoo-correct" | "zoo-alarms" | "zoo-reach" | "zoo-schedules" => {
             make.add(target.split('-')).options("SEEDS").add_words("NAMES")
         }
         "bench" => make.add(["bench"]).options("COURSE HISTORIES"),
