@@ -11,13 +11,18 @@ use std::num::NonZeroU32;
 /// The scheduling points of a first look at some tests, which needs no optimizer.
 const POINTS_OF_FIRST_LOOK: u64 = 2_000_000;
 
-/// The graded tests get many seeds if one seed of all of them has at most this many points.
-const POINTS_OF_LIGHT_PART: u64 = 500_000;
+/// The scheduling points for the graded tests, and as many for those beyond. Nearly all bugs that
+/// they find show within ten seeds, so further time is better spent on the hunt.
+const POINTS_OF_TESTS: u64 = 45_000_000;
 
+const FEWEST_SEEDS: u64 = 10;
 const SEEDS: u64 = crate::next::SEEDS;
 const MANY_SEEDS: u64 = 1000;
 
-const SCENARIOS: u32 = 2000;
+/// The hunt gets fewer scenarios if one has more than this many points, as with shards.
+const POINTS_OF_LIGHT_SCENARIO: u64 = 30_000;
+const SCENARIOS: u32 = 6000;
+const HEAVY_SCENARIOS: u32 = 4000;
 
 /// About how many points the two builds simulate in a second.
 const UNOPTIMIZED_SPEED: u64 = 300_000;
@@ -42,21 +47,17 @@ pub fn of(
     common: &TestArguments,
 ) -> Result<Vec<Stage>, CommandError> {
     let mut stages = vec![on_real_threads(course, part, common)];
-    let is_light = points_of(part) <= POINTS_OF_LIGHT_PART;
-    stages.extend(simulations(part, if is_light { MANY_SEEDS } else { SEEDS }, common));
+    stages.extend(simulations(part, MANY_SEEDS, common));
     for extra in [course.examples(part), course.beyond(part)].into_iter().flatten() {
         stages.extend(simulations(extra, SEEDS, common));
     }
     if let Some(hunt) = course.hunt(part) {
         let first = first_scenarios(&[SelectedTest { part: hunt, test: &hunt.tests[0] }]);
         stages.push(hunting(hunt, 0, first, common));
+        let is_light = points_of(hunt) <= POINTS_OF_LIGHT_SCENARIO;
+        let count = if is_light { SCENARIOS } else { HEAVY_SCENARIOS };
         let optimized = common.optimized.or(Some(true));
-        stages.push(hunting(
-            hunt,
-            first,
-            SCENARIOS,
-            &TestArguments { optimized, ..common.clone() },
-        ));
+        stages.push(hunting(hunt, first, count, &TestArguments { optimized, ..common.clone() }));
     }
     let mut costed = Vec::new();
     for stage in stages {
@@ -111,7 +112,8 @@ fn points_of(part: &Part) -> u64 {
 }
 
 /// A first look at the part's tests, and then all seeds, unless the first look covers them.
-fn simulations(part: &Part, seeds: u64, common: &TestArguments) -> Vec<Stage> {
+fn simulations(part: &Part, most_seeds: u64, common: &TestArguments) -> Vec<Stage> {
+    let seeds = (POINTS_OF_TESTS / points_of(part).max(1)).clamp(FEWEST_SEEDS, most_seeds);
     let first = (POINTS_OF_FIRST_LOOK / points_of(part).max(1)).clamp(1, SEEDS);
     let mut counts = vec![first, seeds];
     counts.dedup();
@@ -192,8 +194,8 @@ mod tests {
             "make beyond-2B SEEDS=6",
             "make sim-2B SEEDS=48",
             "make test TEST=\"2A 2B\"",
-            "make hunt-2B N=2000 SEED=100 OPTIMIZED=1",
             "make beyond-2B SEEDS=100",
+            "make hunt-2B N=6000 SEED=100 OPTIMIZED=1",
             "make sim-2B SEEDS=1000",
         ];
         assert_eq!(commands("2B"), expected);
@@ -204,6 +206,6 @@ mod tests {
         let commands = commands("3A");
         let place = |command: &str| commands.iter().position(|it| it == command).expect(command);
         assert!(place("make sim-3A SEEDS=1") < place("make test-3A"));
-        assert!(place("make sim-3A SEEDS=1") < place("make sim-3A SEEDS=100"));
+        assert!(place("make sim-3A SEEDS=1") < place("make sim-3A SEEDS=10"));
     }
 }
