@@ -1,10 +1,11 @@
 //! Beyond 2B: figure 8 without a crash, logs that differ while messages are delayed and reordered,
 //! commands in quick succession, candidates whose logs are behind, and the costs of a failover, a
-//! conflict and an idle second. No server crashes.
+//! conflict and an idle second. No server restarts.
 
 #![forbid(unsafe_code)]
 
 mod costs;
+mod refused_entries;
 
 use harness::checks::stop_if_failed;
 use harness::{Figures, failure, graded, random_text, step};
@@ -62,6 +63,16 @@ fn every_command_arrives_beyond_2b() {
 #[test]
 fn refused_vote_keeps_timer_beyond_2b() {
     graded(|| timers::refused_candidates(Cluster::reliable(5)));
+}
+
+#[test]
+fn refused_entries_reset_timer_beyond_2b() {
+    graded(|| refused_entries::refused_entries(Cluster::reliable(5)));
+}
+
+#[test]
+fn killed_leader_beyond_2b() {
+    graded(|| raft_tests::beyond::start_after_kill(Cluster::reliable(3)));
 }
 
 /// Measures the costs of a failover, a conflict and an idle second. No cost fails the test, but the
