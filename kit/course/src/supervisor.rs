@@ -15,7 +15,7 @@ use std::collections::BTreeMap;
 use std::io::{self, Read};
 use std::os::unix::process::CommandExt;
 use std::process::{Child, Command, ExitStatus, Output, Stdio};
-use std::sync::mpsc::{Receiver, Sender, channel};
+use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::thread;
 use std::time::{Duration, Instant};
@@ -174,15 +174,17 @@ impl Supervisor {
         let kill_group = || kill_process_group(group, Signal::KILL).unwrap_or(());
         let (began, mut timeout, mut killed) = (Instant::now(), limit, None);
         loop {
-            let event = events.recv_timeout(timeout.take().unwrap_or(Duration::MAX));
+            let event = receive_within(&events, timeout.take().unwrap_or(Duration::MAX));
             let reason = match event {
-                Ok(ChildEvent::Exited) => break,
-                Ok(ChildEvent::Stop | ChildEvent::Kill) => KillReason::Stopped,
-                Err(_) => KillReason::Overdue,
+                Some(ChildEvent::Exited) => break,
+                Some(ChildEvent::Stop | ChildEvent::Kill) => KillReason::Stopped,
+                None => KillReason::Overdue,
             };
             killed.get_or_insert(reason);
             match event {
-                Ok(ChildEvent::Stop) if child.stdin.take().is_some() => timeout = Some(STOP_GRACE),
+                Some(ChildEvent::Stop) if child.stdin.take().is_some() => {
+                    timeout = Some(STOP_GRACE)
+                }
                 _ => kill_group(),
             }
         }
@@ -199,6 +201,18 @@ impl Supervisor {
 
     fn children(&self) -> MutexGuard<'_, Children> {
         self.children.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+/// Waits a second at a time, so that a pause of the whole machine uses up at most one.
+fn receive_within(events: &Receiver<ChildEvent>, mut left: Duration) -> Option<ChildEvent> {
+    loop {
+        let slice = left.min(Duration::from_secs(1));
+        left -= slice;
+        match events.recv_timeout(slice) {
+            Err(RecvTimeoutError::Timeout) if !left.is_zero() => {}
+            result => return result.ok(),
+        }
     }
 }
 
