@@ -12,7 +12,7 @@ use harness::{ServerGroup, step};
 use kvsrv1_tests::Task;
 use labrpc::ClientEnd;
 use labrt::channel::{Sender, unbounded};
-use labrt::record::Mutex;
+use labrt::sync::Mutex;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use trace::{Event, EventKind, Failure, Party, Reaction, Watcher};
@@ -35,14 +35,15 @@ struct Mortal {
 
 /// The administrator's calls that the store may yet carry out.
 #[derive(Clone)]
-struct StoreCalls(Arc<labrt::sync::Mutex<BTreeSet<u64>>>);
+struct StoreCalls(Arc<Mutex<BTreeSet<u64>>>);
 
 impl Deaths {
     /// `servers` are the names of all servers that a controller may call.
     pub(crate) fn new(group: &ServerGroup, servers: Vec<String>) -> Deaths {
-        let store_calls = StoreCalls(Arc::new(labrt::sync::Mutex::internal(BTreeSet::new())));
+        let store_calls = StoreCalls(Arc::new(Mutex::internal(BTreeSet::new())));
         group.testbed().events().stream().watch(store_calls.clone());
-        Deaths { group: group.clone(), servers, at_work: Arc::default(), store_calls }
+        let at_work = Arc::new(Mutex::new(None));
+        Deaths { group: group.clone(), servers, at_work, store_calls }
     }
 
     /// Lets a new controller work until it returns or dies. Returns whether it has survived.
