@@ -1,23 +1,27 @@
 //! Lets the hunt of 5B kill the controller that is at work.
 //!
-//! A dead controller's thread goes on, but reaches nobody. Its requests in flight may still arrive.
-//! Groups must cope with that. But a late write to the store would make it a rival of its successor,
-//! which only 5C has to handle. So no controller dies while its request to the store may be in
-//! flight; `cut_at_each_request_5b` covers the moments between those requests.
+//! A dead controller's further calls are lost, and never end. Its requests in flight may still
+//! arrive, and groups must cope with that. But a late write to the store would make it a rival of
+//! its successor, which only 5C has to handle. So no controller dies while its request to the store
+//! may be in flight; `cut_at_each_request_5b` covers the moments between those requests.
 
 use crate::Controller;
 use crate::deployment::{STORE_SERVER, students_controller};
 use crate::generator::ADMINISTRATOR;
 use harness::{ServerGroup, step};
 use kvsrv1_tests::Task;
-use labrpc::ClientEnd;
+use labrpc::{ClientEnd, LinkFaults};
 use labrt::channel::{Sender, unbounded};
 use labrt::sync::Mutex;
+use labrt::time::Duration;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use trace::{Event, EventKind, Failure, Party, Reaction, Watcher};
 
 const CLIENT: Party = Party::Client(ADMINISTRATOR.0 as usize);
+
+/// Longer than any test.
+const FOREVER: Duration = Duration::from_secs(3600);
 
 #[derive(Clone)]
 pub(crate) struct Deaths {
@@ -75,22 +79,23 @@ impl Deaths {
         let Some(mortal) = at_work.as_ref().filter(|_| self.store_calls.are_over()) else {
             return false;
         };
-        self.set_enabled(mortal, false);
-        // It may have called the store in between. Then it has only lost some calls.
+        let network = self.group.testbed().network();
+        let silence =
+            LinkFaults { request_loss: 1.0, request_delay: FOREVER, ..LinkFaults::default() };
+        mortal.end_names.iter().for_each(|end| network.set_link(end, silence.clone()));
+        // It may have called the store in between. Then its calls fail, and it lives on.
         if !self.store_calls.are_over() {
-            self.set_enabled(mortal, true);
+            for end in &mortal.end_names {
+                network.set_link(end, LinkFaults::default());
+                network.enable(end, false);
+                network.enable(end, true);
+            }
             return false;
         }
         step!("the controller of client {ADMINISTRATOR} dies");
         let _ = mortal.has_ended.send(());
         *at_work = None;
         true
-    }
-
-    fn set_enabled(&self, mortal: &Mortal, is_enabled: bool) {
-        for name in &mortal.end_names {
-            self.group.testbed().network().enable(name, is_enabled);
-        }
     }
 
     /// Returns the names of new ends, and these ends by the names of their servers.
@@ -126,6 +131,11 @@ impl Watcher for StoreCalls {
             EventKind::Answered { call, .. }
             | EventKind::Failed { call, why: Failure::Unreachable | Failure::RequestLost }
                 if call.to == Some(STORE_SERVER) =>
+            {
+                self.0.lock().remove(&call.number);
+            }
+            EventKind::Planned { call, request_delay, .. }
+                if *request_delay >= FOREVER.as_secs_f64() =>
             {
                 self.0.lock().remove(&call.number);
             }

@@ -83,6 +83,8 @@ impl User {
             return (self.make_controller)().expect(new);
         }
         while !deaths.survives((self.make_controller)(), Controller::recover) {}
+        // The answer also wakes the player, which may be waiting for this client.
+        (self.make_controller)().query();
     }
 }
 

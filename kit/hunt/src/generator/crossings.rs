@@ -1,9 +1,9 @@
-//! Scenarios in which a message crosses an event: it is sent before the event, and arrives after it.
+//! Scenarios in which a message crosses an event: it is sent before it, and arrives after it.
 //!
 //! Independent moves rarely do that, because most kinds of message need a situation of their own,
-//! and the next fault stops the group before the event has happened. A crossing draws the situation,
-//! the message and the events independently, and gives each the time that it needs. `make zoo-reach`
-//! counts the combinations that are reached.
+//! and the next fault stops the group before the event has happened. A crossing draws the
+//! situation, the message and the events independently, and gives each the time that it needs.
+//! `make zoo-reach` counts the combinations that are reached.
 
 use super::Generator;
 use super::events::{self, cause_events, pass_heartbeats};
