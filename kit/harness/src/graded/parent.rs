@@ -41,11 +41,13 @@ pub(super) fn run(test: &Test, request: TestRequest, settings: Result<(), String
         record: Some(result.record.clone()),
         ..request
     };
+    let slowdown = if mode == Mode::Sim { course::MAX_SLOWDOWN } else { 1 };
+    let real_time = test.limits.time.saturating_add(GRACE).saturating_mul(slowdown);
     let ran = env::current_exe().and_then(|program| {
         let mut command = request.command(&program, &super::test_name());
         // The report of a panic takes the student's callers from the backtrace.
         command.env("RUST_BACKTRACE", env::var_os("RUST_BACKTRACE").unwrap_or("1".into()));
-        Supervisor::default().run(command, test.limits.time.saturating_add(GRACE))
+        Supervisor::default().run(command, real_time)
     });
     let (exit, text) =
         ran.expect("cannot run the test's child process").expect("nobody stops this supervisor");

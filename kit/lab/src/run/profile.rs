@@ -9,7 +9,7 @@ use course::{Mode, OPTIMIZED_BUILD};
 /// minute of CPU time, a quarter of what the optimized build takes to compile.
 const MAX_UNOPTIMIZED_POINTS: u64 = 8_000_000;
 
-/// The most points of one such run. A much slower solution must still meet the limit on real time.
+/// The most points of one such run. A much slower solution must still meet the limit on CPU time.
 const MAX_POINTS_OF_ONE_RUN: u64 = 1_000_000;
 
 /// A hunt plays this many scenarios before it needs the optimizer, if they have at most this many
