@@ -5,6 +5,7 @@
 //! time fails the test.
 
 pub mod figure_8;
+pub mod killed;
 pub mod timers;
 
 #[allow(deprecated)]
@@ -81,28 +82,6 @@ pub(crate) fn wait_until_every(pause: Duration, limit: Duration, happened: impl 
 /// Faults that keep all requests from leaving over a link.
 pub fn silent() -> LinkFaults {
     LinkFaults::cut(Cut::Requests)
-}
-
-/// Checks that a killed leader takes no command. A solution may pass the kill on to its own threads,
-/// so the test first waits until the others have agreed without it, and a while longer.
-pub fn start_after_kill(cluster: Cluster) -> Figures {
-    agree_all(&cluster);
-    let leader = cluster.check_one_leader();
-    let running = cluster.server_group().running_with_life(leader.0);
-    cluster.crash(leader);
-    agree(&cluster, cluster.size() - 1);
-    sleep(crate::ELECTION_TIMEOUT * 2);
-    if let Some((killed, _)) = running {
-        let start = || crate::node::start(&killed, labgob::encode(&Value::random()));
-        let started = labrt::thread::for_server(leader.to_string(), start);
-        cluster.ensure(started.is_none(), || {
-            harness::failure!(
-                KilledTakesNothing,
-                "{leader} was killed, but `start` returned an index"
-            )
-        });
-    }
-    cluster.finish()
 }
 
 /// Plays a long scenario of the hunt on five servers. Once its faults are over, they must agree.

@@ -72,7 +72,7 @@ fn refused_entries_reset_timer_beyond_2b() {
 
 #[test]
 fn killed_leader_beyond_2b() {
-    graded(|| raft_tests::beyond::start_after_kill(Cluster::reliable(3)));
+    graded(|| raft_tests::beyond::killed::start_after_kill(Cluster::reliable(3)));
 }
 
 /// Measures the costs of a failover, a conflict and an idle second. No cost fails the test, but the
