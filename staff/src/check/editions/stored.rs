@@ -40,6 +40,11 @@ pub fn compare_with_release(check: &CheckRun) -> Result<(), Problem> {
         compare_generated_scenarios(hunt, &stored)?;
     }
 
+    // No controller dies with seed 0.
+    passes(&["sim", "TEST=hunt_5b", "SEEDS=150", "OPTIMIZED=1"], "PASS")?;
+    passes(&["replay", "TEST=hunt_5b", "SEED=8", "OPTIMIZED=1"], "")?;
+    passes(&["log"], "dies")?;
+
     passes(&["merge", &path("FILES", "stress.json")], "PASS")?;
     passes(&["log", &path("FILE", "kept-threads")], "votes for")?;
     passes(&["replay", &path("RECORD", "kept-threads/record.bin")], "followed to its end")?;
