@@ -153,6 +153,33 @@ fn old_owners_beyond_4b() {
     });
 }
 
+/// A clerk's controllers are behind, and name a group that has left and is down. Then they catch up
+/// with the real ones. So even a clerk that queries before each operation has to query again.
+#[test]
+fn silent_owner_beyond_4b() {
+    graded(|| {
+        let (mut groups, others) = Groups::with_other_controllers();
+        groups.join(&[100]);
+        groups.join(&[101]);
+        groups.leave(&[100]);
+        let keys = Keys::put(&mut groups.make_client(), 10, 5);
+        sleep(SECOND);
+        groups.shut_down(&[100]);
+
+        let mut behind = others.make_client(0);
+        behind.join([(100, groups.group(100).server_names())]);
+        let mut waiting = Waiting::new();
+        let work = move |client: &mut Client| keys.check_one(client, 0);
+        waiting.start(groups.make_client_of(&others), "a get", work);
+        sleep(SECOND);
+        behind.join([(101, groups.group(101).server_names())]);
+        behind.leave(&[100]);
+        waiting.all_done(&groups);
+        others.check_all(&mut behind);
+        groups.finish()
+    });
+}
+
 /// A leader learns seconds late that a shard has arrived at its new group, and then wants to delete
 /// the old copy. In the meantime, another leader has deleted that copy, the shard has come back,
 /// and it has to move to a group that is down. No other group has its contents, so they must not be
