@@ -100,6 +100,20 @@ fn a_view_of_several_locks_and_an_atomic_waits_until_all_are_free() {
 }
 
 #[test]
+fn the_first_step_of_an_owner_contains_its_save() {
+    let records = records(|| {
+        let events = begin();
+        view::show(View::default);
+        let server = Incarnation::default();
+        events.record(EventKind::Saved { server, state_bytes: 9, snapshot_bytes: 0 });
+        view::show(|| View { current_term: 1, ..View::default() });
+        events.end().expect("no fact is missing");
+        FIGURES
+    });
+    assert!(matches!(&records[2], Record::Step(step) if step.after < step.until), "{records:?}");
+}
+
+#[test]
 fn an_owner_that_takes_two_messages_between_views_makes_a_mixed_step() {
     let records = records(|| {
         let events = begin();
