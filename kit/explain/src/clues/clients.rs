@@ -11,6 +11,9 @@ use viewer::ClusterState;
 /// A client that has waited for less time may still get its answer.
 const MIN_CLIENT_WAIT: Duration = Duration::from_secs(5);
 
+/// A handler that has run for less time may be just the latest of many retries.
+const MIN_HANDLER_TIME: Duration = Duration::from_secs(2);
+
 /// The operations that are in progress.
 #[derive(Default)]
 pub(super) struct Clients {
@@ -70,7 +73,7 @@ impl Clients {
         };
         let waiting: Vec<_> = self.waiting.iter().filter(waits).collect();
         let (client, longest) = waiting.iter().min_by_key(|(_, waiting)| waiting.since)?;
-        let mut clue = longest.clue(**client, cluster);
+        let mut clue = longest.clue(**client, now, cluster);
         clue.seen = match waiting.len() - 1 {
             0 => clue.seen,
             1 => sentence!("another-client-waits", seen = clue.seen),
@@ -97,7 +100,7 @@ impl Request {
 }
 
 impl PendingOperation {
-    fn clue(&self, client: usize, cluster: &ClusterState) -> Finding {
+    fn clue(&self, client: usize, now: Duration, cluster: &ClusterState) -> Finding {
         let since = self.since;
         match &self.last {
             None => {
@@ -106,7 +109,7 @@ impl PendingOperation {
             }
             Some(Request {
                 rpc, arrival: Some((server, at, led)), has_returned: false, ..
-            }) => {
+            }) if now.saturating_sub(*at) >= MIN_HANDLER_TIME => {
                 let known = &cluster.servers[*server];
                 let server = cluster.header.server_name(*server);
                 let leads = known.role == Role::Leader && Some(known.term) == *led;
