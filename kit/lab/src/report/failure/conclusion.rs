@@ -93,7 +93,7 @@ impl Conclusion {
         let next = self.next.text();
         let mut left = screen.above(&next);
         let mut what = self.labelled("what", self.what.as_slice());
-        let room = left.height.saturating_sub(what.len().min(MIN_WHAT_LINES));
+        let room = left.height.saturating_sub(screen.rows(&what.text()));
         let (wrong, whole_wrong) = shortened(&self.wrong, room, screen);
         let (clue, whole_clue) = shortened(&self.clue, room, screen);
         left = left.above(&wrong).above(&clue);

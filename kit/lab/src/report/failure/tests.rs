@@ -126,6 +126,13 @@ fn the_last_screen_shows_each_label_of_a_long_wrong_step() {
 }
 
 #[test]
+fn a_long_wrong_step_leaves_what_whole() {
+    let text = with_wrong_step(&"word ".repeat(100), 60, Screen::new(80, Some(24)));
+    let end = &text[text.find("  what  ").expect("a line for what")..];
+    assert_eq!(end.matches("word").count(), 100, "{end}");
+}
+
+#[test]
 fn printed_lines_are_counted_whatever_they_say() {
     let folder = std::env::temp_dir().join(format!("printed-lines-{}", std::process::id()));
     std::fs::create_dir_all(&folder).expect("a folder");
