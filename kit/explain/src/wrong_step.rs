@@ -3,7 +3,7 @@
 
 use crate::solution::{Observed, Solution, message_of};
 use crate::{Evidence, Finding, Kind, Moment, Place, Sentence, sentence};
-use course::{CauseKind, sorted};
+use course::{Cause, CauseId, CauseKind, sorted};
 use rules::steps::{self, Departure, Judgement};
 use trace::file::AnnotatedTrace;
 use trace::states::{Record, Variable, ViewProblem};
@@ -26,6 +26,11 @@ pub(crate) fn find(evidence: &Evidence<'_>) -> Vec<Finding> {
     let is_of_one_thread = matches!(cause.kind, CauseKind::Panic | CauseKind::Hang);
     match judgement {
         _ if cause.kind == CauseKind::OpenTask => Vec::new(),
+        Judgement::Departs { departure, .. }
+            if departure.fault.only_delays() && !may_come_from_delay(&cause) =>
+        {
+            beyond_delay(&departure, trace, |view| Solution::read(evidence.sources, view))
+        }
         // Nothing suggests a step of the paper here, so it is no news that all are right.
         Judgement::Follows { .. } if is_of_one_thread => {
             let failed_at = evidence.run.failed_at.as_ref().filter(|_| cause.is_panic());
@@ -35,6 +40,28 @@ pub(crate) fn find(evidence: &Evidence<'_>) -> Vec<Finding> {
             Solution::read(evidence.sources, view)
         })),
     }
+}
+
+fn may_come_from_delay(cause: &Cause) -> bool {
+    !matches!(cause.kind, CauseKind::BrokenRule | CauseKind::Panic) && !cause.is(CauseId::Deadlock)
+}
+
+/// Looks for a later step that can explain the failure. The delay gets only a note.
+fn beyond_delay(
+    delay: &Departure,
+    trace: &AnnotatedTrace,
+    solution: impl FnOnce(&str) -> Solution,
+) -> Vec<Finding> {
+    let later = steps::judge_only(&trace.header, &trace.events, &trace.states, |fault| {
+        !fault.only_delays()
+    });
+    let wrong = match later {
+        Judgement::Follows { .. } => None,
+        _ => describe(later, trace, solution),
+    };
+    let seen = Words::new(&trace.header, delay.first_of_group).departure(delay);
+    let note = Finding::new(Kind::Note, "other-departure", sentence!("other-departure", seen));
+    wrong.into_iter().chain([note]).collect()
 }
 
 /// If a server's thread has panicked in the middle of a step, returns the state before that step.

@@ -135,7 +135,29 @@ impl Blame {
     }
 }
 
+/// The faults that only delay a group. A slow server or a lost message does the same, and Raft is
+/// safe under those. So none of them can be why a safety rule is broken.
+const DELAYS: [&str; 13] = [
+    "no-election",
+    "vote-refused",
+    "majority-does-not-lead",
+    "reply-term-ignored",
+    "vote-keeps-timer",
+    "leader-keeps-timer",
+    "stale-request-resets-timer",
+    "refused-vote-resets-timer",
+    "match-stays",
+    "next-stays",
+    "next-stays-behind",
+    "commit-stays",
+    "commit-not-adopted",
+];
+
 impl Fault {
+    pub fn only_delays(&self) -> bool {
+        DELAYS.contains(&self.id)
+    }
+
     fn new(id: &'static str, blame: Blame) -> Fault {
         Fault { id, values: Vec::new(), blame }
     }
@@ -174,6 +196,16 @@ impl Judgement {
 
 /// Judges a run. Either list may be incomplete; then only the part that both have is judged.
 pub fn judge(header: &Header, events: &[Event], records: &[Record]) -> Judgement {
+    judge_only(header, events, records, |_| true)
+}
+
+/// Like [`judge`], but goes on past each fault that does not count.
+pub fn judge_only(
+    header: &Header,
+    events: &[Event],
+    records: &[Record],
+    counts: fn(&Fault) -> bool,
+) -> Judgement {
     if let Some(Record::Problem { place, problem }) = records.last() {
         return Judgement::BadView { place: place.clone(), problem: problem.clone() };
     }
@@ -191,7 +223,7 @@ pub fn judge(header: &Header, events: &[Event], records: &[Record]) -> Judgement
         return Judgement::MissingFacts;
     }
     let mut agreement = doubts::Agreement::default();
-    let departures = groups.iter_mut().filter_map(|group| group.judge(&mut agreement));
+    let departures = groups.iter_mut().filter_map(|group| group.judge(&mut agreement, counts));
     let first = departures.min_by_key(|(found_after, _)| *found_after);
     let Some((_, first)) = first else {
         let until = events.last().filter(|_| is_early).map(|event| event.at.as_secs_f64());

@@ -105,3 +105,22 @@ fn a_panic_in_a_step_has_the_state_before_it_and_its_message() {
     ];
     assert_eq!(rows(&panic_in_step("S1/handler", &trace, &records).expect("a finding")), expected);
 }
+
+#[test]
+fn a_delay_does_not_hide_a_later_step() {
+    let found = |last: &str| {
+        let steps = format!(
+            "-- S0 term=1 vote=0 candidate\nS0 -> S1 RequestVote t1 granted\n-- S0\nat 700\n\
+             -- wait\n{last}"
+        );
+        let mut trace = AnnotatedTrace::from(trace_text::trace(&steps));
+        trace.states = trace_text::states(&trace.events);
+        let first = steps::judge(&trace.header, &trace.events, &trace.states);
+        assert_eq!(first.name(), "majority-does-not-lead");
+        let Judgement::Departs { departure, .. } = first else { panic!("no departure") };
+        let findings = beyond_delay(&departure, &trace, |_| Solution::default());
+        findings.iter().map(|finding| finding.id).collect::<Vec<_>>()
+    };
+    assert_eq!(found("-- S0 term=0"), ["wrong-step", "other-departure"]);
+    assert_eq!(found("-- wait"), ["other-departure"]);
+}

@@ -4,7 +4,9 @@ use super::doubts::Agreement;
 use super::life::{Change, Life};
 use super::members::Members;
 use super::server::{Found, Reply, Request, Server, has_entry};
-use super::{Departure, answers, commits, duties, elections, logs, outputs, restarts, waits};
+use super::{
+    Departure, Fault, answers, commits, duties, elections, logs, outputs, restarts, waits,
+};
 use course::{SortedMap, sorted};
 use std::ops::Range;
 use trace::states::{Record, State};
@@ -42,6 +44,7 @@ pub(super) struct Truth<'r> {
 /// The state of judging a group.
 struct Walk<'r> {
     first: usize,
+    counts: fn(&Fault) -> bool,
     truth: Truth<'r>,
     lives: SortedMap<Incarnation, &'r Life<'r>>,
     /// The latest incarnation of each server.
@@ -78,7 +81,11 @@ impl<'r> Group<'r> {
     }
 
     /// Returns the first departure, and the last event before it was found.
-    pub(super) fn judge(&mut self, agreement: &mut Agreement) -> Option<(u64, Departure)> {
+    pub(super) fn judge(
+        &mut self,
+        agreement: &mut Agreement,
+        counts: fn(&Fault) -> bool,
+    ) -> Option<(u64, Departure)> {
         let mut lives = Life::all(self.events, self.records);
         lives.retain(|life| self.numbers.contains(&life.incarnation.server));
         let mut steps: Vec<Change> = lives.iter().flat_map(|life| &life.steps).copied().collect();
@@ -87,6 +94,7 @@ impl<'r> Group<'r> {
         });
         let mut walk = Walk {
             first: self.numbers.start,
+            counts,
             truth: self.truth(&steps),
             lives: lives.iter().map(|life| (life.incarnation, life)).collect(),
             servers: SortedMap::new(),
@@ -185,6 +193,7 @@ impl<'r> Walk<'r> {
         let has_changed = change.step.state.is_some();
         let fault = (is_judged && has_changed).then(|| {
             elections::check(server, truth, change)
+                .filter(self.counts)
                 .or_else(|| logs::check(server, truth, change))
                 .or_else(|| truth.members.check(truth, change))
                 .or_else(|| commits::check(server, truth, change))
@@ -207,7 +216,7 @@ impl<'r> Walk<'r> {
         self.departure = servers.find_map(|server| {
             let duty = server.duties.overdue(now, &self.truth);
             let found = duty.or_else(|| waits::overdue(server, &self.truth, now))?;
-            Some((event.number, server.departure(found, now)))
+            (self.counts)(&found.fault).then(|| (event.number, server.departure(found, now)))
         });
     }
 
@@ -218,6 +227,7 @@ impl<'r> Walk<'r> {
         when: (u64, f64),
         agreement: &mut Agreement,
     ) {
+        let found = found.filter(|found| (self.counts)(&found.fault));
         let (Some(found), Some(server)) = (found, self.servers.get(&me)) else { return };
         let (event, at) = when;
         if self.departure.is_none() || agreement.wants(&found.fault) {
