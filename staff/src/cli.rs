@@ -56,6 +56,7 @@ pub enum Command {
     ZooBugs,
     /// Measures how well the reports explain the bugs.
     ZooExplain,
+    ZooSeveral,
     /// Measures how soon the hunt finds each bug.
     ZooHunt,
     /// Counts the hunt's scenarios in which each kind of message arrives after each kind of event.
@@ -143,7 +144,7 @@ pub struct Arguments {
     pub paths: Vec<PathBuf>,
     /// The patches of the zoo, or the steps of a check, to run. An empty list means all of them.
     pub names: Vec<String>,
-    /// The folder with the bugs that `zoo explain` measures instead of those of the zoo.
+    /// The folder with the bugs or the designs to measure instead of those of the zoo.
     pub dir: Option<PathBuf>,
     /// Whether to check all handouts and patches, and to test handouts on real threads as well.
     pub full: bool,
@@ -292,8 +293,11 @@ impl Arguments {
             Command::Grade if has_parts && has_rules => {
                 "PARTS and RULES are both set: remove PARTS, because the rules name the parts"
             }
-            command if self.dir.is_some() && command != Command::ZooExplain => {
-                "only staff zoo explain takes --dir"
+            command
+                if self.dir.is_some()
+                    && ![Command::ZooExplain, Command::ZooSeveral].contains(&command) =>
+            {
+                "only staff zoo explain and staff zoo several take --dir"
             }
             _ => return Ok(()),
         };
@@ -303,12 +307,13 @@ impl Arguments {
 
 fn parse_zoo_command(word: OsString) -> Result<Command, Error> {
     const USE: &str =
-        "use staff zoo check, correct, alarms, bugs, explain, hunt, reach or schedules";
+        "use staff zoo check, correct, alarms, bugs, explain, several, hunt, reach or schedules";
     match word.string()?.as_str() {
         "check" => Ok(Command::ZooCheck),
         "correct" => Ok(Command::ZooCorrect),
         "alarms" => Ok(Command::ZooAlarms),
         "bugs" => Ok(Command::ZooBugs),
+        "several" => Ok(Command::ZooSeveral),
         "explain" => Ok(Command::ZooExplain),
         "hunt" => Ok(Command::ZooHunt),
         "reach" => Ok(Command::ZooReach),

@@ -23,6 +23,7 @@ mod run;
 mod sample;
 mod schedules;
 pub mod selftest;
+mod several;
 
 use crate::cli::{Arguments, Command};
 use crate::problem::Problem;
@@ -36,7 +37,9 @@ use std::time::Instant;
 pub fn zoo(course: &Course, arguments: &Arguments) -> Result<String, Problem> {
     let began = Instant::now();
     let mut zoo = Zoo::read(course)?;
-    if let Some(folder) = &arguments.dir {
+    if let Some(folder) =
+        arguments.dir.as_ref().filter(|_| arguments.command == Command::ZooExplain)
+    {
         zoo = zoo.with_bugs_from(folder, course).map_err(Problem::Usage)?;
     }
     let planter = Planter::new(course, &target_directory())?;
@@ -50,6 +53,7 @@ pub fn zoo(course: &Course, arguments: &Arguments) -> Result<String, Problem> {
         Command::ZooHunt => hunt::hunt(&runner, arguments)?,
         Command::ZooReach => reach::reach(course, arguments)?,
         Command::ZooSchedules => schedules::schedules(&runner, arguments)?,
+        Command::ZooSeveral => several::several(&runner, arguments)?,
         _ => selftest::selftest(&runner, arguments)?,
     };
     Ok(format!("{done}, {:.1} s", began.elapsed().as_secs_f64()))

@@ -36,6 +36,7 @@ pub fn to_command_line(mut make: Make) -> Vec<OsString> {
         "check-course" => make.add(["check-course"]).options("THROUGH SEEDS").flags("BARE FULL"),
         "selftest" | "reached" => make.add([&target]).options("SEEDS"),
         "zoo" => make.add(["zoo", "bugs"]).flags("KEPT").options("SEEDS").add_words("NAMES"),
+        "zoo-several" => make.add(["zoo", "several"]).flags("KEPT").options("DIR SEEDS"),
         "zoo-explain" => {
             make.add(["zoo", "explain"]).flags("KEPT").options("DIR").add_words("NAMES")
         }

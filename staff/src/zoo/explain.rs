@@ -5,8 +5,11 @@
 mod corpus;
 mod guilt;
 mod page;
-mod right_step;
+pub mod right_step;
 mod score;
+
+pub use corpus::{RUN_FOLDER, SOURCES_FOLDER};
+pub use score::explanation_of;
 
 use super::patch::Kind;
 use super::record::write_atomically;
@@ -59,6 +62,6 @@ fn examine(
 ) -> Result<Option<Score>, Problem> {
     let bug = corpus::kept_or_found(runner, specimen, folder, accepts_outdated)?;
     let Some(failure) = &bug.failure else { return Ok(None) };
-    let explanation = score::explanation_of(folder, &failure.test)?;
+    let explanation = explanation_of(folder, &failure.test)?;
     Ok(Some(Score::of(explanation, specimen.patch, &bug.guilt, folder)))
 }

@@ -19,6 +19,16 @@ pub struct NamedStep {
     nanoseconds: u64,
 }
 
+impl NamedStep {
+    /// Returns the time of the last firing on this server, up to this step.
+    pub fn last_before(self, firings: &[Firing]) -> Option<f64> {
+        let end = Duration::from_nanos(self.nanoseconds).as_secs_f64() + ROUNDING;
+        let on_server = format!("S{}/", self.server);
+        let last = firings.iter().rfind(|it| it.at < end && it.thread.starts_with(&on_server));
+        last.map(|firing| firing.at)
+    }
+}
+
 /// Whether the bug fired on the step's server, after the server's previous step and no later than
 /// the end of this one. If the recording knows the step's thread, the bug must have fired on it.
 /// Otherwise the finding is about a message or a restart, which may end a little later.

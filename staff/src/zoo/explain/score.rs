@@ -91,6 +91,12 @@ pub fn explanation_of(folder: &Path, test: &str) -> Result<Explanation, String> 
     })
 }
 
+impl Explanation {
+    pub fn step(&self) -> Option<NamedStep> {
+        self.findings.iter().find_map(|finding| finding.step)
+    }
+}
+
 impl Score {
     pub fn of(explanation: Explanation, bug: &Patch, guilt: &[Guilt], folder: &Path) -> Score {
         let Explanation { findings, report_mistakes, hint_mistakes } = explanation;
