@@ -85,6 +85,19 @@ fn requests_after_snapshot(cluster: Cluster) -> Figures {
         cluster.servers().for_each(|server| start_some(&cluster, server, 0..6));
         sleep(Duration::from_millis(random_range(0..60)));
     }
+    // Without replies, a leader's requests begin inside the follower's snapshot, and end after it.
+    cluster.network().set_faults(Faults::default());
+    agree_all(&cluster);
+    let leader = cluster.check_one_leader();
+    let follower = cluster.after(leader, 1);
+    cluster.set_snapshots(leader, Snapshots { interval: 20, offset: 0 });
+    cluster.set_snapshots(follower, Snapshots { interval: 2, offset: 0 });
+    cluster.set_link(leader, follower, LinkFaults { reply_loss: 1.0, ..LinkFaults::default() });
+    for _ in 0..3 {
+        start_some(&cluster, leader, 2..4);
+        sleep(Duration::from_millis(250));
+    }
+    cluster.fix_links();
     finish(cluster)
 }
 

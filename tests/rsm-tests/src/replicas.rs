@@ -78,11 +78,26 @@ impl Replicas {
     /// Submits `count` commands to this server, all at the same time.
     #[must_use]
     pub fn submit(&mut self, server: usize, count: usize) -> Submits {
+        self.submit_after(server, count, |_| {})
+    }
+
+    /// Shuts a server down, and then submits a command to it, as a late handler would.
+    pub fn submit_after_shutdown(&mut self, server: usize) -> Submits {
+        self.submit_after(server, 1, |replicas| replicas.shut_down(server))
+    }
+
+    fn submit_after(
+        &mut self,
+        server: usize,
+        count: usize,
+        first: impl FnOnce(&mut Replicas),
+    ) -> Submits {
         let (sender, returns) = unbounded();
         let name = self.server_name(server);
         // A server that is down answers nothing. Neither does one that crashes meanwhile, because
         // its answer may rely on a save that never reached the disk.
         let (running, life) = (self.running::<Replica>(server), self.server_group().life(server));
+        first(self);
         for _ in 0..count {
             self.last_command += 1;
             let (command, sender, running) = (self.last_command, sender.clone(), running.clone());

@@ -86,6 +86,14 @@ fn shut_down_3r() {
             replicas.start(leader);
             replicas.connect_all();
         }
+        // Above, a submit comes after the shutdown only by chance.
+        replicas.commit(&ALL, 1);
+        if let Some((leader, _)) = replicas.leader_and_others() {
+            let late = replicas.submit_after_shutdown(leader);
+            late.all_return(&mut replicas, SOON, "it was shut down");
+            replicas.start(leader);
+            replicas.connect_all();
+        }
         replicas.finish()
     });
 }
