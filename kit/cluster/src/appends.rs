@@ -136,6 +136,13 @@ pub(crate) fn describe_difference(expected: &str, found: &str) -> String {
     )
 }
 
+/// Returns the position in `expected` of a write that `found` lacks, or that it repeats.
+pub(crate) fn spoiled_byte(expected: &str, found: &str) -> usize {
+    let same = expected.bytes().zip(found.bytes()).take_while(|(one, other)| one == other).count();
+    // A repeated write ends where the values part, or a little earlier by chance.
+    if found.len() > expected.len() { same.saturating_sub(2) } else { same }
+}
+
 /// A few characters around this position, in quotes.
 fn excerpt(text: &str, place: usize) -> String {
     let (start, end) =

@@ -1,6 +1,6 @@
 //! Clients of a key/value service: students' clerks whose operations are all recorded.
 
-use crate::appends::describe_difference;
+use crate::appends::{describe_difference, spoiled_byte};
 use crate::cluster::{Cluster, Shared};
 use crate::group::Group;
 use crate::links::{ClientLinks, MakeEnd, make_end};
@@ -182,6 +182,7 @@ impl Client {
         self.ensure(found == expected, key, || {
             let (number, difference) = (self.number, describe_difference(expected, &found));
             failure!(ReadsLastWrite, "client {number} read key {key:?}: {difference}")
+                .with_value(Some(("spoiled_byte", spoiled_byte(expected, &found).to_string())))
         });
     }
 

@@ -29,6 +29,9 @@ pub struct ThreadRow {
     pub details: Vec<String>,
     /// Whether the threads only wait for work, such as the next entry to apply.
     pub is_idle_applier: bool,
+    /// Whether these are threads of the test, in a call of the student's code.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_call: bool,
 }
 
 impl WaitingThreads {

@@ -1,5 +1,5 @@
-//! Clues to why a rule was broken, or why something did not happen in time: no leader, no
-//! agreement, or no answer for a client. The test knows only the result, but the events show more.
+//! Clues to why a rule was broken, or why something did not happen in time: no leader, or no
+//! agreement. The test knows only the result, but the events show more.
 //!
 //! A clue states what the messages show, and lists the mistakes that fit the messages, or none. It
 //! uses the terms of figures 2 and 13, because each solution has its own functions and threads.
@@ -14,7 +14,6 @@ use viewer::ClusterState;
 use viewer::gaps::complete_from;
 
 mod broken_rules;
-mod clients;
 mod conflicts;
 mod elections;
 mod entries;
@@ -23,7 +22,6 @@ mod members;
 mod sending;
 mod snapshot_terms;
 mod snapshots;
-mod writes;
 
 pub(crate) use members::is_only_member;
 
@@ -95,8 +93,9 @@ fn clues(trace: &Trace, cause: &Cause, thread: &str) -> Vec<Finding> {
         _ if spans_gap => {}
         CauseKind::BrokenRule => clues.extend(broken_rules::clue(events, cause, header)),
         CauseKind::Panic => clues.extend(history::before_panic(events, cause, thread, header)),
-        _ if !evidence.is_empty() => clues.extend(writes::clue(events, cause, header)),
-        _ if holds_lock => {}
+        _ if holds_lock || !evidence.is_empty() => {}
+        // These clues compare terms and logs, which are independent in each group.
+        _ if !header.groups.is_empty() => {}
         _ => clues.extend(standstill(trace, end, cause)),
     }
     clues
@@ -105,7 +104,6 @@ fn clues(trace: &Trace, cause: &Cause, thread: &str) -> Vec<Finding> {
 /// Returns the reasons why something had not happened before the event at position `end`.
 fn standstill(trace: &Trace, end: usize, cause: &Cause) -> Vec<Finding> {
     let mut cluster = ClusterState::new(&trace.header);
-    let mut clients = clients::Clients::default();
     let mut elections = elections::Elections::default();
     let mut entries = entries::Entries::new(trace.header.servers);
     let mut conflicts = conflicts::Conflicts::default();
@@ -119,7 +117,6 @@ fn standstill(trace: &Trace, end: usize, cause: &Cause) -> Vec<Finding> {
         // A snapshot is sent once, and any later acceptance shows that it had its effect.
         snapshots.see(event);
         if place >= complete_from {
-            clients.see(event, &cluster);
             elections.see(event, &cluster);
             entries.see(event, &seen, &cluster);
             conflicts.see(event);
@@ -129,31 +126,25 @@ fn standstill(trace: &Trace, end: usize, cause: &Cause) -> Vec<Finding> {
         }
     }
     let at = trace.events[end].at;
-    let mut clues: Vec<Finding> = clients.clue(at, &cluster).into_iter().collect();
-    if cause.is(CauseId::SubmitReturns) {
-        clues.extend(clients::deposed_leader(&trace.events[..end], &trace.header));
-    }
-    // The other clues compare terms and logs, which are independent in each group.
-    if trace.header.groups.is_empty() {
-        let about_members = members.clue(at, cause, &cluster);
-        clues.extend(match leader(&cluster) {
-            _ if about_members.is_some() => about_members,
-            // These clues count all servers as members.
-            _ if !cluster.members.is_empty() => None,
-            Some(leader) => (snapshots.clue(leader, &cluster))
-                .or_else(|| conflicts.clue(leader, &cluster))
-                .or_else(|| entries.clue(at, leader, &cluster))
-                .or_else(|| sending.clue(at, leader, &cluster))
-                .map(|clue| with_sender(clue, leader, &trace.events[..end])),
-            None => (elections.clue(at, &trace.header)).or_else(|| {
-                elections.no_election(at, &cluster).filter(|_| cause.is(CauseId::NoLeader))
-            }),
-        });
-        // Needless elections may be harmless, so they explain a standstill only if nothing else
-        // does.
-        if !cause.is(CauseId::NeedlessElections) {
-            clues.extend(elections::needless(&needless, &trace.header));
-        }
+    let mut clues = Vec::new();
+    let about_members = members.clue(at, cause, &cluster);
+    clues.extend(match leader(&cluster) {
+        _ if about_members.is_some() => about_members,
+        // These clues count all servers as members.
+        _ if !cluster.members.is_empty() => None,
+        Some(leader) => (snapshots.clue(leader, &cluster))
+            .or_else(|| conflicts.clue(leader, &cluster))
+            .or_else(|| entries.clue(at, leader, &cluster))
+            .or_else(|| sending.clue(at, leader, &cluster))
+            .map(|clue| with_sender(clue, leader, &trace.events[..end])),
+        None => (elections.clue(at, &trace.header)).or_else(|| {
+            elections.no_election(at, &cluster).filter(|_| cause.is(CauseId::NoLeader))
+        }),
+    });
+    // Needless elections may be harmless, so they explain a standstill only if nothing else
+    // does.
+    if !cause.is(CauseId::NeedlessElections) {
+        clues.extend(elections::needless(&needless, &trace.header));
     }
     clues
 }
@@ -193,7 +184,7 @@ pub(crate) fn leader(cluster: &ClusterState) -> Option<usize> {
 }
 
 /// Lists servers: `S0 S1 S4`.
-fn names(servers: impl IntoIterator<Item = usize>, header: &Header) -> String {
+pub(crate) fn names(servers: impl IntoIterator<Item = usize>, header: &Header) -> String {
     let names: Vec<String> = servers.into_iter().map(|server| header.server_name(server)).collect();
     names.join(" ")
 }

@@ -31,6 +31,8 @@ pub enum Kind {
     Wrong,
     /// The events show something that only a mistake explains.
     Clue,
+    /// What has touched the thing that failed in a service.
+    Story,
     /// The events show something that may be unrelated to the failure.
     Hunch,
     /// The test suspected another cause, which its message names.
@@ -47,6 +49,9 @@ pub struct Detail {
     pub text: Sentence,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub place: Option<Place>,
+    /// On a small screen, a story loses its rows from the highest rank down.
+    #[serde(skip)]
+    pub rank: usize,
 }
 
 /// When a server did something.
@@ -103,7 +108,7 @@ impl Finding {
     }
 
     pub fn add_detail(&mut self, label: Sentence, text: Sentence, place: Option<Place>) {
-        self.details.push(Detail { label, text, place });
+        self.details.push(Detail { label, text, place, rank: 0 });
     }
 }
 

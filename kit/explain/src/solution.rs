@@ -70,7 +70,17 @@ impl Solution {
             let text = fs::read_to_string(root.join(&file)).ok()?;
             Some((file.display().to_string(), text))
         };
-        Solution::of(files.into_iter().filter_map(read))
+        let files: Vec<(String, String)> = files.into_iter().filter_map(read).collect();
+        // A student may leave files of the handout in place, and not use them.
+        let is_used = |(name, _): &&(String, String)| {
+            let stem = Path::new(name).file_stem().unwrap_or_default().to_string_lossy();
+            let uses = [format!("mod {stem};"), format!("{stem}.rs\"")];
+            let is_named = |text: &str| uses.iter().any(|words| text.contains(words));
+            *name == view.file
+                || ["lib", "mod"].contains(&&*stem)
+                || files.iter().any(|(_, text)| is_named(text))
+        };
+        Solution::of(files.iter().filter(is_used).cloned())
     }
 
     /// Takes the name and the text of each file.

@@ -1,18 +1,22 @@
-//! The first step that departs from figure 2, as a finding: what is wrong, which message the step
-//! handled, what it changed, and where to look. `rules::steps` finds the step.
+//! The step that has led to a failure, as a finding: what is wrong, which message the step handled,
+//! what it changed, and where to look. `rules::steps` finds the steps that depart from figure 2.
 
 use crate::solution::{Observed, Solution, message_of};
 use crate::{Evidence, Finding, Kind, Moment, Place, Sentence, sentence};
-use course::{Cause, CauseId, CauseKind, sorted};
+use course::{CauseKind, sorted};
 use rules::steps::{self, Departure, Judgement};
 use trace::file::AnnotatedTrace;
 use trace::states::{Record, Variable, ViewProblem};
 use trace::{Event, EventKind, Role};
 use words::Words;
 
+mod harm;
 #[cfg(test)]
 pub(crate) mod tests;
+mod tie;
 mod words;
+
+pub use tie::cause_among;
 
 /// The number of changes, and of lines to look at, that fit on a small screen.
 const ROWS: usize = 3;
@@ -21,47 +25,41 @@ pub(crate) fn find(evidence: &Evidence<'_>) -> Vec<Finding> {
     let Some(trace) = evidence.trace.filter(|trace| !trace.states.is_empty()) else {
         return Vec::new();
     };
-    let judgement = steps::judge(&trace.header, &trace.events, &trace.states);
     let cause = evidence.run.failure_cause();
-    let is_of_one_thread = matches!(cause.kind, CauseKind::Panic | CauseKind::Hang);
-    match judgement {
-        _ if cause.kind == CauseKind::OpenTask => Vec::new(),
-        Judgement::Departs { departure, .. }
-            if departure.fault.only_delays() && !may_come_from_delay(&cause) =>
-        {
-            beyond_delay(&departure, trace, |view| Solution::read(evidence.sources, view))
-        }
-        // Nothing suggests a step of the paper here, so it is no news that all are right.
-        Judgement::Follows { .. } if is_of_one_thread => {
-            let failed_at = evidence.run.failed_at.as_ref().filter(|_| cause.is_panic());
-            Vec::from_iter(failed_at.and_then(|at| panic_in_step(&at.thread, trace, &trace.states)))
-        }
-        _ => Vec::from_iter(describe(judgement, trace, |view| {
-            Solution::read(evidence.sources, view)
-        })),
+    if cause.kind == CauseKind::OpenTask {
+        return Vec::new();
     }
+    let mut findings = Vec::new();
+    match steps::judge(&trace.header, &trace.events, &trace.states) {
+        Judgement::Departs { view, departures, until } => {
+            let wrong = cause_among(&departures, until, trace, evidence.run);
+
+            let describe = |it| wrong_step(it, trace, &Solution::read(evidence.sources, &view));
+            findings.extend(wrong.map(describe));
+            // Only the first departure is certain not to follow from another one.
+            if wrong.is_none_or(|wrong| wrong.fault.id != departures[0].fault.id) {
+                findings.push(other_departure(&departures[0], trace));
+            }
+        }
+        // That all steps are right is no news beside a panic, and would contradict a broken rule.
+        Judgement::Follows { .. } if cause.kind != CauseKind::Check => {}
+        _ if crate::is_of_service(&cause, &trace.events) => {}
+        judgement => findings.extend(note_on_view(judgement, trace)),
+    }
+    if cause.is_panic() && findings.iter().all(|finding| finding.kind != Kind::Wrong) {
+        let failed_at = evidence.run.failed_at.as_ref();
+        findings.extend(failed_at.and_then(|at| panic_in_step(&at.thread, trace, &trace.states)));
+    }
+    findings
 }
 
-fn may_come_from_delay(cause: &Cause) -> bool {
-    !matches!(cause.kind, CauseKind::BrokenRule | CauseKind::Panic) && !cause.is(CauseId::Deadlock)
-}
-
-/// Looks for a later step that can explain the failure. The delay gets only a note.
-fn beyond_delay(
-    delay: &Departure,
-    trace: &AnnotatedTrace,
-    solution: impl FnOnce(&str) -> Solution,
-) -> Vec<Finding> {
-    let later = steps::judge_only(&trace.header, &trace.events, &trace.states, |fault| {
-        !fault.only_delays()
-    });
-    let wrong = match later {
-        Judgement::Follows { .. } => None,
-        _ => describe(later, trace, solution),
-    };
-    let seen = Words::new(&trace.header, delay.first_of_group).departure(delay);
-    let note = Finding::new(Kind::Note, "other-departure", sentence!("other-departure", seen));
-    wrong.into_iter().chain([note]).collect()
+fn other_departure(departure: &Departure, trace: &AnnotatedTrace) -> Finding {
+    let server = trace.header.server_name(departure.server);
+    let seen = sentence!("other-departure", server, at = words::time(departure.at));
+    let mut note = Finding::new(Kind::Note, "other-departure", seen);
+    let words = Words::new(&trace.header, departure.first_of_group);
+    note.add_detail(sentence!("label-step"), words.departure(departure), None);
+    note
 }
 
 /// If a server's thread has panicked in the middle of a step, returns the state before that step.
@@ -90,17 +88,12 @@ fn panic_in_step(thread: &str, trace: &AnnotatedTrace, records: &[Record]) -> Op
     Some(finding)
 }
 
-fn describe(
-    judgement: Judgement,
-    trace: &AnnotatedTrace,
-    solution: impl FnOnce(&str) -> Solution,
-) -> Option<Finding> {
+fn note_on_view(judgement: Judgement, trace: &AnnotatedTrace) -> Option<Finding> {
     let note = |id, seen, place: &str| Finding {
         place: Place::parse(place),
         ..Finding::new(Kind::Note, id, seen)
     };
     Some(match judgement {
-        Judgement::Departs { view, departure } => wrong_step(&departure, trace, &solution(&view)),
         Judgement::DoubtedView { place, variable, departure } => {
             let words = Words::new(&trace.header, departure.first_of_group);
             let advice = words::advice_on_view(variable);
@@ -124,7 +117,7 @@ fn describe(
         Judgement::Follows { until: Some(until) } => {
             note("steps-follow", sentence!("steps-follow-until", until = words::time(until)), "")
         }
-        Judgement::NoView | Judgement::MissingFacts => return None,
+        Judgement::NoView | Judgement::MissingFacts | Judgement::Departs { .. } => return None,
     })
 }
 
@@ -163,7 +156,7 @@ fn wrong_step(departure: &Departure, trace: &AnnotatedTrace, solution: &Solution
         .step
         .as_ref()
         .map(|(step, before, after)| Observed::new(step, before, after, event));
-    let place = observed.and_then(|observed| Place::parse(observed.step.places.first()?));
+    let place = observed.and_then(|observed| solution.beginning_of(observed));
     let thread =
         observed.map(|observed| sentence!("no-message", thread = observed.step.thread.as_str()));
     if let Some(text) = event.and_then(|event| words.message(event)).or(thread) {

@@ -49,6 +49,7 @@ impl RunContext {
         let table = add_callers(self.clues().threads, &self.frames_of_rows.lock());
         let convert = |row: ThreadRow| course::ThreadRow {
             is_idle_applier: is_idle_applier(&row),
+            is_call: row.is_call,
             name: row.name,
             family: row.family,
             doing: row.doing,
@@ -67,7 +68,10 @@ fn describe_call_of_test(table: &ThreadTable, frames: &FramesOfRows) -> Option<S
     let index = table.rows.iter().position(|row| row.is_test)?;
     let Frame { place, function, .. } = frames.get(&index)?.last()?;
     let seconds = table.rows[index].long_wait?.1.as_secs_f64();
-    Some(format!("\nthe test's call of `{function}` has waited at {place} for {seconds:.1} s"))
+    // A call that polls has only just begun its last wait.
+    let text =
+        format!("\nthe test's call of `{function}` has waited at {place} for {seconds:.1} s");
+    (seconds > 0.5).then_some(text)
 }
 
 fn add_callers(mut table: ThreadTable, frames: &FramesOfRows) -> ThreadTable {

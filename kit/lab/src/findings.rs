@@ -8,24 +8,32 @@ use explain::{Detail, Evidence, Finding, Kind, Language};
 use std::path::{Path, PathBuf};
 use trace::file::{self, AnnotatedTrace};
 
+mod skim;
+
+pub use skim::is_long;
+
 /// A failed run, with the files that explain it.
 pub struct KeptRun {
     pub run: Run,
     pub trace: Option<AnnotatedTrace>,
+    /// Whether the trace lacks events that its file has.
+    pub is_skimmed: bool,
     pub sources: PathBuf,
 }
 
 impl KeptRun {
     pub fn of(run: Run) -> KeptRun {
         let path = run.failed_at.as_ref().and(run.files.as_ref()).map(|kept| kept.join(file::NAME));
-        let trace = path.and_then(|path| file::read_annotated(&path).ok());
-        KeptRun { run, trace: trace.filter(|trace| !trace.events.is_empty()), sources: workspace() }
+        let skimmed = path.as_ref().and_then(|path| skim::read(path, &run));
+        let is_skimmed = skimmed.is_some();
+        let trace = skimmed.or_else(|| file::read_annotated(&path?).ok());
+        let trace = trace.filter(|trace| !trace.events.is_empty());
+        KeptRun { run, trace, is_skimmed, sources: workspace() }
     }
 
     /// Returns the run in this folder, if the test's process reported one.
     pub fn in_folder(folder: &Path) -> Option<KeptRun> {
-        let run = SeedLog::read(&folder.join(OUTCOME_FILE)).ok()?.ended.pop()?;
-        Some(KeptRun::of(Run { files: Some(folder.to_owned()), ..run }))
+        Some(KeptRun::of(Run { files: Some(folder.to_owned()), ..run_in(folder)? }))
     }
 
     pub fn evidence(&self) -> Evidence<'_> {
@@ -38,6 +46,10 @@ impl KeptRun {
     }
 }
 
+pub fn run_in(folder: &Path) -> Option<Run> {
+    SeedLog::read(&folder.join(OUTCOME_FILE)).ok()?.ended.pop()
+}
+
 /// Whether a report lists the mistakes of these findings. Beside a wrong step it lists no guesses.
 pub fn lists_guesses(findings: &[Finding]) -> bool {
     findings.iter().all(|finding| finding.kind != Kind::Wrong)
@@ -48,6 +60,7 @@ pub fn label(finding: &Finding, language: Language) -> Option<&'static str> {
     match finding.kind {
         Kind::Wrong => Some(language.choose("wrong", "错误")),
         Kind::Clue | Kind::Hunch => Some(language.choose("clue", "线索")),
+        Kind::Story => Some(language.choose("story", "经过")),
         Kind::Suspect => None,
         Kind::Note => Some(language.choose("note", "备注")),
     }

@@ -65,9 +65,12 @@ pub fn hunt(course: &Course, arguments: &StressArguments) -> Result<Exit, Comman
         (Exit::Passed, Some(signal)) => Exit::Interrupted(signal),
         _ => results.exit_of_search(),
     };
+    let seconds_of_search = results.wall_seconds;
     let mut text = String::new();
     if let Some(test) = results.tests.iter_mut().find(|test| !test.failures.is_empty()) {
+        let began = Instant::now();
         text = shrink_and_report(&session, &built, test, &mut console)?;
+        results.wall_seconds += began.elapsed().as_secs_f64();
     }
     console.close_live_display();
     let mut text = text + &report::final_summary(&results, exit, console.colors);
@@ -78,6 +81,8 @@ pub fn hunt(course: &Course, arguments: &StressArguments) -> Result<Exit, Comman
         console.print(&text);
     }
     if let Some(json) = json {
+        // The file gives the time of the search, from which programs compute its speed.
+        results.wall_seconds = seconds_of_search;
         json.write(&results)?;
     }
     Ok(exit)

@@ -10,6 +10,7 @@ use crate::step_notes;
 use crate::text::without_controls;
 use crate::user_files;
 use course::{Course, SortedMap, SortedSet};
+use std::borrow::Cow;
 use std::fmt::Display;
 use std::fs::File;
 use std::io::{self, BufRead, BufReader, Read, Write, stdin, stdout};
@@ -17,9 +18,10 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 use trace::file::{self, name_parts, selects_server};
 use viewer::entry::{QUIET, TOPICS};
-use viewer::{Columns, Entry};
+use viewer::{Columns, Entry, mentions};
 
 mod follow;
+mod loops;
 
 pub fn log(course: &Course, arguments: &LogArguments) -> Result<Exit, CommandError> {
     // If the reader closes the pipe (`lab log | head`), printing stops. This is not an error.
@@ -67,7 +69,7 @@ fn read(path: &Path) -> Result<Log, CommandError> {
         };
     }
     let mut trace = file::read_annotated(&file).map_err(|error| problem(&error))?;
-    let notes = step_notes::of(&mut trace);
+    let notes = step_notes::of(&mut trace, &file.with_file_name(""));
     let header = &trace.header;
     let entries =
         Entry::of_trace(&trace, notes.as_deref()).into_iter().map(printable_entry).collect();
@@ -87,6 +89,7 @@ fn printable_entry(entry: Entry) -> Entry {
         server: entry.server.as_deref().map(without_controls),
         topic: without_controls(&entry.topic),
         text: without_controls(&entry.text),
+        key: entry.key,
     }
 }
 
@@ -160,11 +163,20 @@ fn print(log: Log, arguments: &LogArguments) -> Result<io::Result<()>, CommandEr
     let mut hidden: SortedMap<&str, usize> = SortedMap::new();
     let mut write = || {
         write!(out, "{}", columns.heading())?;
+        let mut shown = Vec::new();
         for entry in log.entries[..end].iter().filter(|entry| arguments.is_in_view(entry)) {
             match arguments.has_topic(&entry.topic) {
-                true => write!(out, "{}", columns.entry(entry))?,
+                true => shown.push(entry),
                 false => *hidden.entry(&entry.topic).or_default() += 1,
             }
+        }
+        let lines = match arguments.shows_all() {
+            true => shown.iter().copied().map(Cow::Borrowed).collect(),
+            false => loops::folded(&shown),
+        };
+        lines.iter().try_for_each(|entry| write!(out, "{}", columns.entry(entry)))?;
+        if lines.len() < shown.len() {
+            hidden.insert("in loops", shown.len() - lines.len());
         }
         if end < log.entries.len() {
             hidden.insert("after the failure", log.entries.len() - end);
@@ -197,8 +209,7 @@ impl LogArguments {
         asked.is_none_or(|asked| asked.iter().any(|asked| selects_server(name, asked)))
     }
 
-    /// Refuses topics and servers that the log does not contain, because they are most likely
-    /// typos.
+    /// Refuses what the log does not contain, because it is most likely a typo.
     fn check(&self, log: &Log) -> Result<(), String> {
         let found: SortedSet<&str> = log.entries.iter().map(|entry| entry.topic.as_str()).collect();
         let known =
@@ -206,6 +217,16 @@ impl LogArguments {
         if let Some(unknown) = self.topics.iter().find(|topic| !known(topic)) {
             let found: Vec<&str> = found.into_iter().collect();
             return Err(format!("unknown topic {unknown:?}; the log has {}", found.join(", ")));
+        }
+        if let Some(client) =
+            self.client.filter(|_| !log.entries.iter().any(|it| self.has_client(it)))
+        {
+            return Err(format!("the log has no client {client}"));
+        }
+        if let Some(key) =
+            self.key.as_ref().filter(|_| !log.entries.iter().any(|it| self.has_key(it)))
+        {
+            return Err(format!("the log has no operation on the key {key}"));
         }
         let servers = self.servers.iter().flatten();
         let is_there = |asked: &str| log.servers.iter().any(|name| selects_server(name, asked));
@@ -217,12 +238,22 @@ impl LogArguments {
         }
     }
 
-    /// Whether the entry belongs to the selected period and servers.
+    /// Whether the entry belongs to the selected period, servers, client and key.
     fn is_in_view(&self, entry: &Entry) -> bool {
         let LogArguments { from, to, .. } = self;
+        let is_of_test = entry.topic == "test" || entry.topic == "violation";
         from.is_none_or(|from| entry.at >= from)
             && to.is_none_or(|to| entry.at <= to)
             && entry.server.as_ref().is_none_or(|server| self.has_server(server))
+            && (is_of_test || self.has_client(entry) && self.has_key(entry))
+    }
+
+    fn has_client(&self, entry: &Entry) -> bool {
+        self.client.is_none() || mentions::client(&entry.text) == self.client
+    }
+
+    fn has_key(&self, entry: &Entry) -> bool {
+        self.key.is_none() || entry.key == self.key
     }
 
     fn has_topic(&self, topic: &str) -> bool {

@@ -35,7 +35,8 @@ pub fn draw(path: &Path) -> Result<PathBuf, String> {
 fn write(mut picture: Picture, source: &Path) -> Result<PathBuf, CommandError> {
     let page =
         if source.is_dir() { source.join(PICTURE_FILE) } else { source.with_extension("html") };
-    picture.notes = picture.trace.as_mut().and_then(step_notes::of);
+    let folder = page.with_file_name("");
+    picture.notes = picture.trace.as_mut().and_then(|trace| step_notes::of(trace, &folder));
     picture.failure = fs::read_to_string(source.join("report.txt")).ok().and_then(first_line);
     user_files::write(&page, &picture.html(), PICTURE_MARK)?;
     Ok(page)

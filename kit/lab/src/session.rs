@@ -130,6 +130,7 @@ impl<'s> Session<'s> {
             check_determinism: self.arguments.check_determinism,
             is_stress: false,
             cause_counts: Mutex::default(),
+            replays: Mutex::default(),
         }
     }
 

@@ -1,10 +1,12 @@
 //! Tells the log and the picture which step is wrong, and on which line each change is made.
 
+use crate::findings::run_in;
 use crate::tasks::workspace;
 use course::SortedMap;
 use explain::{Observed, Solution};
 use rules::steps::{Judgement, judge};
 use std::cell::RefCell;
+use std::path::Path;
 use std::rc::Rc;
 use trace::Entries as _;
 use trace::file::AnnotatedTrace;
@@ -35,13 +37,18 @@ struct Likeness {
     resets: [bool; 3],
 }
 
-/// Judges the states of a trace. Removes them if the view cannot be trusted.
-pub fn of(trace: &mut AnnotatedTrace) -> Option<Rc<dyn StepNotes>> {
+/// Judges the states of a trace. Removes them if the view cannot be trusted. The run in the
+/// trace's folder says which step is the wrong one.
+pub fn of(trace: &mut AnnotatedTrace, folder: &Path) -> Option<Rc<dyn StepNotes>> {
     if trace.states.is_empty() {
         return None;
     }
     let wrong = match judge(&trace.header, &trace.events, &trace.states) {
-        Judgement::Departs { departure, .. } => departure.step.map(|(step, ..)| step),
+        Judgement::Departs { departures, until, .. } => run_in(folder).and_then(|run| {
+            let (step, ..) =
+                explain::cause_among(&departures, until, trace, &run)?.step.as_ref()?;
+            Some(step.clone())
+        }),
         Judgement::BadView { .. } | Judgement::DoubtedView { .. } => {
             trace.states.clear();
             return None;

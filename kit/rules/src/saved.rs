@@ -27,7 +27,7 @@ use trace::{Call, EventKind, Fact};
 /// What a violation asks about a vote, and about entries.
 const VOTE: &str =
     "was the vote saved? A new term or vote needs a save even if the log is unchanged";
-const ENTRIES: &str = "were they saved? A follower must save its changed log before it replies";
+const ENTRIES: &str = "were they appended and saved? A follower must do both before it replies";
 
 /// Checks that servers save their state before they answer.
 #[derive(Debug, Default)]

@@ -1,5 +1,5 @@
-//! Finds the first step at which a server departs from figures 2 and 13, in the states that a
-//! solution's view has shown. The result explains a failure, and never decides a verdict.
+//! Finds the steps at which servers depart from figures 2 and 13, in the states that a solution's
+//! view has shown. The result explains a failure, and never decides a verdict.
 //!
 //! # Why a correct Raft is not accused
 //!
@@ -12,7 +12,9 @@
 //! - Something that is left undone counts only after several chances to do it (`duties`).
 //! - If the view never agrees with the messages about a variable, it is the view that is doubted.
 
+use course::sorted;
 use group::Group;
+use std::ops::RangeInclusive;
 use trace::file::Header;
 use trace::states::{Record, State, StateLog, Step, Variable, ViewProblem};
 use trace::{Event, FactKind};
@@ -50,9 +52,12 @@ pub enum Judgement {
         variable: Variable,
         departure: Box<Departure>,
     },
+    /// `departures` is never empty, and in the order in which they showed. After the first one, a
+    /// departure may just follow from an earlier one. `until` is as for `Follows`.
     Departs {
         view: String,
-        departure: Box<Departure>,
+        departures: Vec<Departure>,
+        until: Option<f64>,
     },
     /// No step departs. If only the beginning of the run could be judged, `until` is its end.
     Follows {
@@ -74,6 +79,12 @@ pub struct Departure {
     pub step: Option<(Step, State, State)>,
     /// The event of the request or the reply that the server was handling.
     pub handles: Option<u64>,
+    /// The first and the last event at which it showed.
+    pub shown: RangeInclusive<u64>,
+    /// The server's state when it first showed.
+    pub state: State,
+    /// The server's state at the end of the records, unless it has restarted in between.
+    pub last_state: Option<State>,
 }
 
 /// What is wrong.
@@ -135,29 +146,7 @@ impl Blame {
     }
 }
 
-/// The faults that only delay a group. A slow server or a lost message does the same, and Raft is
-/// safe under those. So none of them can be why a safety rule is broken.
-const DELAYS: [&str; 13] = [
-    "no-election",
-    "vote-refused",
-    "majority-does-not-lead",
-    "reply-term-ignored",
-    "vote-keeps-timer",
-    "leader-keeps-timer",
-    "stale-request-resets-timer",
-    "refused-vote-resets-timer",
-    "match-stays",
-    "next-stays",
-    "next-stays-behind",
-    "commit-stays",
-    "commit-not-adopted",
-];
-
 impl Fault {
-    pub fn only_delays(&self) -> bool {
-        DELAYS.contains(&self.id)
-    }
-
     fn new(id: &'static str, blame: Blame) -> Fault {
         Fault { id, values: Vec::new(), blame }
     }
@@ -188,7 +177,7 @@ impl Judgement {
             Judgement::MissingFacts => "missing-facts",
             Judgement::BadView { .. } => "bad-view",
             Judgement::DoubtedView { .. } => "doubted-view",
-            Judgement::Departs { departure, .. } => departure.fault.id,
+            Judgement::Departs { departures, .. } => departures[0].fault.id,
             Judgement::Follows { .. } => "follows",
         }
     }
@@ -196,16 +185,6 @@ impl Judgement {
 
 /// Judges a run. Either list may be incomplete; then only the part that both have is judged.
 pub fn judge(header: &Header, events: &[Event], records: &[Record]) -> Judgement {
-    judge_only(header, events, records, |_| true)
-}
-
-/// Like [`judge`], but goes on past each fault that does not count.
-pub fn judge_only(
-    header: &Header,
-    events: &[Event],
-    records: &[Record],
-    counts: fn(&Fault) -> bool,
-) -> Judgement {
     if let Some(Record::Problem { place, problem }) = records.last() {
         return Judgement::BadView { place: place.clone(), problem: problem.clone() };
     }
@@ -216,24 +195,26 @@ pub fn judge_only(
     let Some(view) = view else { return Judgement::NoView };
     let (events, is_early) = recorded_part(events, records);
     let groups = header.all_groups().into_iter();
-    let mut groups: Vec<Group> = groups
+    let groups: Vec<Group> = groups
         .map(|(_, numbers)| Group::new(numbers, header.persistence, events, records))
         .collect();
     if groups.iter().any(Group::lacks_facts) {
         return Judgement::MissingFacts;
     }
     let mut agreement = doubts::Agreement::default();
-    let departures = groups.iter_mut().filter_map(|group| group.judge(&mut agreement, counts));
-    let first = departures.min_by_key(|(found_after, _)| *found_after);
-    let Some((_, first)) = first else {
-        let until = events.last().filter(|_| is_early).map(|event| event.at.as_secs_f64());
+    let departures = groups.iter().flat_map(|group| group.judge(&mut agreement));
+    let mut departures: Vec<Departure> = departures.collect();
+    sorted::sort_by_key(&mut departures, |departure| *departure.shown.start());
+    let until = events.last().filter(|_| is_early).map(|event| event.at.as_secs_f64());
+    if departures.is_empty() {
         return Judgement::Follows { until };
-    };
-    match agreement.doubt(&first, events, records) {
+    }
+    match agreement.doubt(&departures, events, records) {
         Some((variable, departure)) => {
-            Judgement::DoubtedView { place: view, variable, departure: Box::new(departure) }
+            let departure = Box::new(departure.clone());
+            Judgement::DoubtedView { place: view, variable, departure }
         }
-        None => Judgement::Departs { view, departure: Box::new(first) },
+        None => Judgement::Departs { view, departures, until },
     }
 }
 

@@ -226,6 +226,16 @@ pub fn read_annotated(path: &Path) -> io::Result<AnnotatedTrace> {
     Ok(trace)
 }
 
+/// Like [`read_annotated`], but parses only the lines that are wanted, and reads no states.
+#[doc(hidden)]
+#[inline]
+pub fn read_chosen(
+    path: &Path,
+    is_wanted: &mut dyn FnMut(&[u8]) -> bool,
+) -> io::Result<AnnotatedTrace> {
+    read_lines(BufReader::new(File::open(path)?), is_wanted)
+}
+
 /// Returns the contents in the line of a message, if no fact describes the call.
 #[inline]
 fn read_contents(call: &Call, line: &[u8]) -> Option<String> {
@@ -269,6 +279,13 @@ fn read_line(file: impl BufRead, number: u64) -> io::Result<Option<Vec<u8>>> {
 }
 
 fn read_from(file: impl BufRead) -> io::Result<AnnotatedTrace> {
+    read_lines(file, &mut |_| true)
+}
+
+fn read_lines(
+    file: impl BufRead,
+    is_wanted: &mut dyn FnMut(&[u8]) -> bool,
+) -> io::Result<AnnotatedTrace> {
     let is_too_long = |error: &io::Error| error.kind() == io::ErrorKind::InvalidData;
     let mut lines = lines(file);
     let (number, first) = match lines.next().unwrap_or(Ok((1, Vec::new()))) {
@@ -280,6 +297,7 @@ fn read_from(file: impl BufRead) -> io::Result<AnnotatedTrace> {
     let mut answers = BTreeMap::new();
     for line in lines {
         let event = match line {
+            Ok((_, line)) if !is_wanted(&line) => continue,
             Ok((number, line)) => serde_json::from_slice(&line)
                 .map(|event| (event, line))
                 .map_err(|error| format!("line {number} is not an event ({error})")),

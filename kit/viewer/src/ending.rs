@@ -8,14 +8,15 @@ use crate::steps::teardown;
 use crate::views::Views;
 use course::{SortedMap, StepKind, sorted};
 use lines::{event_lines, merge_repeats};
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
-use std::mem::replace;
+use past::{causal_past, turning_points};
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::time::Duration;
 use trace::file::{AnnotatedTrace, Header};
-use trace::{Entries as _, Event, EventKind, Fact, Failure, Party, Role, Server};
+use trace::{Entries as _, Event, EventKind, Failure, Role, Server};
 
 mod lines;
+mod past;
 mod service;
 
 /// The largest number of events that are marked as leading to a failure. If everything is marked,
@@ -68,7 +69,7 @@ enum Need {
     Evidence,
     /// A request between the events of the evidence that [is short](RequestBetween::is_short).
     ShortRequest,
-    /// One of the [`turning_points`], or an event of the operation that has waited longest.
+    /// One of the [`turning_points`].
     TurningPoint,
     RequestBetween,
     Context,
@@ -101,13 +102,27 @@ impl RunEnding {
         explained: FailureFocus<'_>,
         failed_at: Duration,
     ) -> RunEnding {
+        RunEnding::new(trace, Some(explained), failed_at)
+    }
+
+    /// Returns only the servers and the shards, which takes much less time.
+    pub fn without_events(trace: &AnnotatedTrace, failed_at: Duration) -> RunEnding {
+        RunEnding::new(trace, None, failed_at)
+    }
+
+    fn new(
+        trace: &AnnotatedTrace,
+        explained: Option<FailureFocus<'_>>,
+        failed_at: Duration,
+    ) -> RunEnding {
         let events = &trace.events[..end_of_run(&trace.events, failed_at)];
         // A history is checked after the servers were shut down, so their state before that is
         // shown.
         let until = teardown(trace, events.len()).unwrap_or(events.len());
         let (scenario, shutdown) = events.split_at(until);
         let mut shown = Replay::new(&trace.header);
-        scenario.iter().for_each(|event| shown.see(event));
+        let is_needed = |event: &&Event| explained.is_some() || !service::is_of_client(&event.what);
+        scenario.iter().filter(is_needed).for_each(|event| shown.see(event));
         let mut views = Views::new(trace, None);
         scenario.iter().for_each(|event| views.skip_to(event));
         let servers = shown.cluster.servers.iter().enumerate();
@@ -115,12 +130,15 @@ impl RunEnding {
         let shards = shown.cluster.shards.clone();
         let away_since = shown.away_since.clone();
         shutdown.iter().for_each(|event| shown.see(event));
-        let event = failure(events, explained);
-        shown.is_about_service = service::has_clients(events)
-            && !points_to_raft(events, &trace.header, explained, event);
-        if let Some(event) = event {
-            shown.explain(events, event);
-        }
+        let lines = explained.map(|explained| {
+            let event = failure(events, explained);
+            shown.is_about_service = service::has_clients(events)
+                && !points_to_raft(events, &trace.header, explained, event);
+            if let Some(event) = event {
+                shown.explain(events, event);
+            }
+            merge_repeats(event_lines(scenario, trace, &shown))
+        });
         let lost = |event: &&Event| match event.what {
             EventKind::Failed { why, .. } => {
                 matches!(why, Failure::RequestLost | Failure::ReplyLost)
@@ -133,7 +151,7 @@ impl RunEnding {
             shards,
             away_since,
             lost: is_whole.then(|| scenario.iter().filter(lost).count()),
-            lines: merge_repeats(event_lines(scenario, trace, &shown)),
+            lines: lines.unwrap_or_default(),
         }
     }
 
@@ -191,8 +209,6 @@ struct Replay {
     between: SortedMap<u64, RequestBetween>,
     /// Whether a service has failed, and nothing points to its Raft.
     is_about_service: bool,
-    /// The events of the operation that has waited longest.
-    waiting: BTreeSet<u64>,
     /// The last snapshots and restarts of the accused server.
     turning_points: BTreeSet<u64>,
     /// The role and term in which a server answered a client. An answer from a server that is not
@@ -200,6 +216,8 @@ struct Replay {
     answered_as: SortedMap<u64, (Role, u64)>,
     /// The events in which a group did something with its shards, except for writes.
     moves: BTreeSet<u64>,
+    /// The calls that have ended without a reply.
+    failed_calls: BTreeSet<u64>,
 }
 
 impl Replay {
@@ -228,10 +246,9 @@ impl Replay {
                 matches!(event.what, EventKind::Returned { .. }) && causes.contains(&event.number)
             };
             self.evidence.extend(events.iter().filter(is_checked).map(|event| event.number));
-            self.waiting.extend(service::longest_wait(events));
         }
         self.evidence.extend(service::beginnings(events, &self.evidence));
-        self.led_to_failure.extend(self.evidence.iter().chain(&self.waiting));
+        self.led_to_failure.extend(&self.evidence);
         let between = evidence::requests_between(events).into_iter();
         self.between = between.map(|request| (request.arrived, request)).collect();
         self.turning_points = turning_points(events, event);
@@ -247,6 +264,9 @@ impl Replay {
             self.away_since[server] = since.filter(|_| !(known.is_up && known.is_connected));
         }
         self.causes.insert(event.number, seen.causes);
+        if let EventKind::Failed { call, .. } = &event.what {
+            self.failed_calls.insert(call.number);
+        }
         if seen.moves_shards {
             self.moves.insert(event.number);
         }
@@ -302,86 +322,5 @@ fn failure(events: &[Event], explained: FailureFocus<'_>) -> Option<u64> {
             its.filter(|event| !is_failure(event)).map(|event| event.number).next()
         }
         FailureFocus::Nothing => None,
-    }
-}
-
-/// Returns the last event of each kind that replaces much of a server's state: a snapshot that
-/// arrives, is taken or is saved, and a restart. The server is the one that the `explained` event
-/// accuses. If a client saw the failure, it is the one that answered last.
-fn turning_points(events: &[Event], explained: u64) -> BTreeSet<u64> {
-    let last = evidence::of(events).iter().copied().max().unwrap_or(explained);
-    let mut before = events.iter().rev().skip_while(|event| event.number > last).peekable();
-    let accused = match before.peek().map(|event| &event.what) {
-        Some(EventKind::Returned { client, .. }) => before.find_map(|event| {
-            event.what.call().filter(|call| call.from == Some(Party::Client(*client)))?.to
-        }),
-        Some(EventKind::Violated { index: Some(wrong), .. }) => {
-            before.find_map(|it| match it.what {
-                EventKind::Applied { server, index } if index == *wrong => Some(server.server),
-                _ => None,
-            })
-        }
-        what => what.and_then(EventKind::server),
-    };
-    let (mut found, mut saved, mut has_started) = (SortedMap::new(), 0, false);
-    for event in events.iter().filter(|it| accused.is_some() && it.what.server() == accused) {
-        let kind = match &event.what {
-            EventKind::Arrived { call, .. }
-                if matches!(call.fact, Some(Fact::InstallSnapshot { .. })) =>
-            {
-                "arrived"
-            }
-            EventKind::TookSnapshot { .. } => "taken",
-            EventKind::Saved { snapshot_bytes, .. }
-                if replace(&mut saved, *snapshot_bytes) != *snapshot_bytes =>
-            {
-                "saved"
-            }
-            EventKind::Started { .. } if replace(&mut has_started, true) => "restarted",
-            _ => continue,
-        };
-        found.insert(kind, event.number);
-    }
-    found.into_values().collect()
-}
-
-/// Returns the numbers of the events that led to an event, including the event itself. If there are
-/// more than `limit`, returns those that are the fewest steps away. `causes` contains the direct
-/// causes of every event that is known.
-fn causal_past(causes: &BTreeMap<u64, Vec<u64>>, event: u64, limit: usize) -> BTreeSet<u64> {
-    let mut found = BTreeSet::from([event]);
-    let mut open = VecDeque::from([event]);
-    while let Some(next) = open.pop_front() {
-        for cause in causes.get(&next).into_iter().flatten().rev() {
-            if found.len() == limit {
-                return found;
-            }
-            if causes.contains_key(cause) && found.insert(*cause) {
-                open.push_back(*cause);
-            }
-        }
-    }
-    found
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn the_last_snapshot_and_restart_of_the_accused_server_are_turning_points() {
-        let steps = "S0 took snapshot 2\nS0 took snapshot 4\nS1 took snapshot 4\nS0 restarted";
-        let trace = trace_text::trace(&format!("{steps}\nS0 applied 7"));
-        // Events 1 to 3 start the servers, and event 7 is the crash.
-        assert_eq!(turning_points(&trace.events, 9), BTreeSet::from([5, 8]));
-    }
-
-    #[test]
-    fn the_nearest_come_first_and_what_the_file_lacks_is_left_out() {
-        // Events 10 to 14: 14 follows from 13 and 11, 13 from 12, and 11 from 3, which is missing.
-        let causes = (10..).zip([vec![], vec![3], vec![10], vec![12], vec![11, 13]]).collect();
-        assert_eq!(causal_past(&causes, 14, 9), BTreeSet::from([10, 11, 12, 13, 14]));
-        assert_eq!(causal_past(&causes, 14, 4), BTreeSet::from([11, 12, 13, 14]));
-        assert_eq!(causal_past(&causes, 99, 4), BTreeSet::from([99]));
     }
 }

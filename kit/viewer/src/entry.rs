@@ -3,11 +3,11 @@
 
 use crate::shard_action::ShardAction;
 use crate::views::{Change, StepNotes, Views};
-use crate::words;
-use std::collections::BTreeSet;
+use crate::{mentions, words};
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 use trace::file::{AnnotatedTrace, Header, name_parts};
-use trace::{Call, Event, EventKind, Fact, ShardFact};
+use trace::{Call, Event, EventKind, Fact, Party, ShardFact};
 
 /// One thing that happened, in words.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -19,6 +19,8 @@ pub struct Entry {
     /// The topic: the last part of a log line's topic, or one of [`TOPICS`].
     pub topic: String,
     pub text: String,
+    /// The key of the operation that the entry belongs to, with its quotes.
+    pub key: Option<String>,
 }
 
 /// The topics of entries that do not come from a log.
@@ -50,12 +52,15 @@ impl Entry {
         let mut entries: Vec<Entry> = Vec::new();
         let mut action: Option<ShardAction> = None;
         let mut views = Views::new(trace, notes);
+        let mut keys = Keys::default();
         for event in &trace.events {
+            let key = keys.of(event);
             while let Some(change) = views.next_before(event) {
                 entries.push(Entry::of_change(&change, event, &trace.header));
                 action = None;
             }
             let Some(mut entry) = Entry::of_event(event, trace) else { continue };
+            entry.key = key.map(String::from);
             let next = ShardAction::of(event);
             if let (Some(action), Some(next), Some(last)) = (&mut action, &next, entries.last_mut())
                 && action.try_merge(next)
@@ -81,6 +86,7 @@ impl Entry {
             server: Some(header.server_name(change.step.server.server)),
             topic: String::from(topic),
             text: change.text(),
+            key: None,
         }
     }
 
@@ -131,7 +137,7 @@ impl Entry {
             _ => words::server(event, header).map(|server| header.server_name(server)),
         };
         let at = event.at;
-        Some(Entry { at, server, topic: String::from(topic), text })
+        Some(Entry { at, server, topic: String::from(topic), text, key: None })
     }
 
     /// Returns the entry for a line of `log.txt`: `  2.290134 S3 raft::election     votes
@@ -147,7 +153,33 @@ impl Entry {
         let (topic, rest) = rest.trim_start().split_once(' ')?;
         let (text, _thread) = rest.trim_start().rsplit_once("  [")?;
         let topic = if topic == "cluster" { "test" } else { last_part(topic) };
-        Some(Entry { at, server, topic: String::from(topic), text: text.trim().to_owned() })
+        let key = mentions::key(text).filter(|_| topic == "client").map(String::from);
+        Some(Entry { at, server, topic: String::from(topic), text: text.trim().to_owned(), key })
+    }
+}
+
+/// The key of each client's open operation, and that of each call.
+#[derive(Default)]
+struct Keys<'t> {
+    of_clients: BTreeMap<usize, &'t str>,
+    of_calls: BTreeMap<u64, &'t str>,
+}
+
+impl<'t> Keys<'t> {
+    /// Takes the next event, and returns its key.
+    fn of(&mut self, event: &'t Event) -> Option<&'t str> {
+        match &event.what {
+            EventKind::Called { client, operation } => {
+                self.of_clients.insert(*client, mentions::key(operation)?);
+                mentions::key(operation)
+            }
+            EventKind::Returned { client, .. } => self.of_clients.remove(client),
+            EventKind::Sent { call } => {
+                let Party::Client(client) = call.from? else { return None };
+                Some(self.of_calls.entry(call.number).or_insert(self.of_clients.get(&client)?))
+            }
+            what => self.of_calls.get(&what.call()?.number).copied(),
+        }
     }
 }
 

@@ -20,13 +20,14 @@ mod ending;
 pub mod entry;
 pub mod evidence;
 pub mod gaps;
+pub mod mentions;
 mod parting;
 pub mod perfetto;
 mod picture;
 mod shard_action;
 mod shards;
 pub mod shiviz;
-mod steps;
+pub mod steps;
 #[cfg(test)]
 mod tests;
 mod views;

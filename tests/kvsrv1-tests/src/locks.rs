@@ -24,7 +24,7 @@ impl Holders {
     pub fn acquire(&self, name: &str, lock: &mut Lock, client: &mut Client) {
         lock.acquire(client);
         let number = client.number();
-        step!("client {number} has acquired the lock {name:?}");
+        step!(LockAcquired, "client {number} has acquired the lock {name:?}");
         let holder = Holder { client: number, last_put: client.last_put };
         let earlier = self.0.lock().insert(name.to_owned(), holder);
         if let Some(Holder { client: other, last_put }) = earlier {
@@ -39,7 +39,7 @@ impl Holders {
 
     pub fn release(&self, name: &str, lock: &mut Lock, client: &mut Client) {
         self.0.lock().remove(name);
-        step!("client {} releases the lock {name:?}", client.number());
+        step!(LockReleased, "client {} releases the lock {name:?}", client.number());
         lock.release(client);
     }
 }

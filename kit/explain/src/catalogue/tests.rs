@@ -93,10 +93,11 @@ fn each_sentence_has_a_template_with_its_values_in_both_languages() {
 }
 
 #[test]
-fn each_other_id_is_a_finding_or_a_mistake() {
+fn each_other_id_is_a_finding_a_mistake_or_a_fault() {
     let catalogue = Catalogue::get();
     let mut unknown = Used::in_sources().other_ids;
     unknown.retain(|id| !catalogue.has_finding(id) && catalogue.mistake(id).is_none());
+    unknown.retain(|id| fault_ids().all(|fault| fault != id));
     assert_eq!(unknown, BTreeSet::new());
 }
 

@@ -17,12 +17,10 @@ fn text(clue: &Finding) -> String {
     if clue.mistakes.is_empty() { seen } else { format!("{seen} [{}]", clue.mistakes.join(" ")) }
 }
 
-/// The clues of a run in which a check fails 0.9 seconds after the last event, or after nine
-/// seconds if a client is waiting.
+/// The clues of a run in which a check fails 0.9 seconds after the last event.
 fn clues_of(trace: &Trace) -> String {
-    let has_client = trace.events.iter().any(|it| matches!(it.what, EventKind::Called { .. }));
     let last = trace.events.last().map_or(Duration::ZERO, |event| event.at);
-    let at = if has_client { Duration::from_secs(9) } else { last + Duration::from_millis(900) };
+    let at = last + Duration::from_millis(900);
     clues_at(trace, at, &Cause::default())
 }
 
@@ -80,9 +78,6 @@ fn a_clue_says_what_came_before_a_failure() {
         let id = expected.split(' ').next().and_then(CauseId::from_id).expect("an id");
         let kind = match id {
             CauseId::Panic => CauseKind::Panic,
-            CauseId::AppendsOnceInOrder | CauseId::ReadsLastWrite | CauseId::SubmitReturns => {
-                CauseKind::Check
-            }
             _ => CauseKind::BrokenRule,
         };
         // The evidence is the event before each step `-- evidence`.
@@ -94,12 +89,7 @@ fn a_clue_says_what_came_before_a_failure() {
         {
             *evidence = marked;
         }
-        let mut cause = Cause::new(kind, id, "broken");
-        if let Some(EventKind::Violated { text, .. }) = trace.events.last().map(|it| &it.what)
-            && let Some((name, value)) = text.split_once('=')
-        {
-            cause.values.insert(name.to_owned(), value.to_owned());
-        }
+        let cause = Cause::new(kind, id, "broken");
         let clues = clues(&trace, &cause, "S0/ticker");
         format!("{} {}", id.as_str(), clues.first().map_or("no clue".to_owned(), text))
     });

@@ -5,7 +5,7 @@ use std::ops::Range;
 use std::time::Duration;
 use trace::file::AnnotatedTrace;
 use trace::{Event, EventKind, Role, ShardFact};
-use viewer::{FailureFocus, RunEnding, Shards, words};
+use viewer::{RunEnding, Shards, words};
 
 /// Correct groups move a shard in far less time, even if they have to elect leaders first.
 pub(super) const LONG_WAIT: Duration = Duration::from_secs(5);
@@ -28,7 +28,7 @@ fn goes_away(event: &Event) -> bool {
 
 impl<'t> Groups<'t> {
     pub(super) fn at(trace: &'t AnnotatedTrace, now: Duration) -> Groups<'t> {
-        let ending = RunEnding::of(trace, FailureFocus::Nothing, now);
+        let ending = RunEnding::without_events(trace, now);
         let is_fault = |event: &&Event| {
             goes_away(event)
                 || matches!(event.what, EventKind::Started { .. } | EventKind::Connected { .. })

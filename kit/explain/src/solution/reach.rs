@@ -12,6 +12,9 @@ use trace::FactKind;
 /// Calls are followed to this depth.
 const MAX_DEPTH: usize = 7;
 
+const CONDVAR_WAITS: [&str; 6] =
+    ["wait", "wait_for", "wait_until", "wait_while", "wait_timeout", "wait_timeout_while"];
+
 /// Statements, each with the call that leads to it first.
 #[derive(Debug, Default)]
 pub(super) struct Reach {
@@ -60,6 +63,12 @@ impl Solution {
                 .into_iter()
                 .flat_map(|own| self.body(own)),
         )
+    }
+
+    /// Returns the line that has taken a step's lock, unless all steps pass that line.
+    pub(crate) fn beginning_of(&self, observed: Observed<'_>) -> Option<Place> {
+        let place = Place::parse(observed.step.places.first()?)?;
+        self.statement_at(&place).is_none_or(|start| !self.is_opaque(start)).then_some(place)
     }
 
     /// Returns the statements that have taken the locks of a step.
@@ -147,10 +156,7 @@ impl Solution {
     fn locked_from(&self, (function, start): At) -> Vec<At> {
         let statements = &self.functions[function].statements;
         let statement = &statements[start];
-        let is_wait = statement
-            .tokens
-            .iter()
-            .any(|token| token.starts_with("wait") && token != "wait_for_work");
+        let is_wait = statement.has_any(&CONDVAR_WAITS);
         let keeps_guard = statement.has_any(&["let", "="]) && !statement.has_any(&["|", "while"]);
         let range = match statement.parent {
             _ if is_wait && !statement.has_any(&["let", "while"]) => {

@@ -5,6 +5,7 @@ use super::parse::Statement;
 use super::reach::Reach;
 use super::{At, Line, Observed, Solution};
 use rules::steps::Blame;
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use trace::FactKind;
 
@@ -20,11 +21,14 @@ pub(super) struct Costs {
     pub(super) callee: Distance,
 }
 
+/// A line that is this much further from the fault than the nearest one would only fill the list.
+const MAX_LAG: Distance = 30;
+
 /// A statement that the step may have run, but that nothing leads to.
 const UNRELATED: Distance = 45;
 
-/// A second line of a function tells less than the first line of another.
-const SAME_FUNCTION: Distance = 22;
+/// Another line of a function tells less than the first line of another, unless it gives a value.
+const SAME_FUNCTION: Distance = 15;
 
 /// The statements that may have run, and those to begin with.
 pub(super) struct Search {
@@ -34,8 +38,8 @@ pub(super) struct Search {
 }
 
 impl Solution {
-    /// Returns at most `count` lines, the most suspicious first. `message` is the request that was
-    /// handled, which matters if no step is known.
+    /// Returns at most `count` lines: the assignment, its guard, and what they depend on. `message`
+    /// is the request that was handled, which matters if no step is known.
     pub fn suspects(
         &self,
         blame: Blame,
@@ -49,24 +53,50 @@ impl Solution {
             None => self.reach(handler().into_iter().flat_map(|own| self.body(own))),
         };
         let search = self.search(blame, reach, observed);
-        let mut scores: Vec<(Distance, At)> = self
-            .distances(&search)
-            .into_iter()
-            .map(|(at, distance)| (distance + self.dullness(at), at))
-            .collect();
-        let mut lines: Vec<Line> = Vec::new();
-        while lines.len() < count
-            && let Some((_, best)) = scores.iter().min().copied()
-        {
-            let line = self.line(best);
-            scores.retain(|(_, at)| at.0 != best.0 || self.statement(*at).line != line.place.line);
-            scores
-                .iter_mut()
-                .filter(|(_, at)| at.0 == best.0)
-                .for_each(|(score, _)| *score += SAME_FUNCTION);
-            lines.push(line);
+        let distances = self.distances(&search).into_iter();
+        let scores = distances.filter_map(|(at, far)| Some((far + self.dullness(at)?, at)));
+        let scores: Vec<(Distance, At)> = scores.collect();
+        let limit = scores.iter().min().map_or(0, |(nearest, _)| nearest + MAX_LAG);
+        let mut chosen = self.assignment_and_guard(blame, &search);
+        while chosen.len() < count {
+            let left = scores.iter().filter_map(|(score, at)| {
+                Some((score + self.sameness(*at, &chosen)?, Reverse(*at)))
+            });
+            let Some((_, best)) = left.min().filter(|(score, _)| *score <= limit) else { break };
+            chosen.push(best.0);
         }
-        lines
+        chosen.dedup_by_key(|at| self.line(*at).place);
+        chosen.into_iter().map(|at| self.line(at)).collect()
+    }
+
+    /// Returns how much less a statement tells beside these, or `None` if its line is among them.
+    fn sameness(&self, at: At, chosen: &[At]) -> Option<Distance> {
+        let mut beside = chosen.iter().filter(|other| other.0 == at.0);
+        if beside.clone().any(|other| self.statement(*other).line == self.statement(at).line) {
+            return None;
+        }
+        let count = beside.clone().count() as Distance;
+        let is_used = beside.any(|other| self.values(*other).any(|value| value == at));
+        Some(if is_used && self.statement(at).has_logic() { 0 } else { count * SAME_FUNCTION })
+    }
+
+    /// Returns the statement that has written a wrong value, and the condition that let it run.
+    fn assignment_and_guard(&self, blame: Blame, search: &Search) -> Vec<At> {
+        let (Blame::Value(_) | Blame::Decision(_), Some(&(assignment, 0))) =
+            (blame, search.seeds.first())
+        else {
+            return Vec::new();
+        };
+        // The caller of a helper may decide that it runs, but that has no part in a wrong value.
+        let callers = search.reach.path(assignment).filter(|_| matches!(blame, Blame::Decision(_)));
+        let mut guards = [assignment].into_iter().chain(callers).flat_map(|at| self.conditions(at));
+        // `if granted` says less than the line that computes `granted`.
+        let in_full = |guard: At| {
+            let is_name = self.statement(guard).tokens.len() <= 3;
+            self.values(guard).last().filter(|_| is_name).unwrap_or(guard)
+        };
+        let guard = guards.find(|at| self.dullness(*at).is_some()).map(in_full);
+        [assignment].into_iter().chain(guard).collect()
     }
 
     fn distances(&self, search: &Search) -> BTreeMap<At, Distance> {
@@ -139,8 +169,9 @@ impl Solution {
         own.signature.iter().any(|token| token == "->").then_some((function, last))
     }
 
-    /// A copy, a getter or a call that only passes things on is seldom wrong.
-    fn dullness(&self, at: At) -> Distance {
+    /// A copy or a call that only passes things on is seldom wrong. Returns `None` for a line that
+    /// is never worth showing, such as a getter.
+    fn dullness(&self, at: At) -> Option<Distance> {
         let statement = self.statement(at);
         let function = &self.functions[at.0];
         let is_active = |statement: &&Statement| statement.tokens.len() > 2;
@@ -151,16 +182,20 @@ impl Solution {
         let stores_argument = statement.before(statement.tokens.len() - 1) == "="
             && statement.tokens.last().is_some_and(|last| function.signature.contains(last));
         let is_empty = statement.tokens.len() <= 2 && !statement.has("if") && !statement.has("=");
-        match (decides, is_short) {
+        let is_of_view = statement.has("view")
+            || [at].into_iter().chain(self.ancestors(at)).any(|at| self.statement(at).has("View"));
+        Some(match (decides, is_short) {
             // The handout gives this file.
-            _ if is_empty || function.file.ends_with("/types.rs") => 30,
+            _ if is_empty || function.file.ends_with("/types.rs") => return None,
+            _ if statement.token(0) == "for" || is_of_view => return None,
+            // A getter that divides computes a majority.
+            (_, true) if is_getter && !statement.has("/") => return None,
             (true, false) => 0,
-            (true, true) if is_getter => 12,
             (true, true) => 3,
             (false, true) => 22,
             (false, false) if stores_argument || statement.has("=>") => 14,
             (false, false) if statement.token(0) == "let" => 3,
             (false, false) => 8,
-        }
+        })
     }
 }

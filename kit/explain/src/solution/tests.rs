@@ -33,6 +33,7 @@ impl Node {
         self.peers[from].has = end; // has
         self.advance();
     }
+    fn count(&self) -> usize { self.acks + 1 }
     fn advance(&mut self) {
         if self.count() > self.size / 2 { // count
             self.stable += 1; // stable
@@ -88,13 +89,16 @@ fn each_design_leads_to_the_lines_that_write_and_to_what_they_use() {
             assert_eq!((line.place.line, is_only), (line_with(&text, mark), true), "{design}");
         }
         let blames = [
-            (Blame::Value(Variable::Match(1)), "// end"),
-            (Blame::Decision(Variable::Commit), "// count"),
+            (Blame::Value(Variable::Match(1)), ["// has", "// end"]),
+            (Blame::Decision(Variable::Commit), ["// stable", "// count"]),
         ];
-        for (blame, mark) in blames {
-            let first = &solution.suspects(blame, Some(observed), message, 3)[0];
-            assert_eq!(first.place.line, line_with(&text, mark), "{blame:?} {design}");
+        for (blame, marks) in blames {
+            let lines = solution.suspects(blame, Some(observed), message, 3);
+            let first: Vec<u32> = lines.iter().take(2).map(|line| line.place.line).collect();
+            assert_eq!(first, marks.map(|mark| line_with(&text, mark)), "{blame:?} {design}");
+            assert!(lines.iter().all(|line| !["count", "view"].contains(&line.function.as_str())));
         }
+        assert_eq!(solution.beginning_of(observed).is_some(), design == WITH_A_GUARD);
     }
 }
 

@@ -40,8 +40,8 @@ const GROWING: [&str; 6] = ["push", "push_back", "insert", "extend", "extend_fro
 
 const SHRINKING: [&str; 5] = ["truncate", "pop", "pop_back", "split_off", "drain"];
 
-/// Parts of the names in the code that handles a refusal, or a call without a reply.
-const REFUSAL_WORDS: [&str; 6] = ["onflict", "refus", "eject", "loss", "no_reply", "back"];
+/// Parts of the names in the code that handles a refusal.
+const REFUSAL_WORDS: [&str; 4] = ["onflict", "refus", "eject", "back"];
 
 impl Solution {
     /// Returns the statements that change a variable. If a step is given, returns only those that

@@ -2,6 +2,7 @@ use super::*;
 use crate::Language;
 use crate::catalogue::Catalogue;
 use crate::sentence::first_gap;
+use course::{Cause, CauseId, FailedAt, Run, RunVerdict};
 use std::cell::RefCell;
 use std::collections::BTreeSet;
 
@@ -32,7 +33,12 @@ pub(crate) fn fault_ids() -> impl Iterator<Item = &'static str> {
 fn finding(steps: &str) -> Finding {
     let trace = AnnotatedTrace::from(trace_text::trace(steps));
     let judgement = steps::judge(&trace.header, &trace.events, &trace_text::states(&trace.events));
-    describe(judgement, &trace, |_| Solution::default()).expect("a finding")
+    match judgement {
+        Judgement::Departs { departures, .. } => {
+            wrong_step(&departures[0], &trace, &Solution::default())
+        }
+        judgement => note_on_view(judgement, &trace).expect("a finding"),
+    }
 }
 
 fn rows(finding: &Finding) -> Vec<String> {
@@ -47,7 +53,8 @@ fn each_fault_has_a_sentence_whose_gaps_it_fills() {
     let checked = RefCell::new(BTreeSet::new());
     let judged = |(header, events): &(_, Vec<Event>), _: &str| {
         let judgement = steps::judge(header, events, &trace_text::states(events));
-        if let Judgement::Departs { departure, .. } = &judgement {
+        if let Judgement::Departs { departures, .. } = &judgement {
+            let departure = &departures[0];
             let id = departure.fault.id;
             let names: BTreeSet<&str> =
                 departure.fault.values.iter().map(|(name, _)| *name).collect();
@@ -106,21 +113,38 @@ fn a_panic_in_a_step_has_the_state_before_it_and_its_message() {
     assert_eq!(rows(&panic_in_step("S1/handler", &trace, &records).expect("a finding")), expected);
 }
 
-#[test]
-fn a_delay_does_not_hide_a_later_step() {
-    let found = |last: &str| {
-        let steps = format!(
-            "-- S0 term=1 vote=0 candidate\nS0 -> S1 RequestVote t1 granted\n-- S0\nat 700\n\
-             -- wait\n{last}"
-        );
-        let mut trace = AnnotatedTrace::from(trace_text::trace(&steps));
-        trace.states = trace_text::states(&trace.events);
-        let first = steps::judge(&trace.header, &trace.events, &trace.states);
-        assert_eq!(first.name(), "majority-does-not-lead");
-        let Judgement::Departs { departure, .. } = first else { panic!("no departure") };
-        let findings = beyond_delay(&departure, &trace, |_| Solution::default());
-        findings.iter().map(|finding| finding.id).collect::<Vec<_>>()
+/// Returns the findings of a run that fails after these events. A broken rule names the last one.
+fn findings_after(mut trace: trace::file::Trace, id: CauseId) -> String {
+    let kind = match id {
+        CauseId::Panic => CauseKind::Panic,
+        CauseId::Deadlock => CauseKind::Hang,
+        _ if harm::behind(id).is_some() => CauseKind::BrokenRule,
+        _ => CauseKind::Check,
     };
-    assert_eq!(found("-- S0 term=0"), ["wrong-step", "other-departure"]);
-    assert_eq!(found("-- wait"), ["other-departure"]);
+    let last = trace.events.last().expect("an event").clone();
+    let what =
+        EventKind::Violated { text: String::new(), evidence: vec![last.number], index: None };
+    trace.events.push(Event { number: last.number + 1, what, ..last });
+    let mut trace = AnnotatedTrace::from(trace);
+    trace.states = trace_text::states(&trace.events);
+    let failed_at = Some(FailedAt { thread: "S0/ticker".into(), ..FailedAt::default() });
+    let cause = Some(Cause::new(kind, id, ""));
+    let run = Run { verdict: RunVerdict::Fail, cause, failed_at, ..Run::default() };
+    let findings =
+        find(&Evidence { run: &run, trace: Some(&trace), folder: None, sources: "".as_ref() });
+    let texts: Vec<String> = findings.iter().map(|it| it.seen.text(Language::English)).collect();
+    format!("{} [{}]", id.as_str(), texts.join(" | "))
+}
+
+#[test]
+fn only_a_step_that_leads_to_the_failure_is_wrong() {
+    trace_text::check(
+        &[("tie.txt", include_str!("tie.txt"))],
+        |header| trace::file::Trace { header: header.clone(), events: Vec::new(), cut_off: None },
+        |trace, event| trace.events.push(event.clone()),
+        |trace, expected| {
+            let id = expected.split(' ').next().and_then(CauseId::from_id).expect("an id");
+            findings_after(trace.clone(), id)
+        },
+    );
 }

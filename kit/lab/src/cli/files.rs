@@ -25,6 +25,9 @@ pub struct LogArguments {
     pub servers: Option<Vec<String>>,
     /// The topics to show. An empty list means the default topics.
     pub topics: Vec<String>,
+    pub client: Option<usize>,
+    /// With its quotes, as operations name it.
+    pub key: Option<String>,
     pub from: Option<Duration>,
     pub to: Option<Duration>,
     pub follow: bool,
@@ -35,6 +38,8 @@ pub fn log(parsed: &ParsedArgs) -> Result<Command, UsageError> {
         run: shown_run(parsed)?,
         servers: parsed.get(options::SERVERS)?,
         topics: parsed.get(options::TOPICS)?.unwrap_or_default(),
+        client: parsed.get(options::CLIENT)?,
+        key: parsed.get(options::KEY)?.map(|key| format!("{key:?}")),
         from: parsed.get(options::FROM)?,
         to: parsed.get(options::TO)?,
         follow: parsed.has(options::FOLLOW),

@@ -249,6 +249,7 @@ mod tests {
             ("events FILE=a", "events a"),
             ("events FILE=a AS=shiviz", "events --as=shiviz a"),
             ("log SERVERS=0,2 TOPICS=a FOLLOW=1", "log --servers=0,2 --topics=a --follow"),
+            ("log CLIENT=3 KEY=a", "log --client=3 --key=a"),
             ("log FROM=1 TO=2 FILE=a", "log --from=1 --to=2 a"),
             ("linear FILE=a+b", "linear a b"),
             ("picture", "picture"),

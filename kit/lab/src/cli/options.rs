@@ -94,6 +94,8 @@ options! {
     AS:          ExportFormat = parse_viewer,   "as",         "AS",        [Events];
     SERVERS:     Vec<String> = parse_list,     "servers",    "SERVERS",   [Log];
     TOPICS:      Vec<String> = parse_list,     "topics",     "TOPICS",    [Log];
+    CLIENT:      usize       = parse_client,   "client",     "CLIENT",    [Log];
+    KEY:         String      = parse_text,     "key",        "KEY",       [Log];
     FROM:        Duration    = parse_seconds,  "from",       "FROM",      [Log];
     TO:          Duration    = parse_seconds,  "to",         "TO",        [Log];
     FOLLOW:      ()          = |_| Ok(()),     "follow",     "FOLLOW",    [Log];
@@ -124,6 +126,10 @@ fn parse_count(value: &OsStr) -> Result<NonZeroU32, String> {
 
 fn parse_seed(value: &OsStr) -> Result<u64, String> {
     from_str(value).map_err(|_| "a whole number below 2^64".into())
+}
+
+fn parse_client(value: &OsStr) -> Result<usize, String> {
+    from_str(value).map_err(|_| "the number of a client, such as 3".into())
 }
 
 fn parse_level(value: &OsStr) -> Result<u32, String> {

@@ -17,7 +17,9 @@ pub fn explain(
     pages: &[Page],
     language: Language,
 ) -> String {
-    let about_cause = findings.iter().filter(|finding| finding.kind < Kind::Suspect);
+    let about_cause = findings
+        .iter()
+        .filter(|finding| finding.kind < Kind::Suspect || !finding.details.is_empty());
     let mut blocks: Vec<String> =
         about_cause.map(|finding| format_finding(finding, pages, language)).collect();
     let heading = language.choose("possible causes", "可能的原因");

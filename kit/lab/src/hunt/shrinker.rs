@@ -4,12 +4,12 @@
 //! The search is bounded by work and not by time, so that it finds the same scenario on every
 //! machine. Only runs that end their process count by the clock, because they may hang.
 
-use crate::report::console::Console;
+use crate::report::console::{Console, REPLAYING};
 use crate::run::artifacts::{CHOICES_FILE, RunId};
 use crate::run::profile::Profile;
 use crate::run::results::ShrunkScenario;
 use crate::run::runner::Runner;
-use crate::run::simulate::LoggedRun;
+use crate::run::simulate::{LoggedRun, is_slow_to_log};
 use crate::select::SelectedTest;
 use crate::session::{BuildOutput, Session};
 use crate::text::counted;
@@ -51,7 +51,8 @@ const MEASURED_SEEDS: Range<u64> = 0..100;
 const MEASURED_PER_TRIAL: usize = 5;
 
 /// Returns the run to report, with its files. If the failure could be shrunk, this is a run of the
-/// shrunk scenario. After Ctrl-C, the best scenario so far is the result.
+/// shrunk scenario. After Ctrl-C, the best scenario so far is the result, but a long run is not
+/// played again for it.
 pub fn shrink(
     session: &Session,
     built: &BuildOutput,
@@ -60,6 +61,13 @@ pub fn shrink(
     console: &mut Console,
 ) -> io::Result<(Run, Option<ShrunkScenario>)> {
     let runner = session.runner(built);
+    let is_slow = is_slow_to_log(&failure);
+    let is_cut_short = || is_slow && session.interrupt.signal().is_some();
+    if is_cut_short() {
+        return Ok((failure, None));
+    } else if is_slow {
+        console.print(REPLAYING);
+    }
     // The end of the search has stopped all processes.
     runner.supervisor.resume();
     runner.keep_full_log(selected, &mut failure);
@@ -104,6 +112,9 @@ pub fn shrink(
     let (text, steps) = (best.to_string(), best.steps.len());
     let shrunk =
         ShrunkScenario { text, seed, steps, original_steps, is_minimal, failed_seeds, tried_seeds };
+    if is_cut_short() {
+        return Ok((failure, Some(shrunk)));
+    }
     Ok(match trials.keep_logged_run(&best, seed, &failure)? {
         Some(run) => (run, Some(shrunk)),
         None => (failure, None),

@@ -20,12 +20,16 @@ const MAX_SHOWN_FAILURES: usize = 3;
 /// The time between two lines of progress when the output is not a terminal.
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(10);
 
+pub const REPLAYING: &str = "replaying it with its log, for the report; Ctrl-C skips that\n";
+
 #[derive(Debug)]
 pub struct Console {
     pub colors: Colors,
     live: Option<LiveDisplay>,
     last_progress: Instant,
     notes: PrintedNotes,
+    /// The test and the number of each run that has had its line before it ended.
+    announced: Vec<(usize, u32)>,
 }
 
 #[derive(Debug)]
@@ -51,7 +55,7 @@ impl Console {
             colors: Colors::for_stdout(),
             live: None,
             last_progress: Instant::now(),
-
+            announced: Vec::new(),
             notes: PrintedNotes::default(),
         }
     }
@@ -73,6 +77,11 @@ impl Console {
     pub fn show(&mut self, event: RunEvent, results: &Results) {
         match event {
             RunEvent::Started(job) => self.show_running(job, results),
+            RunEvent::Replaying(job, run) => {
+                let selected = results.tests[job.test].selected();
+                self.print(&(one_run::failure_line(selected, run, self.colors) + REPLAYING));
+                self.announced.push((job.test, run.number));
+            }
             RunEvent::Ended(job, run) => {
                 self.show_ended(job, run, results, results.runs_per_test() == 1);
             }
@@ -119,6 +128,7 @@ impl Console {
             }
             RunVerdict::Pass => false,
             RunVerdict::Stopped => true,
+            _ if self.announced.contains(&(job.test, run.number)) => false,
             _ if is_only => results.tests.len() > 1,
             _ if run.open_task().is_some() => test.runs_not_passed() == 1,
             _ => test.runs_not_passed() <= MAX_SHOWN_FAILURES,

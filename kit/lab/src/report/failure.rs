@@ -2,7 +2,7 @@
 //! first: the files, the state of the servers and the last events. The report ends with its
 //! [`conclusion`]: what is wrong, the wrong step or the clue, and what to type next.
 
-use crate::findings::KeptRun;
+use crate::findings::is_long;
 use crate::picture;
 use crate::report::color::Colors;
 use crate::report::screen::Screen;
@@ -12,12 +12,15 @@ use crate::select::SelectedTest;
 use crate::text::{after, counted, is_backtrace_line, short};
 use conclusion::Conclusion;
 use course::{CauseKind, Run, RunRecord, RunVerdict, SeedSearch, seed_with_version};
+use explanation::Explanation;
 use std::path::Path;
 use trace::file;
 
 mod conclusion;
+mod explanation;
 mod lines;
 mod scene;
+mod story;
 #[cfg(test)]
 mod tests;
 mod threads;
@@ -73,16 +76,16 @@ impl Failure<'_> {
         }
         self.add_other_tests(&mut details);
         self.add_origin(&mut details);
-        let kept = KeptRun::of(run.clone());
+        let explanation = Explanation::of(run, screen.width);
         if let Some(failed_at) = run.failed_at.as_ref().filter(|_| has_scene) {
-            match &kept.trace {
-                Some(trace) => scene::describe(trace, run, failed_at, &mut details),
+            match explanation.scene.clone() {
+                Some(scene) => details = details.followed_by(scene),
                 None => details.add_preformatted(failed_at.servers.lines(), MAX_SERVER_LINES),
             }
             details.add("seen by", &failed_at.thread);
         }
         add_steps(run, &mut details);
-        heading + &details.text() + &self.conclusion(&kept, screen.width).fitted(screen)
+        heading + &details.text() + &self.conclusion(&explanation, screen.width).fitted(screen)
     }
 
     fn hangs(&self) -> bool {
@@ -129,7 +132,7 @@ impl Failure<'_> {
         }
     }
 
-    fn conclusion(&self, kept: &KeptRun, width: usize) -> Conclusion {
+    fn conclusion(&self, explanation: &Explanation, width: usize) -> Conclusion {
         let run = self.run;
         let mut conclusion = Conclusion::new(width);
         conclusion.what = run.what.as_ref().map(|_| run.in_full());
@@ -143,10 +146,16 @@ impl Failure<'_> {
         if let Some(lateness) = run.lateness {
             conclusion.add_remark("late", &lateness.to_string());
         }
-        conclusion.add_findings(&explain::explain(&kept.evidence()));
+        conclusion.add_findings(&explanation.findings);
+        if explanation.is_interrupted {
+            conclusion.add_remark("note", "Ctrl-C has stopped the explanation; `again` gives it");
+        }
+        if let Some(call) = threads::open_calls(run) {
+            conclusion.add_call(&call);
+        }
         conclusion.threads = threads::rows(run);
         conclusion.hangs = self.hangs();
-        if !conclusion.has_wrong_step() {
+        if !conclusion.has_wrong_step() || run.failure_cause().is_panic() {
             self.add_last_line(&mut conclusion.next);
         }
         self.add_commands(&mut conclusion.next);
@@ -217,10 +226,11 @@ impl Failure<'_> {
 /// Names the files of a run.
 fn add_files(kept: &Path, printed_lines: u64, lines: &mut Lines) {
     let files = short(kept);
-    // Drawing a long run takes seconds, and most kept failures are never reported, so the
-    // picture is drawn only here. A run without events has no picture, and `lab picture` says
-    // why.
-    if let Ok(page) = picture::draw(kept) {
+    // Most kept failures are never reported, so the picture is drawn only here. A run without
+    // events has no picture, and `lab picture` says why.
+    if is_long(&kept.join(file::NAME)) {
+        lines.command("picture", &format!("make picture FILE={}", files.display()));
+    } else if let Ok(page) = picture::draw(kept) {
         lines.command("picture", &short(&page).display().to_string());
     }
     let files = format!("{}/", files.display());

@@ -14,7 +14,7 @@ use course::Run;
 const MAX_BRIEF_REPORTS: usize = 2;
 
 /// A conclusion usually needs up to this many rows.
-const MIN_CONCLUSION_ROWS: usize = 16;
+const MIN_CONCLUSION_ROWS: usize = 19;
 
 type Reported<'r> = (&'r SelectedTest<'r>, &'r Run);
 
@@ -30,10 +30,17 @@ pub fn first<'r>(tests: &'r [TestResults<'r>]) -> Option<&'r Run> {
 }
 
 /// Returns the reports, with the `summary` of the invocation and its `last` lines. The summary
-/// follows the reports, unless it would push their conclusion off the screen.
-pub fn reports(results: &Results, colors: Colors, screen: Screen, after: [&str; 2]) -> String {
-    let ([summary, last], kinds) = (after, kinds(&results.tests));
-    let Some((first, others)) = kinds.split_first() else { return after.concat() };
+/// follows the reports, unless it would push their conclusion off the screen. The last lines are
+/// made last, so that their time includes the explanation.
+pub fn reports(
+    results: &Results,
+    colors: Colors,
+    screen: Screen,
+    summary: &str,
+    last: impl Fn() -> String,
+) -> String {
+    let kinds = kinds(&results.tests);
+    let Some((first, others)) = kinds.split_first() else { return summary.to_owned() + &last() };
     let mut text = String::new();
     for (place, kind) in others.iter().enumerate().rev() {
         let ((selected, run), also) = (shown(kind), other_tests(kind));
@@ -56,14 +63,16 @@ pub fn reports(results: &Results, colors: Colors, screen: Screen, after: [&str; 
         );
     }
     let mut end = end.text() + "\n";
-    if screen.above(&end).above(summary).above(last).height >= MIN_CONCLUSION_ROWS {
+    let screen = screen.above(&last());
+    if screen.above(&end).above(summary).height >= MIN_CONCLUSION_ROWS {
         end += summary;
     } else if !summary.is_empty() {
         text += &format!("{summary}\n");
     }
-    end += last;
     let ((selected, run), also) = (shown(first), other_tests(first));
-    text + &Failure { selected, run, also: &also }.report(colors, screen.above(&end)) + &end
+    text + &Failure { selected, run, also: &also }.report(colors, screen.above(&end))
+        + &end
+        + &last()
 }
 
 /// Returns the names of the tests that failed in this way, except the one that is reported.

@@ -4,6 +4,7 @@
 use crate::run::artifacts::{Artifacts, LOG_FILE, OUTCOME_FILE, RECORD_FILE, RunFiles, RunId};
 use crate::run::cargo::Executables;
 use crate::run::process::TestProcess;
+use crate::run::schedule::Job;
 use crate::run::verdict::{ProcessEvidence, TestLimits};
 use crate::select::SelectedTest;
 use course::{
@@ -49,6 +50,8 @@ pub struct Runner<'r> {
     pub is_stress: bool,
     /// The simulated runs so far, by test and cause.
     pub cause_counts: Mutex<SortedMap<String, SortedMap<String, CauseCounts>>>,
+    /// The long failures whose replay has begun, until the loop has announced them.
+    pub replays: Mutex<Vec<(Job, Run)>>,
 }
 
 /// The process of a run on real threads, after its end.

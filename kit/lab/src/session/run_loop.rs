@@ -8,11 +8,11 @@ use crate::run::results::{Results, Retention};
 use crate::run::runner::Runner;
 use crate::run::schedule::{Job, JobEvent, JobQueue, chunk_sizes, run_in_parallel};
 use course::{Mode, Run, RunVerdict};
-use std::iter;
 use std::path::Path;
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Instant;
+use std::{iter, mem};
 
 /// An unbounded loop gives up after this many consecutive runs that failed because of the machine.
 /// The disk may be full, for example.
@@ -25,6 +25,8 @@ const MAX_HUNT_CHUNK: u32 = 25;
 /// An event of the loop. A job identifies its test by its index among the selected tests.
 pub enum RunEvent<'e> {
     Started(Job),
+    /// A long run has failed, and is simulated again with its log. It ends after that.
+    Replaying(Job, &'e Run),
     /// A run of the job ended, and the results contain it.
     Ended(Job, &'e Run),
     /// A run that failed on a busy machine is repeated, for this reason.
@@ -158,16 +160,21 @@ impl<'l> RunLoop<'l> {
         };
         let workers = self.session.jobs(runner.request.mode);
         let mut order = results.is_hunt().then(|| SeedOrder::new(results));
-        run_in_parallel(iter::from_fn(next).take(max_jobs), workers, work, |event| match event {
-            JobEvent::Started(job) => listen(RunEvent::Started(job), results),
-            JobEvent::Tick => listen(RunEvent::Tick, results),
-            JobEvent::Done(job, runs) => {
-                let mut runs = runs.into_iter().map(|run| (job, run)).collect();
-                if let Some(order) = &mut order {
-                    runs = order.release(runs);
+        run_in_parallel(iter::from_fn(next).take(max_jobs), workers, work, |event| {
+            let replays =
+                mem::take(&mut *runner.replays.lock().unwrap_or_else(PoisonError::into_inner));
+            replays.iter().for_each(|(job, run)| listen(RunEvent::Replaying(*job, run), results));
+            match event {
+                JobEvent::Started(job) => listen(RunEvent::Started(job), results),
+                JobEvent::Tick => listen(RunEvent::Tick, results),
+                JobEvent::Done(job, runs) => {
+                    let mut runs = runs.into_iter().map(|run| (job, run)).collect();
+                    if let Some(order) = &mut order {
+                        runs = order.release(runs);
+                    }
+                    runs.iter().for_each(|(job, run)| self.add(queue, *job, run, results, listen));
+                    listen(RunEvent::Tick, results);
                 }
-                runs.iter().for_each(|(job, run)| self.add(queue, *job, run, results, listen));
-                listen(RunEvent::Tick, results);
             }
         });
         for (job, run) in order.into_iter().flat_map(SeedOrder::into_waiting) {

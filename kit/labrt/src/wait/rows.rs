@@ -33,13 +33,15 @@ pub struct ThreadRow {
     pub details: Vec<String>,
     /// Whether this is the world's first thread.
     pub is_test: bool,
+    /// Whether these are threads of the test, in a call of the code under test.
+    pub is_call: bool,
     /// The number of servers that these threads work for.
     pub servers: usize,
     /// Whether the threads wait for work without a deadline, and no other thread waits for them.
     pub is_resting: bool,
     /// The type of the messages, if the threads receive from a channel.
     pub received_type: Option<&'static str>,
-    /// The longest wait, if it is long and has no deadline: the thread's id, and the length.
+    /// The longest wait of a call, or a long one without a deadline: its thread and its length.
     pub long_wait: Option<(u64, Duration)>,
 }
 

@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use super::names::{ThreadNames, name_without_server};
 use super::{AwaitedLock, Site, Wait, WaitKind, WaitSlot, file_line};
+use crate::source::{Owner, from_workspace_root, owner_of};
 use crate::thread_info::{ThreadInfo, ThreadNumber};
 use crate::time::Instant;
 #[cfg(target_os = "linux")]
@@ -100,6 +101,18 @@ fn count_all_awaiting(snapshots: &[ThreadSnapshot]) -> BTreeMap<ThreadNumber, us
 }
 
 impl ThreadSnapshot {
+    /// Whether a thread of the test waits in the code under test, however briefly: it may poll.
+    pub(super) fn is_in_call(&self) -> bool {
+        let owner = |site: Site| owner_of(&from_workspace_root(site.file()));
+        let info = &self.info;
+        let is_of_test =
+            info.is_test_thread() || info.spawned_at.map(owner) == Some(Owner::Framework);
+        is_of_test
+            && !info.is_internal
+            && !info.is_observer
+            && self.site.map(owner) == Some(Owner::User)
+    }
+
     fn of_thread(info: &Arc<ThreadInfo>, names: &ThreadNames) -> ThreadSnapshot {
         let (slot, now) = (info.wait_slot.lock(), info.now());
         let wait = slot.wait.as_ref();

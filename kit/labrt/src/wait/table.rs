@@ -37,8 +37,8 @@ pub(crate) fn report(world: Option<&Arc<World>>) -> ThreadTable {
 }
 
 /// The threads of `world` that may be the reason why something did not happen in time: threads that
-/// have waited a long time for a lock, its holder, and [some](suspicious_waits) that wait without a
-/// deadline.
+/// have waited a long time for a lock, its holder, the test's open calls, and
+/// [some](suspicious_waits) that wait without a deadline.
 pub(crate) fn report_stuck(world: &Arc<World>) -> ThreadTable {
     let threads = world.threads();
     let snapshots = snapshot_threads(&threads);
@@ -53,7 +53,9 @@ pub(crate) fn report_stuck(world: &Arc<World>) -> ThreadTable {
         }
     }
     let matters = |thread: &ThreadSnapshot| {
-        holders.contains(&thread.info.number) || thread.info.endless_loop.get().is_some()
+        holders.contains(&thread.info.number)
+            || thread.info.endless_loop.get().is_some()
+            || thread.is_in_call()
     };
     told.extend((0..snapshots.len()).filter(|index| matters(&snapshots[*index])));
     table(&threads, &snapshots, &told)
@@ -135,8 +137,8 @@ impl ThreadGroup<'_> {
         let awaited_by = self.0.iter().map(|thread| thread.awaited_by).max().unwrap_or(0);
         let tenths = self.longest_waiting().duration.as_millis() / 100;
         let holds_nothing = awaited_by > 0 && self.held_lock_lines(snapshots).is_empty();
-        // The test's own thread comes first: it shows what never happened.
-        let of_a_server = self.0[0].info.name() != "test";
+        // The test's own threads come first: they show what never happened.
+        let of_a_server = (self.0[0].info.name() != "test", !self.0[0].is_in_call());
         let (state, count) = (self.0[0].activity, self.0.len());
         (Reverse(awaited_by), holds_nothing, of_a_server, state, Reverse(tenths), Reverse(count))
     }
@@ -165,11 +167,13 @@ impl ThreadGroup<'_> {
             waited: self.duration_text(),
             place: first.site.map(file_line),
             details,
+            is_call: first.is_in_call(),
             is_test: first.info.server.is_none() && first.info.name() == "test",
             servers: self.servers().len(),
             is_resting: waits_for_work && first.awaited_by == 0 && first.awaited_threads.is_empty(),
             received_type: first.received_type,
-            long_wait: is_long.then_some((longest.info.id, longest.duration)),
+            long_wait: (is_long || first.is_in_call())
+                .then_some((longest.info.id, longest.duration)),
         }
     }
 

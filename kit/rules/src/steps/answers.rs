@@ -36,11 +36,12 @@ pub(super) fn check<'r>(
     (event, arrival): (&Event, u64),
     reply: &Fact,
     agreement: &mut Agreement,
-) -> Option<Found<'r>> {
+) -> Vec<Found<'r>> {
     let answered = event.number;
-    let request = *server.requests.iter().rfind(|request| request.arrival == arrival)?;
+    let request = server.requests.iter().rfind(|request| request.arrival == arrival);
+    let Some(&request) = request else { return Vec::new() };
     if request.fact.kind().reply() != Some(reply.kind()) || *reply == Fact::Other {
-        return None;
+        return Vec::new();
     }
     let states = server.life.states_between(request.arrived, answered);
     let term = request.fact.term();
@@ -62,7 +63,13 @@ pub(super) fn check<'r>(
         Found { handles: Some(request.arrived), ..found }
     };
     let fault = fault.filter(|_| !server.life.may_hide_states(request.arrived, answered));
-    fault.map(blame_step).or_else(|| exchange.promise(server, truth, reply))
+    // What the state never had cannot be missing from the disk.
+    let is_true = fault.as_ref().is_none_or(|fault| {
+        matches!(fault.blame, Blame::Missing(Variable::Timer | Variable::Commit | Variable::Role))
+    });
+    let found = fault.map(blame_step);
+    let unsaved = is_true.then(|| exchange.promise(server, truth, reply)).flatten();
+    found.into_iter().chain(unsaved).collect()
 }
 
 impl<'r> Exchange<'r> {

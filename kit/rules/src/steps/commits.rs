@@ -98,7 +98,7 @@ fn leaders_commit(server: &Server, truth: &Truth, change: Change) -> Option<Faul
     let has = has_said(index);
     if !truth.is_majority(after, has)? && !truth.is_majority(before, has)? {
         let (count, of) = truth.count(after, has)?;
-        let fault = Fault::new("commits-minority", Blame::Value(Variable::Commit));
+        let fault = Fault::new("commits-minority", Blame::Decision(Variable::Commit));
         return Some(fault.number("index", index).number("count", count).number("of", of));
     }
     // A majority with a later entry of this term commits this one too.

@@ -3,7 +3,7 @@
 
 use super::life::Change;
 use super::{Departure, Fault};
-use course::{SortedMap, SortedSet};
+use course::SortedSet;
 use trace::states::{Record, State, Variable};
 use trace::{Entries as _, Event, EventKind};
 
@@ -12,8 +12,6 @@ use trace::{Entries as _, Event, EventKind};
 pub(super) struct Agreement {
     /// The variables whose values some message has shown too.
     confirmed: SortedSet<Variable>,
-    /// The first message that contradicts each variable.
-    contradictions: SortedMap<Variable, Departure>,
 }
 
 /// Returns the variable that a fault shows to differ between the view and a message.
@@ -43,29 +41,20 @@ impl Agreement {
         }
     }
 
-    /// Whether this fault is the first to contradict its variable.
-    pub(super) fn wants(&self, fault: &Fault) -> bool {
-        contradicted(fault).is_some_and(|variable| !self.contradictions.contains_key(&variable))
-    }
-
-    pub(super) fn on_departure(&mut self, departure: &Departure) {
-        if let Some(variable) = contradicted(&departure.fault) {
-            self.contradictions.entry(variable).or_insert_with(|| departure.clone());
-        }
-    }
-
     /// Returns a variable that the view may show wrongly, and the departure that suggests it.
-    pub(super) fn doubt(
-        mut self,
-        first: &Departure,
+    pub(super) fn doubt<'d>(
+        &self,
+        departures: &'d [Departure],
         events: &[Event],
         records: &[Record],
-    ) -> Option<(Variable, Departure)> {
+    ) -> Option<(Variable, &'d Departure)> {
         if let Some(variable) = implausible(events, records) {
-            return Some((variable, first.clone()));
+            return Some((variable, departures.first()?));
         }
-        self.contradictions.retain(|variable, _| !self.confirmed.contains(variable));
-        self.contradictions.pop_first()
+        let contradictions =
+            departures.iter().filter_map(|it| Some((contradicted(&it.fault)?, it)));
+        let doubts = contradictions.filter(|(variable, _)| !self.confirmed.contains(variable));
+        doubts.min_by_key(|(variable, _)| *variable)
     }
 }
 

@@ -4,16 +4,11 @@ use super::doubts::Agreement;
 use super::life::{Change, Life};
 use super::members::Members;
 use super::server::{Found, Reply, Request, Server, has_entry};
-use super::{
-    Departure, Fault, answers, commits, duties, elections, logs, outputs, restarts, waits,
-};
+use super::{Departure, answers, commits, duties, elections, logs, outputs, restarts, waits};
 use course::{SortedMap, sorted};
 use std::ops::Range;
 use trace::states::{Record, State};
 use trace::{Call, Entries as _, Event, EventKind, Fact, Incarnation, Role};
-
-/// After a departure, this many events may still show whether the view agrees with the messages.
-const EVENTS_FOR_THE_VIEW: u64 = 5_000;
 
 pub(super) struct Group<'r> {
     /// The numbers of its servers in the events.
@@ -44,13 +39,13 @@ pub(super) struct Truth<'r> {
 /// The state of judging a group.
 struct Walk<'r> {
     first: usize,
-    counts: fn(&Fault) -> bool,
     truth: Truth<'r>,
     lives: SortedMap<Incarnation, &'r Life<'r>>,
     /// The latest incarnation of each server.
     servers: SortedMap<usize, Server<'r>>,
-    /// The first departure, and the last event before it was found.
-    departure: Option<(u64, Departure)>,
+    departures: Vec<Departure>,
+    /// The position of the latest departure of each incarnation and kind.
+    latest: SortedMap<(Incarnation, &'static str), usize>,
 }
 
 impl<'r> Group<'r> {
@@ -80,12 +75,7 @@ impl<'r> Group<'r> {
         [from, call.to].iter().all(|end| end.is_some_and(|end| self.numbers.contains(&end)))
     }
 
-    /// Returns the first departure, and the last event before it was found.
-    pub(super) fn judge(
-        &mut self,
-        agreement: &mut Agreement,
-        counts: fn(&Fault) -> bool,
-    ) -> Option<(u64, Departure)> {
+    pub(super) fn judge(&self, agreement: &mut Agreement) -> Vec<Departure> {
         let mut lives = Life::all(self.events, self.records);
         lives.retain(|life| self.numbers.contains(&life.incarnation.server));
         let mut steps: Vec<Change> = lives.iter().flat_map(|life| &life.steps).copied().collect();
@@ -94,11 +84,11 @@ impl<'r> Group<'r> {
         });
         let mut walk = Walk {
             first: self.numbers.start,
-            counts,
             truth: self.truth(&steps),
             lives: lives.iter().map(|life| (life.incarnation, life)).collect(),
             servers: SortedMap::new(),
-            departure: None,
+            departures: Vec::new(),
+            latest: SortedMap::new(),
         };
         let mut steps = steps.into_iter().peekable();
         for event in self.events {
@@ -110,13 +100,8 @@ impl<'r> Group<'r> {
                 walk.on_step(change, agreement);
             }
             walk.on_time(event);
-            let is_over =
-                |(found, _): &(u64, Departure)| event.number > found + EVENTS_FOR_THE_VIEW;
-            if walk.departure.as_ref().is_some_and(is_over) {
-                break;
-            }
         }
-        walk.departure
+        walk.departures
     }
 
     fn truth(&self, steps: &[Change]) -> Truth<'r> {
@@ -146,7 +131,7 @@ impl<'r> Walk<'r> {
         let Some(incarnation) = event.what.incarnation() else { return };
         let Some(me) = incarnation.server.checked_sub(self.first) else { return };
         if let EventKind::Started { .. } = event.what {
-            return self.on_start(me, incarnation, event, agreement);
+            return self.on_start(me, incarnation, event);
         }
         let server = self.servers.get_mut(&me);
         let Some(server) = server.filter(|server| server.life.incarnation == incarnation) else {
@@ -160,14 +145,18 @@ impl<'r> Walk<'r> {
             EventKind::Answered { arrival, fact: Some(fact), .. } => {
                 answers::check(server, &self.truth, (event, *arrival), fact, agreement)
             }
-            _ => outputs::check(server, &self.truth, event, agreement),
+            _ => Vec::from_iter(outputs::check(server, &self.truth, event, agreement)),
         };
-        let found = found.or(waits::on_event(server, &self.truth, event));
-        self.report(me, found, (event.number, event.at.as_secs_f64()), agreement);
+        let wait = waits::on_event(server, &self.truth, event);
+        self.report(me, found.into_iter().chain(wait), event.number, event.at.as_secs_f64());
     }
 
-    fn on_start(&mut self, me: usize, new: Incarnation, event: &Event, agreement: &mut Agreement) {
+    fn on_start(&mut self, me: usize, new: Incarnation, event: &Event) {
         let earlier = self.servers.remove(&me);
+        let own = self.departures.iter_mut().rev().filter(|it| it.server == new.server);
+        for departure in own.take_while(|it| it.last_state.is_some()) {
+            departure.last_state = None;
+        }
         let Some(life) = self.lives.get(&new).copied() else { return };
         let mut server = Server::new(me, life);
         let found = restarts::check(&mut server, earlier.as_ref(), &self.truth);
@@ -176,7 +165,7 @@ impl<'r> Walk<'r> {
             self.truth.forget_lost_commits(&earlier);
         }
         self.servers.insert(me, server);
-        self.report(me, found, (event.number, event.at.as_secs_f64()), agreement);
+        self.report(me, found, event.number, event.at.as_secs_f64());
     }
 
     fn on_step(&mut self, change: Change<'r>, agreement: &mut Agreement) {
@@ -189,51 +178,57 @@ impl<'r> Walk<'r> {
         server.state = change.after;
         self.truth.states[me] = Some(change.after);
         let truth = &self.truth;
-        let is_judged = change.step.until < server.life.crashed && self.departure.is_none();
-        let has_changed = change.step.state.is_some();
-        let fault = (is_judged && has_changed).then(|| {
-            elections::check(server, truth, change)
-                .filter(self.counts)
-                .or_else(|| logs::check(server, truth, change))
-                .or_else(|| truth.members.check(truth, change))
-                .or_else(|| commits::check(server, truth, change))
-        });
-        let found = fault.flatten().map(|fault| fault.in_step(change));
-        let found = found.or_else(|| duties::on_step(server, truth, change));
+        let is_judged = change.step.until < server.life.crashed;
+        let mut found = Vec::new();
+        if is_judged && change.step.state.is_some() {
+            let faults = [
+                elections::check(server, truth, change),
+                logs::check(server, truth, change),
+                truth.members.check(truth, change),
+                commits::check(server, truth, change),
+            ];
+            found.extend(faults.into_iter().flatten().map(|fault| fault.in_step(change)));
+        }
+        found.extend(duties::on_step(server, truth, change).filter(|_| is_judged));
         agreement.on_step(change);
         self.truth.add_committed(change.after);
-        let found = found.filter(|_| is_judged);
-        self.report(me, found, (change.step.until, change.step.at), agreement);
+        self.report(me, found, change.step.until, change.step.at);
     }
 
     fn on_time(&mut self, event: &Event) {
-        if self.departure.is_some() {
-            return;
-        }
         let now = event.at.as_secs_f64();
-        let mut servers =
-            self.servers.values().filter(|server| event.number < server.life.known_until);
-        self.departure = servers.find_map(|server| {
+        let servers = self.servers.values().filter(|server| event.number < server.life.known_until);
+        let overdue = servers.filter_map(|server| {
             let duty = server.duties.overdue(now, &self.truth);
-            let found = duty.or_else(|| waits::overdue(server, &self.truth, now))?;
-            (self.counts)(&found.fault).then(|| (event.number, server.departure(found, now)))
+            Some((server.me, duty.or_else(|| waits::overdue(server, &self.truth, now))?))
         });
+        for (me, found) in overdue.collect::<Vec<_>>() {
+            self.report(me, [found], event.number, now);
+        }
     }
 
+    /// Adds what has shown at this event and time. A departure that shows again is listed once.
     fn report(
         &mut self,
         me: usize,
-        found: Option<Found>,
-        when: (u64, f64),
-        agreement: &mut Agreement,
+        found: impl IntoIterator<Item = Found<'r>>,
+        event: u64,
+        at: f64,
     ) {
-        let found = found.filter(|found| (self.counts)(&found.fault));
-        let (Some(found), Some(server)) = (found, self.servers.get(&me)) else { return };
-        let (event, at) = when;
-        if self.departure.is_none() || agreement.wants(&found.fault) {
-            let departure = server.departure(found, at);
-            agreement.on_departure(&departure);
-            self.departure.get_or_insert((event, departure));
+        for found in found {
+            let Some(server) = self.servers.get(&me) else { return };
+            let kind = (server.life.incarnation, found.fault.id);
+            let is_same = |known: &&mut Departure| {
+                let step = known.step.as_ref().map(|(step, ..)| step);
+                known.fault == found.fault && step == found.change.map(|change| change.step)
+            };
+            let latest = self.latest.get(&kind).map(|position| &mut self.departures[*position]);
+            if let Some(known) = latest.filter(is_same) {
+                known.shown = *known.shown.start()..=event;
+            } else {
+                self.latest.insert(kind, self.departures.len());
+                self.departures.push(server.departure(found, event, at));
+            }
         }
     }
 }

@@ -199,7 +199,7 @@ impl<'r> Server<'r> {
     }
 
     /// Completes a fault that was found at this time.
-    pub(super) fn departure(&self, found: Found, at: f64) -> Departure {
+    pub(super) fn departure(&self, found: Found, event: u64, at: f64) -> Departure {
         let Found { fault, change, handles } = found;
         let server = self.life.incarnation.server;
         let owned =
@@ -211,6 +211,9 @@ impl<'r> Server<'r> {
             fault,
             step: change.map(owned),
             handles: handles.or_else(|| change?.step.handles),
+            shown: event..=event,
+            state: self.state.clone(),
+            last_state: Some(self.life.last_state().clone()),
         }
     }
 }

@@ -12,6 +12,7 @@ fn single(servers: usize) -> Vec<String> {
 fn entry(server: Option<&str>, text: &str) -> Entry {
     let at = Duration::from_micros(2_359_300);
     Entry {
+        key: None,
         at,
         server: server.map(String::from),
         topic: String::from("election"),

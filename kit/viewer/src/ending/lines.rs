@@ -143,7 +143,7 @@ fn need(event: &Event, decisive: &BTreeSet<u64>, shown: &Replay) -> Need {
     match shown.between.get(&event.number) {
         _ if is_in(decisive) => Need::Evidence,
         Some(request) if request.is_short => Need::ShortRequest,
-        _ if is_in(&shown.turning_points) || is_in(&shown.waiting) => Need::TurningPoint,
+        _ if is_in(&shown.turning_points) => Need::TurningPoint,
         Some(_) => Need::RequestBetween,
         None => Need::Context,
     }
@@ -165,6 +165,10 @@ fn text(event: &Event, trace: &AnnotatedTrace, shown: &Replay) -> String {
     // A server without Raft stays in term 0.
     if let Some((role, term @ 1..)) = shown.answered_as.get(&event.number) {
         text += &format!(", as a {role} in t{term}");
+    }
+    if matches!(&event.what, EventKind::Answered { call, .. } if shown.failed_calls.contains(&call.number))
+    {
+        text += ", REPLY LOST";
     }
     if let Some(request) = shown.between.get(&event.number) {
         text += &format!(": {}", request.label);

@@ -2,19 +2,17 @@
 
 use course::SortedMap;
 use std::collections::BTreeSet;
-use std::time::Duration;
 use trace::file::Header;
-use trace::{Call, Event, EventKind, Fact, Party};
-
-/// A client that has waited for less time may still get its answer.
-const LONG_WAIT: Duration = Duration::from_secs(5);
+use trace::{Event, EventKind, Fact, Party};
 
 /// Whether the servers of this run are those of a service.
 pub(super) fn has_clients(events: &[Event]) -> bool {
-    events.iter().any(|event| match &event.what {
-        EventKind::Called { .. } | EventKind::Sharded { .. } => true,
-        what => what.call().is_some_and(|call| matches!(call.from, Some(Party::Client(_)))),
-    })
+    events.iter().any(|event| is_of_client(&event.what) || is_service_action(&event.what))
+}
+
+pub(super) fn is_of_client(what: &EventKind) -> bool {
+    matches!(what, EventKind::Called { .. } | EventKind::Returned { .. })
+        || what.call().is_some_and(|call| matches!(call.from, Some(Party::Client(_))))
 }
 
 /// Whether an event belongs to one of Raft's messages. Only Raft sends messages inside a group.
@@ -49,34 +47,6 @@ pub(super) fn beginnings(events: &[Event], returns: &BTreeSet<u64>) -> Vec<u64> 
         }
     }
     found
-}
-
-/// Returns the events of the operation that has waited longest, if it has waited long: its
-/// beginning, and the last answer to each kind of its requests.
-pub(super) fn longest_wait(events: &[Event]) -> Vec<u64> {
-    let mut pending: SortedMap<usize, (&Event, SortedMap<&str, u64>)> = SortedMap::new();
-    for event in events {
-        match &event.what {
-            EventKind::Called { client, .. } => {
-                pending.insert(*client, (event, SortedMap::new()));
-            }
-            EventKind::Returned { client, .. } => drop(pending.remove(client)),
-            EventKind::Answered { call, .. } => {
-                if let Call { from: Some(Party::Client(client)), rpc, .. } = &**call
-                    && let Some((_, answers)) = pending.get_mut(client)
-                {
-                    answers.insert(rpc, event.number);
-                }
-            }
-            _ => {}
-        }
-    }
-    let now = events.last().map_or(Duration::ZERO, |event| event.at);
-    let longest = pending.into_values().min_by_key(|(called, _)| called.number);
-    let longest = longest.filter(|(called, _)| now.saturating_sub(called.at) >= LONG_WAIT);
-    longest.map_or(Vec::new(), |(called, answers)| {
-        answers.into_values().chain([called.number]).collect()
-    })
 }
 
 #[cfg(test)]

@@ -126,7 +126,13 @@ impl Accused<'_> {
             (matches!(reply, Fact::Vote { granted: true, .. }), Promise::Vote),
             (has_entries && matches!(reply, Fact::Appended { matched: true, .. }), Promise::Log),
         ]);
-        let parts = changed.iter().map(|part| part.name());
+        // A reply does not show whether the log has changed.
+        if changed == [Promise::Log] {
+            let seen = sentence!("acknowledged-unsaved", server = self.name());
+            let mistakes = ["log-not-saved", "saved-too-late", "entries-not-appended"];
+            return Some(Finding::clue("change-not-saved", seen, mistakes));
+        }
+        let parts = changed.iter().filter(|part| **part != Promise::Log).map(|part| part.name());
         let parts = parts.reduce(|one, other| sentence!("both", one, other))?;
         let server = self.name();
         let seen = match save {

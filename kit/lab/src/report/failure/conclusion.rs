@@ -3,6 +3,7 @@
 
 use super::Lines;
 use super::lines::LABEL_WIDTH;
+use super::story::Story;
 use super::threads::Row;
 use crate::findings;
 use crate::report::screen::Screen;
@@ -23,6 +24,9 @@ pub struct Conclusion {
     pub evidence: Lines,
     /// The most helpful clue, with one element per label. It is empty beside a wrong step.
     clue: Vec<Lines>,
+    story: Option<Story>,
+    /// Whether `next` says where a call is that has not returned.
+    has_call: bool,
     /// Other findings.
     remarks: Vec<Lines>,
     /// The table of waiting threads. It begins with the most suspicious ones.
@@ -41,6 +45,8 @@ impl Conclusion {
             wrong: Vec::new(),
             evidence: Lines::new(width),
             clue: Vec::new(),
+            story: None,
+            has_call: false,
             remarks: Vec::new(),
             threads: Vec::new(),
             hangs: false,
@@ -52,20 +58,30 @@ impl Conclusion {
         self.remarks.push(self.labelled(label, &[text]));
     }
 
+    pub fn add_call(&mut self, text: &str) {
+        self.next.add("call", text);
+        self.has_call = true;
+    }
+
     /// Adds findings, of which the first is the most helpful.
     pub fn add_findings(&mut self, findings: &[Finding]) {
-        let lists_guesses = findings::lists_guesses(findings);
         for (position, finding) in findings.iter().enumerate() {
             let Some(label) = findings::label(finding, Language::English) else { continue };
-            let text = if lists_guesses {
-                findings::with_mistakes(finding)
-            } else {
-                findings::seen(finding, Language::English)
-            };
-            let mut parts = vec![self.labelled(label, &[text])];
+            if finding.kind == Kind::Story {
+                self.story = Some(Story::new(label, finding, self.width));
+                continue;
+            }
+            // A clue infers from messages what the view has shown, so it could only repeat a wrong
+            // step, or contradict it.
+            if self.has_wrong_step() && finding.kind != Kind::Note {
+                continue;
+            }
+            let mut parts = vec![self.labelled(label, &[findings::with_mistakes(finding)])];
             let room = self.width.saturating_sub(LABEL_WIDTH);
-            for (label, rows) in findings::details(finding, Language::English, room) {
-                parts.push(self.labelled(&label, &rows));
+            // The details of a note are for `make hint`.
+            if finding.kind != Kind::Note {
+                let details = findings::details(finding, Language::English, room);
+                parts.extend(details.iter().map(|(label, rows)| self.labelled(label, rows)));
             }
             match (position, finding.kind) {
                 (0, Kind::Wrong) => self.wrong = parts,
@@ -104,6 +120,10 @@ impl Conclusion {
         }
         let what = what.text();
         left = left.above(&what);
+        // A story has the operations of the evidence, too.
+        let (story, whole_story) =
+            self.story.as_ref().map(|it| it.fitted(left)).unwrap_or_default();
+        left = left.above(&story);
         let mut take = |text: String| {
             let fits = screen.rows(&text) <= left.height;
             left = if fits { left.above(&text) } else { left };
@@ -119,11 +139,12 @@ impl Conclusion {
             &moved_threads,
             &whole_wrong,
             &whole_clue,
+            &whole_story,
             &moved,
             label,
             &moved_evidence,
         ];
-        above.concat() + &[what, wrong, evidence, clue, remarks, threads, next].concat()
+        above.concat() + &[what, wrong, evidence, clue, story, remarks, threads, next].concat()
     }
 
     /// Returns as much of the table of threads as fits on the screen, and the rest.
@@ -142,8 +163,10 @@ impl Conclusion {
             false => "these are waiting, which may be normal or the cause:",
         };
         let fits = |end: &usize| screen.rows(&table(heading, &rows[..*end])) <= screen.height;
-        // Beside a wrong step, threads that may be waiting normally are no news.
-        let shown = if self.has_wrong_step() && !self.hangs { 0 } else { rows.len() };
+        // Beside facts, threads that may be waiting normally are no news.
+        let has_facts = self.has_wrong_step() || self.story.is_some() || self.has_call;
+        let is_plain = rows.iter().all(|row| row.len() == 1) || self.has_wrong_step();
+        let shown = if has_facts && is_plain && !self.hangs { 0 } else { rows.len() };
         let end = (1..=shown).rev().find(fits).unwrap_or(0);
         let other = if end == 0 { heading } else { "besides those below, these are waiting:" };
         (table(heading, &rows[..end]), table(other, &rows[end..]))

@@ -2,11 +2,12 @@
 //! were up, the state of each, and the last events.
 
 use super::Lines;
+use crate::findings::KeptRun;
 use crate::text::counted;
-use course::{CauseId, CauseKind, FailedAt, Run};
+use course::{CauseId, CauseKind};
 use std::time::Duration;
 use trace::EventKind;
-use trace::file::{AnnotatedTrace, Header, Trace};
+use trace::file::{Header, Trace};
 use viewer::{EventLine, FailureFocus, RunEnding, Shards};
 
 /// A report shows this many of the last events, or more if a broken rule needs them.
@@ -19,10 +20,14 @@ const EVENTS_OF_HANG: usize = 5;
 const RAFT_CHECKS: [CauseId; 3] =
     [CauseId::ElectionSafety, CauseId::MonotonicTerms, CauseId::Persistence];
 
-/// Adds the scene.
-pub fn describe(trace: &AnnotatedTrace, run: &Run, failed_at: &FailedAt, lines: &mut Lines) {
+/// Returns the scene, if the run has events. A story takes the place of the last events.
+pub fn describe(kept: &KeptRun, has_story: bool, width: usize) -> Option<Lines> {
+    let trace = kept.trace.as_ref()?;
+    let failed_at = kept.run.failed_at.as_ref()?;
+    let mut scene = Lines::new(width);
+    let lines = &mut scene;
     let at = Duration::try_from_secs_f64(failed_at.seconds).unwrap_or_default();
-    let cause = run.failure_cause();
+    let cause = kept.run.failure_cause();
     let (explained, room) = match cause.kind {
         CauseKind::Hang => (FailureFocus::Nothing, EVENTS_OF_HANG),
         _ if cause.is_panic() => (FailureFocus::Panic(&failed_at.thread), EVENTS),
@@ -31,12 +36,16 @@ pub fn describe(trace: &AnnotatedTrace, run: &Run, failed_at: &FailedAt, lines: 
         }
         _ => (FailureFocus::Check, EVENTS),
     };
-    let ending = RunEnding::of(trace, explained, at);
-    if ending.last(1).is_empty() {
+    let ending = match has_story {
+        true => RunEnding::without_events(trace, at),
+        false => RunEnding::of(trace, explained, at),
+    };
+    if !has_story && ending.last(1).is_empty() {
         // The test failed before anything happened.
-        return;
+        return Some(scene);
     }
-    add_list("missing", viewer::missing_events(trace, at).into_iter().collect(), lines);
+    let missing = viewer::missing_events(trace, at).filter(|_| !kept.is_skimmed);
+    add_list("missing", Vec::from_iter(missing), lines);
     lines.add("so far", &availability_summary(&ending, &trace.header));
     add_list("shards", shards(&ending.shards), lines);
     add_list("servers", servers(&ending, trace), lines);
@@ -46,6 +55,7 @@ pub fn describe(trace: &AnnotatedTrace, run: &Run, failed_at: &FailedAt, lines: 
     if left_out > 0 {
         lines.add("", &format!("the picture marks {left_out} more requests between the two times"));
     }
+    Some(scene)
 }
 
 /// Adds a line for each string. Only the first line has the label.

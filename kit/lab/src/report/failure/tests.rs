@@ -107,7 +107,6 @@ fn a_wrong_step_comes_directly_after_what_and_replaces_the_guesses() {
   changed  next[0]: 9 -> 12  raft/src/lib.rs:0
            next[1]: 9 -> 12  raft/src/lib.rs:1
   look at  on_reply  raft/src/lib.rs:431
-  clue     1 of 3 had acknowledged entry 12
   again    make
 ";
     assert!(text.starts_with(wanted), "{text}");
@@ -130,6 +129,37 @@ fn a_long_wrong_step_leaves_what_whole() {
     let text = with_wrong_step(&"word ".repeat(100), 60, Screen::new(80, Some(24)));
     let end = &text[text.find("  what  ").expect("a line for what")..];
     assert_eq!(end.matches("word").count(), 100, "{end}");
+}
+
+#[test]
+fn a_story_keeps_its_most_important_rows_on_the_screen_in_their_order() {
+    let mut story = Finding::new(Kind::Story, "story", sentence!("verbatim", text = "of a key"));
+    for rank in [1, 4, 3, 2, 0] {
+        let text = sentence!("verbatim", text = rank);
+        story.details.push(explain::Detail { label: text.clone(), text, place: None, rank });
+    }
+    let mut conclusion = Conclusion::new(80);
+    conclusion.what = Some(String::from("lost"));
+    conclusion.add_findings(&[story]);
+    let text = conclusion.fitted(Screen::new(80, Some(7)));
+    let labels: Vec<&str> = text.lines().filter_map(|it| it.split_whitespace().next()).collect();
+    assert_eq!(labels.join(" "), "story 1 4 3 2 0 what excerpt 1 2 0");
+}
+
+#[test]
+fn an_open_call_is_named_only_if_the_test_has_waited_for_one() {
+    let call = ThreadRow {
+        name: String::from("S2/submits (x4)"),
+        place: Some(String::from("rsm/src/lib.rs:7")),
+        is_call: true,
+        ..ThreadRow::default()
+    };
+    let mut run = failed("it waits", "", vec![call]);
+    for (id, is_named) in [(CauseId::SubmitReturns, true), (CauseId::SubmitOwnAnswer, false)] {
+        run.cause = Some(Cause::new(CauseKind::Check, id, ""));
+        let text = last_screen(&run, Screen::new(80, Some(24)));
+        assert_eq!(text.contains("S2/submits (x4) is at rsm/src/lib.rs:7"), is_named, "{text}");
+    }
 }
 
 #[test]

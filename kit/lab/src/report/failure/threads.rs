@@ -16,9 +16,22 @@ pub fn rows(run: &Run) -> Vec<Row> {
     let cause = run.failure_cause();
     let shows_idle = cause.kind == CauseKind::Hang || cause.id == CauseId::NoAgreement.as_str();
     let shown = failed_at.waiting.rows.iter().filter(|row| shows_idle || !row.is_idle_applier);
-    let shown: Vec<&ThreadRow> = shown.collect();
+    // Unless all hangs or a lock is involved, an open call is normal, or is shown by `open_calls`.
+    let shows_calls = !CauseId::from_id(&cause.id).is_some_and(CauseId::is_of_service);
+    let is_needed = |row: &&ThreadRow| !row.is_call || shows_calls || row.details.len() > 1;
+    let shown: Vec<&ThreadRow> = shown.filter(is_needed).collect();
     let rows = shown.chunk_by(|one, next| are_alike(one, next)).map(lines);
     rows.chain(failed_at.waiting.remarks.iter().map(|remark| vec![format!("  {remark}")])).collect()
+}
+
+/// If the test has waited in vain for a call, says where its open calls are.
+pub fn open_calls(run: &Run) -> Option<String> {
+    CauseId::from_id(&run.failure_cause().id).filter(|id| id.is_of_open_call())?;
+    let mut calls = run.failed_at.as_ref()?.waiting.rows.iter().filter(|row| row.is_call);
+    let ThreadRow { name, place, details, .. } = calls.next()?;
+    let (file, line) = place.as_ref()?.rsplit_once(':')?;
+    let callers = details.first().map(|callers| format!(", {callers}")).unwrap_or_default();
+    Some(format!("{name} is at {file}:{line}{}", callers.replace(&format!("{file}:"), "line ")))
 }
 
 fn are_alike(one: &ThreadRow, next: &ThreadRow) -> bool {

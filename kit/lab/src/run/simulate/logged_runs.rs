@@ -13,8 +13,11 @@ use std::io;
 use std::sync::PoisonError;
 use trace::states::{self, Record, ViewProblem};
 
-/// At most this many failures of one kind are kept per test.
+/// At most this many failures of one kind are kept per test, or one if they are long.
 const MAX_KEPT_PER_CAUSE: usize = 3;
+
+/// With its log, a run of more scheduling points takes over a second in the unoptimized build.
+const MAX_QUICK_POINTS: u64 = 100_000;
 
 /// The explanation if a seed behaves differently without the seeds before it.
 const STATE_LEAK_HINT: &str = "state leaks from one seed to the next, usually through a `static`";
@@ -46,6 +49,13 @@ impl Runner<'_> {
         seeds: Seeds,
         expected: Option<&Run>,
     ) -> io::Result<Option<LoggedRun>> {
+        // Raft's steps would take much of the time, and seldom explain the failure of a service.
+        let is_long_wait = expected.filter(|run| is_slow_to_log(run)).is_some_and(|run| {
+            CauseId::from_id(&run.failure_cause().id).is_some_and(CauseId::is_of_open_call)
+        });
+        if is_long_wait && self.request.views == Views::Logged {
+            return self.log_once(selected, seeds, Views::Off);
+        }
         let logged = self.log_once(selected, seeds, self.request.views)?;
         let Some(logged) = logged else { return Ok(None) };
         let view = states::file::place_of_view(&logged.files.file(states::file::NAME));
@@ -161,6 +171,7 @@ impl Runner<'_> {
         // Runs that passed are counted separately, so that they leave room for the failures.
         let (passes, limit) = match result.verdict {
             RunVerdict::Pass => (true, MAX_KEPT_RUNS),
+            _ if is_slow_to_log(result) => (false, 1),
             _ => (false, MAX_KEPT_PER_CAUSE),
         };
         let alike = cause_counts.values().filter(|kind| kind.is_pass == passes);
@@ -238,6 +249,10 @@ impl Runner<'_> {
             .simulate_like(selected, seeds, Some(expected))?
             .filter(|played| played.result.verdict != RunVerdict::Stopped))
     }
+}
+
+pub fn is_slow_to_log(run: &Run) -> bool {
+    run.simulated.as_ref().and_then(|it| it.points).is_some_and(|it| it > MAX_QUICK_POINTS)
 }
 
 /// Whether the machine has ended a run, which says nothing about the view.

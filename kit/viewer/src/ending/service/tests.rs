@@ -73,8 +73,24 @@ fn the_operation_on_which_a_verdict_rests_is_shown_however_old_it_is() {
 fn the_retries_of_a_waiting_client_share_a_line() {
     let retries = "client 1 -> S0 KV.Get silent\n".repeat(30);
     let steps = format!("{OPERATION}\nclient 1 called\n{retries}at 60000\n!! it waits");
-    let shown = shown(&with_contents(&steps), 1);
+    let shown = shown(&with_contents(&steps), 12);
     assert_eq!(shown.last(), Some(&(String::from(EXCHANGE), 31)));
+}
+
+#[test]
+fn a_reply_that_never_arrives_says_so() {
+    let steps = OPERATION.replace("delivered silent", "lost reply") + "\n!! wrong";
+    let shown = shown(&with_contents(&steps), 12);
+    assert!(shown.contains(&(format!("{EXCHANGE}, REPLY LOST"), 1)), "{shown:?}");
+}
+
+#[test]
+fn the_requests_of_an_operation_have_its_key_in_the_log() {
+    let entries = Entry::of_trace(&with_contents(OPERATION), None);
+    for entry in entries {
+        let key = entry.text.contains("client 1").then_some("\"a\"");
+        assert_eq!(entry.key.as_deref(), key, "{entry:?}");
+    }
 }
 
 #[test]

@@ -1,0 +1,172 @@
+use super::*;
+use crate::Language;
+use course::{Cause, CauseId, Run, RunVerdict};
+use proptest::prelude::*;
+use proptest::test_runner::RngSeed;
+use trace::EventKind;
+use trace::file::{AnnotatedTrace, StepLabel};
+use viewer::mentions;
+
+/// The key "k2" is in shard 0.
+const SHARDED: &str = r#"groups C:1 G1:3 G2:3
+    client 0 called | query
+    client 0 returned | configuration 1 [1, 1]
+    client 1 called | put "k2" "v" at version 0
+    client 1 -> G1.0 KV.Use silent | Put | NotLeader
+    client 1 -> G1.1 KV.Use silent | Put | Ok
+    client 1 returned | Ok"#;
+
+/// Reads steps in which the texts of operations, requests and replies follow bars.
+fn annotated(steps: &str) -> AnnotatedTrace {
+    let plain: Vec<&str> = steps.lines().filter_map(|line| line.split(" |").next()).collect();
+    let mut texts = steps.lines().flat_map(|line| line.split(" |").skip(1));
+    let mut next = || texts.next().expect("a text").trim().to_owned();
+    let mut trace = AnnotatedTrace::from(trace_text::trace(&plain.join("\n")));
+    for event in &mut trace.trace.events {
+        match &mut event.what {
+            EventKind::Called { operation: text, .. }
+            | EventKind::Returned { result: text, .. } => *text = next(),
+            EventKind::Sent { call } if call.fact.is_none() => {
+                _ = trace.requests.insert(call.number, next())
+            }
+            EventKind::Answered { fact: None, .. } => {
+                _ = trace.replies.insert(event.number, next())
+            }
+            EventKind::Saved { snapshot_bytes, .. } => *snapshot_bytes = 1,
+            EventKind::Step { .. } => {
+                trace.step_labels.insert(event.number, StepLabel { kind: next(), server: None });
+            }
+            _ => {}
+        }
+    }
+    trace
+}
+
+/// Returns the heading and the rows of a story, for a failure after five seconds.
+fn told(steps: &str, id: CauseId, message: &str) -> Vec<String> {
+    let trace = annotated(&format!("{steps}\nat 5000\n!! {message}"));
+    let mut cause = Cause::new(CauseKind::Check, id, "");
+    cause.values.extend(message.split_once('=').map(|(name, value)| (name.into(), value.into())));
+    let run = Run { verdict: RunVerdict::Fail, cause: Some(cause), ..Run::default() };
+    let evidence = Evidence { run: &run, trace: Some(&trace), folder: None, sources: "".as_ref() };
+    let Finding { seen, details, .. } = story(&evidence).expect("a story");
+    let rows = [seen].into_iter().chain(details.into_iter().map(|row| row.text));
+    rows.map(|row| row.text(Language::English)).collect()
+}
+
+/// Repeats steps 40 times, until the failure.
+fn looped(steps: &str) -> String {
+    (10..50).map(|round| format!("at {round}00\n{steps}\n")).collect()
+}
+
+#[test]
+fn a_key_that_is_not_served_has_the_moves_and_restarts_of_its_shard() {
+    let retries = looped("client 1 -> G2.0 KV.Use silent | Get | WrongGroup");
+    let steps = format!(
+        r#"{SHARDED}
+        -- client 2: change to configuration 2 [2, 2] | note
+        client 2 -> G1.1 KV.Move silent | Freeze {{ shard: 1, number: 0 }} | Keys
+        client 2 -> G1.1 KV.Move silent | Freeze {{ shard: 0, number: 2 }} | Keys
+        client 2 -> G2.0 KV.Move | Install(0, 2)
+        G2.0 saved
+        G2.0 restarted
+        client 1 called | get "k2"
+        client 1 -> C0 KV.Get silent | Get | "{{\"number\":2,".. (99 bytes)
+        {retries}client 1 -> G2.0 KV.Use arrived | Get"#
+    );
+    let expected = [
+        r#"of key "k2" in shard 0, which G2 owns in configuration 2"#,
+        r#"client 1 to G1: put "v" at version 0 -> Ok"#,
+        "client 2 to G1: Freeze{number: 2} -> Keys",
+        "client 2 to G2: Install(0, 2), NEVER ARRIVES",
+        "G2.0 restarted from a snapshot",
+        "configuration 2 gives the shard to G2",
+        "client 1 to G2: Get -> WrongGroup, 40 times",
+    ];
+    assert_eq!(told(&steps, CauseId::ClerkAnswered, "it waits"), expected);
+}
+
+#[test]
+fn a_change_without_effect_has_the_lost_reply_of_its_controller() {
+    let put = r#"Put("{\"number\":2,".. (99 bytes))"#;
+    let steps = format!(
+        "{SHARDED}\na: client 2 -> C0 KV.Put arrived | {put}\na answered silent | Ok\na lost reply\n\
+         client 2 -> C0 KV.Put silent | {put} | Version"
+    );
+    let expected = [
+        "client 2 to C0: Put(<config 2>) -> Ok, REPLY LOST",
+        "client 2 to C0: Put(<config 2>) -> Version",
+    ];
+    assert_eq!(told(&steps, CauseId::ChangeTakesEffect, "no change")[1..], expected);
+}
+
+#[test]
+fn a_repeated_append_has_its_attempts() {
+    let steps = r#"client 1 called | append "a" "xx"
+        a: client 1 -> S0 KV.Append arrived | Append(7)
+        a answered silent | Ok
+        a lost reply
+        client 1 -> S1 KV.Append silent | Append(8) | Ok
+        client 1 returned |
+        client 1 called | append "a" "yy"
+        client 1 returned |
+        client 1 called | get "a"
+        client 1 returned | 6 bytes"#;
+    let expected =
+        ["client 1 to S0: Append(7) -> Ok, REPLY LOST", "client 1 to S1: Append(8) -> Ok"];
+    for value in ["repeated_append=xx", "spoiled_byte=1"] {
+        assert_eq!(told(steps, CauseId::ReadsLastWrite, value)[1..3], expected);
+    }
+}
+
+#[test]
+fn a_read_without_a_round_and_a_handler_that_hangs_are_named() {
+    let round = "S0 -> S1 AppendEntries t1 matched";
+    let asks = "client 1 called | get \"a\"\na: client 1 -> S0 KV.Get arrived | Get";
+    let answers = "a answered silent | Old\nclient 1 returned | 3 bytes";
+    let read =
+        |steps: [&str; 3]| told(&steps.join("\n"), CauseId::ReadsLastWrite, "stale").remove(1);
+    assert_eq!(read([asks, round, answers]), "client 1 to S0: get -> 3 bytes");
+    assert!(read([round, asks, answers]).ends_with("answered before any peer replied"));
+    assert!(told(asks, CauseId::ClerkAnswered, "it waits")[1].ends_with("has not returned"));
+}
+
+#[test]
+fn a_lock_names_the_writer_of_its_value_and_its_holder() {
+    let put = "client 1 called | put \"A\" \"me\" at version 0\nclient 1 returned | Maybe";
+    let polls = looped("client 2 called | get \"A\"\nclient 2 returned | \"me\" with version 1");
+    let acquired = "-- client 1 has acquired \"A\" | lock-acquired\n";
+    let released = format!("{acquired}-- client 1 releases \"A\" | lock-released\n");
+    for (steps, holder, end) in [
+        ("", "nobody", ", and who is still in `acquire`"),
+        (acquired, "client 1", ""),
+        (&released, "nobody", ""),
+    ] {
+        let rows =
+            told(&format!("{put}\n{steps}{polls}at 4999"), CauseId::LockAcquired, "it waits");
+        let value = "Its value is from client 1, whose put said Maybe";
+        assert_eq!(rows[0], format!("{holder} holds \"A\". {value}{end}"));
+        assert!(rows[rows.len() - 1].ends_with("with version 1, 40 times"), "{rows:?}");
+    }
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig {
+        rng_seed: RngSeed::Fixed(1),
+        ..ProptestConfig::with_cases(200)
+    })]
+
+    #[test]
+    fn a_key_has_the_shard_that_the_handout_gives_it(key in "[a-z0-9-]{0,9}") {
+        let trace = annotated(SHARDED);
+        let shard = Timeline::of(&trace, &[]).shard_of(&format!("{key:?}"));
+        prop_assert_eq!(shard, Some(shardcfg::shard_of(&key)));
+    }
+
+    #[test]
+    fn any_contents_become_short_and_any_key_is_found(text in r#"[a1é"\\(){}\[\]:, ]{0,300}"#) {
+        prop_assert!(short::contents(&text, Some(1)).chars().count() <= 74);
+        let operation = format!("put {text:?} \"value\"");
+        prop_assert_eq!(mentions::key(&operation).map(String::from), Some(format!("{text:?}")));
+    }
+}

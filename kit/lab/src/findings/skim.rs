@@ -1,0 +1,71 @@
+//! Reads only what explains the failure of a service, if its run is long. A clerk that retries for a
+//! minute leaves 40 MB of events. Most are Raft's, and parsing them takes longer than the run.
+
+use course::{CauseId, Run, SortedSet};
+use std::path::Path;
+use trace::file::{self, AnnotatedTrace};
+use trace::{Append, Entries as _, Event, EventKind, Fact};
+use viewer::gaps::complete_from;
+
+/// The unoptimized runner explains and draws this many bytes of events in about a second.
+const LONG_BYTES: u64 = 2 << 20;
+
+/// The end of a file is read in full, because it shows the state of the servers.
+const END_BYTES: u64 = 1 << 20;
+
+/// Whether this file of events takes seconds to read.
+pub fn is_long(path: &Path) -> bool {
+    path.metadata().is_ok_and(|file| file.len() > LONG_BYTES)
+}
+
+/// Returns `None` if the whole file is needed, or is quick to read.
+pub fn read(path: &Path, run: &Run) -> Option<AnnotatedTrace> {
+    CauseId::from_id(&run.failure_cause().id).filter(|id| id.is_of_service() && is_long(path))?;
+    let mut left = path.metadata().ok()?.len();
+    let mut with_snapshot = SortedSet::new();
+    let mut is_wanted = |line: &[u8]| {
+        left = left.saturating_sub(line.len() as u64 + 1);
+        left < END_BYTES || is_needed(&String::from_utf8_lossy(line), &mut with_snapshot)
+    };
+    file::read_chosen(path, &mut is_wanted).ok().filter(|trace| !is_raft_stuck(trace))
+}
+
+/// Looks at the line as the kit writes it. Any other line is parsed. Quotes inside texts are
+/// escaped, so no text can pass for a field.
+fn is_needed(line: &str, with_snapshot: &mut SortedSet<String>) -> bool {
+    let Some(kind) = line.split(',').skip(2).find_map(|field| field.strip_prefix("\"what\":"))
+    else {
+        return true;
+    };
+    match kind {
+        "\"planned\"" | "\"delivered\"" | "\"logged\"" => false,
+        // Raft's requests end with their facts, and most of its replies with `true` or `false`.
+        "\"arrived\"" => line.rsplit(',').nth(3).is_none_or(|call| !call.ends_with("}}}")),
+        "\"sent\"" => !line.ends_with("}}}}"),
+        "\"answered\"" => !line.ends_with("e}}}"),
+        "\"saved\"" if line.ends_with(":0}") => false,
+        // One save is enough to show that a server has a snapshot.
+        "\"saved\"" => with_snapshot.insert(line.rsplit(',').nth(3).unwrap_or(line).to_owned()),
+        _ => true,
+    }
+}
+
+/// Whether a group has had no leader at the end, or a leader that has not committed what it had.
+fn is_raft_stuck(trace: &AnnotatedTrace) -> bool {
+    let end = &trace.events[complete_from(&trace.events)..];
+    trace.header.all_groups().into_iter().any(|(_, servers)| {
+        let own = |event: &&Event| event.what.server().is_some_and(|it| servers.contains(&it));
+        let requests = end.iter().filter(own).filter_map(|event| match &event.what {
+            EventKind::Arrived { call, .. } => call.fact.as_ref(),
+            _ => None,
+        });
+        let mut appends = requests.clone().filter_map(Append::of);
+        match (appends.next(), appends.next_back()) {
+            (Some(first), Some(last)) => last.commit < first.last(),
+            _ => requests.clone().any(|fact| matches!(fact, Fact::RequestVote { .. })),
+        }
+    })
+}
+
+#[cfg(test)]
+mod tests;

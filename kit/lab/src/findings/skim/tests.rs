@@ -1,0 +1,29 @@
+use super::*;
+
+#[test]
+fn rafts_routine_is_skipped_and_a_services_messages_are_not() {
+    let steps = "S0 -> S1 AppendEntries t1 [1] matched\nS0 -> S1 RequestVote t2 refused\n\
+                 client 1 called\nclient 1 -> S0 KV.Get silent\nS1 crashed";
+    let trace = trace_text::trace(&format!("not started\n{steps}"));
+    let mut file = Vec::new();
+    let mut writer = file::Writer::begin(&mut file, trace.header, usize::MAX).expect("in memory");
+    trace.events.iter().for_each(|event| writer.write(event));
+    let file = String::from_utf8(file).expect("JSON");
+    let needed = file.lines().skip(1).filter(|line| is_needed(line, &mut SortedSet::new()));
+    let kinds: Vec<&str> = needed.filter_map(|line| line.split('"').nth(7)).collect();
+    assert_eq!(kinds, ["called", "sent", "arrived", "answered", "crashed"]);
+    assert!(is_needed(r#"{"what": "planned"}"#, &mut SortedSet::new()));
+}
+
+#[test]
+fn a_group_that_does_not_commit_needs_all_events() {
+    let first = "S0 -> S1 AppendEntries t1 [1] matched";
+    for (steps, is_stuck) in [
+        (format!("{first}\nS0 -> S1 AppendEntries t1 after 1(t1) [1] commit 1 matched"), false),
+        (format!("{first}\n{first}"), true),
+        (String::from("S0 -> S1 RequestVote t2 refused"), true),
+        (String::from("client 1 -> S0 KV.Get silent"), false),
+    ] {
+        assert_eq!(is_raft_stuck(&trace_text::trace(&steps).into()), is_stuck, "{steps}");
+    }
+}
