@@ -1,5 +1,5 @@
 //! Shows the kit which of your values is which variable of figure 2. The report of a simulated
-//! failure then names the first step of your code that departs from the paper.
+//! failure then names the step of your code that departs from the paper.
 //!
 //! A view is optional, and never affects a verdict. It is called only when a failure is replayed.
 //!

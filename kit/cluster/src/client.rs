@@ -12,7 +12,7 @@ use log::debug;
 use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::sync::Arc;
-use trace::{EventKind, Party};
+use trace::{About, EventKind, Party};
 
 /// An operation of a [`Clerk`].
 #[derive(Debug, Clone, Serialize, Deserialize)]
@@ -154,7 +154,8 @@ impl Client {
             Kind::Get => format!("get {key:?}"),
             _ => format!("{kind} {key:?} {value:?}"),
         };
-        events.record(EventKind::Called { client: number, operation: called });
+        let called = EventKind::Called { client: number, operation: called };
+        events.record_about(called, &|| Some(operation.about()));
         let read = self.clerk.perform(&operation);
         let has_read = kind == Kind::Get && events.is_kept();
         let result = if has_read { format!("{} bytes", read.len()) } else { String::new() };
@@ -198,6 +199,17 @@ impl Client {
     pub fn ensure(&self, held: bool, key: &str, otherwise: impl FnOnce() -> CheckFailure) {
         if !held {
             self.shared.fail_at_read(key, otherwise());
+        }
+    }
+}
+
+impl Operation {
+    fn about(&self) -> About {
+        let Operation { kind, key, value } = self.clone();
+        match kind {
+            Kind::Get => About::Get { key },
+            Kind::Put => About::Put { key, value, version: None },
+            Kind::Append => About::Append { key, value },
         }
     }
 }

@@ -35,8 +35,8 @@ pub struct Cause {
     /// The source line that detected the failure (`file:line`).
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub place: Option<String>,
-    /// The log `index` that the failure concerns, the `part` and the `task` that are open, or the
-    /// text of a `missing_append` or a `repeated_append`.
+    /// The log `index` or the `client` that the failure concerns, the `part` and the `task` that
+    /// are open, the text of a `missing_append` or a `repeated_append`, or a `spoiled_byte` in it.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub values: BTreeMap<String, String>,
     /// The ids of other causes and of clues that may explain this failure.

@@ -19,7 +19,6 @@ mod elections;
 mod entries;
 mod history;
 mod members;
-mod sending;
 mod snapshot_terms;
 mod snapshots;
 
@@ -107,7 +106,7 @@ fn standstill(trace: &Trace, end: usize, cause: &Cause) -> Vec<Finding> {
     let mut elections = elections::Elections::default();
     let mut entries = entries::Entries::new(trace.header.servers);
     let mut conflicts = conflicts::Conflicts::default();
-    let (mut sending, mut snapshots) = <(sending::Sending, snapshots::Snapshots)>::default();
+    let mut snapshots = snapshots::Snapshots::default();
     let mut members = members::Members::default();
     let mut needless = NeedlessElections::default();
     // What seems to be missing before a gap in the file may have happened in the gap.
@@ -120,7 +119,6 @@ fn standstill(trace: &Trace, end: usize, cause: &Cause) -> Vec<Finding> {
             elections.see(event, &cluster);
             entries.see(event, &seen, &cluster);
             conflicts.see(event);
-            sending.see(event, &cluster);
             members.see(event, &cluster);
             needless.see(event);
         }
@@ -135,7 +133,6 @@ fn standstill(trace: &Trace, end: usize, cause: &Cause) -> Vec<Finding> {
         Some(leader) => (snapshots.clue(leader, &cluster))
             .or_else(|| conflicts.clue(leader, &cluster))
             .or_else(|| entries.clue(at, leader, &cluster))
-            .or_else(|| sending.clue(at, leader, &cluster))
             .map(|clue| with_sender(clue, leader, &trace.events[..end])),
         None => (elections.clue(at, &trace.header)).or_else(|| {
             elections.no_election(at, &cluster).filter(|_| cause.is(CauseId::NoLeader))
@@ -154,11 +151,9 @@ fn standstill(trace: &Trace, end: usize, cause: &Cause) -> Vec<Finding> {
 fn with_sender(mut clue: Finding, leader: usize, events: &[Event]) -> Finding {
     let kind = match clue.id {
         "snapshot-sent-again" => FactKind::InstallSnapshot,
-        "next-index-stuck"
-        | "conflict-not-resolved"
-        | "commit-index-not-sent"
-        | "commit-index-stuck"
-        | "entry-not-sent" => FactKind::AppendEntries,
+        "next-index-stuck" | "conflict-not-resolved" | "commit-index-stuck" => {
+            FactKind::AppendEntries
+        }
         _ => return clue,
     };
     let is_request = |event: &&Event| match &event.what {

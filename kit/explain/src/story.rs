@@ -9,9 +9,9 @@ use subject::Subject;
 use timeline::Timeline;
 use trace::Event;
 
+mod contents;
 mod heading;
 mod requests;
-mod short;
 mod subject;
 mod surroundings;
 #[cfg(test)]
@@ -57,6 +57,14 @@ fn story(evidence: &Evidence<'_>) -> Option<Finding> {
     }
     let timeline = Timeline::of(trace, crate::until_failure(&trace.events)?);
     let subject = Subject::of(&timeline, &cause)?;
+    // A history is checked at the end of a test, long after the operation that was wrong.
+    let timeline = match subject.last_event(&timeline) {
+        Some(last) => {
+            let end = timeline.events.partition_point(|event| event.number <= last);
+            Timeline::of(trace, &timeline.events[..end])
+        }
+        None => timeline,
+    };
     let mut rows = requests::rows(&timeline, &subject);
     rows.extend(surroundings::rows(&timeline, &subject));
     let mut finding = Finding::new(Kind::Story, "story", heading::of(&timeline, &subject));

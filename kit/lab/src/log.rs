@@ -18,7 +18,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 use trace::file::{self, name_parts, selects_server};
 use viewer::entry::{QUIET, TOPICS};
-use viewer::{Columns, Entry, mentions};
+use viewer::{Columns, Entry};
 
 mod follow;
 mod loops;
@@ -85,11 +85,10 @@ fn entry_in(line: &[u8]) -> Option<Entry> {
 
 fn printable_entry(entry: Entry) -> Entry {
     Entry {
-        at: entry.at,
         server: entry.server.as_deref().map(without_controls),
         topic: without_controls(&entry.topic),
         text: without_controls(&entry.text),
-        key: entry.key,
+        ..entry
     }
 }
 
@@ -226,7 +225,7 @@ impl LogArguments {
         if let Some(key) =
             self.key.as_ref().filter(|_| !log.entries.iter().any(|it| self.has_key(it)))
         {
-            return Err(format!("the log has no operation on the key {key}"));
+            return Err(format!("the log has no operation on the key {key:?}"));
         }
         let servers = self.servers.iter().flatten();
         let is_there = |asked: &str| log.servers.iter().any(|name| selects_server(name, asked));
@@ -249,7 +248,7 @@ impl LogArguments {
     }
 
     fn has_client(&self, entry: &Entry) -> bool {
-        self.client.is_none() || mentions::client(&entry.text) == self.client
+        self.client.is_none() || entry.client == self.client
     }
 
     fn has_key(&self, entry: &Entry) -> bool {

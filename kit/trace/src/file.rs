@@ -7,6 +7,7 @@
 //! The functions that read are `#[inline]`, so that only a crate that calls them compiles the
 //! parser. The tests never do, and their optimized build would take much longer.
 
+use crate::About;
 #[allow(deprecated)]
 pub use crate::earlier::{ReadError, is_meant};
 use crate::event::{Call, Event, EventKind};
@@ -67,6 +68,18 @@ pub struct StepLabel {
     pub server: Option<String>,
 }
 
+/// The fields of a line for which an [`Event`] has no place.
+#[doc(hidden)]
+#[derive(Debug, Clone, Default, Serialize)]
+pub struct Extras {
+    #[serde(flatten)]
+    pub label: Option<StepLabel>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub contents: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub about: Option<About>,
+}
+
 /// A trace, with the fields of its file for which an [`Event`] has no place.
 #[derive(Debug, Clone, PartialEq)]
 #[non_exhaustive]
@@ -78,6 +91,9 @@ pub struct AnnotatedTrace {
     pub requests: BTreeMap<u64, String>,
     /// The same for replies, by the number of the event in which one is sent or delivered.
     pub replies: BTreeMap<u64, String>,
+    /// The values behind operations, results and steps, by the numbers of their events.
+    #[doc(hidden)]
+    pub about: BTreeMap<u64, About>,
     /// The records of the file of states that belongs to the events, if there is one.
     #[doc(hidden)]
     pub states: Vec<states::Record>,
@@ -92,6 +108,10 @@ impl AnnotatedTrace {
             EventKind::Step { .. } => {
                 let label = serde_json::from_slice(line).ok();
                 self.step_labels.extend(label.map(|label| (event.number, label)));
+                self.about.extend(read_about(line).map(|about| (event.number, about)));
+            }
+            EventKind::Called { .. } | EventKind::Returned { .. } => {
+                self.about.extend(read_about(line).map(|about| (event.number, about)));
             }
             EventKind::Sent { call } => {
                 self.requests.extend(read_contents(call, line).map(|text| (call.number, text)));
@@ -120,6 +140,7 @@ impl From<Trace> for AnnotatedTrace {
             step_labels: BTreeMap::new(),
             requests: BTreeMap::new(),
             replies: BTreeMap::new(),
+            about: BTreeMap::new(),
             states: Vec::new(),
         }
     }
@@ -163,16 +184,12 @@ impl<W: Write> Writer<W> {
 
     /// Like [`write`](Writer::write), and adds the label of a step.
     pub fn write_with_label(&mut self, event: &Event, label: Option<&StepLabel>) {
-        self.write_annotated(event, label, None);
+        self.write_annotated(event, &Extras { label: label.cloned(), ..Extras::default() });
     }
 
-    pub(crate) fn write_annotated(
-        &mut self,
-        event: &Event,
-        label: Option<&StepLabel>,
-        contents: Option<&str>,
-    ) {
-        let Some(line) = line(event, label, contents) else { return };
+    #[doc(hidden)]
+    pub fn write_annotated(&mut self, event: &Event, extras: &Extras) {
+        let Some(line) = line(event, extras) else { return };
         if line.len() > self.left || self.out.write_all(&line).is_err() {
             self.left = 0;
         }
@@ -187,17 +204,15 @@ impl<W: Write> Writer<W> {
 
 /// Returns an event's line. Not generic, for the same reason as
 /// [`EventKind::to_json`](crate::EventKind::to_json).
-fn line(event: &Event, label: Option<&StepLabel>, contents: Option<&str>) -> Option<Vec<u8>> {
+fn line(event: &Event, extras: &Extras) -> Option<Vec<u8>> {
     #[derive(Serialize)]
     struct Line<'l> {
         #[serde(flatten)]
         event: &'l Event,
         #[serde(flatten)]
-        label: Option<&'l StepLabel>,
-        #[serde(skip_serializing_if = "Option::is_none")]
-        contents: Option<&'l str>,
+        extras: &'l Extras,
     }
-    let mut line = serde_json::to_vec(&Line { event, label, contents }).ok()?;
+    let mut line = serde_json::to_vec(&Line { event, extras }).ok()?;
     line.push(b'\n');
     Some(line)
 }
@@ -234,6 +249,15 @@ pub fn read_chosen(
     is_wanted: &mut dyn FnMut(&[u8]) -> bool,
 ) -> io::Result<AnnotatedTrace> {
     read_lines(BufReader::new(File::open(path)?), is_wanted)
+}
+
+#[inline]
+fn read_about(line: &[u8]) -> Option<About> {
+    #[derive(Deserialize)]
+    struct Line {
+        about: Option<About>,
+    }
+    serde_json::from_slice::<Line>(line).ok()?.about
 }
 
 /// Returns the contents in the line of a message, if no fact describes the call.

@@ -3,7 +3,7 @@
 
 use crate::shard_action::ShardAction;
 use crate::views::{Change, StepNotes, Views};
-use crate::{mentions, words};
+use crate::words;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 use trace::file::{AnnotatedTrace, Header, name_parts};
@@ -19,8 +19,9 @@ pub struct Entry {
     /// The topic: the last part of a log line's topic, or one of [`TOPICS`].
     pub topic: String,
     pub text: String,
-    /// The key of the operation that the entry belongs to, with its quotes.
+    /// The key of the operation that the entry belongs to.
     pub key: Option<String>,
+    pub client: Option<usize>,
 }
 
 /// The topics of entries that do not come from a log.
@@ -54,7 +55,7 @@ impl Entry {
         let mut views = Views::new(trace, notes);
         let mut keys = Keys::default();
         for event in &trace.events {
-            let key = keys.of(event);
+            let key = keys.of(event, trace);
             while let Some(change) = views.next_before(event) {
                 entries.push(Entry::of_change(&change, event, &trace.header));
                 action = None;
@@ -87,6 +88,7 @@ impl Entry {
             topic: String::from(topic),
             text: change.text(),
             key: None,
+            client: None,
         }
     }
 
@@ -137,7 +139,12 @@ impl Entry {
             _ => words::server(event, header).map(|server| header.server_name(server)),
         };
         let at = event.at;
-        Some(Entry { at, server, topic: String::from(topic), text, key: None })
+        let client = match (&event.what, event.what.call().and_then(|call| call.from)) {
+            (&EventKind::Called { client, .. } | &EventKind::Returned { client, .. }, _)
+            | (_, Some(Party::Client(client))) => Some(client),
+            _ => None,
+        };
+        Some(Entry { at, server, topic: String::from(topic), text, key: None, client })
     }
 
     /// Returns the entry for a line of `log.txt`: `  2.290134 S3 raft::election     votes
@@ -153,8 +160,8 @@ impl Entry {
         let (topic, rest) = rest.trim_start().split_once(' ')?;
         let (text, _thread) = rest.trim_start().rsplit_once("  [")?;
         let topic = if topic == "cluster" { "test" } else { last_part(topic) };
-        let key = mentions::key(text).filter(|_| topic == "client").map(String::from);
-        Some(Entry { at, server, topic: String::from(topic), text: text.trim().to_owned(), key })
+        let text = text.trim().to_owned();
+        Some(Entry { at, server, topic: String::from(topic), text, key: None, client: None })
     }
 }
 
@@ -167,11 +174,12 @@ struct Keys<'t> {
 
 impl<'t> Keys<'t> {
     /// Takes the next event, and returns its key.
-    fn of(&mut self, event: &'t Event) -> Option<&'t str> {
+    fn of(&mut self, event: &Event, trace: &'t AnnotatedTrace) -> Option<&'t str> {
         match &event.what {
-            EventKind::Called { client, operation } => {
-                self.of_clients.insert(*client, mentions::key(operation)?);
-                mentions::key(operation)
+            EventKind::Called { client, .. } => {
+                let key = trace.about.get(&event.number)?.key()?;
+                self.of_clients.insert(*client, key);
+                Some(key)
             }
             EventKind::Returned { client, .. } => self.of_clients.remove(client),
             EventKind::Sent { call } => {

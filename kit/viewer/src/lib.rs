@@ -20,7 +20,6 @@ mod ending;
 pub mod entry;
 pub mod evidence;
 pub mod gaps;
-pub mod mentions;
 mod parting;
 pub mod perfetto;
 mod picture;

@@ -5,6 +5,7 @@ use harness::{CheckFailure, failure};
 use kvsrv1::{KvClerk, PutError};
 use labrt::time::Duration;
 use linear::versioned::{Action, Status};
+use trace::About;
 
 /// Within this time, no clerk gives up on a call, because the network itself may take longer.
 const SHORTEST_PATIENCE: Duration = Duration::from_millis(20);
@@ -105,7 +106,7 @@ impl Client {
     #[track_caller]
     pub fn fail(&self, failure: CheckFailure) -> ! {
         self.history.check();
-        self.history.cluster.fail(failure)
+        self.history.cluster.fail(failure.with_value(Some(("client", self.number.to_string()))))
     }
 }
 
@@ -114,7 +115,15 @@ impl KvClerk for Client {
         let Client { history, number, clerk, .. } = self;
         let index = history.begin(*number, key, Action::Get { read: None });
         let what = format!("get {key:?}");
-        let done = history.cluster.operation(*number, what, || clerk.get(key), describe_read);
+        let about = |answer: Option<&Option<(String, u64)>>| match answer {
+            None => Some(About::Get { key: key.to_owned() }),
+            Some(None) => None,
+            Some(Some((value, version))) => {
+                Some(About::Read { value: shortened(value), version: *version })
+            }
+        };
+        let work = || clerk.get(key);
+        let done = history.cluster.operation_about(*number, what, work, describe_read, about);
         history.end(index, Action::Get { read: done.answer.clone() }, done.event);
         done.answer
     }
@@ -128,8 +137,19 @@ impl KvClerk for Client {
         let calls_before = history.calls_of(*number);
         let what = format!("put {key:?} {:?} at version {version}", shortened(value));
         let work = || clerk.put(key, value, version);
-        let done =
-            history.cluster.operation(*number, what, work, |it| format!("{:?}", status(*it)));
+        let about = |answer: Option<&Result<(), PutError>>| {
+            Some(match answer {
+                None => About::Put {
+                    key: key.to_owned(),
+                    value: shortened(value),
+                    version: Some(version),
+                },
+                Some(Err(PutError::Maybe)) => About::Status { is_done: None },
+                Some(said) => About::Status { is_done: Some(said.is_ok()) },
+            })
+        };
+        let in_words = |said: &_| format!("{:?}", status(*said));
+        let done = history.cluster.operation_about(*number, what, work, in_words, about);
         history.end(index, action(status(done.answer)), done.event);
         *last_put = Some(done.event);
         let has_repeated = history.calls_of(*number) > calls_before + 1;

@@ -1,11 +1,13 @@
 //! Checks that no two clients hold a lock at the same time.
 
 use crate::client::Client;
-use harness::{failure, proved_wrong, step};
+use harness::log::step_about;
+use harness::{failure, proved_wrong};
 use kvsrv1::Lock;
 use labrt::record::Mutex;
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use trace::{About, LockStep};
 
 /// The client that holds each lock. A client is listed only after `acquire` has returned and before
 /// `release` is called, so a correct lock never has two. Clones share the list.
@@ -22,9 +24,10 @@ struct Holder {
 impl Holders {
     #[track_caller]
     pub fn acquire(&self, name: &str, lock: &mut Lock, client: &mut Client) {
-        lock.acquire(client);
         let number = client.number();
-        step!(LockAcquired, "client {number} has acquired the lock {name:?}");
+        announce(number, name, LockStep::Asks);
+        lock.acquire(client);
+        announce(number, name, LockStep::Holds);
         let holder = Holder { client: number, last_put: client.last_put };
         let earlier = self.0.lock().insert(name.to_owned(), holder);
         if let Some(Holder { client: other, last_put }) = earlier {
@@ -39,7 +42,17 @@ impl Holders {
 
     pub fn release(&self, name: &str, lock: &mut Lock, client: &mut Client) {
         self.0.lock().remove(name);
-        step!(LockReleased, "client {} releases the lock {name:?}", client.number());
+        announce(client.number(), name, LockStep::Releases);
         lock.release(client);
     }
+}
+
+fn announce(client: usize, name: &str, step: LockStep) {
+    let does = match step {
+        LockStep::Asks => "asks for",
+        LockStep::Holds => "has acquired",
+        LockStep::Releases => "releases",
+    };
+    let about = About::Lock { client, key: name.to_owned(), step };
+    step_about(Some(about), format_args!("client {client} {does} the lock {name:?}"));
 }

@@ -10,6 +10,7 @@ use labrt::time::Duration;
 pub struct Task<T> {
     /// What reports call the work: "the get of client 2".
     what: String,
+    client: Option<usize>,
     receiver: Receiver<T>,
     result: Option<T>,
 }
@@ -20,7 +21,13 @@ impl<T: Send + 'static> Task<T> {
         // If the test has failed, nobody is listening any more.
         let run = move || drop(sender.send(work()));
         thread::Builder::new().name("task").spawn(run).expect("cannot start the task's thread");
-        Task { what: what.into(), receiver, result: None }
+        Task { what: what.into(), client: None, receiver, result: None }
+    }
+
+    /// Names the client whose story a report tells if the work does not end.
+    #[must_use]
+    pub fn of_client(self, client: usize) -> Task<T> {
+        Task { client: Some(client), ..self }
     }
 
     /// Waits at most this long for the work to end. Returns whether it has.
@@ -40,7 +47,8 @@ impl<T: Send + 'static> Task<T> {
             Some(result) => result,
             None => {
                 let text = format!("{} has not ended within {limit:.0?}", self.what);
-                cluster.fail(CheckFailure::new(cause, text))
+                let client = self.client.map(|client| ("client", client.to_string()));
+                cluster.fail(CheckFailure::new(cause, text).with_value(client))
             }
         }
     }

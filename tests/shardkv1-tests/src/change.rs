@@ -70,7 +70,7 @@ impl Deployment {
         let number = client.number();
         step!("the requests of client {number} will be held, from its first one to a group");
         self.gates.hold_after_query(number);
-        let mut task = Task::start(what, move || work(&mut client));
+        let mut task = Task::start(what, move || work(&mut client)).of_client(number);
         self.await_trouble(number, &mut task);
         task
     }
@@ -104,7 +104,7 @@ impl Deployment {
             }
             controller.change_to(&new);
         });
-        Change { number, task }
+        Change { number, task: task.of_client(number) }
     }
 }
 

@@ -1,12 +1,14 @@
 //! A student's controller, whose queries are checked.
 
 use cluster::Cluster;
+use harness::log::step_about;
 use harness::{failure, proved_wrong, step};
 use labrt::record::Mutex;
 use shardcfg::Config;
 use shardkv1::ShardCtrler;
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use trace::About;
 
 /// What the controllers of a test have asked for and seen. Clones share this.
 #[derive(Clone, Default)]
@@ -33,18 +35,18 @@ pub struct Controller {
 impl Controller {
     pub(crate) fn init_config(&mut self, first: &Config) {
         self.configurations.0.lock().asked_for.push(first.clone());
-        self.run("store configuration 1".to_owned(), |it| it.init_config(first));
+        self.run("store configuration 1".to_owned(), Some(first), |it| it.init_config(first));
     }
 
     /// Finishes a change that another controller has begun.
     pub fn recover(&mut self) {
-        self.run("init_controller".to_owned(), ShardCtrler::init_controller);
+        self.run("init_controller".to_owned(), None, ShardCtrler::init_controller);
     }
 
     /// Asks for a change. It may fail if there are rivals.
     pub fn change_to(&mut self, new: &Config) {
         self.configurations.0.lock().asked_for.push(new.clone());
-        self.run(format!("change to {}", describe(new)), |it| it.change_config_to(new));
+        self.run(format!("change to {}", describe(new)), Some(new), |it| it.change_config_to(new));
     }
 
     /// Checks that a change without rivals has taken effect.
@@ -63,7 +65,9 @@ impl Controller {
     pub fn query(&mut self) -> Config {
         let latest = self.configurations.0.lock().seen.keys().next_back().copied().unwrap_or(0);
         let query = || self.students.query();
-        let config = self.cluster.operation(self.number, "query", query, describe).answer;
+        let values = |answer: Option<&Config>| answer.map(about);
+        let config =
+            self.cluster.operation_about(self.number, "query", query, describe, values).answer;
         let (was_asked_for, first_seen) = {
             let mut known = self.configurations.0.lock();
             let first_seen = known.seen.entry(config.number).or_insert(config.clone()).clone();
@@ -83,16 +87,22 @@ impl Controller {
         self.cluster.fail(failure)
     }
 
-    fn run(&mut self, what: String, work: impl FnOnce(&mut ShardCtrler)) {
+    fn run(&mut self, what: String, new: Option<&Config>, work: impl FnOnce(&mut ShardCtrler)) {
         let number = self.number;
         if self.may_be_cut_off {
-            step!("client {number}, a controller: {what}");
+            step_about(new.map(about), format_args!("client {number}, a controller: {what}"));
             work(&mut self.students);
             step!("client {number} has returned");
         } else {
-            self.cluster.operation(number, what, || work(&mut self.students), |()| String::new());
+            let values = |answer: Option<&()>| new.filter(|_| answer.is_none()).map(about);
+            let work = || work(&mut self.students);
+            self.cluster.operation_about(number, what, work, |()| String::new(), values);
         }
     }
+}
+
+fn about(config: &Config) -> About {
+    About::Configuration { number: config.number, owners: config.shards.to_vec() }
 }
 
 fn describe(config: &Config) -> String {

@@ -105,15 +105,16 @@ impl Conflicts {
         (0..header.servers).find_map(|follower| {
             let names = [leader, follower].map(|server| header.server_name(server));
             let known = &cluster.servers[leader];
-            let (acknowledged, has_snapshot) = (known.matched[follower], known.saved.1 > 0);
+            let has_snapshot = known.saved.1 > 0;
             let refused = self.refused.get(&(leader, follower)).filter(|it| it.term == term);
             let search = self.searches.get(&(leader, follower)).filter(|it| it.term == term);
+            // A leader need not go back behind what the follower has acknowledged.
+            let refused = refused.filter(|it| it.previous > known.matched[follower]);
             let refused = refused.filter(|it| it.repeats.is_standstill());
             refused
                 .map(|it| {
                     it.clue(
                         &names,
-                        acknowledged,
                         (has_snapshot, self.has_gone_back),
                         &cluster.servers[follower].log,
                     )
@@ -124,38 +125,18 @@ impl Conflicts {
 }
 
 impl UnansweredRefusal {
-    /// `acknowledged` is the last index that the follower has acknowledged to this leader.
     fn clue(
         &self,
         [leader, follower]: &[String; 2],
-        acknowledged: u64,
         (has_snapshot, has_gone_back): (bool, bool),
         followers_log: &trace::Log,
     ) -> Finding {
         let previous = self.previous;
         let Repeats { since, count, .. } = self.repeats;
-        if previous == 0 {
-            let seen = sentence!("refuses-index-zero", follower, since);
-            let mistakes = ["matching-entry-refused", "previous-entry-wrong"];
-            return Finding::clue("matching-entry-refused", seen, mistakes);
-        }
         if self.previous_term == 0 {
             let seen = sentence!("previous-term-zero", leader, follower, previous, since);
             let mistakes = ["previous-entry-wrong", "snapshot-term-not-used"];
             return Finding::clue("next-index-stuck", seen, mistakes);
-        }
-        if previous <= acknowledged {
-            let seen =
-                sentence!("refuses-acknowledged", follower, acknowledged, leader, previous, since);
-            let mistakes = [
-                "truncates-without-conflict",
-                "entries-misplaced",
-                "lock-released-midway",
-                "log-not-restored",
-                "snapshot-drops-tail",
-                "matching-entry-refused",
-            ];
-            return Finding::clue("matching-entry-refused", seen, mistakes);
         }
         let mismatch = self.mismatch(followers_log);
         let seen = sentence!("has-not-gone-back", follower, leader, since, mismatch, count);

@@ -15,8 +15,7 @@ const SIMULTANEOUS_WITHIN: Duration = Duration::from_millis(5);
 /// Something that happens in fewer terms may be an accident of the network.
 const MIN_TERMS: usize = 3;
 
-/// A candidate asks all other servers at the same time. A request that comes this much later has
-/// waited for something.
+/// The winner of an election sends its first heartbeat within this time.
 const MAX_REQUEST_GAP: Duration = Duration::from_millis(100);
 
 /// Without a leader, some server starts an election within this time.
@@ -112,7 +111,6 @@ impl Elections {
 
     pub(super) fn clue(&self, now: Duration, header: &Header) -> Option<Finding> {
         self.silent_winner(now, header)
-            .or_else(|| self.sequential_vote_requests(now, header))
             .or_else(|| self.unjustified_refusals(header))
             .or_else(|| self.simultaneous_elections(header))
     }
@@ -169,31 +167,6 @@ impl Elections {
             (true, "winner-sends-nothing"),
         ]);
         Some(Finding::clue("winner-sends-no-heartbeat", seen, mistakes))
-    }
-
-    /// A candidate waits for one answer before it asks the next server.
-    fn sequential_vote_requests(&self, now: Duration, header: &Header) -> Option<Finding> {
-        self.asked.iter().rev().find_map(|(key, asked)| {
-            let (first, at) = asked[0];
-            let next = asked.iter().find(|(peer, _)| *peer != first);
-            let waited =
-                next.map_or(self.election_end(*key, now), |next| next.1).checked_sub(at)?;
-            (waited > MAX_REQUEST_GAP && header.servers > 2).then(|| {
-                let seen = sentence!(
-                    "asked-only-one",
-                    term = key.0,
-                    candidate = header.server_name(key.1),
-                    peer = header.server_name(first),
-                    waited,
-                );
-                let mistakes = fitting([
-                    (true, "calls-one-by-one"),
-                    (true, "waits-with-lock"),
-                    (next.is_none(), "peers-skipped"),
-                ]);
-                Finding::clue("votes-asked-one-by-one", seen, mistakes)
-            })
-        })
     }
 
     /// A server refuses its vote, although it has given it to nobody.

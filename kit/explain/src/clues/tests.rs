@@ -36,14 +36,10 @@ fn clues_at(trace: &Trace, at: Duration, cause: &Cause) -> String {
 #[test]
 fn a_long_silence_is_a_clue() {
     let cause = Cause::new(course::CauseKind::Check, CauseId::NoLeader, "no leader");
-    for (steps, clue) in [
-        ("", "no connected server leads, but no server has sent a request"),
-        ("S0 -> S1 AppendEntries t1 matched", "the leader S0 has sent S1 nothing since"),
-    ] {
-        let trace = trace_text::trace(&format!("S0 S1 S2 connected\n{steps}"));
-        assert_eq!(clues_at(&trace, Duration::from_millis(900), &cause), "no clue");
-        assert!(clues_at(&trace, Duration::from_secs(5), &cause).starts_with(clue));
-    }
+    let trace = trace_text::trace("S0 S1 S2 connected");
+    assert_eq!(clues_at(&trace, Duration::from_millis(900), &cause), "no clue");
+    let clue = "no connected server leads, but no server has sent a request";
+    assert!(clues_at(&trace, Duration::from_secs(5), &cause).starts_with(clue));
 }
 
 #[test]

@@ -2,11 +2,11 @@
 
 use super::subject::Subject;
 use super::timeline::{Exchange, Operation, Timeline};
-use super::{MIN_FOLDED, Row, Weight, folded, repeated, short};
+use super::{MIN_FOLDED, Row, Weight, contents, folded, repeated};
 use crate::{Sentence, sentence};
+use std::collections::BTreeSet;
 use std::time::Duration;
 use trace::{Event, EventKind, Fact, Failure, Party};
-use viewer::mentions;
 
 /// A server that only says that it does not lead needs less time, even on an unreliable network.
 const SLOW_ANSWER: Duration = Duration::from_millis(60);
@@ -17,17 +17,16 @@ const LONG_OPEN: Duration = Duration::from_secs(1);
 /// What is sent this often is a loop, and not a search for the leader.
 const MIN_LOOP: usize = 50;
 
-const OPERATION_CHARS: usize = 60;
-
 pub(super) fn rows<'t>(timeline: &Timeline<'t>, subject: &Subject<'t>) -> Vec<Row<'t>> {
     let mut rows = operations(timeline, subject);
     let related = timeline.exchanges.iter().filter(|it| concerns(timeline, subject, it));
+    let related = without_other_changes(timeline, subject, related.collect());
     let likeness = |it: &&Exchange<'t>| {
         let is_recent = it.event().number >= subject.since;
         let ends = (sender(timeline, it), timeline.group_of(it.to));
         (is_recent, ends, it.request, it.reply, it.failure.is_some())
     };
-    let groups = folded(related, likeness);
+    let groups = folded(related.into_iter(), likeness);
     rows.extend(groups.iter().filter_map(|alike| exchange_row(timeline, subject, alike)));
     rows
 }
@@ -44,11 +43,10 @@ fn operations<'t>(timeline: &Timeline<'t>, subject: &Subject<'t>) -> Vec<Row<'t>
     let row = |alike: &Vec<(usize, &Operation<'t>)>| {
         let (_, first) = alike[0];
         let is_named = alike.iter().any(|(position, _)| subject.operations.contains(position));
-        let is_refused = first.result == "Version";
-        let weight = match first.is_read() || is_refused || first.result.is_empty() {
+        let weight = match first.says_done(Some(true)) || first.says_done(None) {
             _ if is_named => Weight::Failure,
-            true => Weight::Routine,
-            false => Weight::Change,
+            true => Weight::Change,
+            false => Weight::Routine,
         };
         let who = match alike.iter().all(|(_, it)| it.client == first.client) {
             true => sentence!("story-client", client = first.client),
@@ -61,10 +59,9 @@ fn operations<'t>(timeline: &Timeline<'t>, subject: &Subject<'t>) -> Vec<Row<'t>
 }
 
 fn operation_text(timeline: &Timeline, it: &Operation, who: Sentence, is_named: bool) -> Sentence {
-    let what = it.text.replacen(&format!(" {}", it.key.unwrap_or_default()), "", 1);
-    let mut what = short::cut(&what, OPERATION_CHARS);
+    let mut what = contents::shortened(it.text, None);
     if !it.result.is_empty() {
-        what += &format!(" -> {}", short::cut(it.result, OPERATION_CHARS));
+        what += &format!(" -> {}", contents::shortened(it.result, None));
     }
     let last = it.last_exchange.map(|last| &timeline.exchanges[last]);
     let Some(last) =
@@ -102,10 +99,37 @@ fn concerns(timeline: &Timeline, subject: &Subject, exchange: &Exchange) -> bool
     }
     match subject.shard {
         _ if is_waiting => true,
-        _ if timeline.is_store(exchange.to) => short::has_configuration(exchange.request),
-        Some(shard) => mentions::may_concern_shard(exchange.request, shard),
+        _ if timeline.is_store(exchange.to) => contents::has_configuration(exchange.request),
+        Some(shard) => contents::may_concern_shard(exchange.request, shard),
         None => subject.key.is_none() && subject.waiting.is_none(),
     }
+}
+
+/// Leaves out the writes of configurations that neither move the story's shard, nor appear in any
+/// request about it.
+fn without_other_changes<'e, 't>(
+    timeline: &Timeline,
+    subject: &Subject,
+    mut related: Vec<&'e Exchange<'t>>,
+) -> Vec<&'e Exchange<'t>> {
+    let Some(shard) = subject.shard else { return related };
+    let is_move = |it: &&&Exchange| {
+        !timeline.is_store(it.to)
+            && it.operation.is_none_or(|it| timeline.operations[it].key.is_none())
+    };
+    let moves = related.iter().filter(is_move);
+    let named: BTreeSet<usize> =
+        moves.flat_map(|it| contents::numbers(it.request).take(2)).collect();
+    let owner = |number: usize| {
+        timeline.configurations.iter().find(|it| it.number == number as u64)?.owners.get(shard)
+    };
+    let stays =
+        |number: usize| number < 2 || owner(number).is_some() && owner(number) == owner(number - 1);
+    related.retain(|it| {
+        contents::configuration_in(it.request)
+            .is_none_or(|number| named.contains(&number) || !stays(number))
+    });
+    related
 }
 
 fn is_of_waiting_call(timeline: &Timeline, subject: &Subject, exchange: &Exchange) -> bool {
@@ -121,8 +145,8 @@ fn exchange_row<'t>(
     let first = alike[0];
     let is_late = alike.len() == 1 && is_overtaken(timeline, first);
     let weight = weight(timeline, subject, alike, is_late)?;
-    let request = short::contents(first.request, subject.shard);
-    let reply = short::contents(first.reply.unwrap_or(".."), None);
+    let request = contents::shortened(first.request, subject.shard);
+    let reply = contents::shortened(first.reply.unwrap_or(".."), None);
     let what = match (first.answered, first.failure) {
         (Some(_), None) => sentence!("story-answered", request, reply),
         (Some(_), Some(_)) => sentence!("story-reply-lost", request, reply),
@@ -154,10 +178,19 @@ fn weight(
     let first = alike[0];
     let last = alike[alike.len() - 1];
     let is_waiting = is_of_waiting_call(timeline, subject, first);
-    let is_query = timeline.is_store(first.to) && !short::has_configuration(first.request);
+    let is_query = timeline.is_store(first.to) && !contents::has_configuration(first.request);
     let is_recent = last.sent.at + LONG_OPEN > timeline.end();
     if first.answered.is_none() && first.failure.is_none() {
-        return (!is_recent).then_some(if is_waiting { Weight::Failure } else { Weight::Change });
+        // A full file lacks some replies, but then the sender has gone on.
+        let is_later = |it: &Exchange| {
+            it.call.from == first.call.from
+                && it.request == first.request
+                && it.to == first.to
+                && it.sent.number > last.sent.number
+                && it.answered.is_some()
+        };
+        let is_open = !is_recent && !timeline.exchanges.iter().any(is_later);
+        return is_open.then_some(if is_waiting { Weight::Failure } else { Weight::Change });
     }
     let lasts = last.sent.at >= first.sent.at + LONG_OPEN;
     if lasts && alike.len() >= if is_waiting && is_recent { MIN_FOLDED } else { MIN_LOOP } {
@@ -166,48 +199,69 @@ fn weight(
         let is_main = is_recent && !(is_query && subject.key.is_some());
         return (!is_chance).then_some(if is_main { Weight::Failure } else { Weight::Routine });
     }
+    weight_of_answer(timeline, subject, alike, is_late).filter(|_| !is_query)
+}
+
+fn weight_of_answer(
+    timeline: &Timeline,
+    subject: &Subject,
+    alike: &[&Exchange],
+    is_late: bool,
+) -> Option<Weight> {
+    let first = alike[0];
+    let last = alike[alike.len() - 1];
+    // A leader that has lost its place answers like a follower, but may have done the work.
     let is_quick = first.answered?.at < first.sent.at + SLOW_ANSWER;
-    if is_query || is_quick && is_refusal_of_follower(timeline, first) {
-        return None;
-    }
     let operation =
         first.operation.map(|it| &timeline.operations[it]).filter(|it| it.key.is_some());
+    let is_final = |it: &Operation| {
+        it.returned.is_some()
+            && it.last_exchange.is_some_and(|own| timeline.exchanges[own].call == last.call)
+    };
+    let is_from_follower = timeline.is_from_follower(first);
+    // A clerk that returns after a follower's reply has given up.
+    if is_from_follower && operation.is_some_and(is_final) {
+        return Some(Weight::Trouble);
+    }
+    let is_blank = first.reply.is_none() && first.failure.is_none();
+    if is_blank || is_quick && is_from_follower {
+        return None;
+    }
     if operation.is_some_and(|it| it.is_read() && it.returned.is_some()) {
         return None;
     }
-    if first.has_lost_reply() || is_late {
+    // On an unreliable network, most lost replies of controllers are harmless.
+    let is_own = operation.is_some() || subject.shard.is_none() && timeline.is_store(first.to);
+    if first.has_lost_reply() && is_own || is_late {
         return Some(Weight::Trouble);
     }
-    // The row of an operation with one attempt says it all.
+    // The row of an operation says it all, if that has succeeded in one attempt.
     let is_other_attempt = |it: &Exchange| {
         it.operation == first.operation
-            && it.call.number != first.call.number
+            && it.answered.is_some_and(|event| event.number != first.event().number)
             && !timeline.is_store(it.to)
-            && (it.has_lost_reply() || it.answered.is_some() && !it.is_redirected)
+            && !timeline.is_from_follower(it)
     };
-    let is_news = operation.is_none()
-        || is_waiting
-        || !is_quick && first.is_redirected
+    let Some(operation) = operation.filter(|it| it.returned.is_some()) else {
+        return Some(Weight::Change);
+    };
+    let is_news = operation.says_done(None)
+        || operation.says_done(Some(false))
         || timeline.exchanges.iter().any(is_other_attempt);
-    is_news.then_some(Weight::Change)
+    is_news.then_some(Weight::Trouble)
 }
 
-/// Whether a reply is the one after which senders ask another server. The kit does not know a
-/// student's replies, but it sees what senders do with them.
-fn is_refusal_of_follower(timeline: &Timeline, exchange: &Exchange) -> bool {
-    match exchange.failure {
-        None => exchange.is_redirected,
-        Some(_) => {
-            let is_alike = |it: &&Exchange| it.failure.is_none() && it.reply == exchange.reply;
-            timeline.exchanges.iter().find(is_alike).is_some_and(|it| it.is_redirected)
-        }
-    }
-}
-
-/// Whether the configuration has changed while a request was on its way.
+/// Whether another controller has changed the configuration while a request was on its way.
 fn is_overtaken(timeline: &Timeline, exchange: &Exchange) -> bool {
     let on_the_way = exchange.sent.number..exchange.event().number;
+    let is_rivals = |other: &Exchange| {
+        on_the_way.contains(&other.sent.number)
+            && other.call.from != exchange.call.from
+            && other.answered.is_some_and(|it| on_the_way.contains(&it.number))
+            && contents::has_configuration(other.request)
+    };
     timeline.configurations.iter().any(|it| on_the_way.contains(&it.event.number))
+        && timeline.exchanges.iter().any(is_rivals)
 }
 
 fn sender(timeline: &Timeline, exchange: &Exchange) -> String {

@@ -3,15 +3,13 @@
 use super::timeline::{Operation, Timeline};
 use course::{Cause, CauseId};
 use std::time::Duration;
-use trace::{Event, EventKind, Party, ShardFact};
-use viewer::mentions;
+use trace::{About, Event, EventKind, Party, ShardFact};
 
 /// An operation that has waited for less time has not made a test give up.
 const LONG_WAIT: Duration = Duration::from_secs(1);
 
 #[derive(Debug, Default)]
 pub(super) struct Subject<'t> {
-    /// With its quotes.
     pub key: Option<&'t str>,
     pub is_lock: bool,
     pub shard: Option<usize>,
@@ -25,19 +23,18 @@ pub(super) struct Subject<'t> {
 
 impl<'t> Subject<'t> {
     pub fn of(timeline: &Timeline<'t>, cause: &Cause) -> Option<Subject<'t>> {
-        let EventKind::Violated { text, evidence, .. } = &timeline.events.last()?.what else {
+        let EventKind::Violated { evidence, .. } = &timeline.events.last()?.what else {
             return None;
         };
         let is_evidence = |event: &Event| evidence.contains(&event.number);
         let operations = &timeline.operations;
         let named = positions(timeline, |it| it.returned.is_some_and(is_evidence));
+        let client = cause.value("client").and_then(|number| number.parse().ok());
         match CauseId::from_id(&cause.id)? {
             CauseId::LockAcquired => Subject::of_awaited_lock(timeline),
             CauseId::LockExclusive => Subject::of_operations(timeline, named),
-            CauseId::ControllerReturns => {
-                Subject::of_waiting_client(timeline, mentions::client(text))
-                    .or_else(|| Subject::of_wait(timeline))
-            }
+            CauseId::ControllerReturns => Subject::of_waiting_client(timeline, client)
+                .or_else(|| Subject::of_wait(timeline, client, false)),
             CauseId::ChangeTakesEffect
             | CauseId::ChangeWaitsForGroup
             | CauseId::ConfigurationImmutable
@@ -46,15 +43,20 @@ impl<'t> Subject<'t> {
                 let since = timeline.configurations.last()?.event.number;
                 timeline.is_sharded().then(|| Subject { since, ..Subject::default() })
             }
-            CauseId::ClerkAnswered
-            | CauseId::DoneAfterHealing
-            | CauseId::ServesOwnShards
-            | CauseId::TimeLimit => Subject::of_wait(timeline),
+            CauseId::ClerkAnswered | CauseId::DoneAfterHealing | CauseId::TimeLimit => {
+                Subject::of_wait(timeline, client, false)
+            }
+            CauseId::ServesOwnShards => Subject::of_wait(timeline, client, true),
             _ if !named.is_empty() => Subject::of_value(timeline, named, cause),
-            CauseId::ReadsLastWrite | CauseId::PutStatus | CauseId::RefusesOtherShards => {
-                let key = mentions::key(text);
-                let fits = |it: &Operation| it.key.is_some() && (key.is_none() || it.key == key);
-                let last = operations.iter().rposition(|it| it.returned.is_some() && fits(it))?;
+            CauseId::ReadsLastWrite
+            | CauseId::PutStatus
+            | CauseId::RefusesOtherShards
+            | CauseId::MinorityStalls => {
+                let own = positions(timeline, |it| {
+                    it.key.is_some() && client.is_none_or(|own| own == it.client)
+                });
+                let returned = |it: usize| Some((operations[it].returned?.number, it));
+                let (_, last) = own.into_iter().filter_map(returned).max()?;
                 Subject::of_value(timeline, vec![last], cause)
             }
             _ => {
@@ -64,6 +66,12 @@ impl<'t> Subject<'t> {
                 Some(Subject { shard, since: first.number, ..Subject::default() })
             }
         }
+    }
+
+    /// Returns the event at which the last of the wrong operations has returned. A wait has none.
+    pub fn last_event(&self, timeline: &Timeline<'_>) -> Option<u64> {
+        let returns = self.operations.iter().filter_map(|it| timeline.operations[*it].returned);
+        returns.map(|event| event.number).max().filter(|_| self.waiting.is_none() && !self.is_lock)
     }
 
     fn of_operations(timeline: &Timeline<'t>, operations: Vec<usize>) -> Option<Subject<'t>> {
@@ -87,16 +95,31 @@ impl<'t> Subject<'t> {
         Subject::of_operations(timeline, operations)
     }
 
-    /// Takes the operation that has waited longest, unless the test has kept its servers away.
-    fn of_wait(timeline: &Timeline<'t>) -> Option<Subject<'t>> {
+    /// Takes the operation of this client. Without one, takes the one that has waited longest.
+    /// With `skips_cut_off`, the test has shut down some groups, whose clients are meant to wait.
+    fn of_wait(
+        timeline: &Timeline<'t>,
+        client: Option<usize>,
+        skips_cut_off: bool,
+    ) -> Option<Subject<'t>> {
         let waits =
             |it: &Operation| it.returned.is_none() && it.called.at + LONG_WAIT <= timeline.end();
-        let waiting = positions(timeline, waits);
+        let mut waiting = positions(timeline, waits);
+        // A full file lacks some returns.
+        waiting.retain(|own| {
+            let client = timeline.operations[*own].client;
+            timeline.operations[own + 1..]
+                .iter()
+                .all(|later| later.client != client || later.key.is_none())
+        });
         let reaches_its_group = |position: &&usize| {
             let own = timeline.exchanges.iter().rev().filter(|it| it.operation == Some(**position));
             own.filter(|it| !timeline.is_store(it.to)).take(3).any(|it| it.answered.is_some())
         };
-        let position = *waiting.iter().find(reaches_its_group).or(waiting.first())?;
+        let named = waiting.iter().find(|it| Some(timeline.operations[**it].client) == client);
+        let position = *named
+            .or_else(|| waiting.iter().find(reaches_its_group).filter(|_| skips_cut_off))
+            .or(waiting.first())?;
         let stuck = &timeline.operations[position];
         let waiting = Some(stuck.client);
         if stuck.key.is_none() {
@@ -139,25 +162,25 @@ fn positions(timeline: &Timeline<'_>, fits: impl Fn(&Operation<'_>) -> bool) -> 
 pub(super) fn put_of_value(timeline: &Timeline<'_>, key: Option<&str>) -> Option<usize> {
     let is_read = |it: &&Operation| it.key == key && it.is_read() && it.returned.is_some();
     let read = timeline.operations.iter().rfind(is_read)?;
-    let version = mentions::number_after(read.result, "with version ")?.checked_sub(1);
-    let puts = positions(timeline, |it| {
-        ["Ok", "Maybe"].contains(&it.result)
-            && it.key == key
-            && it.value() == mentions::key(read.result)
-            && mentions::number_after(it.text, "at version ") == version
-    });
-    let certain = puts.iter().find(|put| timeline.operations[**put].result == "Ok");
+    let About::Read { value, version } = read.answer? else { return None };
+    let put =
+        About::Put { key: key?.into(), value: value.clone(), version: version.checked_sub(1) };
+    let may_be_done = |it: &Operation| it.says_done(Some(true)) || it.says_done(None);
+    let puts = positions(timeline, |it| it.about == Some(&put) && may_be_done(it));
+    let certain = puts.iter().find(|put| timeline.operations[**put].says_done(Some(true)));
     certain.or(puts.first().filter(|_| puts.len() == 1)).copied()
 }
 
 /// Returns the write that the cause names, by its value or by one of its bytes in the key's value.
 fn spoiled_write(timeline: &Timeline<'_>, writes: &[usize], cause: &Cause) -> Option<usize> {
-    let value = |write: &usize| timeline.operations[*write].value().unwrap_or("").trim_matches('"');
+    let value = |write: &usize| timeline.operations[*write].value();
     if let Some(text) = cause.value("repeated_append").or(cause.value("missing_append")) {
         return writes.iter().copied().rfind(|write| value(write) == text);
     }
     let byte: usize = cause.value("spoiled_byte")?.parse().ok()?;
-    let put = writes.iter().rposition(|write| timeline.operations[*write].text.starts_with("put"));
+    let put = writes
+        .iter()
+        .rposition(|write| matches!(timeline.operations[*write].about, Some(About::Put { .. })));
     let mut length = 0;
     writes[put.unwrap_or(0)..].iter().copied().find(|write| {
         length += value(write).len();

@@ -1,13 +1,13 @@
-//! The rows of a story for what has happened around its subject: changes of owner, the test's steps,
-//! and the restarts, snapshots and leaders of the groups that have served it.
+//! The rows of a story for what has happened around its subject: changes of owner, the test's
+//! steps, and the restarts, snapshots and leaders of the groups that have served it.
 
 use super::subject::{Subject, shard_in};
 use super::timeline::Timeline;
-use super::{Row, Weight, short};
+use super::{Row, Weight, contents};
 use crate::{Sentence, sentence};
 use course::{SortedMap, SortedSet, StepKind};
-use trace::{Event, EventKind, Fact, Party, ShardFact};
-use viewer::{mentions, words};
+use trace::{About, Event, EventKind, Fact, LockStep, Party, ShardFact};
+use viewer::words;
 
 const STEP_CHARS: usize = 130;
 
@@ -65,20 +65,21 @@ fn shard_actions<'t>(timeline: &Timeline<'t>, subject: &Subject<'t>) -> Vec<Row<
 }
 
 fn step<'t>(timeline: &Timeline<'t>, subject: &Subject<'t>, event: &'t Event) -> Option<Row<'t>> {
-    let (weight, text) = match &event.what {
-        EventKind::Step { text } => match viewer::steps::kind(timeline.trace, event)? {
-            StepKind::Partition if !timeline.is_sharded() => (Weight::Change, text.clone()),
-            _ if subject.key.is_some() && mentions::key(text) == subject.key => {
-                (Weight::Change, text.clone())
-            }
-            _ => return None,
-        },
-        EventKind::Said { leads: true, .. } if !timeline.is_sharded() => {
-            (Weight::Change, words::line(event, &timeline.trace.header).replace("  ", " "))
+    let is_of_lock = || match timeline.trace.about.get(&event.number) {
+        Some(About::Lock { key, step, .. }) => subject.key == Some(key) && *step != LockStep::Asks,
+        _ => false,
+    };
+    let is_partition = viewer::steps::kind(timeline.trace, event) == Some(StepKind::Partition);
+    let text = match &event.what {
+        EventKind::Step { text } if is_of_lock() || is_partition && !timeline.is_sharded() => {
+            contents::cut(text, STEP_CHARS)
+        }
+        EventKind::Said { server, leads: true, .. } if !timeline.is_sharded() => {
+            format!("{} {}", timeline.name(server.server), words::action_text(&event.what))
         }
         _ => return None,
     };
-    Some(Row { event, weight, text: sentence!("verbatim", text = short::cut(&text, STEP_CHARS)) })
+    Some(Row { event, weight: Weight::Change, text: sentence!("verbatim", text) })
 }
 
 /// Returns the groups that the failed calls have asked, and those that have owned the shard since.
@@ -137,6 +138,6 @@ fn describe(fate: Fate, servers: String) -> (Weight, Sentence) {
         Fate::Restart => (Weight::Trouble, sentence!("story-restart", servers)),
         Fate::RestartFromSnapshot => (Weight::Trouble, sentence!("story-restored", servers)),
         Fate::Snapshot => (Weight::Routine, sentence!("story-snapshot", servers)),
-        Fate::Down => (Weight::Failure, sentence!("story-down", servers)),
+        Fate::Down => (Weight::Trouble, sentence!("story-down", servers)),
     }
 }

@@ -3,9 +3,8 @@ use crate::Language;
 use course::{Cause, CauseId, Run, RunVerdict};
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
-use trace::EventKind;
-use trace::file::{AnnotatedTrace, StepLabel};
-use viewer::mentions;
+use trace::file::AnnotatedTrace;
+use trace::{About, EventKind, LockStep};
 
 /// The key "k2" is in shard 0.
 const SHARDED: &str = r#"groups C:1 G1:3 G2:3
@@ -16,6 +15,31 @@ const SHARDED: &str = r#"groups C:1 G1:3 G2:3
     client 1 -> G1.1 KV.Use silent | Put | Ok
     client 1 returned | Ok"#;
 
+/// Returns the values that the tests of the course record with such a text.
+fn about(text: &str) -> Option<About> {
+    let words: Vec<&str> =
+        text.split(' ').map(|it| it.trim_matches(['"', '[', ']', ','])).collect();
+    let lock = |step| About::Lock { client: 1, key: "A".into(), step };
+    Some(match words[..] {
+        ["get", key] => About::Get { key: key.into() },
+        ["append", key, value] => About::Append { key: key.into(), value: value.into() },
+        ["put", key, value, .., version] => {
+            About::Put { key: key.into(), value: value.into(), version: version.parse().ok() }
+        }
+        [value, "with", _, version] => {
+            About::Read { value: value.into(), version: version.parse().ok()? }
+        }
+        ["Ok" | "Maybe"] => About::Status { is_done: (text == "Ok").then_some(true) },
+        ["configuration", number, owner, _] => {
+            About::Configuration { number: number.parse().ok()?, owners: vec![owner.parse().ok()?] }
+        }
+        [_, _, "asks", _] => lock(LockStep::Asks),
+        [_, _, "holds", _] => lock(LockStep::Holds),
+        [_, _, "releases", _] => lock(LockStep::Releases),
+        _ => return None,
+    })
+}
+
 /// Reads steps in which the texts of operations, requests and replies follow bars.
 fn annotated(steps: &str) -> AnnotatedTrace {
     let plain: Vec<&str> = steps.lines().filter_map(|line| line.split(" |").next()).collect();
@@ -25,7 +49,10 @@ fn annotated(steps: &str) -> AnnotatedTrace {
     for event in &mut trace.trace.events {
         match &mut event.what {
             EventKind::Called { operation: text, .. }
-            | EventKind::Returned { result: text, .. } => *text = next(),
+            | EventKind::Returned { result: text, .. } => {
+                *text = next();
+                trace.about.extend(about(text).map(|about| (event.number, about)));
+            }
             EventKind::Sent { call } if call.fact.is_none() => {
                 _ = trace.requests.insert(call.number, next())
             }
@@ -33,8 +60,8 @@ fn annotated(steps: &str) -> AnnotatedTrace {
                 _ = trace.replies.insert(event.number, next())
             }
             EventKind::Saved { snapshot_bytes, .. } => *snapshot_bytes = 1,
-            EventKind::Step { .. } => {
-                trace.step_labels.insert(event.number, StepLabel { kind: next(), server: None });
+            EventKind::Step { text } => {
+                trace.about.extend(about(text).map(|it| (event.number, it)))
             }
             _ => {}
         }
@@ -64,7 +91,7 @@ fn a_key_that_is_not_served_has_the_moves_and_restarts_of_its_shard() {
     let retries = looped("client 1 -> G2.0 KV.Use silent | Get | WrongGroup");
     let steps = format!(
         r#"{SHARDED}
-        -- client 2: change to configuration 2 [2, 2] | note
+        -- configuration 2 [2, 2]
         client 2 -> G1.1 KV.Move silent | Freeze {{ shard: 1, number: 0 }} | Keys
         client 2 -> G1.1 KV.Move silent | Freeze {{ shard: 0, number: 2 }} | Keys
         client 2 -> G2.0 KV.Move | Install(0, 2)
@@ -76,7 +103,7 @@ fn a_key_that_is_not_served_has_the_moves_and_restarts_of_its_shard() {
     );
     let expected = [
         r#"of key "k2" in shard 0, which G2 owns in configuration 2"#,
-        r#"client 1 to G1: put "v" at version 0 -> Ok"#,
+        r#"client 1 to G1: put "k2" "v" at version 0 -> Ok"#,
         "client 2 to G1: Freeze{number: 2} -> Keys",
         "client 2 to G2: Install(0, 2), NEVER ARRIVES",
         "G2.0 restarted from a snapshot",
@@ -90,8 +117,8 @@ fn a_key_that_is_not_served_has_the_moves_and_restarts_of_its_shard() {
 fn a_change_without_effect_has_the_lost_reply_of_its_controller() {
     let put = r#"Put("{\"number\":2,".. (99 bytes))"#;
     let steps = format!(
-        "{SHARDED}\na: client 2 -> C0 KV.Put arrived | {put}\na answered silent | Ok\na lost reply\n\
-         client 2 -> C0 KV.Put silent | {put} | Version"
+        "{SHARDED}\na: client 2 -> C0 KV.Put arrived | {put}\na answered silent | Ok\n\
+         a lost reply\nclient 2 -> C0 KV.Put silent | {put} | Version"
     );
     let expected = [
         "client 2 to C0: Put(<config 2>) -> Ok, REPLY LOST",
@@ -120,13 +147,22 @@ fn a_repeated_append_has_its_attempts() {
 }
 
 #[test]
+fn a_story_ends_with_the_operation_that_was_wrong() {
+    let steps = format!(
+        "{SHARDED}\nclient 1 called | get \"k2\"\nclient 1 returned | no key\nG1.1 restarted"
+    );
+    let rows = told(&steps, CauseId::ReadsLastWrite, "lost");
+    assert_eq!(rows[2..], ["client 1: get \"k2\" -> no key"]);
+}
+
+#[test]
 fn a_read_without_a_round_and_a_handler_that_hangs_are_named() {
     let round = "S0 -> S1 AppendEntries t1 matched";
     let asks = "client 1 called | get \"a\"\na: client 1 -> S0 KV.Get arrived | Get";
     let answers = "a answered silent | Old\nclient 1 returned | 3 bytes";
     let read =
         |steps: [&str; 3]| told(&steps.join("\n"), CauseId::ReadsLastWrite, "stale").remove(1);
-    assert_eq!(read([asks, round, answers]), "client 1 to S0: get -> 3 bytes");
+    assert_eq!(read([asks, round, answers]), "client 1 to S0: get \"a\" -> 3 bytes");
     assert!(read([round, asks, answers]).ends_with("answered before any peer replied"));
     assert!(told(asks, CauseId::ClerkAnswered, "it waits")[1].ends_with("has not returned"));
 }
@@ -135,15 +171,18 @@ fn a_read_without_a_round_and_a_handler_that_hangs_are_named() {
 fn a_lock_names_the_writer_of_its_value_and_its_holder() {
     let put = "client 1 called | put \"A\" \"me\" at version 0\nclient 1 returned | Maybe";
     let polls = looped("client 2 called | get \"A\"\nclient 2 returned | \"me\" with version 1");
-    let acquired = "-- client 1 has acquired \"A\" | lock-acquired\n";
-    let released = format!("{acquired}-- client 1 releases \"A\" | lock-released\n");
+    let acquired = "-- client 1 holds \"A\"\n";
+    let released = format!("{acquired}-- client 1 releases \"A\"\n");
     for (steps, holder, end) in [
         ("", "nobody", ", and who is still in `acquire`"),
         (acquired, "client 1", ""),
         (&released, "nobody", ""),
     ] {
-        let rows =
-            told(&format!("{put}\n{steps}{polls}at 4999"), CauseId::LockAcquired, "it waits");
+        let rows = told(
+            &format!("-- client 1 asks A\n{put}\n{steps}{polls}at 4999"),
+            CauseId::LockAcquired,
+            "it waits",
+        );
         let value = "Its value is from client 1, whose put said Maybe";
         assert_eq!(rows[0], format!("{holder} holds \"A\". {value}{end}"));
         assert!(rows[rows.len() - 1].ends_with("with version 1, 40 times"), "{rows:?}");
@@ -159,14 +198,12 @@ proptest! {
     #[test]
     fn a_key_has_the_shard_that_the_handout_gives_it(key in "[a-z0-9-]{0,9}") {
         let trace = annotated(SHARDED);
-        let shard = Timeline::of(&trace, &[]).shard_of(&format!("{key:?}"));
+        let shard = Timeline::of(&trace, &[]).shard_of(&key);
         prop_assert_eq!(shard, Some(shardcfg::shard_of(&key)));
     }
 
     #[test]
-    fn any_contents_become_short_and_any_key_is_found(text in r#"[a1é"\\(){}\[\]:, ]{0,300}"#) {
-        prop_assert!(short::contents(&text, Some(1)).chars().count() <= 74);
-        let operation = format!("put {text:?} \"value\"");
-        prop_assert_eq!(mentions::key(&operation).map(String::from), Some(format!("{text:?}")));
+    fn any_contents_become_short(text in r#"[a1é"\\(){}\[\]:, ]{0,300}"#) {
+        prop_assert!(contents::shortened(&text, Some(1)).chars().count() <= 74);
     }
 }

@@ -1,12 +1,11 @@
 //! The operations of a run's clients, and the requests of its services, each with its end.
 
-use super::short;
+use super::contents;
 use std::collections::BTreeMap;
 use std::ops::Range;
 use std::time::Duration;
 use trace::file::AnnotatedTrace;
-use trace::{Call, Event, EventKind, Failure, Party, ShardFact};
-use viewer::mentions;
+use trace::{About, Call, Event, EventKind, Failure, Party, ShardFact};
 
 /// The group that stores the configurations of a sharded service.
 const STORE: &str = "C";
@@ -22,12 +21,17 @@ pub(super) struct Timeline<'t> {
     pub configurations: Vec<Configuration<'t>>,
     /// The name and the servers of each group.
     pub groups: Vec<(String, Range<usize>)>,
+    /// For each RPC and reply: how often its sender went on to ask another server of the group.
+    redirections: BTreeMap<(&'t str, String), usize>,
 }
 
 pub(super) struct Operation<'t> {
     pub client: usize,
     pub text: &'t str,
     pub key: Option<&'t str>,
+    /// The values behind `text`, and those behind `result`.
+    pub about: Option<&'t About>,
+    pub answer: Option<&'t About>,
     pub called: &'t Event,
     pub returned: Option<&'t Event>,
     pub result: &'t str,
@@ -47,14 +51,12 @@ pub(super) struct Exchange<'t> {
     pub answered: Option<&'t Event>,
     pub failure: Option<Failure>,
     pub operation: Option<usize>,
-    /// Whether the sender went on to ask another server of the group for the same.
-    pub is_redirected: bool,
 }
 
 pub(super) struct Configuration<'t> {
     pub event: &'t Event,
     pub number: u64,
-    pub owners: Vec<u64>,
+    pub owners: &'t [u64],
 }
 
 /// Positions in a timeline's lists while it is read.
@@ -64,7 +66,7 @@ struct Open<'t> {
     calls: BTreeMap<u64, usize>,
     requests: BTreeMap<(Option<Party>, &'t str), usize>,
     /// The configurations that controllers were asked for. Those of rivals have the same number.
-    asked_for: Vec<(usize, Vec<u64>)>,
+    asked_for: Vec<(u64, &'t [u64])>,
 }
 
 impl<'t> Timeline<'t> {
@@ -76,6 +78,7 @@ impl<'t> Timeline<'t> {
             operations: Vec::new(),
             exchanges: Vec::new(),
             configurations: Vec::new(),
+            redirections: BTreeMap::new(),
             groups: groups.map(|(group, servers)| (group.name, servers)).collect(),
         };
         let mut open = Open::default();
@@ -86,14 +89,22 @@ impl<'t> Timeline<'t> {
     }
 
     fn see(&mut self, event: &'t Event, open: &mut Open<'t>) -> Option<()> {
+        let about = self.trace.about.get(&event.number);
+        if let Some(About::Configuration { number, owners }) = about {
+            match event.what {
+                EventKind::Returned { .. } => self.add_configuration(event, *number, owners),
+                _ => open.asked_for.push((*number, owners)),
+            }
+        }
         match &event.what {
             EventKind::Called { client, operation } => {
-                open.asked_for.extend(mentions::configuration(operation));
                 open.operations.insert(*client, self.operations.len());
                 self.operations.push(Operation {
                     client: *client,
                     text: operation,
-                    key: mentions::key(operation),
+                    key: about.and_then(About::key),
+                    about,
+                    answer: None,
                     called: event,
                     returned: None,
                     result: "",
@@ -104,19 +115,15 @@ impl<'t> Timeline<'t> {
                 let operation = &mut self.operations[open.operations.remove(client)?];
                 operation.returned = Some(event);
                 operation.result = result;
-                if operation.key.is_none() {
-                    let (number, owners) = mentions::configuration(result)?;
-                    self.add_configuration(event, number as u64, owners);
-                }
+                operation.answer = about;
             }
             EventKind::Sharded { did: ShardFact::Configured { configuration, owners }, .. } => {
-                self.add_configuration(event, *configuration, owners.clone());
+                self.add_configuration(event, *configuration, owners);
             }
             EventKind::Sent { call } => self.add_request(event, call, open)?,
             EventKind::Arrived { call, .. } => {
                 self.exchanges[*open.calls.get(&call.number)?].has_arrived = true;
             }
-            EventKind::Step { text } => open.asked_for.extend(mentions::configuration(text)),
             EventKind::Answered { call, .. } => {
                 let known = &mut self.exchanges[*open.calls.get(&call.number)?];
                 let reply = self.trace.replies.get(&event.number).map(String::as_str);
@@ -127,11 +134,11 @@ impl<'t> Timeline<'t> {
                 }
                 // A clerk may read a configuration that no query of the test has returned.
                 self.operations[answered.operation?].key?;
-                let number = short::configuration_in(reply?)?;
+                let number = contents::configuration_in(reply?)? as u64;
                 let mut asked_for = open.asked_for.iter().filter(|it| it.0 == number);
                 let (_, owners) =
                     asked_for.next().filter(|it| asked_for.all(|other| other == *it))?;
-                self.add_configuration(event, number as u64, owners.clone());
+                self.add_configuration(event, number, owners);
             }
             EventKind::Failed { call, why } => {
                 self.exchanges[*open.calls.get(&call.number)?].failure = Some(*why);
@@ -141,7 +148,7 @@ impl<'t> Timeline<'t> {
         Some(())
     }
 
-    fn add_configuration(&mut self, event: &'t Event, number: u64, owners: Vec<u64>) {
+    fn add_configuration(&mut self, event: &'t Event, number: u64, owners: &'t [u64]) {
         if self.configurations.last().is_none_or(|last| last.number < number) {
             self.configurations.push(Configuration { event, number, owners });
         }
@@ -159,10 +166,14 @@ impl<'t> Timeline<'t> {
         let position = self.exchanges.len();
         let request = self.trace.requests.get(&call.number).map_or(&*call.rpc, String::as_str);
         if let Some(earlier) = open.requests.insert((call.from, request), position) {
-            let earlier = &mut self.exchanges[earlier];
-            earlier.is_redirected = earlier.operation == operation
+            let earlier = &self.exchanges[earlier];
+            let is_redirected = earlier.operation == operation
+                && earlier.failure.is_none()
                 && earlier.to != to
                 && self.groups[group].1.contains(&earlier.to);
+            if let Some(reply) = earlier.reply.filter(|_| is_redirected) {
+                *self.redirections.entry((&call.rpc, without_digits(reply))).or_default() += 1;
+            }
         }
         if let Some(operation) = operation.filter(|_| !self.is_store(to)) {
             self.operations[operation].last_exchange = Some(position);
@@ -178,9 +189,16 @@ impl<'t> Timeline<'t> {
             answered: None,
             failure: None,
             operation,
-            is_redirected: false,
         });
         Some(())
+    }
+
+    /// Whether a reply only says that its server does not lead. The kit does not know a student's
+    /// replies, so it takes the one after which senders most often ask another server.
+    pub fn is_from_follower(&self, exchange: &Exchange<'_>) -> bool {
+        let replies = self.redirections.iter().filter(|((rpc, _), _)| *rpc == exchange.call.rpc);
+        let usual = replies.max_by_key(|(_, count)| **count).map(|((_, reply), _)| reply);
+        exchange.reply.is_some_and(|reply| usual == Some(&without_digits(reply)))
     }
 
     pub fn end(&self) -> Duration {
@@ -212,10 +230,10 @@ impl<'t> Timeline<'t> {
         self.groups.iter().position(|(name, _)| name.trim_start_matches('G').parse() == Ok(id))
     }
 
-    /// Returns the shard of a quoted key, as the handout of the run's edition computes it. Only in
+    /// Returns the shard of a key, as the handout of the run's edition computes it. Only in
     /// the edition of 2026 do the names of groups begin with a letter.
     pub fn shard_of(&self, key: &str) -> Option<usize> {
-        let mut bytes = key.trim_matches('"').bytes();
+        let mut bytes = key.bytes();
         let (name, _) = self.groups.last().filter(|_| self.is_sharded())?;
         if !name.starts_with('G') {
             return Some(bytes.next().map_or(0, usize::from) % 10);
@@ -225,14 +243,27 @@ impl<'t> Timeline<'t> {
     }
 }
 
+/// A follower's reply may name the leader.
+fn without_digits(reply: &str) -> String {
+    reply.replace(|character: char| character.is_ascii_digit(), "")
+}
+
 impl Operation<'_> {
     pub fn is_read(&self) -> bool {
-        self.text.starts_with("get ")
+        matches!(self.about, Some(About::Get { .. }))
     }
 
-    /// Returns the value that it writes, with its quotes.
-    pub fn value(&self) -> Option<&str> {
-        mentions::key(self.text.split_once(self.key?)?.1)
+    /// Returns the value that it writes, or an empty one.
+    pub fn value(&self) -> &str {
+        match self.about {
+            Some(About::Put { value, .. } | About::Append { value, .. }) => value,
+            _ => "",
+        }
+    }
+
+    /// Whether it is a versioned put that says so. `None` stands for `Maybe`.
+    pub fn says_done(&self, is_done: Option<bool>) -> bool {
+        self.answer == Some(&About::Status { is_done })
     }
 }
 

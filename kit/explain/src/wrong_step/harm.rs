@@ -102,7 +102,8 @@ impl Harm {
                 Harm::Members
             }
             "no-own-vote" | "vote-not-noted" => Harm::Vote,
-            "request-term-ignored" | "sends-other-term" => Harm::Term,
+            "sends-other-term" => Harm::Term,
+            "request-term-ignored" => Harm::Stale,
             "sends-other-commit" => Harm::Commit,
             "snapshot-stays" => Harm::Snapshot,
             "members-differ" | "members-of-lost-entry" => Harm::Members,
@@ -136,9 +137,10 @@ pub(super) fn behind(cause: CauseId) -> Option<(&'static [Harm], Scope)> {
         Id::OneVotePerTerm => (&[Vote, Term, Stale], Scope::Term),
         Id::ElectedByMajority | Id::LeaderWithoutMajority => (&[Leadership, Members], Scope::Term),
         Id::ElectionSafety => (&[Leadership, Vote, Members], Scope::Election),
-        Id::TermsInMessages | Id::MonotonicTerms | Id::Persistence => (&[Term], Scope::Term),
+        Id::TermsInMessages => (&[Term, Stale], Scope::Term),
+        Id::MonotonicTerms | Id::Persistence => (&[Term], Scope::Group),
         Id::StaleRequestsRefused => (&[Stale, Term], Scope::Term),
-        Id::SavedBeforeReply => (&[Unsaved, Acknowledgement, Vote, Term], Scope::Message),
+        Id::SavedBeforeReply => (&[Unsaved, Acknowledgement, Vote, Stale], Scope::Message),
         Id::VoteUpToDate => (&[Choice, Log, Acknowledgement, Snapshot, Term], Scope::Term),
         Id::AckedEntriesKept => (&[Log, Acknowledgement, Choice, Snapshot, Term], Scope::Term),
         Id::AckMatchesLog => (&[Acknowledgement, Log, Snapshot], Scope::Term),

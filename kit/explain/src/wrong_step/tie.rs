@@ -68,26 +68,16 @@ impl<'d> Case<'_, 'd> {
     }
 
     /// Returns the events that show the failure. A check without any is about the last thing that
-    /// a server in its message has told the test.
+    /// a server has told the test.
     fn evidence(&self) -> Vec<&Event> {
-        let Some(EventKind::Violated { text, evidence, .. }) =
-            self.events.last().map(|it| &it.what)
-        else {
-            return Vec::new();
-        };
+        let evidence = viewer::evidence::of(self.events);
         if !evidence.is_empty() {
             return self.events.iter().filter(|event| evidence.contains(&event.number)).collect();
         }
-        let words = text.split([' ', ',']);
-        let named: Vec<usize> =
-            words.filter_map(|it| self.trace.header.server_called(it)).collect();
         let is_checked = |event: &&Event| {
             event.what.call().is_none()
+                && event.what.incarnation().is_some()
                 && !matches!(event.what, EventKind::Saved { .. })
-                && event
-                    .what
-                    .incarnation()
-                    .is_some_and(|it| named.is_empty() || named.contains(&it.server))
         };
         Vec::from_iter(self.events.iter().rfind(is_checked))
     }
@@ -214,9 +204,10 @@ impl<'d> Case<'_, 'd> {
 fn origin<'d>(departures: &[&'d Departure]) -> Option<&'d Departure> {
     let leads_to = |earlier: &Departure, later: &Departure| {
         let found = later.step.as_ref().map_or(&later.state, |(_, before, _)| before);
+        let stays = is_in_place(earlier, found) || is_in_place(earlier, &later.state);
         let is_same_step = earlier.step.is_some() && earlier.step == later.step;
         let is_other = earlier.fault.id != later.fault.id;
-        earlier.server == later.server && (is_same_step || is_other && is_in_place(earlier, found))
+        earlier.server == later.server && (is_same_step || is_other && stays)
     };
     let newest_first = departures.iter().rev().copied();
     newest_first.reduce(|later, earlier| if leads_to(earlier, later) { earlier } else { later })

@@ -26,7 +26,6 @@ pub struct LogArguments {
     /// The topics to show. An empty list means the default topics.
     pub topics: Vec<String>,
     pub client: Option<usize>,
-    /// With its quotes, as operations name it.
     pub key: Option<String>,
     pub from: Option<Duration>,
     pub to: Option<Duration>,
@@ -39,11 +38,14 @@ pub fn log(parsed: &ParsedArgs) -> Result<Command, UsageError> {
         servers: parsed.get(options::SERVERS)?,
         topics: parsed.get(options::TOPICS)?.unwrap_or_default(),
         client: parsed.get(options::CLIENT)?,
-        key: parsed.get(options::KEY)?.map(|key| format!("{key:?}")),
+        key: parsed.get(options::KEY)?,
         from: parsed.get(options::FROM)?,
         to: parsed.get(options::TO)?,
         follow: parsed.has(options::FOLLOW),
     };
+    if arguments.follow && (arguments.client.is_some() || arguments.key.is_some()) {
+        return usage_error("CLIENT and KEY need the events of a finished run: leave out FOLLOW");
+    }
     if arguments.servers.as_ref().is_some_and(Vec::is_empty) {
         return usage_error("SERVERS (--servers) is empty: list servers, as in 0,2");
     }

@@ -1,5 +1,5 @@
-//! Reads only what explains the failure of a service, if its run is long. A clerk that retries for a
-//! minute leaves 40 MB of events. Most are Raft's, and parsing them takes longer than the run.
+//! Reads only what explains the failure of a service, if its run is long. A clerk that retries for
+//! a minute leaves 40 MB of events. Most are Raft's, and parsing them takes longer than the run.
 
 use course::{CauseId, Run, SortedSet};
 use std::path::Path;

@@ -3,8 +3,8 @@
 use course::sorted;
 use std::borrow::Cow;
 use std::cmp::Reverse;
-use std::collections::HashMap;
-use viewer::{Entry, mentions};
+use std::collections::BTreeMap;
+use viewer::Entry;
 
 /// A line is news until it has appeared this often since the test's last step.
 const ROUNDS_SHOWN: usize = 2;
@@ -20,7 +20,7 @@ const MESSAGES_NAMED: usize = 4;
 
 pub fn folded<'e>(entries: &[&'e Entry]) -> Vec<Cow<'e, Entry>> {
     let has_clients = entries.iter().any(|entry| entry.topic == "client");
-    let mut counts: HashMap<_, usize> = HashMap::new();
+    let mut counts: BTreeMap<_, usize> = BTreeMap::new();
     let mut lines = Vec::new();
     let mut start = 0;
     for (position, entry) in entries.iter().enumerate() {
@@ -29,7 +29,7 @@ pub fn folded<'e>(entries: &[&'e Entry]) -> Vec<Cow<'e, Entry>> {
         }
         // Each retry of a client goes through Raft, whose lines then differ in their indexes.
         let mut text = entry.text.clone();
-        if has_clients && mentions::client(&text).is_none() {
+        if has_clients && entry.client.is_none() && entry.topic != "client" {
             text.retain(|character| !character.is_ascii_digit());
         }
         let count = counts.entry((&entry.server, text)).or_default();
@@ -46,7 +46,7 @@ pub fn folded<'e>(entries: &[&'e Entry]) -> Vec<Cow<'e, Entry>> {
 
 fn add_stretch<'e>(stretch: &[&'e Entry], lines: &mut Vec<Cow<'e, Entry>>) {
     let (hidden, last) = stretch.split_at(stretch.len().saturating_sub(LAST_LINES));
-    let mut counts: HashMap<_, usize> = HashMap::new();
+    let mut counts: BTreeMap<_, usize> = BTreeMap::new();
     for entry in hidden.iter().filter(|it| it.topic == "message" || it.topic == "client") {
         *counts.entry((&entry.server, &entry.text)).or_default() += 1;
     }

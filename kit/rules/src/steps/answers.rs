@@ -142,7 +142,8 @@ impl<'r> Exchange<'r> {
         if !self.current.iter().any(|state| has_all(state, &append)) {
             return Some(wrong_entries(&append, self.first(), last));
         }
-        let commit = append.commit.min(append.last());
+        // A follower may wait for the next request before it commits the entries of this one.
+        let commit = append.commit.min(append.previous_index);
         let is_behind = |state: &State| state.commit.max(state.log.snapshot_index) < commit;
         let stays_behind = || {
             let later = self.life.changes_after(self.answered);

@@ -13,6 +13,7 @@ fn entry(server: Option<&str>, text: &str) -> Entry {
     let at = Duration::from_micros(2_359_300);
     Entry {
         key: None,
+        client: None,
         at,
         server: server.map(String::from),
         topic: String::from("election"),

@@ -166,7 +166,8 @@ fn text(event: &Event, trace: &AnnotatedTrace, shown: &Replay) -> String {
     if let Some((role, term @ 1..)) = shown.answered_as.get(&event.number) {
         text += &format!(", as a {role} in t{term}");
     }
-    if matches!(&event.what, EventKind::Answered { call, .. } if shown.failed_calls.contains(&call.number))
+    if let EventKind::Answered { call, .. } = &event.what
+        && shown.failed_calls.contains(&call.number)
     {
         text += ", REPLY LOST";
     }

@@ -18,7 +18,7 @@ impl Story {
         Story { label, finding: finding.clone(), width }
     }
 
-    /// Returns the most important rows that fit. Unless these are all, also returns the whole story.
+    /// Returns the most important rows that fit. If some are missing, also returns the whole.
     pub fn fitted(&self, screen: Screen) -> (String, String) {
         let all = self.finding.details.len();
         let fits = |rows: &usize| screen.rows(&self.text(self.label, *rows)) <= screen.height;

@@ -29,9 +29,8 @@ pub fn open_calls(run: &Run) -> Option<String> {
     CauseId::from_id(&run.failure_cause().id).filter(|id| id.is_of_open_call())?;
     let mut calls = run.failed_at.as_ref()?.waiting.rows.iter().filter(|row| row.is_call);
     let ThreadRow { name, place, details, .. } = calls.next()?;
-    let (file, line) = place.as_ref()?.rsplit_once(':')?;
     let callers = details.first().map(|callers| format!(", {callers}")).unwrap_or_default();
-    Some(format!("{name} is at {file}:{line}{}", callers.replace(&format!("{file}:"), "line ")))
+    Some(format!("{name} is at {}{callers}", place.as_ref()?))
 }
 
 fn are_alike(one: &ThreadRow, next: &ThreadRow) -> bool {

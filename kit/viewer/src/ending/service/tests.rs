@@ -21,7 +21,10 @@ fn with_contents(steps: &str) -> AnnotatedTrace {
     let mut trace = AnnotatedTrace::from(trace_text::trace(steps));
     for event in &mut trace.trace.events {
         match &mut event.what {
-            EventKind::Called { operation, .. } => *operation = String::from("get \"a\""),
+            EventKind::Called { operation, .. } => {
+                *operation = String::from("get \"a\"");
+                trace.about.insert(event.number, trace::About::Get { key: "a".into() });
+            }
             EventKind::Answered { call, fact: None, .. } => {
                 trace.requests.insert(call.number, String::from("Get { key: \"a\" }"));
                 trace.replies.insert(event.number, String::from("NoKey"));
@@ -88,7 +91,8 @@ fn a_reply_that_never_arrives_says_so() {
 fn the_requests_of_an_operation_have_its_key_in_the_log() {
     let entries = Entry::of_trace(&with_contents(OPERATION), None);
     for entry in entries {
-        let key = entry.text.contains("client 1").then_some("\"a\"");
+        let key = entry.text.contains("client 1").then_some("a");
+        assert_eq!(entry.client, key.map(|_| 1));
         assert_eq!(entry.key.as_deref(), key, "{entry:?}");
     }
 }
