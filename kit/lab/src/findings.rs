@@ -50,9 +50,9 @@ pub fn run_in(folder: &Path) -> Option<Run> {
     SeedLog::read(&folder.join(OUTCOME_FILE)).ok()?.ended.pop()
 }
 
-/// Whether a report lists the mistakes of these findings. Beside a wrong step it lists no guesses.
+/// Whether a report lists the mistakes of these findings. A wrong step or a story needs the room.
 pub fn lists_guesses(findings: &[Finding]) -> bool {
-    findings.iter().all(|finding| finding.kind != Kind::Wrong)
+    findings.iter().all(|finding| ![Kind::Wrong, Kind::Story].contains(&finding.kind))
 }
 
 /// Returns the label of a finding, or `None` if the message of the failure already contains it.

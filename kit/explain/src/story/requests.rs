@@ -94,8 +94,8 @@ fn concerns(timeline: &Timeline, subject: &Subject, exchange: &Exchange) -> bool
     let operation = exchange.operation.filter(|it| timeline.operations[*it].key.is_some());
     let is_waiting = is_of_waiting_call(timeline, subject, exchange);
     if let Some(operation) = operation {
-        return is_waiting
-            || subject.operations.contains(&operation) && !timeline.is_store(exchange.to);
+        let is_wrong = subject.waiting.is_none() && subject.operations.contains(&operation);
+        return is_waiting || is_wrong && !timeline.is_store(exchange.to);
     }
     match subject.shard {
         _ if is_waiting => true,
@@ -231,7 +231,8 @@ fn weight_of_answer(
         return None;
     }
     // On an unreliable network, most lost replies of controllers are harmless.
-    let is_own = operation.is_some() || subject.shard.is_none() && timeline.is_store(first.to);
+    let is_own = operation.is_some_and(|it| it.returned.is_some())
+        || subject.shard.is_none() && timeline.is_store(first.to);
     if first.has_lost_reply() && is_own || is_late {
         return Some(Weight::Trouble);
     }
@@ -242,9 +243,10 @@ fn weight_of_answer(
             && !timeline.is_store(it.to)
             && !timeline.is_from_follower(it)
     };
-    let Some(operation) = operation.filter(|it| it.returned.is_some()) else {
-        return Some(Weight::Change);
-    };
+    let Some(operation) = operation else { return Some(Weight::Change) };
+    if operation.returned.is_none() {
+        return Some(Weight::Routine);
+    }
     let is_news = operation.says_done(None)
         || operation.says_done(Some(false))
         || timeline.exchanges.iter().any(is_other_attempt);

@@ -4,7 +4,8 @@
 //! The search is bounded by work and not by time, so that it finds the same scenario on every
 //! machine. Only runs that end their process count by the clock, because they may hang.
 
-use crate::report::console::{Console, REPLAYING};
+use crate::report::console::Console;
+use crate::report::one_run;
 use crate::run::artifacts::{CHOICES_FILE, RunId};
 use crate::run::profile::Profile;
 use crate::run::results::ShrunkScenario;
@@ -66,7 +67,7 @@ pub fn shrink(
     if is_cut_short() {
         return Ok((failure, None));
     } else if is_slow {
-        console.print(REPLAYING);
+        console.print(&one_run::replay_lines(&failure));
     }
     // The end of the search has stopped all processes.
     runner.supervisor.resume();

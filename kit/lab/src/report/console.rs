@@ -20,8 +20,6 @@ const MAX_SHOWN_FAILURES: usize = 3;
 /// The time between two lines of progress when the output is not a terminal.
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(10);
 
-pub const REPLAYING: &str = "replaying it with its log, for the report; Ctrl-C skips that\n";
-
 #[derive(Debug)]
 pub struct Console {
     pub colors: Colors,
@@ -79,7 +77,10 @@ impl Console {
             RunEvent::Started(job) => self.show_running(job, results),
             RunEvent::Replaying(job, run) => {
                 let selected = results.tests[job.test].selected();
-                self.print(&(one_run::failure_line(selected, run, self.colors) + REPLAYING));
+                self.print(
+                    &(one_run::failure_line(selected, run, self.colors)
+                        + &one_run::replay_lines(run)),
+                );
                 self.announced.push((job.test, run.number));
             }
             RunEvent::Ended(job, run) => {

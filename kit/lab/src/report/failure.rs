@@ -151,7 +151,7 @@ impl Failure<'_> {
             conclusion.add_remark("note", "Ctrl-C has stopped the explanation; `again` gives it");
         }
         if let Some(call) = threads::open_calls(run) {
-            conclusion.add_call(&call);
+            conclusion.next.add("call", &call);
         }
         conclusion.threads = threads::rows(run);
         conclusion.hangs = self.hangs();

@@ -2,6 +2,8 @@
 //! failure.
 
 use crate::report::color::Colors;
+use crate::report::failure::Lines;
+use crate::report::terminal;
 use crate::select::SelectedTest;
 use crate::text::{labelled, printable, short};
 use course::{PassedLine, Run, RunVerdict};
@@ -36,4 +38,12 @@ pub fn failure_line(selected: &SelectedTest, run: &Run, colors: Colors) -> Strin
         None => format!("run {}", run.number),
     };
     format!("{verdict}  {name}  {which}  {what}{files}\n")
+}
+
+/// Says what has failed in a long run, whose report will take a while.
+pub fn replay_lines(run: &Run) -> String {
+    let mut lines = Lines::new(terminal::width());
+    lines.add("what", &run.in_full());
+    lines.add("now", &format!("replaying seed {} for the report; Ctrl-C skips that", run.seed));
+    lines.text()
 }

@@ -25,8 +25,6 @@ pub struct Conclusion {
     /// The most helpful clue, with one element per label. It is empty beside a wrong step.
     clue: Vec<Lines>,
     story: Option<Story>,
-    /// Whether `next` says where a call is that has not returned.
-    has_call: bool,
     /// Other findings.
     remarks: Vec<Lines>,
     /// The table of waiting threads. It begins with the most suspicious ones.
@@ -46,7 +44,6 @@ impl Conclusion {
             evidence: Lines::new(width),
             clue: Vec::new(),
             story: None,
-            has_call: false,
             remarks: Vec::new(),
             threads: Vec::new(),
             hangs: false,
@@ -56,11 +53,6 @@ impl Conclusion {
 
     pub fn add_remark(&mut self, label: &str, text: &str) {
         self.remarks.push(self.labelled(label, &[text]));
-    }
-
-    pub fn add_call(&mut self, text: &str) {
-        self.next.add("call", text);
-        self.has_call = true;
     }
 
     /// Adds findings, of which the first is the most helpful.
@@ -76,7 +68,12 @@ impl Conclusion {
             if self.has_wrong_step() && finding.kind != Kind::Note {
                 continue;
             }
-            let mut parts = vec![self.labelled(label, &[findings::with_mistakes(finding)])];
+            let text = if findings::lists_guesses(findings) {
+                findings::with_mistakes(finding)
+            } else {
+                findings::seen(finding, Language::English)
+            };
+            let mut parts = vec![self.labelled(label, &[text])];
             let room = self.width.saturating_sub(LABEL_WIDTH);
             // The details of a note are for `make hint`.
             if finding.kind != Kind::Note {
@@ -163,10 +160,8 @@ impl Conclusion {
             false => "these are waiting, which may be normal or the cause:",
         };
         let fits = |end: &usize| screen.rows(&table(heading, &rows[..*end])) <= screen.height;
-        // Beside facts, threads that may be waiting normally are no news.
-        let has_facts = self.has_wrong_step() || self.story.is_some() || self.has_call;
-        let is_plain = rows.iter().all(|row| row.len() == 1) || self.has_wrong_step();
-        let shown = if has_facts && is_plain && !self.hangs { 0 } else { rows.len() };
+        // Beside a wrong step, threads that may be waiting normally are no news.
+        let shown = if self.has_wrong_step() && !self.hangs { 0 } else { rows.len() };
         let end = (1..=shown).rev().find(fits).unwrap_or(0);
         let other = if end == 0 { heading } else { "besides those below, these are waiting:" };
         (table(heading, &rows[..end]), table(other, &rows[end..]))

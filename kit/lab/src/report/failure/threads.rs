@@ -16,10 +16,16 @@ pub fn rows(run: &Run) -> Vec<Row> {
     let cause = run.failure_cause();
     let shows_idle = cause.kind == CauseKind::Hang || cause.id == CauseId::NoAgreement.as_str();
     let shown = failed_at.waiting.rows.iter().filter(|row| shows_idle || !row.is_idle_applier);
-    // Unless all hangs or a lock is involved, an open call is normal, or is shown by `open_calls`.
+    // In a service, an open call is normal, or is shown by `open_calls`. One that has a line
+    // besides its callers holds a lock.
     let shows_calls = !CauseId::from_id(&cause.id).is_some_and(CauseId::is_of_service);
-    let is_needed = |row: &&ThreadRow| !row.is_call || shows_calls || row.details.len() > 1;
-    let shown: Vec<&ThreadRow> = shown.filter(is_needed).collect();
+    let shown = shown.filter(|row| !row.is_call || shows_calls || row.details.len() > 1);
+    // A submit must return whatever the other servers do.
+    let call = failed_at.waiting.rows.iter().find(|row| row.is_call);
+    let stuck = call.filter(|_| cause.is(CauseId::SubmitReturns)).and_then(server_of);
+    let may_matter =
+        |row: &&ThreadRow| stuck.zip(server_of(row)).is_none_or(|(one, own)| one == own);
+    let shown: Vec<&ThreadRow> = shown.filter(may_matter).collect();
     let rows = shown.chunk_by(|one, next| are_alike(one, next)).map(lines);
     rows.chain(failed_at.waiting.remarks.iter().map(|remark| vec![format!("  {remark}")])).collect()
 }
@@ -31,6 +37,11 @@ pub fn open_calls(run: &Run) -> Option<String> {
     let ThreadRow { name, place, details, .. } = calls.next()?;
     let callers = details.first().map(|callers| format!(", {callers}")).unwrap_or_default();
     Some(format!("{name} is at {}{callers}", place.as_ref()?))
+}
+
+/// Returns the server of a row's threads, if they have just one.
+fn server_of(row: &ThreadRow) -> Option<&str> {
+    Some(row.name.split_once('/')?.0).filter(|servers| !servers.contains(' '))
 }
 
 fn are_alike(one: &ThreadRow, next: &ThreadRow) -> bool {
