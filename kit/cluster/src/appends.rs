@@ -137,10 +137,14 @@ pub(crate) fn describe_difference(expected: &str, found: &str) -> String {
 }
 
 /// Returns the position in `expected` of a write that `found` lacks, or that it repeats.
-pub(crate) fn spoiled_byte(expected: &str, found: &str) -> usize {
+pub(crate) fn spoiled_byte(expected: &str, found: &str) -> Option<usize> {
     let same = expected.bytes().zip(found.bytes()).take_while(|(one, other)| one == other).count();
-    // A repeated write ends where the values part, or a little earlier by chance.
-    if found.len() > expected.len() { same.saturating_sub(2) } else { same }
+    if found.len() <= expected.len() {
+        return Some(same).filter(|same| *same > 0);
+    }
+    // Writes may begin alike, so the values may part in the middle of the repetition.
+    let (before, after) = found.as_bytes().split_at(same);
+    (0..same.saturating_sub(2)).rfind(|start| after.starts_with(&before[*start..]))
 }
 
 /// A few characters around this position, in quotes.

@@ -182,8 +182,9 @@ impl Client {
         let found = self.get(key);
         self.ensure(found == expected, key, || {
             let (number, difference) = (self.number, describe_difference(expected, &found));
+            let byte = spoiled_byte(expected, &found);
             failure!(ReadsLastWrite, "client {number} read key {key:?}: {difference}")
-                .with_value(Some(("spoiled_byte", spoiled_byte(expected, &found).to_string())))
+                .with_value(byte.map(|byte| ("spoiled_byte", byte.to_string())))
         });
     }
 

@@ -3,7 +3,6 @@
 
 use crate::{Detail, Evidence, Finding, Kind, Sentence, sentence};
 use course::{CauseKind, sorted};
-use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use subject::Subject;
 use timeline::Timeline;
@@ -17,6 +16,7 @@ mod surroundings;
 #[cfg(test)]
 mod tests;
 mod timeline;
+mod weights;
 
 /// A story has at most this many rows. `make log` has the others.
 const MAX_ROWS: usize = 16;
@@ -68,18 +68,19 @@ fn story(evidence: &Evidence<'_>) -> Option<Finding> {
     let mut rows = requests::rows(&timeline, &subject);
     rows.extend(surroundings::rows(&timeline, &subject));
     let mut finding = Finding::new(Kind::Story, "story", heading::of(&timeline, &subject));
-    finding.details = chosen(rows, subject.since);
+    let spoiled = subject.spoiled.and_then(|write| timeline.operations[write].returned);
+    finding.details = chosen(rows, subject.since, spoiled.or(timeline.events.last())?.number);
     Some(finding)
 }
 
 /// Ranks the rows, and returns the best ones in the order of their events. What has happened before
-/// the event `since` is background, of which the newest counts most.
-fn chosen(mut rows: Vec<Row<'_>>, since: u64) -> Vec<Detail> {
+/// the event `since` is background. Among equals, the nearest to the event `focus` counts most.
+fn chosen(mut rows: Vec<Row<'_>>, since: u64, focus: u64) -> Vec<Detail> {
     let is_background = |row: &Row| row.event.number < since && row.weight != Weight::Failure;
     rows.retain(|row| !(is_background(row) && row.weight == Weight::Routine));
     sorted::sort_by_key(&mut rows, |row| {
         let weight = if is_background(row) { Weight::Change } else { row.weight };
-        (weight, Reverse(row.event.number))
+        (weight, row.event.number.abs_diff(focus))
     });
     let mut background = 0;
     rows.retain(|row| {

@@ -35,6 +35,10 @@ pub fn check_bugs(check: &CheckRun) -> Result<(), Problem> {
     run_zoo(check, arguments(check, Command::ZooBugs))
 }
 
+pub fn check_several(check: &CheckRun) -> Result<(), Problem> {
+    run_zoo(check, arguments(check, Command::ZooSeveral))
+}
+
 pub fn all_selftests(_: &Course) -> Result<Vec<String>, Problem> {
     Ok(selftest::patch_names().into_iter().map(String::from).collect())
 }

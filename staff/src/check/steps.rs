@@ -78,6 +78,7 @@ pub const STEPS: &[Step] = &[
     sweep("example", Tree, packages::check_example),
     sweep("bugs", Handout, samples::check_bugs).each(samples::all_bugs),
     sweep("variations", Handout, samples::check_variations).each(samples::all_variations),
+    sweep("several", Handout, samples::check_several),
     sweep("editor", Alone, test_programs::run_editor_tests),
     sweep("no-data-limit", Alone, platforms::test_without_data_limit),
     sweep("oldest-rust", Alone, platforms::test_with_oldest_rust).each(|_| words("2A")),

@@ -51,6 +51,7 @@ pub fn several(runner: &ZooRunner, arguments: &Arguments) -> Result<String, Prob
     }
     let scenarios = arguments.seeds.map_or(1000, u32::from);
     let mut scores = Vec::new();
+    let mut has_alarms = false;
     for name in files.iter().filter_map(|file| file.parent()) {
         let folder = kept().join("several").join(name);
         let file = folder.join("record.json");
@@ -63,6 +64,7 @@ pub fn several(runner: &ZooRunner, arguments: &Arguments) -> Result<String, Prob
         fs::write(&file, json).map_err(about(&file))?;
         let Record { failures, scenarios, alarms } = record;
         println!("{}: alarms in {scenarios} scenarios without bugs: {alarms:?}", name.display());
+        has_alarms |= !alarms.is_empty();
         for failure in &failures {
             let folder = folder.join(&failure.name);
             let step = explanation_of(&folder, &failure.test)?.step();
@@ -75,7 +77,12 @@ pub fn several(runner: &ZooRunner, arguments: &Arguments) -> Result<String, Prob
     }
     let shown = scores.iter().flatten().count();
     let right = scores.iter().filter(|score| **score == Some(true)).count();
-    Ok(format!("{} failures, {shown} steps shown, {right} of them the cause", scores.len()))
+    let text = format!("{} failures, {shown} steps shown, {right} of them the cause", scores.len());
+    if has_alarms {
+        Err(Problem::Found(format!("{text}; a correct design has alarms")))
+    } else {
+        Ok(text)
+    }
 }
 
 /// Finds the failures of a design, and keeps each in a folder below `folder`.

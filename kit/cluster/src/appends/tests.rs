@@ -153,3 +153,20 @@ fn a_difference_is_shown_where_it_begins() {
     assert_eq!(excerpt(&text, 51).matches('ä').count(), 15);
     assert_eq!(excerpt("", 0), "\"\"");
 }
+
+#[test]
+fn the_spoiled_byte_lies_in_the_write_that_is_missing_or_repeated() {
+    let value =
+        |writes: &[usize]| writes.iter().map(|it| format!("x 4 {it} y")).collect::<String>();
+    for (found, write) in [
+        (&[0, 0, 1, 2][..], Some(0)),
+        (&[0, 1, 1, 2, 2], Some(1)),
+        (&[0, 1, 2, 2], Some(2)),
+        (&[0, 2], Some(1)),
+        (&[0, 1, 2, 7], None),
+        (&[], None),
+    ] {
+        let byte = spoiled_byte(&value(&[0, 1, 2]), &value(found));
+        assert_eq!(byte.map(|byte| byte / value(&[0]).len()), write, "{found:?}");
+    }
+}

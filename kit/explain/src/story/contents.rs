@@ -5,7 +5,7 @@ const CONFIGURATION: &str = r#""{\"number\":"#;
 
 /// The number of characters from which inner values are left out, and that at which all ends.
 const WANTED_CHARS: usize = 48;
-const MAX_CHARS: usize = 72;
+const MAX_CHARS: usize = 96;
 
 const STRING_CHARS: usize = 12;
 
@@ -31,7 +31,11 @@ pub(super) fn shortened(text: &str, shard: Option<usize>) -> String {
         text.replace(": { ", ": {").replace(" { ", "{").replace("{ ", "{").replace(" }", "}");
     let mut shorter = (2..=MAX_DEPTH).rev().map(|depth| up_to_depth(&text, depth));
     let text = shorter.find(|it| it.len() <= WANTED_CHARS).unwrap_or_else(|| up_to_depth(&text, 2));
-    cut(&text, MAX_CHARS)
+    let start = cut(&text, MAX_CHARS);
+    match start.rsplit_once(", ").filter(|_| start != text) {
+        Some((fields, _)) => format!("{fields}, .."),
+        None => start,
+    }
 }
 
 pub(super) fn cut(text: &str, characters: usize) -> String {

@@ -2,20 +2,14 @@
 
 use super::subject::Subject;
 use super::timeline::{Exchange, Operation, Timeline};
-use super::{MIN_FOLDED, Row, Weight, contents, folded, repeated};
+use super::weights::{is_overtaken, weight};
+use super::{Row, Weight, contents, folded, repeated};
 use crate::{Sentence, sentence};
 use std::collections::BTreeSet;
-use std::time::Duration;
 use trace::{Event, EventKind, Fact, Failure, Party};
 
-/// A server that only says that it does not lead needs less time, even on an unreliable network.
-const SLOW_ANSWER: Duration = Duration::from_millis(60);
-
-/// A request that has been open for less time may be just the latest of many.
-const LONG_OPEN: Duration = Duration::from_secs(1);
-
-/// What is sent this often is a loop, and not a search for the leader.
-const MIN_LOOP: usize = 50;
+/// Retries that all differ do not fold, and each takes time to weigh. So many count at either end.
+const MAX_WEIGHED: usize = 200;
 
 pub(super) fn rows<'t>(timeline: &Timeline<'t>, subject: &Subject<'t>) -> Vec<Row<'t>> {
     let mut rows = operations(timeline, subject);
@@ -26,7 +20,11 @@ pub(super) fn rows<'t>(timeline: &Timeline<'t>, subject: &Subject<'t>) -> Vec<Ro
         let ends = (sender(timeline, it), timeline.group_of(it.to));
         (is_recent, ends, it.request, it.reply, it.failure.is_some())
     };
-    let groups = folded(related.into_iter(), likeness);
+    let mut groups = folded(related.into_iter(), likeness);
+    course::sorted::sort_by_key(&mut groups, |alike| alike[0].event().number);
+    if groups.len() > 2 * MAX_WEIGHED {
+        groups.drain(MAX_WEIGHED..groups.len() - MAX_WEIGHED);
+    }
     rows.extend(groups.iter().filter_map(|alike| exchange_row(timeline, subject, alike)));
     rows
 }
@@ -99,10 +97,25 @@ fn concerns(timeline: &Timeline, subject: &Subject, exchange: &Exchange) -> bool
     }
     match subject.shard {
         _ if is_waiting => true,
-        _ if timeline.is_store(exchange.to) => contents::has_configuration(exchange.request),
+        _ if timeline.is_store(exchange.to) => {
+            contents::has_configuration(exchange.request)
+                || is_of_refusing_group(timeline, subject, exchange) == Some(true)
+        }
         Some(shard) => contents::may_concern_shard(exchange.request, shard),
         None => subject.key.is_none() && subject.waiting.is_none(),
     }
+}
+
+/// Whether a request comes from the group that a waiting client has asked last. That group may be
+/// polling for a configuration.
+fn is_of_refusing_group(
+    timeline: &Timeline,
+    subject: &Subject,
+    exchange: &Exchange,
+) -> Option<bool> {
+    let stuck = &timeline.operations[*subject.waiting.and(subject.operations.last())?];
+    let asked = timeline.exchanges[stuck.last_exchange?].to;
+    Some(timeline.group_of(exchange.call.sender()?.server) == timeline.group_of(asked))
 }
 
 /// Leaves out the writes of configurations that neither move the story's shard, nor appear in any
@@ -132,7 +145,11 @@ fn without_other_changes<'e, 't>(
     related
 }
 
-fn is_of_waiting_call(timeline: &Timeline, subject: &Subject, exchange: &Exchange) -> bool {
+pub(super) fn is_of_waiting_call(
+    timeline: &Timeline,
+    subject: &Subject,
+    exchange: &Exchange,
+) -> bool {
     subject.waiting.is_some_and(|client| exchange.call.from == Some(Party::Client(client)))
         && exchange.operation.is_none_or(|it| timeline.operations[it].returned.is_none())
 }
@@ -166,104 +183,6 @@ fn exchange_row<'t>(
         row = sentence!("story-late", row, sent = first.sent.at);
     }
     Some(Row { event: first.event(), weight, text: repeated(row, alike.len()) })
-}
-
-/// Returns `None` for requests that say nothing, such as the search for a leader.
-fn weight(
-    timeline: &Timeline,
-    subject: &Subject,
-    alike: &[&Exchange],
-    is_late: bool,
-) -> Option<Weight> {
-    let first = alike[0];
-    let last = alike[alike.len() - 1];
-    let is_waiting = is_of_waiting_call(timeline, subject, first);
-    let is_query = timeline.is_store(first.to) && !contents::has_configuration(first.request);
-    let is_recent = last.sent.at + LONG_OPEN > timeline.end();
-    if first.answered.is_none() && first.failure.is_none() {
-        // A full file lacks some replies, but then the sender has gone on.
-        let is_later = |it: &Exchange| {
-            it.call.from == first.call.from
-                && it.request == first.request
-                && it.to == first.to
-                && it.sent.number > last.sent.number
-                && it.answered.is_some()
-        };
-        let is_open = !is_recent && !timeline.exchanges.iter().any(is_later);
-        return is_open.then_some(if is_waiting { Weight::Failure } else { Weight::Change });
-    }
-    let lasts = last.sent.at >= first.sent.at + LONG_OPEN;
-    if lasts && alike.len() >= if is_waiting && is_recent { MIN_FOLDED } else { MIN_LOOP } {
-        // On an unreliable network, each loop loses some of its messages.
-        let is_chance = matches!(first.failure, Some(Failure::RequestLost | Failure::ReplyLost));
-        let is_main = is_recent && !(is_query && subject.key.is_some());
-        return (!is_chance).then_some(if is_main { Weight::Failure } else { Weight::Routine });
-    }
-    weight_of_answer(timeline, subject, alike, is_late).filter(|_| !is_query)
-}
-
-fn weight_of_answer(
-    timeline: &Timeline,
-    subject: &Subject,
-    alike: &[&Exchange],
-    is_late: bool,
-) -> Option<Weight> {
-    let first = alike[0];
-    let last = alike[alike.len() - 1];
-    // A leader that has lost its place answers like a follower, but may have done the work.
-    let is_quick = first.answered?.at < first.sent.at + SLOW_ANSWER;
-    let operation =
-        first.operation.map(|it| &timeline.operations[it]).filter(|it| it.key.is_some());
-    let is_final = |it: &Operation| {
-        it.returned.is_some()
-            && it.last_exchange.is_some_and(|own| timeline.exchanges[own].call == last.call)
-    };
-    let is_from_follower = timeline.is_from_follower(first);
-    // A clerk that returns after a follower's reply has given up.
-    if is_from_follower && operation.is_some_and(is_final) {
-        return Some(Weight::Trouble);
-    }
-    let is_blank = first.reply.is_none() && first.failure.is_none();
-    if is_blank || is_quick && is_from_follower {
-        return None;
-    }
-    if operation.is_some_and(|it| it.is_read() && it.returned.is_some()) {
-        return None;
-    }
-    // On an unreliable network, most lost replies of controllers are harmless.
-    let is_own = operation.is_some_and(|it| it.returned.is_some())
-        || subject.shard.is_none() && timeline.is_store(first.to);
-    if first.has_lost_reply() && is_own || is_late {
-        return Some(Weight::Trouble);
-    }
-    // The row of an operation says it all, if that has succeeded in one attempt.
-    let is_other_attempt = |it: &Exchange| {
-        it.operation == first.operation
-            && it.answered.is_some_and(|event| event.number != first.event().number)
-            && !timeline.is_store(it.to)
-            && !timeline.is_from_follower(it)
-    };
-    let Some(operation) = operation else { return Some(Weight::Change) };
-    if operation.returned.is_none() {
-        return Some(Weight::Routine);
-    }
-    let is_news = operation.says_done(None)
-        || operation.says_done(Some(false))
-        || timeline.exchanges.iter().any(is_other_attempt);
-    is_news.then_some(Weight::Trouble)
-}
-
-/// Whether another controller has changed the configuration while a request was on its way.
-fn is_overtaken(timeline: &Timeline, exchange: &Exchange) -> bool {
-    let on_the_way = exchange.sent.number..exchange.event().number;
-    let is_rivals = |other: &Exchange| {
-        on_the_way.contains(&other.sent.number)
-            && other.call.from != exchange.call.from
-            && other.answered.is_some_and(|it| on_the_way.contains(&it.number))
-            && contents::has_configuration(other.request)
-    };
-    timeline.configurations.iter().any(|it| on_the_way.contains(&it.event.number))
-        && timeline.exchanges.iter().any(is_rivals)
 }
 
 fn sender(timeline: &Timeline, exchange: &Exchange) -> String {

@@ -12,6 +12,8 @@ const LONG_WAIT: Duration = Duration::from_secs(1);
 pub(super) struct Subject<'t> {
     pub key: Option<&'t str>,
     pub is_lock: bool,
+    /// Whether a whole value is gone, so that the attempts of its write say little.
+    pub is_lost_later: bool,
     pub shard: Option<usize>,
     /// The client whose call has not returned.
     pub waiting: Option<usize>,
@@ -19,6 +21,8 @@ pub(super) struct Subject<'t> {
     pub operations: Vec<usize>,
     /// The number of the event at which all was still well.
     pub since: u64,
+    /// The write that is missing or repeated, if the failure names one.
+    pub spoiled: Option<usize>,
 }
 
 impl<'t> Subject<'t> {
@@ -87,12 +91,15 @@ impl<'t> Subject<'t> {
         let key = timeline.operations[last].key;
         let mut writes = positions(timeline, |it| it.key == key && !it.is_read());
         writes.retain(|write| *write < last);
-        let operations = match spoiled_write(timeline, &writes, cause) {
+        let spoiled = spoiled_write(timeline, &writes, cause);
+        let operations = match spoiled {
             Some(write) => vec![write, last],
             None if named.len() == 1 => writes.pop().into_iter().chain(named).collect(),
             None => named,
         };
-        Subject::of_operations(timeline, operations)
+        let is_lost_later =
+            cause.is(CauseId::ReadsLastWrite) && timeline.is_sharded() && spoiled.is_none();
+        Some(Subject { spoiled, is_lost_later, ..Subject::of_operations(timeline, operations)? })
     }
 
     /// Takes the operation of this client. Without one, takes the one that has waited longest.

@@ -156,6 +156,25 @@ fn a_story_ends_with_the_operation_that_was_wrong() {
 }
 
 #[test]
+fn a_repetition_with_another_reply_outlasts_later_moves() {
+    let later: String = (3..30)
+        .map(|it| format!("client 2 -> G2.0 KV.Move silent | Move(0, {it}) | Done\n"))
+        .collect();
+    let steps = format!(
+        r#"{SHARDED}
+        a: client 2 -> G1.1 KV.Move arrived | Freeze(0)
+        a answered silent | Keys([1])
+        a lost reply
+        client 2 -> G1.1 KV.Move silent | Freeze(0) | Keys([])
+        {later}client 1 called | get "k2"
+        client 1 returned | no key"#
+    );
+    let rows = told(&steps, CauseId::ReadsLastWrite, "lost");
+    assert_eq!(rows[3], "client 2 to G1: Freeze(0) -> Keys([])");
+    assert_eq!(rows.len(), 1 + MAX_ROWS);
+}
+
+#[test]
 fn a_read_without_a_round_and_a_handler_that_hangs_are_named() {
     let round = "S0 -> S1 AppendEntries t1 matched";
     let asks = "client 1 called | get \"a\"\na: client 1 -> S0 KV.Get arrived | Get";
@@ -204,6 +223,6 @@ proptest! {
 
     #[test]
     fn any_contents_become_short(text in r#"[a1é"\\(){}\[\]:, ]{0,300}"#) {
-        prop_assert!(contents::shortened(&text, Some(1)).chars().count() <= 74);
+        prop_assert!(contents::shortened(&text, Some(1)).chars().count() <= 98);
     }
 }

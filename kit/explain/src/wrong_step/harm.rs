@@ -134,7 +134,7 @@ pub(super) fn behind(cause: CauseId) -> Option<(&'static [Harm], Scope)> {
     use CauseId as Id;
     use Harm::*;
     Some(match cause {
-        Id::OneVotePerTerm => (&[Vote, Term, Stale], Scope::Term),
+        Id::OneVotePerTerm => (&[Vote, Term, Stale, Leadership], Scope::Term),
         Id::ElectedByMajority | Id::LeaderWithoutMajority => (&[Leadership, Members], Scope::Term),
         Id::ElectionSafety => (&[Leadership, Vote, Members], Scope::Election),
         Id::TermsInMessages => (&[Term, Stale], Scope::Term),

@@ -30,7 +30,12 @@ pub fn folded<'e>(entries: &[&'e Entry]) -> Vec<Cow<'e, Entry>> {
         // Each retry of a client goes through Raft, whose lines then differ in their indexes.
         let mut text = entry.text.clone();
         if has_clients && entry.client.is_none() && entry.topic != "client" {
-            text.retain(|character| !character.is_ascii_digit());
+            // A term, as in `t3`, is news.
+            let mut is_term = false;
+            text.retain(|character| {
+                is_term = character == 't' || is_term && character.is_ascii_digit();
+                is_term || !character.is_ascii_digit()
+            });
         }
         let count = counts.entry((&entry.server, text)).or_default();
         *count += 1;
@@ -47,7 +52,7 @@ pub fn folded<'e>(entries: &[&'e Entry]) -> Vec<Cow<'e, Entry>> {
 fn add_stretch<'e>(stretch: &[&'e Entry], lines: &mut Vec<Cow<'e, Entry>>) {
     let (hidden, last) = stretch.split_at(stretch.len().saturating_sub(LAST_LINES));
     let mut counts: BTreeMap<_, usize> = BTreeMap::new();
-    for entry in hidden.iter().filter(|it| it.topic == "message" || it.topic == "client") {
+    for entry in hidden.iter().filter(|it| it.topic == "message" || it.client.is_some()) {
         *counts.entry((&entry.server, &entry.text)).or_default() += 1;
     }
     let mut repeated: Vec<_> = counts.into_iter().filter(|it| it.1 >= MIN_REPEATS).collect();
@@ -75,7 +80,8 @@ mod tests {
             let sends = format!("{round} -- client client 1: {}  [a]", request(round));
             [sends, format!("{round} S0 raft commits {round}  [b]")]
         });
-        let entries: Vec<Entry> = lines.filter_map(|line| Entry::of_log(&line)).collect();
+        let mut entries: Vec<Entry> = lines.filter_map(|line| Entry::of_log(&line)).collect();
+        entries.iter_mut().step_by(2).for_each(|entry| entry.client = Some(1));
         folded(&entries.iter().collect::<Vec<_>>()).iter().map(|it| it.text.clone()).collect()
     }
 

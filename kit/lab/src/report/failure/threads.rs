@@ -1,7 +1,7 @@
 //! The rows of a report's table of threads. Threads that differ only in the number that ends their
 //! names, and in how long they have waited, share a row.
 
-use course::{CauseId, CauseKind, Run, ThreadRow};
+use course::{CauseId, CauseKind, Run, SortedSet, ThreadRow};
 
 /// Shorter names are padded to this width, so that the descriptions line up.
 const NAME_WIDTH: usize = 18;
@@ -33,10 +33,15 @@ pub fn rows(run: &Run) -> Vec<Row> {
 /// If the test has waited in vain for a call, says where its open calls are.
 pub fn open_calls(run: &Run) -> Option<String> {
     CauseId::from_id(&run.failure_cause().id).filter(|id| id.is_of_open_call())?;
-    let mut calls = run.failed_at.as_ref()?.waiting.rows.iter().filter(|row| row.is_call);
-    let ThreadRow { name, place, details, .. } = calls.next()?;
-    let callers = details.first().map(|callers| format!(", {callers}")).unwrap_or_default();
-    Some(format!("{name} is at {}{callers}", place.as_ref()?))
+    let calls = run.failed_at.as_ref()?.waiting.rows.iter().filter(|row| row.is_call);
+    if let [ThreadRow { name, place, details, .. }] = calls.clone().collect::<Vec<_>>()[..] {
+        let callers = details.first().map(|callers| format!(", {callers}")).unwrap_or_default();
+        return Some(format!("{name} is at {}{callers}", place.as_ref()?));
+    }
+    // Nothing says which of these threads is that of the stuck client.
+    let places: SortedSet<&str> = calls.filter_map(|row| row.place.as_deref()).collect();
+    let places = Vec::from_iter(places).join(", ");
+    (!places.is_empty()).then(|| format!("the open calls are at {places}; report.txt has more"))
 }
 
 /// Returns the server of a row's threads, if they have just one.
