@@ -27,7 +27,7 @@ const MAX_BACKGROUND: usize = 5;
 /// Fewer equal rows stay apart, because their order may matter.
 const MIN_FOLDED: usize = 4;
 
-/// What a row adds to a story. If there is no room for all, those at the end of this list go first.
+/// The role of a row in a story. If space is short, the last roles in this list are cut first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Weight {
     /// The failure itself, and the last good state.

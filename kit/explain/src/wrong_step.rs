@@ -41,7 +41,7 @@ pub(crate) fn find(evidence: &Evidence<'_>) -> Vec<Finding> {
                 findings.push(other_departure(&departures[0], trace));
             }
         }
-        // That all steps are right is no news beside a panic, and would contradict a broken rule.
+        // Calling all steps right adds nothing to a panic, and would contradict a broken rule.
         Judgement::Follows { .. } if cause.kind != CauseKind::Check => {}
         _ if crate::is_of_service(&cause, &trace.events) => {}
         judgement => findings.extend(note_on_view(judgement, trace)),
