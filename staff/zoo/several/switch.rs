@@ -1,4 +1,5 @@
 //! The switches of a design. `ZOO_SWITCHES=one,two` turns bugs and habits on.
+// All designs share this file, and a design need not call every function.
 #![allow(dead_code)]
 
 use std::fs::OpenOptions;
