@@ -8,18 +8,20 @@ CARGO ?= cargo
 PROGRAM = $(or $(CARGO_TARGET_DIR),$(CARGO_BUILD_TARGET_DIR),target)/debug/$1
 IS_BUILT = $(and $(wildcard $(PROGRAM)),$(shell $(CARGO) --version 2>/dev/null))
 START = exec env $(CARGO) run --package $1
-LAUNCH = $(if $(IS_BUILT),$(START) --quiet,CARGO='$(CARGO)' sh kit/lab/needs.sh && $(START)) --
+FIRST_START = CARGO='$(CARGO)' sh kit/lab/needs.sh && $(START)
+# A quiet cargo would not say that it compiles, or that it waits for another cargo.
+SHOW_WAIT = $(CARGO) build --package $1 2>&1 | grep --line-buffered -E 'Compiling|lock on .*dir' >&2
+LAUNCH = $(if $(IS_BUILT),$(SHOW_WAIT); $(START) --quiet,$(FIRST_START)) --
 
 # Passes on the target, and the names of the settings on make's command line.
 GIVEN = $(foreach name,$(.VARIABLES),$(if $(findstring command,$(origin $(name))),'$(name)'))
 FORWARD = $(LAUNCH) make '$@' $(GIVEN)
 
-COMMANDS = next hint list linear events log picture merge replay shrink keep cluster chaos book \
-	upgrade
+COMMANDS = next hint list linear events log picture merge replay shrink keep cluster chaos book
 # These commands take a part or a lab, as in `make test-2A`.
-OF_PARTS = finish test sim stress hunt watch tasks
+OF_PARTS = finish test sim stress hunt watch tasks solution
 
-.PHONY: help help-all clean force $(COMMANDS) $(OF_PARTS)
+.PHONY: help help-all clean upgrade force $(COMMANDS) $(OF_PARTS)
 
 # Prints a page without the passages of other editions.
 HELP = sed -e '/^<!--.*-->$$/d' -e '/^<!--/,/^-->/d' docs/$@.txt
@@ -38,6 +40,11 @@ stress-%: force ; @$(call FORWARD,lab)
 hunt-%: force ; @$(call FORWARD,lab)
 watch-%: force ; @$(call FORWARD,lab)
 tasks-%: force ; @$(call FORWARD,lab)
+solution-%: force ; @$(call FORWARD,lab)
+
+UPGRADER = lab
+upgrade:
+	@$(call FORWARD,$(UPGRADER))
 
 clean:
 	@CARGO='$(CARGO)' sh kit/lab/clean.sh

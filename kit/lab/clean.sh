@@ -1,7 +1,7 @@
 #!/bin/sh
 # `make clean`: deletes the builds and logs that the kit can make again, and names what it keeps.
 # It is a script, because it must work when the kit does not build. Unlike `cargo clean`, it keeps
-# grades, the data of a cluster, the counts of stress runs, and every file that it does not know.
+# grades, progress, the data of a cluster, the counts of stress runs, and every unknown file.
 
 # As in make, CARGO may contain arguments: cargo +1.90.
 cargo=${CARGO:-cargo}
@@ -34,8 +34,7 @@ clean() {
 	if [ -f debug/lab ] || [ -f debug/staff ]; then
 		remove debug release $profiles
 	fi
-	remove lab/*/seed-* lab/*/run-*-seed-* lab/running-* lab/latest lab/progress*.json \
-		lab/last-scenario.txt
+	remove lab/*/seed-* lab/*/run-*-seed-* lab/running-* lab/latest lab/last-scenario.txt
 	# Cargo marks the directories that it has created. In any other, `doc` may be the user's.
 	if [ -e CACHEDIR.TAG ] || [ "$1" = target ] || [ "$1" != "${1%/editions/*/target}" ]; then
 		remove debug release $profiles $written

@@ -9,6 +9,7 @@ mod editions;
 mod grading;
 mod hunts;
 mod layouts;
+mod learner_loop;
 mod originals;
 mod packages;
 mod platforms;
@@ -27,6 +28,7 @@ mod stored_reports;
 mod summary;
 mod sweep;
 mod test_programs;
+mod upgrades;
 mod valgrind;
 
 use crate::cli::{Arguments, Command};

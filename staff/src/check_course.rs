@@ -19,14 +19,14 @@ mod verdicts;
 
 use crate::cli::Arguments;
 use crate::gate_sample;
-use crate::handout::editions;
-use crate::handout::leak_check::SolutionLines;
-use crate::handout::through::{Style, Through};
-use crate::handout::tree::{files, read_crates, take_sources, tree, with_crates};
 use crate::problem::Problem;
 use crate::work_tree::{WorkTree, target_directory};
 use course::{Course, LabKind, Part};
 use earlier::EarlierSolution;
+use handout::editions;
+use handout::leak_check::SolutionLines;
+use handout::through::{Style, Through};
+use handout::tree::{files, read_crates, take_sources, tree, with_crates};
 use staff::links::dead_links;
 use staff::tree::root;
 use std::collections::BTreeSet;

@@ -247,6 +247,16 @@ fn parse_arguments(parser: &mut Parser) -> Result<Arguments, Error> {
 }
 
 impl Arguments {
+    pub fn handout_order(&self) -> handout::Order {
+        handout::Order {
+            directory: self.paths[0].clone(),
+            through: self.through.clone(),
+            is_bare: self.bare,
+            has_git: self.git,
+            has_solutions: false,
+        }
+    }
+
     /// Applies an option, and reads its value if it has one. An error about a number also names the
     /// variable that sets the option in make.
     fn apply(&mut self, name: &str, setter: &Setter, parser: &mut Parser) -> Result<(), Error> {

@@ -6,15 +6,15 @@
 //! assertions are disabled, because they would reveal the bug immediately.
 
 use crate::cli::Arguments;
-use crate::handout::through::{Style, Through};
-use crate::handout::tree::{self, Tree};
-use crate::handout::{build, refuse_if_taken};
 use crate::problem::Problem;
 use crate::work_tree::target_directory;
 use crate::zoo::firing;
 use crate::zoo::patch::{Kind, Patch, Zoo};
 use crate::zoo::plant::{self, Planter};
 use course::{Course, student_crates};
+use handout::through::{Style, Through};
+use handout::tree::{self, Tree};
+use handout::{build, refuse_if_taken};
 use staff::tree::root;
 use std::collections::BTreeSet;
 

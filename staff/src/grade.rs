@@ -30,12 +30,12 @@ mod uploads;
 
 use crate::cli::Arguments;
 use crate::folder_lock::FolderLock;
-use crate::handout::through::Through;
-use crate::handout::tree;
 use crate::problem::Problem;
 use crate::work_tree::target_directory;
 use course::Course;
 use grader::{Graded, Grader};
+use handout::through::Through;
+use handout::tree;
 use limits::TestLimits;
 use rules::GradingRules;
 use sanitize::escape_control_characters;

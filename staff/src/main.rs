@@ -11,7 +11,6 @@
 #![forbid(unsafe_code)]
 
 mod bench;
-mod capture;
 mod check;
 mod check_course;
 mod cli;
@@ -19,10 +18,8 @@ mod exercise;
 mod folder_lock;
 mod gate_sample;
 mod grade;
-mod handout;
 mod isolation;
 mod parallel;
-mod problem;
 mod reached;
 mod results;
 #[cfg(test)]
@@ -32,6 +29,7 @@ mod zoo;
 
 use cli::Command;
 use course::Course;
+use handout::{capture, problem};
 use problem::{KIT_FAULT, Problem, print_outcome};
 use std::ffi::OsString;
 use std::panic::catch_unwind;
@@ -61,7 +59,7 @@ fn run_command_line() -> Result<String, Problem> {
     }
     let passed = match arguments.command {
         Command::Help => return Ok(cli::HELP.to_owned()),
-        Command::Handout => return handout::handout(&course, &arguments),
+        Command::Handout => return handout::make(&course, &arguments.handout_order()),
         Command::Exercise => return exercise::exercise(&course, &arguments),
         Command::Grade => return grade::grade(&course, &arguments),
         Command::Bench => return bench::bench(&arguments),

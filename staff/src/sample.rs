@@ -1,6 +1,5 @@
 //! Samples for the unit tests: a small course, and folders.
 
-use crate::handout::through::Through;
 use course::Course;
 use flate2::read::GzDecoder;
 use serde_json::json;
@@ -22,16 +21,6 @@ pub fn course() -> Course {
     };
     let parts = [part("2A", "initial_2a"), part("2B", "agree_2b"), part("3A", "clients_3a")];
     Course { parts: serde_json::from_value(json!(parts)).expect("the parts are valid") }
-}
-
-/// Returns the sample course with nothing filled in.
-pub fn nothing() -> Through {
-    Through::nothing(&course())
-}
-
-/// Returns the sample course, filled in up to a part.
-pub fn through(part: &str) -> Through {
-    Through::part(&course(), part).expect("the part is in the sample course")
 }
 
 /// A folder for a single test, which is removed when this is dropped.

@@ -7,12 +7,13 @@ mod compile;
 pub use compile::{BuildFailure, CompileLimits, Profile};
 
 use crate::folder_lock::FolderLock;
-use crate::handout::build;
-use crate::handout::tree::{self, Tree};
 use crate::isolation::Isolation;
 use crate::problem::Problem;
 use crate::results::Results;
 use course::{Make, OPTIMIZED_BUILD, Supervisor};
+use handout::build;
+use handout::files::copy_with_times;
+use handout::tree::{self, Tree};
 use staff::tree::{about, files_below, root};
 use std::env;
 use std::ffi::{OsStr, OsString};
@@ -244,20 +245,6 @@ fn remove_empty_folders(folder: &Path) -> io::Result<()> {
         }
     }
     Ok(())
-}
-
-/// Copies a folder, and keeps the times of its files. From these, Cargo knows what is up to date.
-fn copy_with_times(from: &Path, to: &Path) -> io::Result<()> {
-    if from.is_dir() {
-        fs::create_dir(to)?;
-        for entry in fs::read_dir(from)? {
-            let name = entry?.file_name();
-            copy_with_times(&from.join(&name), &to.join(name))?;
-        }
-    } else {
-        fs::copy(from, to)?;
-    }
-    fs::File::open(to)?.set_modified(from.metadata()?.modified()?)
 }
 
 /// Removes a folder, if it exists.

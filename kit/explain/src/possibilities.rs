@@ -1,5 +1,5 @@
-//! Chooses the rows of the guide's tables that fit a failure. A symptom has many causes, so the
-//! rows are possibilities, and come after the findings.
+//! Chooses the catalogue's symptoms that fit a failure. A symptom has many causes, so these
+//! are possibilities, and come after the findings.
 
 use crate::catalogue::{Catalogue, Symptom};
 use crate::conditions::Refuted;

@@ -85,11 +85,16 @@ fn grade(source: &Path, scenario: Scenario) {
                 format!("make replay RECORD={}{}", file.display(), edition.setting())
             }
             _ => format!(
-                "{}{}cargo test -p {} --test {} -- --exact {function}",
+                "{}{}cargo test -p {} --test {} -- --exact {function}\n  \
+                 report   make {} TEST={} SEED={}{}",
                 settings_of(mode, run.seed),
                 (edition.setting() + " ").trim_start(),
                 part.package,
                 part.binary,
+                if mode == Mode::Sim { "replay" } else { "test" },
+                test.name,
+                run.seed,
+                edition.setting(),
             ),
         };
         let what = run.what.as_deref().unwrap_or("no reason is known");

@@ -7,6 +7,7 @@ pub use help::{overview, page};
 use lexopt::prelude::{Long, Short, Value};
 use options::Subcommand;
 use parsed::ParsedArgs;
+pub use place::Place;
 use std::ffi::OsString;
 use std::path::PathBuf;
 pub use stress::StressArguments;
@@ -17,6 +18,7 @@ mod help;
 mod make;
 mod options;
 mod parsed;
+mod place;
 mod stress;
 
 #[derive(Debug, PartialEq)]
@@ -34,12 +36,15 @@ pub enum Command {
     Merge(Vec<PathBuf>, Option<PathBuf>),
     List,
     Tasks(Vec<String>),
-    /// Simulates tests whenever a source file is saved. If a part is given, the tests must belong
-    /// to it.
+    /// Follows the learner, or simulates the named tests, whenever a source file is saved. If a
+    /// part is given, the tests must belong to it.
     Watch(Vec<String>, Option<String>),
+    /// Does once what the watch does after a save, in this part or the current one.
+    WatchOnce(Option<String>),
     Next,
-    /// Prints the guide's hints for a test, at a level from 1 to 3.
-    Hint(Vec<String>, u32),
+    /// Prints the guide's hints for tests or for a step, at a level from 1 to 3.
+    Hint(Vec<String>, Place, u32),
+    Solution(Place),
     /// Prints the findings of a kept run as JSON.
     Explain(ExplainArguments),
     /// Checks recorded histories. The checker reads these arguments itself.
@@ -79,8 +84,13 @@ impl Command {
             | Command::Hunt(StressArguments { tests, .. }) => {
                 tests.part.iter_mut().chain(&mut tests.selectors).collect()
             }
-            Command::Watch(words, part) => part.iter_mut().chain(words).collect(),
-            Command::Tasks(words) | Command::Hint(words, _) => words.iter_mut().collect(),
+            Command::Watch(words, part) | Command::Hint(words, Place { part, .. }, _) => {
+                part.iter_mut().chain(words).collect()
+            }
+            Command::WatchOnce(part) | Command::Solution(Place { part, .. }) => {
+                part.iter_mut().collect()
+            }
+            Command::Tasks(words) => words.iter_mut().collect(),
             _ => Vec::new(),
         }
     }
@@ -126,12 +136,14 @@ pub fn parse(words: impl IntoIterator<Item = OsString>) -> Result<Command, Usage
         Some("watch") => {
             let parsed = read(Some(Subcommand::Watch))?;
             let part = parsed.get(options::PART)?;
+            if parsed.has(options::ONCE) {
+                return parsed.expect_no_words().map(|()| Command::WatchOnce(part));
+            }
             Ok(Command::Watch(parsed.words()?, part))
         }
-        Some("hint") => {
-            let parsed = read(Some(Subcommand::Hint))?;
-            let level = parsed.get(options::LEVEL)?.unwrap_or(1);
-            Ok(Command::Hint(parsed.words()?, level))
+        Some("hint") => place::hint(read(Some(Subcommand::Hint))?),
+        Some("solution") => {
+            place::solution(read(Some(Subcommand::Solution))?).map(Command::Solution)
         }
         Some("explain") => files::explain(parser).map(Command::Explain),
         Some("events") => files::events(&read(Some(Subcommand::Events))?),

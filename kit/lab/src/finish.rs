@@ -4,21 +4,21 @@ mod stages;
 
 use crate::cli::TestArguments;
 use crate::exit::{CommandError, Exit};
-use crate::guide::Page;
-use crate::next::step_advice::{self, StepProblem};
+use crate::position::{Need, Position, current_part, part_named};
 use crate::progress::{Finish, Last, Progress};
 use crate::report::console::Console;
 use crate::run::interrupt::Interrupt;
 use crate::run::reproduce::command_to_simulate;
 use crate::scenario_files::InvalidFile;
 use crate::select::SelectedTest;
-use crate::steps::with_tasks;
 use crate::stress::code_version;
-use crate::tasks::{Task, open, workspace};
-use crate::text::{counted, printable, short};
-use crate::{grading, hunt, kept_runs, next, test};
+use crate::tasks::{open, workspace};
+use crate::text::counted;
+use crate::{grading, hunt, kept_runs, next, solution, test};
 use course::{Course, Part, RunVerdict, version};
 use stages::{Stage, Work};
+
+pub use stages::with_earlier_parts;
 
 pub fn finish(
     course: &Course,
@@ -51,17 +51,14 @@ pub fn played_for<'c>(course: &'c Course, part: &'c Part) -> impl Iterator<Item 
 /// Without words, this is the part that `lab next` is at.
 fn parts<'c>(course: &'c Course, words: &[String]) -> Result<Vec<&'c Part>, CommandError> {
     if words.is_empty() {
-        return Ok(course.parts_named(&next::current_part(course)));
+        return Ok(vec![current_part(course)]);
     }
     let mut parts = Vec::new();
     for word in words {
-        let named = course.parts_named(word);
-        if named.is_empty() || named[0].is_beyond() {
-            let of_course = course.parts.iter().filter(|part| !part.is_beyond());
-            let names: Vec<&str> = of_course.map(|part| part.name.as_str()).collect();
-            return Err(format!("no part is called {word:?}\nparts  {}", names.join(" ")).into());
+        match course.parts_named(word) {
+            lab if lab.len() > 1 && !lab[0].is_beyond() => parts.extend(lab),
+            _ => parts.push(part_named(course, word)?),
         }
-        parts.extend(named);
     }
     Ok(parts)
 }
@@ -72,19 +69,9 @@ fn finish_part(
     arguments: &TestArguments,
     invalid: &[InvalidFile],
 ) -> Result<Exit, CommandError> {
-    let mut tasks = open(&workspace());
-    tasks.retain(|task| task.part == part.name);
-    if let Some(task) = first_task(part, &tasks) {
-        print(&describe_task(&task));
-        print_verdict(part, Some(&format!("it has {}", counted(tasks.len(), "open task"))));
-        return Ok(Exit::Failed);
-    }
     let code = code_of(part);
-    if has_failing_step(course, part)? {
-        let why = String::from("the unit test of a step fails");
-        print_verdict(part, Some(&why));
-        Progress::set_finish(&kept_runs::folder()?, part, Finish::new(code, Some(why)));
-        return Ok(Exit::Failed);
+    if let Some(exit) = stop_at_unfinished_step(course, part, &code)? {
+        return Ok(exit);
     }
     let stages = stages::of(course, part, arguments)?;
     let reminders = failures_out_of_reach(course, part, &stages);
@@ -119,28 +106,36 @@ fn finish_part(
     if let Some(command) = stages::further_search(&stages) {
         print(&format!("more  {command} tries scenarios that were not tried now\n"));
     }
+    print(&solution::where_to_compare(part));
     print_verdict(part, None);
     Ok(Exit::Passed)
 }
 
-/// Runs the unit tests of the steps, and prints the first failure. Tests that do not compile decide
-/// nothing, because a correct solution may have left the design that they assume.
-fn has_failing_step(course: &Course, part: &Part) -> Result<bool, CommandError> {
-    let parts = stages::with_earlier_parts(course, part);
-    let problem = step_advice::first_problem(&parts, &open(&workspace()))?;
-    match &problem {
-        Some(StepProblem::Fails(advice)) => {
-            print(advice);
-            print(
-                "note  if your design differs from the given one here, adapt or delete the test\n",
-            );
-        }
-        Some(StepProblem::NotBuilt(_)) => {
-            print("note  the unit tests of the steps do not compile, so they are left out\n");
-        }
-        None => {}
+/// Prints what keeps the part from being tested, if anything does.
+fn stop_at_unfinished_step(
+    course: &Course,
+    part: &Part,
+    code: &str,
+) -> Result<Option<Exit>, CommandError> {
+    let position = Position::find(course, Some(part))?;
+    if position.lacks_unit_tests {
+        print(next::WITHOUT_UNIT_TESTS);
     }
-    Ok(matches!(problem, Some(StepProblem::Fails(_))))
+    let tasks = open(&workspace()).iter().filter(|task| task.part == part.name).count();
+    let (why, exit) = match position.need {
+        _ if tasks > 0 => (format!("it has {}", counted(tasks, "open task")), Exit::Failed),
+        Need::Compile(_) => (String::from("the code does not compile"), Exit::NotBuilt),
+        Need::Step(_) => {
+            let why = String::from("the unit test of a step fails");
+            let finish = Finish::new(code.to_owned(), Some(why.clone()));
+            Progress::set_finish(&kept_runs::folder()?, part, finish);
+            (why, Exit::Failed)
+        }
+        _ => return Ok(None),
+    };
+    print(&next::advice(&position, &Progress::kept()));
+    print_verdict(part, Some(&why));
+    Ok(Some(exit))
 }
 
 /// Names the earlier failures whose seeds no stage plays, because the stages replace their results.
@@ -181,17 +176,6 @@ fn why_not_done(stage: &Stage, exit: Exit) -> String {
         Exit::Interrupted(_) => format!("{command} was stopped"),
         Exit::KitFault | Exit::Usage => format!("{command} could not run"),
     }
-}
-
-/// The task that comes first in the guide's steps, as in `lab next`.
-fn first_task(part: &Part, open: &[Task]) -> Option<Task> {
-    let steps = Page::of(part).map(|page| with_tasks(&page, open).0).unwrap_or_default();
-    steps.into_iter().flat_map(|step| step.tasks).next().or_else(|| open.first().cloned())
-}
-
-fn describe_task(task: &Task) -> String {
-    let file = short(&task.file);
-    format!("next  {}:{}  {}\n", file.display(), task.line, printable(&task.what))
 }
 
 fn print_verdict(part: &Part, why_not: Option<&str>) {

@@ -50,17 +50,18 @@ impl Page {
         Some(Page { path: path.display().to_string(), part: part.in_course().to_owned(), text })
     }
 
-    /// Returns the lines after the id of a section, up to the next section.
-    fn section(&self, id: &str) -> impl Iterator<Item = &str> {
-        let mark = format!("<!-- {id} -->");
-        let below = self.text.lines().skip_while(move |line| *line != mark);
-        below.take_while(|line| !line.starts_with("## "))
+    /// Returns the paragraph above the numbered points of a section.
+    pub fn introduction(&self, section: &str) -> Option<String> {
+        let mut lines = course::section(&self.text, section);
+        lines.truncate(lines.iter().position(|line| line.starts_with("1. "))?);
+        Some(strip_markdown(&lines.join(" "))).filter(|text| !text.is_empty())
     }
 
     /// Returns the rows of the tables in a section, without the header rows.
     fn rows(&self, section: &str) -> Vec<Row> {
         let mut rows = Vec::new();
-        for line in self.section(section).filter(|line| line.starts_with('|')) {
+        for line in course::section(&self.text, section).iter().filter(|line| line.starts_with('|'))
+        {
             if line.starts_with("|--") || line.starts_with("|:-") {
                 // The row before this line was the header.
                 rows.pop();
@@ -82,18 +83,22 @@ impl Page {
 
     /// Returns the numbered points of a section, each as one line.
     pub fn points(&self, section: &str) -> Vec<String> {
-        let mut points: Vec<String> = Vec::new();
-        for line in self.section(section) {
-            let is_point = line.split_once(". ").is_some_and(|(it, _)| it.parse::<u32>().is_ok());
-            match points.last_mut() {
-                _ if is_point => points.push(strip_markdown(line)),
-                Some(point) if line.starts_with(' ') => {
-                    *point += &format!(" {}", strip_markdown(line))
-                }
-                _ => {}
+        let points = course::points(&self.text, section);
+        points.iter().map(|point| strip_markdown(&point.text)).collect()
+    }
+
+    /// Returns the numbers of the page's hints that belong to a step, and the step's own hint. The
+    /// bullet below the step has both, as in `Hints 1 and 2. Look at kill.`
+    pub fn hints_of_step(&self, number: usize) -> (Vec<usize>, String) {
+        let step = course::points(&self.text, "steps").into_iter().nth(number - 1);
+        let note = strip_markdown(&step.unwrap_or_default().note);
+        match note.split_once(['.', '。']) {
+            Some((list, own)) if list.starts_with("Hint") || list.starts_with("提示") => {
+                let numbers = list.split(|it: char| !it.is_ascii_digit()).flat_map(str::parse);
+                (numbers.collect(), own.trim().to_owned())
             }
+            _ => (Vec::new(), note),
         }
-        points
     }
 }
 
@@ -135,7 +140,14 @@ fn each_page_has_the_hints_that_mistakes_name_in_both_languages() {
             for (id, mistake) in own {
                 assert!(mistake.hints.iter().all(|number| (1..=hints).contains(number)), "{id}");
             }
-            hints
+            let mut of_steps = Vec::new();
+            for step in 1..=page.points("steps").len() {
+                let (numbers, own) = page.hints_of_step(step);
+                assert!(!numbers.is_empty() || !own.is_empty(), "{}, step {step}", page.path);
+                assert!(numbers.iter().all(|number| (1..=hints).contains(number)), "{}", page.path);
+                of_steps.push(numbers);
+            }
+            (hints, of_steps)
         });
         assert_eq!(english, chinese, "{}", part.name);
     }

@@ -1,15 +1,18 @@
 //! `lab hint` prints what the guide says about a test, in three levels: what the test does, the
-//! hints of its part, and common mistakes. No level reveals anything from the next one.
+//! hints of its part, and common mistakes. No level reveals anything from the next one. While a
+//! step needs work, the hints are those of that [`step`].
 
+use crate::cli::Place;
 use crate::exit::{CommandError, Exit};
 use crate::findings::KeptRun;
 use crate::guide::{Page, language_of_user};
 use crate::kept_runs;
-use crate::progress::Progress;
+use crate::position::{Position, current_part, failed_test};
+use crate::progress::{Last, Progress};
 use crate::report::terminal;
 use crate::run::artifacts::OUTCOME_FILE;
 use crate::select::{SelectedTest, select};
-use crate::steps::with_tasks;
+use crate::steps::{check_number, with_tasks};
 use crate::tasks::{Task, open, workspace};
 use crate::text::wrapped;
 use course::{Cause, Course, Part, Run, RunVerdict, Test};
@@ -18,16 +21,39 @@ use std::slice::from_ref;
 use textwrap::core::display_width;
 
 mod mistakes;
+mod step;
 
-/// Returns the hint for the test that the words name, or else for the test that failed last.
-pub fn of(course: &Course, words: &[String], level: u32) -> Result<String, CommandError> {
-    let nothing =
-        course::translated("no failure is kept: name a test, as in make hint TEST=figure_8_2c");
-    let words = match words {
-        [] => vec![kept_runs::latest_test_and_run().ok_or(nothing)?.0],
-        words => words.to_vec(),
-    };
-    let tests = select(course, &words)?;
+/// Returns the hints for the tests that the words name, or else for the learner's position.
+pub fn of(
+    course: &Course,
+    words: &[String],
+    place: &Place,
+    level: u32,
+) -> Result<String, CommandError> {
+    if !words.is_empty() {
+        return of_tests(course, words, level);
+    }
+    let part = place.part_in(course)?.unwrap_or_else(|| current_part(course));
+    if let Some(number) = place.step {
+        check_number(part, number)?;
+        return Ok(step::hint(part, number, level, language_of_user()));
+    }
+    let position = Position::find(course, Some(part))?;
+    if let Some(step) = position.step() {
+        return Ok(step::hint(position.steps.part, step.number, level, language_of_user()));
+    }
+    // The last failure is the one on the screen, unless its test has passed since.
+    let progress = Progress::kept();
+    let latest = kept_runs::latest_test_and_run().map(|(test, _)| test);
+    let latest = latest.filter(|test| progress.of(test) != Some(&Last::Passed));
+    match latest.or(failed_test(course, part, &progress).map(String::from)) {
+        Some(test) => of_tests(course, &[test], level),
+        None => of_tests(course, from_ref(&part.tests[0].name), level),
+    }
+}
+
+fn of_tests(course: &Course, words: &[String], level: u32) -> Result<String, CommandError> {
+    let tests = select(course, words)?;
     let progress = Progress::kept();
     let texts: Result<Vec<String>, CommandError> =
         tests.iter().map(|it| hint(course, it, level, &progress, language_of_user())).collect();

@@ -1,226 +1,117 @@
-//! `lab next`: shows the student's progress and the next step.
+//! `lab next`: shows the learner's progress, and what to do next.
 
-pub mod step_advice;
+mod step_advice;
 
-use crate::exit::CommandError;
-use crate::finish::played_for;
 use crate::guide::Page;
-use crate::progress::{Last, Passes, Progress};
+use crate::position::{Need, Position, failed_test, first_not_done, need_in, parts_of};
+use crate::progress::{Last, Progress};
 use crate::report::terminal;
 use crate::tasks::{Task, crates_with_stale_allow, open, workspace};
 use crate::text::{counted, printable, wrapped};
 use course::{Course, Part};
-use step_advice::{StepAdvice, StepProblem};
 
-/// The number of seeds with which each test of a part must pass. It is the default of `make sim`.
-pub const SEEDS: u64 = 100;
+const INDENT: &str = "      ";
 
-pub fn next(course: &Course) -> Result<String, CommandError> {
+pub const WITHOUT_UNIT_TESTS: &str =
+    "note  the unit tests do not compile, so they are left out: adapt or delete them\n";
+
+pub fn next(course: &Course, position: &Position) -> String {
     let workspace = workspace();
-    let (open, progress) = (open(&workspace), Progress::kept());
-    let part = course.parts_named(&first_not_done(course, &progress, &open))[0];
-    let is_done = next_step_in(part, &progress, &open).is_none();
-    let steps = if is_done { None } else { step_advice::advise(part, &open)? };
-    // The graded tests decide, because a student may have left the design that the steps assume.
-    let has_passed = count_passed(part, &progress) == part.tests.len();
-    let finishes = finish_lines(course, &progress);
-    let is_built = steps.as_ref().is_none_or(|steps| steps.is_built);
-    let mut text = match steps {
-        Some(StepAdvice { table, advice: Some(step), .. }) if !has_passed => {
-            finishes + &table + &step
-        }
-        Some(StepAdvice { table, advice: step, .. }) => {
-            let also = step.unwrap_or_default().replacen("next", "also", 1);
-            finishes + &table + &advice(course, &progress, &open) + &also
-        }
-        None => overview(course, &progress, &open),
-    };
-    if is_built {
-        text += &advice_on_earlier_steps(course, &progress, &open)?;
-    }
+    let open = open(&workspace);
+    let mut text = overview(course, position, &Progress::kept(), &open);
     for name in crates_with_stale_allow(&workspace, &open) {
-        text += &format_advice(
-            &format!(
-                "{name} has no open tasks left: delete #![allow(unused, ...)] in its src/lib.rs"
-            ),
-            &[("cargo clippy", "then lists unused code")],
-        );
+        let what = format!("{name} has no tasks left: delete #![allow(unused, ...)] in its lib.rs");
+        text +=
+            &(paragraph("also  ", &what) + &ways(&[("cargo clippy", "then lists unused code")]));
     }
-    Ok(text + &crate::grading::all_warnings(&workspace))
+    text + &crate::grading::all_warnings(&workspace)
 }
 
-/// Describes a step that fails in a part which counts as done.
-fn advice_on_earlier_steps(
-    course: &Course,
-    progress: &Progress,
-    open: &[Task],
-) -> Result<String, CommandError> {
-    Ok(match step_advice::first_problem(&done_parts(course, progress, open), open)? {
-        Some(StepProblem::Fails(advice) | StepProblem::NotBuilt(advice)) => {
-            advice.replacen("next", "also", 1)
+fn overview(course: &Course, position: &Position, progress: &Progress, open: &[Task]) -> String {
+    if matches!(position.need, Need::Compile(_)) {
+        return advice(position, progress);
+    }
+    let is_done = |part: &&Part| need_in(course, part, progress, open) == Need::Nothing;
+    let done: Vec<&Part> = parts_of(course).filter(is_done).collect();
+    let mut text = done_line(&done, progress) + &step_advice::progress(position) + "\n";
+    if position.lacks_unit_tests {
+        text += WITHOUT_UNIT_TESTS;
+    }
+    let following = first_not_done(course, progress, open);
+    text += &match position.need {
+        Need::Nothing if !is_done(&following) => {
+            let what = format!("{} is done", position.part.name);
+            let goes_on = format!("goes on with {}", following.name);
+            paragraph("next  ", &what) + &ways(&[("make watch", &goes_on)])
         }
-        None => String::new(),
-    })
-}
-
-fn done_parts<'c>(course: &'c Course, progress: &Progress, open: &[Task]) -> Vec<&'c Part> {
-    let of_course = course.parts.iter().filter(|part| !part.is_beyond());
-    of_course.filter(|part| next_step_in(part, progress, open).is_none()).collect()
-}
-
-/// Returns the first part of the course that is not done. If all are done, returns the first part.
-pub fn current_part(course: &Course) -> String {
-    first_not_done(course, &Progress::kept(), &open(&workspace()))
-}
-
-fn first_not_done(course: &Course, progress: &Progress, open: &[Task]) -> String {
-    let mut of_course = course.parts.iter().filter(|part| !part.is_beyond());
-    let not_done = of_course.find(|part| next_step_in(part, progress, open).is_some());
-    not_done.unwrap_or(&course.parts[0]).name.clone()
-}
-
-/// Returns a line for each part, then the next step.
-fn overview(course: &Course, progress: &Progress, open: &[Task]) -> String {
-    let of_course = || course.parts.iter().filter(|part| !part.is_beyond());
-    let width = of_course().map(|part| part.title.len()).max().unwrap_or(0);
-    let mut text = String::new();
-    for part in of_course() {
-        let passed = count_passed(part, progress);
-        let count = format!("{passed}/{} tests", part.tests.len());
-        let finish = describe_finish(course, part, progress);
-        text += &format!("{}  {:<width$}  {count:>11}{finish}\n", part.name, part.title);
-    }
-    format!("{text}\n{}", advice(course, progress, open))
-}
-
-/// Returns a line for each part that `lab finish` has run.
-fn finish_lines(course: &Course, progress: &Progress) -> String {
-    let finished = course.parts.iter().filter(|part| progress.finish_of(part).is_some());
-    let line = |part: &Part| format!("{}{}\n", part.name, describe_finish(course, part, progress));
-    finished.map(line).collect()
-}
-
-/// Says what `lab finish` has found, unless something has failed since it passed.
-fn describe_finish(course: &Course, part: &Part, progress: &Progress) -> &'static str {
-    let Some(finish) = progress.finish_of(part) else { return "" };
-    let has_failure = played_for(course, part).any(|it| failure_advice(it, progress).is_some());
-    match (finish.why_not_done.is_none() && !has_failure, finish.is_old(part)) {
-        (true, false) => "  done",
-        (true, true) => "  done, on older code",
-        (false, false) => "  not done",
-        (false, true) => "  not done, on older code",
-    }
-}
-
-fn advice(course: &Course, progress: &Progress, open: &[Task]) -> String {
-    step(course, progress, open) + &hunting_step(course, progress, open).unwrap_or_default()
-}
-
-/// Describes the first failure of a hunt or of a student's scenario among the finished parts.
-/// Without one, suggests the hunt of the last finished part, unless it has passed.
-fn hunting_step(course: &Course, progress: &Progress, open: &[Task]) -> Option<String> {
-    let done = done_parts(course, progress, open);
-    let played = done
-        .iter()
-        .flat_map(|part| [course.scenarios(part), course.examples(part), course.hunt(part)]);
-    let advice =
-        played.flatten().find_map(|part| failure_advice(part, progress)).or_else(|| {
-            let hunt =
-                course.hunt(done.last()?).filter(|hunt| count_passed(hunt, progress) == 0)?;
-            Some(format_advice(
-                &format!("look for bugs that the tests of {} miss", hunt.in_course()),
-                &[(&format!("make finish-{}", hunt.in_course()), "also invents scenarios")],
-            ))
-        })?;
-    Some(advice.replacen("next", "also", 1))
-}
-
-fn count_passed(part: &Part, progress: &Progress) -> usize {
-    let passed = |name: &str| progress.of(name) == Some(&Last::Passed);
-    part.tests.iter().filter(|test| passed(&test.name)).count()
-}
-
-/// Describes the first step that is not done. The parts of the course come first, in order, then
-/// the parts beyond the course.
-fn step(course: &Course, progress: &Progress, open: &[Task]) -> String {
-    let of_course = course.parts.iter().filter(|part| !part.is_beyond());
-    let beyond = course.parts.iter().filter(|part| part.is_beyond() && !part.plays_scenarios());
-    let step = of_course.chain(beyond).find_map(|part| next_step_in(part, progress, open));
-    step.unwrap_or_else(|| {
-        format_advice(
-            "everything is done",
-            &[(&course::translated("make stress-2 FOR=1h"), "runs your Raft thousands of times")],
-        )
-    })
-}
-
-fn next_step_in(part: &Part, progress: &Progress, open: &[Task]) -> Option<String> {
-    let name = &part.name;
-    let page = Page::of(part).map(|page| page.path).unwrap_or_default();
-    let tasks = open.iter().filter(|task| task.part == *name).count();
-    let run = if part.is_beyond() { format!("make {name}") } else { format!("make test-{name}") };
-    let is_done = count_passed(part, progress) == part.tests.len();
-    if tasks > 0 {
-        let (way, why) = if is_done {
-            (String::from("delete"), "the TODO comments of those that you have done")
-        } else {
-            (format!("{run} MODE=sim"), "stops at the first of them that a test reaches")
-        };
-        return Some(format_advice(
-            &format!("{name} has {}", counted(tasks, "open task")),
-            &[
-                (&format!("make tasks-{name}"), "lists them"),
-                (&way, why),
-                (&page, "explains the part"),
-            ],
-        ));
-    }
-    let start = || {
-        let run = if part.is_beyond() { run } else { format!("make finish-{name}") };
-        format_advice(&format!("{name}, {}", part.title), &[(&run, "runs its tests"), (&page, "")])
+        _ => advice(position, progress),
     };
-    let advice = failure_advice(part, progress).or_else(|| (!is_done).then(start));
-    advice.or_else(|| confirmation_advice(part, progress))
+    if let Some(test) = done.iter().find_map(|part| failed_test(course, part, progress)) {
+        text += &failure_advice("also  ", test, progress);
+    }
+    text
 }
 
-/// Asks for `lab finish`, because one run finds few races. For a student who has never used it,
-/// many seeds and a run on real threads are enough.
-fn confirmation_advice(part: &Part, progress: &Progress) -> Option<String> {
-    let name = &part.name;
-    let is_enough = |passes: Passes| passes.seeds >= SEEDS && passes.on_real_threads;
-    let mut passes = part.tests.iter().filter_map(|test| progress.passes_of(&test.name));
-    let what = match progress.finish_of(part) {
-        Some(finish) => format!("{name} is not done: {}", finish.why_not_done.as_ref()?),
-        None if part.is_beyond() || passes.all(is_enough) => return None,
-        None => format!("{name} passes, but a few runs find few bugs"),
+fn done_line(done: &[&Part], progress: &Progress) -> String {
+    let mut names = Vec::new();
+    for part in done {
+        let is_old = progress.finish_of(part).is_some_and(|finish| finish.is_old(part));
+        names.push(format!("{}{}", part.name, if is_old { " (on older code)" } else { "" }));
+    }
+    if names.is_empty() { String::new() } else { paragraph("done  ", &names.join(", ")) }
+}
+
+/// Says what to do at a position.
+pub fn advice(position: &Position, progress: &Progress) -> String {
+    let name = &position.part.name;
+    let page = Page::of(position.part).map(|page| page.path).unwrap_or_default();
+    let finish = format!("make finish-{name}");
+    let (what, rest) = match &position.need {
+        Need::Step(number) => return step_advice::describe(&position.steps, *number),
+        Need::Fix(test) => return failure_advice("next  ", test, progress),
+        Need::Compile(step) => {
+            let step = step.map(|number| format!(", step {number}")).unwrap_or_default();
+            (format!("{name}{step}: fix the compiler's errors above"), String::new())
+        }
+        Need::Tasks(tasks) => (
+            format!("{name} has {}, which {page} explains", counted(tasks.len(), "open task")),
+            step_advice::tasks(tasks),
+        ),
+        Need::Tests => (
+            format!("{name}, {}", position.part.title),
+            ways(&[("make watch", "runs its tests"), (&page, "explains the part")]),
+        ),
+        Need::Finish(why) => (
+            match why {
+                Some(why) => format!("{name} passes, but its last finish did not: {why}"),
+                None => format!("{name} passes, but a few runs find few bugs"),
+            },
+            ways(&[(&finish, "looks for rare bugs, and says whether the part is done")]),
+        ),
+        Need::Nothing => (
+            String::from("everything is done"),
+            ways(&[(&course::translated("make stress-2 FOR=1h"), "keeps testing your Raft")]),
+        ),
     };
-    let command = format!("make finish-{name}");
-    Some(format_advice(&what, &[(&command, "runs all that the guide asks for")]))
+    paragraph("next  ", &what) + &rest
 }
 
-/// Describes the first test of a part that failed last time.
-fn failure_advice(part: &Part, progress: &Progress) -> Option<String> {
-    let (test, what, again) = part.tests.iter().find_map(|test| match progress.of(&test.name) {
-        Some(Last::Failed { what, again, .. }) => Some((&test.name, what, again)),
-        _ => None,
-    })?;
-    Some(format_advice(
-        &format!("fix {test} ({})", printable(what)),
-        &[
-            (again, "reproduces the failure"),
-            (&format!("make hint TEST={test}"), "shows what the guide says about it"),
-        ],
-    ))
+fn failure_advice(label: &str, test: &str, progress: &Progress) -> String {
+    let Some(Last::Failed { what, again, .. }) = progress.of(test) else { return String::new() };
+    let hint = format!("make hint TEST={test}");
+    paragraph(label, &format!("fix {test} ({})", printable(what)))
+        + &ways(&[(again, "reproduces the failure"), (&hint, "shows what the guide says")])
 }
 
-/// Formats a sentence, followed by commands or pages and what each is for.
-fn format_advice(what: &str, ways: &[(&str, &str)]) -> String {
-    let lines = wrapped(what, terminal::width().min(100), ["next  ", "      "]).join("\n");
+fn paragraph(label: &str, text: &str) -> String {
+    let others = " ".repeat(label.len());
+    wrapped(text, terminal::width().min(100), [label, &others]).join("\n") + "\n"
+}
+
+/// Formats commands or pages, and what each is for.
+fn ways(ways: &[(&str, &str)]) -> String {
     let width = ways.iter().map(|(way, _)| way.len()).max().unwrap_or(0);
-    let way =
-        |(way, why): &(&str, &str)| format!("      {way:<width$}  {why}").trim_end().to_owned();
-    let ways: Vec<String> = ways.iter().map(way).collect();
-    format!("{lines}\n{}\n", ways.join("\n"))
+    ways.iter().map(|(way, why)| format!("{INDENT}{way:<width$}  {why}\n")).collect()
 }
 
 #[cfg(test)]

@@ -41,6 +41,9 @@ pub struct Progress {
     /// The latest result of `lab finish` for each part.
     #[serde(default)]
     finishes: BTreeMap<String, Finish>,
+    /// The step at which each part was when its code last compiled, or `None` after its last step.
+    #[serde(default)]
+    steps: BTreeMap<String, Option<usize>>,
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
@@ -148,6 +151,18 @@ impl Progress {
         let mut progress = Progress::read(folder);
         progress.finishes.insert(part.name.clone(), finish);
         progress.write(folder);
+    }
+
+    pub fn set_step(folder: &Path, part: &Part, step: Option<usize>) {
+        let mut progress = Progress::read(folder);
+        if progress.steps.insert(part.name.clone(), step) != Some(step) {
+            progress.write(folder);
+        }
+    }
+
+    /// Returns `None` if nothing is known about the part.
+    pub fn step_in(&self, part: &Part) -> Option<Option<usize>> {
+        self.steps.get(&part.name).copied()
     }
 
     pub fn finish_of(&self, part: &Part) -> Option<&Finish> {

@@ -4,6 +4,7 @@ pub mod artifacts;
 mod build_error;
 pub mod cargo;
 pub mod contract;
+mod imports;
 pub mod interrupt;
 pub mod process;
 pub mod profile;

@@ -6,6 +6,7 @@
 
 use crate::guide::Page;
 use crate::tasks::Task;
+use course::Part;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Step {
@@ -75,13 +76,29 @@ pub fn judge(
     for step in steps {
         let verdict =
             if step.tasks.is_empty() { verdict_on(steps, run(step)) } else { Verdict::Open };
-        let is_last = matches!(verdict, Verdict::Open | Verdict::Fails(_));
+        let is_last = verdict.needs_work();
         verdicts.push(verdict);
         if is_last {
             break;
         }
     }
     verdicts
+}
+
+impl Verdict {
+    pub fn needs_work(&self) -> bool {
+        matches!(self, Verdict::Open | Verdict::Fails(_))
+    }
+}
+
+/// Refuses the number of a step that a part does not have.
+pub fn check_number(part: &Part, number: usize) -> Result<(), String> {
+    let name = &part.name;
+    match Page::of(part).map_or(0, |page| page.points("steps").len()) {
+        0 => Err(format!("{name} has no steps in this tree: leave STEP out")),
+        count if (1..=count).contains(&number) => Ok(()),
+        count => Err(format!("{name} has no step {number}; its steps are 1 to {count}")),
+    }
 }
 
 impl UnitFailure {
@@ -93,7 +110,7 @@ impl UnitFailure {
     /// Whether the test has stopped at this open task.
     pub fn has_reached(&self, task: &Task) -> bool {
         let words: Vec<&str> = self.output.split_whitespace().collect();
-        words.join(" ").contains(&task.what)
+        !task.is_comment && words.join(" ").contains(&format!("{}: {}", task.part, task.what))
     }
 }
 
@@ -116,11 +133,10 @@ fn verdict_on(steps: &[Step], mut results: Vec<Option<UnitFailure>>) -> Verdict 
 mod tests {
     use super::*;
     use course::Course;
-    use std::path::PathBuf;
 
     fn task(names: &[&str], what: &str) -> Task {
         let names = names.iter().map(|name| (*name).to_owned()).collect();
-        Task { part: "2A".into(), file: PathBuf::new(), line: 1, what: what.into(), names }
+        Task { part: "2A".into(), what: what.into(), names, ..Task::default() }
     }
 
     fn steps_of_2a(open: &[Task]) -> (Vec<Step>, Vec<Task>) {

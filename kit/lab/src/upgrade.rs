@@ -33,7 +33,8 @@ pub fn upgrade(root: &Path) -> io::Result<String> {
         );
     }
     if report.is_empty() {
-        report += "Your code needs no upgrade.\n";
+        report +=
+            "Your code needs no upgrade. To get a newer kit, see docs/the-kit.md#upgrading.\n";
     }
     Ok(report)
 }

@@ -18,7 +18,7 @@ mod tokens;
 
 pub use files::{MAX_SOURCE_BYTES, MAX_SOURCE_FILES, is_source};
 pub use names::{RESTRICTED, Restricted};
-pub use originals::record_originals;
+pub use originals::{Originals, record_originals};
 pub use solution::check;
 pub use statics::statics;
 pub use tokens::{Unreadable, tokens};

@@ -116,6 +116,22 @@ fn step_4_a_message_continues_the_leaders_log() {
 }
 
 #[test]
+fn step_4_a_leader_waits_after_it_has_sent_its_entries() {
+    let mut leader = win_election(follower(0, 1));
+    leader.propose("new".into());
+    let mut now = Instant::now();
+    await_message(&mut leader, ServerId(1), &mut now);
+    // A few more messages are fine. But the replicator asks again until it is told to wait.
+    let waits =
+        (0..100).any(|_| !matches!(leader.next_message(ServerId(1), now), Decision::Act(_)));
+    assert!(
+        waits,
+        "next_message sent 100 messages at one instant, and each would start a thread. Remember \
+         what you have sent, and wait for the reply or the next heartbeat"
+    );
+}
+
+#[test]
 fn step_5_the_followers_of_figure_7_get_the_leaders_log() {
     for terms in FIGURE_7_FOLLOWERS {
         let (mut leader, mut peer) = (leader_with_command(8, FIGURE_7), follower_with(1, 7, terms));

@@ -6,11 +6,11 @@
 
 use super::CheckRun;
 use super::programs::{empty_folder, output};
-use crate::handout::{build, tree};
 use crate::isolation::{cargo_home, rustup_home};
 use crate::problem::Problem;
 use crate::work_tree::remove;
 use course::{CauseId, Make, root};
+use handout::{build, tree};
 use serde_json::Value;
 use staff::tools::answer;
 use staff::tree::{about, read_text, write_file, write_script};

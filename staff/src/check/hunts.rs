@@ -3,10 +3,10 @@
 
 use super::CheckRun;
 use super::programs::{self, lab, run};
-use crate::handout::{through::Through, tree::tree};
 use crate::problem::Problem;
 use crate::work_tree::{WorkTree, target_directory};
 use course::{Make, root};
+use handout::{through::Through, tree::tree};
 use std::path::Path;
 
 /// Labs, with the number of scenarios for each of their parts.

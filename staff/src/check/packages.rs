@@ -2,10 +2,10 @@
 
 use super::CheckRun;
 use super::programs::{cannot_start, cargo, cargo_minor_version, empty_folder, run};
-use crate::handout::manifests;
 use crate::problem::Problem;
 use crate::work_tree::remove;
 use course::root;
+use handout::manifests;
 use staff::tools::answer;
 use staff::tree::{about, read_text, write_file};
 use std::fs;

@@ -2,8 +2,8 @@
 
 use super::{CheckRun, logs_folder};
 use super::{compatibility, editions, grading, hunts, layouts, originals, packages, platforms};
+use super::{learner_loop, test_programs, upgrades, valgrind};
 use super::{programs, records, reference, samples, sources, stand_ins, stored_reports};
-use super::{test_programs, valgrind};
 use crate::check_course::tree_names;
 use crate::cli::{Arguments, Command};
 use crate::problem::Problem;
@@ -55,6 +55,7 @@ pub const STEPS: &[Step] = &[
     check_all("hunts", Tree, hunts::hunt_on_reference),
     check_all("editions", Tree, editions::check_reference),
     check_all("handouts", Handout, samples::check_handouts),
+    check_all("loop", Handout, learner_loop::follow),
     check_all("keep", Handout, hunts::hunt_and_keep_in_handout),
     check_all("stored-runs", Handout, compatibility::replay_stored_runs),
     check_all("variations", Handout, samples::check_variations),
@@ -78,6 +79,8 @@ pub const STEPS: &[Step] = &[
     sweep("example", Tree, packages::check_example),
     sweep("bugs", Handout, samples::check_bugs).each(samples::all_bugs),
     sweep("variations", Handout, samples::check_variations).each(samples::all_variations),
+    sweep("loop", Handout, learner_loop::follow).each(learner_loop::all_parts),
+    sweep("upgrade", Handout, upgrades::upgrade_handout).each(|_| words(upgrades::CASES)),
     sweep("several", Handout, samples::check_several),
     sweep("editor", Alone, test_programs::run_editor_tests),
     sweep("no-data-limit", Alone, platforms::test_without_data_limit),

@@ -1,13 +1,13 @@
 //! Repeats the runs of the [stored reports](staff::reports), and compares or rewrites them.
 
 use super::CheckRun;
-use crate::handout::tree::Tree;
 use crate::problem::Problem;
 use crate::work_tree::{remove, target_directory};
 use crate::zoo::firing;
 use crate::zoo::patch::{Kind, Patch, Zoo};
 use crate::zoo::plant::Planter;
 use course::Course;
+use handout::tree::Tree;
 use staff::reports::excerpt::{begins_entry, has_label};
 use staff::reports::{self, REWRITE, StoredReport};
 use staff::tree::{replace_file, root, sources};

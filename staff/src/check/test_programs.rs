@@ -7,10 +7,10 @@ use super::programs::{
     build_artifacts, cannot_start, cargo, count_passed, require_component, require_git,
 };
 use super::{CheckRun, reference};
-use crate::handout::editions;
 use crate::parallel;
 use crate::problem::Problem;
 use course::{CargoArtifact, Make, Supervisor};
+use handout::editions;
 use staff::tools;
 use std::cmp::Reverse;
 use std::iter;

@@ -5,9 +5,9 @@
 //! student's files: the `src` folder of each crate, and the crate's manifest if it differs from the
 //! current one.
 
-use crate::handout::through::Through;
-use crate::handout::tree::{Tree, read_crates, tree, with_crates};
 use course::{Course, Part, PartKey, edition, student_crates};
+use handout::through::Through;
+use handout::tree::{Tree, read_crates, tree, with_crates};
 use staff::tree::{about, root};
 use std::fs;
 use std::path::Path;

@@ -1,10 +1,10 @@
 //! Checks the steps of a guided tree as a student meets them: in `make tasks`, `make next` and
 //! `cargo test`.
 
-use crate::handout::through::Through;
 use crate::problem::Problem;
 use crate::work_tree::WorkTree;
 use course::Course;
+use handout::through::Through;
 
 pub fn check(work_tree: &WorkTree, course: &Course, through: &Through) -> Result<(), Problem> {
     let expect = |holds: bool, what: &str, said: &str| {

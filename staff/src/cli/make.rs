@@ -21,7 +21,6 @@ const STEP_TARGETS: [(&str, &str); 10] = [
 pub fn to_command_line(mut make: Make) -> Vec<OsString> {
     let target = make.target.clone();
     match target.as_str() {
-        "handout" => make.add(["handout"]).options("THROUGH").flags("BARE GIT").path("DIR"),
         "exercise" => make.add(["exercise"]).options("BUG").path("DIR"),
         "grade" => {
             let parts = make.words("PARTS").into_iter().map(|part| format!("--part={part}"));
@@ -79,8 +78,6 @@ mod tests {
     #[test]
     fn each_target_becomes_a_valid_command_line() {
         for (target, settings, expected) in [
-            ("handout", "DIR=a+b THROUGH=2B GIT=0", "handout|--through=2B|a b"),
-            ("handout", "DIR=a BARE=1", "handout|--bare|a"),
             ("exercise", "BUG=17 DIR=a", "exercise|--bug=17|a"),
             ("grade", "DIRS=a+b PARTS=2A+3 JOBS=2", "grade|--part=2A|--part=3|--jobs=2|a|b"),
             ("grade", "DIRS=a RULES=r OUT=o", "grade|--rules=r|--out=o|a"),

@@ -2,7 +2,7 @@
 //! submission, and none may contain a `static` that can change. The compiler refuses everything
 //! else that is forbidden ([`restricted_handout`](super::restricted_handout)).
 
-use crate::handout::tree::Tree;
+use handout::tree::Tree;
 use proc_macro2::{TokenStream, TokenTree};
 use restrictions::{statics, tokens};
 use std::collections::BTreeSet;

@@ -3,9 +3,9 @@
 //! `unsafe`. The compiler therefore refuses all code that could reach the machine, even if a macro
 //! generates it.
 
-use crate::handout::manifests::{self, Entry};
-use crate::handout::tree::{self, Tree};
 use course::student_crates;
+use handout::manifests::{self, Entry};
+use handout::tree::{self, Tree};
 use staff::tree::{about, root};
 use std::path::Path;
 

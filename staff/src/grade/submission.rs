@@ -4,9 +4,9 @@
 
 use crate::grade::files::{SubmittedFile, SubmittedFiles, entries_within};
 use crate::grade::files::{is_archive, name_without_archive_ending};
-use crate::handout::editions;
-use crate::handout::tree::Tree;
 use course::{Edition, edition, student_crates};
+use handout::editions;
+use handout::tree::Tree;
 use restrictions::{MAX_SOURCE_BYTES, MAX_SOURCE_FILES, is_source};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::OsStr;

@@ -4,8 +4,8 @@
 //! behind it is added to the crate together with the patch ([`add_counter`]). These statements are
 //! removed from exercises, because they would reveal the bug ([`without_calls`]).
 
-use crate::handout::tree::Tree;
 use course::student_crates;
+use handout::tree::Tree;
 use std::ffi::OsString;
 use std::fs;
 use std::path::{Path, PathBuf};

@@ -2,11 +2,11 @@
 
 use super::firing;
 use super::patch::{Kind, Patch};
-use crate::handout::build;
-use crate::handout::through::Through;
-use crate::handout::tree::{self, Tree, is_marked_source};
 use crate::work_tree::WorkTree;
 use course::{Course, student_crates};
+use handout::build;
+use handout::through::Through;
+use handout::tree::{self, Tree, is_marked_source};
 use staff::tree::root;
 use std::path::{Path, PathBuf};
 use std::process::Command;

@@ -2,11 +2,11 @@
 
 use super::patch::{Kind, Patch, REFERENCE, Zoo};
 use super::plant::Planter;
-use crate::handout::tree::Tree;
 use crate::problem::Problem;
 use crate::results::{Results, has_passed};
 use crate::work_tree::{WorkTree, target_directory};
 use course::Course;
+use handout::tree::Tree;
 use std::ffi::OsString;
 use std::fmt;
 use std::path::PathBuf;

@@ -19,7 +19,8 @@ fn crates(selection: &[&str]) -> BTreeSet<String> {
 fn every_command_builds_with_the_same_features() {
     let of_workspace = crates(&["--workspace"]);
     let of_tests = Course::load().parts.into_iter().map(|part| part.package);
-    let packages: BTreeSet<String> = of_tests.chain(["lab", "staff"].map(String::from)).collect();
+    let packages: BTreeSet<String> =
+        of_tests.chain(["handout", "lab", "staff"].map(String::from)).collect();
     let mut findings = Vec::new();
     for package in packages {
         let alone = crates(&["--edges=no-dev", "--package", &package]);

@@ -1,9 +1,9 @@
 //! Turns a target of the Makefile and its settings into a command line of `lab`. `MODE`, `LOG` and
 //! the simulation settings need no option, because the runner reads them from the environment.
 
-use super::options::Subcommand::{Events, Finish, Hint, Hunt, Log, Merge, Stress, Test};
+use super::options::Subcommand::{Events, Finish, Hint, Hunt, Log, Merge, Solution, Stress, Test};
 use super::options::{ALL, BACKEND, MODE, Subcommand};
-use crate::next::SEEDS;
+use crate::position::SEEDS;
 use course::{Course, Make, Outline, edition};
 use std::ffi::OsString;
 
@@ -45,6 +45,11 @@ pub fn line(mut make: Make) -> Result<Vec<OsString>, String> {
         "watch" => add_selection(make.add([command]), part),
         "tasks" => make.add([command]).add((!part.is_empty()).then_some(part)),
         "hint" => forward_options(make.add([command]), &[Hint]).add_words("TEST"),
+        "solution" => forward_options(make.add([command]), &[Solution])
+            .add((!part.is_empty()).then_some(part)),
+        "upgrade" if make.is_given("DIR") => {
+            return Err(String::from("run make upgrade DIR=... in a newer clone of the kit"));
+        }
         "merge" => forward_options(make.add([command]), &[Merge]).paths("FILES"),
         // The environment may name an assembler in AS.
         "events" if make.is_given("AS") => {
@@ -156,6 +161,7 @@ fn is_meant_for_another_program(make: &Make, name: &str) -> bool {
     let replays = ["replay", "shrink"].contains(&command);
     match name {
         _ if make.is_given(name) => false,
+        "STEP" => true,
         "RECORD" | "CHOICES" => !replays,
         "REPORTS" if replays || ["hunt", "stress"].contains(&command) => true,
         "REPORTS" => make.value(name).is_some_and(|value| value != "0"),
@@ -245,6 +251,7 @@ mod tests {
             ("tasks-2A", "tasks 2A"),
             ("tasks", "tasks"),
             ("hint TEST=a LEVEL=2", "hint --level=2 a"),
+            ("solution-2A STEP=3", "solution --step=3 2A"),
             ("merge FILES=a+b JSON=c", "merge --json=c a b"),
             ("events FILE=a", "events a"),
             ("events FILE=a AS=shiviz", "events --as=shiviz a"),

@@ -3,7 +3,7 @@
 
 use super::ExportFormat;
 use crate::run::share::RunShare;
-use Subcommand::{Events, Finish, Hint, Hunt, Log, Merge, Picture, Stress, Test, Watch};
+use Subcommand::{Events, Finish, Hint, Hunt, Log, Merge, Picture, Solution, Stress, Test, Watch};
 use course::{Mode, SETTINGS, parse_duration};
 use std::ffi::OsStr;
 use std::num::NonZeroU32;
@@ -21,6 +21,7 @@ pub enum Subcommand {
     Merge,
     Watch,
     Hint,
+    Solution,
     Events,
     Log,
     Picture,
@@ -87,7 +88,10 @@ options! {
     MODE:        Mode        = from_str,       "mode",       "MODE",      [Test];
     MODES:       Vec<Mode>   = parse_modes,    "mode",       "MODE",      [Stress];
     BACKEND:     String      = parse_backend,  "backend",    "BACKEND",   [Test, Stress];
-    PART:        String      = parse_text,     "part",       "",          [Test, Stress, Watch];
+    PART:        String      = parse_text,     "part",       "",
+        [Test, Stress, Watch, Hint, Solution];
+    ONCE:        ()          = |_| Ok(()),     "once",       "",          [Watch];
+    STEP:        usize       = parse_step,     "step",       "STEP",      [Hint, Solution];
     TIME_LIMIT:  NonZeroU32  = parse_count,    "time-limit", "",          [Test, Stress, Hunt];
     MEMORY:      NonZeroU32  = parse_count,    "memory",     "",          [Test, Stress, Hunt];
     LEVEL:       u32         = parse_level,    "level",      "LEVEL",     [Hint];
@@ -130,6 +134,10 @@ fn parse_seed(value: &OsStr) -> Result<u64, String> {
 
 fn parse_client(value: &OsStr) -> Result<usize, String> {
     from_str(value).map_err(|_| "the number of a client, such as 3".into())
+}
+
+fn parse_step(value: &OsStr) -> Result<usize, String> {
+    from_str(value).map_err(|_| "the number of a step, such as 3".into())
 }
 
 fn parse_level(value: &OsStr) -> Result<u32, String> {

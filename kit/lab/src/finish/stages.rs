@@ -16,7 +16,7 @@ const POINTS_OF_FIRST_LOOK: u64 = 2_000_000;
 const POINTS_OF_TESTS: u64 = 45_000_000;
 
 const FEWEST_SEEDS: u64 = 10;
-const SEEDS: u64 = crate::next::SEEDS;
+const SEEDS: u64 = crate::position::SEEDS;
 const MANY_SEEDS: u64 = 1000;
 
 /// The hunt gets fewer scenarios if one has more than this many points, as with shards.

@@ -34,6 +34,7 @@ fn an_open_task_has_its_step_in_the_guide() {
         file,
         line,
         what,
+        is_comment: false,
         names: vec![String::from("State::reset_election_timer")],
     };
     let todo = "not yet implemented: 2A: set a new election deadline";

@@ -1,152 +1,81 @@
-//! Runs the unit tests of a part's steps, and describes the first step that needs work.
+//! Describes the progress through the steps of a part, and the step that needs work.
 
-use super::format_advice;
-use crate::exit::{CommandError, Exit};
-use crate::guide::Page;
-use crate::report::terminal;
-use crate::run::interrupt::Interrupt;
-use crate::run::unit_tests::UnitTests;
-use crate::steps::{Step, Verdict, judge, test_prefix, with_tasks};
-use crate::tasks::{Task, workspace};
-use crate::text::{counted, printable, short, wrapped};
-use course::Part;
+use super::{INDENT, paragraph};
+use crate::guide::{Page, language_of_user};
+use crate::position::{Position, Steps};
+use crate::steps::{UnitFailure, Verdict};
+use crate::tasks::Task;
+use crate::text::{counted, printable, short};
 
 /// The most lines of a unit test's failure that are shown.
 const FAILURE_LINES: usize = 6;
 
-pub struct StepAdvice {
-    /// A line for each step, with its verdict.
-    pub table: String,
-    /// The advice for the first step that needs work, if one does.
-    pub advice: Option<String>,
-    pub is_built: bool,
-}
-
-/// Why the unit tests of some parts' steps do not pass, with the advice for it.
-pub enum StepProblem {
-    NotBuilt(String),
-    Fails(String),
-}
-
-/// Returns `None` if the part has no steps.
-pub fn advise(part: &Part, open: &[Task]) -> Result<Option<StepAdvice>, CommandError> {
-    let Some(page) = Page::of(part) else { return Ok(None) };
-    let (steps, _) = with_tasks(&page, open);
-    if steps.is_empty() {
-        return Ok(None);
+/// Returns a bar, and the verdicts on the current step and the one before it.
+pub fn progress(position: &Position) -> String {
+    let Steps { part, all, verdicts } = &position.steps;
+    let mut text = format!("{}  {}", part.name, part.title);
+    if all.is_empty() {
+        return text + "\n";
     }
-    let interrupt = Interrupt::watch().map_err(|it| CommandError::kit_fault(it.to_string()))?;
-    let tests = match build(part, &interrupt) {
-        Err(CommandError { exit: Exit::NotBuilt, .. }) => {
-            let advice = Some(advice_to_compile(part));
-            return Ok(Some(StepAdvice { table: String::from("\n"), advice, is_built: false }));
-        }
-        built => built?,
-    };
-    let verdicts = run(part, &steps, tests.as_ref(), &interrupt)?;
-    let table = table(part, &steps, &verdicts);
-    Ok(Some(StepAdvice { table, advice: advice(part, &page, &steps, &verdicts), is_built: true }))
-}
-
-/// Runs the steps of parts whose tasks are done. A test that reaches an open task does not count.
-pub fn first_problem(parts: &[&Part], open: &[Task]) -> Result<Option<StepProblem>, CommandError> {
-    let interrupt = Interrupt::watch().map_err(|it| CommandError::kit_fault(it.to_string()))?;
-    for of_crate in parts.chunk_by(|one, other| one.student_crate() == other.student_crate()) {
-        let tests = match build(of_crate[0], &interrupt) {
-            Err(CommandError { exit: Exit::NotBuilt, .. }) => {
-                return Ok(Some(StepProblem::NotBuilt(advice_to_compile(of_crate[0]))));
-            }
-            built => built?,
+    let done = verdicts.iter().filter(|verdict| !verdict.needs_work()).count();
+    let bar = "#".repeat(done) + &"-".repeat(all.len() - done);
+    text += &format!("  [{bar}]  {done} of {} steps\n", all.len());
+    for (step, verdict) in all.iter().zip(verdicts).skip(done.saturating_sub(1)) {
+        let verdict = match verdict {
+            Verdict::Passes(tests) => format!("ok, {}", counted(tests, "test")),
+            Verdict::Untested => String::from("no unit test"),
+            Verdict::WaitsFor(later) => format!("needs step {later}"),
+            Verdict::Open => String::from("open"),
+            Verdict::Fails(_) => String::from("FAILS"),
         };
-        for part in of_crate {
-            let Some(page) = Page::of(part) else { continue };
-            let (steps, _) = with_tasks(&page, open);
-            let verdicts = run(part, &steps, tests.as_ref(), &interrupt)?;
-            if let Some(Verdict::Fails(failure)) = verdicts.last()
-                && !open.iter().any(|task| failure.has_reached(task))
-            {
-                return Ok(advice(part, &page, &steps, &verdicts).map(StepProblem::Fails));
-            }
-        }
+        text += &format!("  {verdict:<12}  {:>2}. {}\n", step.number, step.title());
     }
-    Ok(None)
+    text
 }
 
-/// Returns `None` if the part's crate has no tests for its steps.
-fn build<'i>(part: &Part, interrupt: &'i Interrupt) -> Result<Option<UnitTests<'i>>, CommandError> {
-    let name = part.student_crate();
-    let has_tests = workspace().join(name).join("src/steps.rs").exists();
-    has_tests.then(|| UnitTests::build(name, interrupt)).transpose()
-}
-
-fn run(
-    part: &Part,
-    steps: &[Step],
-    tests: Option<&UnitTests>,
-    interrupt: &Interrupt,
-) -> Result<Vec<Verdict>, CommandError> {
-    let verdicts = judge(steps, |step| {
-        let prefix = test_prefix(course::edition().name_in_files(part), step.number);
-        tests.map(|tests| tests.run(&prefix)).unwrap_or_default()
-    });
-    if let Some(signal) = interrupt.signal() {
-        return Err(CommandError { exit: Exit::Interrupted(signal), message: "stopped".into() });
+pub fn describe(steps: &Steps, number: usize) -> String {
+    let Steps { part, all, verdicts } = steps;
+    let Some(page) = Page::translated(part, language_of_user()) else { return String::new() };
+    let headline = format!("{}, step {number} of {} in {}", part.name, all.len(), page.path);
+    let mut text = paragraph("next  ", &headline);
+    let step = &all[number - 1];
+    // A first step without a task is never the current one.
+    let is_first = matches!(verdicts[..], [Verdict::Open] | [Verdict::Untested, Verdict::Open]);
+    if is_first && let Some(introduction) = page.introduction("steps") {
+        text += &(paragraph(INDENT, &introduction) + "\n");
     }
-    Ok(verdicts)
+    text += &paragraph(INDENT, page.points("steps").get(number - 1).unwrap_or(&step.text));
+    text + &match &verdicts[number - 1] {
+        Verdict::Fails(failure) => describe_failure(failure),
+        _ => tasks(&step.tasks),
+    }
 }
 
-fn advice_to_compile(part: &Part) -> String {
-    let name = part.student_crate();
-    let what = format!(
-        "fix the compiler's errors above. If you have changed the given design and all errors are \
-         in {name}/src/steps, adapt those tests or delete them"
-    );
-    format_advice(&what, &[("make next", "tries again")])
-}
-
-fn table(part: &Part, steps: &[Step], verdicts: &[Verdict]) -> String {
-    let mut text = format!("{}  {}\n", part.name, part.title);
-    for (at, step) in steps.iter().enumerate() {
-        let verdict = match verdicts.get(at) {
-            Some(Verdict::Passes(tests)) => format!("ok, {}", counted(tests, "test")),
-            Some(Verdict::Untested) => String::from("no unit test"),
-            Some(Verdict::WaitsFor(later)) => format!("needs step {later}"),
-            Some(Verdict::Open) => String::from("open"),
-            Some(Verdict::Fails(_)) => String::from("FAILS"),
-            None => String::new(),
+/// Lists the places of tasks. If only comments are left, it quotes them, because the compiler does
+/// not miss anything there.
+pub fn tasks(tasks: &[Task]) -> String {
+    let has_only_comments = tasks.iter().all(|task| task.is_comment);
+    let mut text = String::new();
+    for task in tasks {
+        let what = match task.is_comment {
+            true if has_only_comments => format!("// TODO {}: {}", task.part, task.what),
+            true => String::from("a TODO comment"),
+            false => task.names.first().cloned().unwrap_or_default(),
         };
-        let title: String = step.title().chars().take(56).collect();
-        text += &format!("  {verdict:<12}  {:>2}. {title}\n", step.number);
+        let place = format!("{}:{}", short(&task.file).display(), task.line);
+        text += &paragraph("edit  ", &format!("{place}  {}", printable(&what)));
     }
-    text + "\n"
+    if tasks.iter().any(|task| task.is_comment) {
+        text += &paragraph(INDENT, "Delete each TODO comment when you have done what it says.");
+    }
+    text
 }
 
-fn advice(part: &Part, page: &Page, steps: &[Step], verdicts: &[Verdict]) -> Option<String> {
-    let (verdict, step) = (verdicts.last()?, &steps[verdicts.len() - 1]);
-    let what = format!("{}, step {} of {} in {}", part.name, step.number, steps.len(), page.path);
-    let paragraph = |text: &str| {
-        wrapped(&printable(text), terminal::width().min(100), ["      ", "      "]).join("\n")
-            + "\n"
-    };
-    let (details, command, does) = match verdict {
-        Verdict::Open => {
-            let place = |task: &Task| format!("{}:{}", short(&task.file).display(), task.line);
-            let places: Vec<String> = step.tasks.iter().map(place).collect();
-            let does = "tests it once its `todo!`s and TODO comments are gone";
-            (vec![places.join(", ")], String::from("make next"), does)
-        }
-        Verdict::Fails(failure) => {
-            let name = format!("{} fails:", failure.test.trim_start_matches("steps::"));
-            let output = failure.output.lines().take(FAILURE_LINES).map(String::from);
-            let tests = test_prefix(course::edition().name_in_files(part), step.number);
-            let command = format!("cargo test -p {} {tests}", part.student_crate());
-            ([name].into_iter().chain(output).collect(), command, "")
-        }
-        _ => return None,
-    };
-    let details: String =
-        [&step.text].into_iter().chain(&details).map(|it| paragraph(it)).collect();
-    let ways = format_advice(&what, &[(&command, does)]);
-    let (headline, ways) = ways.split_once('\n')?;
-    Some(format!("{headline}\n{details}{ways}"))
+fn describe_failure(failure: &UnitFailure) -> String {
+    let name = failure.test.trim_start_matches("steps::");
+    let mut text = paragraph("test  ", &format!("{name} fails:"));
+    for line in failure.output.lines().take(FAILURE_LINES) {
+        text += &paragraph(INDENT, &printable(line));
+    }
+    text + "note  if your design differs from the given one here, adapt or delete the test\n"
 }

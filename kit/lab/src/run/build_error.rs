@@ -3,6 +3,7 @@
 
 use crate::exit::{CommandError, Exit};
 use crate::run::contract::unmet_lines;
+use crate::run::imports;
 use crate::text::short;
 use course::{cargo_messages, student_crates};
 use serde_json::Value;
@@ -17,7 +18,8 @@ pub fn explain(output: &Output, target: &Path) -> CommandError {
     let errors: Vec<Value> = cargo_messages(&output.stdout).filter(is_error_in_source).collect();
     let mut packages = errors.iter().filter_map(package_folder);
     if packages.clone().any(uses_students_code) {
-        return CommandError { exit: Exit::NotBuilt, message: students_error(&output.stdout) };
+        let message = students_error(&output.stdout) + &imports::advice(&errors);
+        return CommandError { exit: Exit::NotBuilt, message };
     }
     CommandError::kit_fault(match packages.next() {
         Some(package) => format!(

@@ -29,8 +29,8 @@ pub enum Profile {
 
 impl Profile {
     pub fn of(arguments: &TestArguments, tests: &[SelectedTest]) -> Profile {
-        // The clients of a service keep the cores busy. On real threads, Raft's tests mostly sleep.
-        let has_service = tests.iter().any(|it| it.part.package != "raft-tests");
+        // The clients of a replicated service keep the cores busy. The other tests mostly sleep.
+        let has_service = tests.iter().any(|it| it.part.student_crates().len() > 1);
         let points: u64 = tests.iter().map(|it| it.test.scheduling_points).sum();
         let times = u64::from(arguments.runs()) * if arguments.check_determinism { 2 } else { 1 };
         let has_long_test =

@@ -9,9 +9,9 @@ use crate::check::CheckRun;
 use crate::check::programs::{
     build_artifacts, cargo, dependency_options, package_metadata, run, rustc,
 };
-use crate::handout::editions;
 use crate::problem::Problem;
 use course::{TestRequest, root};
+use handout::editions;
 use serde_json::Value;
 use staff::tools::answer;
 use staff::tree::{about, files_below, read_text, write_file};

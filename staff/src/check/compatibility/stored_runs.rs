@@ -4,11 +4,11 @@
 use super::{unpack_releases, unpack_stored};
 use crate::check::CheckRun;
 use crate::check::programs::{expect, run};
-use crate::handout::through::Through;
-use crate::handout::tree::{read_crates, tree, with_crates};
 use crate::problem::Problem;
 use crate::work_tree::{WorkTree, target_directory};
 use course::root;
+use handout::through::Through;
+use handout::tree::{read_crates, tree, with_crates};
 use staff::tree::read_text;
 
 const RELEASE: &str = "2026.5";

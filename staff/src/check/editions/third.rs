@@ -3,10 +3,10 @@
 
 use crate::check::CheckRun;
 use crate::check::programs::{empty_folder, expect};
-use crate::handout::tree;
 use crate::problem::Problem;
 use crate::work_tree::{WorkTree, remove, target_directory};
 use course::{Make, root};
+use handout::tree;
 use staff::links::dead_links;
 use staff::tree::{about, files_below, read_text, write_file};
 use std::env;

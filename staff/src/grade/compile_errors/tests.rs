@@ -2,9 +2,9 @@
 //! an explanation if the student cannot know the cause.
 
 use super::{Blame, blame, describe, explain_compile_error};
-use crate::handout::tree::Tree;
 use crate::sample::Folder;
 use crate::work_tree::{BuildFailure, CompileLimits, Profile, WorkTree};
+use handout::tree::Tree;
 use std::collections::BTreeMap;
 use std::time::Duration;
 

@@ -2,10 +2,10 @@
 //! accepts.
 
 use super::{RESTRICTED_CRATES, restrict_handout};
-use crate::handout::through::Through;
-use crate::handout::tree;
 use crate::sample::Folder;
 use course::{Course, dependencies, student_crates};
+use handout::through::Through;
+use handout::tree;
 use restrictions::RESTRICTED;
 use staff::tree::root;
 use std::collections::BTreeSet;

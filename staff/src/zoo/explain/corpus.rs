@@ -7,8 +7,6 @@
 //! ```
 
 use super::guilt::{self, Guilt};
-use crate::handout::build;
-use crate::handout::tree::Tree;
 use crate::problem::Problem;
 use crate::results::has_passed;
 use crate::work_tree::{WorkTree, remove};
@@ -18,6 +16,8 @@ use crate::zoo::page;
 use crate::zoo::record::write_atomically;
 use crate::zoo::run::{Specimen, ZooRunner, run};
 use course::Run;
+use handout::build;
+use handout::tree::Tree;
 use serde::{Deserialize, Serialize};
 use staff::tree::{about, root};
 use std::fs;

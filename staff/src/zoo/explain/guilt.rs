@@ -1,6 +1,6 @@
 //! Finds the lines and the functions that a planted bug has changed.
 
-use crate::handout::tree::Tree;
+use handout::tree::Tree;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::path::PathBuf;

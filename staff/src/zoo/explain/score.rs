@@ -3,9 +3,9 @@
 use super::corpus::{RUN_FOLDER, SOURCES_FOLDER};
 use super::guilt::{Guilt, function_at};
 use super::right_step::{self, NamedStep};
-use crate::handout::build;
 use crate::zoo::firing::Firing;
 use crate::zoo::patch::Patch;
+use handout::build;
 use serde::Deserialize;
 use staff::tree::root;
 use std::fs;

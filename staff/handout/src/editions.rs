@@ -3,8 +3,8 @@
 
 use super::kit_tests;
 use super::tree::{Tree, read_crates};
+use crate::files::about;
 use course::{DEFAULT_EDITION, Edition, Part, edition, root};
-use staff::tree::about;
 use std::path::Path;
 use std::sync::LazyLock;
 

@@ -1,13 +1,13 @@
 //! The files of a handout, made from a small workspace that has an example of each kind.
 
 use super::*;
+use crate::files::root;
 use crate::sample::{Folder, nothing};
 use course::Course;
-use staff::tree::root;
 
 /// Creates a small workspace. `vote` is the text of `raft/src/vote.rs`.
 fn workspace(vote: &str) -> Folder {
-    let workspace = Folder::with(&[]);
+    let workspace = Folder::new();
     workspace.write("docs/help.txt", "");
     workspace.write(README, "the students' own");
     workspace.write("raft/src/vote.rs", vote);
@@ -61,7 +61,6 @@ fn what_is_for_the_reference_or_a_leftover_is_not_in_it() {
         ("kit/plain/suite/cases/mod.rs", false),
         ("tests/raft-tests/tests/failing.rs", false),
         ("tests/raft-tests/tests/part_2a.rs", true),
-        ("docs/zh/stress.md", false),
         ("docs/page.md", true),
         (".gitattributes", true),
         (".gitignore", true),

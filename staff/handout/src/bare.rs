@@ -10,7 +10,7 @@ use std::path::Path;
 const CRATES: &str = "staff/bare";
 
 /// The id of the section about the guided handout, on the page of a part.
-const STEPS: &str = "\n<!-- steps -->\n";
+pub const STEPS: &str = "\n<!-- steps -->\n";
 
 /// Replaces each crate in which no part is filled in, and removes the steps of its parts from the
 /// guide. The runner then finds no steps to follow.
@@ -34,7 +34,7 @@ pub fn make_bare(workspace: &Path, guided: &Tree, through: &Through) -> Result<T
     Ok(tree)
 }
 
-fn without_steps(page: &str) -> String {
+pub fn without_steps(page: &str) -> String {
     let Some((before, after)) = page.split_once(STEPS) else { return page.to_owned() };
     let heading = before.rfind("\n## ").unwrap_or(0);
     page[..heading].to_owned() + after.find("\n## ").map_or("", |next| &after[next..])
@@ -43,9 +43,9 @@ fn without_steps(page: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::handout::through::Style;
-    use crate::handout::tree::tree;
-    use staff::tree::root;
+    use crate::files::root;
+    use crate::through::Style;
+    use crate::tree::tree;
 
     fn bare(through: Through) -> Tree {
         tree(&root(), &through.in_style(Style::Bare)).expect("the handout can be made")

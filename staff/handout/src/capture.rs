@@ -52,7 +52,7 @@ fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
 
 #[test]
 fn the_output_of_a_running_program_can_be_seen() {
-    let folder = crate::sample::Folder::with(&[]);
+    let folder = crate::sample::Folder::new();
     let mut shell = Command::new("sh");
     shell.args(["-c", "printf 'so far'; until [ -e end ]; do sleep 0.01; done; printf wrong >&2"]);
     shell.current_dir(folder.at(""));

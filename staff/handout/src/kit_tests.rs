@@ -2,8 +2,8 @@
 //! and the files that only they include. The graded tests stay.
 
 use super::tree::{Tree, file_of_module, in_student_crate, is_in_module};
+use crate::files::normalize;
 use proc_macro2::{Delimiter, TokenStream, TokenTree};
-use staff::tree::normalize;
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 use std::path::{Path, PathBuf};
@@ -168,8 +168,8 @@ fn length_of_item(tokens: &[TokenTree]) -> usize {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::handout::through::Through;
-    use crate::handout::tree::tree;
+    use crate::through::Through;
+    use crate::tree::tree;
     use course::{Course, root};
 
     const SOURCE: &str = r##"//! A crate.

@@ -66,7 +66,7 @@ pub fn is_known(path: &Path, is_folder: bool) -> bool {
 /// Returns the notice that names these unknown files and folders, if there are any.
 pub fn unknown_files_notice(unknown: &[PathBuf]) -> Option<String> {
     let names: Vec<String> = unknown.iter().map(|path| path.display().to_string()).collect();
-    let advice = "If students need one of them, add it to staff/src/handout/allow_list.rs.";
+    let advice = "If students need one of them, add it to staff/handout/src/allow_list.rs.";
     let notice = format!("NOTICE: unknown files were left out: {}. {advice}", names.join(", "));
     (!names.is_empty()).then_some(notice)
 }

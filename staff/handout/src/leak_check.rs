@@ -8,7 +8,7 @@ use super::editions;
 use super::marks::MarkedSource;
 use super::through::Through;
 use super::tree::{self, Tree, in_student_crate};
-use staff::tree::root;
+use crate::files::root;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Bound::{Included, Unbounded};
 use std::path::Path;

@@ -3,8 +3,8 @@
 
 use super::tree::{Tree, notice_of_unknown};
 use crate::capture;
+use crate::files::{about, root};
 use course::{cargo, student_crates};
-use staff::tree::{about, root};
 use std::fs::{self, Permissions};
 use std::io;
 use std::os::unix::fs::PermissionsExt;
@@ -48,7 +48,7 @@ pub fn write(directory: &Path, tree: &Tree) -> Result<(), String> {
 }
 
 /// Makes a file executable if its source is executable.
-fn copy_executable_bit(source: &Path, file: &Path) -> io::Result<()> {
+pub(crate) fn copy_executable_bit(source: &Path, file: &Path) -> io::Result<()> {
     const EXECUTE: u32 = 0o111;
     let may_be_executed = |source: &fs::Metadata| source.permissions().mode() & EXECUTE != 0;
     if fs::metadata(source).is_ok_and(|source| may_be_executed(&source)) {
@@ -61,7 +61,11 @@ fn copy_executable_bit(source: &Path, file: &Path) -> io::Result<()> {
 /// Formats the students' crates, and removes the packages that are left out from Cargo.lock.
 pub fn finish(directory: &Path) -> Result<(), String> {
     let packages = student_crates().iter().flat_map(|name| ["--package", name]);
-    run(directory, cargo(), ["fmt"].into_iter().chain(packages))?;
+    if output(cargo().args(["fmt", "--version"]))?.status.success() {
+        run(directory, cargo(), ["fmt"].into_iter().chain(packages))?;
+    } else {
+        eprintln!("NOTICE: rustfmt is not installed, so the sources are not formatted");
+    }
     run(directory, cargo(), ["metadata", "--format-version", "1"])
 }
 
@@ -83,12 +87,12 @@ fn create_git_repository(directory: &Path) -> Result<(), String> {
     let settings = author.into_iter().chain(["commit.gpgsign=false", "core.hooksPath=/dev/null"]);
     let commit = ["commit", "--quiet", "--message", "The labs, as handed out"];
     run(directory, git(), ["init", "--quiet"])?;
-    run(directory, git(), ["add", "--all"])?;
+    run(directory, git(), ["add", "--all", "--force"])?;
     run(directory, git(), settings.flat_map(|setting| ["-c", setting]).chain(commit))
 }
 
 /// Runs a program in a directory. If it fails, its output is the error.
-fn run<'a>(
+pub(crate) fn run<'a>(
     directory: &Path,
     mut command: Command,
     arguments: impl IntoIterator<Item = &'a str>,

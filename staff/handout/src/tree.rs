@@ -1,16 +1,16 @@
 //! Chooses the files of a handout, and turns each into the file that the student receives.
 //!
-//! The files on the [`allow_list`] are handed out, except the files for staff, the kit's own
+//! The files on the allow list are handed out, except the files for staff, the kit's own
 //! tests, and the pages about the reference. In the students' crates, marks say which code
-//! belongs to a part that is still open ([`marks`](super::marks)). The lines that name left-out
+//! belongs to a part that is still open. The lines that name left-out
 //! files (`mod` lines, members of the workspace, links in the summary) are removed as well. They
 //! need no marks, because the list of files determines them.
 
 use super::marks::{MarkedSource, first_mark, first_mark_in_non_rust};
 use super::through::{Style, Through};
 use super::{allow_list, bare, editions, guide, kit_tests, manifests, table};
+use crate::files::{about, files_below};
 use course::student_crates;
-use staff::tree::{about, files_below};
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -36,16 +36,6 @@ const LEFT_OUT: [&str; 16] = [
     "kit/plain/suite",
     "kit/trace-text",
     "staff",
-];
-
-/// The pages in `docs` and `docs/zh` that only keep old links working.
-const REDIRECT_PAGES: [&str; 6] = [
-    "find-the-bug.md",
-    "linearizability.md",
-    "reading-a-picture.md",
-    "stress.md",
-    "structure.md",
-    "trace.md",
 ];
 
 /// The hidden names in the workspace that are handed out. The others belong to Git, the staff or an
@@ -77,7 +67,6 @@ fn is_left_out(path: &Path) -> bool {
     let is_hidden = name.to_string_lossy().starts_with('.');
     LEFT_OUT.iter().any(|left_out| path.starts_with(left_out))
         || kit_tests::is_test_program(path)
-        || (path.starts_with("docs") && REDIRECT_PAGES.iter().any(|redirect| name == *redirect))
         || (is_hidden && !HANDED_OUT_DOTFILES.iter().any(|name| path == Path::new(name)))
         || path.ends_with("target")
 }
@@ -127,7 +116,7 @@ pub fn handed_out(workspace: &Path, files: Tree, through: &Through) -> Result<Tr
 }
 
 /// Returns the sources of the students' crates that are handed out, without the code of open parts.
-fn strip_open_solutions(
+pub(crate) fn strip_open_solutions(
     texts: &BTreeMap<PathBuf, String>,
     through: &Through,
 ) -> Result<Tree, String> {

@@ -1,0 +1,48 @@
+//! The hints of a step: first its own, then the mistakes that go with them, then all of its part.
+
+use super::{hints, paragraph};
+use crate::guide::Page;
+use crate::solution;
+use course::Part;
+use explain::Language;
+use explain::catalogue::Catalogue;
+
+pub fn hint(part: &Part, number: usize, level: u32, language: Language) -> String {
+    let Some(page) = Page::translated(part, language) else { return String::new() };
+    let name = &part.name;
+    let (numbers, own) = page.hints_of_step(number);
+    let mistakes = mistakes(name, &numbers, language);
+    let step = page.points("steps").get(number - 1).cloned().unwrap_or_default();
+    let mut text = paragraph(&format!("{name}, {} ", language.choose("step", "步骤")), &step);
+    let more = format!("make hint TEST={name} STEP={number} LEVEL={}", level + 1);
+    let more = format!("\n{more}   {}\n", language.choose("says more", "显示更多"));
+    match level {
+        1 => {
+            let all = page.points("hints");
+            let listed = numbers.iter().filter_map(|number| all.get(number.checked_sub(1)?));
+            for hint in listed.chain([&own]).filter(|hint| !hint.is_empty()) {
+                text += &paragraph(language.choose("hint     ", "提示     "), hint);
+            }
+            text + &more
+        }
+        2 if !mistakes.is_empty() => text + &mistakes + &more,
+        _ if solution::is_available() => {
+            let shows = language.choose("shows the reference's code", "显示参考实现");
+            format!("{}\nmake solution-{name} STEP={number}   {shows}\n", hints(&page))
+        }
+        _ => {
+            format!("{}\n{} {}\n", hints(&page), language.choose("read more in", "详见"), page.path)
+        }
+    }
+}
+
+fn mistakes(part: &str, hints: &[usize], language: Language) -> String {
+    let mut text = String::new();
+    for (_, mistake) in Catalogue::get().mistakes() {
+        if mistake.part == part && mistake.hints.iter().any(|hint| hints.contains(hint)) {
+            let label = language.choose("mistake  ", "常见错误 ");
+            text += &paragraph(label, &mistake.with_section(language));
+        }
+    }
+    text
+}

@@ -1,0 +1,99 @@
+//! Lists, reads and writes files. Each error names its file.
+
+use std::fmt::Display;
+use std::os::unix::fs::PermissionsExt;
+use std::path::{Component, Path, PathBuf};
+use std::{fs, io, process};
+
+/// Returns the root of this tree, which contains the reference.
+pub fn root() -> PathBuf {
+    course::root().to_owned()
+}
+
+/// Returns the files below a folder, with their paths relative to it. `is_folder` gets full paths,
+/// and decides what is searched. `is_left_out` gets relative paths.
+pub fn files_below(
+    root: &Path,
+    is_folder: fn(&Path) -> bool,
+    is_left_out: impl Fn(&Path) -> bool,
+) -> Result<Vec<PathBuf>, String> {
+    let mut files = Vec::new();
+    let mut open = vec![PathBuf::new()];
+    while let Some(folder) = open.pop() {
+        let here = root.join(&folder);
+        for entry in fs::read_dir(&here).map_err(about(&here))? {
+            let path = folder.join(entry.map_err(about(&here))?.file_name());
+            if !is_left_out(&path) {
+                let is_folder = is_folder(&root.join(&path));
+                if is_folder { &mut open } else { &mut files }.push(path);
+            }
+        }
+    }
+    Ok(files)
+}
+
+pub fn read_text(file: &Path) -> Result<String, String> {
+    fs::read_to_string(file).map_err(about(file))
+}
+
+/// Writes a file, and creates the folders that contain it.
+pub fn write_file(file: &Path, text: impl AsRef<[u8]>) -> Result<(), String> {
+    fs::create_dir_all(file.with_file_name(""))
+        .and_then(|()| fs::write(file, text))
+        .map_err(about(file))
+}
+
+/// Writes a file in one step, so that a full disk leaves the old text whole. If the file is a link,
+/// its target is replaced.
+pub fn replace_file(file: &Path, text: impl AsRef<[u8]>) -> Result<(), String> {
+    let target = file.canonicalize().unwrap_or_else(|_| file.to_owned());
+    let unfinished = target.with_file_name(format!(".staff-unfinished-{}", process::id()));
+    let keep_permissions = |()| match fs::metadata(&target) {
+        Ok(old) => fs::set_permissions(&unfinished, old.permissions()),
+        Err(_) => Ok(()),
+    };
+    fs::create_dir_all(target.with_file_name(""))
+        .and_then(|()| fs::write(&unfinished, text))
+        .and_then(keep_permissions)
+        .and_then(|()| fs::rename(&unfinished, &target))
+        .inspect_err(|_| _ = fs::remove_file(&unfinished))
+        .map_err(about(file))
+}
+
+/// Writes a file that can be executed.
+pub fn write_script(file: &Path, text: &str) -> Result<(), String> {
+    write_file(file, text)?;
+    fs::set_permissions(file, fs::Permissions::from_mode(0o755)).map_err(about(file))
+}
+
+/// Resolves each `.` and `..` in a path, without reading the disk.
+pub fn normalize(path: &Path) -> PathBuf {
+    let mut normal = PathBuf::new();
+    for component in path.components() {
+        match component {
+            Component::ParentDir => _ = normal.pop(),
+            Component::CurDir => {}
+            other => normal.push(other),
+        }
+    }
+    normal
+}
+
+/// Returns a function that puts this path in front of an error.
+pub fn about<E: Display>(path: &Path) -> impl Fn(E) -> String {
+    move |error| format!("{}: {error}", path.display())
+}
+
+/// Copies a folder, and keeps the times of its files. From these, Cargo knows what is up to date.
+pub fn copy_with_times(from: &Path, to: &Path) -> io::Result<()> {
+    if from.is_dir() {
+        fs::create_dir(to)?;
+        for entry in fs::read_dir(from)? {
+            let name = entry?.file_name();
+            copy_with_times(&from.join(&name), &to.join(name))?;
+        }
+    } else {
+        fs::copy(from, to)?;
+    }
+    fs::File::open(to)?.set_modified(from.metadata()?.modified()?)
+}

@@ -1,0 +1,126 @@
+//! Makes the tree that a student or a learner receives from the reference, and upgrades it.
+//!
+//! [`tree`](mod@tree) chooses the files, and removes the solutions according to their `marks`.
+//! [`editions`], `guide` and `table` make its sources, pages and table those of one edition.
+//! `bare` replaces the crates for students who design their own solution.
+//! `kit_tests` removes the kit's own tests, and [`manifests`] adapts what Cargo reads.
+//! [`leak_check`] looks for lines of a solution that are left, and [`solutions`] adds those that a
+//! learner can ask for. [`build`](mod@build) writes the tree, after all files have been read
+//! without an error.
+
+#![forbid(unsafe_code)]
+
+mod allow_list;
+mod bare;
+pub mod build;
+pub mod capture;
+pub mod editions;
+pub mod files;
+mod guide;
+pub mod items;
+mod kit_tests;
+pub mod leak_check;
+pub mod learn;
+pub mod manifests;
+mod marks;
+pub mod problem;
+#[cfg(test)]
+mod sample;
+pub mod solutions;
+mod table;
+pub mod through;
+pub mod tree;
+pub mod upgrade;
+
+use course::{Course, Solutions};
+use files::root;
+use leak_check::SolutionLines;
+use problem::Problem;
+use std::fs;
+use std::io;
+use std::path::{self, Path, PathBuf};
+use through::{Style, Through};
+use tree::Tree;
+
+/// Which tree to make, and where.
+pub struct Order {
+    pub directory: PathBuf,
+    /// The last part whose solution is filled in.
+    pub through: Option<String>,
+    pub is_bare: bool,
+    pub has_git: bool,
+    /// Whether `make solution` works in the tree.
+    pub has_solutions: bool,
+}
+
+/// Makes a tree, and returns a line that describes it.
+pub fn make(course: &Course, order: &Order) -> Result<String, Problem> {
+    let through = match &order.through {
+        None => Through::nothing(course),
+        Some(part) => Through::part(course, part).map_err(Problem::Usage)?,
+    };
+    let through = if order.is_bare { through.in_style(Style::Bare) } else { through };
+    let directory = &order.directory;
+    refuse_if_taken(directory).map_err(Problem::Usage)?;
+    let mut tree = checked_tree(course, &through, order.has_solutions)?;
+    restrictions::record_originals(&mut tree);
+    build::build(directory, &tree, order.has_git)?;
+    Ok(format!("{}: {through}, {} files", directory.display(), tree.len()))
+}
+
+/// Returns the files of a tree that either has the solutions on request, or reveals none.
+pub fn checked_tree(
+    course: &Course,
+    through: &Through,
+    has_solutions: bool,
+) -> Result<Tree, String> {
+    let mut tree = tree::tree(&root(), through)?;
+    if has_solutions {
+        tree.insert(Solutions::FILE.into(), solutions::of(course)?.encode());
+        return Ok(tree);
+    }
+    // Lines of open solutions may come from a stray file, such as an editor's copy.
+    if let Some(first) = SolutionLines::read(through)?.leaks_in(&tree, through.open()).first() {
+        let advice = "delete it, or cover it with a TASK or FROM mark";
+        return Err(format!("the handout would contain a line of a solution: {first}; {advice}"));
+    }
+    Ok(tree)
+}
+
+/// Refuses a directory in which a tree cannot be made, and says why.
+pub fn refuse_if_taken(directory: &Path) -> Result<(), String> {
+    let name = directory.display();
+    if directory.file_name().is_none() {
+        return Err(format!("{name} does not end in a directory's name: name a new directory"));
+    }
+    if is_in_workspace(directory) {
+        return Err(format!(
+            "{name} is inside this tree, so it would be part of the next handout: name a directory \
+             outside"
+        ));
+    }
+    if directory.is_symlink() {
+        return Err(format!("{name} is a link: name the directory itself"));
+    }
+    match fs::read_dir(directory) {
+        Ok(entries) => match entries.count() {
+            0 => Ok(()),
+            _ => Err(format!(
+                "{name} is not empty, and nothing was written: name a new or an empty directory"
+            )),
+        },
+        Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(()),
+        Err(error) => Err(format!("cannot read {name}: {error}; name a new or an empty directory")),
+    }
+}
+
+/// Whether a directory lies in the workspace, outside the build output. The directory need not
+/// exist.
+fn is_in_workspace(directory: &Path) -> bool {
+    let absolute = path::absolute(directory).unwrap_or_else(|_| directory.to_owned());
+    let there = absolute.ancestors().find_map(|ancestor| ancestor.canonicalize().ok());
+    let workspace = root().canonicalize().unwrap_or_else(|_| root());
+    there.is_some_and(|there| {
+        there.starts_with(&workspace) && !there.starts_with(workspace.join("target"))
+    })
+}
