@@ -8,8 +8,9 @@ use crate::session::selected;
 use course::{Course, Mode, Part, Simulation, sorted};
 use std::num::NonZeroU32;
 
-/// The scheduling points of a first look at some tests, which needs no optimizer.
-const POINTS_OF_FIRST_LOOK: u64 = 2_000_000;
+/// The scheduling points of a first look at some tests, which needs no optimizer. It is short,
+/// because a later stage plays the same seeds ten to twenty times as fast.
+const POINTS_OF_FIRST_LOOK: u64 = 400_000;
 
 /// The scheduling points for the graded tests, and as many for those beyond. Nearly all bugs that
 /// they find show within ten seeds, so further time is better spent on the hunt.
@@ -114,7 +115,7 @@ fn points_of(part: &Part) -> u64 {
 /// A first look at the part's tests, and then all seeds, unless the first look covers them.
 fn simulations(part: &Part, most_seeds: u64, common: &TestArguments) -> Vec<Stage> {
     let seeds = (POINTS_OF_TESTS / points_of(part).max(1)).clamp(FEWEST_SEEDS, most_seeds);
-    let first = (POINTS_OF_FIRST_LOOK / points_of(part).max(1)).clamp(1, SEEDS);
+    let first = (POINTS_OF_FIRST_LOOK / points_of(part).max(1)).clamp(1, FEWEST_SEEDS);
     let mut counts = vec![first, seeds];
     counts.dedup();
     let is_named_alone = part.is_beyond() && !part.plays_scenarios();
@@ -124,6 +125,8 @@ fn simulations(part: &Part, most_seeds: u64, common: &TestArguments) -> Vec<Stag
         arguments.request.mode = Mode::Sim;
         arguments.request.seeds = count.to_string().parse().ok();
         arguments.with_scenarios = true;
+        // The hunt needs the optimized build anyway.
+        arguments.optimized = common.optimized.or((count > first).then_some(true));
         let command = format!("make {prefix}{} SEEDS={count}", part.name);
         Stage { command, work: Work::Test(arguments) }
     };
