@@ -11,6 +11,10 @@ use std::path::Path;
 use toml::Spanned;
 use toml::de::{DeTable, DeValue};
 
+/// The graded tests read no files of histories, which are half of the checker's build. In the
+/// staff's tree, other tests need them, so leaving them out there would mean a second build.
+const CHECKER: &str = r#"linear = { path = "../../kit/linear", default-features = false }"#;
+
 /// A key with its value, or a string in an array.
 pub struct Entry<'e> {
     /// The keys that lead to the entry. A string in an array counts as the last key.
@@ -39,7 +43,11 @@ pub fn adapt_workspace_manifest(
 
 /// Returns the manifest of a package, without the dependencies of tests that are not handed out.
 pub fn adapt_package_manifest(path: &Path, text: &str) -> Result<String, String> {
-    let text = edit(text, |entry| (entry.path == ["dev-dependencies"]).then(String::new))?;
+    let text = edit(text, |entry| match entry.path {
+        ["dev-dependencies"] => Some(String::new()),
+        ["dependencies", "linear"] if !path.starts_with("kit/raftlab") => Some(CHECKER.into()),
+        _ => None,
+    })?;
     // `cargo test` would compile these a second time, to find no test in them.
     Ok(match path {
         _ if path.starts_with("tests") => text + "\n[lib]\ntest = false\ndoctest = false\n",
