@@ -19,7 +19,9 @@ pub fn next(course: &Course, position: &Position) -> String {
     let workspace = workspace();
     let open = open(&workspace);
     let mut text = overview(course, position, &Progress::kept(), &open);
-    for name in crates_with_stale_allow(&workspace, &open) {
+    let name = position.part.student_crate();
+    let has_passed = matches!(position.need, Need::Finish(_) | Need::Nothing);
+    if has_passed && crates_with_stale_allow(&workspace, &open).contains(&name) {
         let what = format!("{name} has no tasks left: delete #![allow(unused, ...)] in its lib.rs");
         text +=
             &(paragraph("also  ", &what) + &ways(&[("cargo clippy", "then lists unused code")]));

@@ -1,7 +1,7 @@
 //! Checks that the next step is the first one that is not done.
 
-use super::{first_not_done, overview};
 use crate::finish::code_of;
+use crate::position::{Position, first_not_done};
 use crate::progress::{Finish, Last, Progress};
 use crate::run::results::Results;
 use crate::sample::{self, TempDirectory};
@@ -9,6 +9,11 @@ use crate::tasks::Task;
 use course::{Course, Mode, Run, RunVerdict};
 use std::path::{Path, PathBuf};
 use std::slice::from_ref;
+
+fn overview(course: &Course, progress: &Progress, open: &[Task]) -> String {
+    let position = Position::stored(course, first_not_done(course, progress, open), progress, open);
+    super::overview(course, &position, progress, open)
+}
 
 /// Returns the progress after runs in which every test passed, except `failing`.
 fn note(
@@ -59,11 +64,12 @@ fn tasks_come_first_then_failures_then_what_never_ran() {
         file: PathBuf::from("raft/src/log.rs"),
         line: 7,
         what: String::from("append"),
+        is_comment: true,
         names: Vec::new(),
     };
     let nothing = overview(&course, &Progress::default(), from_ref(&task));
-    assert!(nothing.contains("2A  part 2A    0/2 tests\n"), "{nothing}");
-    assert!(nothing.contains("\nnext  2A, part 2A\n      make finish-2A"), "{nothing}");
+    assert!(nothing.starts_with("2A  part 2A"), "{nothing}");
+    assert!(nothing.contains("\nnext  2A, part 2A\n      make watch"), "{nothing}");
     let failed = progress(&course, "next-failed", Some("many_2a"));
     assert_eq!(failed.failure_of("many_2a").map(|it| it.headline).as_deref(), Some("lost entry 7"));
     let failed = overview(&course, &failed, from_ref(&task));
@@ -71,21 +77,21 @@ fn tasks_come_first_then_failures_then_what_never_ran() {
     assert!(failed.contains("make test TEST=many_2a SEED=7  reproduces the failure\n"), "{failed}");
     let passed = progress(&course, "next-passed", None);
     let open = overview(&course, &passed, from_ref(&task));
-    assert!(open.contains("next  2B has 1 open task\n      make tasks-2B "), "{open}");
-    assert!(open.contains("the TODO comments of those that you have done\n"), "{open}");
-    assert_eq!(first_not_done(&course, &passed, from_ref(&task)), "2B");
-    assert_eq!(first_not_done(&course, &passed, &[]), "2A");
+    assert!(open.contains("next  2B has 1 open task, "), "{open}");
+    assert!(open.contains("edit  raft/src/log.rs:7  // TODO 2B: append\n"), "{open}");
+    assert_eq!(first_not_done(&course, &passed, from_ref(&task)).name, "2B");
+    assert_eq!(first_not_done(&course, &passed, &[]).name, "2A");
     let done = overview(&course, &passed, &[]);
     assert!(done.contains("next  everything is done\n"), "{done}");
 }
 
 #[test]
-fn a_finished_part_leads_to_its_hunt() {
+fn a_later_failure_of_a_finished_part_is_named() {
     let (course, folder) = (Course::load(), TempDirectory::new("next-hunt"));
     let shown = || overview(&course, &Progress::read(&folder), &[]);
     assert!(!shown().contains("also"), "{}", shown());
     course.parts[0].tests.iter().for_each(|test| Progress::set(&folder, &test.name, Last::Passed));
-    assert!(shown().contains("\nnext  2B") && shown().contains("  make finish-2A "), "{}", shown());
+    assert!(shown().contains("\nnext  2B"), "{}", shown());
     let failed = Last::failed(&sample::run(RunVerdict::Fail, 1, 1), String::from("make replay"));
     Progress::set(&folder, "hunt_2a", failed);
     assert!(shown().contains("\nalso  fix hunt_2a (lost entry 7)\n"), "{}", shown());
@@ -106,9 +112,9 @@ fn the_result_of_finish_decides_and_gets_old() {
     };
     let code = code_of(part);
     let failed = after(&code, Some("the hunt failed"));
-    assert!(failed.contains("3/3 tests  not done\n"), "{failed}");
-    assert!(failed.contains("next  2A is not done: the hunt failed\n"), "{failed}");
-    assert!(after(&code, None).contains("3/3 tests  done\n"));
+    assert!(!failed.starts_with("done"), "{failed}");
+    assert!(failed.contains("its last finish did not: the hunt failed\n"), "{failed}");
+    assert!(after(&code, None).starts_with("done  2A\n"));
     let old = after("other code", None);
-    assert!(old.contains("  done, on older code\n") && old.contains("\nnext  2B"), "{old}");
+    assert!(old.contains("done  2A (on older code)\n") && old.contains("\nnext  2B"), "{old}");
 }

@@ -31,7 +31,7 @@ pub fn round(course: &Course, part: Option<&str>) -> Result<Exit, CommandError> 
     print(&next(course, &position));
     Ok(match position.need {
         Need::Finish(_) => {
-            print("      Press f to run it here. It may take a few minutes.\n");
+            print("\nPress f to finish the part. That may take a few minutes.\n");
             Exit::Passed
         }
         Need::Nothing => Exit::Passed,

@@ -73,6 +73,11 @@ fn under_stress() {
 }
 
 #[test]
+fn learners_loop() {
+    check(include_str!("cases/loop.txt"));
+}
+
+#[test]
 fn hunted() {
     check(include_str!("cases/hunt.txt"));
 }

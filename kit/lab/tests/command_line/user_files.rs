@@ -6,7 +6,7 @@ use std::fs;
 use std::os::unix::fs::{FileTypeExt, PermissionsExt, symlink};
 use std::process::{Command, Stdio};
 
-const BUILT: [&str; 9] = [
+const BUILT: [&str; 8] = [
     "debug/anything",
     "optimized/anything",
     "aarch64-apple-darwin/CACHEDIR.TAG",
@@ -14,12 +14,17 @@ const BUILT: [&str; 9] = [
     "book/index.html",
     "lab/rejoin_2b/seed-7/log.txt",
     "lab/rejoin_2b/run-1-seed-7/log.txt",
-    "lab/progress.json",
     ".rustc_info.json",
 ];
 
-const KEPT: [&str; 5] =
-    ["CACHEDIR.TAG", "cluster/cluster.toml", "grades/grades.csv", "my class/a", "lab/stress.json"];
+const KEPT: [&str; 6] = [
+    "CACHEDIR.TAG",
+    "cluster/cluster.toml",
+    "grades/grades.csv",
+    "my class/a",
+    "lab/progress.json",
+    "lab/stress.json",
+];
 
 fn create(bench: &Bench, folder: &str, files: &[&str]) {
     for file in files.iter().map(|file| bench.file(folder).join(file)) {
@@ -49,11 +54,11 @@ fn clean_keeps_what_cannot_be_made_again_wherever_cargo_builds() {
         }
         let ran = clean(&bench, &[(setting, "other place"), ("CARGO", cargo.to_str().unwrap())]);
         for folder in ["target", "other place"] {
-            let kept = "grades, my class, lab/stress.json\n";
+            let kept = "grades, my class, lab/progress.json, lab/stress.json\n";
             ran.exits(0).says(&format!("kept in {folder}: cluster, {kept}"));
             let exists = |file: &str| bench.file(folder).join(file).exists();
-            assert_eq!(BUILT.map(exists), [false; 9]);
-            assert_eq!(KEPT.map(exists), [true; 5]);
+            assert_eq!(BUILT.map(exists), [false; 8]);
+            assert_eq!(KEPT.map(exists), [true; 6]);
         }
     }
 }

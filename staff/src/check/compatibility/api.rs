@@ -27,7 +27,8 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 /// The packages whose libraries only serve their own programs and tests.
-const INTERNAL_PACKAGES: [&str; 7] = ["handout", "lab", "plain-original", "plain-ours", "plain-rand-name", "raftlab", "staff"];
+const INTERNAL_PACKAGES: [&str; 7] =
+    ["handout", "lab", "plain-original", "plain-ours", "plain-rand-name", "raftlab", "staff"];
 
 /// The name of a record, in a release's archive and in the target directory.
 const RECORD_FILE: &str = "api.txt";
