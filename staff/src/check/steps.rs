@@ -80,7 +80,7 @@ pub const STEPS: &[Step] = &[
     sweep("bugs", Handout, samples::check_bugs).each(samples::all_bugs),
     sweep("variations", Handout, samples::check_variations).each(samples::all_variations),
     sweep("loop", Handout, learner_loop::follow).each(learner_loop::all_parts),
-    sweep("upgrade", Handout, upgrades::upgrade_handout).each(|_| words(upgrades::CASES)),
+    sweep("upgrade", Handout, upgrades::upgrade_handouts),
     sweep("several", Handout, samples::check_several),
     sweep("editor", Alone, test_programs::run_editor_tests),
     sweep("no-data-limit", Alone, platforms::test_without_data_limit),

@@ -12,7 +12,7 @@ use std::path::Path;
 use std::process::Command;
 
 /// Commits, each with an edition.
-pub const CASES: &str = "786efc8-2023 b2e19dd-2023 b2e19dd-2026";
+const RELEASES: [(&str, &str); 3] = [("786efc8", "2023"), ("b2e19dd", "2023"), ("b2e19dd", "2026")];
 
 /// The files that the student changes, each with the folder in which the change must be afterwards.
 const CHANGED: [(&str, &str); 4] = [
@@ -23,20 +23,25 @@ const CHANGED: [(&str, &str); 4] = [
 ];
 const CHANGE: &str = "// The student's own line.\n";
 
-pub fn upgrade_handout(check: &CheckRun) -> Result<(), Problem> {
-    let (commit, edition) = check.case.split_once('-').unwrap_or(("b2e19dd", "2023"));
-    let folder = empty_folder("tmp/upgrade")?;
-    let release = folder.join("release");
-    let handout = folder.join("handout");
+pub fn upgrade_handouts(_: &CheckRun) -> Result<(), Problem> {
+    let release = empty_folder("tmp/upgrade/release")?;
     run(Command::new("git").args(["clone", "--quiet"]).arg(root()).arg(&release))?;
-    run(Command::new("git").args(["checkout", "--quiet", commit]).current_dir(&release))?;
+    for (commit, edition) in RELEASES {
+        run(Command::new("git").args(["checkout", "--quiet", commit]).current_dir(&release))?;
+        upgrade_handout(&release, edition).map_err(|problem| problem.at(commit))?;
+    }
+    Ok(())
+}
+
+fn upgrade_handout(release: &Path, edition: &str) -> Result<(), Problem> {
+    let handout = empty_folder("tmp/upgrade/handout")?;
     let make = |tree: &Path, words: &[&str]| {
         let mut make = Command::new("make");
         Make::clear(make.current_dir(tree).args(words).arg(format!("EDITION={edition}")));
         make.arg(format!("DIR={}", handout.display()));
         make
     };
-    run(make(&release, &["handout", "THROUGH=2A"]).env_remove("CARGO_TARGET_DIR"))?;
+    run(make(release, &["handout", "THROUGH=2A"]).env_remove("CARGO_TARGET_DIR"))?;
     for file in CHANGED.map(|(path, _)| handout.join(path)) {
         write_file(&file, read_text(&file).unwrap_or_default() + CHANGE)?;
     }

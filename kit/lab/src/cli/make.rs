@@ -67,16 +67,19 @@ pub fn line(mut make: Make) -> Result<Vec<OsString>, String> {
         "help" => make.add([command]),
         _ => make.add([&target]),
     };
+    report_unused_settings(&make, command);
+    Ok(make.line())
+}
+
+fn report_unused_settings(make: &Make, command: &str) {
     for name in make.unused_settings() {
         let advice = match (command, name) {
             ("test" | "sim" | "beyond", "N") => "another setting says how many",
-
             ("test" | "sim" | "beyond", "FOR") => "use make stress",
             _ => "`make help-all` lists the settings of each command",
         };
         eprintln!("NOTICE: make {command} ignores {name}; {advice}");
     }
-    Ok(make.line())
 }
 
 fn line_of_mits_target(mut make: Make, parts: &str) -> Result<Vec<OsString>, String> {

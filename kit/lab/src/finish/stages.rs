@@ -193,9 +193,9 @@ mod tests {
     #[test]
     fn the_cheapest_stages_come_first_and_the_optimizer_last() {
         let expected = [
+            "make beyond-2B SEEDS=1",
+            "make sim-2B SEEDS=9",
             "make hunt-2B N=100",
-            "make beyond-2B SEEDS=6",
-            "make sim-2B SEEDS=48",
             "make test TEST=\"2A 2B\"",
             "make beyond-2B SEEDS=100",
             "make hunt-2B N=6000 SEED=100 OPTIMIZED=1",
