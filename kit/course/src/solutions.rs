@@ -2,6 +2,9 @@
 
 use serde::{Deserialize, Serialize};
 
+/// Lists the parts that were filled in when a tree was made, one per line.
+pub const GIVEN_PARTS_FILE: &str = "tests/given-parts.txt";
+
 /// The zero makes Git and editors treat the file as binary.
 const HEADER: &[u8] = b"raftlab solutions 1\0";
 

@@ -117,7 +117,7 @@ fn stop_at_unfinished_step(
     part: &Part,
     code: &str,
 ) -> Result<Option<Exit>, CommandError> {
-    let position = Position::find(course, Some(part))?;
+    let position = Position::find(course, part)?;
     if position.lacks_unit_tests {
         print(next::WITHOUT_UNIT_TESTS);
     }

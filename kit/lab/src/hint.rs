@@ -4,17 +4,18 @@
 
 use crate::cli::Place;
 use crate::exit::{CommandError, Exit};
-use crate::findings::KeptRun;
+use crate::findings::{KeptRun, run_in};
 use crate::guide::{Page, language_of_user};
 use crate::kept_runs;
 use crate::position::{Position, current_part, failed_test};
-use crate::progress::{Last, Progress};
+use crate::progress::Progress;
 use crate::report::terminal;
 use crate::run::artifacts::OUTCOME_FILE;
 use crate::select::{SelectedTest, select};
 use crate::steps::{check_number, with_tasks};
 use crate::tasks::{Task, open, workspace};
 use crate::text::wrapped;
+use crate::watch::save_times;
 use course::{Cause, Course, Part, Run, RunVerdict, Test};
 use explain::Language;
 use std::slice::from_ref;
@@ -38,18 +39,28 @@ pub fn of(
         check_number(part, number)?;
         return Ok(step::hint(part, number, level, language_of_user()));
     }
-    let position = Position::find(course, Some(part))?;
+    if let Some(test) = failure_since_last_save().filter(|_| place.part.is_none()) {
+        return of_tests(course, &[test], level);
+    }
+    let position = Position::find(course, part)?;
     if let Some(step) = position.step() {
         return Ok(step::hint(position.steps.part, step.number, level, language_of_user()));
     }
-    // The last failure is the one on the screen, unless its test has passed since.
     let progress = Progress::kept();
     let latest = kept_runs::latest_test_and_run().map(|(test, _)| test);
-    let latest = latest.filter(|test| progress.of(test) != Some(&Last::Passed));
-    match latest.or(failed_test(course, part, &progress).map(String::from)) {
-        Some(test) => of_tests(course, &[test], level),
-        None => of_tests(course, from_ref(&part.tests[0].name), level),
-    }
+    let latest = latest.filter(|test| place.part.is_none() && progress.failure_of(test).is_some());
+    let test = latest.as_deref().or(failed_test(course, part, &progress));
+    of_tests(course, &[test.unwrap_or(&part.tests[0].name).to_owned()], level)
+}
+
+/// Returns the test whose report the learner has just seen, unless it only reached an open task.
+fn failure_since_last_save() -> Option<String> {
+    let folder = kept_runs::latest().ok()?;
+    let kept = folder.join(OUTCOME_FILE).metadata().ok()?.modified().ok()?;
+    let (saved, _) = save_times(&workspace()).into_iter().max()?;
+    let run = run_in(&folder)?;
+    let is_meant = kept > saved && run.verdict.is_failure() && run.open_task().is_none();
+    kept_runs::latest_test_and_run().map(|(test, _)| test).filter(|_| is_meant)
 }
 
 fn of_tests(course: &Course, words: &[String], level: u32) -> Result<String, CommandError> {

@@ -9,7 +9,7 @@ use crate::run::reproduce::command_to_reproduce;
 use crate::run::results::Results;
 use crate::select::SelectedTest;
 use crate::tasks::workspace;
-use course::{Cause, Mode, Part, Run, RunVerdict, legacy};
+use course::{Cause, Mode, Part, Run, RunVerdict, edition, legacy};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::fs;
@@ -41,6 +41,9 @@ pub struct Progress {
     /// The latest result of `lab finish` for each part.
     #[serde(default)]
     finishes: BTreeMap<String, Finish>,
+    /// The code with which each test failed, if its seed alone does not repeat the failure.
+    #[serde(default)]
+    rare_failures: BTreeMap<String, String>,
     /// The step at which each part was when its code last compiled, or `None` after its last step.
     #[serde(default)]
     steps: BTreeMap<String, Option<usize>>,
@@ -123,7 +126,7 @@ impl Progress {
                 RunVerdict::Pass => Last::Passed,
                 RunVerdict::Fail | RunVerdict::Undecided => {
                     let Some(run) = failures::first(slice::from_ref(test)) else { continue };
-                    Last::failed(run, command_to_reproduce(test.selected(), run))
+                    progress.note_failure(test.selected(), run)
                 }
                 _ => continue,
             };
@@ -137,6 +140,22 @@ impl Progress {
             progress.tests.insert(name.clone(), last);
         }
         progress.write(folder);
+    }
+
+    fn note_failure(&mut self, selected: &SelectedTest, run: &Run) -> Last {
+        let name = &selected.test.name;
+        let again = command_to_reproduce(selected, run);
+        if again == format!("make replay TEST={name} SEED={}{}", run.seed, edition().setting()) {
+            self.rare_failures.remove(name);
+        } else {
+            self.rare_failures.insert(name.clone(), code_of(selected.part));
+        }
+        Last::failed(run, again)
+    }
+
+    /// Whether a test has failed with the present code, in a way that another run may not show.
+    pub fn has_rare_failure(&self, test: &str, part: &Part) -> bool {
+        self.rare_failures.get(test).is_some_and(|code| *code == code_of(part))
     }
 
     /// Stores the result of one test.

@@ -17,7 +17,7 @@ pub fn solution(course: &Course, place: &Place) -> Result<String, CommandError> 
         Some(number) => check_number(part, number).map(|()| Some(number))?,
         None if place.is_whole_part => None,
         None => {
-            let position = Position::find(course, Some(part))?;
+            let position = Position::find(course, part)?;
             // The code of an earlier part's step would undo the work on this part.
             let is_of_part = position.steps.part.name == part.name;
             position.step().map(|step| step.number).filter(|_| is_of_part)

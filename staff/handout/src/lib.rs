@@ -32,7 +32,7 @@ pub mod through;
 pub mod tree;
 pub mod upgrade;
 
-use course::{Course, Solutions};
+use course::{Course, GIVEN_PARTS_FILE, Solutions};
 use files::root;
 use leak_check::SolutionLines;
 use problem::Problem;
@@ -64,16 +64,15 @@ pub fn make(course: &Course, order: &Order) -> Result<String, Problem> {
     refuse_if_taken(directory).map_err(Problem::Usage)?;
     let mut tree = checked_tree(course, &through, order.has_solutions)?;
     restrictions::record_originals(&mut tree);
+    if !through.filled().is_empty() {
+        tree.insert(GIVEN_PARTS_FILE.into(), (through.filled().join("\n") + "\n").into());
+    }
     build::build(directory, &tree, order.has_git)?;
     Ok(format!("{}: {through}, {} files", directory.display(), tree.len()))
 }
 
 /// Returns the files of a tree that either has the solutions on request, or reveals none.
-pub fn checked_tree(
-    course: &Course,
-    through: &Through,
-    has_solutions: bool,
-) -> Result<Tree, String> {
+fn checked_tree(course: &Course, through: &Through, has_solutions: bool) -> Result<Tree, String> {
     let mut tree = tree::tree(&root(), through)?;
     if has_solutions {
         tree.insert(Solutions::FILE.into(), solutions::of(course)?.encode());

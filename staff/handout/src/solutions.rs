@@ -36,6 +36,10 @@ struct Versions<'s> {
 }
 
 impl Versions<'_> {
+    fn is_written(&self) -> bool {
+        self.given.is_none_or(|given| given.code != self.item.code)
+    }
+
     fn is_changed(&self) -> bool {
         self.before.is_none_or(|before| before.code != self.item.code)
     }
@@ -97,7 +101,11 @@ fn versions<'s>(part: &Part, steps: &[Point], stages: [&'s Sources; 3]) -> Vec<V
             if versions.before.map_or(has_loose_task, |before| before.code.contains(&task)) {
                 names.extend(file.file_name().map(|name| name.to_string_lossy().into_owned()));
             }
-            if versions.is_changed() && item.kind != "use" {
+            if !versions.is_changed() {
+                // A step may ask for something that the reference has done in an earlier part.
+                names.truncate(usize::from(versions.is_written()));
+            }
+            if item.kind != "use" {
                 let mut named = names.iter().map(|name| steps_that_name(name, steps));
                 versions.steps = named.find(|steps| !steps.is_empty()).unwrap_or_default();
             }
@@ -163,5 +171,12 @@ mod tests {
         assert!(code("2A", 8).contains("// TODO 2B: "));
         assert!(!code("2A", 8).contains("entries_from"), "that is a later part");
         assert!(code("2B", 6).contains("fn on_majority"), "the learner's own 2A lacks it");
+        for part in ["2A", "2B", "2C", "2D"] {
+            let file = root().join(format!("raft/src/steps/part_{}.rs", part.to_lowercase()));
+            let tests = crate::files::read_text(&file).expect("readable");
+            for step in (1..20).filter(|step| tests.contains(&format!("fn step_{step}_"))) {
+                assert!(!code(part, step).is_empty(), "a learner can be stuck at {part} {step}");
+            }
+        }
     }
 }

@@ -4,12 +4,12 @@
 //! of the originals comes last. So an upgrade that is interrupted can simply run again.
 
 use crate::bare::{STEPS, without_steps};
-use crate::build::copy_executable_bit;
+use crate::build::{copy_executable_bit, run};
 use crate::files::{about, read_text, replace_file, root, write_file};
 use crate::problem::Problem;
 use crate::through::Through;
 use crate::tree::{Tree, in_student_crate};
-use course::{Course, DEFAULT_EDITION, RELEASE, Solutions, edition};
+use course::{Course, DEFAULT_EDITION, RELEASE, Solutions, cargo, edition};
 use restrictions::Originals;
 use std::fs;
 use std::io::ErrorKind;
@@ -40,6 +40,8 @@ pub fn upgrade(course: &Course, directory: &Path) -> Result<String, Problem> {
     for change in &changes {
         apply(directory, change).map_err(|why| format!("{why}; fix that, and upgrade again"))?;
     }
+    // This removes the staff's packages from the lock file. If it fails, the next build does that.
+    let _ = run(directory, cargo(), ["metadata", "--format-version=1"]);
     let kept = "Your crates, scenarios and progress are as they were.";
     Ok(format!("{name} is now at version {}. {kept}{copies}", course::version()))
 }

@@ -31,10 +31,9 @@ pub fn follow(check: &CheckRun) -> Result<(), Problem> {
     let work_tree = WorkTree::in_folder(&target_directory().join("course"))?;
     work_tree.replace(&tree_at_start_of(edition, part)?)?;
     remove(&work_tree.build.join("lab"))?;
-    let place = format!("--part={part}");
     let lab = |words: &[&str]| {
         let mut cargo = work_tree.command(course::cargo().get_program());
-        cargo.arg("lab").args(words).args((!check.case.is_empty()).then_some(&place));
+        cargo.arg("lab").args(words);
         let output = build::output(cargo.env("LAB_SEED", "0").env("LC_ALL", "C"))?;
         eprint!("{}", String::from_utf8_lossy(&output.stderr));
         Ok::<_, String>(String::from_utf8_lossy(&output.stdout).into_owned())

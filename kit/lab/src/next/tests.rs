@@ -80,7 +80,6 @@ fn tasks_come_first_then_failures_then_what_never_ran() {
     assert!(open.contains("next  2B has 1 open task, "), "{open}");
     assert!(open.contains("edit  raft/src/log.rs:7  // TODO 2B: append\n"), "{open}");
     assert_eq!(first_not_done(&course, &passed, from_ref(&task)).name, "2B");
-    assert_eq!(first_not_done(&course, &passed, &[]).name, "2A");
     let done = overview(&course, &passed, &[]);
     assert!(done.contains("next  everything is done\n"), "{done}");
 }

@@ -5,28 +5,29 @@ use crate::cli::TestArguments;
 use crate::exit::{CommandError, Exit};
 use crate::finish::played_for;
 use crate::next::next;
-use crate::position::{Need, Position, need_in, part_named};
+use crate::position::{Need, Position, current_part, need_in, part_named};
 use crate::progress::{Last, Progress};
 use crate::report::console::Console;
 use crate::tasks::{open, workspace};
 use crate::test::test;
-use course::{Course, Mode, Seeds};
+use course::{Course, Mode, Part, Seeds, Simulation};
 
-pub fn round(course: &Course, part: Option<&str>) -> Result<Exit, CommandError> {
-    let part = part.map(|word| part_named(course, word)).transpose()?;
-    let mut position = Position::find(course, part)?;
-    let is_ready = match &position.need {
-        Need::Compile(_) | Need::Step(_) => false,
-        Need::Tasks(tasks) => tasks.iter().all(|task| task.is_comment),
-        Need::Fix(_) | Need::Tests | Need::Finish(_) | Need::Nothing => true,
+pub fn round(course: &Course, named: Option<&str>) -> Result<Exit, CommandError> {
+    let part = match named {
+        Some(word) => part_named(course, word)?,
+        None => current_part(course),
     };
-    if is_ready {
-        let exit = run_tests(course, &position)?;
+    let mut position = Position::find(course, part)?;
+    if is_ready_for_tests(&position) {
+        let exit = run_tests(course, part)?;
         if exit != Exit::Passed {
             return Ok(exit);
         }
-        position.need = need_in(course, position.part, &Progress::kept(), &open(&workspace()));
+        position.need = need_in(course, part, &Progress::kept(), &open(&workspace()));
         print("\n");
+        if named.is_none() && current_part(course).name != part.name {
+            position = Position::find(course, current_part(course))?;
+        }
     }
     print(&next(course, &position));
     Ok(match position.need {
@@ -34,32 +35,50 @@ pub fn round(course: &Course, part: Option<&str>) -> Result<Exit, CommandError> 
             print("\nPress f to finish the part. That may take a few minutes.\n");
             Exit::Passed
         }
+        Need::Fix(_) => Exit::Failed,
         Need::Nothing => Exit::Passed,
         Need::Compile(_) => Exit::NotBuilt,
         _ => Exit::Undecided,
     })
 }
 
-/// Repeats the seeds that have failed, because new ones would hide a rare bug. Then simulates the
-/// graded tests.
-fn run_tests(course: &Course, position: &Position) -> Result<Exit, CommandError> {
+fn is_ready_for_tests(position: &Position) -> bool {
     let progress = Progress::kept();
-    for test in played_for(course, position.part).flat_map(|part| &part.tests) {
+    match position.need {
+        Need::Compile(_) | Need::Step(_) => false,
+        // Without steps, the learner decides when to begin testing.
+        Need::Tasks(_) => position.part.tests.iter().any(|test| progress.of(&test.name).is_some()),
+        Need::Fix(test) => !progress.has_rare_failure(test, position.part),
+        Need::Tests | Need::Finish(_) | Need::Nothing => true,
+    }
+}
+
+/// Repeats the runs that have failed, because new seeds would hide a rare bug. Then simulates the
+/// graded tests and the learner's scenarios.
+fn run_tests(course: &Course, part: &Part) -> Result<Exit, CommandError> {
+    let progress = Progress::kept();
+    print(&format!("{}  {}: testing\n", part.name, part.title));
+    for test in played_for(course, part).flat_map(|part| &part.tests) {
         if let Some(Last::Failed { seed, .. }) = progress.of(&test.name) {
-            let exit = simulate(course, &test.name, *seed)?;
+            let mode = if seed.is_some() { Mode::Sim } else { Mode::Os };
+            let exit = run(course, &test.name, mode, *seed)?;
             if exit != Exit::Passed {
                 return Ok(exit);
             }
         }
     }
-    simulate(course, &position.part.name, None)
+    run(course, &part.name, Mode::Sim, None)
 }
 
-fn simulate(course: &Course, name: &str, seed: Option<u64>) -> Result<Exit, CommandError> {
+fn run(course: &Course, name: &str, mode: Mode, seed: Option<u64>) -> Result<Exit, CommandError> {
     let mut arguments = TestArguments::from_environment(&["MODE"]).map_err(|it| it.to_string())?;
     arguments.selectors = vec![name.to_owned()];
-    arguments.request.mode = Mode::Sim;
-    arguments.request.seeds = seed.or(arguments.seed).map(Seeds::one);
+    arguments.request.mode = mode;
+    match mode {
+        Mode::Sim => arguments.request.seeds = seed.or(arguments.seed).map(Seeds::one),
+        Mode::Os | Mode::Process => arguments.request.simulation = Simulation::default(),
+    }
+    arguments.with_scenarios = true;
     test(course, &TestArguments { first: true, is_stage: true, ..arguments }, &[])
 }
 

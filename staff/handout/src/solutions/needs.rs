@@ -32,8 +32,7 @@ impl Needs {
             *definitions.entry(name).or_default() += 1;
         }
         let names: Vec<Names> = all.iter().map(Names::of).collect();
-        let is_written = |at: &usize| all[*at].given.is_none_or(|it| it.code != all[*at].item.code);
-        let written: Vec<usize> = (0..all.len()).filter(is_written).collect();
+        let written: Vec<usize> = (0..all.len()).filter(|at| all[*at].is_written()).collect();
         let mut needs = vec![Vec::new(); all.len()];
         for user in &written {
             let is_needed = |other: &&usize| names[*user].needs(&names[**other], &definitions);
