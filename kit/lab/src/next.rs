@@ -20,7 +20,7 @@ pub fn next(course: &Course, position: &Position) -> String {
     let open = open(&workspace);
     let mut text = overview(course, position, &Progress::kept(), &open);
     let name = position.part.student_crate();
-    let has_passed = matches!(position.need, Need::Finish(_) | Need::Nothing);
+    let has_passed = matches!(position.need, Need::Finish | Need::Nothing);
     if has_passed && crates_with_stale_allow(&workspace, &open).contains(&name) {
         let what = format!("{name} has no tasks left: delete #![allow(unused, ...)] in its lib.rs");
         text +=
@@ -83,11 +83,8 @@ pub fn advice(position: &Position, progress: &Progress) -> String {
             format!("{name}, {}", position.part.title),
             ways(&[("make watch", "runs its tests"), (&page, "explains the part")]),
         ),
-        Need::Finish(why) => (
-            match why {
-                Some(why) => format!("{name} passes, but its last finish did not: {why}"),
-                None => format!("{name} passes, but a few runs find few bugs"),
-            },
+        Need::Finish => (
+            format!("{name} passes, but a few runs find few bugs"),
             ways(&[(&finish, "looks for rare bugs, and says whether the part is done")]),
         ),
         Need::Nothing => (

@@ -4,9 +4,10 @@ use crate::cli::Place;
 use crate::exit::CommandError;
 use crate::guide::Page;
 use crate::position::{Position, current_part};
+use crate::report::terminal;
 use crate::steps::check_number;
 use crate::tasks::workspace;
-use course::{Course, Part, Piece, Solutions};
+use course::{Course, Part, Piece, Solutions, sorted};
 use std::fs;
 
 pub fn solution(course: &Course, place: &Place) -> Result<String, CommandError> {
@@ -53,12 +54,16 @@ fn read() -> Result<Solutions, String> {
     }))
 }
 
-/// The step's own code comes last, where it stays on the screen.
+/// The step's own code comes last, and its longest function at the very end,
+/// where it stays on the screen.
 fn describe(part: &Part, step: Option<usize>, pieces: &[Piece]) -> String {
     let name = &part.name;
     let title = step.map_or(name.clone(), |step| format!("{name}, step {step}"));
     let is_own = |piece: &&Piece| step.is_none_or(|step| piece.solves.contains(&step));
-    let (own, mut helpers): (Vec<&Piece>, Vec<&Piece>) = pieces.iter().partition(is_own);
+    let (mut own, mut helpers): (Vec<&Piece>, Vec<&Piece>) = pieces.iter().partition(is_own);
+    if step.is_some() {
+        sorted::sort_by_key(&mut own, |piece| piece.code.len());
+    }
     helpers.retain(|piece| !is_in_tree(piece));
     if own.is_empty() && helpers.is_empty() {
         return format!("// {title} has no code of its own: see make solution-{name}.\n");
@@ -70,6 +75,10 @@ fn describe(part: &Part, step: Option<usize>, pieces: &[Piece]) -> String {
         text += "// It fills in the guided skeleton, which your clone of the kit contains.\n";
     } else if !helpers.is_empty() && !own.is_empty() {
         text += "// It uses the code further up. Copy that too, or use your own instead.\n";
+    }
+    let lines = text.lines().count();
+    if lines > terminal::screen().height {
+        text += &format!("// {title}: {lines} lines. Scroll up, or use make solution | less.\n");
     }
     text
 }

@@ -19,14 +19,14 @@ pub fn learn(course: &Course, mut order: Order) -> Result<String, Problem> {
         eprintln!("NOTICE: Git is not installed, so the tree is not a repository");
         order.has_git = false;
     }
-    let made = crate::make(course, &order)?;
+    crate::make(course, &order)?;
     let directory = &order.directory;
     let unfinished = directory.join("target.unfinished");
     // Without the copy, the first build only takes longer.
     if copy_dependencies(directory, &unfinished).is_err() {
         let _ = fs::remove_dir_all(unfinished);
     }
-    Ok(format!("{made}\n\nnext  cd {}\n      make watch", quoted(directory)))
+    Ok(format!("Your tree is ready.\n\nnext  cd {}\n      make watch", quoted(directory)))
 }
 
 /// Copies this clone's build, and lets Cargo remove the workspace's own crates from the copy. Only

@@ -77,5 +77,7 @@ fn describe_failure(failure: &UnitFailure) -> String {
     for line in failure.output.lines().take(FAILURE_LINES) {
         text += &paragraph(INDENT, &printable(line));
     }
-    text + "note  if your design differs from the given one here, adapt or delete the test\n"
+    let note = "The cause may also be in an earlier step. Change the test only if you have changed \
+        the given design.";
+    text + &paragraph("note  ", note)
 }

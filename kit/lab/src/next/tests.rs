@@ -112,7 +112,7 @@ fn the_result_of_finish_decides_and_gets_old() {
     let code = code_of(part);
     let failed = after(&code, Some("the hunt failed"));
     assert!(!failed.starts_with("done"), "{failed}");
-    assert!(failed.contains("its last finish did not: the hunt failed\n"), "{failed}");
+    assert!(failed.contains("  make finish-2A "), "{failed}");
     assert!(after(&code, None).starts_with("done  2A\n"));
     let old = after("other code", None);
     assert!(old.contains("done  2A (on older code)\n") && old.contains("\nnext  2B"), "{old}");

@@ -1,12 +1,13 @@
-//! Suggests missing imports from `std`. The compiler cannot, because that crate is a stand-in.
+//! Suggests missing imports that the compiler cannot find in the stand-ins for `std` and `rand`.
 
 use serde_json::Value;
 
 /// The compiler's codes for a name that it cannot find.
 const UNKNOWN_NAME_CODES: [&str; 6] = ["E0405", "E0412", "E0422", "E0423", "E0425", "E0433"];
 
-/// The modules that the stand-in defines itself, with their common items.
-const MODULES: [(&str, &str); 8] = [
+/// The modules that the stand-ins define themselves, with their common items.
+const MODULES: [(&str, &str); 9] = [
+    ("rand", "random random_bool random_range"),
     ("std", "thread"),
     ("std::collections", "BTreeMap BTreeSet BinaryHeap HashMap HashSet VecDeque"),
     ("std::hash", "DefaultHasher Hash Hasher RandomState"),

@@ -31,7 +31,7 @@ pub fn round(course: &Course, named: Option<&str>) -> Result<Exit, CommandError>
     }
     print(&next(course, &position));
     Ok(match position.need {
-        Need::Finish(_) => {
+        Need::Finish => {
             print("\nPress f to finish the part. That may take a few minutes.\n");
             Exit::Passed
         }
@@ -49,7 +49,7 @@ fn is_ready_for_tests(position: &Position) -> bool {
         // Without steps, the learner decides when to begin testing.
         Need::Tasks(_) => position.part.tests.iter().any(|test| progress.of(&test.name).is_some()),
         Need::Fix(test) => !progress.has_rare_failure(test, position.part),
-        Need::Tests | Need::Finish(_) | Need::Nothing => true,
+        Need::Tests | Need::Finish | Need::Nothing => true,
     }
 }
 
