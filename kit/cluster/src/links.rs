@@ -5,7 +5,8 @@
 use crate::ELECTION_TIMEOUT;
 use crate::cluster::{Cluster, Shared};
 use crate::group::Group;
-use harness::step;
+use harness::StepKind::{NetworkRestored, OneWayCuts};
+use harness::log::step_of_kind;
 use labrpc::{ClientEnd, Cut, LinkFaults};
 use labrt::rand::{random_bool, random_range};
 use labrt::sync::Mutex;
@@ -86,7 +87,7 @@ impl Group {
         let of_clients = clients.iter().flat_map(|links| &links.ends);
         let ends: Vec<&String> = of_servers.iter().chain(of_clients).collect();
         while !stop.load(Ordering::Relaxed) {
-            step!(OneWayCuts, "cut some links in one direction");
+            let mut cuts = Vec::new();
             for end in &ends {
                 let cut = match random_range(0..10) {
                     0 => Some(Cut::Requests),
@@ -94,10 +95,15 @@ impl Group {
                     _ => None,
                 };
                 self.network().set_link(end, LinkFaults { cut, ..LinkFaults::default() });
+                cuts.push(cut.is_some());
             }
+            let is_cut = |from, to| cuts.get(from * self.group.size() + to).copied();
+            let about = || self.group.about_links(false, &is_cut);
+            step_of_kind(OneWayCuts, &about, format_args!("cut some links in one direction"));
             sleep(Duration::from_millis(random_range(200..1200)));
         }
-        step!(NetworkRestored, "no link is cut any more");
+        let about = || self.group.about_links(false, &|_, _| Some(false));
+        step_of_kind(NetworkRestored, &about, format_args!("no link is cut any more"));
         ends.iter().for_each(|end| self.network().set_link(end, LinkFaults::default()));
     }
 

@@ -52,6 +52,9 @@ pub struct Detail {
     /// On a small screen, a story loses its rows from the highest rank down.
     #[serde(skip)]
     pub rank: usize,
+    /// The event that a row of a story describes.
+    #[serde(skip)]
+    pub event: Option<u64>,
 }
 
 /// When a server did something.
@@ -108,7 +111,7 @@ impl Finding {
     }
 
     pub fn add_detail(&mut self, label: Sentence, text: Sentence, place: Option<Place>) {
-        self.details.push(Detail { label, text, place, rank: 0 });
+        self.details.push(Detail { label, text, place, rank: 0, event: None });
     }
 }
 

@@ -91,7 +91,8 @@ fn chosen(mut rows: Vec<Row<'_>>, since: u64, focus: u64) -> Vec<Detail> {
     sorted::sort_by_key(&mut ranked, |(_, row)| row.event.number);
     let detail = |(rank, row): (usize, Row)| {
         let time = format!("{:7.3}", row.event.at.as_secs_f64());
-        Detail { label: sentence!("verbatim", text = time), text: row.text, place: None, rank }
+        let label = sentence!("verbatim", text = time);
+        Detail { label, text: row.text, place: None, rank, event: Some(row.event.number) }
     };
     ranked.into_iter().map(detail).collect()
 }

@@ -55,7 +55,8 @@ pub enum Command {
     Upgrade,
     Events(PathBuf, Option<ExportFormat>),
     Log(LogArguments),
-    Picture(ShownRun),
+    /// Draws a run, and opens its page if asked to.
+    Picture(ShownRun, bool),
     Help,
     HelpPage(&'static str),
     Version,
@@ -150,7 +151,8 @@ pub fn parse(words: impl IntoIterator<Item = OsString>) -> Result<Command, Usage
         Some("log") => files::log(&read(Some(Subcommand::Log))?),
         Some("tasks") => read(None)?.words().map(Command::Tasks),
         Some("picture") => {
-            files::shown_run(&read(Some(Subcommand::Picture))?).map(Command::Picture)
+            let parsed = read(Some(Subcommand::Picture))?;
+            Ok(Command::Picture(files::shown_run(&parsed)?, parsed.has(options::OPEN)))
         }
         Some("next") => without_arguments(parser, Command::Next),
         Some("list") => without_arguments(parser, Command::List),

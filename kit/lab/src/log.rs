@@ -69,7 +69,7 @@ fn read(path: &Path) -> Result<Log, CommandError> {
         };
     }
     let mut trace = file::read_annotated(&file).map_err(|error| problem(&error))?;
-    let notes = step_notes::of(&mut trace, &file.with_file_name(""));
+    let notes = step_notes::of(&mut trace, &file.with_file_name(""), course::root());
     let header = &trace.header;
     let entries =
         Entry::of_trace(&trace, notes.as_deref()).into_iter().map(printable_entry).collect();

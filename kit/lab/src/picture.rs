@@ -1,43 +1,82 @@
-//! `lab picture`: draws a kept failure, a file of events or a history as a page for the browser.
+//! `lab picture`: draws a run, a file of events or a history as a page for the browser.
 //! The runner does this for every failure that it reports.
 
+mod commentary;
+
 use crate::exit::{CommandError, Exit};
+use crate::findings::{KeptRun, run_in};
 use crate::other_programs::Program;
+use crate::run::origin::Origin;
 use crate::step_notes;
-use crate::text::short;
+use crate::tasks::workspace;
 use crate::user_files;
+use course::{Course, Run, RunVerdict, Test};
+use explain::Finding;
+use std::env;
 use std::fs;
+use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
-use std::process::Stdio;
-use viewer::Picture;
+use std::process::{Command, Stdio};
+use viewer::{Commentary, Picture};
 
 const PICTURE_FILE: &str = "picture.html";
 
 /// The pictures of all releases have this policy near their start.
 const PICTURE_MARK: &str = "default-src 'none'; style-src 'unsafe-inline'; script-src";
 
-/// Draws a file or the folder of a run. Returns the path of the page, as a line of text.
-pub fn picture(path: &Path) -> Result<String, CommandError> {
+/// Draws a file or the folder of a run. Returns the path of the page.
+pub fn picture(course: &Course, path: &Path) -> Result<PathBuf, CommandError> {
     if path == Path::new("-") {
         let problem = "a picture is written next to its file: save the input, and name that file";
         return Err(String::from(problem).into());
     }
     user_files::refuse_compressed(path)?;
-    let picture = if may_be_history(path) { check_history(path)? } else { Picture::read(path)? };
-    Ok(format!("{}\n", short(&write(picture, path)?).display()))
+    let mut picture =
+        if may_be_history(path) { check_history(path)? } else { Picture::read(path)? };
+    let origin = Origin::read(course, path);
+    // The lines of newer code would be the wrong ones, and the run's folder contains no sources.
+    let is_older = origin.as_ref().is_some_and(|origin| !origin.has_same_code);
+    let sources = if is_older { path.to_owned() } else { workspace() };
+    let run = run_in(path);
+    let has_passed = run.as_ref().is_some_and(|run| run.verdict == RunVerdict::Pass);
+    let findings = run.filter(|_| !has_passed).map(|run| {
+        let kept = KeptRun::of(Run { files: Some(path.to_owned()), ..run });
+        explain::explain(&KeptRun { sources: sources.clone(), ..kept }.evidence())
+    });
+    let commentary = commentary::of(origin.as_ref(), &findings.unwrap_or_default());
+    picture.commentary = Commentary { has_passed, ..commentary };
+    write(picture, path, &sources)
 }
 
-/// Draws a page into the folder of a run, or next to a file. Returns the path of the page.
-pub fn draw(path: &Path) -> Result<PathBuf, String> {
-    write(Picture::read(path)?, path).map_err(|error| error.message)
+/// Draws a failure that has just happened into its folder. Returns the path of the page.
+pub fn draw(folder: &Path, test: &Test, findings: &[Finding]) -> Result<PathBuf, String> {
+    let commentary = commentary::of(Some(&Origin::current(test)), findings);
+    let picture = Picture { commentary, ..Picture::read(folder)? };
+    write(picture, folder, &workspace()).map_err(|error| error.message)
 }
 
-fn write(mut picture: Picture, source: &Path) -> Result<PathBuf, CommandError> {
+/// Asks the desktop to open a page, if there is a desktop. The page's path is printed anyway.
+pub fn open(page: &Path) {
+    let has_desktop = ["DISPLAY", "WAYLAND_DISPLAY"].iter().any(|it| env::var_os(it).is_some());
+    let mut opener = match env::consts::OS {
+        "macos" => Command::new("open"),
+        _ if has_desktop => Command::new("xdg-open"),
+        _ => return,
+    };
+    // Ctrl-C in the watch must not end the browser.
+    opener.process_group(0).stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null());
+    let _ = opener.arg(page).spawn();
+}
+
+fn write(mut picture: Picture, source: &Path, sources: &Path) -> Result<PathBuf, CommandError> {
     let page =
         if source.is_dir() { source.join(PICTURE_FILE) } else { source.with_extension("html") };
     let folder = page.with_file_name("");
-    picture.notes = picture.trace.as_mut().and_then(|trace| step_notes::of(trace, &folder));
-    picture.failure = fs::read_to_string(source.join("report.txt")).ok().and_then(first_line);
+    picture.notes =
+        picture.trace.as_mut().and_then(|trace| step_notes::of(trace, &folder, sources));
+    if !picture.commentary.has_passed {
+        picture.failure = fs::read_to_string(source.join("report.txt")).ok().and_then(first_line);
+    }
     user_files::write(&page, &picture.html(), PICTURE_MARK)?;
     Ok(page)
 }
@@ -75,7 +114,7 @@ fn a_file_that_does_not_fit_in_memory_is_refused() {
     let large = directory.join("large.jsonl");
     let file = fs::File::create(&large).expect("the directory is writable");
     file.set_len(2 << 30).expect("a file may have holes");
-    let refused = draw(&large).expect_err("the file is too large");
+    let refused = Picture::read(&large).expect_err("the file is too large");
     assert!(refused.contains("2048 MiB is too large (limit 256 MiB): `head -c 200M FILE"));
 }
 
@@ -84,6 +123,6 @@ fn a_history_without_an_end_is_refused() {
     let directory = crate::sample::TempDirectory::new("endless-picture");
     let endless = directory.join("endless.json");
     std::os::unix::fs::symlink("/dev/zero", &endless).expect("the directory is writable");
-    let refused = draw(&endless).expect_err("the history is too large");
+    let refused = Picture::read(&endless).expect_err("the history is too large");
     assert!(refused.contains("too large (limit 256 MiB): write it again"), "{refused}");
 }

@@ -47,6 +47,9 @@ pub struct Progress {
     /// The step at which each part was when its code last compiled, or `None` after its last step.
     #[serde(default)]
     steps: BTreeMap<String, Option<usize>>,
+    /// A test and its seed, from the last simulation in which one passed.
+    #[serde(default)]
+    pub last_pass: Option<(String, u64)>,
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
@@ -139,6 +142,12 @@ impl Progress {
             }
             progress.tests.insert(name.clone(), last);
         }
+        // The first test of a part is its simplest.
+        let first_pass = results.tests.iter().find_map(|test| {
+            let is_pass = |run: &&Run| run.verdict == RunVerdict::Pass && run.simulated.is_some();
+            Some((test.selected().test.name.clone(), test.runs.iter().find(is_pass)?.seed))
+        });
+        progress.last_pass = first_pass.or(progress.last_pass);
         progress.write(folder);
     }
 

@@ -6,6 +6,7 @@ pub mod cargo;
 pub mod contract;
 mod imports;
 pub mod interrupt;
+pub mod origin;
 pub mod process;
 pub mod profile;
 pub mod ranges;

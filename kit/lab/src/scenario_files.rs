@@ -11,6 +11,7 @@ use std::fs::{self, File};
 use std::io::{self, ErrorKind, Read, Write};
 use std::path::{Path, PathBuf};
 use std::sync::LazyLock;
+use std::time::SystemTime;
 
 const FOLDER: &str = "scenarios";
 
@@ -49,6 +50,20 @@ pub struct InvalidFile {
     pub part: Option<&'static str>,
     /// `scenarios/late.txt:4: ..`
     pub problem: String,
+}
+
+/// Returns when each scenario was saved, and the name of its test.
+pub fn save_times(workspace: &Path) -> Vec<(SystemTime, String)> {
+    let mut times = Vec::new();
+    for folder in [workspace.join(edition().own(FOLDER)), workspace.join(EXAMPLES_FOLDER)] {
+        let mut files = Vec::new();
+        find_files(&folder, &mut SortedSet::new(), &mut files, &mut Vec::new());
+        sorted::sort(&mut files);
+        for (file, name) in files.iter().zip(test_names(&folder, &files)) {
+            times.extend(fs::metadata(file).and_then(|it| it.modified()).map(|time| (time, name)));
+        }
+    }
+    times
 }
 
 /// Adds the valid scenarios of a workspace to the course, and returns the others.

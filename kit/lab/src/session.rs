@@ -14,6 +14,7 @@ use crate::report::terminal;
 use crate::run::artifacts::Artifacts;
 use crate::run::cargo::{Cargo, Executables};
 use crate::run::interrupt::Interrupt;
+use crate::run::origin;
 use crate::run::profile::Profile;
 use crate::run::results::Results;
 use crate::run::runner::{Runner, draw_seed};
@@ -102,7 +103,8 @@ impl<'s> Session<'s> {
             log_topics::check(filter, &workspace())?;
         }
         let cargo = Cargo::new(&self.interrupt);
-        let artifacts = cargo.open_artifacts()?;
+        let mut artifacts = cargo.open_artifacts()?;
+        artifacts.origins = origin::texts(&self.tests);
         let executables = cargo.build_tests(&self.tests, profile, &artifacts)?;
         Ok(BuildOutput { executables, artifacts, profile })
     }

@@ -1,19 +1,33 @@
 //! Finds the run that `lab log` and `lab picture` show. If the user names a run that is not kept,
-//! it is simulated first. A run on real threads is replayed first, unless that has happened.
+//! or that passed with older code, it is simulated first.
+//! A run on real threads is replayed first, unless that has happened.
 
 use crate::cli::{self, Command, ShownRun, TestArguments};
 use crate::exit::CommandError;
+use crate::findings::run_in;
 use crate::kept_runs;
+use crate::progress::Progress;
 use crate::replay::{replay_and_keep, simulate_and_keep};
 use crate::run::artifacts::RECORD_FILE;
+use crate::run::origin::Origin;
 use crate::select::{is_known, select};
-use course::{Course, RecordFile};
+use course::{Course, RecordFile, RunVerdict};
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 
 /// Returns the file or the folder to show.
 pub fn find(course: &Course, run: &ShownRun) -> Result<PathBuf, CommandError> {
-    let found = find_kept(course, run)?;
+    let mut found = find_kept(course, run)?;
+    if let Some(origin) = Origin::read(course, &found)
+        && let Some(warning) = origin.warning()
+    {
+        // A failure stays, because the same seed may not fail again.
+        let is_named = run.name.as_ref() == Some(&found);
+        match run_in(&found).filter(|run| run.verdict == RunVerdict::Pass && !is_named) {
+            Some(run) => found = simulate(course, &origin.test.name, run.seed)?,
+            None => eprintln!("NOTICE: {warning}"),
+        }
+    }
     if RecordFile::is_record(&found) {
         return replay(course, &found);
     }
@@ -43,7 +57,12 @@ fn arguments_of_replay(words: &[&str]) -> Result<TestArguments, CommandError> {
 
 fn find_kept(course: &Course, ShownRun { name, seed }: &ShownRun) -> Result<PathBuf, CommandError> {
     let word = match (name, seed) {
-        (None, None) => return kept_runs::latest(),
+        (None, None) => {
+            return kept_runs::latest().or_else(|nothing| {
+                let (test, seed) = Progress::kept().last_pass.ok_or(nothing)?;
+                simulate(course, &test, seed)
+            });
+        }
         (None, Some(_)) => {
             let missing = course::translated(
                 "SEED (--seed) needs a test, as in make log TEST=rejoin_2b SEED=417",
@@ -75,6 +94,6 @@ fn find_kept(course: &Course, ShownRun { name, seed }: &ShownRun) -> Result<Path
 }
 
 fn simulate(course: &Course, test: &str, seed: u64) -> Result<PathBuf, CommandError> {
-    eprintln!("simulating {test} with seed {seed}, because no such run is kept");
+    eprintln!("simulating {test} with seed {seed}, because no current run is kept");
     simulate_and_keep(course, &arguments_of_replay(&[test, &format!("--seed={seed}")])?)
 }

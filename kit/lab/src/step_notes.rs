@@ -1,7 +1,6 @@
 //! Tells the log and the picture which step is wrong, and on which line each change is made.
 
 use crate::findings::run_in;
-use crate::tasks::workspace;
 use course::SortedMap;
 use explain::{Observed, Solution};
 use rules::steps::{Judgement, judge};
@@ -39,7 +38,7 @@ struct Likeness {
 
 /// Judges the states of a trace. Removes them if the view cannot be trusted. The run in the
 /// trace's folder says which step is the wrong one.
-pub fn of(trace: &mut AnnotatedTrace, folder: &Path) -> Option<Rc<dyn StepNotes>> {
+pub fn of(trace: &mut AnnotatedTrace, folder: &Path, sources: &Path) -> Option<Rc<dyn StepNotes>> {
     if trace.states.is_empty() {
         return None;
     }
@@ -59,7 +58,7 @@ pub fn of(trace: &mut AnnotatedTrace, folder: &Path) -> Option<Rc<dyn StepNotes>
         Record::First { place, .. } => Some(place),
         _ => None,
     });
-    let solution = Solution::read(&workspace(), view?);
+    let solution = Solution::read(sources, view?);
     let handled = trace.states.iter().filter_map(|record| match record {
         Record::Step(step) if step.state.is_some() => {
             let position = trace.events.binary_search_by_key(&step.handles?, |event| event.number);

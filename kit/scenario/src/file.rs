@@ -2,6 +2,7 @@
 //! line. Empty lines and everything after `#` are ignored, and so is a number before a step. The
 //! scenario in a report of the hunt can be read too.
 
+pub(crate) mod comments;
 mod lines;
 mod pasted;
 

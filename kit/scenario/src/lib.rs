@@ -29,6 +29,7 @@ pub use argument::{
     Outage, Party, Role, Selection, Servers, Span, Subject, Times,
 };
 pub use edition::Edition;
+pub use file::comments::comments;
 pub use file::{FILE_NAME, LineError};
 pub use part::{Feature, Part};
 pub use shrink::{Trial, shrink};

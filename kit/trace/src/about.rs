@@ -37,6 +37,19 @@ pub enum About {
         key: String,
         step: LockStep,
     },
+    /// For each caller and receiver, whether a fault cuts their link from now on. A step that
+    /// partitions the servers has `is_partition`, because it neither ends a fault nor is ended with
+    /// one.
+    Links {
+        is_partition: bool,
+        cuts: Vec<(usize, usize, bool)>,
+    },
+    /// A step of a scenario begins. The final settle has no number. `cast` contains the servers
+    /// that play A, B and so on.
+    Scene {
+        number: Option<usize>,
+        cast: Vec<usize>,
+    },
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]

@@ -10,6 +10,7 @@
 //! out, and the page says so.
 
 mod arrows;
+mod film;
 mod page;
 mod read;
 pub(crate) mod rows;
@@ -23,6 +24,7 @@ use crate::parting::parting;
 use crate::views::StepNotes;
 use page::Data;
 use run::PageRun;
+use serde::Serialize;
 use serde_json::Value;
 use std::rc::Rc;
 use std::time::Duration;
@@ -51,6 +53,23 @@ pub struct Picture {
     pub history: Option<Value>,
     /// Why the test failed, if no event says so.
     pub failure: Option<String>,
+    pub commentary: Commentary,
+}
+
+/// What the runner knows about a run, besides its events.
+#[derive(Debug, Clone, Default, Serialize)]
+pub struct Commentary {
+    /// The name of the test or scenario. The events of a scenario name only its hunt.
+    pub name: Option<String>,
+    pub has_passed: bool,
+    /// Says that the run is of older code.
+    pub warning: Option<String>,
+    /// The report's sentence about the wrong step.
+    pub wrong: Option<String>,
+    /// The rows of the report that explain the failure: a label, a text, and perhaps an event.
+    pub report: Vec<(String, String, Option<u64>)>,
+    /// The comments of a scenario: those above its first step, then those of each step.
+    pub comments: Vec<String>,
 }
 
 impl Picture {
@@ -71,7 +90,10 @@ impl Picture {
 
     fn title(&self) -> String {
         match &self.trace {
-            Some(trace) => format!("{}, seed {}", trace.header.test, trace.header.seed),
+            Some(trace) => {
+                let name = self.commentary.name.as_ref().unwrap_or(&trace.header.test);
+                format!("{name}, seed {}", trace.header.seed)
+            }
             None => String::from("History"),
         }
     }
@@ -109,10 +131,15 @@ impl Picture {
             notices.push(format!("The history is shown without {count} of its operations"));
         }
         let wrong = self.trace.as_deref().and_then(wrong_operation);
-        let opens = wrong.and_then(|event| runs.first()?.row_of(event));
+        let commentary = &self.commentary;
+        let wrong_step = runs.first().and_then(PageRun::wrong_step);
+        if let (Some(row), Some(sentence)) = (wrong_step, &commentary.wrong) {
+            runs[0].set_text(row, format!("WRONG STEP: {sentence}"));
+        }
+        let opens = wrong_step.or_else(|| runs.first()?.row_of(wrong?));
         let told = runs.first().and_then(PageRun::violation);
         let failure = told.or_else(|| self.failure.clone());
-        Data { failure, notices, runs, parts, opens, history: self.history.as_ref() }
+        Data { failure, commentary, notices, runs, parts, opens, history: self.history.as_ref() }
     }
 }
 

@@ -19,7 +19,7 @@ use std::path::{Path, PathBuf};
 
 /// The paths that are not handed out. Marked code, the kit's own tests and hidden files are
 /// left out as well.
-const LEFT_OUT: [&str; 16] = [
+const LEFT_OUT: [&str; 17] = [
     "CHANGELOG.md",
     "CONTRIBUTING.md",
     "docs/ARCHITECTURE.md",
@@ -28,6 +28,7 @@ const LEFT_OUT: [&str; 16] = [
     "docs/editions.md",
     "docs/for-staff.md",
     "docs/performance.md",
+    "docs/pictures/figure-8.webp",
     "docs/zoo",
     "docs/zoo.md",
     "editions",

@@ -36,7 +36,7 @@ pub struct Screen {
     pub is_phone: bool,
 }
 
-pub const LAPTOP: Screen = Screen { width: 1280, height: 800, is_dark: false, is_phone: false };
+pub const LAPTOP: Screen = Screen { width: 1366, height: 768, is_dark: false, is_phone: false };
 pub const PHONE: Screen = Screen { width: 390, height: 800, is_dark: false, is_phone: true };
 
 impl Browser {
@@ -141,6 +141,11 @@ impl Browser {
         self.frame();
     }
 
+    pub fn allow_motion(&mut self) {
+        let features = json!([{"name": "prefers-reduced-motion", "value": "no-preference"}]);
+        self.say("Emulation.setEmulatedMedia", json!({"features": features}));
+    }
+
     /// Opens a file, and waits until the page is loaded.
     pub fn load(&mut self, page: &Path) {
         self.say("Page.navigate", json!({"url": format!("file://{}", page.display())}));
@@ -206,18 +211,21 @@ impl Browser {
     /// smaller.
     #[track_caller]
     pub fn screenshot(&mut self, selector: &str, file: &Path) {
-        let mut clip = self.value(&format!(
+        let format = file.extension().and_then(|it| it.to_str()).unwrap_or("png");
+        fs::write(file, self.capture(selector, format, 80)).expect("the folder is writable");
+    }
+
+    #[track_caller]
+    pub fn capture(&mut self, selector: &str, format: &str, quality: u8) -> Vec<u8> {
+        let clip = self.value(&format!(
             "(() => {{ const {{ x, y, width, height }} =
                 document.querySelector({selector:?}).getBoundingClientRect();
             return {{ x, y, width, height, scale: 1 }}; }})()"
         ));
-        let options = match file.extension().and_then(|it| it.to_str()) {
-            Some("webp") => json!({"format": "webp", "quality": 80, "clip": clip.take()}),
-            _ => json!({"format": "png", "clip": clip.take()}),
-        };
+        let options = json!({"format": format, "quality": quality, "clip": clip});
         let taken = self.say("Page.captureScreenshot", options);
         let bytes = BASE64_STANDARD.decode(taken["data"].as_str().unwrap_or_default());
-        fs::write(file, bytes.expect("the browser encodes")).expect("the folder is writable");
+        bytes.expect("the browser encodes")
     }
 }
 

@@ -4,8 +4,11 @@
 #![forbid(unsafe_code)]
 
 mod browser;
+mod contrast;
 mod guide;
 mod history;
+mod moving;
+mod ring;
 mod sample;
 mod sharded;
 mod unusual;
@@ -15,8 +18,9 @@ use sample::{long, two_votes};
 use std::fs;
 use std::io::{self, Write};
 use std::path::PathBuf;
+use std::sync::Mutex;
 use std::time::Instant;
-use trace::file::Trace;
+use trace::file::{AnnotatedTrace, Trace};
 use viewer::{PAGE_BYTES, Picture};
 
 /// Returns the folder for screenshots and pages.
@@ -35,15 +39,36 @@ fn shown(name: &str, picture: &Picture, screen: Screen) -> Option<Browser> {
     Some(browser)
 }
 
+/// Plays a scenario or a test with the reference. Returns its events, and its page.
+fn played(name: &str, test: &str) -> Option<(AnnotatedTrace, Browser)> {
+    let mut browser = Browser::start(name)?;
+    // A replay replaces the folder of an earlier run.
+    static RUNNER: Mutex<()> = Mutex::new(());
+    let _alone = RUNNER.lock();
+    let mut page = String::new();
+    for command in ["replay", "picture"] {
+        let mut lab = course::cargo();
+        course::Make::clear(lab.args(["lab", command, test, "--seed=0"]));
+        let output = lab.current_dir(course::root()).output().expect("Cargo starts");
+        assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+        page = String::from_utf8_lossy(&output.stdout).trim().to_owned();
+    }
+    let page = course::root().join(page);
+    browser.open(&page, LAPTOP);
+    let trace = trace::file::read_annotated(&page.with_file_name(trace::file::NAME));
+    Some((trace.expect("the run has events"), browser))
+}
+
 fn of(trace: Trace) -> Picture {
     Picture { trace: Some(trace.into()), ..Picture::default() }
 }
 
-/// Saves a screenshot, and asserts that the page had no problem.
+/// Saves a screenshot, and asserts that the page had no problem and that its text is readable.
 #[track_caller]
 fn done(name: &str, mut browser: Browser) {
     browser.screenshot("html", &pictures().join(format!("{name}.png")));
     assert_eq!(browser.problems, [] as [String; 0]);
+    contrast::check(&mut browser);
 }
 
 #[test]
@@ -183,10 +208,25 @@ fn a_hundred_thousand_events() {
     };
     let pans = frames(&mut browser, "page.view.chart.scrollBy(-50)");
     let zooms = frames(&mut browser, "page.view.chart.zoomBy(count < 30 ? 0.8 : 1.25)");
+    browser.allow_motion();
+    let [median, slow, slowest] = [0.5, 0.99, 1.0].map(|share| {
+        browser.number(&format!(
+            "(window.costs ??= (async () => {{ const costs = []; const {{ player, view }} = page;
+                while (costs.length < 200) {{
+                    await new Promise(requestAnimationFrame);
+                    const began = performance.now();
+                    player.seek(player.film.length / 2 + costs.length);
+                    view.chart.paint();
+                    costs.push(performance.now() - began); }}
+                return costs.sort((one, other) => one - other); }})()
+            ).then((costs) => costs[{share} * 200 - 1])"
+        ))
+    });
     let _ = writeln!(
         io::stderr(),
         "picture of {rows} events: {} bytes, written in {drawn:.1?}, opens in {opened:.0} ms, pans \
-         at {pans:.0} and zooms at {zooms:.0} frames a second",
+         at {pans:.0} and zooms at {zooms:.0} frames a second; a frame of the film takes \
+         {median:.1} ms (99 %: {slow:.1}, slowest: {slowest:.1})",
         html.len()
     );
     browser.value("page.view.chart.zoomBy(0)");

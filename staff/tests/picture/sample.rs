@@ -37,9 +37,9 @@ pub fn two_votes(second: bool) -> Trace {
 /// Returns a run of a cluster that accepts one command after the other. From time to time it elects
 /// another leader.
 pub fn long(events: usize) -> Trace {
-    let mut steps = String::from("5 servers\n");
-    // The leader makes four calls for each index, with four events each.
-    for index in 0..events / 16 {
+    let mut steps = String::from("7 servers\n");
+    // The leader makes six calls for each index, with four events each.
+    for index in 0..events / 24 {
         let term = 1 + index / 500;
         let message = match (index % 500, index % 3) {
             (0, _) => format!("RequestVote t{term} granted"),
@@ -50,8 +50,8 @@ pub fn long(events: usize) -> Trace {
                 "AppendEntries t{term} after {index}(t{term}) [{term}] commit {index} matched"
             ),
         };
-        let leader = term % 5;
-        for follower in (0..5).filter(|it| *it != leader) {
+        let leader = term % 7;
+        for follower in (0..7).filter(|it| *it != leader) {
             steps += &format!("S{leader} -> S{follower} {message}\n");
         }
     }

@@ -12,6 +12,7 @@ const HOSTILE: &str = "</script><script>document.title = 'mine'</script><!-- <b>
 fn a_note_may_hold_anything_and_shows_as_text() {
     let trace = told("many_elections_2a", &format!("S1 logged {HOSTILE}"));
     let Some(mut browser) = shown("hostile", &of(trace), LAPTOP) else { return };
+    browser.press("End");
     let text = browser.text("document.querySelector('#event .text').textContent");
     assert_eq!(text, format!("S1 {HOSTILE}"));
     assert_eq!(browser.text("document.title"), "many_elections_2a, seed 7");

@@ -6,12 +6,14 @@
 
 use super::group::{GroupState, Roster};
 use super::{ServerGroup, Testbed};
+use crate::StepKind::{FaultyLinks, NetworkRestored, Partition};
+use crate::log::step_of_kind;
 use crate::{ServerLife, step};
 use labrpc::{ClientEnd, Cut, LinkFaults};
 use labrt::thread;
 use labrt::time::{Duration, Instant};
 use std::mem;
-use trace::{EventKind, Party};
+use trace::{About, EventKind, Party};
 
 /// The maximum time between the arrivals of messages that have piled up.
 const PILE_SPREAD: Duration = Duration::from_millis(2);
@@ -54,14 +56,18 @@ impl ServerGroup {
     }
 
     pub fn connect_all(&self) {
-        step!(NetworkRestored, "connect {}", self.all_servers());
+        let about = || self.about_links(true, &|_, _| Some(false));
+        step_of_kind(NetworkRestored, &about, format_args!("connect {}", self.all_servers()));
         self.servers().for_each(|server| self.link(server, self.servers(), true));
     }
 
     /// Partitions the servers into two sides. Each server can reach only the servers on its own
     /// side.
     pub fn partition(&self, one: &[usize], other: &[usize]) {
-        step!(Partition, "partition: {} | {}", self.names(one), self.names(other));
+        let side = |server| [one, other].iter().position(|side| side.contains(&server));
+        let about = || self.about_links(true, &|from, to| Some(side(from)? != side(to)?));
+        let sides = [one, other].map(|side| self.names(side)).join(" | ");
+        step_of_kind(Partition, &about, format_args!("partition: {sides}"));
         for (side, rest) in [(one, other), (other, one)] {
             for server in side {
                 self.link(*server, rest.iter().copied(), false);
@@ -74,7 +80,13 @@ impl ServerGroup {
     /// crashes, until [`ServerGroup::fix_links`] is called.
     pub fn set_link(&self, from: usize, to: usize, faults: LinkFaults) {
         let (caller, receiver) = (self.server_name(from), self.server_name(to));
-        step!(FaultyLinks, "link from {caller} to {receiver}: {faults}");
+        let is_cut = |one, other| ((one, other) == (from, to)).then_some(faults.cut.is_some());
+        let about = || self.about_links(false, &is_cut);
+        step_of_kind(
+            FaultyLinks,
+            &about,
+            format_args!("link from {caller} to {receiver}: {faults}"),
+        );
         self.lock().link_faults.insert((from, to), faults.clone());
         self.set_faults(from, to, faults);
     }
@@ -87,11 +99,30 @@ impl ServerGroup {
 
     /// Removes the faults of all links between the servers.
     pub fn fix_links(&self) {
-        step!(NetworkRestored, "fix all links between {}", self.all_servers());
+        let about = || self.about_links(false, &|_, _| Some(false));
+        let servers = self.all_servers();
+        step_of_kind(NetworkRestored, &about, format_args!("fix all links between {servers}"));
         self.lock().link_faults.clear();
         for end in self.end_names() {
             self.testbed.network.set_link(&end, LinkFaults::default());
         }
+    }
+
+    /// Describes a step for the picture. `is_cut` returns `None` for a link that does not change.
+    #[doc(hidden)]
+    pub fn about_links(
+        &self,
+        is_partition: bool,
+        is_cut: &dyn Fn(usize, usize) -> Option<bool>,
+    ) -> Option<About> {
+        let first = self.numbers_in_events().start;
+        let mut cuts = Vec::new();
+        for from in self.servers() {
+            for to in self.others(from) {
+                cuts.extend(is_cut(from, to).map(|is_cut| (first + from, first + to, is_cut)));
+            }
+        }
+        Some(About::Links { is_partition, cuts })
     }
 
     /// Lets the server's next incarnation begin without faults on its links to others.

@@ -91,6 +91,7 @@ options! {
     PART:        String      = parse_text,     "part",       "",
         [Test, Stress, Watch, Hint, Solution];
     ONCE:        ()          = |_| Ok(()),     "once",       "",          [Watch];
+    OPEN:        ()          = |_| Ok(()),     "open",       "",          [Picture];
     STEP:        usize       = parse_step,     "step",       "STEP",      [Hint, Solution];
     TIME_LIMIT:  NonZeroU32  = parse_count,    "time-limit", "",          [Test, Stress, Hunt];
     MEMORY:      NonZeroU32  = parse_count,    "memory",     "",          [Test, Stress, Hunt];

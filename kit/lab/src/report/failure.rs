@@ -12,6 +12,7 @@ use crate::select::SelectedTest;
 use crate::text::{after, counted, is_backtrace_line, short};
 use conclusion::Conclusion;
 use course::{CauseKind, Run, RunRecord, RunVerdict, SeedSearch, seed_with_version};
+use explain::Finding;
 use explanation::Explanation;
 use std::path::Path;
 use trace::file;
@@ -75,8 +76,8 @@ impl Failure<'_> {
             return heading + &details.text();
         }
         self.add_other_tests(&mut details);
-        self.add_origin(&mut details);
         let explanation = Explanation::of(run, screen.width);
+        self.add_origin(&explanation.findings, &mut details);
         if let Some(failed_at) = run.failed_at.as_ref().filter(|_| has_scene) {
             match explanation.scene.clone() {
                 Some(scene) => details = details.followed_by(scene),
@@ -118,13 +119,16 @@ impl Failure<'_> {
     }
 
     /// Adds the seed, the files, and the command that looks for a smaller run.
-    fn add_origin(&self, lines: &mut Lines) {
+    fn add_origin(&self, findings: &[Finding], lines: &mut Lines) {
         let run = self.run;
         let after = run.simulated.as_ref().and_then(after);
         let after = after.map_or(String::new(), |after| format!(", after {after}"));
         lines.add("seed", &format!("{}{after}", seed_with_version(run.seed)));
         match &run.files {
-            Some(kept) => add_files(kept, run.printed_lines, lines),
+            Some(kept) => {
+                add_picture(kept, self.selected, findings, lines);
+                add_files(kept, run.printed_lines, lines);
+            }
             None => lines.add("files", "not kept"),
         }
         if let Some(command) = command_to_shrink(self.selected, run) {
@@ -223,17 +227,20 @@ impl Failure<'_> {
     }
 }
 
-/// Names the files of a run.
-fn add_files(kept: &Path, printed_lines: u64, lines: &mut Lines) {
+fn add_picture(kept: &Path, selected: &SelectedTest, findings: &[Finding], lines: &mut Lines) {
     let files = short(kept);
     // Most kept failures are never reported, so the picture is drawn only here. A run without
     // events has no picture, and `lab picture` says why.
     if is_long(&kept.join(file::NAME)) {
         lines.command("picture", &format!("make picture FILE={}", files.display()));
-    } else if let Ok(page) = picture::draw(kept) {
+    } else if let Ok(page) = picture::draw(kept, selected.test, findings) {
         lines.command("picture", &short(&page).display().to_string());
     }
-    let files = format!("{}/", files.display());
+}
+
+/// Names the files of a run.
+fn add_files(kept: &Path, printed_lines: u64, lines: &mut Lines) {
+    let files = format!("{}/", short(kept).display());
     lines.add(
         "files",
         &match printed_lines {

@@ -1,5 +1,6 @@
 //! Assembles the page: its HTML, its style, its scripts and the data form one file.
 
+use crate::picture::Commentary;
 use crate::picture::run::PageRun;
 use serde::Serialize;
 use serde_json::Value;
@@ -8,6 +9,7 @@ use serde_json::Value;
 #[derive(Serialize)]
 pub struct Data<'p> {
     pub failure: Option<String>,
+    pub commentary: &'p Commentary,
     /// What a reader must know about the files: incomplete, only the last events, or events
     /// omitted.
     pub notices: Vec<String>,
@@ -15,8 +17,8 @@ pub struct Data<'p> {
     pub runs: Vec<PageRun>,
     /// The rows at which the two runs begin to differ.
     pub parts: Option<[usize; 2]>,
-    /// The row at which the page opens, if that is not the violation. A Lab 3 test notices only at
-    /// its end that an operation was wrong.
+    /// The row at which the page opens, if that is not the violation: the wrong step, or an
+    /// operation whose wrong result the test notices only at its end.
     pub opens: Option<usize>,
     pub history: Option<&'p Value>,
 }
@@ -28,10 +30,10 @@ impl Data<'_> {
 }
 
 const HTML: &str = include_str!("page/page.html");
-const STYLE: &str = include_str!("page/style.css");
+const STYLE: &str = concat!(include_str!("page/style.css"), include_str!("page/ring.css"));
 
 /// Each script comes after those that it needs.
-const SCRIPTS: [&str; 18] = [
+const SCRIPTS: [&str; 22] = [
     include_str!("page/data.js"),
     include_str!("page/past.js"),
     include_str!("page/rows.js"),
@@ -44,6 +46,10 @@ const SCRIPTS: [&str; 18] = [
     include_str!("page/pointer.js"),
     include_str!("page/map.js"),
     include_str!("page/state.js"),
+    include_str!("page/commentary.js"),
+    include_str!("page/film.js"),
+    include_str!("page/ring.js"),
+    include_str!("page/player.js"),
     include_str!("page/history.js"),
     include_str!("page/view.js"),
     include_str!("page/beside.js"),

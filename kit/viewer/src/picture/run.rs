@@ -1,6 +1,7 @@
 //! One run in the form that the page reads: a column for each property of its rows.
 
 use crate::picture::arrows::{self, Arrow};
+use crate::picture::film::Film;
 use crate::picture::rows::{self, Kind, Row};
 use crate::picture::shard_timeline::ShardTimeline;
 use crate::picture::states::{self, States};
@@ -52,6 +53,7 @@ pub struct PageRun {
     bars: Vec<(usize, usize, String)>,
     /// The rows that `n` and `p` go to: violations, the wrong step, crashes and new leaders.
     stops: Vec<usize>,
+    film: Film,
     /// The shards of a sharded service.
     #[serde(skip_serializing_if = "Option::is_none")]
     shards: Option<ShardTimeline>,
@@ -109,6 +111,7 @@ impl PageRun {
             stops: stops(&rows, &states),
             states,
             bars: bars(trace, &rows),
+            film: Film::of(trace, &rows),
             shards,
         }
     }
@@ -120,6 +123,18 @@ impl PageRun {
     pub fn violation(&self) -> Option<String> {
         let row = self.kinds.rfind(Kind::Violation.letter())?;
         Some(self.words[self.texts[row]].clone())
+    }
+
+    pub fn wrong_step(&self) -> Option<usize> {
+        self.kinds.find(Kind::WrongStep.letter())
+    }
+
+    /// Gives a row a text that names its server itself.
+    pub fn set_text(&mut self, row: usize, text: String) {
+        self.who[row] = self.names.len();
+        self.names.push(String::new());
+        self.texts[row] = self.words.len();
+        self.words.push(text);
     }
 
     /// Returns the row of an event, if it has one.

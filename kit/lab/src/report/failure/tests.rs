@@ -136,7 +136,13 @@ fn a_story_keeps_its_most_important_rows_on_the_screen_in_their_order() {
     let mut story = Finding::new(Kind::Story, "story", sentence!("verbatim", text = "of a key"));
     for rank in [1, 4, 3, 2, 0] {
         let text = sentence!("verbatim", text = rank);
-        story.details.push(explain::Detail { label: text.clone(), text, place: None, rank });
+        story.details.push(explain::Detail {
+            label: text.clone(),
+            text,
+            place: None,
+            rank,
+            event: None,
+        });
     }
     let mut conclusion = Conclusion::new(80);
     conclusion.what = Some(String::from("lost"));

@@ -94,7 +94,7 @@ class Chart {
     this.canvas.height = Math.round(clientHeight * scale);
     this.context.setTransform(scale, 0, 0, scale, 0, 0);
     this.placeLanes();
-    if (isFirst && clientHeight) this.reveal(this.cursor, 0.95);
+    if (isFirst && clientHeight) this.reveal(this.cursor, 0.75);
     // Paint immediately, because the canvas is empty now.
     this.paint();
   }

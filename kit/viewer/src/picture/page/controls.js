@@ -5,6 +5,9 @@
 const FEW_HEARTBEATS = 60;
 
 const KEYS = [
+  ["space", "play or pause"],
+  ["[  ]", "slower, faster"],
+  ["Home, End", "go to the start, or to the end"],
   ["↓ ↑ or → ←", "next event, previous event"],
   ["n  p", "next or previous violation, wrong step, crash or new leader"],
   ["x", "go to the failure"],
@@ -47,15 +50,9 @@ function showKinds(box, views) {
 function sample(kinds) {
   const stroke = MESSAGE_KINDS[kinds];
   if (!stroke) return null;
-  const drawn = document.createElementNS("http://www.w3.org/2000/svg", "svg");
-  drawn.setAttribute("viewBox", "0 0 18 8");
-  drawn.setAttribute("aria-hidden", "true");
-  const line = document.createElementNS("http://www.w3.org/2000/svg", "path");
-  line.setAttribute("d", "M0 4H18");
-  line.setAttribute("stroke-width", stroke.width);
-  line.setAttribute("stroke-dasharray", stroke.dash.join(" "));
-  drawn.append(line);
-  return drawn;
+  const style = { "stroke-width": stroke.width, "stroke-dasharray": stroke.dash.join(" ") };
+  const line = shape("path", { d: "M0 4H18", ...style });
+  return shape("svg", { viewBox: "0 0 18 8", "aria-hidden": true }, line);
 }
 
 /** The names of the lanes. A click shows or hides a lane. */
@@ -86,6 +83,8 @@ function drawHeads(chart) {
 /** Keyboard shortcuts, which work unless the focus is in a field. */
 function listenToKeys(page) {
   const keys = {
+    " ": () => page.player?.toggle(),
+    "[": () => page.player?.changeSpeed(-1), "]": () => page.player?.changeSpeed(1),
     ArrowDown: () => page.view.step(1), ArrowRight: () => page.view.step(1),
     ArrowUp: () => page.view.step(-1), ArrowLeft: () => page.view.step(-1),
     PageDown: () => page.view.chart.scrollBy(page.view.chart.height * 0.8),
@@ -101,11 +100,14 @@ function listenToKeys(page) {
   };
   document.addEventListener("keydown", (event) => {
     if (event.ctrlKey || event.metaKey || event.altKey || page.byId("help").open) return;
-    if (event.target.matches("input, select")) {
+    const playsFromSlider = event.target.id === "seek" && event.key === " ";
+    if (event.target.matches("input, select") && !playsFromSlider) {
       if (event.key === "Escape") event.target.blur();
       return;
     }
-    if (event.key === "Enter" && event.target.matches("button")) return;
+    if (["Enter", " "].includes(event.key) && event.target.matches("button")) return;
+    // These keys scroll the report.
+    if (event.target.id === "report" && /^(Arrow|Page)/.test(event.key)) return;
     const act = keys[event.key];
     if (!act) return;
     event.preventDefault();
@@ -128,7 +130,11 @@ line."),
       says("A tick on the left of a column marks a higher commit index, and one on the right an \
 applied entry."),
       says("A diamond is a step of your code that changes the state which your view shows. A red \
-one is the first step that departs from figure 2."),
+one is the report's wrong step."),
+      says("In the ring, an arc is what is left of an election timeout. Requests are round, and \
+replies square: V RequestVote, E AppendEntries, S a snapshot, C a client, M any other. \
+Small ones are heartbeats. A bar across a link stops the calls of the server next to it."),
+      says("In the table, a dashed entry is not known to be committed."),
       says("Click a server's name to hide it.")));
   page.byId("help-button").onclick = () => page.byId("help").showModal();
 }

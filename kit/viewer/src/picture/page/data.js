@@ -28,6 +28,7 @@ class Run {
     // In Lab 3 only the student's service sees what is applied.
     this.knowsApplied = data.states.some((state) => state.applied.some(([, index]) => index > 0));
     this.hasViews = data.kinds.includes("r");
+    this.hasClients = data.kinds.includes("c");
     this.states = data.states.map((state) => new ServerStates(state, this.servers));
     this.arrows = arrowsOf(this);
     this.begins = Int32Array.from(this.arrows, (arrow) => arrow.from);
@@ -46,6 +47,11 @@ class Run {
   }
   serverName(server) { return this.data.servers[server]; }
   thread(row) { return this.data.names[this.data.threads[row]]; }
+
+  /** If the first events are missing, a server may not have shown anything yet. */
+  isUnseen(server, row) {
+    return this.numbers[0] > 1 && !valueAt(this.states[server].term, row, 0);
+  }
 
   /** The rows that this row follows from. */
   causes(row) {

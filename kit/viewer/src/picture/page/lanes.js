@@ -86,7 +86,7 @@ function drawBandLabels(chart, server) {
     const words = bandWords(band, room);
     if (end - y < 8 || words === before || !hasRoom(chart, band)) continue;
     before = words;
-    chart.label(words, x + BAND_WIDTHS[band.role] / 2 + 3, y, termColor(band.term));
+    chart.label(words, x + BAND_WIDTHS[band.role] / 2 + 3, y, colors.ink);
   }
 }
 

@@ -9,14 +9,20 @@ const page = {
     this.data = data;
     const runs = data.runs.map((run) => new Run(run));
     const [run] = runs;
+    const { commentary } = data;
+    for (const each of runs) each.comments = commentary.comments;
     document.body.classList.toggle("empty", !run?.count && !data.history);
-    this.byId("test").textContent = run ? run.data.test : "A history of operations";
-    this.byId("about").textContent = run ? aboutRun(run) : "";
+    this.byId("test").textContent = commentary.name ?? run?.data.test ?? "A history of operations";
+    this.byId("warning").textContent = commentary.warning;
+    this.byId("about").textContent = run ? aboutRun(run, commentary.has_passed) : "";
     this.byId("failure").textContent = headline(data, run);
-    this.byId("failure").classList.toggle("passed", !data.failure && !data.history?.reason);
+    this.hasFailed = Boolean(data.failure || data.history?.reason);
+    this.byId("failure").classList.toggle("passed", !this.hasFailed);
     this.byId("notices").replaceChildren(...data.notices.map((it) => element("li", "", it)));
     this.map = new RunMap(this.byId("map"));
     this.views = viewsOf(data, runs, this);
+    if (run?.count) this.player = new Player(this.views[0].views[0], this);
+    showReport(this, run);
     showHelp(this);
     this.showTabs();
     this.listen();
@@ -42,6 +48,7 @@ const page = {
     if (!shown) return;
     [...this.byId("views").children].forEach((tab, place) =>
       tab.setAttribute("aria-selected", String(place === at)));
+    this.player?.pause();
     this.shown = shown;
     [this.view] = shown.views;
     this.byId("charts").replaceChildren(...shown.views.map((view) => view.chart.element));
@@ -52,8 +59,7 @@ const page = {
     for (const view of shown.views) {
       if (view.isOpen) continue;
       view.isOpen = true;
-      view.filter(false);
-      view.toFailure();
+      view.begin(this.hasFailed || !view.subject.states);
     }
     this.show(this.view);
   },
@@ -68,8 +74,14 @@ const page = {
       this.byId("state").replaceChildren(element("p", "", subject.data.reason ?? ""));
       return;
     }
+    this.showRow(view);
+    this.player.follow();
+  },
+
+  showRow({ subject, chart }) {
+    // The table comes first. It measures its panel, which is slow after any change of the page.
+    showState(this.byId("state"), subject, chart.cursor, this.player.group);
     showEvent(this.byId("event"), subject, chart.cursor, this.byId("failure").textContent);
-    showState(this.byId("state"), subject, chart.cursor);
   },
 
   /** If there are two runs, shows only their states, because there is no room for more. */
@@ -139,15 +151,16 @@ const page = {
   },
 };
 
-function aboutRun(run) {
+function aboutRun(run, hasPassed) {
   const { seed, simulated } = run.data;
   const groups = run.groups.length > 1 ? ` in ${run.groups.length} groups` : "";
   const mode = simulated ? "simulated" : "real threads";
-  return `seed ${seed} · ${run.servers} servers${groups} · ${mode}`;
+  return `seed ${seed} · ${run.servers} servers${groups} · ${mode}${hasPassed ? " · passed" : ""}`;
 }
 
 function headline(data, run) {
   if (data.failure) return data.failure.split("\n", 1)[0];
+  if (data.commentary.has_passed) return data.commentary.comments[0] || "This run passed.";
   if (data.history) return data.history.reason ?? `The history is ${data.history.verdict}.`;
   return run?.count ? "This run contains no failure." : "This file contains no events.";
 }

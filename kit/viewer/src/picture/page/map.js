@@ -1,5 +1,5 @@
 /* The whole run beside the chart, on a linear time scale: who was the leader, who was disconnected
- * or crashed, where the run failed, and which part the chart shows. Dragging scrolls the chart. */
+ * or crashed, where the run failed, and which part the chart shows. Dragging moves the cursor. */
 
 class RunMap {
   constructor(canvas) {
@@ -10,8 +10,7 @@ class RunMap {
       canvas.setPointerCapture(event.pointerId);
       const { times } = this.chart.subject;
       const row = lowerBound(times, this.begin + (event.offsetY / this.height) * this.span);
-      this.chart.scroll = this.chart.rows.tops[row] * this.chart.zoom - this.chart.height / 2;
-      this.chart.scrollBy(0);
+      this.chart.on.go(Math.min(row, times.length - 1));
     };
     canvas.onpointerdown = go;
     canvas.onpointermove = go;
@@ -81,6 +80,7 @@ Run.prototype.drawMap = function drawMap(map) {
   context.globalAlpha = 1;
   context.fillStyle = colors.bad;
   for (const row of this.stops) {
+    if (this.kind(row) === "w") diamond(context, width / 2, Math.min(height - 7, map.y(row)), 7);
     if (this.kind(row) === "x") context.fillRect(0, Math.min(height - 2, map.y(row) - 1), width, 2);
   }
 };

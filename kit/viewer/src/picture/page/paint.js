@@ -38,7 +38,7 @@ function wordedRows(chart) {
   const chosen = [];
   for (let row = chart.first; row <= chart.last; row += 1) {
     let level = levels[row];
-    if (row === cursor) level = LEVEL.cursor;
+    if (row === cursor && rows.heights[row]) level = LEVEL.cursor;
     if (!level) continue;
     const height = rows.heights[row];
     if (level === LEVEL.plain && height * zoom < TEXT_PIXELS - 1) level = LEVEL.time;
@@ -72,7 +72,7 @@ function paintRow(chart, { row, y, level }, before) {
   const isBright = !chart.past || chart.isLit(row) || row === chart.cursor;
   context.textBaseline = "middle";
   context.font = chart.font;
-  context.fillStyle = isBright ? colors.soft : colors.faint;
+  context.fillStyle = colors.soft;
   context.textAlign = "right";
   const time = subject.clock(row, chart.timeX < 50);
   if (time !== before) context.fillText(time, chart.timeX - 6, y + 0.5);
@@ -81,7 +81,8 @@ function paintRow(chart, { row, y, level }, before) {
   context.textAlign = "left";
   context.fillStyle = wordColor(subject.kind(row), isBright);
   // If there is little room, only the arrow shows who sends to whom.
-  const whole = subject.text(row);
+  const comment = subject.commentAt?.(row);
+  const whole = comment ? `${subject.text(row)}  # ${comment}` : subject.text(row);
   const text = room > 200 ? whole : whole.replace(/^.{1,12} → [\w.]+( \d+)? /, "");
   context.fillText(shortened(chart, text, room), chart.textX, y + 0.5);
   return time;
@@ -89,7 +90,7 @@ function paintRow(chart, { row, y, level }, before) {
 
 function wordColor(kind, isBright) {
   if (kind === "x" || kind === "w") return colors.bad;
-  if (!isBright) return colors.faint;
+  if (!isBright) return colors.soft;
   if (kind === "k") return colors.good;
   return colors.ink;
 }

@@ -6,6 +6,8 @@ const MOST_COLUMNS = 9;
 /** The width of the other columns, and the width of a digit in an index. */
 const TABLE_PIXELS = 285;
 const DIGIT_PIXELS = 6;
+/** What the letters of a scenario add to the names. */
+const LETTER_PIXELS = 24;
 const ROLES = ["follower", "candidate", "leader"];
 
 /** An element with its class and its contents, which are text or elements. */
@@ -27,15 +29,17 @@ function showEvent(panel, run, row, headline) {
     more.length ? element("pre", "", more.join("\n")) : "");
 }
 
-function showState(panel, run, row) {
+/** The table of the group `first` comes before the others. */
+function showState(panel, run, row, first = run.groups[0]) {
   // A violation changes nothing, so the event just before it is of interest.
   const at = run.kind(row) === "x" ? Math.max(0, ...run.causes(row)) || row : row;
-  const width = panel.clientWidth - TABLE_PIXELS;
+  const width = panel.clientWidth - TABLE_PIXELS - (run.sceneAt(row) ? LETTER_PIXELS : 0);
+  const groups = [first, ...run.groups.filter((group) => group !== first)];
   panel.replaceChildren(
     ...run.shardsAt?.(row, at) ?? [],
     element("h2", "", run.hasViews ? "State of the servers, from your view"
       : "Known state of the servers"),
-    ...run.groups.map((group) => groupTable(run, group, row, at, width)));
+    ...groups.map((group) => groupTable(run, group, row, at, width)));
 }
 
 /** The servers of one group. Different groups have no log entries in common. */
@@ -86,8 +90,7 @@ function logColumns(states, row, width) {
 
 function serverRow(run, server, row, at, columns) {
   const state = run.states[server];
-  // If the first events are missing, a server may not have shown anything yet.
-  if (run.numbers[0] > 1 && !valueAt(state.term, row, 0)) {
+  if (run.isUnseen(server, row)) {
     const nothing = element("td", "role", "not seen yet");
     nothing.colSpan = columns.length + 3;
     return element("tr", "away", element("th", "", run.serverName(server)), nothing,
@@ -102,7 +105,7 @@ function serverRow(run, server, row, at, columns) {
   const group = members.length ? ` of ${members.join(" ")}` : "";
   const changed = (...lists) => (lists.some((list) => changesAt(list, at)) ? "changed" : "");
   const line = element("tr", isUp && isConnected ? "" : "away",
-    element("th", "", run.serverName(server)),
+    element("th", "", run.castName(server, row)),
     element("td", `role ${changed(
       state.term, state.role, state.up, state.connected, state.members)}`,
       element("span", termClass(term), `t${term}`), ` ${role}${group}${link}`),

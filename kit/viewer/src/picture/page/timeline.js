@@ -23,7 +23,7 @@ Object.assign(Run.prototype, {
 
   /** The relative widths of the lanes. The clients have a lane only if there are any. */
   laneWeights(hidden) {
-    const clients = this.data.kinds.includes("c") ? 1.6 : 0;
+    const clients = this.hasClients ? 1.6 : 0;
     const servers = Array.from({ length: this.servers }, () => this.serverWeight);
     const weights = [clients ? 1.1 : 0.9, clients, ...servers];
     return weights.map((weight, lane) => (hidden.has(lane) ? 0.3 : weight));
@@ -31,7 +31,10 @@ Object.assign(Run.prototype, {
 
   laneName(lane) {
     if (lane === TEST_LANE) return "Test";
-    return lane === CLIENT_LANE ? "Clients" : this.serverName(lane - FIRST_SERVER_LANE);
+    if (lane === CLIENT_LANE) return "Clients";
+    // With several groups, the letters pass from one to another.
+    const server = lane - FIRST_SERVER_LANE;
+    return this.groups.length > 1 ? this.serverName(server) : this.castName(server, 0);
   },
 
   draw(chart) {

@@ -8,12 +8,15 @@ class View {
     this.hiddenKinds = new Set();
     this.window = [-Infinity, Infinity];
     this.folds = true;
+    /** From this row on, a scenario that has passed only settles. */
+    this.epilogue = Infinity;
     this.chart = new Chart(subject, {
       choose: (row) => {
         page.view = this;
         this.choose(row);
       },
       hover: (found, event) => this.page.hover(this, found, event),
+      go: (row) => this.go(row),
       filter: () => this.filter(),
       paint: () => this.page.painted(this),
     });
@@ -42,7 +45,8 @@ class View {
     chart.relay((row) => {
       if (chart.isLit(row) || row === chart.cursor) return 1;
       if (!chart.shows(row)) return 0;
-      if (!isFolded || this.subject.kind(row) === "w") return 1;
+      const isEpilogue = row > this.epilogue && this.folds;
+      if (!(isFolded || isEpilogue) || "wx".includes(this.subject.kind(row))) return 1;
       return chart.levels[row] === LEVEL.step ? FOLDED_STEP : FOLDED;
     }, chart.cursor, moves);
   }
@@ -78,17 +82,35 @@ class View {
     const { chart, subject } = this;
     if (row !== null) chart.cursor = row;
     chart.past = row === null || !subject.causes ? null : pastOf(subject, row);
-    if (chart.past) for (const other of callOf(subject, row)) {
-      if (!chart.past.has(other)) chart.past.set(other, 1);
+    if (chart.past) {
+      // A wrong step may show only in the reply to the request that it handles.
+      const rows = subject.kind(row) === "w" ? subject.causes(row) : [row];
+      for (const other of rows.flatMap((it) => callOf(subject, it))) {
+        if (!chart.past.has(other)) chart.past.set(other, 1);
+      }
+      if (this === this.page.player?.view) this.page.player.selectGroupOf(row);
     }
     this.lay();
     this.page.show(this);
   }
 
   get failure() {
-    if (this.opens !== undefined) return this.opens;
+    if (this.opens !== undefined && this.subject.kind(this.opens) !== "w") return this.opens;
     const last = this.subject.stops.findLast((row) => this.subject.kind(row) === "x");
     return last ?? this.subject.count - 1;
+  }
+
+  /** A failure opens at its cause, and any other run at its start. */
+  begin(hasFailed) {
+    const { chart, subject } = this;
+    if (!hasFailed) {
+      this.epilogue = subject.data.film.scenes.find((scene) => !scene[1])?.[0] ?? Infinity;
+      chart.cursor = 0;
+    }
+    this.filter(false);
+    if (!hasFailed) return;
+    this.choose(this.opens ?? this.failure);
+    chart.reveal(chart.cursor);
   }
 
   toFailure() {
