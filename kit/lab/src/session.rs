@@ -136,13 +136,17 @@ impl<'s> Session<'s> {
         }
     }
 
-    /// Examines the failure that is reported in full, if it has happened on real threads.
+    /// Examines the failure that is reported in full, if it has happened on real threads. A
+    /// simulated one gets its log here if it has stopped the similar run that was getting one.
     pub fn examine(&self, built: &BuildOutput, results: &mut Results, failure: &Run) {
         for test in &mut results.tests {
             let selected = *test.selected();
             if let Some(run) = test.runs.iter_mut().find(|run| *run == failure) {
                 // The first failure may have stopped the other runs.
                 self.interrupt.supervisor.resume();
+                if self.arguments.first && run.simulated.is_some() && run.files.is_none() {
+                    return self.runner(built).keep_full_log(&selected, run);
+                }
                 return self.runner(built).examine(&selected, run, built.profile);
             }
         }
