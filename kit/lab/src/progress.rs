@@ -47,7 +47,7 @@ pub struct Progress {
     /// The step at which each part was when its code last compiled, or `None` after its last step.
     #[serde(default)]
     steps: BTreeMap<String, Option<usize>>,
-    /// A test and its seed, from the last simulation in which one passed.
+    /// A test and its seed, from the last simulation that passed, unless something has failed since.
     #[serde(default)]
     pub last_pass: Option<(String, u64)>,
 }
@@ -147,7 +147,8 @@ impl Progress {
             let is_pass = |run: &&Run| run.verdict == RunVerdict::Pass && run.simulated.is_some();
             Some((test.selected().test.name.clone(), test.runs.iter().find(is_pass)?.seed))
         });
-        progress.last_pass = first_pass.or(progress.last_pass);
+        let has_failure = failures::first(&results.tests).is_some();
+        progress.last_pass = first_pass.or(progress.last_pass).filter(|_| !has_failure);
         progress.write(folder);
     }
 

@@ -8,7 +8,7 @@ use std::{env, fs};
 
 const MAX_BYTES: usize = 1_000_000;
 const FRAME_MILLISECONDS: u32 = 140;
-const SPEED: f64 = 1.5;
+const SPEED: f64 = 1.75;
 const QUALITY: u8 = 45;
 
 /// A frame can begin only at even coordinates.
