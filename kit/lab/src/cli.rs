@@ -74,6 +74,14 @@ impl Command {
         }
     }
 
+    /// The test or file that is to be shown.
+    pub fn shown_name(&self) -> Option<String> {
+        let (Command::Picture(run, _) | Command::Log(LogArguments { run, .. })) = self else {
+            return None;
+        };
+        Some(run.name.as_ref()?.to_string_lossy().into_owned())
+    }
+
     /// All words that name a part, a lab or a test.
     pub fn names_mut(&mut self) -> Vec<&mut String> {
         match self {

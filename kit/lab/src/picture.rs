@@ -6,18 +6,19 @@ mod commentary;
 use crate::exit::{CommandError, Exit};
 use crate::findings::{KeptRun, run_in};
 use crate::other_programs::Program;
+use crate::report::failure::Failure;
 use crate::run::origin::Origin;
 use crate::step_notes;
 use crate::tasks::workspace;
 use crate::user_files;
-use course::{Course, Run, RunVerdict, Test};
+use course::{Course, Run, RunVerdict};
 use explain::Finding;
 use std::env;
 use std::fs;
 use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
-use viewer::{Commentary, Picture};
+use viewer::Picture;
 
 const PICTURE_FILE: &str = "picture.html";
 
@@ -33,24 +34,34 @@ pub fn picture(course: &Course, path: &Path) -> Result<PathBuf, CommandError> {
     user_files::refuse_compressed(path)?;
     let mut picture =
         if may_be_history(path) { check_history(path)? } else { Picture::read(path)? };
-    let origin = Origin::read(course, path);
-    // The lines of newer code would be the wrong ones, and the run's folder contains no sources.
-    let is_older = origin.as_ref().is_some_and(|origin| !origin.has_same_code);
-    let sources = if is_older { path.to_owned() } else { workspace() };
-    let run = run_in(path);
-    let has_passed = run.as_ref().is_some_and(|run| run.verdict == RunVerdict::Pass);
-    let findings = run.filter(|_| !has_passed).map(|run| {
-        let kept = KeptRun::of(Run { files: Some(path.to_owned()), ..run });
-        explain::explain(&KeptRun { sources: sources.clone(), ..kept }.evidence())
-    });
-    let commentary = commentary::of(origin.as_ref(), &findings.unwrap_or_default());
-    picture.commentary = Commentary { has_passed, ..commentary };
+    let folder = if path.file_name() == Some(trace::file::NAME.as_ref()) {
+        &path.with_file_name("")
+    } else {
+        path
+    };
+    let origin = Origin::read(course, folder);
+    // The lines of other code would be the wrong ones, and no source is found below a file.
+    let is_current = origin.as_ref().is_some_and(|origin| origin.has_same_code);
+    let sources = if is_current { workspace() } else { folder.join(trace::file::NAME) };
+    if let Some(run) = run_in(folder) {
+        let mut findings = Vec::new();
+        if run.verdict != RunVerdict::Pass {
+            let kept = KeptRun::of(Run { files: Some(folder.to_owned()), ..run.clone() });
+            findings = explain::explain(&KeptRun { sources: sources.clone(), ..kept }.evidence());
+        }
+        picture.commentary = commentary::of(origin.as_ref(), &run, &findings);
+    }
+    picture.commentary.warning = match origin {
+        Some(origin) => origin.warning(),
+        None => folder.is_dir().then(|| String::from("This run may be from other code")),
+    };
     write(picture, path, &sources)
 }
 
 /// Draws a failure that has just happened into its folder. Returns the path of the page.
-pub fn draw(folder: &Path, test: &Test, findings: &[Finding]) -> Result<PathBuf, String> {
-    let commentary = commentary::of(Some(&Origin::current(test)), findings);
+pub fn draw(folder: &Path, failure: &Failure, findings: &[Finding]) -> Result<PathBuf, String> {
+    let origin = Origin::current(failure.selected.test);
+    let commentary = commentary::of(Some(&origin), failure.run, findings);
     let picture = Picture { commentary, ..Picture::read(folder)? };
     write(picture, folder, &workspace()).map_err(|error| error.message)
 }

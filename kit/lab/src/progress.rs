@@ -47,7 +47,7 @@ pub struct Progress {
     /// The step at which each part was when its code last compiled, or `None` after its last step.
     #[serde(default)]
     steps: BTreeMap<String, Option<usize>>,
-    /// A test and its seed, from the last simulation that passed, unless something has failed since.
+    /// A test and its seed, from the last simulation that passed, unless one has failed since.
     #[serde(default)]
     pub last_pass: Option<(String, u64)>,
 }

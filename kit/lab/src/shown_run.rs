@@ -58,10 +58,13 @@ fn arguments_of_replay(words: &[&str]) -> Result<TestArguments, CommandError> {
 fn find_kept(course: &Course, ShownRun { name, seed }: &ShownRun) -> Result<PathBuf, CommandError> {
     let word = match (name, seed) {
         (None, None) => {
-            return kept_runs::latest().or_else(|nothing| {
-                let (test, seed) = Progress::kept().last_pass.ok_or(nothing)?;
-                simulate(course, &test, seed)
-            });
+            let latest = kept_runs::latest();
+            return match Progress::kept().last_pass {
+                Some((test, seed)) if latest.is_err() && course.test(&test).is_some() => {
+                    simulate(course, &test, seed)
+                }
+                _ => latest,
+            };
         }
         (None, Some(_)) => {
             let missing = course::translated(

@@ -64,6 +64,8 @@ pub struct Commentary {
     pub has_passed: bool,
     /// Says that the run is of older code.
     pub warning: Option<String>,
+    /// The report's sentence about the failure.
+    pub what: Option<String>,
     /// The report's sentence about the wrong step.
     pub wrong: Option<String>,
     /// The rows of the report that explain the failure: a label, a text, and perhaps an event.
@@ -115,9 +117,10 @@ impl Picture {
                 .as_ref()
                 .map(|it| truncated_at(it, end_time(trace) + AFTER_THE_FAILURE));
             let max_rows = if passing.is_some() { max_rows / 2 } else { max_rows };
-            let run = PageRun::new(trace, self.notes.as_deref(), max_rows, &mut notices);
+            let story: Vec<u64> = self.commentary.report.iter().filter_map(|row| row.2).collect();
+            let run = PageRun::new(trace, self.notes.as_deref(), &story, max_rows, &mut notices);
             if let Some(passing) = passing {
-                let beside = PageRun::new(&passing, None, max_rows, &mut Vec::new());
+                let beside = PageRun::new(&passing, None, &[], max_rows, &mut Vec::new());
                 let parting = parting(trace, &passing);
                 parts = parting.map(|(one, other)| [run.row_at(one.at), beside.row_at(other.at)]);
                 runs.push(run);
@@ -138,7 +141,7 @@ impl Picture {
         }
         let opens = wrong_step.or_else(|| runs.first()?.row_of(wrong?));
         let told = runs.first().and_then(PageRun::violation);
-        let failure = told.or_else(|| self.failure.clone());
+        let failure = commentary.what.clone().or(told).or_else(|| self.failure.clone());
         Data { failure, commentary, notices, runs, parts, opens, history: self.history.as_ref() }
     }
 }

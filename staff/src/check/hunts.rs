@@ -2,11 +2,13 @@
 //! from a bug to a regression test.
 
 use super::CheckRun;
+use super::grading::require_text;
 use super::programs::{self, lab, run};
 use crate::problem::Problem;
 use crate::work_tree::{WorkTree, target_directory};
 use course::{Make, root};
 use handout::{through::Through, tree::tree};
+use staff::tree::read_text;
 use std::path::Path;
 
 /// Labs, with the number of scenarios for each of their parts.
@@ -29,6 +31,7 @@ pub fn hunt_on_reference(_: &CheckRun) -> Result<(), Problem> {
 }
 
 /// Plants a bug in a handout, hunts it, keeps the scenario, and runs it before and after the fix.
+/// Its picture must be of the current code and scenario, or say that it is not.
 pub fn hunt_and_keep_in_handout(check: &CheckRun) -> Result<(), Problem> {
     let work_tree = WorkTree::in_folder(&target_directory().join("course"))?;
     work_tree.make(&tree(root(), &Through::part(check.course, "2B")?)?)?;
@@ -48,9 +51,21 @@ pub fn hunt_and_keep_in_handout(check: &CheckRun) -> Result<(), Problem> {
     expect("sim TEST=late", false, "make replay TEST=late SEED=")?;
     expect("replay TEST=late", false, "both runs behaved identically")?;
     expect("picture TEST=late", true, "picture.html")?;
+    let page_has = |words: &str| {
+        let page = read_text(&work_tree.build.join("lab/latest/picture.html"))?;
+        require_text("the picture", &page, words)
+    };
+    page_has("[\"handling\",")?;
     let mut files = work_tree.read()?;
     files.insert(file.into(), correct);
     work_tree.replace(&files)?;
+    expect("picture TEST=late", true, "picture.html")?;
+    page_has("This run is from older code")?;
     expect("sim TEST=late", true, "1 of 1 tests passed")?;
+    expect("picture", true, "picture.html")?;
+    files.entry("scenarios/late.txt".into()).or_default().extend(b"heal # a new caption\n");
+    work_tree.replace(&files)?;
+    expect("picture TEST=late", true, "picture.html")?;
+    page_has("a new caption")?;
     expect("sim-2B SEEDS=1", true, "scenarios-2B")
 }

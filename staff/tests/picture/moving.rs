@@ -8,7 +8,8 @@ use std::{env, fs};
 
 const MAX_BYTES: usize = 1_000_000;
 const FRAME_MILLISECONDS: u32 = 140;
-const SPEED: f64 = 1.75;
+const SPEED: f64 = 1.5;
+const SECONDS_OF_LAST_STEP: f64 = 8.0;
 const QUALITY: u8 = 45;
 
 /// A frame can begin only at even coordinates.
@@ -51,7 +52,8 @@ fn film() -> Vec<u8> {
     let (_, mut browser) = played("moving", "paper-figure-8").expect("a browser is installed");
     browser.allow_motion();
     browser.value(&format!("document.head.append(element('style', '', {STYLE:?}))"));
-    let length = browser.number("page.player.film.positions[page.view.epilogue]");
+    let last_step = "page.player.film.positions[page.view.subject.data.film.scenes.at(-2)[0]]";
+    let length = browser.number(last_step) + SECONDS_OF_LAST_STEP;
     let step = SPEED * f64::from(FRAME_MILLISECONDS) / 1000.0;
     let mut chunks = b"WEBP".to_vec();
     let mut words = String::new();

@@ -3,7 +3,6 @@
 use super::{done, of, played, shown};
 use crate::browser::{Browser, LAPTOP};
 use crate::sample::two_votes;
-use serde_json::json;
 use std::collections::BTreeMap;
 use trace::file::AnnotatedTrace;
 use trace::states::{Record, State};
@@ -110,7 +109,8 @@ fn a_scenario_opens_at_its_start_and_plays_with_its_captions() {
     let Some((_, mut browser)) = played("film", "paper-figure-8") else { return };
     assert_eq!(browser.text("document.title"), "paper-figure-8, seed 0");
     assert!(browser.text("page.byId('failure').textContent").starts_with("Figure 8 and"));
-    assert_eq!(browser.value("[page.view.chart.cursor, page.player.playing]"), json!([0, 0]));
+    assert!(all(&mut browser, "#event .text", "it.textContent")[0].starts_with("step 1: "));
+    assert_eq!(browser.number("page.player.playing"), 0.0);
     assert_eq!(all(&mut browser, "[data-lane='2']", "it.textContent"), ["A (S0)"]);
     for key in ["]", "]", "]", "]", " "] {
         browser.press(key);

@@ -3,6 +3,7 @@
 use crate::findings::{label, seen};
 use crate::run::origin::Origin;
 use crate::text::printable_up_to;
+use course::{Run, RunVerdict};
 use explain::Language::English;
 use explain::{Finding, Kind};
 use std::fs;
@@ -10,11 +11,14 @@ use viewer::Commentary;
 
 const MAX_CHARACTERS: usize = 600;
 
-pub fn of(origin: Option<&Origin>, findings: &[Finding]) -> Commentary {
-    let mut commentary = Commentary::default();
+pub fn of(origin: Option<&Origin>, run: &Run, findings: &[Finding]) -> Commentary {
+    let mut commentary = Commentary {
+        has_passed: run.verdict == RunVerdict::Pass,
+        what: run.what.as_ref().map(|_| shortened(&run.in_full())),
+        ..Commentary::default()
+    };
     if let Some(origin) = origin {
         commentary.name = Some(origin.test.name.clone());
-        commentary.warning = origin.warning();
         let file = origin.test.scenario.as_ref().filter(|_| origin.has_same_scenario);
         let text = file.and_then(|file| fs::read(file).ok()).unwrap_or_default();
         commentary.comments = scenario::comments(&text).iter().map(|it| shortened(it)).collect();

@@ -126,7 +126,7 @@ impl Failure<'_> {
         lines.add("seed", &format!("{}{after}", seed_with_version(run.seed)));
         match &run.files {
             Some(kept) => {
-                add_picture(kept, self.selected, findings, lines);
+                add_picture(kept, self, findings, lines);
                 add_files(kept, run.printed_lines, lines);
             }
             None => lines.add("files", "not kept"),
@@ -227,13 +227,13 @@ impl Failure<'_> {
     }
 }
 
-fn add_picture(kept: &Path, selected: &SelectedTest, findings: &[Finding], lines: &mut Lines) {
+fn add_picture(kept: &Path, failure: &Failure, findings: &[Finding], lines: &mut Lines) {
     let files = short(kept);
     // Most kept failures are never reported, so the picture is drawn only here. A run without
     // events has no picture, and `lab picture` says why.
     if is_long(&kept.join(file::NAME)) {
         lines.command("picture", &format!("make picture FILE={}", files.display()));
-    } else if let Ok(page) = picture::draw(kept, selected.test, findings) {
+    } else if let Ok(page) = picture::draw(kept, failure, findings) {
         lines.command("picture", &short(&page).display().to_string());
     }
 }

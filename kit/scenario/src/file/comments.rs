@@ -2,8 +2,11 @@
 
 use super::{find_heading, lines};
 
+const SIGNS: [char; 2] = ['#', '＃'];
+
 /// Returns the comments above the first step, and then those of each step. A comment on its own
-/// line belongs to the next step. The comments of a pasted report are about another run.
+/// line belongs to the next step, unless it is indented. The comments of a pasted report are about
+/// another run.
 #[doc(hidden)]
 pub fn comments(bytes: &[u8]) -> Vec<String> {
     let text = lines::decode(bytes).replace("\r\n", "\n");
@@ -14,11 +17,13 @@ pub fn comments(bytes: &[u8]) -> Vec<String> {
     let mut comments = vec![String::new(); content.len() - 1];
     for (line, number) in text.split(['\n', '\r']).zip(1..) {
         let step = content[2..].partition_point(|step| step.number < number) + 1;
-        let place = if number < first_step.number { 0 } else { step };
-        if let Some((_, words)) = line.split_once(['#', '＃'])
+        let goes_on = line.starts_with([' ', '\t']) && line.trim_start().starts_with(SIGNS);
+        let place = if number < first_step.number { 0 } else { step - usize::from(goes_on) };
+        if let Some((_, words)) = line.split_once(SIGNS)
             && let Some(comment) = comments.get_mut(place)
         {
-            *comment = format!("{comment} {}", words.trim()).trim().to_owned();
+            *comment =
+                format!("{comment} {}", words.trim_start_matches(SIGNS).trim()).trim().to_owned();
         }
     }
     comments
@@ -27,10 +32,10 @@ pub fn comments(bytes: &[u8]) -> Vec<String> {
 #[test]
 fn each_comment_belongs_to_its_step_however_the_lines_end() {
     let text = "# Why\nraftlab scenario 1\npart 2A\n# and how.\nstart 3 servers\n\n# Above,\n\
-        elect A ＃ 旁边，#1\nheal\n# The end.";
+        elect A ＃ 旁边，#1\n  ## below\nheal\n# The end.";
     for newline in ["\n", "\r\n", "\r"] {
         let found = comments(text.replace('\n', newline).as_bytes());
-        assert_eq!(found, ["Why and how.", "", "Above, 旁边，#1", ""]);
+        assert_eq!(found, ["Why and how.", "", "Above, 旁边，#1 below", ""]);
     }
     assert!((0..text.len()).all(|end| comments(&text.as_bytes()[..end]).len() <= 4));
 }

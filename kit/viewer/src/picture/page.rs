@@ -73,6 +73,12 @@ pub fn page(title: &str, data: &Data<'_>) -> String {
     // string may contain either, so each `<` is escaped, which does not change the JSON value.
     HTML.replace("<!-- title -->", &title.replace('&', "&amp;").replace('<', "&lt;"))
         .replace("<!-- style -->", &[STYLE, groups_style].concat())
-        .replace("<!-- scripts -->", &(first.concat() + groups_script + start))
+        .replace("<!-- scripts -->", &compact(&(first.concat() + groups_script + start)))
         .replace("<!-- data -->", &json.replace('<', "\\u003c"))
+}
+
+/// Removes the indentation and the lines of comments, which are a quarter of the scripts.
+fn compact(script: &str) -> String {
+    let is_code = |line: &&str| !["//", "/*", "*"].iter().any(|start| line.starts_with(start));
+    script.split_inclusive('\n').map(str::trim_start).filter(is_code).collect()
 }

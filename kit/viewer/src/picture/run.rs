@@ -68,16 +68,17 @@ struct StringTable {
 
 impl PageRun {
     /// Creates a run from at most `most_rows` rows of a trace. Adds to `notices` what the reader
-    /// must know.
+    /// must know. The events of the `story` are never omitted.
     pub fn new(
         trace: &AnnotatedTrace,
         notes: Option<&dyn StepNotes>,
+        story: &[u64],
         most_rows: usize,
         notices: &mut Vec<String>,
     ) -> PageRun {
         notices.extend(file_notice(trace));
         let all = rows::rows(trace, notes);
-        let (kept, notice) = select_rows(&all, most_rows);
+        let (kept, notice) = select_rows(&all, story, most_rows);
         notices.extend(notice);
         let header = &trace.header;
         let states = states::states(&all, &kept, header.servers);
@@ -188,7 +189,7 @@ fn file_notice(trace: &Trace) -> Option<String> {
 /// Selects at most `most` rows. Half of them are the last rows of the trace. The others are the
 /// latest of the earlier rows that changed a server or belong to the test. Returns for each row
 /// whether it is drawn, and a notice about the others.
-fn select_rows(rows: &[Row<'_>], most: usize) -> (Vec<bool>, Option<String>) {
+fn select_rows(rows: &[Row<'_>], story: &[u64], most: usize) -> (Vec<bool>, Option<String>) {
     if rows.len() <= most {
         return (vec![true; rows.len()], None);
     }
@@ -208,7 +209,7 @@ fn select_rows(rows: &[Row<'_>], most: usize) -> (Vec<bool>, Option<String>) {
         }
     }
     for (row, is_kept) in rows.iter().zip(&mut kept) {
-        *is_kept |= row.kind == Kind::WrongStep;
+        *is_kept |= row.kind == Kind::WrongStep || story.contains(&row.id);
     }
     let at = |place: usize| rows[place].event.at.as_secs_f64();
     let count = rows.len() - kept.iter().filter(|kept| **kept).count();

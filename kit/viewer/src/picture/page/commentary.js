@@ -6,7 +6,7 @@ function showReport(page, run) {
   const cells = report.flatMap(([label, text, event], at) => {
     const isWrong = text === wrong;
     let row = isWrong ? run?.data.kinds.indexOf("w") ?? -1 : -1;
-    if (event !== null && run) row = Math.min(run.count - 1, lowerBound(run.numbers, event));
+    if (event !== null && run) row = run.rowOf(event);
     const words = element("span", isWrong ? "bad" : "", text);
     const isRepeated = report[at - 1]?.[0] === label;
     if (row < 0) return [element("span", "about", isRepeated ? "" : label), words];
@@ -25,6 +25,12 @@ function showReport(page, run) {
 Object.assign(Run.prototype, {
   /** The comments of the scenario: its introduction, then one for each step. */
   comments: [],
+
+  /** The row of an event, or -1. A step of the test has no row if it only announces the next. */
+  rowOf(event) {
+    const row = lowerBound(this.numbers, event);
+    return this.numbers[row] === event || "fu".includes(this.kind(row)) ? row : -1;
+  },
 
   /** The step of the scenario that is being played at a row, or its first step. */
   sceneAt(row) {

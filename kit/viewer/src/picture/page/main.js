@@ -81,7 +81,7 @@ const page = {
   showRow({ subject, chart }) {
     // The table comes first. It measures its panel, which is slow after any change of the page.
     showState(this.byId("state"), subject, chart.cursor, this.player.group);
-    showEvent(this.byId("event"), subject, chart.cursor, this.byId("failure").textContent);
+    showEvent(this.byId("event"), subject, chart.cursor);
   },
 
   /** If there are two runs, shows only their states, because there is no room for more. */

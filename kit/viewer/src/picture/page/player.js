@@ -21,6 +21,8 @@ class Player {
     page.byId("rewind").onclick = () => view.go(0);
     page.byId("back").onclick = () => view.step(-1);
     page.byId("forward").onclick = () => view.step(1);
+    // The row at the cursor may be of a hidden kind.
+    page.byId("seek").onchange = () => view.lay(false);
     page.byId("seek").oninput = ({ target }) =>
       this.seek((this.film.length * target.value) / target.max);
   }
@@ -62,7 +64,7 @@ class Player {
       before = now;
       this.playing = requestAnimationFrame(frame);
       this.seek(Math.min(end, this.position + seconds * page.byId("speed").value));
-      if (this.position === end) this.pause();
+      if (this.position === end) this.toggle();
     };
     this.playing = requestAnimationFrame(frame);
     page.byId("play").textContent = "Pause";

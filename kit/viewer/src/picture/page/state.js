@@ -18,11 +18,11 @@ function element(tag, className, ...contents) {
   return made;
 }
 
-function showEvent(panel, run, row, headline) {
+function showEvent(panel, run, row) {
   const about = [`${run.clock(row)} s`, `event ${run.numbers[row]}`, run.thread(row)];
   const [first, ...more] = run.whole(row).split("\n");
   // The title of the page already shows this text.
-  const text = first === headline ? "The failure" : first;
+  const text = run.kind(row) === "x" && row === run.count - 1 ? "The failure" : first;
   panel.replaceChildren(
     element("p", "about", about.filter(Boolean).join(" · ")),
     element("p", "xw".includes(run.kind(row)) ? "text bad" : "text", text),

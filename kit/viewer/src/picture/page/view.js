@@ -105,7 +105,7 @@ class View {
     const { chart, subject } = this;
     if (!hasFailed) {
       this.epilogue = subject.data.film.scenes.find((scene) => !scene[1])?.[0] ?? Infinity;
-      chart.cursor = 0;
+      chart.cursor = subject.data.film.scenes[0]?.[0] ?? 0;
     }
     this.filter(false);
     if (!hasFailed) return;
