@@ -121,7 +121,7 @@ fn step_4_a_leader_waits_after_it_has_sent_its_entries() {
     leader.propose("new".into());
     let mut now = Instant::now();
     await_message(&mut leader, ServerId(1), &mut now);
-    // A few more messages are fine. But the replicator asks again until it is told to wait.
+    // A few more messages are fine. But the replicator asks again until `next_message` waits.
     let waits =
         (0..100).any(|_| !matches!(leader.next_message(ServerId(1), now), Decision::Act(_)));
     assert!(

@@ -114,8 +114,16 @@ impl Compiler {
             build_artifacts(&mut cargo(&["build", "--quiet", "--package=*-tests", "--lib"]))?;
         let dependency_options = dependency_options(&built);
         let libraries = built.into_iter().filter(|artifact| artifact.file("rlib").is_some());
-        let crates = libraries.map(|it| (it.name.replace('-', "_"), it.files)).collect();
         let packages = package_metadata(root(), "--no-deps")?;
+        let mut crates = BTreeMap::new();
+        for library in libraries {
+            // Dependencies name a package, whose library may have another name.
+            let manifest = library.directory.join("Cargo.toml");
+            let package =
+                packages.iter().find(|it| it["manifest_path"].as_str() == manifest.to_str());
+            let name = package.map_or(library.name.replace('-', "_"), |it| crate_name(&it["name"]));
+            crates.insert(name, library.files);
+        }
         Ok(Compiler { packages, crates, dependency_options })
     }
 
