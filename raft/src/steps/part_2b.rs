@@ -117,15 +117,16 @@ fn step_4_a_message_continues_the_leaders_log() {
 
 #[test]
 fn step_4_a_leader_waits_after_it_has_sent_its_entries() {
-    let mut leader = win_election(follower(0, 1));
-    leader.propose("new".into());
-    let mut now = Instant::now();
-    await_message(&mut leader, ServerId(1), &mut now);
     // A few more messages are fine. But the replicator asks again until `next_message` waits.
-    let waits =
-        (0..100).any(|_| !matches!(leader.next_message(ServerId(1), now), Decision::Act(_)));
+    let waits = |mut leader: State| {
+        let mut now = Instant::now();
+        await_message(&mut leader, ServerId(1), &mut now);
+        (0..100).any(|_| !matches!(leader.next_message(ServerId(1), now), Decision::Act(_)))
+    };
+    let idle = elected(follower(0, 1));
+    assert!(waits(idle), "does not apply to this design: the caller decides when to send");
     assert!(
-        waits,
+        waits(leader_with_command(2, &[])),
         "next_message sent 100 messages at one instant, and each would start a thread. Remember \
          what you have sent, and wait for the reply or the next heartbeat"
     );
