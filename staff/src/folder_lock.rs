@@ -1,13 +1,14 @@
 //! Lets only one command at a time use a folder. The system releases the lock when the command
 //! ends, even if it is killed.
 
-use rustix::fs::{FlockOperation, flock};
-use rustix::io::{Errno, retry_on_intr};
+use labos::lock::{Access, try_lock};
 use staff::tree::about;
 use std::collections::BTreeMap;
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError, Weak};
+use std::thread::sleep;
+use std::time::Duration;
 
 const LOCK_FILE: &str = ".staff-lock";
 
@@ -29,12 +30,14 @@ impl FolderLock {
             return Ok(FolderLock { _file: file });
         }
         let file = File::options().create(true).append(true).open(&path).map_err(about(&path))?;
-        let mut locked = flock(&file, FlockOperation::NonBlockingLockExclusive);
-        if locked == Err(Errno::WOULDBLOCK) {
+        let cannot_lock = |error| format!("cannot lock {}: {error}", path.display());
+        let is_ours = || try_lock(&file, Access::Exclusive).map_err(cannot_lock);
+        if !is_ours()? {
             eprintln!("Waiting for another command, which is using {}.", folder.display());
-            locked = retry_on_intr(|| flock(&file, FlockOperation::LockExclusive));
+            while !is_ours()? {
+                sleep(Duration::from_millis(50));
+            }
         }
-        locked.map_err(|error| format!("cannot lock {}: {error}", path.display()))?;
         let file = Arc::new(file);
         held().insert(path, Arc::downgrade(&file));
         Ok(FolderLock { _file: file })
@@ -48,5 +51,5 @@ fn a_process_does_not_wait_for_itself_and_keeps_others_out() {
     let _second = FolderLock::acquire(&folder.at("out/../out")).expect("writable");
     drop(first);
     let other = File::open(folder.at("out").join(LOCK_FILE)).expect("the lock has a file");
-    assert_eq!(flock(other, FlockOperation::NonBlockingLockExclusive), Err(Errno::WOULDBLOCK));
+    assert_eq!(try_lock(&other, Access::Exclusive).ok(), Some(false));
 }

@@ -42,6 +42,7 @@ fn main() -> ExitCode {
 
 /// Returns what the command did. If a check found no problem, this begins with PASS.
 fn run_command_line() -> Result<String, Problem> {
+    labos::usage::lift_default_limits();
     let words: Vec<OsString> = std::env::args_os().skip(1).collect();
     if words.first().is_some_and(|word| word == "make") {
         course::restart_if_outdated().map_err(|error| error.to_string())?;

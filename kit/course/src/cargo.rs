@@ -37,8 +37,8 @@ pub fn ask_for_target_directory() -> Option<PathBuf> {
 /// Returns the explanation of a failed build if the disk of the target directory is full. The
 /// compiler removes what it could not finish, so even a full disk has some free bytes afterwards.
 pub fn full_disk_message(target: &Path) -> Option<String> {
-    let disk = rustix::fs::statvfs(target).ok()?;
-    let (target, mib) = (target.display(), (disk.f_bavail * disk.f_frsize) >> 20);
+    let mib = labos::files::free_bytes(target).ok()? >> 20;
+    let target = target.display();
     (mib < 64).then(|| {
         format!("the disk is full ({mib} MiB free in {target}): free some space, or run make clean")
     })

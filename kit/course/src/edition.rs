@@ -152,6 +152,11 @@ impl Edition {
         if self.is_main() { String::new() } else { format!(" {VARIABLE}={}", self.name()) }
     }
 
+    /// What any other command needs in its environment.
+    pub fn variable(&self) -> Option<(&'static str, String)> {
+        (!self.is_main()).then(|| (VARIABLE, self.name().to_owned()))
+    }
+
     /// What follows a version in reports and stored files, so that no edition takes another one's
     /// files for its own: `, edition 2026`, or nothing.
     pub fn suffix(&self) -> String {

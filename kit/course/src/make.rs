@@ -7,7 +7,6 @@ use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::env;
 use std::ffi::{OsStr, OsString};
-use std::os::unix::ffi::OsStrExt;
 use std::path::Path;
 use std::process::Command;
 
@@ -80,7 +79,7 @@ impl Make {
         debug_assert!(Make::settings().any(|known| known == name), "{name} is not listed");
         self.read.borrow_mut().insert(name.to_owned());
         let value = self.variables.get(OsStr::new(name));
-        value.map(OsString::as_os_str).filter(|value| !value.as_bytes().trim_ascii().is_empty())
+        value.map(OsString::as_os_str).filter(|it| !it.as_encoded_bytes().trim_ascii().is_empty())
     }
 
     /// Lets a setting on make's command line stand for another one, unless that has a value itself.
@@ -143,7 +142,7 @@ impl Make {
     /// or a pattern.
     pub fn paths(&mut self, name: &str) -> &mut Make {
         let several = self.value(name).filter(|value| !Path::new(value).exists());
-        match several.and_then(shell_expanded) {
+        match several.and_then(labos::shell::expanded) {
             Some(paths) => self.add(paths),
             None => self.path(name),
         }
@@ -178,14 +177,6 @@ fn unknown_setting_notice(name: &str) -> Option<String> {
         None => String::from("`make help-all` lists the settings"),
     };
     Some(format!("NOTICE: unknown setting {name} is ignored; {advice}"))
-}
-
-/// Returns the words that the shell makes of a text, or `None` if the shell cannot read it.
-fn shell_expanded(text: &OsStr) -> Option<Vec<OsString>> {
-    let script = OsString::from_iter([OsStr::new("printf '%s\\0' "), text]);
-    let output = Command::new("sh").arg("-c").arg(script).output().ok()?;
-    let words = output.stdout.strip_suffix(b"\0").filter(|_| output.status.success())?;
-    Some(words.split(|byte| *byte == 0).map(|word| OsStr::from_bytes(word).to_owned()).collect())
 }
 
 #[cfg(test)]

@@ -21,7 +21,7 @@ pub fn root() -> &'static Path {
         let places = [package, env::current_exe().ok(), env::current_dir().ok()];
         let root = first_root(places.into_iter().flatten());
         let root = root.unwrap_or_else(|| built_in.join("../.."));
-        root.canonicalize().unwrap_or(root)
+        labos::files::canonical(&root).unwrap_or(root)
     });
     &ROOT
 }

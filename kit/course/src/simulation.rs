@@ -129,6 +129,13 @@ pub(crate) fn changes_a_seed(name: &str) -> bool {
     name != BACKEND && SETTINGS.iter().any(|setting| setting.name == name)
 }
 
+impl Mode {
+    /// Refuses a mode that this system lacks.
+    pub fn check_support(self) -> Result<(), String> {
+        if self == Mode::Process { labos::require_unix("MODE=process") } else { Ok(()) }
+    }
+}
+
 impl FromStr for Mode {
     /// The allowed values, for an error message.
     type Err = String;

@@ -68,7 +68,8 @@ impl Solution {
         list_files(root, sources.to_owned(), &mut files);
         let read = |file: PathBuf| {
             let text = fs::read_to_string(root.join(&file)).ok()?;
-            Some((file.display().to_string(), text))
+            // The places in a run have slashes on every system.
+            Some((file.display().to_string().replace('\\', "/"), text))
         };
         let files: Vec<(String, String)> = files.into_iter().filter_map(read).collect();
         // A student may leave files of the handout in place, and not use them.

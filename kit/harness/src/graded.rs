@@ -15,7 +15,6 @@
 //! [`SeedEvent`]: course::SeedEvent
 
 mod child;
-mod cpu_time;
 mod epilogue;
 mod lateness;
 pub(crate) mod memory;
@@ -132,9 +131,13 @@ fn run(
     scenario: Scenario,
 ) -> Run {
     let (request, settings) = match request {
-        Ok(request) => (request, Ok(())),
+        Ok(request) => {
+            let is_supported = request.mode.check_support();
+            (request, is_supported)
+        }
         Err(InvalidRequest { problem, rest }) => (*rest, Err(problem)),
     };
+    labos::usage::lift_default_limits();
     crate::students_code::declare_kit();
     let name = row.map_or_else(test_name, |row| row.test.name.clone());
     let test = Test { name, row, titles, limits: limits.overridden_by(&request), scenario };

@@ -2,6 +2,7 @@
 
 use crate::habits::{self, Usual};
 use course::{Part, PartKey, TestRequest};
+use labos::files::NULL_DEVICE;
 use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
 use std::time::Duration;
@@ -80,9 +81,10 @@ pub fn beside(name: &str) -> Option<PathBuf> {
     current()?.request.log_file.as_ref().map(|log| sibling(log, name))
 }
 
-/// If the log goes to /dev/null, so does the file next to it.
+/// If the log is thrown away, so is the file next to it.
 fn sibling(log: &Path, name: &str) -> PathBuf {
-    if log.is_file() { log.with_file_name(name) } else { log.to_owned() }
+    let is_kept = log != Path::new(NULL_DEVICE) && log.is_file();
+    if is_kept { log.with_file_name(name) } else { log.to_owned() }
 }
 
 #[test]
@@ -96,7 +98,7 @@ fn persistence_is_asked_for_from_2c_on_and_beyond_that() {
 
 #[test]
 fn nothing_is_written_beside_a_log_that_is_thrown_away() {
-    assert_eq!(sibling(Path::new("/dev/null"), "events.jsonl"), Path::new("/dev/null"));
+    assert_eq!(sibling(Path::new(NULL_DEVICE), "events.jsonl"), Path::new(NULL_DEVICE));
     let log = std::env::current_exe().unwrap();
     assert_eq!(sibling(&log, "events.jsonl"), log.with_file_name("events.jsonl"));
 }

@@ -35,8 +35,7 @@ pub(crate) fn students_line(site: &Location<'_>) -> Option<String> {
 
 /// The student's place in a line of a backtrace, such as `at ./raft/src/log.rs:31:9`.
 pub(crate) fn students_frame(line: &str) -> Option<String> {
-    let (place, _column) = line.trim_start().strip_prefix("at ")?.rsplit_once(':')?;
-    students_place(place)
+    students_place(source::place_in_backtrace(line)?)
 }
 
 #[test]
@@ -45,6 +44,7 @@ fn a_students_line_is_known_however_its_path_is_written() {
     assert_eq!(students_place("raft/src/log.rs:31"), known);
     let root = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).ancestors().nth(2).unwrap();
     assert_eq!(students_frame(&format!("   at {}/raft/src/log.rs:31:9", root.display())), known);
+    assert_eq!(students_frame(r"   at raft\src\log.rs:31"), known, "as on Windows");
     for added in ["kvraft/src/store.rs:4", "lab1/src/lib.rs:4", "kitchen/src/lib.rs:4"] {
         assert_eq!(students_place(added).as_deref(), Some(added));
     }

@@ -47,8 +47,8 @@ pub fn export(path: &Path, viewer: ExportFormat) -> Result<String, CommandError>
 
 fn read(path: &Path) -> Result<Trace, CommandError> {
     user_files::refuse_compressed(path)?;
-    let file = if path == Path::new("-") { Path::new("/dev/stdin") } else { path };
-    Ok(file::read(file).map_err(|error| format!("{}: {error}", path.display()))?)
+    let read = if path == Path::new("-") { file::read_standard_input() } else { file::read(path) };
+    Ok(read.map_err(|error| format!("{}: {error}", path.display()))?)
 }
 
 fn find_violation(trace: &Trace) -> FirstViolation<'_> {

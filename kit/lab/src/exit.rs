@@ -1,7 +1,7 @@
 //! The exit codes of `lab`, for scripts and graders. `lab help` lists them from here, and a test
 //! compares docs/results.md with them. `make` turns every failure into its own exit code 2.
 
-use signal_hook::consts::SIGINT;
+use labos::signal::SIGINT;
 use std::io;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

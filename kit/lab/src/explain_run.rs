@@ -15,7 +15,7 @@ pub fn json(course: &Course, arguments: &ExplainArguments) -> Result<String, Com
     if let Some(sources) = sources {
         kept.sources.clone_from(sources);
     }
-    let folder = folder.canonicalize()?;
+    let folder = labos::files::canonical(folder)?;
     let parent = folder.parent().and_then(Path::file_name).unwrap_or_default().to_string_lossy();
     let test = test.as_deref().unwrap_or(&parent);
     if course.test(test).is_none() {

@@ -37,13 +37,13 @@ pub fn with_seed(test: &str, seed: u64) -> Option<PathBuf> {
 
 /// Returns the name of the test that failed last, and the name of the run's folder.
 pub fn latest_test_and_run() -> Option<(String, String)> {
-    let run = latest().ok()?.canonicalize().ok()?;
+    let run = labos::files::canonical(&latest().ok()?).ok()?;
     let name = |path: &Path| Some(path.file_name()?.to_string_lossy().into_owned());
     Some((name(run.parent()?)?, name(&run)?))
 }
 
 pub fn latest() -> Result<PathBuf, CommandError> {
-    let latest = folder()?.join("latest");
+    let latest = Artifacts::latest_in(&folder()?);
     let nothing =
         course::translated("there is no failure to show: run tests first, as in make sim-2A");
     if latest.exists() { Ok(latest) } else { Err(nothing.into()) }

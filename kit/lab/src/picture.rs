@@ -13,11 +13,9 @@ use crate::tasks::workspace;
 use crate::user_files;
 use course::{Course, Run, RunVerdict};
 use explain::Finding;
-use std::env;
 use std::fs;
-use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
+use std::process::Stdio;
 use viewer::Picture;
 
 const PICTURE_FILE: &str = "picture.html";
@@ -64,19 +62,6 @@ pub fn draw(folder: &Path, failure: &Failure, findings: &[Finding]) -> Result<Pa
     let commentary = commentary::of(Some(&origin), failure.run, findings);
     let picture = Picture { commentary, ..Picture::read(folder)? };
     write(picture, folder, &workspace()).map_err(|error| error.message)
-}
-
-/// Asks the desktop to open a page, if there is a desktop. The page's path is printed anyway.
-pub fn open(page: &Path) {
-    let has_desktop = ["DISPLAY", "WAYLAND_DISPLAY"].iter().any(|it| env::var_os(it).is_some());
-    let mut opener = match env::consts::OS {
-        "macos" => Command::new("open"),
-        _ if has_desktop => Command::new("xdg-open"),
-        _ => return,
-    };
-    // Ctrl-C in the watch must not end the browser.
-    opener.process_group(0).stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null());
-    let _ = opener.arg(page).spawn();
 }
 
 fn write(mut picture: Picture, source: &Path, sources: &Path) -> Result<PathBuf, CommandError> {

@@ -24,10 +24,10 @@ const FORMAT_VERSION: u64 = 1;
 /// has its own file.
 fn file(folder: &Path) -> PathBuf {
     let tree = workspace();
-    if folder.canonicalize().is_ok_and(|folder| folder.starts_with(&tree)) {
+    if labos::files::canonical(folder).is_ok_and(|folder| folder.starts_with(&tree)) {
         return folder.join("progress.json");
     }
-    folder.join(format!("progress{}.json", tree.to_string_lossy().replace(['/', '\\'], "-")))
+    folder.join(format!("progress{}.json", labos::files::as_name(&tree)))
 }
 
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]

@@ -186,9 +186,8 @@ impl Replay<'_> {
 }
 
 fn debugger_commands(process: &TestProcess) -> String {
-    let with = |debugger| process.debugger_command_line(debugger);
-    let (gdb, lldb) = (with("rust-gdb --args"), with("rust-lldb --"));
-    format!("\nunder gdb:\n{gdb}\n\nor under lldb:\n{lldb}\n")
+    let with = |(name, start)| format!("under {name}:\n{}\n", process.debugger_command_line(start));
+    format!("\n{}", labos::shell::DEBUGGERS.map(with).join("\nor "))
 }
 
 /// Completes the arguments from the file of choices, if there is one. If the user names neither a
@@ -230,7 +229,7 @@ fn with_choices(
     arguments.selectors = vec![header.test];
     arguments.request.seeds = Some(Seeds::one(header.seed));
     // The path must be absolute, because the process that reads the file runs in another directory.
-    arguments.choices = Some(file.canonicalize().map_err(|error| error.to_string())?);
+    arguments.choices = Some(labos::files::canonical(file).map_err(|error| error.to_string())?);
     Ok((arguments, header.shrunk_from))
 }
 
@@ -246,7 +245,7 @@ fn shrunk_scenario(choices: &Path, header: &ChoicesHeader) -> Result<PathBuf, Co
     }
     let advice = "this record does not contain its scenario, so copy its whole folder";
     let missing = |error| format!("cannot read {}: {error}; {advice}", file.display());
-    Ok(file.canonicalize().map_err(missing)?)
+    Ok(labos::files::canonical(&file).map_err(missing)?)
 }
 
 /// Returns a line with both versions, if another version has written a record.

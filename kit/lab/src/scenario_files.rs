@@ -175,7 +175,7 @@ fn find_files(
     files: &mut Vec<PathBuf>,
     invalid: &mut Vec<InvalidFile>,
 ) {
-    if !folder.canonicalize().is_ok_and(|folder| visited.insert(folder)) {
+    if !labos::files::canonical(folder).is_ok_and(|folder| visited.insert(folder)) {
         return;
     }
     let entries = match fs::read_dir(folder) {
@@ -220,7 +220,7 @@ fn test_names(folder: &Path, files: &[PathBuf]) -> Vec<String> {
         let mut name = stem(file);
         if counts[&name] > 1 {
             let path = file.strip_prefix(folder).unwrap_or(file).with_file_name(&name);
-            name = path.to_string_lossy().replace('/', "-");
+            name = labos::files::with_slashes(&path).to_string_lossy().replace('/', "-");
         }
         if hides_part(&name) { format!("scenario-{name}") } else { name }
     };

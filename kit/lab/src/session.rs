@@ -30,6 +30,7 @@ pub fn selected<'c>(
     course: &'c Course,
     arguments: &TestArguments,
 ) -> Result<Vec<SelectedTest<'c>>, CommandError> {
+    arguments.request.mode.check_support()?;
     let mut words = arguments.selectors.clone();
     let kept = parts_with_scenarios(course, arguments).filter_map(|part| course.scenarios(part));
     words.extend(kept.map(|part| part.name.clone()));

@@ -70,7 +70,7 @@ pub fn counted(count: impl Display, noun: &str) -> String {
 /// Returns a path as the user would type it in the current directory.
 pub fn short(path: &Path) -> PathBuf {
     let here = env::current_dir().unwrap_or_default();
-    path.strip_prefix(here).unwrap_or(path).to_path_buf()
+    labos::files::with_slashes(path.strip_prefix(here).unwrap_or(path))
 }
 
 /// Describes when in virtual time a run ended, and its scheduling policy, if they are known.

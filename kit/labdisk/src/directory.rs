@@ -2,11 +2,11 @@
 //! tests have another implementation, which fails on request and loses unsynced data.
 
 use crate::error::{IoFailure, OpenError};
+use labos::files::{sync_folder, write_all_at};
+use labos::lock::{Access, try_lock, unlock};
 use std::fmt::Debug;
 use std::fs::{self, OpenOptions};
 use std::io::{self, ErrorKind, Write};
-use std::os::fd::AsRawFd;
-use std::os::unix::fs::FileExt;
 use std::path::{Path, PathBuf};
 
 pub(crate) trait Directory: Debug {
@@ -48,8 +48,7 @@ impl Drop for OsDirectory {
     /// Closing the file does not release the lock immediately: a process that another thread is
     /// starting inherits the open file for a moment.
     fn drop(&mut self) {
-        // SAFETY: the descriptor belongs to an open file.
-        unsafe { libc::flock(self.lock.as_raw_fd(), libc::LOCK_UN) };
+        unlock(&self.lock);
     }
 }
 
@@ -70,15 +69,10 @@ impl OsDirectory {
         let mut options = OpenOptions::new();
         options.read(true).write(true).create(true).truncate(false);
         let mut lock = options.open(&file).map_err(IoFailure::of("open", &file))?;
-        // SAFETY: the descriptor belongs to an open file.
-        if unsafe { libc::flock(lock.as_raw_fd(), libc::LOCK_EX | libc::LOCK_NB) } != 0 {
-            let error = io::Error::last_os_error();
-            return Err(match error.kind() {
-                ErrorKind::WouldBlock => OpenError::InUse {
-                    directory: path.to_owned(),
-                    process: fs::read_to_string(&file).ok().and_then(|it| it.trim().parse().ok()),
-                },
-                _ => IoFailure::of("lock", &file)(error).into(),
+        if !try_lock(&lock, Access::Exclusive).map_err(IoFailure::of("lock", &file))? {
+            return Err(OpenError::InUse {
+                directory: path.to_owned(),
+                process: fs::read_to_string(&file).ok().and_then(|it| it.trim().parse().ok()),
             });
         }
         // Write down the process ID, for the error message of a process that finds the directory
@@ -118,7 +112,7 @@ impl Directory for OsDirectory {
     }
 
     fn sync(&self) -> io::Result<()> {
-        fs::File::open(&self.path)?.sync_all()
+        sync_folder(&self.path)
     }
 
     fn sync_own_name(&self) -> io::Result<()> {
@@ -149,7 +143,7 @@ fn sync_name(path: &Path) -> io::Result<()> {
 
 impl File for fs::File {
     fn write_at(&self, bytes: &[u8], offset: u64) -> io::Result<()> {
-        self.write_all_at(bytes, offset)
+        write_all_at(self, bytes, offset)
     }
 
     fn sync(&self) -> io::Result<()> {

@@ -75,8 +75,7 @@ impl IoFailure {
             "A server could not save its state and has stopped: {self}. Its earlier saves are \
              intact."
         );
-        // SAFETY: no code of this process runs after it.
-        unsafe { libc::_exit(CANNOT_SAVE) }
+        labos::process::exit_immediately(CANNOT_SAVE)
     }
 
     fn what_to_do(&self) -> &'static str {

@@ -43,7 +43,8 @@ macro_rules! declare_runtime_crate {
             }
             #[used]
             #[cfg_attr(target_os = "macos", unsafe(link_section = "__DATA,__mod_init_func"))]
-            #[cfg_attr(not(target_os = "macos"), unsafe(link_section = ".init_array"))]
+            #[cfg_attr(windows, unsafe(link_section = ".CRT$XCU"))]
+            #[cfg_attr(all(unix, not(target_os = "macos")), unsafe(link_section = ".init_array"))]
             static DECLARE_AT_STARTUP: extern "C" fn() = declare;
         };
     };
@@ -58,10 +59,34 @@ pub fn note_iterator() {
     }
 }
 
-/// Is this a file of std? The first comparison is enough for the files of the workspace.
+/// Is this a file of std? The first comparisons are enough for the files of the workspace.
 #[inline]
 pub(crate) fn is_in_std(file: &str) -> bool {
-    file.starts_with('/') && (file.starts_with("/rustc/") || file.contains("/rustlib/src/"))
+    is_absolute(file) && (file.starts_with("/rustc/") || slashed(file).contains("/rustlib/src/"))
+}
+
+/// Does this path begin at the root of a Unix, or with a drive letter?
+#[inline]
+pub(crate) fn is_absolute(file: &str) -> bool {
+    matches!(file.as_bytes(), [b'/', ..] | [_, b':', ..])
+}
+
+/// The compiler writes backslashes on Windows. Reports have slashes on every system.
+pub(crate) fn slashed(file: &str) -> String {
+    file.replace('\\', "/")
+}
+
+/// Returns `file:line` from the line `at file:line:column` of a backtrace. Windows knows no column.
+#[doc(hidden)]
+#[must_use]
+pub fn place_in_backtrace(line: &str) -> Option<&str> {
+    let place = line.trim_start().strip_prefix("at ")?;
+    Some(before_number(place).filter(|rest| before_number(rest).is_some()).unwrap_or(place))
+}
+
+fn before_number(place: &str) -> Option<&str> {
+    let (rest, number) = place.rsplit_once(':')?;
+    number.parse::<u32>().is_ok().then_some(rest)
 }
 
 /// Whose code this file is. Its path is as [`from_workspace_root`] returns it.
@@ -90,7 +115,8 @@ pub fn owner_of(file: &Path) -> Owner {
 }
 
 /// The path as the compiler names it: from the root of the workspace, if it is inside. A backtrace
-/// names files by their whole path, or as `./file` below the current directory.
+/// names files by their whole path, or as `./file` below the current directory. The result has
+/// slashes on every system.
 #[must_use]
 pub fn from_workspace_root(file: impl AsRef<Path>) -> PathBuf {
     let here = env::current_dir().unwrap_or_default();
@@ -103,5 +129,5 @@ pub fn from_workspace_root(file: impl AsRef<Path>) -> PathBuf {
     // In a tree that was copied with its build, some crates were compiled in the original.
     let copy = built_in.and_then(|_| here.ancestors().find(|root| root.join(file!()).is_file()));
     let within = copy.into_iter().chain(built_in).find_map(|root| file.strip_prefix(root).ok());
-    within.unwrap_or(&file).to_owned()
+    slashed(&within.unwrap_or(&file).to_string_lossy()).into()
 }

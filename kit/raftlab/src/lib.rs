@@ -9,7 +9,8 @@
 //! The lab crates run here unchanged. [`labrpc::tcp`] carries their calls, and [`labdisk::open`]
 //! stores what they save. A [`Config`] describes the cluster.
 
-#![deny(unsafe_code)]
+#![forbid(unsafe_code)]
+#![cfg_attr(windows, allow(unused, reason = "the programs only say that they need WSL2"))]
 
 mod admin;
 pub mod bench;

@@ -5,13 +5,13 @@ use crate::client::ClusterClient;
 use crate::config::Config;
 use labrt::thread;
 use labrt::time::{Duration, Instant};
+#[cfg(unix)]
 use rustix::process::{Pid, Signal, kill_process};
 use std::env;
 use std::fmt::Write;
 use std::fs::{self, File, OpenOptions};
 use std::io;
 use std::net::{Shutdown, SocketAddr, TcpListener, TcpStream};
-use std::os::fd::OwnedFd;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 
@@ -177,6 +177,7 @@ impl LocalCluster {
     /// Stops a server (SIGSTOP) or resumes it. This simulates a machine that hangs for a while.
     pub fn set_stopped(&mut self, place: usize, stop: bool) {
         let ServerProcess { child, is_stopped } = &mut self.servers[place];
+        #[cfg(unix)]
         if let Some(pid) = child.as_ref().and_then(|child| Pid::from_raw(child.id() as i32)) {
             let signal = if stop { Signal::STOP } else { Signal::CONT };
             *is_stopped = kill_process(pid, signal).is_ok() && stop;
@@ -240,7 +241,8 @@ fn reserve_port(listener: TcpListener) -> io::Result<SocketAddr> {
     drop(listener.accept()?);
     // A child that another thread is starting has a copy of the socket, which would go on listening
     // after this one is closed. Only Linux can shut down a listener.
-    let _ = TcpStream::from(OwnedFd::from(listener)).shutdown(Shutdown::Both);
+    #[cfg(unix)]
+    let _ = TcpStream::from(std::os::fd::OwnedFd::from(listener)).shutdown(Shutdown::Both);
     Ok(address)
 }
 

@@ -4,7 +4,6 @@ use labrt::channel::{RecvTimeoutError, bounded};
 use labrt::thread;
 use labrt::time::Duration;
 use log::LevelFilter;
-use signal_hook::iterator::Signals;
 use simplelog::{ConfigBuilder, WriteLogger};
 use std::fmt::Display;
 use std::io;
@@ -41,6 +40,12 @@ pub fn exit_with_error(problem: impl Display) -> ! {
     exit(2)
 }
 
+/// Lets the process have a connection for each of many clients. On Windows, ends it.
+pub fn prepare_system() {
+    labos::require_unix("a real cluster").unwrap_or_else(|problem| exit_with_error(problem));
+    labos::usage::lift_default_limits();
+}
+
 /// Sends the log to standard error line by line, for programs that collect logs.
 ///
 /// # Panics
@@ -53,23 +58,7 @@ pub fn log_to_stderr(level: LevelFilter, with_time: bool) {
 
 /// Ends the process at the first of these signals, with the exit code that `end` returns.
 /// A signal that the process ignores stays ignored.
-pub fn exit_on_signal(signals: &[i32], end: impl FnOnce(i32) -> i32 + Send + 'static) {
-    let mut signals = Signals::new(signals.iter().filter(|signal| !is_signal_ignored(**signal)))
+pub fn exit_on_signal(signals: &[i32], end: impl Fn(i32) -> i32 + Send + 'static) {
+    labos::signal::watch(signals, move |signal| exit(end(signal)))
         .unwrap_or_else(|error| exit_with_error(format!("cannot wait for signals: {error}")));
-    thread::spawn(move || {
-        if let Some(signal) = signals.forever().next() {
-            exit(end(signal))
-        }
-    });
-}
-
-/// Whether this process ignores a signal, as one that `nohup` has started ignores SIGHUP.
-#[expect(unsafe_code, reason = "std cannot read how a signal is handled")]
-fn is_signal_ignored(signal: i32) -> bool {
-    // SAFETY: all zeros are a valid action. Without a new action, the call only reads the old one.
-    unsafe {
-        let mut action: libc::sigaction = std::mem::zeroed();
-        libc::sigaction(signal, std::ptr::null(), &raw mut action);
-        action.sa_sigaction == libc::SIG_IGN
-    }
 }

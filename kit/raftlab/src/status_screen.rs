@@ -45,8 +45,8 @@ impl PinnedLines {
     /// terminal is too small.
     #[must_use]
     pub fn open(line_count: usize) -> Option<PinnedLines> {
-        let rows = rustix::termios::tcgetwinsize(io::stdout()).map(|size| size.ws_row).ok()?;
-        if !io::stdout().is_terminal() || usize::from(rows) < line_count + 5 {
+        let rows = labos::terminal::size()?.rows;
+        if !io::stdout().is_terminal() || rows < line_count + 5 {
             return None;
         }
         // Clears the screen. The scrolling region begins below the lines and a line of dashes.

@@ -226,6 +226,13 @@ pub fn read(path: &Path) -> io::Result<Trace> {
     Ok(read_from(BufReader::new(File::open(path)?))?.trace)
 }
 
+/// Like [`read`], for a trace that another program prints.
+#[doc(hidden)]
+#[inline]
+pub fn read_standard_input() -> io::Result<Trace> {
+    Ok(read_from(io::stdin().lock())?.trace)
+}
+
 /// Reads a trace with the labels of its steps and the contents of its messages.
 ///
 /// # Errors

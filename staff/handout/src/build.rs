@@ -5,9 +5,9 @@ use super::tree::{Tree, notice_of_unknown};
 use crate::capture;
 use crate::files::{about, root};
 use course::{cargo, student_crates};
-use std::fs::{self, Permissions};
+use labos::files::{is_executable, make_executable, move_folder, set_modified};
+use std::fs;
 use std::io;
-use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
 use std::process::{self, Command, Output};
 use std::time::SystemTime;
@@ -25,7 +25,7 @@ pub fn build(directory: &Path, tree: &Tree, git: bool) -> Result<(), String> {
         .and_then(|()| finish(&unfinished))
         .and_then(|()| set_modified_recursively(&unfinished, SystemTime::now()))
         .and_then(|()| if git { create_git_repository(&unfinished) } else { Ok(()) })
-        .and_then(|()| fs::rename(&unfinished, directory).map_err(about(directory)));
+        .and_then(|()| move_folder(&unfinished, directory).map_err(about(directory)));
     if built.is_err() {
         // An error here is ignored, because the first error is the one to report.
         let _ = fs::remove_dir_all(&unfinished);
@@ -49,13 +49,7 @@ pub fn write(directory: &Path, tree: &Tree) -> Result<(), String> {
 
 /// Makes a file executable if its source is executable.
 pub(crate) fn copy_executable_bit(source: &Path, file: &Path) -> io::Result<()> {
-    const EXECUTE: u32 = 0o111;
-    let may_be_executed = |source: &fs::Metadata| source.permissions().mode() & EXECUTE != 0;
-    if fs::metadata(source).is_ok_and(|source| may_be_executed(&source)) {
-        let mode = fs::metadata(file)?.permissions().mode();
-        fs::set_permissions(file, Permissions::from_mode(mode | EXECUTE))?;
-    }
-    Ok(())
+    if is_executable(source) { make_executable(file) } else { Ok(()) }
 }
 
 /// Formats the students' crates, and removes the packages that are left out from Cargo.lock.
@@ -77,7 +71,7 @@ fn set_modified_recursively(path: &Path, time: SystemTime) -> Result<(), String>
             set_modified_recursively(&entry.map_err(about(path))?.path(), time)?;
         }
     }
-    fs::File::open(path).and_then(|file| file.set_modified(time)).map_err(about(path))
+    set_modified(path, time).map_err(about(path))
 }
 
 fn create_git_repository(directory: &Path) -> Result<(), String> {

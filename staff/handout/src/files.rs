@@ -1,7 +1,7 @@
 //! Lists, reads and writes files. Each error names its file.
 
+use labos::files::{canonical, make_executable, set_modified, with_slashes};
 use std::fmt::Display;
-use std::os::unix::fs::PermissionsExt;
 use std::path::{Component, Path, PathBuf};
 use std::{fs, io, process};
 
@@ -22,7 +22,7 @@ pub fn files_below(
     while let Some(folder) = open.pop() {
         let here = root.join(&folder);
         for entry in fs::read_dir(&here).map_err(about(&here))? {
-            let path = folder.join(entry.map_err(about(&here))?.file_name());
+            let path = with_slashes(&folder.join(entry.map_err(about(&here))?.file_name()));
             if !is_left_out(&path) {
                 let is_folder = is_folder(&root.join(&path));
                 if is_folder { &mut open } else { &mut files }.push(path);
@@ -46,7 +46,7 @@ pub fn write_file(file: &Path, text: impl AsRef<[u8]>) -> Result<(), String> {
 /// Writes a file in one step, so that a full disk leaves the old text whole. If the file is a link,
 /// its target is replaced.
 pub fn replace_file(file: &Path, text: impl AsRef<[u8]>) -> Result<(), String> {
-    let target = file.canonicalize().unwrap_or_else(|_| file.to_owned());
+    let target = canonical(file).unwrap_or_else(|_| file.to_owned());
     let unfinished = target.with_file_name(format!(".staff-unfinished-{}", process::id()));
     let keep_permissions = |()| match fs::metadata(&target) {
         Ok(old) => fs::set_permissions(&unfinished, old.permissions()),
@@ -63,7 +63,7 @@ pub fn replace_file(file: &Path, text: impl AsRef<[u8]>) -> Result<(), String> {
 /// Writes a file that can be executed.
 pub fn write_script(file: &Path, text: &str) -> Result<(), String> {
     write_file(file, text)?;
-    fs::set_permissions(file, fs::Permissions::from_mode(0o755)).map_err(about(file))
+    make_executable(file).map_err(about(file))
 }
 
 /// Resolves each `.` and `..` in a path, without reading the disk.
@@ -95,5 +95,5 @@ pub fn copy_with_times(from: &Path, to: &Path) -> io::Result<()> {
     } else {
         fs::copy(from, to)?;
     }
-    fs::File::open(to)?.set_modified(from.metadata()?.modified()?)
+    set_modified(to, from.metadata()?.modified()?)
 }

@@ -2,6 +2,7 @@
 
 use super::tree::{Tree, files};
 use course::{edition, root};
+use labos::files::with_slashes;
 use std::mem;
 use std::path::{Path, PathBuf};
 
@@ -119,8 +120,8 @@ fn list_of_parts(tree: &Tree, beside: &Path) -> String {
     for part in edition().course.parts.iter().filter(|part| !part.is_beyond()) {
         let start = beside.with_file_name(format!("{}-", part.name.to_lowercase()));
         let Some((path, text)) = tree.range(start.clone()..).next() else { continue };
-        let path = path.to_string_lossy();
-        if path.starts_with(&*start.to_string_lossy()) {
+        let path = with_slashes(path).display().to_string();
+        if path.starts_with(&*with_slashes(&start).to_string_lossy()) {
             let text = String::from_utf8_lossy(text);
             let title = text.lines().next().unwrap_or_default().trim_start_matches("# ");
             list += &format!("- [{title}]({})\n", path.trim_start_matches("docs/"));

@@ -5,6 +5,7 @@ use crate::files::{about, copy_with_times, files_below, root};
 use crate::problem::Problem;
 use crate::{Order, build};
 use course::{Course, cargo};
+use labos::files::{canonical, move_folder};
 use serde_json::Value;
 use std::fs;
 use std::path::Path;
@@ -26,7 +27,8 @@ pub fn learn(course: &Course, mut order: Order) -> Result<String, Problem> {
     if copy_dependencies(directory, &unfinished).is_err() {
         let _ = fs::remove_dir_all(unfinished);
     }
-    Ok(format!("Your tree is ready.\n\nnext  cd {}\n      make watch", quoted(directory)))
+    let directory = labos::shell::quoted(&directory.to_string_lossy());
+    Ok(format!("Your tree is ready.\n\nnext  cd {directory}\n      make watch"))
 }
 
 /// Copies this clone's build, and lets Cargo remove the workspace's own crates from the copy. Only
@@ -57,21 +59,12 @@ fn copy_dependencies(tree: &Path, unfinished: &Path) -> Result<(), String> {
     let packages = metadata["packages"].as_array().into_iter().flatten();
     let names = packages.filter_map(|package| package["name"].as_str());
     let mut clean = cargo();
-    clean.args(["clean", "--target-dir"]).arg(unfinished.canonicalize().map_err(about(tree))?);
+    clean.args(["clean", "--target-dir"]).arg(canonical(unfinished).map_err(about(tree))?);
     build::run(&root(), clean, names.flat_map(|name| ["--package", name]))?;
-    fs::rename(unfinished, tree.join("target")).map_err(about(tree))
+    move_folder(unfinished, &tree.join("target")).map_err(about(tree))
 }
 
 fn size_of(folder: &Path) -> Result<u64, String> {
     let files = files_below(folder, Path::is_dir, |_| false)?;
     Ok(files.iter().flat_map(|file| fs::metadata(folder.join(file))).map(|it| it.len()).sum())
-}
-
-/// Returns a path as one word of a shell.
-fn quoted(path: &Path) -> String {
-    let text = path.to_string_lossy();
-    if text.chars().all(|it| it.is_alphanumeric() || "./_-".contains(it)) {
-        return text.into_owned();
-    }
-    format!("'{}'", text.replace('\'', "'\\''"))
 }

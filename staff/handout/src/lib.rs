@@ -117,8 +117,8 @@ pub fn refuse_if_taken(directory: &Path) -> Result<(), String> {
 /// exist.
 fn is_in_workspace(directory: &Path) -> bool {
     let absolute = path::absolute(directory).unwrap_or_else(|_| directory.to_owned());
-    let there = absolute.ancestors().find_map(|ancestor| ancestor.canonicalize().ok());
-    let workspace = root().canonicalize().unwrap_or_else(|_| root());
+    let there = absolute.ancestors().find_map(|ancestor| labos::files::canonical(ancestor).ok());
+    let workspace = root();
     there.is_some_and(|there| {
         there.starts_with(&workspace) && !there.starts_with(workspace.join("target"))
     })

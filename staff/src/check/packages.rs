@@ -13,7 +13,8 @@ use std::process::Command;
 use std::time::UNIX_EPOCH;
 
 /// The packages that others may want to use, with all packages of the kit that they depend on.
-const LIBRARY_PACKAGES: [&str; 6] = ["labdisk", "labgob", "labrpc", "labrt", "linear", "trace"];
+const LIBRARY_PACKAGES: [&str; 7] =
+    ["labdisk", "labgob", "labos", "labrpc", "labrt", "linear", "trace"];
 
 /// The packages with programs. raftlab is not packaged, because it depends on the students' crates.
 const PROGRAM_PACKAGES: [&str; 2] = ["linear", "raftlab"];

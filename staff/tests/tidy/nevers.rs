@@ -5,15 +5,16 @@ use staff::tree::{Source, assert_tidy, sources};
 use std::path::Path;
 
 /// Packages that may depend on these packages of ours, and on no others.
-const ONLY: [(&str, &[&str]); 9] = [
+const ONLY: [(&str, &[&str]); 10] = [
+    ("labos", &[]),
     ("labrt", &[]),
     ("labgob", &[]),
     ("trace", &[]),
     ("linear", &[]),
-    ("course", &[]),
+    ("course", &["labos"]),
     ("scenario", &[]),
     ("rules", &["course", "trace-text", "trace"]),
-    ("labdisk", &["labrt", "trace"]),
+    ("labdisk", &["labos", "labrt", "trace"]),
     ("labrpc", &["labgob", "labrt", "trace"]),
 ];
 

@@ -20,7 +20,7 @@ impl Edition {
         for entry in fs::read_dir(root().join(&folder)).ok()?.flatten() {
             let name = entry.file_name().to_string_lossy().into_owned();
             if name.starts_with(&beginning) && name.ends_with(".md") {
-                return Some(folder.join(name));
+                return Some(labos::files::with_slashes(&folder.join(name)));
             }
         }
         None

@@ -1,6 +1,7 @@
 //! Which changes of a file Cargo may miss.
 
 use super::*;
+use std::fs::File;
 
 fn stamp(bytes: u64, modified: u64, changed: u64, folder: u64) -> Stamp {
     let [modified, changed] = [modified, changed].map(Duration::from_secs);

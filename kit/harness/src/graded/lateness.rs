@@ -6,12 +6,9 @@
 //! because a solution that spins keeps its own threads waiting. So for each second with a late
 //! wake-up, the harness checks which processes used the cores: this process or others.
 
-mod cores;
-
-use super::cpu_time::cpu_time_per_core;
 use crate::run_context::RunContext;
-use cores::CpuUsage;
 use course::{LATE_WAKEUP_DELAY, WakeupDelays};
+use labos::usage::{self, CpuUsage};
 use labrt::sync::Mutex;
 use labrt::thread;
 use labrt::time::{Duration, Instant};
@@ -53,7 +50,8 @@ struct Reading {
 
 impl Reading {
     fn now() -> Reading {
-        Reading { cores: CpuUsage::now(), own: cpu_time_per_core() }
+        let own = usage::cpu_time().and_then(|time| time.checked_div(usage::cores()?));
+        Reading { cores: CpuUsage::now(), own }
     }
 }
 

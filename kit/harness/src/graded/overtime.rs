@@ -2,8 +2,8 @@
 //! steps are slow. The runner would kill the process later, without a report.
 
 use super::child::RunReporter;
-use super::cpu_time::cpu_time;
 use course::{CauseId, FailedAt, MAX_SLOWDOWN, Run, TestRequest};
+use labos::usage::cpu_time;
 use labrt::thread;
 use labrt::time::Duration;
 use std::env;

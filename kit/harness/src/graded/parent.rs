@@ -89,7 +89,7 @@ struct ResultFile {
 impl ResultFile {
     fn new(name: &str) -> ResultFile {
         let file = format!("raftlab-{}-{name}.json", process::id());
-        let path = env::temp_dir().join(file);
+        let path = env::temp_dir().join(labos::files::as_name(file.as_ref()));
         ResultFile { record: path.with_extension("bin"), path }
     }
 

@@ -88,14 +88,7 @@ fn save_without_outcome() {
 }
 
 /// Lets this process call a function when it exits or aborts, perhaps in a signal handler.
-#[expect(unsafe_code, reason = "std has no hook for the end of a process")]
 pub(super) fn at_any_end(last: fn()) {
-    static LAST: OnceLock<fn()> = OnceLock::new();
-    extern "C" fn at_exit() {
-        LAST.get().inspect(|last| last());
-    }
-    LAST.get_or_init(|| last);
     record::at_fatal_signal(last);
-    // SAFETY: the function lives as long as the process, and does not unwind.
-    unsafe { libc::atexit(at_exit) };
+    labos::process::at_exit(last);
 }

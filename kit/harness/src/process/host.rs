@@ -15,9 +15,6 @@ use labrt::time::Duration;
 use labrt::world;
 use log::{Level, Log, Metadata, Record};
 use serde::de::DeserializeOwned;
-use std::io;
-use std::os::fd::AsFd;
-use std::os::unix::net::UnixStream;
 use std::path::PathBuf;
 use std::process::exit;
 use std::sync::{Arc, OnceLock};
@@ -85,7 +82,7 @@ impl Host {
     }
 
     fn connect(name: String) -> Result<Host, String> {
-        let stream = io::stdin().as_fd().try_clone_to_owned().map(UnixStream::from);
+        let stream = labos::process::socket_to_parent();
         let begun = stream.and_then(|stream| Remote::begin(stream, Vec::new(), ExitOnDisconnect));
         let test = begun.map_err(|error| format!("standard input is not a socket: {error}"))?;
         Ok(Host { name, test })

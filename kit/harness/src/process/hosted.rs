@@ -16,9 +16,7 @@ use labrt::time::{Duration, Instant};
 use log::Record;
 use serde::Serialize;
 use std::env;
-use std::os::fd::OwnedFd;
-use std::os::unix::net::UnixStream;
-use std::process::{Child, Command};
+use std::process::{Child, Command, Stdio};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Weak};
 use trace::{EventKind, Stream};
@@ -87,8 +85,9 @@ impl Hosted {
         kit.on(move |Ready| {
             let _ = started.try_send(());
         });
-        let (ours, theirs) = UnixStream::pair().expect("cannot create a socket pair");
-        let child = command(name, theirs.into()).spawn();
+        let (ours, theirs) =
+            labos::process::socket_to_child().expect("cannot create a socket pair");
+        let child = command(name, theirs).spawn();
         let child =
             Mutex::internal(child.unwrap_or_else(|error| panic!("cannot start {name}: {error}")));
         let (name, killed) = (name.to_owned(), AtomicBool::new(false));
@@ -161,7 +160,7 @@ impl Drop for Process {
 }
 
 /// The command that starts the test's own executable as the host of a server.
-fn command(name: &str, stdin: OwnedFd) -> Command {
+fn command(name: &str, stdin: Stdio) -> Command {
     let TestSettings { function, request, .. } = current().expect("only a test starts hosts");
     let seed = request.seeds.map(|_| Seeds::one(labrt::rand::random()));
     let request = TestRequest {

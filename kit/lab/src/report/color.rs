@@ -1,6 +1,7 @@
 //! Colours the results if standard output is a terminal.
 
 use course::{Run, RunVerdict};
+use labos::terminal::enable_escape_codes;
 use std::env;
 use std::fmt::Display;
 use std::io::{IsTerminal, stdout};
@@ -52,10 +53,5 @@ impl Colors {
 pub fn use_colors() -> bool {
     let is_set = |name| env::var_os(name).is_some_and(|value| !value.is_empty() && value != "0");
     let unwanted = env::var_os("NO_COLOR").is_some_and(|value| !value.is_empty());
-    !unwanted && (is_set("CLICOLOR_FORCE") || stdout().is_terminal() && !is_dumb())
-}
-
-/// Whether the terminal cannot move its cursor.
-pub fn is_dumb() -> bool {
-    env::var_os("TERM").is_none_or(|terminal| terminal == "dumb")
+    !unwanted && (is_set("CLICOLOR_FORCE") || stdout().is_terminal() && enable_escape_codes())
 }

@@ -1,17 +1,17 @@
 //! Prints plain lines on standard output. On a terminal, a live display below them shows the
 //! running tests.
 
-use crate::report::color::{self, Colors};
+use crate::report::color::Colors;
 use crate::report::notes::PrintedNotes;
 use crate::report::one_run;
-use crate::report::terminal::{DisabledTerminalModes, hide_control_characters};
 use crate::run::results::{Results, TestResults};
 use crate::run::schedule::Job;
 use crate::select::SelectedTest;
 use crate::session::RunEvent;
 use course::{Run, RunVerdict, SortedMap};
 use indicatif::{MultiProgress, ProgressBar, ProgressDrawTarget, ProgressStyle};
-use std::io::{IsTerminal, Stderr, Write, stderr, stdout};
+use labos::terminal::{ChangedMode, enable_escape_codes, hide_control_characters};
+use std::io::{IsTerminal, Write, stderr, stdout};
 use std::time::{Duration, Instant};
 
 /// If tests run more than once, at most this many failures per test are printed as they happen.
@@ -32,7 +32,8 @@ pub struct Console {
 
 #[derive(Debug)]
 struct LiveDisplay {
-    _hidden_controls: Option<DisabledTerminalModes<Stderr>>,
+    /// A `^C` would move the cursor, and the display would erase the wrong lines.
+    _hidden_controls: Option<ChangedMode>,
     bars: MultiProgress,
     total: ProgressBar,
     /// The running tests, by the run's number and the test's index.
@@ -43,7 +44,7 @@ impl Console {
     /// Opens a console on the standard streams. It has a live display if standard output and
     /// standard error are terminals.
     pub fn open() -> Console {
-        let live = stdout().is_terminal() && stderr().is_terminal() && !color::is_dumb();
+        let live = stdout().is_terminal() && stderr().is_terminal() && enable_escape_codes();
         Console { live: live.then(LiveDisplay::new), ..Console::open_plain() }
     }
 

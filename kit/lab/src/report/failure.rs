@@ -7,6 +7,7 @@ use crate::picture;
 use crate::report::color::Colors;
 use crate::report::screen::Screen;
 use crate::report::steps::add_steps;
+use crate::run::artifacts::Artifacts;
 use crate::run::reproduce::{command_to_reproduce, command_to_shrink, command_to_simulate};
 use crate::select::SelectedTest;
 use crate::text::{after, counted, is_backtrace_line, short};
@@ -14,6 +15,7 @@ use conclusion::Conclusion;
 use course::{CauseKind, Run, RunRecord, RunVerdict, SeedSearch, seed_with_version};
 use explain::Finding;
 use explanation::Explanation;
+use labos::files::canonical;
 use std::path::Path;
 use trace::file;
 
@@ -186,8 +188,8 @@ impl Failure<'_> {
         lines.command("again", &command_to_reproduce(self.selected, run));
         run.seed_search.iter().for_each(|search| self.add_similar_seed(*search, lines));
         if let Some(kept) = run.files.as_ref().filter(|kept| kept.join(file::NAME).exists()) {
-            let latest = kept.with_file_name("../latest").canonicalize().ok();
-            match latest.is_some() && latest == kept.canonicalize().ok() {
+            let latest = canonical(&Artifacts::latest_in(&kept.with_file_name(".."))).ok();
+            match latest.is_some() && latest == canonical(kept).ok() {
                 true => lines.command("log", "make log"),
                 false => lines.command("log", &format!("make log FILE={}", short(kept).display())),
             }

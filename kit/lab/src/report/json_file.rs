@@ -1,11 +1,10 @@
 //! The file to which results are written as JSON.
 
 use crate::run::artifacts::cannot_write;
-use rustix::fs::{Access, access};
+use labos::files::{check_writable, has_other_names};
 use serde::Serialize;
 use std::fs::{self, File};
 use std::io::{self, Write};
-use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::process;
 
@@ -33,12 +32,12 @@ impl JsonFile {
             Ok(file) if file.permissions().readonly() => {
                 return Err(io::Error::other("the file is read-only"));
             }
-            Ok(_) => access(path, Access::WRITE_OK)?,
+            Ok(_) => check_writable(path)?,
             Err(_) if path.is_symlink() => drop(File::create(path)?),
             Err(_) => {}
         }
         let present = fs::symlink_metadata(path).ok();
-        if present.as_ref().is_some_and(|file| !file.is_file() || file.nlink() > 1) {
+        if present.as_ref().is_some_and(|file| !file.is_file() || has_other_names(file)) {
             return Ok(JsonFile { path: path.to_owned(), temporary_path: None });
         }
         let name = path.file_name().ok_or(io::ErrorKind::InvalidFilename)?.to_string_lossy();

@@ -7,7 +7,6 @@ use crate::run::results::{Results, Score, TestResults};
 use crate::select::SelectedTest;
 use crate::text::{counted, printable, wrapped};
 use course::{Course, MissingFact, Mode, NoteId, Part, Run, RunVerdict, SortedMap, SortedSet};
-use signal_hook::low_level::signal_name;
 use std::fmt::Write;
 
 const MAX_LISTED_NOTES: usize = 10;
@@ -200,7 +199,7 @@ fn overall_line(results: &Results, interrupted_by: Option<i32>, colors: Colors) 
     let mut text = colors.paint(verdict, verdict);
     match (verdict, interrupted_by) {
         (RunVerdict::Stopped, Some(signal)) => {
-            let _ = write!(text, " by {}", signal_name(signal).unwrap_or("a signal"));
+            let _ = write!(text, " by {}", labos::signal::name(signal).unwrap_or("a signal"));
         }
         (RunVerdict::Stopped, None) if results.tests_with(RunVerdict::Fail) > 0 => {
             text += " at the first failure";

@@ -3,8 +3,8 @@
 
 use crate::run::cargo::Executable;
 use course::{ProcessExit, Supervisor, TestRequest};
+use labos::shell;
 use std::env;
-use std::ffi::OsStr;
 use std::io;
 use std::iter;
 use std::process::Command;
@@ -48,38 +48,15 @@ impl TestProcess<'_> {
 
     /// Returns the command line that runs the process under a debugger, for a shell.
     pub fn debugger_command_line(&self, debugger: &str) -> String {
-        let quote = |word: &OsStr| shell_quoted(&word.to_string_lossy());
-        let variables = self.request.variables();
-        let variables: String =
-            variables.map(|(name, value)| format!(" {name}={}", quote(&value))).collect();
         let command = self.command();
-        let words = iter::once(self.executable.original.as_os_str()).chain(command.get_args());
-        let edition = course::edition().setting();
-        format!(
-            "env{edition}{variables} {debugger} {}",
-            words.map(quote).collect::<Vec<_>>().join(" ")
-        )
-    }
-}
-
-/// Quotes a word for a shell.
-fn shell_quoted(word: &str) -> String {
-    let plain =
-        |character: char| character.is_ascii_alphanumeric() || "/._-+,:=".contains(character);
-    match !word.is_empty() && word.chars().all(plain) {
-        true => word.to_owned(),
-        false => format!("'{}'", word.replace('\'', r"'\''")),
-    }
-}
-
-#[test]
-fn words_are_quoted_for_a_shell_where_need_be() {
-    for (word, for_shell) in [
-        ("a-b/c.d=1", "a-b/c.d=1"),
-        ("", "''"),
-        ("two words", "'two words'"),
-        ("it's", r"'it'\''s'"),
-    ] {
-        assert_eq!(shell_quoted(word), for_shell);
+        let mut line = debugger.to_owned();
+        for word in iter::once(self.executable.original.as_os_str()).chain(command.get_args()) {
+            line += &format!(" {}", shell::quoted(&word.to_string_lossy()));
+        }
+        let mut variables = Vec::from_iter(course::edition().variable());
+        for (name, value) in self.request.variables() {
+            variables.push((name, value.to_string_lossy().into_owned()));
+        }
+        shell::with_variables(&variables, &line)
     }
 }

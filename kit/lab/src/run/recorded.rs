@@ -131,7 +131,7 @@ impl Runner<'_> {
             seeds: Some(Seeds::one(header.seed)),
             views: self.request.views,
             // The process runs in another directory.
-            follow: Some(record.canonicalize()?),
+            follow: Some(labos::files::canonical(record)?),
             ..header.request().map_err(io::Error::other)?
         })
     }

@@ -33,7 +33,8 @@ fn read(workspace: &Path, path: &Path, sources: &mut BTreeMap<String, Vec<u8>>) 
         if kind.is_dir() {
             read(workspace, &inner, sources)?;
         } else if ["rs", "toml", "lock"].iter().any(|end| name.ends_with(&format!(".{end}"))) {
-            sources.insert(inner.display().to_string(), fs::read(entry.path())?);
+            let name = labos::files::with_slashes(&inner).display().to_string();
+            sources.insert(name, fs::read(entry.path())?);
         }
     }
     Ok(())

@@ -149,7 +149,7 @@ impl Choices {
 
     fn describe_choice(&self, choice: &Choice) -> String {
         let thread = self.name(choice.thread);
-        let site = choice.site.map(|site| format!(" at {}:{}", site.file(), site.line()));
+        let site = choice.site.map(|site| format!(" at {}", crate::wait::file_line(site)));
         let (site, value) = (site.unwrap_or_default(), choice.value);
         let other = match choice.kind.has_thread_value() {
             true if self.name(value as u32) == thread => format!("another {thread}"),

@@ -33,7 +33,7 @@ mod fatal;
 pub(crate) mod foreign_threads;
 #[cfg(std_guards)]
 mod interpose;
-#[cfg(unix)]
+pub(crate) mod os_thread;
 mod overflow;
 mod watchdog;
 
@@ -41,11 +41,10 @@ mod watchdog;
 mod tests;
 
 #[cfg(target_os = "linux")]
-use backtrace_probe::current_thread_id as os_thread;
-#[cfg(target_os = "linux")]
 pub(crate) use culprit_frame::culprit_frame;
 pub use fatal::on_fatal;
 pub(crate) use fatal::{abort, write_to_stderr};
+use os_thread::current_thread_id;
 pub(crate) use watchdog::configured_limit as watchdog_limit;
 
 /// This module's file. Reports leave out the frames of the guard.
@@ -148,7 +147,6 @@ pub(crate) struct WorldEntryGuard {
 /// # Panics
 /// If the thread already carries a world, or if the OS refuses to start the watchdog's threads.
 pub(crate) fn enter(world: Arc<WorldMonitor>) -> WorldEntryGuard {
-    #[cfg(unix)]
     overflow::install();
     if !world.has_own_process {
         watchdog::start();
@@ -156,9 +154,8 @@ pub(crate) fn enter(world: Arc<WorldMonitor>) -> WorldEntryGuard {
     assert!(CURRENT_MONITOR.get().is_null(), "an OS thread carries one world at a time");
     CURRENT_MONITOR.set(Arc::as_ptr(&world));
     if OS_THREAD.get() == 0 {
-        OS_THREAD.set(os_thread());
+        OS_THREAD.set(current_thread_id());
     }
-    #[cfg(unix)]
     if OWN_GUARD_PAGE.get() == (0, 0) {
         OWN_GUARD_PAGE.set(overflow::own_guard_page());
     }
@@ -181,15 +178,12 @@ pub(crate) fn start_watchdog() {
 /// Called when the calling OS thread joins the pool. From then on, a stack overflow in it is
 /// reported with the name of the thread that it runs.
 pub(crate) fn enter_pool_thread() {
-    #[cfg(unix)]
-    {
-        overflow::install();
-        OWN_GUARD_PAGE.set(overflow::own_guard_page());
-    }
-    OS_THREAD.set(os_thread());
+    overflow::install();
+    OWN_GUARD_PAGE.set(overflow::own_guard_page());
+    OS_THREAD.set(current_thread_id());
 }
 
-/// The calling OS thread's id for signals if it belongs to the pool, otherwise 0.
+/// The calling OS thread's id if it belongs to the pool, otherwise 0.
 pub(crate) fn pool_thread_id() -> usize {
     OS_THREAD.get()
 }
@@ -277,10 +271,4 @@ pub(crate) fn take_misuse() -> Option<Box<Failure>> {
 #[inline(always)]
 pub(crate) fn has_pending_misuse() -> bool {
     !PENDING_MISUSE.get().is_null()
-}
-
-/// The id for signals to this OS thread. The guard sends them only on Linux.
-#[cfg(not(target_os = "linux"))]
-fn os_thread() -> usize {
-    0
 }

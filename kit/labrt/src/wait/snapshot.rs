@@ -9,7 +9,6 @@ use super::{AwaitedLock, Site, Wait, WaitKind, WaitSlot, file_line};
 use crate::source::{Owner, from_workspace_root, owner_of};
 use crate::thread_info::{ThreadInfo, ThreadNumber};
 use crate::time::Instant;
-#[cfg(target_os = "linux")]
 use crate::world::World;
 
 /// The maximum delay before a woken thread runs.
@@ -73,7 +72,6 @@ pub(super) fn snapshot_threads(threads: &[Arc<ThreadInfo>]) -> Vec<ThreadSnapsho
 }
 
 /// The number of threads in the world that wait for this one, directly or indirectly.
-#[cfg(target_os = "linux")]
 pub(crate) fn count_awaiting(world: &Arc<World>, info: &ThreadInfo) -> usize {
     let snapshots = snapshot_threads(&world.threads());
     snapshots

@@ -12,7 +12,6 @@ use crate::sim::guard::foreign_threads::may_have_unknown_threads;
 use crate::thread_info::{ThreadInfo, ThreadNumber};
 use crate::wait::describe_lasting_cycle;
 
-#[cfg(target_os = "linux")]
 mod endless_loops;
 
 /// The time between two checks.
@@ -28,7 +27,6 @@ pub(super) struct HangDetector {
     waits: Option<Vec<(ThreadNumber, u64)>>,
     /// The number of checks for which they have been the same.
     unchanged_checks: u32,
-    #[cfg(target_os = "linux")]
     endless_loops: endless_loops::EndlessLoopDetector,
 }
 
@@ -42,7 +40,6 @@ impl HangDetector {
             } else if self.check_standstill(&threads) {
                 "no thread can run, and none waits for a timeout"
             } else {
-                #[cfg(target_os = "linux")]
                 self.endless_loops.check(world, &threads);
                 return;
             };
@@ -56,13 +53,8 @@ impl HangDetector {
 
     /// Notes which threads are in an endless loop when the time limit has passed.
     pub(super) fn check_at_time_limit(&mut self, world: &Arc<World>) {
-        #[cfg(target_os = "linux")]
-        {
-            self.endless_loops.lower_limit();
-            self.endless_loops.check(world, &world.threads());
-        }
-        #[cfg(not(target_os = "linux"))]
-        let _ = world;
+        self.endless_loops.lower_limit();
+        self.endless_loops.check(world, &world.threads());
     }
 
     /// Has every thread been waiting for another one for a while? Threads that only observe never

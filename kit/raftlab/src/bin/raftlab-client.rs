@@ -7,7 +7,9 @@ use lexopt::ValueExt;
 use log::LevelFilter;
 use raftlab::bench::{self, Load};
 use raftlab::command_line::{CommandLine, Setter::WithValue};
-use raftlab::program::{DEFAULT_TIMEOUT, exit_with_error, log_to_stderr, run_with_timeout};
+use raftlab::program::{
+    DEFAULT_TIMEOUT, exit_with_error, log_to_stderr, prepare_system, run_with_timeout,
+};
 use raftlab::{ClusterClient, Config, status_screen};
 use std::path::PathBuf;
 use std::process::exit;
@@ -45,6 +47,7 @@ struct Arguments {
 }
 
 fn main() {
+    prepare_system();
     let load = Load { clients: 50, duration: Duration::from_secs(10), value_bytes: 100 };
     let defaults = Arguments { config: None, load, timeout: DEFAULT_TIMEOUT };
     let (arguments, words) = COMMAND_LINE.parse_with_operands(defaults, is_key_or_value);

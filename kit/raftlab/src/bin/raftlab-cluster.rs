@@ -3,6 +3,7 @@
 
 #![forbid(unsafe_code)]
 
+use labos::signal::{SIGHUP, SIGINT, SIGTERM};
 use labrt::rand::entropy;
 use labrt::sync::Mutex;
 use labrt::thread;
@@ -13,11 +14,11 @@ use raftlab::command_line::{
     Setter::{Flag, WithValue},
 };
 use raftlab::local_cluster::LocalCluster;
-use raftlab::program::{exit_on_signal, exit_with_error, run_with_timeout};
+use raftlab::program::{exit_on_signal, exit_with_error, prepare_system, run_with_timeout};
 use raftlab::status_screen::{self, PinnedLines};
 use raftlab::{ClusterClient, Config, bench, chaos};
+#[cfg(unix)]
 use rustix::process::{Signal, kill_current_process_group};
-use signal_hook::consts::{SIGHUP, SIGINT, SIGTERM};
 use std::fs;
 use std::io::{self, BufRead, IsTerminal, Write};
 use std::path::PathBuf;
@@ -75,6 +76,7 @@ struct Arguments {
 }
 
 fn main() {
+    prepare_system();
     let arguments =
         parse_arguments().unwrap_or_else(|problem| COMMAND_LINE.exit_with_usage(problem));
     // The servers end with this program, because their standard input closes.
@@ -83,6 +85,7 @@ fn main() {
             PinnedLines::release();
         }
         // Resume stopped servers, so that they notice the end of their input.
+        #[cfg(unix)]
         let _ = kill_current_process_group(Signal::CONT);
         128 + signal
     });

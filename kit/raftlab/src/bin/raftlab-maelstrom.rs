@@ -4,17 +4,18 @@
 
 #![forbid(unsafe_code)]
 
+use labos::signal::{SIGHUP, SIGINT, SIGTERM};
 use labrt::time::Duration;
 use labrt::world::{self, Options};
 use lexopt::ValueExt;
 use log::LevelFilter;
 use raftlab::command_line::{CommandLine, Setter::WithValue};
 use raftlab::maelstrom::{self, workbench};
-use raftlab::program::{exit_on_signal, exit_with_error, log_to_stderr};
-use signal_hook::consts::{SIGHUP, SIGINT, SIGTERM};
+use raftlab::program::{exit_on_signal, exit_with_error, log_to_stderr, prepare_system};
 use std::env;
 use std::fs::File;
 use std::io;
+#[cfg(unix)]
 use std::os::fd::AsFd;
 use std::process::exit;
 
@@ -32,6 +33,7 @@ const COMMAND_LINE: CommandLine<workbench::TestOptions> = CommandLine {
 };
 
 fn main() {
+    prepare_system();
     let test = test_to_run();
     log_to_stderr(LevelFilter::Info, true);
     if test.is_some() {
@@ -75,10 +77,16 @@ fn main() {
 
 /// Reserves standard output for messages. Other output, such as that of a student's `println!`,
 /// goes to standard error from now on.
+#[cfg(unix)]
 fn reserve_stdout() -> io::Result<File> {
     let output = io::stdout().as_fd().try_clone_to_owned()?;
     rustix::stdio::dup2_stdout(io::stderr())?;
     Ok(File::from(output))
+}
+
+#[cfg(windows)]
+fn reserve_stdout() -> io::Result<File> {
+    Err(io::ErrorKind::Unsupported.into())
 }
 
 /// Returns the test that the command line asks for, or `None` if this program is a node.

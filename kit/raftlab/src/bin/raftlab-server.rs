@@ -2,6 +2,7 @@
 
 #![forbid(unsafe_code)]
 
+use labos::signal::{SIGINT, SIGTERM};
 use labrt::thread;
 use labrt::time::Duration;
 use labrt::world::{self, Options};
@@ -12,8 +13,7 @@ use raftlab::command_line::{
     CommandLine,
     Setter::{Flag, WithValue},
 };
-use raftlab::program::{exit_on_signal, exit_with_error, log_to_stderr};
-use signal_hook::consts::{SIGINT, SIGTERM};
+use raftlab::program::{exit_on_signal, exit_with_error, log_to_stderr, prepare_system};
 use std::io;
 use std::path::PathBuf;
 use std::process::{self, exit};
@@ -46,6 +46,7 @@ struct Arguments {
 }
 
 fn main() {
+    prepare_system();
     let Arguments { id, config, log_level, data_is_lost, ends_with_input } =
         COMMAND_LINE.parse(Arguments::default());
     let id = id.unwrap_or_else(|| COMMAND_LINE.exit_with_usage("missing --id N"));

@@ -3,13 +3,15 @@
 //! group, which is killed as a whole.
 
 use labrt::sync::Mutex;
+#[cfg(unix)]
 use rustix::process::{Pid, Signal, kill_process_group};
 use std::io;
+#[cfg(unix)]
 use std::os::unix::process::CommandExt;
 use std::process::{Child, ChildStdin, ChildStdout, Command, Stdio};
 
 /// The process groups of all running nodes, for [`kill_all_nodes`].
-static PROCESS_GROUPS: Mutex<Vec<Pid>> = Mutex::new(Vec::new());
+static PROCESS_GROUPS: Mutex<Vec<u32>> = Mutex::new(Vec::new());
 
 /// The running nodes. Dropping this ends them.
 #[derive(Default)]
@@ -17,9 +19,10 @@ pub(super) struct NodeProcesses(Vec<Child>);
 
 impl NodeProcesses {
     pub(super) fn start(&mut self, mut command: Command) -> io::Result<(ChildStdin, ChildStdout)> {
-        let command = command.stdin(Stdio::piped()).stdout(Stdio::piped()).process_group(0);
-        let mut child = command.spawn()?;
-        PROCESS_GROUPS.lock().push(Pid::from_child(&child));
+        #[cfg(unix)]
+        command.process_group(0);
+        let mut child = command.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn()?;
+        PROCESS_GROUPS.lock().push(child.id());
         let pipes = child.stdin.take().zip(child.stdout.take());
         self.0.push(child);
         Ok(pipes.expect("both are pipes"))
@@ -29,7 +32,7 @@ impl NodeProcesses {
 impl Drop for NodeProcesses {
     fn drop(&mut self) {
         for node in &mut self.0 {
-            let group = Pid::from_child(node);
+            let group = node.id();
             kill_group(group);
             let _ = node.wait();
             PROCESS_GROUPS.lock().retain(|other| *other != group);
@@ -42,9 +45,10 @@ pub fn kill_all_nodes() {
     PROCESS_GROUPS.lock().drain(..).for_each(kill_group);
 }
 
-fn kill_group(group: Pid) {
+fn kill_group(group: u32) {
     // All processes of the group may have ended already.
-    let _ = kill_process_group(group, Signal::KILL);
+    #[cfg(unix)]
+    let _ = Pid::from_raw(group as i32).map(|group| kill_process_group(group, Signal::KILL));
 }
 
 #[cfg(test)]

@@ -19,6 +19,7 @@ use std::time::Duration;
 
 use parking_lot::Mutex;
 
+use super::os_thread::current_thread_id;
 use crate::fork::ChildProcess;
 use crate::thread_info::ThreadInfo;
 
@@ -49,24 +50,6 @@ static BACKTRACE_FD: AtomicI32 = AtomicI32::new(-1);
 static COPY_PID: AtomicI32 = AtomicI32::new(0);
 /// The lab's thread that the handler has interrupted. From an `Arc`, or null.
 static INTERRUPTED_THREAD: AtomicPtr<ThreadInfo> = AtomicPtr::new(ptr::null_mut());
-
-/// The id for signals to the calling OS thread.
-pub(super) fn current_thread_id() -> usize {
-    // SAFETY: the call has no preconditions.
-    unsafe { libc::gettid() as usize }
-}
-
-/// The CPU time of this OS thread; `None` if it has ended.
-pub(crate) fn cpu_time(os_thread: usize) -> Option<Duration> {
-    // This gives the same clock as `pthread_getcpuclockid`, which would need a `pthread_t` that may
-    // no longer exist.
-    const THREAD_CPU_CLOCK: libc::clockid_t = 6;
-    let clock = !(os_thread as libc::clockid_t) << 3 | THREAD_CPU_CLOCK;
-    let mut time = libc::timespec { tv_sec: 0, tv_nsec: 0 };
-    // SAFETY: `time` is a valid place for the result.
-    let known = unsafe { libc::clock_gettime(clock, &mut time) } == 0;
-    known.then(|| Duration::new(time.tv_sec.cast_unsigned(), time.tv_nsec.try_into().unwrap_or(0)))
-}
 
 /// Interrupts the thread. Returns false if it has ended.
 fn interrupt(os_thread: usize) -> bool {

@@ -6,7 +6,7 @@
 use std::fmt::Display;
 use std::path::PathBuf;
 
-use crate::source::{Owner, from_workspace_root, owner_of};
+use crate::source::{Owner, from_workspace_root, is_absolute, owner_of, place_in_backtrace};
 
 /// The frame found in a backtrace, and the part of the backtrace worth printing.
 #[derive(Debug, Default, PartialEq, Eq)]
@@ -32,7 +32,7 @@ impl Culprit {
             Some(library) => return format!("avoid {library}: it uses the real std"),
         };
         // Paths in the workspace start at its root.
-        let is_elsewhere = self.place.as_ref().is_some_and(|place| place.starts_with('/'));
+        let is_elsewhere = self.place.as_ref().is_some_and(|place| is_absolute(place));
         let package = ours.replace('_', "-");
         let line = match is_elsewhere {
             true => format!("{ours} = {{ package = \"plain-{package}\", ... }}"),
@@ -80,7 +80,7 @@ fn culprit_in(text: &str) -> Culprit {
 fn parse_frames(text: &str) -> Vec<Frame<'_>> {
     let mut frames: Vec<Frame<'_>> = Vec::new();
     for line in text.lines() {
-        match (line.trim_start().strip_prefix("at "), frames.last_mut()) {
+        match (place_in_backtrace(line), frames.last_mut()) {
             (Some(at), Some(frame)) => {
                 frame.lines.push(line);
                 frame.place = parse_place(at);
@@ -91,9 +91,8 @@ fn parse_frames(text: &str) -> Vec<Frame<'_>> {
     frames
 }
 
-/// Splits `file:line:column`.
+/// Splits `file:line`.
 fn parse_place(at: &str) -> Option<(PathBuf, &str)> {
-    let (at, _column) = at.rsplit_once(':')?;
     let (file, line) = at.rsplit_once(':')?;
     Some((from_workspace_root(file), line))
 }
@@ -138,6 +137,20 @@ mod tests {
         assert_eq!(culprit.place, Some(format!("{file}:7")));
         assert_eq!(culprit.backtrace, text(run), "neither what it called nor who resumed it");
         culprit.advice()
+    }
+
+    #[test]
+    fn frames_of_windows_have_backslashes_and_no_column() {
+        let culprit = culprit_in(
+            r"0: std::sync::Mutex::lock
+                 at C:\Users\李\.rustup\toolchains\stable\lib\rustlib\src\rust\library\std\mutex.rs:5
+              1: rayon::collect
+                 at C:\Users\李\.cargo\registry\src\index\rayon-1.11.0\src\iter\mod.rs:6
+              2: raft::election::run
+                 at raft\src\election.rs:7",
+        );
+        assert_eq!(culprit.place.as_deref(), Some("raft/src/election.rs:7"));
+        assert_eq!(culprit.library.as_deref(), Some("rayon"));
     }
 
     #[test]

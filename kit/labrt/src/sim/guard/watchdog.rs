@@ -41,7 +41,6 @@ pub(super) fn start() {
     let limit = configured_limit();
     #[cfg(target_os = "linux")]
     super::backtrace_probe::install();
-    #[cfg(unix)]
     super::overflow::install();
     fatal::start_reporter();
     *is_started = true;
@@ -104,10 +103,7 @@ pub(super) struct Silence {
 
 impl WorldMonitor {
     fn cpu_time(&self) -> Option<Duration> {
-        #[cfg(target_os = "linux")]
-        return super::backtrace_probe::cpu_time(self.os_thread.load(Ordering::Relaxed));
-        #[cfg(not(target_os = "linux"))]
-        None
+        super::os_thread::cpu_time(self.os_thread.load(Ordering::Relaxed))
     }
 
     /// Has the heartbeat not changed for this long? `cpu_time` is that of the running thread.

@@ -1,4 +1,4 @@
-//! Finds threads that are in an endless loop. Linux only.
+//! Finds threads that are in an endless loop. Only Linux also finds the line.
 //!
 //! # Why this never accuses a correct solution
 //!
@@ -19,14 +19,12 @@
 //! does not end the test. Once the time limit has passed, less time is enough: the test has failed,
 //! and the line may say why.
 
-use std::backtrace::Backtrace;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use crate::sim::guard::backtrace_probe::{cpu_time, install, probe};
-use crate::sim::guard::culprit_frame;
+use crate::sim::guard::os_thread::cpu_time;
 use crate::sim::guard::watchdog_limit;
 use crate::thread_info::{ThreadInfo, ThreadNumber};
 use crate::wait::count_awaiting;
@@ -57,7 +55,8 @@ struct BusySample {
 
 impl Default for EndlessLoopDetector {
     fn default() -> EndlessLoopDetector {
-        install();
+        #[cfg(target_os = "linux")]
+        crate::sim::guard::backtrace_probe::install();
         EndlessLoopDetector { limit: watchdog_limit(), busy: BTreeMap::new() }
     }
 }
@@ -130,11 +129,19 @@ fn report_busy_thread(
 }
 
 /// The line that a thread is running.
+#[cfg(target_os = "linux")]
 fn place_of(info: &ThreadInfo) -> Option<String> {
+    use crate::sim::guard::{backtrace_probe::probe, culprit_frame};
+    use std::backtrace::Backtrace;
     // Makes std read the debug information in this process. Otherwise, the probe's copy would read
     // it again for each thread.
     if !crate::memory_reserve::is_released() {
         drop(Backtrace::force_capture().to_string());
     }
     culprit_frame(&probe(info.os_thread()).backtrace?).place
+}
+
+#[cfg(not(target_os = "linux"))]
+fn place_of(_: &ThreadInfo) -> Option<String> {
+    None
 }

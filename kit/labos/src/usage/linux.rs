@@ -1,21 +1,11 @@
-//! The CPU usage of this process and of all others, as Linux reports it.
+//! The CPU usage of this process and of all others, as Linux reports it. macOS lacks these files.
 
+use super::CpuUsage;
 use std::fs;
-
-/// Time on the cores that this process may run on, in the system's ticks.
-#[derive(Clone, Copy, Debug, Default, PartialEq)]
-pub(super) struct CpuUsage {
-    /// All time, including idle time.
-    pub(super) total: u64,
-    /// Time used by any process, or taken from this machine by its host.
-    pub(super) busy: u64,
-    /// Time used by this process.
-    pub(super) own: u64,
-}
 
 impl CpuUsage {
     /// The times up to now, or `None` if the system does not report them.
-    pub(super) fn now() -> Option<CpuUsage> {
+    pub fn now() -> Option<CpuUsage> {
         let read = |path| fs::read_to_string(path).ok();
         let [stat, status, own] = ["/proc/stat", "/proc/self/status", "/proc/self/stat"].map(read);
         CpuUsage::of(&stat?, &status?, &own?)
@@ -38,19 +28,6 @@ impl CpuUsage {
             }
         }
         (cores.total > 0).then_some(cores)
-    }
-
-    /// Adds the time between two readings. The system's counts of idle time may go back a little.
-    pub(super) fn add(&mut self, before: &CpuUsage, after: &CpuUsage) {
-        self.total += after.total.saturating_sub(before.total);
-        self.busy += after.busy.saturating_sub(before.busy);
-        self.own += after.own.saturating_sub(before.own);
-    }
-
-    /// The share that other processes used, from 0 to 1, or `None` if no time has passed.
-    pub(super) fn others_share(&self) -> Option<f64> {
-        let others = self.busy.saturating_sub(self.own);
-        (self.total > 0).then(|| others as f64 / self.total as f64)
     }
 }
 

@@ -79,7 +79,7 @@ fn nothing_starts_after_a_stop_or_a_kill() {
 fn no_compiler_outlives_this_program() {
     // If this program is killed, the system closes the pipe.
     let close_pipe = |running: &mut RunningChild| {
-        running.watchdog.as_mut().expect("a watchdog was asked for").stdin = None;
+        running.group.watchdog.as_mut().expect("a watchdog was asked for").stdin = None;
     };
     let (exit, rest) = ended_by(&Supervisor::with_watchdog(), NESTED, AN_HOUR, close_pipe);
     assert_eq!((exit.killed, rest.as_str()), (None, ""));
@@ -88,6 +88,6 @@ fn no_compiler_outlives_this_program() {
 #[test]
 fn a_child_gets_its_limits() {
     let mut command = shell("ulimit -t");
-    limit_resources(&mut command, Duration::from_secs(7), 4096, 1);
+    crate::process::limit_resources(&mut command, Duration::from_secs(7), 4096, 1);
     assert_eq!(run(command, AN_HOUR).1, "7\n");
 }

@@ -6,20 +6,23 @@
 //! kills it, and only before it reaps the child. Until then, the process id cannot be reused.
 
 mod collector;
+#[cfg(unix)]
+mod group;
+#[cfg(windows)]
+pub(crate) mod job;
 
 use collector::Collector;
-use rustix::io::retry_on_intr;
-use rustix::process::{Pid, Resource, Rlimit, Signal, WaitId, WaitIdOptions};
-use rustix::process::{kill_process_group, setrlimit, waitid};
+#[cfg(unix)]
+use group::{Group, exit_waiter};
+#[cfg(windows)]
+use job::{Group, exit_waiter};
 use std::collections::BTreeMap;
 use std::io::{self, Read};
-use std::os::unix::process::CommandExt;
 use std::process::{Child, Command, ExitStatus, Output, Stdio};
 use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::thread;
 use std::time::{Duration, Instant};
-use wait4::Wait4;
 
 /// How long a stopped test may take to print what its threads are waiting for.
 const STOP_GRACE: Duration = Duration::from_millis(500);
@@ -27,11 +30,6 @@ const STOP_GRACE: Duration = Duration::from_millis(500);
 /// How long the output may stay open after the child's end. A process that has left the child's
 /// group may hold it open.
 const OUTPUT_TIMEOUT: Duration = Duration::from_secs(1);
-
-/// Waits for the end of its input, and then ends its group. It must be a separate program, because
-/// it acts after this one was killed. The runner needs two signals to kill its tests.
-const WATCHDOG_SCRIPT: &str =
-    "trap '' TERM; read line; for it in 1 2; do kill -s TERM 0; sleep 1; done; kill -s KILL 0";
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum KillReason {
@@ -73,9 +71,7 @@ enum ChildEvent {
 
 struct RunningChild {
     child: Child,
-    /// The leader of the child's group, if that is not the child itself. Its input is a pipe that
-    /// only this program holds open.
-    watchdog: Option<Child>,
+    group: Group,
     events: Receiver<ChildEvent>,
 }
 
@@ -151,27 +147,19 @@ impl Supervisor {
         if children.stopped {
             return Ok(None);
         }
-        let mut watchdog = self.has_watchdog.then(start_watchdog).transpose()?;
-        let group = watchdog.as_ref().map_or(0, |it| Pid::from_child(it).as_raw_pid());
-        let child = command.process_group(group).spawn().inspect_err(|_| {
-            let _ = watchdog.as_mut().map(|it| it.kill().and_then(|()| it.wait()));
-        })?;
-        let (pid, (sender, events)) = (Pid::from_child(&child), channel());
+        let (child, group) = Group::spawn(command, self.has_watchdog)?;
+        let (sender, events) = channel();
         children.waiters.insert(child.id(), sender.clone());
+        let wait_for_exit = exit_waiter(&child)?;
         thread::spawn(move || {
-            let without_reaping = WaitIdOptions::EXITED | WaitIdOptions::NOWAIT;
-            // If this fails, reaping fails too, and reports the error.
-            let _ = retry_on_intr(|| waitid(WaitId::Pid(pid), without_reaping));
+            wait_for_exit();
             let _ = sender.send(ChildEvent::Exited);
         });
-        Ok(Some(RunningChild { child, watchdog, events }))
+        Ok(Some(RunningChild { child, group, events }))
     }
 
     fn wait(&self, running: RunningChild, limit: Option<Duration>) -> io::Result<ProcessExit> {
-        let RunningChild { mut child, watchdog, events } = running;
-        let group = Pid::from_child(watchdog.as_ref().unwrap_or(&child));
-        // The only possible error is that the group is empty.
-        let kill_group = || kill_process_group(group, Signal::KILL).unwrap_or(());
+        let RunningChild { mut child, group, events } = running;
         let (began, mut timeout, mut killed) = (Instant::now(), limit, None);
         loop {
             let event = receive_within(&events, timeout.take().unwrap_or(Duration::MAX));
@@ -185,18 +173,15 @@ impl Supervisor {
                 Some(ChildEvent::Stop) if child.stdin.take().is_some() => {
                     timeout = Some(STOP_GRACE)
                 }
-                _ => kill_group(),
+                _ => group.kill(),
             }
         }
         let wall = began.elapsed();
         self.children().waiters.remove(&child.id());
-        if limit.is_some() || watchdog.is_some() {
-            kill_group();
+        if limit.is_some() || self.has_watchdog {
+            group.kill();
         }
-        watchdog.map(|mut watchdog| watchdog.wait()).transpose()?;
-        let reaped = child.wait4()?;
-        let (cpu, peak_memory) = (reaped.rusage.utime + reaped.rusage.stime, reaped.rusage.maxrss);
-        Ok(ProcessExit { status: reaped.status, wall, cpu, peak_memory, killed })
+        Ok(ProcessExit { wall, killed, ..group.reap(child)? })
     }
 
     fn children(&self) -> MutexGuard<'_, Children> {
@@ -216,37 +201,11 @@ fn receive_within(events: &Receiver<ChildEvent>, mut left: Duration) -> Option<C
     }
 }
 
-/// Limits the CPU time, the address space and the size of files for each process that a command
-/// starts. A limit that the system refuses is skipped: macOS does not limit memory.
-#[expect(unsafe_code, reason = "std has no safe way to set a child's limits")]
-pub fn limit_resources(command: &mut Command, cpu: Duration, memory_mib: u64, file_mib: u64) {
-    let limits = [
-        (Resource::Cpu, cpu.as_secs()),
-        (Resource::As, memory_mib << 20),
-        (Resource::Fsize, file_mib << 20),
-    ];
-    let set_limits = move || {
-        for (resource, limit) in limits {
-            let _ = setrlimit(resource, Rlimit { current: Some(limit), maximum: Some(limit) });
-        }
-        Ok(())
-    };
-    // SAFETY: between fork and exec, the closure only makes system calls. It neither allocates nor
-    // takes a lock.
-    unsafe { command.pre_exec(set_limits) };
-}
-
-fn start_watchdog() -> io::Result<Child> {
-    let mut watchdog = Command::new("sh");
-    watchdog.args(["-c", WATCHDOG_SCRIPT]).process_group(0);
-    watchdog.stdin(Stdio::piped()).stdout(Stdio::null()).stderr(Stdio::null()).spawn()
-}
-
 fn read_all(pipe: Option<impl Read>) -> io::Result<Vec<u8>> {
     let mut bytes = Vec::new();
     pipe.map_or(Ok(0), |mut pipe| pipe.read_to_end(&mut bytes))?;
     Ok(bytes)
 }
 
-#[cfg(test)]
+#[cfg(all(test, unix))]
 mod tests;

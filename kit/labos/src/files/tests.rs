@@ -1,0 +1,72 @@
+//! What must be the same on every system. The sweep also runs these tests under Wine.
+
+use super::*;
+use std::path::{Path, PathBuf};
+use std::time::{Duration, UNIX_EPOCH};
+use std::{env, fs, process};
+
+/// A temporary folder with an awkward name.
+pub(crate) struct Folder(pub PathBuf);
+
+impl Folder {
+    pub fn new(name: &str) -> Folder {
+        let path = env::temp_dir().join(format!("labos 实验 {name}-{}", process::id()));
+        fs::create_dir_all(&path).expect("writable");
+        Folder(path)
+    }
+
+    pub fn write(&self, name: &str, text: &str) {
+        let file = self.0.join(name);
+        fs::create_dir_all(file.with_file_name("")).expect("writable");
+        fs::write(file, text).expect("writable");
+    }
+}
+
+impl Drop for Folder {
+    fn drop(&mut self) {
+        let _ = fs::remove_dir_all(&self.0);
+    }
+}
+
+#[test]
+fn a_link_leads_to_its_folder() {
+    let folder = Folder::new("link");
+    let link = folder.0.join("latest");
+    assert!(!through_link(&link).exists());
+    folder.write("test/run/log", "text");
+    link_folder(Path::new("test/run"), &link).expect("writable");
+    assert_eq!(fs::read(through_link(&link).join("log")).expect("readable"), b"text");
+}
+
+#[test]
+fn a_folder_with_an_open_file_moves_but_not_onto_other_files() {
+    let folder = Folder::new("move");
+    let at = |name| folder.0.join(name);
+    folder.write("run/inner/log", "text");
+    folder.write("taken/other", "");
+    fs::create_dir(at("empty")).expect("writable");
+    let _reader = fs::File::open(at("run/inner/log")).expect("readable");
+    assert!(move_folder(&at("run"), &at("taken")).is_err());
+    move_folder(&at("run"), &at("empty")).expect("the name is free");
+    assert_eq!(fs::read(at("empty/inner/log")).expect("readable"), b"text");
+}
+
+#[test]
+fn files_and_folders_get_other_times() {
+    let folder = Folder::new("times");
+    folder.write("file", "");
+    let time = UNIX_EPOCH + Duration::from_secs(1_000_000_000);
+    for path in [&folder.0.join("file"), &folder.0] {
+        set_modified(path, time).expect("writable");
+        assert_eq!(path.metadata().and_then(|it| it.modified()).ok(), Some(time));
+    }
+}
+
+#[test]
+fn paths_are_written_alike_on_every_system() {
+    let path = Path::new("raft").join("src").join("lib.rs");
+    assert_eq!(with_slashes(&path).to_str(), Some("raft/src/lib.rs"));
+    assert_eq!(as_name(&path), "raft-src-lib.rs");
+    let here = env::current_dir().expect("a test has a folder");
+    assert_eq!(canonical(Path::new(".")).ok(), Some(here));
+}

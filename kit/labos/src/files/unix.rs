@@ -1,0 +1,98 @@
+//! Files on Linux and macOS.
+
+use rustix::fs::{Access, access, statvfs};
+use std::fs::{self, File, Metadata, Permissions};
+use std::io;
+use std::os::unix::fs::{FileExt, MetadataExt, PermissionsExt, symlink};
+use std::path::{Path, PathBuf};
+use std::time::{Duration, SystemTime, UNIX_EPOCH};
+
+/// The file that forgets what is written to it.
+pub const NULL_DEVICE: &str = "/dev/null";
+
+const EXECUTE: u32 = 0o111;
+
+/// The absolute path without links, in a form that other programs understand.
+pub fn canonical(path: &Path) -> io::Result<PathBuf> {
+    path.canonicalize()
+}
+
+/// The same path with slashes, which every system accepts. The kit prints and compares this form.
+pub fn with_slashes(path: &Path) -> PathBuf {
+    path.to_owned()
+}
+
+/// A whole path as the name of one file.
+pub fn as_name(path: &Path) -> String {
+    path.to_string_lossy().replace(['/', '\\'], "-")
+}
+
+/// Makes a link to a folder, whose path is relative to the link. Only [`through_link`] follows it
+/// on every system.
+pub fn link_folder(folder: &Path, link: &Path) -> io::Result<()> {
+    symlink(folder, link)
+}
+
+/// A path of the folder behind a link.
+pub fn through_link(link: &Path) -> PathBuf {
+    link.to_owned()
+}
+
+/// Gives a program a second name, under which it can run while Cargo builds the first one again.
+pub fn link_program(program: &Path, link: &Path) -> io::Result<()> {
+    // Some file systems have no links.
+    fs::hard_link(program, link).or_else(|_| fs::copy(program, link).map(drop))
+}
+
+/// Whether a file is known to have a hard link.
+pub fn has_other_names(file: &Metadata) -> bool {
+    file.nlink() > 1
+}
+
+/// Renames a folder. The new name must be free, or that of an empty folder.
+pub fn move_folder(from: &Path, to: &Path) -> io::Result<()> {
+    fs::rename(from, to)
+}
+
+/// Checks that this user may write an existing file. The reader of a pipe does not notice.
+pub fn check_writable(file: &Path) -> io::Result<()> {
+    Ok(access(file, Access::WRITE_OK)?)
+}
+
+pub fn is_executable(file: &Path) -> bool {
+    file.metadata().is_ok_and(|file| file.mode() & EXECUTE != 0)
+}
+
+pub fn make_executable(file: &Path) -> io::Result<()> {
+    fs::set_permissions(file, Permissions::from_mode(file.metadata()?.mode() | EXECUTE))
+}
+
+/// Sets the time of a file or a folder.
+pub fn set_modified(path: &Path, time: SystemTime) -> io::Result<()> {
+    File::open(path)?.set_modified(time)
+}
+
+/// When a file was last written, renamed or given another time. A copy does not keep this time.
+pub fn changed(file: &Metadata) -> SystemTime {
+    UNIX_EPOCH + Duration::new(file.ctime().max(0) as u64, file.ctime_nsec() as u32)
+}
+
+/// A number that changes if another folder takes this one's name.
+pub fn identity(folder: &Metadata) -> u64 {
+    folder.ino()
+}
+
+pub fn write_all_at(file: &File, bytes: &[u8], offset: u64) -> io::Result<()> {
+    file.write_all_at(bytes, offset)
+}
+
+/// Waits until the names of a folder's files are on the disk.
+pub fn sync_folder(folder: &Path) -> io::Result<()> {
+    File::open(folder)?.sync_all()
+}
+
+/// How many bytes this user can still write to the disk of a folder.
+pub fn free_bytes(folder: &Path) -> io::Result<u64> {
+    let disk = statvfs(folder)?;
+    Ok(disk.f_bavail * disk.f_frsize)
+}

@@ -1,0 +1,124 @@
+//! Files on Windows.
+
+use crate::succeeded;
+use std::fs::{self, File, Metadata};
+use std::io::{self, Seek, SeekFrom, Write};
+use std::os::windows::ffi::OsStrExt;
+use std::os::windows::fs::{MetadataExt, OpenOptionsExt};
+use std::path::{Path, PathBuf};
+use std::ptr::null_mut;
+use std::time::{SystemTime, UNIX_EPOCH};
+use windows_sys::Win32::Storage::FileSystem::{
+    FILE_FLAG_BACKUP_SEMANTICS, FILE_WRITE_ATTRIBUTES, GetDiskFreeSpaceExW,
+};
+
+pub const NULL_DEVICE: &str = "NUL";
+
+/// std's function would return `\\?\C:\labs`.
+pub fn canonical(path: &Path) -> io::Result<PathBuf> {
+    dunce::canonicalize(path)
+}
+
+pub fn with_slashes(path: &Path) -> PathBuf {
+    match path.to_str() {
+        // The system takes a path with this prefix literally.
+        Some(text) if !text.starts_with(r"\\?\") => text.replace('\\', "/").into(),
+        _ => path.to_owned(),
+    }
+}
+
+pub fn as_name(path: &Path) -> String {
+    path.to_string_lossy().replace(['/', '\\', ':', '?'], "-")
+}
+
+/// The link is a file that contains the path, because a real one needs a privilege.
+pub fn link_folder(folder: &Path, link: &Path) -> io::Result<()> {
+    fs::write(link, folder.to_string_lossy().as_bytes())
+}
+
+pub fn through_link(link: &Path) -> PathBuf {
+    fs::read_to_string(link).map_or_else(|_| link.to_owned(), |folder| link.with_file_name(folder))
+}
+
+/// Copies the program, because a running one cannot be written under any of its names.
+pub fn link_program(program: &Path, link: &Path) -> io::Result<()> {
+    // Backtraces take their lines from this file, if there is one.
+    let _ = fs::copy(program.with_extension("pdb"), link.with_extension("pdb"));
+    fs::copy(program, link).map(drop)
+}
+
+pub fn has_other_names(_: &Metadata) -> bool {
+    false
+}
+
+/// A folder cannot be renamed while a file in it is open, as in a virus scanner. It is then copied.
+pub fn move_folder(from: &Path, to: &Path) -> io::Result<()> {
+    if to.exists() {
+        fs::remove_dir(to)?;
+    }
+    if fs::rename(from, to).is_err() {
+        copy_folder(from, to)?;
+        let _ = fs::remove_dir_all(from);
+    }
+    Ok(())
+}
+
+fn copy_folder(from: &Path, to: &Path) -> io::Result<()> {
+    let entries = fs::read_dir(from)?;
+    fs::create_dir(to)?;
+    for entry in entries {
+        let entry = entry?;
+        let copy = to.join(entry.file_name());
+        match entry.file_type()?.is_dir() {
+            true => copy_folder(&entry.path(), &copy)?,
+            false => _ = fs::copy(entry.path(), copy)?,
+        }
+    }
+    Ok(())
+}
+
+pub fn check_writable(file: &Path) -> io::Result<()> {
+    File::options().write(true).open(file).map(drop)
+}
+
+pub fn is_executable(_: &Path) -> bool {
+    false
+}
+
+pub fn make_executable(_: &Path) -> io::Result<()> {
+    Ok(())
+}
+
+pub fn set_modified(path: &Path, time: SystemTime) -> io::Result<()> {
+    let mut options = File::options();
+    // The flag allows folders.
+    options.access_mode(FILE_WRITE_ATTRIBUTES).custom_flags(FILE_FLAG_BACKUP_SEMANTICS);
+    options.open(path)?.set_modified(time)
+}
+
+/// Renaming does not count.
+pub fn changed(file: &Metadata) -> SystemTime {
+    file.created().ok().max(file.modified().ok()).unwrap_or(UNIX_EPOCH)
+}
+
+pub fn identity(folder: &Metadata) -> u64 {
+    folder.creation_time()
+}
+
+pub fn write_all_at(mut file: &File, bytes: &[u8], offset: u64) -> io::Result<()> {
+    file.seek(SeekFrom::Start(offset))?;
+    file.write_all(bytes)
+}
+
+/// Windows has no documented way to do this.
+pub fn sync_folder(_: &Path) -> io::Result<()> {
+    Ok(())
+}
+
+pub fn free_bytes(folder: &Path) -> io::Result<u64> {
+    let name: Vec<u16> = folder.as_os_str().encode_wide().chain([0]).collect();
+    let mut free = 0;
+    // SAFETY: the name ends with a zero, and the last two results are optional.
+    succeeded(unsafe { GetDiskFreeSpaceExW(name.as_ptr(), &mut free, null_mut(), null_mut()) })?;
+    Ok(free)
+}

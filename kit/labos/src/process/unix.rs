@@ -1,0 +1,98 @@
+//! Processes on Linux and macOS.
+
+use rustix::process::{Pid, Resource, Rlimit, Signal, kill_process, setrlimit, test_kill_process};
+use std::env;
+use std::io;
+use std::os::fd::{AsFd, OwnedFd};
+use std::os::unix::process::CommandExt;
+use std::path::Path;
+use std::process::{Child, Command, Stdio};
+use std::sync::OnceLock;
+use std::time::Duration;
+
+pub use std::os::unix::net::UnixStream as Socket;
+
+/// Whether Cargo can build a program again while it runs.
+pub const CAN_REBUILD_ITSELF: bool = true;
+
+/// Whether this user has a process with this id.
+pub fn exists(id: u32) -> bool {
+    let id = id.try_into().ok().and_then(Pid::from_raw);
+    id.is_some_and(|id| test_kill_process(id).is_ok())
+}
+
+/// The name of the machine, on which the ids of processes are unique.
+pub fn host_name() -> String {
+    rustix::system::uname().nodename().to_string_lossy().into_owned()
+}
+
+/// Lets a child end, together with the children that it supervises.
+pub fn terminate(child: &mut Child) {
+    // The child may have ended by itself.
+    let _ = kill_process(Pid::from_child(child), Signal::TERM);
+}
+
+/// Goes on as another program. Returns only if that cannot be started.
+pub fn replace_with(command: &mut Command) -> io::Error {
+    command.exec()
+}
+
+/// Ends this process, and runs none of its code.
+pub fn exit_immediately(code: i32) -> ! {
+    // SAFETY: no code of this process runs after it.
+    unsafe { libc::_exit(code) }
+}
+
+/// Sets the one function that this process calls when it exits.
+pub fn at_exit(last: fn()) {
+    static LAST: OnceLock<fn()> = OnceLock::new();
+    extern "C" fn call_last() {
+        LAST.get().inspect(|last| last());
+    }
+    LAST.get_or_init(|| last);
+    // SAFETY: the function lives as long as the process, and does not unwind.
+    unsafe { libc::atexit(call_last) };
+}
+
+/// Asks the desktop to open a page, if there is a desktop.
+pub fn open_in_browser(page: &Path) {
+    let has_desktop = ["DISPLAY", "WAYLAND_DISPLAY"].iter().any(|it| env::var_os(it).is_some());
+    let mut opener = match env::consts::OS {
+        "macos" => Command::new("open"),
+        _ if has_desktop => Command::new("xdg-open"),
+        _ => return,
+    };
+    // Ctrl-C must not end the browser.
+    opener.process_group(0).stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null());
+    let _ = opener.arg(page).spawn();
+}
+
+/// Returns a socket, and its other end as the standard input of a child.
+pub fn socket_to_child() -> io::Result<(Socket, Stdio)> {
+    let (ours, theirs) = Socket::pair()?;
+    Ok((ours, OwnedFd::from(theirs).into()))
+}
+
+/// Returns the child's end of [`socket_to_child`].
+pub fn socket_to_parent() -> io::Result<Socket> {
+    io::stdin().as_fd().try_clone_to_owned().map(Socket::from)
+}
+
+/// Limits the CPU time, the address space and the size of files for each process that a command
+/// starts. A limit that the system refuses is skipped: macOS does not limit memory.
+pub fn limit_resources(command: &mut Command, cpu: Duration, memory_mib: u64, file_mib: u64) {
+    let limits = [
+        (Resource::Cpu, cpu.as_secs()),
+        (Resource::As, memory_mib << 20),
+        (Resource::Fsize, file_mib << 20),
+    ];
+    let set_limits = move || {
+        for (resource, limit) in limits {
+            let _ = setrlimit(resource, Rlimit { current: Some(limit), maximum: Some(limit) });
+        }
+        Ok(())
+    };
+    // SAFETY: between fork and exec, the closure only makes system calls. It neither allocates nor
+    // takes a lock.
+    unsafe { command.pre_exec(set_limits) };
+}
