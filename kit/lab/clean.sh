@@ -15,7 +15,7 @@ profiles=$(sed -n 's/^\[profile\.\([A-Za-z0-9_-]*\)\].*/\1/p' Cargo.toml 2>/dev/
 written='.future-incompat-report.json .rustc_info.json .rustdoc_fingerprint.json api.txt book
 	check.json checks cluster-bench course doc flycheck* json-rustdoc mdbook oldest originals
 	package packages pictures planted planted.rs reached.json refuse.c refuse.so releases
-	stand-ins tmp valgrind'
+	stand-ins systems tmp valgrind'
 
 # `make grade` accepts almost any folder as OUT. Only the grades of the kit's own check can go.
 has_grades() {

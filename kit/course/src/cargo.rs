@@ -1,5 +1,6 @@
 //! Starts Cargo from a program that Cargo itself may have started, and explains a full disk.
 
+use crate::CLEAN;
 use serde_json::Value;
 use std::env;
 use std::path::{Path, PathBuf};
@@ -40,6 +41,6 @@ pub fn full_disk_message(target: &Path) -> Option<String> {
     let mib = labos::files::free_bytes(target).ok()? >> 20;
     let target = target.display();
     (mib < 64).then(|| {
-        format!("the disk is full ({mib} MiB free in {target}): free some space, or run make clean")
+        format!("the disk is full ({mib} MiB free in {target}): free some space, or run {CLEAN}")
     })
 }

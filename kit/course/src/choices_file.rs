@@ -23,6 +23,9 @@ pub struct ChoicesHeader {
     pub seed: u64,
     /// The version of the kit. Another version may order events differently.
     pub kit: String,
+    /// Such as `x86_64`. The order of a large `HashMap` depends on it. Older files lack it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub processor: Option<String>,
     /// The simulation settings, with the names that they have in the environment.
     pub settings: BTreeMap<String, String>,
     /// The seed of the original failure, if this run is a smaller version of it.
@@ -49,6 +52,7 @@ impl ChoicesHeader {
             test: test.to_owned(),
             seed,
             kit: version(),
+            processor: Some(std::env::consts::ARCH.to_owned()),
             settings: settings.collect(),
             shrunk_from: None,
             scenario: None,

@@ -2,7 +2,7 @@
 //! as `make TARGET NAME...`. The names are those of the settings on make's command line. The values
 //! of all settings are in the environment.
 
-use crate::TestRequest;
+use crate::{MAKE, TestRequest};
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::env;
@@ -174,7 +174,7 @@ fn unknown_setting_notice(name: &str) -> Option<String> {
     let is_close = |known: &&str| distance(known) <= usize::from(known.len() > 3);
     let advice = match Make::settings().filter(is_close).min_by_key(distance) {
         Some(known) => format!("did you mean {known}?"),
-        None => String::from("`make help-all` lists the settings"),
+        None => format!("`{MAKE} help-all` lists the settings"),
     };
     Some(format!("NOTICE: unknown setting {name} is ignored; {advice}"))
 }

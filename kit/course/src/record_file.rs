@@ -27,6 +27,9 @@ pub struct RecordHeader {
     pub seed: u64,
     /// The version of the kit. Another version may do other operations.
     pub kit: String,
+    /// Such as `x86_64`. The order of a large `HashMap` depends on it. Older files lack it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub processor: Option<String>,
     /// The settings that affect the run, with the names that they have in the environment.
     pub settings: BTreeMap<String, String>,
     /// `None` if the process was aborted or stopped.
@@ -73,6 +76,7 @@ impl RecordHeader {
             test: test.to_owned(),
             seed,
             kit: version(),
+            processor: Some(std::env::consts::ARCH.to_owned()),
             settings: settings.collect(),
             outcome: None,
             is_full: false,

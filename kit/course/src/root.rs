@@ -34,10 +34,11 @@ fn first_root(mut places: impl Iterator<Item = PathBuf>) -> Option<PathBuf> {
     places.find_map(|place| place.ancestors().find(is_root).map(Path::to_owned))
 }
 
-/// Reads a file of the tree. The error names the file.
+/// Reads a text of the tree, without the carriage returns of Windows. The error names the file.
 pub(crate) fn read(path: impl AsRef<Path>) -> Result<String, String> {
     let file = root().join(path);
-    fs::read_to_string(&file).map_err(|error| format!("cannot read {}: {error}", file.display()))
+    let text = fs::read_to_string(&file).map(|text| text.replace("\r\n", "\n"));
+    text.map_err(|error| format!("cannot read {}: {error}", file.display()))
 }
 
 #[test]

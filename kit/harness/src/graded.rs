@@ -39,7 +39,8 @@ pub use test::{Limits, ScenarioResult};
 
 use crate::process;
 use course::{
-    Edition, InvalidRequest, Mode, Role, Run, RunRecord, RunVerdict, TestRequest, Titles,
+    Edition, InvalidRequest, MAKE, Mode, Part, Role, Run, RunRecord, RunVerdict, TestRequest,
+    Titles,
 };
 use std::panic::Location;
 use std::path::Path;
@@ -81,20 +82,27 @@ fn grade(source: &Path, scenario: Scenario) {
         let undecided = if run.verdict == RunVerdict::Undecided { "undecided: " } else { "" };
         let again = match &run.record {
             Some(RunRecord::Kept { file }) => {
-                format!("make replay RECORD={}{}", file.display(), edition.setting())
+                format!(
+                    "{MAKE} replay RECORD={}{}",
+                    course::path_in_command(file),
+                    edition.setting()
+                )
             }
-            _ => format!(
-                "{}{}cargo test -p {} --test {} -- --exact {function}\n  \
-                 report   make {} TEST={} SEED={}{}",
-                settings_of(mode, run.seed),
-                (edition.setting() + " ").trim_start(),
-                part.package,
-                part.binary,
-                if mode == Mode::Sim { "replay" } else { "test" },
-                test.name,
-                run.seed,
-                edition.setting(),
-            ),
+            _ => {
+                let Part { package, binary, .. } = part;
+                let cargo =
+                    format!("cargo test -p {package} --test {binary} -- --exact {function}");
+                let mut variables = variables_of(mode, run.seed);
+                variables.extend(edition.variable());
+                format!(
+                    "{}\n  report   {MAKE} {} TEST={} SEED={}{}",
+                    labos::shell::with_variables(&variables, &cargo),
+                    if mode == Mode::Sim { "replay" } else { "test" },
+                    test.name,
+                    run.seed,
+                    edition.setting(),
+                )
+            }
         };
         let what = run.what.as_deref().unwrap_or("no reason is known");
         panic!("{}: {undecided}{what}\n  again    {again}", test.name);
@@ -105,9 +113,9 @@ pub fn test_name() -> String {
     std::thread::current().name().expect("libtest names its threads").to_owned()
 }
 
-/// The settings that run a test again, as typed into a shell: `MODE=sim LAB_SEED=417 `.
-fn settings_of(mode: Mode, seed: u64) -> String {
-    format!("MODE={mode} LAB_SEED={seed} ")
+/// The variables that run a test again.
+fn variables_of(mode: Mode, seed: u64) -> Vec<(&'static str, String)> {
+    vec![("MODE", mode.to_string()), ("LAB_SEED", seed.to_string())]
 }
 
 /// Runs the calling `#[test]` function in its own process. The parent always returns. The child

@@ -1,7 +1,8 @@
 //! Reads the command line of `lab` and the settings in the environment.
 
+use crate::exit::CommandError;
 pub use arguments::TestArguments;
-use course::Make;
+use course::{MAKE, Make};
 pub use files::{ExplainArguments, ExportFormat, LogArguments, ShownRun};
 pub use help::{overview, page};
 use lexopt::prelude::{Long, Short, Value};
@@ -20,6 +21,7 @@ mod options;
 mod parsed;
 mod place;
 mod stress;
+mod without_make;
 
 #[derive(Debug, PartialEq)]
 pub enum Command {
@@ -110,9 +112,12 @@ pub type UsageError = lexopt::Error;
 
 /// Returns the words after `lab`. If the Makefile started the runner, returns the words that its
 /// target and its settings stand for.
-pub fn words() -> Result<Vec<OsString>, String> {
+pub fn words() -> Result<Vec<OsString>, CommandError> {
     let words: Vec<OsString> = std::env::args_os().skip(1).collect();
-    Make::forwarded(&words).map_or(Ok(words), make::line)
+    if let Some(mut command) = without_make::forwarded(&words)? {
+        return Err(labos::process::replace_with(&mut command).into());
+    }
+    Ok(Make::forwarded(&words).map_or(Ok(words), make::line)?)
 }
 
 /// Reads the words after `lab`, and the settings in the environment.
@@ -139,7 +144,7 @@ pub fn parse(words: impl IntoIterator<Item = OsString>) -> Result<Command, Usage
         Some("hunt") => stress::hunt(read(Some(Subcommand::Hunt))?).map(Command::Hunt),
         Some("keep") => match read(None)?.words()?.as_slice() {
             [name] => Ok(Command::Keep(name.clone())),
-            _ => usage_error("keep needs one name, as in make keep NAME=late-request"),
+            _ => usage_error(&format!("keep needs one name, as in {MAKE} keep NAME=late-request")),
         },
         Some("merge") => stress::merge(read(Some(Subcommand::Merge))?),
         Some("watch") => {
@@ -168,9 +173,6 @@ pub fn parse(words: impl IntoIterator<Item = OsString>) -> Result<Command, Usage
         Some("upgrade") => without_arguments(parser, Command::Upgrade),
         Some("linear") => Ok(Command::Linear(parser.raw_args()?.collect())),
         Some("cluster") => Ok(Command::Cluster(parser.raw_args()?.collect())),
-        Some(of_staff @ ("handout" | "check-course")) => {
-            Err(format!("{of_staff} is a command for staff: make {of_staff}").into())
-        }
         _ => Err(format!("no such command: {}", command.display()).into()),
     }
 }

@@ -2,6 +2,8 @@
 //! neither the points nor the exit code.
 
 use crate::text::printable;
+use course::MAKE;
+use labos::files::with_slashes;
 use restrictions::{Finding, MAX_SOURCE_BYTES, MAX_SOURCE_FILES, Problem};
 use serde::Serialize;
 use std::path::Path;
@@ -23,7 +25,7 @@ pub fn first_warnings(findings: &[Finding]) -> String {
     let mut lines: Vec<String> = findings.iter().map(line).collect();
     if lines.len() > SUMMARY_LINES {
         let more = lines.split_off(SUMMARY_LINES - 1).len();
-        lines.push(format!("  ... and {more} more; `make next` lists all\n"));
+        lines.push(format!("  ... and {more} more; `{MAKE} next` lists all\n"));
     }
     if lines.is_empty() { String::new() } else { heading(findings).to_owned() + &lines.concat() }
 }
@@ -37,6 +39,7 @@ fn heading(findings: &[Finding]) -> &'static str {
 
 fn line(Finding { file, line, problem }: &Finding) -> String {
     let line = line.map(|line| format!(":{line}")).unwrap_or_default();
+    let file = with_slashes(file);
     format!("  {}\n", printable(&format!("{}{line}: {}", file.display(), describe(problem).1)))
 }
 
@@ -77,7 +80,7 @@ pub struct WarningJson {
 
 impl From<&Finding> for WarningJson {
     fn from(Finding { file, line, problem }: &Finding) -> WarningJson {
-        let ((id, what), file) = (describe(problem), file.display().to_string());
+        let ((id, what), file) = (describe(problem), with_slashes(file).display().to_string());
         WarningJson { id, file, line: *line, refused: problem.is_refused(), what }
     }
 }

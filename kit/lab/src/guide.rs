@@ -48,6 +48,7 @@ impl Page {
     fn in_folder(folder: &str, part: &Part) -> Option<Page> {
         let path = edition().page_of(part, folder)?;
         let text = edition().read_page(&path).inspect_err(|why| eprintln!("NOTICE: {why}")).ok()?;
+        let text = course::advised(&text);
         Some(Page { path: path.display().to_string(), part: part.in_course().to_owned(), text })
     }
 

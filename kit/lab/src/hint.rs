@@ -16,7 +16,7 @@ use crate::steps::{check_number, with_tasks};
 use crate::tasks::{Task, open, workspace};
 use crate::text::wrapped;
 use crate::watch::save_times;
-use course::{Cause, Course, Part, Run, RunVerdict, Test};
+use course::{Cause, Course, MAKE, Part, Run, RunVerdict, Test};
 use explain::Language;
 use std::slice::from_ref;
 use textwrap::core::display_width;
@@ -85,7 +85,7 @@ fn hint(
     };
     let name = &test.name;
     let failure = progress.failure_of(name).unwrap_or_default();
-    let command = |level: u32, shows| format!("make hint TEST={name} LEVEL={level}   {shows}");
+    let command = |level: u32, shows| format!("{MAKE} hint TEST={name} LEVEL={level}   {shows}");
     let (text, next) = match level {
         1 => (
             test_description(page, part, test, language)

@@ -24,7 +24,7 @@ use crate::session::{BuildOutput, RunEvent, RunLoop, Session, selected};
 use crate::stress::{code_version, lock_folder, setup};
 use crate::tasks::workspace;
 use crate::text::counted;
-use course::{Course, Run, RunVerdict};
+use course::{Course, MAKE, Run, RunVerdict};
 use std::fs;
 use std::time::{Duration, Instant};
 
@@ -172,7 +172,7 @@ fn describe_shrinking(shrunk: &ShrunkScenario, began: Instant, width: usize) -> 
     if *tried_seeds > 0 {
         lines.add("fails", &format!("in {failed_seeds} of {}", counted(tried_seeds, "seed")));
     }
-    lines.command("keep", "make keep NAME=my-bug");
+    lines.command("keep", &format!("{MAKE} keep NAME=my-bug"));
     lines.text()
 }
 
@@ -183,7 +183,7 @@ fn passed_advice(built: &BuildOutput, results: &Results) -> String {
     }
     match (results.first_missing_run(), results.setup.asked.as_slice(), results.share) {
         (seed, [target], RunShare::WHOLE) if seed < u32::MAX.into() => {
-            format!("more  make {target} SEED={seed} FOR=10m continues with the next scenarios\n")
+            format!("more  {MAKE} {target} SEED={seed} FOR=10m continues with the next scenarios\n")
         }
         _ => String::new(),
     }

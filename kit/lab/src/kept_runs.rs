@@ -5,6 +5,7 @@ use crate::run::artifacts::Artifacts;
 use crate::run::artifacts::RunId;
 use crate::run::cargo::Cargo;
 use crate::run::interrupt::Interrupt;
+use course::MAKE;
 use std::fs;
 use std::path::{Path, PathBuf};
 
@@ -44,7 +45,8 @@ pub fn latest_test_and_run() -> Option<(String, String)> {
 
 pub fn latest() -> Result<PathBuf, CommandError> {
     let latest = Artifacts::latest_in(&folder()?);
-    let nothing =
-        course::translated("there is no failure to show: run tests first, as in make sim-2A");
+    let nothing = course::translated(&format!(
+        "there is no failure to show: run tests first, as in {MAKE} sim-2A"
+    ));
     if latest.exists() { Ok(latest) } else { Err(nothing.into()) }
 }

@@ -10,7 +10,7 @@ use crate::report::{stress as report, terminal};
 use crate::run::results::{Results, RunSetup, TestResults};
 use crate::run::share::RunShare;
 use crate::text::printable;
-use course::Mode;
+use course::{MAKE, Mode};
 use std::path::{Path, PathBuf};
 
 const MAX_LISTED_SHARES: usize = 20;
@@ -117,8 +117,8 @@ fn unfinished_share_lines(whole: &Results) -> Vec<String> {
     let line = |share| {
         let asked = asked.join(" ");
         format!(
-            "share {share} is missing or unfinished: make {command} TEST=\"{asked}\"{number}{seed}\
-             {mode}{settings} SHARD={share} JSON=file"
+            "share {share} is missing or unfinished: {MAKE} {command} TEST=\"{asked}\"{number}\
+             {seed}{mode}{settings} SHARD={share} JSON=file"
         )
     };
     let mut lines: Vec<String> =

@@ -8,7 +8,7 @@ use crate::progress::{Last, Progress};
 use crate::report::terminal;
 use crate::tasks::{Task, crates_with_stale_allow, open, workspace};
 use crate::text::{counted, printable, wrapped};
-use course::{Course, Part};
+use course::{Course, MAKE, Part};
 
 const INDENT: &str = "      ";
 
@@ -44,7 +44,7 @@ fn overview(course: &Course, position: &Position, progress: &Progress, open: &[T
         Need::Nothing if !is_done(&following) => {
             let what = format!("{} is done", position.part.name);
             let goes_on = format!("goes on with {}", following.name);
-            paragraph("next  ", &what) + &ways(&[("make watch", &goes_on)])
+            paragraph("next  ", &what) + &ways(&[(&format!("{MAKE} watch"), &goes_on)])
         }
         _ => advice(position, progress),
     };
@@ -67,7 +67,7 @@ fn done_line(done: &[&Part], progress: &Progress) -> String {
 pub fn advice(position: &Position, progress: &Progress) -> String {
     let name = &position.part.name;
     let page = Page::of(position.part).map(|page| page.path).unwrap_or_default();
-    let finish = format!("make finish-{name}");
+    let finish = format!("{MAKE} finish-{name}");
     let (what, rest) = match &position.need {
         Need::Step(number) => return step_advice::describe(&position.steps, *number),
         Need::Fix(test) => return failure_advice("next  ", test, progress),
@@ -81,7 +81,7 @@ pub fn advice(position: &Position, progress: &Progress) -> String {
         ),
         Need::Tests => (
             format!("{name}, {}", position.part.title),
-            ways(&[("make watch", "runs its tests"), (&page, "explains the part")]),
+            ways(&[(&format!("{MAKE} watch"), "runs its tests"), (&page, "explains the part")]),
         ),
         Need::Finish => (
             format!("{name} passes, but a few runs find few bugs"),
@@ -89,7 +89,10 @@ pub fn advice(position: &Position, progress: &Progress) -> String {
         ),
         Need::Nothing => (
             String::from("everything is done"),
-            ways(&[(&course::translated("make stress-2 FOR=1h"), "keeps testing your Raft")]),
+            ways(&[(
+                &course::translated(&format!("{MAKE} stress-2 FOR=1h")),
+                "keeps testing your Raft",
+            )]),
         ),
     };
     paragraph("next  ", &what) + &rest
@@ -97,7 +100,7 @@ pub fn advice(position: &Position, progress: &Progress) -> String {
 
 fn failure_advice(label: &str, test: &str, progress: &Progress) -> String {
     let Some(Last::Failed { what, again, .. }) = progress.of(test) else { return String::new() };
-    let hint = format!("make hint TEST={test}");
+    let hint = format!("{MAKE} hint TEST={test}");
     paragraph(label, &format!("fix {test} ({})", printable(what)))
         + &ways(&[(again, "reproduces the failure"), (&hint, "shows what the guide says")])
 }

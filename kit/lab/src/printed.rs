@@ -5,7 +5,7 @@ use crate::cli::TestArguments;
 use crate::run::artifacts::LOG_FILE;
 use crate::run::results::Results;
 use crate::text::{counted, printable, without_controls};
-use course::{PRINTED_TOPIC, Run, RunVerdict};
+use course::{MAKE, PRINTED_TOPIC, Run, RunVerdict};
 use std::fs;
 
 /// Returns the printed lines if the user has asked for them. Otherwise, if a run that passed has
@@ -37,7 +37,7 @@ fn lines(test: &str, run: &Run) -> Option<String> {
 fn advice(test: &str, run: &Run) -> String {
     let command = match (&run.simulated, &run.files) {
         (None, None) => format!("cargo lab test {test} --nocapture"),
-        _ => format!("make log TEST={test} SEED={}", run.seed),
+        _ => format!("{MAKE} log TEST={test} SEED={}", run.seed),
     };
     let count = usize::try_from(run.printed_lines).unwrap_or(usize::MAX);
     format!("\nyour code printed {}; see: {command}\n", counted(count, "line"))

@@ -9,7 +9,7 @@ use crate::run::reproduce::command_to_reproduce;
 use crate::run::results::Results;
 use crate::select::SelectedTest;
 use crate::tasks::workspace;
-use course::{Cause, Mode, Part, Run, RunVerdict, edition, legacy};
+use course::{Cause, MAKE, Mode, Part, Run, RunVerdict, edition, legacy};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::fs;
@@ -155,7 +155,7 @@ impl Progress {
     fn note_failure(&mut self, selected: &SelectedTest, run: &Run) -> Last {
         let name = &selected.test.name;
         let again = command_to_reproduce(selected, run);
-        if again == format!("make replay TEST={name} SEED={}{}", run.seed, edition().setting()) {
+        if again == format!("{MAKE} replay TEST={name} SEED={}{}", run.seed, edition().setting()) {
             self.rare_failures.remove(name);
         } else {
             self.rare_failures.insert(name.clone(), code_of(selected.part));

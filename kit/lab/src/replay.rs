@@ -28,9 +28,10 @@ use crate::session::Session;
 use crate::test::test;
 use crate::text::{after, counted, labelled, short, without_controls};
 use course::{
-    ChoicesFile, ChoicesHeader, Course, Mode, RecordFile, Run, RunVerdict, SeedLog, Seeds,
+    ChoicesFile, ChoicesHeader, Course, MAKE, Mode, RecordFile, Run, RunVerdict, SeedLog, Seeds,
     TestRequest,
 };
+use std::env::consts::ARCH;
 use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
@@ -45,17 +46,17 @@ const SHRINK_RESULT_FILES: [&str; 2] = [SHRUNK_FILE, PASSING_FILE];
 pub const SHRUNK_FILE: &str = "shrunk.json";
 
 fn usage_error() -> CommandError {
-    CommandError::from(course::translated(
-        "replay needs one test and its seed: make replay TEST=figure_8_2c SEED=417 (without them, \
-         it replays the last failure)",
-    ))
+    CommandError::from(course::translated(&format!(
+        "replay needs one test and its seed: {MAKE} replay TEST=figure_8_2c SEED=417 (without \
+         them, it replays the last failure)"
+    )))
 }
 
 fn no_failure_error() -> CommandError {
-    CommandError::from(course::translated(
-        "no failure has been recorded yet: run tests first, as in make sim-2A, or name a test and \
-         its seed, as in make replay TEST=figure_8_2c SEED=417",
-    ))
+    CommandError::from(course::translated(&format!(
+        "no failure has been recorded yet: run tests first, as in {MAKE} sim-2A, or name a test \
+         and its seed, as in {MAKE} replay TEST=figure_8_2c SEED=417"
+    )))
 }
 
 pub fn replay(course: &Course, arguments: &TestArguments) -> Result<Exit, CommandError> {
@@ -153,7 +154,8 @@ impl Replay<'_> {
         let kept = built.artifacts.replace(files, &which)?;
         (run.files, run.number, run.needs_choices) = (Some(kept), 1, is_smaller);
         let followed = runner.request.follow.as_deref().and_then(|it| ChoicesFile::read(it).ok());
-        let versions = followed.map(|file| version_line(&file.header.kit)).unwrap_or_default();
+        let origin = |it: ChoicesFile| origin_lines(&it.header.kit, it.header.processor.as_deref());
+        let versions = followed.map(origin).unwrap_or_default();
         let summary = final_summary(&run, earlier_hash) + &versions;
         let is_whole = runner.request.log_filter.is_some();
         let log = run.files.as_deref().map(|kept| log_to_print(&kept.join(LOG_FILE), is_whole));
@@ -248,13 +250,20 @@ fn shrunk_scenario(choices: &Path, header: &ChoicesHeader) -> Result<PathBuf, Co
     Ok(labos::files::canonical(&file).map_err(missing)?)
 }
 
-/// Returns a line with both versions, if another version has written a record.
-fn version_line(written_by: &str) -> String {
+/// Says how the kit and the processor that wrote a record differ from these. Either may be the
+/// reason why a replay goes another way.
+fn origin_lines(kit: &str, processor: Option<&str>) -> String {
+    let mut lines = String::new();
     let ours = course::version();
-    if written_by == ours {
-        return String::new();
+    if kit != ours {
+        lines += &labelled("version", &format!("the record is of {kit}, and this kit is {ours}"));
     }
-    labelled("version", &format!("the record is of {written_by}, and this kit is {ours}"))
+    if let Some(other) = processor.filter(|it| *it != ARCH) {
+        lines +=
+            &labelled("machine", &format!("the record is of {other}, and this is {ARCH}, where"));
+        lines += &labelled("", "a large HashMap or HashSet has another order; a BTreeMap has not");
+    }
+    lines
 }
 
 /// Returns the test and the seed of the last failure, if it happened on real threads. If `words`
@@ -304,7 +313,7 @@ fn earlier_failure_note(test: &str, before: &Run) -> String {
     if !before.is_reported() {
         return String::new();
     }
-    let others = format!("passes; make sim TEST={test} tries other seeds");
+    let others = format!("passes; {MAKE} sim TEST={test} tries other seeds");
     labelled("before", &before.in_brief()) + &labelled("now", &others)
 }
 

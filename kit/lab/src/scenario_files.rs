@@ -5,7 +5,7 @@ use crate::exit::CommandError;
 use crate::kept_runs;
 use crate::run::artifacts::{RUNNING_PREFIX, cannot_write};
 use crate::text::{printable, short};
-use course::{Course, SortedMap, SortedSet, edition, our_part, sorted};
+use course::{Course, MAKE, SortedMap, SortedSet, edition, our_part, sorted};
 use scenario::{Part, Scenario};
 use std::fs::{self, File};
 use std::io::{self, ErrorKind, Read, Write};
@@ -303,8 +303,9 @@ pub fn keep(course: &Course, name: &str, workspace: &Path) -> Result<String, Com
     check_name(course, name)?;
     let last = last_failed_scenario()?;
     let (Ok(text), Ok(scenario)) = (fs::read(&last), read(&last)) else {
-        let nothing =
-            course::translated("nothing to keep: a hunt must fail first, as in make hunt-2B");
+        let nothing = course::translated(&format!(
+            "nothing to keep: a hunt must fail first, as in {MAKE} hunt-2B"
+        ));
         return Err(nothing.into());
     };
     let (folder, part) = (workspace.join(edition().own(FOLDER)), scenario.part.name);
@@ -313,8 +314,8 @@ pub fn keep(course: &Course, name: &str, workspace: &Path) -> Result<String, Com
     fs::create_dir_all(&folder).map_err(|error| cannot_write(&folder, &error))?;
     match File::create_new(&file).and_then(|mut file| file.write_all(&text)) {
         Ok(()) => Ok(format!(
-            "kept {path}; commit it with your code\nmake sim-{part} plays it from now on, and \
-             make sim TEST={name} plays it alone\n"
+            "kept {path}; commit it with your code\n{MAKE} sim-{part} plays it from now on, and \
+             {MAKE} sim TEST={name} plays it alone\n"
         )),
         Err(error) if error.kind() == ErrorKind::AlreadyExists => {
             Err(format!("{path} already exists: choose another NAME, or delete the file").into())

@@ -2,7 +2,7 @@
 //! ("2"), a test, or the start of a test's name.
 
 use crate::exit::CommandError;
-use course::{Course, Part, SortedSet, Test};
+use course::{Course, MAKE, Part, SortedSet, Test};
 
 #[derive(Debug, Clone, Copy)]
 pub struct SelectedTest<'c> {
@@ -131,6 +131,6 @@ fn unknown_word_error(course: &Course, word: Option<&str>) -> CommandError {
     parts.retain(|name| !name.starts_with("hunt-") && !name.starts_with("examples-"));
     let parts = parts.join(" ");
     CommandError::from(format!(
-        "{problem}{suggestion}\nparts  {parts}\n`make list` shows the tests of each"
+        "{problem}{suggestion}\nparts  {parts}\n`{MAKE} list` shows the tests of each"
     ))
 }

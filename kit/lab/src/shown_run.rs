@@ -11,7 +11,7 @@ use crate::replay::{replay_and_keep, simulate_and_keep};
 use crate::run::artifacts::RECORD_FILE;
 use crate::run::origin::Origin;
 use crate::select::{is_known, select};
-use course::{Course, RecordFile, RunVerdict};
+use course::{Course, MAKE, RecordFile, RunVerdict};
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 
@@ -67,9 +67,9 @@ fn find_kept(course: &Course, ShownRun { name, seed }: &ShownRun) -> Result<Path
             };
         }
         (None, Some(_)) => {
-            let missing = course::translated(
-                "SEED (--seed) needs a test, as in make log TEST=rejoin_2b SEED=417",
-            );
+            let missing = course::translated(&format!(
+                "SEED (--seed) needs a test, as in {MAKE} log TEST=rejoin_2b SEED=417"
+            ));
             kept_runs::latest_test_and_run().ok_or(missing)?.0
         }
         (Some(name), _) => name.to_string_lossy().into_owned(),

@@ -15,7 +15,8 @@ use crate::run::simulate::LoggedRun;
 use crate::select::{SelectedTest, select};
 use crate::session::{BuildOutput, Session};
 use course::{
-    ChoicesFile, Course, Divergence, Run, RunSize, RunVerdict, Seeds, ShrinkResult, TestRequest,
+    ChoicesFile, Course, Divergence, MAKE, Run, RunSize, RunVerdict, Seeds, ShrinkResult,
+    TestRequest,
 };
 use std::fs;
 use std::io;
@@ -41,9 +42,9 @@ pub fn shrink(course: &Course, arguments: &TestArguments) -> Result<Exit, Comman
     let seed = arguments.request.seeds.filter(|seeds| seeds.count() == Some(1)).map(Seeds::last);
     let plain = !arguments.check_determinism && arguments.choices.is_none();
     let ([selected], Some(seed), true) = (tests.as_slice(), seed, plain) else {
-        let needed = course::translated(
-            "shrink needs one test and its seed: make shrink TEST=figure_8_2c SEED=417",
-        );
+        let needed = course::translated(&format!(
+            "shrink needs one test and its seed: {MAKE} shrink TEST=figure_8_2c SEED=417"
+        ));
         return Err(needed.into());
     };
     let selected = *selected;
@@ -77,8 +78,8 @@ impl ShrinkSearch<'_> {
         let (name, seed) = (&self.selected.test.name, self.seed);
         if given.verdict == RunVerdict::Pass {
             return Err(CommandError::from(format!(
-                "{name} passes with seed {seed}: there is nothing to shrink. make sim TEST={name} \
-                 SEEDS=1000 looks for seeds that fail"
+                "{name} passes with seed {seed}: there is nothing to shrink. {MAKE} sim \
+                 TEST={name} SEEDS=1000 looks for seeds that fail"
             )));
         }
         let Ok(shrunk) = ShrinkResult::read(&found.file(SHRUNK_FILE)) else {

@@ -7,7 +7,7 @@ use crate::position::{Position, current_part};
 use crate::report::terminal;
 use crate::steps::check_number;
 use crate::tasks::workspace;
-use course::{Course, Part, Piece, Solutions, sorted};
+use course::{Course, MAKE, Part, Piece, Solutions, sorted};
 use std::fs;
 
 pub fn solution(course: &Course, place: &Place) -> Result<String, CommandError> {
@@ -34,7 +34,7 @@ pub fn where_to_compare(part: &Part) -> String {
     if !is_available() {
         return String::new();
     }
-    format!("see   make solution-{} shows the reference's code, to compare\n", part.name)
+    format!("see   {MAKE} solution-{} shows the reference's code, to compare\n", part.name)
 }
 
 pub fn is_available() -> bool {
@@ -45,13 +45,17 @@ fn read() -> Result<Solutions, String> {
     let file = Solutions::FILE;
     if is_available() {
         let bytes = fs::read(workspace().join(file)).unwrap_or_default();
-        let advice = "run make upgrade DIR=... in a clone of the kit";
+        let advice = format!("run {MAKE} upgrade DIR=... in a clone of the kit");
         return Solutions::decode(&bytes).ok_or(format!("{file} is damaged: {advice}"));
     }
-    Err(String::from(match workspace().join("staff").is_dir() {
-        true => "this tree is the reference itself; to do the labs, run make learn DIR=../my-raft",
-        false => "a handout for a class contains no solutions: try make hint, or ask your staff",
-    }))
+    Err(match workspace().join("staff").is_dir() {
+        true => format!(
+            "this tree is the reference itself; to do the labs, run {MAKE} learn DIR=../my-raft"
+        ),
+        false => format!(
+            "a handout for a class contains no solutions: try {MAKE} hint, or ask your staff"
+        ),
+    })
 }
 
 /// The step's own code comes last, and its longest function at the very end,
@@ -66,7 +70,7 @@ fn describe(part: &Part, step: Option<usize>, pieces: &[Piece]) -> String {
     }
     helpers.retain(|piece| !is_in_tree(piece));
     if own.is_empty() && helpers.is_empty() {
-        return format!("// {title} has no code of its own: see make solution-{name}.\n");
+        return format!("// {title} has no code of its own: see {MAKE} solution-{name}.\n");
     }
     let mut text =
         section(&format!("What {title} needs from elsewhere in the reference"), &helpers);
@@ -78,7 +82,7 @@ fn describe(part: &Part, step: Option<usize>, pieces: &[Piece]) -> String {
     }
     let lines = text.lines().count();
     if lines > terminal::screen().height {
-        text += &format!("// {title}: {lines} lines. Scroll up, or use make solution | less.\n");
+        text += &format!("// {title}: {lines} lines. Scroll up, or use {MAKE} solution | more.\n");
     }
     text
 }

@@ -73,6 +73,11 @@ pub fn short(path: &Path) -> PathBuf {
     labos::files::with_slashes(path.strip_prefix(here).unwrap_or(path))
 }
 
+/// Returns a short path for a command.
+pub fn typed(path: &Path) -> String {
+    course::path_in_command(&short(path))
+}
+
 /// Describes when in virtual time a run ended, and its scheduling policy, if they are known.
 pub fn after(simulated: &Simulated) -> Option<String> {
     let policy = simulated.policy.as_ref().map(|policy| format!(" ({policy})"));

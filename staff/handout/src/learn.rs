@@ -4,7 +4,7 @@
 use crate::files::{about, copy_with_times, files_below, root};
 use crate::problem::Problem;
 use crate::{Order, build};
-use course::{Course, cargo};
+use course::{Course, MAKE, cargo};
 use labos::files::{canonical, move_folder};
 use serde_json::Value;
 use std::fs;
@@ -28,7 +28,7 @@ pub fn learn(course: &Course, mut order: Order) -> Result<String, Problem> {
         let _ = fs::remove_dir_all(unfinished);
     }
     let directory = labos::shell::quoted(&directory.to_string_lossy());
-    Ok(format!("Your tree is ready.\n\nnext  cd {directory}\n      make watch"))
+    Ok(format!("Your tree is ready.\n\nnext  cd {directory}\n      {MAKE} watch"))
 }
 
 /// Copies this clone's build, and lets Cargo remove the workspace's own crates from the copy. Only

@@ -34,6 +34,7 @@ pub mod upgrade;
 
 use course::{Course, GIVEN_PARTS_FILE, Solutions};
 use files::root;
+use labos::files::{canonical, with_slashes};
 use leak_check::SolutionLines;
 use problem::Problem;
 use std::fs;
@@ -62,7 +63,8 @@ pub fn make(course: &Course, order: &Order) -> Result<String, Problem> {
     let through = if order.is_bare { through.in_style(Style::Bare) } else { through };
     let directory = &order.directory;
     refuse_if_taken(directory).map_err(Problem::Usage)?;
-    let mut tree = checked_tree(course, &through, order.has_solutions)?;
+    let files = checked_tree(course, &through, order.has_solutions)?.into_iter();
+    let mut tree: Tree = files.map(|(path, text)| (with_slashes(&path), text)).collect();
     restrictions::record_originals(&mut tree);
     if !through.filled().is_empty() {
         tree.insert(GIVEN_PARTS_FILE.into(), (through.filled().join("\n") + "\n").into());
@@ -117,7 +119,7 @@ pub fn refuse_if_taken(directory: &Path) -> Result<(), String> {
 /// exist.
 fn is_in_workspace(directory: &Path) -> bool {
     let absolute = path::absolute(directory).unwrap_or_else(|_| directory.to_owned());
-    let there = absolute.ancestors().find_map(|ancestor| labos::files::canonical(ancestor).ok());
+    let there = absolute.ancestors().find_map(|ancestor| canonical(ancestor).ok());
     let workspace = root();
     there.is_some_and(|there| {
         there.starts_with(&workspace) && !there.starts_with(workspace.join("target"))

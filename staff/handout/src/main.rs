@@ -2,7 +2,7 @@
 
 #![forbid(unsafe_code)]
 
-use course::{Course, Make};
+use course::{Course, MAKE, Make};
 use handout::problem::{KIT_FAULT, Problem, print_outcome};
 use handout::{Order, learn, upgrade};
 use std::env;
@@ -19,7 +19,7 @@ fn run() -> Result<String, Problem> {
     course::restart_if_outdated().map_err(|error| error.to_string())?;
     let course = Course::try_load()?;
     let words: Vec<OsString> = env::args_os().skip(1).collect();
-    let usage = || Problem::Usage(String::from("use make learn, make handout or make upgrade"));
+    let usage = || Problem::Usage(format!("use {MAKE} learn, {MAKE} handout or {MAKE} upgrade"));
     let make = Make::forwarded(&words).ok_or_else(usage)?;
     course::edition().check_setting(&make).map_err(Problem::Usage)?;
     let order = Order {
@@ -41,7 +41,7 @@ fn run() -> Result<String, Problem> {
 }
 
 fn directory(make: &Make) -> Result<PathBuf, Problem> {
-    let missing = format!("no directory given: make {} DIR=../my-raft", make.target);
+    let missing = format!("no directory given: {MAKE} {} DIR=../my-raft", make.target);
     let given = Path::new(make.value("DIR").ok_or(Problem::Usage(missing))?);
     // Some shells do not expand the tilde in `DIR=~/my-raft`.
     Ok(match (given.strip_prefix("~"), env::home_dir()) {

@@ -176,9 +176,15 @@ fn refuse_marks_elsewhere(tree: &Tree) -> Result<(), String> {
     Ok(())
 }
 
-/// Returns the unchanged files of a workspace that may be handed out.
+/// Returns the files of a workspace that may be handed out, without carriage returns in texts.
 pub fn files(workspace: &Path) -> Result<Tree, String> {
-    read(workspace, list_known_and_unknown(workspace)?.0)
+    let mut files = read(workspace, list_known_and_unknown(workspace)?.0)?;
+    for bytes in files.values_mut().filter(|bytes| bytes.contains(&b'\r')) {
+        if let Ok(text) = str::from_utf8(bytes) {
+            *bytes = text.replace("\r\n", "\n").into_bytes();
+        }
+    }
+    Ok(files)
 }
 
 /// Returns a notice that names the unknown files and folders of a workspace, if it has any.

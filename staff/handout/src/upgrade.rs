@@ -9,7 +9,7 @@ use crate::files::{about, read_text, replace_file, root, write_file};
 use crate::problem::Problem;
 use crate::through::Through;
 use crate::tree::{Tree, in_student_crate};
-use course::{Course, DEFAULT_EDITION, RELEASE, Solutions, cargo, edition};
+use course::{Course, DEFAULT_EDITION, MAKE, RELEASE, Solutions, cargo, edition};
 use restrictions::Originals;
 use std::fs;
 use std::io::ErrorKind;
@@ -50,7 +50,7 @@ pub fn upgrade(course: &Course, directory: &Path) -> Result<String, Problem> {
 fn check_fit(directory: &Path) -> Result<(), String> {
     let read = |path| read_text(&directory.join(path));
     let (Ok(manifest), Ok(table)) = (read("Cargo.toml"), read("tests/course.toml")) else {
-        return Err(String::from("is not a tree that make learn or make handout has made"));
+        return Err(format!("is not a tree that {MAKE} learn or {MAKE} handout has made"));
     };
     if directory.join("staff/Cargo.toml").exists() {
         return Err(String::from("is a clone of the kit: upgrade it with git pull"));

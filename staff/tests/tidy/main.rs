@@ -19,6 +19,7 @@ mod nevers;
 mod orphans;
 mod own_text;
 mod part_names;
+mod portable;
 mod samples;
 mod seeds;
 mod shared_target;

@@ -20,6 +20,7 @@ const CHECKED: [&str; 10] = [
 /// The starts of the paths whose code may search text, each with the text that it reads.
 const READERS: &[(&str, &str)] = &[
     ("kit/cluster/src/appends.rs", "the values that clients append"),
+    ("kit/course/src/advice.rs", "the guide and the pages of help"),
     ("kit/course/src/cause.rs", "the message of std's `todo!`"),
     ("kit/course/src/edition/", "tables, pages and scenarios"),
     ("kit/course/src/legacy.rs", "the files of earlier releases"),

@@ -1,7 +1,7 @@
 //! The arguments of the commands that run tests: `lab test`, `lab replay` and `lab shrink`.
 
 use super::{ParsedArgs, UsageError, options, usage_error};
-use course::{MEMORY_MIB, Mode, Role, Seeds, TIME_LIMIT_SECONDS, TestRequest};
+use course::{MAKE, MEMORY_MIB, Mode, Role, Seeds, TIME_LIMIT_SECONDS, TestRequest};
 use std::env;
 use std::num::NonZeroU32;
 use std::path::PathBuf;
@@ -44,10 +44,14 @@ pub struct TestArguments {
 /// Reads the words after `lab test`.
 pub fn test(parsed: ParsedArgs) -> Result<TestArguments, UsageError> {
     if parsed.has(options::RECORD) {
-        return usage_error("RECORD (--record) works only with make replay (lab replay)");
+        return usage_error(&format!(
+            "RECORD (--record) works only with {MAKE} replay (lab replay)"
+        ));
     }
     if parsed.has(options::CHOICES) {
-        return usage_error("CHOICES (--choices) works only with make replay (lab replay)");
+        return usage_error(&format!(
+            "CHOICES (--choices) works only with {MAKE} replay (lab replay)"
+        ));
     }
     let mode = parsed.get(options::MODE)?;
     parse_test_options(parsed)?.resolve_mode(mode)
@@ -58,7 +62,7 @@ pub fn finish(parsed: ParsedArgs) -> Result<TestArguments, UsageError> {
     let arguments = TestArguments::from_environment(&["MODE", "LAB_SEED"])?.with(parsed)?;
     let setting = arguments.request.simulation.iter().find(|(name, _)| *name != "ALONE");
     if let Some((name, _)) = setting {
-        return Err(format!("make finish uses the usual simulation: leave {name} out").into());
+        return Err(format!("{MAKE} finish uses the usual simulation: leave {name} out").into());
     }
     Ok(arguments)
 }
@@ -69,10 +73,14 @@ pub fn simulated(parsed: ParsedArgs) -> Result<TestArguments, UsageError> {
         return usage_error("--part works only with lab test and lab stress");
     }
     if parsed.has(options::FIRST) {
-        return usage_error("FIRST (--first) works only with make test, make sim and make stress");
+        return usage_error(&format!(
+            "FIRST (--first) works only with {MAKE} test, {MAKE} sim and {MAKE} stress"
+        ));
     }
     if parsed.has(options::REPORTS) {
-        return usage_error("REPORTS (--reports) works only with make test, sim and beyond");
+        return usage_error(&format!(
+            "REPORTS (--reports) works only with {MAKE} test, sim and beyond"
+        ));
     }
     let mode = parsed.get(options::MODE)?.unwrap_or(Mode::Sim);
     let arguments = parse_test_options(parsed)?.resolve_mode(Some(mode))?;

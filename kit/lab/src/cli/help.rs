@@ -2,7 +2,7 @@
 //! prints the command's page of `pages.txt`. All texts fit a terminal of 80 columns.
 
 use crate::exit::Exit;
-use course::{edition, translated};
+use course::{advised, edition, translated};
 use std::sync::LazyLock;
 
 const OVERVIEW_FILE: &str = "docs/help-all.txt";
@@ -10,8 +10,8 @@ const OVERVIEW_FILE: &str = "docs/help-all.txt";
 /// The options that several commands share, then the pages. In a page, `{RUNS}` stands for these
 /// options.
 static PAGES: LazyLock<String> = LazyLock::new(|| {
-    let rendered = edition().render("pages.txt", include_str!("pages.txt"));
-    rendered.unwrap_or_else(|problem| panic!("{problem}")).text
+    let rendered = edition().render("pages.txt", &include_str!("pages.txt").replace('\r', ""));
+    advised(&rendered.unwrap_or_else(|problem| panic!("{problem}")).text)
 });
 
 fn sections() -> impl Iterator<Item = &'static str> {
@@ -33,10 +33,11 @@ pub fn overview() -> String {
     let exit = |exit: &Exit| format!("  {:<5}{}\n", exit.code(), exit.meaning());
     let exits: String = Exit::ALL.iter().map(exit).collect();
     let overview = edition().read_page(OVERVIEW_FILE.as_ref()).unwrap_or_else(|problem| problem);
-    let example = translated("`make test-2A RUNS=5` is `cargo lab test 2A --runs 5`");
+    let overview = advised(&overview);
+    let example = translated("`cargo lab test-2A RUNS=5` or `cargo lab test 2A --runs 5`");
     format!(
         "{overview}\n\
-         Without make, {example}.\n\
+         Without make: {example}.\n\
          `cargo lab COMMAND --help` lists all options of a command.\n\
          `cargo lab --version` prints the kit's version. Seeds depend on it.\n\n\
          Exit codes:\n{exits}"

@@ -4,7 +4,7 @@
 use super::options::Subcommand::{Events, Finish, Hint, Hunt, Log, Merge, Solution, Stress, Test};
 use super::options::{ALL, BACKEND, MODE, Subcommand};
 use crate::position::SEEDS;
-use course::{Course, Make, Outline, edition};
+use course::{Course, MAKE, Make, Outline, edition};
 use std::ffi::OsString;
 
 pub fn line(mut make: Make) -> Result<Vec<OsString>, String> {
@@ -22,7 +22,7 @@ pub fn line(mut make: Make) -> Result<Vec<OsString>, String> {
     if let Some(mode) = on_real_threads.filter(|_| always_simulates) {
         let mode = mode.display();
         return Err(format!(
-            "make {command} always simulates: leave MODE={mode} out, or use make test"
+            "{MAKE} {command} always simulates: leave MODE={mode} out, or use {MAKE} test"
         ));
     }
     accept_other_counts(&mut make, command);
@@ -48,7 +48,7 @@ pub fn line(mut make: Make) -> Result<Vec<OsString>, String> {
         "solution" => forward_options(make.add([command]), &[Solution])
             .add((!part.is_empty()).then_some(part)),
         "upgrade" if make.is_given("DIR") => {
-            return Err(String::from("run make upgrade DIR=... in a newer clone of the kit"));
+            return Err(format!("run {MAKE} upgrade DIR=... in a newer clone of the kit"));
         }
         "merge" => forward_options(make.add([command]), &[Merge]).paths("FILES"),
         // The environment may name an assembler in AS.
@@ -75,16 +75,16 @@ fn report_unused_settings(make: &Make, command: &str) {
     for name in make.unused_settings() {
         let advice = match (command, name) {
             ("test" | "sim" | "beyond", "N") => "another setting says how many",
-            ("test" | "sim" | "beyond", "FOR") => "use make stress",
-            _ => "`make help-all` lists the settings of each command",
+            ("test" | "sim" | "beyond", "FOR") => &format!("use {MAKE} stress"),
+            _ => &format!("`{MAKE} help-all` lists the settings of each command"),
         };
-        eprintln!("NOTICE: make {command} ignores {name}; {advice}");
+        eprintln!("NOTICE: {MAKE} {command} ignores {name}; {advice}");
     }
 }
 
 fn line_of_mits_target(mut make: Make, parts: &str) -> Result<Vec<OsString>, String> {
     if let Some(lab) = parts.strip_prefix(Outline::LEFT_OUT) {
-        return Err(format!("this course leaves out {lab}; make list shows its parts"));
+        return Err(format!("this course leaves out {lab}; {MAKE} list shows its parts"));
     }
     let parts: Vec<&str> = parts.split_whitespace().collect();
     let tests = tests_to_run(&edition().course, &parts, &make.words("RUN"))?;
@@ -114,7 +114,7 @@ fn tests_to_run(course: &Course, parts: &[&str], run: &[String]) -> Result<Vec<S
     }
     if names.is_empty() {
         let parts = parts.join(" ");
-        return Err(format!("no test of {parts} matches {pattern}; make list shows the tests"));
+        return Err(format!("no test of {parts} matches {pattern}; {MAKE} list shows the tests"));
     }
     Ok(names)
 }

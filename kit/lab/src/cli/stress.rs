@@ -4,7 +4,7 @@ use super::arguments::TestArguments;
 use super::parsed::must_be;
 use super::{Command, ParsedArgs, UsageError, options, usage_error};
 use crate::run::share::RunShare;
-use course::{Mode, Simulation};
+use course::{MAKE, Mode, Simulation};
 use std::env;
 use std::ffi::OsString;
 use std::num::NonZeroU32;
@@ -32,9 +32,9 @@ pub fn stress(parsed: ParsedArgs) -> Result<StressArguments, UsageError> {
     // MODE is read separately, because only this command accepts `both`.
     let from_user = TestArguments::from_environment(&["MODE"])?;
     if from_user.seed.is_some() {
-        return usage_error(
-            "LAB_SEED does not work with make stress, where each run has its own seed: unset it",
-        );
+        return usage_error(&format!(
+            "LAB_SEED does not work with {MAKE} stress, where each run has its own seed: unset it"
+        ));
     }
     let parse =
         |it: OsString| (options::MODES.parse)(&it).map_err(|why| must_be("MODE", &it, &why));
@@ -68,9 +68,9 @@ pub fn hunt(parsed: ParsedArgs) -> Result<StressArguments, UsageError> {
     };
     let mut tests = TestArguments { seed: None, ..from_user }.with(parsed)?;
     if tests.selectors.is_empty() {
-        return usage_error(&course::translated(
-            "no part given: name a part or a lab, as in make hunt-2C",
-        ));
+        return usage_error(&course::translated(&format!(
+            "no part given: name a part or a lab, as in {MAKE} hunt-2C"
+        )));
     }
     for word in tests.selectors.iter_mut().filter(|word| !word.starts_with("hunt-")) {
         word.insert_str(0, "hunt-");
@@ -99,9 +99,9 @@ impl StressArguments {
 pub fn merge(parsed: ParsedArgs) -> Result<Command, UsageError> {
     let (json, files) = (parsed.get(options::JSON)?, parsed.files());
     if files.is_empty() {
-        return usage_error(
-            "no files given: name them, as in make merge FILES=\"one.json two.json\"",
-        );
+        return usage_error(&format!(
+            "no files given: name them, as in {MAKE} merge FILES=\"one.json two.json\""
+        ));
     }
     Ok(Command::Merge(files, json))
 }

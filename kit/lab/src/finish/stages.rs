@@ -5,7 +5,7 @@ use crate::exit::CommandError;
 use crate::run::profile::{Profile, first_scenarios};
 use crate::select::SelectedTest;
 use crate::session::selected;
-use course::{Course, Mode, Part, Simulation, sorted};
+use course::{Course, MAKE, Mode, Part, Simulation, sorted};
 use std::num::NonZeroU32;
 
 /// The scheduling points of a first look at some tests, which needs no optimizer. It is short,
@@ -127,7 +127,7 @@ fn simulations(part: &Part, most_seeds: u64, common: &TestArguments) -> Vec<Stag
         arguments.with_scenarios = true;
         // The hunt needs the optimized build anyway.
         arguments.optimized = common.optimized.or((count > first).then_some(true));
-        let command = format!("make {prefix}{} SEEDS={count}", part.name);
+        let command = format!("{MAKE} {prefix}{} SEEDS={count}", part.name);
         Stage { command, work: Work::Test(arguments) }
     };
     counts.into_iter().map(stage).collect()
@@ -141,7 +141,7 @@ pub fn further_search(stages: &[Stage]) -> Option<String> {
     });
     let last = hunts.max_by_key(|hunt| hunt.hunt_from)?;
     let end = last.hunt_from? + u32::from(last.runs?);
-    Some(format!("make {} SEED={end} FOR=10m", last.tests.selectors.first()?))
+    Some(format!("{MAKE} {} SEED={end} FOR=10m", last.tests.selectors.first()?))
 }
 
 /// The part, and the earlier ones in the same crate, because work on it may have broken them.
@@ -155,8 +155,8 @@ fn on_real_threads(course: &Course, part: &Part, common: &TestArguments) -> Stag
     let parts = with_earlier_parts(course, part);
     let names: Vec<String> = parts.iter().map(|it| it.name.clone()).collect();
     let command = match &names[..] {
-        [name] => format!("make test-{name}"),
-        names => format!("make test TEST=\"{}\"", names.join(" ")),
+        [name] => format!("{MAKE} test-{name}"),
+        names => format!("{MAKE} test TEST=\"{}\"", names.join(" ")),
     };
     let mut arguments = selecting(names, common);
     arguments.request.mode = Mode::Os;
@@ -167,7 +167,7 @@ fn on_real_threads(course: &Course, part: &Part, common: &TestArguments) -> Stag
 fn hunting(hunt: &Part, from: u32, count: u32, common: &TestArguments) -> Stage {
     let seed = if from == 0 { String::new() } else { format!(" SEED={from}") };
     let build = if common.optimized == Some(true) { " OPTIMIZED=1" } else { "" };
-    let command = format!("make {} N={count}{seed}{build}", hunt.name);
+    let command = format!("{MAKE} {} N={count}{seed}{build}", hunt.name);
     let tests = selecting(vec![hunt.name.clone()], common);
     let runs = NonZeroU32::new(count);
     Stage {

@@ -3,7 +3,7 @@
 use super::{hints, paragraph};
 use crate::guide::Page;
 use crate::solution;
-use course::Part;
+use course::{MAKE, Part};
 use explain::Language;
 use explain::catalogue::Catalogue;
 
@@ -14,7 +14,7 @@ pub fn hint(part: &Part, number: usize, level: u32, language: Language) -> Strin
     let mistakes = mistakes(name, &numbers, language);
     let step = page.points("steps").get(number - 1).cloned().unwrap_or_default();
     let mut text = paragraph(&format!("{name}, {} ", language.choose("step", "步骤")), &step);
-    let more = format!("make hint TEST={name} STEP={number} LEVEL={}", level + 1);
+    let more = format!("{MAKE} hint TEST={name} STEP={number} LEVEL={}", level + 1);
     let more = format!("\n{more}   {}\n", language.choose("says more", "显示更多"));
     match level {
         1 => {
@@ -28,7 +28,7 @@ pub fn hint(part: &Part, number: usize, level: u32, language: Language) -> Strin
         2 if !mistakes.is_empty() => text + &mistakes + &more,
         _ if solution::is_available() => {
             let shows = language.choose("shows the reference's code", "显示参考实现");
-            format!("{}\nmake solution-{name} STEP={number}   {shows}\n", hints(&page))
+            format!("{}\n{MAKE} solution-{name} STEP={number}   {shows}\n", hints(&page))
         }
         _ => {
             format!("{}\n{} {}\n", hints(&page), language.choose("read more in", "详见"), page.path)

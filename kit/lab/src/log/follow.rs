@@ -4,7 +4,7 @@
 use super::{ServerNames, entry_in};
 use crate::cli::LogArguments;
 use crate::run::artifacts::RUNNING_PREFIX;
-use course::{SortedSet, sorted};
+use course::{MAKE, SortedSet, sorted};
 use std::fs::{self, File};
 use std::io::{self, BufRead, BufReader, Write, stdout};
 use std::path::{Path, PathBuf};
@@ -17,7 +17,7 @@ const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
 /// Follows the logs below this folder, one after the other.
 pub fn follow(kept: &Path, arguments: &LogArguments) -> io::Result<()> {
-    println!("waiting for a test: run make test in another terminal (Ctrl-C stops)");
+    println!("waiting for a test: run {MAKE} test in another terminal (Ctrl-C stops)");
     let mut seen = SortedSet::new();
     loop {
         match running_logs(kept).into_iter().find(|log| !seen.contains(log)) {

@@ -1,6 +1,6 @@
 //! `lab replay` for a run on real threads: follows its record.
 
-use super::{debugger_commands, log_to_print, version_line};
+use super::{debugger_commands, log_to_print, origin_lines};
 use crate::cli::TestArguments;
 use crate::exit::{CommandError, Exit};
 use crate::report::color::Colors;
@@ -51,7 +51,7 @@ pub fn replay_and_keep(
     let (arguments, header) = arguments_for(course, given, record)?;
     let session = Session::begin(&arguments, select(course, &arguments.selectors)?)?;
     let built = session.build(session.profile())?;
-    let versions = version_line(&header.kit);
+    let versions = origin_lines(&header.kit, header.processor.as_deref());
     let replayed = Replay { session, record, header }.follow(&built)?;
     let (run, _) = replayed.ok_or(String::from("the replay was stopped"))?;
     let problem = format!("{}\n{versions}", run.what.unwrap_or_default());
@@ -109,7 +109,7 @@ impl Replay<'_> {
         }
         let mut last = match run.verdict.is_telling() {
             true => labelled("record", "followed to its end: this is the same run"),
-            false => version_line(&self.header.kit),
+            false => origin_lines(&self.header.kit, self.header.processor.as_deref()),
         };
         if is_for_debugger {
             let request = runner.request_to_follow(self.record, &self.header)?;

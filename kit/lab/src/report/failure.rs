@@ -10,9 +10,9 @@ use crate::report::steps::add_steps;
 use crate::run::artifacts::Artifacts;
 use crate::run::reproduce::{command_to_reproduce, command_to_shrink, command_to_simulate};
 use crate::select::SelectedTest;
-use crate::text::{after, counted, is_backtrace_line, short};
+use crate::text::{after, counted, is_backtrace_line, short, typed};
 use conclusion::Conclusion;
-use course::{CauseKind, Run, RunRecord, RunVerdict, SeedSearch, seed_with_version};
+use course::{CauseKind, MAKE, Run, RunRecord, RunVerdict, SeedSearch, seed_with_version};
 use explain::Finding;
 use explanation::Explanation;
 use labos::files::canonical;
@@ -190,8 +190,8 @@ impl Failure<'_> {
         if let Some(kept) = run.files.as_ref().filter(|kept| kept.join(file::NAME).exists()) {
             let latest = canonical(&Artifacts::latest_in(&kept.with_file_name(".."))).ok();
             match latest.is_some() && latest == canonical(kept).ok() {
-                true => lines.command("log", "make log"),
-                false => lines.command("log", &format!("make log FILE={}", short(kept).display())),
+                true => lines.command("log", &format!("{MAKE} log")),
+                false => lines.command("log", &format!("{MAKE} log FILE={}", typed(kept))),
             }
         }
         if run.verdict.is_failure() {
@@ -220,12 +220,12 @@ impl Failure<'_> {
         );
         lines.add("next", "this is neither a pass nor a failure; only new runs can test a fix:");
         let name = &self.selected.test.name;
-        lines.command("", &format!("make sim TEST={name}"));
-        lines.command("", &format!("make test TEST={name} RUNS=20"));
+        lines.command("", &format!("{MAKE} sim TEST={name}"));
+        lines.command("", &format!("{MAKE} test TEST={name} RUNS=20"));
     }
 
     fn add_hint(&self, lines: &mut Lines) {
-        lines.command("hint", &format!("make hint TEST={}", self.selected.test.name));
+        lines.command("hint", &format!("{MAKE} hint TEST={}", self.selected.test.name));
     }
 }
 
@@ -234,7 +234,7 @@ fn add_picture(kept: &Path, failure: &Failure, findings: &[Finding], lines: &mut
     // Most kept failures are never reported, so the picture is drawn only here. A run without
     // events has no picture, and `lab picture` says why.
     if is_long(&kept.join(file::NAME)) {
-        lines.command("picture", &format!("make picture FILE={}", files.display()));
+        lines.command("picture", &format!("{MAKE} picture FILE={}", typed(&files)));
     } else if let Ok(page) = picture::draw(kept, failure, findings) {
         lines.command("picture", &short(&page).display().to_string());
     }

@@ -6,7 +6,9 @@ use crate::report::color::Colors;
 use crate::run::results::{Results, Score, TestResults};
 use crate::select::SelectedTest;
 use crate::text::{counted, printable, wrapped};
-use course::{Course, MissingFact, Mode, NoteId, Part, Run, RunVerdict, SortedMap, SortedSet};
+use course::{
+    Course, MAKE, MissingFact, Mode, NoteId, Part, Run, RunVerdict, SortedMap, SortedSet,
+};
 use std::fmt::Write;
 
 const MAX_LISTED_NOTES: usize = 10;
@@ -159,7 +161,7 @@ pub fn finish(results: &Results, course: &Course) -> String {
         return String::new();
     }
     let targets = make_targets(&parts, course).replace(' ', " finish-");
-    format!("finish  make finish-{targets} also looks for the bugs that these tests miss\n")
+    format!("finish  {MAKE} finish-{targets} also looks for the bugs that these tests miss\n")
 }
 
 /// Like [`finish`], but suggests many seeds after a simulation with only one.
@@ -169,7 +171,7 @@ pub fn sim(results: &Results, course: &Course) -> String {
         return String::new();
     }
     let targets = make_targets(&parts, course).replace(' ', " sim-");
-    format!("sim     make sim-{targets} tries {SEEDS} seeds, because one finds few bugs\n")
+    format!("sim     {MAKE} sim-{targets} tries {SEEDS} seeds, because one finds few bugs\n")
 }
 
 /// Returns the parts that were run completely, if all tests passed.

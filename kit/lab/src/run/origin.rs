@@ -3,7 +3,7 @@
 
 use crate::finish::code_of;
 use crate::select::SelectedTest;
-use course::{Course, SortedMap, Test};
+use course::{Course, MAKE, SortedMap, Test};
 use std::fs;
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::Path;
@@ -39,7 +39,7 @@ impl<'c> Origin<'c> {
             (true, false) => "an older version of the scenario",
             (false, _) => "older code",
         };
-        let again = format!("make replay TEST={}{}", self.test.name, course::edition().setting());
+        let again = format!("{MAKE} replay TEST={}{}", self.test.name, course::edition().setting());
         Some(format!("This run is from {what}; {again} runs it again"))
     }
 }

@@ -8,7 +8,7 @@ use crate::run::schedule::Job;
 use crate::run::verdict::{ProcessEvidence, TestLimits};
 use crate::select::SelectedTest;
 use course::{
-    Note, NoteId, PartKey, Run, RunRecord, RunVerdict, SeedLog, Seeds, SortedMap, Supervisor,
+    MAKE, Note, NoteId, PartKey, Run, RunRecord, RunVerdict, SeedLog, Seeds, SortedMap, Supervisor,
     TestRequest,
 };
 use std::hash::{BuildHasher, RandomState};
@@ -208,7 +208,7 @@ fn high_cpu_note(selected: &SelectedTest, run: &Run) -> Option<String> {
     let is_quiet = MOSTLY_IDLE_PARTS.contains(&selected.part.key) && !selected.part.is_beyond();
     (is_quiet && cpu >= SPIN_MIN_CPU && cpu * SPIN_CPU_DIVISOR >= wall).then(|| {
         format!(
-            "computed for {:.1} of {:.1} s: does a thread poll without waiting? make sim TEST={} \
+            "computed for {:.1} of {:.1} s: does a thread poll without waiting? {MAKE} sim TEST={} \
              names its line",
             cpu.as_secs_f64(),
             wall.as_secs_f64(),

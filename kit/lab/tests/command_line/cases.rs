@@ -19,7 +19,7 @@
 //! | `lines PATH 3 9`              | the file has from 3 to 9 lines                               |
 //! | `json PATH {"tests":[{}]}`    | the file has these fields; `null` is a missing field         |
 //! | `write PATH X`                | write X to this file                                         |
-//! | `record PATH TEST 7 KIT`      | write a record of a failure with this seed; KIT is optional  |
+//! | `record PATH TEST 7 KIT CPU`  | write a record of a failed seed; the last two are optional   |
 //! | `edit PATH OTHER A -> B`      | write the file OTHER to PATH, with B instead of each A       |
 //! | `given PATH FILE`             | link to a file or folder in `kit/lab/tests`                  |
 //! | `stored PATH COMMIT/FILE`     | copy a file or folder out of an archive in `tests/stored`    |
@@ -204,6 +204,7 @@ fn record_of(words: &str) -> Vec<u8> {
     let words: Vec<&str> = words.split(' ').collect();
     let header = RecordHeader {
         kit: words.get(2).unwrap_or(&RELEASE).to_string(),
+        processor: words.get(3).map(|word| word.to_string()),
         outcome: Some(RecordedOutcome::of(&Run { verdict: RunVerdict::Fail, ..Run::default() })),
         ..RecordHeader::new(words[0], words[1].parse().expect("a seed"), &TestRequest::default())
     };

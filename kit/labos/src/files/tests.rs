@@ -70,3 +70,17 @@ fn paths_are_written_alike_on_every_system() {
     let here = env::current_dir().expect("a test has a folder");
     assert_eq!(canonical(Path::new(".")).ok(), Some(here));
 }
+
+#[test]
+fn a_folder_keeps_its_identity_until_another_takes_its_name() {
+    let folder = Folder::new("identity");
+    let sources = folder.0.join("src");
+    let now = || identity(&sources).expect("readable");
+    folder.write("src/a", "");
+    let before = now();
+    folder.write("src/b", "");
+    assert_eq!(now(), before);
+    move_folder(&sources, &folder.0.join("old")).expect("writable");
+    folder.write("src/a", "");
+    assert_ne!(now(), before);
+}

@@ -78,8 +78,8 @@ pub fn changed(file: &Metadata) -> SystemTime {
 }
 
 /// A number that changes if another folder takes this one's name.
-pub fn identity(folder: &Metadata) -> u64 {
-    folder.ino()
+pub fn identity(folder: &Path) -> io::Result<u64> {
+    Ok(folder.metadata()?.ino())
 }
 
 pub fn write_all_at(file: &File, bytes: &[u8], offset: u64) -> io::Result<()> {

@@ -4,12 +4,14 @@ use crate::succeeded;
 use std::fs::{self, File, Metadata};
 use std::io::{self, Seek, SeekFrom, Write};
 use std::os::windows::ffi::OsStrExt;
-use std::os::windows::fs::{MetadataExt, OpenOptionsExt};
+use std::os::windows::fs::OpenOptionsExt;
+use std::os::windows::io::AsRawHandle;
 use std::path::{Path, PathBuf};
 use std::ptr::null_mut;
 use std::time::{SystemTime, UNIX_EPOCH};
 use windows_sys::Win32::Storage::FileSystem::{
-    FILE_FLAG_BACKUP_SEMANTICS, FILE_WRITE_ATTRIBUTES, GetDiskFreeSpaceExW,
+    BY_HANDLE_FILE_INFORMATION, FILE_FLAG_BACKUP_SEMANTICS, FILE_READ_ATTRIBUTES,
+    FILE_WRITE_ATTRIBUTES, GetDiskFreeSpaceExW, GetFileInformationByHandle,
 };
 
 pub const NULL_DEVICE: &str = "NUL";
@@ -90,10 +92,11 @@ pub fn make_executable(_: &Path) -> io::Result<()> {
 }
 
 pub fn set_modified(path: &Path, time: SystemTime) -> io::Result<()> {
-    let mut options = File::options();
-    // The flag allows folders.
-    options.access_mode(FILE_WRITE_ATTRIBUTES).custom_flags(FILE_FLAG_BACKUP_SEMANTICS);
-    options.open(path)?.set_modified(time)
+    open_file_or_folder(path, FILE_WRITE_ATTRIBUTES)?.set_modified(time)
+}
+
+fn open_file_or_folder(path: &Path, access: u32) -> io::Result<File> {
+    File::options().access_mode(access).custom_flags(FILE_FLAG_BACKUP_SEMANTICS).open(path)
 }
 
 /// Renaming does not count.
@@ -101,8 +104,12 @@ pub fn changed(file: &Metadata) -> SystemTime {
     file.created().ok().max(file.modified().ok()).unwrap_or(UNIX_EPOCH)
 }
 
-pub fn identity(folder: &Metadata) -> u64 {
-    folder.creation_time()
+pub fn identity(folder: &Path) -> io::Result<u64> {
+    let folder = open_file_or_folder(folder, FILE_READ_ATTRIBUTES)?;
+    let mut facts = BY_HANDLE_FILE_INFORMATION::default();
+    // SAFETY: the handle is open, and the result has a valid place.
+    succeeded(unsafe { GetFileInformationByHandle(folder.as_raw_handle(), &mut facts) })?;
+    Ok(u64::from(facts.nFileIndexHigh) << 32 | u64::from(facts.nFileIndexLow))
 }
 
 pub fn write_all_at(mut file: &File, bytes: &[u8], offset: u64) -> io::Result<()> {

@@ -3,12 +3,10 @@
 use crate::signal;
 use crate::supervisor::job::Group;
 use std::env;
-use std::ffi::c_void;
 use std::io;
 use std::os::windows::io::{AsRawHandle, HandleOrNull, OwnedHandle};
 use std::path::{self, Path};
 use std::process::{self, Child, Command, Stdio};
-use std::sync::OnceLock;
 use std::time::Duration;
 use windows_sys::Win32::Foundation::WAIT_TIMEOUT;
 use windows_sys::Win32::System::Threading::{
@@ -53,21 +51,8 @@ pub fn exit_immediately(code: i32) -> ! {
     process::abort()
 }
 
-/// std's `exit` passes the C library by, so `atexit` would not do. The loader calls the functions
-/// in this section, after it has ended all other threads.
-pub fn at_exit(last: fn()) {
-    const PROCESS_ENDS: u32 = 0;
-    static LAST: OnceLock<fn()> = OnceLock::new();
-    #[used]
-    #[unsafe(link_section = ".CRT$XLC")]
-    static CALLBACK: extern "system" fn(*mut c_void, u32, *mut c_void) = call_last;
-    extern "system" fn call_last(_: *mut c_void, reason: u32, _: *mut c_void) {
-        LAST.get().filter(|_| reason == PROCESS_ENDS).inspect(|last| last());
-    }
-    // The linker must see a use.
-    std::hint::black_box(&CALLBACK);
-    LAST.get_or_init(|| last);
-}
+/// Does nothing, because std's `exit` does not go through the C library here.
+pub fn at_exit(_last: fn()) {}
 
 /// Explorer hands the page to the desktop, so the browser is in no job of ours.
 pub fn open_in_browser(page: &Path) {

@@ -7,11 +7,14 @@ use std::io;
 use std::os::windows::io::{AsHandle, AsRawHandle, HandleOrNull, OwnedHandle, RawHandle};
 use std::os::windows::process::CommandExt;
 use std::process::{Child, Command};
-use std::ptr::null;
+use std::ptr::{null, null_mut};
+use std::time::Duration;
 use windows_sys::Win32::System::JobObjects::{
     AssignProcessToJobObject, CreateJobObjectW, JOB_OBJECT_LIMIT_DIE_ON_UNHANDLED_EXCEPTION,
-    JOB_OBJECT_LIMIT_KILL_ON_JOB_CLOSE, JOBOBJECT_EXTENDED_LIMIT_INFORMATION,
-    JobObjectExtendedLimitInformation, SetInformationJobObject, TerminateJobObject,
+    JOB_OBJECT_LIMIT_KILL_ON_JOB_CLOSE, JOBOBJECT_BASIC_ACCOUNTING_INFORMATION,
+    JOBOBJECT_EXTENDED_LIMIT_INFORMATION, JobObjectBasicAccountingInformation,
+    JobObjectExtendedLimitInformation, QueryInformationJobObject, SetInformationJobObject,
+    TerminateJobObject,
 };
 use windows_sys::Win32::System::Threading::{
     CREATE_NEW_PROCESS_GROUP, CREATE_SUSPENDED, INFINITE, WaitForSingleObject,
@@ -67,6 +70,17 @@ impl Group {
         succeeded(unsafe { SetInformationJobObject(job, kind, (&raw const limits).cast(), size) })
     }
 
+    /// Returns zero if the system does not tell.
+    fn cpu_time(&self) -> Duration {
+        let mut used = JOBOBJECT_BASIC_ACCOUNTING_INFORMATION::default();
+        let job = self.0.as_raw_handle();
+        let kind = JobObjectBasicAccountingInformation;
+        let size = size_of_val(&used) as u32;
+        // SAFETY: the handle is open, and the place for the result has this kind and size.
+        unsafe { QueryInformationJobObject(job, kind, (&raw mut used).cast(), size, null_mut()) };
+        Duration::from_nanos((used.TotalUserTime + used.TotalKernelTime) as u64 * 100)
+    }
+
     pub(super) fn kill(&self) {
         // SAFETY: the handle is open.
         unsafe { TerminateJobObject(self.0.as_raw_handle(), 1) };
@@ -79,7 +93,7 @@ impl Group {
         let memory = usage::memory_of(child.as_handle()).unwrap_or_default();
         Ok(ProcessExit {
             status,
-            cpu: usage::cpu_time_of(child.as_handle()).unwrap_or_default(),
+            cpu: self.cpu_time(),
             peak_memory: memory.PeakWorkingSetSize as u64,
             ..ProcessExit::default()
         })

@@ -25,12 +25,12 @@ impl CpuUsage {
         // The kernel's time includes the idle time.
         let total = ticks(kernel) + ticks(user);
         let busy = total.saturating_sub(ticks(idle));
-        Some(CpuUsage { total, busy, own: ticks_of(this_process())? })
+        Some(CpuUsage { total, busy, own: own_ticks()? })
     }
 }
 
 pub fn cpu_time() -> Option<Duration> {
-    cpu_time_of(this_process())
+    Some(Duration::from_nanos(own_ticks()? * 100))
 }
 
 pub fn cores() -> Option<u32> {
@@ -51,10 +51,6 @@ pub fn lift_default_limits() {
     unsafe { NtSetTimerResolution(TICKS_PER_MILLISECOND, true, &mut 0) };
 }
 
-pub(crate) fn cpu_time_of(process: BorrowedHandle) -> Option<Duration> {
-    Some(Duration::from_nanos(ticks_of(process)? * 100))
-}
-
 pub(crate) fn memory_of(process: BorrowedHandle) -> Option<PROCESS_MEMORY_COUNTERS> {
     let mut memory = PROCESS_MEMORY_COUNTERS::default();
     let size = size_of_val(&memory) as u32;
@@ -63,11 +59,10 @@ pub(crate) fn memory_of(process: BorrowedHandle) -> Option<PROCESS_MEMORY_COUNTE
     succeeded(result).ok().map(|()| memory)
 }
 
-fn ticks_of(process: BorrowedHandle) -> Option<u64> {
+fn own_ticks() -> Option<u64> {
     let [start, end, kernel, user] = &mut [FILETIME::default(); 4];
     // SAFETY: the handle is open, and each result has a valid place.
-    succeeded(unsafe { GetProcessTimes(process.as_raw_handle(), start, end, kernel, user) })
-        .ok()?;
+    succeeded(unsafe { GetProcessTimes(GetCurrentProcess(), start, end, kernel, user) }).ok()?;
     Some(ticks(kernel) + ticks(user))
 }
 

@@ -19,7 +19,7 @@ const COMPRESSORS: [(&[u8], &str); 5] = [
 pub(super) fn decode(bytes: &[u8]) -> Result<(Cow<'_, str>, Option<Malformed>), Malformed> {
     if let Some((_, program)) = COMPRESSORS.iter().find(|(start, _)| bytes.starts_with(start)) {
         let problem = format!(
-            "the file is compressed: unpack it, as in `{program} FILE | make linear FILE=-`"
+            "the file is compressed: unpack it, as in `{program} FILE | cargo lab linear -`"
         );
         return Err(Malformed::at(1, problem));
     }

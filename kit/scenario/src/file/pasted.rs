@@ -26,7 +26,7 @@ pub(super) fn step_lines(lines: &[Line], heading: usize) -> Result<&[Line], Line
     let (head, rest) = lines.split_at(heading + 1 + continued);
     if head[heading..].iter().any(|line| line.text.contains(FILE_NAME)) {
         let problem = format!(
-            "the report lists only some steps: use make keep, or copy the run's {FILE_NAME}"
+            "the report lists only some steps: use cargo lab keep, or copy the run's {FILE_NAME}"
         );
         return Err(LineError { line: lines[heading].number, problem });
     }

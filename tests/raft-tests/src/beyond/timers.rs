@@ -113,7 +113,7 @@ fn compare_gaps(
     cluster.network().set_long_delays(false);
     if !world::simulated() {
         cluster.check_one_leader();
-        note("election timers are measured under simulation only (make beyond)");
+        note("election timers are measured under simulation only (MODE=sim)");
         return cluster.finish();
     }
     let timers = cluster.watch_election_timers();
