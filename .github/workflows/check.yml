@@ -47,6 +47,27 @@ jobs:
           name: pictures
           path: target/pictures/*.png
 
+  # A student's commands, on the systems that the sweep can only emulate or link for.
+  systems:
+    name: a student's commands (${{ matrix.os }})
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [ubuntu-24.04-arm, macos-latest, windows-latest]
+    steps:
+      - uses: actions/checkout@v6
+      - run: rustup toolchain install stable --profile minimal --component rustfmt
+      - run: rustup default stable
+      - run: cargo test --package labos
+      - run: cargo lab learn DIR=../my-raft THROUGH=2B
+      - run: cargo lab test TEST="2 3 4 5" SEEDS=1 OPTIMIZED=0
+      - run: cargo test --test part_2a
+        working-directory: ../my-raft
+      - run: cargo lab finish-2B
+        working-directory: ../my-raft
+
   # The build and the unit tests, where `make check` does not run whole.
   unit-tests:
     name: unit tests (${{ matrix.name }})

@@ -18,7 +18,11 @@ jobs:
       - run: rustup toolchain install stable --component rust-analyzer,rust-src
       - run: rustup toolchain install 1.88 --profile minimal
       - run: rustup default stable
-      - run: sudo apt-get install -y valgrind
+      - uses: mamba-org/setup-micromamba@v2
+      - run: sudo apt-get update
+      - run: >
+          sudo apt-get install -y --no-install-recommends valgrind qemu-user gcc-aarch64-linux-gnu
+          libc6-dev-arm64-cross gcc-mingw-w64-x86-64-win32 wine wine64
       - uses: actions/cache/restore@v4
         with:
           path: target/sweep.json

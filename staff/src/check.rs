@@ -27,6 +27,7 @@ pub mod steps;
 mod stored_reports;
 mod summary;
 mod sweep;
+mod systems;
 mod test_programs;
 mod upgrades;
 mod valgrind;

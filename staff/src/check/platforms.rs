@@ -2,7 +2,6 @@
 
 use super::CheckRun;
 use super::programs::{lab, output, run};
-use super::sources::lint;
 use crate::problem::Problem;
 use crate::work_tree::target_directory;
 use course::{Make, root};
@@ -35,23 +34,6 @@ int pthread_create(void *thread, void *attributes, void *start, void *argument) 
 
 /// The runner's exit code if the kit or the machine is at fault.
 const KIT_FAULT: i32 = 4;
-
-/// Checks the students' side of the tree for Apple Silicon, and labrt for Windows. (raftlab is left
-/// out, because its TLS needs Apple's C compiler.)
-pub fn lint_other_targets(check: &CheckRun) -> Result<(), Problem> {
-    let of_students = vec!["--package=lab", "--package=*-tests", "--lib", "--bins", "--test=part*"];
-    let targets = [
-        ("aarch64-apple-darwin", of_students),
-        ("x86_64-pc-windows-msvc", vec!["--package=labrt"]),
-    ];
-    for (target, what) in targets {
-        match answer(Command::new("rustup").args(["target", "add", target])) {
-            Some(_) => lint(&[&what[..], &["--target", target]].concat())?,
-            None => check.skip(target, "rustup cannot add this target here"),
-        }
-    }
-    Ok(())
-}
 
 /// Runs 2A on a system that refuses the outer limit on memory, and then also some threads.
 pub fn test_without_data_limit(_: &CheckRun) -> Result<(), Problem> {

@@ -15,7 +15,7 @@ pub fn lint_workspace(_: &CheckRun) -> Result<(), Problem> {
     lint(&["--workspace", "--test=*", "--features=staff/simulators"])
 }
 
-pub fn lint(what: &[&str]) -> Result<(), Problem> {
+fn lint(what: &[&str]) -> Result<(), Problem> {
     require_component("clippy", "clippy")?;
     run(cargo(&["clippy", "--quiet"]).args(what).args(["--", "-D", "warnings"]))
 }

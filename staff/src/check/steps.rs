@@ -2,7 +2,7 @@
 
 use super::{CheckRun, logs_folder};
 use super::{compatibility, editions, grading, hunts, layouts, originals, packages, platforms};
-use super::{learner_loop, test_programs, upgrades, valgrind};
+use super::{learner_loop, systems, test_programs, upgrades, valgrind};
 use super::{programs, records, reference, samples, sources, stand_ins, stored_reports};
 use crate::check_course::tree_names;
 use crate::cli::{Arguments, Command};
@@ -68,12 +68,12 @@ pub const STEPS: &[Step] = &[
     check_all("edition-grading", Grading, editions::check_grading),
     check_all("oldest-rust", Oldest, platforms::test_with_oldest_rust),
     check_all("api", Oldest, compatibility::check_api),
+    check_all("other-targets", Oldest, systems::lint_other_targets),
     check_all("library-tests", Alone, test_programs::run_library_tests),
     check_all("browser", Alone, test_programs::run_browser_tests),
     check_all("selftest", Alone, samples::run_selftest),
     check_all("processes", Alone, reference::test_in_processes),
     check_all("records", Alone, records::record_and_replay),
-    sweep("other-targets", Tree, platforms::lint_other_targets),
     sweep("stand-ins", Tree, stand_ins::compare_with_originals),
     sweep("packages", Tree, packages::check_packages),
     sweep("example", Tree, packages::check_example),
@@ -84,6 +84,10 @@ pub const STEPS: &[Step] = &[
     sweep("several", Handout, samples::check_several),
     sweep("editor", Alone, test_programs::run_editor_tests),
     sweep("no-data-limit", Alone, platforms::test_without_data_limit),
+    sweep("arm", Alone, systems::arm::test_under_qemu),
+    sweep("macos", Alone, systems::macos::link_and_imitate),
+    sweep("wine-tests", Alone, systems::wine::run_tests),
+    sweep("wine-learner", Alone, systems::wine::follow_learner),
     sweep("oldest-rust", Alone, platforms::test_with_oldest_rust).each(|_| words("2A")),
     sweep("valgrind", Alone, valgrind::under_valgrind),
     sweep("originals", Alone, originals::run_upstream_tests),
