@@ -67,6 +67,14 @@ jobs:
         working-directory: ../my-raft
       - run: cargo lab finish-2B
         working-directory: ../my-raft
+      - name: Look at a failure, because 2C is not filled in
+        shell: bash
+        working-directory: ../my-raft
+        run: |
+          cargo lab test-2C || test $? = 1
+          cargo lab replay || test $? = 1
+          cargo lab log
+          cargo lab picture
 
   # The build and the unit tests, where `make check` does not run whole.
   unit-tests:

@@ -19,4 +19,7 @@ export CARGO_TARGET_X86_64_PC_WINDOWS_MSVC_LINKER=rust-lld
 export LINK="start.o gcc.lib math.lib /include:_tls_used /ignore:4099 \
 /alternatename:__chkstk=___chkstk_ms /alternatename:main=_DllMainCRTStartup \
 /alternatename:??_7type_info@@6B@=type_info_table"
-exec "$@"
+
+# With random addresses, one process in some thousands cannot start, because its heap lies where
+# Wine must map a page.
+exec setarch --addr-no-randomize "$@"

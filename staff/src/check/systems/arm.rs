@@ -35,7 +35,8 @@ pub fn test_under_qemu(check: &CheckRun) -> Result<(), Problem> {
     {
         let mut here = cross_cargo(&tree, "lab test TEST=initial_election_2a SEED=0 KEEP=1");
         run(here.env("FAULT", fault))?;
-        let mut replay = lab("replay RECORD=target/lab/latest/record.bin");
+        let mut replay =
+            lab("replay RECORD=target/lab/initial_election_2a/run-1-seed-0/record.bin");
         expect(replay.env("FAULT", fault), is_followed, words)?;
     }
     Ok(())

@@ -51,8 +51,8 @@ fn check_object_files(tree: &Path) -> Result<(), Problem> {
     if after > before {
         return Err(Problem::Found(String::from("object files pile up")));
     }
-    let program = built.into_iter().find(|it| it.name == "part_2a").and_then(|it| it.program);
-    let program = program.ok_or(String::from("part_2a was not built"))?;
+    let program = built.into_iter().find(|it| it.name == "part_2c").and_then(|it| it.program);
+    let program = program.ok_or(String::from("part_2c was not built"))?;
     let bytes = fs::read(&program).map_err(about(&program))?;
     if !String::from_utf8_lossy(&bytes).contains(".rlib(raft-") {
         return Err(Problem::Found(String::from("backtraces would lack the student's lines")));

@@ -27,10 +27,13 @@ impl Terminal {
         while !seen.ends_with(word.as_bytes()) {
             let mut byte = [0];
             if screen.read_exact(&mut byte).is_err() {
-                let seen = String::from_utf8_lossy(&seen);
-                return Err(Problem::Found(format!("{seen}\nthe program ended before {word}")));
+                return Err(Problem::Found(format!("the program ended before {word}")));
             }
             seen.extend(byte);
+            if byte == *b"\n" {
+                println!("{}", String::from_utf8_lossy(&seen).trim_end().escape_debug());
+                seen.clear();
+            }
         }
         Ok(())
     }

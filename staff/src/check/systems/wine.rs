@@ -18,13 +18,14 @@ use std::process::{Command, Stdio};
 const CLONE: &str = "实验 kit";
 
 /// Commands after a failure, each with whether it succeeds, and with words that it prints.
-const AFTER_A_PANIC: [(&str, bool, &str); 11] = [
+const AFTER_A_PANIC: [(&str, bool, &str); 12] = [
     ("test TEST=re_election_2a", false, "cargo lab replay RECORD=target/lab/records/"),
     ("replay", false, "this is the same run"),
     ("sim-2A SEED=3", false, "cargo lab hint TEST="),
     ("log", true, "3 servers are up"),
     ("picture", true, "seed-3/picture.html"),
     (r"picture FILE=target\lab\re_election_2a\seed-3", true, "seed-3/picture.html"),
+    ("events FILE=target/lab/latest/events.jsonl", true, "3 servers"),
     ("hunt-2A N=5 OPTIMIZED=0", false, "cargo lab keep NAME="),
     ("keep NAME=found", true, "scenarios/found.txt"),
     ("test-2A MODE=process", false, "WSL2"),
@@ -126,9 +127,12 @@ pub fn follow_learner(check: &CheckRun) -> Result<(), Problem> {
     let clone = copy_of_kit(CLONE, |_, source| with_crlf(&source))?;
     make_tree(&clone, "handout EDITION=2026")?;
     let tree = make_tree(&clone, "learn GIT=0")?;
+    expect(lab_in(&clone, "upgrade").arg(as_setting(&tree)), true, "up to date")?;
     let mut watch = lab_in_terminal(&tree, "watch")?;
     watch.wait_for("raft/src/")?;
     watch.wait_for("quit")?;
+    // This would fail if it had to replace the running program.
+    run(&mut in_wine(&tree, "wine cargo build --quiet"))?;
     watch.press("a")?;
     watch.wait_for("----")?;
     for (path, text) in made_on_linux("handout THROUGH=2A")? {
@@ -149,13 +153,17 @@ pub fn follow_learner(check: &CheckRun) -> Result<(), Problem> {
 /// Makes a tree under Wine. It must have the same files as on Linux.
 fn make_tree(clone: &Path, words: &str) -> Result<PathBuf, Problem> {
     let tree = empty_folder("systems/my 筏")?;
-    run(lab_in(clone, words).arg(format!("DIR=Z:{}", tree.display()).replace('/', "\\")))?;
+    run(lab_in(clone, words).arg(as_setting(&tree)))?;
     let ours = files_of(&tree)?;
     let theirs = made_on_linux(words)?;
     match ours.keys().chain(theirs.keys()).find(|path| ours.get(*path) != theirs.get(*path)) {
         Some(path) => Err(Problem::Found(format!("{words}: {} differs", path.display()))),
         None => Ok(tree),
     }
+}
+
+fn as_setting(tree: &Path) -> String {
+    format!("DIR=Z:{}", tree.display()).replace('/', "\\")
 }
 
 fn made_on_linux(words: &str) -> Result<Tree, Problem> {
