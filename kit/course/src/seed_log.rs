@@ -41,7 +41,7 @@ impl SeedEvent {
     pub fn replace(&self, path: &Path) -> io::Result<()> {
         let unfinished = path.with_extension(format!("unfinished-{}", process::id()));
         self.append(&mut File::create(&unfinished)?)?;
-        fs::rename(&unfinished, path)
+        labos::files::move_file(&unfinished, path)
     }
 }
 

@@ -65,8 +65,11 @@ fn frame(place: String, line: &str) -> Frame {
         depth == 0 && *character != '>'
     };
     let path: String = path.replace("->", "").chars().filter(is_outside_brackets).collect();
-    let name = path.rsplit("::").find(|part| !part.is_empty() && !part.starts_with('{'));
-    let is_closure = name.is_none() || path.ends_with('}');
+    // Windows writes `closure$0`.
+    let is_name = |part: &str| !part.contains(['{', '$']);
+    let mut parts = path.rsplit("::").filter(|part| !part.is_empty());
+    let name = parts.clone().find(|part| is_name(part));
+    let is_closure = !parts.next().is_some_and(is_name);
     let function = match (name, is_closure) {
         (Some(name), true) => format!("a closure in {name}"),
         (Some(name), false) => name.to_owned(),
@@ -95,4 +98,5 @@ fn only_the_students_frames_remain() {
     let function_name = |line| frame(String::new(), line).function;
     assert_eq!(function_name("  9: send<raft::Vote, fn() -> u8>"), "send");
     assert_eq!(function_name("  9: {closure#0}<raft::Vote>"), "a closure");
+    assert_eq!(function_name("  9: raft::impl$0::start::closure$0"), "a closure in start");
 }

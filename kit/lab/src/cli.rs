@@ -114,9 +114,7 @@ pub type UsageError = lexopt::Error;
 /// target and its settings stand for.
 pub fn words() -> Result<Vec<OsString>, CommandError> {
     let words: Vec<OsString> = std::env::args_os().skip(1).collect();
-    if let Some(mut command) = without_make::forwarded(&words)? {
-        return Err(labos::process::replace_with(&mut command).into());
-    }
+    without_make::forward(&words)?;
     Ok(Make::forwarded(&words).map_or(Ok(words), make::line)?)
 }
 

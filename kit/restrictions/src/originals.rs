@@ -48,7 +48,9 @@ pub fn record_originals(handout: &mut BTreeMap<PathBuf, Vec<u8>>) {
     let mut record = HEADING.to_owned();
     for (path, text) in handout.iter() {
         if !student_crates().iter().any(|name| path.starts_with(name)) {
-            record += &format!("{} {}\n", hash(text), path.display());
+            // A tree may move from Windows to another system.
+            let path = path.to_string_lossy().replace('\\', "/");
+            record += &format!("{} {path}\n", hash(text));
         }
     }
     handout.insert(Originals::FILE.into(), record.into());

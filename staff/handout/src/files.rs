@@ -1,6 +1,6 @@
 //! Lists, reads and writes files. Each error names its file.
 
-use labos::files::{canonical, make_executable, set_modified, with_slashes};
+use labos::files::{canonical, make_executable, move_file, set_modified, with_slashes};
 use std::fmt::Display;
 use std::path::{Component, Path, PathBuf};
 use std::{fs, io, process};
@@ -55,7 +55,7 @@ pub fn replace_file(file: &Path, text: impl AsRef<[u8]>) -> Result<(), String> {
     fs::create_dir_all(target.with_file_name(""))
         .and_then(|()| fs::write(&unfinished, text))
         .and_then(keep_permissions)
-        .and_then(|()| fs::rename(&unfinished, &target))
+        .and_then(|()| move_file(&unfinished, &target))
         .inspect_err(|_| _ = fs::remove_file(&unfinished))
         .map_err(about(file))
 }

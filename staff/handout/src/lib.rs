@@ -34,7 +34,7 @@ pub mod upgrade;
 
 use course::{Course, GIVEN_PARTS_FILE, Solutions};
 use files::root;
-use labos::files::{canonical, with_slashes};
+use labos::files::canonical;
 use leak_check::SolutionLines;
 use problem::Problem;
 use std::fs;
@@ -63,8 +63,7 @@ pub fn make(course: &Course, order: &Order) -> Result<String, Problem> {
     let through = if order.is_bare { through.in_style(Style::Bare) } else { through };
     let directory = &order.directory;
     refuse_if_taken(directory).map_err(Problem::Usage)?;
-    let files = checked_tree(course, &through, order.has_solutions)?.into_iter();
-    let mut tree: Tree = files.map(|(path, text)| (with_slashes(&path), text)).collect();
+    let mut tree = checked_tree(course, &through, order.has_solutions)?;
     restrictions::record_originals(&mut tree);
     if !through.filled().is_empty() {
         tree.insert(GIVEN_PARTS_FILE.into(), (through.filled().join("\n") + "\n").into());

@@ -149,7 +149,7 @@ pub(crate) fn strip_open_solutions(
 
 /// Reads those students' crates in a folder that this edition has.
 pub fn read_crates(folder: &Path) -> Result<Tree, String> {
-    read(folder, files_below(folder, Path::is_dir, |path| !in_student_crate(path))?)
+    read_without_crlf(folder, files_below(folder, Path::is_dir, |path| !in_student_crate(path))?)
 }
 
 /// Returns a tree in which these crates replace its own. The whole `src` of a crate is replaced,
@@ -176,9 +176,14 @@ fn refuse_marks_elsewhere(tree: &Tree) -> Result<(), String> {
     Ok(())
 }
 
-/// Returns the files of a workspace that may be handed out, without carriage returns in texts.
+/// Returns the files of a workspace that may be handed out.
 pub fn files(workspace: &Path) -> Result<Tree, String> {
-    let mut files = read(workspace, list_known_and_unknown(workspace)?.0)?;
+    read_without_crlf(workspace, list_known_and_unknown(workspace)?.0)
+}
+
+/// A handout is the same, however Git or an editor has ended the lines of the clone.
+fn read_without_crlf(folder: &Path, paths: Vec<PathBuf>) -> Result<Tree, String> {
+    let mut files = read(folder, paths)?;
     for bytes in files.values_mut().filter(|bytes| bytes.contains(&b'\r')) {
         if let Ok(text) = str::from_utf8(bytes) {
             *bytes = text.replace("\r\n", "\n").into_bytes();

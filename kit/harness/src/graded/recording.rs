@@ -80,7 +80,7 @@ pub(super) fn bytes_in_use() -> usize {
 }
 
 /// For a process that aborts, is stopped, or is ended by the solution.
-fn save_without_outcome() {
+pub(super) fn save_without_outcome() {
     if let Some(recorder) = RECORDER.get() {
         let line = &recorder.lines[usize::from(recorder.recording.is_full())];
         let _ = recorder.write(line, recorder.recording.entries());

@@ -2,6 +2,7 @@
 
 use super::UsageError;
 use super::options::{ALL, NOCAPTURE, OptionSyntax, SHORT_NAMES, Subcommand, TypedOption};
+use crate::run::artifacts::through_latest;
 use course::SortedMap;
 use lexopt::prelude::{Long, Short, Value};
 use std::ffi::{OsStr, OsString};
@@ -73,7 +74,7 @@ impl ParsedArgs {
     pub fn file(&self) -> Result<Option<PathBuf>, UsageError> {
         match self.words.as_slice() {
             [] => Ok(None),
-            [file] => Ok(Some(PathBuf::from(file))),
+            [file] => Ok(Some(through_latest(file.as_ref()))),
             [_, other, ..] => Err(unexpected(other)),
         }
     }

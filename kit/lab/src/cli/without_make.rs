@@ -1,42 +1,40 @@
 //! Does the Makefile's work for `cargo lab test-2A SEED=3`: puts the settings into the environment,
 //! and forwards the target to the program that has it.
 
+use crate::exit::CommandError;
 use course::{CLEAN, edition, root};
 use std::env;
 use std::ffi::OsString;
 use std::path::Path;
-use std::process::Command;
+use std::process::{self, Command};
 
-/// The targets without a dash that are no commands of the runner.
-const ONLY_OF_MAKE: [&str; 6] = ["beyond", "chaos", "clean", "handout", "learn", "sim"];
+/// The targets that are no commands of the runner.
+const ONLY_OF_MAKE: [&str; 7] = ["beyond", "chaos", "clean", "handout", "help-all", "learn", "sim"];
+
+/// The commands that take a part after a dash.
+const OF_PARTS: [&str; 9] =
+    ["beyond", "finish", "hunt", "sim", "solution", "stress", "tasks", "test", "watch"];
 
 const OF_STAFF: [&str; 6] = ["check", "check-all", "check-course", "grade", "quick", "sweep"];
 
 #[derive(Debug, PartialEq)]
 struct Call<'w> {
-    target: &'w str,
+    targets: Vec<&'w str>,
     settings: Vec<(&'w str, &'w str)>,
 }
 
-/// Returns the program that goes on in place of this one, if the words are make's.
-pub fn forwarded(words: &[OsString]) -> Result<Option<Command>, String> {
+/// If the words are make's, runs their targets until one fails, and ends with its exit code.
+pub fn forward(words: &[OsString]) -> Result<(), CommandError> {
     let words: Option<Vec<&str>> = words.iter().map(|word| word.to_str()).collect();
-    let Some(Call { target, settings }) = Call::read(&words.unwrap_or_default())? else {
-        return Ok(None);
-    };
-    let names: Vec<&str> = settings.iter().map(|(name, _)| *name).collect();
-    let is_clone = root().join("staff").is_dir();
-    let mut command = match target {
-        "clean" => return clean().map(Some),
-        "learn" | "handout" if !is_clone => {
-            return Err(format!("{target} works only in a clone of the kit"));
+    let Some(call) = Call::read(&words.unwrap_or_default())? else { return Ok(()) };
+    let (last, earlier) = call.targets.split_last().expect("a call has a target");
+    for target in earlier {
+        let status = call.program_for(target)?.status()?;
+        if !status.success() {
+            process::exit(status.code().unwrap_or(1));
         }
-        "learn" | "handout" => maker_of_trees(),
-        "upgrade" if is_clone && names.contains(&"DIR") => maker_of_trees(),
-        _ => Command::new(env::current_exe().map_err(|error| error.to_string())?),
-    };
-    command.args(["make", target]).args(names).envs(settings);
-    Ok(Some(command))
+    }
+    Err(labos::process::replace_with(&mut call.program_for(last)?).into())
 }
 
 fn maker_of_trees() -> Command {
@@ -72,22 +70,44 @@ impl<'w> Call<'w> {
             labos::require_unix(target)?;
             return Err(format!("{target} is a command for staff: make {target}"));
         }
-        let is_of_make = !settings.is_empty()
-            || target.contains('-')
-            || ONLY_OF_MAKE.contains(&target)
-            || edition().outline.targets.contains_key(target);
-        match rest {
-            _ if !is_of_make || target.starts_with('-') => Ok(None),
-            [] => Ok(Some(Call { target, settings })),
-            [word, ..] if ["learn", "handout"].contains(&target) => {
-                Err(format!("unexpected {word}: write cargo lab {target} DIR={word}"))
+        // The runner itself refuses a target such as `hint-2B`.
+        if !is_only_of_make(target) && (settings.is_empty() || target.contains('-')) {
+            return Ok(None);
+        }
+        match rest.iter().find(|word| !is_only_of_make(word) || !is_only_of_make(target)) {
+            None => Ok(Some(Call { targets: others, settings })),
+            Some(&("-h" | "--help")) => Ok(Some(Call { targets: vec!["help"], settings })),
+            Some(word) if ["learn", "handout"].contains(&target) => {
+                Err(format!("unexpected {word}: write cargo lab {target} DIR=../my-raft"))
             }
-            [word, ..] => Err(format!(
+            Some(word) => Err(format!(
                 "unexpected {word}: write {}",
                 course::translated("cargo lab test-2A SEED=3, or cargo lab test 2A --seed 3")
             )),
         }
     }
+
+    fn program_for(&self, target: &str) -> Result<Command, CommandError> {
+        let names: Vec<&str> = self.settings.iter().map(|(name, _)| *name).collect();
+        let is_clone = root().join("staff").is_dir();
+        let mut command = match target {
+            "clean" => return Ok(clean()?),
+            "learn" | "handout" if !is_clone => {
+                return Err(format!("{target} works only in a clone of the kit").into());
+            }
+            "learn" | "handout" => maker_of_trees(),
+            "upgrade" if is_clone && names.contains(&"DIR") => maker_of_trees(),
+            _ => Command::new(env::current_exe()?),
+        };
+        command.args(["make", target]).args(names).envs(self.settings.iter().copied());
+        Ok(command)
+    }
+}
+
+fn is_only_of_make(target: &str) -> bool {
+    ONLY_OF_MAKE.contains(&target)
+        || target.split_once('-').is_some_and(|(command, _)| OF_PARTS.contains(&command))
+        || edition().outline.targets.contains_key(target)
 }
 
 /// Reads `NAME=value`, unless it is the name of a file.
@@ -101,15 +121,25 @@ fn setting(word: &str) -> Option<(&str, &str)> {
 #[test]
 fn makes_words_are_told_from_the_runners_own() {
     let read = |line: &'static str| Call::read(&line.split(' ').collect::<Vec<_>>());
-    for (line, target, settings) in [
+    for (line, targets, settings) in [
         ("test-2A", "test-2A", vec![]),
         ("sim", "sim", vec![]),
+        ("finish-2A finish-2B", "finish-2A finish-2B", vec![]),
+        ("learn --help", "help", vec![]),
         ("N=3 hunt LOG=raft=debug", "hunt", vec![("N", "3"), ("LOG", "raft=debug")]),
         (r"log FILE=C:\实验", "log", vec![("FILE", r"C:\实验")]),
     ] {
-        assert_eq!(read(line), Ok(Some(Call { target, settings })));
+        let targets = targets.split(' ').collect();
+        assert_eq!(read(line), Ok(Some(Call { targets, settings })));
     }
-    for line in ["test 2A", "--version", "make test-2A SEED", "log --key A=1", "linear n=3.edn"] {
+    for line in [
+        "test beyond-2A",
+        "hint-2B",
+        "--version",
+        "make test-2A SEED",
+        "log --key A=1",
+        "linear n=3.edn",
+    ] {
         assert_eq!(read(line), Ok(None), "{line}");
     }
     for line in ["test 2A SEED=3", "test-2A --seed 3", "test-2A seed=3"] {

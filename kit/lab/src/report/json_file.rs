@@ -1,7 +1,7 @@
 //! The file to which results are written as JSON.
 
 use crate::run::artifacts::cannot_write;
-use labos::files::{check_writable, has_other_names};
+use labos::files::{check_writable, has_other_names, move_file};
 use serde::Serialize;
 use std::fs::{self, File};
 use std::io::{self, Write};
@@ -60,7 +60,7 @@ impl JsonFile {
         match &self.temporary_path {
             Some(temporary_path) => {
                 fs::write(temporary_path, json)?;
-                fs::rename(temporary_path, &self.path)
+                move_file(temporary_path, &self.path)
             }
             // The shell may have sent these streams to a file, which must not be truncated.
             None if self.path == Path::new("/dev/stdout") => io::stdout().write_all(json),

@@ -11,6 +11,7 @@ use course::{
     CauseKind, LogFilter, Mode, Note, NoteId, RecordFile, RecordHeader, Run, RunRecord, RunVerdict,
     SeedSearch, Seeds, TestRequest, Views,
 };
+use labos::files::move_file;
 use std::path::Path;
 use std::time::{Duration, Instant};
 use std::{fs, io};
@@ -62,7 +63,7 @@ impl Runner<'_> {
             return Ok(());
         };
         let names = [LOG_FILE, trace::file::NAME, states::file::NAME];
-        names.iter().try_for_each(|name| fs::rename(files.file(name), folder.join(name)))
+        names.iter().try_for_each(|name| move_file(&files.file(name), &folder.join(name)))
     }
 
     /// Replays a record. If the whole log or the view makes the replay depart, it is left out.

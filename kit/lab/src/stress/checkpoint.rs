@@ -10,7 +10,6 @@ use crate::stress::code_version;
 use crate::tasks::workspace;
 use course::{MEMORY_MIB, Mode, TIME_LIMIT_SECONDS, TestRequest, version};
 use std::ffi::OsString;
-use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
@@ -40,7 +39,7 @@ impl Checkpoint {
         let Some(free) = names.find(|name| !name.exists()).filter(|_| self.file.exists()) else {
             return Ok(None);
         };
-        fs::rename(&self.file, &free).map_err(|error| cannot_write(&free, &error))?;
+        labos::files::move_file(&self.file, &free).map_err(|error| cannot_write(&free, &error))?;
         Ok(Some(free))
     }
 

@@ -84,3 +84,17 @@ fn a_folder_keeps_its_identity_until_another_takes_its_name() {
     folder.write("src/a", "");
     assert_ne!(now(), before);
 }
+
+#[test]
+#[cfg(windows)]
+fn a_file_that_another_program_holds_is_waited_for_or_left() {
+    use std::os::windows::fs::OpenOptionsExt;
+    let folder = Folder::new("held");
+    let at = |name| folder.0.join(name);
+    folder.write("run/log", "");
+    let held = fs::File::options().read(true).share_mode(0).open(at("run/log")).expect("readable");
+    remove_folder(&at("run")).expect("a file in use is no error");
+    assert!(move_file(&at("run/log"), &at("log")).is_err());
+    drop(held);
+    move_file(&at("run/log"), &at("log")).expect("the file is free");
+}

@@ -49,6 +49,16 @@ pub fn has_other_names(file: &Metadata) -> bool {
     file.nlink() > 1
 }
 
+/// Renames a file, and replaces any that has the new name.
+pub fn move_file(from: &Path, to: &Path) -> io::Result<()> {
+    fs::rename(from, to)
+}
+
+/// Removes a folder with all its files.
+pub fn remove_folder(folder: &Path) -> io::Result<()> {
+    fs::remove_dir_all(folder)
+}
+
 /// Renames a folder. The new name must be free, or that of an empty folder.
 pub fn move_folder(from: &Path, to: &Path) -> io::Result<()> {
     fs::rename(from, to)

@@ -8,7 +8,11 @@ use std::os::windows::fs::OpenOptionsExt;
 use std::os::windows::io::AsRawHandle;
 use std::path::{Path, PathBuf};
 use std::ptr::null_mut;
-use std::time::{SystemTime, UNIX_EPOCH};
+use std::thread::sleep;
+use std::time::{Duration, SystemTime, UNIX_EPOCH};
+use windows_sys::Win32::Foundation::{
+    ERROR_ACCESS_DENIED, ERROR_DIR_NOT_EMPTY, ERROR_SHARING_VIOLATION,
+};
 use windows_sys::Win32::Storage::FileSystem::{
     BY_HANDLE_FILE_INFORMATION, FILE_FLAG_BACKUP_SEMANTICS, FILE_READ_ATTRIBUTES,
     FILE_WRITE_ATTRIBUTES, GetDiskFreeSpaceExW, GetFileInformationByHandle,
@@ -53,10 +57,34 @@ pub fn has_other_names(_: &Metadata) -> bool {
     false
 }
 
+/// Waits up to two seconds for a program that has one of the files open, such as a virus scanner.
+pub fn move_file(from: &Path, to: &Path) -> io::Result<()> {
+    for _ in 0..100 {
+        match fs::rename(from, to) {
+            Err(error) if is_in_use(&error) => sleep(Duration::from_millis(20)),
+            moved => return moved,
+        }
+    }
+    fs::rename(from, to)
+}
+
+/// What another program has open stays, and so does the current folder of a shell.
+pub fn remove_folder(folder: &Path) -> io::Result<()> {
+    match fs::remove_dir_all(folder) {
+        Err(error) if is_in_use(&error) => Ok(()),
+        removed => removed,
+    }
+}
+
+fn is_in_use(error: &io::Error) -> bool {
+    let codes = [ERROR_ACCESS_DENIED, ERROR_SHARING_VIOLATION, ERROR_DIR_NOT_EMPTY];
+    error.raw_os_error().is_some_and(|code| codes.contains(&(code as u32)))
+}
+
 /// A folder cannot be renamed while a file in it is open, as in a virus scanner. It is then copied.
 pub fn move_folder(from: &Path, to: &Path) -> io::Result<()> {
     if to.exists() {
-        fs::remove_dir(to)?;
+        fs::remove_dir(to).map_err(|error| io::Error::new(io::ErrorKind::AlreadyExists, error))?;
     }
     if fs::rename(from, to).is_err() {
         copy_folder(from, to)?;

@@ -6,7 +6,7 @@ use std::io;
 use std::os::fd::{AsFd, OwnedFd};
 use std::os::unix::process::CommandExt;
 use std::path::Path;
-use std::process::{Child, Command, Stdio};
+use std::process::{Child, Command, ExitStatus, Stdio};
 use std::sync::OnceLock;
 use std::time::Duration;
 
@@ -26,10 +26,24 @@ pub fn host_name() -> String {
     rustix::system::uname().nodename().to_string_lossy().into_owned()
 }
 
-/// Lets a child end, together with the children that it supervises.
-pub fn terminate(child: &mut Child) {
-    // The child may have ended by itself.
-    let _ = kill_process(Pid::from_child(child), Signal::TERM);
+/// A child that shares this program's terminal, and supervises children of its own.
+pub struct Foreground(Child);
+
+impl Foreground {
+    pub fn spawn(command: &mut Command) -> io::Result<Foreground> {
+        command.spawn().map(Foreground)
+    }
+
+    pub fn try_wait(&mut self) -> io::Result<Option<ExitStatus>> {
+        self.0.try_wait()
+    }
+
+    /// Ends the child with its children, and waits for it.
+    pub fn stop(mut self) -> io::Result<()> {
+        // The child may have ended by itself.
+        let _ = kill_process(Pid::from_child(&self.0), Signal::TERM);
+        self.0.wait().map(drop)
+    }
 }
 
 /// Goes on as another program. Returns only if that cannot be started.

@@ -6,7 +6,7 @@ use std::env;
 use std::io;
 use std::os::windows::io::{AsRawHandle, HandleOrNull, OwnedHandle};
 use std::path::{self, Path};
-use std::process::{self, Child, Command, Stdio};
+use std::process::{self, Child, Command, ExitStatus, Stdio};
 use std::time::Duration;
 use windows_sys::Win32::Foundation::WAIT_TIMEOUT;
 use windows_sys::Win32::System::Threading::{
@@ -29,9 +29,23 @@ pub fn host_name() -> String {
     env::var("COMPUTERNAME").unwrap_or_default()
 }
 
-/// The child's jobs end with it.
-pub fn terminate(child: &mut Child) {
-    let _ = child.kill();
+/// The child cannot be asked to end. Its job also has a process that it is just starting.
+pub struct Foreground(Child, Group);
+
+impl Foreground {
+    pub fn spawn(command: &mut Command) -> io::Result<Foreground> {
+        Group::spawn_with(command, 0).map(|(child, group)| Foreground(child, group))
+    }
+
+    pub fn try_wait(&mut self) -> io::Result<Option<ExitStatus>> {
+        let Some(status) = self.0.try_wait()? else { return Ok(None) };
+        self.1.release().map(|()| Some(status))
+    }
+
+    pub fn stop(mut self) -> io::Result<()> {
+        self.1.kill();
+        self.0.wait().map(drop)
+    }
 }
 
 /// This process stays, leaves Ctrl-C to the other program, and ends with its exit code.

@@ -6,8 +6,10 @@ use std::path::Path;
 
 pub const HAS_MAKE: bool = false;
 
-pub const DEBUGGERS: [(&str, &str); 2] =
-    [("Visual Studio", "devenv /debugexe"), ("WinDbg", "windbgx")];
+pub const DEBUGGERS: [(&str, &str); 2] = [
+    ("Visual Studio, from its developer command prompt", "devenv /debugexe"),
+    ("WinDbg, from cmd", "windbgx"),
+];
 
 /// No path contains a double quote.
 pub fn quoted(word: &str) -> String {

@@ -81,15 +81,19 @@ impl Group {
         Duration::from_nanos((used.TotalUserTime + used.TotalKernelTime) as u64 * 100)
     }
 
-    pub(super) fn kill(&self) {
+    pub(crate) fn kill(&self) {
         // SAFETY: the handle is open.
         unsafe { TerminateJobObject(self.0.as_raw_handle(), 1) };
     }
 
-    /// Waits for the child. What it has started goes on, unless the job was killed.
+    /// Lets what the child has started go on, unless the job was killed.
+    pub(crate) fn release(&self) -> io::Result<()> {
+        self.set_limits(0)
+    }
+
     pub(crate) fn reap(self, mut child: Child) -> io::Result<ProcessExit> {
         let status = child.wait()?;
-        self.set_limits(0)?;
+        self.release()?;
         let memory = usage::memory_of(child.as_handle()).unwrap_or_default();
         Ok(ProcessExit {
             status,

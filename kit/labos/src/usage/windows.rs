@@ -7,7 +7,11 @@ use std::time::Duration;
 use std::{io, thread};
 use windows_sys::Win32::Foundation::FILETIME;
 use windows_sys::Win32::System::ProcessStatus::{K32GetProcessMemoryInfo, PROCESS_MEMORY_COUNTERS};
-use windows_sys::Win32::System::Threading::{GetCurrentProcess, GetProcessTimes, GetSystemTimes};
+use windows_sys::Win32::System::Threading::{
+    GetCurrentProcess, GetProcessTimes, GetSystemTimes,
+    PROCESS_POWER_THROTTLING_IGNORE_TIMER_RESOLUTION, PROCESS_POWER_THROTTLING_STATE,
+    ProcessPowerThrottling, SetProcessInformation,
+};
 
 const TICKS_PER_MILLISECOND: u32 = 10_000;
 
@@ -45,10 +49,21 @@ pub fn limit_data(_bytes: u64, _reserve: u64) -> io::Result<()> {
     Err(io::ErrorKind::Unsupported.into())
 }
 
-/// By default, every timeout is rounded up to a multiple of 15.6 ms.
+/// By default, every timeout is rounded up to a multiple of 15.6 ms. Windows 11 returns to that
+/// while the terminal is hidden, unless the process objects.
 pub fn lift_default_limits() {
-    // SAFETY: the result has a valid place.
-    unsafe { NtSetTimerResolution(TICKS_PER_MILLISECOND, true, &mut 0) };
+    let never = PROCESS_POWER_THROTTLING_STATE {
+        Version: 1,
+        ControlMask: PROCESS_POWER_THROTTLING_IGNORE_TIMER_RESOLUTION,
+        StateMask: 0,
+    };
+    let size = size_of_val(&never) as u32;
+    let never = (&raw const never).cast();
+    // SAFETY: the result has a valid place, and the setting has this kind and size.
+    unsafe {
+        NtSetTimerResolution(TICKS_PER_MILLISECOND, true, &mut 0);
+        SetProcessInformation(GetCurrentProcess(), ProcessPowerThrottling, never, size);
+    }
 }
 
 pub(crate) fn memory_of(process: BorrowedHandle) -> Option<PROCESS_MEMORY_COUNTERS> {

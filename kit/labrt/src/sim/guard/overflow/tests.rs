@@ -4,7 +4,7 @@ use std::sync::Barrier;
 use std::thread;
 use std::time::Duration;
 
-use super::PREVIOUS_HANDLERS;
+use super::unix::PREVIOUS_HANDLERS;
 use crate::Simulation;
 use crate::sim::guard::tests::{NO_BACKTRACE, in_child};
 

@@ -18,7 +18,7 @@ use crate::thread_info::ThreadInfo;
 const SIGNALS: [libc::c_int; 3] = [libc::SIGSEGV, libc::SIGBUS, libc::SIGABRT];
 
 /// The previous handlers of these signals.
-static PREVIOUS_HANDLERS: OnceLock<[libc::sigaction; 3]> = OnceLock::new();
+pub(super) static PREVIOUS_HANDLERS: OnceLock<[libc::sigaction; 3]> = OnceLock::new();
 
 /// Installs the handler. Std has already installed its own, before `main`.
 pub(crate) fn install() {
