@@ -1,6 +1,7 @@
 //! Reads the command line of `lab` and the settings in the environment.
 
 use crate::exit::CommandError;
+use crate::run::artifacts::through_latest;
 pub use arguments::TestArguments;
 use course::{MAKE, Make};
 pub use files::{ExplainArguments, ExportFormat, LogArguments, ShownRun};
@@ -9,7 +10,7 @@ use lexopt::prelude::{Long, Short, Value};
 use options::Subcommand;
 use parsed::ParsedArgs;
 pub use place::Place;
-use std::ffi::OsString;
+use std::ffi::{OsStr, OsString};
 use std::path::PathBuf;
 pub use stress::StressArguments;
 
@@ -115,7 +116,16 @@ pub type UsageError = lexopt::Error;
 pub fn words() -> Result<Vec<OsString>, CommandError> {
     let words: Vec<OsString> = std::env::args_os().skip(1).collect();
     without_make::forward(&words)?;
-    Ok(Make::forwarded(&words).map_or(Ok(words), make::line)?)
+    let words = Make::forwarded(&words).map_or(Ok(words), make::line)?;
+    Ok(words.into_iter().map(|word| with_latest_followed(&word).unwrap_or(word)).collect())
+}
+
+/// The word may be a path, or an option such as `--record=PATH`.
+fn with_latest_followed(word: &OsStr) -> Option<OsString> {
+    let word = word.to_str()?;
+    let (option, path) =
+        word.split_at(if word.starts_with("--") { word.find('=')? + 1 } else { 0 });
+    Some(OsString::from_iter([option.as_ref(), through_latest(path.as_ref())?.as_os_str()]))
 }
 
 /// Reads the words after `lab`, and the settings in the environment.

@@ -275,6 +275,9 @@ fn check_name(course: &Course, name: &str) -> Result<(), String> {
              as in late-request"
         ));
     }
+    if labos::files::is_device_name(name) {
+        return Err(format!("this system uses the name {name} for a device"));
+    }
     let is_taken = course.test(name).is_some_and(|(_, test)| test.scenario.is_none())
         || !course.parts_named(name).is_empty()
         || hides_part(name)

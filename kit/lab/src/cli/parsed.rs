@@ -2,7 +2,6 @@
 
 use super::UsageError;
 use super::options::{ALL, NOCAPTURE, OptionSyntax, SHORT_NAMES, Subcommand, TypedOption};
-use crate::run::artifacts::through_latest;
 use course::SortedMap;
 use lexopt::prelude::{Long, Short, Value};
 use std::ffi::{OsStr, OsString};
@@ -67,14 +66,18 @@ impl ParsedArgs {
     }
 
     pub fn files(self) -> Vec<PathBuf> {
-        self.words.into_iter().map(PathBuf::from).collect()
+        self.words
+            .into_iter()
+            .flat_map(labos::shell::files_in_argument)
+            .map(PathBuf::from)
+            .collect()
     }
 
     /// Returns the only word, as a path, or `None` if there is none.
     pub fn file(&self) -> Result<Option<PathBuf>, UsageError> {
         match self.words.as_slice() {
             [] => Ok(None),
-            [file] => Ok(Some(through_latest(file.as_ref()))),
+            [file] => Ok(Some(PathBuf::from(file))),
             [_, other, ..] => Err(unexpected(other)),
         }
     }

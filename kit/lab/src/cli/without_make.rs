@@ -45,7 +45,7 @@ fn maker_of_trees() -> Command {
 
 fn clean() -> Result<Command, String> {
     if !labos::shell::HAS_MAKE {
-        return Err(format!("the runner cannot delete itself: run {CLEAN}"));
+        return Err(format!("the runner cannot delete itself: run {CLEAN}, which keeps results"));
     }
     let mut script = Command::new("sh");
     script.arg("kit/lab/clean.sh").current_dir(root());
@@ -80,9 +80,11 @@ impl<'w> Call<'w> {
             Some(word) if ["learn", "handout"].contains(&target) => {
                 Err(format!("unexpected {word}: write cargo lab {target} DIR=../my-raft"))
             }
+            Some(word) if OF_PARTS.contains(&target) && word.starts_with(char::is_numeric) => {
+                Err(format!("unexpected {word}: write cargo lab {target}-{word}"))
+            }
             Some(word) => Err(format!(
-                "unexpected {word}: write {}",
-                course::translated("cargo lab test-2A SEED=3, or cargo lab test 2A --seed 3")
+                "unexpected {word}: write settings as in SEED=3, or FILE=\"with blanks\""
             )),
         }
     }

@@ -7,6 +7,7 @@ use crate::report::terminal;
 use crate::select::SelectedTest;
 use crate::text::{labelled, printable, short};
 use course::{PassedLine, Run, RunVerdict};
+use labos::files::with_slashes;
 use std::fmt::Write;
 use std::mem;
 
@@ -32,7 +33,8 @@ pub fn failure_line(selected: &SelectedTest, run: &Run, colors: Colors) -> Strin
     // The output of a stopped test ends with a list of what each thread was waiting for.
     let file = if run.verdict == RunVerdict::Stopped { "output.txt" } else { "" };
     let files = run.files.as_deref().map(|directory| short(directory).join(file));
-    let files = files.map(|files| format!("  {}", files.display())).unwrap_or_default();
+    let files =
+        files.map(|files| format!("  {}", with_slashes(&files).display())).unwrap_or_default();
     let which = match run.simulated {
         Some(_) => format!("seed {}", run.seed),
         None => format!("run {}", run.number),

@@ -27,6 +27,11 @@ pub fn as_name(path: &Path) -> String {
     path.to_string_lossy().replace(['/', '\\'], "-")
 }
 
+/// Whether a name, with any extension, may stand for a device in every folder.
+pub fn is_device_name(_: &str) -> bool {
+    false
+}
+
 /// Makes a link to a folder, whose path is relative to the link. Only [`through_link`] follows it
 /// on every system.
 pub fn link_folder(folder: &Path, link: &Path) -> io::Result<()> {

@@ -37,6 +37,14 @@ pub fn as_name(path: &Path) -> String {
     path.to_string_lossy().replace(['/', '\\', ':', '?'], "-")
 }
 
+pub fn is_device_name(name: &str) -> bool {
+    let name = name.to_ascii_lowercase();
+    match name.strip_suffix(|last: char| last.is_ascii_digit()) {
+        Some(kind) => ["com", "lpt"].contains(&kind),
+        None => ["aux", "con", "nul", "prn"].contains(&name.as_str()),
+    }
+}
+
 /// The link is a file that contains the path, because a real one needs a privilege.
 pub fn link_folder(folder: &Path, link: &Path) -> io::Result<()> {
     fs::write(link, folder.to_string_lossy().as_bytes())

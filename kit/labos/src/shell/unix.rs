@@ -31,3 +31,8 @@ pub fn expanded(text: &OsStr) -> Option<Vec<OsString>> {
     let words = output.stdout.strip_suffix(b"\0").filter(|_| output.status.success())?;
     Some(words.split(|byte| *byte == 0).map(|word| OsStr::from_bytes(word).to_owned()).collect())
 }
+
+/// The files that an argument stands for. The shell has already expanded any pattern.
+pub fn files_in_argument(argument: OsString) -> Vec<OsString> {
+    vec![argument]
+}

@@ -31,10 +31,13 @@ pub fn expanded(text: &OsStr) -> Option<Vec<OsString>> {
     });
     let mut paths = Vec::new();
     for word in words.filter(|word| !word.is_empty()) {
-        let word = word.replace('"', "");
-        paths.extend(matches_of(Path::new(&word)).unwrap_or_else(|| vec![word.into()]));
+        paths.extend(files_in_argument(word.replace('"', "").into()));
     }
     Some(paths)
+}
+
+pub fn files_in_argument(argument: OsString) -> Vec<OsString> {
+    matches_of(Path::new(&argument)).unwrap_or_else(|| vec![argument])
 }
 
 fn matches_of(pattern: &Path) -> Option<Vec<OsString>> {

@@ -18,7 +18,7 @@ use std::process::{Command, Stdio};
 const CLONE: &str = "实验 kit";
 
 /// Commands after a failure, each with whether it succeeds, and with words that it prints.
-const AFTER_A_PANIC: [(&str, bool, &str); 12] = [
+const AFTER_A_PANIC: [(&str, bool, &str); 14] = [
     ("test TEST=re_election_2a", false, "cargo lab replay RECORD=target/lab/records/"),
     ("replay", false, "this is the same run"),
     ("sim-2A SEED=3", false, "cargo lab hint TEST="),
@@ -26,7 +26,9 @@ const AFTER_A_PANIC: [(&str, bool, &str); 12] = [
     ("picture", true, "seed-3/picture.html"),
     (r"picture FILE=target\lab\re_election_2a\seed-3", true, "seed-3/picture.html"),
     ("events FILE=target/lab/latest/events.jsonl", true, "3 servers"),
+    (r"replay RECORD=target\lab\latest\choices.txt", false, "behaved identically"),
     ("hunt-2A N=5 OPTIMIZED=0", false, "cargo lab keep NAME="),
+    ("keep NAME=nul", false, "for a device"),
     ("keep NAME=found", true, "scenarios/found.txt"),
     ("test-2A MODE=process", false, "WSL2"),
     ("cluster", false, "WSL2"),
@@ -146,7 +148,11 @@ pub fn follow_learner(check: &CheckRun) -> Result<(), Problem> {
     watch.press(CTRL_C)?;
     watch.wait_for_end()?;
     check_no_process_is_left()?;
-    expect(&mut in_wine(&tree, "wine cargo test --test=part_2a"), true, "3 passed")?;
+    expect(
+        &mut in_wine(&tree, "wine cargo test --test=part_2a"),
+        true,
+        "many_elections_2a ... ok",
+    )?;
     run(&mut lab_in(&tree, "finish-2A"))
 }
 
