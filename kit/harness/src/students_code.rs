@@ -1,4 +1,4 @@
-//! Which source lines are the student's. This affects only reports, never a run.
+//! Which source lines are the student's. This affects only reports and records, never a seed.
 
 use labrt::source::{self, Owner};
 use std::panic::Location;

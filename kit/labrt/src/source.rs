@@ -1,4 +1,4 @@
-//! Whose code a source file is. Only reports ask this: it never affects what a run does.
+//! Whose code a source file is. Only reports and records ask this. It never affects a seed.
 //!
 //! labrt knows where its own sources are, and how the toolchain names those of libraries. Crates
 //! that wrap labrt and test harnesses [`declare`] their folders. Everything else is the user's.
@@ -108,6 +108,18 @@ pub fn owner_of(file: &Path) -> Owner {
             false => Owner::Runtime,
         };
     }
+    declared_owner(file)
+}
+
+/// Whether the file of a [`Location`] belongs to the runtime or a framework. This does not
+/// allocate, because an allocator may use recorded atomics.
+pub(crate) fn is_in_kit(file: &str) -> bool {
+    let file = Path::new(file);
+    let is_own = Path::new(file!()).parent().is_some_and(|sources| file.starts_with(sources));
+    is_own || matches!(declared_owner(file), Owner::Runtime | Owner::Framework)
+}
+
+fn declared_owner(file: &Path) -> Owner {
     DECLARED.with(|declared| {
         let around = declared.iter().filter(|(folder, _)| file.starts_with(folder));
         around.max_by_key(|(folder, _)| folder.as_os_str().len()).map_or(Owner::User, |it| it.1)

@@ -5,6 +5,8 @@
 
 #![forbid(unsafe_code)]
 
+mod framework;
+
 use labrt::channel::{bounded, select, tick, unbounded};
 use labrt::record::{Recording, Replay};
 use labrt::sync::atomic::{AtomicU64, Ordering::SeqCst};
@@ -204,6 +206,22 @@ fn a_replay_may_add_reads_as_log_lines_do() {
             })
         });
         format!("{:?}", order.into_inner())
+    });
+}
+
+#[test]
+fn the_kits_sources_may_move_and_a_new_log_line_may_still_query_the_kit() {
+    assert_repeats(|is_replay| {
+        let disk = framework::Disk::new();
+        three(|me| {
+            times(|| {
+                if is_replay {
+                    drop(format!("{:?} {:?}", disk.read(is_replay), world::elapsed()));
+                }
+                disk.save(me, is_replay);
+                (disk.read(is_replay), Instant::now().elapsed())
+            })
+        })
     });
 }
 

@@ -1,7 +1,4 @@
 //! The [`Recorder`] that the clients of a test share.
-//!
-//! A record names each lock by its column in the source. If one moves here, the records of earlier
-//! versions no longer replay.
 
 use crate::client::Client;
 use cluster::Cluster;

@@ -84,14 +84,18 @@ fn words(kind: Kind) -> &'static str {
     match kind {
         Kind::Lock => "takes a lock",
         Kind::Load => "reads an atomic",
-        Kind::Value | Kind::Section | Kind::Event => "calls the kit",
+        Kind::Value => "asks the kit for a value",
+        Kind::Section => "uses the kit's shared state",
+        Kind::Event => "causes an event",
         Kind::Clock => "reads the clock",
         Kind::Started => "starts",
         Kind::Slept => "sleeps",
         Kind::Woken => "waits for another thread",
         Kind::Replied => "waits for a reply",
         Kind::Received => "receives from a channel",
-        Kind::Failing | Kind::Failed | Kind::Declared => "panics or fails a check",
+        Kind::Failing => "panics or fails a check",
+        Kind::Failed => "reports its failure",
+        Kind::Declared => "is stopped by the kit",
         Kind::Atomic => "changes an atomic",
         Kind::Notified => "notifies a condvar",
         Kind::Sent => "sends to a channel",
@@ -99,6 +103,13 @@ fn words(kind: Kind) -> &'static str {
         Kind::Spawned => "spawns a thread",
         Kind::Message => "sends a message",
         Kind::Deadlock => "runs into a deadlock",
-        Kind::Finished | Kind::Ended => "ends",
+        Kind::Finished => "ends",
+        Kind::Ended => "exits",
     }
+}
+
+#[test]
+fn different_operations_have_different_words() {
+    let all = super::entry::KINDS.map(words);
+    assert_eq!(std::collections::BTreeSet::from(all).len(), all.len());
 }

@@ -52,7 +52,7 @@ pub(crate) enum Kind {
     Ended,
 }
 
-const KINDS: [Kind; 23] = [
+pub(super) const KINDS: [Kind; 23] = [
     Kind::Lock,
     Kind::Load,
     Kind::Value,

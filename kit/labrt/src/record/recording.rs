@@ -78,7 +78,8 @@ impl Recording {
     pub(super) fn add(&self, thread: u32, operation: Operation, value: u64) -> LockedWriter<'_> {
         let mut locked = self.writer.lock().unwrap_or_else(PoisonError::into_inner);
         let writer = &mut *locked;
-        let Operation { kind, check, .. } = operation;
+        let kind = operation.kind;
+        let check = operation.stored_check();
         // The clock is read under the lock, so that time never goes back along the record.
         let time = if kind.has_time() { self.now() } else { 0 };
         let mut bytes = [0; MAX_ENTRY_BYTES];

@@ -151,6 +151,7 @@ impl<T: Default> Default for LazyLock<T> {
 impl<T: fmt::Debug, F> fmt::Debug for LazyLock<T, F> {
     #[track_caller]
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let _query = crate::record::Query::Formatting.begin();
         fmt_cell("LazyLock", self.value.get(), f)
     }
 }

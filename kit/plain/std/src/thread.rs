@@ -171,6 +171,7 @@ pub fn available_parallelism() -> io::Result<NonZero<usize>> {
     }
     let cores = std::thread::available_parallelism()?;
     // A record may be replayed on another machine.
+    let _query = labrt::record::Query::Cores.begin();
     let recorded = labrt::record::value(|| cores.get() as u64);
     Ok(NonZero::new(recorded as usize).unwrap_or(cores))
 }

@@ -133,6 +133,7 @@ impl<T> From<T> for RwLock<T> {
 impl<T: ?Sized + fmt::Debug> fmt::Debug for RwLock<T> {
     #[track_caller]
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let _query = labrt::record::Query::Formatting.begin();
         let mut text = f.debug_struct("RwLock");
         match self.inner.is_here().then(|| self.inner.try_read()).flatten() {
             Some(data) => text.field("data", &&*data),
