@@ -15,6 +15,9 @@
 //! - Everything that a server does in one term precedes everything that it does in a later term,
 //!   because a server's term never goes back (which is a rule itself).
 //!
+//! A rule does not prescribe how a server learns something. A message may have more fields than its
+//! fact, so any message may tell what its sender knows about logs and commits.
+//!
 //! Each rule has its own file, with its claim, its place in the paper, and the argument why it
 //! cannot accuse a correct Raft. Messages that a server sends after its crash are not judged. But
 //! the server may still learn from messages that reach it after the crash, because its disk is
@@ -100,9 +103,9 @@ impl Rules {
         }
         let (what, now) = (&event.what, self.view.see(event)?);
         self.missing_facts.see_reply(what);
-        // Ignore messages that a server sends to itself, and students' own messages that the rules
-        // do not need.
+        // Do not judge messages that a server sends to itself, or students' own messages.
         if what.call().is_some_and(|it| it.is_to_itself() || it.fact == Some(Fact::Other)) {
+            self.logs.pass_on_knowledge(what, now);
             return None;
         }
         let violation = facts::see(what, now)

@@ -7,6 +7,7 @@ mod acknowledged;
 mod commit_knowledge;
 mod configurations;
 mod follower_commits;
+mod knowledge;
 mod leader_commits;
 mod leader_logs;
 mod log_matching;
@@ -32,7 +33,7 @@ use log_matching::LogMatching;
 use own_entries::OwnEntries;
 use snapshots::Snapshots;
 use std::sync::Arc;
-use trace::{Append, Call, EventKind, Fact, TermRun};
+use trace::{Append, Call, Entries as _, EventKind, Fact, TermRun};
 
 #[derive(Debug, Default)]
 pub(crate) struct LogRules {
@@ -68,10 +69,13 @@ struct ServerLogState {
 impl LogRules {
     pub(crate) fn new(options: Options) -> LogRules {
         let leader_commits = LeaderCommits::new(options.servers);
-        let known =
-            CommitKnowledge { is_alone: options.servers == 1, ..CommitKnowledge::default() };
-        let member = ServerLogState { known, leader_commits, ..ServerLogState::default() };
         let configurations = Configurations::new(options.servers);
+        let known = CommitKnowledge {
+            is_alone: options.servers == 1,
+            is_majority_with_leader: configurations.may_two_decide(),
+            ..CommitKnowledge::default()
+        };
+        let member = ServerLogState { known, leader_commits, ..ServerLogState::default() };
         let servers = vec![member; options.servers];
         LogRules { options, servers, configurations, ..LogRules::default() }
     }
@@ -99,6 +103,7 @@ impl LogRules {
         if self.is_disabled {
             return None;
         }
+        self.pass_on_knowledge(what, now);
         let server = &mut self.servers[now.by.server];
         match *what {
             EventKind::Sent { ref call } => return self.on_sent(call.fact.as_ref()?, now),
@@ -111,9 +116,12 @@ impl LogRules {
                 self.on_delivered(call, fact.as_ref(), now)
             }
             EventKind::Saved { .. } => server.own_entries.saves += 1,
+            EventKind::Took { .. } => self.sees_applied_commands = true,
             EventKind::Applied { index, .. } => {
                 self.sees_applied_commands = true;
-                return server.on_applied(index, now);
+                let is_known =
+                    server.may_apply(index) || self.may_know_committed_entry(now.by.server, index);
+                return self.servers[now.by.server].on_applied(index, is_known, now);
             }
             EventKind::TookSnapshot { index, .. } => {
                 self.snapshots_taken.insert(index);
@@ -149,12 +157,16 @@ impl LogRules {
             if server.leader_commits.record_leadership(now.by, term) {
                 server.leader_commits.configurations =
                     self.configurations.of(by, term, &self.log_matching);
+                server.leader_commits.count(by, &mut server.known);
             }
         }
         match *fact {
             Fact::AppendEntries { term, .. } => {
                 let append = &Append::of(fact)?;
-                server.has.on_sent(append);
+                server.has.add(append);
+                if server.known.is_alone {
+                    server.known.counted = server.known.counted.max(append.last());
+                }
                 server.leader_commits.record_commit_sent(append, now);
                 self.leader_logs
                     .on_sent(term, append.runs(), now)
@@ -162,7 +174,9 @@ impl LogRules {
                     .or_else(|| {
                         acked_entries_kept::on_leader_entries(append, &server.acknowledged, now)
                     })
-                    .or_else(|| server.leader_commits.on_sent(append.commit, &server.known, now))
+                    .or_else(|| {
+                        server.leader_commits.on_sent(append.commit, &server.known_by_now(), now)
+                    })
                     .or_else(|| server.committed(("sent commit index", append.commit), now))
             }
             Fact::InstallSnapshot { term, last_index: index, last_term, .. } => {
@@ -227,6 +241,7 @@ impl LogRules {
                 self.configurations.of(number, commits.term, &self.log_matching);
             commits.count(number, known);
             known.is_alone = self.configurations.may_be_alone(number);
+            known.is_majority_with_leader = self.configurations.may_two_decide();
             own_entries.is_disabled = true;
         }
     }
@@ -241,10 +256,8 @@ impl LogRules {
         } else if let Some(Fact::Appended { matched: true, .. }) = reply
             && let Some(append) = &Append::of_call(call)
         {
-            let peer =
-                call.to.and_then(|to| Some((to, self.servers.get(to)?.reportable_entry(append))));
             let server = &mut self.servers[now.by.server];
-            server.leader_commits.on_delivered(append, peer, &mut server.known, now);
+            server.leader_commits.on_delivered(append, call.to, &mut server.known, now);
         }
     }
 }
@@ -254,7 +267,7 @@ impl ServerLogState {
         let Some(fact) = &call.fact else { return };
         if let Some(append) = Append::of(fact) {
             self.known.heard = self.known.heard.max(append.commit);
-            self.has.on_arrived(&append);
+            self.has.add(&append);
             self.follower_commits.on_arrived(&append, now.at);
         }
         if let Fact::InstallSnapshot { last_index, last_term, .. } = *fact {
@@ -267,7 +280,7 @@ impl ServerLogState {
             let handler = Handler { arrival, call: call.clone(), trusted_up_to, claim };
             self.acknowledged.open.push(handler);
         } else {
-            self.follower_commits.on_accepted(call);
+            self.on_request_accepted(call);
         }
     }
 
@@ -281,6 +294,7 @@ impl ServerLogState {
     fn on_request_accepted(&mut self, call: &Call) {
         self.follower_commits.on_accepted(call);
         self.last_acknowledged.add(call);
+        self.known.on_accepted(call);
     }
 
     /// Forgets the handlers that were running when the server crashed. They may have accepted their
@@ -291,9 +305,9 @@ impl ServerLogState {
         }
     }
 
-    /// Returns the last entry that the server may report when it replies to a request.
-    fn reportable_entry(&self, append: &Append) -> (u64, u64) {
-        self.last_acknowledged.reportable_entry(append, &self.acknowledged.open)
+    /// Returns the last entry that the server may report to the leader of this term.
+    fn reportable_entry(&self, term: u64) -> (u64, u64) {
+        self.last_acknowledged.reportable_entry(term, &self.acknowledged.open)
     }
 
     /// Whether the server may apply this index as a follower.
@@ -306,18 +320,22 @@ impl ServerLogState {
     fn may_refuse(&self, index: u64, sees_applied_commands: bool) -> bool {
         let committed = index + u64::from(sees_applied_commands);
         index <= self.known.snapshot
+            || committed <= self.snapshots.latest.0
             || self.may_apply(committed)
+            // An unseen snapshot may cover whatever the server could know to be committed.
+            || !sees_applied_commands && index <= self.known_by_now().committed()
             // A leader's log contains everything that it knew to be committed in earlier terms.
-            || self.leader_commits.has_led() && committed <= self.known.committed()
+            || self.leader_commits.has_led() && committed <= self.known.told_or_counted()
     }
 
-    fn on_applied(&mut self, index: u64, now: Actor) -> Option<Violation> {
+    /// `is_known` says whether the server may know the entry to be committed, whatever its role.
+    fn on_applied(&mut self, index: u64, is_known: bool, now: Actor) -> Option<Violation> {
         self.snapshots.on_applied(index, now.at);
         let (leads, heard) = (self.leader_commits.term(now.by), self.follower_commits.term);
         // A leader's log contains everything that it knew to be committed in earlier terms (5.4.3).
         let has_what_it_heard = leads > Some(heard) && index <= self.known.committed();
         let did = ("applied entry", index);
-        if has_what_it_heard || self.may_apply(index) {
+        if has_what_it_heard || is_known {
             return self.committed(did, now);
         }
         match leads {

@@ -19,16 +19,14 @@ use trace::{Append, Fact, TermRun};
 pub(crate) struct ReceivedRanges(SortedMap<u64, RangeInclusive<u64>>);
 
 impl ReceivedRanges {
-    pub(crate) fn on_arrived(&mut self, append: &Append) {
+    /// Called when entries arrive at the server, or when it sends them.
+    pub(crate) fn add(&mut self, append: &Append) {
         append.carried_runs().for_each(|run| self.record_received(run));
     }
 
-    /// Called when the leader of a term sends entries. It created the entries of its own term.
-    pub(crate) fn on_sent(&mut self, append: &Append) {
-        append
-            .carried_runs()
-            .filter(|run| run.term == append.term)
-            .for_each(|run| self.record_received(run));
+    /// Returns the entries that the server may have, or may have had.
+    pub(crate) fn runs(&self) -> impl Iterator<Item = TermRun> {
+        self.0.iter().map(|(&term, seen)| TermRun { term, first: *seen.start(), last: *seen.end() })
     }
 
     fn record_received(&mut self, run: TermRun) {

@@ -12,7 +12,8 @@
 //! leader sent it a higher commit index, because a follower commits only entries that it accepted
 //! ([`follower_commits`](super::follower_commits)). The exception does not cover the last committed
 //! entry, because a server that refused it could never accept the next one. But if the rules do not
-//! see the service, that entry may be the last one of a snapshot, so the server may refuse it too.
+//! see the service, a snapshot may cover any entry that the server [could know](super::knowledge)
+//! to be committed, so it may refuse all of these.
 //!
 //! A candidate breaks this rule if its log is less up to date than what it acknowledged, and all
 //! its acknowledgements were in earlier terms. A server's term never goes back, so it acknowledged

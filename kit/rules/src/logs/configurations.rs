@@ -18,6 +18,7 @@
 //! from the commits of a server that may have been the only member.
 
 use super::log_matching::LogMatching;
+use crate::liveness::quorum;
 use course::SortedMap;
 use trace::{EventKind, Incarnation};
 
@@ -74,6 +75,11 @@ impl Configurations {
     /// Whether the server may be the only member, or may have been.
     pub(crate) fn may_be_alone(&self, server: usize) -> bool {
         self.entries.values().chain(self.asked.values()).any(|members| members[..] == [server])
+    }
+
+    /// Whether two servers may be a majority, or may have been.
+    pub(crate) fn may_two_decide(&self) -> bool {
+        self.entries.values().chain(self.asked.values()).any(|members| quorum(members.len()) <= 2)
     }
 
     /// Returns what a server may use as the candidate or leader of this term. The most likely

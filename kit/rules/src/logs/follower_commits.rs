@@ -2,13 +2,15 @@
 //! to the leader's commit index, but not beyond the last entry that it knows to be in the leader's
 //! log.
 //!
-//! A server may apply an entry in three cases:
+//! A server may apply an entry in four cases:
 //!
 //! - A request that the server did not refuse reaches the entry, and so does a commit index that
 //!   arrived in the same term or an earlier one. (A leader's log contains everything that was
 //!   committed before its term, 5.4.3.)
 //! - A snapshot covers the entry.
 //! - The server committed the entry itself as a leader, by counting.
+//! - The server may have learned in [another way](super::knowledge) that the index is committed,
+//!   and the committed entry has reached it.
 //!
 //! A request is recorded before its handler starts, and an applied command after the server decided
 //! to apply it. So everything that led to the decision has already been recorded. A request whose

@@ -2,12 +2,11 @@
 //! majority has (5.3; figure 2, the last rule for leaders).
 //!
 //! A commit index that a leader sends or applies has one of three sources: the server heard it from
-//! a leader, one of its snapshots covers it, or it counted replicas. Let Q be the highest index
-//! that a majority has, according to the acknowledgements that the leader received in its term, and
-//! counting the leader itself. A reply is recorded before the leader can see it, so a correct
-//! leader has counted no further than Q. (A reply may report everything that the peer has
-//! acknowledged in this term, including replies that were lost or are not recorded yet. So
-//! everything that the peer's handlers received counts as reported.)
+//! another one, one of its snapshots covers it, or it counted replicas. Let Q be the highest index
+//! that a majority has, according to the messages that the leader received in its term, and
+//! counting the leader itself. A message is recorded before the leader can see it, so a correct
+//! leader has counted no further than Q. [Any message](super::knowledge) may report everything that
+//! the peer has accepted in this term, also if the replies were lost or are not recorded yet.
 //!
 //! If the members change, Q is the highest value that it ever had, under any configuration that was
 //! possible at the time ([`configurations`](super::configurations)). The rule counts again at each
@@ -16,7 +15,7 @@
 //!
 //! No entry up to Q has a later term than the entry at Q. If that entry is not from the leader's
 //! own term, the leader may not commit by counting a majority. It may still commit what every
-//! member has acknowledged, from any term, because no server without that entry is left to be
+//! member has reported, from any term, because no server without that entry is left to be
 //! elected (5.4.2, last paragraphs). Entries that it counted in other terms, or in other
 //! incarnations, still count.
 //!
@@ -32,6 +31,7 @@ use super::commit_knowledge::CommitKnowledge;
 use super::configurations::{Members, members_suffix};
 use crate::liveness::{Actor, quorum};
 use crate::rule::{EventStamp, Rule, Violation};
+use course::SortedMap;
 use std::fmt::Write;
 use std::time::Duration;
 use trace::{Append, Call, Entries, Incarnation};
@@ -46,8 +46,11 @@ pub(crate) struct LeaderCommits {
     number: u64,
     pub term: u64,
     /// For each server: the index and the term of the last entry that it acknowledged in this term,
-    /// and when the reply with that acknowledgement was delivered.
+    /// and when the leader could first know that.
     matches: Vec<((u64, u64), EventStamp)>,
+    /// For each server: the latest term in which this candidate or leader heard from it, and the
+    /// index up to which it may have had this server's entries of earlier terms.
+    first_contacts: SortedMap<usize, (u64, u64)>,
     /// The members that the leader may go by. The most likely ones are the last.
     pub configurations: Vec<Members>,
     /// The index Q that the first lines of this file define.
@@ -59,33 +62,24 @@ pub(crate) struct LeaderCommits {
     held_back: u64,
 }
 
-/// The last entry that a server acknowledged, in the latest term in which it acknowledged any.
+/// For each term: the index and the term of the last entry that a server acknowledged in it.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct LastAcknowledged {
-    in_term: u64,
-    /// Its index and term.
-    entry: (u64, u64),
-}
+pub(crate) struct LastAcknowledged(SortedMap<u64, (u64, u64)>);
 
 impl LastAcknowledged {
     /// Called when the server has acknowledged the entries of this call, or may have.
     pub(crate) fn add(&mut self, call: &Call) {
         let Some(append) = Append::of_call(call) else { return };
-        if append.term > self.in_term {
-            *self = LastAcknowledged { in_term: append.term, entry: (0, 0) };
-        }
-        if append.term == self.in_term {
-            self.entry = self.entry.max(last(&append));
-        }
+        let entry = self.0.entry(append.term).or_default();
+        *entry = last(&append).max(*entry);
     }
 
-    /// Returns the last entry that the reply to a request may report. `open` contains the server's
-    /// running handlers.
-    pub(crate) fn reportable_entry(&self, append: &Append, open: &[Handler]) -> (u64, u64) {
+    /// Returns the last entry that the server may report to the leader of this term. `open`
+    /// contains the server's running handlers.
+    pub(crate) fn reportable_entry(&self, term: u64, open: &[Handler]) -> (u64, u64) {
         let open = open.iter().filter_map(|handler| Append::of_call(&handler.call));
-        let open = open.filter(|it| it.term == append.term).map(|it| last(&it));
-        let told = (self.in_term == append.term).then_some(self.entry);
-        open.chain(told).fold(last(append), Ord::max)
+        let open = open.filter(|it| it.term == term).map(|it| last(&it));
+        open.fold(self.0.get(&term).copied().unwrap_or_default(), Ord::max)
     }
 }
 
@@ -117,7 +111,9 @@ impl LeaderCommits {
     ) -> bool {
         let is_new = (number, term) > (self.number, self.term);
         if is_new {
-            *self = LeaderCommits { number, term, ..LeaderCommits::new(self.matches.len()) };
+            let first_contacts = std::mem::take(&mut self.first_contacts);
+            let empty = LeaderCommits::new(self.matches.len());
+            *self = LeaderCommits { number, term, first_contacts, ..empty };
         }
         is_new
     }
@@ -145,25 +141,50 @@ impl LeaderCommits {
         matches.get(below).copied().unwrap_or(0)
     }
 
-    /// Called when a leader is about to see that a peer has acknowledged entries. `peer` contains
-    /// the peer's number and the last entry that it may have reported
-    /// ([`LastAcknowledged::reported`]).
+    /// Called when a leader is about to see that a peer has acknowledged this request.
     pub(crate) fn on_delivered(
         &mut self,
         append: &Append,
-        peer: Option<(usize, (u64, u64))>,
+        peer: Option<usize>,
         known: &mut CommitKnowledge,
         now: Actor,
     ) {
         if (self.number, self.term) != (now.by.number, append.term) {
             return;
         }
-        let Some((peer, found)) = peer else {
+        let Some(peer) = peer.filter(|peer| *peer < self.matches.len()) else {
             // The peer is unknown, so it may have completed the majority.
             known.counted = known.counted.max(append.last());
             return;
         };
-        if peer == now.by.server || found.0 <= self.matches[peer].0.0 {
+        self.record_match(peer, last(append), known, now);
+    }
+
+    pub(crate) fn is_first_contact(&self, peer: usize, term: u64) -> bool {
+        self.first_contacts.get(&peer).map_or(0, |(latest, _)| *latest) < term
+    }
+
+    pub(crate) fn record_first_contact(&mut self, peer: usize, term: u64, shared_up_to: u64) {
+        self.first_contacts.insert(peer, (term, shared_up_to));
+    }
+
+    /// Returns the index up to which a peer may have reported the leader's log.
+    fn reported_by(&self, peer: usize) -> Option<u64> {
+        let ((acknowledged, _), _) = *self.matches.get(peer)?;
+        let contact = self.first_contacts.get(&peer).filter(|(term, _)| *term == self.term);
+        Some(contact.map_or(0, |(_, index)| *index).max(acknowledged))
+    }
+
+    /// Called when a leader may learn that a peer has accepted its log up to an index and term.
+    pub(crate) fn record_match(
+        &mut self,
+        peer: usize,
+        found: (u64, u64),
+        known: &mut CommitKnowledge,
+        now: Actor,
+    ) {
+        let is_new = found.0 > self.matches[peer].0.0;
+        if !is_new || peer == now.by.server || self.number != now.by.number {
             return;
         }
         self.matches[peer] = (found, now.at);
@@ -174,8 +195,8 @@ impl LeaderCommits {
     pub(crate) fn count(&mut self, leader: usize, known: &mut CommitKnowledge) {
         for members in &self.configurations {
             let others = members.iter().filter(|member| **member != leader);
+            let on_all = others.clone().filter_map(|member| self.reported_by(*member)).min();
             let matches = others.filter_map(|member| Some(self.matches.get(*member)?.0));
-            let on_all = matches.clone().map(|(index, _)| index).min();
             known.counted = known.counted.max(on_all.unwrap_or(0));
             let enough = quorum(members.len()) - usize::from(members.contains(&leader));
             for (index, term) in matches.clone() {
@@ -207,17 +228,18 @@ impl LeaderCommits {
         let members = self.configurations.last()?;
         let mut what = format!("{by}, leader of term {term}, {did} {commit} at {at}, but ");
         let rule = if self.held_back >= commit {
-            what += "committed it through a later entry of its own term, which no majority has";
+            what += "committed it through a later entry of its own term, which no majority had \
+                     confirmed to it";
             Rule::CommitsMajority
         } else if counted >= commit {
-            what += "no entry of its own term is on a majority";
+            what += "no majority had confirmed an entry of its own term to it";
             Rule::CommitsOwnTerm
         } else {
             let whom = members_suffix(members, self.matches.len());
-            let _ = write!(what, "a majority{whom} has the entries only up to {counted}");
+            let _ = write!(what, "a majority{whom} had confirmed entries only up to {counted}");
             Rule::CommitsMajority
         };
-        what += ". Acknowledged in this term:";
+        what += ". Confirmed to it in this term:";
         let others = self.matches.iter().enumerate();
         let others = others.filter(|(peer, _)| *peer != by.server && members.contains(peer));
         for (place, (peer, ((index, term), _))) in others.enumerate() {

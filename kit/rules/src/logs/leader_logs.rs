@@ -26,6 +26,12 @@ struct SeenRange {
 pub(crate) struct LeaderLogs(SortedMap<u64, (usize, SortedMap<u64, SeenRange>)>);
 
 impl LeaderLogs {
+    /// Returns the index and the term of the last entry that the latest leader has shown.
+    pub(crate) fn latest_entry(&self) -> Option<(u64, u64)> {
+        let (_, (_, entries)) = self.0.last_key_value()?;
+        entries.last_key_value().map(|(term, seen)| (seen.last, *term))
+    }
+
     /// Called when the leader of a term sends a message, which shows that it has these entries.
     pub(crate) fn on_sent(
         &mut self,

@@ -102,7 +102,7 @@ impl OwnEntries {
         }
         let what = format!(
             "{by}, leader of term {term}, {did} {index} at {at}, but had saved nothing since it \
-             was elected at {}. Without its own log, a majority has the entries only up to \
+             was elected at {}. Without its own log, a majority had confirmed entries only up to \
              {by_others}: were its own entries saved?",
             won_at.at,
         );

@@ -21,7 +21,7 @@ pub(super) fn check<'r>(server: &Server<'r>, truth: &Truth, change: Change<'r>) 
 
 /// Whether a peer has a leader's log up to an index: it has said so, or it is true anyway.
 fn peer_has(server: &Server, truth: &Truth, state: &State, peer: usize, index: u64) -> bool {
-    server.acknowledged(state.term, peer) >= index
+    server.may_know_match(state, peer, index)
         || state.log.term_at(index).is_some_and(|term| truth.has(peer, index, term))
 }
 
@@ -84,6 +84,7 @@ fn commit_index(server: &Server, truth: &Truth, change: Change) -> Option<Fault>
     match after.role == Role::Leader || has_led {
         true => leaders_commit(server, truth, change),
         false if truth.is_committed(after, after.commit) => None,
+        false if is_majority_with_leader(truth, after) => None,
         false => followers_commit(server, change),
     }
 }
@@ -93,8 +94,11 @@ fn leaders_commit(server: &Server, truth: &Truth, change: Change) -> Option<Faul
     let Change { before, after, .. } = change;
     let index = after.commit;
     let Some(term) = after.log.term_at(index) else { return Some(beyond_log(after)) };
+    if index <= server.commit_heard && truth.is_committed(after, index) {
+        return None;
+    }
     let has_said =
-        |index| move |peer| peer == server.me || server.acknowledged(after.term, peer) >= index;
+        |index| move |peer| peer == server.me || server.may_know_match(after, peer, index);
     let has = has_said(index);
     if !truth.is_majority(after, has)? && !truth.is_majority(before, has)? {
         let (count, of) = truth.count(after, has)?;
@@ -108,6 +112,13 @@ fn leaders_commit(server: &Server, truth: &Truth, change: Change) -> Option<Faul
     let fault = Fault::new("commits-earlier-term", Blame::Decision(Variable::Commit));
     let fault = fault.number("index", index).number("old", term).number("term", after.term);
     (term != after.term && is_covered != Some(true) && count < of).then_some(fault)
+}
+
+/// If two servers are a majority, a follower's entry of the present term is committed.
+fn is_majority_with_leader(truth: &Truth, state: &State) -> bool {
+    let has_own_term = state.log.runs_from(state.commit).any(|run| run.term == state.term);
+    let is_small = truth.count(state, |_| true).is_some_and(|(_, members)| members <= 3);
+    is_small && has_own_term && state.commit <= state.log.last()
 }
 
 fn followers_commit(server: &Server, change: Change) -> Option<Fault> {

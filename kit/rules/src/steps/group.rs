@@ -30,6 +30,8 @@ pub(super) struct Truth<'r> {
     pub(super) members: Members,
     /// The latest state of each server.
     states: Vec<Option<&'r State>>,
+    /// For each term and server: the server's last state in that term.
+    states_by_term: SortedMap<(u64, usize), &'r State>,
     /// The term of each entry that is committed.
     committed: SortedMap<u64, u64>,
     /// When each stall of the test begins and ends.
@@ -120,6 +122,7 @@ impl<'r> Group<'r> {
             shows_candidates: steps.iter().any(|change| change.after.role == Role::Candidate),
             members: Members::of(self.events, &self.numbers),
             states: vec![None; self.numbers.len()],
+            states_by_term: SortedMap::new(),
             committed: SortedMap::new(),
             stalls: stalls.collect(),
         }
@@ -138,6 +141,7 @@ impl<'r> Walk<'r> {
             return;
         };
         note_input(server, event, self.first);
+        note_sender(server, event, self.first, &self.truth);
         if event.number > server.life.known_until {
             return;
         }
@@ -177,6 +181,7 @@ impl<'r> Walk<'r> {
         };
         server.state = change.after;
         self.truth.states[me] = Some(change.after);
+        self.truth.states_by_term.insert((change.after.term, me), change.after);
         let truth = &self.truth;
         let is_judged = change.step.until < server.life.crashed;
         let mut found = Vec::new();
@@ -258,6 +263,21 @@ fn note_input<'r>(server: &mut Server<'r>, event: &'r Event, first: usize) {
         }
         EventKind::TookSnapshot { index, .. } => _ = server.snapshots_taken.insert(*index),
         _ => {}
+    }
+}
+
+/// Records what a message may tell about its sender, in fields that its fact does not show.
+fn note_sender<'r>(server: &mut Server<'r>, event: &Event, first: usize, truth: &Truth<'r>) {
+    let sender = match &event.what {
+        EventKind::Arrived { call, .. } => call.sender().map(|sender| sender.server),
+        EventKind::Delivered { call, .. } => call.to,
+        _ => None,
+    };
+    let Some(sender) = sender else { return };
+    let key = (server.state.term, sender - first);
+    if let Some(state) = truth.states_by_term.get(&key) {
+        server.heard.insert(key, state);
+        server.commit_heard = server.commit_heard.max(state.commit);
     }
 }
 

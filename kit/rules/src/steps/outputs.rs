@@ -177,7 +177,7 @@ fn own_entry_saved<'r>(
         return None;
     }
     let entry_term = state.log.term_at(index).filter(|entry_term| *entry_term == term)?;
-    let has = |peer| peer != server.me && server.acknowledged(term, peer) >= index;
+    let has = |peer| peer != server.me && server.may_know_match(state, peer, index);
     let is_safe = has_entry(saved, index, entry_term)
         || truth.members.may_change()
         || truth.is_majority(state, has)?;

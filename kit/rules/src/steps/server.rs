@@ -69,6 +69,10 @@ pub(super) struct Server<'r> {
     pub(super) votes: SortedSet<(u64, usize)>,
     /// For each term and peer: the last entry that the peer has acknowledged, and when it answered.
     acknowledged: SortedMap<(u64, usize), (u64, f64)>,
+    /// For each term and peer: the state in that term which the peer's messages may have told.
+    pub(super) heard: SortedMap<(u64, usize), &'r State>,
+    /// The highest commit index that the sender of any message had.
+    pub(super) commit_heard: u64,
     /// The term and the index of each command that it has accepted from the test.
     pub(super) commands: SortedSet<(u64, u64)>,
     /// The index and the term of the last entry that an accepted request has committed.
@@ -110,6 +114,8 @@ impl<'r> Server<'r> {
             snapshots_taken: SortedSet::new(),
             votes: SortedSet::new(),
             acknowledged: SortedMap::new(),
+            heard: SortedMap::new(),
+            commit_heard: 0,
             commands: SortedSet::new(),
             commit_told: None,
             delivered: 0,
@@ -167,6 +173,14 @@ impl<'r> Server<'r> {
     /// Returns the last entry that a peer has acknowledged in a term.
     pub(super) fn acknowledged(&self, term: u64, peer: usize) -> u64 {
         self.acknowledged.get(&(term, peer)).map_or(0, |known| known.0)
+    }
+
+    /// Whether a leader in this state may have heard that a peer has its log up to an index. Any
+    /// message can tell that, also a refusal.
+    pub(super) fn may_know_match(&self, state: &State, peer: usize, index: u64) -> bool {
+        let heard = self.heard.get(&(state.term, peer)).zip(state.log.term_at(index));
+        self.acknowledged(state.term, peer) >= index
+            || heard.is_some_and(|(theirs, term)| has_entry(theirs, index, term))
     }
 
     /// Whether a peer has acknowledged anything in a term, at this time or later.

@@ -187,7 +187,15 @@ impl World {
         let (arrival, server) = (self.numbers, call.to.unwrap_or(0));
         let at = Incarnation { server, number: self.servers[server].number };
         self.see(EventKind::Arrived { call: call.clone(), arrival, at_server: at });
+        self.tell(call.sender().map_or(0, |it| it.server), server);
         self.handlers.push(Handler { call, arrival, at, reply: None });
+    }
+
+    fn tell(&mut self, from: usize, to: usize) {
+        let [sender, receiver] = self.servers.get_disjoint_mut([from, to]).expect("two servers");
+        if sender.is(Kind::TellsAll) {
+            receiver.hear_from(sender);
+        }
     }
 
     fn decide(&mut self) {
@@ -223,6 +231,9 @@ impl World {
             && !self.dice.one_in(8)
         {
             self.see(EventKind::Delivered { call: call.clone(), fact: Some(fact.clone()) });
+            if let Some(caller) = call.sender().filter(|it| self.is_current(*it)) {
+                self.tell(call.to.unwrap_or(0), caller.server);
+            }
             self.delivered.push((call, fact));
         }
     }
@@ -281,6 +292,8 @@ fn a_correct_raft_is_never_accused() {
         Kind::ChangesMembers,
         Kind::CommitsOnAll,
         Kind::SavesAfterAsking,
+        Kind::TellsAll,
+        Kind::TellsAllUnseen,
     ] {
         for seed in 1..=200 {
             let violation = run(seed, kind).map(|it| it.to_string());
@@ -299,7 +312,7 @@ fn a_mistake_is_named() {
         (Kind::MatchesAll, Rule::Has, 40),
         (Kind::CommitsOld, Rule::CommitsOwnTerm, 40),
         (Kind::CommitsAlone, Rule::CommitsMajority, 40),
-        (Kind::CommitsAll, Rule::CommitsMatched, 2_000),
+        (Kind::CommitsAll, Rule::CommitsMatched, 400),
         (Kind::OldSnapshot, Rule::Snapshots, 40),
         (Kind::ChangesLog, Rule::AppendOnly, 40),
         (Kind::OldTerms, Rule::LogMatching, 40),

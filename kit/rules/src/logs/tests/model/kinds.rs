@@ -21,6 +21,11 @@ pub(crate) enum Kind {
     CommitsOnAll,
     /// A candidate that crashes has saved neither its term nor its vote, unless it has replied.
     SavesAfterAsking,
+    /// Like `CommitsOnAll`, but every message names its sender's last entry and last committed
+    /// entry. In a group of three, a follower commits without being told.
+    TellsAll,
+    /// Both `TellsAll` and `UnseenService`.
+    TellsAllUnseen,
     /// Each AppendEntries truncates the log after the entries that it carries.
     CutsAlways,
     /// An entry stays in the log even if a request carries a different one for its index.
@@ -35,7 +40,7 @@ pub(crate) enum Kind {
     CommitsOld,
     /// A leader commits every entry that it has.
     CommitsAlone,
-    /// A follower adopts the leader's commit index unchecked.
+    /// A follower adopts the leader's commit index unchecked, also if it refuses the request.
     CommitsAll,
     /// A server passes every snapshot to its service, even an old one.
     OldSnapshot,
@@ -45,4 +50,18 @@ pub(crate) enum Kind {
     OldTerms,
     /// A leader does not save its own entries.
     SavesNothing,
+}
+
+impl Kind {
+    /// Whether this kind behaves like the other one.
+    pub(crate) fn includes(self, other: Kind) -> bool {
+        self == other
+            || match self {
+                Kind::TellsAll => other == Kind::CommitsOnAll,
+                Kind::TellsAllUnseen => {
+                    other == Kind::UnseenService || Kind::TellsAll.includes(other)
+                }
+                _ => false,
+            }
+    }
 }

@@ -237,6 +237,9 @@ impl Server {
             None => index < self.base && dice.one_in(2),
         };
         if !does_match && !self.is(Kind::MatchesAll) {
+            if self.is(Kind::CommitsAll) {
+                self.commit_to(commit.min(self.last()));
+            }
             return false;
         }
         for term in terms.runs().flat_map(|(term, count)| (0..count).map(move |_| term)) {
@@ -253,7 +256,24 @@ impl Server {
         }
         let matched = if self.is(Kind::CommitsAll) { self.last() } else { index };
         self.commit_to(commit.min(matched));
+        let is_majority = self.votes.len() == 3 && self.term_of(index) == Some(self.term);
+        if is_majority && self.is(Kind::TellsAll) {
+            self.commit_to(index);
+        }
         true
+    }
+
+    /// Uses the further fields in a message of [`Kind::TellsAll`].
+    pub(crate) fn hear_from(&mut self, sender: &Server) {
+        let agrees = |index| self.term_of(index) == sender.term_of(index);
+        let is_match = self.leads() && self.term == sender.term && agrees(sender.last());
+        if agrees(sender.commit) {
+            self.commit_to(sender.commit);
+        }
+        if is_match {
+            self.matches[sender.own] = self.matches[sender.own].max(sender.last());
+            self.advance_commit();
+        }
     }
 
     /// Installs a snapshot that was acknowledged earlier.
@@ -347,7 +367,7 @@ impl Server {
     }
 
     pub(crate) fn is(&self, kind: Kind) -> bool {
-        self.kind == kind
+        self.kind.includes(kind)
     }
 
     fn last(&self) -> u64 {
