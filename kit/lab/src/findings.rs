@@ -26,7 +26,7 @@ impl KeptRun {
         let path = run.failed_at.as_ref().and(run.files.as_ref()).map(|kept| kept.join(file::NAME));
         let skimmed = path.as_ref().and_then(|path| skim::read(path, &run));
         let is_skimmed = skimmed.is_some();
-        let trace = skimmed.or_else(|| file::read_annotated(&path?).ok());
+        let trace = skimmed.or_else(|| read_events(&path?));
         let trace = trace.filter(|trace| !trace.events.is_empty());
         KeptRun { run, trace, is_skimmed, sources: workspace() }
     }
@@ -44,6 +44,17 @@ impl KeptRun {
             sources: &self.sources,
         }
     }
+}
+
+/// A run may have no events. Unreadable ones get a notice, because the report then says less.
+fn read_events(path: &Path) -> Option<AnnotatedTrace> {
+    let read = file::read_annotated(path);
+    if let Err(error) = &read
+        && path.exists()
+    {
+        eprintln!("NOTICE: the report cannot use the run's events: {error}");
+    }
+    read.ok()
 }
 
 pub fn run_in(folder: &Path) -> Option<Run> {

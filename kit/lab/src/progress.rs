@@ -108,16 +108,22 @@ impl Progress {
     }
 
     pub fn read(folder: &Path) -> Progress {
+        let notice = |problem: &str| {
+            static NOTICE: Once = Once::new();
+            NOTICE.call_once(|| eprintln!("NOTICE: {} {problem}", file(folder).display()));
+        };
         let text = fs::read(file(folder)).unwrap_or_default();
         let json: serde_json::Value = serde_json::from_slice(&text).unwrap_or_default();
         let version = json["version"].as_u64().unwrap_or(FORMAT_VERSION);
         if version > FORMAT_VERSION {
-            static NOTICE: Once = Once::new();
-            let problem = "is of a newer kit, so this one neither reads nor changes it";
-            NOTICE.call_once(|| eprintln!("NOTICE: {} {problem}", file(folder).display()));
+            notice("is of a newer kit, so this one neither reads nor changes it");
             return Progress { version, ..Progress::default() };
         }
-        Progress { version, ..serde_json::from_slice(&text).unwrap_or_default() }
+        let read = serde_json::from_slice(&text);
+        if read.is_err() && file(folder).exists() {
+            notice("is damaged or unreadable, so no test counts as run");
+        }
+        Progress { version, ..read.unwrap_or_default() }
     }
 
     /// Stores the results of an invocation. A test that was stopped or could not run keeps its

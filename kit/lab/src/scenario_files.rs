@@ -6,7 +6,7 @@ use crate::kept_runs;
 use crate::run::artifacts::{RUNNING_PREFIX, cannot_write};
 use crate::text::{printable, short};
 use course::{Course, MAKE, SortedMap, SortedSet, edition, our_part, sorted};
-use scenario::{Part, Scenario};
+use scenario::{Part, Script};
 use std::fs::{self, File};
 use std::io::{self, ErrorKind, Read, Write};
 use std::path::{Path, PathBuf};
@@ -236,12 +236,12 @@ fn hides_part(name: &str) -> bool {
 }
 
 /// Reads a scenario. The error fits after the file's path and a colon.
-pub fn read(file: &Path) -> Result<Scenario, String> {
+pub fn read(file: &Path) -> Result<Script, String> {
     let bytes = read_start(file).map_err(|error| format!(" {error}"))?;
     if bytes.len() as u64 > MAX_FILE_BYTES {
         return Err(format!(" the file has more than {MAX_FILE_BYTES} bytes; shorten it"));
     }
-    PARTS.read(&edition().adopt_scenario(file, bytes)).map_err(|error| error.to_string())
+    PARTS.read_script(&edition().adopt_scenario(file, bytes)).map_err(|error| error.to_string())
 }
 
 fn read_start(file: &Path) -> io::Result<Vec<u8>> {
@@ -305,12 +305,15 @@ pub fn keep(course: &Course, name: &str, workspace: &Path) -> Result<String, Com
     let name = name.strip_suffix(".txt").unwrap_or(name);
     check_name(course, name)?;
     let last = last_failed_scenario()?;
-    let (Ok(text), Ok(scenario)) = (fs::read(&last), read(&last)) else {
+    if !last.exists() {
         let nothing = course::translated(&format!(
             "nothing to keep: a hunt must fail first, as in {MAKE} hunt-2B"
         ));
         return Err(nothing.into());
-    };
+    }
+    let unreadable = |problem| format!("cannot keep {}:{problem}", short(&last).display());
+    let scenario = read(&last).map_err(unreadable)?;
+    let text = fs::read(&last).map_err(|error| unreadable(format!(" {error}")))?;
     let (folder, part) = (workspace.join(edition().own(FOLDER)), scenario.part.name);
     let file = folder.join(format!("{name}.txt"));
     let path = short(&file).display().to_string();

@@ -1,6 +1,6 @@
 //! Checks that a part can play the steps of a scenario, and that they stay within its limits.
 
-use crate::{Action, Feature, GroupName, Party, Role, Scenario, Servers, Step};
+use crate::{Action, AnyStep, Feature, GroupName, Party, Role, Scenario, Script, Servers, Step};
 
 /// With more commands, the slowest correct leader could not catch up within a test's time.
 const MAX_COMMANDS: u32 = 200;
@@ -29,21 +29,25 @@ pub(crate) struct Totals {
 
 impl Totals {
     /// Checks the next step of a scenario, and adds it.
-    pub(crate) fn add_next(&mut self, scenario: &Scenario) -> Result<(), String> {
+    pub(crate) fn add_next(&mut self, scenario: &Script) -> Result<(), String> {
         let step = &scenario.steps[self.steps];
-        if step.starts_servers() != (self.steps == 0) {
+        if step.as_step().is_some_and(Step::starts_servers) != (self.steps == 0) {
             return Err(String::from("the first step must start the servers, and no other may"));
         }
         self.steps += 1;
-        scenario.check_step(step)?;
+        match step {
+            AnyStep::Step(step) => scenario.opening().check_step(step)?,
+            AnyStep::KillController {} if scenario.part.has_deaths() => {}
+            _ => return Err(format!("part {} cannot play the step `{step}`", scenario.part.name)),
+        }
         // Changes count as several commands only if groups have to follow them.
         self.commands += match step.feature() {
             Some(Feature::Configurations) if !scenario.part.has(Feature::Groups) => 1,
             _ => step.entry_count(),
         };
         match step {
-            Step::Settle {} => self.commands_with_large = None,
-            Step::GiveLarge { commands, size, .. } => {
+            AnyStep::Step(Step::Settle {}) => self.commands_with_large = None,
+            AnyStep::Step(Step::GiveLarge { commands, size, .. }) => {
                 self.large_bytes += commands.0 * size.0;
                 self.commands_with_large.get_or_insert(0);
             }
@@ -75,11 +79,18 @@ impl Totals {
     }
 }
 
-impl Scenario {
+impl Script {
     /// Whether the part can play all steps.
     pub fn is_playable(&self) -> bool {
         let mut totals = Totals::default();
         !self.steps.is_empty() && self.steps.iter().all(|_| totals.add_next(self).is_ok())
+    }
+}
+
+impl Scenario {
+    /// Whether the part can play all steps.
+    pub fn is_playable(&self) -> bool {
+        Script::from(self.clone()).is_playable()
     }
 
     fn check_step(&self, step: &Step) -> Result<(), String> {

@@ -8,7 +8,7 @@ mod pasted;
 
 use crate::check::Totals;
 use crate::edition::DEFAULT_EDITION;
-use crate::{Edition, Part, Scenario, Step};
+use crate::{AnyStep, Edition, Part, Scenario, Script};
 use lines::Line;
 use std::fmt;
 use std::str::FromStr;
@@ -16,7 +16,8 @@ use std::str::FromStr;
 /// The name of the scenario among the files of a run.
 pub const FILE_NAME: &str = "scenario.txt";
 
-const FIRST_LINE: &str = "raftlab scenario 1";
+/// The version follows these words.
+const FIRST_WORDS: &str = "raftlab scenario";
 
 /// Units that people may expect, but that no step has.
 const OTHER_UNITS: &str = "ms msec millisecond milliseconds s sec secs second seconds min minute \
@@ -40,7 +41,15 @@ impl std::error::Error for LineError {}
 
 impl fmt::Display for Scenario {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        writeln!(formatter, "{}\npart {}", first_line(self.part.edition), self.part.name)?;
+        writeln!(formatter, "{}\npart {}", first_line(1, self.part.edition), self.part.name)?;
+        self.steps.iter().try_for_each(|step| writeln!(formatter, "{step}"))
+    }
+}
+
+impl fmt::Display for Script {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let first_line = first_line(self.version(), self.part.edition);
+        writeln!(formatter, "{first_line}\npart {}", self.part.name)?;
         self.steps.iter().try_for_each(|step| writeln!(formatter, "{step}"))
     }
 }
@@ -49,7 +58,7 @@ impl FromStr for Scenario {
     type Err = LineError;
 
     fn from_str(text: &str) -> Result<Scenario, LineError> {
-        Edition::built_in().parse(text)
+        in_version_1(&Edition::built_in().parse(text)?)
     }
 }
 
@@ -74,28 +83,30 @@ impl Scenario {
 }
 
 impl Edition {
-    fn parse(&self, text: &str) -> Result<Scenario, LineError> {
+    fn parse(&self, text: &str) -> Result<Script, LineError> {
         let (lines, end) = lines::split(text);
         let missing = Line { number: end, text: String::new() };
-        let (part, steps) = match find_heading(&lines) {
+        let (version, part, steps) = match find_heading(&lines) {
             Some((heading, name)) => {
                 lines[heading].read(|line| check_edition(line, self))?;
                 (
+                    pasted::version(&lines, heading),
                     lines[heading].read(|_| read_part(&name, self))?,
                     pasted::step_lines(&lines, heading)?,
                 )
             }
             None => {
-                lines.first().unwrap_or(&missing).read(|line| check_version(line, self))?;
+                let version =
+                    lines.first().unwrap_or(&missing).read(|line| read_version(line, self))?;
                 let part =
                     lines.get(1).unwrap_or(&missing).read(|line| read_part_line(line, self))?;
-                (part, &lines[2..])
+                (version, part, &lines[2..])
             }
         };
-        let mut scenario = Scenario { part, steps: Vec::new() };
+        let mut scenario = Script { part, steps: Vec::new() };
         let mut totals = Totals::default();
         for line in steps.iter().chain(steps.is_empty().then_some(&missing)) {
-            scenario.steps.push(line.read(|line| read_step(&line.numbered_words().1))?);
+            scenario.steps.push(line.read(|line| read_step_in(version, part, line))?);
             totals
                 .add_next(&scenario)
                 .map_err(|problem| LineError { line: line.number, problem })?;
@@ -107,14 +118,22 @@ impl Edition {
     ///
     /// # Errors
     /// If a line is invalid.
-    pub fn read(&self, bytes: &[u8]) -> Result<Scenario, LineError> {
+    pub fn read_script(&self, bytes: &[u8]) -> Result<Script, LineError> {
         self.parse(&lines::decode(bytes))
+    }
+
+    /// Like [`Edition::read_script`], for programs that know only the steps of version 1.
+    ///
+    /// # Errors
+    /// If a line is invalid, or if version 1 cannot express its step.
+    pub fn read(&self, bytes: &[u8]) -> Result<Scenario, LineError> {
+        in_version_1(&self.read_script(bytes)?)
     }
 
     /// Whether a file begins like a scenario, even if it is invalid.
     pub fn is_scenario(&self, bytes: &[u8]) -> bool {
         let (lines, _) = lines::split(&lines::decode(bytes));
-        lines.first().is_some_and(|line| line.text.to_lowercase().starts_with("raftlab scenario"))
+        lines.first().is_some_and(|line| line.text.to_lowercase().starts_with(FIRST_WORDS))
             || lines.get(1).is_some_and(|line| read_part_line(line, self).is_ok())
             || find_heading(&lines).is_some()
     }
@@ -146,23 +165,30 @@ fn find_heading(lines: &[Line]) -> Option<(usize, String)> {
     lines.iter().enumerate().find_map(|(index, line)| Some((index, pasted::part_in_heading(line)?)))
 }
 
-fn first_line(edition: &str) -> String {
+fn in_version_1(script: &Script) -> Result<Scenario, LineError> {
+    Scenario::try_from(script).map_err(|step| LineError {
+        line: 1,
+        problem: format!("this program reads version 1, which cannot express `{step}`"),
+    })
+}
+
+fn first_line(version: u32, edition: &str) -> String {
     match edition {
-        DEFAULT_EDITION => FIRST_LINE.to_owned(),
-        _ => format!("{FIRST_LINE}, edition {edition}"),
+        DEFAULT_EDITION => format!("{FIRST_WORDS} {version}"),
+        _ => format!("{FIRST_WORDS} {version}, edition {edition}"),
     }
 }
 
-fn check_version(line: &Line, edition: &Edition) -> Result<(), String> {
+fn read_version(line: &Line, edition: &Edition) -> Result<u32, String> {
     match line.text.to_lowercase().split_whitespace().collect::<Vec<_>>()[..] {
-        ["raftlab", "scenario", "1"] | ["raftlab", "scenario", "1" | "1,", "edition", _] => {
-            check_edition(line, edition)
-        }
         ["raftlab", "scenario", version] | ["raftlab", "scenario", version, "edition", _] => {
             let version = version.trim_end_matches(',');
-            Err(format!("this kit reads version 1, not version {version}"))
+            match version.parse() {
+                Ok(known @ (1 | 2)) => check_edition(line, edition).map(|()| known),
+                _ => Err(format!("this kit reads versions 1 and 2, not version {version}")),
+            }
         }
-        _ => Err(format!("a scenario must begin with the line `{}`", first_line(edition.name))),
+        _ => Err(format!("a scenario must begin with the line `{}`", first_line(1, edition.name))),
     }
 }
 
@@ -176,7 +202,7 @@ fn check_edition(line: &Line, edition: &Edition) -> Result<(), String> {
             "this scenario is for the edition {other}, but this tree has the edition {}; \
              its own scenarios begin with `{}`",
             edition.name,
-            first_line(edition.name)
+            first_line(1, edition.name)
         )),
     }
 }
@@ -193,10 +219,22 @@ fn read_part(name: &str, edition: &Edition) -> Result<Part, String> {
     part.ok_or_else(|| format!("expected `part` and one of {}", names()))
 }
 
+/// Reads a step with the meaning that it has in this version.
+fn read_step_in(version: u32, part: Part, line: &Line) -> Result<AnyStep, String> {
+    match read_step(&line.numbered_words().1)? {
+        step if version > 1 => Ok(step),
+        AnyStep::Step(step) => Ok(AnyStep::from_version_1(step, part)),
+        step => Err(format!(
+            "version 1 has no step `{step}`: begin the file with `{}`",
+            first_line(2, part.edition)
+        )),
+    }
+}
+
 /// Reads a step. The error names the first word that fits no step, and what would fit there.
-fn read_step(words: &[&str]) -> Result<Step, String> {
+fn read_step(words: &[&str]) -> Result<AnyStep, String> {
     let mut mismatches = Vec::new();
-    for reading in Step::readings(words) {
+    for reading in AnyStep::readings(words) {
         match reading {
             Ok(step) => return Ok(step),
             Err(mismatch) => mismatches.push(mismatch),

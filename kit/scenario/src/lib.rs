@@ -10,20 +10,27 @@
 //! assert_eq!(scenario.to_string(), text);
 //! ```
 //!
+//! [`Scenario`] and [`Step`] are version 1 of the language, and never change. [`Script`] and
+//! [`AnyStep`] contain them, and may grow.
+//!
 //! This crate runs nothing. `hunt` generates scenarios and plays them, and `lab` shrinks and keeps
 //! them.
 
 #![forbid(unsafe_code)]
 
+mod any_step;
 mod argument;
 mod built_in;
 mod check;
 mod edition;
 mod file;
 mod part;
+mod script;
 mod shrink;
 mod step;
+mod table;
 
+pub use any_step::AnyStep;
 pub use argument::{
     Action, Bytes, Client, Commands, CrashPoint, GroupName, KeyOperation, List, Message, Number,
     Outage, Party, Role, Selection, Servers, Span, Subject, Times,
@@ -32,6 +39,7 @@ pub use edition::Edition;
 pub use file::comments::comments;
 pub use file::{FILE_NAME, LineError};
 pub use part::{Feature, Part};
+pub use script::Script;
 pub use shrink::{Trial, shrink};
 pub use step::Step;
 

@@ -24,8 +24,8 @@ pub enum Feature {
     Groups,
 }
 
-/// The word of each feature, in their order, and then the word for versioned writes.
-const WORDS: [&str; 10] = [
+/// The word of each feature, in their order, and then the words that are not features.
+const WORDS: [&str; 11] = [
     "Commands",
     "RawCommands",
     "Crashes",
@@ -36,7 +36,12 @@ const WORDS: [&str; 10] = [
     "Configurations",
     "Groups",
     "Versions",
+    "Deaths",
 ];
+
+/// The positions of those words. Programs may match [`Feature`] in full, so it cannot grow.
+const VERSIONS: usize = 9;
+const DEATHS: usize = 10;
 
 /// A part of the course in one edition.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -52,6 +57,7 @@ pub struct Part {
 impl Part {
     /// Creates a part from its row in the table of the course. Each word is a [`Feature`], or
     /// `Versions`: writes have versions instead of request numbers, and a controller is a client.
+    /// With `Deaths`, a scenario may kill that controller.
     ///
     /// # Panics
     /// If a word is unknown.
@@ -83,7 +89,11 @@ impl Part {
     }
 
     pub(crate) fn is_versioned(self) -> bool {
-        self.has_word[WORDS.len() - 1]
+        self.has_word[VERSIONS]
+    }
+
+    pub(crate) fn has_deaths(self) -> bool {
+        self.has_word[DEATHS]
     }
 
     /// The groups that have servers if the part has several.

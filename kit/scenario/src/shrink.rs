@@ -9,9 +9,8 @@
 //! Most of the work goes into scenarios that no longer fail. So a round has fewer seeds while the
 //! best scenario fails often, and no scenario is rejected twice.
 
-use crate::{Feature, Role, Scenario};
+use crate::{Feature, Role, Scenario, Script};
 use std::collections::BTreeSet;
-use std::mem::discriminant;
 use std::ops::{Range, RangeInclusive};
 
 /// How many new seeds a changed scenario gets to fail a round.
@@ -38,32 +37,46 @@ pub enum Trial {
     Stopped,
 }
 
-/// Shrinks a scenario that fails with `seed`. `play` runs a scenario with the given seeds until one
-/// fails in the same way. Returns the smallest scenario that was found, and a seed that fails it.
+/// Like [`Script::shrink`], for a scenario of version 1.
 pub fn shrink(
     scenario: Scenario,
     seed: u64,
-    play: impl FnMut(&Scenario, Range<u64>) -> Trial,
+    mut play: impl FnMut(&Scenario, Range<u64>) -> Trial,
 ) -> (Scenario, u64) {
-    let has_groups = scenario.part.has(Feature::Groups);
-    let mut search = Search {
-        max_rounds: if has_groups { MAX_ROUNDS_WITH_GROUPS } else { MAX_ROUNDS },
-        best: scenario,
-        seed,
-        next_seed: 0,
-        failed_rounds: 0,
-        seeds_per_round: *SEEDS_PER_ROUND.end(),
-        tried: BTreeSet::new(),
-        play,
-    };
-    // `None` means that the caller has stopped the search.
-    let _ = search.run();
-    (search.best, search.seed)
+    let (best, seed) = Script::from(scenario).shrink(seed, |script, seeds| {
+        Scenario::try_from(script).map_or(Trial::Survived, |scenario| play(&scenario, seeds))
+    });
+    (Scenario::try_from(&best).expect("only scenarios of version 1 have failed"), seed)
+}
+
+impl Script {
+    /// Shrinks a scenario that fails with `seed`. `play` runs a scenario with the given seeds until
+    /// one fails in the same way. Returns the smallest scenario found, and a seed that fails it.
+    pub fn shrink(
+        self,
+        seed: u64,
+        play: impl FnMut(&Script, Range<u64>) -> Trial,
+    ) -> (Script, u64) {
+        let has_groups = self.part.has(Feature::Groups);
+        let mut search = Search {
+            max_rounds: if has_groups { MAX_ROUNDS_WITH_GROUPS } else { MAX_ROUNDS },
+            best: self,
+            seed,
+            next_seed: 0,
+            failed_rounds: 0,
+            seeds_per_round: *SEEDS_PER_ROUND.end(),
+            tried: BTreeSet::new(),
+            play,
+        };
+        // `None` means that the caller has stopped the search.
+        let _ = search.run();
+        (search.best, search.seed)
+    }
 }
 
 struct Search<P> {
     max_rounds: u32,
-    best: Scenario,
+    best: Script,
     /// A seed with which `best` fails.
     seed: u64,
     next_seed: u64,
@@ -84,7 +97,7 @@ struct Rounds {
     last_failing_seed: Option<u64>,
 }
 
-impl<P: FnMut(&Scenario, Range<u64>) -> Trial> Search<P> {
+impl<P: FnMut(&Script, Range<u64>) -> Trial> Search<P> {
     fn run(&mut self) -> Option<()> {
         let rounds = self.play_rounds(&self.best.clone())?;
         self.adopt_rounds(&rounds);
@@ -129,9 +142,9 @@ impl<P: FnMut(&Scenario, Range<u64>) -> Trial> Search<P> {
     /// Removes all steps of one kind at a time, such as every `isolate`, if they are a tenth or
     /// more.
     fn remove_kinds_of_steps(&mut self) -> Option<()> {
-        for kind in self.best.steps.clone().iter().map(discriminant) {
+        for kind in self.best.steps.clone() {
             let mut shorter = self.best.clone();
-            shorter.steps.retain(|step| discriminant(step) != kind);
+            shorter.steps.retain(|step| !step.has_kind_of(&kind));
             if shorter.steps.len() <= self.best.steps.len() * 9 / 10 {
                 self.try_scenario(shorter)?;
             }
@@ -171,7 +184,7 @@ impl<P: FnMut(&Scenario, Range<u64>) -> Trial> Search<P> {
     }
 
     /// Adopts the scenario if it fails. Returns whether it did.
-    fn try_scenario(&mut self, scenario: Scenario) -> Option<bool> {
+    fn try_scenario(&mut self, scenario: Script) -> Option<bool> {
         let is_new = scenario != self.best && self.tried.insert(scenario.to_string());
         if !is_new || !scenario.is_playable() {
             return Some(false);
@@ -198,7 +211,7 @@ impl<P: FnMut(&Scenario, Range<u64>) -> Trial> Search<P> {
         }
     }
 
-    fn play_rounds(&mut self, scenario: &Scenario) -> Option<Rounds> {
+    fn play_rounds(&mut self, scenario: &Script) -> Option<Rounds> {
         let mut rounds = Rounds::default();
         while rounds.failed < self.max_rounds {
             let first = self.next_seed;
@@ -213,7 +226,7 @@ impl<P: FnMut(&Scenario, Range<u64>) -> Trial> Search<P> {
         Some(rounds)
     }
 
-    fn find_failing_seed(&mut self, scenario: &Scenario, seeds: Range<u64>) -> Option<Option<u64>> {
+    fn find_failing_seed(&mut self, scenario: &Script, seeds: Range<u64>) -> Option<Option<u64>> {
         match (self.play)(scenario, seeds) {
             Trial::FailedAlike(seed) => Some(Some(seed)),
             Trial::Survived => Some(None),
@@ -224,8 +237,10 @@ impl<P: FnMut(&Scenario, Range<u64>) -> Trial> Search<P> {
 
 /// Renames the founders so that A is mentioned first, then B, and so on. The servers that are never
 /// mentioned then have the last letters, and can be removed.
-fn with_letters_in_order(scenario: &Scenario) -> Scenario {
-    let (mut renamed, founders, mut seen) = (scenario.clone(), scenario.founders(), Vec::new());
+fn with_letters_in_order(scenario: &Script) -> Script {
+    let mut renamed = scenario.clone();
+    let founders = scenario.opening().founders();
+    let mut seen = Vec::new();
     for role in renamed.steps.iter_mut().flat_map(|step| step.roles_mut()) {
         if let Role::Letter(letter) = role
             && usize::from(*letter) < founders

@@ -1,77 +1,17 @@
-//! The steps of a scenario. One table gives each step its fields, its text and the feature that it
-//! needs, so that reading, printing and shrinking cannot disagree.
+//! The steps of version 1 of the language.
+//!
+//! Programs may match [`Step`] in full, so its table is frozen. New steps go into `any_step.rs`.
 
 use crate::argument::{
-    Action, Argument, Bytes, Client, Commands, CrashPoint, GroupName, KeyOperation, List, Message,
-    Number, Outage, Party, Role, Selection, Servers, Span, Times, Words, match_phrase,
+    Action, Bytes, Client, Commands, CrashPoint, GroupName, KeyOperation, List, Message, Number,
+    Outage, Party, Role, Selection, Servers, Span, Times,
 };
-use crate::part::Feature;
-use std::fmt;
-use std::iter::Peekable;
-use std::str::SplitWhitespace;
-
-macro_rules! steps {
-    ($($(#[$doc:meta])* $name:ident { $($field:ident: $type:ty),* }
-        $template:literal $($feature:ident)?;)*) => {
-        #[derive(Debug, Clone, PartialEq, Eq)]
-        pub enum Step {
-            $($(#[$doc])* $name { $($field: $type),* }),*
-        }
-
-        impl fmt::Display for Step {
-            fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-                match self {
-                    $(Step::$name { $($field),* } => {
-                        write!(formatter, $template, $($field = $field),*)
-                    })*
-                }
-            }
-        }
-
-        impl Step {
-            /// The text of every step, with its fields in braces.
-            pub const TEMPLATES: &[&str] = &[$($template),*];
-
-            /// The result of reading the words as each of the steps.
-            pub(crate) fn readings(words: Words<'_>) -> Vec<Result<Step, Mismatch>> {
-                vec![$(Reader::new($template, words).read(|_reader| {
-                    Ok(Step::$name { $($field: _reader.argument()?),* })
-                })),*]
-            }
-
-            /// The feature without which a part cannot play the step.
-            pub fn feature(&self) -> Option<Feature> {
-                match self {
-                    $(Step::$name { .. } => None$(.or(Some(Feature::$feature)))?,)*
-                }
-            }
-
-            /// Copies of the step in which one argument is simpler.
-            pub(crate) fn simpler(&self) -> Vec<Step> {
-                let mut steps = Vec::new();
-                $($(if let Step::$name { $field, .. } = self {
-                    for simpler in $field.simpler() {
-                        steps.push(self.clone());
-                        if let Some(Step::$name { $field, .. }) = steps.last_mut() {
-                            *$field = simpler;
-                        }
-                    }
-                })*)*
-                steps
-            }
-
-            pub(crate) fn roles_mut(&mut self) -> Vec<&mut Role> {
-                match self {
-                    $(Step::$name { $($field),* } => {
-                        std::iter::empty()$(.chain($field.roles_mut()))*.collect()
-                    })*
-                }
-            }
-        }
-    };
-}
+use crate::table::steps;
 
 steps! {
+    /// A step of version 1. [`AnyStep`](crate::AnyStep) also has the later ones.
+    enum Step;
+
     Start { servers: Servers } "start {servers}";
     /// The spares are not members at first. They have the last letters.
     StartWithSpares { servers: Servers, spares: Number }
@@ -212,61 +152,5 @@ impl Step {
             | Step::Release { from, to } => vec![from, to],
             _ => Vec::new(),
         }
-    }
-}
-
-/// Where a line stops fitting a step's template.
-#[derive(Debug)]
-pub(crate) struct Mismatch {
-    /// The number of words that fit.
-    pub(crate) position: usize,
-    pub(crate) expected: &'static str,
-}
-
-/// Reads the words of a line along a template.
-struct Reader<'w> {
-    template: Peekable<SplitWhitespace<'static>>,
-    words: Words<'w>,
-    position: usize,
-}
-
-impl<'w> Reader<'w> {
-    fn new(template: &'static str, words: Words<'w>) -> Reader<'w> {
-        Reader { template: template.split_whitespace().peekable(), words, position: 0 }
-    }
-
-    /// Reads the whole line. `fields` reads the arguments in order.
-    fn read(
-        mut self,
-        fields: impl FnOnce(&mut Self) -> Result<Step, Mismatch>,
-    ) -> Result<Step, Mismatch> {
-        let step = fields(&mut self)?;
-        self.fixed_words()?;
-        let is_complete = self.position == self.words.len();
-        is_complete.then_some(step).ok_or(self.mismatch("the end of the line"))
-    }
-
-    fn argument<A: Argument>(&mut self) -> Result<A, Mismatch> {
-        self.fixed_words()?;
-        self.template.next();
-        let (argument, length) = A::read(self.rest()).ok_or(self.mismatch(A::EXPECTED))?;
-        self.position += length;
-        Ok(argument)
-    }
-
-    /// Reads the words of the template up to its next argument.
-    fn fixed_words(&mut self) -> Result<(), Mismatch> {
-        while let Some(word) = self.template.next_if(|word| !word.starts_with('{')) {
-            self.position += match_phrase(self.rest(), word).ok_or(self.mismatch(word))?;
-        }
-        Ok(())
-    }
-
-    fn rest(&self) -> Words<'w> {
-        &self.words[self.position..]
-    }
-
-    fn mismatch(&self, expected: &'static str) -> Mismatch {
-        Mismatch { position: self.position, expected }
     }
 }

@@ -2,7 +2,7 @@
 //! part 5B, and adds rivals in part 5C.
 
 use hunt::scenario::{Action, Client, GroupName, KeyOperation, Message, Number, Part, Party};
-use hunt::scenario::{Scenario, Selection, Span, Step, Times};
+use hunt::scenario::{AnyStep, Scenario, Script, Selection, Span, Step, Times};
 use kvsrv1_tests::hold_instead_of_copying;
 use labrt::rand::{Rng, RngExt, mix, seeded};
 use labrt::world;
@@ -13,16 +13,13 @@ pub(crate) const ADMINISTRATOR: Client = Client(3);
 const RIVAL: Client = Client(2);
 const WRITER: Client = Client(1);
 
-/// In 5B, this step kills the administrator's controller, so that a new one recovers.
-pub(crate) const KILL: Step = Step::Query { client: RIVAL };
-
 /// With more changes, the slowest correct solution could not finish them in time.
 const MOST_CHANGES: usize = 12;
 
 /// Keeps these random numbers apart from those of the usual scenario and of the run.
 const STREAM: u64 = 0x72_69_76_61_6c;
 
-pub(crate) fn generate(part: Part) -> Scenario {
+pub(crate) fn generate(part: Part) -> Script {
     let mut random = seeded(mix(world::seed(), STREAM));
     let has_rivals = hunt::is_part(part, &hunt::PartKey::RIVAL_CONTROLLERS);
     let mut steps = Vec::new();
@@ -42,6 +39,7 @@ pub(crate) fn generate(part: Part) -> Scenario {
     while !scenario.is_playable() {
         scenario.steps.pop();
     }
+    let mut scenario = Script::from(scenario);
     if !has_rivals && !hunt::is_part(part, &hunt::PartKey::MOVING_SHARDS) {
         add_deaths(&mut scenario, &mut random);
     }
@@ -49,14 +47,15 @@ pub(crate) fn generate(part: Part) -> Scenario {
 }
 
 /// Kills the controllers of some changes, and sometimes their successors too.
-fn add_deaths(scenario: &mut Scenario, random: &mut impl Rng) {
+fn add_deaths(scenario: &mut Script, random: &mut impl Rng) {
     for at in (0..scenario.steps.len()).rev() {
-        while is_change(&scenario.steps[at]) && random.random_bool(0.5) {
+        while scenario.steps[at].as_step().is_some_and(is_change) && random.random_bool(0.5) {
             // A change takes from a fraction of a heartbeat to several.
             let longest = [20, 100, 400][random.random_range(0..3)];
             let span = Span::Heartbeats(random.random_range(1..=longest));
             let mut longer = scenario.clone();
-            longer.steps.splice(at + 1..=at, [Step::Wait { span }, KILL]);
+            let death = [AnyStep::Step(Step::Wait { span }), AnyStep::KillController {}];
+            longer.steps.splice(at + 1..=at, death);
             if longer.is_playable() {
                 *scenario = longer;
             }

@@ -6,7 +6,18 @@ use crate::{Course, Part, PartKey};
 
 /// The words of a part's `scenarios`, which `scenario::Part::new` reads.
 const SCENARIO_WORDS: &str = "Commands RawCommands Crashes TestSnapshots ServiceSnapshots Members \
-    Keys Configurations Groups Versions";
+    Keys Configurations Groups Versions Deaths";
+
+/// The tables of 2026.6 lack this word, although their scenarios kill controllers.
+fn add_deaths_to_earlier_row(part: &mut Part) {
+    let has_deaths = part.package == "shardkv1-tests"
+        && ![PartKey::MOVING_SHARDS, PartKey::RIVAL_CONTROLLERS].contains(&part.key);
+    if let Some(words) = part.scenarios.as_mut().filter(|_| has_deaths)
+        && !words.iter().any(|word| word == "Deaths")
+    {
+        words.push(String::from("Deaths"));
+    }
+}
 
 impl Edition {
     pub(super) fn add_row(&mut self, mut row: Part, main: Option<&Course>) -> Result<(), String> {
@@ -82,6 +93,7 @@ impl Edition {
         if part.key.as_str().is_empty() {
             part.key = PartKey::new(self.name(), part.in_course());
         }
+        add_deaths_to_earlier_row(&mut part);
         let tests = std::mem::take(&mut part.tests);
         let last = self.course.parts.len();
         self.course.parts.push(part);

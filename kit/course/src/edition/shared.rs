@@ -5,7 +5,11 @@ use crate::{Part, root};
 use std::fs;
 use std::path::{Path, PathBuf};
 
-const SCENARIO_HEADER: &str = "raftlab scenario 1";
+/// Whether this is the first line of a scenario of the default edition, in any version.
+fn is_scenario_header(line: &str) -> bool {
+    let version = line.trim_end().strip_prefix("raftlab scenario ");
+    version.is_some_and(|version| version.parse::<u32>().is_ok())
+}
 
 /// The folders with the kit's scenarios, and with the user's.
 const SCENARIO_FOLDERS: [&str; 2] = ["docs/scenarios", "scenarios"];
@@ -42,7 +46,7 @@ impl Edition {
             return bytes;
         }
         let text = String::from_utf8_lossy(&bytes);
-        if !text.lines().any(|line| line.trim_end() == SCENARIO_HEADER) {
+        if !text.lines().any(is_scenario_header) {
             return bytes;
         }
         let mut adopted = String::new();
@@ -50,8 +54,8 @@ impl Edition {
             // The parser accepts `Part: 2a` too.
             let plain = line.to_uppercase().replace([' ', ':', '-', '_'], "");
             let part = plain.trim().trim_start_matches("PART");
-            if line.trim_end() == SCENARIO_HEADER {
-                adopted += &format!("{SCENARIO_HEADER}{}", self.suffix());
+            if is_scenario_header(line) {
+                adopted += &format!("{}{}", line.trim_end(), self.suffix());
             } else if plain.trim().starts_with("PART") && part.starts_with(char::is_numeric) {
                 adopted += &format!("part {}", self.names.translate(part));
             } else {

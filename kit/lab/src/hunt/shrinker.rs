@@ -1,4 +1,4 @@
-//! Shrinks the scenario of a hunt's failure with `scenario::shrink`. Each trial starts the test's
+//! Shrinks the scenario of a hunt's failure with `Script::shrink`. Each trial starts the test's
 //! process with a scenario file, so a solution cannot harm the runner.
 //!
 //! The search is bounded by work and not by time, so that it finds the same scenario on every
@@ -11,11 +11,12 @@ use crate::run::profile::Profile;
 use crate::run::results::ShrunkScenario;
 use crate::run::runner::Runner;
 use crate::run::simulate::{LoggedRun, is_slow_to_log};
+use crate::scenario_files;
 use crate::select::SelectedTest;
 use crate::session::{BuildOutput, Session};
-use crate::text::counted;
+use crate::text::{counted, short};
 use course::{ChoicesFile, ChoicesHeader, Run, RunVerdict, Seeds};
-use scenario::{Feature, Scenario, Step, Trial};
+use scenario::{AnyStep, Feature, Script, Trial};
 use std::ops::Range;
 use std::path::PathBuf;
 use std::time::Duration;
@@ -72,12 +73,19 @@ pub fn shrink(
     // The end of the search has stopped all processes.
     runner.supervisor.resume();
     runner.keep_full_log(selected, &mut failure);
-    let saved = failure.files.as_ref().map(|files| files.join(scenario::FILE_NAME));
-    let saved = saved.and_then(|file| fs::read_to_string(file).ok()?.parse::<Scenario>().ok());
     let can_shrink = failure.verdict.is_failure()
         && failure.open_task().is_none()
         && !failure.needs_earlier_seeds;
-    let Some(mut original) = saved.filter(|_| can_shrink) else { return Ok((failure, None)) };
+    if !can_shrink {
+        return Ok((failure, None));
+    }
+    let mut original = match saved_scenario(&failure) {
+        Ok(scenario) => scenario,
+        Err(problem) => {
+            console.print(&format!("NOTICE: the scenario cannot be shrunk: {problem}\n"));
+            return Ok((failure, None));
+        }
+    };
     let original_steps = original.steps.len();
     console.print(&format!(
         "shrinking the {} of seed {}; Ctrl-C reports the best scenario so far\n",
@@ -97,7 +105,7 @@ pub fn shrink(
     }
     trials.count_work(&failure);
     let (cause, mut is_minimal) = (failure.cause(), true);
-    let (best, seed) = scenario::shrink(original, failure.seed, |scenario, seeds| {
+    let (best, seed) = original.shrink(failure.seed, |scenario, seeds| {
         let done = SHRINKING_POINTS - trials.points_left;
         console.progress(done, Some(SHRINKING_POINTS), || {
             format!("shrinking: trying {}", counted(scenario.steps.len(), "step"))
@@ -120,6 +128,12 @@ pub fn shrink(
         Some(run) => (run, Some(shrunk)),
         None => (failure, None),
     })
+}
+
+fn saved_scenario(failure: &Run) -> Result<Script, String> {
+    let folder = failure.files.as_ref().ok_or("the files of its run were not kept")?;
+    let file = folder.join(scenario::FILE_NAME);
+    scenario_files::read(&file).map_err(|problem| format!("{}:{problem}", short(&file).display()))
 }
 
 /// Plays scenarios until the work is used up.
@@ -148,8 +162,10 @@ impl<'t> Trials<'t> {
     }
 
     /// Plays the seeds in order, until one fails with this cause.
-    fn find_failure(&mut self, scenario: &Scenario, mut seeds: Range<u64>, cause: &str) -> Trial {
-        if scenario.servers() == 1 && self.runner.request.simulation.get("ALONE").is_some() {
+    fn find_failure(&mut self, scenario: &Script, mut seeds: Range<u64>, cause: &str) -> Trial {
+        if scenario.opening().servers() == 1
+            && self.runner.request.simulation.get("ALONE").is_some()
+        {
             return Trial::Survived;
         }
         self.runner.request.until_failure = true;
@@ -169,20 +185,21 @@ impl<'t> Trials<'t> {
     /// still fails.
     fn without_idle_steps(
         &mut self,
-        scenario: &Scenario,
+        scenario: &Script,
         seed: u64,
         cause: &str,
-    ) -> Option<(Scenario, u64)> {
+    ) -> Option<(Script, u64)> {
         self.points_left = MEASURING_POINTS;
         let same_seed = seed..seed.saturating_add(1);
         let run = self.play(scenario, same_seed.clone()).pop()?;
         let played = run.simulated?.playback?;
-        let is_needed = |(step, number): &(&Step, usize)| {
+        let is_needed = |(step, number): &(&AnyStep, usize)| {
             let is_idle = played.steps_without_effect.contains(number) && !step.waits_for_event();
             *number <= played.last_step && !is_idle
         };
         let steps = scenario.steps.iter().zip(1..).filter(is_needed).map(|(step, _)| step.clone());
-        let shorter = Scenario { steps: steps.collect(), ..*scenario };
+        let mut shorter = scenario.clone();
+        shorter.steps = steps.collect();
         if shorter == *scenario || !shorter.is_playable() {
             return None;
         }
@@ -196,7 +213,7 @@ impl<'t> Trials<'t> {
     }
 
     /// Returns how many seeds failed, and how many were tried.
-    fn measure(&mut self, scenario: &Scenario) -> (usize, usize) {
+    fn measure(&mut self, scenario: &Script) -> (usize, usize) {
         (self.runner.request.until_failure, self.points_left) = (false, MEASURING_POINTS);
         let (mut seeds, mut failed) = (MEASURED_SEEDS, 0);
         while !seeds.is_empty() {
@@ -211,14 +228,16 @@ impl<'t> Trials<'t> {
 
     /// Plays as many of the seeds as one process does. Returns no runs if the work is used up, if
     /// the user has stopped the search, or if the machine is at fault.
-    fn play(&mut self, scenario: &Scenario, seeds: Range<u64>) -> Vec<Run> {
+    fn play(&mut self, scenario: &Script, seeds: Range<u64>) -> Vec<Run> {
         let is_over = self.points_left == 0
             || self.time_of_deaths >= MAX_TIME_OF_DEATHS
             || self.session.interrupt.signal().is_some();
         let seeds = format!("{seeds:?}").parse::<Seeds>().ok().filter(|_| !is_over);
         let outcome = seeds.and_then(|seeds| {
-            fs::write(&self.file, scenario.to_string()).ok()?;
-            self.runner.simulate_batch(self.selected, seeds, &self.runner.request).ok()
+            let played = fs::write(&self.file, scenario.to_string()).and_then(|()| {
+                self.runner.simulate_batch(self.selected, seeds, &self.runner.request)
+            });
+            played.inspect_err(|error| eprintln!("NOTICE: shrinking stops early: {error}")).ok()
         });
         let mut runs = outcome.unwrap_or_default().results;
         runs.retain(|run| run.verdict.is_telling());
@@ -239,7 +258,7 @@ impl<'t> Trials<'t> {
     /// Plays the scenario with its log, and keeps the files if it fails like the original.
     fn keep_logged_run(
         &mut self,
-        scenario: &Scenario,
+        scenario: &Script,
         seed: u64,
         original: &Run,
     ) -> io::Result<Option<Run>> {

@@ -5,7 +5,7 @@ use crate::run::results::{Results, TestResults};
 use crate::scenario_files;
 use crate::text::short;
 use course::{Playback, Run, RunVerdict, SortedSet};
-use scenario::Step;
+use scenario::AnyStep;
 use std::fmt::Write;
 
 /// A report lists at most this many steps, which end near the failure.
@@ -18,7 +18,14 @@ fn playback(run: &Run) -> Option<&Playback> {
 /// Adds the numbered steps of a failed run, if it played a scenario and its files were kept.
 pub fn add_steps(run: &Run, lines: &mut Lines) {
     let file = run.files.as_ref().map(|files| files.join(scenario::FILE_NAME));
-    let Some(scenario) = file.and_then(|file| scenario_files::read(&file).ok()) else { return };
+    let Some(file) = file.filter(|file| file.exists()) else { return };
+    let scenario = match scenario_files::read(&file) {
+        Ok(scenario) => scenario,
+        Err(problem) => {
+            return lines
+                .add("scenario", &format!("unreadable: {}:{problem}", scenario::FILE_NAME));
+        }
+    };
     let played = playback(run).cloned().unwrap_or_default();
     let mut steps: Vec<String> = scenario.steps.iter().map(ToString::to_string).collect();
     if played.last_step > steps.len() {
@@ -27,6 +34,9 @@ pub fn add_steps(run: &Run, lines: &mut Lines) {
     let end = played.last_step.max(MAX_LISTED_STEPS).min(steps.len());
     let start = end.saturating_sub(MAX_LISTED_STEPS);
     let mut heading = format!("of part {}{}", scenario.part.name, course::edition().suffix());
+    if scenario.version() > 1 {
+        let _ = write!(heading, ", version {}", scenario.version());
+    }
     if !played.roles.is_empty() {
         let _ = write!(heading, ", where {}", played.roles);
     }
@@ -38,7 +48,7 @@ pub fn add_steps(run: &Run, lines: &mut Lines) {
         let remark = match number {
             _ if number == played.last_step => "   # the failure came here",
             _ if !played.steps_without_effect.contains(&number) => "",
-            _ if scenario.steps.get(number - 1).is_some_and(Step::waits_for_event) => {
+            _ if scenario.steps.get(number - 1).is_some_and(AnyStep::waits_for_event) => {
                 "   # waited in vain"
             }
             _ => "   # had no effect",

@@ -78,7 +78,7 @@ fn a_scenario_knows_the_same_names_of_parts_as_the_commands() {
     let numbered = (2..=5).flat_map(|lab| letters().map(move |letter| format!("{lab}{letter}")));
     for name in numbered.chain(letters()).flat_map(|name| [format!("Part{name}"), name]) {
         let ours = Part::named(name.trim_start_matches("Part")).map(|part| part.name);
-        let read = Scenario::part_named_in(format!("part {name}").as_bytes());
+        let read = scenario::Scenario::part_named_in(format!("part {name}").as_bytes());
         assert_eq!(read.map(|part| part.name), ours.or(our_part(&name)), "{name}");
     }
 }
@@ -91,5 +91,8 @@ fn the_guide_lists_every_step() {
         let rows = table.skip_while(|line| !line.starts_with("| `"));
         let steps = rows.map_while(|row| row.strip_prefix("| `")?.split('`').next());
         assert_eq!(steps.collect::<Vec<_>>(), scenario::Step::TEMPLATES, "{page}");
+        for step in scenario::AnyStep::TEMPLATES {
+            assert!(text.contains(&format!("| `{step}` |")), "{page} lacks `{step}`");
+        }
     }
 }

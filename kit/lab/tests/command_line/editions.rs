@@ -1,5 +1,6 @@
 //! The runner of this tree, with `EDITION`.
 
+use crate::bench::Bench;
 use course::{Edition, Make, root};
 use std::collections::BTreeSet;
 use std::fs;
@@ -61,5 +62,31 @@ fn the_help_names_only_parts_tests_and_pages_of_its_edition() {
                 assert_eq!(is_name, is_known, "{example}");
             }
         }
+    }
+}
+
+#[test]
+fn the_tree_the_table_and_the_progress_of_2026_6_are_read() {
+    let bench = Bench::new("tree-of-2026.6");
+    let tree = bench.stored("e1ff83c/learner-tree");
+    fs::rename(tree.join("solutions.bin"), tree.join(".solutions")).unwrap();
+    for folder in ["kit/course", "editions", "raft", "tests/raft-tests"] {
+        fs::create_dir_all(tree.join(folder)).unwrap();
+    }
+    std::os::unix::fs::symlink(root().join("docs"), tree.join("docs")).unwrap();
+    fs::rename(bench.stored("e1ff83c/edition-table"), tree.join("editions/raft-only")).unwrap();
+    let results = bench.file("editions/2026/target");
+    fs::create_dir_all(&results).unwrap();
+    fs::rename(bench.stored("e1ff83c/edition-2026"), results.join("lab")).unwrap();
+    for (tree, edition, words, expected) in [
+        (&*tree, "2023", "solution 2C --step=1", "fn persist"),
+        (&tree, "2023", "next", "done  2A, 2B"),
+        (&tree, "raft-only", "list", "1D  log compaction"),
+        (root(), "2026", "hint --part=3A", "re_election_3a"),
+    ] {
+        let mut lab = bench.lab(&words.split(' ').collect::<Vec<_>>(), &[("EDITION", edition)]);
+        let output = lab.env("CARGO_MANIFEST_DIR", tree).output().unwrap();
+        let said = String::from_utf8([output.stderr, output.stdout].concat()).unwrap();
+        assert!(said.contains(expected), "{words}: {said}");
     }
 }

@@ -9,7 +9,7 @@
 
 use super::lines::Line;
 use super::{FILE_NAME, LineError, read_step};
-use crate::Step;
+use crate::{AnyStep, Step};
 
 /// Returns the name of the part, if this line is the heading of a scenario in a report.
 pub(super) fn part_in_heading(line: &Line) -> Option<String> {
@@ -17,6 +17,14 @@ pub(super) fn part_in_heading(line: &Line) -> Option<String> {
         ["scenario", "of", "part", name, ..] => Some(name.trim_end_matches([',', ';']).to_owned()),
         _ => None,
     }
+}
+
+/// Returns the version of the language. A heading, which may take several lines, names it only if
+/// it is not 1.
+pub(super) fn version(lines: &[Line], heading: usize) -> u32 {
+    let lines = lines[heading..].iter().take_while(|line| continues_heading(line));
+    let text = lines.map(|line| line.text.as_str()).collect::<Vec<_>>().join(" ");
+    if text.contains("version 2") { 2 } else { 1 }
 }
 
 /// Returns the lines with the steps. The line at the index `heading` is the heading.
@@ -38,12 +46,12 @@ pub(super) fn step_lines(lines: &[Line], heading: usize) -> Result<&[Line], Line
     }
     // The report adds the `settle` that follows every scenario.
     Ok(match steps {
-        [before @ .., last] if step_in(last) == Some(Step::Settle {}) => before,
+        [before @ .., last] if step_in(last) == Some(AnyStep::Step(Step::Settle {})) => before,
         _ => steps,
     })
 }
 
-fn step_in(line: &Line) -> Option<Step> {
+fn step_in(line: &Line) -> Option<AnyStep> {
     read_step(&line.numbered_words().1).ok()
 }
 

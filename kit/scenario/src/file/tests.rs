@@ -1,6 +1,7 @@
 //! Files as people write them: every text is either read, or refused with its line and the cause.
 
 use super::*;
+use crate::{Step, Trial};
 use proptest::prelude::*;
 use proptest::sample::select;
 use proptest::test_runner::RngSeed;
@@ -45,7 +46,8 @@ fn an_error_names_the_line_and_the_cause() {
     }
     let files = [
         ("", "1: a scenario must begin with"),
-        ("raftlab scenario 2", "1: this kit reads version 1, not version 2"),
+        ("raftlab scenario 3", "1: this kit reads versions 1 and 2, not version 3"),
+        ("raftlab scenario 2\npart 4B\nstart 3 servers\nkill the controller", "4: part 4B cannot"),
         ("raftlab scenario 1\npart 6A", "2: expected `part` and one of 2A, "),
         ("raftlab scenario 1\npart 2A\n", "3: expected a step such as"),
         ("raftlab scenario 1\npart 2A\nheal", "3: the first step must start"),
@@ -174,10 +176,20 @@ proptest! {
         lines in prop::collection::vec(line(), 0..3),
     ) {
         let (name, steps) = (part.name, lines.join("\n"));
-        let text = format!("{FIRST_LINE}\npart {name}\nstart 3 servers\n{steps}");
+        let text = format!("{FIRST_WORDS} 1\npart {name}\nstart 3 servers\n{steps}");
         match text.parse::<Scenario>() {
             Ok(scenario) => prop_assert_eq!(scenario.to_string().parse(), Ok(scenario)),
             Err(error) => prop_assert!((4..4 + lines.len()).contains(&error.line), "{}", error),
+        }
+    }
+
+    #[test]
+    fn a_script_keeps_its_meaning_when_it_is_printed(
+        version in 1..=2,
+        lines in prop::collection::vec(prop_oneof![line(), KILL, QUERY], 0..4),
+    ) {
+        if let Ok(script) = with_deaths(&file_of_5b(version, &lines.join("\n"))) {
+            prop_assert_eq!(with_deaths(&script.to_string()), Ok(script));
         }
     }
 
@@ -210,4 +222,55 @@ fn a_scenario_of_another_edition_is_named() {
         let problem = read(head).expect_err(head).problem;
         assert!(problem.starts_with("this scenario is for the edition 2026, but"), "{problem}");
     }
+}
+
+const KILL: &str = "kill the controller";
+const QUERY: &str = "client 2 queries the configuration";
+
+fn with_deaths(text: &str) -> Result<Script, LineError> {
+    let words = ["Keys", "Configurations", "Groups", "Versions", "Deaths"].map(String::from);
+    let mut edition = Edition::new("2026", Vec::new());
+    edition.add("5B", Some(&words), Some(3));
+    edition.read_script(text.as_bytes())
+}
+
+fn file_of_5b(version: i32, steps: &str) -> String {
+    format!("raftlab scenario {version}, edition 2026\npart 5B\nstart 3 servers\n{steps}\n")
+}
+
+#[test]
+fn a_query_kills_only_in_version_1_and_version_2_is_written_only_if_needed() {
+    let pasted = |version: &str, step: &str| {
+        format!("scenario of part 5B, edition 2026{version}\n1  start 3 servers\n2  {step}")
+    };
+    for (text, printed) in [
+        (file_of_5b(1, QUERY), file_of_5b(2, KILL)),
+        (file_of_5b(2, KILL), file_of_5b(2, KILL)),
+        (file_of_5b(2, QUERY), file_of_5b(2, QUERY)),
+        (file_of_5b(2, "heal"), file_of_5b(1, "heal")),
+        (pasted("", QUERY), file_of_5b(2, KILL)),
+        (pasted(", version 2", QUERY), file_of_5b(2, QUERY)),
+        (pasted(", version\n  2, where A is S0", KILL), file_of_5b(2, KILL)),
+    ] {
+        assert_eq!(with_deaths(&text).expect(&text).to_string(), printed);
+    }
+    let refused = with_deaths(&file_of_5b(1, KILL)).unwrap_err().to_string();
+    assert!(refused.ends_with("with `raftlab scenario 2, edition 2026`"), "{refused}");
+}
+
+#[test]
+fn an_earlier_program_gets_a_death_in_its_own_words() {
+    let read = |step| in_version_1(&with_deaths(&file_of_5b(2, step)).unwrap());
+    assert_eq!(read(KILL).unwrap().to_string(), file_of_5b(1, QUERY));
+    assert!(read(QUERY).is_err());
+}
+
+#[test]
+fn a_later_step_is_shrunk_like_the_others() {
+    let script = with_deaths(&file_of_5b(2, &[KILL, "heal", KILL, QUERY].join("\n"))).unwrap();
+    let (shrunk, _) = script.shrink(0, |script, seeds| {
+        let fails = script.steps.contains(&AnyStep::KillController {});
+        if fails { Trial::FailedAlike(seeds.start) } else { Trial::Survived }
+    });
+    assert_eq!(shrunk.to_string(), file_of_5b(2, KILL));
 }
