@@ -54,7 +54,7 @@ fn histories_of_others_have_their_verdicts() {
 #[test]
 fn histories_of_earlier_releases_keep_their_verdicts() {
     let directory = directory("stored");
-    for commit in ["69c7067", "3bc8241", "b2e19dd"] {
+    for commit in ["69c7067", "3bc8241", "b2e19dd", "e1ff83c"] {
         let archive = format!("{}/../lab/tests/stored/{commit}.tar.gz", env!("CARGO_MANIFEST_DIR"));
         let tar = Command::new("tar").args(["-xzf", &archive]).current_dir(&directory).status();
         assert!(tar.unwrap().success());
@@ -73,6 +73,7 @@ fn histories_of_earlier_releases_keep_their_verdicts() {
         ("3bc8241/kept-run-3a", 1, "20 operations"),
         ("b2e19dd/histories/ok.versioned.jsonl", 0, "8 operations"),
         ("b2e19dd/histories/illegal.versioned.jsonl", 1, "9 operations"),
+        ("e1ff83c/histories/ok.versioned-array.json", 0, "3 operations"),
     ] {
         let (code, printed, complaints) = run(&directory, file);
         assert_eq!(code, Some(expected), "{file}: {printed}{complaints}");

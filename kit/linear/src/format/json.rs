@@ -192,13 +192,13 @@ impl<'a> ObjectReader<'a> {
     /// Returns the next object and its length. If a line is incomplete, the error refers to that
     /// line and not to the next one.
     fn parse_object<T: Deserialize<'a>>(&self) -> serde_json::Result<(T, usize)> {
-        let line = self.rest.split('\n').next().unwrap_or_default();
-        if self.is_array || line.trim_end() == "{" {
-            return parse_first_object(self.rest);
-        }
-        parse_first_object(line).or_else(|error| match error.is_eof() {
-            true => parse_first_object(self.rest).map_err(|_| error),
-            false => Err(error),
+        parse_first_object(self.rest).map_err(|error| {
+            // Only an error may look for the line's end, because a line may hold all objects.
+            let line = self.rest.split('\n').next().unwrap_or_default();
+            if self.is_array || line.trim_end() == "{" {
+                return error;
+            }
+            parse_first_object::<T>(line).err().unwrap_or(error)
         })
     }
 

@@ -23,6 +23,10 @@ use std::time::{Duration, Instant};
 
 const NO_OPERATIONS: &str = "it contains no operations, so there is nothing to check";
 const NO_ANSWERS: &str = "no operation succeeded with a known result, so there is nothing to check";
+const OVER_LIMITS: &str = "WARNING: no verdict within the limits; --steps N allows more steps";
+const SUSPECT_FIELD: &str =
+    "WARNING: no verdict, because a field is suspect; correct what the warning names";
+const SUSPECT_CONVERSION: &str = "converting it would hide a suspect field: correct that first";
 
 /// The result of checking some histories. For several histories, the worst result counts. The exit
 /// codes are the same as those of `lab`.
@@ -98,11 +102,16 @@ fn is_replaceable(path: &Path) -> bool {
 fn check_or_print(file: &Path, files: &[PathBuf], arguments: &Arguments) -> ExitStatus {
     with_progress_notices(&file.display().to_string(), || {
         let bytes = read_bytes(file).map_err(|error| error.to_string());
-        for warning in bytes.as_deref().map(format::warnings).unwrap_or_default() {
+        let warnings = bytes.as_deref().map(format::warnings).unwrap_or_default();
+        let is_suspect = !warnings.is_empty();
+        for warning in warnings {
             eprintln!("warning: {}: {warning}", file.display());
         }
+        if is_suspect && arguments.output_format.is_some() {
+            return report_file_error(file, SUSPECT_CONVERSION);
+        }
         if let Some(read) = bytes.as_deref().ok().and_then(format::read_versioned) {
-            return versioned::check_or_print(file, read, arguments);
+            return versioned::check_or_print(file, read, is_suspect, arguments);
         }
         let read = bytes.and_then(|bytes| read_history(&bytes, arguments));
         match (read, arguments.output_format) {
@@ -115,7 +124,7 @@ fn check_or_print(file: &Path, files: &[PathBuf], arguments: &Arguments) -> Exit
             (Ok(read), None) if !read.has_answers() => {
                 report_file_error(file, &no_answers_message(&read))
             }
-            (Ok(read), None) => check(file, &read, arguments),
+            (Ok(read), None) => check(file, &read, is_suspect, arguments),
         }
     })
 }
@@ -175,14 +184,19 @@ fn print_as(file: &Path, read: &format::File, format: Format) -> ExitStatus {
     }
 }
 
-fn check(file: &Path, read: &format::File, arguments: &Arguments) -> ExitStatus {
+fn check(file: &Path, read: &format::File, is_suspect: bool, arguments: &Arguments) -> ExitStatus {
     let began = Instant::now();
     let is_time_up = || arguments.time_limit.is_some_and(|limit| began.elapsed() >= limit);
     let default = Limits::default();
     let steps = arguments.step_limit.unwrap_or(default.steps);
     let limits = Limits { steps, is_time_up: Some(&is_time_up), ..default };
-    let checked = read.check(&limits);
-    if !print(&verdict_lines(file, read, &checked, began.elapsed())) {
+    let mut checked = read.check(&limits);
+    let mut why_unknown = OVER_LIMITS;
+    if is_suspect && matches!(checked.verdict, Verdict::Ok) {
+        checked.verdict = Verdict::Unknown;
+        why_unknown = SUSPECT_FIELD;
+    }
+    if !print(&verdict_lines(file, read, &checked, began.elapsed(), why_unknown)) {
         return ExitStatus::CannotWrite;
     }
     if let Some(view) = &arguments.view_file
@@ -198,7 +212,13 @@ fn check(file: &Path, read: &format::File, arguments: &Arguments) -> ExitStatus 
 }
 
 /// Returns a line about the file, and the report if its history is not linearizable.
-fn verdict_lines(file: &Path, read: &format::File, checked: &Checked, time: Duration) -> String {
+fn verdict_lines(
+    file: &Path,
+    read: &format::File,
+    checked: &Checked,
+    time: Duration,
+    why_unknown: &str,
+) -> String {
     let Checked { verdict, steps, .. } = checked;
     let (operations, milliseconds) = (read.recording().history.len(), time.as_secs_f64() * 1e3);
     let mut line = format!(
@@ -230,9 +250,7 @@ fn verdict_lines(file: &Path, read: &format::File, checked: &Checked, time: Dura
             let remarks = remarks.into_iter().map(|remark| format!("  {remark}"));
             line + &lines.chain(remarks).map(|text| format!("  {text}\n")).collect::<String>()
         }
-        Verdict::Unknown => {
-            line + "  WARNING: no verdict within the limits; --steps N allows more steps\n"
-        }
+        Verdict::Unknown => line + &indented(why_unknown),
     }
 }
 

@@ -2,7 +2,8 @@
 
 use crate::arguments::Arguments;
 use crate::{
-    ExitStatus, NO_ANSWERS, NO_OPERATIONS, indented, pending_remark, print, report_file_error,
+    ExitStatus, NO_ANSWERS, NO_OPERATIONS, SUSPECT_FIELD, indented, pending_remark, print,
+    report_file_error,
 };
 use linear::format::{Format, Malformed};
 use linear::versioned::{self, Action, Operation, Status};
@@ -14,6 +15,7 @@ use std::time::Instant;
 pub fn check_or_print(
     file: &Path,
     read: Result<Vec<Operation>, Malformed>,
+    is_suspect: bool,
     arguments: &Arguments,
 ) -> ExitStatus {
     let history = match read {
@@ -25,12 +27,14 @@ pub fn check_or_print(
     }
     let (text, exit) = match arguments.output_format {
         Some(_) => (versioned::to_json(&history), ExitStatus::Linearizable),
-        None => check(file, &history),
+        None => check(file, &history, is_suspect),
     };
     if !print(&text) {
         return ExitStatus::CannotWrite;
     }
+    // A view has its own verdict, which knows no suspect field.
     if let Some(view) = &arguments.view_file
+        && exit != ExitStatus::Undecided
         && let Err(error) = fs::write(view, versioned::view(&history))
     {
         return report_file_error(view, &error.to_string());
@@ -59,12 +63,13 @@ fn has_answer(operation: &Operation) -> bool {
 }
 
 /// Returns a line about the file, with the report if its history is not linearizable.
-fn check(file: &Path, history: &[Operation]) -> (String, ExitStatus) {
+fn check(file: &Path, history: &[Operation], is_suspect: bool) -> (String, ExitStatus) {
     let began = Instant::now();
     let result = versioned::check(history);
     let milliseconds = began.elapsed().as_secs_f64() * 1e3;
     let pending = history.iter().filter(|operation| operation.returned.is_none()).count();
     let (verdict, report, exit) = match result {
+        Ok(()) if is_suspect => ("unknown", SUSPECT_FIELD.into(), ExitStatus::Undecided),
         Ok(()) => ("ok", pending_remark(pending), ExitStatus::Linearizable),
         Err(violation) => ("illegal", violation.report(history), ExitStatus::Illegal),
     };
