@@ -15,6 +15,9 @@ jobs:
     timeout-minutes: 360
     steps:
       - uses: actions/checkout@v6
+        with:
+          # The step `upgrade` checks out earlier releases.
+          fetch-depth: 0
       - run: rustup toolchain install stable --component rust-analyzer,rust-src
       - run: rustup toolchain install 1.88 --profile minimal
       - run: rustup default stable

@@ -24,6 +24,7 @@ fn each_handout_is_its_edition_on_the_same_kit() {
             check_table(edition, &tree);
             let sources = sources_in(&tree);
             check_packages(edition, &editions, &sources);
+            check_lints(edition, &sources);
             assert_tidy(sources.iter().flat_map(|it| wrong_commands(edition, it)).collect());
             for source in sources.into_iter().filter(|source| source.path.starts_with("kit")) {
                 kit.entry(source.path).or_default().insert(source.text);
@@ -56,6 +57,16 @@ fn check_packages(edition: &Edition, editions: &[Edition], sources: &[Source]) {
     let graded = sources.iter().filter(|source| source.path.starts_with("tests"));
     let graded: usize = graded.map(|source| source.text.matches("#[test]\n").count()).sum();
     assert_eq!(graded, edition.course.tests().count());
+}
+
+/// A student gets warnings only about the student's own crates.
+fn check_lints(edition: &Edition, sources: &[Source]) {
+    for source in sources.iter().filter(|source| source.path.ends_with("Cargo.toml")) {
+        let manifest: serde_json::Value = toml::from_str(&source.text).unwrap();
+        let Some(name) = manifest["package"]["name"].as_str() else { continue };
+        let is_students = edition.outline.crate_names().any(|own| own == name);
+        assert_eq!(manifest["lints"]["rust"]["warnings"] == "allow", !is_students, "{name}");
+    }
 }
 
 /// Finds the commands in pages and help that select nothing.

@@ -11,9 +11,8 @@ use std::path::Path;
 use toml::Spanned;
 use toml::de::{DeTable, DeValue};
 
-/// The graded tests read no files of histories, which are half of the checker's build. In the
-/// staff's tree, other tests need them, so leaving them out there would mean a second build.
-const CHECKER: &str = r#"linear = { path = "../../kit/linear", default-features = false }"#;
+/// A later compiler may warn about the kit, and a student can do nothing about that.
+const NO_WARNINGS: &str = "[lints.rust]\nwarnings = \"allow\"";
 
 /// A key with its value, or a string in an array.
 pub struct Entry<'e> {
@@ -43,9 +42,10 @@ pub fn adapt_workspace_manifest(
 
 /// Returns the manifest of a package, without the dependencies of tests that are not handed out.
 pub fn adapt_package_manifest(path: &Path, text: &str) -> Result<String, String> {
+    let is_students = student_crates().iter().any(|name| path.starts_with(name));
     let text = edit(text, |entry| match entry.path {
         ["dev-dependencies"] => Some(String::new()),
-        ["dependencies", "linear"] if !path.starts_with("kit/raftlab") => Some(CHECKER.into()),
+        ["lints"] if !is_students => Some(NO_WARNINGS.into()),
         _ => None,
     })?;
     // `cargo test` would compile these a second time, to find no test in them.

@@ -17,7 +17,11 @@ pub fn lint_workspace(_: &CheckRun) -> Result<(), Problem> {
 
 fn lint(what: &[&str]) -> Result<(), Problem> {
     require_component("clippy", "clippy")?;
-    run(cargo(&["clippy", "--quiet"]).args(what).args(["--", "-D", "warnings"]))
+    run(cargo(&["clippy", "--quiet"]).args(what).args([
+        "--",
+        "-Dwarnings",
+        "-Ddeprecated_in_future",
+    ]))
 }
 
 pub fn check_rustdoc(_: &CheckRun) -> Result<(), Problem> {

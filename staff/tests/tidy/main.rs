@@ -17,6 +17,7 @@ mod lengths;
 mod links;
 mod nevers;
 mod orphans;
+mod other_setups;
 mod own_text;
 mod part_names;
 mod portable;
