@@ -11,6 +11,9 @@ STAFF += reports sweep zoo-check zoo-several
 $(STAFF):
 	@$(call FORWARD,staff)
 
+# This covers the build of the grader itself.
+grade: export RUSTUP_AUTO_INSTALL = 0
+
 # These have a small program of their own, so that a learner does not compile the grader.
 learn handout:
 	@$(call FORWARD,handout)

@@ -3,7 +3,7 @@
 //! own files, the compiler's and the system's. Without bubblewrap, only the environment is
 //! isolated.
 
-use staff::tools::answer;
+use crate::toolchain;
 use std::env;
 use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
@@ -33,8 +33,7 @@ impl Isolation {
     /// Isolates programs that write to these folders. If only their environment can be isolated,
     /// also returns the reason.
     pub fn new(writable_folders: Vec<PathBuf>) -> (Isolation, Option<String>) {
-        let sysroot = answer(Command::new("rustc").args(["--print", "sysroot"]));
-        let toolchain = sysroot.map_or_else(Vec::new, |it| toolchain_folders(it.as_ref()));
+        let toolchain = toolchain::sysroot().map_or_else(Vec::new, toolchain_folders);
         let mut isolation = Isolation { writable_folders, toolchain, has_bubblewrap: true };
         // A sandbox in which the compiler cannot start would fail every submission.
         let mut attempt = isolation.command("rustc");
@@ -54,6 +53,7 @@ impl Isolation {
         command.env_clear();
         command
             .envs(INHERITED_VARIABLES.iter().filter_map(|name| Some((name, env::var_os(name)?))));
+        toolchain::pin(&mut command);
         if !self.has_bubblewrap {
             return command;
         }

@@ -24,6 +24,7 @@ mod reached;
 mod results;
 #[cfg(test)]
 mod sample;
+mod toolchain;
 mod work_tree;
 mod zoo;
 

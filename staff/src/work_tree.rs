@@ -10,6 +10,7 @@ use crate::folder_lock::FolderLock;
 use crate::isolation::Isolation;
 use crate::problem::Problem;
 use crate::results::Results;
+use crate::toolchain;
 use course::{Make, OPTIMIZED_BUILD, Supervisor};
 use handout::build;
 use handout::files::copy_with_times;
@@ -55,7 +56,9 @@ impl WorkTree {
     /// returns the reason.
     pub fn isolate(&mut self) -> Result<Option<String>, String> {
         // If something is missing after that, the first build reports it.
-        self.output(self.command(cargo()).args(["fetch", "--quiet"]))?;
+        let mut fetch = self.command(cargo());
+        toolchain::pin(&mut fetch);
+        self.output(fetch.args(["fetch", "--quiet"]))?;
         let (isolation, why) = Isolation::new(vec![self.tree.clone(), self.build.clone()]);
         self.isolation = Some(isolation);
         Ok(why)

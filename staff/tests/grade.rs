@@ -10,10 +10,11 @@ use std::process::Command;
 fn a_later_grading_keeps_the_rows_of_earlier_releases() {
     // The last column is the start of the first student's row, once 2D has been graded too.
     for (commit, names, start) in [
-        ("69c7067", ["bob,200,", "grace,125,", "judy,0,"], "200,300,100,100,0,"),
-        ("3bc8241", ["Alice Smith_101_", "Dave Typo_104_", "Erin Hang_105_"], "100,200,100,0,"),
-        ("786efc8", ["Alice Smith_101_", "\"'=1+1 <b>", "张三_103_"], "120,220,100,0,20,"),
-        ("b2e19dd", ["alice", "bob,30,", "carol,,"], "100,200,100,0,"),
+        ("69c7067", vec!["bob,200,", "grace,125,", "judy,0,"], "200,300,100,100,0,"),
+        ("3bc8241", vec!["Alice Smith_101_", "Dave Typo_104_", "Erin Hang_105_"], "100,200,100,0,"),
+        ("786efc8", vec!["Alice Smith_101_", "\"'=1+1 <b>", "张三_103_"], "120,220,100,0,20,"),
+        ("b2e19dd", vec!["alice", "bob,30,", "carol,,"], "100,200,100,0,"),
+        ("e1ff83c", vec!["buggy"], "30,200,30,0,"),
     ] {
         let folder = tempfile::tempdir().expect("writable");
         let archive = course::root().join(format!("kit/lab/tests/stored/{commit}.tar.gz"));
@@ -39,7 +40,7 @@ fn a_later_grading_keeps_the_rows_of_earlier_releases() {
         let expected: Vec<&str> = before.lines().filter(is_stored).collect();
         let rows: Vec<&str> =
             after.lines().skip(1).filter(|row| !row.starts_with("zoe,")).collect();
-        assert_eq!((rows.len(), expected.len()), (3, 3), "{before}{after}");
+        assert_eq!((rows.len(), expected.len()), (names.len(), names.len()), "{before}{after}");
         // The table of 69c7067 lacks a reason that its `grade.json` contains.
         // That of b2e19dd has an empty column, for students whose folders were not stored.
         let filled = |row: &str| row.replace(",,,", ",").replace(",,", ",");

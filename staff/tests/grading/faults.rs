@@ -115,3 +115,14 @@ fn a_second_command_waits_for_the_first() {
         assert!(office.read(&format!("{out}/grades.csv")).contains("\nben,100,"));
     }
 }
+
+#[test]
+fn rustup_may_install_nothing_and_all_builds_have_one_toolchain() {
+    let office = Office::with(&[("ann", ""), ("ben", "")]);
+    let mut staff = office.command("--part=2A ann ben --out=out");
+    staff.env("RUSTUP_AUTO_INSTALL", "1").env_remove("RUSTUP_TOOLCHAIN").env_remove("RUSTUP_HOME");
+    crate::expect_exit(&mut staff, 0);
+    let calls = office.read("environments");
+    assert!(calls.lines().all(|call| call.split(' ').nth(1) == Some("0")), "{calls}");
+    assert_eq!(calls.matches("test 0 mock\n").count(), office.builds(), "{calls}");
+}

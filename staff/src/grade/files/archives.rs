@@ -10,7 +10,7 @@ use std::cell::Cell;
 use std::io::{self, Cursor, Read, Seek};
 use std::path::{Path, PathBuf};
 use tar::EntryType;
-use zip::ZipArchive;
+use zip::{CompressionMethod, SUPPORTED_COMPRESSION_METHODS, ZipArchive};
 
 /// How deep archives may be nested. The export of a class contains an archive for each student,
 /// which may contain one for each crate.
@@ -86,7 +86,7 @@ impl Unpacker<'_> {
         from.by_ref().take(2).read_to_end(&mut first)?;
         from.rewind()?;
         match first.as_slice() {
-            b"PK" => self.unpack_zip(from, place),
+            b"PK" => self.unpack_zip(from, place).map_err(io::Error::other),
             [0x1f, 0x8b] => self.unpack_tar(MultiGzDecoder::new(from), place),
             _ => self.unpack_tar(from, place).map_err(|_| io::ErrorKind::Unsupported.into()),
         }
@@ -99,9 +99,12 @@ impl Unpacker<'_> {
             let path =
                 place.join(sanitize_archive_path(entry.name_raw(), name_encoding::decode_zip_name));
             let (is_folder, is_link) = (entry.is_dir(), entry.is_symlink());
+            let method = entry.compression();
             drop(entry);
             if is_folder || is_link || !must_be_read(&path) {
                 self.add_unread(path, is_folder, is_link);
+            } else if !SUPPORTED_COMPRESSION_METHODS.contains(&method) {
+                return Err(unknown_method_error(method));
             } else {
                 self.add_contents(path, archive.by_index(number)?)?;
             }
@@ -214,6 +217,20 @@ impl<R: Read> Read for BudgetedReader<'_, R> {
             .set(left.ok_or_else(|| too_large_error("files", self.budget.initial_bytes.0))?);
         Ok(count)
     }
+}
+
+fn unknown_method_error(method: CompressionMethod) -> io::Error {
+    let name = match method {
+        CompressionMethod::BZIP2 => "bzip2",
+        CompressionMethod::LZMA => "LZMA",
+        CompressionMethod::PPMD => "PPMd",
+        CompressionMethod::XZ => "xz",
+        CompressionMethod::ZSTD => "Zstandard",
+        _ => "an unknown method",
+    };
+    io::Error::other(format!(
+        "it is compressed with {name}; unpack it, or ask for a zip with Deflate, without `target`"
+    ))
 }
 
 fn too_large_error(what: &str, most: u64) -> io::Error {

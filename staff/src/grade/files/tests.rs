@@ -32,6 +32,18 @@ fn a_zip_and_a_tar_are_read_and_archives_in_them() {
     );
 }
 
+/// 7-Zip has packed these files, with `7zz a -tzip -mm=Deflate64` and `-mm=BZip2`.
+#[test]
+fn deflate64_is_read_and_another_method_or_damage_is_named() {
+    let read = |bytes: &[u8]| unpacked(bytes.to_vec(), &UnpackBudget::default());
+    let archive = include_bytes!("deflate64.zip");
+    let files = read(archive).expect("a valid archive");
+    let source = SubmittedFile::Text("mod log;\n".repeat(100).into());
+    assert_eq!(files[Path::new("raft/src/lib.rs")], source);
+    assert!(read(include_bytes!("bzip2.zip")).unwrap_err().contains("compressed with bzip2"));
+    assert!(read(&archive[..60]).unwrap_err().starts_with("cannot be unpacked"));
+}
+
 #[test]
 fn no_path_leads_out() {
     for path in ["../../raft/src/lib.rs", "/raft/src/lib.rs", "a/../raft/./src/lib.rs"] {
