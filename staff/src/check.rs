@@ -6,6 +6,7 @@
 
 mod compatibility;
 mod editions;
+mod failure_path;
 mod grading;
 mod hunts;
 mod layouts;
@@ -29,6 +30,7 @@ mod summary;
 mod sweep;
 mod systems;
 mod test_programs;
+mod trees;
 mod upgrades;
 mod valgrind;
 

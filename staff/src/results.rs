@@ -20,6 +20,8 @@ pub struct Results {
 #[derive(Debug, Deserialize)]
 struct TestResults {
     name: String,
+    #[serde(default)]
+    part: String,
     runs: Vec<Run>,
 }
 
@@ -32,8 +34,11 @@ impl Results {
     #[cfg(test)]
     pub fn of(tests: &[(&str, &[Run])]) -> Results {
         let tests = tests.iter();
-        let tests =
-            tests.map(|(name, runs)| TestResults { name: (*name).to_owned(), runs: runs.to_vec() });
+        let tests = tests.map(|(name, runs)| TestResults {
+            name: (*name).to_owned(),
+            part: String::new(),
+            runs: runs.to_vec(),
+        });
         Results { tests: tests.collect(), ..Results::default() }
     }
 
@@ -45,6 +50,12 @@ impl Results {
     /// Whether the runner blames the kit or the machine. It may have left out runs for that reason.
     pub fn is_kit_fault(&self) -> bool {
         self.ended == "kit-fault"
+    }
+
+    /// Like [`Results::all`], without the user's own scenarios.
+    pub fn all_of_kit(&self) -> impl Iterator<Item = (&str, &Run)> {
+        let tests = self.tests.iter().filter(|test| !test.part.starts_with("scenarios-"));
+        tests.flat_map(|test| test.runs.iter().map(|run| (test.name.as_str(), run)))
     }
 
     /// Whether a test was selected, even if it has no run.
@@ -101,6 +112,7 @@ mod tests {
             ("b2e19dd/results/passed.json", "passed", 3, 3),
             ("b2e19dd/results/failed-simulated.json", "failed", 1, 0),
             ("b2e19dd/results/failed-on-threads.json", "failed", 1, 0),
+            ("e1ff83c/results/failed-on-threads.json", "failed", 1, 0),
         ] {
             let json = fs::read(folder.at(file)).expect("readable");
             let results = Results::read(&json).expect("valid");

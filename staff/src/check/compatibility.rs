@@ -8,8 +8,8 @@ mod old_programs;
 mod stored_runs;
 
 pub use api::check_api;
-pub use old_programs::check_old_programs;
-pub use stored_runs::replay_stored_runs;
+pub use old_programs::{check_old_programs, check_programs_in_handout, compile_in_handout};
+pub use stored_runs::{WITH_CLIENTS, replay_on_moved_sources, replay_stored_runs};
 
 use crate::work_tree::{remove, target_directory};
 use course::{DEFAULT_EDITION, root};
@@ -17,9 +17,12 @@ use flate2::read::GzDecoder;
 use serde_json::Value;
 use staff::tree::{about, files_below};
 use std::fs::File;
+use std::io;
 use std::path::{Path, PathBuf};
 
 const RELEASES_FOLDER: &str = "staff/earlier";
+
+const LAST_RELEASE: &str = "2026.6";
 
 struct Release {
     name: String,
@@ -49,6 +52,39 @@ fn unpack_releases(step: &str) -> Result<Vec<Release>, String> {
     Ok(releases)
 }
 
+/// Reads a file in the archive of an edition's last release.
+pub fn read_from_last_release(edition: &str, name: &str) -> Result<String, String> {
+    let archive = root().join(RELEASES_FOLDER).join(match edition {
+        DEFAULT_EDITION => format!("{LAST_RELEASE}.tar.gz"),
+        _ => format!("{LAST_RELEASE}-edition-{edition}.tar.gz"),
+    });
+    let read = || {
+        for entry in tar::Archive::new(GzDecoder::new(File::open(&archive)?)).entries()? {
+            let entry = entry?;
+            if entry.path()? == Path::new(name) {
+                return io::read_to_string(entry);
+            }
+        }
+        Err(io::Error::other(format!("{name} is missing")))
+    };
+    read().map_err(about(&archive))
+}
+
+/// Returns the lines of a list of exceptions. Each paragraph must begin with a comment.
+pub fn lines_with_reasons(text: &str) -> Result<Vec<&str>, String> {
+    let mut lines = Vec::new();
+    let mut has_reason = false;
+    for line in text.lines().map(str::trim) {
+        match line.chars().next() {
+            None => has_reason = false,
+            Some('#') => has_reason = true,
+            Some(_) if has_reason => lines.push(line),
+            Some(_) => return Err(format!("`{line}` has no reason: add a comment above it")),
+        }
+    }
+    Ok(lines)
+}
+
 /// Replaces a folder with the contents of an archive.
 fn unpack(archive: &Path, folder: &Path) -> Result<(), String> {
     remove(folder)?;
@@ -63,11 +99,8 @@ pub fn unpack_stored(name: &str, step: &str) -> Result<PathBuf, String> {
     Ok(folder.join(name))
 }
 
-/// Returns the sorted paths in a folder, or none if the folder does not exist.
+/// Returns the sorted paths in a folder.
 fn sorted_entries(folder: &Path) -> Result<Vec<PathBuf>, String> {
-    if !folder.exists() {
-        return Ok(Vec::new());
-    }
     let mut names = files_below(folder, |_| false, |_| false)?;
     names.sort();
     Ok(names.iter().map(|name| folder.join(name)).collect())
@@ -83,4 +116,11 @@ fn json_str(value: &Value) -> &str {
 
 fn json_array(value: &Value) -> &[Value] {
     value.as_array().map_or(&[], Vec::as_slice)
+}
+
+#[test]
+fn a_missing_input_is_an_error() {
+    assert!(sorted_entries(&root().join("missing")).is_err());
+    assert!(read_from_last_release(DEFAULT_EDITION, "missing.txt").is_err());
+    assert!(read_from_last_release("missing", "api.txt").is_err());
 }

@@ -6,9 +6,9 @@ mod third;
 
 pub use third::check_third_edition;
 
-use super::CheckRun;
 use super::grading::require_text;
 use super::programs::{empty_folder, expect, run};
+use super::{CheckRun, compatibility, trees};
 use crate::problem::Problem;
 use course::{Course, Make, root};
 use handout::{build, tree};
@@ -45,10 +45,11 @@ pub fn check_reference(check: &CheckRun) -> Result<(), Problem> {
 }
 
 /// The handout has solved parts of its own, and a shared part comes next.
-pub fn check_handout(_: &CheckRun) -> Result<(), Problem> {
+pub fn check_handout(check: &CheckRun) -> Result<(), Problem> {
     run(&mut make(&["zoo-check"]))?;
     run(&mut make(&["check-course", "THROUGH=2B", "SEEDS=1"]))?;
-    stored::compare_cargo_tests()
+    stored::compare_cargo_tests()?;
+    compatibility::compile_in_handout(check, &trees::place_for_handout()?, EDITION)
 }
 
 /// Grades a part of its own and a shared one, for two students, one of whom lacks Raft.

@@ -9,7 +9,7 @@ use crate::gate_sample;
 use crate::problem::Problem;
 use crate::results::Results;
 use crate::work_tree::target_directory;
-use course::{RunVerdict, TestRequest};
+use course::{DEFAULT_EDITION, RunVerdict, TestRequest};
 use staff::tree::about;
 use std::fs;
 use std::path::Path;
@@ -33,12 +33,10 @@ const SEED_BATCHES: [&str; 6] = [
     "--seeds=1 --check=determinism 4",
 ];
 
-/// Leaves the long tests, and those beyond the course, to [`simulate_many_seeds`]. If this version
-/// has no record of its seeds yet, the long tests run too, so that the record lists them.
+/// Leaves the long tests, and those beyond the course, to [`simulate_many_seeds`].
 pub fn simulate_short_tests(check: &CheckRun) -> Result<(), Problem> {
-    let is_recorded = course::root().join(seed_hashes::record_in("staff")).exists();
     let tests = check.course.tests().filter(|(part, _)| !part.is_beyond());
-    let tests = tests.filter(|(_, test)| gate_sample::is_short(test) || !is_recorded);
+    let tests = tests.filter(|(_, test)| gate_sample::is_short(test));
     let names: Vec<&str> = tests.map(|(_, test)| test.name.as_str()).collect();
     simulate(check, &format!("--optimized=0 --seeds=1 {}", names.join(" ")))
 }
@@ -76,7 +74,7 @@ fn simulate(check: &CheckRun, arguments: &str) -> Result<(), Problem> {
     let request = TestRequest::from_environment();
     let is_default =
         request.is_ok_and(|request| request.seed_affecting_variables().next().is_none());
-    if is_default { seed_hashes::compare_with_record(&results, "staff") } else { Ok(()) }
+    if is_default { seed_hashes::compare_with_release(&results, DEFAULT_EDITION) } else { Ok(()) }
 }
 
 fn test_in_real_time(check: &CheckRun, arguments: &str) -> Result<(), Problem> {

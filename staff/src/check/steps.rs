@@ -2,12 +2,12 @@
 
 use super::{CheckRun, logs_folder};
 use super::{compatibility, editions, grading, hunts, layouts, originals, packages, platforms};
-use super::{learner_loop, systems, test_programs, upgrades, valgrind};
+use super::{failure_path, learner_loop, systems, test_programs, upgrades, valgrind};
 use super::{programs, records, reference, samples, sources, stand_ins, stored_reports};
 use crate::check_course::tree_names;
 use crate::cli::{Arguments, Command};
 use crate::problem::Problem;
-use Lane::{Alone, Grading, Handout, Oldest, Tree};
+use Lane::{Alone, Copied, Grading, Handout, Oldest, Tree};
 use course::Course;
 use std::fmt;
 use std::path::PathBuf;
@@ -21,6 +21,8 @@ const DEADLINE_IN_SWEEP: Duration = Duration::from_secs(60 * 60);
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub enum Lane {
     Tree,
+    /// A copy of this tree.
+    Copied,
     Handout,
     Grading,
     Oldest,
@@ -55,9 +57,8 @@ pub const STEPS: &[Step] = &[
     check_all("hunts", Tree, hunts::hunt_on_reference),
     check_all("editions", Tree, editions::check_reference),
     check_all("handouts", Handout, samples::check_handouts),
+    check_all("handout-programs", Handout, compatibility::check_programs_in_handout),
     check_all("loop", Handout, learner_loop::follow),
-    check_all("keep", Handout, hunts::hunt_and_keep_in_handout),
-    check_all("stored-runs", Handout, compatibility::replay_stored_runs),
     check_all("variations", Handout, samples::check_variations),
     check_all("bugs", Handout, samples::check_bugs),
     check_all("stored-reports", Handout, stored_reports::compare),
@@ -66,6 +67,8 @@ pub const STEPS: &[Step] = &[
     check_all("grading", Grading, grading::grade_sample_class),
     check_all("layouts", Grading, layouts::check_both_layouts),
     check_all("edition-grading", Grading, editions::check_grading),
+    check_all("keep", Copied, failure_path::follow_in_clone),
+    check_all("stored-runs", Copied, compatibility::replay_stored_runs),
     check_all("oldest-rust", Oldest, platforms::test_with_oldest_rust),
     check_all("api", Oldest, compatibility::check_api),
     check_all("other-targets", Oldest, systems::lint_other_targets),
@@ -80,6 +83,8 @@ pub const STEPS: &[Step] = &[
     sweep("bugs", Handout, samples::check_bugs).each(samples::all_bugs),
     sweep("variations", Handout, samples::check_variations).each(samples::all_variations),
     sweep("loop", Handout, learner_loop::follow).each(learner_loop::all_parts),
+    sweep("keep", Handout, failure_path::follow_in_learners_tree).each(|_| words("learner")),
+    sweep("stored-runs", Copied, compatibility::replay_on_moved_sources).each(|_| words("moved")),
     sweep("upgrade", Handout, upgrades::upgrade_handouts),
     sweep("several", Handout, samples::check_several),
     sweep("editor", Alone, test_programs::run_editor_tests),

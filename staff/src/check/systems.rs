@@ -7,15 +7,15 @@ mod terminal;
 pub mod wine;
 
 use super::programs::{expect, run};
+use super::trees::files_of;
 use super::{CheckRun, seed_hashes};
 use crate::problem::Problem;
 use crate::results::Results;
 use crate::work_tree::target_directory;
 use course::{Edition, Make, root};
 use handout::build;
-use handout::tree::{self, Tree};
 use staff::tools::answer;
-use staff::tree::{about, files_below, read_text};
+use staff::tree::{about, read_text};
 use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -117,11 +117,6 @@ fn copy_of_kit(name: &str, change: impl Fn(&Path, String) -> String) -> Result<P
     Ok(copy)
 }
 
-fn files_of(tree: &Path) -> Result<Tree, Problem> {
-    let is_left_out = |path: &Path| path.ends_with("target") || path.ends_with(".git");
-    Ok(tree::read(tree, files_below(tree, Path::is_dir, is_left_out)?)?)
-}
-
 fn with_faults(path: &Path, source: String) -> String {
     if path != Path::new(FILE_WITH_FAULTS) {
         return source;
@@ -150,15 +145,10 @@ fn check_hashes(
     let mut test = lab(&format!("test SEEDS=1 OPTIMIZED=0 JSON=seeds.json{}", edition.setting()));
     run(test.env("TEST", tests.join(" ")))?;
     let results = Results::read(read_text(&tree.join("seeds.json"))?.as_bytes())?;
-    let record = read_text(&root().join(edition.own(seed_hashes::record_in("staff"))))?;
-    for test in tests {
-        let hash = results.runs(test).first().and_then(|run| run.hash()).unwrap_or_default();
-        if !record.lines().any(|line| line == format!("{test} {hash:016x}")) {
-            return Err(Problem::Found(format!(
-                "seed 0 of {test} has another hash on Linux x86-64"
-            )));
-        }
+    if let Some(test) = tests.iter().find(|test| results.runs(test).is_empty()) {
+        return Err(Problem::Found(format!("{test} has not run")));
     }
+    seed_hashes::compare_with_release(&results, edition.name())?;
     println!("{} tests of {} have the recorded hashes", tests.len(), edition.name());
     Ok(tests.len())
 }

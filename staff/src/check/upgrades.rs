@@ -12,7 +12,13 @@ use std::path::Path;
 use std::process::Command;
 
 /// Commits, each with an edition.
-const RELEASES: [(&str, &str); 3] = [("786efc8", "2023"), ("b2e19dd", "2023"), ("b2e19dd", "2026")];
+const RELEASES: [(&str, &str); 5] = [
+    ("786efc8", "2023"),
+    ("b2e19dd", "2023"),
+    ("b2e19dd", "2026"),
+    ("e1ff83c", "2023"),
+    ("e1ff83c", "2026"),
+];
 
 /// The files that the student changes, each with the folder in which the change must be afterwards.
 const CHANGED: [(&str, &str); 4] = [

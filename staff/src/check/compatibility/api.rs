@@ -6,6 +6,7 @@
 mod accepted;
 mod items;
 mod planted;
+mod promised;
 mod record;
 mod syntax;
 
@@ -26,9 +27,20 @@ use std::env;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-/// The packages whose libraries only serve their own programs and tests.
-const INTERNAL_PACKAGES: [&str; 7] =
-    ["handout", "lab", "plain-original", "plain-ours", "plain-rand-name", "raftlab", "staff"];
+/// The packages of which no public crate names an item.
+const INTERNAL_PACKAGES: [&str; 11] = [
+    "explain",
+    "handout",
+    "lab",
+    "plain-original",
+    "plain-ours",
+    "plain-rand-name",
+    "raftlab",
+    "restrictions",
+    "staff",
+    "trace-text",
+    "viewer",
+];
 
 /// The name of a record, in a release's archive and in the target directory.
 const RECORD_FILE: &str = "api.txt";
@@ -67,14 +79,15 @@ fn compare_with_releases(present: impl Fn(&ApiRecord) -> ApiRecord) -> Result<()
         let earlier: ApiRecord =
             read_text(&release.folder.join(RECORD_FILE))?.lines().map(Into::into).collect();
         let present = present(&earlier);
-        let lost = earlier.difference(&present);
+        let promised = promised::promised_lines(&earlier);
+        let lost = promised.difference(&present);
         for line in lost.filter(|line| !accepted.mark_if_covered(&release.name, line)) {
             findings += 1;
             println!("lost: {} {line}", release.name);
             let added = present.difference(&earlier).filter(|new| path_of(new) == path_of(line));
             added.take(3).for_each(|new| println!("    added: {new}"));
         }
-        println!("{}: {} lines compared", release.name, earlier.len());
+        println!("{}: {} lines compared", release.name, promised.len());
     }
     if findings > 0 {
         let advice = format!("restore them, or give a reason in {file} (docs/api.md)");

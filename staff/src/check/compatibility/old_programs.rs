@@ -1,17 +1,21 @@
 //! The step `old-programs`: compiles the solutions, scenario files and programs of earlier releases
-//! against this tree, runs the programs, and plays the scenario texts.
+//! against this tree, runs the programs, and plays the scenario texts. The step `handout-programs`
+//! uses a handout, whose manifests and sources differ.
 //!
 //! The step calls the compiler itself, with the libraries that Cargo has built for the graded
 //! tests. A workspace per release would build the whole kit again.
 
-use super::{RELEASES_FOLDER, Release, crate_name, json_array, sorted_entries, unpack_releases};
-use crate::check::CheckRun;
-use crate::check::programs::{
-    build_artifacts, cargo, dependency_options, package_metadata, run, rustc,
+use super::{
+    LAST_RELEASE, RELEASES_FOLDER, Release, crate_name, json_array, sorted_entries, unpack_releases,
 };
+use crate::check::programs::{
+    build_artifacts, cargo, dependency_options, expect, package_metadata, run, rustc,
+};
+use crate::check::{CheckRun, trees};
 use crate::problem::Problem;
-use course::{TestRequest, root};
-use handout::editions;
+use crate::work_tree::WorkTree;
+use course::{DEFAULT_EDITION, Edition, TestRequest, root};
+use handout::{editions, through::Through, tree::tree};
 use serde_json::Value;
 use staff::tools::answer;
 use staff::tree::{about, files_below, read_text, write_file};
@@ -21,14 +25,16 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 /// The crates that a program may use.
-const PUBLIC_CRATES: [&str; 9] =
-    ["cluster", "harness", "labdisk", "labgob", "labrpc", "labrt", "linear", "serde", "trace"];
+const PUBLIC_CRATES: [&str; 11] = [
+    "cluster", "harness", "hunt", "labdisk", "labgob", "labrpc", "labrt", "linear", "scenario",
+    "serde", "trace",
+];
 
 /// The start of the line in which a program states its output.
 const EXPECTED_OUTPUT_PREFIX: &str = "//! Prints: ";
 
 pub fn check_old_programs(check: &CheckRun) -> Result<(), Problem> {
-    let compiler = Compiler::new()?;
+    let compiler = Compiler::new(root(), cargo(&[]))?;
     for release in unpack_releases("old-programs")? {
         let check_release = || {
             copy_programs(&release)?;
@@ -45,6 +51,32 @@ pub fn check_old_programs(check: &CheckRun) -> Result<(), Problem> {
             Ok::<(), Problem>(())
         };
         check_release().map_err(|problem| problem.at(&release.name))?;
+    }
+    Ok(())
+}
+
+pub fn check_programs_in_handout(check: &CheckRun) -> Result<(), Problem> {
+    let work_tree = trees::place_for_handout()?;
+    work_tree.make(&tree(root(), &Through::nothing(check.course))?)?;
+    compile_in_handout(check, &work_tree, DEFAULT_EDITION)
+}
+
+/// Runs the programs of an edition's releases on the handout in the work tree, and compiles the
+/// graded tests of the last one there.
+pub fn compile_in_handout(
+    check: &CheckRun,
+    work_tree: &WorkTree,
+    edition: &str,
+) -> Result<(), Problem> {
+    let compiler = Compiler::new(&work_tree.tree, work_tree.command(cargo(&[]).get_program()))?;
+    let releases = unpack_releases("handout-programs")?;
+    for release in releases.iter().filter(|release| release.edition() == edition) {
+        copy_programs(release)?;
+        apply_changelog_edits(release)?;
+        check.add_passed(compiler.run_programs(release)?);
+        if release.name.starts_with(LAST_RELEASE) {
+            compiler.compile_scenarios(release)?;
+        }
     }
     Ok(())
 }
@@ -74,7 +106,7 @@ fn play_scenario_texts(check: &CheckRun, release: &Release) -> Result<usize, Pro
             cargo(&["test", "--quiet", "--package", &hunt.package, "--test", &hunt.binary]);
         test.args(["--", "--exact", &hunt.tests[0].name]);
         TestRequest::default().apply_to(&mut test);
-        run(test.env("LAB_SCENARIO", file).env("LAB_SEED", "0"))
+        expect(test.env("LAB_SCENARIO", file).env("LAB_SEED", "0"), true, " 1 passed")
             .map_err(|problem| problem.at(&file.display().to_string()))?;
     }
     Ok(files.len())
@@ -109,12 +141,12 @@ struct Compiler {
 }
 
 impl Compiler {
-    fn new() -> Result<Compiler, Problem> {
+    fn new(tree: &Path, mut cargo: Command) -> Result<Compiler, Problem> {
         let built =
-            build_artifacts(&mut cargo(&["build", "--quiet", "--package=*-tests", "--lib"]))?;
+            build_artifacts(cargo.args(["build", "--quiet", "--package=*-tests", "--lib"]))?;
         let dependency_options = dependency_options(&built);
         let libraries = built.into_iter().filter(|artifact| artifact.file("rlib").is_some());
-        let packages = package_metadata(root(), "--no-deps")?;
+        let packages = package_metadata(tree, "--no-deps")?;
         let mut crates = BTreeMap::new();
         for library in libraries {
             // Dependencies name a package, whose library may have another name.
@@ -131,10 +163,7 @@ impl Compiler {
     /// libraries contain the signatures that the tests call.
     fn compile_solution(mut self, release: &Release) -> Result<(), Problem> {
         let is_released = |name: &str| release.folder.join(name).exists();
-        let mut outlines = editions::all()?.iter().map(|edition| &edition.outline);
-        let outline = outlines.find(|outline| outline.name == release.edition());
-        let outline =
-            outline.ok_or_else(|| format!("there is no edition {}", release.edition()))?;
+        let outline = &edition_of(release)?.outline;
         let crates = || outline.crate_names().filter(|name| is_released(name));
         let solution = crates().map(|name| (name.to_owned(), release.folder.join(name)));
         let tests = crates().map(|name| format!("{name}-tests"));
@@ -156,6 +185,10 @@ impl Compiler {
         let mut compiled = 0;
         for folder in sorted_entries(&release.folder.join("tests"))? {
             let package = folder.file_name().unwrap_or_default().to_string_lossy();
+            // An archive has the tests of all editions.
+            if !edition_of(release)?.course.parts.iter().any(|part| part.package == package) {
+                continue;
+            }
             let own = package.replace('-', "_");
             for path in sorted_entries(&folder.join("tests"))? {
                 let source = if path.is_dir() { path.join("main.rs") } else { path };
@@ -213,6 +246,11 @@ impl Compiler {
         }
         rustc
     }
+}
+
+fn edition_of(release: &Release) -> Result<&'static Edition, String> {
+    let found = editions::all()?.iter().find(|edition| edition.name() == release.edition());
+    found.ok_or_else(|| format!("there is no edition {}", release.edition()))
 }
 
 fn compile(rustc: &mut Command, output: &Path) -> Result<(), Problem> {

@@ -1,51 +1,102 @@
-//! The step `stored-runs`: a student who moves a solution from 2026.5 to this kit can still play
-//! its scenarios, and replay its records.
+//! The step `stored-runs`: a student who moves a solution from an earlier release to this kit can
+//! still play its scenarios, and replay its records.
 
 use super::{unpack_releases, unpack_stored};
-use crate::check::CheckRun;
 use crate::check::programs::{expect, run};
+use crate::check::{CheckRun, trees};
 use crate::problem::Problem;
-use crate::work_tree::{WorkTree, target_directory};
+use crate::work_tree::{WorkTree, remove};
 use course::root;
-use handout::through::Through;
-use handout::tree::{read_crates, tree, with_crates};
+use handout::tree::{Tree, read_crates, with_crates};
 use staff::tree::read_text;
+use std::path::Path;
 
-const RELEASE: &str = "2026.5";
-const COMMIT: &str = "b2e19dd";
+struct StoredRuns {
+    release: &'static str,
+    commit: &'static str,
+    /// Scenarios that the release's solution passes.
+    scenarios: &'static [&'static str],
+    /// The records of failures with the stored bug, each after its edition.
+    records: &'static [(&'static str, &'static str)],
+}
 
-const SCENARIOS: [&str; 2] = ["one-vote-short", "pasted-report"];
+const STORED: [StoredRuns; 2] = [
+    StoredRuns {
+        release: "2026.5",
+        commit: "b2e19dd",
+        scenarios: &["scenarios/one-vote-short.txt", "scenarios/pasted-report.txt"],
+        records: &[("2023", "kept-simulated/choices.txt"), ("2023", "kept-threads/record.bin")],
+    },
+    StoredRuns {
+        release: "2026.6",
+        commit: "e1ff83c",
+        scenarios: &["kept-hunt/scenario.txt"],
+        records: &[
+            ("2023", "kept-hunt/choices.txt"),
+            ("2023", "kept-threads/record.bin"),
+            ("2023", "grades/buggy/records/many_elections_2a-2185707141.bin"),
+            ("2026", "edition-2026/record.bin"),
+        ],
+    },
+];
 
-/// The records of failures with the stored bug.
-const RECORDS: [&str; 2] = ["kept-simulated/choices.txt", "kept-threads/record.bin"];
+/// The records of passed tests with clients, in `b2e19dd-clients`, each after its edition.
+pub const WITH_CLIENTS: [(&str, &str); 2] =
+    [("2023", "one_partition_3a.bin"), ("2026", "one_client_unreliable_2b.bin")];
 
 pub fn replay_stored_runs(check: &CheckRun) -> Result<(), Problem> {
-    let stored = unpack_stored(COMMIT, "stored-runs")?;
-    let release = unpack_releases("stored-runs")?.into_iter().find(|it| it.name == RELEASE);
-    let release = release.ok_or_else(|| format!("the archive of {RELEASE} is missing"))?;
-    let solution = read_crates(&release.folder)?;
-    let mut files = with_crates(&tree(root(), &Through::nothing(check.course))?, &solution);
-    for path in SCENARIOS.map(|name| format!("scenarios/{name}.txt")) {
-        files.insert(path.as_str().into(), read_text(&stored.join(&path))?.into());
+    replay_failures(check, &trees::place_for_clone()?, &trees::files_of(root())?)
+}
+
+/// Moves all code of the kit to another line and another column first.
+pub fn replay_on_moved_sources(check: &CheckRun) -> Result<(), Problem> {
+    let mut files = trees::files_of(root())?;
+    for (path, bytes) in &mut files {
+        let is_kit = ["kit", "labgob", "labrpc", "tests"].iter().any(|it| path.starts_with(it));
+        if is_kit && path.extension().is_some_and(|extension| extension == "rs") {
+            let moved = String::from_utf8_lossy(bytes).replace("\n    ", "\n       ");
+            *bytes = format!("\n{moved}").into_bytes();
+        }
     }
-    let folder = target_directory().join("course");
-    let work_tree = WorkTree::in_folder(&folder)?;
+    let work_tree = trees::place_for_clone()?;
     work_tree.replace(&files)?;
-
-    let tests = format!("TEST={}", SCENARIOS.join(" "));
-    expect(
-        work_tree.command("make").args(["sim", &tests, "SEEDS=2"]),
-        true,
-        "2 of 2 tests passed",
-    )?;
-
-    let mut git = work_tree.command("git");
-    git.env("GIT_CEILING_DIRECTORIES", &folder).env_remove("GIT_DIR").env_remove("GIT_WORK_TREE");
-    run(git.arg("apply").arg(stored.join("bug.patch")))?;
-    for record in RECORDS {
-        let record = format!("RECORD={}", stored.join(record).display());
-        expect(work_tree.command("make").args(["replay", &record]), false, "followed to its end")?;
+    let stored = unpack_stored("b2e19dd-clients", "stored-runs")?;
+    for (edition, record) in WITH_CLIENTS {
+        replay(&work_tree, edition, &stored.join(record), true)?;
     }
-    check.add_passed(SCENARIOS.len() + RECORDS.len());
+    replay_failures(check, &work_tree, &files)
+}
+
+fn replay_failures(check: &CheckRun, work_tree: &WorkTree, kit: &Tree) -> Result<(), Problem> {
+    let releases = unpack_releases("stored-runs")?;
+    for StoredRuns { release, commit, scenarios, records } in STORED {
+        let stored = unpack_stored(commit, "stored-runs")?;
+        let archive = releases.iter().find(|it| it.name == release);
+        let archive = archive.ok_or_else(|| format!("the archive of {release} is missing"))?;
+        let mut files = with_crates(kit, &read_crates(&archive.folder)?);
+        for path in scenarios {
+            files.insert("scenarios/stored.txt".into(), read_text(&stored.join(path))?.into());
+            work_tree.replace(&files)?;
+            let mut make = work_tree.command("make");
+            expect(make.args(["sim", "TEST=stored", "SEEDS=2"]), true, "1 of 1 tests passed")?;
+        }
+
+        let mut git = work_tree.command("git");
+        git.env("GIT_CEILING_DIRECTORIES", work_tree.tree.with_file_name(""));
+        git.env_remove("GIT_DIR").env_remove("GIT_WORK_TREE");
+        run(git.arg("apply").arg(stored.join("bug.patch")))?;
+        for (edition, record) in records {
+            replay(work_tree, edition, &stored.join(record), false)?;
+        }
+        check.add_passed(scenarios.len() + records.len());
+        // `make clean` would keep a folder with grades.
+        remove(&stored)?;
+    }
     Ok(())
+}
+
+fn replay(work_tree: &WorkTree, edition: &str, record: &Path, passes: bool) -> Result<(), Problem> {
+    let mut make = work_tree.command("make");
+    make.args(["replay", "OPTIMIZED=0"]).arg(format!("RECORD={}", record.display()));
+    expect(make.env("EDITION", edition), passes, "followed to its end").map(drop)
 }

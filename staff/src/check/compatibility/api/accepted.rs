@@ -1,21 +1,15 @@
 //! The differences from earlier APIs that are accepted. `staff/earlier/accepted.txt` lists them and
 //! explains their form.
 
+use crate::check::compatibility::lines_with_reasons;
+
 /// The lines of the file, each with whether it has covered a difference.
 pub struct AcceptedDifferences(Vec<(String, bool)>);
 
 impl AcceptedDifferences {
     pub fn parse(text: &str) -> Result<AcceptedDifferences, String> {
-        let (mut lines, mut has_reason) = (Vec::new(), false);
-        for line in text.lines().map(str::trim) {
-            match line.chars().next() {
-                None => has_reason = false,
-                Some('#') => has_reason = true,
-                Some(_) if has_reason => lines.push((line.to_owned(), false)),
-                Some(_) => return Err(format!("`{line}` has no reason: add a comment above it")),
-            }
-        }
-        Ok(AcceptedDifferences(lines))
+        let lines = lines_with_reasons(text)?.into_iter();
+        Ok(AcceptedDifferences(lines.map(|line| (line.to_owned(), false)).collect()))
     }
 
     /// Whether this line of a release's record may be lost.
