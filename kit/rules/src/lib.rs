@@ -16,7 +16,7 @@
 //!   because a server's term never goes back (which is a rule itself).
 //!
 //! A rule does not prescribe how a server learns something. A message may have more fields than its
-//! fact, so any message may tell what its sender knows about logs and commits.
+//! fact, so any message may tell which entries its sender has, and what it knows to be committed.
 //!
 //! Each rule has its own file, with its claim, its place in the paper, and the argument why it
 //! cannot accuse a correct Raft. Messages that a server sends after its crash are not judged. But

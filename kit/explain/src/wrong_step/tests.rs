@@ -77,7 +77,7 @@ fn a_wrong_step_has_its_message_and_its_changes() {
         -- S0 leader log=1,1,1,1 match1=0 next1=1\nS0 -> S1 AppendEntries t1 [1] matched\n\
         -- S0 match1=4 next1=2 commit=4";
     let expected = [
-        "S0 at 0.018 s: matchIndex of S1 is 4, but S1 has acknowledged only 1 in t1 (5.3)",
+        "S0 at 0.018 s: matchIndex of S1 is 4, but S1 has confirmed only 1 to it in t1 (5.3)",
         "handling S1's reply to a request of t1: entry 1 accepted, t1",
         "changed matchIndex[S1]: 0 -> 4",
         "changed nextIndex[S1]: 1 -> 2",

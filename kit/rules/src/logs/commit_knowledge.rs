@@ -14,7 +14,10 @@ pub(crate) struct CommitKnowledge {
     pub relayed: u64,
     /// Whether the server and a leader may be a majority.
     pub is_majority_with_leader: bool,
-    /// The highest index that the server, as a follower, may have committed for that reason.
+    /// The term and the index of a leader's last entry that lacks only this server for a majority.
+    pub lacking_only_it: (u64, u64),
+    /// The highest index that the server may have committed as a follower that completes a
+    /// majority.
     pub counted_with_leader: u64,
     /// Whether the server may have committed alone, as the only member.
     pub is_alone: bool,
@@ -26,15 +29,19 @@ impl CommitKnowledge {
         self.snapshot.max(self.heard)
     }
 
-    /// Called when the server has accepted a request, or may have. If two servers are a majority,
+    /// Called when the server has accepted a request, or may have. If it completes a majority,
     /// this commits an entry of the request's term.
     pub(crate) fn on_accepted(&mut self, call: &Call) {
         if let Some(append) = Append::of_call(call)
-            && self.is_majority_with_leader
             && !call.is_to_itself()
             && append.last_term() == append.term
         {
-            self.counted_with_leader = self.counted_with_leader.max(append.last());
+            let completed = match self.lacking_only_it {
+                _ if self.is_majority_with_leader => append.last(),
+                (term, index) if term == append.term => index.min(append.last()),
+                _ => 0,
+            };
+            self.counted_with_leader = self.counted_with_leader.max(completed);
         }
     }
 

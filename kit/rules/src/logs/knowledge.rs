@@ -5,6 +5,7 @@
 //! - which entries the sender has. If the leader's log has the same index and term, the logs are
 //!   equal up to there (Log Matching), so the leader may count the sender.
 //! - how far the sender knows the log to be committed.
+//! - from a leader, which of its entries lack only the receiver for a majority.
 //!
 //! The rules take what the sender may know when the message is received. That only grows, so it
 //! includes whatever the message says. It never includes an entry that has not reached the sender,
@@ -30,7 +31,9 @@ impl LogRules {
         let theirs = self.servers[peer].known_by_now();
         // In a larger cluster, two servers are a majority only under some configurations.
         let with_leader = if self.servers.len() <= 3 { theirs.counted_with_leader } else { 0 };
+        let lacking = self.servers[peer].leader_commits.lacking_only(me, peer);
         let known = &mut self.servers[me].known;
+        known.lacking_only_it = known.lacking_only_it.max(lacking);
         known.relayed = known.relayed.max(theirs.shared()).max(with_leader);
 
         let led = self.servers[me].leader_commits.term;
@@ -54,9 +57,11 @@ impl LogRules {
     fn last_shared_earlier_entry(&self, server: usize, peer: usize, term: u64) -> u64 {
         let Some(end) = self.configurations.log_end(server, term) else { return 0 };
         let runs = self.servers[peer].has.runs().filter(|run| run.term < term);
-        let shared = runs
-            .filter(|run| self.log_matching.contains(end, (run.first, run.term)) != Some(false));
-        shared.map(|run| run.last.min(end.0)).max().unwrap_or(0)
+        let may_share = |index, term| self.log_matching.contains(end, (index, term)) != Some(false);
+        runs.filter(|run| may_share(run.first, run.term))
+            .filter_map(|run| (run.first..=run.last.min(end.0)).rfind(|i| may_share(*i, run.term)))
+            .max()
+            .unwrap_or(0)
     }
 
     /// Whether a server may know that this index is committed, and may have the committed entry.

@@ -210,6 +210,23 @@ impl LeaderCommits {
         }
     }
 
+    /// Returns the term and the index of the leader's last own entry that is on a majority as soon as
+    /// this follower has it.
+    pub(crate) fn lacking_only(&self, follower: usize, leader: usize) -> (u64, u64) {
+        let mut last = (0, 0);
+        for &((index, term), _) in &self.matches {
+            let has = |member: &&usize| {
+                [follower, leader].contains(member)
+                    || self.matches.get(**member).is_some_and(|((other, _), _)| *other >= index)
+            };
+            let is_enough = |all: &Members| all.iter().filter(has).count() >= quorum(all.len());
+            if term == self.term && index > last.1 && self.configurations.iter().any(is_enough) {
+                last = (term, index);
+            }
+        }
+        last
+    }
+
     /// Returns a violation if a leader may not send this commit index.
     pub(crate) fn on_sent(
         &self,

@@ -84,7 +84,7 @@ fn commit_index(server: &Server, truth: &Truth, change: Change) -> Option<Fault>
     match after.role == Role::Leader || has_led {
         true => leaders_commit(server, truth, change),
         false if truth.is_committed(after, after.commit) => None,
-        false if is_majority_with_leader(truth, after) => None,
+        false if completes_majority(server, truth, after) => None,
         false => followers_commit(server, change),
     }
 }
@@ -114,11 +114,13 @@ fn leaders_commit(server: &Server, truth: &Truth, change: Change) -> Option<Faul
     (term != after.term && is_covered != Some(true) && count < of).then_some(fault)
 }
 
-/// If two servers are a majority, a follower's entry of the present term is committed.
-fn is_majority_with_leader(truth: &Truth, state: &State) -> bool {
-    let has_own_term = state.log.runs_from(state.commit).any(|run| run.term == state.term);
-    let is_small = truth.count(state, |_| true).is_some_and(|(_, members)| members <= 3);
-    is_small && has_own_term && state.commit <= state.log.last()
+/// An entry of the present term is committed once a majority has it. Its leader has it anyway.
+fn completes_majority(server: &Server, truth: &Truth, state: &State) -> bool {
+    let own = state.log.runs_from(state.commit).find(|run| run.term == state.term);
+    let Some(own) = own.filter(|_| state.commit <= state.log.last()) else { return false };
+    let index = own.first.max(state.commit);
+    let has = |peer| peer == server.me || truth.has(peer, index, state.term);
+    truth.count(state, has).is_some_and(|(count, members)| count.max(2) > members / 2)
 }
 
 fn followers_commit(server: &Server, change: Change) -> Option<Fault> {
