@@ -90,9 +90,8 @@ pub fn add_to(course: &mut Course, workspace: &Path) -> Vec<InvalidFile> {
         }
     }
     if !edition().is_main() {
-        // The main edition reports the faults of its own files.
         let shared = workspace.join(FOLDER);
-        valid.extend(playable_files(course, &shared, &mut used, &mut Vec::new()));
+        valid.extend(playable_files(course, &shared, &mut used, &mut invalid));
         valid.extend(playable_files(course, &earlier_folder(workspace), &mut used, &mut invalid));
     }
     // A student's file takes the place of an example with the same name.
@@ -148,10 +147,19 @@ fn playable_files(
                 used.insert(name.clone());
                 playable.push((scenario.part, name, file));
             }
-            Err(problem) => invalid.push(InvalidFile::new(name, &file, &problem)),
+            Err(problem) if names_this_edition(&file) => {
+                invalid.push(InvalidFile::new(name, &file, &problem))
+            }
+            Err(_) => {}
         }
     }
     playable
+}
+
+/// Each edition reports the faults of its own files.
+fn names_this_edition(file: &Path) -> bool {
+    let suffix = edition().suffix();
+    read_start(file).is_ok_and(|bytes| String::from_utf8_lossy(&bytes).contains(&*suffix))
 }
 
 fn take_files_of(part: &Part, files: &mut Vec<ValidFile>) -> Vec<(String, PathBuf)> {

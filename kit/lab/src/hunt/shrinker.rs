@@ -104,7 +104,30 @@ pub fn shrink(
         trials.weight = WEIGHT_OF_GROUPS;
     }
     trials.count_work(&failure);
-    let (cause, mut is_minimal) = (failure.cause(), true);
+    let (best, seed, is_minimal) = search(&mut trials, original, &failure, console);
+    let (failed_seeds, tried_seeds) = trials.measure(&best);
+    let (text, steps) = (best.to_string(), best.steps.len());
+    let shrunk =
+        ShrunkScenario { text, seed, steps, original_steps, is_minimal, failed_seeds, tried_seeds };
+    if is_cut_short() {
+        return Ok((failure, Some(shrunk)));
+    }
+    Ok(match trials.keep_logged_run(&best, seed, &failure)? {
+        Some(run) => (run, Some(shrunk)),
+        None => (failure, None),
+    })
+}
+
+/// Returns the smallest scenario that fails in the same way, its seed, and whether the search has
+/// reached its end.
+fn search(
+    trials: &mut Trials,
+    original: Script,
+    failure: &Run,
+    console: &mut Console,
+) -> (Script, u64, bool) {
+    let cause = failure.cause();
+    let mut is_minimal = true;
     let (best, seed) = original.shrink(failure.seed, |scenario, seeds| {
         let done = SHRINKING_POINTS - trials.points_left;
         console.progress(done, Some(SHRINKING_POINTS), || {
@@ -117,17 +140,7 @@ pub fn shrink(
     // A search that has reached its end has tried to remove each step.
     let tidied = (!is_minimal).then(|| trials.without_idle_steps(&best, seed, &cause));
     let (best, seed) = tidied.flatten().unwrap_or((best, seed));
-    let (failed_seeds, tried_seeds) = trials.measure(&best);
-    let (text, steps) = (best.to_string(), best.steps.len());
-    let shrunk =
-        ShrunkScenario { text, seed, steps, original_steps, is_minimal, failed_seeds, tried_seeds };
-    if is_cut_short() {
-        return Ok((failure, Some(shrunk)));
-    }
-    Ok(match trials.keep_logged_run(&best, seed, &failure)? {
-        Some(run) => (run, Some(shrunk)),
-        None => (failure, None),
-    })
+    (best, seed, is_minimal)
 }
 
 fn saved_scenario(failure: &Run) -> Result<Script, String> {

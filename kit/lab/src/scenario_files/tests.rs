@@ -30,7 +30,7 @@ fn an_invalid_file_has_its_line_and_cause() {
     let cases = [
         ("a-typo.txt", changed("elect", "elcet"), "4: no step begins with `elcet`"),
         ("b-role.txt", changed("A\n", "F\n"), "4: no server plays F"),
-        ("c-version.txt", changed(" 1", " 2"), "1: this kit reads version 1"),
+        ("c-version.txt", changed(" 1", " 3"), "1: this kit reads version"),
         ("d/step.txt", changed("elect", "crash"), "4: part 2B cannot play"),
         ("e-no-extension", changed("elect", "elcet"), "4: no step begins with `elcet`"),
         ("f-no-extension", changed("raftlab", "ratflab"), "1: a scenario must begin"),

@@ -33,10 +33,10 @@ pub fn check_or_print(
         return ExitStatus::CannotWrite;
     }
     // A view has its own verdict, which knows no suspect field.
-    if let Some(view) = &arguments.view_file
-        && exit != ExitStatus::Undecided
-        && let Err(error) = fs::write(view, versioned::view(&history))
-    {
+    let Some(view) = &arguments.view_file else { return exit };
+    if exit == ExitStatus::Undecided {
+        eprintln!("{}: not written, because the history has a suspect field", view.display());
+    } else if let Err(error) = fs::write(view, versioned::view(&history)) {
         return report_file_error(view, &error.to_string());
     }
     exit
