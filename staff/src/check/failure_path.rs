@@ -37,7 +37,7 @@ const PATH: &[Row] = &[
     FileHas("test.json", &["\"elected-by-majority\"", "\"initial_election_2a\""]),
     Fails("replay", &["followed to its end"]),
     Fails("sim TEST=re_election_2a SEEDS=1", &["make replay TEST=re_election_2a SEED=0"]),
-    Fails("shrink", &[BROKEN_RULE, "seed-0-shrunk"]),
+    Passes("shrink TEST=re_election_2a SEED=0", &[BROKEN_RULE, "seed-0-shrunk"]),
     Fails("hunt-2A N=4 SEED=0 JSON=hunt.json", &["\n  shrunk ", "\n  fails ", "make keep NAME="]),
     FileHas("hunt.json", &["\"original_steps\"", "raftlab scenario 1"]),
     Fails("merge FILES=hunt.json", &["of hunt-2A"]),

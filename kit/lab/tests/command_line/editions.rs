@@ -75,6 +75,7 @@ fn the_tree_the_table_and_the_progress_of_2026_6_are_read() {
     }
     std::os::unix::fs::symlink(root().join("docs"), tree.join("docs")).unwrap();
     fs::rename(bench.stored("e1ff83c/edition-table"), tree.join("editions/raft-only")).unwrap();
+    std::os::unix::fs::symlink(root().join("editions/2026"), tree.join("editions/2026")).unwrap();
     let results = bench.file("editions/2026/target");
     fs::create_dir_all(&results).unwrap();
     fs::rename(bench.stored("e1ff83c/edition-2026"), results.join("lab")).unwrap();
