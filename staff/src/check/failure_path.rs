@@ -8,7 +8,6 @@ use crate::problem::Problem;
 use crate::work_tree::{WorkTree, remove};
 use Row::{Edit, Fails, FileHas, Passes};
 use course::{Edition, root};
-use handout::editions;
 use staff::tree::read_text;
 
 enum Row {
@@ -33,13 +32,14 @@ const SAME_RUN: &str = "both runs behaved identically";
 /// Parts and tests have their names of the default edition.
 const PATH: &[Row] = &[
     Edit(SOURCE, CORRECT, BUG),
-    Fails("test TEST=initial_election_2a JSON=test.json", &[BROKEN_RULE, "make replay"]),
-    FileHas("test.json", &["\"elected-by-majority\"", "\"initial_election_2a\""]),
+    // This test isolates a server, so it always fails. Real threads decide which rule breaks first.
+    Fails("test TEST=re_election_2a JSON=test.json", &["make replay"]),
+    FileHas("test.json", &["\"cause\"", "\"re_election_2a\""]),
     Fails("replay", &["followed to its end"]),
     Fails("sim TEST=re_election_2a SEEDS=1", &["make replay TEST=re_election_2a SEED=0"]),
     Passes("shrink TEST=re_election_2a SEED=0", &[BROKEN_RULE, "seed-0-shrunk"]),
     Fails("hunt-2A N=4 SEED=0 JSON=hunt.json", &["\n  shrunk ", "\n  fails ", "make keep NAME="]),
-    FileHas("hunt.json", &["\"original_steps\"", "raftlab scenario 1"]),
+    FileHas("hunt.json", &["\"elected-by-majority\"", "\"original_steps\"", "raftlab scenario 1"]),
     Fails("merge FILES=hunt.json", &["of hunt-2A"]),
     Fails("replay", &[SAME_RUN]),
     Passes("log", &["leads term 1"]),
@@ -64,7 +64,7 @@ const PATH: &[Row] = &[
 
 pub fn follow_in_clone(check: &CheckRun) -> Result<(), Problem> {
     let work_tree = trees::place_for_clone()?;
-    for edition in editions::all()? {
+    for edition in &Edition::all(root())? {
         work_tree.replace(&trees::files_of(root())?)?;
         follow(check, &work_tree, edition, !edition.is_main())?;
     }
@@ -73,7 +73,7 @@ pub fn follow_in_clone(check: &CheckRun) -> Result<(), Problem> {
 
 pub fn follow_in_learners_tree(check: &CheckRun) -> Result<(), Problem> {
     let work_tree = trees::place_for_handout()?;
-    for edition in editions::all()? {
+    for edition in &Edition::all(root())? {
         let through = edition.names.translate("2A");
         work_tree.replace(&trees::learners_files(edition.name(), &through)?)?;
         follow(check, &work_tree, edition, false)?;

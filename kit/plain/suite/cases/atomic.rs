@@ -55,6 +55,7 @@ cases! {
         assert_eq!((before, number.load(SeqCst)), (3, 4));
     }
 
+    #[allow(deprecated, deprecated_in_future, reason = "solutions may call `fetch_update`")]
     fn an_update_loses_none_of_another_thread() {
         let number = Arc::new(AtomicU64::new(0));
         let threads = [(); 3].map(|()| {

@@ -210,7 +210,7 @@ impl LeaderCommits {
         }
     }
 
-    /// Returns the term and the index of the leader's last own entry that is on a majority as soon as
+    /// Returns the term and the index of the leader's last own entry that is on a majority once
     /// this follower has it.
     pub(crate) fn lacking_only(&self, follower: usize, leader: usize) -> (u64, u64) {
         let mut last = (0, 0);
