@@ -1,5 +1,5 @@
 # The commands for the course's staff, which are not handed out. Each target is forwarded to the
-# program `staff` (staff/src/cli/make.rs).
+# program `staff` (staff/src/cli.rs).
 
 STAFF = check check-all quick unit-tests exercise grade check-course packages example \
 	selftest reached zoo zoo-correct zoo-alarms zoo-explain zoo-hunt zoo-reach zoo-schedules bench \

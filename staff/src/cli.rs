@@ -1,18 +1,17 @@
-//! Reads the command line of `staff`.
+//! Turns a [`Call`] of `staff` into its arguments.
 
-mod make;
-
-use Command::{Bench, Check, CheckAll, CheckCourse, Exercise, Grade, Handout, Reached};
-use Command::{Selftest, Sweep, ZooCheck};
-use Setter::{Flag, Number, Path, Text, Time};
-use course::Make;
-use lexopt::prelude::{Long, Short, Value, ValueExt};
-use lexopt::{Error, Parser};
+use crate::check::steps::STEPS;
+use crate::check_course::tree_names;
+use crate::grade::limits::LIMIT_VARIABLES;
+use crate::zoo::patch::{Kind, Zoo};
+use course::{Call, Course, Environment, settings};
 use std::ffi::OsString;
-use std::num::{NonZeroU32, NonZeroUsize, ParseIntError};
+use std::num::{NonZeroU32, NonZeroUsize};
 use std::path::PathBuf;
-use std::str::FromStr;
 use std::time::Duration;
+
+/// A check puts this and the name of a step before its own words, to start the step's process.
+pub const IN_STEP: &str = "--in-step";
 
 /// The text that `make help-all` prints, and how to do without make.
 pub const HELP: &str = concat!(
@@ -66,73 +65,19 @@ pub enum Command {
     ZooSchedules,
 }
 
-/// The name of each command, and the maximum number of words after it. The first word after `zoo`
-/// selects one of its commands.
-const COMMANDS: [(&str, Command, usize); 11] = [
-    ("handout", Handout, 1),
-    ("exercise", Exercise, 1),
-    ("grade", Grade, usize::MAX),
-    ("check", Check, usize::MAX),
-    ("check-all", CheckAll, usize::MAX),
-    ("sweep", Sweep, usize::MAX),
-    ("bench", Bench, 0),
-    ("check-course", CheckCourse, 0),
-    ("selftest", Selftest, 0),
-    ("reached", Reached, 0),
-    ("zoo", ZooCheck, usize::MAX),
+/// The targets that run some steps of the checks.
+const STEP_TARGETS: [(&str, &str); 10] = [
+    ("quick", "format clippy quick-tests"),
+    ("unit-tests", "unit-tests library-tests"),
+    ("packages", "packages example"),
+    ("example", "example"),
+    ("reports", "rewrite-reports"),
+    ("check-sources", "clippy rustdoc other-targets"),
+    ("check-seeds", "seeds"),
+    ("check-reference", "seeds chaos processes real-threads"),
+    ("check-handouts", "handouts"),
+    ("check-zoo", "patches selftest variations bugs"),
 ];
-
-/// How an option changes the arguments, by the type of its value.
-enum Setter {
-    Flag(fn(&mut Arguments)),
-    Path(fn(&mut Arguments, PathBuf)),
-    Text(fn(&mut Arguments, String)),
-    Time(fn(&mut Arguments, Duration)),
-    /// The text says what the number must be.
-    Number(&'static str, fn(&mut Arguments, &str) -> Result<(), ParseIntError>),
-}
-
-const CHECK_COMMANDS: &[Command] = &[Check, CheckAll];
-const STEP_COMMANDS: &[Command] = &[Check, CheckAll, Sweep];
-const SAMPLING_COMMANDS: &[Command] = &[CheckCourse, Selftest, ZooCheck];
-const SEEDED_COMMANDS: &[Command] = &[CheckCourse, Selftest, Reached, ZooCheck];
-const SEED_COUNT: &str = "a whole number from 1 to 4294967295";
-
-/// The name of each option, the commands that accept it, and its effect.
-const OPTIONS: [(&str, &[Command], Setter); 24] = [
-    ("bare", &[Handout, CheckCourse], Flag(|to| to.bare = true)),
-    ("bug", &[Exercise], Number("the number of a bug", |to, it| parse_into(&mut to.bug, it))),
-    ("course", &[Bench], Path(|to, it| to.go_kit = Some(it))),
-    ("deadline", STEP_COMMANDS, Time(|to, time| to.deadline = Some(time))),
-    ("dir", &[ZooCheck], Path(|to, folder| to.dir = Some(folder))),
-    ("for", &[Sweep], Time(|to, time| to.budget = Some(time))),
-    ("full", &[Check, CheckAll, CheckCourse], Flag(|to| to.full = true)),
-    ("git", &[Handout], Flag(|to| to.git = true)),
-    ("histories", &[Bench], Path(|to, it| to.histories = Some(it))),
-    ("in-step", STEP_COMMANDS, Text(|to, name| to.in_step = Some(name))),
-    (
-        "jobs",
-        &[Check, CheckAll, Grade],
-        Number("at least 1", |to, it| parse_into(&mut to.jobs, it)),
-    ),
-    ("json", CHECK_COMMANDS, Path(|to, it| to.json = Some(it))),
-    ("keep", CHECK_COMMANDS, Flag(|to| to.runner_options.push("--keep".into()))),
-    ("kept", &[ZooCheck], Flag(|to| to.kept = true)),
-    ("optimized", CHECK_COMMANDS, Flag(|to| to.optimized = true)),
-    ("out", &[Grade], Path(|to, it| to.out = Some(it))),
-    ("part", &[Grade], Text(|to, it| to.parts.push(it))),
-    ("rules", &[Grade], Path(|to, it| to.rules = Some(it))),
-    ("runs", CHECK_COMMANDS, Number("at least 1", |to, it| parse_into(&mut to.runs, it))),
-    ("sample", SAMPLING_COMMANDS, Flag(|to| to.sample = true)),
-    ("seed", CHECK_COMMANDS, Text(|to, it| to.runner_options.push(format!("--seed={it}")))),
-    ("seeds", SEEDED_COMMANDS, Number(SEED_COUNT, |to, it| parse_into(&mut to.seeds, it))),
-    ("through", &[Handout, CheckCourse], Text(|to, it| to.through = Some(it))),
-    ("today", SAMPLING_COMMANDS, Flag(|to| to.sample = true)),
-];
-
-fn parse_into<N: FromStr>(field: &mut Option<N>, value: &str) -> Result<(), N::Err> {
-    value.parse().map(|number| *field = Some(number))
-}
 
 /// A command with its arguments. Those that it does not have keep their defaults.
 #[derive(Debug, Default, PartialEq)]
@@ -188,62 +133,131 @@ pub struct Arguments {
     pub through: Option<String>,
 }
 
-/// Returns the words after `staff`. If the Makefile started this program, returns the words that
-/// its target and its settings stand for.
-pub fn command_line_words() -> Result<Vec<OsString>, String> {
-    let words: Vec<OsString> = std::env::args_os().skip(1).collect();
-    let Some(make) = Make::forwarded(&words) else { return Ok(words) };
-    course::edition().check_setting(&make)?;
-    Ok(make::to_command_line(make))
+/// Reads the words after `staff`. The error says what is wrong with them.
+pub fn parse(words: &[OsString], environment: Environment) -> Result<Arguments, String> {
+    let read = match words {
+        [] => Err(String::from("no command given: name one, such as grade or check")),
+        [flag, step, rest @ ..] if flag == IN_STEP => {
+            let in_step = Some(step.to_string_lossy().into_owned());
+            return Ok(Arguments { in_step, ..parse(rest, environment)? });
+        }
+        _ if words.iter().any(|word| word == "-h" || word == "--help") => Ok(Arguments::default()),
+        _ => Call::read(words, environment).and_then(arguments_of),
+    };
+    read.map_err(|wrong| format!("{wrong}\n`make help-all` lists the commands and their settings"))
 }
 
-/// Reads a command line. The error says what is wrong with it.
-pub fn parse(words: impl IntoIterator<Item = OsString>) -> Result<Arguments, String> {
-    parse_arguments(&mut Parser::from_args(words))
-        .map_err(|wrong| format!("{wrong}\n`make help-all` lists the commands and their settings"))
+fn arguments_of(mut call: Call) -> Result<Arguments, String> {
+    ignore_those_of_others(&mut call, &course::edition().course);
+    let command = take_command(&mut call)?;
+    let is_unoptimized_empty = call.is_given(settings::UNOPTIMIZED.row.name())
+        && call.get(settings::UNOPTIMIZED).is_none();
+    let keep = call.is_on(settings::KEEP).then(|| String::from("--keep"));
+    let seed = call.get(settings::SEED).map(|seed| format!("--seed={seed}"));
+    let mut arguments = Arguments {
+        command,
+        paths: Vec::from_iter(call.get(settings::DIR)),
+        names: Vec::new(),
+        dir: call.get(settings::PATCHES),
+        full: call.is_on(settings::FULL),
+        bare: call.is_on(settings::BARE),
+        git: call.is_on(settings::GIT),
+        kept: call.is_on(settings::KEPT),
+        sample: call.is_on(settings::SAMPLE),
+        deadline: call.get(settings::DEADLINE),
+        budget: call.get(settings::FOR),
+        in_step: None,
+        optimized: call.is_on(settings::OPTIMIZED_CHECKS)
+            || is_unoptimized_empty && matches!(command, Command::Check | Command::CheckAll),
+        runner_options: keep.into_iter().chain(seed).collect(),
+        runs: call.get(settings::RUNS),
+        json: call.get(settings::JSON),
+        go_kit: call.get(settings::COURSE),
+        histories: call.get(settings::HISTORIES),
+        bug: call.get(settings::BUG),
+        jobs: call.get(settings::JOBS).and_then(|jobs| jobs.try_into().ok()),
+        out: call.get(settings::OUT),
+        parts: call.all(settings::PARTS).iter().map(|part| part.display().to_string()).collect(),
+        rules: call.get(settings::GRADING_RULES),
+        seeds: call.get(settings::SEED_COUNT),
+        through: call.get(settings::THROUGH),
+    };
+    match command {
+        Command::Help => {}
+        Command::Handout | Command::Exercise => {
+            call.expect_at_most(1)?;
+            arguments.paths.extend(call.words.iter().map(PathBuf::from));
+        }
+        Command::Grade => {
+            report_ignored_by_grading(&call);
+            arguments.paths.extend(call.words.iter().map(PathBuf::from));
+        }
+        Command::Bench | Command::CheckCourse | Command::Selftest | Command::Reached => {
+            call.expect_at_most(0)?;
+        }
+        _ => arguments.names = call.texts()?,
+    }
+    arguments.validate()?;
+    Ok(arguments)
 }
 
-fn parse_arguments(parser: &mut Parser) -> Result<Arguments, Error> {
-    let word = match parser.next()? {
-        None => {
-            let all = COMMANDS.map(|(name, ..)| name).join(", ");
-            return Err(format!("no command given: use one of {all}").into());
-        }
-        Some(Short('h') | Long("help")) => return Ok(Arguments::default()),
-        Some(Value(word)) if word == "help" => return Ok(Arguments::default()),
-        Some(Value(word)) => word,
-        Some(option) => return Err(option.unexpected()),
+/// Returns the command, and leaves the call with the words that belong to it.
+fn take_command(call: &mut Call) -> Result<Command, String> {
+    let name = call.command.name;
+    if let Some((_, steps)) = STEP_TARGETS.iter().find(|(target, _)| *target == name) {
+        call.words = steps.split(' ').map(OsString::from).collect();
+        return Ok(Command::Check);
+    }
+    Ok(match name {
+        "help" => Command::Help,
+        "handout" => Command::Handout,
+        "exercise" => Command::Exercise,
+        "grade" => Command::Grade,
+        "check" => Command::Check,
+        "check-all" => Command::CheckAll,
+        "sweep" => Command::Sweep,
+        "bench" => Command::Bench,
+        "check-course" => Command::CheckCourse,
+        "selftest" => Command::Selftest,
+        "reached" => Command::Reached,
+        "zoo" if call.target.is_some() => Command::ZooBugs,
+        "zoo" if call.words.is_empty() => zoo_command("")?,
+        "zoo" => zoo_command(&call.words.remove(0).to_string_lossy())?,
+        _ => zoo_command(name.strip_prefix("zoo-").ok_or(call.unknown())?)?,
+    })
+}
+
+/// Recognizes variables of other programs whose values are well formed, but name nothing here.
+fn ignore_those_of_others(call: &mut Call, course: &Course) {
+    let is_step = |word: &OsString| {
+        STEPS.iter().any(|step| word.to_string_lossy().split(':').next() == Some(step.name))
     };
-    let known = COMMANDS.into_iter().find(|(name, ..)| word == *name);
-    let Some((_, command, most_words)) = known else {
-        return Err(format!("no such command: {}", word.display()).into());
+    let is_patch = |word: &OsString| {
+        let word = word.to_string_lossy();
+        let has_it =
+            |zoo: Zoo| [Kind::Bug, Kind::Correct].iter().any(|it| zoo.find(*it, &word).is_some());
+        word.starts_with(char::is_numeric) || Zoo::read(course).map_or(true, has_it)
     };
-    let mut given = Arguments { command, ..Arguments::default() };
-    let mut words = Vec::new();
-    while let Some(argument) = parser.next()? {
-        match argument {
-            Short('h') | Long("help") => return Ok(Arguments::default()),
-            Value(word) if words.len() < most_words => words.push(word),
-            other => {
-                let fits =
-                    |name, commands: &[Command]| other == Long(name) && commands.contains(&command);
-                let option = OPTIONS.iter().find(|(name, commands, _)| fits(name, commands));
-                let (name, _, setter) = option.ok_or_else(|| other.unexpected())?;
-                given.apply(name, setter, parser)?;
-            }
+    let is_tree = |name: String| {
+        tree_names(course).map_or(true, |all| all.iter().any(|it| it.eq_ignore_ascii_case(&name)))
+    };
+    call.ignore_unless(settings::STEPS, "steps of the checks", &|words| words.iter().any(is_step));
+    call.ignore_unless(settings::THROUGH, "a part", &is_tree);
+    for setting in [settings::COURSE, settings::HISTORIES, settings::PATCHES] {
+        call.ignore_unless(setting, "a folder", &|path| path.is_dir());
+    }
+    if call.get(settings::PATCHES).is_none() {
+        call.ignore_unless(settings::NAMES, "patches or parts", &|it| it.iter().any(is_patch));
+    }
+}
+
+/// Of the variables for a test's process, grading obeys only its limits.
+fn report_ignored_by_grading(call: &Call) {
+    for name in call.given.iter().filter(|name| name.starts_with("LAB_")) {
+        if !LIMIT_VARIABLES.contains(&name.as_str()) {
+            eprintln!("NOTICE: make grade ignores {name}; RULES=grade.toml sets how tests run");
         }
     }
-    if command == Command::ZooCheck {
-        let mut words = words.into_iter();
-        given.command = parse_zoo_command(words.next().unwrap_or_default())?;
-        given.names = words.map(ValueExt::string).collect::<Result<_, _>>()?;
-    } else if STEP_COMMANDS.contains(&command) {
-        given.names = words.into_iter().map(ValueExt::string).collect::<Result<_, _>>()?;
-    } else {
-        given.paths = words.into_iter().map(PathBuf::from).collect();
-    }
-    given.validate()?;
-    Ok(given)
 }
 
 impl Arguments {
@@ -257,33 +271,8 @@ impl Arguments {
         }
     }
 
-    /// Applies an option, and reads its value if it has one. An error about a number also names the
-    /// variable that sets the option in make.
-    fn apply(&mut self, name: &str, setter: &Setter, parser: &mut Parser) -> Result<(), Error> {
-        match setter {
-            Flag(set) => set(self),
-            Path(set) => set(self, parser.value()?.into()),
-            Text(set) => set(self, parser.value()?.string()?),
-            Time(set) => {
-                let variable = name.to_uppercase();
-                let value = parser.value()?;
-                let invalid = |expected| {
-                    format!("{variable} (--{name}) is {value:?}, but must be {expected}")
-                };
-                set(self, course::parse_duration(&value).map_err(invalid)?);
-            }
-            Number(expected, set) => {
-                let (variable, value) = (name.to_uppercase(), parser.value()?.string()?);
-                let invalid =
-                    |_| format!("{variable} (--{name}) is {value:?}, but must be {expected}");
-                set(self, &value).map_err(invalid)?;
-            }
-        }
-        Ok(())
-    }
-
     /// Refuses arguments if something is missing, or if they do not fit together.
-    fn validate(&self) -> Result<(), Error> {
+    fn validate(&self) -> Result<(), String> {
         let has_directory = self.paths.first().is_some_and(|path| !path.as_os_str().is_empty());
         let (has_parts, has_rules) = (!self.parts.is_empty(), self.rules.is_some());
         let problem = match self.command {
@@ -315,10 +304,10 @@ impl Arguments {
     }
 }
 
-fn parse_zoo_command(word: OsString) -> Result<Command, Error> {
+fn zoo_command(word: &str) -> Result<Command, String> {
     const USE: &str =
         "use staff zoo check, correct, alarms, bugs, explain, several, hunt, reach or schedules";
-    match word.string()?.as_str() {
+    match word {
         "check" => Ok(Command::ZooCheck),
         "correct" => Ok(Command::ZooCorrect),
         "alarms" => Ok(Command::ZooAlarms),
@@ -328,8 +317,8 @@ fn parse_zoo_command(word: OsString) -> Result<Command, Error> {
         "hunt" => Ok(Command::ZooHunt),
         "reach" => Ok(Command::ZooReach),
         "schedules" => Ok(Command::ZooSchedules),
-        "" => Err(format!("no action given: {USE}").into()),
-        word => Err(format!("there is no action {word:?}: {USE}").into()),
+        "" => Err(format!("no action given: {USE}")),
+        word => Err(format!("there is no action {word:?}: {USE}")),
     }
 }
 

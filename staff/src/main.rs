@@ -49,8 +49,7 @@ fn run_command_line() -> Result<String, Problem> {
         course::restart_if_outdated().map_err(|error| error.to_string())?;
     }
     let course = Course::try_load()?;
-    let words = cli::command_line_words().map_err(Problem::Usage)?;
-    let arguments = cli::parse(words.clone()).map_err(Problem::Usage)?;
+    let arguments = cli::parse(&words, &|name| std::env::var_os(name)).map_err(Problem::Usage)?;
     let concerns_whole_tree = matches!(
         arguments.command,
         Command::Bench | Command::Check | Command::CheckAll | Command::Selftest | Command::Sweep

@@ -15,7 +15,7 @@ pub use blocks::Rendered;
 pub use names::Names;
 pub use outline::{Outline, StudentCrate};
 
-use crate::{Course, Make, Part, Test, root, sorted};
+use crate::{Course, Part, Test, root, sorted};
 use read::Scope;
 use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
@@ -121,12 +121,11 @@ impl Edition {
         }
     }
 
-    /// Refuses an unknown edition on make's command line. In the environment, other programs may
-    /// use this variable, so there it counts only if it names an edition.
-    pub fn check_setting(&self, make: &Make) -> Result<(), String> {
-        let asked = make.words(VARIABLE).join(" ");
+    /// Refuses the name of another edition than this one, which was loaded because no edition has
+    /// that name.
+    pub(crate) fn check_asked(&self, asked: &str) -> Result<(), String> {
         let main = self.name();
-        if !make.is_given(VARIABLE) || asked.is_empty() || asked == main {
+        if asked == main {
             return Ok(());
         }
         Err(match other_names(root()).join(", ").as_str() {

@@ -2,6 +2,10 @@
 //! The files of releases up to 2026.3 contain only text, and so do the failures and log lines of
 //! scenarios that were written for them. The panics of a solution are plain text too.
 
+mod steps;
+
+pub use steps::steps_on;
+
 use crate::{
     Cause, CauseId, CauseKind, FailedAt, MissingFact, Note, NoteId, StepKind, ThreadRow,
     without_values,

@@ -1,12 +1,12 @@
 //! How a graded test runs: on real threads or simulated, and with which simulation settings
-//! (`settings.toml`). The runner parses the settings to report mistakes before any test runs, and
+//! (`settings.rs`). The runner parses the settings to report mistakes before any test runs, and
 //! passes them on as text. The test's process applies them.
 
+use crate::settings::{OF_SIMULATION, Row};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::fmt;
 use std::str::FromStr;
-use std::sync::LazyLock;
 
 /// The threads and the clock that a test runs on.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
@@ -21,17 +21,6 @@ pub enum Mode {
     Process,
 }
 
-/// The settings of a simulation, in the order in which they are printed.
-pub static SETTINGS: LazyLock<Vec<Setting>> = LazyLock::new(|| {
-    #[derive(Deserialize)]
-    struct Table {
-        settings: Vec<Setting>,
-    }
-    let table: Table =
-        toml::from_str(include_str!("../settings.toml")).expect("cannot read settings.toml");
-    table.settings
-});
-
 /// The settings that determine how the next thread is chosen. They are mutually exclusive.
 const POLICIES: [&str; 4] = ["PREEMPT", "PCT", "POS", "SURW"];
 
@@ -39,39 +28,6 @@ const BACKEND: &str = "BACKEND";
 
 /// The default backend. It is faster, and otherwise behaves the same.
 const COROUTINES: &str = "coroutines";
-
-#[derive(Debug, Deserialize)]
-pub struct Setting {
-    pub name: String,
-    pub example: String,
-    values: String,
-    /// A description of the setting, in a few words.
-    pub help: String,
-}
-
-impl Setting {
-    /// Reads a value. The error says what the value must be.
-    pub fn read(&self, text: &str) -> Result<String, String> {
-        let (value, wanted) = match self.values.as_str() {
-            "0..1" => {
-                let number = text.parse().ok().filter(|number| (0.0..=1.0).contains(number));
-                (number.map(|number: f64| number.to_string()), String::from("a number from 0 to 1"))
-            }
-            "1.." => {
-                let number = text.parse().ok().filter(|number| *number > 0);
-                (number.map(|it: u32| it.to_string()), String::from("a whole number, 1 or more"))
-            }
-            words => {
-                let wanted = match words.rsplit_once(' ') {
-                    Some((others, last)) => format!("{} or {last}", others.replace(' ', ", ")),
-                    None => words.to_owned(),
-                };
-                (words.split(' ').find(|word| *word == text).map(str::to_owned), wanted)
-            }
-        };
-        value.ok_or(wanted)
-    }
-}
 
 /// The simulation settings that the user chose. The seed decides the rest.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -95,11 +51,11 @@ impl Simulation {
     /// If the setting does not exist.
     #[must_use]
     pub fn with(mut self, name: &str, value: &str) -> Simulation {
-        let setting = SETTINGS.iter().find(|setting| setting.name == name);
+        let setting = OF_SIMULATION.iter().find(|row| row.name() == name);
         if POLICIES.contains(&name) {
             POLICIES.iter().for_each(|other| drop(self.values.remove(other)));
         }
-        let name = setting.expect("the setting exists").name.as_str();
+        let name = setting.expect("the setting exists").name();
         self.values.insert(name, value.to_owned());
         self.values.retain(|_, value| value != COROUTINES);
         self
@@ -113,7 +69,7 @@ impl Simulation {
 
     /// Returns the settings that are set, with their values, in table order.
     pub fn iter(&self) -> impl Iterator<Item = (&'static str, &str)> {
-        let names = SETTINGS.iter().map(|setting| setting.name.as_str());
+        let names = OF_SIMULATION.iter().map(Row::name);
         names.filter_map(|name| Some((name, self.get(name)?)))
     }
 
@@ -126,7 +82,7 @@ impl Simulation {
 }
 
 pub(crate) fn changes_a_seed(name: &str) -> bool {
-    name != BACKEND && SETTINGS.iter().any(|setting| setting.name == name)
+    name != BACKEND && OF_SIMULATION.iter().any(|row| row.name() == name)
 }
 
 impl Mode {
@@ -166,14 +122,6 @@ impl fmt::Display for Mode {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn each_example_can_be_set() {
-        for setting in &*SETTINGS {
-            assert_eq!(setting.read(&setting.example).as_ref(), Ok(&setting.example));
-            assert!(setting.read("never").is_err(), "{setting:?}");
-        }
-    }
 
     #[test]
     fn one_policy_replaces_another_and_coroutines_are_the_default() {

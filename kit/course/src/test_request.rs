@@ -6,11 +6,14 @@
 //! starts a child sets the others, and only the child reads them. The fields of [`TestRequest`] say
 //! which is which. An empty variable counts as not set. (`LAB_WATCHDOG` belongs to labrt.)
 
+mod reader;
+
+use crate::settings::OF_SIMULATION;
 use crate::simulation::changes_a_seed;
-use crate::{LogFilter, Mode, SETTINGS, Seeds, Simulation};
+use crate::{LogFilter, Mode, Seeds, Simulation};
+use reader::VariableReader;
 use std::env;
 use std::ffi::OsString;
-use std::fmt::Display;
 use std::num::NonZeroU32;
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -55,7 +58,7 @@ pub struct TestRequest {
     pub time_limit_seconds: Option<NonZeroU32>,
     /// `LAB_MEMORY_MIB`, set by users: the memory limit in MiB, if not the default.
     pub memory_mib: Option<NonZeroU32>,
-    /// The [`SETTINGS`] of a simulation, set by users.
+    /// The [settings](OF_SIMULATION) of a simulation, set by users.
     pub simulation: Simulation,
     /// `RULES=required`, set by users: whether a solution fails if its messages report no facts.
     /// Without facts, the rules of the paper cannot be checked.
@@ -133,21 +136,26 @@ pub struct InvalidRequest {
 }
 
 impl TestRequest {
+    /// Reads the environment, but not a value of a plain name that cannot be meant for the kit.
     pub fn from_environment() -> Result<TestRequest, InvalidRequest> {
-        TestRequest::from_variables(|name| env::var_os(name))
+        let (request, _) = VariableReader::read(&|name| env::var_os(name), Mode::default());
+        request
     }
 
     /// Like [`from_environment`](Self::from_environment), but a parent uses this mode if `MODE` is
-    /// not set.
+    /// not set. Each ignored variable gets a notice.
     pub fn from_environment_or(mode: Mode) -> Result<TestRequest, InvalidRequest> {
-        VariableReader { variable: |name: &str| env::var_os(name), problem: None }.request(mode)
+        let (request, ignored) = VariableReader::read(&|name| env::var_os(name), mode);
+        ignored.iter().for_each(|(name, why)| why.report_as_ignored(name));
+        request
     }
 
     /// Reads the request from an environment. `variable` looks up a name in it.
     pub fn from_variables(
         variable: impl Fn(&str) -> Option<OsString>,
     ) -> Result<TestRequest, InvalidRequest> {
-        VariableReader { variable, problem: None }.request(Mode::default())
+        let (request, _) = VariableReader::read(&variable, Mode::default());
+        request
     }
 
     /// Puts this request into the environment of `command`. The request that the current process
@@ -199,9 +207,8 @@ impl TestRequest {
             (Role::Child, Mode::Sim) => (None, self.seeds),
             _ => (self.seeds.map(Seeds::first), None),
         };
-        let settings = SETTINGS.iter().map(|setting| {
-            (setting.name.as_str(), self.simulation.get(&setting.name).map(OsString::from))
-        });
+        let settings =
+            OF_SIMULATION.iter().map(|row| (row.name(), text(self.simulation.get(row.name()))));
         let path = |path: &Option<PathBuf>| path.clone().map(OsString::from);
         let before = [
             (CHILD, flag(self.role == Role::Child)),
@@ -260,116 +267,6 @@ fn flag(is_set: bool) -> Option<OsString> {
 
 fn text(value: Option<impl ToString>) -> Option<OsString> {
     value.map(|value| OsString::from(value.to_string()))
-}
-
-/// An environment, and the first problem that was found in it.
-struct VariableReader<V> {
-    variable: V,
-    problem: Option<String>,
-}
-
-impl<V: Fn(&str) -> Option<OsString>> VariableReader<V> {
-    /// Reads the request. Only a child reads the variables for a child. Any other process has
-    /// inherited them from a child that started it, and ignores them.
-    fn request(mut self, mode_of_parent: Mode) -> Result<TestRequest, InvalidRequest> {
-        let count = |text: &str| text.parse().map_err(|_| "a whole number from 1 to 4294967295");
-        let seed = |text: &str| text.parse().map_err(|_| "a whole number below 2^64");
-        let required =
-            |text: &str| if text == RULES_REQUIRED { Ok(()) } else { Err(RULES_REQUIRED) };
-        let (is_child, hosts) = (self.raw(CHILD).is_some(), self.text(HOST));
-        let unset = if is_child || hosts.is_some() { Mode::default() } else { mode_of_parent };
-        let mode = self.value(MODE, str::parse).unwrap_or(unset);
-        let from_user = TestRequest {
-            mode,
-            seeds: self.value(SEED, seed).map(Seeds::one),
-            time_limit_seconds: self.value(TIME_LIMIT, count),
-            memory_mib: self.value(MEMORY, count),
-            simulation: self.simulation(),
-            rules_required: self.value(RULES, required).is_some(),
-            events: self.raw(EVENTS).is_some(),
-            every_seed: self.raw(EVERY_SEED).is_some_and(|value| value != "0"),
-            views: self.value(VIEWS, Views::from_word).unwrap_or_default(),
-            log_filter: self.text(LOG).and_then(|text| self.record_problem(text.parse())),
-            log_file: self.path(LOG_FILE),
-            scenario: self.path(SCENARIO),
-            ..TestRequest::default()
-        };
-        let request = match (hosts, is_child) {
-            (Some(name), _) => TestRequest { role: Role::Host, hosts: Some(name), ..from_user },
-            (None, false) => from_user,
-            (None, true) => TestRequest {
-                role: Role::Child,
-                seeds: self.seeds(mode).or(from_user.seeds),
-                result: self.path(RESULT),
-                only_last: self.raw(ONLY_LAST).is_some(),
-                until_failure: self.raw(UNTIL_FAILURE).is_some(),
-                trace: self.path(TRACE),
-                choices: self.path(CHOICES),
-                record: self.path(RECORD),
-                follow: self.path(FOLLOW),
-                shrink: self.path(SHRINK),
-                ..from_user
-            },
-        };
-        match self.problem {
-            None => Ok(request),
-            Some(problem) => Err(InvalidRequest { problem, rest: Box::new(request) }),
-        }
-    }
-
-    fn raw(&self, name: &str) -> Option<OsString> {
-        (self.variable)(name).filter(|value| !value.is_empty())
-    }
-
-    fn path(&self, name: &str) -> Option<PathBuf> {
-        self.raw(name).map(PathBuf::from)
-    }
-
-    fn text(&self, name: &str) -> Option<String> {
-        self.raw(name).map(|value| value.to_string_lossy().trim().to_owned())
-    }
-
-    /// Returns the value if there is one. Remembers only the first problem.
-    fn record_problem<T>(&mut self, read: Result<T, String>) -> Option<T> {
-        if let Err(problem) = &read {
-            self.problem.get_or_insert_with(|| problem.clone());
-        }
-        read.ok()
-    }
-
-    /// Reads a value with a function whose error says what the value must be.
-    fn value<T, E: Display>(
-        &mut self,
-        name: &str,
-        read: impl Fn(&str) -> Result<T, E>,
-    ) -> Option<T> {
-        let text = self.text(name)?;
-        let must_be = |wanted| format!("{name} is {text:?}, but must be {wanted}");
-        self.record_problem(read(&text).map_err(must_be))
-    }
-
-    fn seeds(&mut self, mode: Mode) -> Option<Seeds> {
-        let text = self.text(SEEDS).filter(|_| mode == Mode::Sim)?;
-        self.record_problem(text.parse().map_err(|problem| format!("{SEEDS}: {problem}")))
-    }
-
-    fn simulation(&mut self) -> Simulation {
-        let mut simulation = Simulation::default();
-        for setting in &*SETTINGS {
-            let name = &setting.name;
-            let value = match simulation.excludes(name).filter(|_| self.text(name).is_some()) {
-                Some(other) => {
-                    let both = format!("{other} and {name} are mutually exclusive: set only one");
-                    self.record_problem(Err(both))
-                }
-                None => self.value(name, |text| setting.read(text)),
-            };
-            if let Some(value) = value {
-                simulation = simulation.with(name, &value);
-            }
-        }
-        simulation
-    }
 }
 
 #[cfg(test)]

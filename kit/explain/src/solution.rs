@@ -2,11 +2,9 @@
 //! step did below that line is read from the text, without types, so each result is a guess.
 
 use crate::Place;
-use course::sorted;
 use names::Names;
 use parse::Function;
-use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use trace::states::{State, Step, Variable};
 use trace::{Event, EventKind, Fact, FactKind};
 
@@ -20,7 +18,7 @@ mod tests;
 mod writers;
 
 /// A larger file is not written by hand.
-const MAX_FILE_BYTES: u64 = 1 << 20;
+const MAX_FILE_BYTES: usize = 1 << 20;
 
 /// A crate with more files is not a Raft.
 const MAX_FILES: usize = 200;
@@ -62,26 +60,13 @@ impl Solution {
     /// read is left out.
     pub fn read(root: &Path, view: &str) -> Solution {
         let Some(view) = Place::parse(view) else { return Solution::default() };
-        let file = Path::new(&view.file);
-        let sources = file.ancestors().find(|folder| folder.ends_with("src")).unwrap_or(file);
-        let mut files = Vec::new();
-        list_files(root, sources.to_owned(), &mut files);
-        let read = |file: PathBuf| {
-            let text = fs::read_to_string(root.join(&file)).ok()?;
-            // The places in a run have slashes on every system.
-            Some((file.display().to_string().replace('\\', "/"), text))
-        };
-        let files: Vec<(String, String)> = files.into_iter().filter_map(read).collect();
-        // A student may leave files of the handout in place, and not use them.
-        let is_used = |(name, _): &&(String, String)| {
-            let stem = Path::new(name).file_stem().unwrap_or_default().to_string_lossy();
-            let uses = [format!("mod {stem};"), format!("{stem}.rs\"")];
-            let is_named = |text: &str| uses.iter().any(|words| text.contains(words));
-            *name == view.file
-                || ["lib", "mod"].contains(&&*stem)
-                || files.iter().any(|(_, text)| is_named(text))
-        };
-        Solution::of(files.iter().filter(is_used).cloned())
+        let name = view.file.split('/').next().unwrap_or_default();
+        let files = restrictions::library(root, name).into_iter().take(MAX_FILES);
+        let files = files.filter(|(_, source)| source.text.len() <= MAX_FILE_BYTES);
+        // The places in a run have slashes on every system.
+        Solution::of(
+            files.map(|(file, it)| (file.display().to_string().replace('\\', "/"), it.text)),
+        )
     }
 
     /// Takes the name and the text of each file.
@@ -153,27 +138,5 @@ impl Place {
     pub fn parse(place: &str) -> Option<Place> {
         let (file, line) = place.rsplit_once(':')?;
         Some(Place { file: file.to_owned(), line: line.parse().ok()? })
-    }
-}
-
-/// Adds the Rust files at a path below `root`, sorted. Tests and links are left out.
-fn list_files(root: &Path, path: PathBuf, files: &mut Vec<PathBuf>) {
-    let Ok(metadata) = fs::symlink_metadata(root.join(&path)) else { return };
-    let is_test = |name: &str| ["tests", "testing", "steps"].contains(&name);
-    if files.len() >= MAX_FILES
-        || path.file_stem().and_then(|name| name.to_str()).is_some_and(is_test)
-    {
-        return;
-    }
-    if metadata.is_dir() {
-        let entries = fs::read_dir(root.join(&path)).into_iter().flatten().flatten();
-        let mut paths: Vec<PathBuf> = entries.map(|entry| path.join(entry.file_name())).collect();
-        sorted::sort(&mut paths);
-        paths.into_iter().for_each(|path| list_files(root, path, files));
-    } else if metadata.is_file()
-        && metadata.len() <= MAX_FILE_BYTES
-        && path.extension().is_some_and(|extension| extension == "rs")
-    {
-        files.push(path);
     }
 }

@@ -1,10 +1,10 @@
 //! The step that has led to a failure, as a finding: what is wrong, which message the step handled,
-//! what it changed, and where to look. `rules::steps` finds the steps that depart from figure 2.
+//! what it changed, and where to look. `step_rules` finds the steps that depart from figure 2.
 
 use crate::solution::{Observed, Solution, message_of};
 use crate::{Evidence, Finding, Kind, Moment, Place, Sentence, sentence};
 use course::{CauseKind, sorted};
-use rules::steps::{self, Departure, Judgement};
+use step_rules::{Departure, Judgement};
 use trace::file::AnnotatedTrace;
 use trace::states::{Record, Variable, ViewProblem};
 use trace::{Event, EventKind, Role};
@@ -30,7 +30,7 @@ pub(crate) fn find(evidence: &Evidence<'_>) -> Vec<Finding> {
         return Vec::new();
     }
     let mut findings = Vec::new();
-    match steps::judge(&trace.header, &trace.events, &trace.states) {
+    match step_rules::judge(&trace.header, &trace.events, &trace.states) {
         Judgement::Departs { view, departures, until } => {
             let wrong = cause_among(&departures, until, trace, evidence.run);
 

@@ -68,10 +68,10 @@ impl ViewRecording {
     pub(crate) fn check(&self, header: &Header) -> Result<(), String> {
         self.end();
         let Some((events, records)) = self.0.lock().output.take_kept() else { return Ok(()) };
-        match rules::steps::judge(header, &events, &records) {
-            rules::steps::Judgement::Follows { .. } => Ok(()),
+        match step_rules::judge(header, &events, &records) {
+            step_rules::Judgement::Follows { .. } => Ok(()),
             // Servers that never call each other have no Raft.
-            rules::steps::Judgement::NoView if !events.iter().any(is_call_by_server) => Ok(()),
+            step_rules::Judgement::NoView if !events.iter().any(is_call_by_server) => Ok(()),
             judgement => Err(format!("LAB_VIEWS=required: {}", judgement.name())),
         }
     }

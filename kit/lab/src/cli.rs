@@ -1,28 +1,25 @@
-//! Reads the command line of `lab` and the settings in the environment.
-
-use crate::exit::CommandError;
-use crate::run::artifacts::through_latest;
-pub use arguments::TestArguments;
-use course::{MAKE, Make};
-pub use files::{ExplainArguments, ExportFormat, LogArguments, ShownRun};
-pub use help::{overview, page};
-use lexopt::prelude::{Long, Short, Value};
-use options::Subcommand;
-use parsed::ParsedArgs;
-pub use place::Place;
-use std::ffi::{OsStr, OsString};
-use std::path::PathBuf;
-pub use stress::StressArguments;
+//! Turns a [`Call`] of `lab` into a typed command.
 
 mod arguments;
 mod files;
 mod help;
-mod make;
-mod options;
-mod parsed;
+mod inherited;
+mod mits_targets;
 mod place;
 mod stress;
-mod without_make;
+pub mod without_make;
+
+pub use help::{overview, page};
+
+use crate::arguments::{
+    ExplainArguments, LogArguments, Place, ShownRun, StressArguments, TestArguments,
+};
+use crate::run::artifacts::through_latest;
+use crate::scenario_files::InvalidFile;
+use course::settings::{self, ExportFormat};
+use course::{Call, Course, Environment, MAKE, edition};
+use std::ffi::OsString;
+use std::path::PathBuf;
 
 #[derive(Debug, PartialEq)]
 pub enum Command {
@@ -42,8 +39,8 @@ pub enum Command {
     /// Follows the learner, or simulates the named tests, whenever a source file is saved. If a
     /// part is given, the tests must belong to it.
     Watch(Vec<String>, Option<String>),
-    /// Does once what the watch does after a save, in this part or the current one.
-    WatchOnce(Option<String>),
+    /// Does once what the watch does after a save, in the given part or the current one.
+    WatchOnce(TestArguments),
     Next,
     /// Prints the guide's hints for tests or for a step, at a level from 1 to 3.
     Hint(Vec<String>, Place, u32),
@@ -99,94 +96,117 @@ impl Command {
             Command::Watch(words, part) | Command::Hint(words, Place { part, .. }, _) => {
                 part.iter_mut().chain(words).collect()
             }
-            Command::WatchOnce(part) | Command::Solution(Place { part, .. }) => {
-                part.iter_mut().collect()
-            }
+            Command::WatchOnce(TestArguments { part, .. })
+            | Command::Solution(Place { part, .. }) => part.iter_mut().collect(),
             Command::Tasks(words) => words.iter_mut().collect(),
             _ => Vec::new(),
         }
     }
 }
 
-/// Says in a sentence what is wrong with the command line.
-pub type UsageError = lexopt::Error;
-
-/// Returns the words after `lab`. If the Makefile started the runner, returns the words that its
-/// target and its settings stand for.
-pub fn words() -> Result<Vec<OsString>, CommandError> {
-    let words: Vec<OsString> = std::env::args_os().skip(1).collect();
-    without_make::forward(&words)?;
-    let words = Make::forwarded(&words).map_or(Ok(words), make::line)?;
-    Ok(words.into_iter().map(|word| with_latest_followed(&word).unwrap_or(word)).collect())
-}
-
-/// The word may be a path, or an option such as `--record=PATH`.
-fn with_latest_followed(word: &OsStr) -> Option<OsString> {
-    let word = word.to_str()?;
-    let (option, path) =
-        word.split_at(if word.starts_with("--") { word.find('=')? + 1 } else { 0 });
-    Some(OsString::from_iter([option.as_ref(), through_latest(path.as_ref())?.as_os_str()]))
-}
-
-/// Reads the words after `lab`, and the settings in the environment.
-pub fn parse(words: impl IntoIterator<Item = OsString>) -> Result<Command, UsageError> {
-    let words: Vec<OsString> = words.into_iter().collect();
-    if let Some(help) = help(&words) {
+/// Reads the words after `lab`, and the settings in the environment. The error says what is wrong
+/// with the command line.
+pub fn parse(
+    words: &[OsString],
+    environment: Environment,
+    course: &Course,
+    invalid: &[InvalidFile],
+) -> Result<Command, String> {
+    if let Some(help) = help(words) {
         return Ok(help);
     }
-    let mut parser = lexopt::Parser::from_args(words);
-    let command = match parser.next()? {
+    let is_version = |word: &OsString| word == "-V" || word == "--version";
+    let mut call = match words {
         // `cargo run` shows the next step.
-        None => return Ok(Command::Next),
-        Some(Short('V') | Long("version")) => return without_arguments(parser, Command::Version),
-        Some(Value(word)) => word,
-        Some(option) => return Err(option.unexpected()),
+        [] => return Ok(Command::Next),
+        [only] if is_version(only) => return Ok(Command::Version),
+        [first, next, ..] if is_version(first) => {
+            return Err(format!("unexpected argument {next:?}"));
+        }
+        _ => Call::read(words, environment)?,
     };
-    let mut read = |command| ParsedArgs::read(&mut parser, command);
-    match command.to_str() {
-        Some("test") => arguments::test(read(Some(Subcommand::Test))?).map(Command::Test),
-        Some("finish") => arguments::finish(read(Some(Subcommand::Finish))?).map(Command::Finish),
-        Some("replay") => arguments::simulated(read(Some(Subcommand::Test))?).map(Command::Replay),
-        Some("shrink") => arguments::simulated(read(Some(Subcommand::Test))?).map(Command::Shrink),
-        Some("stress") => stress::stress(read(Some(Subcommand::Stress))?).map(Command::Stress),
-        Some("hunt") => stress::hunt(read(Some(Subcommand::Hunt))?).map(Command::Hunt),
-        Some("keep") => match read(None)?.words()?.as_slice() {
-            [name] => Ok(Command::Keep(name.clone())),
-            _ => usage_error(&format!("keep needs one name, as in {MAKE} keep NAME=late-request")),
+    if call.is_given(settings::EDITION.row.name()) && !edition().is_main() {
+        eprintln!("NOTICE: the commands that are named below need{} too", edition().setting());
+    }
+    inherited::ignore_those_of_others(&mut call, course, invalid);
+    for word in &mut call.words {
+        *word = with_latest_followed(word.clone().into()).into();
+    }
+    command(&call)
+}
+
+fn command(call: &Call) -> Result<Command, String> {
+    let without_words = |command| call.expect_at_most(0).map(|()| command);
+    match call.command.name {
+        "test" | "sim" | "beyond" | "mit" => arguments::test(call).map(Command::Test),
+        "finish" => arguments::finish(call).map(Command::Finish),
+        "replay" => arguments::simulated(call).map(Command::Replay),
+        "shrink" => arguments::simulated(call).map(Command::Shrink),
+        "stress" => stress::stress(call).map(Command::Stress),
+        "hunt" => stress::hunt(call).map(Command::Hunt),
+        "keep" => match (call.get(settings::NAME), &call.texts()?[..]) {
+            (Some(name), _) => Ok(Command::Keep(name)),
+            (None, [name]) => Ok(Command::Keep(name.clone())),
+            _ => Err(format!("keep needs one name, as in {MAKE} keep NAME=late-request")),
         },
-        Some("merge") => stress::merge(read(Some(Subcommand::Merge))?),
-        Some("watch") => {
-            let parsed = read(Some(Subcommand::Watch))?;
-            let part = parsed.get(options::PART)?;
-            if parsed.has(options::ONCE) {
-                return parsed.expect_no_words().map(|()| Command::WatchOnce(part));
-            }
-            Ok(Command::Watch(parsed.words()?, part))
+        "merge" => stress::merge(call),
+        "watch" if call.is_on(settings::ONCE) => {
+            without_words(Command::WatchOnce(arguments::common(call)?))
         }
-        Some("hint") => place::hint(read(Some(Subcommand::Hint))?),
-        Some("solution") => {
-            place::solution(read(Some(Subcommand::Solution))?).map(Command::Solution)
+        "watch" => selection(call).map(|(words, part)| Command::Watch(words, part)),
+        "hint" => place::hint(call),
+        "solution" => place::solution(call).map(Command::Solution),
+        "tasks" => selection(call).map(|(words, _)| Command::Tasks(words)),
+        "explain" => files::explain(call).map(Command::Explain),
+        "events" => files::events(call),
+        "log" => files::log(call),
+        "picture" => Ok(Command::Picture(files::shown_run(call)?, call.is_on(settings::OPEN))),
+        "next" => without_words(Command::Next),
+        "list" => without_words(Command::List),
+        "book" => without_words(Command::Book),
+        "upgrade" if call.is_given(settings::UPGRADED_DIR.row.name()) => {
+            Err(format!("run {MAKE} upgrade DIR=... in a newer clone of the kit"))
         }
-        Some("explain") => files::explain(parser).map(Command::Explain),
-        Some("events") => files::events(&read(Some(Subcommand::Events))?),
-        Some("log") => files::log(&read(Some(Subcommand::Log))?),
-        Some("tasks") => read(None)?.words().map(Command::Tasks),
-        Some("picture") => {
-            let parsed = read(Some(Subcommand::Picture))?;
-            Ok(Command::Picture(files::shown_run(&parsed)?, parsed.has(options::OPEN)))
-        }
-        Some("next") => without_arguments(parser, Command::Next),
-        Some("list") => without_arguments(parser, Command::List),
-        Some("book") => without_arguments(parser, Command::Book),
-        Some("upgrade") => without_arguments(parser, Command::Upgrade),
-        Some("linear") => Ok(Command::Linear(parser.raw_args()?.collect())),
-        Some("cluster") => Ok(Command::Cluster(parser.raw_args()?.collect())),
-        _ => Err(format!("no such command: {}", command.display()).into()),
+        "upgrade" => without_words(Command::Upgrade),
+        "linear" => Ok(Command::Linear(call.words.clone())),
+        "cluster" | "chaos" => Ok(Command::Cluster(arguments_of_cluster(call))),
+        "help" | "help-all" => Ok(Command::Help),
+        _ => Err(call.unknown()),
     }
 }
 
-fn without_arguments(mut parser: lexopt::Parser, command: Command) -> Result<Command, UsageError> {
-    ParsedArgs::read(&mut parser, None)?.expect_no_words().map(|()| command)
+/// Returns the words that select tests, and the part to which these must belong. Without such
+/// words, the part in a target selects all its tests.
+fn selection(call: &Call) -> Result<(Vec<String>, Option<String>), String> {
+    let words = call.texts()?;
+    let target = call.target.clone().unwrap_or_default();
+    let part = match call.command.name {
+        "mit" => return Ok((mits_targets::tests_of(&target, call.get(settings::RUN))?, None)),
+        "beyond" if call.part.is_none() => return Ok((vec![target], None)),
+        "beyond" => Some(target),
+        _ => call.part.clone(),
+    };
+    Ok(match part {
+        Some(part) if words.is_empty() => (vec![part], None),
+        _ => (words, part.or(call.get(settings::PART))),
+    })
+}
+
+/// The cluster is a program of its own, which can be installed without the runner.
+fn arguments_of_cluster(call: &Call) -> Vec<OsString> {
+    let mut words = call.words.clone();
+    if call.command.name == "chaos" {
+        let seconds = call.get(settings::CHAOS_TIME).map_or(60, |time| time.as_secs());
+        let chaos = ["--data=target/chaos", "--fresh", "--chaos", &format!("{seconds}s")];
+        words.extend(chaos.map(OsString::from));
+    }
+    words.extend(call.is_on(settings::FRESH).then(|| "--fresh".into()));
+    words.extend(call.get(settings::SPARE).map(|count| format!("--spare={count}").into()));
+    words
+}
+
+fn with_latest_followed(path: PathBuf) -> PathBuf {
+    through_latest(&path).unwrap_or(path)
 }
 
 /// Finds a request for help anywhere in the command line.
@@ -202,10 +222,6 @@ fn help(words: &[OsString]) -> Option<Command> {
     }
     // The checker of histories and the cluster print their own help.
     page(first).filter(|_| first != "linear" && first != "cluster" && others.iter().any(is_help))
-}
-
-fn usage_error<T>(what: &str) -> Result<T, UsageError> {
-    Err(what.into())
 }
 
 #[cfg(test)]

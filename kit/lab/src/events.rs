@@ -1,12 +1,12 @@
 //! `lab events`: summarizes a file of events and checks it against the paper's rules, as the test
 //! that wrote it did. It can also convert the file for another viewer.
 
-use crate::cli::ExportFormat;
 use crate::exit::{CommandError, Exit};
 use crate::report::console::Console;
 use crate::text::{printable, short, without_controls};
 use crate::user_files;
 use course::SortedMap;
+use course::settings::ExportFormat;
 use rules::{Groups, Violation};
 use std::fmt::Write;
 use std::path::Path;

@@ -1,7 +1,7 @@
 //! `lab explain FOLDER --json` prints the findings of a kept run for programs. The zoo measures the
 //! explanations with it.
 
-use crate::cli::ExplainArguments;
+use crate::arguments::ExplainArguments;
 use crate::exit::CommandError;
 use crate::findings::{KeptRun, lists_guesses};
 use course::Course;

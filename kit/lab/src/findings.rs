@@ -1,8 +1,7 @@
 //! Puts the findings of a failed run into words, and reads the evidence of a kept run.
 
 use crate::run::artifacts::OUTCOME_FILE;
-use crate::tasks::workspace;
-use course::{Run, SeedLog};
+use course::{Run, SeedLog, root};
 use explain::catalogue::Catalogue;
 use explain::{Detail, Evidence, Finding, Kind, Language};
 use std::path::{Path, PathBuf};
@@ -28,7 +27,7 @@ impl KeptRun {
         let is_skimmed = skimmed.is_some();
         let trace = skimmed.or_else(|| read_events(&path?));
         let trace = trace.filter(|trace| !trace.events.is_empty());
-        KeptRun { run, trace, is_skimmed, sources: workspace() }
+        KeptRun { run, trace, is_skimmed, sources: root().to_owned() }
     }
 
     /// Returns the run in this folder, if the test's process reported one.

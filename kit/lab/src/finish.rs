@@ -2,23 +2,21 @@
 
 mod stages;
 
-use crate::cli::TestArguments;
+use crate::arguments::TestArguments;
 use crate::exit::{CommandError, Exit};
-use crate::position::{Need, Position, current_part, part_named};
+use crate::position::{Need, Position, current_part};
 use crate::progress::{Finish, Last, Progress};
 use crate::report::console::Console;
 use crate::run::interrupt::Interrupt;
 use crate::run::reproduce::command_to_simulate;
 use crate::scenario_files::InvalidFile;
-use crate::select::SelectedTest;
-use crate::stress::code_version;
-use crate::tasks::{open, workspace};
+use crate::select::{SelectedTest, part_named, played_for};
+use crate::sources::code_of;
+use crate::tasks::open;
 use crate::text::counted;
 use crate::{grading, hunt, kept_runs, next, solution, test};
-use course::{Course, Part, RunVerdict, version};
+use course::{Course, Part, RunVerdict, root};
 use stages::{Stage, Work};
-
-pub use stages::with_earlier_parts;
 
 pub fn finish(
     course: &Course,
@@ -32,20 +30,6 @@ pub fn finish(
         }
     }
     Ok(Exit::Passed)
-}
-
-/// Identifies the code that a part runs: its own crate, and those that it is built on.
-pub fn code_of(part: &Part) -> String {
-    let crates = part.student_crates().into_iter();
-    let hashes = crates.map(|name| code_version::hash(&workspace().join(name)).unwrap_or_default());
-    format!("{} {}", version(), hashes.collect::<Vec<_>>().join(" "))
-}
-
-/// The part itself, and the other tests and scenarios that finishing it plays.
-pub fn played_for<'c>(course: &'c Course, part: &'c Part) -> impl Iterator<Item = &'c Part> {
-    let others =
-        [course.scenarios(part), course.examples(part), course.beyond(part), course.hunt(part)];
-    [part].into_iter().chain(others.into_iter().flatten())
 }
 
 /// Without words, this is the part that `lab next` is at.
@@ -101,7 +85,7 @@ fn finish_part(
         return Ok(Exit::Undecided);
     }
     Progress::set_finish(&kept_runs::folder()?, part, Finish::new(code, None));
-    print(&grading::all_warnings(&workspace()));
+    print(&grading::all_warnings(root()));
     print(&reminders);
     if let Some(command) = stages::further_search(&stages) {
         print(&format!("more  {command} tries scenarios that were not tried now\n"));
@@ -121,7 +105,7 @@ fn stop_at_unfinished_step(
     if position.lacks_unit_tests {
         print(next::WITHOUT_UNIT_TESTS);
     }
-    let tasks = open(&workspace()).iter().filter(|task| task.part == part.name).count();
+    let tasks = open(root()).iter().filter(|task| task.part == part.name).count();
     let (why, exit) = match position.need {
         _ if tasks > 0 => (format!("it has {}", counted(tasks, "open task")), Exit::Failed),
         Need::Compile(_) => (String::from("the code does not compile"), Exit::NotBuilt),

@@ -3,7 +3,7 @@
 //!
 //! A heading is followed by the id of its section, such as `<!-- hints -->`.
 
-use course::{Part, edition};
+use course::{Part, Point, StepRow, edition};
 use explain::Language;
 use std::env;
 
@@ -89,19 +89,28 @@ impl Page {
         points.iter().map(|point| strip_markdown(&point.text)).collect()
     }
 
-    /// Returns the numbers of the page's hints that belong to a step, and the step's own hint. The
-    /// bullet below the step has both, as in `Hints 1 and 2. Look at kill.`
-    pub fn hints_of_step(&self, number: usize) -> (Vec<usize>, String) {
-        let step = course::points(&self.text, "steps").into_iter().nth(number - 1);
-        let note = strip_markdown(&step.unwrap_or_default().note);
-        match note.split_once(['.', '。']) {
-            Some((list, own)) if list.starts_with("Hint") || list.starts_with("提示") => {
-                let numbers = list.split(|it: char| !it.is_ascii_digit()).flat_map(str::parse);
-                (numbers.collect(), own.trim().to_owned())
-            }
-            _ => (Vec::new(), note),
+    /// Returns the point with this number.
+    pub fn point(&self, section: &str, number: usize) -> Option<Point> {
+        course::points(&self.text, section).into_iter().find(|point| point.number == number)
+    }
+}
+
+/// Returns the words of a step, with its number. If the page lacks them, its places stand in.
+pub fn words_of_step(page: Option<&Page>, step: &StepRow) -> String {
+    match page.and_then(|page| page.point("steps", step.number)) {
+        Some(point) => strip_markdown(&point.text),
+        None => {
+            let names = [&step.tasks[..], &step.changes, &step.tests].concat().join(", ");
+            format!("{}. {names}. The guide has no words for this step.", step.number)
         }
     }
+}
+
+/// Returns the first sentence of a step, without its number.
+pub fn title_of_step(page: Option<&Page>, step: &StepRow) -> String {
+    let words = words_of_step(page, step);
+    let title = words.split(". ").nth(1).and_then(|text| text.split('。').next());
+    title.unwrap_or_default().trim_end_matches('.').to_owned()
 }
 
 /// Removes the Markdown markup from text. Only the text of a link remains.
@@ -142,13 +151,13 @@ fn each_page_has_the_hints_that_mistakes_name_in_both_languages() {
             for (id, mistake) in own {
                 assert!(mistake.hints.iter().all(|number| (1..=hints).contains(number)), "{id}");
             }
-            let mut of_steps = Vec::new();
-            for step in 1..=page.points("steps").len() {
-                let (numbers, own) = page.hints_of_step(step);
-                assert!(!numbers.is_empty() || !own.is_empty(), "{}, step {step}", page.path);
+            let steps = course::legacy::steps_on(&page.text);
+            for StepRow { number, hints: numbers, .. } in &steps {
+                let point = page.point("steps", *number).expect("the steps are in order");
+                assert!(!point.note.is_empty(), "{}, step {number}", page.path);
                 assert!(numbers.iter().all(|number| (1..=hints).contains(number)), "{}", page.path);
-                of_steps.push(numbers);
             }
+            let of_steps: Vec<Vec<usize>> = steps.into_iter().map(|step| step.hints).collect();
             (hints, of_steps)
         });
         assert_eq!(english, chinese, "{}", part.name);
@@ -162,4 +171,19 @@ fn marks_of_markdown_are_left_out() {
         "See the paper (5.2), `log[i]`"
     );
     assert_eq!(strip_markdown("[one](a) and [two](b)"), "one and two");
+}
+
+#[test]
+fn a_page_supplies_only_the_words_of_a_step() {
+    let part = &course::Course::load().parts[0];
+    let titles = |old, new| {
+        let mut page = Page::of(part).expect("2A has a page");
+        page.text = page.text.replace(old, new);
+        [0, 1].map(|at| title_of_step(Some(&page), &part.steps()[at]))
+    };
+    assert_eq!(titles("\n1. ", "\n- [x] 1. "), ["The deadline", "The ticker"]);
+    assert_eq!(
+        titles("\n1. ", "\nDone: "),
+        ["timing.rs, State::reset_election_timer", "The ticker"]
+    );
 }

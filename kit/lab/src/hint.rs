@@ -2,21 +2,21 @@
 //! hints of its part, and common mistakes. No level reveals anything from the next one. While a
 //! step needs work, the hints are those of that [`step`].
 
-use crate::cli::Place;
+use crate::arguments::Place;
 use crate::exit::{CommandError, Exit};
 use crate::findings::{KeptRun, run_in};
-use crate::guide::{Page, language_of_user};
+use crate::guide::{Page, language_of_user, words_of_step};
 use crate::kept_runs;
 use crate::position::{Position, current_part, failed_test};
 use crate::progress::Progress;
 use crate::report::terminal;
 use crate::run::artifacts::OUTCOME_FILE;
 use crate::select::{SelectedTest, select};
+use crate::sources::save_times;
 use crate::steps::{check_number, with_tasks};
-use crate::tasks::{Task, open, workspace};
+use crate::tasks::{Task, open};
 use crate::text::wrapped;
-use crate::watch::save_times;
-use course::{Cause, Course, MAKE, Part, Run, RunVerdict, Test};
+use course::{Cause, Course, MAKE, Part, Run, RunVerdict, Test, root};
 use explain::Language;
 use std::slice::from_ref;
 use textwrap::core::display_width;
@@ -44,7 +44,7 @@ pub fn of(
     }
     let position = Position::find(course, part)?;
     if let Some(step) = position.step() {
-        return Ok(step::hint(position.steps.part, step.number, level, language_of_user()));
+        return Ok(step::hint(position.steps.part, step.row.number, level, language_of_user()));
     }
     let progress = Progress::kept();
     let latest = kept_runs::latest_test_and_run().map(|(test, _)| test);
@@ -57,7 +57,7 @@ pub fn of(
 fn failure_since_last_save() -> Option<String> {
     let folder = kept_runs::latest().ok()?;
     let kept = folder.join(OUTCOME_FILE).metadata().ok()?.modified().ok()?;
-    let (saved, _) = save_times(&workspace()).into_iter().max()?;
+    let (saved, _) = save_times(root()).into_iter().max()?;
     let run = run_in(&folder)?;
     let is_meant = kept > saved && run.verdict.is_failure() && run.open_task().is_none();
     kept_runs::latest_test_and_run().map(|(test, _)| test).filter(|_| is_meant)
@@ -89,7 +89,7 @@ fn hint(
     let (text, next) = match level {
         1 => (
             test_description(page, part, test, language)
-                + &steps(&pages, &failure, &open(&workspace()), language),
+                + &steps(course, &failure, &open(root()), language),
             command(2, language.choose("shows the hints of this part", "显示这一部分的提示")),
         ),
         2 => (hints(page), command(3, language.choose("shows common mistakes", "显示常见错误"))),
@@ -128,13 +128,18 @@ fn test_description(page: &Page, part: &Part, test: &Test, language: Language) -
 }
 
 /// Returns the guide's step for the open task that the test reached, if it reached one.
-fn steps(pages: &[Page], failure: &Cause, open: &[Task], language: Language) -> String {
+fn steps(course: &Course, failure: &Cause, open: &[Task], language: Language) -> String {
     let reached = failure.value("part").zip(failure.value("task"));
     let is_reached = |task: &&Task| reached == Some((&task.part, &task.what));
     let Some(task) = open.iter().find(is_reached) else { return String::new() };
-    let steps = pages.iter().flat_map(|page| with_tasks(page, from_ref(task)).0);
-    let named = steps.filter(|step| !step.tasks.is_empty());
-    named.map(|step| paragraph(language.choose("step     ", "步骤     "), &step.text)).collect()
+    let mut text = String::new();
+    for part in course.parts.iter().filter(|part| part.name == task.part) {
+        for step in with_tasks(part, from_ref(task)).0.iter().filter(|it| !it.tasks.is_empty()) {
+            let words = words_of_step(Page::translated(part, language).as_ref(), &step.row);
+            text += &paragraph(language.choose("step     ", "步骤     "), &words);
+        }
+    }
+    text
 }
 
 fn hints(page: &Page) -> String {

@@ -7,7 +7,7 @@
 
 mod shrinker;
 
-use crate::cli::StressArguments;
+use crate::arguments::StressArguments;
 use crate::exit::{CommandError, Exit};
 use crate::progress::{Last, Progress};
 use crate::report::console::Console;
@@ -15,16 +15,16 @@ use crate::report::failure::{Failure, Lines};
 use crate::report::json_file::open_json;
 use crate::report::{stress as report, terminal};
 use crate::run::cargo::Cargo;
+use crate::run::event::RunEvent;
 use crate::run::profile::{Profile, first_scenarios};
 use crate::run::reproduce::command_to_reproduce;
 use crate::run::results::{Results, ShrunkScenario, TestResults};
-use crate::run::share::RunShare;
 use crate::scenario_files::LAST_SHRUNK_FILE;
-use crate::session::{BuildOutput, RunEvent, RunLoop, Session, selected};
-use crate::stress::{code_version, lock_folder, setup};
-use crate::tasks::workspace;
+use crate::session::{BuildOutput, RunLoop, Session, selected};
+use crate::sources::code_version;
+use crate::stress::{lock_folder, setup};
 use crate::text::counted;
-use course::{Course, MAKE, Run, RunVerdict};
+use course::{Course, MAKE, Run, RunShare, RunVerdict, root};
 use std::fs;
 use std::time::{Duration, Instant};
 
@@ -93,7 +93,7 @@ pub fn hunt(course: &Course, arguments: &StressArguments) -> Result<Exit, Comman
 fn optimize(session: &Session, built: &mut BuildOutput, code: &str) -> Result<(), CommandError> {
     let cargo = Cargo::new(&session.interrupt);
     let optimized = cargo.build_tests(&session.tests, Profile::Optimized, &built.artifacts);
-    if code_version::hash(&workspace())? != code {
+    if code_version::hash(root())? != code {
         eprintln!("NOTICE: your code has changed; the hunt goes on with the earlier, slower build");
     } else if session.interrupt.signal().is_none() {
         built.executables = optimized?;

@@ -1,7 +1,7 @@
 //! `lab log`: prints the log and the messages of a run in columns, one per server. The default is
 //! the run that failed last.
 
-use crate::cli::LogArguments;
+use crate::arguments::LogArguments;
 use crate::exit::{CommandError, Exit};
 use crate::kept_runs::folder;
 use crate::report::{color, terminal};
@@ -9,6 +9,7 @@ use crate::shown_run;
 use crate::step_notes;
 use crate::text::without_controls;
 use crate::user_files;
+use course::settings::{self, Invalid, Row};
 use course::{Course, SortedMap, SortedSet};
 use std::borrow::Cow;
 use std::fmt::Display;
@@ -23,10 +24,10 @@ use viewer::{Columns, Entry};
 mod follow;
 mod loops;
 
-pub fn log(course: &Course, arguments: &LogArguments) -> Result<Exit, CommandError> {
+pub fn log(course: &Course, arguments: LogArguments) -> Result<Exit, CommandError> {
     // If the reader closes the pipe (`lab log | head`), printing stops. This is not an error.
     let printed = match arguments.follow {
-        true => follow::follow(&folder()?, arguments),
+        true => follow::follow(&folder()?, &arguments),
         false => print(read(&shown_run::find(course, &arguments.run)?)?, arguments)?,
     };
     match printed {
@@ -152,7 +153,7 @@ fn is_server_name(word: &str) -> bool {
     })
 }
 
-fn print(log: Log, arguments: &LogArguments) -> Result<io::Result<()>, CommandError> {
+fn print(log: Log, mut arguments: LogArguments) -> Result<io::Result<()>, CommandError> {
     arguments.check(&log)?;
     // Entries after the failure only show how the servers are stopped.
     let failure = log.entries.iter().position(|entry| entry.topic == "violation");
@@ -208,33 +209,47 @@ impl LogArguments {
         asked.is_none_or(|asked| asked.iter().any(|asked| selects_server(name, asked)))
     }
 
-    /// Refuses what the log does not contain, because it is most likely a typo.
-    fn check(&self, log: &Log) -> Result<(), String> {
+    /// Refuses what the log does not contain, because it is most likely a typo. If it comes from
+    /// the environment, it is dropped instead.
+    fn check(&mut self, log: &Log) -> Result<(), String> {
         let found: SortedSet<&str> = log.entries.iter().map(|entry| entry.topic.as_str()).collect();
         let known =
             |topic: &str| topic == "all" || found.contains(topic) || TOPICS.contains(&topic);
         if let Some(unknown) = self.topics.iter().find(|topic| !known(topic)) {
-            let found: Vec<&str> = found.into_iter().collect();
-            return Err(format!("unknown topic {unknown:?}; the log has {}", found.join(", ")));
+            let found = found.into_iter().collect::<Vec<_>>().join(", ");
+            let problem = format!("unknown topic {unknown:?}; the log has {found}");
+            self.refuse(&settings::TOPICS.row, problem)?;
+            self.topics.clear();
         }
         if let Some(client) =
             self.client.filter(|_| !log.entries.iter().any(|it| self.has_client(it)))
         {
-            return Err(format!("the log has no client {client}"));
+            self.refuse(&settings::CLIENT.row, format!("the log has no client {client}"))?;
+            self.client = None;
         }
         if let Some(key) =
             self.key.as_ref().filter(|_| !log.entries.iter().any(|it| self.has_key(it)))
         {
-            return Err(format!("the log has no operation on the key {key:?}"));
+            let problem = format!("the log has no operation on the key {key:?}");
+            self.refuse(&settings::KEY.row, problem)?;
+            self.key = None;
         }
-        let servers = self.servers.iter().flatten();
         let is_there = |asked: &str| log.servers.iter().any(|name| selects_server(name, asked));
-        match servers.into_iter().find(|asked| !is_there(asked)) {
-            Some(asked) => {
-                Err(format!("unknown server {asked}; the log has {}", log.servers.join(", ")))
-            }
-            None => Ok(()),
+        if let Some(asked) = self.servers.iter().flatten().find(|asked| !is_there(asked)) {
+            let problem = format!("unknown server {asked}; the log has {}", log.servers.join(", "));
+            self.refuse(&settings::SERVERS.row, problem)?;
+            self.servers = None;
         }
+        Ok(())
+    }
+
+    fn refuse(&self, setting: &Row, problem: String) -> Result<(), String> {
+        if !self.inherited.contains(&setting.name()) {
+            return Err(problem);
+        }
+        Invalid::MustBe(String::from("something that this log contains"))
+            .report_as_ignored(setting.name());
+        Ok(())
     }
 
     /// Whether the entry belongs to the selected period, servers, client and key.

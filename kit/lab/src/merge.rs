@@ -8,9 +8,8 @@ use crate::report::json_file::open_json;
 use crate::report::table::table;
 use crate::report::{stress as report, terminal};
 use crate::run::results::{Results, RunSetup, TestResults};
-use crate::run::share::RunShare;
 use crate::text::printable;
-use course::{MAKE, Mode};
+use course::{MAKE, Mode, RunShare};
 use std::path::{Path, PathBuf};
 
 const MAX_LISTED_SHARES: usize = 20;

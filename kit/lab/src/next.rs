@@ -2,13 +2,16 @@
 
 mod step_advice;
 
+pub use step_advice::step_of_test;
+
 use crate::guide::Page;
-use crate::position::{Need, Position, failed_test, first_not_done, need_in, parts_of};
+use crate::position::{Need, Position, failed_test, first_not_done, need_in};
 use crate::progress::{Last, Progress};
 use crate::report::terminal;
-use crate::tasks::{Task, crates_with_stale_allow, open, workspace};
+use crate::select::parts_of;
+use crate::tasks::{Task, crates_with_stale_allow, open};
 use crate::text::{counted, printable, wrapped};
-use course::{Course, MAKE, Part};
+use course::{Course, MAKE, Part, root};
 
 const INDENT: &str = "      ";
 
@@ -16,17 +19,17 @@ pub const WITHOUT_UNIT_TESTS: &str =
     "note  the unit tests do not compile, so they are left out: adapt or delete them\n";
 
 pub fn next(course: &Course, position: &Position) -> String {
-    let workspace = workspace();
-    let open = open(&workspace);
+    let workspace = root();
+    let open = open(workspace);
     let mut text = overview(course, position, &Progress::kept(), &open);
     let name = position.part.student_crate();
     let has_passed = matches!(position.need, Need::Finish | Need::Nothing);
-    if has_passed && crates_with_stale_allow(&workspace, &open).contains(&name) {
+    if has_passed && crates_with_stale_allow(workspace, &open).contains(&name) {
         let what = format!("{name} has no tasks left: delete #![allow(unused, ...)] in its lib.rs");
         text +=
             &(paragraph("also  ", &what) + &ways(&[("cargo clippy", "then lists unused code")]));
     }
-    text + &crate::grading::all_warnings(&workspace)
+    text + &crate::grading::all_warnings(workspace)
 }
 
 fn overview(course: &Course, position: &Position, progress: &Progress, open: &[Task]) -> String {
@@ -70,7 +73,9 @@ pub fn advice(position: &Position, progress: &Progress) -> String {
     let finish = format!("{MAKE} finish-{name}");
     let (what, rest) = match &position.need {
         Need::Step(number) => return step_advice::describe(&position.steps, *number),
-        Need::Fix(test) => return failure_advice("next  ", test, progress),
+        Need::Fix(test) => {
+            return failure_advice("next  ", test, progress) + &step_of_test(position.part, test);
+        }
         Need::Compile(step) => {
             let step = step.map(|number| format!(", step {number}")).unwrap_or_default();
             (format!("{name}{step}: fix the compiler's errors above"), String::new())
@@ -81,11 +86,13 @@ pub fn advice(position: &Position, progress: &Progress) -> String {
         ),
         Need::Tests => (
             format!("{name}, {}", position.part.title),
-            ways(&[(&format!("{MAKE} watch"), "runs its tests"), (&page, "explains the part")]),
+            ways(&[(&format!("{MAKE} watch"), "runs its tests"), (&page, "explains the part")])
+                + &step_advice::left_over(position),
         ),
         Need::Finish => (
             format!("{name} passes, but a few runs find few bugs"),
-            ways(&[(&finish, "looks for rare bugs, and says whether the part is done")]),
+            ways(&[(&finish, "looks for rare bugs, and says whether the part is done")])
+                + &step_advice::left_over(position),
         ),
         Need::Nothing => (
             String::from("everything is done"),

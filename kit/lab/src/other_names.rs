@@ -3,8 +3,8 @@
 
 use crate::progress::{Last, Progress};
 use crate::select::is_known;
-use crate::tasks::{open, workspace};
-use course::{Course, Part, SortedSet, Test, meaning_at_mit, our_part};
+use crate::tasks::open;
+use course::{Course, Part, SortedSet, Test, meaning_at_mit, our_part, root};
 
 /// Translates the words that name parts or tests. The notices go to standard error, to keep them
 /// out of the results.
@@ -17,6 +17,11 @@ pub fn translate(course: &Course, words: Vec<&mut String>) -> Result<(), String>
         notice.iter().for_each(|notice| eprintln!("NOTICE: {notice}"));
     }
     Ok(())
+}
+
+/// Whether a word names a part or a test, here or in another course.
+pub fn has_meaning(course: &Course, word: &str) -> bool {
+    is_known(course, word) || replace(course, &mut word.to_owned()) != Ok(None)
 }
 
 /// Whether a word means something here. A scenario such as `3C-bug` does not hide the part 3C.
@@ -66,7 +71,7 @@ impl Standing {
         let passed = course.tests().filter(|(_, it)| progress.of(&it.name) == Some(&Last::Passed));
         Standing {
             passed: passed.map(|(part, _)| part.name.clone()).collect(),
-            open: open(&workspace()).into_iter().map(|task| task.part).collect(),
+            open: open(root()).into_iter().map(|task| task.part).collect(),
         }
     }
 

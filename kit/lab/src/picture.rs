@@ -6,12 +6,10 @@ mod commentary;
 use crate::exit::{CommandError, Exit};
 use crate::findings::{KeptRun, run_in};
 use crate::other_programs::Program;
-use crate::report::failure::Failure;
 use crate::run::origin::Origin;
 use crate::step_notes;
-use crate::tasks::workspace;
 use crate::user_files;
-use course::{Course, Run, RunVerdict};
+use course::{Course, Run, RunVerdict, Test, root};
 use explain::Finding;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -40,7 +38,7 @@ pub fn picture(course: &Course, path: &Path) -> Result<PathBuf, CommandError> {
     let origin = Origin::read(course, folder);
     // The lines of other code would be the wrong ones, and no source is found below a file.
     let is_current = origin.as_ref().is_some_and(|origin| origin.has_same_code);
-    let sources = if is_current { workspace() } else { folder.join(trace::file::NAME) };
+    let sources = if is_current { root().to_owned() } else { folder.join(trace::file::NAME) };
     if let Some(run) = run_in(folder) {
         let mut findings = Vec::new();
         if run.verdict != RunVerdict::Pass {
@@ -57,11 +55,16 @@ pub fn picture(course: &Course, path: &Path) -> Result<PathBuf, CommandError> {
 }
 
 /// Draws a failure that has just happened into its folder. Returns the path of the page.
-pub fn draw(folder: &Path, failure: &Failure, findings: &[Finding]) -> Result<PathBuf, String> {
-    let origin = Origin::current(failure.selected.test);
-    let commentary = commentary::of(Some(&origin), failure.run, findings);
+pub fn draw(
+    folder: &Path,
+    test: &Test,
+    run: &Run,
+    findings: &[Finding],
+) -> Result<PathBuf, String> {
+    let origin = Origin::current(test);
+    let commentary = commentary::of(Some(&origin), run, findings);
     let picture = Picture { commentary, ..Picture::read(folder)? };
-    write(picture, folder, &workspace()).map_err(|error| error.message)
+    write(picture, folder, root()).map_err(|error| error.message)
 }
 
 fn write(mut picture: Picture, source: &Path, sources: &Path) -> Result<PathBuf, CommandError> {

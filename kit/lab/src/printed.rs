@@ -1,7 +1,7 @@
 //! The lines that a solution has printed: shown after the tests with `--nocapture`, and otherwise
 //! only mentioned.
 
-use crate::cli::TestArguments;
+use crate::arguments::TestArguments;
 use crate::run::artifacts::LOG_FILE;
 use crate::run::results::Results;
 use crate::text::{counted, printable, without_controls};

@@ -1,15 +1,14 @@
 //! Stores the latest result of each test in `target/lab/progress.json`, for `lab next` and `lab
 //! hint`.
 
-use crate::finish::code_of;
 use crate::kept_runs;
 use crate::report::failures;
 use crate::report::json_file::JsonFile;
 use crate::run::reproduce::command_to_reproduce;
 use crate::run::results::Results;
 use crate::select::SelectedTest;
-use crate::tasks::workspace;
-use course::{Cause, MAKE, Mode, Part, Run, RunVerdict, edition, legacy};
+use crate::sources::code_of;
+use course::{Cause, MAKE, Mode, Part, Run, RunVerdict, edition, legacy, root};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::fs;
@@ -23,11 +22,11 @@ const FORMAT_VERSION: u64 = 1;
 /// Returns the file in `target/lab`. If several trees share a target folder outside of them, each
 /// has its own file.
 fn file(folder: &Path) -> PathBuf {
-    let tree = workspace();
-    if labos::files::canonical(folder).is_ok_and(|folder| folder.starts_with(&tree)) {
+    let tree = root();
+    if labos::files::canonical(folder).is_ok_and(|folder| folder.starts_with(tree)) {
         return folder.join("progress.json");
     }
-    folder.join(format!("progress{}.json", labos::files::as_name(&tree)))
+    folder.join(format!("progress{}.json", labos::files::as_name(tree)))
 }
 
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]

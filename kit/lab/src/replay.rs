@@ -7,7 +7,7 @@ mod recorded;
 
 pub use recorded::replay_and_keep;
 
-use crate::cli::TestArguments;
+use crate::arguments::TestArguments;
 use crate::exit::{CommandError, Exit};
 use crate::kept_runs;
 use crate::progress::Progress;

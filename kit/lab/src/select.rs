@@ -30,6 +30,36 @@ pub fn select<'c>(
     Ok(selected.map(|(part, test)| SelectedTest { part, test }).collect())
 }
 
+/// Returns the one part of the course that a word names.
+pub fn part_named<'c>(course: &'c Course, word: &str) -> Result<&'c Part, String> {
+    match course.parts_named(word)[..] {
+        [part] if !part.is_beyond() => Ok(part),
+        _ => {
+            let names: Vec<&str> = parts_of(course).map(|part| part.name.as_str()).collect();
+            Err(format!("no part is called {word:?}\nparts  {}", names.join(" ")))
+        }
+    }
+}
+
+/// The parts of the course itself.
+pub fn parts_of(course: &Course) -> impl Iterator<Item = &Part> {
+    course.parts.iter().filter(|part| !part.is_beyond())
+}
+
+/// The part itself, and the other tests and scenarios that finishing it plays.
+pub fn played_for<'c>(course: &'c Course, part: &'c Part) -> impl Iterator<Item = &'c Part> {
+    let others =
+        [course.scenarios(part), course.examples(part), course.beyond(part), course.hunt(part)];
+    [part].into_iter().chain(others.into_iter().flatten())
+}
+
+/// The part, and the earlier ones in the same crate, because work on it may have broken them.
+pub fn with_earlier_parts<'c>(course: &'c Course, part: &'c Part) -> Vec<&'c Part> {
+    let earlier = course.parts.iter().take_while(|it| it.name != part.name);
+    let earlier = earlier.filter(|it| !it.is_beyond() && it.package == part.package);
+    earlier.chain([part]).collect()
+}
+
 /// Refuses tests that do not belong to a part or lab: `make test-3A TEST=figure_8_2c` contradicts
 /// itself.
 pub fn check_all_in_part(

@@ -4,9 +4,9 @@
 mod run_loop;
 mod seed_order;
 
-pub use run_loop::{RunEvent, RunLoop};
+pub use run_loop::RunLoop;
 
-use crate::cli::TestArguments;
+use crate::arguments::TestArguments;
 use crate::exit::CommandError;
 use crate::log_topics;
 use crate::report::screen::Screen;
@@ -21,8 +21,7 @@ use crate::run::runner::{Runner, draw_seed};
 use crate::run::schedule::default_jobs;
 use crate::run::verdict::TestLimits;
 use crate::select::{SelectedTest, check_all_in_part, runnable_in_processes, select};
-use crate::tasks::workspace;
-use course::{Course, Mode, Part, Run, Seeds};
+use course::{Course, Mode, Part, Run, Seeds, root};
 use std::sync::Mutex;
 use std::thread::available_parallelism;
 
@@ -101,7 +100,7 @@ impl<'s> Session<'s> {
     /// Checks the topics in `LOG`, then builds the test binaries.
     pub fn build(&self, profile: Profile) -> Result<BuildOutput, CommandError> {
         if let Some(filter) = &self.arguments.request.log_filter {
-            log_topics::check(filter, &workspace())?;
+            log_topics::check(filter, root())?;
         }
         let cargo = Cargo::new(&self.interrupt);
         let mut artifacts = cargo.open_artifacts()?;

@@ -2,7 +2,7 @@
 //! or that passed with older code, it is simulated first.
 //! A run on real threads is replayed first, unless that has happened.
 
-use crate::cli::{self, Command, ShownRun, TestArguments};
+use crate::arguments::{ShownRun, TestArguments};
 use crate::exit::CommandError;
 use crate::findings::run_in;
 use crate::kept_runs;
@@ -11,57 +11,55 @@ use crate::replay::{replay_and_keep, simulate_and_keep};
 use crate::run::artifacts::RECORD_FILE;
 use crate::run::origin::Origin;
 use crate::select::{is_known, select};
-use course::{Course, MAKE, RecordFile, RunVerdict};
-use std::ffi::OsString;
+use course::{Course, MAKE, Mode, RecordFile, RunVerdict, Seeds, TestRequest};
 use std::path::{Path, PathBuf};
 
 /// Returns the file or the folder to show.
-pub fn find(course: &Course, run: &ShownRun) -> Result<PathBuf, CommandError> {
-    let mut found = find_kept(course, run)?;
+pub fn find(course: &Course, shown: &ShownRun) -> Result<PathBuf, CommandError> {
+    let mut found = find_kept(course, shown)?;
     if let Some(origin) = Origin::read(course, &found)
         && let Some(warning) = origin.warning()
     {
         // A failure stays, because the same seed may not fail again.
-        let is_named = run.name.as_ref() == Some(&found);
+        let is_named = shown.name.as_ref() == Some(&found);
         match run_in(&found).filter(|run| run.verdict == RunVerdict::Pass && !is_named) {
-            Some(run) => found = simulate(course, &origin.test.name, run.seed)?,
+            Some(run) => found = simulate(course, shown, &origin.test.name, run.seed)?,
             None => eprintln!("NOTICE: {warning}"),
         }
     }
     if RecordFile::is_record(&found) {
-        return replay(course, &found);
+        return replay(course, shown, &found);
     }
     let record = found.join(RECORD_FILE);
     // Only a replay writes the states.
     if !record.is_file() || found.join(trace::states::file::NAME).exists() {
         return Ok(found);
     }
-    Ok(replay(course, &record).unwrap_or_else(|error| {
+    Ok(replay(course, shown, &record).unwrap_or_else(|error| {
         eprintln!("warning: showing only what the run itself has kept: {}", error.message);
         found
     }))
 }
 
-fn replay(course: &Course, record: &Path) -> Result<PathBuf, CommandError> {
+fn replay(course: &Course, shown: &ShownRun, record: &Path) -> Result<PathBuf, CommandError> {
     eprintln!("replaying the record of this run, to get its whole log");
-    replay_and_keep(course, &arguments_of_replay(&[])?, record)
+    replay_and_keep(course, &arguments_of_replay(shown, None), record)
 }
 
-fn arguments_of_replay(words: &[&str]) -> Result<TestArguments, CommandError> {
-    let words = ["replay"].iter().chain(words).map(OsString::from);
-    match cli::parse(words).map_err(|wrong| wrong.to_string())? {
-        Command::Replay(arguments) => Ok(arguments),
-        other => unreachable!("{other:?} is not a replay"),
-    }
+fn arguments_of_replay(shown: &ShownRun, seed: Option<u64>) -> TestArguments {
+    let seeds = seed.map(Seeds::one);
+    let request = TestRequest { mode: Mode::Sim, seeds, ..shown.request.clone() };
+    TestArguments { request, seed, ..TestArguments::default() }
 }
 
-fn find_kept(course: &Course, ShownRun { name, seed }: &ShownRun) -> Result<PathBuf, CommandError> {
+fn find_kept(course: &Course, shown: &ShownRun) -> Result<PathBuf, CommandError> {
+    let ShownRun { name, seed, .. } = shown;
     let word = match (name, seed) {
         (None, None) => {
             let latest = kept_runs::latest();
             return match Progress::kept().last_pass {
                 Some((test, seed)) if latest.is_err() && course.test(&test).is_some() => {
-                    simulate(course, &test, seed)
+                    simulate(course, shown, &test, seed)
                 }
                 _ => latest,
             };
@@ -93,10 +91,19 @@ fn find_kept(course: &Course, ShownRun { name, seed }: &ShownRun) -> Result<Path
         Some(seed) => kept_runs::with_seed(test, *seed),
         None => kept_runs::newest(test, "log.txt").map(|log| log.with_file_name("")),
     };
-    kept.map_or_else(|| simulate(course, test, seed.unwrap_or(0)), Ok)
+    kept.map_or_else(|| simulate(course, shown, test, seed.unwrap_or(0)), Ok)
 }
 
-fn simulate(course: &Course, test: &str, seed: u64) -> Result<PathBuf, CommandError> {
+fn simulate(
+    course: &Course,
+    shown: &ShownRun,
+    test: &str,
+    seed: u64,
+) -> Result<PathBuf, CommandError> {
     eprintln!("simulating {test} with seed {seed}, because no current run is kept");
-    simulate_and_keep(course, &arguments_of_replay(&[test, &format!("--seed={seed}")])?)
+    let selectors = vec![test.to_owned()];
+    simulate_and_keep(
+        course,
+        &TestArguments { selectors, ..arguments_of_replay(shown, Some(seed)) },
+    )
 }

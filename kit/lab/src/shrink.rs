@@ -2,7 +2,7 @@
 //! (`kit/harness/src/graded/shrink.rs`). The runner then simulates that run again, with its log,
 //! and keeps it with the nearest run that passes.
 
-use crate::cli::TestArguments;
+use crate::arguments::TestArguments;
 use crate::exit::{CommandError, Exit};
 use crate::replay::{SHRUNK_FILE, matching_kept_choices};
 use crate::report::console::Console;

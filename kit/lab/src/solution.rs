@@ -1,13 +1,11 @@
 //! `lab solution`: prints the reference's code for a step or a part. It changes no file.
 
-use crate::cli::Place;
+use crate::arguments::Place;
 use crate::exit::CommandError;
-use crate::guide::Page;
 use crate::position::{Position, current_part};
 use crate::report::terminal;
 use crate::steps::check_number;
-use crate::tasks::workspace;
-use course::{Course, MAKE, Part, Piece, Solutions, sorted};
+use course::{Course, MAKE, Part, Piece, Solutions, root, sorted};
 use std::fs;
 
 pub fn solution(course: &Course, place: &Place) -> Result<String, CommandError> {
@@ -21,7 +19,7 @@ pub fn solution(course: &Course, place: &Place) -> Result<String, CommandError> 
             let position = Position::find(course, part)?;
             // The code of an earlier part's step would undo the work on this part.
             let is_of_part = position.steps.part.name == part.name;
-            position.step().map(|step| step.number).filter(|_| is_of_part)
+            position.step().map(|step| step.row.number).filter(|_| is_of_part)
         }
     };
     let mut pieces = solutions.pieces;
@@ -38,17 +36,17 @@ pub fn where_to_compare(part: &Part) -> String {
 }
 
 pub fn is_available() -> bool {
-    workspace().join(Solutions::FILE).exists()
+    root().join(Solutions::FILE).exists()
 }
 
 fn read() -> Result<Solutions, String> {
     let file = Solutions::FILE;
     if is_available() {
-        let bytes = fs::read(workspace().join(file)).unwrap_or_default();
+        let bytes = fs::read(root().join(file)).unwrap_or_default();
         let advice = format!("run {MAKE} upgrade DIR=... in a clone of the kit");
         return Solutions::decode(&bytes).ok_or(format!("{file} is damaged: {advice}"));
     }
-    Err(match workspace().join("staff").is_dir() {
+    Err(match root().join("staff").is_dir() {
         true => format!(
             "this tree is the reference itself; to do the labs, run {MAKE} learn DIR=../my-raft"
         ),
@@ -75,7 +73,7 @@ fn describe(part: &Part, step: Option<usize>, pieces: &[Piece]) -> String {
     let mut text =
         section(&format!("What {title} needs from elsewhere in the reference"), &helpers);
     text += &section(&format!("The reference's code for {title}"), &own);
-    if Page::of(part).is_none_or(|page| page.points("steps").is_empty()) {
+    if part.steps().is_empty() {
         text += "// It fills in the guided skeleton, which your clone of the kit contains.\n";
     } else if !helpers.is_empty() && !own.is_empty() {
         text += "// It uses the code further up. Copy that too, or use your own instead.\n";
@@ -101,6 +99,6 @@ fn section(heading: &str, pieces: &[&Piece]) -> String {
 /// Whether the learner has copied this piece already.
 fn is_in_tree(piece: &Piece) -> bool {
     let without_layout = |text: &str| text.replace([' ', '\t', '\r', '\n', ','], "");
-    let source = fs::read_to_string(workspace().join(&piece.file)).unwrap_or_default();
+    let source = fs::read_to_string(root().join(&piece.file)).unwrap_or_default();
     without_layout(&source).contains(&without_layout(&piece.code))
 }

@@ -3,10 +3,10 @@
 use crate::findings::run_in;
 use course::SortedMap;
 use explain::{Observed, Solution};
-use rules::steps::{Judgement, judge};
 use std::cell::RefCell;
 use std::path::Path;
 use std::rc::Rc;
+use step_rules::{Judgement, judge};
 use trace::Entries as _;
 use trace::file::AnnotatedTrace;
 use trace::states::{Record, State, Step, Variable};

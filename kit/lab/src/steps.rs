@@ -1,19 +1,16 @@
 //! The steps in which the guide builds a part in the guided handout, and the verdict on each.
 //!
-//! A part's page numbers the steps. An open task belongs to the first step that names it, and the
-//! unit test `steps::part_2a::step_3_...` belongs to step 3 of 2A. The pages of a bare handout have
-//! no steps.
+//! The course's table has the steps. An open task belongs to the first step that names its place,
+//! and the unit test `steps::part_2a::step_3_...` belongs to step 3 of 2A.
 
-use crate::guide::Page;
+use crate::run::unit_tests::UnitFailure;
 use crate::tasks::Task;
-use course::Part;
+use course::{Part, StepRow};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Step {
-    /// The number, from 1.
-    pub number: usize,
-    /// The step as the page has it, with its number.
-    pub text: String,
+    pub row: StepRow,
+    /// Its open tasks.
     pub tasks: Vec<Task>,
 }
 
@@ -30,21 +27,13 @@ pub enum Verdict {
     Fails(UnitFailure),
 }
 
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct UnitFailure {
-    pub test: String,
-    /// What the test printed about its failure.
-    pub output: String,
-}
-
-/// Returns the steps of a page with their open tasks, and the part's tasks that no step names.
-pub fn with_tasks(page: &Page, open: &[Task]) -> (Vec<Step>, Vec<Task>) {
-    let step = |(text, number)| Step { number, text, tasks: Vec::new() };
-    let mut steps: Vec<Step> = page.points("steps").into_iter().zip(1..).map(step).collect();
+/// Returns the steps of a part with their open tasks, and the part's tasks that no step names.
+pub fn with_tasks(part: &Part, open: &[Task]) -> (Vec<Step>, Vec<Task>) {
+    let step = |row| Step { row, tasks: Vec::new() };
+    let mut steps: Vec<Step> = part.steps().into_iter().map(step).collect();
     let mut others = Vec::new();
-    for task in open.iter().filter(|task| task.part == page.part) {
-        let naming =
-            |name: &String| steps.iter().position(|it| it.text.contains(&format!("`{name}`")));
+    for task in open.iter().filter(|task| task.part == part.name) {
+        let naming = |name: &String| steps.iter().position(|it| it.row.has_place(name));
         match task.names.iter().find_map(naming) {
             Some(at) => steps[at].tasks.push(task.clone()),
             None => others.push(task.clone()),
@@ -53,12 +42,9 @@ pub fn with_tasks(page: &Page, open: &[Task]) -> (Vec<Step>, Vec<Task>) {
     (steps, others)
 }
 
-impl Step {
-    /// Returns the step's first sentence, without its number.
-    pub fn title(&self) -> &str {
-        let text = self.text.split_once(". ").map_or(self.text.as_str(), |(_, text)| text);
-        text.split_once(". ").map_or(text, |(title, _)| title).trim_end_matches('.')
-    }
+/// Returns the step that a graded test judges, if there is one.
+pub fn judged_by(part: &Part, test: &str) -> Option<StepRow> {
+    part.steps().into_iter().find(|step| step.tests.iter().any(|name| name == test))
 }
 
 /// Returns the beginning of the names of a step's unit tests.
@@ -94,7 +80,7 @@ impl Verdict {
 /// Refuses the number of a step that a part does not have.
 pub fn check_number(part: &Part, number: usize) -> Result<(), String> {
     let name = &part.name;
-    match Page::of(part).map_or(0, |page| page.points("steps").len()) {
+    match part.steps().len() {
         0 => Err(format!("{name} has no steps in this tree: leave STEP out")),
         count if (1..=count).contains(&number) => Ok(()),
         count => Err(format!("{name} has no step {number}; its steps are 1 to {count}")),
@@ -122,7 +108,7 @@ fn verdict_on(steps: &[Step], mut results: Vec<Option<UnitFailure>>) -> Verdict 
     for failure in results.into_iter().flatten() {
         let is_reached = |task: &Task| failure.has_reached(task);
         match steps.iter().find(|it| it.tasks.iter().any(is_reached)) {
-            Some(later) => verdict = Verdict::WaitsFor(later.number),
+            Some(later) => verdict = Verdict::WaitsFor(later.row.number),
             None => return Verdict::Fails(failure),
         }
     }
@@ -140,7 +126,7 @@ mod tests {
     }
 
     fn steps_of_2a(open: &[Task]) -> (Vec<Step>, Vec<Task>) {
-        with_tasks(&Page::of(&Course::load().parts[0]).expect("2A has a page"), open)
+        with_tasks(&Course::load().parts[0], open)
     }
 
     #[test]
@@ -154,7 +140,7 @@ mod tests {
         let heartbeats = [task(&["State::next_message", "next_message"], "step 2 begins it")];
         assert_eq!(steps_of_2a(&heartbeats).0[7].tasks, heartbeats);
         assert_eq!((&steps[8].tasks[..], &steps[0].tasks[..]), (&open[..1], &open[1..2]));
-        assert_eq!((others, steps[0].title()), (open[2..].to_vec(), "The deadline"));
+        assert_eq!(others, open[2..]);
     }
 
     #[test]
@@ -163,7 +149,7 @@ mod tests {
         let (steps, _) = steps_of_2a(&open);
         let failure = |output: &str| UnitFailure { test: "it".into(), output: output.into() };
         let verdicts = |third: &str| {
-            judge(&steps, |step| match step.number {
+            judge(&steps, |step| match step.row.number {
                 1 => vec![None, None],
                 3 => vec![None, Some(failure(third))],
                 _ => Vec::new(),

@@ -5,22 +5,28 @@
 //! some crates with smaller ones ([`RESTRICTED`]). [`check`] predicts all of this from the tokens
 //! of the sources, without a second build. If the tokens do not show what a name refers to, it
 //! reports nothing, so it may miss a path that a macro puts together.
+//!
+//! The runner reads a solution's files ([`library`]) and open tasks ([`tasks_in`]) in the same way.
 
 #![forbid(unsafe_code)]
 
 mod files;
+mod library;
 mod names;
 mod originals;
 mod scan;
 mod solution;
 mod statics;
+mod tasks;
 mod tokens;
 
 pub use files::{MAX_SOURCE_BYTES, MAX_SOURCE_FILES, is_source};
+pub use library::{Source, library};
 pub use names::{RESTRICTED, Restricted};
 pub use originals::{Originals, record_originals};
 pub use solution::check;
 pub use statics::statics;
+pub use tasks::{Task, tasks_in};
 pub use tokens::{Unreadable, tokens};
 
 use std::path::PathBuf;

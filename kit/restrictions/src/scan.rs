@@ -10,6 +10,19 @@ use std::path::{Path, PathBuf};
 const TRUE_CONDITIONS: [&str; 4] =
     ["cfg(not(test))", "cfg(debug_assertions)", "cfg(unix)", "cfg(target_os=\"linux\")"];
 
+/// The starts of the conditions that certainly do not hold in a library.
+const FALSE_CONDITIONS: [&str; 5] =
+    ["test", "cfg(test)", "cfg(all(test,", "cfg(any())", "cfg(false)"];
+
+/// What to assume about code under any other condition.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum InDoubt {
+    /// A warning must not accuse code that is never compiled.
+    Skip,
+    /// An open task must not be overlooked.
+    Read,
+}
+
 /// The words after which a name is declared.
 const DECLARING_WORDS: [&str; 6] = ["enum", "fn", "mod", "struct", "trait", "type"];
 
@@ -50,7 +63,7 @@ struct Folders {
 }
 
 /// Scans a file whose submodules are in the folder `modules`.
-pub fn scan(file: &Path, modules: &Path, stream: TokenStream) -> Scanned {
+pub fn scan(file: &Path, modules: &Path, stream: TokenStream, doubt: InDoubt) -> Scanned {
     let folder = file.parent().unwrap_or(file);
     let mut scanned = Scanned::default();
     let mut open = vec![(stream, Folders { of_modules: modules.into(), of_paths: folder.into() })];
@@ -59,7 +72,7 @@ pub fn scan(file: &Path, modules: &Path, stream: TokenStream) -> Scanned {
         let (mut place, mut path_attribute) = (0, None);
         while place < tokens.len() {
             let (before, rest) = tokens.split_at(place);
-            if let Some(length) = skipped_length(rest) {
+            if let Some(length) = skipped_length(rest, doubt) {
                 (place, path_attribute) = (place + length, None);
                 continue;
             }
@@ -223,14 +236,20 @@ fn path_in(attribute: TokenStream) -> Option<String> {
 }
 
 /// If code begins here that grading may not compile, returns how many tokens it has.
-fn skipped_length(tokens: &[TokenTree]) -> Option<usize> {
+pub fn skipped_length(tokens: &[TokenTree], doubt: InDoubt) -> Option<usize> {
     let (attribute, is_inner) = match tokens {
         [sign, Group(attribute), ..] if is_punctuation(sign, '#') => (attribute, false),
         [sign, _, Group(attribute), ..] if is_punctuation(sign, '#') => (attribute, true),
         _ => return None,
     };
     let first = attribute.stream().into_iter().next()?;
-    let is_true = || TRUE_CONDITIONS.contains(&&*attribute.stream().to_string().replace(' ', ""));
+    let is_true = || {
+        let condition = attribute.stream().to_string().replace(' ', "");
+        match doubt {
+            InDoubt::Skip => TRUE_CONDITIONS.contains(&&*condition),
+            InDoubt::Read => !FALSE_CONDITIONS.iter().any(|start| condition.starts_with(start)),
+        }
+    };
     if is_word(&first, &["cfg_attr"]) {
         return Some(2 + usize::from(is_inner));
     }

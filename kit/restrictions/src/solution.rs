@@ -1,10 +1,11 @@
 //! Checks a whole solution: its files, its manifests, and the code that each library consists of.
 
-use crate::files::{check_files, is_source};
+use crate::files::check_files;
+use crate::library::read_library;
 use crate::names::hidden_paths;
 use crate::originals::changed_originals;
-use crate::scan::{Included, Scanned, scan};
-use crate::{Finding, Problem, Unreadable, statics, tokens};
+use crate::scan::{InDoubt, Scanned};
+use crate::{Finding, Problem, Unreadable, statics};
 use course::{added_dependencies, student_crates};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -43,27 +44,17 @@ fn scan_library(
     name: &str,
     findings: &mut Vec<Finding>,
 ) -> BTreeMap<PathBuf, Scanned> {
-    let sources = Path::new(name).join("src");
-    let (mut files, mut open) = (BTreeMap::new(), vec![(sources.join("lib.rs"), sources)]);
-    while let Some((file, modules)) = open.pop() {
-        if files.contains_key(&file) {
-            continue;
-        }
-        let stream = tokens(&fs::read(root.join(&file)).unwrap_or_default());
-        if matches!(stream, Err(Unreadable::Script)) {
+    let mut files = BTreeMap::new();
+    for (file, source) in read_library(root, name, InDoubt::Skip) {
+        if matches!(source.tokens, Err(Unreadable::Script)) {
             findings.push(at(&file, 1, Problem::Script));
         }
-        let stream = stream.unwrap_or_default();
-        findings.extend(statics(stream.clone()).iter().map(|it| at(&file, *it, Problem::Static)));
-        let scanned = scan(&file, &modules, stream);
-        for Included { line, places } in &scanned.included {
-            match places.iter().find(|(path, _)| root.join(path).is_file()).cloned() {
-                Some((path, modules)) if is_source(&path) => open.push((path, modules)),
-                Some((path, _)) => findings.push(at(&file, *line, Problem::Includes(path))),
-                None => {}
-            }
+        let Ok(tokens) = source.tokens else { continue };
+        findings.extend(statics(tokens).iter().map(|line| at(&file, *line, Problem::Static)));
+        for (line, path) in source.other_files {
+            findings.push(at(&file, line, Problem::Includes(path)));
         }
-        files.insert(file, scanned);
+        files.insert(file, source.scanned);
     }
     files
 }

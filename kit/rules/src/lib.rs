@@ -43,7 +43,6 @@ mod rule;
 mod saved;
 mod shards;
 mod situations;
-pub mod steps;
 mod terms;
 #[cfg(test)]
 mod testing;

@@ -9,11 +9,12 @@ use std::path::Path;
 /// The folder with the bare crates.
 const CRATES: &str = "staff/bare";
 
+pub const TABLE: &str = "tests/course.toml";
+
 /// The id of the section about the guided handout, on the page of a part.
 pub const STEPS: &str = "\n<!-- steps -->\n";
 
-/// Replaces each crate in which no part is filled in, and removes the steps of its parts from the
-/// guide. The runner then finds no steps to follow.
+/// Replaces each crate in which no part is filled in, and removes the steps of its parts.
 pub fn make_bare(workspace: &Path, guided: &Tree, through: &Through) -> Result<Tree, String> {
     let course = Course::load();
     let filled = course.parts.iter().filter(|part| through.filled().contains(&part.name));
@@ -22,19 +23,46 @@ pub fn make_bare(workspace: &Path, guided: &Tree, through: &Through) -> Result<T
     crates.retain(|path, _| !filled.iter().any(|name| path.starts_with(name)));
     let mut tree = with_crates(guided, &crates);
     for part in course.parts.iter().filter(|part| !filled.contains(&part.student_crate())) {
-        let beginning = format!("{}-", part.name.to_lowercase());
-        let is_page = |path: &Path| {
-            let name = path.file_name().unwrap_or_default().to_string_lossy();
-            path.starts_with("docs") && name.starts_with(&beginning)
-        };
-        for (_, text) in tree.iter_mut().filter(|(path, _)| is_page(path)) {
-            *text = without_steps(&String::from_utf8_lossy(text)).into_bytes();
-        }
+        remove_steps(&mut tree, part);
     }
     Ok(tree)
 }
 
-pub fn without_steps(page: &str) -> String {
+pub fn is_page_of(part: &Part, path: &Path) -> bool {
+    let name = path.file_name().unwrap_or_default().to_string_lossy();
+    path.starts_with("docs") && name.starts_with(&format!("{}-", part.name.to_lowercase()))
+}
+
+/// Removes the steps of a part from the table and from its pages.
+pub fn remove_steps(tree: &mut Tree, part: &Part) {
+    for (path, text) in tree {
+        if is_page_of(part, path) {
+            *text = without_steps(&String::from_utf8_lossy(text)).into_bytes();
+        } else if path == Path::new(TABLE) {
+            *text = without_step_rows(&String::from_utf8_lossy(text), part).into_bytes();
+        }
+    }
+}
+
+fn without_step_rows(table: &str, part: &Part) -> String {
+    if part.step_rows.as_ref().is_none_or(Vec::is_empty) {
+        return table.to_owned();
+    }
+    let name = format!("\nname = {:?}", part.name);
+    let mut kept = Vec::new();
+    let mut is_in_part = false;
+    for section in table.split("\n[[") {
+        if section.starts_with("part]]") {
+            is_in_part = section.contains(&name);
+            kept.push(section.replace(&name, &format!("{name}\nstep = []")));
+        } else if !is_in_part || !section.starts_with("part.step]]") {
+            kept.push(section.to_owned());
+        }
+    }
+    kept.join("\n[[")
+}
+
+fn without_steps(page: &str) -> String {
     let Some((before, after)) = page.split_once(STEPS) else { return page.to_owned() };
     let heading = before.rfind("\n## ").unwrap_or(0);
     page[..heading].to_owned() + after.find("\n## ").map_or("", |next| &after[next..])
@@ -80,6 +108,10 @@ mod tests {
         assert!(!text(&tree, "raft/src/election.rs").contains("todo!"));
         assert!(text(&tree, "docs/zh/5a-members.md").contains(STEPS));
         assert!(text(&tree, "rsm/src/lib.rs").contains("todo!"));
+        let table: serde_json::Value = toml::from_str(&text(&tree, TABLE)).expect("a valid table");
+        let row = |name: &str| table["part"].as_array()?.iter().find(|row| row["name"] == name);
+        let steps = |name| Some(row(name)?["step"].as_array()?.len());
+        assert_eq!([steps("2A"), steps("3R")], [Some(9), Some(0)]);
         assert!(!tree.contains_key(Path::new("rsm/src/server.rs")));
         assert!(!text(&tree, "docs/zh/3r-replicated-state-machine.md").contains(STEPS));
     }

@@ -32,7 +32,7 @@ pub mod through;
 pub mod tree;
 pub mod upgrade;
 
-use course::{Course, GIVEN_PARTS_FILE, Solutions};
+use course::{Call, Course, GIVEN_PARTS_FILE, MAKE, Solutions, settings};
 use files::root;
 use labos::files::canonical;
 use leak_check::SolutionLines;
@@ -44,6 +44,7 @@ use through::{Style, Through};
 use tree::Tree;
 
 /// Which tree to make, and where.
+#[derive(Debug)]
 pub struct Order {
     pub directory: PathBuf,
     /// The last part whose solution is filled in.
@@ -52,6 +53,24 @@ pub struct Order {
     pub has_git: bool,
     /// Whether `make solution` works in the tree.
     pub has_solutions: bool,
+}
+
+impl Order {
+    /// Reads a call of `learn`, `handout` or `upgrade`.
+    pub fn of(call: &mut Call, course: &Course) -> Result<Order, String> {
+        call.ignore_unless(settings::THROUGH, "a part", &|it| Through::part(course, &it).is_ok());
+        let command = call.command.name;
+        let directory = call.get(settings::DIR).or(call.get(settings::UPGRADED_DIR));
+        let missing = format!("no directory given: {MAKE} {command} DIR=../my-raft");
+        let is_for_learner = command == "learn";
+        Ok(Order {
+            directory: directory.ok_or(missing)?,
+            through: call.get(settings::THROUGH),
+            is_bare: call.is_on(settings::BARE),
+            has_git: call.get(settings::GIT).unwrap_or(is_for_learner),
+            has_solutions: is_for_learner,
+        })
+    }
 }
 
 /// Makes a tree, and returns a line that describes it.

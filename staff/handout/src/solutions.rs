@@ -9,7 +9,7 @@ use crate::files::{about, root};
 use crate::items::{Item, items};
 use crate::through::Through;
 use crate::{editions, tree};
-use course::{Course, Part, Piece, Point, Solutions, edition};
+use course::{Course, Part, Piece, Solutions, StepRow};
 use needs::Needs;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -56,8 +56,7 @@ pub fn of(course: &Course) -> Result<Solutions, String> {
     let mut solutions = Solutions::default();
     let parts = course.parts.iter().filter(|part| !part.is_beyond());
     for (part, pair) in parts.zip(stages.windows(2)) {
-        let page = edition().page_of(part, "docs").map(|path| edition().read_page(&path));
-        let steps = course::points(&page.transpose()?.unwrap_or_default(), "steps");
+        let steps = part.steps();
         let all = versions(part, &steps, [&stages[0], &pair[0], &pair[1]]);
         solutions.pieces.extend(pieces(part, steps.len().max(1), &all));
     }
@@ -83,7 +82,7 @@ fn sources(
 }
 
 /// Returns all items of the crates that a part changes.
-fn versions<'s>(part: &Part, steps: &[Point], stages: [&'s Sources; 3]) -> Vec<Versions<'s>> {
+fn versions<'s>(part: &Part, steps: &[StepRow], stages: [&'s Sources; 3]) -> Vec<Versions<'s>> {
     let [given, before, after] = stages;
     let differs = |file: &&PathBuf| before.get(*file).is_none_or(|it| it.text != after[*file].text);
     let crates: Vec<_> = after.keys().filter(differs).map(|file| file.iter().next()).collect();
@@ -122,9 +121,8 @@ fn has_loose_task(source: &Source, part: &Part) -> bool {
     tasks.any(|(at, _)| !source.items.iter().any(|item| item.lines.contains(&at)))
 }
 
-fn steps_that_name(name: &str, steps: &[Point]) -> Vec<usize> {
-    let quoted = format!("`{name}`");
-    (1..=steps.len()).filter(|number| steps[number - 1].text.contains(&quoted)).collect()
+fn steps_that_name(name: &str, steps: &[StepRow]) -> Vec<usize> {
+    steps.iter().filter(|step| step.has_place(name)).map(|step| step.number).collect()
 }
 
 fn pieces(part: &Part, steps: usize, all: &[Versions]) -> Vec<Piece> {
@@ -156,6 +154,35 @@ fn pieces(part: &Part, steps: usize, all: &[Versions]) -> Vec<Piece> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_steps_list_exactly_the_places_of_the_tasks() {
+        let course = Course::load();
+        let mut tree = tree::tree(&root(), &Through::nothing(&course)).expect("a handout");
+        let mut open = Vec::new();
+        for (file, text) in tree::take_sources(&mut tree) {
+            open.extend(restrictions::tasks_in(
+                &file,
+                &text,
+                &restrictions::tokens(text.as_bytes()),
+            ));
+        }
+        let mut listed = BTreeSet::new();
+        let mut found = BTreeSet::new();
+        for part in course.parts.iter().filter(|part| !part.is_beyond()) {
+            let steps = part.steps();
+            let row = |step: usize, name: &str| format!("{} {step} {name}", part.name);
+            for step in &steps {
+                listed.extend(step.tasks.iter().map(|name| row(step.number, name)));
+            }
+            let place = |name: &String| Some(row(*steps_that_name(name, &steps).first()?, name));
+            for task in open.iter().filter(|task| task.part == part.name) {
+                found.insert(task.names.iter().find_map(place).unwrap_or(format!("{task:?}")));
+            }
+        }
+        let differences: Vec<&String> = listed.symmetric_difference(&found).collect();
+        assert!(differences.is_empty(), "{differences:?}");
+    }
 
     #[test]
     fn a_step_has_its_own_code_as_of_its_part_and_the_helpers_of_earlier_parts() {

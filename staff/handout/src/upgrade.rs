@@ -3,13 +3,13 @@
 //! All copies are made before the first change, each file is replaced in one step, and the record
 //! of the originals comes last. So an upgrade that is interrupted can simply run again.
 
-use crate::bare::{STEPS, without_steps};
+use crate::bare::{STEPS, TABLE, is_page_of, remove_steps};
 use crate::build::{copy_executable_bit, run};
 use crate::files::{about, read_text, replace_file, root, write_file};
 use crate::problem::Problem;
 use crate::through::Through;
 use crate::tree::{Tree, in_student_crate};
-use course::{Course, DEFAULT_EDITION, MAKE, RELEASE, Solutions, cargo, edition};
+use course::{Course, DEFAULT_EDITION, MAKE, Part, RELEASE, Solutions, cargo, edition};
 use restrictions::Originals;
 use std::fs;
 use std::io::ErrorKind;
@@ -49,7 +49,7 @@ pub fn upgrade(course: &Course, directory: &Path) -> Result<String, Problem> {
 /// Refuses a folder that is not a student's tree of this edition, or that is newer than this kit.
 fn check_fit(directory: &Path) -> Result<(), String> {
     let read = |path| read_text(&directory.join(path));
-    let (Ok(manifest), Ok(table)) = (read("Cargo.toml"), read("tests/course.toml")) else {
+    let (Ok(manifest), Ok(table)) = (read("Cargo.toml"), read(TABLE)) else {
         return Err(format!("is not a tree that {MAKE} learn or {MAKE} handout has made"));
     };
     if directory.join("staff/Cargo.toml").exists() {
@@ -78,16 +78,26 @@ fn string_in(toml: &str, keys: &[&str]) -> Option<String> {
 fn new_files(course: &Course, directory: &Path) -> Result<Tree, String> {
     let has_solutions = directory.join(Solutions::FILE).exists();
     let mut tree = crate::checked_tree(course, &Through::nothing(course), has_solutions)?;
-    for (path, text) in tree.iter_mut().filter(|(path, _)| path.starts_with("docs")) {
-        let old = read_text(&directory.join(path)).unwrap_or_default();
-        let is_bare = old.contains("<!-- hints -->") && !old.contains(STEPS.trim());
-        if is_bare {
-            *text = without_steps(&String::from_utf8_lossy(text)).into_bytes();
+    let table = toml::from_str(&read_text(&directory.join(TABLE))?).unwrap_or_default();
+    for part in &course.parts {
+        let page = tree.keys().find(|path| is_page_of(part, path));
+        if page.is_some_and(|page| is_bare(part, &table, &directory.join(page))) {
+            remove_steps(&mut tree, part);
         }
     }
     restrictions::record_originals(&mut tree);
     tree.retain(|path, _| !belongs_to_owner(directory, path));
     Ok(tree)
+}
+
+/// The tables of 2026.6 and before have no steps, so only the page tells.
+fn is_bare(part: &Part, table: &serde_json::Value, page: &Path) -> bool {
+    let row = table["part"].as_array().into_iter().flatten().find(|row| row["name"] == *part.name);
+    match row.and_then(|row| row["step"].as_array()) {
+        Some(steps) => steps.is_empty(),
+        None => read_text(page)
+            .is_ok_and(|it| it.contains("<!-- hints -->") && !it.contains(STEPS.trim())),
+    }
 }
 
 fn belongs_to_owner(directory: &Path, path: &Path) -> bool {

@@ -1,19 +1,17 @@
 //! The step `loop`: follows `make watch` through a part, as a learner would who copies each
 //! solution that `make solution` shows.
 
-use super::CheckRun;
-use super::programs::{empty_folder, run};
+use super::{CheckRun, trees};
 use crate::problem::Problem;
 use crate::work_tree::{WorkTree, remove, target_directory};
-use course::{Course, Make, edition, root};
+use course::{Course, edition};
 use handout::items::{Item, items};
 use handout::through::Through;
-use handout::tree::{self, Tree};
+use handout::tree::Tree;
 use handout::{build, editions};
-use staff::tree::{about, files_below, read_text, write_file};
+use staff::tree::{about, read_text, write_file};
 use std::fs;
 use std::path::Path;
-use std::process::Command;
 
 /// Returns a case for each part of each edition, such as `2026-3A`.
 pub fn all_parts(_: &Course) -> Result<Vec<String>, Problem> {
@@ -74,12 +72,7 @@ fn tree_at_start_of(edition: &str, part: &str) -> Result<Tree, Problem> {
     let known = editions::all()?.iter().find(|it| it.name() == edition).expect("a known case");
     let parts = Through::nothing(&known.course);
     let before = parts.open()[..parts.position(part)?].last().cloned().unwrap_or_default();
-    let folder = empty_folder("tmp/loop")?;
-    let mut make = Command::new("make");
-    Make::clear(make.current_dir(root()).args(["learn", "GIT=0"]));
-    make.arg(format!("DIR={}", folder.display())).arg(format!("EDITION={edition}"));
-    run(make.arg(format!("THROUGH={before}")))?;
-    Ok(tree::read(&folder, files_below(&folder, Path::is_dir, |path| path.ends_with("target"))?)?)
+    trees::learners_files(edition, &before)
 }
 
 /// Deletes the TODO comments at the places that a screen names.

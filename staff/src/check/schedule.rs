@@ -96,7 +96,7 @@ impl Running {
         let errors = output.try_clone().map_err(about(&path))?;
         let log = File::open(&path).map_err(about(&path))?;
         let mut command = Command::new(staff);
-        command.args(&words[..1]).arg(format!("--in-step={job}")).args(&words[1..]);
+        command.args([crate::cli::IN_STEP, &job.to_string()]).args(words);
         command.stdin(Stdio::piped()).stdout(output).stderr(errors);
         let mut child = command.spawn().map_err(about(staff))?;
         Ok(Running {

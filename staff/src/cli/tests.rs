@@ -1,9 +1,36 @@
 //! Valid command lines are parsed, and the error for an invalid one names the mistake.
 
+#[path = "../../../kit/lab/src/cli/tests/effects.rs"]
+mod effects;
+
 use super::*;
 
 fn parsed(line: &str) -> Result<Arguments, String> {
-    parse(line.split_whitespace().map(OsString::from))
+    parse(&Vec::from_iter(line.split_whitespace().map(OsString::from)), &|_| None)
+}
+
+#[test]
+fn every_setting_has_its_recorded_effect() {
+    let calls = "exercise BUG=2 DIR=a,grade DIRS=a PARTS=2,check,check-all,quick,sweep,bench,\
+        check-course,selftest,reached,zoo,zoo-check,zoo-correct,zoo-alarms,zoo-reach,\
+        zoo-schedules,zoo-hunt,zoo-explain,zoo-several";
+    effects::compare("staff/src/cli/effects.txt", calls, parse);
+}
+
+#[test]
+fn every_setting_has_its_recorded_effect_on_a_tree() {
+    let calls = "learn DIR=a,handout DIR=a";
+    effects::compare("staff/handout/src/effects.txt", calls, |words, environment| {
+        handout::Order::of(&mut Call::read(words, environment)?, &course::edition().course)
+    });
+}
+
+#[test]
+fn each_target_names_steps_that_exist() {
+    for (target, _) in STEP_TARGETS {
+        let names = effects::call(target, "", parse).expect(target).names;
+        assert!(names.iter().all(|name| STEPS.iter().any(|step| step.name == name)), "{target}");
+    }
 }
 
 #[test]

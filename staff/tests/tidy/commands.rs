@@ -1,25 +1,71 @@
 //! `make help` is the only list of make's commands. The commands that a page names must exist. No
 //! table, list or block of code may name so many that it becomes a second list.
 
-use staff::tree::{Source, assert_tidy, root, sources};
+use course::commands::{self, COMMANDS};
+use course::settings::{self, Row};
+use staff::tree::{Source, assert_tidy, read_text, root, sources};
 use std::collections::BTreeSet;
 use std::process::Command;
 
 /// How many commands of make a table, list or block of code in a page may name.
 const FEW: usize = 5;
 
+/// The help leaves out itself, and what only the scripts for earlier versions use.
+const UNLISTED: &str = "help help-all example check-sources check-seeds check-reference \
+    check-handouts check-zoo CHOICES UNOPTIMIZED";
+
 #[test]
 fn commands_exist_and_are_listed_once() {
     let sources = sources();
-    // This prints all rules, with their variables expanded.
-    let mut make = Command::new("make");
-    course::Make::clear(make.args(["-npq", ".DEFAULT"]).current_dir(root()));
-    let rules = make.output().expect("cannot start make").stdout;
-    let rules = Source::new("Makefile", &String::from_utf8_lossy(&rules));
+    let rules = rules_of_make();
     let targets: Vec<&str> = targets(&rules).collect();
     let pages: Vec<&Source> = sources.iter().filter(|source| source.is("md")).collect();
     let unknown = pages.iter().flat_map(|page| unknown_commands(page, &targets));
     assert_tidy(unknown.chain(pages.iter().flat_map(|page| second_lists(page))).collect());
+}
+
+#[test]
+fn the_makefiles_and_the_help_agree_with_the_tables() {
+    let rules = rules_of_make();
+    let targets: Vec<&str> = targets(&rules).collect();
+    let read = |file| read_text(&root().join(file)).expect("the help exists");
+    let help = read("docs/help-all.txt") + &read("staff/help.txt");
+    let mut wrong = Vec::new();
+    for command in COMMANDS.iter().filter(|command| command.is_target) {
+        let name = command.name;
+        if !exists(name, &targets) || exists(&format!("{name}-9Z"), &targets) != command.takes_part
+        {
+            wrong.push(format!("the makefiles and the table differ about {name}"));
+        }
+        if !help.contains(&format!("make {name}")) && !UNLISTED.split(' ').any(|it| it == name) {
+            wrong.push(format!("the help lacks make {name}"));
+        }
+    }
+    let names: BTreeSet<&str> = settings::rows().map(Row::name).collect();
+    for name in names.iter().filter(|name| !UNLISTED.split(' ').any(|it| it == **name)) {
+        if !help.contains(&format!("{name}=")) {
+            wrong.push(format!("the help lacks {name}"));
+        }
+    }
+    for (name, _) in help.split([' ', '(']).filter_map(|word| word.split_once('=')) {
+        if !names.contains(name) {
+            wrong.push(format!("the table of settings lacks {name}"));
+        }
+    }
+    for target in help.lines().filter(|line| line.starts_with("  make")).filter_map(command) {
+        if commands::Command::of_target(target).is_none() && target != "raft1" {
+            wrong.push(format!("the table of commands lacks {target}"));
+        }
+    }
+    assert_tidy(wrong);
+}
+
+fn rules_of_make() -> Source {
+    // This prints all rules, with their variables expanded.
+    let mut make = Command::new("make");
+    course::Make::clear(make.args(["-npq", ".DEFAULT"]).current_dir(root()));
+    let rules = make.output().expect("cannot start make").stdout;
+    Source::new("Makefile", &String::from_utf8_lossy(&rules))
 }
 
 fn targets(makefile: &Source) -> impl Iterator<Item = &str> {

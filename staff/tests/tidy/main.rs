@@ -12,6 +12,7 @@ mod commands;
 mod crate_table;
 mod english;
 mod features;
+mod layers;
 mod leftovers;
 mod lengths;
 mod links;

@@ -5,7 +5,7 @@ use staff::tree::{Source, assert_tidy, sources};
 use std::path::Path;
 
 /// Packages that may depend on these packages of ours, and on no others.
-const ONLY: [(&str, &[&str]); 10] = [
+const ONLY: [(&str, &[&str]); 11] = [
     ("labos", &[]),
     ("labrt", &[]),
     ("labgob", &[]),
@@ -14,6 +14,7 @@ const ONLY: [(&str, &[&str]); 10] = [
     ("course", &["labos"]),
     ("scenario", &[]),
     ("rules", &["course", "trace-text", "trace"]),
+    ("step-rules", &["course", "trace-text", "trace"]),
     ("labdisk", &["labos", "labrt", "trace"]),
     ("labrpc", &["labgob", "labrt", "trace"]),
 ];

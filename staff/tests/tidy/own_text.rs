@@ -4,7 +4,7 @@
 use staff::tree::{Source, assert_tidy, sources};
 
 /// The code that lies between a failure and its report.
-const CHECKED: [&str; 10] = [
+const CHECKED: [&str; 11] = [
     "kit/cluster/src",
     "kit/course/src",
     "kit/explain/src",
@@ -14,6 +14,7 @@ const CHECKED: [&str; 10] = [
     "kit/labrt/src/wait",
     "kit/labrt/src/world",
     "kit/rules/src",
+    "kit/step-rules/src",
     "kit/viewer/src",
 ];
 
@@ -35,7 +36,7 @@ const READERS: &[(&str, &str)] = &[
     ("kit/harness/src/panics.rs", "std's backtraces"),
     ("kit/harness/src/students_code.rs", "std's backtraces"),
     ("kit/lab/src/cli/help.rs", "the pages of help"),
-    ("kit/lab/src/cli/make.rs", "the targets in course.toml"),
+    ("kit/lab/src/cli/mits_targets.rs", "the targets in course.toml"),
     ("kit/lab/src/guide.rs", "the guide"),
     ("kit/lab/src/log/follow.rs", "the names of folders"),
     ("kit/lab/src/log_topics.rs", "the student's source code"),
@@ -45,9 +46,8 @@ const READERS: &[(&str, &str)] = &[
     ("kit/lab/src/run/unit_tests.rs", "the output of Rust's test runner"),
     ("kit/lab/src/run/verdict.rs", "the last output of a process that could not report"),
     ("kit/lab/src/scenario_files.rs", "the names of files"),
-    ("kit/lab/src/steps.rs", "the guide"),
-    ("kit/lab/src/stress/code_version.rs", "the names of files"),
-    ("kit/lab/src/tasks.rs", "the student's source code"),
+    ("kit/lab/src/steps.rs", "the output of a step's unit tests"),
+    ("kit/lab/src/sources/code_version.rs", "the names of files"),
     ("kit/lab/src/text.rs", "std's backtraces"),
     ("kit/labrt/src/wait/names.rs", "the names that students give to threads"),
     ("kit/rules/src/testing.rs", "the cases of unit tests"),

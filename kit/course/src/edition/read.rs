@@ -128,7 +128,8 @@ impl TableFile {
     }
 }
 
-/// The tests of a shared part stay, because they may replace this one under another name.
+/// The tests of a shared part stay, because they may replace this one under another name. A
+/// test needs no steps.
 fn without_other_tests(table: &str, function: &str) -> String {
     let mut kept = Vec::new();
     let mut is_shared = false;
@@ -137,7 +138,8 @@ fn without_other_tests(table: &str, function: &str) -> String {
         if section.contains("part]]") {
             is_shared = section.contains("same_as");
         }
-        if !is_one_test || is_shared || section.contains(function) {
+        let is_step = section.starts_with("part.step]]") && !section.contains("\n[");
+        if !is_step && (!is_one_test || is_shared || section.contains(function)) {
             kept.push(section);
         }
     }

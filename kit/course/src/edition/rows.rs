@@ -63,7 +63,9 @@ impl Edition {
         let has_options = row.scenarios.is_some() || row.servers.is_some();
         let has_limits = row.tests_per_core > 0 || row.in_one_process.is_some();
         if has_options || has_limits || texts.iter().any(|text| !text.is_empty()) {
-            return Err(String::from("`same_as` allows only `name`, `title`, `renamed` and tests"));
+            return Err(String::from(
+                "`same_as` allows only `name`, `title`, `renamed`, steps and tests",
+            ));
         }
         for test in row.renamed.keys().filter(|_| self.has_all_tests) {
             if main.test(test).is_none_or(|(part, _)| part.in_course() != original) {
@@ -77,6 +79,9 @@ impl Edition {
             for test in &mut part.tests {
                 test.name = names.translate(&test.name);
             }
+            for test in part.step_rows.iter_mut().flatten().flat_map(|step| &mut step.tests) {
+                *test = names.translate(test);
+            }
             if !part.is_beyond() {
                 apply_row(&mut part, &row, self.has_all_tests)?;
             }
@@ -87,6 +92,9 @@ impl Edition {
 
     fn add_part(&mut self, mut part: Part) -> Result<(), String> {
         self.check_fields(&part)?;
+        if self.has_all_tests {
+            part.check_steps()?;
+        }
         if self.course.parts.iter().any(|other| other.name == part.name) {
             return Err(format!("there is already a part {}", part.name));
         }
@@ -148,6 +156,9 @@ impl Edition {
 /// Makes the changes that a row with `same_as` asks for.
 fn apply_row(part: &mut Part, row: &Part, has_all_tests: bool) -> Result<(), String> {
     part.renamed = row.renamed.clone();
+    if row.step_rows.is_some() {
+        part.step_rows = row.step_rows.clone();
+    }
     if !row.title.is_empty() {
         part.title = row.title.clone();
     }

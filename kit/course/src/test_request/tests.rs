@@ -2,7 +2,7 @@
 //! kit/lab/tests/command_line/cases checks the error messages.
 
 use super::{CHILD, HOST, InvalidRequest, MODE, Role, TestRequest, VariableReader};
-use crate::{Mode, SETTINGS, Seeds, Setting, Simulation};
+use crate::{Mode, Seeds, Simulation};
 use std::collections::BTreeMap;
 use std::ffi::{OsStr, OsString};
 use std::num::NonZeroU32;
@@ -26,8 +26,15 @@ fn read_back(request: &TestRequest) -> TestRequest {
 }
 
 fn all_settings() -> Simulation {
-    let with = |all: Simulation, setting: &Setting| all.with(&setting.name, &setting.example);
-    SETTINGS.iter().fold(Simulation::default(), with).with("PREEMPT", &(0.1 + 0.2).to_string())
+    let with = |all: Simulation, row: &crate::settings::Row| {
+        let words = ["threads", "off", "1", "reliable", "steady"].into_iter();
+        let mut values = words.flat_map(|word| row.read::<String>(word.as_ref()));
+        all.with(row.name(), &values.find(|value| !value.is_empty()).expect("one word fits"))
+    };
+    crate::settings::OF_SIMULATION
+        .iter()
+        .fold(Simulation::default(), with)
+        .with("PREEMPT", &(0.1 + 0.2).to_string())
 }
 
 fn full() -> TestRequest {
@@ -161,7 +168,7 @@ fn only_a_parent_without_a_mode_takes_the_mode_of_its_test() {
         (HOST, "S0", Mode::Os),
     ] {
         let variable = |asked: &str| (asked == name).then(|| OsString::from(value));
-        let request = VariableReader { variable, problem: None }.request(Mode::Sim);
+        let (request, _) = VariableReader::read(&variable, Mode::Sim);
         assert_eq!(request.map(|it| it.mode), Ok(expected), "{name}={value}");
     }
 }

@@ -6,7 +6,7 @@ use super::suspects::{Costs, Distance, Search};
 use super::writers::INCREMENTS;
 use super::{At, Observed, Solution};
 use course::SortedSet;
-use rules::steps::Blame;
+use step_rules::Blame;
 use trace::FactKind;
 use trace::states::Variable;
 

@@ -4,9 +4,9 @@
 use super::parse::Statement;
 use super::reach::Reach;
 use super::{At, Line, Observed, Solution};
-use rules::steps::Blame;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
+use step_rules::Blame;
 use trace::FactKind;
 
 /// How far a statement is from the fault. The weights were chosen on the zoo's bugs.

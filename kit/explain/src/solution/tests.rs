@@ -1,7 +1,7 @@
 use super::*;
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
-use rules::steps::Blame;
+use step_rules::Blame;
 use trace::Role;
 
 /// The view and the facts, with names that are not those of the paper.

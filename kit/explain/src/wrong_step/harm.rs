@@ -1,7 +1,7 @@
 //! Which faults can lead to which failures.
 
 use course::CauseId;
-use rules::steps::{Blame, Fault};
+use step_rules::{Blame, Fault};
 use trace::states::Variable;
 
 /// What a fault makes unsafe.

@@ -8,10 +8,10 @@ use std::collections::BTreeSet;
 
 /// The cases of the rules, which have every fault.
 const CASES: [(&str, &str); 4] = [
-    ("elections.txt", include_str!("../../../rules/src/steps/elections.txt")),
-    ("logs.txt", include_str!("../../../rules/src/steps/logs.txt")),
-    ("commits.txt", include_str!("../../../rules/src/steps/commits.txt")),
-    ("restarts.txt", include_str!("../../../rules/src/steps/restarts.txt")),
+    ("elections.txt", include_str!("../../../step-rules/src/elections.txt")),
+    ("logs.txt", include_str!("../../../step-rules/src/logs.txt")),
+    ("commits.txt", include_str!("../../../step-rules/src/commits.txt")),
+    ("restarts.txt", include_str!("../../../step-rules/src/restarts.txt")),
 ];
 
 fn gaps(mut template: &str) -> BTreeSet<&str> {
@@ -32,7 +32,8 @@ pub(crate) fn fault_ids() -> impl Iterator<Item = &'static str> {
 
 fn finding(steps: &str) -> Finding {
     let trace = AnnotatedTrace::from(trace_text::trace(steps));
-    let judgement = steps::judge(&trace.header, &trace.events, &trace_text::states(&trace.events));
+    let judgement =
+        step_rules::judge(&trace.header, &trace.events, &trace_text::states(&trace.events));
     match judgement {
         Judgement::Departs { departures, .. } => {
             wrong_step(&departures[0], &trace, &Solution::default())
@@ -52,7 +53,7 @@ fn rows(finding: &Finding) -> Vec<String> {
 fn each_fault_has_a_sentence_whose_gaps_it_fills() {
     let checked = RefCell::new(BTreeSet::new());
     let judged = |(header, events): &(_, Vec<Event>), _: &str| {
-        let judgement = steps::judge(header, events, &trace_text::states(events));
+        let judgement = step_rules::judge(header, events, &trace_text::states(events));
         if let Judgement::Departs { departures, .. } = &judgement {
             let departure = &departures[0];
             let id = departure.fault.id;

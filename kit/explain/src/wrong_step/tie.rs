@@ -3,8 +3,8 @@
 
 use super::harm::{self, Harm, NO_LEADER, STALL, Scope, UNREST};
 use course::{CauseId, CauseKind, Run, SortedSet};
-use rules::steps::{Blame, Departure};
 use std::time::Duration;
+use step_rules::{Blame, Departure};
 use trace::file::Trace;
 use trace::states::{State, Variable};
 use trace::{Entries as _, Event, EventKind, Fact};

@@ -1,8 +1,8 @@
 //! The sentences for faults, variables and their values.
 
 use crate::{Sentence, Value, sentence};
-use rules::steps::{self, Departure};
 use std::time::Duration;
+use step_rules::Departure;
 use trace::file::Header;
 use trace::states::{State, StateLog, Variable};
 use trace::{Entries as _, Event, EventKind, Role};
@@ -85,14 +85,14 @@ impl<'w> Words<'w> {
         own.into_iter().chain(next).map(named).collect()
     }
 
-    fn value(&self, value: &steps::Value) -> Value {
+    fn value(&self, value: &step_rules::Value) -> Value {
         match value {
-            steps::Value::Number(number) => Value::Number(*number),
-            steps::Value::Server(server) => self.server(*server).into(),
-            steps::Value::Servers(servers) => self.servers(servers),
-            steps::Value::Log(log) => log_text(log).into(),
-            steps::Value::Variable(variable) => self.variable(*variable),
-            steps::Value::Of(variable, state) => self.of(*variable, state),
+            step_rules::Value::Number(number) => Value::Number(*number),
+            step_rules::Value::Server(server) => self.server(*server).into(),
+            step_rules::Value::Servers(servers) => self.servers(servers),
+            step_rules::Value::Log(log) => log_text(log).into(),
+            step_rules::Value::Variable(variable) => self.variable(*variable),
+            step_rules::Value::Of(variable, state) => self.of(*variable, state),
         }
     }
 

@@ -37,23 +37,24 @@ pub(super) fn describe_schedule<T>(simulated: &Simulated<T>, reorder: Reorder) -
 #[cfg(test)]
 mod tests {
     use super::*;
-    use course::SETTINGS;
+    use course::settings::OF_SIMULATION;
 
     #[test]
     fn labrt_knows_each_setting_and_prints_it_as_it_is_set() {
         let words =
             "off spawned woken relock points mixed messages links 0.3 3 1 threads coroutines";
-        for setting in &*SETTINGS {
-            let values = [setting.example.as_str()].into_iter().chain(words.split(' '));
-            for value in values.filter_map(|value| setting.read(value).ok()) {
-                let simulation = Simulation::default().with(&setting.name, &value);
+        for setting in OF_SIMULATION {
+            let values = words.split(' ').chain(["reliable", "steady"]);
+            let values = values.flat_map(|word| setting.read::<String>(word.as_ref()));
+            for value in values.filter(|value| !value.is_empty()) {
+                let simulation = Simulation::default().with(setting.name(), &value);
                 let Schedule { policy, lateness, reorder, .. } = schedule_of(&simulation);
-                let printed = match setting.name.as_str() {
+                let printed = match setting.name() {
                     "LATE" => lateness.and_then(|it| it.kind).map(|kind| format!("LATE={kind}")),
                     "REORDER" => Some(format!("REORDER={reorder}")),
                     _ => policy.map(|policy| policy.to_string()),
                 };
-                let expected = format!("{}={value}", setting.name);
+                let expected = format!("{}={value}", setting.name());
                 assert!(printed.is_none_or(|printed| printed == expected), "{expected}");
             }
         }

@@ -1,74 +1,59 @@
 //! The arguments of `lab stress`, `lab hunt` and `lab merge`.
 
-use super::arguments::TestArguments;
-use super::parsed::must_be;
-use super::{Command, ParsedArgs, UsageError, options, usage_error};
-use crate::run::share::RunShare;
-use course::{MAKE, Mode, Simulation};
-use std::env;
-use std::ffi::OsString;
+use super::Command;
+use super::arguments::{common, refuse_real_threads};
+use crate::arguments::StressArguments;
+use course::{Call, MAKE, Mode, RunShare, Simulation, settings};
 use std::num::NonZeroU32;
+use std::path::PathBuf;
 use std::time::Duration;
 
 /// How long a hunt takes if neither its time nor its number of scenarios is given.
 const DEFAULT_HUNT_TIME: Duration = Duration::from_secs(30);
 
-#[derive(Debug, PartialEq)]
-pub struct StressArguments {
-    pub tests: TestArguments,
-    /// The modes, which take turns.
-    pub modes: Vec<Mode>,
-    pub time: Option<Duration>,
-    /// How often each test runs, on all machines together.
-    pub runs: Option<NonZeroU32>,
-    pub resume: bool,
-    /// The share of the runs that this machine performs.
-    pub share: RunShare,
-    /// The seed of a hunt's first scenario. `None` for `lab stress`.
-    pub hunt_from: Option<u32>,
-}
-
-pub fn stress(parsed: ParsedArgs) -> Result<StressArguments, UsageError> {
-    // MODE is read separately, because only this command accepts `both`.
-    let from_user = TestArguments::from_environment(&["MODE"])?;
-    if from_user.seed.is_some() {
-        return usage_error(&format!(
+pub fn stress(call: &Call) -> Result<StressArguments, String> {
+    let mut tests = common(call)?;
+    if tests.seed.is_some() {
+        return Err(format!(
             "LAB_SEED does not work with {MAKE} stress, where each run has its own seed: unset it"
         ));
     }
-    let parse =
-        |it: OsString| (options::MODES.parse)(&it).map_err(|why| must_be("MODE", &it, &why));
-    let modes = match parsed.get(options::MODES)? {
-        None => env::var_os("MODE").map_or(Ok(vec![Mode::Sim]), parse)?,
-        Some(modes) => modes,
-    };
-    let (time, runs) = (parsed.get(options::FOR)?, parsed.get(options::STRESS_RUNS)?);
-    let share = parsed.get(options::SHARD)?.unwrap_or(RunShare::WHOLE);
-    let resume = parsed.has(options::RESUME);
-    let mut tests = from_user.with(parsed)?;
+    let modes = call.get(settings::MODES).unwrap_or(vec![Mode::Sim]);
     if !modes.contains(&Mode::Sim) && tests.request.simulation != Simulation::default() {
-        return usage_error("simulation settings, such as PREEMPT, need MODE=sim or MODE=both");
+        return Err("simulation settings, such as PREEMPT, need MODE=sim or MODE=both".into());
     }
     // The results decide which of these runs are performed.
-    (tests.runs, tests.request.seeds) = (Some(NonZeroU32::MAX), u32::MAX.to_string().parse().ok());
+    tests.runs = Some(NonZeroU32::MAX);
+    tests.request.seeds = u32::MAX.to_string().parse().ok();
     tests.request.mode = modes[modes.len() - 1];
-    Ok(StressArguments { tests, modes, time, runs, resume, share, hunt_from: None })
+    Ok(StressArguments {
+        tests,
+        modes,
+        time: call.get(settings::FOR),
+        runs: call.get(settings::N),
+        resume: call.is_on(settings::RESUME),
+        share: call.get(settings::SHARD).unwrap_or(RunShare::WHOLE),
+        hunt_from: None,
+    })
 }
 
-/// Reads the words after `lab hunt`. A part or a lab stands for its hunt.
-pub fn hunt(parsed: ParsedArgs) -> Result<StressArguments, UsageError> {
-    let from_user = TestArguments::from_environment(&["MODE"])?;
-    let (time, runs) = (parsed.get(options::FOR)?, parsed.get(options::STRESS_RUNS)?);
-    let time = time.or(runs.is_none().then_some(DEFAULT_HUNT_TIME));
-    let share = parsed.get(options::SHARD)?.unwrap_or(RunShare::WHOLE);
-    let seed = parsed.get(options::SEED)?.or(from_user.seed).unwrap_or(0);
+/// A part or a lab stands for its hunt.
+pub fn hunt(call: &Call) -> Result<StressArguments, String> {
+    refuse_real_threads(call, call.get(settings::MODES).and_then(|mut modes| modes.pop()))?;
+    let mut tests = common(call)?;
+    let runs = call.get(settings::N);
+    let time = call.get(settings::FOR).or(runs.is_none().then_some(DEFAULT_HUNT_TIME));
+    let share = call.get(settings::SHARD).unwrap_or(RunShare::WHOLE);
+    let seed = call.get(settings::SEED).or(tests.seed.take()).unwrap_or(0);
     let fits = |seed: &u32| seed.checked_add(runs.map_or(1, u32::from)).is_some();
     let Some(seed) = u32::try_from(seed).ok().filter(fits) else {
-        return Err(format!("SEED (--seed) is {seed}, but SEED + N must be below 2^32").into());
+        return Err(format!("SEED (--seed) is {seed}, but SEED + N must be below 2^32"));
     };
-    let mut tests = TestArguments { seed: None, ..from_user }.with(parsed)?;
+    if tests.part.is_some() {
+        return Err(String::from("a hunt invents its own tests: leave TEST out"));
+    }
     if tests.selectors.is_empty() {
-        return usage_error(&course::translated(&format!(
+        return Err(course::translated(&format!(
             "no part given: name a part or a lab, as in {MAKE} hunt-2C"
         )));
     }
@@ -78,30 +63,13 @@ pub fn hunt(parsed: ParsedArgs) -> Result<StressArguments, UsageError> {
     Ok(StressArguments { time, runs, share, ..StressArguments::hunt(tests, seed) })
 }
 
-impl StressArguments {
-    /// A hunt without an end, from this seed.
-    pub fn hunt(mut tests: TestArguments, seed: u32) -> StressArguments {
-        tests.runs = Some(NonZeroU32::MAX);
-        tests.request.seeds = u32::MAX.to_string().parse().ok();
-        tests.request.mode = Mode::Sim;
-        StressArguments {
-            tests,
-            modes: vec![Mode::Sim],
-            time: None,
-            runs: None,
-            resume: false,
-            share: RunShare::WHOLE,
-            hunt_from: Some(seed),
-        }
-    }
-}
-
-pub fn merge(parsed: ParsedArgs) -> Result<Command, UsageError> {
-    let (json, files) = (parsed.get(options::JSON)?, parsed.files());
+pub fn merge(call: &Call) -> Result<Command, String> {
+    let files = call.words.iter().cloned().flat_map(labos::shell::files_in_argument);
+    let files: Vec<PathBuf> = files.map(PathBuf::from).collect();
     if files.is_empty() {
-        return usage_error(&format!(
+        return Err(format!(
             "no files given: name them, as in {MAKE} merge FILES=\"one.json two.json\""
         ));
     }
-    Ok(Command::Merge(files, json))
+    Ok(Command::Merge(files, call.get(settings::JSON)))
 }

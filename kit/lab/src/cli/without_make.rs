@@ -2,23 +2,15 @@
 //! and forwards the target to the program that has it.
 
 use crate::exit::CommandError;
-use course::{CLEAN, edition, root};
+use course::commands::{self, Program};
+use course::{CLEAN, root};
 use std::env;
 use std::ffi::OsString;
 use std::path::Path;
 use std::process::{self, Command};
 
-/// The targets that are no commands of the runner.
-const ONLY_OF_MAKE: [&str; 7] = ["beyond", "chaos", "clean", "handout", "help-all", "learn", "sim"];
-
-/// The commands that take a part after a dash.
-const OF_PARTS: [&str; 9] =
-    ["beyond", "finish", "hunt", "sim", "solution", "stress", "tasks", "test", "watch"];
-
-const OF_STAFF: [&str; 6] = ["check", "check-all", "check-course", "grade", "quick", "sweep"];
-
 #[derive(Debug, PartialEq)]
-struct Call<'w> {
+struct Targets<'w> {
     targets: Vec<&'w str>,
     settings: Vec<(&'w str, &'w str)>,
 }
@@ -26,7 +18,7 @@ struct Call<'w> {
 /// If the words are make's, runs their targets until one fails, and ends with its exit code.
 pub fn forward(words: &[OsString]) -> Result<(), CommandError> {
     let words: Option<Vec<&str>> = words.iter().map(|word| word.to_str()).collect();
-    let Some(call) = Call::read(&words.unwrap_or_default())? else { return Ok(()) };
+    let Some(call) = Targets::read(&words.unwrap_or_default())? else { return Ok(()) };
     let (last, earlier) = call.targets.split_last().expect("a call has a target");
     for target in earlier {
         let status = call.program_for(target)?.status()?;
@@ -52,9 +44,9 @@ fn clean() -> Result<Command, String> {
     Ok(script)
 }
 
-impl<'w> Call<'w> {
+impl<'w> Targets<'w> {
     /// Returns `None` for a command line of the runner itself.
-    fn read(words: &[&'w str]) -> Result<Option<Call<'w>>, String> {
+    fn read(words: &[&'w str]) -> Result<Option<Targets<'w>>, String> {
         let mut settings = Vec::new();
         let mut others: Vec<&str> = Vec::new();
         for word in words {
@@ -66,7 +58,7 @@ impl<'w> Call<'w> {
             }
         }
         let Some((&target, rest)) = others.split_first() else { return Ok(None) };
-        if OF_STAFF.contains(&target) {
+        if program_of(target) == Some(Program::Staff) {
             labos::require_unix(target)?;
             return Err(format!("{target} is a command for staff: make {target}"));
         }
@@ -74,13 +66,14 @@ impl<'w> Call<'w> {
         if !is_only_of_make(target) && (settings.is_empty() || target.contains('-')) {
             return Ok(None);
         }
+        let takes_part = commands::Command::named(target).is_some_and(|it| it.takes_part);
         match rest.iter().find(|word| !is_only_of_make(word) || !is_only_of_make(target)) {
-            None => Ok(Some(Call { targets: others, settings })),
-            Some(&("-h" | "--help")) => Ok(Some(Call { targets: vec!["help"], settings })),
-            Some(word) if ["learn", "handout"].contains(&target) => {
+            None => Ok(Some(Targets { targets: others, settings })),
+            Some(&("-h" | "--help")) => Ok(Some(Targets { targets: vec!["help"], settings })),
+            Some(word) if program_of(target) == Some(Program::Handout) => {
                 Err(format!("unexpected {word}: write cargo lab {target} DIR=../my-raft"))
             }
-            Some(word) if OF_PARTS.contains(&target) && word.starts_with(char::is_numeric) => {
+            Some(word) if takes_part && word.starts_with(char::is_numeric) => {
                 Err(format!("unexpected {word}: write cargo lab {target}-{word}"))
             }
             Some(word) => Err(format!(
@@ -92,13 +85,13 @@ impl<'w> Call<'w> {
     fn program_for(&self, target: &str) -> Result<Command, CommandError> {
         let names: Vec<&str> = self.settings.iter().map(|(name, _)| *name).collect();
         let is_clone = root().join("staff").is_dir();
-        let mut command = match target {
-            "clean" => return Ok(clean()?),
-            "learn" | "handout" if !is_clone => {
+        let mut command = match program_of(target) {
+            Some(Program::Script) => return Ok(clean()?),
+            Some(Program::Handout) if !is_clone => {
                 return Err(format!("{target} works only in a clone of the kit").into());
             }
-            "learn" | "handout" => maker_of_trees(),
-            "upgrade" if is_clone && names.contains(&"DIR") => maker_of_trees(),
+            Some(Program::Handout) => maker_of_trees(),
+            _ if target == "upgrade" && is_clone && names.contains(&"DIR") => maker_of_trees(),
             _ => Command::new(env::current_exe()?),
         };
         command.args(["make", target]).args(names).envs(self.settings.iter().copied());
@@ -106,10 +99,15 @@ impl<'w> Call<'w> {
     }
 }
 
+fn program_of(target: &str) -> Option<Program> {
+    commands::Command::of_target(target).map(|(command, _)| command.program)
+}
+
+/// Whether a word is a target, but not a command of the runner with flags.
 fn is_only_of_make(target: &str) -> bool {
-    ONLY_OF_MAKE.contains(&target)
-        || target.split_once('-').is_some_and(|(command, _)| OF_PARTS.contains(&command))
-        || edition().outline.targets.contains_key(target)
+    commands::Command::of_target(target).is_some_and(|(command, _)| {
+        command.program != Program::Lab || !command.has_flags || command.name != target
+    })
 }
 
 /// Reads `NAME=value`, unless it is the name of a file.
@@ -122,7 +120,7 @@ fn setting(word: &str) -> Option<(&str, &str)> {
 
 #[test]
 fn makes_words_are_told_from_the_runners_own() {
-    let read = |line: &'static str| Call::read(&line.split(' ').collect::<Vec<_>>());
+    let read = |line: &'static str| Targets::read(&line.split(' ').collect::<Vec<_>>());
     for (line, targets, settings) in [
         ("test-2A", "test-2A", vec![]),
         ("sim", "sim", vec![]),
@@ -132,7 +130,7 @@ fn makes_words_are_told_from_the_runners_own() {
         (r"log FILE=C:\实验", "log", vec![("FILE", r"C:\实验")]),
     ] {
         let targets = targets.split(' ').collect();
-        assert_eq!(read(line), Ok(Some(Call { targets, settings })));
+        assert_eq!(read(line), Ok(Some(Targets { targets, settings })));
     }
     for line in [
         "test beyond-2A",

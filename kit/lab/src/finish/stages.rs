@@ -1,9 +1,9 @@
 //! The commands that finish a part, and their order.
 
-use crate::cli::{StressArguments, TestArguments};
+use crate::arguments::{StressArguments, TestArguments};
 use crate::exit::CommandError;
 use crate::run::profile::{Profile, first_scenarios};
-use crate::select::SelectedTest;
+use crate::select::{SelectedTest, with_earlier_parts};
 use crate::session::selected;
 use course::{Course, MAKE, Mode, Part, Simulation, sorted};
 use std::num::NonZeroU32;
@@ -17,7 +17,7 @@ const POINTS_OF_FIRST_LOOK: u64 = 400_000;
 const POINTS_OF_TESTS: u64 = 45_000_000;
 
 const FEWEST_SEEDS: u64 = 10;
-const SEEDS: u64 = crate::position::SEEDS;
+const SEEDS: u64 = crate::arguments::SEEDS;
 const MANY_SEEDS: u64 = 1000;
 
 /// The hunt gets fewer scenarios if one has more than this many points, as with shards.
@@ -142,13 +142,6 @@ pub fn further_search(stages: &[Stage]) -> Option<String> {
     let last = hunts.max_by_key(|hunt| hunt.hunt_from)?;
     let end = last.hunt_from? + u32::from(last.runs?);
     Some(format!("{MAKE} {} SEED={end} FOR=10m", last.tests.selectors.first()?))
-}
-
-/// The part, and the earlier ones in the same crate, because work on it may have broken them.
-pub fn with_earlier_parts<'c>(course: &'c Course, part: &'c Part) -> Vec<&'c Part> {
-    let earlier = course.parts.iter().take_while(|it| it.name != part.name);
-    let earlier = earlier.filter(|it| !it.is_beyond() && it.package == part.package);
-    earlier.chain([part]).collect()
 }
 
 fn on_real_threads(course: &Course, part: &Part, common: &TestArguments) -> Stage {

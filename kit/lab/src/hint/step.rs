@@ -1,27 +1,30 @@
 //! The hints of a step: first its own, then the mistakes that go with them, then all of its part.
 
 use super::{hints, paragraph};
-use crate::guide::Page;
+use crate::guide::{Page, strip_markdown, words_of_step};
 use crate::solution;
 use course::{MAKE, Part};
 use explain::Language;
 use explain::catalogue::Catalogue;
 
 pub fn hint(part: &Part, number: usize, level: u32, language: Language) -> String {
-    let Some(page) = Page::translated(part, language) else { return String::new() };
+    let row = &part.steps()[number - 1];
+    let Some(page) = Page::translated(part, language) else {
+        return words_of_step(None, row) + "\n";
+    };
     let name = &part.name;
-    let (numbers, own) = page.hints_of_step(number);
-    let mistakes = mistakes(name, &numbers, language);
-    let step = page.points("steps").get(number - 1).cloned().unwrap_or_default();
+    let mistakes = mistakes(name, &row.hints, language);
+    let step = words_of_step(Some(&page), row);
     let mut text = paragraph(&format!("{name}, {} ", language.choose("step", "步骤")), &step);
     let more = format!("{MAKE} hint TEST={name} STEP={number} LEVEL={}", level + 1);
     let more = format!("\n{more}   {}\n", language.choose("says more", "显示更多"));
     match level {
         1 => {
-            let all = page.points("hints");
-            let listed = numbers.iter().filter_map(|number| all.get(number.checked_sub(1)?));
-            for hint in listed.chain([&own]).filter(|hint| !hint.is_empty()) {
-                text += &paragraph(language.choose("hint     ", "提示     "), hint);
+            let listed = row.hints.iter().filter_map(|number| page.point("hints", *number));
+            let own = page.point("steps", number).map(|step| step.split_note().1.to_owned());
+            for hint in listed.map(|hint| hint.text).chain(own).filter(|hint| !hint.is_empty()) {
+                text +=
+                    &paragraph(language.choose("hint     ", "提示     "), &strip_markdown(&hint));
             }
             text + &more
         }

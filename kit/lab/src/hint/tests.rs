@@ -4,8 +4,8 @@ use super::{hint, mistakes, pages, steps};
 use crate::findings::KeptRun;
 use crate::progress::Progress;
 use crate::select::SelectedTest;
-use crate::tasks::{Task, workspace};
-use course::{Cause, CauseId, CauseKind, Course, Run, RunVerdict};
+use crate::tasks::Task;
+use course::{Cause, CauseId, CauseKind, Course, Run, RunVerdict, root};
 use explain::Language::{self, Chinese, English};
 use explain::{Finding, Kind, sentence};
 use std::fs;
@@ -24,9 +24,8 @@ fn each_test_has_its_own_first_hint() {
 #[test]
 fn an_open_task_has_its_step_in_the_guide() {
     let course = Course::load();
-    let (part, _) = course.test("rejoin_2b").expect("the course has this test");
     let what = String::from("set a new election deadline");
-    let file = workspace().join("raft/src/election.rs");
+    let file = root().join("raft/src/election.rs");
     let text = fs::read_to_string(&file).expect("raft has elections");
     let line = text.lines().position(|line| line.contains("fn reset_election_timer(")).unwrap() + 2;
     let task = Task {
@@ -39,10 +38,9 @@ fn an_open_task_has_its_step_in_the_guide() {
     };
     let todo = "not yet implemented: 2A: set a new election deadline";
     let failure = Cause::of_panic(Some("raft/src/election.rs:68"), todo);
-    let pages = pages(&course, part, English);
-    let shown = steps(&pages, &failure, from_ref(&task), English);
+    let shown = steps(&course, &failure, from_ref(&task), English);
     assert!(shown.starts_with("  step     1. The deadline. "), "{shown}");
-    assert_eq!(steps(&pages, &check(CauseId::NoLeader), &[task], English), "");
+    assert_eq!(steps(&course, &check(CauseId::NoLeader), &[task], English), "");
 }
 
 fn check(id: CauseId) -> Cause {

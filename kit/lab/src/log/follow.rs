@@ -2,7 +2,7 @@
 //! test, until it is interrupted.
 
 use super::{ServerNames, entry_in};
-use crate::cli::LogArguments;
+use crate::arguments::LogArguments;
 use crate::run::artifacts::RUNNING_PREFIX;
 use course::{MAKE, SortedSet, sorted};
 use std::fs::{self, File};

@@ -1,11 +1,13 @@
 //! Describes the progress through the steps of a part, and the step that needs work.
 
 use super::{INDENT, paragraph};
-use crate::guide::{Page, language_of_user};
-use crate::position::{Position, Steps};
-use crate::steps::{UnitFailure, Verdict};
+use crate::guide::{Page, language_of_user, title_of_step, words_of_step};
+use crate::position::{Need, Position, Steps};
+use crate::run::unit_tests::UnitFailure;
+use crate::steps::{Verdict, judged_by};
 use crate::tasks::Task;
 use crate::text::{counted, printable, short};
+use course::{Part, StepRow};
 
 /// The most lines of a unit test's failure that are shown.
 const FAILURE_LINES: usize = 6;
@@ -17,38 +19,93 @@ pub fn progress(position: &Position) -> String {
     if all.is_empty() {
         return text + "\n";
     }
-    let done = verdicts.iter().filter(|verdict| !verdict.needs_work()).count();
+    let failed = match position.need {
+        Need::Fix(test) => judged_by(part, test).map(|step| step.number),
+        _ => None,
+    };
+    let passed = verdicts.iter().filter(|verdict| !verdict.needs_work()).count();
+    let done = failed.map_or(passed, |number| number - 1);
+    let page = Page::of(part);
     let bar = "#".repeat(done) + &"-".repeat(all.len() - done);
     text += &format!("  [{bar}]  {done} of {} steps\n", all.len());
-    for (step, verdict) in all.iter().zip(verdicts).skip(done.saturating_sub(1)) {
+    for (step, verdict) in all.iter().zip(verdicts).take(done + 1).skip(done.saturating_sub(1)) {
         let verdict = match verdict {
+            _ if failed == Some(step.row.number) => String::from("FAILS"),
             Verdict::Passes(tests) => format!("ok, {}", counted(tests, "test")),
             Verdict::Untested => String::from("no unit test"),
             Verdict::WaitsFor(later) => format!("needs step {later}"),
             Verdict::Open => String::from("open"),
             Verdict::Fails(_) => String::from("FAILS"),
         };
-        text += &format!("  {verdict:<12}  {:>2}. {}\n", step.number, step.title());
+        let title = title_of_step(page.as_ref(), &step.row);
+        text += &format!("  {verdict:<12}  {:>2}. {title}\n", step.row.number);
     }
     text
 }
 
 pub fn describe(steps: &Steps, number: usize) -> String {
     let Steps { part, all, verdicts } = steps;
-    let Some(page) = Page::translated(part, language_of_user()) else { return String::new() };
-    let headline = format!("{}, step {number} of {} in {}", part.name, all.len(), page.path);
-    let mut text = paragraph("next  ", &headline);
+    let page = Page::translated(part, language_of_user());
+    let page = page.as_ref();
+    let mut text = paragraph("next  ", &headline(part, number, page));
     let step = &all[number - 1];
     // A first step without a task is never the current one.
     let is_first = matches!(verdicts[..], [Verdict::Open] | [Verdict::Untested, Verdict::Open]);
-    if is_first && let Some(introduction) = page.introduction("steps") {
+    if is_first && let Some(introduction) = page.and_then(|page| page.introduction("steps")) {
         text += &(paragraph(INDENT, &introduction) + "\n");
     }
-    text += &paragraph(INDENT, page.points("steps").get(number - 1).unwrap_or(&step.text));
+    for earlier in unchecked_before(steps, number) {
+        text += &paragraph("first ", &words_of_step(page, earlier));
+    }
+    text += &paragraph(INDENT, &words_of_step(page, &step.row));
+    // No task will lead to the last steps, and they may have no unit test either.
+    if all[number..].iter().all(|later| later.row.tasks.is_empty()) {
+        for later in &all[number..] {
+            let title = title_of_step(page, &later.row);
+            text += &paragraph("then  ", &format!("{}. {title}", later.row.number));
+        }
+    }
     text + &match &verdicts[number - 1] {
         Verdict::Fails(failure) => describe_failure(failure),
         _ => tasks(&step.tasks),
     }
+}
+
+fn headline(part: &Part, number: usize, page: Option<&Page>) -> String {
+    let place = page.map(|page| format!(" in {}", page.path)).unwrap_or_default();
+    format!("{}, step {number} of {}{place}", part.name, part.steps().len())
+}
+
+/// Returns the steps directly before this one that have neither a task nor a unit test. Nothing
+/// shows whether the learner has done them.
+fn unchecked_before<'s>(steps: &'s Steps, number: usize) -> Vec<&'s StepRow> {
+    let mut unchecked = Vec::new();
+    for (step, verdict) in steps.all.iter().zip(&steps.verdicts).take(number - 1) {
+        if step.row.tasks.is_empty() && !matches!(verdict, Verdict::Passes(_)) {
+            unchecked.push(&step.row);
+        } else {
+            unchecked.clear();
+        }
+    }
+    unchecked
+}
+
+/// Describes the last steps of a part, if no test has judged them yet.
+pub fn left_over(Position { steps, need, .. }: &Position) -> String {
+    let page = Page::translated(steps.part, language_of_user());
+    let last = unchecked_before(steps, steps.all.len() + 1).into_iter();
+    let last = last.filter(|step| step.tests.is_empty() || *need == Need::Tests);
+    last.map(|step| paragraph("also  ", &words_of_step(page.as_ref(), step))).collect()
+}
+
+/// Describes the step that a failed graded test judges, if there is one.
+pub fn step_of_test(part: &Part, test: &str) -> String {
+    let Some(step) = judged_by(part, test) else { return String::new() };
+    let page = Page::translated(part, language_of_user());
+    let headline = headline(part, step.number, page.as_ref());
+    paragraph("step  ", &format!("{test} needs {headline}"))
+        + &paragraph(INDENT, &words_of_step(page.as_ref(), &step))
+        + &paragraph("note  ", "The cause may also be in another step.")
 }
 
 /// Lists the places of tasks. If only comments are left, it quotes them, because the compiler does

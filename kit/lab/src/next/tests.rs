@@ -1,10 +1,10 @@
 //! Checks that the next step is the first one that is not done.
 
-use crate::finish::code_of;
 use crate::position::{Position, first_not_done};
 use crate::progress::{Finish, Last, Progress};
 use crate::run::results::Results;
 use crate::sample::{self, TempDirectory};
+use crate::sources::code_of;
 use crate::tasks::Task;
 use course::{Course, Mode, Run, RunVerdict};
 use std::path::{Path, PathBuf};
@@ -116,4 +116,25 @@ fn the_result_of_finish_decides_and_gets_old() {
     assert!(after(&code, None).starts_with("done  2A\n"));
     let old = after("other code", None);
     assert!(old.contains("done  2A (on older code)\n") && old.contains("\nnext  2B"), "{old}");
+}
+
+#[test]
+fn the_steps_without_a_task_are_shown() {
+    let course = Course::load();
+    let (part, _) = course.test("leader_leaves_5a").expect("the course has this test");
+    let screen = |progress: &Progress, open: &[Task]| {
+        super::overview(&course, &Position::stored(&course, part, progress, open), progress, open)
+    };
+    let task = Task { part: part.name.clone(), names: vec!["offer".into()], ..Task::default() };
+    let position = Position::stored(&course, part, &Progress::default(), &[task]);
+    let seventh = super::step_advice::describe(&position.steps, 7);
+    let untested = screen(&Progress::default(), &[]);
+    let failed = screen(&progress(&course, "next-step", Some("leader_leaves_5a")), &[]);
+    for (text, expected) in [
+        (seventh, &["\nfirst 5. ", "\nfirst 6. ", "\nthen  8. ", "\nthen  9. "][..]),
+        (untested, &["\nalso  8. ", "\nalso  9. "]),
+        (failed, &["4 of 9 steps", "FAILS          5. ", "leader_leaves_5a needs 5A, step 5 of 9"]),
+    ] {
+        assert!(expected.iter().all(|words| text.contains(words)), "{text}");
+    }
 }

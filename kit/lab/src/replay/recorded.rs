@@ -1,7 +1,7 @@
 //! `lab replay` for a run on real threads: follows its record.
 
 use super::{debugger_commands, log_to_print, origin_lines};
-use crate::cli::TestArguments;
+use crate::arguments::TestArguments;
 use crate::exit::{CommandError, Exit};
 use crate::report::color::Colors;
 use crate::report::console::Console;

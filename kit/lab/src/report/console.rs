@@ -4,10 +4,10 @@
 use crate::report::color::Colors;
 use crate::report::notes::PrintedNotes;
 use crate::report::one_run;
+use crate::run::event::RunEvent;
 use crate::run::results::{Results, TestResults};
 use crate::run::schedule::Job;
 use crate::select::SelectedTest;
-use crate::session::RunEvent;
 use course::{Run, RunVerdict, SortedMap};
 use indicatif::{MultiProgress, ProgressBar, ProgressDrawTarget, ProgressStyle};
 use labos::terminal::{ChangedMode, enable_escape_codes, hide_control_characters};

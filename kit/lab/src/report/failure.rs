@@ -235,7 +235,7 @@ fn add_picture(kept: &Path, failure: &Failure, findings: &[Finding], lines: &mut
     // events has no picture, and `lab picture` says why.
     if is_long(&kept.join(file::NAME)) {
         lines.command("picture", &format!("{MAKE} picture FILE={}", typed(&files)));
-    } else if let Ok(page) = picture::draw(kept, failure, findings) {
+    } else if let Ok(page) = picture::draw(kept, failure.selected.test, failure.run, findings) {
         lines.command("picture", &short(&page).display().to_string());
     }
 }

@@ -4,10 +4,9 @@ use crate::exit::Exit;
 use crate::report::color::Colors;
 use crate::report::table::with_thousands_separators;
 use crate::run::results::Results;
-use crate::run::share::RunShare;
 use crate::select::SelectedTest;
 use crate::text::{counted, printable};
-use course::{Mode, Run, RunVerdict};
+use course::{Mode, Run, RunShare, RunVerdict};
 use std::time::Duration;
 
 /// Returns the first line, which says what will run.

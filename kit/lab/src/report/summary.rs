@@ -1,7 +1,7 @@
 //! The output for a whole invocation: what the figures mean, the notes, the points and the last
 //! lines.
 
-use crate::position::SEEDS;
+use crate::arguments::SEEDS;
 use crate::report::color::Colors;
 use crate::run::results::{Results, Score, TestResults};
 use crate::select::SelectedTest;

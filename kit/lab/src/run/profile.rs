@@ -1,7 +1,7 @@
 //! Chooses the build in which tests run. The request alone decides, so the same command always runs
 //! the same code, whatever was built before.
 
-use crate::cli::TestArguments;
+use crate::arguments::TestArguments;
 use crate::select::SelectedTest;
 use course::{Mode, OPTIMIZED_BUILD};
 

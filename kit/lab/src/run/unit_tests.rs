@@ -5,7 +5,6 @@ use crate::exit::CommandError;
 use crate::run::artifacts::Artifacts;
 use crate::run::cargo::{Cargo, Executable};
 use crate::run::interrupt::Interrupt;
-use crate::steps::UnitFailure;
 use course::limit_resources;
 use std::process::Command;
 use std::time::Duration;
@@ -20,6 +19,13 @@ const REAL_TIME: Duration = Duration::from_secs(30);
 const MEMORY_MIB: u64 = 4096;
 
 const FILE_MIB: u64 = 64;
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct UnitFailure {
+    pub test: String,
+    /// What the test printed about its failure.
+    pub output: String,
+}
 
 pub struct UnitTests<'i> {
     program: Executable,

@@ -4,6 +4,7 @@
 
 use super::seed_order::SeedOrder;
 use super::{BuildOutput, Session};
+use crate::run::event::RunEvent;
 use crate::run::results::{Results, Retention};
 use crate::run::runner::Runner;
 use crate::run::schedule::{Job, JobEvent, JobQueue, chunk_sizes, run_in_parallel};
@@ -21,20 +22,6 @@ const MAX_CONSECUTIVE_FAULTS: u32 = 20;
 /// The most seeds that one process of a hunt simulates. All its tests get the same number, so that
 /// few runs wait for those of earlier seeds.
 const MAX_HUNT_CHUNK: u32 = 25;
-
-/// An event of the loop. A job identifies its test by its index among the selected tests.
-pub enum RunEvent<'e> {
-    Started(Job),
-    /// A long run has failed, and is simulated again with its log. It ends after that.
-    Replaying(Job, &'e Run),
-    /// A run of the job ended, and the results contain it.
-    Ended(Job, &'e Run),
-    /// A run that failed on a busy machine is repeated, for this reason.
-    RepetitionStarted(Job, &'e str),
-    RepetitionEnded(Job, &'e Run),
-    /// Time has passed.
-    Tick,
-}
 
 type Listener<'l> = dyn FnMut(RunEvent, &Results) + 'l;
 

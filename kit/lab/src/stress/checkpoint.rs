@@ -1,14 +1,12 @@
 //! The file in `target/lab` that holds the results of `lab stress` so far, for `--resume`.
 
-use crate::cli::StressArguments;
+use crate::arguments::StressArguments;
 use crate::exit::CommandError;
 use crate::report::json_file::JsonFile;
 use crate::run::artifacts::cannot_write;
 use crate::run::results::{Results, RunSetup};
-use crate::run::share::RunShare;
-use crate::stress::code_version;
-use crate::tasks::workspace;
-use course::{MEMORY_MIB, Mode, TIME_LIMIT_SECONDS, TestRequest, version};
+use crate::sources::code_version;
+use course::{MEMORY_MIB, Mode, RunShare, TIME_LIMIT_SECONDS, TestRequest, root, version};
 use std::ffi::OsString;
 use std::io;
 use std::path::{Path, PathBuf};
@@ -86,15 +84,15 @@ impl Checkpoint {
 
 /// Describes what the runs test, so that only runs of the same setup are resumed or merged.
 pub fn setup(arguments: &StressArguments) -> Result<RunSetup, CommandError> {
-    let workspace = workspace();
+    let workspace = root();
     Ok(RunSetup {
         asked: arguments.tests.selectors.clone(),
         runs: arguments.runs.map(u32::from),
         hunt_from: arguments.hunt_from,
         kit_version: version(),
         settings: settings(arguments),
-        code: code_version::hash(&workspace)?,
-        commit: code_version::commit(&workspace),
+        code: code_version::hash(workspace)?,
+        commit: code_version::commit(workspace),
     })
 }
 

@@ -1,29 +1,33 @@
 //! What the watch does after a save: it shows the current step, or runs the tests that come after
 //! the steps.
 
-use crate::cli::TestArguments;
+use crate::arguments::TestArguments;
 use crate::exit::{CommandError, Exit};
-use crate::finish::played_for;
-use crate::next::next;
-use crate::position::{Need, Position, current_part, need_in, part_named};
+use crate::next::{next, step_of_test};
+use crate::position::{Need, Position, current_part, failed_test, need_in};
 use crate::progress::{Last, Progress};
 use crate::report::console::Console;
-use crate::tasks::{open, workspace};
+use crate::select::{part_named, played_for};
+use crate::tasks::open;
 use crate::test::test;
-use course::{Course, Mode, Part, Seeds, Simulation};
+use course::{Course, Mode, Part, Seeds, Simulation, root};
 
-pub fn round(course: &Course, named: Option<&str>) -> Result<Exit, CommandError> {
+pub fn round(course: &Course, common: &TestArguments) -> Result<Exit, CommandError> {
+    let named = common.part.as_deref();
     let part = match named {
         Some(word) => part_named(course, word)?,
         None => current_part(course),
     };
     let mut position = Position::find(course, part)?;
     if is_ready_for_tests(&position) {
-        let exit = run_tests(course, part)?;
+        let exit = run_tests(course, part, common)?;
+        if let (Exit::Failed, Some(test)) = (exit, failed_test(course, part, &Progress::kept())) {
+            print(&step_of_test(part, test));
+        }
         if exit != Exit::Passed {
             return Ok(exit);
         }
-        position.need = need_in(course, part, &Progress::kept(), &open(&workspace()));
+        position.need = need_in(course, part, &Progress::kept(), &open(root()));
         print("\n");
         if named.is_none() && current_part(course).name != part.name {
             position = Position::find(course, current_part(course))?;
@@ -55,23 +59,29 @@ fn is_ready_for_tests(position: &Position) -> bool {
 
 /// Repeats the runs that have failed, because new seeds would hide a rare bug. Then simulates the
 /// graded tests and the learner's scenarios.
-fn run_tests(course: &Course, part: &Part) -> Result<Exit, CommandError> {
+fn run_tests(course: &Course, part: &Part, common: &TestArguments) -> Result<Exit, CommandError> {
     let progress = Progress::kept();
     print(&format!("{}  {}: testing\n", part.name, part.title));
     for test in played_for(course, part).flat_map(|part| &part.tests) {
         if let Some(Last::Failed { seed, .. }) = progress.of(&test.name) {
             let mode = if seed.is_some() { Mode::Sim } else { Mode::Os };
-            let exit = run(course, &test.name, mode, *seed)?;
+            let exit = run(course, common, &test.name, mode, *seed)?;
             if exit != Exit::Passed {
                 return Ok(exit);
             }
         }
     }
-    run(course, &part.name, Mode::Sim, None)
+    run(course, common, &part.name, Mode::Sim, None)
 }
 
-fn run(course: &Course, name: &str, mode: Mode, seed: Option<u64>) -> Result<Exit, CommandError> {
-    let mut arguments = TestArguments::from_environment(&["MODE"]).map_err(|it| it.to_string())?;
+fn run(
+    course: &Course,
+    common: &TestArguments,
+    name: &str,
+    mode: Mode,
+    seed: Option<u64>,
+) -> Result<Exit, CommandError> {
+    let mut arguments = TestArguments { part: None, ..common.clone() };
     arguments.selectors = vec![name.to_owned()];
     arguments.request.mode = mode;
     match mode {

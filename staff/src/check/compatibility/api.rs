@@ -28,7 +28,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 /// The packages of which no public crate names an item.
-const INTERNAL_PACKAGES: [&str; 11] = [
+const INTERNAL_PACKAGES: [&str; 12] = [
     "explain",
     "handout",
     "lab",
@@ -38,6 +38,7 @@ const INTERNAL_PACKAGES: [&str; 11] = [
     "raftlab",
     "restrictions",
     "staff",
+    "step-rules",
     "trace-text",
     "viewer",
 ];

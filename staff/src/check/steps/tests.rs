@@ -5,7 +5,8 @@ use crate::cli::parse;
 use std::collections::BTreeSet;
 
 fn selected(line: &str) -> Result<Vec<String>, Problem> {
-    let arguments = parse(line.split(' ').map(Into::into)).expect("a valid command line");
+    let words: Vec<_> = line.split(' ').map(Into::into).collect();
+    let arguments = parse(&words, &|_| None).expect("a valid command line");
     Ok(select(&Course::load(), &arguments)?.iter().map(Job::to_string).collect())
 }
 

@@ -1,0 +1,62 @@
+//! The steps in which a learner builds a part of the guided handout. The part's page has the words
+//! of each step, under the same number.
+
+use crate::{Part, edition, legacy};
+use serde::Deserialize;
+
+/// A row `[[part.step]]`.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct StepRow {
+    /// The number, from 1.
+    pub number: usize,
+    /// The places of the step's tasks: `State::tick`, `Sent`, or `timing.rs` for a whole file.
+    pub tasks: Vec<String>,
+    /// The other places that the step changes, where the handout may have no mark.
+    pub changes: Vec<String>,
+    /// The graded tests that judge a step without tasks.
+    pub tests: Vec<String>,
+    /// The numbers of the page's hints that help with the step.
+    pub hints: Vec<usize>,
+}
+
+impl StepRow {
+    pub fn has_place(&self, name: &str) -> bool {
+        self.tasks.iter().chain(&self.changes).any(|place| place == name)
+    }
+}
+
+impl Part {
+    /// If the table says nothing about steps, they are read from the part's page.
+    pub fn steps(&self) -> Vec<StepRow> {
+        self.step_rows.clone().unwrap_or_else(|| {
+            let page = edition().page_of(self, "docs").map(|path| edition().read_page(&path));
+            let page = page.transpose().inspect_err(|why| eprintln!("NOTICE: {why}"));
+            legacy::steps_on(&page.ok().flatten().unwrap_or_default())
+        })
+    }
+
+    pub(crate) fn check_steps(&self) -> Result<(), String> {
+        for (step, number) in self.step_rows.iter().flatten().zip(1..) {
+            if step.number != number {
+                return Err(format!("step {number} of {} needs `number = {number}`", self.name));
+            }
+            let is_unknown = |name: &&String| self.tests.iter().all(|test| test.name != **name);
+            if let Some(test) = step.tests.iter().find(is_unknown) {
+                return Err(format!("step {number} has {test}, which is no test of {}", self.name));
+            }
+        }
+        Ok(())
+    }
+}
+
+#[test]
+fn steps_are_numbered_in_order_and_name_tests_of_their_part() {
+    let check = |number, test: &str| {
+        let step = StepRow { number, tests: vec![test.into()], ..StepRow::default() };
+        Part { step_rows: Some(vec![step]), ..crate::Course::load().parts.remove(0) }.check_steps()
+    };
+    assert_eq!(check(1, "re_election_2a"), Ok(()));
+    assert_eq!(check(2, "re_election_2a").unwrap_err(), "step 1 of 2A needs `number = 1`");
+    assert_eq!(check(1, "rejoin_2b").unwrap_err(), "step 1 has rejoin_2b, which is no test of 2A");
+}

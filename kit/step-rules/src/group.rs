@@ -1,0 +1,368 @@
+//! Takes the events and the steps of one group in their order, and passes each to its rules.
+
+use crate::doubts::Agreement;
+use crate::life::{Change, Life};
+use crate::members::Members;
+use crate::server::{Found, Reply, Request, Server, has_entry};
+use crate::{Departure, answers, commits, duties, elections, logs, outputs, restarts, waits};
+use course::{SortedMap, sorted};
+use std::ops::Range;
+use trace::states::{Record, State};
+use trace::{Call, Entries as _, Event, EventKind, Fact, Incarnation, Role};
+
+pub(crate) struct Group<'r> {
+    /// The numbers of its servers in the events.
+    numbers: Range<usize>,
+    persistence: bool,
+    events: &'r [Event],
+    records: &'r [Record],
+}
+
+/// What is true of the whole group, whether a server knows it or not.
+pub(crate) struct Truth<'r> {
+    pub(crate) servers: usize,
+    pub(crate) persistence: bool,
+    /// Whether the view tells candidates from followers.
+    pub(crate) shows_candidates: bool,
+    /// Whether leaders append entries of their own, so that a service's numbers may be smaller than
+    /// the indexes in the log.
+    pub(crate) may_renumber: bool,
+    pub(crate) members: Members,
+    /// The latest state of each server.
+    states: Vec<Option<&'r State>>,
+    /// For each term and server: the server's last state in that term.
+    states_by_term: SortedMap<(u64, usize), &'r State>,
+    /// The term of each entry that is committed.
+    committed: SortedMap<u64, u64>,
+    /// When each stall of the test begins and ends.
+    stalls: Vec<(f64, f64)>,
+}
+
+/// The state of judging a group.
+struct Walk<'r> {
+    first: usize,
+    truth: Truth<'r>,
+    lives: SortedMap<Incarnation, &'r Life<'r>>,
+    /// The latest incarnation of each server.
+    servers: SortedMap<usize, Server<'r>>,
+    departures: Vec<Departure>,
+    /// The position of the latest departure of each incarnation and kind.
+    latest: SortedMap<(Incarnation, &'static str), usize>,
+}
+
+impl<'r> Group<'r> {
+    pub(crate) fn new(
+        numbers: Range<usize>,
+        persistence: bool,
+        events: &'r [Event],
+        records: &'r [Record],
+    ) -> Group<'r> {
+        Group { numbers, persistence, events, records }
+    }
+
+    /// Whether a message between its servers does not say what it means.
+    pub(crate) fn lacks_facts(&self) -> bool {
+        self.events.iter().any(|event| match &event.what {
+            EventKind::Sent { call } => self.is_inside(call) && call.fact.is_none(),
+            EventKind::Delivered { call, fact: None } => self.is_inside(call),
+            EventKind::Delivered { call, fact: Some(Fact::Other) } => {
+                matches!(call.fact, Some(Fact::RequestVote { .. } | Fact::AppendEntries { .. }))
+            }
+            _ => false,
+        })
+    }
+
+    fn is_inside(&self, call: &Call) -> bool {
+        let from = call.sender().map(|sender| sender.server);
+        [from, call.to].iter().all(|end| end.is_some_and(|end| self.numbers.contains(&end)))
+    }
+
+    pub(crate) fn judge(&self, agreement: &mut Agreement) -> Vec<Departure> {
+        let mut lives = Life::all(self.events, self.records);
+        lives.retain(|life| self.numbers.contains(&life.incarnation.server));
+        let mut steps: Vec<Change> = lives.iter().flat_map(|life| &life.steps).copied().collect();
+        sorted::sort_by(&mut steps, |a, b| {
+            a.step.until.cmp(&b.step.until).then(a.step.at.total_cmp(&b.step.at))
+        });
+        let mut walk = Walk {
+            first: self.numbers.start,
+            truth: self.truth(&steps),
+            lives: lives.iter().map(|life| (life.incarnation, life)).collect(),
+            servers: SortedMap::new(),
+            departures: Vec::new(),
+            latest: SortedMap::new(),
+        };
+        let mut steps = steps.into_iter().peekable();
+        for event in self.events {
+            let is_ours = event.what.call().is_none_or(|call| self.is_inside(call));
+            if is_ours {
+                walk.on_event(event, agreement);
+            }
+            while let Some(change) = steps.next_if(|change| change.step.until <= event.number) {
+                walk.on_step(change, agreement);
+            }
+            walk.on_time(event);
+        }
+        walk.departures
+    }
+
+    fn truth(&self, steps: &[Change]) -> Truth<'r> {
+        let stalls = self.records.iter().filter_map(|record| match record {
+            Record::Stall { at, until } => Some((*at, *until)),
+            _ => None,
+        });
+        let of_leaders = steps.iter().filter(|change| change.after.role == Role::Leader);
+        let growth = |it: &Change| it.after.log.last().saturating_sub(it.before.log.last());
+        let appended = of_leaders.map(growth).fold(0, u64::saturating_add);
+        let started = self.events.iter().filter(|it| matches!(it.what, EventKind::Took { .. }));
+        Truth {
+            may_renumber: appended > started.count() as u64,
+            servers: self.numbers.len(),
+            persistence: self.persistence,
+            shows_candidates: steps.iter().any(|change| change.after.role == Role::Candidate),
+            members: Members::of(self.events, &self.numbers),
+            states: vec![None; self.numbers.len()],
+            states_by_term: SortedMap::new(),
+            committed: SortedMap::new(),
+            stalls: stalls.collect(),
+        }
+    }
+}
+
+impl<'r> Walk<'r> {
+    fn on_event(&mut self, event: &'r Event, agreement: &mut Agreement) {
+        let Some(incarnation) = event.what.incarnation() else { return };
+        let Some(me) = incarnation.server.checked_sub(self.first) else { return };
+        if let EventKind::Started { .. } = event.what {
+            return self.on_start(me, incarnation, event);
+        }
+        let server = self.servers.get_mut(&me);
+        let Some(server) = server.filter(|server| server.life.incarnation == incarnation) else {
+            return;
+        };
+        note_input(server, event, self.first);
+        note_sender(server, event, self.first, &self.truth);
+        if event.number > server.life.known_until {
+            return;
+        }
+        let found = match &event.what {
+            EventKind::Answered { arrival, fact: Some(fact), .. } => {
+                answers::check(server, &self.truth, (event, *arrival), fact, agreement)
+            }
+            _ => Vec::from_iter(outputs::check(server, &self.truth, event, agreement)),
+        };
+        let wait = waits::on_event(server, &self.truth, event);
+        self.report(me, found.into_iter().chain(wait), event.number, event.at.as_secs_f64());
+    }
+
+    fn on_start(&mut self, me: usize, new: Incarnation, event: &Event) {
+        let earlier = self.servers.remove(&me);
+        let own = self.departures.iter_mut().rev().filter(|it| it.server == new.server);
+        for departure in own.take_while(|it| it.last_state.is_some()) {
+            departure.last_state = None;
+        }
+        let Some(life) = self.lives.get(&new).copied() else { return };
+        let mut server = Server::new(me, life);
+        let found = restarts::check(&mut server, earlier.as_ref(), &self.truth);
+        self.truth.states[me] = Some(life.start);
+        if let Some(earlier) = earlier {
+            self.truth.forget_lost_commits(&earlier);
+        }
+        self.servers.insert(me, server);
+        self.report(me, found, event.number, event.at.as_secs_f64());
+    }
+
+    fn on_step(&mut self, change: Change<'r>, agreement: &mut Agreement) {
+        let me = change.step.server.server - self.first;
+        let server = self.servers.get_mut(&me);
+        let Some(server) = server.filter(|server| server.life.incarnation == change.step.server)
+        else {
+            return;
+        };
+        server.state = change.after;
+        self.truth.states[me] = Some(change.after);
+        self.truth.states_by_term.insert((change.after.term, me), change.after);
+        let truth = &self.truth;
+        let is_judged = change.step.until < server.life.crashed;
+        let mut found = Vec::new();
+        if is_judged && change.step.state.is_some() {
+            let faults = [
+                elections::check(server, truth, change),
+                logs::check(server, truth, change),
+                truth.members.check(truth, change),
+                commits::check(server, truth, change),
+            ];
+            found.extend(faults.into_iter().flatten().map(|fault| fault.in_step(change)));
+        }
+        found.extend(duties::on_step(server, truth, change).filter(|_| is_judged));
+        agreement.on_step(change);
+        self.truth.add_committed(change.after);
+        self.report(me, found, change.step.until, change.step.at);
+    }
+
+    fn on_time(&mut self, event: &Event) {
+        let now = event.at.as_secs_f64();
+        let servers = self.servers.values().filter(|server| event.number < server.life.known_until);
+        let overdue = servers.filter_map(|server| {
+            let duty = server.duties.overdue(now, &self.truth);
+            Some((server.me, duty.or_else(|| waits::overdue(server, &self.truth, now))?))
+        });
+        for (me, found) in overdue.collect::<Vec<_>>() {
+            self.report(me, [found], event.number, now);
+        }
+    }
+
+    /// Adds what has shown at this event and time. A departure that shows again is listed once.
+    fn report(
+        &mut self,
+        me: usize,
+        found: impl IntoIterator<Item = Found<'r>>,
+        event: u64,
+        at: f64,
+    ) {
+        for found in found {
+            let Some(server) = self.servers.get(&me) else { return };
+            let kind = (server.life.incarnation, found.fault.id);
+            let is_same = |known: &&mut Departure| {
+                let step = known.step.as_ref().map(|(step, ..)| step);
+                known.fault == found.fault && step == found.change.map(|change| change.step)
+            };
+            let latest = self.latest.get(&kind).map(|position| &mut self.departures[*position]);
+            if let Some(known) = latest.filter(is_same) {
+                known.shown = *known.shown.start()..=event;
+            } else {
+                self.latest.insert(kind, self.departures.len());
+                self.departures.push(server.departure(found, event, at));
+            }
+        }
+    }
+}
+
+/// Records what a server learns or saves in an event.
+fn note_input<'r>(server: &mut Server<'r>, event: &'r Event, first: usize) {
+    let number = event.number;
+    match &event.what {
+        EventKind::Arrived { call, arrival, .. } => {
+            let (Some(from), Some(fact)) = (call.sender(), &call.fact) else { return };
+            let from = from.server - first;
+            let arrival = *arrival;
+            server.on_request(Request { arrived: number, arrival, answered: None, from, fact });
+        }
+        EventKind::Sent { call } => server.last_call = server.last_call.max(call.number),
+        EventKind::Answered { arrival, fact, .. } => {
+            server.on_answer(number, *arrival, fact.as_ref())
+        }
+        EventKind::Delivered { call, fact: Some(fact) } => {
+            let (Some(to), Some(request)) = (call.to, &call.fact) else { return };
+            let reply = Reply { call: call.number, from: to - first, request, fact };
+            server.on_reply(number, event.at.as_secs_f64(), reply);
+        }
+        EventKind::Saved { .. } => {
+            server.saved = server.life.states_before(number).next().unwrap_or(server.saved);
+            server.saves.push(number);
+        }
+        EventKind::TookSnapshot { index, .. } => _ = server.snapshots_taken.insert(*index),
+        _ => {}
+    }
+}
+
+/// Records what a message may tell about its sender, in fields that its fact does not show.
+fn note_sender<'r>(server: &mut Server<'r>, event: &Event, first: usize, truth: &Truth<'r>) {
+    let sender = match &event.what {
+        EventKind::Arrived { call, .. } => call.sender().map(|sender| sender.server),
+        EventKind::Delivered { call, .. } => call.to,
+        _ => None,
+    };
+    let Some(sender) = sender else { return };
+    let key = (server.state.term, sender - first);
+    if let Some(state) = truth.states_by_term.get(&key) {
+        server.heard.insert(key, state);
+        server.commit_heard = server.commit_heard.max(state.commit);
+    }
+}
+
+impl Truth<'_> {
+    /// Whether a server's log really has this entry.
+    pub(crate) fn has(&self, server: usize, index: u64, term: u64) -> bool {
+        let state = self.states.get(server).copied().flatten();
+        state.is_some_and(|state| has_entry(state, index, term))
+    }
+
+    /// Whether a server's log really has the committed entry at this index.
+    pub(crate) fn covers(&self, server: usize, index: u64) -> bool {
+        self.committed_term(index).is_none_or(|term| self.has(server, index, term))
+    }
+
+    /// Whether the entry of this state at this index is committed.
+    pub(crate) fn is_committed(&self, state: &State, index: u64) -> bool {
+        let term = state.log.term_at(index);
+        index <= state.log.snapshot_index || term.is_some() && term == self.committed_term(index)
+    }
+
+    pub(crate) fn committed_term(&self, index: u64) -> Option<u64> {
+        self.committed.get(&index).copied()
+    }
+
+    fn add_committed(&mut self, state: &State) {
+        let known = self.committed.last_key_value().map_or(0, |(index, _)| *index);
+        let first = known.max(state.log.snapshot_index).saturating_add(1);
+        for run in state.log.runs_from(first) {
+            let indexes = run.first.max(first)..=run.last.min(state.commit);
+            self.committed.extend(indexes.map(|index| (index, run.term)));
+        }
+    }
+
+    /// A server that is a majority by itself may go on committing while it crashes. Such an entry
+    /// was never saved, so another one may take its place.
+    fn forget_lost_commits(&mut self, crashed: &Server) {
+        let life = crashed.life;
+        let finished = life.changes_before(life.crashed).iter();
+        let finished = finished.rev().find(|change| change.step.until < life.crashed);
+        let certain = finished.map_or(life.start, |change| change.after).commit;
+        let doubtful = self.committed.iter().map(|(index, term)| (*index, *term));
+        let doubtful = doubtful.filter(|(index, _)| *index > certain);
+        let is_kept = |index, term| (0..self.servers).any(|server| self.has(server, index, term));
+        let lost: Vec<_> = doubtful.filter(|(index, term)| !is_kept(*index, *term)).collect();
+        for (index, _) in lost.into_iter().filter(|(index, _)| *index <= crashed.state.commit) {
+            self.committed.remove(&index);
+        }
+    }
+
+    /// Whether the servers that `agrees` accepts are a majority of this state's members. `None` if
+    /// the members are unknown.
+    pub(crate) fn is_majority(
+        &self,
+        state: &State,
+        agrees: impl Fn(usize) -> bool,
+    ) -> Option<bool> {
+        let (count, of) = self.count(state, agrees)?;
+        Some(2 * count > of)
+    }
+
+    /// Returns how many of this state's members `agrees` accepts, and the number of members.
+    pub(crate) fn count(
+        &self,
+        state: &State,
+        agrees: impl Fn(usize) -> bool,
+    ) -> Option<(u64, u64)> {
+        let members = match self.members.may_change() {
+            true => state.members.clone()?,
+            false => (0..self.servers).collect(),
+        };
+        let count = members.iter().filter(|member| agrees(**member)).count();
+        Some((count as u64, members.len() as u64))
+    }
+
+    /// Whether the test has delayed any threads between two times.
+    pub(crate) fn was_stalled(&self, from: f64, to: f64) -> bool {
+        self.stalls.iter().any(|(at, until)| *at <= to && from <= *until)
+    }
+}
+
+/// Returns the last entry of a candidate's log as its term and its index, if this is a RequestVote.
+pub(crate) fn candidates_end(fact: &Fact) -> Option<(u64, u64)> {
+    match *fact {
+        Fact::RequestVote { last_index, last_term, .. } => Some((last_term, last_index)),
+        _ => None,
+    }
+}
