@@ -8,6 +8,7 @@ use course::{Call, Course, Environment, settings};
 use std::ffi::OsString;
 use std::num::{NonZeroU32, NonZeroUsize};
 use std::path::PathBuf;
+use std::sync::OnceLock;
 use std::time::Duration;
 
 /// A check puts this and the name of a step before its own words, to start the step's process.
@@ -234,9 +235,12 @@ fn ignore_those_of_others(call: &mut Call, course: &Course) {
     };
     let is_patch = |word: &OsString| {
         let word = word.to_string_lossy();
+        static ZOO: OnceLock<Option<Zoo>> = OnceLock::new();
+        let zoo = || ZOO.get_or_init(|| Zoo::read(course).ok()).as_ref();
         let has_it =
-            |zoo: Zoo| [Kind::Bug, Kind::Correct].iter().any(|it| zoo.find(*it, &word).is_some());
-        word.starts_with(char::is_numeric) || Zoo::read(course).map_or(true, has_it)
+            |zoo: &Zoo| [Kind::Bug, Kind::Correct].iter().any(|it| zoo.find(*it, &word).is_some());
+        // The command itself reports a zoo that cannot be read.
+        word.starts_with(char::is_numeric) || zoo().is_none_or(has_it)
     };
     let is_tree = |name: String| {
         tree_names(course).map_or(true, |all| all.iter().any(|it| it.eq_ignore_ascii_case(&name)))

@@ -4,6 +4,7 @@
 use crate::Place;
 use names::Names;
 use parse::Function;
+use restrictions::{Scope, library};
 use std::path::Path;
 use trace::states::{State, Step, Variable};
 use trace::{Event, EventKind, Fact, FactKind};
@@ -61,7 +62,7 @@ impl Solution {
     pub fn read(root: &Path, view: &str) -> Solution {
         let Some(view) = Place::parse(view) else { return Solution::default() };
         let name = view.file.split('/').next().unwrap_or_default();
-        let files = restrictions::library(root, name).into_iter().take(MAX_FILES);
+        let files = library(root, name, Scope::Graded).into_iter().take(MAX_FILES);
         let files = files.filter(|(_, source)| source.text.len() <= MAX_FILE_BYTES);
         // The places in a run have slashes on every system.
         Solution::of(

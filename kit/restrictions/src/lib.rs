@@ -24,6 +24,7 @@ pub use files::{MAX_SOURCE_BYTES, MAX_SOURCE_FILES, is_source};
 pub use library::{Source, library};
 pub use names::{RESTRICTED, Restricted};
 pub use originals::{Originals, record_originals};
+pub use scan::Scope;
 pub use solution::check;
 pub use statics::statics;
 pub use tasks::{Task, tasks_in};

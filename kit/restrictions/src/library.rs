@@ -1,7 +1,7 @@
-//! Finds the files that the compiler reads for a student's library, without its unit tests.
+//! Finds the files that the compiler reads for a student's library.
 
 use crate::files::is_source;
-use crate::scan::{InDoubt, Included, Scanned, scan};
+use crate::scan::{Included, Scanned, Scope, scan};
 use crate::{Unreadable, tokens};
 use proc_macro2::TokenStream;
 use std::collections::BTreeMap;
@@ -20,11 +20,7 @@ pub struct Source {
 }
 
 /// Returns the files of the crate with this name, by their paths from `root`.
-pub fn library(root: &Path, name: &str) -> BTreeMap<PathBuf, Source> {
-    read_library(root, name, InDoubt::Read)
-}
-
-pub(crate) fn read_library(root: &Path, name: &str, doubt: InDoubt) -> BTreeMap<PathBuf, Source> {
+pub fn library(root: &Path, name: &str, scope: Scope) -> BTreeMap<PathBuf, Source> {
     let sources = Path::new(name).join("src");
     let mut files = BTreeMap::new();
     let mut open = vec![(sources.join("lib.rs"), sources)];
@@ -37,7 +33,7 @@ pub(crate) fn read_library(root: &Path, name: &str, doubt: InDoubt) -> BTreeMap<
         let text = String::from_utf8_lossy(bytes).into_owned();
         let tokens = tokens(bytes);
         let stream = tokens.clone().unwrap_or_else(|_| tokens_of_valid_lines(&text));
-        let scanned = scan(&file, &modules, stream, doubt);
+        let scanned = scan(&file, &modules, stream, scope);
         let mut is_whole = tokens.is_ok();
         let mut other_files = Vec::new();
         for Included { line, places } in &scanned.included {

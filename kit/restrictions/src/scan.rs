@@ -1,5 +1,4 @@
-//! Collects what one file names, declares and includes. Code that grading may not compile, such as
-//! a unit test, is skipped.
+//! Collects what one file names, declares and includes.
 
 use crate::tokens::{is_group, is_punctuation, is_word, string_value};
 use proc_macro2::TokenTree::{Group, Ident, Literal};
@@ -10,17 +9,16 @@ use std::path::{Path, PathBuf};
 const TRUE_CONDITIONS: [&str; 4] =
     ["cfg(not(test))", "cfg(debug_assertions)", "cfg(unix)", "cfg(target_os=\"linux\")"];
 
-/// The starts of the conditions that certainly do not hold in a library.
-const FALSE_CONDITIONS: [&str; 5] =
-    ["test", "cfg(test)", "cfg(all(test,", "cfg(any())", "cfg(false)"];
+/// The conditions that never hold.
+const FALSE_CONDITIONS: [&str; 2] = ["cfg(any())", "cfg(false)"];
 
-/// What to assume about code under any other condition.
+/// Which of a crate's code is read.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum InDoubt {
-    /// A warning must not accuse code that is never compiled.
-    Skip,
-    /// An open task must not be overlooked.
-    Read,
+pub enum Scope {
+    /// What grading certainly compiles. A warning must not accuse any other code.
+    Graded,
+    /// What any build may compile. An open task may also be in a unit test.
+    All,
 }
 
 /// The words after which a name is declared.
@@ -63,7 +61,7 @@ struct Folders {
 }
 
 /// Scans a file whose submodules are in the folder `modules`.
-pub fn scan(file: &Path, modules: &Path, stream: TokenStream, doubt: InDoubt) -> Scanned {
+pub fn scan(file: &Path, modules: &Path, stream: TokenStream, scope: Scope) -> Scanned {
     let folder = file.parent().unwrap_or(file);
     let mut scanned = Scanned::default();
     let mut open = vec![(stream, Folders { of_modules: modules.into(), of_paths: folder.into() })];
@@ -72,7 +70,7 @@ pub fn scan(file: &Path, modules: &Path, stream: TokenStream, doubt: InDoubt) ->
         let (mut place, mut path_attribute) = (0, None);
         while place < tokens.len() {
             let (before, rest) = tokens.split_at(place);
-            if let Some(length) = skipped_length(rest, doubt) {
+            if let Some(length) = skipped_length(rest, scope) {
                 (place, path_attribute) = (place + length, None);
                 continue;
             }
@@ -235,8 +233,8 @@ fn path_in(attribute: TokenStream) -> Option<String> {
     }
 }
 
-/// If code begins here that grading may not compile, returns how many tokens it has.
-pub fn skipped_length(tokens: &[TokenTree], doubt: InDoubt) -> Option<usize> {
+/// If code begins here that is outside the scope, returns how many tokens it has.
+pub fn skipped_length(tokens: &[TokenTree], scope: Scope) -> Option<usize> {
     let (attribute, is_inner) = match tokens {
         [sign, Group(attribute), ..] if is_punctuation(sign, '#') => (attribute, false),
         [sign, _, Group(attribute), ..] if is_punctuation(sign, '#') => (attribute, true),
@@ -245,9 +243,9 @@ pub fn skipped_length(tokens: &[TokenTree], doubt: InDoubt) -> Option<usize> {
     let first = attribute.stream().into_iter().next()?;
     let is_true = || {
         let condition = attribute.stream().to_string().replace(' ', "");
-        match doubt {
-            InDoubt::Skip => TRUE_CONDITIONS.contains(&&*condition),
-            InDoubt::Read => !FALSE_CONDITIONS.iter().any(|start| condition.starts_with(start)),
+        match scope {
+            Scope::Graded => TRUE_CONDITIONS.contains(&&*condition),
+            Scope::All => !FALSE_CONDITIONS.contains(&&*condition),
         }
     };
     if is_word(&first, &["cfg_attr"]) {

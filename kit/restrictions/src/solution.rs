@@ -1,10 +1,10 @@
 //! Checks a whole solution: its files, its manifests, and the code that each library consists of.
 
 use crate::files::check_files;
-use crate::library::read_library;
+use crate::library::library;
 use crate::names::hidden_paths;
 use crate::originals::changed_originals;
-use crate::scan::{InDoubt, Scanned};
+use crate::scan::{Scanned, Scope};
 use crate::{Finding, Problem, Unreadable, statics};
 use course::{added_dependencies, student_crates};
 use std::collections::{BTreeMap, BTreeSet};
@@ -45,7 +45,7 @@ fn scan_library(
     findings: &mut Vec<Finding>,
 ) -> BTreeMap<PathBuf, Scanned> {
     let mut files = BTreeMap::new();
-    for (file, source) in read_library(root, name, InDoubt::Skip) {
+    for (file, source) in library(root, name, Scope::Graded) {
         if matches!(source.tokens, Err(Unreadable::Script)) {
             findings.push(at(&file, 1, Problem::Script));
         }

@@ -1,8 +1,8 @@
 //! Finds the open tasks in a source: `todo!("2A: ...")` in code, and comments that begin with
-//! `TODO 2A: `. Strings, other comments and unit tests contain no tasks.
+//! `TODO 2A: `. Strings and other comments contain no tasks.
 
 use crate::Unreadable;
-use crate::scan::{InDoubt, skipped_length};
+use crate::scan::{Scope, skipped_length};
 use crate::tokens::{is_group, is_punctuation, is_word, string_value};
 use proc_macro2::TokenTree::{Group, Ident, Literal};
 use proc_macro2::{Delimiter, TokenStream, TokenTree};
@@ -87,16 +87,15 @@ fn likely_task_at(text: &str, at: usize) -> Option<String> {
     })
 }
 
-/// Returns `None` for a byte that the compiler leaves out of the library.
+/// Returns `None` for a byte that the compiler always leaves out.
 fn surroundings(mut stream: TokenStream, at: usize) -> Option<Surroundings> {
     let mut found = Surroundings::default();
     let mut owner = None;
     loop {
         let tokens: Vec<TokenTree> = stream.into_iter().collect();
         let place = tokens.partition_point(|token| token.span().byte_range().end <= at);
-        let skips_it = |start| {
-            skipped_length(&tokens[start..], InDoubt::Read).is_some_and(|n| start + n > place)
-        };
+        let skips_it =
+            |start| skipped_length(&tokens[start..], Scope::All).is_some_and(|n| start + n > place);
         if (0..place).any(skips_it) {
             return None;
         }
