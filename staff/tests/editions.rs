@@ -21,7 +21,7 @@ fn each_handout_is_its_edition_on_the_same_kit() {
             staff.arg("handout").args(style).arg(&tree).env("EDITION", edition.name());
             assert!(staff.status().unwrap().success());
             assert_tidy(dead_links(&tree));
-            check_table(edition, &tree);
+            check_table(edition, &tree, style.is_some());
             let sources = sources_in(&tree);
             check_packages(edition, &editions, &sources);
             check_lints(edition, &sources);
@@ -36,14 +36,18 @@ fn each_handout_is_its_edition_on_the_same_kit() {
     assert!(kit.values().flatten().any(|source| source.contains("ALL: [Part; 13]")));
 }
 
-/// The handout has one table, in which only programs and functions have other names.
-fn check_table(edition: &Edition, tree: &Path) {
+/// The handout has one table, in which only programs and functions have other names. A bare one
+/// has no steps.
+fn check_table(edition: &Edition, tree: &Path, is_bare: bool) {
     let [written] = &Edition::all(tree).unwrap()[..] else { panic!("several editions") };
     assert_eq!(format!("{:?}", written.outline), format!("{:?}", edition.outline));
     let mut expected = edition.course.clone();
     for part in expected.parts.iter_mut().filter(|part| edition.shares(part)) {
         part.binary = edition.names.translate(&part.binary);
         part.tests.iter_mut().for_each(|test| test.function = test.name.clone());
+    }
+    if is_bare {
+        expected.parts.iter_mut().flat_map(|part| &mut part.step_rows).for_each(Vec::clear);
     }
     assert_eq!(format!("{:?}", written.course), format!("{expected:?}"));
 }

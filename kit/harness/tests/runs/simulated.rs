@@ -84,18 +84,14 @@ fn one_seed_is_enough_and_nothing_of_it_is_printed_twice() {
 }
 
 #[test]
-fn settings_that_cannot_be_are_told_with_those_that_can() {
-    for (variable, value, complaint) in [
-        ("LAB_TIME_LIMIT", "0", "LAB_TIME_LIMIT is \"0\", but must be a whole number from 1"),
-        ("LATE", "x", "LATE is \"x\", but must be off, spawned, woken, relock, points or mixed"),
-        ("PREEMPT", "30", "PREEMPT is \"30\", but must be a number from 0 to 1"),
-        ("BACKEND", "fibers", "BACKEND is \"fibers\", but must be coroutines or threads"),
-    ] {
-        let left = simulate_as(&seeds_of("5..6"), &[(variable, value)], || FIGURES);
-        let what = left.ended[0].what.as_deref().unwrap();
-        assert!(what.starts_with(complaint), "{what}");
-        assert_eq!(left.seeds(RunVerdict::Fail), [5], "{}", left.output);
-    }
+fn an_invalid_variable_fails_the_test_only_if_it_is_certainly_the_kits() {
+    let left = simulate_as(&seeds_of("5..6"), &[("LAB_TIME_LIMIT", "0")], || FIGURES);
+    let what = left.ended[0].what.as_deref().unwrap();
+    assert!(what.starts_with("LAB_TIME_LIMIT is \"0\", but must be a whole number"), "{what}");
+    assert_eq!(left.seeds(RunVerdict::Fail), [5], "{}", left.output);
+    let of_others = [("LATE", "x"), ("PREEMPT", "30"), ("BACKEND", "fibers")];
+    let left = simulate_as(&seeds_of("5..6"), &of_others, || FIGURES);
+    assert_eq!(left.seeds(RunVerdict::Pass), [5], "{}", left.output);
 }
 
 /// Starts the test again as if by hand, with this mode. Returns its outcome there.
@@ -119,9 +115,9 @@ fn a_parent_passes_the_mode_on() {
 }
 
 #[test]
-fn a_mode_that_does_not_exist_fails_the_test_with_those_that_do() {
-    let Some(outcome) = started_by_hand("real") else { return };
-    assert!(outcome.what.is_some_and(|what| what.starts_with("MODE is \"real\"")));
+fn the_mode_of_another_program_is_ignored() {
+    let Some(outcome) = started_by_hand("development") else { return };
+    assert_eq!(outcome.verdict, RunVerdict::Pass);
 }
 
 #[test]

@@ -88,14 +88,14 @@ fn tasks_come_first_then_failures_then_what_never_ran() {
 fn a_later_failure_of_a_finished_part_is_named() {
     let (course, folder) = (Course::load(), TempDirectory::new("next-hunt"));
     let shown = || overview(&course, &Progress::read(&folder), &[]);
-    assert!(!shown().contains("also"), "{}", shown());
+    assert!(!shown().contains("also  fix"), "{}", shown());
     course.parts[0].tests.iter().for_each(|test| Progress::set(&folder, &test.name, Last::Passed));
     assert!(shown().contains("\nnext  2B"), "{}", shown());
     let failed = Last::failed(&sample::run(RunVerdict::Fail, 1, 1), String::from("make replay"));
     Progress::set(&folder, "hunt_2a", failed);
     assert!(shown().contains("\nalso  fix hunt_2a (lost entry 7)\n"), "{}", shown());
     Progress::set(&folder, "hunt_2a", Last::Passed);
-    assert!(!shown().contains("also"), "{}", shown());
+    assert!(!shown().contains("also  fix"), "{}", shown());
 }
 
 #[test]
