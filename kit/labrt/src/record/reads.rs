@@ -48,6 +48,11 @@ impl Query {
             Query::Formatting => 5,
         }
     }
+
+    fn has_check(check: u8) -> bool {
+        let all = [Query::Disk, Query::Cores, Query::Elapsed, Query::Formatting];
+        all.map(Query::check).contains(&check)
+    }
 }
 
 impl Operation {
@@ -56,6 +61,8 @@ impl Operation {
     pub(super) fn stored_check(self) -> u8 {
         match QUERY.get() {
             Some(query) if self.is_read_in_kit() => query.check(),
+            // A replay would take this read for a query.
+            None if Query::has_check(self.check) && self.is_read_in_kit() => 0,
             _ => self.check,
         }
     }

@@ -17,6 +17,7 @@ impl Disk {
             let mut renamed = self.0.lock();
             renamed.push(value);
         } else {
+            // The column of this call is the number of `Query::Disk`.
             self.0.lock().push(value);
         }
     }
