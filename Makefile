@@ -8,10 +8,7 @@ CARGO ?= cargo
 PROGRAM = $(or $(CARGO_TARGET_DIR),$(CARGO_BUILD_TARGET_DIR),target)/debug/$1
 IS_BUILT = $(and $(wildcard $(PROGRAM)),$(shell $(CARGO) --version 2>/dev/null))
 START = exec env $(CARGO) run --package $1
-FIRST_START = CARGO='$(CARGO)' sh kit/lab/needs.sh && $(WITH_KIT) $(START)
-# The first lab's tests need the unoptimized kit too. One build for both keeps all cores busy.
-NEEDS_KIT = $(if $(OPTIMIZED),,$(filter test-2%,$@))
-WITH_KIT = $(if $(NEEDS_KIT),$(CARGO) build --package lab --package hunt &&)
+FIRST_START = CARGO='$(CARGO)' sh kit/lab/needs.sh && $(START)
 # A quiet cargo would not say that it compiles, or that it waits for another cargo.
 SHOW_WAIT = $(CARGO) build --package $1 2>&1 | grep --line-buffered -E 'Compiling|lock on .*dir' >&2
 LAUNCH = $(if $(IS_BUILT),$(SHOW_WAIT); $(START) --quiet,$(FIRST_START)) --
