@@ -43,7 +43,10 @@ impl Part {
             }
             let is_unknown = |name: &&String| self.tests.iter().all(|test| test.name != **name);
             if let Some(test) = step.tests.iter().find(is_unknown) {
-                return Err(format!("step {number} has {test}, which is no test of {}", self.name));
+                return Err(format!(
+                    "step {number} names {test}, but {} lacks that test",
+                    self.name
+                ));
             }
         }
         Ok(())
@@ -58,5 +61,8 @@ fn steps_are_numbered_in_order_and_name_tests_of_their_part() {
     };
     assert_eq!(check(1, "re_election_2a"), Ok(()));
     assert_eq!(check(2, "re_election_2a").unwrap_err(), "step 1 of 2A needs `number = 1`");
-    assert_eq!(check(1, "rejoin_2b").unwrap_err(), "step 1 has rejoin_2b, which is no test of 2A");
+    assert_eq!(
+        check(1, "rejoin_2b").unwrap_err(),
+        "step 1 names rejoin_2b, but 2A lacks that test"
+    );
 }

@@ -250,7 +250,7 @@ impl Compiler {
 
 fn edition_of(release: &Release) -> Result<&'static Edition, String> {
     let found = editions::all()?.iter().find(|edition| edition.name() == release.edition());
-    found.ok_or_else(|| format!("there is no edition {}", release.edition()))
+    found.ok_or_else(|| format!("unknown edition {}", release.edition()))
 }
 
 fn compile(rustc: &mut Command, output: &Path) -> Result<(), Problem> {
