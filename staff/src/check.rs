@@ -4,6 +4,7 @@
 //! through the rest. One table lists the [`steps`] of all three. The [`schedule`] runs each step in
 //! its own process ([`step_process`]), and the run ends with a [`summary`].
 
+mod answers;
 mod compatibility;
 mod editions;
 mod failure_path;
@@ -11,6 +12,8 @@ mod grading;
 mod hunts;
 mod layouts;
 mod learner_loop;
+mod learner_tree;
+mod learners;
 mod originals;
 mod packages;
 mod platforms;

@@ -1,4 +1,4 @@
-//! The file in which a learner's tree has the reference's code, for `make solution`.
+//! The file in which a learner's tree has the answer to each step, for `make solution`.
 
 use serde::{Deserialize, Serialize};
 
@@ -6,26 +6,49 @@ use serde::{Deserialize, Serialize};
 pub const GIVEN_PARTS_FILE: &str = "tests/given-parts.txt";
 
 /// The zero makes Git and editors treat the file as binary.
-const HEADER: &[u8] = b"raftlab solutions 1\0";
+const HEADER: &[u8] = b"raftlab solutions 2\0";
+const HEADER_OF_VERSION_1: &[u8] = b"raftlab solutions 1\0";
+
+const WHY_IN_VERSION_1: &str = "This is the reference's code, with all that it needs. An upgrade \
+    of this tree brings a shorter answer.";
 
 #[derive(Debug, Default, PartialEq)]
 pub struct Solutions {
-    /// In the order of their parts, files and lines.
-    pub pieces: Vec<Piece>,
+    /// In the order of the course.
+    pub answers: Vec<Answer>,
 }
 
-/// A function, type, constant or import of the reference, as it is at the end of a part.
+/// The code that solves a step.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+pub struct Answer {
+    pub part: String,
+    pub step: usize,
+    /// Why the code is as it is.
+    pub why: String,
+    pub pieces: Vec<Piece>,
+    /// The given items that the answer uses, and that an older or a bare tree may lack.
+    pub assumes: Vec<Piece>,
+}
+
+/// A function, type or constant, or the lines for a TODO comment.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 pub struct Piece {
-    pub part: String,
     pub file: String,
     /// The head of the block around it, such as `impl State`, or nothing.
     pub block: String,
     pub code: String,
-    /// The steps that ask for this piece.
-    pub solves: Vec<usize>,
-    /// The steps whose solutions need it.
-    pub helps: Vec<usize>,
+    /// The given item whose TODO comment the code replaces, if the code is not a whole item.
+    pub at_task_in: Option<String>,
+}
+
+/// Version 1 lists the reference's items, each with the steps that need it.
+#[derive(Deserialize)]
+struct PieceOfVersion1 {
+    part: String,
+    file: String,
+    block: String,
+    code: String,
+    helps: Vec<usize>,
 }
 
 impl Solutions {
@@ -33,15 +56,52 @@ impl Solutions {
 
     /// Inverts all bits, so that a search does not reveal a solution by accident.
     pub fn encode(&self) -> Vec<u8> {
-        let json = serde_json::to_vec(&self.pieces).expect("strings and numbers can be written");
+        let json = serde_json::to_vec(&self.answers).expect("strings and numbers can be written");
         [HEADER, &inverted(&json)].concat()
     }
 
     /// Returns `None` if the file is damaged.
     pub fn decode(bytes: &[u8]) -> Option<Solutions> {
-        let pieces = serde_json::from_slice(&inverted(bytes.strip_prefix(HEADER)?)).ok()?;
-        Some(Solutions { pieces })
+        let answers = match bytes.strip_prefix(HEADER_OF_VERSION_1) {
+            Some(json) => migrated(serde_json::from_slice(&inverted(json)).ok()?),
+            None => serde_json::from_slice(&inverted(bytes.strip_prefix(HEADER)?)).ok()?,
+        };
+        Some(Solutions { answers })
     }
+}
+
+impl Piece {
+    /// The code inside its block.
+    pub fn in_block(&self) -> String {
+        match self.block.as_str() {
+            "" => self.code.clone(),
+            block => format!("{block} {{\n{}\n}}", self.code),
+        }
+    }
+}
+
+fn migrated(pieces: Vec<PieceOfVersion1>) -> Vec<Answer> {
+    let mut answers = Vec::new();
+    for of_part in pieces.chunk_by(|one, next| one.part == next.part) {
+        let last = of_part.iter().flat_map(|piece| &piece.helps).max().copied().unwrap_or(0);
+        for step in 1..=last {
+            let needed = of_part.iter().filter(|piece| piece.helps.contains(&step));
+            let pieces = needed.map(|old| Piece {
+                file: old.file.clone(),
+                block: old.block.clone(),
+                code: old.code.clone(),
+                at_task_in: None,
+            });
+            answers.push(Answer {
+                part: of_part[0].part.clone(),
+                step,
+                why: WHY_IN_VERSION_1.to_owned(),
+                pieces: pieces.collect(),
+                assumes: Vec::new(),
+            });
+        }
+    }
+    answers
 }
 
 fn inverted(bytes: &[u8]) -> Vec<u8> {
@@ -51,9 +111,26 @@ fn inverted(bytes: &[u8]) -> Vec<u8> {
 #[test]
 fn the_code_cannot_be_searched_and_a_cut_file_is_refused() {
     let piece = Piece { code: String::from("fn vote() {}"), ..Piece::default() };
-    let solutions = Solutions { pieces: vec![piece] };
+    let answer = Answer { pieces: vec![piece], ..Answer::default() };
+    let solutions = Solutions { answers: vec![answer] };
     let bytes = solutions.encode();
     assert!(!String::from_utf8_lossy(&bytes).contains("vote"));
     assert_eq!(Solutions::decode(&bytes), Some(solutions));
     assert!((0..bytes.len()).all(|length| Solutions::decode(&bytes[..length]).is_none()));
+}
+
+#[test]
+fn each_step_of_version_1_gets_the_pieces_that_it_needs() {
+    let json = br#"[
+        {"part": "2A", "file": "a.rs", "block": "", "code": "A", "solves": [1], "helps": [1, 2]},
+        {"part": "2A", "file": "a.rs", "block": "", "code": "B", "solves": [2], "helps": [2]},
+        {"part": "2B", "file": "a.rs", "block": "", "code": "C", "solves": [], "helps": [1]}
+    ]"#;
+    let solutions = Solutions::decode(&[HEADER_OF_VERSION_1, &inverted(json)].concat());
+    let in_brief = |answer: &Answer| {
+        let code: String = answer.pieces.iter().map(|piece| piece.code.as_str()).collect();
+        format!("{} {} {code}", answer.part, answer.step)
+    };
+    let answers: Vec<String> = solutions.expect("it opens").answers.iter().map(in_brief).collect();
+    assert_eq!(answers, ["2A 1 A", "2A 2 AB", "2B 1 C"]);
 }

@@ -14,15 +14,16 @@ pub struct StepRow {
     pub tasks: Vec<String>,
     /// The other places that the step changes, where the handout may have no mark.
     pub changes: Vec<String>,
-    /// The graded tests that judge a step without tasks.
+    /// The graded tests that must pass before the step is done.
     pub tests: Vec<String>,
     /// The numbers of the page's hints that help with the step.
     pub hints: Vec<usize>,
 }
 
 impl StepRow {
-    pub fn has_place(&self, name: &str) -> bool {
-        self.tasks.iter().chain(&self.changes).any(|place| place == name)
+    /// Returns the step of a task: the first one that lists the most specific of the task's names.
+    pub fn of_task<'s>(steps: &'s [StepRow], names: &[String]) -> Option<&'s StepRow> {
+        names.iter().find_map(|name| steps.iter().find(|step| step.tasks.contains(name)))
     }
 }
 

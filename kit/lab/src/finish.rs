@@ -109,7 +109,8 @@ fn stop_at_unfinished_step(
     let (why, exit) = match position.need {
         _ if tasks > 0 => (format!("it has {}", counted(tasks, "open task")), Exit::Failed),
         Need::Compile(_) => (String::from("the code does not compile"), Exit::NotBuilt),
-        Need::Step(_) => {
+        // The stages run the graded tests of the steps.
+        Need::Step(_) if position.graded_test().is_none() => {
             let why = String::from("the unit test of a step fails");
             let finish = Finish::new(code.to_owned(), Some(why.clone()));
             Progress::set_finish(&kept_runs::folder()?, part, finish);

@@ -89,6 +89,27 @@ impl Page {
         points.iter().map(|point| strip_markdown(&point.text)).collect()
     }
 
+    /// Returns the sections that a step links to, such as `docs/raft.md#snapshots`.
+    pub fn sections_of_step(&self, step: &StepRow) -> Vec<String> {
+        let words = self.point("steps", step.number).map(|point| point.text).unwrap_or_default();
+        let folder = if self.path.contains("/zh/") { "docs/zh" } else { "docs" };
+        let links = words.split("](").skip(1).filter_map(|rest| Some(rest.split_once(')')?.0));
+        let mut sections = Vec::new();
+        for link in links {
+            let section = match link.strip_prefix("../") {
+                _ if link.contains("://") => link.to_owned(),
+                _ if link.starts_with('#') => format!("{}{link}", self.path),
+                Some(above) if folder == "docs" => above.to_owned(),
+                Some(above) => format!("docs/{above}"),
+                None => format!("{folder}/{link}"),
+            };
+            if !sections.contains(&section) {
+                sections.push(section);
+            }
+        }
+        sections
+    }
+
     /// Returns the point with this number.
     pub fn point(&self, section: &str, number: usize) -> Option<Point> {
         course::points(&self.text, section).into_iter().find(|point| point.number == number)
@@ -100,7 +121,7 @@ pub fn words_of_step(page: Option<&Page>, step: &StepRow) -> String {
     match page.and_then(|page| page.point("steps", step.number)) {
         Some(point) => strip_markdown(&point.text),
         None => {
-            let names = [&step.tasks[..], &step.changes, &step.tests].concat().join(", ");
+            let names = [&step.tasks[..], &step.tests].concat().join(", ");
             format!("{}. {names}. The guide has no words for this step.", step.number)
         }
     }
@@ -161,6 +182,28 @@ fn each_page_has_the_hints_that_mistakes_name_in_both_languages() {
             (hints, of_steps)
         });
         assert_eq!(english, chinese, "{}", part.name);
+    }
+}
+
+#[test]
+fn each_step_names_a_section_and_each_hint_stands_alone() {
+    let back_references = ["the same", "all of these", "that test", "likewise", "同上", "以上"];
+    let refers_back = |text: &String| {
+        let text = text.trim_start_matches(|sign: char| !sign.is_alphabetic()).to_lowercase();
+        back_references.iter().any(|words| text.starts_with(words))
+    };
+    for part in course::Course::load().parts.iter().filter(|part| !part.is_beyond()) {
+        for language in [Language::English, Language::Chinese] {
+            let page = Page::translated(part, language).expect("the guide has a page");
+            for step in part.steps() {
+                assert!(!page.sections_of_step(&step).is_empty(), "{}: {step:?}", page.path);
+            }
+            let rows = ["tests", "tests-beyond"].into_iter().flat_map(|id| page.rows(id));
+            let mut hints: Vec<String> = rows.flat_map(|row| row.cells).collect();
+            hints.extend(page.points("hints"));
+            hints.retain(refers_back);
+            assert!(hints.is_empty(), "{}: {hints:?}", page.path);
+        }
     }
 }
 

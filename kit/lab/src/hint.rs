@@ -1,21 +1,22 @@
 //! `lab hint` prints what the guide says about a test, in three levels: what the test does, the
-//! hints of its part, and common mistakes. No level reveals anything from the next one. While a
-//! step needs work, the hints are those of that [`step`].
+//! hints of its part, and common mistakes. After a failure, the first level is about that failure.
+//! While a step needs work, the hints are those of that [`step`].
 
 use crate::arguments::Place;
 use crate::exit::{CommandError, Exit};
 use crate::findings::{KeptRun, run_in};
 use crate::guide::{Page, language_of_user, words_of_step};
 use crate::kept_runs;
+use crate::next::describe_failure;
 use crate::position::{Position, current_part, failed_test};
 use crate::progress::Progress;
 use crate::report::terminal;
 use crate::run::artifacts::OUTCOME_FILE;
 use crate::select::{SelectedTest, select};
 use crate::sources::save_times;
-use crate::steps::{check_number, with_tasks};
+use crate::steps::{Verdict, check_number, is_reached, with_tasks};
 use crate::tasks::{Task, open};
-use crate::text::wrapped;
+use crate::text::{printable, wrapped};
 use course::{Cause, Course, MAKE, Part, Run, RunVerdict, Test, root};
 use explain::Language;
 use std::slice::from_ref;
@@ -43,10 +44,18 @@ pub fn of(
         return of_tests(course, &[test], level);
     }
     let position = Position::find(course, part)?;
-    if let Some(step) = position.step() {
-        return Ok(step::hint(position.steps.part, step.row.number, level, language_of_user()));
-    }
     let progress = Progress::kept();
+    if let Some(test) = position.graded_test().filter(|test| progress.failure_of(test).is_some()) {
+        return of_tests(course, &[test.to_owned()], level);
+    }
+    if let Some(step) = position.step() {
+        let failure = match position.steps.verdicts.last() {
+            Some(Verdict::Fails(failure)) if level == 1 => describe_failure(failure) + "\n",
+            _ => String::new(),
+        };
+        let hint = step::hint(position.steps.part, step.row.number, level, language_of_user());
+        return Ok(failure + &hint);
+    }
     let latest = kept_runs::latest_test_and_run().map(|(test, _)| test);
     let latest = latest.filter(|test| place.part.is_none() && progress.failure_of(test).is_some());
     let test = latest.as_deref().or(failed_test(course, part, &progress));
@@ -87,11 +96,16 @@ fn hint(
     let failure = progress.failure_of(name).unwrap_or_default();
     let command = |level: u32, shows| format!("{MAKE} hint TEST={name} LEVEL={level}   {shows}");
     let (text, next) = match level {
-        1 => (
-            test_description(page, part, test, language)
-                + &steps(course, &failure, &open(root()), language),
-            command(2, language.choose("shows the hints of this part", "显示这一部分的提示")),
-        ),
+        1 => {
+            let mut text = test_description(page, part, test, language);
+            text += &steps(course, &failure, &open(root()), language);
+            let kept = last_failure(name, progress);
+            if let Some(kept) = kept.filter(|kept| kept.run.open_task().is_none()) {
+                text += &about_failure(course, name, &kept, &pages, language);
+            }
+            let shows = language.choose("shows the hints of this part", "显示这一部分的提示");
+            (text, command(2, shows))
+        }
         2 => (hints(page), command(3, language.choose("shows common mistakes", "显示常见错误"))),
         _ => {
             let text = match last_failure(name, progress) {
@@ -129,9 +143,9 @@ fn test_description(page: &Page, part: &Part, test: &Test, language: Language) -
 
 /// Returns the guide's step for the open task that the test reached, if it reached one.
 fn steps(course: &Course, failure: &Cause, open: &[Task], language: Language) -> String {
-    let reached = failure.value("part").zip(failure.value("task"));
-    let is_reached = |task: &&Task| reached == Some((&task.part, &task.what));
-    let Some(task) = open.iter().find(is_reached) else { return String::new() };
+    let Some(task) = open.iter().find(|task| is_reached(task, failure)) else {
+        return String::new();
+    };
     let mut text = String::new();
     for part in course.parts.iter().filter(|part| part.name == task.part) {
         for step in with_tasks(part, from_ref(task)).0.iter().filter(|it| !it.tasks.is_empty()) {
@@ -158,6 +172,24 @@ fn last_failure(test: &str, progress: &Progress) -> Option<KeptRun> {
     let kept = kept.filter(|kept| kept.run.failure_cause().id == cause.id);
     let run = Run { verdict: RunVerdict::Fail, cause: Some(cause), ..Run::default() };
     Some(kept.unwrap_or_else(|| KeptRun::of(run)))
+}
+
+/// Says how a test failed, with the findings and the nearest symptom of the catalogue.
+fn about_failure(
+    course: &Course,
+    test: &str,
+    kept: &KeptRun,
+    pages: &[Page],
+    language: Language,
+) -> String {
+    let findings = explain::explain(&kept.evidence());
+    let mut nearest = explain::possibilities(&kept.evidence(), &findings, course, test);
+    let has_mistake = findings.iter().any(|finding| !finding.mistakes.is_empty());
+    nearest.truncate(if has_mistake { 0 } else { 1 });
+    let cause = kept.run.failure_cause();
+    paragraph(language.choose("failed   ", "失败     "), &printable(&cause.headline))
+        + "\n"
+        + &mistakes::explain(&findings, &nearest, pages, language)
 }
 
 fn explained(

@@ -2,7 +2,7 @@
 
 mod step_advice;
 
-pub use step_advice::step_of_test;
+pub use step_advice::{describe_failure, step_of_test};
 
 use crate::guide::Page;
 use crate::position::{Need, Position, failed_test, first_not_done, need_in};
@@ -72,7 +72,10 @@ pub fn advice(position: &Position, progress: &Progress) -> String {
     let page = Page::of(position.part).map(|page| page.path).unwrap_or_default();
     let finish = format!("{MAKE} finish-{name}");
     let (what, rest) = match &position.need {
-        Need::Step(number) => return step_advice::describe(&position.steps, *number),
+        Need::Step(number) => {
+            return step_advice::describe(&position.steps, *number)
+                + &position.graded_test().map_or(String::new(), |test| graded(test, progress));
+        }
         Need::Fix(test) => {
             return failure_advice("next  ", test, progress) + &step_of_test(position.part, test);
         }
@@ -103,6 +106,15 @@ pub fn advice(position: &Position, progress: &Progress) -> String {
         ),
     };
     paragraph("next  ", &what) + &rest
+}
+
+/// Says how to pass the graded test that a step waits for.
+fn graded(test: &str, progress: &Progress) -> String {
+    if progress.failure_of(test).is_some() {
+        return failure_advice("test  ", test, progress);
+    }
+    paragraph("test  ", &format!("{test} judges this step, and has not run"))
+        + &ways(&[(&format!("{MAKE} test TEST={test} MODE=sim"), "runs it, as the watch does")])
 }
 
 fn failure_advice(label: &str, test: &str, progress: &Progress) -> String {

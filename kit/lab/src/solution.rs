@@ -1,11 +1,13 @@
-//! `lab solution`: prints the reference's code for a step or a part. It changes no file.
+//! `lab solution`: prints the answer to a step, or to each step of a part. It changes no file.
 
 use crate::arguments::Place;
 use crate::exit::CommandError;
 use crate::position::{Position, current_part};
 use crate::report::terminal;
 use crate::steps::check_number;
-use course::{Course, MAKE, Part, Piece, Solutions, root, sorted};
+use crate::text::wrapped;
+use course::{Answer, Course, MAKE, Part, Piece, Solutions, root};
+use restrictions::{Item, items, with_lines_at_task};
 use std::fs;
 
 pub fn solution(course: &Course, place: &Place) -> Result<String, CommandError> {
@@ -22,17 +24,38 @@ pub fn solution(course: &Course, place: &Place) -> Result<String, CommandError> 
             position.step().map(|step| step.row.number).filter(|_| is_of_part)
         }
     };
-    let mut pieces = solutions.pieces;
-    pieces.retain(|it| it.part == part.name && step.is_none_or(|step| it.helps.contains(&step)));
-    Ok(describe(part, step, &pieces))
+    let mut answers = solutions.answers;
+    answers.retain(|answer| answer.part == part.name);
+    answers.retain(|answer| step.is_none_or(|step| answer.step == step));
+    if answers.is_empty() {
+        return Ok(format!("// This tree has no answer for that step of {}.\n", part.name));
+    }
+    let source_of = |file: &str| fs::read_to_string(root().join(file)).unwrap_or_default();
+    let mut text: String = answers.iter().map(|answer| describe(answer, &source_of)).collect();
+    if part.steps().is_empty() {
+        text += &comment(
+            "These answers assume the guided skeleton, which this tree lacks. To see it, make a \
+             tree without BARE=1.",
+        );
+    }
+    let lines = text.lines().count();
+    if lines > terminal::screen().height {
+        text += &format!("// {lines} lines. Scroll up, or use {MAKE} solution | more.\n");
+    }
+    Ok(text)
 }
 
-/// Returns a line for a part that is done, if this tree has solutions.
+/// Returns the further reading for a part that is done, if this tree has answers.
 pub fn where_to_compare(part: &Part) -> String {
     if !is_available() {
         return String::new();
     }
-    format!("see   {MAKE} solution-{} shows the reference's code, to compare\n", part.name)
+    format!(
+        "see   {MAKE} solution-{} shows the answers, to compare\n\
+         read  {}/src in your clone of the kit: the reference, which is built for speed\n",
+        part.name,
+        part.student_crate()
+    )
 }
 
 pub fn is_available() -> bool {
@@ -56,49 +79,73 @@ fn read() -> Result<Solutions, String> {
     })
 }
 
-/// The step's own code comes last, and its longest function at the very end,
-/// where it stays on the screen.
-fn describe(part: &Part, step: Option<usize>, pieces: &[Piece]) -> String {
-    let name = &part.name;
-    let title = step.map_or(name.clone(), |step| format!("{name}, step {step}"));
-    let is_own = |piece: &&Piece| step.is_none_or(|step| piece.solves.contains(&step));
-    let (mut own, mut helpers): (Vec<&Piece>, Vec<&Piece>) = pieces.iter().partition(is_own);
-    if step.is_some() {
-        sorted::sort_by_key(&mut own, |piece| piece.code.len());
+/// Everything below a `// ---- FILE` line can be pasted into that file. `source_of` reads the
+/// learner's files.
+fn describe(answer: &Answer, source_of: &dyn Fn(&str) -> String) -> String {
+    let mut text = format!("// ==== {}, step {}\n", answer.part, answer.step);
+    text += &comment(&answer.why);
+    let mut whole_items = Vec::new();
+    for piece in &answer.pieces {
+        let Some(name) = &piece.at_task_in else {
+            whole_items.push(piece.clone());
+            continue;
+        };
+        match in_own_item(&source_of(&piece.file), &answer.part, name, piece) {
+            Some(own) => whole_items.push(own),
+            None => {
+                text += &format!("\n// Unless it has them, add these lines to {name}");
+                text += &format!(" in {}:\n{}", piece.file, quoted(&piece.code));
+            }
+        }
     }
-    helpers.retain(|piece| !is_in_tree(piece));
-    if own.is_empty() && helpers.is_empty() {
-        return format!("// {title} has no code of its own: see {MAKE} solution-{name}.\n");
+    let mut missing = answer.assumes.clone();
+    missing.retain(|given| !is_declared(given, &source_of(&given.file)));
+    for given in missing {
+        text += &format!("\n// This answer assumes the following in {}.", given.file);
+        text += &format!(" Add it, or use your own names:\n{}", quoted(&given.in_block()));
     }
-    let mut text =
-        section(&format!("What {title} needs from elsewhere in the reference"), &helpers);
-    text += &section(&format!("The reference's code for {title}"), &own);
-    if part.steps().is_empty() {
-        text += "// It fills in the guided skeleton, which your clone of the kit contains.\n";
-    } else if !helpers.is_empty() && !own.is_empty() {
-        text += "// It uses the code further up. Copy that too, or use your own instead.\n";
-    }
-    let lines = text.lines().count();
-    if lines > terminal::screen().height {
-        text += &format!("// {title}: {lines} lines. Scroll up, or use {MAKE} solution | more.\n");
+    text + "\n" + &sections(&whole_items)
+}
+
+/// Returns the learner's own item, with the lines of the piece in place of its TODO comment. So
+/// the answer keeps whatever the learner has added there.
+fn in_own_item(source: &str, part: &str, name: &str, piece: &Piece) -> Option<Piece> {
+    let solved = with_lines_at_task(source, part, name, &piece.code)?;
+    let is_meant = |item: &Item| item.full_name() == name;
+    let own = items(&solved).ok()?.into_iter().find(is_meant)?;
+    Some(Piece { file: piece.file.clone(), block: own.block, code: own.code, at_task_in: None })
+}
+
+/// Whether a source has a given item. A type must also have the given fields or variants.
+fn is_declared(given: &Piece, source: &str) -> bool {
+    let present = items(source).unwrap_or_default();
+    items(&given.in_block()).unwrap_or_default().iter().all(|wanted| {
+        let own = present.iter().find(|item| item.is_version_of(wanted));
+        own.is_some_and(|own| wanted.members.iter().all(|name| own.members.contains(name)))
+    })
+}
+
+fn sections(pieces: &[Piece]) -> String {
+    let mut text = String::new();
+    for of_file in pieces.chunk_by(|one, next| one.file == next.file) {
+        text += &format!("// ---- {}\n", of_file[0].file);
+        for of_block in of_file.chunk_by(|one, next| one.block == next.block) {
+            let code: Vec<&str> = of_block.iter().map(|piece| piece.code.as_str()).collect();
+            let together = Piece { code: code.join("\n\n"), ..of_block[0].clone() };
+            text += &(together.in_block() + "\n\n");
+        }
     }
     text
 }
 
-fn section(heading: &str, pieces: &[&Piece]) -> String {
-    let mut text = if pieces.is_empty() { String::new() } else { format!("// ==== {heading}\n\n") };
-    for group in pieces.chunk_by(|one, next| one.file == next.file && one.block == next.block) {
-        let Piece { file, block, .. } = group[0];
-        let code = group.iter().map(|piece| piece.code.as_str()).collect::<Vec<_>>().join("\n\n");
-        let code = if block.is_empty() { code } else { format!("{block} {{\n{code}\n}}") };
-        text += &format!("// ---- {file}\n{code}\n\n");
-    }
-    text
+fn comment(words: &str) -> String {
+    wrapped(words, terminal::width().min(100), ["// ", "// "]).join("\n") + "\n"
 }
 
-/// Whether the learner has copied this piece already.
-fn is_in_tree(piece: &Piece) -> bool {
-    let without_layout = |text: &str| text.replace([' ', '\t', '\r', '\n', ','], "");
-    let source = fs::read_to_string(root().join(&piece.file)).unwrap_or_default();
-    without_layout(&source).contains(&without_layout(&piece.code))
+/// Code that cannot be pasted as it is becomes a comment.
+fn quoted(code: &str) -> String {
+    code.lines().map(|line| format!("//     {line}").trim_end().to_owned() + "\n").collect()
 }
+
+#[cfg(test)]
+mod tests;

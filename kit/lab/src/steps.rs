@@ -1,11 +1,13 @@
 //! The steps in which the guide builds a part in the guided handout, and the verdict on each.
 //!
 //! The course's table has the steps. An open task belongs to the first step that names its place,
-//! and the unit test `steps::part_2a::step_3_...` belongs to step 3 of 2A.
+//! and the unit test `steps::part_2a::step_3_...` belongs to step 3 of 2A. A step's row may also
+//! name graded tests, whose last results count after its unit tests have passed.
 
+use crate::progress::{Last, Progress};
 use crate::run::unit_tests::UnitFailure;
 use crate::tasks::Task;
-use course::{Part, StepRow};
+use course::{Cause, Part, StepRow};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Step {
@@ -16,26 +18,28 @@ pub struct Step {
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Verdict {
-    /// This many unit tests pass.
+    /// This many tests pass.
     Passes(usize),
-    /// The step has no unit tests, and no open tasks either.
+    /// The step has no open tasks, and no tests that apply, as in an older tree.
     Untested,
-    /// No unit test fails, but one needs a task of the later step with this number.
+    /// No test fails, but one needs a task of the later step with this number.
     WaitsFor(usize),
     /// The step has open tasks, so its unit tests have not run.
     Open,
     Fails(UnitFailure),
+    /// No unit test fails, but this graded test has failed or has not run.
+    NeedsGraded(String),
 }
 
 /// Returns the steps of a part with their open tasks, and the part's tasks that no step names.
 pub fn with_tasks(part: &Part, open: &[Task]) -> (Vec<Step>, Vec<Task>) {
-    let step = |row| Step { row, tasks: Vec::new() };
-    let mut steps: Vec<Step> = part.steps().into_iter().map(step).collect();
+    let rows = part.steps();
+    let step = |row: &StepRow| Step { row: row.clone(), tasks: Vec::new() };
+    let mut steps: Vec<Step> = rows.iter().map(step).collect();
     let mut others = Vec::new();
     for task in open.iter().filter(|task| task.part == part.name) {
-        let naming = |name: &String| steps.iter().position(|it| it.row.has_place(name));
-        match task.names.iter().find_map(naming) {
-            Some(at) => steps[at].tasks.push(task.clone()),
+        match StepRow::of_task(&rows, &task.names) {
+            Some(row) => steps[row.number - 1].tasks.push(task.clone()),
             None => others.push(task.clone()),
         }
     }
@@ -52,16 +56,22 @@ pub fn test_prefix(part: &str, step: usize) -> String {
     format!("steps::part_{}::step_{step}_", part.to_lowercase())
 }
 
-/// Judges the steps in order, up to the first that is open or fails. `run` runs the unit tests of a
-/// step, and returns the failure of each, or `None` if it passes.
+/// Judges the steps in order, up to the first that needs work. `run` runs the unit tests of a step,
+/// and returns the failure of each, or `None` if it passes. Without `graded`, the graded tests of
+/// the steps do not count.
 pub fn judge(
     steps: &[Step],
+    graded: Option<&Progress>,
     mut run: impl FnMut(&Step) -> Vec<Option<UnitFailure>>,
 ) -> Vec<Verdict> {
     let mut verdicts = Vec::new();
     for step in steps {
-        let verdict =
+        let mut verdict =
             if step.tasks.is_empty() { verdict_on(steps, run(step)) } else { Verdict::Open };
+        if let Some(progress) = graded {
+            let add = |verdict, test| with_graded_test(verdict, test, progress, steps);
+            verdict = step.row.tests.iter().map(String::as_str).fold(verdict, add);
+        }
         let is_last = verdict.needs_work();
         verdicts.push(verdict);
         if is_last {
@@ -73,7 +83,7 @@ pub fn judge(
 
 impl Verdict {
     pub fn needs_work(&self) -> bool {
-        matches!(self, Verdict::Open | Verdict::Fails(_))
+        matches!(self, Verdict::Open | Verdict::Fails(_) | Verdict::NeedsGraded(_))
     }
 }
 
@@ -115,52 +125,29 @@ fn verdict_on(steps: &[Step], mut results: Vec<Option<UnitFailure>>) -> Verdict 
     verdict
 }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use course::Course;
-
-    fn task(names: &[&str], what: &str) -> Task {
-        let names = names.iter().map(|name| (*name).to_owned()).collect();
-        Task { part: "2A".into(), what: what.into(), names, ..Task::default() }
+/// Adds the last result of a graded test to a verdict.
+fn with_graded_test(verdict: Verdict, test: &str, progress: &Progress, steps: &[Step]) -> Verdict {
+    let passed = match verdict {
+        Verdict::Passes(passed) => passed,
+        Verdict::Untested => 0,
+        _ => return verdict,
+    };
+    if progress.of(test) == Some(&Last::Passed) {
+        return Verdict::Passes(passed + 1);
     }
-
-    fn steps_of_2a(open: &[Task]) -> (Vec<Step>, Vec<Task>) {
-        with_tasks(&Course::load().parts[0], open)
-    }
-
-    #[test]
-    fn a_task_belongs_to_the_first_step_with_its_most_specific_name() {
-        let open = [
-            task(&["State::accept_leader", "accept_leader", "timing.rs"], "follow"),
-            task(&["State::mine", "mine", "timing.rs"], "choose"),
-            task(&["tick", "lib.rs"], "only the end of a name"),
-        ];
-        let (steps, others) = steps_of_2a(&open);
-        let heartbeats = [task(&["State::next_message", "next_message"], "step 2 begins it")];
-        assert_eq!(steps_of_2a(&heartbeats).0[7].tasks, heartbeats);
-        assert_eq!((&steps[8].tasks[..], &steps[0].tasks[..]), (&open[..1], &open[1..2]));
-        assert_eq!(others, open[2..]);
-    }
-
-    #[test]
-    fn the_steps_are_judged_up_to_the_first_that_needs_work() {
-        let open = [task(&["Raft::wake"], "wake them")];
-        let (steps, _) = steps_of_2a(&open);
-        let failure = |output: &str| UnitFailure { test: "it".into(), output: output.into() };
-        let verdicts = |third: &str| {
-            judge(&steps, |step| match step.row.number {
-                1 => vec![None, None],
-                3 => vec![None, Some(failure(third))],
-                _ => Vec::new(),
-            })
-        };
-        let [passes, untested] = [Verdict::Passes(2), Verdict::Untested];
-        let waiting = [passes.clone(), untested.clone(), Verdict::WaitsFor(4), Verdict::Open];
-        assert_eq!(verdicts("not yet implemented: 2A: wake\n   them"), waiting);
-        assert_eq!(
-            verdicts("wrong term"),
-            [passes, untested, Verdict::Fails(failure("wrong term"))]
-        );
+    // A learner's own design may need a later step sooner than the answers do.
+    let failure = progress.failure_of(test).unwrap_or_default();
+    let is_reached = |task: &Task| is_reached(task, &failure);
+    match steps.iter().find(|step| step.tasks.iter().any(is_reached)) {
+        Some(later) => Verdict::WaitsFor(later.row.number),
+        None => Verdict::NeedsGraded(test.to_owned()),
     }
 }
+
+/// Whether a graded test has failed at this open task.
+pub fn is_reached(task: &Task, failure: &Cause) -> bool {
+    failure.value("part").zip(failure.value("task")) == Some((&task.part, &task.what))
+}
+
+#[cfg(test)]
+mod tests;

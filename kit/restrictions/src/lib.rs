@@ -6,11 +6,13 @@
 //! of the sources, without a second build. If the tokens do not show what a name refers to, it
 //! reports nothing, so it may miss a path that a macro puts together.
 //!
-//! The runner reads a solution's files ([`library`]) and open tasks ([`tasks_in`]) in the same way.
+//! The runner reads a solution's files ([`library`]), [`items()`] and open tasks ([`tasks_in`]) in
+//! the same way.
 
 #![forbid(unsafe_code)]
 
 mod files;
+mod items;
 mod library;
 mod names;
 mod originals;
@@ -21,13 +23,14 @@ mod tasks;
 mod tokens;
 
 pub use files::{MAX_SOURCE_BYTES, MAX_SOURCE_FILES, is_source};
+pub use items::{Item, items};
 pub use library::{Source, library};
 pub use names::{RESTRICTED, Restricted};
 pub use originals::{Originals, record_originals};
 pub use scan::Scope;
 pub use solution::check;
 pub use statics::statics;
-pub use tasks::{Task, tasks_in};
+pub use tasks::{Task, tasks_in, with_lines_at_task, without_comments};
 pub use tokens::{Unreadable, tokens};
 
 use std::path::PathBuf;

@@ -1,11 +1,12 @@
 //! Finds the open tasks in a source: `todo!("2A: ...")` in code, and comments that begin with
 //! `TODO 2A: `. Strings and other comments contain no tasks.
 
-use crate::Unreadable;
 use crate::scan::{Scope, skipped_length};
 use crate::tokens::{is_group, is_punctuation, is_word, string_value};
+use crate::{Unreadable, tokens};
 use proc_macro2::TokenTree::{Group, Ident, Literal};
 use proc_macro2::{Delimiter, TokenStream, TokenTree};
+use std::ops::Range;
 use std::path::{Path, PathBuf};
 
 const MACRO: &str = "todo";
@@ -57,6 +58,48 @@ pub fn tasks_in(file: &Path, text: &str, tokens: &Result<TokenStream, Unreadable
     }
     course::sorted::sort_by_key(&mut tasks, |task| task.line);
     tasks
+}
+
+/// Replaces a part's TODO comment in the item with this name. Returns `None` if there is no such
+/// comment on lines of its own.
+pub fn with_lines_at_task(source: &str, part: &str, item: &str, code: &str) -> Option<String> {
+    let tasks = tasks_in(Path::new(""), source, &tokens(source.as_bytes()));
+    let is_meant = |task: &&Task| task.part == part && task.names.iter().any(|name| name == item);
+    let mut lines: Vec<String> = source.lines().map(String::from).collect();
+    let comment = tasks.iter().filter(is_meant).find_map(|task| lines_of_comment(source, task))?;
+    let (indent, _) = lines[comment.start].split_once(COMMENT)?;
+    let indented = |line| format!("{indent}{line}").trim_end().to_owned();
+    let code: Vec<String> = code.lines().map(indented).collect();
+    lines.splice(comment, code);
+    Some(lines.join("\n") + "\n")
+}
+
+/// Removes the TODO comments of some tasks, with the blank lines that would be left over.
+pub fn without_comments(file: &Path, source: &str, is_meant: impl Fn(&Task) -> bool) -> String {
+    let tasks = tasks_in(file, source, &tokens(source.as_bytes()));
+    let mut lines: Vec<&str> = source.lines().collect();
+    for task in tasks.iter().rev().filter(|task| is_meant(task)) {
+        let Some(comment) = lines_of_comment(source, task) else { continue };
+        let at = comment.start;
+        lines.drain(comment);
+        let before = at.checked_sub(1).map(|before| lines[before].trim());
+        let after = lines.get(at).map(|line| line.trim());
+        if after == Some("") && before.is_none_or(|line| line.is_empty() || line.ends_with('{')) {
+            lines.remove(at);
+        } else if before == Some("") && after.is_none_or(|line| line.starts_with('}')) {
+            lines.remove(at - 1);
+        }
+    }
+    lines.join("\n") + "\n"
+}
+
+/// Returns the lines of a TODO comment, counted from 0, unless it follows code on its line.
+fn lines_of_comment(source: &str, task: &Task) -> Option<Range<usize>> {
+    let start = task.line - 1;
+    let mut lines = source.lines().skip(start).map(str::trim);
+    lines.next().filter(|line| line.starts_with(COMMENT))?;
+    let more = lines.take_while(|line| line.starts_with("// ") && !line.starts_with(COMMENT));
+    Some(start..task.line + more.count())
 }
 
 /// Returns the words and the names of the task that begins at a byte.

@@ -1,14 +1,15 @@
 //! Looks for lines of a solution in a tree whose students have yet to write that solution. Such
 //! lines may be in the guide or in a stray file, such as an editor's backup copy.
 //!
-//! A line belongs to a solution if it is long enough to be specific, and if it appears in the
-//! reference only where marks cover it.
+//! A line belongs to a solution if it is long enough to be specific, and if it appears only in
+//! the answers, or in the reference where marks cover it.
 
 use super::editions;
 use super::marks::MarkedSource;
 use super::through::Through;
 use super::tree::{self, Tree, in_student_crate};
 use crate::files::root;
+use course::{Answer, edition};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Bound::{Included, Unbounded};
 use std::path::Path;
@@ -32,7 +33,8 @@ const MIN_LEAK_LENGTH: usize = 13;
 const MIN_LEAK_LENGTH_IN_GUIDE: usize = 30;
 
 impl SolutionLines {
-    /// Reads the sources of the student's crates that a completely filled-in handout contains.
+    /// Reads the sources of the student's crates that a completely filled-in handout contains, and
+    /// the answers.
     pub fn read(through: &Through) -> Result<SolutionLines, String> {
         let mut solutions = SolutionLines::default();
         let whole = tree::tree(&root(), &through.everything())?;
@@ -41,7 +43,21 @@ impl SolutionLines {
             let about = |problem| format!("{}:{problem}", path.display());
             solutions.add_source(text, through).map_err(about)?;
         }
+        for answer in crate::solutions::of(&edition().course)?.answers {
+            solutions.add_answer(&answer);
+        }
         Ok(solutions)
+    }
+
+    /// Its comments do not count, because it repeats the doc comments of the skeleton.
+    fn add_answer(&mut self, answer: &Answer) {
+        for line in answer.pieces.iter().flat_map(|piece| piece.code.lines()) {
+            if !line.trim_start().starts_with("//") {
+                self.code_lines.insert(line.trim().to_owned());
+                let parts = self.parts_by_line.entry(line.trim().to_owned()).or_default();
+                parts.insert(answer.part.clone());
+            }
+        }
     }
 
     fn add_source(&mut self, text: &str, through: &Through) -> Result<(), String> {

@@ -4,8 +4,8 @@
 //! [`editions`], `guide` and `table` make its sources, pages and table those of one edition.
 //! `bare` replaces the crates for students who design their own solution.
 //! `kit_tests` removes the kit's own tests, and [`manifests`] adapts what Cargo reads.
-//! [`leak_check`] looks for lines of a solution that are left, and [`solutions`] adds those that a
-//! learner can ask for. [`build`](mod@build) writes the tree, after all files have been read
+//! [`leak_check`] looks for lines of a solution that are left, and [`solutions`] adds the answers
+//! that a learner can ask for. [`build`](mod@build) writes the tree, after all files have been read
 //! without an error.
 
 #![forbid(unsafe_code)]
@@ -17,12 +17,12 @@ pub mod capture;
 pub mod editions;
 pub mod files;
 mod guide;
-pub mod items;
 mod kit_tests;
 pub mod leak_check;
 pub mod learn;
 pub mod manifests;
 mod marks;
+pub mod paste;
 pub mod problem;
 #[cfg(test)]
 mod sample;

@@ -1,8 +1,10 @@
 //! The table of all steps, and the choice of those that a command runs.
 
 use super::{CheckRun, logs_folder};
+use super::{
+    answers, failure_path, learner_loop, learners, systems, test_programs, upgrades, valgrind,
+};
 use super::{compatibility, editions, grading, hunts, layouts, originals, packages, platforms};
-use super::{failure_path, learner_loop, systems, test_programs, upgrades, valgrind};
 use super::{programs, records, reference, samples, sources, stand_ins, stored_reports};
 use crate::check_course::tree_names;
 use crate::cli::{Arguments, Command};
@@ -59,6 +61,7 @@ pub const STEPS: &[Step] = &[
     check_all("handouts", Handout, samples::check_handouts),
     check_all("handout-programs", Handout, compatibility::check_programs_in_handout),
     check_all("loop", Handout, learner_loop::follow),
+    check_all("answers", Handout, answers::lint_and_test),
     check_all("variations", Handout, samples::check_variations),
     check_all("bugs", Handout, samples::check_bugs),
     check_all("stored-reports", Handout, stored_reports::compare),
@@ -83,6 +86,8 @@ pub const STEPS: &[Step] = &[
     sweep("bugs", Handout, samples::check_bugs).each(samples::all_bugs),
     sweep("variations", Handout, samples::check_variations).each(samples::all_variations),
     sweep("loop", Handout, learner_loop::follow).each(learner_loop::all_parts),
+    sweep("answers", Alone, learner_loop::follow_and_finish).each(learner_loop::all_parts),
+    sweep("learners", Handout, learners::try_answers).each(learners::all_crates),
     sweep("keep", Handout, failure_path::follow_in_learners_tree).each(|_| words("learner")),
     sweep("stored-runs", Copied, compatibility::replay_on_moved_sources).each(|_| words("moved")),
     sweep("upgrade", Handout, upgrades::upgrade_handouts),

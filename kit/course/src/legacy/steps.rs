@@ -21,7 +21,8 @@ fn a_table_without_steps_gets_those_of_its_pages() {
         assert_eq!(read.len(), rows.len(), "{}", part.name);
         for (read, row) in read.iter().zip(&rows) {
             assert_eq!(read.hints, row.hints, "{}: {row:?}", part.name);
-            assert!(row.tasks.iter().all(|name| read.has_place(name)), "{}: {row:?}", part.name);
+            let is_named = |name| read.tasks.contains(name);
+            assert!(row.tasks.iter().all(is_named), "{}: {row:?}", part.name);
         }
     }
 }

@@ -26,11 +26,14 @@ pub fn hint(part: &Part, number: usize, level: u32, language: Language) -> Strin
                 text +=
                     &paragraph(language.choose("hint     ", "提示     "), &strip_markdown(&hint));
             }
+            for section in page.sections_of_step(row) {
+                text += &paragraph(language.choose("read     ", "阅读     "), &section);
+            }
             text + &more
         }
         2 if !mistakes.is_empty() => text + &mistakes + &more,
         _ if solution::is_available() => {
-            let shows = language.choose("shows the reference's code", "显示参考实现");
+            let shows = language.choose("shows the answer", "显示解答");
             format!("{}\n{MAKE} solution-{name} STEP={number}   {shows}\n", hints(&page))
         }
         _ => {

@@ -2,7 +2,8 @@
 
 use super::{hint, mistakes, pages, steps};
 use crate::findings::KeptRun;
-use crate::progress::Progress;
+use crate::progress::{Last, Progress};
+use crate::sample::TempDirectory;
 use crate::select::SelectedTest;
 use crate::tasks::Task;
 use course::{Cause, CauseId, CauseKind, Course, Run, RunVerdict, root};
@@ -41,6 +42,20 @@ fn an_open_task_has_its_step_in_the_guide() {
     let shown = steps(&course, &failure, from_ref(&task), English);
     assert!(shown.starts_with("  step     1. The deadline. "), "{shown}");
     assert_eq!(steps(&course, &check(CauseId::NoLeader), &[task], English), "");
+}
+
+#[test]
+fn the_first_hint_after_a_failure_is_about_that_failure() {
+    let course = Course::load();
+    let (part, test) = course.test("figure_8_2c").expect("the course has this test");
+    let cause = Cause::new(CauseKind::Check, CauseId::CommitsOwnTerm, "S0 committed entry 4");
+    let run = Run { verdict: RunVerdict::Fail, cause: Some(cause), ..Run::default() };
+    let folder = TempDirectory::new("hint-failure");
+    Progress::set(&folder, &test.name, Last::failed(&run, String::new()));
+    let first = hint(&course, &SelectedTest { part, test }, 1, &Progress::read(&folder), English);
+    let first = first.expect("the guide has a page");
+    assert!(first.contains("failed   S0 committed entry 4\n"), "{first}");
+    assert_eq!(first.matches("symptom ").count(), 1, "{first}");
 }
 
 fn check(id: CauseId) -> Cause {

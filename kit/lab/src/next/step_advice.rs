@@ -33,6 +33,7 @@ pub fn progress(position: &Position) -> String {
             _ if failed == Some(step.row.number) => String::from("FAILS"),
             Verdict::Passes(tests) => format!("ok, {}", counted(tests, "test")),
             Verdict::Untested => String::from("no unit test"),
+            Verdict::NeedsGraded(_) => String::from("not passed"),
             Verdict::WaitsFor(later) => format!("needs step {later}"),
             Verdict::Open => String::from("open"),
             Verdict::Fails(_) => String::from("FAILS"),
@@ -49,7 +50,7 @@ pub fn describe(steps: &Steps, number: usize) -> String {
     let page = page.as_ref();
     let mut text = paragraph("next  ", &headline(part, number, page));
     let step = &all[number - 1];
-    // A first step without a task is never the current one.
+    // In an older tree, a first step may have neither a task nor a test.
     let is_first = matches!(verdicts[..], [Verdict::Open] | [Verdict::Untested, Verdict::Open]);
     if is_first && let Some(introduction) = page.and_then(|page| page.introduction("steps")) {
         text += &(paragraph(INDENT, &introduction) + "\n");
@@ -58,17 +59,17 @@ pub fn describe(steps: &Steps, number: usize) -> String {
         text += &paragraph("first ", &words_of_step(page, earlier));
     }
     text += &paragraph(INDENT, &words_of_step(page, &step.row));
-    // No task will lead to the last steps, and they may have no unit test either.
-    if all[number..].iter().all(|later| later.row.tasks.is_empty()) {
-        for later in &all[number..] {
-            let title = title_of_step(page, &later.row);
-            text += &paragraph("then  ", &format!("{}. {title}", later.row.number));
-        }
-    }
+    text += &reading(page, &step.row);
     text + &match &verdicts[number - 1] {
         Verdict::Fails(failure) => describe_failure(failure),
         _ => tasks(&step.tasks),
     }
+}
+
+/// Names the sections of the guide that explain a step.
+fn reading(page: Option<&Page>, step: &StepRow) -> String {
+    let sections = page.map(|page| page.sections_of_step(step)).unwrap_or_default();
+    sections.iter().map(|section| format!("read  {section}\n")).collect()
 }
 
 fn headline(part: &Part, number: usize, page: Option<&Page>) -> String {
@@ -76,8 +77,8 @@ fn headline(part: &Part, number: usize, page: Option<&Page>) -> String {
     format!("{}, step {number} of {}{place}", part.name, part.steps().len())
 }
 
-/// Returns the steps directly before this one that have neither a task nor a unit test. Nothing
-/// shows whether the learner has done them.
+/// Returns the steps directly before this one that have neither a task nor a test, as in an older
+/// tree. Nothing shows whether the learner has done them.
 fn unchecked_before<'s>(steps: &'s Steps, number: usize) -> Vec<&'s StepRow> {
     let mut unchecked = Vec::new();
     for (step, verdict) in steps.all.iter().zip(&steps.verdicts).take(number - 1) {
@@ -105,6 +106,7 @@ pub fn step_of_test(part: &Part, test: &str) -> String {
     let headline = headline(part, step.number, page.as_ref());
     paragraph("step  ", &format!("{test} needs {headline}"))
         + &paragraph(INDENT, &words_of_step(page.as_ref(), &step))
+        + &reading(page.as_ref(), &step)
         + &paragraph("note  ", "The cause may also be in another step.")
 }
 
@@ -128,7 +130,7 @@ pub fn tasks(tasks: &[Task]) -> String {
     text
 }
 
-fn describe_failure(failure: &UnitFailure) -> String {
+pub fn describe_failure(failure: &UnitFailure) -> String {
     let name = failure.test.trim_start_matches("steps::");
     let mut text = paragraph("test  ", &format!("{name} fails:"));
     for line in failure.output.lines().take(FAILURE_LINES) {

@@ -1,5 +1,5 @@
-//! What the watch does after a save: it shows the current step, or runs the tests that come after
-//! the steps.
+//! What the watch does after a save: it runs the tests of the steps and shows the first step that
+//! needs work. After the last step, it runs all graded tests.
 
 use crate::arguments::TestArguments;
 use crate::exit::{CommandError, Exit};
@@ -19,6 +19,18 @@ pub fn round(course: &Course, common: &TestArguments) -> Result<Exit, CommandErr
         None => current_part(course),
     };
     let mut position = Position::find(course, part)?;
+    while let Some(test) = position.graded_test().map(String::from) {
+        if Progress::kept().has_rare_failure(&test, part) {
+            break;
+        }
+        let exit = run_test_of_step(course, part, &test, common)?;
+        position = Position::find(course, part)?;
+        if position.graded_test() == Some(&test) {
+            print(&step_of_test(part, &test));
+            return Ok(exit);
+        }
+        print("\n");
+    }
     if is_ready_for_tests(&position) {
         let exit = run_tests(course, part, common)?;
         if let (Exit::Failed, Some(test)) = (exit, failed_test(course, part, &Progress::kept())) {
@@ -40,6 +52,7 @@ pub fn round(course: &Course, common: &TestArguments) -> Result<Exit, CommandErr
             Exit::Passed
         }
         Need::Fix(_) => Exit::Failed,
+        Need::Step(_) if position.graded_test().is_some() => Exit::Failed,
         Need::Nothing => Exit::Passed,
         Need::Compile(_) => Exit::NotBuilt,
         _ => Exit::Undecided,
@@ -64,14 +77,37 @@ fn run_tests(course: &Course, part: &Part, common: &TestArguments) -> Result<Exi
     print(&format!("{}  {}: testing\n", part.name, part.title));
     for test in played_for(course, part).flat_map(|part| &part.tests) {
         if let Some(Last::Failed { seed, .. }) = progress.of(&test.name) {
-            let mode = if seed.is_some() { Mode::Sim } else { Mode::Os };
-            let exit = run(course, common, &test.name, mode, *seed)?;
+            let exit = repeat(course, common, &test.name, *seed)?;
             if exit != Exit::Passed {
                 return Ok(exit);
             }
         }
     }
     run(course, common, &part.name, Mode::Sim, None)
+}
+
+fn run_test_of_step(
+    course: &Course,
+    part: &Part,
+    test: &str,
+    common: &TestArguments,
+) -> Result<Exit, CommandError> {
+    print(&format!("{}  {}: testing a step with {test}\n", part.name, part.title));
+    match Progress::kept().of(test) {
+        Some(Last::Failed { seed, .. }) => repeat(course, common, test, *seed),
+        _ => run(course, common, test, Mode::Sim, None),
+    }
+}
+
+/// Repeats a failed run. One without a seed has run on real threads.
+fn repeat(
+    course: &Course,
+    common: &TestArguments,
+    test: &str,
+    seed: Option<u64>,
+) -> Result<Exit, CommandError> {
+    let mode = if seed.is_some() { Mode::Sim } else { Mode::Os };
+    run(course, common, test, mode, seed)
 }
 
 fn run(

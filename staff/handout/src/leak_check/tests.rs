@@ -103,3 +103,16 @@ fn a_line_is_found_inside_a_longer_one_and_when_it_is_cut_off() {
         assert!(leaks(SOURCE, "docs/a.md", &text, &["3A"]).is_empty(), "{text}");
     }
 }
+
+#[test]
+fn the_lines_of_each_answer_are_leaks_in_a_handout() {
+    let through = sample::nothing();
+    let lines = SolutionLines::read(&through).expect("the reference is readable");
+    let answers = crate::solutions::of(&edition().course).expect("readable").answers;
+    for answer in answers {
+        let code: Vec<&str> = answer.pieces.iter().map(|piece| piece.code.as_str()).collect();
+        let copy = Tree::from([(PathBuf::from("raft/src/copy.rs"), code.join("\n").into())]);
+        let leaks = lines.leaks_in(&copy, through.open());
+        assert!(!leaks.is_empty(), "{}, step {}", answer.part, answer.step);
+    }
+}

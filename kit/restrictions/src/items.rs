@@ -1,4 +1,4 @@
-//! Splits a formatted source into its functions, types, constants and imports.
+//! Splits a source into its functions, types, constants and imports.
 
 use proc_macro2::{Delimiter, TokenStream, TokenTree};
 use std::ops::Range;
@@ -17,23 +17,40 @@ pub struct Item {
     /// Its lines with its documentation, counted from 0.
     pub lines: Range<usize>,
     pub code: String,
+    /// The fields of a struct, or the variants of an enum.
+    pub members: Vec<String>,
 }
 
 impl Item {
     /// Whether two items of a file are versions of the same one.
     pub fn is_version_of(&self, other: &Item) -> bool {
-        self.name == other.name && self.kind == other.kind && self.block == other.block
+        self.full_name() == other.full_name()
+            && self.kind == other.kind
+            && self.trait_name() == other.trait_name()
+    }
+
+    /// The name that a step uses for it: `State::tick`, or `Progress`.
+    pub fn full_name(&self) -> String {
+        match self.owner() {
+            "" => self.name.clone(),
+            owner => format!("{owner}::{}", self.name),
+        }
+    }
+
+    fn trait_name(&self) -> Option<&str> {
+        let (before, _) = self.block.split_once(" for ")?;
+        before.rsplit([' ', ':']).next()
     }
 
     /// The type that the block around it implements, or nothing.
-    pub fn owner(&self) -> &str {
+    fn owner(&self) -> &str {
         let last = self.block.rsplit(' ').next().unwrap_or_default();
         last.split('<').next().unwrap_or_default()
     }
 }
 
 pub fn items(source: &str) -> Result<Vec<Item>, String> {
-    let tokens: TokenStream = source.parse().map_err(|_| "the source is not Rust")?;
+    let tokens = crate::tokens(source.as_bytes()).map_err(|_| "the source is not Rust")?;
     Ok(items_in(tokens, "", &source.lines().collect::<Vec<_>>()))
 }
 
@@ -68,9 +85,30 @@ fn items_in(tokens: TokenStream, block: &str, source: &[&str]) -> Vec<Item> {
             ("use" | "macro", _) => code.clone(),
             _ => tokens.get(at + 1).map(ToString::to_string).unwrap_or_default(),
         };
-        items.push(Item { block: block.to_owned(), kind, name, lines, code });
+        let members = body(last).filter(|_| ["struct", "enum"].contains(&kind)).map(members_in);
+        let members = members.unwrap_or_default();
+        items.push(Item { block: block.to_owned(), kind, name, lines, code, members });
     }
     items
+}
+
+fn members_in(body: TokenStream) -> Vec<String> {
+    let mut members = Vec::new();
+    let mut is_at_start = true;
+    let mut open_angles = 0_usize;
+    for token in body {
+        match &token {
+            TokenTree::Ident(name) if is_at_start && name != "pub" => {
+                members.push(name.to_string());
+                is_at_start = false;
+            }
+            sign if is_sign(sign, '<') => open_angles += 1,
+            sign if is_sign(sign, '>') => open_angles = open_angles.saturating_sub(1),
+            sign if is_sign(sign, ',') => is_at_start = open_angles == 0,
+            _ => {}
+        }
+    }
+    members
 }
 
 fn is_sign(token: &TokenTree, sign: char) -> bool {
@@ -98,6 +136,15 @@ mod tests {
         ("const fn c() -> impl D {\n    // }\n}", "c", ""),
         ("impl<M: A> D for E<M> {\n    fn f(&self) {}\n}", "f", "E"),
     ];
+
+    #[test]
+    fn a_type_has_its_fields_or_variants() {
+        let source = "struct A { /// B.\n pub(crate) c: Map<D, E>, f: fn(G, H) -> I, j: K }\n\
+            enum L { #[default] M, N { o: P }, Q(R, S) }";
+        let found = items(source).expect("the source is Rust");
+        assert_eq!(found[0].members, ["c", "f", "j"]);
+        assert_eq!(found[1].members, ["M", "N", "Q"]);
+    }
 
     proptest! {
         #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(0), ..Default::default() })]
