@@ -22,6 +22,9 @@ impl Group {
 
     /// Calls each server at most once, and returns the first answer. Sets `is_in_doubt` if the
     /// request may have been applied without an answer. Never clears it.
+    ///
+    /// Returns `None` if no server has answered, without a pause. A group may have no servers, as
+    /// in Lab 5: then nothing is sent, and no doubt arises.
     pub fn ask<R, T>(&mut self, request: &R, is_in_doubt: &mut bool) -> Option<T>
     where
         R: Rpc<Reply = Reply<T>>,

@@ -7,6 +7,7 @@ use rsm::StateMachine;
 
 use crate::message::{Answer, Request};
 
+/// The state of one server. Its snapshot is the `Store` alone, as `labgob` encodes it.
 #[derive(Debug, Default)]
 pub(crate) struct Machine {
     store: Store,

@@ -12,12 +12,14 @@ use crate::clerk::KvClerk;
 const POLL_INTERVAL: Duration = Duration::from_millis(10);
 
 /// One client's handle on the lock with a certain name.
+///
+/// Only the key says who holds the lock. A handle remembers nothing from `acquire` to `release`,
+/// not even a version: each of them reads the key.
 #[derive(Debug)]
 pub struct Lock {
-    /// The key that stores the lock.
+    /// The key that stores the lock. The lock is free if the key is missing, or its value is empty.
     name: String,
-    // FROM 2B: how this handle recognizes that it is the holder
-    /// Random, so that no other handle has it.
+    /// The exact value of the key while this handle holds the lock. It never changes.
     identity: String,
 }
 
@@ -25,9 +27,7 @@ impl Lock {
     /// Creates a handle on the lock with this name. It does not hold the lock.
     #[must_use]
     pub fn new(name: &str) -> Lock {
-        // TASK 2B: create a handle that differs from all others, even those of the same clerk
-        let identity = format!("{:032x}", rand::random::<u128>());
-        Lock { name: name.to_owned(), identity }
+        Lock { name: name.to_owned(), identity: unique_identity() }
     }
 
     /// Waits until this handle holds the lock.
@@ -56,4 +56,10 @@ impl Lock {
             let _ = clerk.put(&self.name, "", version);
         }
     }
+}
+
+/// Returns a text that is not empty, and that no other handle has, on this machine or another.
+fn unique_identity() -> String {
+    // TASK 2B: choose an identity that differs from all others, without asking anyone
+    format!("{:032x}", rand::random::<u128>())
 }

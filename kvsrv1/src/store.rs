@@ -7,7 +7,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::message::{Get, GetAnswer, Put, PutAnswer, PutError};
 
-/// Values and versions by key. The table is sorted, so equal stores are encoded alike.
+/// The value and the version of each key that was written. The table is sorted, so equal stores are
+/// encoded alike.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Store {
     entries: BTreeMap<String, (String, u64)>,

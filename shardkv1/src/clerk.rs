@@ -21,7 +21,8 @@ const PAUSE: Duration = Duration::from_millis(20);
 pub struct Clerk {
     /// Used only to read the current configuration.
     controller: ShardCtrler,
-    /// The configuration that was read last. It may be outdated.
+    /// The configuration that was read last. It may be outdated. At first it has number 0, and no
+    /// group owns any shard.
     config: Config,
     groups: Groups,
 }

@@ -1,5 +1,8 @@
 //! The controller, which changes the configuration. It is a client, and keeps all its state in the
-//! store. There, the version of each key equals the number of its configuration.
+//! store. There, the value of each key is one configuration, as `Config::to_text` writes it.
+//!
+//! The version of each key equals the number of its configuration, because a key is written exactly
+//! once for each number. So no function needs to remember a version for another one.
 
 use std::thread;
 use std::time::Duration;
@@ -13,14 +16,14 @@ use crate::MakeEnd;
 use crate::groups::Groups;
 use crate::message::{MoveShard, Outcome, Step};
 
-/// The key of the configuration that clerks follow. All its shards have arrived.
+/// The key of the configuration that clerks follow. All its shards have arrived. Only `init_config`
+/// and `carry_out` write it.
 const CURRENT: &str = "current";
 
-// FROM 5B
-/// The key of the latest configuration whose change has begun. It is at most one ahead.
+/// From part 5B on, the key of the latest configuration whose change has begun. It is one ahead of
+/// `CURRENT` during a change, and equals it otherwise. Only `init_config` and `claim` write it.
 const NEXT: &str = "next";
 
-// FROM 5A
 /// The pause while a group has no leader.
 const PAUSE: Duration = Duration::from_millis(20);
 
@@ -81,7 +84,9 @@ impl ShardCtrler {
         }
     }
 
-    /// Moves each shard whose owner changes, and publishes `new`.
+    /// Moves each shard whose owner changes, and publishes `new`, which directly follows `old`.
+    /// Returns without publishing if `move_shard` returns `None`. It neither checks nor claims the
+    /// number: its caller does that.
     fn carry_out(&mut self, old: &Config, new: &Config) {
         // TASK 5A: move the shards, and then write `new` over `old`, and over nothing later
         for shard in (0..SHARDS).filter(|shard| old.shards[*shard] != new.shards[*shard]) {
@@ -94,6 +99,7 @@ impl ShardCtrler {
     }
 
     /// Moves one shard. Returns `None` if another controller has finished the whole change.
+    /// Otherwise the shard has arrived, even if it had already moved.
     fn move_shard(&mut self, shard: usize, old: &Config, new: &Config) -> Option<()> {
         // TASK 5A: freeze the shard, install it and delete it; an earlier attempt may have done
         //   some or all of this
@@ -106,7 +112,7 @@ impl ShardCtrler {
     }
 
     /// Sends a request to the shard's owner in `config`, and waits while that group is down.
-    /// Returns `None` if the request is stale.
+    /// Returns `None` if the request is stale, and so never returns `Outcome::Stale`.
     fn ask_owner(&mut self, config: &Config, request: &MoveShard) -> Option<Outcome> {
         // TASK 5A: ask the group until it answers; doubt does not matter, because each step may be
         //   repeated
@@ -124,15 +130,18 @@ impl ShardCtrler {
         }
     }
 
-    // FROM 5A
+    /// Returns the configuration under this key of the store, or configuration 0, the default, if
+    /// the key was never written.
     fn read(&mut self, key: &str) -> Config {
+        // TASK 5A: get the key's value, and turn that text into a configuration
         let Some((text, _)) = self.store.get(key) else { return Config::default() };
         Config::from_text(&text).expect("only controllers write to the store")
     }
 
-    // FROM 5B
-    /// Records `new` as the next configuration. Returns false if a rival has taken its number.
+    /// Records `new` as the next configuration. Returns false if a rival has taken its number: then
+    /// `change_config_to` must move nothing. Before part 5C, there are no rivals.
     fn claim(&mut self, new: &Config) -> bool {
+        // TASK 5B: write `new` under `NEXT`, over the configuration before it
         let written = self.store.put(NEXT, &new.to_text(), new.number - 1);
         // FROM 5C: of several controllers that record a change with this number, only one may go
         //   on; after `Maybe`, find out which

@@ -9,10 +9,11 @@ use shardcfg::{FIRST_GROUP, Gid, SHARDS, shard_of};
 
 use crate::message::{Command, MoveShard, Outcome, Step};
 
-/// All shards, as one group knows them.
+/// All shards, as one group knows them. `shard_of` returns the index of a key's shard.
 #[derive(Debug, Serialize, Deserialize)]
 pub(crate) struct Shards([Shard; SHARDS]);
 
+/// Everything that a group knows about one shard.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 struct Shard {
     state: State,
@@ -22,9 +23,11 @@ struct Shard {
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
 enum State {
+    /// The group executes the gets and puts of the shard, on these keys.
     Serving(Store),
     /// The shard is on its way to another group, which may already serve it.
     Frozen(Store),
+    /// The group has never had the shard, or has deleted it.
     Absent,
 }
 
