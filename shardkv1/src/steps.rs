@@ -3,78 +3,108 @@
 //!
 //! They call only what was given. If you change that, adapt them or delete them.
 
-use kvraft1::message::{Answer, Request};
-use kvsrv1::Store;
-use kvsrv1::message::{Get, Put};
-use rsm::StateMachine;
-use shardcfg::{FIRST_GROUP, shard_of};
+mod part_5a;
+mod part_5b;
+mod part_5c;
+mod service;
 
+use std::thread;
+use std::time::Duration;
+
+use kvraft1::message::{Answer, Request};
+use kvsrv1::message::{Get, Put};
+use labrpc::Simulation;
+use rsm::StateMachine;
+use shardcfg::{Config, FIRST_GROUP, Gid, SHARDS, shard_of};
+
+use self::service::{Fault, Service};
 use crate::message::{Command, MoveShard, Outcome, Step};
 use crate::shards::Shards;
 
-const KEY: &str = "k";
+/// Two keys in different shards.
+const KEY: &str = "k0";
+const OTHER_KEY: &str = "k2";
 
-fn put(group: &mut Shards, version: u64) -> Outcome {
-    let put = Put { key: KEY.to_owned(), value: "v".to_owned(), version };
-    group.apply(Command::UseKey(Request::Put(put)))
+/// How long a test lets a client wait for something that cannot happen yet.
+const A_WHILE: Duration = Duration::from_secs(2);
+
+/// Runs a test in simulated time, in which pauses cost nothing.
+fn simulate(test: fn()) {
+    Simulation::new().run([0], test);
 }
 
-fn get(group: &mut Shards) -> Outcome {
-    group.apply(Command::UseKey(Request::Get(Get { key: KEY.to_owned() })))
+fn put(group: &mut Shards, key: &str, version: u64) -> Outcome {
+    group.apply(Command::UseKey(Request::Put(Put { key: key.into(), value: "v".into(), version })))
+}
+
+fn get(group: &mut Shards, key: &str) -> Outcome {
+    group.apply(Command::UseKey(Request::Get(Get { key: key.into() })))
 }
 
 /// The outcome of a get that finds this version.
 fn found(version: u64) -> Outcome {
-    Outcome::Answered(Answer::Get(Some(("v".to_owned(), version))))
+    Outcome::Answered(Answer::Get(Some(("v".into(), version))))
 }
 
+/// Takes a step in the move of the shard of `KEY`.
 fn take(group: &mut Shards, number: u64, step: Step) -> Outcome {
     group.apply(Command::MoveShard(MoveShard { shard: shard_of(KEY), number, step }))
 }
 
-mod part_5a {
-    use super::*;
+/// Returns a configuration with these owners, and with no other group.
+fn config_of(number: u64, shards: [Gid; SHARDS]) -> Config {
+    let groups = shards.iter().map(|gid| (*gid, vec![gid.to_string()])).collect();
+    Config { number, shards, groups }
+}
 
-    #[test]
-    fn step_2_only_the_first_group_serves_at_first() {
-        let mut first = Shards::new(FIRST_GROUP);
-        assert_eq!(put(&mut first, 0), Outcome::Answered(Answer::Put(Ok(()))));
-        assert_eq!(get(&mut first), found(1));
-        assert_eq!(get(&mut Shards::new(2)), Outcome::WrongGroup);
+/// Returns a configuration in which these groups own the shards of these keys, and the first group
+/// owns all other shards.
+fn config(number: u64, owners: &[(&str, Gid)]) -> Config {
+    let mut shards = [FIRST_GROUP; SHARDS];
+    for (key, gid) in owners {
+        shards[shard_of(key)] = *gid;
     }
+    config_of(number, shards)
+}
 
-    #[test]
-    fn step_4_a_frozen_shard_refuses_clerks_and_answers_each_freeze() {
-        let mut group = Shards::new(FIRST_GROUP);
-        put(&mut group, 0);
-        let frozen = take(&mut group, 2, Step::Freeze);
-        assert!(matches!(&frozen, Outcome::Frozen(keys) if *keys != Store::default()));
-        assert_eq!([get(&mut group), put(&mut group, 1)], [const { Outcome::WrongGroup }; 2]);
-        assert_eq!(take(&mut group, 2, Step::Freeze), frozen);
-        assert_eq!(take(&mut group, 2, Step::Delete), Outcome::Done);
-        assert_eq!(take(&mut group, 2, Step::Freeze), Outcome::AlreadyMoved);
-        assert_eq!(take(&mut group, 3, Step::Freeze), Outcome::Stale);
+/// Runs a story with a fault at request 0, then at request 1, and so on. The story returns whether
+/// its controller got as far as that request.
+fn at_each_request(story: impl Fn(usize) -> bool) {
+    let mut request = 0;
+    while story(request) {
+        request += 1;
     }
+}
 
-    #[test]
-    fn step_4_repeated_and_old_requests_change_nothing() {
-        let mut group = Shards::new(2);
-        assert_eq!(take(&mut group, 4, Step::Install(Store::default())), Outcome::Done);
-        put(&mut group, 0);
-        assert_eq!(take(&mut group, 4, Step::Install(Store::default())), Outcome::Done);
-        for step in [Step::Freeze, Step::Install(Store::default()), Step::Delete] {
-            assert_eq!(take(&mut group, 3, step), Outcome::Stale);
-        }
-        assert_eq!(get(&mut group), found(1));
+/// Loses each request of a change in turn, and each reply. Every part must pass this.
+fn check_change_with_lost_messages() {
+    for fault in [Fault::LoseRequest, Fault::LoseReply] {
+        at_each_request(|request| {
+            let service = Service::start();
+            let new = config(2, &[(KEY, 2)]);
+            let change = service.start_change(&new, fault(request));
+            let has_met_fault = change.meets_fault();
+            change.finish("a change must end, even if a message is lost");
+            service.check(&new, "a change without a rival must survive a lost message");
+            has_met_fault
+        });
     }
+}
 
-    #[test]
-    fn step_6_a_snapshot_has_the_state_and_the_number_of_each_shard() {
-        let mut group = Shards::new(FIRST_GROUP);
-        take(&mut group, 3, Step::Freeze);
-        let mut restored = Shards::new(FIRST_GROUP);
-        restored.restore(&group.snapshot()).expect("`restore` must decode a snapshot");
-        assert_eq!(get(&mut restored), Outcome::WrongGroup);
-        assert_eq!(take(&mut restored, 2, Step::Delete), Outcome::Stale);
+/// Lets a change meet its old group while that is down, and then its new one. Every part must pass
+/// this.
+fn check_change_with_a_group_down() {
+    for gid in [1, 2] {
+        let service = Service::start();
+        service.lock().down.insert(gid);
+        let new = config(2, &[(KEY, 2)]);
+        let change = service.start_change(&new, Fault::None);
+        thread::sleep(A_WHILE);
+        assert_eq!(service.current().number, 1, "publish last: group {gid} has not answered yet");
+        let has_deleted = service.moves().iter().any(|(_, request)| request.step == Step::Delete);
+        assert!(!has_deleted, "delete a shard only after its new group has installed it");
+        service.lock().down.clear();
+        change.finish("a change must end when its groups are back");
+        service.check(&new, "a change must wait for a group that is down, and then go on");
     }
 }
