@@ -117,8 +117,12 @@ fn step_4_a_frozen_shard_refuses_clerks_and_answers_each_freeze() {
     let frozen = take(&mut group, 2, Step::Freeze);
     let has_keys = matches!(&frozen, Outcome::Frozen(keys) if *keys != Store::default());
     assert!(has_keys, "a freeze must answer with the shard's keys, not with {frozen:?}");
-    assert_eq!(get(&mut group, KEY), Outcome::WrongGroup, "a frozen shard must refuse a get");
-    assert_eq!(put(&mut group, KEY, 1), Outcome::WrongGroup, "a frozen shard must refuse a put");
+    assert_eq!(get(&mut group, KEY), Outcome::WrongGroup, "`use_key` must refuse gets if frozen");
+    assert_eq!(
+        put(&mut group, KEY, 1),
+        Outcome::WrongGroup,
+        "`use_key` must refuse puts if frozen"
+    );
     assert_eq!(get(&mut group, OTHER_KEY), found(1), "the other shards must still be served");
     let repeated = take(&mut group, 2, Step::Freeze);
     assert_eq!(repeated, frozen, "a reply may be lost, so a repeated freeze needs the keys again");
