@@ -42,9 +42,10 @@ watch-%: force ; @$(call FORWARD,lab)
 tasks-%: force ; @$(call FORWARD,lab)
 solution-%: force ; @$(call FORWARD,lab)
 
-UPGRADER = lab
+# With DIR, this tree upgrades another one. Other programs may set DIR in the environment.
+UPGRADER = upgrade
 upgrade:
-	@$(call FORWARD,$(UPGRADER))
+	@$(call FORWARD,$(if $(findstring command,$(origin DIR)),$(UPGRADER),lab))
 
 clean:
 	@CARGO='$(CARGO)' sh kit/lab/clean.sh

@@ -18,10 +18,8 @@ grade: export RUSTUP_AUTO_INSTALL = 0
 learn handout:
 	@$(call FORWARD,handout)
 
-# Other programs may set DIR in the environment.
-ifeq ($(origin DIR),command line)
+# A clone must make a handout before it can upgrade a tree.
 UPGRADER = handout
-endif
 
 # Only the runner knows the names of another edition.
 ifneq ($(TABLE),tests/course.toml)

@@ -68,7 +68,7 @@ pub const COMMANDS: &[Command] = &[
     Command { passes_words_on: true, ..command("cluster", Lab, "") },
     target("chaos", Lab, ""),
     command("book", Lab, ""),
-    // With DIR, a clone gives this one to `handout`.
+    // With DIR, a clone gives this one to `handout`, and a handout to the program `upgrade`.
     command("upgrade", Lab, ""),
     command("help", Lab, ""),
     target("help-all", Lab, ""),

@@ -165,7 +165,7 @@ fn command(call: &Call) -> Result<Command, String> {
         "list" => without_words(Command::List),
         "book" => without_words(Command::Book),
         "upgrade" if call.is_given(settings::UPGRADED_DIR.row.name()) => {
-            Err(format!("run {MAKE} upgrade DIR=... in a newer clone of the kit"))
+            Err(format!("run {MAKE} upgrade DIR=... in a newer clone or handout"))
         }
         "upgrade" => without_words(Command::Upgrade),
         "linear" => Ok(Command::Linear(call.words.clone())),

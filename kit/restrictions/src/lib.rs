@@ -26,7 +26,7 @@ pub use files::{MAX_SOURCE_BYTES, MAX_SOURCE_FILES, is_source};
 pub use items::{Item, items};
 pub use library::{Source, library};
 pub use names::{RESTRICTED, Restricted};
-pub use originals::{Originals, record_originals};
+pub use originals::{Originals, hash};
 pub use scan::Scope;
 pub use solution::check;
 pub use statics::statics;

@@ -48,19 +48,26 @@ pub fn write(directory: &Path, tree: &Tree) -> Result<(), String> {
 }
 
 /// Makes a file executable if its source is executable.
-pub(crate) fn copy_executable_bit(source: &Path, file: &Path) -> io::Result<()> {
+fn copy_executable_bit(source: &Path, file: &Path) -> io::Result<()> {
     if is_executable(source) { make_executable(file) } else { Ok(()) }
 }
 
 /// Formats the students' crates, and removes the packages that are left out from Cargo.lock.
+/// The record of the originals, if the tree has one, gets the hashes of the results.
 pub fn finish(directory: &Path) -> Result<(), String> {
+    format(directory)?;
+    run(directory, cargo(), ["metadata", "--format-version", "1"])?;
+    crate::upgrade::refresh_record(directory)
+}
+
+pub(crate) fn format(directory: &Path) -> Result<(), String> {
     let packages = student_crates().iter().flat_map(|name| ["--package", name]);
     if output(cargo().args(["fmt", "--version"]))?.status.success() {
         run(directory, cargo(), ["fmt"].into_iter().chain(packages))?;
     } else {
         eprintln!("NOTICE: rustfmt is not installed, so the sources are not formatted");
     }
-    run(directory, cargo(), ["metadata", "--format-version", "1"])
+    Ok(())
 }
 
 /// Gives everything below a path the same time, so that files that rustfmt changed do not stand

@@ -32,7 +32,7 @@ pub mod through;
 pub mod tree;
 pub mod upgrade;
 
-use course::{Call, Course, GIVEN_PARTS_FILE, MAKE, Solutions, settings};
+use course::{Call, Course, MAKE, Solutions, settings};
 use files::root;
 use labos::files::canonical;
 use leak_check::SolutionLines;
@@ -83,10 +83,7 @@ pub fn make(course: &Course, order: &Order) -> Result<String, Problem> {
     let directory = &order.directory;
     refuse_if_taken(directory).map_err(Problem::Usage)?;
     let mut tree = checked_tree(course, &through, order.has_solutions)?;
-    restrictions::record_originals(&mut tree);
-    if !through.filled().is_empty() {
-        tree.insert(GIVEN_PARTS_FILE.into(), (through.filled().join("\n") + "\n").into());
-    }
+    upgrade::add_record(&mut tree, &through);
     build::build(directory, &tree, order.has_git)?;
     Ok(format!("{}: {through}, {} files", directory.display(), tree.len()))
 }

@@ -6,9 +6,9 @@ use super::programs::{empty_folder, expect, run};
 use crate::problem::Problem;
 use crate::work_tree::{WorkTree, target_directory};
 use course::{Make, root};
-use handout::tree;
+use handout::tree::{self, Tree};
 use staff::tree::{files_below, read_text, write_file};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::Command;
 
 /// Commits, each with an edition.
@@ -24,43 +24,96 @@ const RELEASES: [(&str, &str); 5] = [
 const CHANGED: [(&str, &str); 4] = [
     ("raft/src/lib.rs", ""),
     ("notes.md", ""),
-    ("docs/raft.md", ".before-upgrade/1"),
-    ("labrpc/src/lib.rs", ".before-upgrade/1"),
+    ("kit/course/src/lib.rs", ".before-upgrade/1"),
+    ("tests/course.toml", ".before-upgrade/1"),
 ];
-const CHANGE: &str = "// The student's own line.\n";
 
 pub fn upgrade_handouts(_: &CheckRun) -> Result<(), Problem> {
     let release = empty_folder("tmp/upgrade/release")?;
     run(Command::new("git").args(["clone", "--quiet"]).arg(root()).arg(&release))?;
     for (commit, edition) in RELEASES {
         run(Command::new("git").args(["checkout", "--quiet", commit]).current_dir(&release))?;
-        upgrade_handout(&release, edition).map_err(|problem| problem.at(commit))?;
+        let checked = upgrade_from_clone(&release, edition)
+            .and_then(|()| upgrade_from_handout(&release, edition));
+        checked.map_err(|problem| problem.at(commit))?;
     }
     Ok(())
 }
 
-fn upgrade_handout(release: &Path, edition: &str) -> Result<(), Problem> {
-    let handout = empty_folder("tmp/upgrade/handout")?;
-    let make = |tree: &Path, words: &[&str]| {
-        let mut make = Command::new("make");
-        Make::clear(make.current_dir(tree).args(words).arg(format!("EDITION={edition}")));
-        make.arg(format!("DIR={}", handout.display()));
-        make
-    };
-    run(make(release, &["handout", "THROUGH=2A"]).env_remove("CARGO_TARGET_DIR"))?;
-    for file in CHANGED.map(|(path, _)| handout.join(path)) {
-        write_file(&file, read_text(&file).unwrap_or_default() + CHANGE)?;
+/// Returns a command for make in one tree, about another one.
+fn make(place: &Path, words: &[&str], edition: &str, directory: &Path) -> Command {
+    let mut make = Command::new("make");
+    Make::clear(make.current_dir(place).args(words).arg(format!("EDITION={edition}")));
+    make.arg(format!("DIR={}", directory.display()));
+    if place != root() {
+        make.env_remove("CARGO_TARGET_DIR");
     }
-    expect(&mut make(root(), &["upgrade"]), true, "you had changed labrpc/src/lib.rs")?;
-    expect(&mut make(root(), &["upgrade"]), true, "is up to date")?;
+    make
+}
+
+fn hand_out(place: &Path, name: &str, edition: &str, words: &[&str]) -> Result<PathBuf, Problem> {
+    let handout = empty_folder(&format!("tmp/upgrade/{name}"))?;
+    run(make(place, &["handout"], edition, &handout).args(words))?;
+    Ok(handout)
+}
+
+fn own_line(path: &str) -> String {
+    let comment = if path.ends_with(".rs") { "//" } else { "#" };
+    format!("{comment} The student's own line.\n")
+}
+
+fn edit(tree: &Path, path: &str) -> Result<(), String> {
+    let file = tree.join(path);
+    write_file(&file, read_text(&file).unwrap_or_default() + &own_line(path))
+}
+
+fn read(folder: &Path) -> Result<Tree, String> {
+    tree::read(folder, files_below(folder, Path::is_dir, |_| false)?)
+}
+
+/// A student has begun Raft in a handout with a given part, and has changed files of the kit.
+fn upgrade_from_clone(release: &Path, edition: &str) -> Result<(), Problem> {
+    let handout = hand_out(release, "handout", edition, &["THROUGH=2A"])?;
+    for (path, _) in CHANGED {
+        edit(&handout, path)?;
+    }
+    let upgrade = || make(root(), &["upgrade"], edition, &handout);
+    expect(&mut upgrade(), true, "you had changed kit/course/src/lib.rs")?;
+    expect(&mut upgrade(), true, "is up to date")?;
     for (path, place) in CHANGED {
-        if !read_text(&handout.join(place).join(path))?.ends_with(CHANGE) {
+        if !read_text(&handout.join(place).join(path))?.contains(&own_line(path)) {
             return Err(Problem::Found(format!("the change of {path} is lost")));
         }
     }
     let work_tree = WorkTree::in_folder(&target_directory().join("course"))?;
-    work_tree.replace(&tree::read(&handout, files_below(&handout, Path::is_dir, |_| false)?)?)?;
+    work_tree.replace(&read(&handout)?)?;
     expect(work_tree.command("make").args(["sim-2A", "SEEDS=1"]), true, "PASS")?;
     expect(work_tree.command("make").arg("finish-2B"), false, "next  2B, step 1 of")?;
     expect(work_tree.command("make").arg("solution"), false, "contains no solutions").map(drop)
+}
+
+/// A class has handouts without Git, in which nothing was begun. The newer handout must recognize
+/// each skeleton, and replace it with its own.
+fn upgrade_from_handout(release: &Path, edition: &str) -> Result<(), Problem> {
+    for style in ["BARE=0", "BARE=1"] {
+        let older = hand_out(release, "older", edition, &[style])?;
+        let newer = hand_out(root(), "newer", edition, &[style])?;
+        let expected = read(&newer)?;
+        let mut upgrade = make(&newer, &["upgrade"], edition, &older);
+        upgrade.env("CARGO_TARGET_DIR", target_directory().join("tmp/upgrade/build"));
+        let said = expect(&mut upgrade, true, "is now at version")?;
+        if said.contains("stays old") {
+            return Err(Problem::Found(format!("with {style}, something stays old:\n{said}")));
+        }
+        let found = read(&older)?;
+        let is_alike = |path: &PathBuf| {
+            let hash = |tree: &Tree| tree.get(path).map(|text| restrictions::hash(text));
+            hash(&found) == hash(&expected)
+        };
+        if let Some(path) = expected.keys().find(|path| !is_alike(path)) {
+            let path = path.display();
+            return Err(Problem::Found(format!("with {style}, {path} is not the newer one")));
+        }
+    }
+    Ok(())
 }

@@ -3,8 +3,8 @@
 
 use staff::tree::{Source, assert_tidy, sources};
 
-const PORTABLE_CRATES: [&str; 5] =
-    ["kit/course", "kit/harness", "kit/lab", "kit/labdisk", "staff/handout"];
+const PORTABLE_CRATES: [&str; 6] =
+    ["kit/course", "kit/harness", "kit/lab", "kit/labdisk", "kit/upgrade", "staff/handout"];
 
 const OF_ONE_SYSTEM: [&str; 16] = [
     "\"/dev/null",

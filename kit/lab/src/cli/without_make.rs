@@ -29,9 +29,9 @@ pub fn forward(words: &[OsString]) -> Result<(), CommandError> {
     Err(labos::process::replace_with(&mut call.program_for(last)?).into())
 }
 
-fn maker_of_trees() -> Command {
+fn program_in(package: &str) -> Command {
     let mut cargo = course::cargo();
-    cargo.args(["run", "--package=handout", "--"]);
+    cargo.args(["run", "--package", package, "--"]);
     cargo
 }
 
@@ -90,8 +90,10 @@ impl<'w> Targets<'w> {
             Some(Program::Handout) if !is_clone => {
                 return Err(format!("{target} works only in a clone of the kit").into());
             }
-            Some(Program::Handout) => maker_of_trees(),
-            _ if target == "upgrade" && is_clone && names.contains(&"DIR") => maker_of_trees(),
+            Some(Program::Handout) => program_in("handout"),
+            _ if target == "upgrade" && names.contains(&"DIR") => {
+                program_in(if is_clone { "handout" } else { "upgrade" })
+            }
             _ => Command::new(env::current_exe()?),
         };
         command.args(["make", target]).args(names).envs(self.settings.iter().copied());

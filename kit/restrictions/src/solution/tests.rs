@@ -1,6 +1,6 @@
 //! Each forbidden thing is found at its line, and the nearest legal code is not.
 
-use crate::{Finding, MAX_SOURCE_BYTES, check, record_originals};
+use crate::{Finding, MAX_SOURCE_BYTES, Originals, check};
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::{env, fs, process};
@@ -153,9 +153,8 @@ fn links_build_scripts_and_large_sources_are_found() {
 #[test]
 fn a_change_to_the_kit_or_the_tests_is_found_unless_it_is_white_space() {
     let paths = ["tests/a.rs", "labrpc/src/lib.rs", "kit/b.rs", "raft/src/lib.rs", "docs/c.md"];
-    let mut handout = paths.map(|path| (path.into(), "fn a() {}\n".into())).into();
-    record_originals(&mut handout);
-    let record = String::from_utf8_lossy(&handout[Path::new("tests/originals.txt")]);
+    let handout = paths.map(|path| (path.into(), "fn a() {}\n".into()));
+    let record = Originals::of(handout.iter().map(|(path, text)| (path, text))).to_text();
     let mut files = Vec::from(paths.map(|path| (path, "fn b() {}\n")));
     files.extend([("kit/b.rs", "fn a() {\r\n}\r\n"), ("tests/mine.rs", "")]);
     assert_eq!(findings(&Tree::with(&files).0), [""; 0]);

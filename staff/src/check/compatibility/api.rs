@@ -28,7 +28,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 /// The packages of which no public crate names an item.
-const INTERNAL_PACKAGES: [&str; 12] = [
+const INTERNAL_PACKAGES: [&str; 13] = [
     "explain",
     "handout",
     "lab",
@@ -40,6 +40,7 @@ const INTERNAL_PACKAGES: [&str; 12] = [
     "staff",
     "step-rules",
     "trace-text",
+    "upgrade",
     "viewer",
 ];
 

@@ -1,0 +1,177 @@
+//! Refuses an upgrade that would make a tree older, or turn it into that of another course.
+
+use crate::files::{TABLE, has_extension};
+use crate::old_tree::parse;
+use crate::plan::{Outcome, Plan};
+use crate::{Error, Handout, OldTree, Style, earlier};
+use course::{DEFAULT_EDITION, MAKE, RELEASE, Solutions, edition, root};
+use labos::files::canonical;
+use serde_json::Value;
+use std::collections::BTreeMap;
+use std::fs;
+use std::path::Path;
+
+/// A refusal lists only this many losses.
+const MAX_LOSSES_SHOWN: usize = 10;
+
+/// Refuses a folder that is not a student's tree of this edition, or that has a later version.
+pub fn check_folder(directory: &Path) -> Result<(), Error> {
+    let refuse = |why: String| Err(Error::Refused(format!("{} {why}", directory.display())));
+    let read = |path| fs::read_to_string(directory.join(path));
+    let (Ok(manifest), Ok(table)) = (read("Cargo.toml"), read(TABLE)) else {
+        return refuse(format!("is not a tree that {MAKE} learn or {MAKE} handout has made"));
+    };
+    if is_clone(directory) {
+        return refuse("is a clone of the kit: upgrade it with git pull".into());
+    }
+    if canonical(directory).is_ok_and(|directory| directory == root()) {
+        return refuse("is this tree: run the command in the newer handout or clone".into());
+    }
+    // The tables of 2026.5 and before do not name their edition.
+    let unnamed = if table.contains("\"kvsrv1-tests\"") { "2026" } else { DEFAULT_EDITION };
+    let table = parse(table.as_bytes()).unwrap_or_default();
+    let theirs = table["edition"]["name"].as_str().unwrap_or(unnamed);
+    if theirs != edition().name() {
+        let means = if is_clone(root()) { "with EDITION=" } else { "from a handout of " };
+        return refuse(format!("has the edition {theirs}: upgrade it {means}{theirs}"));
+    }
+    let version = version_in(&manifest);
+    if release_of(&version) > release_of(RELEASE) {
+        let ours = if is_clone(root()) { "clone: run git pull" } else { "handout" };
+        return refuse(format!("has version {version}, which is newer than this {ours}"));
+    }
+    Ok(())
+}
+
+fn is_clone(folder: &Path) -> bool {
+    folder.join("staff/Cargo.toml").exists()
+}
+
+fn version_in(manifest: &str) -> String {
+    let manifest = parse(manifest.as_bytes()).unwrap_or_default();
+    manifest["workspace"]["package"]["version"].as_str().unwrap_or_default().to_owned()
+}
+
+fn release_of(version: &str) -> Vec<u32> {
+    version.split('.').take(2).flat_map(str::parse).collect()
+}
+
+/// Refuses a handout that would add or remove the solutions, or the steps of the guide.
+pub fn check_kind(old: &OldTree, new: &Handout) -> Result<(), Error> {
+    let kind = |has_solutions, style| match (has_solutions, style) {
+        (true, Some(Style::Bare)) => "a bare tree with solutions",
+        (true, _) => "a guided tree with solutions",
+        (false, Some(Style::Bare)) => "a bare handout",
+        (false, _) => "a guided handout",
+    };
+    let theirs = kind(old.has_solutions(), Some(old.style()));
+    let ours = kind(new.files.contains_key(Path::new(Solutions::FILE)), new.record.style);
+    if theirs == ours {
+        return Ok(());
+    }
+    let name = old.root.display();
+    Err(Error::Refused(format!(
+        "{name} is {theirs}, but this is {ours}: run the command in {theirs}, or in a clone"
+    )))
+}
+
+/// Refuses an earlier commit of the tree's own version.
+pub fn check_age(plan: &mut Plan, is_forced: bool) -> Result<(), Error> {
+    let is_same_release =
+        release_of(&version_in(&plan.old.text("Cargo.toml"))) == release_of(RELEASE);
+    // A tree that records no origin is older than this program.
+    if !is_same_release || plan.changes.is_empty() || plan.old.record.origin.is_none() {
+        return Ok(());
+    }
+    let remark = match (plan.old.record.commit_time, plan.new.record.commit_time) {
+        (Some(theirs), Some(ours)) if theirs <= ours => return Ok(()),
+        (Some(_), Some(_)) if is_forced => "This was a downgrade to an earlier commit.",
+        (Some(_), Some(_)) => {
+            let name = plan.old.root.display();
+            let advice = if plan.new.is_from_clone { "run git pull" } else { "use a newer one" };
+            return Err(Error::Refused(format!(
+                "{name} comes from a later commit of version {RELEASE} than this tree: {advice}, \
+                 or add FORCE=1 to downgrade"
+            )));
+        }
+        _ => "The tree had this version before, so this may have been a downgrade.",
+    };
+    plan.remarks.push(remark.into());
+    Ok(())
+}
+
+/// Names the pages and points that the tree loses, and refuses if they may be a course's own.
+pub fn check_origin(plan: &mut Plan, is_forced: bool) -> Result<(), Error> {
+    let origin = &plan.old.record.origin;
+    // A tree with solutions does not belong to a class.
+    let is_foreign = !plan.old.has_solutions() && *origin != plan.new.record.origin;
+    // A course may make its handouts in several clones, but a student's clone is not one of them.
+    let counts_changed_pages = is_foreign && origin.is_some() && plan.new.is_from_clone;
+    let pages = lost_pages(plan, counts_changed_pages);
+    let losses = [changed_points(plan), pages.clone()].concat();
+    let has_own_points = !earlier::had_points(&points_in(&plan.old.table));
+    let own_losses = if has_own_points { &losses } else { &pages };
+    if is_foreign && !own_losses.is_empty() && !is_forced {
+        return Err(refusal_of_losses(plan.old, own_losses));
+    }
+    if is_foreign || !losses.is_empty() {
+        plan.changes.values_mut().for_each(|change| change.is_copied = true);
+    }
+    if is_foreign && !plan.changes.is_empty() {
+        let remark = "The tree may come from another course, so each replaced file has a copy.";
+        plan.remarks.push(remark.into());
+    }
+    for loss in losses {
+        plan.note(Outcome::Changed, loss);
+    }
+    Ok(())
+}
+
+fn refusal_of_losses(old: &OldTree, losses: &[String]) -> Error {
+    let name = old.root.display();
+    let comes = if old.record.origin.is_some() { "comes" } else { "may come" };
+    let mut shown = losses[..losses.len().min(MAX_LOSSES_SHOWN)].join("\n  ");
+    if losses.len() > MAX_LOSSES_SHOWN {
+        shown += &format!("\n  and {} more", losses.len() - MAX_LOSSES_SHOWN);
+    }
+    Error::Refused(format!(
+        "{name} {comes} from another course, and would lose its pages or points:\n  {shown}\n\
+         Run the command in a newer handout of that course. Or add FORCE=1, which keeps copies."
+    ))
+}
+
+fn lost_pages(plan: &Plan, counts_changed_pages: bool) -> Vec<String> {
+    let mut lost = Vec::new();
+    let mut changed = Vec::new();
+    for (path, change) in &plan.changes {
+        let is_page = path.starts_with("docs") && has_extension(path, "md");
+        if !is_page || !plan.old.files.contains_key(path) {
+            continue;
+        }
+        if change.text.is_none() {
+            lost.push(format!("{}: removed", path.display()));
+        } else if counts_changed_pages {
+            changed.push(format!("{}: another text", path.display()));
+        }
+    }
+    [lost, changed].concat()
+}
+
+fn changed_points(plan: &Plan) -> Vec<String> {
+    let table = plan.file(Path::new(TABLE)).and_then(parse).unwrap_or_default();
+    let after = points_in(&table);
+    let mut changes = Vec::new();
+    for (test, before) in points_in(&plan.old.table) {
+        let after = after.get(test).copied().unwrap_or(0);
+        if after != before {
+            changes.push(format!("{test}: {after} points instead of {before}"));
+        }
+    }
+    changes
+}
+
+fn points_in(table: &Value) -> BTreeMap<&str, u64> {
+    let parts = table["part"].as_array().into_iter().flatten();
+    let tests = parts.flat_map(|part| part["test"].as_array().into_iter().flatten());
+    tests.filter_map(|test| Some((test["name"].as_str()?, test["points"].as_u64()?))).collect()
+}

@@ -1,0 +1,60 @@
+//! Decides what becomes of each file outside the students' crates. A file that neither version has
+//! handed out stays where it is.
+
+use crate::files::{LOCK_FILE, Scratch, has_extension, in_student_crate, is_litter};
+use crate::old_tree::parse;
+use crate::plan::{Change, Outcome, Plan};
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
+
+pub fn plan(plan: &mut Plan) -> Result<(), String> {
+    let old = plan.old;
+    let scratch = Scratch::beside(&old.root)?;
+    let paths: BTreeSet<&PathBuf> = plan.new.files.keys().chain(old.record.hashes.keys()).collect();
+    for path in paths {
+        let is_owners = path == Path::new(".gitignore") && old.files.contains_key(path);
+        if !is_owners && !in_student_crate(path) && path != Path::new(LOCK_FILE) {
+            plan_file(plan, &scratch, path);
+        }
+    }
+    // Cargo rewrites the lock file in every tree, so it changes only along with other files.
+    if !plan.changes.is_empty() {
+        let text = plan.new.files.get(Path::new(LOCK_FILE)).cloned();
+        plan.set(Path::new(LOCK_FILE), Change { text, is_copied: true });
+    }
+    for path in old.files.keys().filter(|path| is_litter(path)) {
+        plan.set(path, Change { text: None, is_copied: false });
+    }
+    Ok(())
+}
+
+fn plan_file(plan: &mut Plan, scratch: &Scratch, path: &Path) {
+    let old = plan.old;
+    let name = path.display();
+    let text = plan.new.files.get(path).cloned();
+    let new_hash = plan.new.record.hashes.get(path);
+    let is_untouched = old.is_untouched(path);
+    // With equal hashes, only white space differs, and either side may have changed it.
+    let is_alike = old.hashes.get(path) == new_hash;
+    if is_untouched != Some(false) || is_alike {
+        plan.set(path, Change { text, is_copied: is_untouched.is_none() || is_alike });
+    } else if old.original(path) == new_hash {
+        plan.note(Outcome::Kept, format!("{name}: only you have changed it"));
+    } else if let Some(merged) = merge(plan, scratch, path) {
+        plan.set(path, Change { text: Some(merged), is_copied: true });
+        plan.note(Outcome::Merged, format!("{name}: it has your changes and the kit's"));
+    } else {
+        let kits = if text.is_some() { "so had the kit" } else { "the kit has removed it" };
+        plan.set(path, Change { text, is_copied: true });
+        plan.note(Outcome::Replaced, format!("you had changed {name}, and {kits}"));
+    }
+}
+
+/// Merged sources of the kit might not compile, and grading uses the originals anyway.
+fn merge(plan: &Plan, scratch: &Scratch, path: &Path) -> Option<Vec<u8>> {
+    if has_extension(path, "rs") {
+        return None;
+    }
+    let merged = plan.old.merge(scratch, path, plan.new.files.get(path)?)?;
+    (!has_extension(path, "toml") || parse(&merged).is_some()).then_some(merged)
+}

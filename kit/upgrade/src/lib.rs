@@ -1,0 +1,99 @@
+//! `make upgrade DIR=...`: brings the files of a newer handout to an earlier tree. A clone makes
+//! such a handout first.
+//!
+//! An upgrade reads the [`OldTree`] and the [`Handout`], and `fit` refuses a pair that does not
+//! belong together. `kit_files`, `crates` and `step_tests` then decide what becomes of each file,
+//! and write that into a `plan`. They ask a [`Record`], `git` and `earlier` what the owner has
+//! changed, and ask a `trial` in a copy of the tree what compiles. Only the `journal` changes the
+//! tree, in such a way that the next run can finish an interrupted one.
+
+#![forbid(unsafe_code)]
+
+mod crates;
+mod earlier;
+mod files;
+mod fit;
+mod git;
+mod handout;
+mod journal;
+mod kit_files;
+mod old_tree;
+mod plan;
+mod record;
+mod step_tests;
+mod trial;
+
+pub use handout::Handout;
+pub use old_tree::OldTree;
+pub use record::{Record, Style};
+
+use files::LOCK_FILE;
+use plan::{Change, Plan};
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+use trial::Trial;
+
+/// Files, by their paths in a tree.
+pub type Tree = BTreeMap<PathBuf, Vec<u8>>;
+
+#[derive(Debug)]
+pub enum Error {
+    /// The user must name another tree, or change this one.
+    Refused(String),
+    /// The kit or the machine is at fault.
+    Failed(String),
+}
+
+/// Upgrades the tree in `directory`, and returns the report. `handout` returns the files for that
+/// tree. `is_forced` accepts an older commit, and the loss of a course's own pages and points.
+pub fn upgrade(
+    directory: &Path,
+    is_forced: bool,
+    handout: impl FnOnce(&OldTree) -> Result<Handout, Error>,
+) -> Result<String, Error> {
+    let unchanged = |error| match error {
+        Error::Refused(why) => Error::Refused(format!("{why}\nNothing was changed.")),
+        Error::Failed(why) => Error::Failed(format!("{why}\nNothing was changed.")),
+    };
+    fit::check_folder(directory).map_err(unchanged)?;
+    if let Some(report) = journal::finish(directory)? {
+        return Ok(format!("The interrupted upgrade is complete.\n{report}"));
+    }
+    let old = OldTree::read(directory).map_err(|why| unchanged(Error::Failed(why)))?;
+    let new = handout(&old).map_err(unchanged)?;
+    let plan = plan_upgrade(&old, &new, is_forced).map_err(unchanged)?;
+    if plan.changes.is_empty() {
+        return Ok(plan.report());
+    }
+    journal::begin(&plan).map_err(|why| unchanged(Error::Failed(why)))?;
+    Ok(journal::finish(directory)?.unwrap_or_default())
+}
+
+fn plan_upgrade<'t>(
+    old: &'t OldTree,
+    new: &'t Handout,
+    is_forced: bool,
+) -> Result<Plan<'t>, Error> {
+    fit::check_kind(old, new)?;
+    let mut plan = Plan::new(old, new);
+    kit_files::plan(&mut plan)?;
+    fit::check_age(&mut plan, is_forced)?;
+    fit::check_origin(&mut plan, is_forced)?;
+    plan.refuse_links()?;
+    let mut trial = Trial::new(old)?;
+    crates::plan(&mut plan, &mut trial)?;
+    if !plan.changes.is_empty() {
+        let lock = trial.load(&plan)?;
+        let is_copied = old.is_untouched(Path::new(LOCK_FILE)) != Some(true);
+        plan.set(Path::new(LOCK_FILE), Change { text: Some(lock), is_copied });
+    }
+    plan.add_record();
+    plan.refuse_links()?;
+    Ok(plan)
+}
+
+impl From<String> for Error {
+    fn from(why: String) -> Error {
+        Error::Failed(why)
+    }
+}

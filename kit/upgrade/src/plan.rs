@@ -1,0 +1,125 @@
+//! The changes that an upgrade will make, and its report.
+
+use crate::files::link_before;
+use crate::{Error, Handout, OldTree, Record, Style};
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+
+pub struct Plan<'t> {
+    pub old: &'t OldTree,
+    pub new: &'t Handout,
+    /// Only files that will differ from the old tree's.
+    pub changes: Changes,
+    /// The record afterwards. For a file that stays old, it keeps the old hash.
+    pub record: Record,
+    /// Sentences for the end of the report.
+    pub remarks: Vec<String>,
+    notes: Vec<(Outcome, String)>,
+}
+
+pub type Changes = BTreeMap<PathBuf, Change>;
+
+#[derive(Clone)]
+pub struct Change {
+    /// `None` removes the file.
+    pub text: Option<Vec<u8>>,
+    /// Whether the old file gets a copy.
+    pub is_copied: bool,
+}
+
+/// The labels of the report, in its order.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Outcome {
+    Upgraded,
+    Changed,
+    Kept,
+    Merged,
+    Replaced,
+    StaysOld,
+}
+
+impl Outcome {
+    fn label(self) -> &'static str {
+        match self {
+            Outcome::Upgraded => "upgraded",
+            Outcome::Changed => "changed",
+            Outcome::Kept => "kept",
+            Outcome::Merged => "merged",
+            Outcome::Replaced => "replaced",
+            Outcome::StaysOld => "stays old",
+        }
+    }
+}
+
+impl<'t> Plan<'t> {
+    pub fn new(old: &'t OldTree, new: &'t Handout) -> Plan<'t> {
+        let mut record = new.record.clone();
+        if old.style() == Style::Exercise {
+            record.style = Some(Style::Exercise);
+        }
+        Plan { old, new, changes: Changes::new(), record, remarks: Vec::new(), notes: Vec::new() }
+    }
+
+    pub fn set(&mut self, path: &Path, change: Change) {
+        if change.text.as_ref() == self.old.files.get(path) {
+            self.changes.remove(path);
+        } else {
+            self.changes.insert(path.to_owned(), change);
+        }
+    }
+
+    /// Returns the text that a file will have.
+    pub fn file(&self, path: &Path) -> Option<&[u8]> {
+        match self.changes.get(path) {
+            Some(change) => change.text.as_deref(),
+            None => self.old.files.get(path).map(Vec::as_slice),
+        }
+    }
+
+    pub fn note(&mut self, outcome: Outcome, text: String) {
+        self.notes.push((outcome, text));
+    }
+
+    /// Makes the record describe a file of the old tree, instead of the handout's.
+    pub fn record_as_old(&mut self, path: &Path) {
+        let is_untouched = self.old.is_untouched(path) == Some(true);
+        let hash = if is_untouched { self.old.hashes.get(path) } else { self.old.original(path) };
+        match hash {
+            Some(hash) => self.record.hashes.insert(path.to_owned(), hash.clone()),
+            None => self.record.hashes.remove(path),
+        };
+    }
+
+    pub fn add_record(&mut self) {
+        let text = Some(self.record.to_text().into_bytes());
+        self.set(Path::new(Record::FILE), Change { text, is_copied: false });
+    }
+
+    /// A change behind a link would affect files outside the tree.
+    pub fn refuse_links(&self) -> Result<(), Error> {
+        let Some(link) = self.changes.keys().find_map(|path| link_before(&self.old.root, path))
+        else {
+            return Ok(());
+        };
+        Err(Error::Refused(format!("{} is a link: remove it, or put a copy there", link.display())))
+    }
+
+    pub fn report(&self) -> String {
+        let name = self.old.root.display();
+        let version = course::version();
+        let mut report = if self.changes.keys().all(|path| path == Path::new(Record::FILE)) {
+            format!("{name} is up to date, at version {version}")
+        } else {
+            format!("{name} is now at version {version}, with your code, scenarios and progress.")
+        };
+        let mut notes: Vec<_> = self.notes.iter().collect();
+        notes.sort_by_key(|(outcome, _)| *outcome);
+        for (outcome, text) in notes {
+            report += &format!("\n  {:9}  {text}", outcome.label());
+        }
+        for remark in &self.remarks {
+            report += &format!("\n{remark}");
+        }
+        report
+    }
+}

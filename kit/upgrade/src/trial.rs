@@ -1,0 +1,158 @@
+//! Lets Cargo try a plan in a copy of the tree, so that an interruption cannot harm the tree.
+
+use crate::files::{LOCK_FILE, Scratch, about, remove_file, write_file};
+use crate::plan::{Changes, Plan};
+use crate::{Error, OldTree, Tree};
+use course::{cargo, cargo_messages};
+use labos::files::{canonical, with_slashes};
+use serde_json::Value;
+use std::collections::BTreeSet;
+use std::path::PathBuf;
+use std::process::Output;
+use std::{fmt, fs};
+
+pub struct Trial {
+    scratch: Scratch,
+    /// The files in the copy.
+    written: Tree,
+    /// The tree's own target directory, if it has one, because some dependencies are built there.
+    target: PathBuf,
+    has_compiled: bool,
+}
+
+/// Why a crate does not compile.
+pub struct Errors {
+    /// The files with an error, by their paths in the tree.
+    pub files: BTreeSet<PathBuf>,
+    first: String,
+}
+
+impl fmt::Display for Errors {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.write_str(&self.first)
+    }
+}
+
+impl Trial {
+    pub fn new(old: &OldTree) -> Result<Trial, String> {
+        let scratch = Scratch::beside(&old.root)?;
+        let target = canonical(&old.root.join("target"));
+        let target = target.unwrap_or_else(|_| scratch.path().join("target"));
+        Ok(Trial { scratch, written: Tree::new(), target, has_compiled: false })
+    }
+
+    pub fn scratch(&self) -> &Scratch {
+        &self.scratch
+    }
+
+    /// Refuses a plan after which Cargo cannot load the tree. Returns the lock file for that tree.
+    pub fn load(&mut self, plan: &Plan) -> Result<Vec<u8>, Error> {
+        self.write(plan, &Changes::new())?;
+        let output = self.run(&["update", "--workspace", "--quiet"])?;
+        if output.status.success() {
+            let lock = self.scratch.path().join(LOCK_FILE);
+            return Ok(fs::read(&lock).map_err(about(&lock))?);
+        }
+        let name = plan.old.root.display().to_string();
+        let said = String::from_utf8_lossy(&output.stderr);
+        let said = said.trim_end().replace(&*self.scratch.path().to_string_lossy(), &name);
+        let mut why = format!("after the upgrade, Cargo could not load {name}:\n{said}\n");
+        for path in plan.changes.keys().filter(|path| path.ends_with("Cargo.toml")) {
+            if plan.old.is_untouched(path) == Some(false) {
+                why += &format!("Both you and the kit have changed {}.\n", path.display());
+            }
+        }
+        let advice = "Fix or undo what Cargo names, and upgrade again.";
+        Err(Error::Refused(why + advice))
+    }
+
+    /// Compiles a crate as it would be with further changes.
+    pub fn check_library(
+        &mut self,
+        plan: &Plan,
+        further: &Changes,
+        name: &str,
+    ) -> Result<Option<Errors>, String> {
+        self.write(plan, further)?;
+        self.check(name, "--profile=dev")
+    }
+
+    /// Like [`Trial::check_library`], with the crate's unit tests.
+    pub fn check_tests(
+        &mut self,
+        plan: &Plan,
+        further: &Changes,
+        name: &str,
+    ) -> Result<Option<Errors>, String> {
+        self.write(plan, further)?;
+        self.check(name, "--profile=test")
+    }
+
+    fn check(&mut self, name: &str, profile: &str) -> Result<Option<Errors>, String> {
+        if !self.has_compiled {
+            eprintln!("Compiling a copy of your crates, to see what fits. This takes a while.");
+            self.has_compiled = true;
+        }
+        let target = format!("--target-dir={}", self.target.display());
+        let options = ["check", "--lib", "--message-format=json", "--package", name];
+        let output = self.run(&[&options[..], &[profile, &target]].concat())?;
+        Ok((!output.status.success()).then(|| errors_in(&output)))
+    }
+
+    fn run(&self, arguments: &[&str]) -> Result<Output, String> {
+        let mut cargo = cargo();
+        cargo.args(arguments).arg("--color=never").current_dir(self.scratch.path());
+        cargo.output().map_err(|error| format!("Cargo cannot be started: {error}"))
+    }
+
+    /// Writes only what differs, so that Cargo compiles nothing else again.
+    fn write(&mut self, plan: &Plan, further: &Changes) -> Result<(), String> {
+        let planned = plan.old.files.keys().chain(plan.changes.keys()).chain(further.keys());
+        let paths: BTreeSet<PathBuf> = planned.chain(self.written.keys()).cloned().collect();
+        for path in paths {
+            let text = further.get(&path).map_or(plan.file(&path), |change| change.text.as_deref());
+            let file = self.scratch.path().join(&path);
+            match text {
+                _ if text == self.written.get(&path).map(Vec::as_slice) => {}
+                Some(text) => {
+                    write_file(&file, text)?;
+                    self.written.insert(path, text.to_vec());
+                }
+                None => {
+                    remove_file(&file)?;
+                    self.written.remove(&path);
+                }
+            }
+        }
+        Ok(())
+    }
+}
+
+fn errors_in(output: &Output) -> Errors {
+    let mut files = BTreeSet::new();
+    let mut first = None;
+    for message in cargo_messages(&output.stdout) {
+        let diagnostic = &message["message"];
+        if diagnostic["level"] == "error"
+            && let Some(file) = file_of(diagnostic)
+        {
+            let what = diagnostic["message"].as_str().unwrap_or_default();
+            first.get_or_insert_with(|| format!("{what} ({})", file.display()));
+            files.insert(file);
+        }
+    }
+    // Without an error of the compiler, Cargo has failed by itself.
+    let said = String::from_utf8_lossy(&output.stderr);
+    let of_cargo = said.lines().find_map(|line| line.strip_prefix("error: ")).map(String::from);
+    Errors { files, first: first.or(of_cargo).unwrap_or_default() }
+}
+
+fn file_of(diagnostic: &Value) -> Option<PathBuf> {
+    let mut span =
+        diagnostic["spans"].as_array()?.iter().find(|span| span["is_primary"] == true)?;
+    // An error inside a macro belongs to the file that calls the macro.
+    while span["expansion"].is_object() {
+        span = &span["expansion"]["span"];
+    }
+    Some(with_slashes(span["file_name"].as_str()?.as_ref()))
+}

@@ -1,0 +1,69 @@
+//! The owner's changes of the kit's files are kept, merged or copied.
+
+use crate::bench::{Bench, PAGE};
+
+/// Adds a dependency that Cargo finds outside the tree.
+fn add_dependency(bench: &Bench) {
+    bench.tree.write("../extra/Cargo.toml", "[package]\nname = 'extra'\nedition = '2024'\n");
+    bench.tree.write("../extra/src/lib.rs", "");
+    bench.tree.append("Cargo.toml", "extra = { path = '../extra' }\n");
+    bench.tree.append("raft/Cargo.toml", "[dev-dependencies]\nextra.workspace = true\n");
+}
+
+#[test]
+fn an_edited_file_that_the_kit_has_not_changed_is_kept() {
+    let bench = Bench::new();
+    add_dependency(&bench);
+    bench.tree.append(PAGE, "mine\n");
+    let before = bench.tree.files();
+    bench.upgrade(&["is up to date", "kept       Cargo.toml", "kept       docs/raft.md"]);
+    assert!(bench.tree.files() == before, "a file has changed");
+
+    bench.handout.append("Makefile", "newer:\n");
+    bench.upgrade(&["is now at version", "kept       Cargo.toml"]);
+    bench.assert_upgraded("Makefile");
+    assert!(bench.tree.text("Cargo.lock").contains("extra"));
+    assert!(!bench.tree.has(".before-upgrade"));
+}
+
+#[test]
+fn with_git_both_changes_are_merged_unless_they_conflict_or_are_code() {
+    let bench = Bench::new();
+    bench.tree.commit_as_handed_out();
+    add_dependency(&bench);
+    bench.handout.replace("Cargo.toml", "'3'", "'2'");
+    bench.tree.replace(PAGE, "two", "mine");
+    bench.handout.replace(PAGE, "two", "newer");
+    bench.tree.replace("kit/source.rs", "one", "mine");
+    bench.handout.replace("kit/source.rs", "three", "newer");
+    let before = bench.tree.files();
+    let expected =
+        ["merged     Cargo.toml", "you had changed docs/raft.md", "you had changed kit/source.rs"];
+    bench.upgrade(&expected);
+    let manifest = bench.tree.text("Cargo.toml");
+    assert!(manifest.contains("resolver = '2'") && manifest.contains("extra"), "{manifest}");
+    bench.assert_upgraded(PAGE);
+    bench.assert_upgraded("kit/source.rs");
+    for path in ["Cargo.toml", PAGE, "kit/source.rs"] {
+        let copy = bench.tree.text(&format!(".before-upgrade/1/{path}"));
+        assert_eq!(copy.as_bytes(), before[std::path::Path::new(path)], "{path}");
+    }
+}
+
+#[test]
+fn an_upgrade_after_which_cargo_could_not_load_the_tree_is_refused() {
+    let bench = Bench::new();
+    add_dependency(&bench);
+    bench.handout.replace("Cargo.toml", "'3'", "'2'");
+    bench.refuses(&["Cargo could not load", "`extra`", "you and the kit have changed Cargo.toml"]);
+}
+
+#[test]
+fn a_file_that_the_kit_has_dropped_is_removed_and_an_own_file_stays() {
+    let bench = Bench::new();
+    bench.tree.write("tests/gone-tests/src/lib.rs", "");
+    bench.tree.record(|_| {});
+    bench.tree.write("docs/mine.md", "mine");
+    bench.upgrade(&["is now at version"]);
+    assert!(!bench.tree.has("tests/gone-tests") && bench.tree.has("docs/mine.md"));
+}

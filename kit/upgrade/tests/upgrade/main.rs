@@ -1,0 +1,10 @@
+//! Upgrades of small trees, which Cargo compiles in a moment. `handout` tests the real ones.
+
+#![forbid(unsafe_code)]
+
+mod bench;
+mod crates;
+mod interruptions;
+mod kit_files;
+mod refusals;
+mod step_tests;

@@ -1,0 +1,93 @@
+//! An upgrade does not make a tree older, or take its course away.
+
+use crate::bench::{Bench, PAGE, RAFT, TABLE};
+use course::Solutions;
+use std::os::unix::fs::symlink;
+use upgrade::{Error, Handout, Style};
+
+const OWN_PAGE: &str = "docs/our-rules.md";
+const LOSSES: [&str; 2] = ["docs/our-rules.md: removed", "first_2a: 40 points instead of 50"];
+
+fn of_a_course(origin: Option<&str>) -> Bench {
+    let bench = Bench::new();
+    bench.tree.write(OWN_PAGE, "ours");
+    bench.tree.replace(TABLE, "40", "50");
+    bench.tree.record(|record| record.origin = origin.map(String::from));
+    bench
+}
+
+#[test]
+fn another_or_an_unknown_origin_must_not_take_pages_or_points_away() {
+    for origin in [Some("theirs"), None] {
+        let bench = of_a_course(origin);
+        bench.refuses(&LOSSES);
+        let report = bench.try_upgrade(true).expect("it is forced");
+        assert!(LOSSES.iter().all(|loss| report.contains(loss)), "{report}");
+        assert_eq!(bench.tree.text(&format!(".before-upgrade/1/{OWN_PAGE}")), "ours");
+        assert!(bench.tree.text(&format!(".before-upgrade/1/{TABLE}")).contains("50"));
+    }
+}
+
+#[test]
+fn a_course_may_change_its_own_pages_and_points() {
+    of_a_course(Some("ours")).upgrade(&LOSSES);
+}
+
+#[test]
+fn a_clone_of_another_origin_must_not_change_a_page_but_a_handout_may() {
+    let bench = Bench::new();
+    bench.tree.append(PAGE, "ours\n");
+    bench.tree.record(|record| record.origin = Some("theirs".into()));
+    bench.handout.record(|_| {});
+    let of_clone = upgrade::upgrade(&bench.tree.0, false, |_| {
+        let mut handout = Handout::read(&bench.handout.0)?;
+        handout.is_from_clone = true;
+        Ok(handout)
+    });
+    assert!(matches!(of_clone, Err(Error::Refused(why)) if why.contains("raft.md: another text")));
+    bench.upgrade(&["each replaced file has a copy"]);
+    assert!(bench.tree.text(&format!(".before-upgrade/1/{PAGE}")).ends_with("ours\n"));
+}
+
+#[test]
+fn a_downgrade_is_refused_or_named() {
+    let bench = Bench::new();
+    bench.handout.append(PAGE, "earlier\n");
+    bench.tree.record(|record| record.commit_time = Some(8));
+    bench.refuses(&["comes from a later commit", "FORCE=1"]);
+    assert!(bench.try_upgrade(true).expect("it is forced").contains("This was a downgrade"));
+
+    bench.handout.append(PAGE, "earlier or later\n");
+    bench.tree.record(|record| record.commit_time = None);
+    bench.upgrade(&["may have been a downgrade"]);
+
+    bench.tree.write("Cargo.toml", "[workspace.package]\nversion = '2999.1.0'\n");
+    bench.refuses(&["has version 2999.1.0, which is newer"]);
+}
+
+#[test]
+fn a_handout_upgrades_only_trees_of_its_kind() {
+    let bench = Bench::new();
+    bench.tree.record(|record| record.style = Some(Style::Bare));
+    bench.refuses(&["is a bare handout, but this is a guided handout"]);
+    bench.tree.write(Solutions::FILE, "");
+    bench.tree.record(|_| {});
+    bench.refuses(&["is a guided tree with solutions, but this is a guided handout"]);
+}
+
+#[test]
+fn a_tree_in_which_someone_has_worked_is_not_a_handout() {
+    let bench = Bench::new();
+    bench.tree.append(RAFT, "// mine\n");
+    let read = Handout::read(&bench.tree.0).map(drop);
+    assert!(matches!(read, Err(Error::Refused(why)) if why.contains("lib.rs was changed")));
+}
+
+#[test]
+fn nothing_is_changed_behind_a_link() {
+    let bench = Bench::new();
+    bench.handout.append(PAGE, "newer\n");
+    std::fs::rename(bench.tree.0.join("docs"), bench.tree.0.join("elsewhere")).expect("writable");
+    symlink("elsewhere", bench.tree.0.join("docs")).expect("writable");
+    bench.refuses(&["docs is a link"]);
+}

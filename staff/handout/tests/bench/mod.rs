@@ -1,0 +1,51 @@
+//! A tree that the program has made.
+
+use course::Make;
+use handout::files::{files_below, write_file};
+use handout::tree::{self, Tree};
+use std::path::{Path, PathBuf};
+use std::process::Command;
+use tempfile::TempDir;
+
+pub struct Bench(TempDir);
+
+impl Bench {
+    pub fn with_tree(target: &str, settings: &[(&str, &str)]) -> Bench {
+        let bench = Bench(tempfile::tempdir().expect("writable"));
+        bench.make(target, settings).expect("the tree can be made");
+        bench
+    }
+
+    pub fn at(&self, path: &str) -> PathBuf {
+        self.0.path().join("my raft").join(path)
+    }
+
+    /// Returns the output, or the errors. Git has no identity, and no build is copied.
+    pub fn make(&self, target: &str, settings: &[(&str, &str)]) -> Result<String, String> {
+        let mut program = Command::new(env!("CARGO_BIN_EXE_handout"));
+        Make::clear(program.args(["make", target, "DIR"]).env_remove("CARGO_PKG_NAME"));
+        program.args(settings.iter().map(|(name, _)| name));
+        program.env("GIT_CONFIG_GLOBAL", "/dev/null").env("CARGO_TARGET_DIR", self.0.path());
+        program.env("DIR", self.at("")).envs(settings.iter().copied());
+        let output = program.output().expect("the program starts");
+        let text = |bytes| String::from_utf8_lossy(bytes).into_owned();
+        if output.status.success() { Ok(text(&output.stdout)) } else { Err(text(&output.stderr)) }
+    }
+
+    pub fn files(&self) -> Tree {
+        let paths = files_below(&self.at(""), Path::is_dir, |_| false).expect("readable");
+        tree::read(&self.at(""), paths).expect("readable")
+    }
+
+    pub fn write(&self, path: &str, text: &str) {
+        write_file(&self.at(path), text).expect("writable");
+    }
+
+    #[track_caller]
+    pub fn refuses(&self, target: &str, settings: &[(&str, &str)], why: &str) {
+        let before = self.files();
+        let said = self.make(target, settings).expect_err("it is refused");
+        assert!(said.contains(why), "{said}");
+        assert!(self.files() == before, "a file has changed");
+    }
+}

@@ -1,0 +1,62 @@
+//! `make upgrade` in a clone. The package `upgrade` tests the rules on small trees.
+
+#![forbid(unsafe_code)]
+
+mod bench;
+
+use bench::Bench;
+use handout::files::read_text;
+use handout::tree::Tree;
+use std::path::{Path, PathBuf};
+use upgrade::Record;
+
+fn text(bench: &Bench, path: &str) -> String {
+    read_text(&bench.at(path)).expect("readable")
+}
+
+/// Makes the tree look as if it had been handed out with this file.
+fn hand_out(bench: &Bench, path: &str, text: &str) {
+    bench.write(path, text);
+    let mut record = Record::read(&bench.at(""));
+    record.hashes.insert(path.into(), restrictions::hash(text.as_bytes()));
+    bench.write(Record::FILE, &record.to_text());
+}
+
+fn first_difference(mut one: Tree, mut other: Tree) -> Option<PathBuf> {
+    for tree in [&mut one, &mut other] {
+        tree.retain(|path, _| {
+            !path.starts_with(".before-upgrade") && path != Path::new(Record::FILE)
+        });
+    }
+    one.keys().chain(other.keys()).find(|path| one.get(*path) != other.get(*path)).cloned()
+}
+
+#[test]
+fn a_tree_that_was_not_begun_becomes_a_fresh_one_of_its_kind() {
+    let bench = Bench::with_tree("handout", &[("BARE", "1"), ("THROUGH", "2B")]);
+    let fresh = bench.files();
+    for path in ["tests/gone-tests/src/lib.rs", "labgob/src/lib.rs", "raft/src/steps.rs"] {
+        hand_out(&bench, path, "// earlier");
+    }
+    for path in ["raft/src/lib.rs", "rsm/src/lib.rs"] {
+        hand_out(&bench, path, &(text(&bench, path) + "// earlier"));
+    }
+    let said = bench.make("upgrade", &[]).expect("the tree fits");
+    for name in ["raft", "rsm"] {
+        assert!(said.contains(&format!("{name}: you had not begun it")), "{said}");
+    }
+    assert_eq!(first_difference(bench.files(), fresh), None);
+}
+
+#[test]
+fn a_handout_of_another_course_is_upgraded_only_by_force() {
+    let bench = Bench::with_tree("handout", &[]);
+    let fresh = bench.files();
+    hand_out(&bench, "docs/our-rules.md", "ours");
+    let record = Record { origin: Some("elsewhere".into()), ..Record::read(&bench.at("")) };
+    bench.write(Record::FILE, &record.to_text());
+    bench.refuses("upgrade", &[], "docs/our-rules.md: removed");
+    bench.make("upgrade", &[("FORCE", "1")]).expect("it is forced");
+    assert_eq!(text(&bench, ".before-upgrade/1/docs/our-rules.md"), "ours");
+    assert_eq!(first_difference(bench.files(), fresh), None);
+}
