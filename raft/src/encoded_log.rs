@@ -100,7 +100,7 @@ impl EncodedLog {
     pub(crate) fn update(&mut self, log: &mut Log) -> usize {
         let first = log.snapshot_index().next();
         let end = log.last().next();
-        let same_until = log.changed_from().unwrap_or(end);
+        let same_until = log.changed_from().unwrap_or(end).max(first);
         let written = self.retain(&(first..same_until)) + self.extend(same_until..end, log);
         self.segments.iter_mut().for_each(|segment| segment.share(log));
         written
