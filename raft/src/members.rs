@@ -3,25 +3,24 @@
 //!
 //! `peers` has an end to every server that may ever be a member. Who is one is agreed on by the
 //! group itself: an entry of the log names all members, and each server goes by the last such entry
-//! in its log, committed or not. To a service, that entry is an empty command.
+//! in its log, committed or not. To a service, that entry is an empty command. `Log::configure`
+//! records the members under the entry's index.
 
 use std::collections::BTreeSet;
 use std::time::Instant;
 
+use bytes::Bytes;
 use labdisk::Persister;
+use log::info;
 
-use crate::raft::Raft;
-use crate::state::State;
-use crate::types::{Index, ServerId, Term};
-
-// FROM 5A
 use crate::log::Entry;
 use crate::progress::Progress;
-use crate::state::Role;
+use crate::raft::Raft;
+use crate::state::{Role, State};
+use crate::types::{Configurations, Index, ServerId, Term};
+
+// FROM 5A
 use crate::timing::{QUORUM_TIMEOUT, SHORTEST_ELECTION_TIMEOUT};
-use crate::types::Configurations;
-use bytes::Bytes;
-use log::info;
 
 impl Raft {
     /// Writes the first members to an empty disk, before [`Raft::new`]. They must be the same for
@@ -64,8 +63,9 @@ impl State {
         members: BTreeSet<ServerId>,
         now: Instant,
     ) -> Option<(Index, Term)> {
-        // TASK 5A: append the new members, if one server joins or leaves, the last change is
-        //   committed, and so is an entry of your own term; a server that joins must have the log
+        // TASK 5A: append an empty command and record the new members at its index, if one server
+        //   joins or leaves, the last change is committed, and so is an entry of your own term; a
+        //   server that joins must pass `has_caught_up`. Then call `advance_commit`
         let present: BTreeSet<ServerId> = self.members().collect();
         let mut changed = present.symmetric_difference(&members).copied();
         let (Some(changed), None) = (changed.next(), changed.next()) else { return None };
@@ -93,7 +93,6 @@ impl State {
     }
 }
 
-// FROM 5A
 impl State {
     /// Whether the server's vote and log count.
     pub(crate) fn is_member(&self, server: ServerId) -> bool {
@@ -103,17 +102,21 @@ impl State {
     /// Whether this server was removed, or has not joined yet, and that is committed. It does not
     /// stand for election then. Until then it must: it may be the only one that can be elected.
     pub(crate) fn has_left(&self) -> bool {
+        // TASK 5A: whether you are not a member, and the last change is committed
         !self.is_member(self.me) && self.log.configured_at() <= self.commit_index
     }
 
     /// Whether to ignore a candidate, so that a removed server, which no longer hears its leader,
     /// does not unseat it (end of 6).
     pub(crate) fn must_ignore(&self, candidate: ServerId, now: Instant) -> bool {
+        // TASK 5A: whether the candidate is not a member, while you lead or have heard a leader
+        //   within the shortest election timeout (`leader_heard`)
         let hears_leader =
             self.leader_heard.is_some_and(|heard| now < heard + SHORTEST_ELECTION_TIMEOUT);
         !self.is_member(candidate) && (self.is_leader() || hears_leader)
     }
 
+    // FROM 5A
     /// Called after each message to a peer. The last one to a removed server says that its removal
     /// is committed; otherwise, it would stand for election. If it does not answer, we give up.
     pub(crate) fn let_go(&mut self, peer: ServerId, now: Instant) {
@@ -134,6 +137,8 @@ impl State {
     /// Whether a server that is to join has everything that is committed. Begins to send it the
     /// log, if we do not yet.
     fn has_caught_up(&mut self, joining: ServerId, now: Instant) -> bool {
+        // TASK 5A: give the server a `Progress` if it has none, so that its replicator sends the
+        //   log; return whether it has everything that is committed. A leader may add itself again
         if joining == self.me {
             return true;
         }

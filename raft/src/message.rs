@@ -9,10 +9,7 @@ use labrpc::{Fact, Rpc};
 use serde::{Deserialize, Serialize};
 
 use crate::log::Entry;
-use crate::types::{Index, ServerId, Term};
-
-// FROM 5A
-use crate::types::Configurations;
+use crate::types::{Configurations, Index, ServerId, Term};
 
 /// Requests a vote (5.2): sent by a candidate to every peer when its election begins.
 ///
@@ -62,7 +59,7 @@ pub struct AppendEntries {
     pub entries: Vec<Entry>,
     /// The leader's commit index.
     pub leader_commit: Index,
-    // FROM 5A
+    // FROM 5A: a field `configurations`, with the changes at `previous_index` and in `entries`
     /// The changes of the members among the entries and the one before them: a server that joins
     /// does not know the first members, which are at index 0.
     pub configurations: Configurations,
@@ -119,7 +116,7 @@ pub struct InstallSnapshot {
     pub last_included_term: Term,
     /// The service's state after that entry.
     pub snapshot: Bytes,
-    // FROM 5A
+    // FROM 5A: a field `configurations`, with the last members that the snapshot covers
     /// The members after that entry, and the entry that changed them last.
     pub configurations: Configurations,
 }

@@ -3,10 +3,12 @@
 //!
 //! They call only what was given. If you change that, adapt them or delete them.
 
+mod network;
 mod part_2a;
 mod part_2b;
 mod part_2c;
 mod part_2d;
+mod part_5a;
 
 use std::time::{Duration, Instant};
 
@@ -44,9 +46,9 @@ fn elected(state: State) -> State {
 }
 
 fn win_election(mut state: State) -> State {
-    let (now, me) = (Instant::now(), state.me);
+    let now = Instant::now();
     let term = state.start_election(now).term;
-    for voter in me.others(state.servers) {
+    for voter in state.me.others(state.servers) {
         state.on_vote_reply(voter, term, &RequestVoteReply { term, granted: true }, now);
     }
     assert!(state.is_leader(), "a candidate with all votes must lead");
@@ -55,7 +57,8 @@ fn win_election(mut state: State) -> State {
 
 /// Returns the request of a candidate whose last entry has this index and term.
 fn vote_request(term: u64, candidate: usize, last: (u64, u64)) -> RequestVote {
-    let (last_log_index, last_log_term) = (Index(last.0), Term(last.1));
+    let last_log_index = Index(last.0);
+    let last_log_term = Term(last.1);
     RequestVote { term: Term(term), candidate: ServerId(candidate), last_log_index, last_log_term }
 }
 
@@ -86,7 +89,7 @@ fn terms_of(log: &Log) -> Vec<u64> {
 }
 
 /// Returns the request, unless it is a snapshot.
-#[allow(unreachable_patterns, clippy::match_wildcard_for_single_variants, reason = "2D adds one")]
+#[allow(unreachable_patterns, clippy::match_wildcard_for_single_variants, reason = "any variants")]
 fn append_entries_in(outbound: &Outbound) -> Option<AppendEntries> {
     match &outbound.request {
         PeerRequest::Entries(request) => Some(request.clone()),
@@ -117,8 +120,10 @@ fn receive(
     let mut leader = win_election(follower(1, term - 1));
     let heartbeat = await_message(&mut leader, state.me, &mut Instant::now());
     let mut request = append_entries_in(&heartbeat).expect("a new leader sends a heartbeat");
-    (request.previous_index, request.previous_term) = (Index(previous.0), Term(previous.1));
-    (request.entries, request.leader_commit) = (entries(previous.0, terms), Index(commit));
+    request.previous_index = Index(previous.0);
+    request.previous_term = Term(previous.1);
+    request.entries = entries(previous.0, terms);
+    request.leader_commit = Index(commit);
     state.on_append_entries(request, Instant::now()).outcome
 }
 

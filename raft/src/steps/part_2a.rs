@@ -1,21 +1,15 @@
-//! The steps of docs/2a-leader-election.md. Steps 5 and 9 also test `Raft::wake` from step 4.
+//! The steps of docs/2a-leader-election.md.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::thread;
 
-use crossbeam_channel::{Receiver, bounded, unbounded};
-use labdisk::Persister;
-use labrpc::{Network, Server, Simulation};
+use labrpc::{Network, Simulation};
 
+use super::network::{ELECTION, receivers, start_among_mocks, start_server};
 use super::*;
 use crate::election::TickAction;
-use crate::message::AppendEntriesReply;
-use crate::raft::Raft;
-use crate::state::RoleName;
-
-/// The time within which the course wants a new leader.
-const ELECTION: Duration = Duration::from_secs(5);
+use crate::state::{Role, RoleName};
 
 fn reply(candidate: &mut State, voter: usize, asked_in: u64, term: u64, granted: bool) {
     let reply = RequestVoteReply { term: Term(term), granted };
@@ -29,52 +23,17 @@ fn candidate(servers: usize) -> State {
     state
 }
 
-/// Starts S0 with its threads. S1 and S2 report each request that arrives. They reply only to
-/// RequestVote, and only if they `vote`.
-fn start_among_mocks(vote: bool) -> (Raft, Receiver<(usize, &'static str)>, Network) {
-    let network = Network::new();
-    let (report, reports) = unbounded();
-    for peer in 1..3 {
-        let (mut server, asked, told) = (Server::new(), report.clone(), report.clone());
-        server.on(move |request: RequestVote| {
-            let _ = asked.send((peer, "RequestVote"));
-            thread::sleep(if vote { Duration::ZERO } else { LONG });
-            RequestVoteReply { term: request.term, granted: true }
-        });
-        server.on(move |request: AppendEntries| {
-            let _ = told.send((peer, "AppendEntries"));
-            thread::sleep(LONG);
-            AppendEntriesReply { term: request.term, outcome: AppendOutcome::Matched }
-        });
-        network.add_server(format!("S{peer}"), server);
-    }
-    let end = |peer: usize| {
-        let name = format!("to S{peer}");
-        let end = network.make_end(name.clone());
-        network.connect(&name, &format!("S{peer}"));
-        network.enable(&name, true);
-        end
-    };
-    let (peers, (apply, _)) = ((0..3).map(end).collect(), bounded(0));
-    (Raft::new(peers, ServerId(0), Arc::new(Persister::new()), apply), reports, network)
-}
-
-/// Returns the peers that receive this request within a time.
-fn receivers(reports: &Receiver<(usize, &str)>, request: &str, time: Duration) -> BTreeSet<usize> {
-    let deadline = Instant::now() + time;
-    let mut peers = BTreeSet::new();
-    while let Ok((peer, name)) = reports.recv_deadline(deadline) {
-        peers.extend((name == request).then_some(peer));
-        if peers.len() == 2 {
-            break;
-        }
-    }
-    peers
+/// Makes the only server of a cluster its leader, without the rules of later steps.
+fn crown(state: &mut State) {
+    state.term = Term(state.term.0 + 1);
+    state.voted_for = Some(ServerId(0));
+    state.role = Role::Leader { followers: BTreeMap::new() };
 }
 
 #[test]
 fn step_1_each_timeout_is_drawn_at_random() {
-    let (mut state, now) = (follower(0, 0), Instant::now() + LONG);
+    let mut state = follower(0, 0);
+    let now = Instant::now() + LONG;
     let mut timeouts = BTreeSet::new();
     for _ in 0..100 {
         state.reset_election_timer(now);
@@ -96,9 +55,12 @@ fn step_2_the_ticker_waits_until_the_deadline() {
 }
 
 #[test]
-fn step_2_a_follower_sends_no_heartbeats() {
-    let decision = follower(0, 4).next_message(ServerId(1), Instant::now());
-    assert!(!matches!(decision, Decision::Act(_)), "a follower returned {decision:?}");
+fn step_2_a_leader_starts_no_election() {
+    let mut state = State::new(ServerId(0), 1, Instant::now());
+    crown(&mut state);
+    let decision = state.tick(state.election_deadline + LONG);
+    let stands = matches!(decision, Decision::Act(TickAction::Election(_)));
+    assert!(!stands, "a leader has no election deadline, but `tick` returned {decision:?}");
 }
 
 #[test]
@@ -109,22 +71,43 @@ fn step_3_after_the_deadline_a_server_stands_in_the_next_term() {
     let Decision::Act(TickAction::Election(request)) = state.tick(now) else {
         panic!("after the deadline, `tick` must start an election")
     };
-    assert_eq!((state.term, state.role.name()), (Term(5), RoleName::Candidate));
+    assert_eq!(state.term, Term(5), "an election begins the term after term 4");
+    assert_eq!(state.role.name(), RoleName::Candidate, "one vote of three is not a majority");
     assert_eq!(state.voted_for, Some(ServerId(0)), "a candidate votes for itself");
     assert!(state.election_deadline > now, "starting an election resets the timer");
-    assert_eq!((request.term, request.candidate), (Term(5), ServerId(0)));
-    assert_eq!((request.last_log_index, request.last_log_term), (Index(2), Term(3)));
+    let sender = (request.term, request.candidate);
+    assert_eq!(sender, (Term(5), ServerId(0)), "the request names the new term and its candidate");
+    let last = (request.last_log_index, request.last_log_term);
+    assert_eq!(last, (Index(2), Term(3)), "the request names the last entry of the log");
     let again = state.tick(now + LONG);
-    let is_next = matches!(&again, Decision::Act(TickAction::Election(it)) if it.term == Term(6));
+    let is_next = matches!(again, Decision::Act(TickAction::Election(_))) && state.term == Term(6);
     assert!(is_next, "an election without a winner is followed by another, not by {again:?}");
+}
+
+#[test]
+fn step_4_the_ticker_wakes_up_when_a_leader_steps_down() {
+    Simulation::new().run(0..3, || {
+        let network = Network::new();
+        let (raft, _applied) = start_server(&network, 0, 1, Arc::default());
+        raft.run_rule(|state, _| crown(state));
+        thread::sleep(ELECTION * 2);
+        let led = raft.run_rule(|state, now| {
+            state.role = Role::Follower;
+            state.reset_election_timer(now);
+            state.term
+        });
+        thread::sleep(ELECTION * 2);
+        assert!(raft.state().0 > led, "expected an election: `wake` must notify the ticker");
+    });
 }
 
 #[test]
 fn step_5_all_peers_are_asked_even_if_one_does_not_reply() {
     Simulation::new().run(0..3, || {
-        let (_raft, reports, _network) = start_among_mocks(false);
-        let asked = receivers(&reports, "RequestVote", ELECTION * 2);
-        assert_eq!(asked, [1, 2].into(), "make each call on a thread of its own");
+        let network = Network::new();
+        let (_raft, reports) = start_among_mocks(&network, false);
+        let asked = receivers(&reports, "RequestVote");
+        assert_eq!(asked, [1, 2].into(), "ask both peers, each on a thread of its own");
     });
 }
 
@@ -140,7 +123,8 @@ fn step_6_a_server_votes_once_per_term() {
 #[test]
 fn step_6_a_candidate_of_an_earlier_term_is_refused() {
     let reply = follower(0, 5).on_request_vote(&vote_request(4, 1, (9, 4)), Instant::now());
-    assert_eq!((reply.term, reply.granted), (Term(5), false));
+    assert!(!reply.granted, "a voter in term 5 must refuse a candidate of term 4");
+    assert_eq!(reply.term, Term(5), "the reply tells the candidate the voter's term");
 }
 
 #[test]
@@ -149,15 +133,17 @@ fn step_6_a_later_term_makes_a_follower_that_has_not_voted() {
     state.adopt_later_term(Term(1), Instant::now());
     assert_eq!(state.role.name(), RoleName::Candidate, "its own term changes nothing");
     state.adopt_later_term(Term(3), Instant::now());
-    assert_eq!((state.term, state.voted_for), (Term(3), None));
-    assert_eq!(state.role.name(), RoleName::Follower);
+    assert_eq!(state.term, Term(3), "a server adopts a later term");
+    assert_eq!(state.voted_for, None, "it has not voted in the later term");
+    assert_eq!(state.role.name(), RoleName::Follower, "a later term ends a candidacy");
 }
 
 #[test]
 fn step_6_granting_a_vote_resets_the_timer() {
-    let (mut voter, later) = (follower(0, 1), Instant::now() + LONG);
+    let mut voter = follower(0, 1);
+    let later = Instant::now() + LONG;
     voter.on_request_vote(&vote_request(1, 1, (0, 0)), later);
-    assert!(voter.election_deadline > later, "figure 2, rules for followers");
+    assert!(voter.election_deadline > later, "granting a vote must reset the timer (figure 2)");
 }
 
 #[test]
@@ -177,11 +163,18 @@ fn step_7_a_candidate_leads_as_soon_as_it_has_a_majority() {
     for servers in 2..=7 {
         let mut state = candidate(servers);
         for voter in 1..=servers / 2 {
-            assert!(!state.is_leader(), "it leads with {voter} of {servers} votes");
+            assert!(!state.is_leader(), "{voter} of {servers} votes are too few, but it leads");
             reply(&mut state, voter, 1, 1, true);
         }
-        assert!(state.is_leader(), "it has {} of {servers} votes, with its own", servers / 2 + 1);
+        let votes = servers / 2 + 1;
+        assert!(state.is_leader(), "it must lead: it has {votes} of {servers} votes, with its own");
     }
+}
+
+#[test]
+fn step_7_a_single_server_wins_without_a_reply() {
+    let state = candidate(1);
+    assert!(state.is_leader(), "its own vote is a majority: `start_election` must count it");
 }
 
 #[test]
@@ -190,7 +183,7 @@ fn step_7_refusals_and_repeated_votes_do_not_count() {
     for (voter, granted) in [(1, true), (1, true), (2, false), (3, false)] {
         reply(&mut state, voter, 1, 1, granted);
     }
-    assert!(!state.is_leader(), "only S0 and S1 of five servers have voted for it");
+    assert!(!state.is_leader(), "it must not lead: only S0 and S1 of five have voted for it");
 }
 
 #[test]
@@ -198,27 +191,32 @@ fn step_7_a_vote_from_an_earlier_election_does_not_count() {
     let mut state = candidate(3);
     state.start_election(Instant::now());
     reply(&mut state, 1, 1, 1, true);
-    assert!(!state.is_leader(), "it leads term 2 with a vote from term 1");
+    assert!(!state.is_leader(), "it must not lead term 2 with a vote from term 1");
 }
 
 #[test]
 fn step_7_a_reply_from_a_later_term_ends_the_candidacy() {
     let mut state = candidate(3);
     reply(&mut state, 1, 1, 7, false);
-    assert_eq!((state.term, state.role.name()), (Term(7), RoleName::Follower));
+    assert_eq!(state.term, Term(7), "a server adopts the later term of a reply");
+    assert_eq!(state.role.name(), RoleName::Follower, "a later term ends a candidacy");
 }
 
 #[test]
 fn step_8_a_leader_sends_a_heartbeat_at_once_and_then_regularly() {
-    let (mut leader, began) = (elected(follower(0, 1)), Instant::now());
+    let mut leader = elected(follower(0, 1));
+    let began = Instant::now();
     let mut now = began;
     let first = await_message(&mut leader, ServerId(1), &mut now);
     assert_eq!(now, began, "the first heartbeat is due immediately");
     let request = append_entries_in(&first).expect("a heartbeat is an AppendEntries");
-    assert_eq!((request.term, request.leader, first.sent.term), (Term(2), ServerId(0), Term(2)));
+    assert_eq!((request.term, request.leader), (Term(2), ServerId(0)), "S0 leads term 2");
+    assert_eq!(first.sent.term, Term(2), "`Sent` has the term of its request");
     for _ in 0..10 {
         await_message(&mut leader, ServerId(1), &mut now);
     }
+    // If `next_message` never waits, the next test counts the heartbeats on a network.
+    assert!(now > began, "does not apply to this design: the caller decides when to send");
     let interval = (now - began) / 10;
     leader.reset_election_timer(now);
     let is_sensible =
@@ -227,29 +225,47 @@ fn step_8_a_leader_sends_a_heartbeat_at_once_and_then_regularly() {
 }
 
 #[test]
+fn step_8_each_peer_receives_heartbeats_but_not_too_many() {
+    Simulation::new().run(0..3, || {
+        let network = Network::new();
+        let (_raft, reports) = start_among_mocks(&network, true);
+        let told = receivers(&reports, "AppendEntries");
+        assert_eq!(told, [1, 2].into(), "both need a heartbeat: `wake` each replicator");
+        let deadline = Instant::now() + Duration::from_secs(1);
+        let count = (0..120).take_while(|_| reports.recv_deadline(deadline).is_ok()).count();
+        assert!(count > 0, "expected further heartbeats, even if the first ones get no reply");
+        assert!(count < 120, "expected about 20 heartbeats per second, not over 100: wait between");
+    });
+}
+
+#[test]
 fn step_9_only_a_leader_of_the_current_term_or_a_later_one_is_accepted() {
-    let (mut state, later) = (candidate(3), Instant::now() + LONG);
+    let mut state = candidate(3);
+    let later = Instant::now() + LONG;
     assert!(!state.accept_leader(ServerId(1), Term(0), later), "term 0 is stale in term 1");
     assert!(state.election_deadline < later, "a stale leader must not reset the timer");
     assert!(state.accept_leader(ServerId(1), Term(1), later), "a candidate accepts the winner");
-    assert_eq!(state.role.name(), RoleName::Follower);
+    assert_eq!(state.role.name(), RoleName::Follower, "a candidate follows the winner");
     assert_eq!(state.voted_for, Some(ServerId(0)), "the vote stays until the term changes");
     assert!(state.election_deadline > later, "a heartbeat resets the timer");
-    assert!(state.accept_leader(ServerId(2), Term(4), later) && state.term == Term(4));
+    assert!(state.accept_leader(ServerId(2), Term(4), later), "term 4 is later than term 1");
+    assert_eq!(state.term, Term(4), "a server adopts the later term of a leader");
 }
 
 #[test]
 fn step_9_a_reply_from_a_later_term_unseats_the_leader() {
     let mut leader = elected(follower(0, 1));
     exchange(&mut leader, &mut follower(1, 7), 1);
-    assert_eq!((leader.term, leader.is_leader()), (Term(7), false));
+    assert_eq!(leader.term, Term(7), "a leader adopts the later term of a reply");
+    assert!(!leader.is_leader(), "a later term makes a leader a follower");
 }
 
 #[test]
-fn step_9_the_threads_wake_up_when_the_role_changes() {
+fn step_9_a_deposed_leader_starts_elections_again() {
     Simulation::new().run(0..3, || {
-        let (raft, reports, _network) = start_among_mocks(true);
-        let told = receivers(&reports, "AppendEntries", ELECTION * 2);
+        let network = Network::new();
+        let (raft, reports) = start_among_mocks(&network, true);
+        let told = receivers(&reports, "AppendEntries");
         assert_eq!(told, [1, 2].into(), "after a win, `wake` must wake each replicator");
         raft.run_rule(|state, now| state.adopt_later_term(Term(100), now));
         thread::sleep(ELECTION * 2);

@@ -1,5 +1,10 @@
 //! The steps of docs/2b-log-replication.md.
 
+use std::sync::Arc;
+
+use labrpc::{Network, Simulation};
+
+use super::network::{ELECTION, start_command, start_server};
 use super::*;
 use crate::message::{ApplyMsg, Conflict};
 
@@ -24,8 +29,10 @@ fn leader_with_command(term: u64, terms: &[u64]) -> State {
 #[test]
 fn step_1_appended_entries_are_found_by_index() {
     let mut log = Log::new();
-    assert_eq!((log.append(entry(1, 1)), log.append(entry(2, 3))), (Index(1), Index(2)));
-    assert_eq!((log.entry(Index(1)), log.entry(Index(2))), (&entry(1, 1), &entry(2, 3)));
+    assert_eq!(log.append(entry(1, 1)), Index(1), "the first entry follows the sentinel");
+    assert_eq!(log.append(entry(2, 3)), Index(2), "`append` returns the index of its entry");
+    assert_eq!(log.entry(Index(1)), &entry(1, 1), "the first entry is at index 1");
+    assert_eq!(log.entry(Index(2)), &entry(2, 3), "the second entry is at index 2");
 }
 
 #[test]
@@ -47,10 +54,13 @@ fn step_1_a_merge_replaces_only_from_the_first_difference() {
 #[test]
 fn step_2_only_a_leader_takes_commands() {
     let mut state = follower_with(0, 1, &[1]);
-    assert_eq!((state.propose("a".into()), state.log.last()), (None, Index(1)));
+    assert_eq!(state.propose("a".into()), None, "a follower refuses commands");
+    assert_eq!(state.log.last(), Index(1), "a refused command is not appended");
     let mut leader = elected(state);
-    assert_eq!(leader.propose("b".into()), Some((Index(2), Term(2))));
-    assert_eq!(leader.log.entry(Index(2)), &Entry { term: Term(2), command: "b".into() });
+    let place = leader.propose("b".into());
+    assert_eq!(place, Some((Index(2), Term(2))), "the leader of term 2 appends at index 2");
+    let expected = Entry { term: Term(2), command: "b".into() };
+    assert_eq!(leader.log.entry(Index(2)), &expected, "the entry has the leader's term");
 }
 
 #[test]
@@ -58,7 +68,8 @@ fn step_2_a_leader_that_was_killed_takes_no_commands() {
     let mut state = win_election(follower(0, 1));
     let last = state.log.last();
     state.kill(Instant::now());
-    assert_eq!((state.propose("a".into()), state.log.last()), (None, last));
+    assert_eq!(state.propose("a".into()), None, "a killed server does not lead");
+    assert_eq!(state.log.last(), last, "a refused command is not appended");
 }
 
 #[test]
@@ -67,7 +78,7 @@ fn step_3_a_leader_resets_the_timer_even_if_its_entries_are_refused() {
     let now = Instant::now();
     state.election_deadline = now;
     receive(&mut state, 2, (5, 2), &[], 0);
-    assert!(state.election_deadline > now, "a follower that is behind would depose its leader");
+    assert!(state.election_deadline > now, "reset the timer, or this follower deposes its leader");
 }
 
 #[test]
@@ -78,16 +89,19 @@ fn step_3_entries_are_appended_only_after_a_matching_entry() {
         let lacks = format!("the log [1, 1] has no entry (index, term) = {previous:?}");
         assert!(matches!(outcome, AppendOutcome::Conflict(_)), "{lacks}, but: {outcome:?}");
     }
-    assert_eq!(receive(&mut state, 2, (1, 1), &[1, 2, 2], 0), AppendOutcome::Matched);
-    assert_eq!(terms_of(&state.log), [1, 1, 2, 2]);
+    let outcome = receive(&mut state, 2, (1, 1), &[1, 2, 2], 0);
+    assert_eq!(outcome, AppendOutcome::Matched, "the log [1, 1] has the previous entry (1, 1)");
+    assert_eq!(terms_of(&state.log), [1, 1, 2, 2], "the entries [1, 2, 2] follow index 1");
 }
 
 #[test]
 fn step_3_a_late_message_drops_nothing() {
     let mut state = follower_with(0, 2, &[1, 2, 2]);
     for (previous, terms) in [((0, 0), &[1][..]), ((1, 1), &[2]), ((0, 0), &[])] {
-        assert_eq!(receive(&mut state, 2, previous, terms, 0), AppendOutcome::Matched);
-        assert_eq!(terms_of(&state.log), [1, 2, 2], "after {terms:?} following {previous:?}");
+        let outcome = receive(&mut state, 2, previous, terms, 0);
+        assert_eq!(outcome, AppendOutcome::Matched, "the log [1, 2, 2] has the entry {previous:?}");
+        let kept = terms_of(&state.log);
+        assert_eq!(kept, [1, 2, 2], "{terms:?} after {previous:?} conflicts with no entry");
     }
 }
 
@@ -97,7 +111,7 @@ fn step_3_a_follower_commits_only_what_the_message_confirms() {
     receive(&mut state, 2, (2, 1), &[], 4);
     assert_eq!(state.commit_index, Index(2), "the entries after index 2 may still conflict");
     receive(&mut state, 2, (2, 1), &[1, 2], 3);
-    assert_eq!(state.commit_index, Index(3), "leaderCommit is 3");
+    assert_eq!(state.commit_index, Index(3), "leaderCommit is 3, so entry 4 is not committed");
     receive(&mut state, 2, (1, 1), &[], 4);
     assert_eq!(state.commit_index, Index(3), "a late message must not lower it");
 }
@@ -108,11 +122,19 @@ fn step_4_a_message_continues_the_leaders_log() {
     let outbound = await_message(&mut leader, ServerId(1), &mut Instant::now());
     let request = append_entries_in(&outbound).expect("there is no snapshot");
     let previous = request.previous_index;
-    assert!(previous < Index(2), "the follower cannot have the new command yet");
-    assert!(leader.log.has(previous, request.previous_term), "the previous entry: {request:?}");
+    assert!(previous < Index(2), "begin before the new command at index 2: S1 cannot have it");
+    let is_ours = leader.log.has(previous, request.previous_term);
+    assert!(is_ours, "the previous entry must be in the leader's log: {request:?}");
     for (entry, index) in request.entries.iter().zip(previous.0 + 1..) {
-        assert_eq!(entry, leader.log.entry(Index(index)), "the entry for index {index}");
+        assert_eq!(entry, leader.log.entry(Index(index)), "expected the leader's entry {index}");
     }
+}
+
+#[test]
+fn step_4_a_follower_receives_a_new_command() {
+    let mut peer = follower_with(1, 2, &[1]);
+    exchange(&mut leader_with_command(2, &[1]), &mut peer, 3);
+    assert_eq!(terms_of(&peer.log), [1, 2], "three messages must deliver the entry that S1 lacks");
 }
 
 #[test]
@@ -135,10 +157,32 @@ fn step_4_a_leader_waits_after_it_has_sent_its_entries() {
 #[test]
 fn step_5_the_followers_of_figure_7_get_the_leaders_log() {
     for terms in FIGURE_7_FOLLOWERS {
-        let (mut leader, mut peer) = (leader_with_command(8, FIGURE_7), follower_with(1, 7, terms));
+        let mut leader = leader_with_command(8, FIGURE_7);
+        let mut peer = follower_with(1, 7, terms);
         exchange(&mut leader, &mut peer, 30);
-        assert_eq!(terms_of(&peer.log), terms_of(&leader.log), "it began with {terms:?}");
+        let expected = terms_of(&leader.log);
+        assert_eq!(terms_of(&peer.log), expected, "30 messages must repair the log {terms:?}");
     }
+}
+
+#[test]
+fn step_5_entries_that_a_follower_has_confirmed_are_not_sent_again() {
+    let mut leader = leader_with_command(2, &[]);
+    exchange(&mut leader, &mut follower(1, 2), 3);
+    let outbound = await_message(&mut leader, ServerId(1), &mut Instant::now());
+    let request = append_entries_in(&outbound).expect("there is no snapshot");
+    assert_eq!(request.previous_index, Index(1), "after a match, continue behind its last entry");
+}
+
+#[test]
+fn step_5_entries_that_get_no_reply_are_sent_again() {
+    let mut leader = leader_with_command(2, &[]);
+    let mut now = Instant::now();
+    let lost = await_message(&mut leader, ServerId(1), &mut now);
+    leader.on_append_reply(ServerId(1), &lost.sent, None, now);
+    let mut peer = follower(1, 2);
+    exchange(&mut leader, &mut peer, 5);
+    assert_eq!(terms_of(&peer.log), [2], "the first message was lost: send its entry again");
 }
 
 #[test]
@@ -150,13 +194,14 @@ fn step_6_an_entry_is_committed_when_a_majority_has_it() {
             assert_eq!(leader.commit_index, Index(0), "only {peer} of {servers} servers have it");
             exchange(&mut leader, &mut State::new(ServerId(peer), servers, Instant::now()), 3);
         }
-        assert_eq!(leader.commit_index, Index(1), "a majority of {servers} servers has it");
+        assert_eq!(leader.commit_index, Index(1), "a majority of {servers} has it: commit it");
     }
 }
 
 #[test]
 fn step_6_an_entry_of_an_earlier_term_is_committed_only_with_a_new_one() {
-    let (mut leader, mut peer) = (elected(follower_with(0, 3, &[1, 2])), follower_with(1, 3, &[1]));
+    let mut leader = elected(follower_with(0, 3, &[1, 2]));
+    let mut peer = follower_with(1, 3, &[1]);
     exchange(&mut leader, &mut peer, 6);
     assert_eq!(leader.commit_index, Index(0), "figure 8: term 4 has no entry yet");
     leader.propose("new".into());
@@ -167,18 +212,20 @@ fn step_6_an_entry_of_an_earlier_term_is_committed_only_with_a_new_one() {
 
 #[test]
 fn step_6_a_reply_acknowledges_only_the_entries_of_its_request() {
-    let (mut leader, mut now) = (leader_with_command(2, &[]), Instant::now());
+    let mut leader = leader_with_command(2, &[]);
+    let mut now = Instant::now();
     let first = await_message(&mut leader, ServerId(1), &mut now);
     let request = append_entries_in(&first).expect("there is no snapshot");
     let reply = follower(1, 2).on_append_entries(request, now);
     leader.propose("later".into());
     leader.on_append_reply(ServerId(1), &first.sent, Some(reply), now);
-    assert!(leader.commit_index < Index(2), "S1 has not received the later command");
+    assert!(leader.commit_index < Index(2), "do not commit entry 2: S1 has not received it");
 }
 
 #[test]
 fn step_6_a_reply_to_a_message_of_an_earlier_term_is_ignored() {
-    let (mut leader, mut now) = (leader_with_command(2, &[]), Instant::now());
+    let mut leader = leader_with_command(2, &[]);
+    let mut now = Instant::now();
     let old = await_message(&mut leader, ServerId(1), &mut now);
     let request = append_entries_in(&old).expect("there is no snapshot");
     let reply = follower(1, 2).on_append_entries(request, now);
@@ -199,8 +246,25 @@ fn step_7_committed_commands_are_applied_in_order_and_once() {
             Decision::Act(ApplyMsg::Command { index, command, .. }) => Some((index, command)),
             _ => None,
         };
-        assert_eq!(applied, expected.map(|index| (Index(index), entry(index, 1).command)));
+        let expected = expected.map(|index| (Index(index), entry(index, 1).command));
+        assert_eq!(applied, expected, "entries 1 and 2 are committed: apply each once, in order");
     }
+}
+
+#[test]
+fn step_7_each_service_receives_a_command() {
+    Simulation::new().run(0..3, || {
+        let network = Network::new();
+        let servers = [0, 1].map(|me| start_server(&network, me, 2, Arc::default()));
+        start_command(&[&servers[0].0, &servers[1].0], "x");
+        for (_, applied) in &servers {
+            let message = applied.recv_timeout(ELECTION);
+            assert!(
+                matches!(message, Ok(ApplyMsg::Command { .. })),
+                "expected a command, not {message:?}: start the applier, and `wake` it"
+            );
+        }
+    });
 }
 
 #[test]
@@ -210,7 +274,9 @@ fn step_8_a_conflict_says_where_the_followers_term_begins_or_its_log_ends() {
         let AppendOutcome::Conflict(Conflict { term: named, first_index, .. }) = outcome else {
             panic!("expected a conflict, not {outcome:?}")
         };
-        assert_eq!((named, first_index), (term, Index(first)), "previous entry {previous:?}");
+        let asked = format!("the log [1, 2, 2, 2, 3] lacks the entry (index, term) = {previous:?}");
+        assert_eq!(named, term, "{asked}: name its own term at that index, if it has one");
+        assert_eq!(first_index, Index(first), "{asked}: where that term begins, or the log ends");
     }
 }
 
@@ -218,7 +284,8 @@ fn step_8_a_conflict_says_where_the_followers_term_begins_or_its_log_ends() {
 fn step_8_a_leader_goes_back_a_whole_term_at_a_time() {
     let ours = [[1].as_slice(), &[4; 50]].concat();
     let theirs = [[1].as_slice(), &[2; 30], &[3; 30]].concat();
-    let (mut leader, mut peer) = (leader_with_command(5, &ours), follower_with(1, 4, &theirs));
+    let mut leader = leader_with_command(5, &ours);
+    let mut peer = follower_with(1, 4, &theirs);
     exchange(&mut leader, &mut peer, 8);
-    assert_eq!(peer.log.term_at(Index(2)), Some(Term(4)), "8 messages did not skip two terms");
+    assert_eq!(peer.log.term_at(Index(2)), Some(Term(4)), "8 messages must skip two terms");
 }

@@ -1,0 +1,93 @@
+//! Servers with their threads, on a network. For use in a `Simulation`.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+use std::thread;
+
+use crossbeam_channel::{Receiver, bounded, unbounded};
+use labdisk::Persister;
+use labrpc::{ClientEnd, Network, Server};
+
+use super::*;
+use crate::message::{AppendEntriesReply, ApplyMsg};
+use crate::raft::Raft;
+
+/// The time within which the course wants a new leader.
+pub(super) const ELECTION: Duration = Duration::from_secs(5);
+
+/// The requests that the mocks have received: the number of the mock, and the request's name.
+pub(super) type Reports = Receiver<(usize, &'static str)>;
+
+/// Returns the ends of server `me` to all servers.
+fn ends(network: &Network, me: usize, servers: usize) -> Vec<ClientEnd> {
+    let connect = |peer: usize| {
+        let name = format!("S{me} to S{peer}");
+        let end = network.make_end(name.clone());
+        network.connect(&name, &format!("S{peer}"));
+        network.enable(&name, true);
+        end
+    };
+    (0..servers).map(connect).collect()
+}
+
+/// Starts server `me` of this many. Returns it, and what its service receives.
+pub(super) fn start_server(
+    network: &Network,
+    me: usize,
+    servers: usize,
+    disk: Arc<Persister>,
+) -> (Raft, Receiver<ApplyMsg>) {
+    let (apply, applied) = bounded(0);
+    let raft = Raft::new(ends(network, me, servers), ServerId(me), disk, apply);
+    let mut server = Server::new();
+    raft.serve(&mut server);
+    network.add_server(format!("S{me}"), server);
+    (raft, applied)
+}
+
+/// Starts S0 of three. S1 and S2 are mocks that report each request. They reply only to
+/// RequestVote, and only if they `vote`.
+pub(super) fn start_among_mocks(network: &Network, vote: bool) -> (Raft, Reports) {
+    let (report, reports) = unbounded();
+    for peer in 1..3 {
+        let mut server = Server::new();
+        let asked = report.clone();
+        server.on(move |request: RequestVote| {
+            let _ = asked.send((peer, "RequestVote"));
+            thread::sleep(if vote { Duration::ZERO } else { LONG });
+            RequestVoteReply { term: request.term, granted: true }
+        });
+        let told = report.clone();
+        server.on(move |request: AppendEntries| {
+            let _ = told.send((peer, "AppendEntries"));
+            thread::sleep(LONG);
+            AppendEntriesReply { term: request.term, outcome: AppendOutcome::Matched }
+        });
+        network.add_server(format!("S{peer}"), server);
+    }
+    (start_server(network, 0, 3, Arc::default()).0, reports)
+}
+
+/// Returns the mocks that receive this request within the time of two elections.
+pub(super) fn receivers(reports: &Reports, request: &str) -> BTreeSet<usize> {
+    let deadline = Instant::now() + ELECTION * 2;
+    let mut peers = BTreeSet::new();
+    while let Ok((peer, name)) = reports.recv_deadline(deadline) {
+        peers.extend((name == request).then_some(peer));
+        if peers.len() == 2 {
+            break;
+        }
+    }
+    peers
+}
+
+/// Passes a command to the first of these servers that leads, and returns its index.
+pub(super) fn start_command(servers: &[&Raft], command: &'static str) -> Index {
+    for _ in 0..100 {
+        if let Some((index, _)) = servers.iter().find_map(|raft| raft.start(command)) {
+            return index;
+        }
+        thread::sleep(ELECTION / 50);
+    }
+    panic!("expected a leader that takes a command, but there is none after {:?}", ELECTION * 2)
+}
