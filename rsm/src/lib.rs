@@ -42,3 +42,6 @@ pub use crate::request::{ClientId, Numbering, RequestId, Sequence};
 pub use crate::server::Rsm;
 pub use crate::servers::Servers;
 pub use crate::state_machine::StateMachine;
+
+#[cfg(test)]
+mod steps;

@@ -1,8 +1,5 @@
 //! The handlers that are waiting for their commands to be applied.
 
-// FROM 3R: which handlers wait for which command, and how each gets its answer; a handler must not
-//   wait without end for a command that another leader has replaced
-
 use std::collections::BTreeMap;
 
 use crossbeam_channel::{Receiver, Sender, bounded};
@@ -21,7 +18,9 @@ pub(crate) struct Pending<A> {
 /// A waiting handler. It has its own channel, so that no other handler is woken. If this value is
 /// dropped without an answer, the channel is closed: the handler is cancelled.
 struct Handler<A> {
+    /// The number that was logged with the handler's command.
     submission: Submission,
+    /// Has room for the one answer, so that the applier never waits for a handler.
     answer: Sender<A>,
 }
 
@@ -31,9 +30,11 @@ impl<A> Pending<A> {
         Pending { handlers: BTreeMap::new() }
     }
 
-    /// Registers a handler whose command is at `index`. If another handler is already waiting for
-    /// that index, it is cancelled: its command was appended in an earlier term.
+    /// Registers a handler whose command is at `index`, and returns the channel on which it waits.
+    /// If another handler is already waiting for that index, it is cancelled: its command was
+    /// appended in an earlier term.
     pub(crate) fn register(&mut self, index: Index, submission: Submission) -> Receiver<A> {
+        // TASK 3R: make a channel for the answer, and keep a `Handler` with its sender
         let (answer, receiver) = bounded(1);
         self.handlers.insert(index, Handler { submission, answer });
         receiver
@@ -41,6 +42,9 @@ impl<A> Pending<A> {
 
     /// Removes the handler for this submission, which has given up.
     pub(crate) fn remove(&mut self, index: Index, submission: Submission) {
+        // TASK 3R: remove the handler at `index`, unless it belongs to another submission;
+        //   `Rsm::submit` must call this and return `None` once its server no longer leads the term
+        //   that `Raft::start` returned
         if self.handlers.get(&index).is_some_and(|handler| handler.submission == submission) {
             self.handlers.remove(&index);
         }
@@ -49,6 +53,8 @@ impl<A> Pending<A> {
     /// Called when this submission was applied at `index`. The handler waiting there gets the
     /// answer if the command is its own. If not, its command was replaced, so it is cancelled.
     pub(crate) fn complete(&mut self, index: Index, submission: Submission, answer: A) {
+        // TASK 3R: remove the handler at `index`, if there is one, and send it the answer only if
+        //   it waits for this very submission (8)
         if let Some(handler) = self.handlers.remove(&index)
             && handler.submission == submission
         {
@@ -57,8 +63,9 @@ impl<A> Pending<A> {
         }
     }
 
-    /// Cancels the handlers that are waiting for an index up to `index`.
+    /// Cancels the handlers that are waiting for an index up to and including `index`.
     pub(crate) fn cancel_until(&mut self, index: Index) {
+        // TASK 3R: drop these handlers, and keep those of later indexes
         self.handlers = self.handlers.split_off(&index.next());
     }
 

@@ -16,10 +16,8 @@ use parking_lot::Mutex;
 use raft::{ApplyMsg, Bytes, Index, Persister, Raft, ServerId};
 use serde::{Deserialize, Serialize};
 
-use crate::state_machine::StateMachine;
-
-// FROM 3R
 use crate::pending::Pending;
+use crate::state_machine::StateMachine;
 
 // FROM 3R
 /// How often a waiting handler checks whether its server is still the leader. At a leader that was
@@ -60,7 +58,6 @@ struct Shared<M: StateMachine> {
 
 struct State<M: StateMachine> {
     machine: M,
-    // FROM 3R: which handlers wait for which command (`pending`)
     /// The handlers that wait. Empty when the applier has ended.
     pending: Pending<M::Answer>,
     // FROM 3R
@@ -104,7 +101,6 @@ impl<M: StateMachine> Rsm<M> {
         let raft = Raft::new(peers, me, persister.clone(), apply);
         let state = Mutex::new(State {
             machine,
-            // FROM 3R
             pending: Pending::new(),
             // FROM 3R
             applied_bytes: 0,
@@ -125,9 +121,9 @@ impl<M: StateMachine> Rsm<M> {
     /// # Panics
     /// If the encoded command is longer than 64 MiB.
     pub fn submit(&self, command: M::Command) -> Option<M::Answer> {
-        // TASK 3R: pass the command to `Raft::start`, wait until the applier has applied its index,
-        //   and return the answer only if it applied this very command there (8); return `None` if
-        //   this server is not the leader, or no longer
+        // TASK 3R: encode a `Logged` with a random `Submission`, pass it to `Raft::start`, and wait
+        //   on the channel from `Pending::register`; return `None` if this server is not the
+        //   leader, or if the channel is closed (8)
         let shared = &self.shared;
         let submission = Submission(rand::random());
         let encoded = labgob::encode(&Logged { submission, command });
@@ -185,7 +181,7 @@ impl<M: StateMachine> Shared<M> {
         for message in messages {
             match message {
                 ApplyMsg::Command { index, command, .. } => {
-                    self.apply(index, &command);
+                    self.apply_unless_empty(index, &command);
                     if let Some(max) = self.max_raft_state {
                         self.maybe_snapshot(index, max);
                     }
@@ -198,16 +194,20 @@ impl<M: StateMachine> Shared<M> {
         self.state.lock().pending.cancel_all();
     }
 
-    fn apply(&self, index: Index, encoded: &Bytes) {
-        // TASK 3R: apply the command to the state machine, and pass the answer to the handler that
-        //   waits for it on this server, if there is one
-
-        // FROM 5A
+    /// Skips an empty command, by which a Raft announces that its members have changed.
+    fn apply_unless_empty(&self, index: Index, encoded: &Bytes) {
         if encoded.is_empty() {
-            // The members have changed. Whoever waits for another command here waits in vain.
+            // A handler that waits for another command here would wait in vain.
             return self.state.lock().pending.cancel_until(index);
         }
+        self.apply(index, encoded);
+    }
 
+    /// Applies the committed command at `index`, which is an encoded [`Logged`]. Raft delivers each
+    /// index once and in order, so nothing here needs to remember or check the last index.
+    fn apply(&self, index: Index, encoded: &Bytes) {
+        // TASK 3R: decode the command, apply it to the state machine, and pass the answer to
+        //   `Pending::complete`
         let Logged { submission, command } = labgob::decode(encoded).unwrap_or_else(|error| {
             panic!("{} cannot decode the command at {index}: {error}", self.me)
         });
@@ -240,7 +240,7 @@ impl<M: StateMachine> Shared<M> {
     /// snapshot covers: it is unknown whether their commands were applied.
     fn install(&self, index: Index, snapshot: &[u8]) {
         // TASK 3R: replace the state by the snapshot's (7); the applier will not come to a command
-        //   that it covers, so its handler must not wait any longer
+        //   that it covers, so its handler must not wait any longer (`Pending::cancel_until`)
         let mut state = self.state.lock();
         restore(&mut state.machine, self.me, snapshot);
         state.applied_bytes = 0;
