@@ -14,7 +14,8 @@ use crate::message::{Action, Command, Get, PutAppend};
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Store {
     values: BTreeMap<String, String>,
-    // FROM 3A: what else must be remembered, to apply each request once (8)
+    // FROM 3A: what else must be remembered, so that `apply` executes each write once; a retried
+    //   Get still needs the value, because its first reply was lost (8)
     /// The last write of each clerk that was applied (section 8). One number each is enough: a
     /// clerk makes its next request only when this one is answered. Part of the snapshot, or a
     /// restarted server would apply a repeated write again. Whether a write is a duplicate is
@@ -28,9 +29,9 @@ impl StateMachine for Store {
     /// For a Get: the value, if the key was ever written. For a write: nothing.
     type Answer = Option<String>;
 
-    /// Applies the command, unless it is a duplicate.
+    /// Applies the command. A retried write changes nothing, and a retried Get reads again.
     fn apply(&mut self, command: Command) -> Option<String> {
-        // TASK 3A: apply the command, unless it is a retry of one that was applied before (8); the
+        // TASK 3A: return the key's value for a Get, and change it for a Put or an Append; the
         //   result must depend on the command and the store alone, to be the same on all servers
         match command {
             Command::Get(Get { key, .. }) => self.values.get(&key).cloned(),
@@ -45,7 +46,7 @@ impl StateMachine for Store {
     }
 
     fn snapshot(&self) -> Vec<u8> {
-        // TASK 3B: encode the whole store (7)
+        // TASK 3B: encode the whole store as one value (7)
         labgob::encode(self)
     }
 
