@@ -17,7 +17,7 @@ use crate::rebalance::rebalance;
 pub(crate) struct History {
     /// All configurations, the one of number n at n. There is always number 0.
     configs: Vec<Config>,
-    // FROM 4A: what else must be remembered, to make each change once
+    // FROM 4A: what else must be remembered, so that `apply` makes each change once
     /// The last change of each clerk that was applied. One number each is enough: a clerk makes its
     /// next request only when this one is answered.
     last_applied: BTreeMap<ClientId, Sequence>,
@@ -29,8 +29,8 @@ impl StateMachine for History {
     type Answer = Config;
 
     fn apply(&mut self, command: Command) -> Config {
-        // TASK 4A: make the next configuration, unless the change is a retry of one that was
-        //   applied before; or look up the one that is asked for
+        // TASK 4A: for a change, make the next configuration from a copy of the newest one; for a
+        //   query, look up the configuration that it asks for
         let number = match command {
             Command::Join(Join { request, groups }) => {
                 self.change(request, |next| join(next, groups));
@@ -64,7 +64,7 @@ impl History {
     pub(crate) fn new() -> History {
         History {
             configs: vec![Config::default()],
-            // FROM 4A
+            // FROM 4A: the first value of what you remember about requests
             last_applied: BTreeMap::new(),
         }
     }

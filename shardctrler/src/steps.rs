@@ -3,76 +3,124 @@
 //!
 //! They call only what was given. If you change that, adapt them or delete them.
 
-mod part_4a {
-    use std::collections::BTreeMap;
+mod part_4a;
 
-    use rsm::{ClientId, RequestId, Sequence, StateMachine};
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::thread;
+use std::time::Duration;
 
-    use crate::config::{Config, Gid, SHARDS};
-    use crate::history::History;
-    use crate::message::{Command, Join, Leave, Move, Query};
-    use crate::rebalance::rebalance;
+use labrpc::{ClientEnd, Network, Server};
+use parking_lot::Mutex;
+use rsm::{ClientId, RequestId, Sequence};
 
-    fn request(sequence: u64) -> RequestId {
-        RequestId { client: ClientId(1), sequence: Sequence(sequence) }
-    }
+use crate::message::{ChangeReply, Leave, Query, QueryReply};
+use crate::{Clerk, Config, Gid, Persister, ServerId, ShardCtrler};
 
-    fn groups(gids: &[u64]) -> BTreeMap<Gid, Vec<String>> {
-        gids.iter().map(|gid| (Gid(*gid), vec![format!("{gid}.0")])).collect()
-    }
+/// How many calls the mock controllers refuse, as if they were electing a leader.
+const REFUSALS: usize = 10;
 
-    fn query(history: &mut History, number: Option<u64>) -> Config {
-        history.apply(Command::Query(Query { number }))
-    }
+fn request(sequence: u64) -> RequestId {
+    RequestId { client: ClientId(1), sequence: Sequence(sequence) }
+}
 
-    #[test]
-    fn step_3_the_first_configuration_has_no_groups() {
-        for number in [Some(0), None, Some(u64::MAX)] {
-            assert_eq!(query(&mut History::new(), number), Config::default(), "query {number:?}");
+fn groups(gids: &[u64]) -> BTreeMap<Gid, Vec<String>> {
+    gids.iter().map(|gid| (Gid(*gid), vec![format!("{gid}.0")])).collect()
+}
+
+/// Returns a working end to each of the three controllers.
+fn ends_of(network: &Network, from: &str) -> Vec<ClientEnd> {
+    let connect = |to: usize| {
+        let name = format!("{from} to C{to}");
+        let end = network.make_end(&name);
+        network.connect(&name, &format!("C{to}"));
+        network.enable(&name, true);
+        end
+    };
+    (0..3).map(connect).collect()
+}
+
+/// Three mock controllers, of which C1 leads after `REFUSALS` calls.
+struct Mocks {
+    network: Network,
+    /// Each call, with the request's number if it is a change.
+    calls: Arc<Mutex<Vec<Option<RequestId>>>>,
+}
+
+impl Mocks {
+    fn start() -> Mocks {
+        let network = Network::new();
+        let calls = Arc::new(Mutex::new(Vec::new()));
+        for me in 0..3 {
+            let calls = calls.clone();
+            let leads = move |call: Option<RequestId>| {
+                let mut calls = calls.lock();
+                calls.push(call);
+                assert!(calls.len() < 100, "C1 has answered, so the clerk must stop asking");
+                me == 1 && calls.len() > REFUSALS
+            };
+            let mut handlers = Server::new();
+            let accepts = leads.clone();
+            handlers.on(move |leave: Leave| {
+                if accepts(Some(leave.request)) {
+                    ChangeReply::Done
+                } else {
+                    ChangeReply::WrongLeader
+                }
+            });
+            handlers.on(move |query: Query| {
+                let config = Config { number: query.number.unwrap_or(9), ..Config::default() };
+                if leads(None) { QueryReply::Config(config) } else { QueryReply::WrongLeader }
+            });
+            network.add_server(format!("C{me}"), handlers);
         }
+        Mocks { network, calls }
     }
 
-    #[test]
-    fn step_3_each_change_makes_a_configuration_and_all_are_kept() {
-        let mut history = History::new();
-        history.apply(Command::Join(Join { request: request(1), groups: groups(&[1, 2]) }));
-        let shard = query(&mut history, None).shards.iter().position(|gid| *gid == Gid(1));
-        let shard = shard.expect("a Join must call `rebalance`");
-        history.apply(Command::Move(Move { request: request(2), shard, gid: Gid(2) }));
-        history.apply(Command::Leave(Leave { request: request(3), gids: vec![Gid(2)] }));
-        let [joined, moved, left] = [1, 2, 3].map(|number| query(&mut history, Some(number)));
-        assert_eq!([joined.number, moved.number, left.number], [1, 2, 3]);
-        assert_eq!(joined.groups, groups(&[1, 2]));
-        let mut expected = joined.shards;
-        expected[shard] = Gid(2);
-        assert_eq!(moved.shards, expected, "a Move changes only shard {shard}");
-        assert_eq!((left.groups, left.shards), (groups(&[1]), [Gid(1); SHARDS]));
+    fn clerk(&self) -> Clerk {
+        Clerk::new(ends_of(&self.network, "clerk"))
     }
+}
 
-    #[test]
-    fn step_4_the_shards_are_divided_evenly_and_as_few_as_possible_move() {
-        let mut before = [Gid::NONE; SHARDS];
-        for (gids, fewest) in [(&[1][..], 10), (&[1, 2], 5), (&[1, 2, 3], 3), (&[1, 2, 3, 4], 2)] {
-            let after = rebalance(before, &groups(gids));
-            let load = |gid: &u64| after.iter().filter(|owner| owner.0 == *gid).count();
-            let (least, most) = (SHARDS / gids.len(), SHARDS.div_ceil(gids.len()));
-            assert!(gids.iter().all(|gid| (least..=most).contains(&load(gid))), "{after:?}");
-            let moved = before.iter().zip(&after).filter(|(from, to)| from != to).count();
-            assert_eq!(moved, fewest, "the number of moved shards, from {before:?} to {after:?}");
-            assert_eq!(rebalance(before, &groups(gids)), after, "each server gets the same result");
-            before = after;
+/// Three of your controllers.
+struct Cluster {
+    network: Network,
+    /// A client's end to each controller.
+    ends: Vec<ClientEnd>,
+    leader: usize,
+}
+
+impl Cluster {
+    /// Returns when all controllers are in the same term, and one of them leads it.
+    fn start() -> Cluster {
+        let network = Network::new();
+        let mut servers = Vec::new();
+        for me in 0..3 {
+            let name = format!("C{me}");
+            let disk = Arc::new(Persister::new());
+            let server = ShardCtrler::new(ends_of(&network, &name), ServerId(me), disk);
+            let mut handlers = Server::new();
+            server.serve(&mut handlers);
+            network.add_server(name, handlers);
+            servers.push(server);
         }
-        assert_eq!(rebalance(before, &groups(&[])), [Gid::NONE; SHARDS]);
+        let ends = ends_of(&network, "client");
+        for _ in 0..300 {
+            thread::sleep(Duration::from_millis(50));
+            let states: Vec<_> = servers.iter().map(|server| server.raft().state()).collect();
+            let all_agree = states.iter().all(|state| state.0 == states[0].0);
+            if let Some(leader) = states.iter().position(|state| all_agree && state.1) {
+                return Cluster { network, ends, leader };
+            }
+        }
+        panic!("your Raft has elected no leader in 15 s: run the tests of Raft again");
     }
 
-    #[test]
-    fn step_5_a_late_retry_changes_nothing() {
-        let mut history = History::new();
-        let leave = || Command::Leave(Leave { request: request(2), gids: vec![Gid(1)] });
-        history.apply(Command::Join(Join { request: request(1), groups: groups(&[1, 2]) }));
-        history.apply(leave());
-        history.apply(Command::Join(Join { request: request(3), groups: groups(&[1]) }));
-        history.apply(leave());
-        assert_eq!(query(&mut history, None).groups, groups(&[1, 2]), "group 1 left twice");
+    /// Disconnects the leader from the other controllers, but not from the client.
+    fn isolate_leader(&self) {
+        for other in 0..3 {
+            self.network.enable(&format!("C{} to C{other}", self.leader), false);
+            self.network.enable(&format!("C{other} to C{}", self.leader), false);
+        }
     }
 }
