@@ -12,10 +12,8 @@ use serde::{Deserialize, Serialize};
 use shardctrler::{Config, Gid, SHARDS};
 
 use crate::message::{Command, Get, PutAppend};
-use crate::shard::{Shard, shard_of};
-
-// FROM 4B
 use crate::migration::Duty;
+use crate::shard::{Shard, shard_of};
 
 /// The state of a group.
 #[derive(Debug, Serialize, Deserialize)]
@@ -27,21 +25,22 @@ pub(crate) struct Group {
     /// is applied. It changes nothing about the service, but lets a failure say what went wrong.
     #[serde(skip)]
     pub(crate) recorder: ShardRecorder,
-    // FROM 4B: what the group has of each shard
     /// What the group has of each shard.
     pub(crate) shards: [Contents; SHARDS],
 }
 
-// FROM 4B
 /// What a group has of a shard.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(crate) enum Contents {
-    /// There are no contents: no group has had the shard yet.
+    /// There are no contents: no group has had the shard yet. [`Group::configure`] replaces this in
+    /// the first configuration that gives the shard to any group: with an empty shard if that is
+    /// this group, and with `Elsewhere` if it is another.
     #[default]
     New,
-    /// The contents are with another group.
+    /// The contents are with another group. Only [`Group::install`] replaces this.
     Elsewhere,
-    /// The contents.
+    /// The contents. They stay here after the group has lost the shard, until [`Group::delete`]
+    /// replaces them with `Elsewhere`.
     Here(Shard),
 }
 
@@ -55,8 +54,6 @@ impl StateMachine for Group {
     type Answer = Result<Option<String>, WrongGroup>;
 
     fn apply(&mut self, command: Command) -> Result<Option<String>, WrongGroup> {
-        // TASK 4B: apply the command, if it is for a shard that the group serves at this point of
-        //   the log; do each write once, wherever its shard has been meanwhile
         match command {
             Command::Get(Get { key, .. }) => {
                 return Ok(self.served(shard_of(&key))?.get(&key).cloned());
@@ -96,7 +93,7 @@ impl Group {
             gid,
             config: Config::default(),
             recorder,
-            // FROM 4B
+            // No group has had any shard yet.
             shards: Default::default(),
         }
     }
@@ -107,11 +104,10 @@ impl Group {
         self.recorder.record(ShardFact::Configured { configuration: self.config.number, owners });
     }
 
-    // FROM 4B
-
     /// The contents of a shard, if the group serves it. That is decided when a request is applied,
     /// not when it arrives: in between the group may go on to the next configuration.
     fn served(&mut self, shard: usize) -> Result<&mut Shard, WrongGroup> {
+        // TASK 4B: the contents, if the group's `duty` is to serve the shard
         let is_served = self.duty(shard) == Duty::Serve;
         match &mut self.shards[shard] {
             Contents::Here(contents) if is_served => Ok(contents),
@@ -119,7 +115,11 @@ impl Group {
         }
     }
 
+    /// Applies a write if the group serves its shard. A refused write leaves no trace, and a retry
+    /// of an applied write is `Ok`.
     fn write(&mut self, write: PutAppend) -> Result<(), WrongGroup> {
+        // TASK 4B: pass the write to its shard, if that is `served`; record `ShardFact::Wrote`
+        //   unless the write was a retry
         let (shard, request) = (shard_of(&write.key), write.request);
         if self.served(shard)?.write(write) {
             self.recorder.record(ShardFact::Wrote {
@@ -137,7 +137,6 @@ impl Group {
 impl fmt::Display for Group {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(formatter, "configuration {}", self.config.number)?;
-        // FROM 4B: and what the group does about each shard
         for (does, duty) in
             [("serves", Duty::Serve), ("waits for", Duty::Await), ("sends", Duty::Send)]
         {

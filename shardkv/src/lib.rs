@@ -62,3 +62,6 @@ pub use shardctrler::Gid;
 pub use crate::clerk::Clerk;
 pub use crate::server::{MakeEnd, Setup, ShardKv};
 pub use crate::shard::{Shard, shard_of};
+
+#[cfg(test)]
+mod steps;

@@ -72,7 +72,6 @@ pub enum PutAppendReply {
     WrongLeader,
 }
 
-// FROM 4B: what groups say to each other
 /// Hands a shard on: sent by the leader of the group that had it to the group that has it from this
 /// configuration on, until that has answered [`Installed`](InstallReply::Installed).
 ///
@@ -89,7 +88,6 @@ pub struct Install {
     pub contents: Shard,
 }
 
-// FROM 4B
 /// The reply to [`Install`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum InstallReply {
@@ -108,7 +106,6 @@ pub(crate) enum Command {
     Get(Get),
     /// A clerk's request.
     PutAppend(PutAppend),
-    // FROM 4B: what else a group must agree on
     /// Enter the next configuration.
     Configure(Config),
     /// A shard has arrived.
@@ -135,7 +132,6 @@ impl Rpc for PutAppend {
     type Reply = PutAppendReply;
 }
 
-// FROM 4B
 impl Rpc for Install {
     const NAME: &'static str = "ShardKV.Install";
     type Reply = InstallReply;

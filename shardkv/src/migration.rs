@@ -1,9 +1,6 @@
 //! The rules by which shards move from one group to another. They belong to the state machine, and
 //! know nothing about threads or the network.
 
-// FROM 4B: how a group goes on to a configuration, gives up its shards and takes others: each step
-//   is a command in the log
-
 use labrpc::ShardFact;
 use shardctrler::{Config, Gid, SHARDS};
 
@@ -45,6 +42,8 @@ pub(crate) struct Transfer {
 impl Group {
     /// As the table of [`Duty`] says. Nothing for a shard that does not exist.
     pub(crate) fn duty(&self, shard: usize) -> Duty {
+        // TASK 4B: look up the shard's owner in the configuration, and whether its contents are
+        //   here
         let is_here = matches!(self.shards.get(shard), Some(Contents::Here(_)));
         match self.config.shards.get(shard) {
             Some(owner) if *owner == self.gid && is_here => Duty::Serve,
@@ -54,8 +53,10 @@ impl Group {
         }
     }
 
-    /// The number of the next configuration, if the group is done with this one.
+    /// The number of the next configuration, if the group is done with this one: it waits for no
+    /// shard, and has none to send.
     pub(crate) fn next_configuration(&self) -> Option<u64> {
+        // TASK 4B: the next number, unless the `duty` for some shard is unfinished
         let is_done = |shard| matches!(self.duty(shard), Duty::Serve | Duty::Rest);
         (0..SHARDS).all(is_done).then_some(self.config.number + 1)
     }
@@ -72,6 +73,8 @@ impl Group {
 
     /// The message that a transfer sends; `None` when it is done.
     pub(crate) fn install_message(&self, configuration: u64, shard: usize) -> Option<Install> {
+        // TASK 4B: a message with a copy of the contents, if the group is in this configuration and
+        //   still has to send the shard
         let is_open = configuration == self.config.number && self.duty(shard) == Duty::Send;
         match self.shards.get(shard) {
             Some(Contents::Here(contents)) if is_open => {
@@ -83,12 +86,14 @@ impl Group {
 
     /// Whether the group waits for the shard that moves to it in this configuration.
     pub(crate) fn awaits(&self, configuration: u64, shard: usize) -> bool {
+        // TASK 4B: only in that very configuration, and only until the contents are here
         configuration == self.config.number && self.duty(shard) == Duty::Await
     }
 
     /// Whether the shard that moved to the group in this configuration has arrived. Whatever moved
     /// in an earlier one has, or the group would still be in that.
     pub(crate) fn has_received(&self, configuration: u64, shard: usize) -> bool {
+        // TASK 4B: consider an earlier configuration than the group's, the same, and a later one
         configuration < self.config.number
             || configuration == self.config.number && self.duty(shard) == Duty::Serve
     }
@@ -117,6 +122,9 @@ impl Group {
     /// Goes on to a configuration, if it is the next and the group is done with this one. From here
     /// on the group does not serve what it has lost.
     pub(crate) fn configure(&mut self, next: Config) {
+        // TASK 4B: enter the configuration only if it is the `next_configuration`, and call
+        //   `tell_configuration`; replace `Contents::New` as its comment says; record
+        //   `ShardFact::GaveUp` for contents that are here and no longer ours
         if self.next_configuration() != Some(next.number) {
             return;
         }
@@ -139,6 +147,7 @@ impl Group {
 
     /// Takes the contents of a shard, if the group waits for them, and serves it from here on.
     pub(crate) fn install(&mut self, Install { configuration, shard, contents }: Install) {
+        // TASK 4B: keep the contents if the group `awaits` them, and record `ShardFact::Installed`
         if self.awaits(configuration, shard) {
             let digest = contents.digest();
             self.shards[shard] = Contents::Here(contents);
@@ -148,6 +157,9 @@ impl Group {
 
     /// Deletes the contents of a shard that its new group has.
     pub(crate) fn delete(&mut self, configuration: u64, shard: usize) {
+        // TASK 4B: delete the contents if the group is in this configuration and still has to send
+        //   them, and record `ShardFact::Deleted`; `ShardKv::transfer` must submit this command
+        //   when the new group has confirmed the shard
         if configuration == self.config.number && self.duty(shard) == Duty::Send {
             self.shards[shard] = Contents::Elsewhere;
             self.recorder.record(ShardFact::Deleted { shard, configuration });

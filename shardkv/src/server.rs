@@ -11,7 +11,6 @@ use shardctrler::Gid;
 use crate::group::{Group, WrongGroup};
 use crate::message::{Command, Get, GetReply, PutAppend, PutAppendReply};
 
-// FROM 4B
 use crate::message::{Install, InstallReply};
 
 /// Makes an end to the server of this name.
@@ -72,7 +71,6 @@ impl ShardKv {
         server.on(move |get| this.get(get));
         let this = self.clone();
         server.on(move |write| this.put_append(write));
-        // FROM 4B: and of what groups say to each other
         let this = self.clone();
         server.on(move |install| this.install(install));
     }
@@ -118,8 +116,11 @@ impl ShardKv {
         }
     }
 
-    // FROM 4B
+    /// The handler of [`Install`]. It confirms a shard only when this server has applied its
+    /// arrival, because the sender then deletes the only other copy.
     fn install(&self, install: Install) -> InstallReply {
+        // TASK 4B: if the group waits for the shard (`Group::awaits`), submit its arrival; then
+        //   reply whether the group has it (`Group::has_received`)
         let (configuration, shard) = (install.configuration, install.shard);
         if self.rsm.look(|group| group.awaits(configuration, shard)) {
             self.rsm.submit(Command::Install(install));

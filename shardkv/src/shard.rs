@@ -20,7 +20,7 @@ pub fn shard_of(key: &str) -> usize {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Shard {
     values: BTreeMap<String, String>,
-    // FROM 4B: what else must move with the values
+    // FROM 4B: what else must move with the values, to apply each write once in all groups
     /// The last write of each clerk that was applied (duplicate detection). It belongs to the
     /// shard: a clerk may send a write to one group, get no reply, and send it again to the next
     /// group that has the shard.
