@@ -282,7 +282,8 @@ fn step_5_a_group_that_has_gone_on_still_confirms_a_shard() {
         within(SOON, || service.groups[&B].iter().all(has_gone_on));
         service.set_links(A, B, &LinkFaults::default());
         let why = "The replies to the old group were lost until the new group was in the next \
-            configuration. It must still confirm the shard (`Group::has_received`).";
+            configuration. The new group must still confirm the shard (`Group::has_received`), so \
+            that the old group deletes it and goes on.";
         service.expect_configuration(A, 3, why);
     });
 }
