@@ -12,8 +12,6 @@ pub struct StepRow {
     pub number: usize,
     /// The places of the step's tasks: `State::tick`, `Sent`, or `timing.rs` for a whole file.
     pub tasks: Vec<String>,
-    /// The other places that the step changes, where the handout may have no mark.
-    pub changes: Vec<String>,
     /// The graded tests that must pass before the step is done.
     pub tests: Vec<String>,
     /// The numbers of the page's hints that help with the step.
