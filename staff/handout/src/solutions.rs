@@ -92,7 +92,9 @@ fn answer(text: &str, skeleton: &Sources, reference: &Sources) -> Result<Answer,
 /// Returns the items of a file that have these names, without the TODO comments of later parts.
 fn named(sources: &Sources, file: &str, names: &[&str]) -> Result<Vec<Piece>, String> {
     let source = sources.get(Path::new(file)).ok_or(format!("the handout has no file {file}"))?;
-    let all = items(&without_comments(Path::new(file), source, |_| true))?;
+    // A mark may leave a blank line at the start of a body.
+    let source = without_comments(Path::new(file), source, |_| true).replace("{\n\n", "{\n");
+    let all = items(&source)?;
     let find = |name: &&str| {
         let item = all.iter().find(|item| item.full_name() == *name);
         Ok(piece(file, item.ok_or(format!("{file} has no item {name}"))?.clone()))

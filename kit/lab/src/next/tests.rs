@@ -119,22 +119,21 @@ fn the_result_of_finish_decides_and_gets_old() {
 }
 
 #[test]
-fn the_steps_without_a_task_are_shown() {
+fn steps_without_a_task_or_a_test_are_shown_as_in_an_older_tree() {
     let course = Course::load();
-    let (part, _) = course.test("leader_leaves_5a").expect("the course has this test");
+    let (part, _) = course.test("silent_server_given_up_5a").expect("the course has this test");
     let screen = |progress: &Progress, open: &[Task]| {
         super::overview(&course, &Position::stored(&course, part, progress, open), progress, open)
     };
     let task = Task { part: part.name.clone(), names: vec!["offer".into()], ..Task::default() };
     let position = Position::stored(&course, part, &Progress::default(), &[task]);
-    let seventh = super::step_advice::describe(&position.steps, 7);
-    let untested = screen(&Progress::default(), &[]);
-    let failed = screen(&progress(&course, "next-step", Some("leader_leaves_5a")), &[]);
-    for (text, expected) in [
-        (seventh, &["\nfirst 5. ", "\nfirst 6. ", "\nthen  8. ", "\nthen  9. "][..]),
-        (untested, &["\nalso  8. ", "\nalso  9. "]),
-        (failed, &["4 of 9 steps", "FAILS          5. ", "leader_leaves_5a needs 5A, step 5 of 9"]),
-    ] {
-        assert!(expected.iter().all(|words| text.contains(words)), "{text}");
+    let mut steps = position.steps;
+    steps.all[5].row.tasks.clear();
+    let seventh = super::step_advice::describe(&steps, 7);
+    assert!(seventh.contains("\nfirst 6. "), "{seventh}");
+    assert!(seventh.contains("\nread  docs/5a-members.md#the-rules\n"), "{seventh}");
+    let failed = screen(&progress(&course, "next-step", Some("silent_server_given_up_5a")), &[]);
+    for words in ["8 of 9 steps", "FAILS          9. ", "_5a needs 5A, step 9 of 9"] {
+        assert!(failed.contains(words), "{failed}");
     }
 }
