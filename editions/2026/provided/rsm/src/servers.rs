@@ -2,17 +2,21 @@
 //! it: it hides lost replies, which a clerk that says `Maybe` must notice.
 
 use labrpc::{ClientEnd, Rpc};
-use std::collections::VecDeque;
 
-/// An end to each server of a service. The one that answered last comes first.
+/// An end to each server of a service, and which of them answered last.
 #[derive(Debug)]
-pub struct Servers(VecDeque<ClientEnd>);
+pub struct Servers {
+    /// The client ends to the servers, in any order.
+    ends: Vec<ClientEnd>,
+    /// The server that answered last: most likely it is still the leader.
+    leader: usize,
+}
 
 impl Servers {
     /// Takes an end to each server.
     #[must_use]
     pub fn new(ends: Vec<ClientEnd>) -> Servers {
-        Servers(ends.into())
+        Servers { ends, leader: 0 }
     }
 
     /// Calls one server after the other until `answer` finds an answer in a reply. Returns `None`
@@ -22,9 +26,12 @@ impl Servers {
         request: &R,
         answer: impl Fn(R::Reply) -> Option<T>,
     ) -> Option<T> {
-        let mut ends = self.0.iter().enumerate();
-        let (asked, found) = ends.find_map(|(at, end)| Some((at, answer(end.call(request)?)?)))?;
-        self.0.rotate_left(asked);
-        Some(found)
+        for server in (self.leader..self.ends.len()).chain(0..self.leader) {
+            if let Some(found) = self.ends[server].call(request).and_then(&answer) {
+                self.leader = server;
+                return Some(found);
+            }
+        }
+        None
     }
 }
