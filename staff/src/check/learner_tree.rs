@@ -1,4 +1,4 @@
-//! A tree of `make learn`, in which a check saves files, reads the watch's screen and takes answers.
+//! A tree of `make learn`, in which a check reads the watch's screen and takes answers.
 
 use super::trees;
 use crate::problem::Problem;

@@ -1,8 +1,8 @@
 //! The step `learners`: tries each answer in solutions that have their own fields and functions.
 //!
-//! A solution is a folder in `staff/learners` with one file per crate. The file contains the diff of
-//! each step, below a line such as `# 2A step 1`. An answer is pasted into the solution as it stood
-//! before that step, and the watch must then get past the step.
+//! A solution is a folder in `staff/learners` with one file per crate. The file contains the diff
+//! of each step, below a line such as `# 2A step 1`. An answer is pasted into the solution as it
+//! stood before that step, and the watch must then get past the step.
 
 use super::CheckRun;
 use super::learner_tree::{LearnerTree, Stop, parts_of};

@@ -21,7 +21,8 @@ fn shown(source: &str) -> String {
 fn lines_for_a_comment_are_shown_in_the_learners_own_function() {
     let source = format!(
         "struct Sent {{ mine: Map<u8, u8>, last: Index }}\n\
-         impl Raft {{\n    fn new() {{\n        mine();\n        {TASK}\n        // it\n    }}\n}}\n"
+         impl Raft {{\n    fn new() {{\n        mine();\n        {TASK}\n        // it\n    }}\n\
+         }}\n"
     );
     let expected = "// ==== 2C, step 2\n// A reason.\n\n// ---- a.rs\n\
         impl Raft {\n    fn new() {\n        mine();\n        restore();\n    }\n}\n\n";

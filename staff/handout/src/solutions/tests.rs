@@ -51,7 +51,8 @@ fn each_step_has_a_short_answer_that_closes_its_tasks_and_no_others() {
             let code = code.join("\n");
             assert!(!answer.why.is_empty(), "{name} does not say why");
             assert!((1..=MOST_LINES).contains(&code.lines().count()), "{name}:\n{code}");
-            assert!(!code.contains("todo!") && !code.contains("// TODO"), "{name}:\n{code}");
+            let tasks = tasks_in(Path::new(""), &code, &tokens(code.as_bytes()));
+            assert!(tasks.is_empty(), "{name} has the tasks {tasks:?}");
             paste_answer(&mut sources, part, answer).expect(&name);
         }
         let mut open = open_tasks(&sources);
