@@ -21,9 +21,13 @@ fn after_each_change(mut check: impl FnMut(&str, &State, &Persister)) {
     save("a first entry", &mut state);
     receive(&mut state, 1, (1, 1), &[1], 0);
     save("an appended entry", &mut state);
-    assert!(!grants(&mut state, 2, 1, (0, 0)), "an empty log must not get the vote");
+    // By then, the server no longer expects to hear from its leader.
+    let later = Instant::now() + LONG;
+    let reply = state.on_request_vote(&vote_request(2, 1, (0, 0)), later);
+    assert!(!reply.granted, "an empty log must not get the vote");
     save("a later term", &mut state);
-    assert!(grants(&mut state, 2, 1, (2, 1)), "an equal log must get the vote");
+    let reply = state.on_request_vote(&vote_request(2, 1, (2, 1)), later);
+    assert!(reply.granted, "an equal log must get the vote");
     save("a vote in the same term", &mut state);
     receive(&mut state, 2, (1, 1), &[2], 0);
     save("an entry that replaces another", &mut state);

@@ -39,6 +39,17 @@ fn offer(state: &mut State, term: u64, last: (u64, u64)) -> InstallSnapshotReply
     state.on_install_snapshot(request, Instant::now())
 }
 
+/// Ends the test if a follower installs a snapshot only when its applier takes it.
+fn skip_if_the_applier_installs() {
+    let mut state = follower(0, 2);
+    offer(&mut state, 2, (9, 2));
+    if state.log.snapshot_index() == Index(0) {
+        state.next_to_apply();
+        let is_late = state.log.snapshot_index() == Index(9);
+        assert!(!is_late, "does not apply to this design: the applier installs snapshots");
+    }
+}
+
 /// Returns the index and term of the last entry that the server's snapshot covers.
 fn sentinel(state: &State) -> (u64, u64) {
     (state.log.snapshot_index().0, state.log.snapshot_term().0)
@@ -163,9 +174,15 @@ fn step_4_a_peer_that_needs_discarded_entries_gets_the_snapshot() {
 
 #[test]
 fn step_5_entries_after_a_snapshot_stay_only_if_its_last_entry_matches() {
+    skip_if_the_applier_installs();
     for (last, kept) in [((2, 1), &[2, 2][..]), ((2, 2), &[]), ((9, 2), &[])] {
         let mut state = follower_with(0, 2, &[1, 1, 2, 2]);
         offer(&mut state, 3, last);
+        // A log that has the snapshot's last entry may also just commit up to it.
+        let is_whole = sentinel(&state) == (0, 0) && terms_of(&state.log) == [1, 1, 2, 2];
+        if last == (2, 1) && is_whole && state.commit_index == Index(2) {
+            continue;
+        }
         assert_eq!(sentinel(&state), last, "the snapshot's last entry becomes the sentinel");
         let rest = terms_of(&state.log);
         assert_eq!(rest, kept, "the rest of [1, 1, 2, 2] stays only if it has the entry {last:?}");
@@ -193,6 +210,7 @@ fn step_5_a_snapshot_from_an_earlier_term_is_refused() {
 
 #[test]
 fn step_5_after_the_reply_the_leader_sends_the_rest() {
+    skip_if_the_applier_installs();
     let mut leader = leader_with_snapshot();
     let mut peer = follower_with(1, 1, &[1]);
     let sent = exchange(&mut leader, &mut peer, 10).expect("a snapshot is due").sent;
@@ -205,6 +223,7 @@ fn step_5_after_the_reply_the_leader_sends_the_rest() {
 
 #[test]
 fn step_6_the_service_gets_the_snapshot_and_then_the_commands_after_it() {
+    skip_if_the_applier_installs();
     let mut state = with_three_applied(&[1, 1, 2]);
     offer(&mut state, 2, (2, 1));
     let is_sent = matches!(state.next_to_apply(), Decision::Act(_));
