@@ -1,5 +1,6 @@
 //! The client's side: a clerk sends a request to the group that has the key's shard.
 
+use std::collections::BTreeMap;
 use std::thread;
 use std::time::Duration;
 
@@ -12,9 +13,6 @@ use crate::group::WrongGroup;
 use crate::message::{Action, Get, GetReply, PutAppend, PutAppendReply};
 use crate::server::MakeEnd;
 use crate::shard::shard_of;
-
-// FROM 4B
-use std::collections::BTreeMap;
 
 // FROM 4B
 /// The pause when the group that has the shard did not execute a request, because it has no leader

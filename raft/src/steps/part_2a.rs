@@ -64,6 +64,18 @@ fn step_2_the_ticker_waits_until_the_deadline() {
 }
 
 #[test]
+fn step_2_a_follower_sends_no_heartbeats() {
+    Simulation::new().run(0..3, || {
+        let network = Network::new();
+        let (_raft, reports) = start_among_mocks(&network, false);
+        // Step 1 allows no election timeout that is this short.
+        let sent = reports.recv_timeout(Duration::from_millis(50)).ok();
+        let is_heartbeat = sent.is_some_and(|(_, request)| request == "AppendEntries");
+        assert!(!is_heartbeat, "only a leader sends heartbeats, and a new server is a follower");
+    });
+}
+
+#[test]
 fn step_2_a_leader_starts_no_election() {
     let mut state = State::new(ServerId(0), 1, Instant::now());
     crown(&mut state);
@@ -274,6 +286,20 @@ fn step_9_a_reply_from_a_later_term_unseats_the_leader() {
 
 #[test]
 fn step_9_a_deposed_leader_starts_elections_again() {
+    skip_if_pre_vote();
+    Simulation::new().run(0..3, || {
+        let network = Network::new();
+        let (raft, reports) = start_among_mocks(&network, true);
+        let told = receivers(&reports, "AppendEntries");
+        assert_eq!(told, [1, 2].into(), "after a win, `wake` must wake each replicator");
+        raft.run_rule(|state, now| state.adopt_later_term(Term(100), now));
+        thread::sleep(ELECTION * 2);
+        assert!(raft.state().0 > Term(100), "when a leader steps down, `wake` the ticker");
+    });
+}
+
+#[test]
+fn step_9_the_threads_wake_up_when_the_role_changes() {
     skip_if_pre_vote();
     Simulation::new().run(0..3, || {
         let network = Network::new();

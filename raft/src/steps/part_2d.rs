@@ -147,6 +147,25 @@ fn step_2_a_snapshot_that_is_older_than_the_last_changes_nothing() {
 }
 
 #[test]
+fn step_2_a_late_message_may_contain_entries_that_the_snapshot_covers() {
+    let mut state = with_three_applied(&[1, 1, 2, 2]);
+    state.take_snapshot(Index(3), "three".into());
+    receive(&mut state, 2, (1, 1), &[1, 2], 0);
+    let log = (state.log.snapshot_index(), terms_of(&state.log));
+    assert_eq!(log, (Index(3), vec![2]), "entries that the snapshot covers must change nothing");
+}
+
+#[test]
+fn step_2_entries_beyond_the_snapshot_are_appended_if_they_are_acknowledged() {
+    let mut state = with_three_applied(&[1, 1, 2]);
+    state.take_snapshot(Index(3), "three".into());
+    let outcome = receive(&mut state, 2, (1, 1), &[1, 2, 2, 2], 0);
+    if matches!(outcome, AppendOutcome::Matched) {
+        assert_eq!(terms_of(&state.log), [2, 2], "the leader now counts entries 4 and 5");
+    }
+}
+
+#[test]
 fn step_3_a_restarted_server_begins_at_its_snapshot() {
     let mut state = with_three_applied(&[1, 1, 2, 2]);
     let disk = Persister::new();

@@ -233,7 +233,7 @@ fn step_5_a_change_returns_after_stale() {
 }
 
 #[test]
-fn step_6_a_snapshot_has_the_state_and_the_keys_of_each_shard() {
+fn step_6_a_snapshot_has_the_state_and_the_number_of_each_shard() {
     let mut group = group_with_key();
     put(&mut group, OTHER_KEY, 0);
     let frozen = take(&mut group, 3, Step::Freeze);

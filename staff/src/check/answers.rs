@@ -1,9 +1,9 @@
 //! The gate's step `answers`: pastes all answers of an edition into its skeleton. The result must
 //! be formatted, pass clippy, and pass the unit tests of all steps.
 
+use super::CheckRun;
 use super::learner_tree::{LearnerTree, parts_of};
 use super::programs::{require_component, run};
-use super::{CheckRun, learners};
 use crate::problem::Problem;
 use course::Part;
 use handout::editions;
@@ -13,7 +13,6 @@ pub fn lint_and_test(_: &CheckRun) -> Result<(), Problem> {
     require_component("clippy", "clippy")?;
     for edition in editions::all()? {
         let mut tree = LearnerTree::new(edition, "")?;
-        learners::check_patches(edition, &tree)?;
         parts_of(edition).try_for_each(|part| tree.solve(part))?;
         tree.save()?;
         tree.work_tree.check_formatting()?;

@@ -34,7 +34,7 @@ fn all_files() -> Result<Vec<(String, String)>, String> {
 }
 
 pub fn try_answers(check: &CheckRun) -> Result<(), Problem> {
-    let usage = || Problem::Usage(String::from("name a case, such as learners:first-raft"));
+    let usage = || Problem::Usage(format!("there is no case {}", check.case));
     let (learner, name) = check.case.rsplit_once('-').ok_or_else(usage)?;
     let has_crate = |edition: &&Edition| parts_of(edition).any(|part| part.student_crate() == name);
     let edition = editions::all()?.iter().find(has_crate).ok_or_else(usage)?;
@@ -72,7 +72,12 @@ fn try_answer(tree: &mut LearnerTree, part: &Part, step: usize) -> Result<Option
 }
 
 /// Checks that the diffs still apply to the skeleton.
-pub fn check_patches(edition: &Edition, tree: &LearnerTree) -> Result<(), Problem> {
+pub fn check_patches(_: &CheckRun) -> Result<(), Problem> {
+    editions::all()?.iter().try_for_each(check_patches_of)
+}
+
+fn check_patches_of(edition: &Edition) -> Result<(), Problem> {
+    let tree = LearnerTree::new(edition, "")?;
     let mut learners: Vec<String> = all_files()?.into_iter().map(|(learner, _)| learner).collect();
     learners.dedup();
     for learner in learners {

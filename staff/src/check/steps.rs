@@ -62,6 +62,7 @@ pub const STEPS: &[Step] = &[
     check_all("handout-programs", Handout, compatibility::check_programs_in_handout),
     check_all("loop", Handout, learner_loop::follow),
     check_all("answers", Handout, answers::lint_and_test),
+    check_all("learners", Handout, learners::check_patches),
     check_all("variations", Handout, samples::check_variations),
     check_all("bugs", Handout, samples::check_bugs),
     check_all("stored-reports", Handout, stored_reports::compare),

@@ -106,7 +106,7 @@ fn a_line_is_found_inside_a_longer_one_and_when_it_is_cut_off() {
 
 #[test]
 fn the_lines_of_each_answer_are_leaks_in_a_handout() {
-    let through = sample::nothing();
+    let through = Through::nothing(&edition().course);
     let lines = SolutionLines::read(&through).expect("the reference is readable");
     let answers = crate::solutions::of(&edition().course).expect("readable").answers;
     for answer in answers {
