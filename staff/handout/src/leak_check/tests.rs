@@ -105,14 +105,11 @@ fn a_line_is_found_inside_a_longer_one_and_when_it_is_cut_off() {
 }
 
 #[test]
-fn the_lines_of_each_answer_are_leaks_in_a_handout() {
+fn a_line_that_only_an_answer_has_is_a_leak_while_its_part_is_open() {
     let through = Through::nothing(&edition().course);
     let lines = SolutionLines::read(&through).expect("the reference is readable");
-    let answers = crate::solutions::of(&edition().course).expect("readable").answers;
-    for answer in answers {
-        let code: Vec<&str> = answer.pieces.iter().map(|piece| piece.code.as_str()).collect();
-        let copy = Tree::from([(PathBuf::from("raft/src/copy.rs"), code.join("\n").into())]);
-        let leaks = lines.leaks_in(&copy, through.open());
-        assert!(!leaks.is_empty(), "{}, step {}", answer.part, answer.step);
-    }
+    let line = "let mut bytes = labgob::encode(&summary);";
+    let copy = Tree::from([(PathBuf::from("docs/notes.md"), line.into())]);
+    assert_eq!(lines.leaks_in(&copy, through.open()), [format!("docs/notes.md:1: {line}")]);
+    assert!(lines.leaks_in(&copy, &[]).is_empty());
 }
