@@ -9,7 +9,7 @@ use std::path::Path;
 pub fn paste_answer(sources: &mut Sources, part: &Part, answer: &Answer) -> Result<(), String> {
     for piece in &answer.pieces {
         let file = &piece.file;
-        let source = sources.get_mut(Path::new(file)).ok_or(format!("there is no file {file}"))?;
+        let source = sources.get_mut(Path::new(file)).ok_or(format!("unknown file {file}"))?;
         *source = match &piece.at_task_in {
             None => with_items(source, &piece.in_block())?,
             Some(item) => with_lines_at_task(source, &part.name, item, &piece.code)

@@ -49,7 +49,7 @@ fn part_of_case(check: &CheckRun) -> Result<(&'static Edition, &'static Part), S
     let (edition, name) = check.case.rsplit_once('-').unwrap_or(first);
     let edition = edition_named(edition)?;
     let part = parts_of(edition).find(|part| part.name == name);
-    Ok((edition, part.ok_or(format!("there is no part {name}"))?))
+    Ok((edition, part.ok_or(format!("unknown part {name}"))?))
 }
 
 /// Returns the steps at which the watch has stopped.

@@ -34,7 +34,7 @@ pub enum Stop {
 
 pub fn edition_named(name: &str) -> Result<&'static Edition, String> {
     let edition = editions::all()?.iter().find(|edition| edition.name() == name);
-    edition.ok_or(format!("there is no edition {name}"))
+    edition.ok_or(format!("unknown edition {name}"))
 }
 
 pub fn parts_of(edition: &Edition) -> impl Iterator<Item = &Part> {

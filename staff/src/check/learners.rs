@@ -34,7 +34,7 @@ fn all_files() -> Result<Vec<(String, String)>, String> {
 }
 
 pub fn try_answers(check: &CheckRun) -> Result<(), Problem> {
-    let usage = || Problem::Usage(format!("there is no case {}", check.case));
+    let usage = || Problem::Usage(format!("unknown case {}", check.case));
     let (learner, name) = check.case.rsplit_once('-').ok_or_else(usage)?;
     let has_crate = |edition: &&Edition| parts_of(edition).any(|part| part.student_crate() == name);
     let edition = editions::all()?.iter().find(has_crate).ok_or_else(usage)?;
