@@ -26,7 +26,7 @@ pub struct Answer {
     /// Why the code is as it is.
     pub why: String,
     pub pieces: Vec<Piece>,
-    /// The given items that the answer uses, and that an older or a bare tree may lack.
+    /// The given items and imports that the answer uses, and that a learner's tree may lack.
     pub assumes: Vec<Piece>,
 }
 

@@ -7,7 +7,7 @@ use crate::report::terminal;
 use crate::steps::check_number;
 use crate::text::wrapped;
 use course::{Answer, Course, MAKE, Part, Piece, Solutions, root};
-use restrictions::{Item, items, with_lines_at_task};
+use restrictions::{Item, imports, items, with_lines_at_task};
 use std::fs;
 
 pub fn solution(course: &Course, place: &Place) -> Result<String, CommandError> {
@@ -98,11 +98,18 @@ fn describe(answer: &Answer, source_of: &dyn Fn(&str) -> String) -> String {
             }
         }
     }
-    let mut missing = answer.assumes.clone();
-    missing.retain(|given| !is_declared(given, &source_of(&given.file)));
-    for given in missing {
-        text += &format!("\n// This answer assumes the following in {}.", given.file);
-        text += &format!(" Add it, or use your own names:\n{}", quoted(&given.in_block()));
+    for given in &answer.assumes {
+        let source = source_of(&given.file);
+        if let [import] = &imports(&given.code)[..] {
+            let is_missing = items(&source).is_ok() && !import.is_known_in(&source);
+            let first = whole_items.iter().position(|piece| piece.file == given.file);
+            if let Some(first) = first.filter(|_| is_missing) {
+                whole_items.insert(first, given.clone());
+            }
+        } else if !is_declared(given, &source) {
+            text += &format!("\n// This answer assumes the following in {}.", given.file);
+            text += &format!(" Add it, or use your own names:\n{}", quoted(&given.in_block()));
+        }
     }
     text + "\n" + &sections(&whole_items)
 }

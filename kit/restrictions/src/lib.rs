@@ -12,6 +12,7 @@
 #![forbid(unsafe_code)]
 
 mod files;
+mod imports;
 mod items;
 mod library;
 mod names;
@@ -23,6 +24,7 @@ mod tasks;
 mod tokens;
 
 pub use files::{MAX_SOURCE_BYTES, MAX_SOURCE_FILES, is_source};
+pub use imports::{Import, imports};
 pub use items::{Item, items};
 pub use library::{Source, library};
 pub use names::{RESTRICTED, Restricted};

@@ -10,7 +10,7 @@ use crate::files::{about, read_text, root};
 use crate::through::Through;
 use crate::{editions, tree};
 use course::{Answer, Course, Edition, Part, Piece, Solutions, edition};
-use restrictions::{Item, items, without_comments};
+use restrictions::{Item, imports, items, without_comments};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use stored::{Contents, Section};
@@ -86,7 +86,19 @@ fn answer(text: &str, skeleton: &Sources, reference: &Sources) -> Result<Answer,
             Contents::Assumes(names) => answer.assumes.extend(named(skeleton, file, &names)?),
         }
     }
+    for of_file in answer.pieces.chunk_by(|one, next| one.file == next.file) {
+        answer.assumes.extend(given_imports(of_file, skeleton));
+    }
     Ok(answer)
+}
+
+/// Returns the skeleton's imports that the pieces of one file use. A learner may have deleted them.
+fn given_imports(pieces: &[Piece], skeleton: &Sources) -> Vec<Piece> {
+    let file = &pieces[0].file;
+    let mut given = skeleton.get(Path::new(file)).map(|text| imports(text)).unwrap_or_default();
+    given.retain(|import| pieces.iter().any(|piece| import.is_used_in(&piece.code)));
+    let piece = |code| Piece { file: file.clone(), code, ..Piece::default() };
+    given.into_iter().map(|import| piece(import.line)).collect()
 }
 
 /// Returns the items of a file that have these names, without the TODO comments of later parts.

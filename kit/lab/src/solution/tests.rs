@@ -44,3 +44,19 @@ fn an_older_or_broken_source_is_told_what_the_answer_assumes() {
         assert!(text.lines().all(|line| line.is_empty() || line.starts_with("//")), "{text}");
     }
 }
+
+#[test]
+fn a_given_import_is_shown_if_the_learner_has_deleted_it() {
+    let piece = |code: &str| Piece { file: "a.rs".into(), code: code.into(), ..Piece::default() };
+    let answer = Answer {
+        pieces: vec![piece("fn send(to: Servers) {}")],
+        assumes: vec![piece("use rsm::Servers;")],
+        ..Answer::default()
+    };
+    let shown = |source: &str| describe(&answer, &|_| source.to_owned());
+    let text = shown("use rsm::Rsm;");
+    assert!(text.contains("// ---- a.rs\nuse rsm::Servers;\n\nfn send("), "{text}");
+    for source in ["use rsm::{Rsm, Servers};", "use crate::Servers;", "struct Servers;", "fn a("] {
+        assert!(!shown(source).contains("use rsm"), "{source}");
+    }
+}
