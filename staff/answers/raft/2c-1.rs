@@ -1,10 +1,10 @@
 //! `persist` runs after every rule, and most rules change nothing. So the disk begins with a short
-//! summary, which tells whether anything has changed, and which entries are new.
+//! summary, which tells whether anything has changed without encoding the log.
 
 // ---- raft/src/persist.rs
 /// What the disk has before the entries of the log. Logs with the same last entry are equal (Log
 /// Matching), so the state has changed only if its summary has.
-#[derive(PartialEq, serde::Serialize, serde::Deserialize)]
+#[derive(serde::Serialize, serde::Deserialize)]
 struct Summary {
     term: crate::Term,
     voted_for: Option<crate::ServerId>,
@@ -23,25 +23,13 @@ impl State {
             last: self.log.last(),
             last_term: self.log.last_term(),
         };
-        let saved = persister.state();
-        let mut decoder = labgob::Decoder::new(&saved);
-        let before: Option<Summary> = decoder.decode().ok();
-        if before.as_ref() == Some(&summary) {
+        let mut bytes = labgob::encode(&summary);
+        if persister.state().starts_with(&bytes) {
             return;
         }
-        let mut bytes = labgob::encode(&summary);
-        let mut index = crate::Index(0);
-        // If the log has only grown, its saved entries need not be encoded again.
-        if let Some(before) = before
-            && self.log.has(before.last, before.last_term)
-        {
-            bytes.extend_from_slice(&saved[decoder.position()..]);
-            index = before.last;
-        }
-        while index < summary.last {
-            index = index.next();
-            bytes.extend(labgob::encode(self.log.entry(index)));
-        }
+        let indexes = 1..=summary.last.0;
+        let entries: Vec<_> = indexes.map(|index| self.log.entry(crate::Index(index))).collect();
+        bytes.extend(labgob::encode(&entries));
         persister.save(bytes, bytes::Bytes::new());
     }
 }

@@ -4,7 +4,7 @@
 // ---- raft/src/persist.rs
 /// What the disk has before the entries of the log. Logs with the same last entry are equal (Log
 /// Matching), so the state has changed only if its summary has.
-#[derive(PartialEq, serde::Serialize, serde::Deserialize)]
+#[derive(serde::Serialize, serde::Deserialize)]
 struct Summary {
     term: crate::Term,
     voted_for: Option<crate::ServerId>,
@@ -23,25 +23,13 @@ impl State {
             last: self.log.last(),
             last_term: self.log.last_term(),
         };
-        let saved = persister.state();
-        let mut decoder = labgob::Decoder::new(&saved);
-        let before: Option<Summary> = decoder.decode().ok();
-        if before.as_ref() == Some(&summary) {
+        let mut bytes = labgob::encode(&summary);
+        if persister.state().starts_with(&bytes) {
             return;
         }
-        let mut bytes = labgob::encode(&summary);
-        let mut index = crate::Index(0);
-        // If the log has only grown, its saved entries need not be encoded again.
-        if let Some(before) = before
-            && self.log.has(before.last, before.last_term)
-        {
-            bytes.extend_from_slice(&saved[decoder.position()..]);
-            index = before.last;
-        }
-        while index < summary.last {
-            index = index.next();
-            bytes.extend(labgob::encode(self.log.entry(index)));
-        }
+        let indexes = 1..=summary.last.0;
+        let entries: Vec<_> = indexes.map(|index| self.log.entry(crate::Index(index))).collect();
+        bytes.extend(labgob::encode(&entries));
         persister.save(bytes, bytes::Bytes::new());
     }
 
@@ -59,8 +47,9 @@ impl State {
         let summary: Summary = decoder.decode().expect("`persist` saves a summary first");
         self.term = summary.term;
         self.voted_for = summary.voted_for;
-        while !decoder.is_empty() {
-            self.log.append(decoder.decode().expect("only entries follow the summary"));
+        let entries: Vec<crate::log::Entry> = decoder.decode().expect("the entries follow");
+        for entry in entries {
+            self.log.append(entry);
         }
     }
 }

@@ -4,7 +4,7 @@
 // ---- raft/src/persist.rs
 /// What the disk has before the entries of the log. Logs with the same last entry are equal (Log
 /// Matching), so the state has changed only if its summary has.
-#[derive(PartialEq, serde::Serialize, serde::Deserialize)]
+#[derive(serde::Serialize, serde::Deserialize)]
 struct Summary {
     term: crate::Term,
     voted_for: Option<crate::ServerId>,
@@ -27,26 +27,13 @@ impl State {
             last: self.log.last(),
             last_term: self.log.last_term(),
         };
-        let saved = persister.state();
-        let mut decoder = labgob::Decoder::new(&saved);
-        let before: Option<Summary> = decoder.decode().ok();
-        if before.as_ref() == Some(&summary) {
+        let mut bytes = labgob::encode(&summary);
+        if persister.state().starts_with(&bytes) {
             return;
         }
-        let mut bytes = labgob::encode(&summary);
-        let mut index = summary.snapshot_index;
-        // If the log has only grown, its saved entries need not be encoded again.
-        if let Some(before) = before
-            && before.snapshot_index == summary.snapshot_index
-            && self.log.has(before.last, before.last_term)
-        {
-            bytes.extend_from_slice(&saved[decoder.position()..]);
-            index = before.last;
-        }
-        while index < summary.last {
-            index = index.next();
-            bytes.extend(labgob::encode(self.log.entry(index)));
-        }
+        let indexes = summary.snapshot_index.0 + 1..=summary.last.0;
+        let entries: Vec<_> = indexes.map(|index| self.log.entry(crate::Index(index))).collect();
+        bytes.extend(labgob::encode(&entries));
         persister.save(bytes, self.snapshot.clone());
     }
 
@@ -65,8 +52,9 @@ impl State {
         self.term = summary.term;
         self.voted_for = summary.voted_for;
         self.log = crate::log::Log::after(summary.snapshot_index, summary.snapshot_term);
-        while !decoder.is_empty() {
-            self.log.append(decoder.decode().expect("only entries follow the summary"));
+        let entries: Vec<crate::log::Entry> = decoder.decode().expect("the entries follow");
+        for entry in entries {
+            self.log.append(entry);
         }
         self.snapshot = persister.snapshot();
         self.commit_index = summary.snapshot_index;
