@@ -211,7 +211,7 @@ fn step_4_a_submit_waits_for_a_slow_majority() {
         let is_applied = within(SOON, || !cluster.journal(leader).is_empty());
         if is_applied && cluster.servers[leader].raft().state() == before {
             let why = "Replies took 150 ms, but the server has led the same term all the time. \
-                A timeout alone is no reason to give up.";
+                A submit must keep waiting in that case.";
             cluster.expect(submit, Some("mine"), why);
         }
     });
