@@ -2,7 +2,7 @@
 //! verdict. Any other says nothing about the solution.
 
 use super::child::RunReporter;
-use super::memory::cap_violation;
+use super::memory::violation_after_growth;
 use super::recording::at_any_end;
 use crate::students_code::students_line;
 use course::{CauseId, MAX_RECORD_BYTES, RecordHeader, Run, RunRecord, RunVerdict, SeedEvent};
@@ -53,7 +53,7 @@ impl RunReporter {
         let why = match &header.outcome {
             _ if header.is_full => format!("it has reached {} MiB", MAX_RECORD_BYTES >> 20),
             Some(outcome) if outcome.cause.as_deref() == Some(memory.as_str()) => {
-                match cap_violation(memory_mib) {
+                match violation_after_growth(memory_mib) {
                     Some(what) => return self.aborted(memory, &what, &what),
                     None => String::from("the run used too much memory, but this replay does not"),
                 }

@@ -149,6 +149,23 @@ fn the_memory_limit_is_reached_again() {
 }
 
 #[test]
+fn a_slow_replay_reaches_the_memory_limit_too() {
+    let both = record_and_replay(|| {
+        let mut hoard = Vec::new();
+        for _ in 0..300 {
+            hoard.push(black_box(vec![1_u8; 1 << 20]));
+            if record::is_replay() {
+                std::thread::sleep(Duration::from_millis(10));
+            }
+        }
+        loop {
+            thread::sleep(Duration::from_millis(10));
+        }
+    });
+    assert!(both.runs().1.failure_cause().is(CauseId::MemoryLimit), "{}", both.again.output);
+}
+
+#[test]
 fn a_replay_that_needs_less_memory_does_not_fail() {
     let both = record_and_replay(|| {
         let _hoard = black_box(vec![1_u8; if record::is_replay() { 1 } else { 300 << 20 }]);
