@@ -9,7 +9,7 @@ use labos::files::canonical;
 use serde_json::Value;
 use std::collections::BTreeMap;
 use std::fs;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 /// A refusal lists only this many losses.
 const MAX_LOSSES_SHOWN: usize = 10;
@@ -121,10 +121,28 @@ pub fn check_origin(plan: &mut Plan, is_forced: bool) -> Result<(), Error> {
         let remark = "The tree may come from another course, so each replaced file has a copy.";
         plan.remarks.push(remark.into());
     }
+    if is_foreign && origin.is_none() && plan.new.is_from_clone {
+        name_replaced_pages(plan);
+    }
     for loss in losses {
         plan.note(Outcome::Changed, loss);
     }
     Ok(())
+}
+
+/// A tree without an origin does not show whether a page is the kit's or the course's.
+fn name_replaced_pages(plan: &mut Plan) {
+    let is_replaced = |path: &&PathBuf| is_page(path) && plan.old.files.contains_key(*path);
+    let pages = plan.changes.keys().filter(is_replaced);
+    let names: Vec<String> = pages.map(|path| path.display().to_string()).collect();
+    if !names.is_empty() {
+        let note = format!("these pages, with any changes by your course: {}", names.join(", "));
+        plan.note(Outcome::Replaced, note);
+    }
+}
+
+fn is_page(path: &Path) -> bool {
+    path.starts_with("docs") && has_extension(path, "md")
 }
 
 fn refusal_of_losses(old: &OldTree, losses: &[String]) -> Error {
@@ -144,8 +162,7 @@ fn lost_pages(plan: &Plan, counts_changed_pages: bool) -> Vec<String> {
     let mut lost = Vec::new();
     let mut changed = Vec::new();
     for (path, change) in &plan.changes {
-        let is_page = path.starts_with("docs") && has_extension(path, "md");
-        if !is_page || !plan.old.files.contains_key(path) {
+        if !is_page(path) || !plan.old.files.contains_key(path) {
             continue;
         }
         if change.text.is_none() {

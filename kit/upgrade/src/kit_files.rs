@@ -38,6 +38,11 @@ fn plan_file(plan: &mut Plan, scratch: &Scratch, path: &Path) {
     let is_alike = old.hashes.get(path) == new_hash;
     if is_untouched != Some(false) || is_alike {
         plan.set(path, Change { text, is_copied: is_untouched.is_none() || is_alike });
+        // Only records from 2026.7 on, which have a style, list every file that was handed out.
+        let is_owners = old.record.style.is_some() && old.files.contains_key(path);
+        if is_owners && is_untouched.is_none() && !is_alike {
+            plan.note(Outcome::Replaced, format!("your own {name}: the kit has such a file now"));
+        }
     } else if old.original(path) == new_hash {
         plan.note(Outcome::Kept, format!("{name}: only you have changed it"));
     } else if let Some(merged) = merge(plan, scratch, path) {

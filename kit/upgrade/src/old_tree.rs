@@ -1,6 +1,6 @@
 //! The tree that is upgraded, and what is known about its files as they were handed out.
 
-use crate::files::{Scratch, TABLE, is_step_test_of, read_tree};
+use crate::files::{ORIGINALS, Scratch, TABLE, is_step_test_of, read_tree};
 use crate::record::{Hashes, hashes_of};
 use crate::{Error, Record, Style, Tree, earlier, git};
 use course::{GIVEN_PARTS_FILE, Part, Solutions, edition, student_crates};
@@ -105,10 +105,12 @@ impl OldTree {
         Some(self.original(path)? == hash)
     }
 
-    /// Merges the owner's changes of a file into a newer text, if Git has the file as it was handed
-    /// out.
+    /// Merges the owner's changes of a file into a newer text, if the tree or Git has the file as
+    /// it was handed out.
     pub(crate) fn merge(&self, scratch: &Scratch, path: &Path, new: &[u8]) -> Option<Vec<u8>> {
-        let base = git::version_with_hash(&self.root, path, self.original(path)?)?;
+        let hash = self.original(path)?;
+        let kept = self.files.get(&Path::new(ORIGINALS).join(hash)).cloned();
+        let base = kept.or_else(|| git::version_with_hash(&self.root, path, hash))?;
         git::merge(scratch, &self.files[path], &base, new)
     }
 

@@ -1,6 +1,6 @@
 //! The changes that an upgrade will make, and its report.
 
-use crate::files::link_before;
+use crate::files::{LOCK_FILE, ORIGINALS, link_before};
 use crate::{Error, Handout, OldTree, Record, Style};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -88,6 +88,27 @@ impl<'t> Plan<'t> {
             Some(hash) => self.record.hashes.insert(path.to_owned(), hash.clone()),
             None => self.record.hashes.remove(path),
         };
+    }
+
+    /// Git never sees the kit's text of a merged file, so the tree keeps it while it is needed.
+    pub fn keep_originals_of_merged_files(&mut self) {
+        let old = self.old;
+        let new = self.new;
+        for (path, text) in new.files.iter().filter(|(path, _)| *path != Path::new(LOCK_FILE)) {
+            let planned = self.changes.get(path).and_then(|change| change.text.as_ref());
+            let hash = new.record.hashes.get(path);
+            if planned.is_some_and(|planned| planned != text)
+                && let Some(hash) = hash.filter(|_| hash == self.record.hashes.get(path))
+            {
+                let change = Change { text: Some(text.clone()), is_copied: false };
+                self.set(&Path::new(ORIGINALS).join(hash), change);
+            }
+        }
+        for path in old.files.keys().filter(|path| path.starts_with(ORIGINALS)) {
+            if !self.record.hashes.values().any(|hash| path.ends_with(hash)) {
+                self.set(path, Change { text: None, is_copied: false });
+            }
+        }
     }
 
     pub fn add_record(&mut self) {

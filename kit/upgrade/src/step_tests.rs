@@ -137,7 +137,7 @@ fn drop_what_fails(
         changes.retain(|path, _| !failed.contains(path));
         let files = list(&failed);
         let why = format!("with this version's {files}, the crate does not compile: {errors}");
-        plan.note(Outcome::StaysOld, format!("step tests of {name}: {why}"));
+        plan.note(Outcome::StaysOld, format!("the step tests of {name}: {why}"));
     }
 }
 

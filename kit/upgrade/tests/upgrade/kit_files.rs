@@ -67,3 +67,34 @@ fn a_file_that_the_kit_has_dropped_is_removed_and_an_own_file_stays() {
     bench.upgrade(&["is now at version"]);
     assert!(!bench.tree.has("tests/gone-tests") && bench.tree.has("docs/mine.md"));
 }
+
+#[test]
+fn a_merged_file_is_merged_again_by_each_later_upgrade() {
+    let bench = Bench::new();
+    bench.tree.commit_as_handed_out();
+    bench.tree.replace(PAGE, "three", "mine");
+    for (before, after) in [("one", "newer"), ("newer", "newest"), ("newest", "last")] {
+        bench.handout.replace(PAGE, before, after);
+        bench.upgrade(&["merged     docs/raft.md"]);
+        let page = bench.tree.text(PAGE);
+        assert!(page.contains(after) && page.contains("mine"), "{page}");
+        let files = bench.tree.files();
+        assert_eq!(files.keys().filter(|path| path.starts_with("tests/originals")).count(), 1);
+    }
+}
+
+#[test]
+fn an_own_file_is_named_if_the_kit_takes_its_place() {
+    let bench = Bench::new();
+    bench.tree.write("docs/notes.md", "mine");
+    bench.handout.write("docs/notes.md", "the kit's");
+    bench.upgrade(&["replaced   your own docs/notes.md"]);
+    assert_eq!(bench.tree.text(".before-upgrade/1/docs/notes.md"), "mine");
+}
+
+#[test]
+fn a_tree_that_cargo_cannot_load_is_not_called_up_to_date() {
+    let bench = Bench::new();
+    bench.tree.append("raft/Cargo.toml", "[dev-dependencies]\nunknown.workspace = true\n");
+    bench.refuses(&["Cargo could not load", "`unknown`"]);
+}

@@ -33,17 +33,30 @@ fn a_course_may_change_its_own_pages_and_points() {
     of_a_course(Some("ours")).upgrade(&LOSSES);
 }
 
+fn upgrade_from_clone(bench: &Bench) -> Result<String, Error> {
+    bench.handout.record(|_| {});
+    upgrade::upgrade(&bench.tree.0, false, |_| {
+        let mut handout = Handout::read(&bench.handout.0)?;
+        handout.is_from_clone = true;
+        Ok(handout)
+    })
+}
+
+#[test]
+fn a_clone_names_the_pages_that_it_replaces_in_a_handout_without_an_origin() {
+    let bench = Bench::new();
+    bench.tree.append(PAGE, "ours\n");
+    bench.tree.record(|record| record.origin = None);
+    let report = upgrade_from_clone(&bench).expect("an earlier handout can be upgraded");
+    assert!(report.contains("changes by your course: docs/raft.md"), "{report}");
+}
+
 #[test]
 fn a_clone_of_another_origin_must_not_change_a_page_but_a_handout_may() {
     let bench = Bench::new();
     bench.tree.append(PAGE, "ours\n");
     bench.tree.record(|record| record.origin = Some("theirs".into()));
-    bench.handout.record(|_| {});
-    let of_clone = upgrade::upgrade(&bench.tree.0, false, |_| {
-        let mut handout = Handout::read(&bench.handout.0)?;
-        handout.is_from_clone = true;
-        Ok(handout)
-    });
+    let of_clone = upgrade_from_clone(&bench);
     assert!(matches!(of_clone, Err(Error::Refused(why)) if why.contains("raft.md: another text")));
     bench.upgrade(&["each replaced file has a copy"]);
     assert!(bench.tree.text(&format!(".before-upgrade/1/{PAGE}")).ends_with("ours\n"));
