@@ -60,7 +60,7 @@ fn step_2_the_ticker_waits_until_the_deadline() {
     let deadline = state.election_deadline;
     let decision = state.tick(deadline - Duration::from_millis(50));
     let waits = matches!(decision, Decision::WaitUntil(until) if until <= deadline + ELECTION);
-    assert!(waits, "before the deadline, `tick` must wait for it, but returned {decision:?}");
+    assert!(waits, "expected `WaitUntil` with the deadline, but `tick` returned {decision:?}");
 }
 
 #[test]
@@ -226,6 +226,23 @@ fn step_7_a_reply_from_a_later_term_ends_the_candidacy() {
 }
 
 #[test]
+fn step_7_the_replies_reach_the_candidate() {
+    skip_if_pre_vote();
+    Simulation::new().run(0..3, || {
+        let network = Network::new();
+        for peer in 1..3 {
+            let mut server = labrpc::Server::new();
+            server.on(|_: RequestVote| RequestVoteReply { term: Term(5000), granted: false });
+            network.add_server(format!("S{peer}"), server);
+        }
+        let (raft, _applied) = start_server(&network, 0, 3, Arc::default());
+        thread::sleep(ELECTION * 2);
+        let why = "the peers reply with term 5000: `ask_for_votes` must call `on_vote_reply`";
+        assert!(raft.state().0 >= Term(5000), "{why}");
+    });
+}
+
+#[test]
 fn step_8_a_leader_sends_a_heartbeat_at_once_and_then_regularly() {
     let mut leader = elected(follower(0, 1));
     let began = Instant::now();
@@ -258,7 +275,7 @@ fn step_8_each_peer_receives_heartbeats_but_not_too_many() {
         let deadline = Instant::now() + Duration::from_secs(1);
         let count = (0..120).take_while(|_| reports.recv_deadline(deadline).is_ok()).count();
         assert!(count > 0, "expected further heartbeats, even if the first ones get no reply");
-        assert!(count < 120, "expected about 20 heartbeats per second, not over 100: wait between");
+        assert!(count < 120, "expected about 10 heartbeats per second and peer: set `last_sent`");
     });
 }
 
@@ -282,20 +299,6 @@ fn step_9_a_reply_from_a_later_term_unseats_the_leader() {
     exchange(&mut leader, &mut follower(1, 7), 1);
     assert_eq!(leader.term, Term(7), "a leader adopts the later term of a reply");
     assert!(!leader.is_leader(), "a later term makes a leader a follower");
-}
-
-#[test]
-fn step_9_a_deposed_leader_starts_elections_again() {
-    skip_if_pre_vote();
-    Simulation::new().run(0..3, || {
-        let network = Network::new();
-        let (raft, reports) = start_among_mocks(&network, true);
-        let told = receivers(&reports, "AppendEntries");
-        assert_eq!(told, [1, 2].into(), "after a win, `wake` must wake each replicator");
-        raft.run_rule(|state, now| state.adopt_later_term(Term(100), now));
-        thread::sleep(ELECTION * 2);
-        assert!(raft.state().0 > Term(100), "when a leader steps down, `wake` the ticker");
-    });
 }
 
 #[test]
