@@ -8,8 +8,8 @@ use crate::session::selected;
 use course::{Course, MAKE, Mode, Part, Simulation, sorted};
 use std::num::NonZeroU32;
 
-/// The scheduling points of a first look at some tests, which needs no optimizer. It is short,
-/// because a later stage plays the same seeds ten to twenty times as fast.
+/// The scheduling points of a first look at some tests. Unless one seed is long, it needs no
+/// optimizer. It is short, because a later stage plays the same seeds much faster.
 const POINTS_OF_FIRST_LOOK: u64 = 400_000;
 
 /// The scheduling points for the graded tests, and as many for those beyond. Nearly all bugs that
@@ -198,7 +198,7 @@ mod tests {
     }
 
     #[test]
-    fn a_service_is_simulated_before_it_needs_the_optimizer() {
+    fn a_service_is_simulated_once_before_its_longer_stages() {
         let commands = commands("3A");
         let place = |command: &str| commands.iter().position(|it| it == command).expect(command);
         assert!(place("make sim-3A SEEDS=1") < place("make test-3A"));

@@ -5,12 +5,13 @@ use crate::arguments::TestArguments;
 use crate::select::SelectedTest;
 use course::{Mode, OPTIMIZED_BUILD};
 
-/// The most scheduling points that are simulated without optimization. They take up to half a
-/// minute of CPU time, a quarter of what the optimized build takes to compile.
-const MAX_UNOPTIMIZED_POINTS: u64 = 8_000_000;
+/// The most scheduling points that are simulated without optimization. On the answers, they take
+/// about a quarter of the CPU time that the optimized build takes to compile.
+const MAX_UNOPTIMIZED_POINTS: u64 = 2_000_000;
 
-/// The most points of one such run. A much slower solution must still meet the limit on CPU time.
-const MAX_POINTS_OF_ONE_RUN: u64 = 1_000_000;
+/// The most points of one such run. An ordinary `persist` encodes the whole log, so a longer run
+/// takes far longer, and may come close to the limit on CPU time.
+const MAX_POINTS_OF_ONE_RUN: u64 = 250_000;
 
 /// A hunt plays this many scenarios before it needs the optimizer, if they have at most this many
 /// scheduling points. Most bugs show by then.
