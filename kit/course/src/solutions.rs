@@ -39,6 +39,9 @@ pub struct Piece {
     pub code: String,
     /// The given item whose TODO comment the code replaces, if the code is not a whole item.
     pub at_task_in: Option<String>,
+    /// The given lines before and after that comment, for a learner who has deleted it.
+    #[serde(default)]
+    pub around: [String; 2],
 }
 
 /// Version 1 lists the reference's items, each with the steps that need it.
@@ -90,7 +93,7 @@ fn migrated(pieces: Vec<PieceOfVersion1>) -> Vec<Answer> {
                 file: old.file.clone(),
                 block: old.block.clone(),
                 code: old.code.clone(),
-                at_task_in: None,
+                ..Piece::default()
             });
             answers.push(Answer {
                 part: of_part[0].part.clone(),

@@ -92,12 +92,10 @@ fn describe(answer: &Answer, source_of: &dyn Fn(&str) -> String) -> String {
         };
         match in_own_item(&source_of(&piece.file), &answer.part, name, piece) {
             Some(own) => whole_items.push(own),
-            None => {
-                text += &format!("\n// Unless it has them, add these lines to {name}");
-                text += &format!(" in {}:\n{}", piece.file, quoted(&piece.code));
-            }
+            None => text += &lines_to_add(name, piece),
         }
     }
+    let mut missing = Vec::new();
     for given in &answer.assumes {
         let source = source_of(&given.file);
         if let [import] = &imports(&given.code)[..] {
@@ -107,11 +105,22 @@ fn describe(answer: &Answer, source_of: &dyn Fn(&str) -> String) -> String {
                 whole_items.insert(first, given.clone());
             }
         } else if !is_declared(given, &source) {
-            text += &format!("\n// This answer assumes the following in {}.", given.file);
-            text += &format!(" Add it, or use your own names:\n{}", quoted(&given.in_block()));
+            missing.push(given.clone());
         }
     }
+    for of_file in missing.chunk_by(|one, next| one.file == next.file) {
+        text += &format!("\n// This answer assumes the following in {}.", of_file[0].file);
+        text += &format!(" Add it, or use your own names:\n{}", quoted(blocks(of_file).trim_end()));
+    }
     text + "\n" + &sections(&whole_items)
+}
+
+/// Shows where the lines of a piece belong, if the learner's item has lost its TODO comment.
+fn lines_to_add(item: &str, piece: &Piece) -> String {
+    let [before, after] = &piece.around;
+    let added: String = piece.code.lines().map(|line| format!("//   + {line}\n")).collect();
+    let place = format!("{item} in {}", piece.file);
+    format!("\n// {place} needs the lines with a +:\n{}{added}{}", quoted(before), quoted(after))
 }
 
 /// Returns the learner's own item, with the lines of the piece in place of its TODO comment. So
@@ -120,7 +129,7 @@ fn in_own_item(source: &str, part: &str, name: &str, piece: &Piece) -> Option<Pi
     let solved = with_lines_at_task(source, part, name, &piece.code)?;
     let is_meant = |item: &Item| item.full_name() == name;
     let own = items(&solved).ok()?.into_iter().find(is_meant)?;
-    Some(Piece { file: piece.file.clone(), block: own.block, code: own.code, at_task_in: None })
+    Some(Piece { file: piece.file.clone(), block: own.block, code: own.code, ..Piece::default() })
 }
 
 /// Whether a source has a given item. A type must also have the given fields or variants.
@@ -133,14 +142,16 @@ fn is_declared(given: &Piece, source: &str) -> bool {
 }
 
 fn sections(pieces: &[Piece]) -> String {
+    let files = pieces.chunk_by(|one, next| one.file == next.file);
+    files.map(|of_file| format!("// ---- {}\n{}", of_file[0].file, blocks(of_file))).collect()
+}
+
+fn blocks(pieces: &[Piece]) -> String {
     let mut text = String::new();
-    for of_file in pieces.chunk_by(|one, next| one.file == next.file) {
-        text += &format!("// ---- {}\n", of_file[0].file);
-        for of_block in of_file.chunk_by(|one, next| one.block == next.block) {
-            let code: Vec<&str> = of_block.iter().map(|piece| piece.code.as_str()).collect();
-            let together = Piece { code: code.join("\n\n"), ..of_block[0].clone() };
-            text += &(together.in_block() + "\n\n");
-        }
+    for of_block in pieces.chunk_by(|one, next| one.block == next.block) {
+        let code: Vec<&str> = of_block.iter().map(|piece| piece.code.as_str()).collect();
+        let together = Piece { code: code.join("\n\n"), ..of_block[0].clone() };
+        text += &(together.in_block() + "\n\n");
     }
     text
 }

@@ -1,5 +1,5 @@
-//! The replicator asks again right after each message. `last_sent` makes it wait then, and is
-//! `None` for a new leader, whose first heartbeat is due at once.
+//! The replicator asks again right after each message, and `last_sent` makes it wait then. A new
+//! leader's first heartbeat is due at once. If none is sent, take the answer to step 4 too.
 
 // ---- raft/src/replication.rs
 impl State {

@@ -1,5 +1,5 @@
 //! A leader cannot send entries that it has discarded, so it sends its snapshot in their place.
-//! `next_message` needs no change, because `entry_range` covers both kinds of request.
+//! `next_message` must get its request from `request_from`, and `deliver` must send both kinds.
 
 // ---- raft/src/replication.rs
 impl State {
@@ -28,6 +28,6 @@ impl State {
 let raft = self.clone();
 server.on(move |request| raft.install_snapshot(request));
 
-// ---- raft/src/replication.rs, assumes: PeerRequest, Raft::deliver, State::request_from
+// ---- raft/src/replication.rs, assumes: PeerRequest, Raft::deliver
 
 // ---- raft/src/log.rs, assumes: Log::entries_from

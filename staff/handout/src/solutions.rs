@@ -10,7 +10,7 @@ use crate::files::{about, read_text, root};
 use crate::through::Through;
 use crate::{editions, tree};
 use course::{Answer, Course, Edition, Part, Piece, Solutions, edition};
-use restrictions::{Item, imports, items, without_comments};
+use restrictions::{Item, imports, items, with_lines_at_task, without_comments};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use stored::{Contents, Section};
@@ -33,7 +33,9 @@ pub fn of(course: &Course) -> Result<Solutions, String> {
             // A course may add steps without answers.
             if file.exists() {
                 let text = with_names_of_edition(part, &read_text(&file)?);
-                let answer = answer(&text, &skeleton, &reference).map_err(about(&file))?;
+                let mut answer =
+                    answer(&text, part, &skeleton, &reference).map_err(about(&file))?;
+                answer.assumes.iter_mut().for_each(|given| solve_if_task(given, &answers));
                 answers.push(Answer { part: part.name.clone(), step, ..answer });
             }
         }
@@ -68,7 +70,12 @@ fn sources(marked: &Sources, through: &Through) -> Result<Sources, String> {
     Ok(tree::take_sources(&mut files))
 }
 
-fn answer(text: &str, skeleton: &Sources, reference: &Sources) -> Result<Answer, String> {
+fn answer(
+    text: &str,
+    part: &Part,
+    skeleton: &Sources,
+    reference: &Sources,
+) -> Result<Answer, String> {
     let stored = stored::read(text)?;
     let mut answer = Answer { why: stored.why, ..Answer::default() };
     for Section { file, contents } in stored.sections {
@@ -81,6 +88,8 @@ fn answer(text: &str, skeleton: &Sources, reference: &Sources) -> Result<Answer,
                 block: String::new(),
                 code: lines,
                 at_task_in: Some(item.to_owned()),
+                around: around_task(skeleton, file, part, item)
+                    .ok_or(format!("{item} in {file} has no TODO comment of {}", part.name))?,
             }),
             Contents::FromReference(names) => answer.pieces.extend(named(reference, file, &names)?),
             Contents::Assumes(names) => answer.assumes.extend(named(skeleton, file, &names)?),
@@ -90,6 +99,29 @@ fn answer(text: &str, skeleton: &Sources, reference: &Sources) -> Result<Answer,
         answer.assumes.extend(given_imports(of_file, skeleton));
     }
     Ok(answer)
+}
+
+/// Returns two lines of code before the TODO comment in an item, and one after it.
+fn around_task(skeleton: &Sources, file: &str, part: &Part, item: &str) -> Option<[String; 2]> {
+    const MARK: &str = "\0";
+    let marked = with_lines_at_task(skeleton.get(Path::new(file))?, &part.name, item, MARK)?;
+    let is_code = |line: &&str| !line.is_empty() && !line.starts_with("//");
+    let lines: Vec<&str> = marked.lines().map(str::trim).filter(is_code).collect();
+    let place = lines.iter().position(|line| *line == MARK)?;
+    let after = lines.get(place + 1).copied().unwrap_or_default();
+    Some([lines[place.saturating_sub(2)..place].join("\n"), after.to_owned()])
+}
+
+/// An assumed function may be the task of an earlier step. It then gets that step's answer.
+fn solve_if_task(given: &mut Piece, earlier: &[Answer]) {
+    if !given.code.contains("todo!(") {
+        return;
+    }
+    let name = |piece: &Piece| Some(items(&piece.in_block()).ok()?.first()?.full_name());
+    let mut pieces = earlier.iter().flat_map(|answer| &answer.pieces);
+    if let Some(solved) = pieces.rfind(|it| it.file == given.file && name(it) == name(given)) {
+        *given = solved.clone();
+    }
 }
 
 /// Returns the skeleton's imports that the pieces of one file use. A learner may have deleted them.
@@ -115,7 +147,7 @@ fn named(sources: &Sources, file: &str, names: &[&str]) -> Result<Vec<Piece>, St
 }
 
 fn piece(file: &str, item: Item) -> Piece {
-    Piece { file: file.to_owned(), block: item.block, code: item.code, at_task_in: None }
+    Piece { file: file.to_owned(), block: item.block, code: item.code, ..Piece::default() }
 }
 
 #[cfg(test)]

@@ -32,12 +32,15 @@ pub fn hint(part: &Part, number: usize, level: u32, language: Language) -> Strin
             text + &more
         }
         2 if !mistakes.is_empty() => text + &mistakes + &more,
-        _ if solution::is_available() => {
-            let shows = language.choose("shows the answer", "显示解答");
-            format!("{}\n{MAKE} solution-{name} STEP={number}   {shows}\n", hints(&page))
-        }
         _ => {
-            format!("{}\n{} {}\n", hints(&page), language.choose("read more in", "详见"), page.path)
+            let heading = language.choose("All hints of this part:", "这一部分的所有提示：");
+            let last = if solution::is_available() {
+                let shows = language.choose("shows the answer", "显示解答");
+                format!("{MAKE} solution-{name} STEP={number}   {shows}")
+            } else {
+                format!("{} {}", language.choose("read more in", "详见"), page.path)
+            };
+            format!("{heading}\n{}\n{last}\n", hints(&page))
         }
     }
 }

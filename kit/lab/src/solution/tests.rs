@@ -11,7 +11,11 @@ fn shown(source: &str) -> String {
         part: "2C".into(),
         step: 2,
         why: "A reason.".into(),
-        pieces: vec![Piece { at_task_in: Some("Raft::new".into()), ..piece("restore();") }],
+        pieces: vec![Piece {
+            at_task_in: Some("Raft::new".into()),
+            around: ["new();".into(), "}".into()],
+            ..piece("restore();")
+        }],
         assumes: vec![piece("struct Sent {\n    /// The end.\n    pub(crate) last: Index,\n}")],
     };
     describe(&answer, &|_| source.to_owned())
@@ -36,7 +40,9 @@ fn an_older_or_broken_source_is_told_what_the_answer_assumes() {
     for source in ["", "struct Sent { upto: Index }\nimpl Raft { fn new() {} }\n", &unfinished] {
         let text = shown(source);
         assert!(
-            text.contains("add these lines to Raft::new in a.rs:\n//     restore();"),
+            text.contains(
+                "a.rs needs the lines with a +:\n//     new();\n//   + restore();\n//     }"
+            ),
             "{text}"
         );
         assert!(text.contains("assumes the following in a.rs"), "{text}");
