@@ -53,8 +53,10 @@ fn each_step_has_a_short_answer_that_closes_its_tasks_and_no_others() {
             assert!((1..=MOST_LINES).contains(&code.lines().count()), "{name}:\n{code}");
             let tasks = tasks_in(Path::new(""), &code, &tokens(code.as_bytes()));
             assert!(tasks.is_empty(), "{name} has the tasks {tasks:?}");
-            let open = answer.assumes.iter().find(|given| given.code.contains("todo!("));
-            assert!(open.is_none(), "{name} assumes an open task: {open:?}");
+            for given in answer.assumes.iter().filter(|given| given.code.contains("todo!(")) {
+                let is_open = sources[Path::new(&given.file)].contains(&given.code);
+                assert!(is_open, "{name} would reopen a task: {given:?}");
+            }
             paste_answer(&mut sources, part, answer).expect(&name);
         }
         let mut open = open_tasks(&sources);
