@@ -281,6 +281,10 @@ impl TreeCheck<'_> {
         if self.arguments.sample || expected == Expected::FailsByName {
             make.push("OPTIMIZED=0");
         }
+        // Reports on hundreds of seeds would take most of the time, and only the causes are judged.
+        if expected == Expected::FailsByName && make[0] == "sim" {
+            make.push("REPORTS=0");
+        }
         let mut names = parts.to_vec();
         if self.arguments.sample && expected == Expected::Passes {
             names = gate_sample::short_tests(self.course, parts);
