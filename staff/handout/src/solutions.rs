@@ -10,7 +10,7 @@ use crate::files::{about, read_text, root};
 use crate::through::Through;
 use crate::{editions, tree};
 use course::{Answer, Course, Edition, Part, Piece, Solutions, edition};
-use restrictions::{Item, imports, items, with_lines_at_task, without_comments};
+use restrictions::{Item, imports, items, tasks_in, tokens, with_lines_at_task, without_comments};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use stored::{Contents, Section};
@@ -112,9 +112,13 @@ fn around_task(skeleton: &Sources, file: &str, part: &Part, item: &str) -> Optio
     Some([lines[place.saturating_sub(2)..place].join("\n"), after.to_owned()])
 }
 
+fn has_task(code: &str) -> bool {
+    !tasks_in(Path::new(""), code, &tokens(code.as_bytes())).is_empty()
+}
+
 /// An assumed function may be the task of an earlier step. It then gets that step's answer.
 fn solve_if_task(given: &mut Piece, earlier: &[Answer]) {
-    if !given.code.contains("todo!(") {
+    if !has_task(&given.code) {
         return;
     }
     let name = |piece: &Piece| Some(items(&piece.in_block()).ok()?.first()?.full_name());

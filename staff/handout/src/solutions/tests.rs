@@ -5,7 +5,7 @@ use super::*;
 use crate::files::files_below;
 use crate::paste::paste_answer;
 use course::StepRow;
-use restrictions::{Task, tasks_in, tokens};
+use restrictions::Task;
 use std::collections::BTreeSet;
 
 const MOST_LINES: usize = 100;
@@ -53,7 +53,7 @@ fn each_step_has_a_short_answer_that_closes_its_tasks_and_no_others() {
             assert!((1..=MOST_LINES).contains(&code.lines().count()), "{name}:\n{code}");
             let tasks = tasks_in(Path::new(""), &code, &tokens(code.as_bytes()));
             assert!(tasks.is_empty(), "{name} has the tasks {tasks:?}");
-            for given in answer.assumes.iter().filter(|given| given.code.contains("todo!(")) {
+            for given in answer.assumes.iter().filter(|given| has_task(&given.code)) {
                 let is_open = sources[Path::new(&given.file)].contains(&given.code);
                 assert!(is_open, "{name} would reopen a task: {given:?}");
             }
