@@ -33,7 +33,8 @@ table! { OF_TESTS:
     RUN: String = go_pattern, row("RUN", "", "mit").inherited();
     PART: String = text, row("", "part=", "tests stress watch hint solution");
     JOBS: NonZeroU32 = count,
-        row("JOBS", "jobs= j=", "tests mit replays stress hunt finish checks grade").inherited();
+        row("JOBS", "jobs= j=", "tests mit replays stress hunt finish watch checks grade")
+            .inherited();
     RUNS: NonZeroU32 = count, row("RUNS", "runs= r=", "tests mit replays checks").inherited();
     N: NonZeroU32 = count, row("N RUNS", "runs= r=", "stress hunt").inherited();
     SEED: u64 = seed, row("SEED", "seed=", "tests mit replays hunt checks").inherited();

@@ -1,21 +1,35 @@
 //! The file in which a learner's tree has the answer to each step, for `make solution`.
 
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 
 /// Lists the parts that were filled in when a tree was made, one per line.
 pub const GIVEN_PARTS_FILE: &str = "tests/given-parts.txt";
 
 /// The zero makes Git and editors treat the file as binary.
-const HEADER: &[u8] = b"raftlab solutions 2\0";
+const HEADER: &[u8] = b"raftlab solutions 3\0";
+const HEADER_OF_VERSION_2: &[u8] = b"raftlab solutions 2\0";
 const HEADER_OF_VERSION_1: &[u8] = b"raftlab solutions 1\0";
 
 const WHY_IN_VERSION_1: &str = "This is the reference's code, with all that it needs. An upgrade \
     of this tree brings a shorter answer.";
 
-#[derive(Debug, Default, PartialEq)]
+#[derive(Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Solutions {
     /// In the order of the course.
     pub answers: Vec<Answer>,
+    /// Empty in files before version 3.
+    pub crates: Vec<SolvedCrate>,
+}
+
+/// The skeleton of a crate with its answers, for a learner who skips it.
+#[derive(Debug, PartialEq, Serialize, Deserialize)]
+pub struct SolvedCrate {
+    pub name: String,
+    /// The parts that are solved. A later part that returns to the crate stays open.
+    pub parts: Vec<String>,
+    /// The texts of the files, by their paths below `src`.
+    pub sources: BTreeMap<String, String>,
 }
 
 /// The code that solves a step.
@@ -59,17 +73,21 @@ impl Solutions {
 
     /// Inverts all bits, so that a search does not reveal a solution by accident.
     pub fn encode(&self) -> Vec<u8> {
-        let json = serde_json::to_vec(&self.answers).expect("strings and numbers can be written");
+        let json = serde_json::to_vec(self).expect("strings and numbers can be written");
         [HEADER, &inverted(&json)].concat()
     }
 
     /// Returns `None` if the file is damaged.
     pub fn decode(bytes: &[u8]) -> Option<Solutions> {
-        let answers = match bytes.strip_prefix(HEADER_OF_VERSION_1) {
-            Some(json) => migrated(serde_json::from_slice(&inverted(json)).ok()?),
-            None => serde_json::from_slice(&inverted(bytes.strip_prefix(HEADER)?)).ok()?,
+        let json = |header| bytes.strip_prefix(header).map(inverted);
+        if let Some(json) = json(HEADER) {
+            return serde_json::from_slice(&json).ok();
+        }
+        let answers = match json(HEADER_OF_VERSION_1) {
+            Some(json) => migrated(serde_json::from_slice(&json).ok()?),
+            None => serde_json::from_slice(&json(HEADER_OF_VERSION_2)?).ok()?,
         };
-        Some(Solutions { answers })
+        Some(Solutions { answers, crates: Vec::new() })
     }
 }
 
@@ -115,11 +133,18 @@ fn inverted(bytes: &[u8]) -> Vec<u8> {
 fn the_code_cannot_be_searched_and_a_cut_file_is_refused() {
     let piece = Piece { code: String::from("fn vote() {}"), ..Piece::default() };
     let answer = Answer { pieces: vec![piece], ..Answer::default() };
-    let solutions = Solutions { answers: vec![answer] };
+    let solutions = Solutions { answers: vec![answer], crates: Vec::new() };
     let bytes = solutions.encode();
     assert!(!String::from_utf8_lossy(&bytes).contains("vote"));
     assert_eq!(Solutions::decode(&bytes), Some(solutions));
     assert!((0..bytes.len()).all(|length| Solutions::decode(&bytes[..length]).is_none()));
+}
+
+#[test]
+fn version_2_has_only_the_answers() {
+    let json = br#"[{"part": "2A", "step": 1, "why": "A.", "pieces": [], "assumes": []}]"#;
+    let solutions = Solutions::decode(&[HEADER_OF_VERSION_2, &inverted(json)].concat());
+    assert_eq!(solutions.expect("it opens").answers[0].why, "A.");
 }
 
 #[test]

@@ -19,6 +19,7 @@ use crate::scenario_files::InvalidFile;
 use course::settings::{self, ExportFormat};
 use course::{Call, Course, Environment, MAKE, edition};
 use std::ffi::OsString;
+use std::num::NonZeroU32;
 use std::path::PathBuf;
 
 #[derive(Debug, PartialEq)]
@@ -37,8 +38,8 @@ pub enum Command {
     List,
     Tasks(Vec<String>),
     /// Follows the learner, or simulates the named tests, whenever a source file is saved. If a
-    /// part is given, the tests must belong to it.
-    Watch(Vec<String>, Option<String>),
+    /// part is given, the tests must belong to it. The number is that of `JOBS`.
+    Watch(Vec<String>, Option<String>, Option<NonZeroU32>),
     /// Does once what the watch does after a save, in the given part or the current one.
     WatchOnce(TestArguments),
     Next,
@@ -93,7 +94,7 @@ impl Command {
             | Command::Hunt(StressArguments { tests, .. }) => {
                 tests.part.iter_mut().chain(&mut tests.selectors).collect()
             }
-            Command::Watch(words, part) | Command::Hint(words, Place { part, .. }, _) => {
+            Command::Watch(words, part, _) | Command::Hint(words, Place { part, .. }, _) => {
                 part.iter_mut().chain(words).collect()
             }
             Command::WatchOnce(TestArguments { part, .. })
@@ -153,7 +154,8 @@ fn command(call: &Call) -> Result<Command, String> {
         "watch" if call.is_on(settings::ONCE) => {
             without_words(Command::WatchOnce(arguments::common(call)?))
         }
-        "watch" => selection(call).map(|(words, part)| Command::Watch(words, part)),
+        "watch" => selection(call)
+            .map(|(words, part)| Command::Watch(words, part, call.get(settings::JOBS))),
         "hint" => place::hint(call),
         "solution" => place::solution(call).map(Command::Solution),
         "tasks" => selection(call).map(|(words, _)| Command::Tasks(words)),

@@ -5,7 +5,7 @@ mod stages;
 use crate::arguments::TestArguments;
 use crate::exit::{CommandError, Exit};
 use crate::position::{Need, Position, current_part};
-use crate::progress::{Finish, Last, Progress};
+use crate::progress::{Finish, Last, Progress, tracked};
 use crate::report::console::Console;
 use crate::run::interrupt::Interrupt;
 use crate::run::reproduce::command_to_simulate;
@@ -91,6 +91,9 @@ fn finish_part(
         print(&format!("more  {command} tries scenarios that were not tried now\n"));
     }
     print(&solution::where_to_compare(part));
+    if tracked::is_in_tree() && root().ancestors().any(|folder| folder.join(".git").exists()) {
+        print(&format!("save  commit your code and {}, which records this\n", tracked::FILE));
+    }
     print_verdict(part, None);
     Ok(Exit::Passed)
 }
@@ -101,7 +104,7 @@ fn stop_at_unfinished_step(
     part: &Part,
     code: &str,
 ) -> Result<Option<Exit>, CommandError> {
-    let position = Position::find(course, part)?;
+    let position = Position::in_own_crate(course, part)?;
     if position.lacks_unit_tests {
         print(next::WITHOUT_UNIT_TESTS);
     }

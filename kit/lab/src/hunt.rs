@@ -39,7 +39,7 @@ pub fn hunt(course: &Course, arguments: &StressArguments) -> Result<Exit, Comman
     built.executables.copy_to(&built.artifacts.invocation_folder)?;
     let _locked = lock_folder(&built.artifacts.root, *share)?;
     if *share == RunShare::WHOLE {
-        session.remove_kept_runs(&built)?;
+        session.mark_runs_as_outdated(&built);
     }
     let mut results = Results::unbounded(&session.tests, modes, setup(arguments)?, *share);
     if !tests.is_stage {
@@ -75,6 +75,7 @@ pub fn hunt(course: &Course, arguments: &StressArguments) -> Result<Exit, Comman
     console.close_live_display();
     let mut text = text + &report::final_summary(&results, exit, console.colors);
     if exit == Exit::Passed {
+        session.remove_outdated_runs(&built)?;
         text += &passed_advice(&built, &results);
     }
     if exit != Exit::Passed || !tests.is_stage {

@@ -5,7 +5,7 @@ mod step_advice;
 pub use step_advice::{describe_failure, step_of_test};
 
 use crate::guide::Page;
-use crate::position::{Need, Position, failed_test, first_not_done, need_in};
+use crate::position::{Need, Position, failed_test, first_not_done, is_given, need_in};
 use crate::progress::{Last, Progress};
 use crate::report::terminal;
 use crate::select::parts_of;
@@ -42,6 +42,7 @@ fn overview(course: &Course, position: &Position, progress: &Progress, open: &[T
     if position.lacks_unit_tests {
         text += WITHOUT_UNIT_TESTS;
     }
+    text += &unfinished_below(course, position.part, open);
     let following = first_not_done(course, progress, open);
     text += &match position.need {
         Need::Nothing if !is_done(&following) => {
@@ -57,11 +58,29 @@ fn overview(course: &Course, position: &Position, progress: &Progress, open: &[T
     text
 }
 
+/// Warns a learner who has skipped a part that this one is built on.
+fn unfinished_below(course: &Course, part: &Part, open: &[Task]) -> String {
+    let crates = part.student_crates();
+    let earlier = parts_of(course).take_while(|earlier| earlier.name != part.name);
+    let mut below = earlier.filter(|earlier| crates.contains(&earlier.student_crate()));
+    let Some(skipped) = below.find(|earlier| open.iter().any(|task| task.part == earlier.name))
+    else {
+        return String::new();
+    };
+    let what = format!("{} is built on {}, which has open tasks", part.name, skipped.name);
+    paragraph("note  ", &format!("{what}; in the watch, g lists the parts"))
+}
+
 fn done_line(done: &[&Part], progress: &Progress) -> String {
     let mut names = Vec::new();
     for part in done {
         let is_old = progress.finish_of(part).is_some_and(|finish| finish.is_old(part));
-        names.push(format!("{}{}", part.name, if is_old { " (on older code)" } else { "" }));
+        let remark = match is_old {
+            true => " (on older code)",
+            false if is_given(part, progress) => " (given)",
+            false => "",
+        };
+        names.push(format!("{}{remark}", part.name));
     }
     if names.is_empty() { String::new() } else { paragraph("done  ", &names.join(", ")) }
 }

@@ -1,5 +1,7 @@
 //! Stores the latest result of each test in `target/lab/progress.json`, for `lab next` and `lab
-//! hint`.
+//! hint`. The finished parts are also in a file that Git [tracks](tracked).
+
+pub mod tracked;
 
 use crate::kept_runs;
 use crate::report::failures;
@@ -15,6 +17,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::slice;
 use std::sync::Once;
+use tracked::Tracked;
 
 /// A file without a version has this format too.
 const FORMAT_VERSION: u64 = 1;
@@ -49,6 +52,8 @@ pub struct Progress {
     /// A test and its seed, from the last simulation that passed, unless one has failed since.
     #[serde(default)]
     pub last_pass: Option<(String, u64)>,
+    #[serde(skip)]
+    pub tracked: Tracked,
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
@@ -107,6 +112,16 @@ impl Progress {
     }
 
     pub fn read(folder: &Path) -> Progress {
+        let mut progress = Progress::read_results(folder);
+        // A tree of an earlier release has its finished parts only among the results.
+        for (part, finish) in &progress.finishes {
+            progress.tracked.set_done(part, finish.why_not_done.is_none());
+        }
+        progress.tracked = Tracked::read(folder).unwrap_or(progress.tracked);
+        progress
+    }
+
+    fn read_results(folder: &Path) -> Progress {
         let notice = |problem: &str| {
             static NOTICE: Once = Once::new();
             NOTICE.call_once(|| eprintln!("NOTICE: {} {problem}", file(folder).display()));
@@ -183,7 +198,27 @@ impl Progress {
     /// Stores the result of `lab finish`.
     pub fn set_finish(folder: &Path, part: &Part, finish: Finish) {
         let mut progress = Progress::read(folder);
+        progress.tracked.set_done(&part.name, finish.why_not_done.is_none());
         progress.finishes.insert(part.name.clone(), finish);
+        progress.write(folder);
+    }
+
+    /// Stores the part that the learner has chosen.
+    pub fn set_part(folder: &Path, part: &Part) {
+        let mut progress = Progress::read(folder);
+        progress.tracked.at = Some(part.name.clone());
+        progress.write(folder);
+    }
+
+    /// Notes that a part has its answers, and forgets the results of the learner's own code.
+    pub fn set_given<'p>(folder: &Path, part: &Part, played: impl Iterator<Item = &'p Part>) {
+        let mut progress = Progress::read(folder);
+        progress.tracked.set_given(&part.name);
+        progress.finishes.remove(&part.name);
+        for test in played.flat_map(|played| &played.tests) {
+            progress.tests.remove(&test.name);
+            progress.passes.remove(&test.name);
+        }
         progress.write(folder);
     }
 
@@ -217,6 +252,7 @@ impl Progress {
 
     /// Errors are ignored, because the progress only serves to advise the student.
     fn write(&self, folder: &Path) {
+        self.tracked.write(folder);
         if self.version <= FORMAT_VERSION {
             let _ = JsonFile::create(&file(folder)).and_then(|file| file.write(self));
         }

@@ -109,11 +109,15 @@ impl<'s> Session<'s> {
         Ok(BuildOutput { executables, artifacts, profile })
     }
 
-    /// Removes the files that earlier invocations kept of these tests. Called only after a
-    /// successful build.
-    pub fn remove_kept_runs(&self, built: &BuildOutput) -> Result<(), CommandError> {
+    /// Marks the files that earlier invocations kept of these tests. Those of a test stay until it
+    /// keeps a new run, or until [`Session::remove_outdated_runs`].
+    pub fn mark_runs_as_outdated(&self, built: &BuildOutput) {
+        self.tests.iter().for_each(|it| built.artifacts.mark_as_outdated(&it.test.name));
+    }
+
+    pub fn remove_outdated_runs(&self, built: &BuildOutput) -> Result<(), CommandError> {
         let mut names = self.tests.iter().map(|selected| &selected.test.name);
-        Ok(names.try_for_each(|name| built.artifacts.remove_kept_runs(name))?)
+        Ok(names.try_for_each(|name| built.artifacts.remove_outdated(name))?)
     }
 
     /// Returns what runs these tests. Without seeds, each simulated test draws one.

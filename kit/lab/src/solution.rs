@@ -1,5 +1,9 @@
 //! `lab solution`: prints the answer to a step, or to each step of a part. It changes no file.
 
+mod take;
+
+pub use take::take_crate;
+
 use crate::arguments::Place;
 use crate::exit::CommandError;
 use crate::position::{Position, current_part};
@@ -7,8 +11,9 @@ use crate::report::terminal;
 use crate::steps::check_number;
 use crate::text::wrapped;
 use course::{Answer, Course, MAKE, Part, Piece, Solutions, root};
-use restrictions::{Item, imports, items, with_lines_at_task};
+use restrictions::{Item, Originals, imports, items, with_lines_at_task};
 use std::fs;
+use std::path::Path;
 
 pub fn solution(course: &Course, place: &Place) -> Result<String, CommandError> {
     let solutions = read()?;
@@ -64,10 +69,13 @@ pub fn is_available() -> bool {
 
 fn read() -> Result<Solutions, String> {
     let file = Solutions::FILE;
+    let advice = format!("run {MAKE} upgrade DIR=... in a clone of the kit");
     if is_available() {
         let bytes = fs::read(root().join(file)).unwrap_or_default();
-        let advice = format!("run {MAKE} upgrade DIR=... in a clone of the kit");
         return Solutions::decode(&bytes).ok_or(format!("{file} is damaged: {advice}"));
+    }
+    if Originals::read(root()).hashes.iter().any(|(path, _)| path == Path::new(file)) {
+        return Err(format!("{file} is missing, because Git does not track the answers: {advice}"));
     }
     Err(match root().join("staff").is_dir() {
         true => format!(

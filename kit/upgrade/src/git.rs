@@ -40,6 +40,12 @@ pub fn commit_time(tree: &Path) -> Option<u64> {
     ask(tree, &["log", "-1", "--format=%ct"])?.trim().parse().ok()
 }
 
+/// Whether a commit of all changes would contain this file.
+pub fn would_commit(tree: &Path, file: &str) -> bool {
+    let listed = ["ls-files", "--cached", "--others", "--exclude-standard", "--", file];
+    answer(git(tree).args(listed)).is_some_and(|paths| !paths.is_empty())
+}
+
 /// Returns the files of the commit with which the tree was handed out.
 pub fn first_commit(tree: &Path) -> Option<Tree> {
     let roots = ask(tree, &["log", "--max-parents=0", "--format=%H %ce %s"])?;

@@ -2,8 +2,10 @@
 //! handed out stays where it is.
 
 use crate::files::{LOCK_FILE, Scratch, has_extension, in_student_crate, is_litter};
+use crate::git;
 use crate::old_tree::parse;
 use crate::plan::{Change, Outcome, Plan};
+use course::Solutions;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
@@ -24,6 +26,13 @@ pub fn plan(plan: &mut Plan) -> Result<(), String> {
     }
     for path in old.files.keys().filter(|path| is_litter(path)) {
         plan.set(path, Change { text: None, is_copied: false });
+    }
+    let file = Solutions::FILE;
+    if git::would_commit(&old.root, file) {
+        plan.remarks.push(format!(
+            "A push would publish the answers. To stop that, add the line /{file} to .gitignore,\n\
+             and run `git rm --cached {file}` in your tree. Earlier commits still contain them."
+        ));
     }
     Ok(())
 }

@@ -37,9 +37,10 @@ impl OldTree {
         text.map(|text| String::from_utf8_lossy(text).into_owned()).unwrap_or_default()
     }
 
-    /// Whether `make solution` works in the tree.
+    /// Whether the tree was made with answers. A clone of its repository lacks their file.
     pub fn has_solutions(&self) -> bool {
-        self.files.contains_key(Path::new(Solutions::FILE))
+        let file = Path::new(Solutions::FILE);
+        self.files.contains_key(file) || self.original(file).is_some()
     }
 
     /// Returns the last part that is known to have been filled in.

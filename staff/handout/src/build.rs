@@ -1,36 +1,48 @@
-//! Writes a handout into a hidden directory next to its destination, and renames that directory
-//! when the handout is complete.
+//! Writes a handout into a hidden directory, and moves it to its destination when it is complete.
 
 use super::tree::{Tree, notice_of_unknown};
 use crate::capture;
 use crate::files::{about, root};
 use course::{cargo, student_crates};
-use labos::files::{is_executable, make_executable, move_folder, set_modified};
+use labos::files::{is_executable, make_executable, move_file, move_folder, set_modified};
 use std::fs;
 use std::io;
 use std::path::Path;
 use std::process::{self, Command, Output};
 use std::time::SystemTime;
 
-/// Writes the tree into a hidden directory next to `directory`, lets rustfmt and Cargo finish it,
-/// and renames it to `directory`. Also names the unknown files of the workspace, which no tree has.
+/// Writes the tree into a hidden directory, lets rustfmt and Cargo finish it, and moves it to
+/// `directory`. Also names the unknown files of the workspace, which no tree has.
 pub fn build(directory: &Path, tree: &Tree, git: bool) -> Result<(), String> {
     if let Some(notice) = notice_of_unknown(&root())? {
         eprintln!("{notice}");
     }
     let name = directory.file_name().expect("a directory without a name was refused");
     let hidden = format!(".{}.unfinished-{}", name.to_string_lossy(), process::id());
-    let unfinished = directory.with_file_name(hidden);
+    // An existing directory stays, because it may be a mount point, or a shell may be in it.
+    let is_filled = directory.exists();
+    let unfinished =
+        if is_filled { directory.join(hidden) } else { directory.with_file_name(hidden) };
+    let move_in = if is_filled { move_entries } else { move_folder };
     let built = write(&unfinished, tree)
         .and_then(|()| finish(&unfinished))
         .and_then(|()| set_modified_recursively(&unfinished, SystemTime::now()))
-        .and_then(|()| if git { create_git_repository(&unfinished) } else { Ok(()) })
-        .and_then(|()| move_folder(&unfinished, directory).map_err(about(directory)));
-    if built.is_err() {
-        // An error here is ignored, because the first error is the one to report.
-        let _ = fs::remove_dir_all(&unfinished);
+        .and_then(|()| move_in(&unfinished, directory).map_err(about(directory)));
+    // An error here is ignored, because the first error is the one to report.
+    let _ = fs::remove_dir_all(&unfinished);
+    built?;
+    if git && let Some(notice) = crate::git::start(directory) {
+        eprintln!("NOTICE: {notice}");
     }
-    built
+    Ok(())
+}
+
+fn move_entries(from: &Path, to: &Path) -> io::Result<()> {
+    for entry in fs::read_dir(from)?.collect::<io::Result<Vec<_>>>()? {
+        let move_entry = if entry.path().is_dir() { move_folder } else { move_file };
+        move_entry(&entry.path(), &to.join(entry.file_name()))?;
+    }
+    Ok(())
 }
 
 /// Writes every file of the tree into a directory. Scripts stay executable.
@@ -79,17 +91,6 @@ fn set_modified_recursively(path: &Path, time: SystemTime) -> Result<(), String>
         }
     }
     set_modified(path, time).map_err(about(path))
-}
-
-fn create_git_repository(directory: &Path) -> Result<(), String> {
-    let git = || Command::new("git");
-    // The user's own Git settings (author, signing, hooks) must not affect this commit.
-    let author = ["user.name=raftlab", "user.email=raftlab@localhost"];
-    let settings = author.into_iter().chain(["commit.gpgsign=false", "core.hooksPath=/dev/null"]);
-    let commit = ["commit", "--quiet", "--message", "The labs, as handed out"];
-    run(directory, git(), ["init", "--quiet"])?;
-    run(directory, git(), ["add", "--all", "--force"])?;
-    run(directory, git(), settings.flat_map(|setting| ["-c", setting]).chain(commit))
 }
 
 /// Runs a program in a directory. If it fails, its output is the error.

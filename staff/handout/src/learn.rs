@@ -9,17 +9,11 @@ use labos::files::{canonical, move_folder};
 use serde_json::Value;
 use std::fs;
 use std::path::Path;
-use std::process::Command;
 
 /// A larger build contains mostly the kit's own checks, and is not worth copying.
 const MOST_BYTES_TO_COPY: u64 = 1 << 30;
 
-pub fn learn(course: &Course, mut order: Order) -> Result<String, Problem> {
-    let git = build::output(Command::new("git").arg("--version"));
-    if order.has_git && !git.is_ok_and(|it| it.status.success()) {
-        eprintln!("NOTICE: Git is not installed, so the tree is not a repository");
-        order.has_git = false;
-    }
+pub fn learn(course: &Course, order: Order) -> Result<String, Problem> {
     crate::make(course, &order)?;
     let directory = &order.directory;
     let unfinished = directory.join("target.unfinished");

@@ -7,9 +7,11 @@
 mod stored;
 
 use crate::files::{about, read_text, root};
+use crate::paste::paste_answer;
 use crate::through::Through;
 use crate::{editions, tree};
-use course::{Answer, Course, Edition, Part, Piece, Solutions, edition};
+use course::{Answer, Course, Edition, Part, Piece, Solutions, SolvedCrate, edition};
+use labos::files::with_slashes;
 use restrictions::{Item, imports, items, tasks_in, tokens, with_lines_at_task, without_comments};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -40,7 +42,45 @@ pub fn of(course: &Course) -> Result<Solutions, String> {
             }
         }
     }
-    Ok(Solutions { answers })
+    let crates = solved_crates(course, skeleton, &answers)?;
+    Ok(Solutions { answers, crates })
+}
+
+/// Pastes the answers into each crate, up to the first part of another crate. A crate is left out
+/// if one of these steps has no answer.
+fn solved_crates(
+    course: &Course,
+    mut sources: Sources,
+    answers: &[Answer],
+) -> Result<Vec<SolvedCrate>, String> {
+    let parts: Vec<&Part> = course.parts.iter().filter(|part| !part.is_beyond()).collect();
+    let of_part =
+        |part: &Part| answers.iter().filter(|it| it.part == part.name).collect::<Vec<_>>();
+    let mut crates: Vec<SolvedCrate> = Vec::new();
+    let mut seen = Vec::new();
+    for parts in parts.chunk_by(|one, next| one.student_crate() == next.student_crate()) {
+        let name = parts[0].student_crate();
+        let is_complete = |part: &&Part| of_part(part).len() == part.steps().len().max(1);
+        let is_first = !seen.contains(&name);
+        seen.push(name);
+        if !is_first || !parts.iter().all(is_complete) {
+            continue;
+        }
+        for part in parts {
+            of_part(part).into_iter().try_for_each(|it| paste_answer(&mut sources, part, it))?;
+        }
+        let folder = Path::new(name).join("src");
+        let below = |(path, text): (&PathBuf, &String)| {
+            let path = with_slashes(path.strip_prefix(&folder).ok()?);
+            Some((path.display().to_string(), text.clone()))
+        };
+        crates.push(SolvedCrate {
+            name: name.to_owned(),
+            parts: parts.iter().map(|part| part.name.clone()).collect(),
+            sources: sources.iter().filter_map(below).collect(),
+        });
+    }
+    Ok(crates)
 }
 
 /// Returns the path of a step's file in a folder of answers: `raft/2a-7.rs`.

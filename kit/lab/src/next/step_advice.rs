@@ -8,6 +8,7 @@ use crate::steps::{Verdict, judged_by};
 use crate::tasks::Task;
 use crate::text::{counted, printable, short};
 use course::{Part, StepRow};
+use std::iter;
 
 /// The most lines of a unit test's failure that are shown.
 const FAILURE_LINES: usize = 6;
@@ -136,6 +137,12 @@ pub fn describe_failure(failure: &UnitFailure) -> String {
     for line in failure.output.lines().take(FAILURE_LINES) {
         text += &paragraph(INDENT, &printable(line));
     }
+    for (line, label) in
+        failure.printed.iter().zip(iter::once("print ").chain(iter::repeat(INDENT)))
+    {
+        text += &paragraph(label, &printable(line));
+    }
+    text += &format!("again cargo test -p {} {name}\n", failure.package);
     let note = "The cause may also be in an earlier step. Change the test only if you have changed \
         the given design.";
     text + &paragraph("note  ", note)

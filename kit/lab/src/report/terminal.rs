@@ -6,6 +6,7 @@ use std::env;
 use std::io::{IsTerminal, Read, stdin, stdout};
 use std::sync::mpsc::{Receiver, channel};
 use std::thread;
+use std::time::Duration;
 
 /// The width if the output is not a terminal.
 const DEFAULT_WIDTH: usize = 100;
@@ -27,22 +28,31 @@ pub fn screen() -> Screen {
 /// Reads keys as they are pressed, without showing them, until this value is dropped.
 #[derive(Debug)]
 pub struct KeyReader {
-    _terminal: ChangedMode,
+    terminal: ChangedMode,
     pressed: Receiver<u8>,
 }
 
 impl KeyReader {
     /// Returns `None` if standard input or standard output is not a terminal.
     pub fn begin() -> Option<KeyReader> {
-        let _terminal = stdout().is_terminal().then(read_single_keys)??;
+        let terminal = stdout().is_terminal().then(read_single_keys)??;
         enable_escape_codes();
         let (sender, pressed) = channel();
         // This thread waits for the next key until the process ends.
         thread::spawn(move || {
-            let keys = stdin().lock().bytes().map_while(Result::ok);
-            keys.map_while(|key| sender.send(key).ok()).for_each(drop);
+            loop {
+                let keys = stdin().lock().bytes().map_while(Result::ok);
+                keys.map_while(|key| sender.send(key).ok()).for_each(drop);
+                // Ctrl-Z on Windows looks like the end of the input.
+                thread::sleep(Duration::from_millis(100));
+            }
         });
-        Some(KeyReader { _terminal, pressed })
+        Some(KeyReader { terminal, pressed })
+    }
+
+    /// Takes the terminal back from a shell, as after Ctrl-Z and `fg`. Returns whether it had to.
+    pub fn resume(&self) -> bool {
+        self.terminal.renew()
     }
 
     /// Returns the next key if one was pressed. Does not wait for it.

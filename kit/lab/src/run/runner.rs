@@ -183,6 +183,9 @@ impl Runner<'_> {
             return Ok(None);
         }
         files.add(output, &run.report)?;
+        if run.verdict != RunVerdict::Stopped {
+            self.artifacts.remove_outdated(id.test)?;
+        }
         match run.verdict {
             RunVerdict::Pass => self.artifacts.keep(files, id).map(Some),
             // A run that was stopped because of a failure must not replace it as the latest

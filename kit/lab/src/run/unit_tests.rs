@@ -20,14 +20,21 @@ const MEMORY_MIB: u64 = 4096;
 
 const FILE_MIB: u64 = 64;
 
-#[derive(Debug, Clone, PartialEq, Eq)]
+const PRINTED_LINES: usize = 5;
+const PRINTED_CHARACTERS: usize = 200;
+
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct UnitFailure {
+    pub package: String,
     pub test: String,
     /// What the test printed about its failure.
     pub output: String,
+    /// The last lines that the learner's code printed before that.
+    pub printed: Vec<String>,
 }
 
 pub struct UnitTests<'i> {
+    package: String,
     program: Executable,
     /// The program is deleted when this is dropped.
     _artifacts: Artifacts,
@@ -40,7 +47,13 @@ impl<'i> UnitTests<'i> {
         let cargo = Cargo::new(interrupt);
         let artifacts = cargo.open_artifacts()?;
         let program = cargo.build_unit_tests(package, &artifacts)?;
-        let mut tests = UnitTests { program, _artifacts: artifacts, names: Vec::new(), interrupt };
+        let mut tests = UnitTests {
+            package: package.to_owned(),
+            program,
+            _artifacts: artifacts,
+            names: Vec::new(),
+            interrupt,
+        };
         let (has_listed, list) = tests.run_program(&["--list"]);
         if !has_listed && interrupt.signal().is_none() {
             let problem = format!("cannot list the unit tests of {package}: {}", list.trim_end());
@@ -55,7 +68,12 @@ impl<'i> UnitTests<'i> {
     pub fn run(&self, prefix: &str) -> Vec<Option<UnitFailure>> {
         let run = |test: &String| {
             let (has_passed, output) = self.run_program(&["--exact", test, "--nocapture"]);
-            (!has_passed).then(|| UnitFailure { test: test.clone(), output: failure_in(&output) })
+            (!has_passed).then(|| UnitFailure {
+                package: self.package.clone(),
+                test: test.clone(),
+                output: failure_in(&output),
+                printed: printed_in(&output, test),
+            })
         };
         self.names.iter().filter(|name| name.starts_with(prefix)).map(run).collect()
     }
@@ -81,6 +99,28 @@ fn failure_in(output: &str) -> String {
         !["note: ", "failures:", "test ", "FAILED"].iter().any(|it| line.starts_with(it))
     };
     panic.lines().take_while(is_message).collect::<Vec<_>>().join("\n").trim_end().to_owned()
+}
+
+/// Returns the last lines between the test runner's heading and the last panic.
+fn printed_in(output: &str, test: &str) -> Vec<String> {
+    let before = output.rsplit_once("panicked at ").map_or(output, |(before, _)| before);
+    // The last line is the start of the panic's own, or is cut off.
+    let (before, _) = before.rsplit_once('\n').unwrap_or_default();
+    // On one core, the test runner names the test before it runs.
+    let before = before.replace(&format!("test {test} ... "), "");
+    let is_printed = |line: &&str| !line.trim().is_empty() && *line != "running 1 test";
+    let lines: Vec<&str> = before.lines().filter(is_printed).collect();
+    let last = &lines[lines.len().saturating_sub(PRINTED_LINES)..];
+    last.iter().map(|line| line.chars().take(PRINTED_CHARACTERS).collect()).collect()
+}
+
+#[test]
+fn the_last_printed_lines_are_kept() {
+    let panic = "\nthread 'a' panicked at a.rs:1:2:\nwrong\ntest a ... FAILED\n";
+    let printed = |lines: &str| printed_in(&format!("\nrunning 1 test\n{lines}{panic}"), "a");
+    assert!(printed("").is_empty() && printed("test a ... ").is_empty());
+    assert_eq!(printed("test a ... mine\n"), ["mine"]);
+    assert_eq!(printed("1\n2\n3\n4\n5\n6\n"), ["2", "3", "4", "5", "6"]);
 }
 
 #[test]

@@ -100,6 +100,10 @@ impl<'l> RunLoop<'l> {
         let runs = u32::try_from(numbers.end - numbers.start).unwrap_or(u32::MAX);
         let (profile, workers) = (self.built.profile, self.session.jobs(mode));
         let mut chunks = chunk_sizes(&self.session.tests, mode, profile, runs, workers);
+        if mode == Mode::Sim && runs == 1 && self.session.arguments.first {
+            // The simplest test that fails is found soonest, and is the easiest to understand.
+            chunks.reverse();
+        }
         if results.is_hunt() {
             let size = chunks.iter().map(|(_, size)| *size).fold(MAX_HUNT_CHUNK, u32::min);
             chunks = (0..chunks.len()).map(|test| (test, size)).collect();

@@ -36,7 +36,7 @@ fn a_task_belongs_to_the_first_step_with_its_most_specific_name() {
 #[test]
 fn the_steps_are_judged_up_to_the_first_that_needs_work() {
     let (steps, _) = steps_with(&[task(&["Raft::wake"], "wake them")]);
-    let failure = |output: &str| UnitFailure { test: "it".into(), output: output.into() };
+    let failure = |output: &str| UnitFailure { output: output.into(), ..UnitFailure::default() };
     let verdicts = |first: &str| {
         judge(&steps, None, |step| match step.row.number {
             1 => vec![None, Some(failure(first))],

@@ -48,7 +48,7 @@ pub fn round(course: &Course, common: &TestArguments) -> Result<Exit, CommandErr
     print(&next(course, &position));
     Ok(match position.need {
         Need::Finish => {
-            print("\nPress f to finish the part. That may take a few minutes.\n");
+            print("\nPress f to finish the part, which may take minutes, or g to go to another.\n");
             Exit::Passed
         }
         Need::Fix(_) => Exit::Failed,

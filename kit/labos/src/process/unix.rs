@@ -46,6 +46,16 @@ impl Foreground {
     }
 }
 
+/// Lets a command and its children use only the CPU time that others leave.
+pub fn lower_priority(command: &mut Command) {
+    let lower = || {
+        let _ = rustix::process::nice(19);
+        Ok(())
+    };
+    // SAFETY: between fork and exec, the closure only makes system calls.
+    unsafe { command.pre_exec(lower) };
+}
+
 /// Goes on as another program. Returns only if that cannot be started.
 pub fn replace_with(command: &mut Command) -> io::Error {
     command.exec()

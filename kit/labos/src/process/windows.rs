@@ -48,6 +48,9 @@ impl Foreground {
     }
 }
 
+/// Does nothing, because a supervisor sets the flags with which its child starts.
+pub fn lower_priority(_: &mut Command) {}
+
 /// This process stays, leaves Ctrl-C to the other program, and ends with its exit code.
 pub fn replace_with(command: &mut Command) -> io::Error {
     let ended = signal::watch(&[signal::SIGINT], drop)

@@ -40,6 +40,7 @@ pub fn read_single_keys() -> Option<ChangedMode> {
 pub struct ChangedMode {
     terminal: BorrowedFd<'static>,
     before: Termios,
+    removed: LocalModes,
 }
 
 impl ChangedMode {
@@ -49,7 +50,16 @@ impl ChangedMode {
         let mut settings = before.clone();
         settings.local_modes.remove(modes);
         apply_settings(terminal, &settings);
-        Some(ChangedMode { terminal, before })
+        Some(ChangedMode { terminal, before, removed: modes })
+    }
+
+    /// Changes the mode again if a shell has reset it, as after Ctrl-Z and `fg`. Returns whether it
+    /// did.
+    pub fn renew(&self) -> bool {
+        let Ok(mut settings) = tcgetattr(self.terminal) else { return false };
+        let is_reset = settings.local_modes.intersects(self.removed);
+        settings.local_modes.remove(self.removed);
+        is_reset && apply_settings(self.terminal, &settings)
     }
 }
 
@@ -59,10 +69,9 @@ impl Drop for ChangedMode {
     }
 }
 
-fn apply_settings(terminal: BorrowedFd, settings: &Termios) {
+/// Returns whether it succeeded.
+fn apply_settings(terminal: BorrowedFd, settings: &Termios) -> bool {
     // The system would suspend a background process that tries this.
-    if tcgetpgrp(terminal).is_ok_and(|foreground| foreground == getpgrp()) {
-        // If this fails, the output only looks worse.
-        let _ = tcsetattr(terminal, OptionalActions::Now, settings);
-    }
+    tcgetpgrp(terminal).is_ok_and(|foreground| foreground == getpgrp())
+        && tcsetattr(terminal, OptionalActions::Now, settings).is_ok()
 }

@@ -51,6 +51,13 @@ pub struct ChangedMode {
     before: u32,
 }
 
+impl ChangedMode {
+    /// No shell takes the console from a running program.
+    pub fn renew(&self) -> bool {
+        false
+    }
+}
+
 impl Drop for ChangedMode {
     fn drop(&mut self) {
         let _ = change_mode(stdin(), |_| self.before);

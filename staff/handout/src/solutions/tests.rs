@@ -3,7 +3,6 @@
 
 use super::*;
 use crate::files::files_below;
-use crate::paste::paste_answer;
 use course::StepRow;
 use restrictions::Task;
 use std::collections::BTreeSet;
@@ -94,4 +93,13 @@ fn each_file_is_the_answer_to_a_step() {
         }
     }
     assert!(files.is_empty(), "{files:?}");
+}
+
+#[test]
+fn a_solved_crate_has_only_the_tasks_of_a_part_that_returns_to_it() {
+    let crates = of(&Course::load()).expect("the answers are readable").crates;
+    assert!(crates.iter().map(|solved| &solved.name).eq(course::student_crates()));
+    let sources = crates.into_iter().flat_map(|solved| solved.sources);
+    let open = open_tasks(&sources.map(|(path, text)| (path.into(), text)).collect());
+    assert_eq!(BTreeSet::from_iter(open.iter().map(|task| task.part.as_str())), ["5A"].into());
 }

@@ -10,8 +10,12 @@ use tempfile::TempDir;
 pub struct Bench(TempDir);
 
 impl Bench {
+    pub fn empty() -> Bench {
+        Bench(tempfile::tempdir().expect("writable"))
+    }
+
     pub fn with_tree(target: &str, settings: &[(&str, &str)]) -> Bench {
-        let bench = Bench(tempfile::tempdir().expect("writable"));
+        let bench = Bench::empty();
         bench.make(target, settings).expect("the tree can be made");
         bench
     }

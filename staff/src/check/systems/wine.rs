@@ -146,6 +146,8 @@ pub fn follow_learner(check: &CheckRun) -> Result<(), Problem> {
     watch.press("f")?;
     watch.wait_for("[1/")?;
     watch.press(CTRL_C)?;
+    watch.wait_for("quit")?;
+    watch.press(CTRL_C)?;
     watch.wait_for_end()?;
     check_no_process_is_left()?;
     expect(

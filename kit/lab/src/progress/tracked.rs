@@ -1,0 +1,157 @@
+//! The part of the progress that travels with Git: the finished parts, and the chosen one.
+
+use course::{Part, root};
+use labos::files::move_file;
+use std::collections::BTreeSet;
+use std::fs;
+use std::io::{self, ErrorKind};
+use std::path::{Path, PathBuf};
+use std::sync::Once;
+
+pub const FILE: &str = "progress.txt";
+
+const FORMAT: &str = "raftlab progress 1";
+const COMMENT: &str = "# The watch writes this file. Commit it. It never affects a grade.";
+
+#[derive(Debug, Clone, Default, PartialEq)]
+pub struct Tracked {
+    done: BTreeSet<String>,
+    /// The parts whose answers the learner has taken.
+    given: BTreeSet<String>,
+    /// The part that the learner has chosen last.
+    pub at: Option<String>,
+}
+
+/// A clone of the kit must stay clean, so it keeps the file in `target/lab`.
+fn file(folder: &Path) -> PathBuf {
+    if is_in_tree() { root().join(FILE) } else { folder.join(FILE) }
+}
+
+pub fn is_in_tree() -> bool {
+    !root().join("staff").is_dir()
+}
+
+impl Tracked {
+    /// Returns `None` if there is no file.
+    pub fn read(folder: &Path) -> Option<Tracked> {
+        let bytes = fs::read(file(folder)).ok()?;
+        Some(Tracked::parse(&String::from_utf8_lossy(&bytes)))
+    }
+
+    /// Other lines are skipped. So a file with a merge conflict has the parts of both sides.
+    fn parse(text: &str) -> Tracked {
+        let mut tracked = Tracked::default();
+        for line in text.lines() {
+            match line.split_whitespace().collect::<Vec<_>>()[..] {
+                ["done", part] => _ = tracked.done.insert(part.to_owned()),
+                ["given", part] => _ = tracked.given.insert(part.to_owned()),
+                ["at", part] => tracked.at = Some(part.to_owned()),
+                _ => {}
+            }
+        }
+        tracked
+    }
+
+    fn to_text(&self) -> String {
+        let mut text = format!("{FORMAT}\n{COMMENT}\n");
+        text.extend(self.done.iter().map(|part| format!("done {part}\n")));
+        text.extend(self.given.iter().map(|part| format!("given {part}\n")));
+        text.extend(self.at.iter().map(|part| format!("at {part}\n")));
+        text
+    }
+
+    /// Writes the file only if its meaning changes.
+    pub fn write(&self, folder: &Path) {
+        let file = file(folder);
+        if Tracked::read(folder).unwrap_or_default() != *self
+            && let Err(error) = self.replace(&file)
+        {
+            static NOTICE: Once = Once::new();
+            NOTICE.call_once(|| eprintln!("NOTICE: cannot update {}: {error}", file.display()));
+        }
+    }
+
+    fn replace(&self, file: &Path) -> io::Result<()> {
+        let before = match fs::read(file) {
+            Err(error) if error.kind() == ErrorKind::NotFound => Vec::new(),
+            before => before?,
+        };
+        let before = String::from_utf8_lossy(&before);
+        let is_ours = before.lines().any(|line| line.trim_end().ends_with(FORMAT));
+        if !is_ours && !before.trim().is_empty() {
+            return Err(io::Error::other("it is your own file, or that of a newer kit"));
+        }
+        let unfinished = file.with_file_name(format!(".{FILE}.{}", std::process::id()));
+        fs::create_dir_all(file.parent().expect("a file is in a folder"))?;
+        let written =
+            fs::write(&unfinished, self.to_text()).and_then(|()| move_file(&unfinished, file));
+        written.inspect_err(|_| _ = fs::remove_file(&unfinished))
+    }
+
+    pub fn is_done(&self, part: &Part) -> bool {
+        self.done.contains(&part.name)
+    }
+
+    pub fn is_given(&self, part: &Part) -> bool {
+        self.given.contains(&part.name)
+    }
+
+    pub fn set_done(&mut self, part: &str, is_done: bool) {
+        if is_done {
+            self.done.insert(part.to_owned());
+            self.given.remove(part);
+        } else {
+            self.done.remove(part);
+        }
+    }
+
+    pub fn set_given(&mut self, part: &str) {
+        self.done.remove(part);
+        self.given.insert(part.to_owned());
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use proptest::prelude::*;
+    use proptest::test_runner::RngSeed;
+
+    fn any_progress() -> impl Strategy<Value = Tracked> {
+        let parts = || prop::collection::btree_set("[2-6][A-DR]", 0..5);
+        let fields = (parts(), parts(), prop::option::of("[2-6][A-DR]"));
+        fields.prop_map(|(done, given, at)| Tracked { done, given, at })
+    }
+
+    proptest! {
+        #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(0), ..Default::default() })]
+        #[test]
+        fn a_merge_conflict_loses_no_finished_part(
+            ours in any_progress(),
+            theirs in any_progress(),
+            end in "\r?\n",
+        ) {
+            prop_assert_eq!(&Tracked::parse(&ours.to_text()), &ours);
+            let text =
+                format!("<<<<<<< HEAD\n{}=======\n{}>>>>>>> main\n", ours.to_text(), theirs.to_text());
+            let merged = Tracked::parse(&text.replace('\n', &end));
+            prop_assert_eq!(merged.done, &ours.done | &theirs.done);
+            prop_assert_eq!(merged.at, theirs.at.or(ours.at));
+        }
+    }
+
+    #[test]
+    fn only_a_file_of_this_format_is_replaced_and_only_after_a_change() {
+        let folder = tempfile::tempdir().unwrap();
+        let path = file(folder.path());
+        let tracked = Tracked { at: Some("3A".into()), ..Tracked::default() };
+        for text in ["My own notes.\n", "raftlab progress 2\n", "raftlab progress 1\r\nat 3A\r\n"] {
+            fs::write(&path, text).unwrap();
+            tracked.write(folder.path());
+            assert_eq!(fs::read_to_string(&path).unwrap(), text);
+        }
+        fs::write(&path, "\u{feff}raftlab progress 1\r\nat 2A\r\n").unwrap();
+        tracked.write(folder.path());
+        assert_eq!(Tracked::read(folder.path()), Some(tracked));
+    }
+}

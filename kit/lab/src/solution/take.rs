@@ -1,0 +1,75 @@
+//! Replaces the sources of a crate with the answers, for a learner who skips it.
+
+use crate::exit::CommandError;
+use crate::kept_runs;
+use crate::progress::Progress;
+use crate::select::{part_named, played_for};
+use crate::text::short;
+use course::{Course, MAKE, SolvedCrate, cargo, root};
+use labos::files::move_folder;
+use std::path::{Path, PathBuf};
+use std::process::Stdio;
+use std::{fs, io};
+
+const OWN_CODE: &str = "own-code";
+
+/// Returns a report.
+pub fn take_crate(course: &Course, name: &str) -> Result<String, CommandError> {
+    let solutions = super::read()?;
+    let missing =
+        format!("this tree lacks the whole answer: run {MAKE} upgrade DIR=... in a clone");
+    let solved = solutions.crates.iter().find(|solved| solved.name == name).ok_or(missing)?;
+    let own = replace_sources(root(), solved)
+        .map_err(|error| format!("cannot replace {name}/src, so it is unchanged: {error}"))?;
+    // Without rustfmt, some lines only look worse.
+    let mut format = cargo();
+    format.args(["fmt", "--package", name]).current_dir(root());
+    let _ = format.stdout(Stdio::null()).stderr(Stdio::null()).status();
+    let folder = kept_runs::folder()?;
+    for part in &solved.parts {
+        let part = part_named(course, part)?;
+        Progress::set_given(&folder, part, played_for(course, part));
+    }
+    Ok(format!(
+        "{name} now has the answers to {}. Your own files are in {}.\n\
+         To go on with them later, move them back to {name}/src.\n",
+        solved.parts.join(", "),
+        short(&own).display()
+    ))
+}
+
+/// Returns the folder to which the learner's sources were moved.
+fn replace_sources(tree: &Path, solved: &SolvedCrate) -> io::Result<PathBuf> {
+    let sources = tree.join(&solved.name).join("src");
+    let unfinished = sources.with_file_name(".answers");
+    let _ = fs::remove_dir_all(&unfinished);
+    for (path, text) in &solved.sources {
+        let file = unfinished.join(path);
+        fs::create_dir_all(file.parent().expect("a file is in a folder"))?;
+        fs::write(file, text)?;
+    }
+    let mut places = (1..).map(|it| tree.join(OWN_CODE).join(format!("{}-{it}", solved.name)));
+    let own = places.find(|place| !place.exists()).expect("the numbers are endless");
+    fs::create_dir_all(tree.join(OWN_CODE))?;
+    move_folder(&sources, &own)?;
+    move_folder(&unfinished, &sources).inspect_err(|_| _ = move_folder(&own, &sources))?;
+    Ok(own)
+}
+
+#[test]
+fn each_version_of_the_learners_files_is_kept() {
+    let tree = tempfile::tempdir().unwrap();
+    let at = |path: &str| tree.path().join(path);
+    let sources = [(String::from("steps/a.rs"), String::from("answer"))].into();
+    let solved = SolvedCrate { name: "rsm".into(), parts: Vec::new(), sources };
+    fs::create_dir_all(at("rsm/src")).unwrap();
+    for text in ["first", "second"] {
+        fs::write(at("rsm/src/mine.rs"), text).unwrap();
+        replace_sources(tree.path(), &solved).unwrap();
+    }
+    let read = |path| fs::read_to_string(at(path)).ok();
+    assert_eq!(read("own-code/rsm-1/mine.rs").as_deref(), Some("first"));
+    assert_eq!(read("own-code/rsm-2/mine.rs").as_deref(), Some("second"));
+    assert_eq!(read("rsm/src/steps/a.rs").as_deref(), Some("answer"));
+    assert_eq!(read("rsm/src/mine.rs"), None);
+}

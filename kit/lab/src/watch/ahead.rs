@@ -1,0 +1,101 @@
+//! Compiles a part's graded tests while the learner thinks: first unoptimized, then optimized.
+//!
+//! The two builds have separate locks. So the optimized one goes on during a round, at low
+//! priority, and even a crate that takes longer than the time between two saves gets done.
+
+use crate::run::cargo::{Cargo, was_built};
+use crate::run::interrupt::Interrupt;
+use crate::run::profile::Profile;
+use crate::select::played_for;
+use course::{Course, Part, Supervisor, cargo, root};
+use labos::files::canonical;
+use labos::process::lower_priority;
+use std::num::NonZeroU32;
+use std::path::PathBuf;
+use std::process::{Command, Stdio};
+use std::sync::Arc;
+use std::thread::{self, JoinHandle};
+
+pub struct BuildAhead {
+    /// `None` if other trees may share the target directory. A build would replace their programs.
+    target: Option<PathBuf>,
+    jobs: Option<NonZeroU32>,
+    /// The builds that have ended by themselves, by their parts. One that has failed has still
+    /// compiled the kit, which takes most of the time.
+    ended: Vec<(String, Profile)>,
+    running: Option<Running>,
+}
+
+struct Running {
+    build: (String, Profile),
+    supervisor: Arc<Supervisor>,
+    thread: JoinHandle<()>,
+}
+
+impl BuildAhead {
+    pub fn new(jobs: Option<NonZeroU32>) -> BuildAhead {
+        let target = Cargo::new(&Interrupt::default()).target_directory().ok();
+        let target = target.filter(|it| canonical(it).is_ok_and(|it| it.starts_with(root())));
+        BuildAhead { target, jobs, ended: Vec::new(), running: None }
+    }
+
+    /// Whether a first build of the part's tests is still ahead, which takes minutes.
+    pub fn has_much_to_do(&self, part: &Part) -> bool {
+        let is_first = |target: &PathBuf| !was_built(&part.package, Profile::Optimized, target);
+        self.target.as_ref().is_some_and(is_first) && self.next_build(part).is_some()
+    }
+
+    fn next_build(&self, part: &Part) -> Option<(String, Profile)> {
+        let builds = [Profile::Unoptimized, Profile::Optimized].map(|it| (part.name.clone(), it));
+        builds.into_iter().find(|build| !self.ended.contains(build))
+    }
+
+    /// Starts the next build, unless one is running.
+    pub fn go_on(&mut self, course: &Course, part: &Part) {
+        if let Some(running) = self.running.take_if(|running| running.thread.is_finished()) {
+            self.ended.push(running.build);
+        }
+        let is_free = self.running.is_none() && self.target.is_some();
+        let Some(build) = self.next_build(part).filter(|_| is_free) else { return };
+        let mut command = self.command(course, part, build.1);
+        // With its watchdog, the build ends even if the watch is killed.
+        let supervisor = Arc::new(Supervisor::with_watchdog());
+        let of_thread = Arc::clone(&supervisor);
+        let thread = thread::spawn(move || drop(of_thread.output(&mut command)));
+        self.running = Some(Running { build, supervisor, thread });
+    }
+
+    fn command(&self, course: &Course, part: &Part, profile: Profile) -> Command {
+        let mut command = cargo();
+        command.args(["build", "--keep-going", "--package", &part.package]);
+        command.args(profile.cargo_options());
+        for played in played_for(course, part).filter(|played| played.package == part.package) {
+            command.args(["--test", &played.binary]);
+        }
+        command.args(self.jobs.map(|jobs| format!("--jobs={jobs}")));
+        command.current_dir(root()).stdout(Stdio::null()).stderr(Stdio::null());
+        lower_priority(&mut command);
+        command
+    }
+
+    /// Stops the build that would make a round wait for Cargo's lock.
+    pub fn stop_unoptimized(&mut self) {
+        if self.running.as_ref().is_some_and(|running| running.build.1 == Profile::Unoptimized) {
+            self.stop();
+        }
+    }
+
+    /// Cargo keeps the crates that are finished.
+    pub fn stop(&mut self) {
+        if let Some(running) = self.running.take_if(|running| !running.thread.is_finished()) {
+            running.supervisor.kill();
+            let _ = running.thread.join();
+        }
+    }
+}
+
+impl Drop for BuildAhead {
+    fn drop(&mut self) {
+        self.stop();
+    }
+}
