@@ -70,14 +70,17 @@ fn solved_crates(
             of_part(part).into_iter().try_for_each(|it| paste_answer(&mut sources, part, it))?;
         }
         let folder = Path::new(name).join("src");
-        let below = |(path, text): (&PathBuf, &String)| {
-            let path = with_slashes(path.strip_prefix(&folder).ok()?);
-            Some((path.display().to_string(), text.clone()))
-        };
+        let mut solved = BTreeMap::new();
+        for (path, text) in &sources {
+            if let Ok(below) = path.strip_prefix(&folder) {
+                let text = tree::adapt_for_handout(path, text)?;
+                solved.insert(with_slashes(below).display().to_string(), text);
+            }
+        }
         crates.push(SolvedCrate {
             name: name.to_owned(),
             parts: parts.iter().map(|part| part.name.clone()).collect(),
-            sources: sources.iter().filter_map(below).collect(),
+            sources: solved,
         });
     }
     Ok(crates)

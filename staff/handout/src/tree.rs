@@ -244,7 +244,7 @@ pub fn is_in_module(source: &Path, module: &Path) -> bool {
 }
 
 /// Removes the lines that name left-out files: members of the workspace, and makefiles.
-fn adapt_for_handout(path: &Path, text: &str) -> Result<String, String> {
+pub fn adapt_for_handout(path: &Path, text: &str) -> Result<String, String> {
     match path.to_str() {
         Some("Cargo.toml") => {
             let foreign = editions::foreign_folders()?;

@@ -81,7 +81,7 @@ fn the_tree_the_table_and_the_progress_of_2026_6_are_read() {
     fs::rename(bench.stored("e1ff83c/edition-2026"), results.join("lab")).unwrap();
     for (tree, edition, words, expected) in [
         (&*tree, "2023", "solution 2C --step=1", "fn persist"),
-        (&tree, "2023", "next", "done  2A, 2B"),
+        (&tree, "2023", "next", "done  2A (given), 2B (given)"),
         (&tree, "raft-only", "list", "1D  log compaction"),
         (root(), "2026", "hint --part=3A", "re_election_3a"),
     ] {

@@ -99,6 +99,9 @@ fn each_file_is_the_answer_to_a_step() {
 fn a_solved_crate_has_only_the_tasks_of_a_part_that_returns_to_it() {
     let crates = of(&Course::load()).expect("the answers are readable").crates;
     assert!(crates.iter().map(|solved| &solved.name).eq(course::student_crates()));
+    assert!(
+        crates.iter().all(|solved| solved.sources["lib.rs"].contains("#![allow(\n    unused,"))
+    );
     let sources = crates.into_iter().flat_map(|solved| solved.sources);
     let open = open_tasks(&sources.map(|(path, text)| (path.into(), text)).collect());
     assert_eq!(BTreeSet::from_iter(open.iter().map(|task| task.part.as_str())), ["5A"].into());

@@ -235,6 +235,7 @@ impl Runner<'_> {
             again.files.remove_outcome()?;
         }
         let id = RunId::simulated(&selected.test.name, result.seed);
+        self.artifacts.remove_outdated(id.test)?;
         result.files = Some(self.artifacts.replace(again.files, &id)?);
         Ok(())
     }
