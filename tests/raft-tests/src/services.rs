@@ -48,11 +48,18 @@ pub(crate) struct Services {
     pub(crate) commands: Mutex<Commands<Value>>,
 }
 
+fn in_words(Slow { one_in, longest }: Slow) -> String {
+    match one_in {
+        0 => String::from("fast"),
+        _ => format!("slow one time in {one_in}, by up to {} ms", longest.as_millis()),
+    }
+}
+
 impl Services {
     /// Creates services that are all equally slow, with snapshots at the course's indexes.
     pub(crate) fn new(servers: usize, kind: Service) -> Services {
         let slowness = Slowness::of_world();
-        step!("slow: {slowness:?}");
+        step!("services are {}; disks are {}", in_words(slowness.service), in_words(slowness.disk));
         let snapshots = Snapshots { interval: SNAPSHOT_INTERVAL, offset: 0 };
         let plans =
             Mutex::internal(vec![ServicePlan { slow: slowness.service, snapshots }; servers]);
