@@ -40,6 +40,7 @@ const SCENARIO: &str = "LAB_SCENARIO";
 const RULES: &str = "RULES";
 const EVENTS: &str = "EVENTS";
 const VIEWS: &str = "LAB_VIEWS";
+const PLAYS_ON: &str = "LAB_PLAYS_ON";
 
 /// The request to a test's process. Missing settings have their defaults.
 #[derive(Debug, Clone, PartialEq, Default)]
@@ -81,6 +82,9 @@ pub struct TestRequest {
     pub only_last: bool,
     /// `LAB_UNTIL_FAILURE`: whether the process ends after the first seed that does not pass.
     pub until_failure: bool,
+    /// `LAB_PLAYS_ON`: whether a broken rule on messages is only recorded, so that a film can show
+    /// its harm. The result of such a run is never a verdict.
+    pub plays_on: bool,
     /// `LAB_EVERY_SEED`, set by users: whether a test gets its remaining seeds even after one of
     /// them was [over its budget](crate::Run::is_over_budget).
     pub every_seed: bool,
@@ -220,6 +224,7 @@ impl TestRequest {
             (SEEDS, text(seeds)),
             (ONLY_LAST, flag(self.only_last)),
             (UNTIL_FAILURE, flag(self.until_failure)),
+            (PLAYS_ON, flag(self.plays_on)),
             (EVERY_SEED, flag(self.every_seed)),
             (RULES, self.rules_required.then(|| OsString::from(RULES_REQUIRED))),
             (EVENTS, flag(self.events)),

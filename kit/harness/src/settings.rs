@@ -61,6 +61,11 @@ pub fn scenario_file() -> Option<&'static Path> {
     current()?.request.scenario.as_deref()
 }
 
+/// Whether the run is a film, which goes on past a broken rule.
+pub(crate) fn plays_on() -> bool {
+    current().is_some_and(|current| current.request.plays_on)
+}
+
 /// The simulation setting that keeps the hunt from starting a group of one server.
 pub(crate) const ALONE: &str = "ALONE";
 

@@ -1,10 +1,12 @@
 //! Puts the findings of a failed run into words, and reads the evidence of a kept run.
 
 use crate::run::artifacts::OUTCOME_FILE;
+use crate::text::padded;
 use course::{Run, SeedLog, root};
 use explain::catalogue::Catalogue;
 use explain::{Detail, Evidence, Finding, Kind, Language};
 use std::path::{Path, PathBuf};
+use textwrap::core::display_width;
 use trace::file::{self, AnnotatedTrace};
 
 mod skim;
@@ -87,29 +89,34 @@ pub fn seen(finding: &Finding, language: Language) -> String {
 }
 
 /// Returns what was seen, then the mistakes that fit, as a report lists them.
-pub fn with_mistakes(finding: &Finding) -> String {
-    let seen = seen(finding, Language::English);
+pub fn with_mistakes(finding: &Finding, language: Language) -> String {
+    let seen = seen(finding, language);
     let mistakes = finding.mistakes.iter().filter_map(|id| Catalogue::get().mistake(id));
     let mistakes: Vec<_> = mistakes.collect();
-    let texts = mistakes.iter().map(|mistake| mistake.text(Language::English));
-    match (finding.kind, mistakes.as_slice()) {
-        (_, []) => seen,
-        (Kind::Hunch, _) => {
-            format!("{seen}. Check whether {}", texts.collect::<Vec<_>>().join("; or "))
+    let texts = mistakes.iter().map(|mistake| mistake.text(language));
+    let (introduction, causes) = match (finding.kind, mistakes.as_slice()) {
+        (_, []) => return seen,
+        (Kind::Hunch, _) => (
+            language.choose(". Check whether ", "。请检查是否"),
+            texts.collect::<Vec<_>>().join(language.choose("; or ", "；或者")),
+        ),
+        (_, [only]) => {
+            (language.choose(". Likely cause: ", "。很可能的原因："), only.with_section(language))
         }
-        (_, [only]) => format!("{seen}. Likely cause: {}", only.with_section(Language::English)),
         _ => {
             let each = texts.zip('a'..).map(|(text, letter)| format!("({letter}) {text}"));
-            format!("{seen}. Possible causes: {}", each.collect::<Vec<_>>().join("; "))
+            let all = each.collect::<Vec<_>>().join(language.choose("; ", "；"));
+            (language.choose(". Possible causes: ", "。可能的原因："), all)
         }
-    }
+    };
+    format!("{seen}{introduction}{causes}")
 }
 
 /// Returns each label of a finding's details, with its rows. The places of a label's rows are in
 /// one column, if that fits into `width`.
 pub fn details(finding: &Finding, language: Language, width: usize) -> Vec<(String, Vec<String>)> {
     let rows = |details: &[Detail]| {
-        let length = |detail: &Detail| detail.text.text(language).chars().count();
+        let length = |detail: &Detail| display_width(&detail.text.text(language));
         let placed = details.iter().filter(|detail| detail.place.is_some());
         let column = placed.map(length).max().unwrap_or(0);
         details.iter().map(|detail| row(detail, language, column, width)).collect()
@@ -121,7 +128,15 @@ pub fn details(finding: &Finding, language: Language, width: usize) -> Vec<(Stri
 fn row(detail: &Detail, language: Language, column: usize, width: usize) -> String {
     let text = detail.text.text(language);
     let Some(place) = &detail.place else { return text };
-    let aligned = format!("{text:column$}  {place}");
-    let row = if aligned.chars().count() <= width { aligned } else { format!("{text}  {place}") };
+    let aligned = format!("{}  {place}", padded(&text, column));
+    let row = if display_width(&aligned) <= width { aligned } else { format!("{text}  {place}") };
     row.trim_start().to_owned()
+}
+
+#[test]
+fn the_causes_of_a_finding_are_translated() {
+    let seen = explain::sentence!("lacks-entry", index = 7_u64);
+    let finding = Finding::new(Kind::Clue, "slow", seen).with_mistakes(["majority-too-small"]);
+    assert!(with_mistakes(&finding, Language::English).contains(". Likely cause: "));
+    assert!(with_mistakes(&finding, Language::Chinese).contains("。很可能的原因："));
 }

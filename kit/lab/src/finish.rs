@@ -106,7 +106,7 @@ fn stop_at_unfinished_step(
 ) -> Result<Option<Exit>, CommandError> {
     let position = Position::in_own_crate(course, part)?;
     if position.lacks_unit_tests {
-        print(next::WITHOUT_UNIT_TESTS);
+        print(&next::without_unit_tests());
     }
     let tasks = open(root()).iter().filter(|task| task.part == part.name).count();
     let (why, exit) = match position.need {

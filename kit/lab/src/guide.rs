@@ -5,17 +5,6 @@
 
 use course::{Part, Point, StepRow, edition};
 use explain::Language;
-use std::env;
-
-/// Returns the language of the user's locale.
-pub fn language_of_user() -> Language {
-    let mut locales = ["LC_ALL", "LC_MESSAGES", "LANG"].into_iter().flat_map(env::var);
-    match locales.find(|locale| !locale.is_empty()) {
-        Some(locale) if locale.starts_with("zh") => Language::Chinese,
-        None if labos::terminal::is_chinese_by_default() => Language::Chinese,
-        _ => Language::English,
-    }
-}
 
 #[derive(Debug)]
 pub struct Page {

@@ -5,8 +5,9 @@
 use crate::arguments::Place;
 use crate::exit::{CommandError, Exit};
 use crate::findings::{KeptRun, run_in};
-use crate::guide::{Page, language_of_user, words_of_step};
+use crate::guide::{Page, words_of_step};
 use crate::kept_runs;
+use crate::language::language_of_user;
 use crate::next::describe_failure;
 use crate::position::{Position, current_part, failed_test};
 use crate::progress::Progress;

@@ -5,18 +5,40 @@ mod step_advice;
 pub use step_advice::{describe_failure, step_of_test};
 
 use crate::guide::Page;
+use crate::language::{language_of_user, say};
 use crate::position::{Need, Position, failed_test, first_not_done, is_given, need_in};
 use crate::progress::{Last, Progress};
 use crate::report::terminal;
 use crate::select::parts_of;
 use crate::tasks::{Task, crates_with_stale_allow, open};
-use crate::text::{counted, printable, wrapped};
+use crate::text::{counted, padded, printable, wrapped};
 use course::{Course, MAKE, Part, root};
 
 const INDENT: &str = "      ";
 
-pub const WITHOUT_UNIT_TESTS: &str =
-    "note  the unit tests do not compile, so they are left out: adapt or delete them\n";
+/// The labels at the start of a paragraph, in English and in Chinese.
+const LABELS: [(&str, &str); 12] = [
+    ("again", "重跑"),
+    ("also", "另外"),
+    ("done", "完成"),
+    ("edit", "编辑"),
+    ("film", "影片"),
+    ("first", "首先"),
+    ("next", "接着"),
+    ("note", "备注"),
+    ("print", "打印"),
+    ("read", "阅读"),
+    ("step", "步骤"),
+    ("test", "测试"),
+];
+
+pub fn without_unit_tests() -> String {
+    let note = say!(
+        "the unit tests do not compile, so they are left out: adapt or delete them",
+        "单元测试无法编译，所以没有运行：请修改或删除它们"
+    );
+    line("note", &note)
+}
 
 pub fn next(course: &Course, position: &Position) -> String {
     let workspace = root();
@@ -25,9 +47,15 @@ pub fn next(course: &Course, position: &Position) -> String {
     let name = position.part.student_crate();
     let has_passed = matches!(position.need, Need::Finish | Need::Nothing);
     if has_passed && crates_with_stale_allow(workspace, &open).contains(&name) {
-        let what = format!("{name} has no tasks left: delete #![allow(unused, ...)] in its lib.rs");
-        text +=
-            &(paragraph("also  ", &what) + &ways(&[("cargo clippy", "then lists unused code")]));
+        let what = say!(
+            "{name} has no tasks left: delete #![allow(unused, ...)] in its lib.rs",
+            "{name} 已经没有任务：请删掉它的 lib.rs 里的 #![allow(unused, ...)]"
+        );
+        let effect = say!("then lists unused code", "随后列出没有用到的代码");
+        text += &(paragraph("also", &what) + &ways(&[("cargo clippy", &effect)]));
+    }
+    if has_passed {
+        text += &films(course, position.part);
     }
     text + &crate::grading::all_warnings(workspace)
 }
@@ -40,20 +68,22 @@ fn overview(course: &Course, position: &Position, progress: &Progress, open: &[T
     let done: Vec<&Part> = parts_of(course).filter(is_done).collect();
     let mut text = done_line(&done, progress) + &step_advice::progress(position) + "\n";
     if position.lacks_unit_tests {
-        text += WITHOUT_UNIT_TESTS;
+        text += &without_unit_tests();
     }
     text += &unfinished_below(course, position.part, open);
     let following = first_not_done(course, progress, open);
     text += &match position.need {
         Need::Nothing if !is_done(&following) => {
-            let what = format!("{} is done", position.part.name);
-            let goes_on = format!("goes on with {}", following.name);
-            paragraph("next  ", &what) + &ways(&[(&format!("{MAKE} watch"), &goes_on)])
+            let name = &position.part.name;
+            let following = &following.name;
+            let what = say!("{name} is done", "{name} 已经完成");
+            let goes_on = say!("goes on with {following}", "继续做 {following}");
+            paragraph("next", &what) + &ways(&[(&format!("{MAKE} watch"), &goes_on)])
         }
         _ => advice(position, progress),
     };
     if let Some(test) = done.iter().find_map(|part| failed_test(course, part, progress)) {
-        text += &failure_advice("also  ", test, progress);
+        text += &failure_advice("also", test, progress);
     }
     text
 }
@@ -67,8 +97,32 @@ fn unfinished_below(course: &Course, part: &Part, open: &[Task]) -> String {
     else {
         return String::new();
     };
-    let what = format!("{} is built on {}, which has open tasks", part.name, skipped.name);
-    paragraph("note  ", &format!("{what}; in the watch, g lists the parts"))
+    let name = &part.name;
+    let skipped = &skipped.name;
+    let note = say!(
+        "{name} is built on {skipped}, which has open tasks; in the watch, g lists the parts",
+        "{name} 建立在 {skipped} 之上，而后者还有未完成的任务；在 watch 里按 g 可以列出各个部分"
+    );
+    paragraph("note", &note)
+}
+
+/// Offers the films of a part, if it has any.
+fn films(course: &Course, part: &Part) -> String {
+    let Some(first) = course.examples(part).and_then(|films| films.tests.first()) else {
+        return String::new();
+    };
+    let page = path_of_page(part);
+    let what = say!(
+        "optional: see what the rules prevent, with \"Break it\" in {page}",
+        "可选：看看这些规则防止了什么，见 {page} 的“弄坏它”"
+    );
+    let command = format!("{MAKE} picture TEST={}", first.name);
+    paragraph("film", &what)
+        + &ways(&[(&command, &say!("draws one as a film", "画出其中一部影片"))])
+}
+
+fn path_of_page(part: &Part) -> String {
+    Page::translated(part, language_of_user()).map(|page| page.path).unwrap_or_default()
 }
 
 fn done_line(done: &[&Part], progress: &Progress) -> String {
@@ -76,19 +130,19 @@ fn done_line(done: &[&Part], progress: &Progress) -> String {
     for part in done {
         let is_old = progress.finish_of(part).is_some_and(|finish| finish.is_old(part));
         let remark = match is_old {
-            true => " (on older code)",
-            false if is_given(part, progress) => " (given)",
-            false => "",
+            true => say!(" (on older code)", "（较早的代码）"),
+            false if is_given(part, progress) => say!(" (given)", "（已给出）"),
+            false => String::new(),
         };
         names.push(format!("{}{remark}", part.name));
     }
-    if names.is_empty() { String::new() } else { paragraph("done  ", &names.join(", ")) }
+    if names.is_empty() { String::new() } else { paragraph("done", &names.join(", ")) }
 }
 
 /// Says what to do at a position.
 pub fn advice(position: &Position, progress: &Progress) -> String {
     let name = &position.part.name;
-    let page = Page::of(position.part).map(|page| page.path).unwrap_or_default();
+    let page = path_of_page(position.part);
     let finish = format!("{MAKE} finish-{name}");
     let (what, rest) = match &position.need {
         Need::Step(number) => {
@@ -96,56 +150,85 @@ pub fn advice(position: &Position, progress: &Progress) -> String {
                 + &position.graded_test().map_or(String::new(), |test| graded(test, progress));
         }
         Need::Fix(test) => {
-            return failure_advice("next  ", test, progress) + &step_of_test(position.part, test);
+            return failure_advice("next", test, progress) + &step_of_test(position.part, test);
         }
         Need::Compile(step) => {
-            let step = step.map(|number| format!(", step {number}")).unwrap_or_default();
-            (format!("{name}{step}: fix the compiler's errors above"), String::new())
+            let step = step.map(|number| say!(", step {number}", " 第 {number} 步"));
+            let step = step.unwrap_or_default();
+            let what = say!(
+                "{name}{step}: fix the compiler's errors above",
+                "{name}{step}：请修正上面的编译错误"
+            );
+            (what, String::new())
         }
-        Need::Tasks(tasks) => (
-            format!("{name} has {}, which {page} explains", counted(tasks.len(), "open task")),
-            step_advice::tasks(tasks),
-        ),
-        Need::Tests => (
-            format!("{name}, {}", position.part.title),
-            ways(&[(&format!("{MAKE} watch"), "runs its tests"), (&page, "explains the part")])
-                + &step_advice::left_over(position),
-        ),
-        Need::Finish => (
-            format!("{name} passes, but a few runs find few bugs"),
-            ways(&[(&finish, "looks for rare bugs, and says whether the part is done")])
-                + &step_advice::left_over(position),
-        ),
-        Need::Nothing => (
-            String::from("everything is done"),
-            ways(&[(
-                &course::translated(&format!("{MAKE} stress-2 FOR=1h")),
-                "keeps testing your Raft",
-            )]),
-        ),
+        Need::Tasks(tasks) => {
+            let count = tasks.len();
+            let open = counted(count, "open task");
+            let what = say!(
+                "{name} has {open}, which {page} explains",
+                "{name} 有 {count} 个未完成的任务，说明见 {page}"
+            );
+            (what, step_advice::tasks(tasks))
+        }
+        Need::Tests => {
+            let runs = say!("runs its tests", "运行它的测试");
+            let explains = say!("explains the part", "讲解这一部分");
+            let ways = ways(&[(&format!("{MAKE} watch"), &runs), (&page, &explains)]);
+            (format!("{name}, {}", position.part.title), ways + &step_advice::left_over(position))
+        }
+        Need::Finish => {
+            let what = say!(
+                "{name} passes, but a few runs find few bugs",
+                "{name} 通过了，但是几次运行找不到多少错误"
+            );
+            let effect = say!(
+                "looks for rare bugs, and says whether the part is done",
+                "查找少见的错误，并判断这一部分是否完成"
+            );
+            (what, ways(&[(&finish, &effect)]) + &step_advice::left_over(position))
+        }
+        Need::Nothing => {
+            let stress = course::translated(&format!("{MAKE} stress-2 FOR=1h"));
+            let effect = say!("keeps testing your Raft", "继续测试你的 Raft");
+            (say!("everything is done", "全部完成了"), ways(&[(&stress, &effect)]))
+        }
     };
-    paragraph("next  ", &what) + &rest
+    paragraph("next", &what) + &rest
 }
 
 /// Says how to pass the graded test that a step waits for.
 fn graded(test: &str, progress: &Progress) -> String {
     if progress.failure_of(test).is_some() {
-        return failure_advice("test  ", test, progress);
+        return failure_advice("test", test, progress);
     }
-    paragraph("test  ", &format!("{test} judges this step, and has not run"))
-        + &ways(&[(&format!("{MAKE} test TEST={test} MODE=sim"), "runs it, as the watch does")])
+    let what = say!("{test} judges this step, and has not run", "{test} 检验这一步，但还没有运行");
+    let effect = say!("runs it, as the watch does", "运行它，watch 也会这样做");
+    paragraph("test", &what) + &ways(&[(&format!("{MAKE} test TEST={test} MODE=sim"), &effect)])
 }
 
 fn failure_advice(label: &str, test: &str, progress: &Progress) -> String {
     let Some(Last::Failed { what, again, .. }) = progress.of(test) else { return String::new() };
+    let what = printable(what);
     let hint = format!("{MAKE} hint TEST={test}");
-    paragraph(label, &format!("fix {test} ({})", printable(what)))
-        + &ways(&[(again, "reproduces the failure"), (&hint, "shows what the guide says")])
+    let reproduces = say!("reproduces the failure", "重现这次失败");
+    let shows = say!("shows what the guide says", "显示指南里的说明");
+    paragraph(label, &say!("fix {test} ({what})", "修正 {test}（{what}）"))
+        + &ways(&[(again, &reproduces), (&hint, &shows)])
 }
 
+/// Wraps a text after its label, which may be empty.
 fn paragraph(label: &str, text: &str) -> String {
-    let others = " ".repeat(label.len());
-    wrapped(text, terminal::width().min(100), [label, &others]).join("\n") + "\n"
+    wrapped(text, terminal::width().min(100), [&column(label), INDENT]).join("\n") + "\n"
+}
+
+/// Like [`paragraph`], for a command or a path that must stay on one line.
+fn line(label: &str, text: &str) -> String {
+    format!("{}{text}\n", column(label))
+}
+
+fn column(label: &str) -> String {
+    let chinese = LABELS.iter().find(|row| row.0 == label).map_or(label, |row| row.1);
+    padded(language_of_user().choose(label, chinese), INDENT.len())
 }
 
 /// Formats commands or pages, and what each is for.

@@ -1,20 +1,24 @@
 //! `lab picture`: draws a run, a file of events or a history as a page for the browser.
 //! The runner does this for every failure that it reports.
 
+pub mod captions;
 mod commentary;
+mod film;
 
 use crate::exit::{CommandError, Exit};
 use crate::findings::{KeptRun, run_in};
+use crate::language::say;
 use crate::other_programs::Program;
 use crate::run::origin::Origin;
 use crate::step_notes;
 use crate::user_files;
 use course::{Course, Run, RunVerdict, Test, root};
 use explain::Finding;
+use film::Sequel;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Stdio;
-use viewer::Picture;
+use viewer::{Harm, Picture};
 
 const PICTURE_FILE: &str = "picture.html";
 
@@ -39,19 +43,60 @@ pub fn picture(course: &Course, path: &Path) -> Result<PathBuf, CommandError> {
     // The lines of other code would be the wrong ones, and no source is found below a file.
     let is_current = origin.as_ref().is_some_and(|origin| origin.has_same_code);
     let sources = if is_current { root().to_owned() } else { folder.join(trace::file::NAME) };
-    if let Some(run) = run_in(folder) {
+    let run = run_in(folder);
+    if let Some(run) = &run {
         let mut findings = Vec::new();
         if run.verdict != RunVerdict::Pass {
             let kept = KeptRun::of(Run { files: Some(folder.to_owned()), ..run.clone() });
             findings = explain::explain(&KeptRun { sources: sources.clone(), ..kept }.evidence());
         }
-        picture.commentary = commentary::of(origin.as_ref(), &run, &findings);
+        picture.commentary = commentary::of(origin.as_ref(), run, &findings);
     }
-    picture.commentary.warning = match origin {
+    picture.commentary.warning = match &origin {
         Some(origin) => origin.warning(),
         None => folder.is_dir().then(|| String::from("This run may be from other code")),
     };
-    write(picture, path, &sources)
+    let page = page_of(path);
+    picture.notes = (picture.trace.as_mut())
+        .and_then(|trace| step_notes::of(trace, &page.with_file_name(""), &sources));
+    if let (Some(origin), Some(run)) = (&origin, &run)
+        && film::can_play_on(origin, run)
+        && let Err(error) = add_harm(course, &mut picture, origin, folder, run)
+    {
+        if matches!(error.exit, Exit::Interrupted(_)) {
+            return Err(error);
+        }
+        eprintln!("warning: the film ends at the failure: {}", error.message);
+    }
+    write(picture, path)
+}
+
+/// Replaces the events of a failed scenario with those of its film, if the film shows a harm.
+fn add_harm(
+    course: &Course,
+    picture: &mut Picture,
+    origin: &Origin,
+    folder: &Path,
+    run: &Run,
+) -> Result<(), CommandError> {
+    let Some(failed) = &mut picture.trace else { return Ok(()) };
+    match film::play_on(course, origin, folder, run, failed)? {
+        Sequel::Harm(mut film, what) => {
+            picture.notes = step_notes::of_film(failed, &mut film, folder, root());
+            picture.trace = Some(*film);
+            let rule_broken_at = film::time_of_failure(run);
+            picture.commentary.harm =
+                Some(Harm { what: commentary::shortened(&what), rule_broken_at });
+        }
+        Sequel::NoHarm => {
+            picture.commentary.warning = Some(say!(
+                "If this run plays on, it does no harm. Another SEED or scenario may do some",
+                "这次运行继续下去没有造成危害。换一个 SEED 或场景则可能造成危害"
+            ));
+        }
+        Sequel::Unknown => {}
+    }
+    Ok(())
 }
 
 /// Draws a failure that has just happened into its folder. Returns the path of the page.
@@ -63,16 +108,17 @@ pub fn draw(
 ) -> Result<PathBuf, String> {
     let origin = Origin::current(test);
     let commentary = commentary::of(Some(&origin), run, findings);
-    let picture = Picture { commentary, ..Picture::read(folder)? };
-    write(picture, folder, root()).map_err(|error| error.message)
+    let mut picture = Picture { commentary, ..Picture::read(folder)? };
+    picture.notes = picture.trace.as_mut().and_then(|trace| step_notes::of(trace, folder, root()));
+    write(picture, folder).map_err(|error| error.message)
 }
 
-fn write(mut picture: Picture, source: &Path, sources: &Path) -> Result<PathBuf, CommandError> {
-    let page =
-        if source.is_dir() { source.join(PICTURE_FILE) } else { source.with_extension("html") };
-    let folder = page.with_file_name("");
-    picture.notes =
-        picture.trace.as_mut().and_then(|trace| step_notes::of(trace, &folder, sources));
+fn page_of(source: &Path) -> PathBuf {
+    if source.is_dir() { source.join(PICTURE_FILE) } else { source.with_extension("html") }
+}
+
+fn write(mut picture: Picture, source: &Path) -> Result<PathBuf, CommandError> {
+    let page = page_of(source);
     if !picture.commentary.has_passed {
         picture.failure = fs::read_to_string(source.join("report.txt")).ok().and_then(first_line);
     }

@@ -11,7 +11,7 @@ use crate::replay::{replay_and_keep, simulate_and_keep};
 use crate::run::artifacts::RECORD_FILE;
 use crate::run::origin::Origin;
 use crate::select::{is_known, select};
-use course::{Course, MAKE, Mode, RecordFile, RunVerdict, Seeds, TestRequest};
+use course::{Course, MAKE, Mode, RecordFile, Run, RunVerdict, Seeds, TestRequest};
 use std::path::{Path, PathBuf};
 
 /// Returns the file or the folder to show.
@@ -20,9 +20,12 @@ pub fn find(course: &Course, shown: &ShownRun) -> Result<PathBuf, CommandError> 
     if let Some(origin) = Origin::read(course, &found)
         && let Some(warning) = origin.warning()
     {
-        // A failure stays, because the same seed may not fail again.
+        // A failure stays, because the same seed may not fail again. But the paper's scenarios are
+        // there to show what a change does.
+        let is_example = course.test(&origin.test.name).is_some_and(|it| it.0.has_examples());
+        let is_outdated = |run: &Run| run.verdict == RunVerdict::Pass || is_example;
         let is_named = shown.name.as_ref() == Some(&found);
-        match run_in(&found).filter(|run| run.verdict == RunVerdict::Pass && !is_named) {
+        match run_in(&found).filter(|run| is_outdated(run) && !is_named) {
             Some(run) => found = simulate(course, shown, &origin.test.name, run.seed)?,
             None => eprintln!("NOTICE: {warning}"),
         }

@@ -39,21 +39,44 @@ struct Likeness {
 /// Judges the states of a trace. Removes them if the view cannot be trusted. The run in the
 /// trace's folder says which step is the wrong one.
 pub fn of(trace: &mut AnnotatedTrace, folder: &Path, sources: &Path) -> Option<Rc<dyn StepNotes>> {
+    let wrong = wrong_step(trace, folder);
+    notes(trace, wrong, sources)
+}
+
+/// Like [`of`], for the film that plays a failed run on. The wrong step is that of the failure.
+pub fn of_film(
+    failed: &mut AnnotatedTrace,
+    film: &mut AnnotatedTrace,
+    folder: &Path,
+    sources: &Path,
+) -> Option<Rc<dyn StepNotes>> {
+    let wrong = wrong_step(failed, folder);
+    if failed.states.is_empty() {
+        film.states.clear();
+    }
+    notes(film, wrong, sources)
+}
+
+fn wrong_step(trace: &mut AnnotatedTrace, folder: &Path) -> Option<Step> {
     if trace.states.is_empty() {
         return None;
     }
-    let wrong = match judge(&trace.header, &trace.events, &trace.states) {
-        Judgement::Departs { departures, until, .. } => run_in(folder).and_then(|run| {
+    match judge(&trace.header, &trace.events, &trace.states) {
+        Judgement::Departs { departures, until, .. } => {
+            let run = run_in(folder)?;
             let (step, ..) =
                 explain::cause_among(&departures, until, trace, &run)?.step.as_ref()?;
             Some(step.clone())
-        }),
+        }
         Judgement::BadView { .. } | Judgement::DoubtedView { .. } => {
             trace.states.clear();
-            return None;
+            None
         }
         _ => None,
-    };
+    }
+}
+
+fn notes(trace: &AnnotatedTrace, wrong: Option<Step>, sources: &Path) -> Option<Rc<dyn StepNotes>> {
     let view = trace.states.iter().find_map(|record| match record {
         Record::First { place, .. } => Some(place),
         _ => None,

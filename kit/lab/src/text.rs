@@ -6,7 +6,8 @@ use std::borrow::Cow;
 use std::env;
 use std::fmt::Display;
 use std::path::{Path, PathBuf};
-use textwrap::{Options, WordSplitter, wrap};
+use textwrap::core::{Word, display_width};
+use textwrap::{Options, WordSeparator, WordSplitter, wrap};
 
 /// A line that the solution or the test printed is truncated after this many characters.
 const LINE_WIDTH: usize = 400;
@@ -48,16 +49,41 @@ pub fn without_controls(text: &str) -> String {
     text.replace(|character: char| character.is_control() && !"\n\t".contains(character), "")
 }
 
-/// Breaks text at spaces into lines of at most `width` characters. `first` begins the first line,
+/// Breaks text between words into lines of at most `width` columns. `first` begins the first line,
 /// and `others` begins all other lines. A longer word gets its own line, because a path or a
 /// command that is broken in two is useless.
 pub fn wrapped(text: &str, width: usize, [first, others]: [&str; 2]) -> Vec<String> {
     let options = Options::new(width)
         .initial_indent(first)
         .subsequent_indent(others)
+        .word_separator(WordSeparator::Custom(words))
         .word_splitter(WordSplitter::NoHyphenation)
         .break_words(false);
     wrap(text, options).into_iter().map(Cow::into_owned).collect()
+}
+
+/// Chinese has no spaces, so each of its characters begins a word, except in a path or a setting.
+fn words(line: &str) -> Box<dyn Iterator<Item = Word<'_>> + '_> {
+    let mut words = Vec::new();
+    let mut offset = 0;
+    for word in WordSeparator::AsciiSpace.find_words(line) {
+        let mut rest = &line[offset..offset + word.word.len() + word.whitespace.len()];
+        offset += rest.len();
+        let is_ideograph = |character: char| ('\u{4e00}'..='\u{9fff}').contains(&character);
+        while let Some((start, _)) = rest.char_indices().skip(1).find(|it| is_ideograph(it.1))
+            && !word.word.contains(['/', '='])
+        {
+            words.push(Word::from(&rest[..start]));
+            rest = &rest[start..];
+        }
+        words.push(Word::from(rest));
+    }
+    Box::new(words.into_iter())
+}
+
+/// Appends spaces up to a width in columns. A Chinese character takes two.
+pub fn padded(text: &str, width: usize) -> String {
+    format!("{text}{}", " ".repeat(width.saturating_sub(display_width(text))))
 }
 
 /// `1 test`, `3 tests`.
@@ -83,4 +109,12 @@ pub fn after(simulated: &Simulated) -> Option<String> {
     let policy = simulated.policy.as_ref().map(|policy| format!(" ({policy})"));
     let seconds = simulated.virtual_seconds?;
     Some(format!("{seconds:.3} s of virtual time{}", policy.unwrap_or_default()))
+}
+
+#[test]
+fn chinese_is_wrapped_between_characters_but_not_in_a_path_or_before_a_comma() {
+    let lines = |text| wrapped(text, 8, ["", ""]);
+    assert_eq!(lines("领导者说，你好 ab"), ["领导者", "说，你好", "ab"]);
+    assert_eq!(lines("见 场景/很长的名字.txt"), ["见", "场景/很长的名字.txt"]);
+    assert_eq!(lines("one two  three"), ["one two", "three"]);
 }

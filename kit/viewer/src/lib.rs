@@ -38,7 +38,7 @@ pub use ending::{EventLine, FailureFocus, RunEnding};
 pub use entry::Entry;
 pub use gaps::missing_events;
 pub use parting::parting;
-pub use picture::{Commentary, PAGE_BYTES, PASSING_FILE, Picture};
+pub use picture::{Commentary, Harm, PAGE_BYTES, PASSING_FILE, Picture};
 pub use shards::{Absence, MissingShards, Shards};
 pub use trace::{Role, Server};
 pub use views::StepNotes;

@@ -72,6 +72,16 @@ pub struct Commentary {
     pub report: Vec<(String, String, Option<u64>)>,
     /// The comments of a scenario: those above its first step, then those of each step.
     pub comments: Vec<String>,
+    /// Set if the events go on past the failure.
+    pub harm: Option<Harm>,
+}
+
+/// The end of a film that plays on past a broken rule.
+#[derive(Debug, Clone, Serialize)]
+pub struct Harm {
+    pub what: String,
+    #[serde(skip)]
+    pub rule_broken_at: Duration,
 }
 
 impl Picture {
@@ -142,7 +152,10 @@ impl Picture {
         let opens = wrong_step.or_else(|| runs.first()?.row_of(wrong?));
         let told = runs.first().and_then(PageRun::violation);
         let failure = commentary.what.clone().or(told).or_else(|| self.failure.clone());
-        Data { failure, commentary, notices, runs, parts, opens, history: self.history.as_ref() }
+        let broken = commentary.harm.as_ref().zip(runs.first());
+        let broken = broken.map(|(harm, run)| run.row_of_broken_rule(harm.rule_broken_at));
+        let history = self.history.as_ref();
+        Data { failure, commentary, notices, runs, parts, opens, broken, history }
     }
 }
 

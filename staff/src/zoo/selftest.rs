@@ -11,7 +11,10 @@ use super::run::{Specimen, ZooRunner, run};
 use crate::cli::Arguments;
 use crate::gate_sample;
 use crate::problem::Problem;
+use crate::work_tree::WorkTree;
+use course::CauseId;
 use std::collections::BTreeSet;
+use std::fs;
 use std::num::NonZeroU32;
 use std::time::Instant;
 
@@ -112,12 +115,32 @@ fn catch(runner: &ZooRunner, patch: &Patch, test: &str, seeds: u32) -> Result<St
     }
     let simulated = stage(&["sim", &format!("SEEDS={seeds}")])?;
     caught.push(format!("simulated: {}", judge(&simulated, &patch.rules)?));
+    if EXAMPLES.iter().any(|(_, example)| *example == test) {
+        caught.push(check_films(&work_tree, test, &simulated)?);
+    }
     let is_graded = runner.course.test(test).is_some();
     if is_graded && course::LabKind::of(&patch.lab) == Some(course::LabKind::Raft) {
         let runs = run_until_named(|| stage(&["test"]), &patch.rules)?;
         caught.push(format!("on real threads: {runs}"));
     }
     Ok(caught.join(", "))
+}
+
+/// Checks that at least half of the failures show a harm: by themselves, or when their films play
+/// on.
+fn check_films(work_tree: &WorkTree, test: &str, stage: &Stage) -> Result<String, Problem> {
+    let mut harms = 0;
+    for failure in &stage.failures {
+        let is_early = CauseId::from_id(&failure.cause).is_some_and(CauseId::is_rule_on_messages);
+        let seed = format!("SEED={}", failure.seed);
+        let drawn = work_tree.make_output(&["picture", &format!("TEST={test}"), &seed])?;
+        let path = String::from_utf8_lossy(&drawn.stdout).trim().to_owned();
+        let page = fs::read_to_string(work_tree.tree.join(path))
+            .map_err(|_| format!("no picture: {}", String::from_utf8_lossy(&drawn.stderr)))?;
+        harms += usize::from(!is_early || page.contains(r#""harm":{"#));
+    }
+    let count = format!("{harms} of {} films show a harm", stage.failures.len());
+    if harms * 2 < stage.failures.len() { Err(Problem::Found(count)) } else { Ok(count) }
 }
 
 /// Takes runs on real threads until one of them names the bug.

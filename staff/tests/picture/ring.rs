@@ -4,10 +4,11 @@ use super::{done, of, played, shown};
 use crate::browser::{Browser, LAPTOP};
 use crate::sample::two_votes;
 use std::collections::BTreeMap;
+use std::time::Duration;
 use trace::file::AnnotatedTrace;
 use trace::states::{Record, State};
 use trace::{Event, EventKind, Role};
-use viewer::{Commentary, Picture};
+use viewer::{Commentary, Harm, Picture};
 
 fn all(browser: &mut Browser, selector: &str, property: &str) -> Vec<String> {
     let script =
@@ -111,7 +112,7 @@ fn a_scenario_opens_at_its_start_and_plays_with_its_captions() {
     assert!(browser.text("page.byId('failure').textContent").starts_with("Figure 8 and"));
     assert!(all(&mut browser, "#event .text", "it.textContent")[0].starts_with("step 1: "));
     assert_eq!(browser.number("page.player.playing"), 0.0);
-    assert_eq!(all(&mut browser, "[data-lane='2']", "it.textContent"), ["A (S0)"]);
+    assert_eq!(all(&mut browser, "[data-lane='2']", "it.textContent"), ["A"]);
     for key in ["]", "]", "]", "]", " "] {
         browser.press(key);
     }
@@ -125,6 +126,37 @@ fn a_scenario_opens_at_its_start_and_plays_with_its_captions() {
     go_to_text(&mut browser, "step 11:");
     assert!(browser.text("page.byId('caption').textContent").ends_with("must not commit it"));
     done("film", browser);
+}
+
+#[test]
+fn a_film_stops_at_the_broken_rule_and_then_plays_on_to_the_harm() {
+    let mut trace = two_votes(true);
+    let broken = trace.events.last().expect("the run has failed").clone();
+    let what = EventKind::Violated { text: "two leaders".into(), evidence: vec![], index: None };
+    let at = broken.at + Duration::from_millis(100);
+    trace.events.push(Event { number: broken.number + 1, at, thread: None, what });
+    let harm = Some(Harm { what: "two leaders".into(), rule_broken_at: broken.at });
+    let commentary = Commentary { harm, what: Some("the verdict".into()), ..Commentary::default() };
+    let Some(mut browser) = shown("harm", &Picture { commentary, ..of(trace) }, LAPTOP) else {
+        return;
+    };
+    assert_eq!(
+        all(&mut browser, "h1, #moments b", "it.textContent"),
+        ["the verdict", "two leaders"]
+    );
+    assert_eq!(browser.number("page.view.chart.cursor"), 0.0);
+    let event = "page.view.subject.numbers[page.view.chart.cursor]";
+    ["]", "]", "]", "]"].into_iter().for_each(|key| browser.press(key));
+    for stop in [broken.number, broken.number + 1] {
+        browser.press(" ");
+        while browser.number("page.player.playing") != 0.0 {
+            browser.frame();
+        }
+        assert_eq!(browser.number(event), stop as f64);
+    }
+    browser.click_on("#moments button");
+    assert_eq!(browser.number(event), broken.number as f64);
+    done("harm", browser);
 }
 
 #[test]

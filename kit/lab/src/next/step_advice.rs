@@ -1,14 +1,14 @@
 //! Describes the progress through the steps of a part, and the step that needs work.
 
-use super::{INDENT, paragraph};
-use crate::guide::{Page, language_of_user, title_of_step, words_of_step};
+use super::{line, paragraph};
+use crate::guide::{Page, title_of_step, words_of_step};
+use crate::language::{language_of_user, say};
 use crate::position::{Need, Position, Steps};
 use crate::run::unit_tests::UnitFailure;
 use crate::steps::{Verdict, judged_by};
 use crate::tasks::Task;
-use crate::text::{counted, printable, short};
+use crate::text::{counted, padded, printable, short};
 use course::{Part, StepRow};
-use std::iter;
 
 /// The most lines of a unit test's failure that are shown.
 const FAILURE_LINES: usize = 6;
@@ -26,21 +26,25 @@ pub fn progress(position: &Position) -> String {
     };
     let passed = verdicts.iter().filter(|verdict| !verdict.needs_work()).count();
     let done = failed.map_or(passed, |number| number - 1);
-    let page = Page::of(part);
+    let page = Page::translated(part, language_of_user());
     let bar = "#".repeat(done) + &"-".repeat(all.len() - done);
-    text += &format!("  [{bar}]  {done} of {} steps\n", all.len());
+    let count = all.len();
+    text += &say!("  [{bar}]  {done} of {count} steps\n", "  [{bar}]  已完成 {done}/{count} 步\n");
     for (step, verdict) in all.iter().zip(verdicts).take(done + 1).skip(done.saturating_sub(1)) {
         let verdict = match verdict {
-            _ if failed == Some(step.row.number) => String::from("FAILS"),
-            Verdict::Passes(tests) => format!("ok, {}", counted(tests, "test")),
-            Verdict::Untested => String::from("no unit test"),
-            Verdict::NeedsGraded(_) => String::from("not passed"),
-            Verdict::WaitsFor(later) => format!("needs step {later}"),
-            Verdict::Open => String::from("open"),
-            Verdict::Fails(_) => String::from("FAILS"),
+            _ if failed == Some(step.row.number) => say!("FAILS", "失败"),
+            Verdict::Passes(count) => {
+                let tests = counted(count, "test");
+                say!("ok, {tests}", "{count} 个通过")
+            }
+            Verdict::Untested => say!("no unit test", "没有单元测试"),
+            Verdict::NeedsGraded(_) => say!("not passed", "还没有通过"),
+            Verdict::WaitsFor(later) => say!("needs step {later}", "需要第 {later} 步"),
+            Verdict::Open => say!("open", "未完成"),
+            Verdict::Fails(_) => say!("FAILS", "失败"),
         };
         let title = title_of_step(page.as_ref(), &step.row);
-        text += &format!("  {verdict:<12}  {:>2}. {title}\n", step.row.number);
+        text += &format!("  {}  {:>2}. {title}\n", padded(&verdict, 12), step.row.number);
     }
     text
 }
@@ -49,17 +53,17 @@ pub fn describe(steps: &Steps, number: usize) -> String {
     let Steps { part, all, verdicts } = steps;
     let page = Page::translated(part, language_of_user());
     let page = page.as_ref();
-    let mut text = paragraph("next  ", &headline(part, number, page));
+    let mut text = paragraph("next", &headline(part, number, page));
     let step = &all[number - 1];
     // In an older tree, a first step may have neither a task nor a test.
     let is_first = matches!(verdicts[..], [Verdict::Open] | [Verdict::Untested, Verdict::Open]);
     if is_first && let Some(introduction) = page.and_then(|page| page.introduction("steps")) {
-        text += &(paragraph(INDENT, &introduction) + "\n");
+        text += &(paragraph("", &introduction) + "\n");
     }
     for earlier in unchecked_before(steps, number) {
-        text += &paragraph("first ", &words_of_step(page, earlier));
+        text += &paragraph("first", &words_of_step(page, earlier));
     }
-    text += &paragraph(INDENT, &words_of_step(page, &step.row));
+    text += &paragraph("", &words_of_step(page, &step.row));
     text += &reading(page, &step.row);
     text + &match &verdicts[number - 1] {
         Verdict::Fails(failure) => describe_failure(failure),
@@ -70,12 +74,15 @@ pub fn describe(steps: &Steps, number: usize) -> String {
 /// Names the sections of the guide that explain a step.
 fn reading(page: Option<&Page>, step: &StepRow) -> String {
     let sections = page.map(|page| page.sections_of_step(step)).unwrap_or_default();
-    sections.iter().map(|section| format!("read  {section}\n")).collect()
+    sections.iter().map(|section| line("read", section)).collect()
 }
 
 fn headline(part: &Part, number: usize, page: Option<&Page>) -> String {
-    let place = page.map(|page| format!(" in {}", page.path)).unwrap_or_default();
-    format!("{}, step {number} of {}{place}", part.name, part.steps().len())
+    let name = &part.name;
+    let count = part.steps().len();
+    let place = page.map(|page| &page.path).map(|path| say!(" in {path}", "，见 {path}"));
+    say!("{name}, step {number} of {count}", "{name} 第 {number} 步（共 {count} 步）")
+        + &place.unwrap_or_default()
 }
 
 /// Returns the steps directly before this one that have neither a task nor a test, as in an older
@@ -97,7 +104,7 @@ pub fn left_over(Position { steps, need, .. }: &Position) -> String {
     let page = Page::translated(steps.part, language_of_user());
     let last = unchecked_before(steps, steps.all.len() + 1).into_iter();
     let last = last.filter(|step| step.tests.is_empty() || *need == Need::Tests);
-    last.map(|step| paragraph("also  ", &words_of_step(page.as_ref(), step))).collect()
+    last.map(|step| paragraph("also", &words_of_step(page.as_ref(), step))).collect()
 }
 
 /// Describes the step that a failed graded test judges, if there is one.
@@ -105,10 +112,13 @@ pub fn step_of_test(part: &Part, test: &str) -> String {
     let Some(step) = judged_by(part, test) else { return String::new() };
     let page = Page::translated(part, language_of_user());
     let headline = headline(part, step.number, page.as_ref());
-    paragraph("step  ", &format!("{test} needs {headline}"))
-        + &paragraph(INDENT, &words_of_step(page.as_ref(), &step))
+    paragraph("step", &say!("{test} needs {headline}", "{test} 需要 {headline}"))
+        + &paragraph("", &words_of_step(page.as_ref(), &step))
         + &reading(page.as_ref(), &step)
-        + &paragraph("note  ", "The cause may also be in another step.")
+        + &paragraph(
+            "note",
+            &say!("The cause may also be in another step.", "原因也可能在别的步骤里。"),
+        )
 }
 
 /// Lists the places of tasks. If only comments are left, it quotes them, because the compiler does
@@ -119,31 +129,36 @@ pub fn tasks(tasks: &[Task]) -> String {
     for task in tasks {
         let what = match task.is_comment {
             true if has_only_comments => format!("// TODO {}: {}", task.part, task.what),
-            true => String::from("a TODO comment"),
+            true => say!("a TODO comment", "一条 TODO 注释"),
             false => task.names.first().cloned().unwrap_or_default(),
         };
         let place = format!("{}:{}", short(&task.file).display(), task.line);
-        text += &paragraph("edit  ", &format!("{place}  {}", printable(&what)));
+        text += &paragraph("edit", &format!("{place}  {}", printable(&what)));
     }
     if tasks.iter().any(|task| task.is_comment) {
-        text += &paragraph(INDENT, "Delete each TODO comment when you have done what it says.");
+        let advice = say!(
+            "Delete each TODO comment when you have done what it says.",
+            "按每条 TODO 注释做完之后，请删掉它。"
+        );
+        text += &paragraph("", &advice);
     }
     text
 }
 
 pub fn describe_failure(failure: &UnitFailure) -> String {
     let name = failure.test.trim_start_matches("steps::");
-    let mut text = paragraph("test  ", &format!("{name} fails:"));
+    let mut text = paragraph("test", &say!("{name} fails:", "{name} 失败："));
     for line in failure.output.lines().take(FAILURE_LINES) {
-        text += &paragraph(INDENT, &printable(line));
+        text += &paragraph("", &printable(line));
     }
-    for (line, label) in
-        failure.printed.iter().zip(iter::once("print ").chain(iter::repeat(INDENT)))
-    {
-        text += &paragraph(label, &printable(line));
+    for (number, line) in failure.printed.iter().enumerate() {
+        text += &paragraph(if number == 0 { "print" } else { "" }, &printable(line));
     }
-    text += &format!("again cargo test -p {} {name}\n", failure.package);
-    let note = "The cause may also be in an earlier step. Change the test only if you have changed \
-        the given design.";
-    text + &paragraph("note  ", note)
+    text += &line("again", &format!("cargo test -p {} {name}", failure.package));
+    let note = say!(
+        "The cause may also be in an earlier step. Change the test only if you have changed the \
+         given design.",
+        "原因也可能在更早的步骤里。只有当你改动了给定的设计时，才修改这个测试。"
+    );
+    text + &paragraph("note", &note)
 }

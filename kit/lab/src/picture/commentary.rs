@@ -1,17 +1,18 @@
 //! Gives a picture the sentences of its report, and the comments of its scenario.
 
+use super::captions;
 use crate::findings::{label, seen};
+use crate::language::language_of_user;
 use crate::run::origin::Origin;
 use crate::text::printable_up_to;
 use course::{Run, RunVerdict};
-use explain::Language::English;
 use explain::{Finding, Kind};
-use std::fs;
 use viewer::Commentary;
 
 const MAX_CHARACTERS: usize = 600;
 
 pub fn of(origin: Option<&Origin>, run: &Run, findings: &[Finding]) -> Commentary {
+    let language = language_of_user();
     let mut commentary = Commentary {
         has_passed: run.verdict == RunVerdict::Pass,
         what: run.what.as_ref().map(|_| shortened(&run.in_full())),
@@ -20,11 +21,11 @@ pub fn of(origin: Option<&Origin>, run: &Run, findings: &[Finding]) -> Commentar
     if let Some(origin) = origin {
         commentary.name = Some(origin.test.name.clone());
         let file = origin.test.scenario.as_ref().filter(|_| origin.has_same_scenario);
-        let text = file.and_then(|file| fs::read(file).ok()).unwrap_or_default();
-        commentary.comments = scenario::comments(&text).iter().map(|it| shortened(it)).collect();
+        let comments = file.map(|file| captions::of(file, language)).unwrap_or_default();
+        commentary.comments = comments.iter().map(|comment| shortened(comment)).collect();
     }
     let wrong = findings.iter().find(|finding| finding.kind == Kind::Wrong);
-    commentary.wrong = wrong.map(|finding| shortened(&seen(finding, English)));
+    commentary.wrong = wrong.map(|finding| shortened(&seen(finding, language)));
     // As in the report, a wrong step makes clues unnecessary.
     let is_shown = |it: &&Finding| match it.kind {
         Kind::Wrong | Kind::Story => true,
@@ -32,17 +33,17 @@ pub fn of(origin: Option<&Origin>, run: &Run, findings: &[Finding]) -> Commentar
         Kind::Hunch | Kind::Suspect | Kind::Note => false,
     };
     for finding in findings.iter().filter(is_shown) {
-        let label = label(finding, English).unwrap_or_default().to_owned();
-        commentary.report.push((label, shortened(&seen(finding, English)), None));
+        let label = label(finding, language).unwrap_or_default().to_owned();
+        commentary.report.push((label, shortened(&seen(finding, language)), None));
         for detail in &finding.details {
             let place = detail.place.as_ref().map(ToString::to_string).unwrap_or_default();
-            let text = format!("{}  {place}", shortened(&detail.text.text(English)));
-            commentary.report.push((detail.label.text(English), text.trim().into(), detail.event));
+            let text = format!("{}  {place}", shortened(&detail.text.text(language)));
+            commentary.report.push((detail.label.text(language), text.trim().into(), detail.event));
         }
     }
     commentary
 }
 
-fn shortened(text: &str) -> String {
+pub fn shortened(text: &str) -> String {
     printable_up_to(text, MAX_CHARACTERS).into_owned()
 }

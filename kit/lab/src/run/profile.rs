@@ -26,6 +26,9 @@ pub enum Profile {
     Optimized,
     /// Keeps every variable, for a debugger.
     Debugger,
+    /// Unoptimized, and without Raft's invariants, which would end a film before the harm. Only
+    /// `raft` and the crates above it are compiled for it.
+    Film,
 }
 
 impl Profile {
@@ -58,6 +61,12 @@ impl Profile {
             Profile::Unoptimized => &["--profile", "test"],
             Profile::Optimized => &OPTIMIZED_BUILD,
             Profile::Debugger => &["--profile", "debugger"],
+            Profile::Film => &[
+                "--profile",
+                "test",
+                "--config",
+                "profile.dev.package.raft.debug-assertions=false",
+            ],
         }
     }
 }

@@ -2,6 +2,7 @@
 
 use crate::exit::CommandError;
 use crate::kept_runs;
+use crate::language::say;
 use crate::progress::Progress;
 use crate::select::{part_named, played_for};
 use crate::text::short;
@@ -30,11 +31,14 @@ pub fn take_crate(course: &Course, name: &str) -> Result<String, CommandError> {
         let part = part_named(course, part)?;
         Progress::set_given(&folder, part, played_for(course, part));
     }
-    Ok(format!(
-        "{name} now has the answers to {}. Your own files are in {}.\n\
+    let parts = solved.parts.join(", ");
+    let own = short(&own);
+    let own = own.display();
+    Ok(say!(
+        "{name} now has the answers to {parts}. Your own files are in {own}.\n\
          To go on with them later, move them back to {name}/src.\n",
-        solved.parts.join(", "),
-        short(&own).display()
+        "{name} 现在有了 {parts} 的解答。你自己的文件在 {own}。\n\
+         以后想继续用它们，就把它们移回 {name}/src。\n"
     ))
 }
 

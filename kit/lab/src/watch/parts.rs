@@ -2,6 +2,7 @@
 
 use crate::exit::CommandError;
 use crate::kept_runs;
+use crate::language::say;
 use crate::position::{Need, Position, is_given};
 use crate::progress::Progress;
 use crate::select::{part_named, parts_of};
@@ -28,26 +29,36 @@ pub fn list(course: &Course, current: &str) -> String {
         let state = state_of(course, part, &progress, &open);
         text += &format!("{mark} {name}  {title:width$}  {:11}  {state}\n", part.student_crate());
     }
-    text += "\nType a part and Enter to go there, or only Enter to return.\n";
+    text += &say!(
+        "\nType a part and Enter to go there, or only Enter to return.\n",
+        "\n输入一个部分并回车就转到那里，只按回车则返回。\n"
+    );
     if solution::is_available() {
-        text += "To skip a crate, type its name. It gets the answers, and your files are kept.\n";
+        text += &say!(
+            "To skip a crate, type its name. It gets the answers, and your files are kept.\n",
+            "想跳过一个 crate，就输入它的名字。它会得到解答，你的文件会保留。\n"
+        );
     }
     text + "> "
 }
 
 fn state_of(course: &Course, part: &Part, progress: &Progress, open: &[Task]) -> String {
     let position = Position::stored(course, part, progress, open);
-    if let Some(step) = position.steps.current() {
-        return format!("step {step} of {}", position.steps.all.len());
+    if let Some(open) = position.steps.current() {
+        // Only its tests show whether a step without tasks is done, and they have not run.
+        let mut earlier = position.steps.all[..open - 1].iter().map(|step| &step.row);
+        let step = earlier.rfind(|row| !row.tasks.is_empty()).map_or(1, |row| row.number + 1);
+        let count = position.steps.all.len();
+        return say!("step {step} of {count}", "第 {step} 步，共 {count} 步");
     }
-    String::from(match position.need {
-        Need::Nothing if is_given(part, progress) => "given",
-        Need::Nothing => "done",
-        Need::Fix(_) => "a test fails",
-        Need::Finish => "passes, not finished",
-        Need::Tasks(_) => "has open tasks",
-        Need::Compile(_) | Need::Step(_) | Need::Tests => "not tested",
-    })
+    match position.need {
+        Need::Nothing if is_given(part, progress) => say!("given", "已给出"),
+        Need::Nothing => say!("done", "已完成"),
+        Need::Fix(_) => say!("a test fails", "有测试失败"),
+        Need::Finish => say!("passes, not finished", "已通过，还没有 finish"),
+        Need::Tasks(_) => say!("has open tasks", "有未完成的任务"),
+        Need::Compile(_) | Need::Step(_) | Need::Tests => say!("not tested", "还没有测试"),
+    }
 }
 
 pub fn choose<'c>(course: &'c Course, word: &str) -> Result<Choice<'c>, CommandError> {

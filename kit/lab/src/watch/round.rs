@@ -3,6 +3,7 @@
 
 use crate::arguments::TestArguments;
 use crate::exit::{CommandError, Exit};
+use crate::language::say;
 use crate::next::{next, step_of_test};
 use crate::position::{Need, Position, current_part, failed_test, need_in};
 use crate::progress::{Last, Progress};
@@ -48,7 +49,13 @@ pub fn round(course: &Course, common: &TestArguments) -> Result<Exit, CommandErr
     print(&next(course, &position));
     Ok(match position.need {
         Need::Finish => {
-            print("\nPress f to finish the part, which may take minutes, or g to go to another.\n");
+            print(&say!(
+                "\nPress f to finish the part, which may take minutes, or g to go to another.\n",
+                "\n按 f 完成这一部分（可能需要几分钟），或者按 g 转到另一个部分。\n"
+            ));
+            if course.examples(position.part).is_some() {
+                print(&say!("Press v to watch its films.\n", "按 v 观看它的影片。\n"));
+            }
             Exit::Passed
         }
         Need::Fix(_) => Exit::Failed,
@@ -74,7 +81,8 @@ fn is_ready_for_tests(position: &Position) -> bool {
 /// graded tests and the learner's scenarios.
 fn run_tests(course: &Course, part: &Part, common: &TestArguments) -> Result<Exit, CommandError> {
     let progress = Progress::kept();
-    print(&format!("{}  {}: testing\n", part.name, part.title));
+    let Part { name, title, .. } = part;
+    print(&say!("{name}  {title}: testing\n", "{name}  {title}：正在测试\n"));
     for test in played_for(course, part).flat_map(|part| &part.tests) {
         if let Some(Last::Failed { seed, .. }) = progress.of(&test.name) {
             let exit = repeat(course, common, &test.name, *seed)?;
@@ -92,7 +100,11 @@ fn run_test_of_step(
     test: &str,
     common: &TestArguments,
 ) -> Result<Exit, CommandError> {
-    print(&format!("{}  {}: testing a step with {test}\n", part.name, part.title));
+    let Part { name, title, .. } = part;
+    print(&say!(
+        "{name}  {title}: testing a step with {test}\n",
+        "{name}  {title}：正在用 {test} 检验一个步骤\n"
+    ));
     match Progress::kept().of(test) {
         Some(Last::Failed { seed, .. }) => repeat(course, common, test, *seed),
         _ => run(course, common, test, Mode::Sim, None),

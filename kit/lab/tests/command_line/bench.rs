@@ -43,6 +43,7 @@ impl Bench {
         command.env_remove("CARGO_PKG_NAME");
         // Wide enough for every line. Other tests check how lines are wrapped.
         command.env("COLUMNS", "500").env_remove("LINES");
+        command.env("LC_ALL", "C");
         TestRequest::default().apply_to(&mut command);
         command.envs(settings.iter().copied());
         command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());

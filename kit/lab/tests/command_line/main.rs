@@ -13,3 +13,5 @@ mod processes;
 mod shares;
 mod signals;
 mod user_files;
+#[cfg(target_os = "linux")]
+mod watch;

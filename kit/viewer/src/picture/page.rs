@@ -20,6 +20,8 @@ pub struct Data<'p> {
     /// The row at which the page opens, if that is not the violation: the wrong step, or an
     /// operation whose wrong result the test notices only at its end.
     pub opens: Option<usize>,
+    /// The row of the broken rule, in a film that plays on. The last row is then the harm.
+    pub broken: Option<usize>,
     pub history: Option<&'p Value>,
 }
 

@@ -126,6 +126,13 @@ impl PageRun {
         Some(self.words[self.texts[row]].clone())
     }
 
+    /// The row of a rule that was broken at this time. An assertion has no row in its film.
+    pub fn row_of_broken_rule(&self, at: Duration) -> usize {
+        let after = self.row_at(at + Duration::from_micros(1));
+        let first = self.kinds.find(Kind::Violation.letter());
+        first.filter(|row| *row <= after).unwrap_or(after)
+    }
+
     pub fn wrong_step(&self) -> Option<usize> {
         self.kinds.find(Kind::WrongStep.letter())
     }

@@ -6,8 +6,9 @@ use super::lines::LABEL_WIDTH;
 use super::story::Story;
 use super::threads::Row;
 use crate::findings;
+use crate::language::language_of_user;
 use crate::report::screen::Screen;
-use explain::{Finding, Kind, Language};
+use explain::{Finding, Kind};
 
 /// The maximum number of lines in each part of the table of threads.
 const MAX_THREAD_LINES: usize = 14;
@@ -57,8 +58,9 @@ impl Conclusion {
 
     /// Adds findings, of which the first is the most helpful.
     pub fn add_findings(&mut self, findings: &[Finding]) {
+        let language = language_of_user();
         for (position, finding) in findings.iter().enumerate() {
-            let Some(label) = findings::label(finding, Language::English) else { continue };
+            let Some(label) = findings::label(finding, language) else { continue };
             if finding.kind == Kind::Story {
                 self.story = Some(Story::new(label, finding, self.width));
                 continue;
@@ -69,15 +71,15 @@ impl Conclusion {
                 continue;
             }
             let text = if findings::lists_guesses(findings) {
-                findings::with_mistakes(finding)
+                findings::with_mistakes(finding, language)
             } else {
-                findings::seen(finding, Language::English)
+                findings::seen(finding, language)
             };
             let mut parts = vec![self.labelled(label, &[text])];
             let room = self.width.saturating_sub(LABEL_WIDTH);
             // The details of a note are for `make hint`.
             if finding.kind != Kind::Note {
-                let details = findings::details(finding, Language::English, room);
+                let details = findings::details(finding, language, room);
                 parts.extend(details.iter().map(|(label, rows)| self.labelled(label, rows)));
             }
             match (position, finding.kind) {

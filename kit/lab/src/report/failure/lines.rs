@@ -1,6 +1,6 @@
 //! The lines of a report: a column of labels, and wrapped text next to it.
 
-use crate::text::{printable, printable_up_to, wrapped};
+use crate::text::{padded, printable, printable_up_to, wrapped};
 
 /// The width of the column of labels.
 pub(super) const LABEL_WIDTH: usize = 11;
@@ -56,7 +56,7 @@ impl Lines {
 
     /// Adds text after `before`, which need not be a label.
     pub(super) fn add_after(&mut self, before: &str, text: &str) {
-        let indents = [before, ""].map(|before| format!("{before:<LABEL_WIDTH$}"));
+        let indents = [before, ""].map(|before| padded(before, LABEL_WIDTH));
         self.wrap(&printable_up_to(text, MAX_SENTENCE_CHARS), indents);
     }
 

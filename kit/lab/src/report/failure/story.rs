@@ -1,8 +1,9 @@
 //! Fits the story of a service's failure on the screen.
 
 use super::Lines;
+use crate::language::{language_of_user, say};
 use crate::report::screen::Screen;
-use explain::{Finding, Language};
+use explain::Finding;
 
 /// With fewer rows, a story is not worth its heading.
 const MIN_ROWS: usize = 2;
@@ -25,16 +26,17 @@ impl Story {
         match (MIN_ROWS.min(all)..=all).rev().find(fits) {
             Some(rows) if rows == all => (self.text(self.label, all), String::new()),
             // The label says that rows are missing, and takes no line of its own.
-            Some(rows) => (self.text("excerpt", rows), self.text(self.label, all)),
+            Some(rows) => (self.text(&say!("excerpt", "节选"), rows), self.text(self.label, all)),
             None => (String::new(), self.text(self.label, all)),
         }
     }
 
     fn text(&self, label: &str, rows: usize) -> String {
+        let language = language_of_user();
         let mut lines = Lines::new(self.width);
-        lines.add(label, &self.finding.seen.text(Language::English));
+        lines.add(label, &self.finding.seen.text(language));
         for row in self.finding.details.iter().filter(|row| row.rank < rows) {
-            lines.add(&row.label.text(Language::English), &row.text.text(Language::English));
+            lines.add(&row.label.text(language), &row.text.text(language));
         }
         lines.text()
     }

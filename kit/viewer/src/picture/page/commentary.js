@@ -1,5 +1,7 @@
 /* What the runner says about a run: the rows of its report, and the comments of its scenario. */
 
+const LETTERS = "ABCDEFGHIJ";
+
 /** Shows the report above the chart. A row that describes an event has a button that goes there. */
 function showReport(page, run) {
   const { report, wrong } = page.data.commentary;
@@ -10,16 +12,20 @@ function showReport(page, run) {
     const words = element("span", isWrong ? "bad" : "", text);
     const isRepeated = report[at - 1]?.[0] === label;
     if (row < 0) return [element("span", "about", isRepeated ? "" : label), words];
-    const button = element("button", "", label);
-    button.title = "Go to this event";
-    button.onclick = () => {
-      page.open(0);
-      page.view.choose(row);
-      page.view.chart.reveal(row, 0.6);
-    };
-    return [button, words];
+    return [buttonToRow(page, label, row), words];
   });
   page.byId("report").replaceChildren(...cells);
+}
+
+function buttonToRow(page, label, row) {
+  const button = element("button", "", label);
+  button.title = "Go to this event";
+  button.onclick = () => {
+    page.open(0);
+    page.view.choose(row);
+    page.view.chart.reveal(row, 0.6);
+  };
+  return button;
 }
 
 Object.assign(Run.prototype, {
@@ -48,10 +54,45 @@ Object.assign(Run.prototype, {
 
   /** A server's name, after its letter in the scenario if it has one. */
   castName(server, row) {
-    const letter = "ABCDEFGHIJ"[this.sceneAt(row)?.cast.indexOf(server)];
-    return letter ? `${letter} (${this.serverName(server)})` : this.serverName(server);
+    const letter = LETTERS[this.sceneAt(row)?.cast.indexOf(server)];
+    const name = this.serverName(server);
+    return letter && letter !== name ? `${letter} (${name})` : name;
   },
 });
+
+/** The film of a scenario file with one group. Its captions call the servers by their letters. */
+function isFilm({ runs: [run], commentary }) {
+  return commentary.comments.length > 0 && run?.film.scenes.length > 0 && !run.groups;
+}
+
+/** Calls the servers by their letters everywhere. Only the first step still says who is who. */
+function nameByLetters(data) {
+  const [{ servers, film, texts, words }] = data.runs;
+  const [firstStep, , cast] = film.scenes[0];
+  const whoIsWho = words[texts[firstStep]];
+  const rename = (text) =>
+    text?.replace(/\bS\d\b/g, (name) => LETTERS[cast.indexOf(servers.indexOf(name))] ?? name);
+  for (const run of data.runs) {
+    run.words = run.words.map((text) => (text === whoIsWho ? text : rename(text)));
+    run.names = run.names.map(rename);
+    run.servers = run.servers.map(rename);
+  }
+  const { commentary } = data;
+  for (const row of commentary.report) row[1] = rename(row[1]);
+  commentary.wrong = rename(commentary.wrong);
+  if (commentary.harm) commentary.harm.what = rename(commentary.harm.what);
+  data.failure = rename(data.failure);
+  if (data.history) data.history.reason = rename(data.history.reason);
+}
+
+/** If a film plays on past a broken rule, offers both moments. */
+function showMoments(page, run) {
+  const { broken, commentary: { harm } } = page.data;
+  if (!harm) return;
+  const button = (label, row) => buttonToRow(page, `${label} at ${run.clock(row)} s`, row);
+  page.byId("moments").append(button("Broken rule", broken), button("Harm", run.count - 1),
+    element("b", "bad", harm.what.split("\n", 1)[0]));
+}
 
 function showCaption(box, run, row) {
   const scene = run.sceneAt(row);

@@ -7,6 +7,8 @@ const page = {
     readColors();
     const data = JSON.parse(this.byId("data").textContent);
     this.data = data;
+    if (isFilm(data)) nameByLetters(data);
+    document.body.classList.toggle("film", isFilm(data));
     const runs = data.runs.map((run) => new Run(run));
     const [run] = runs;
     const { commentary } = data;
@@ -23,6 +25,7 @@ const page = {
     this.views = viewsOf(data, runs, this);
     if (run?.count) this.player = new Player(this.views[0].views[0], this);
     showReport(this, run);
+    showMoments(this, run);
     showHelp(this);
     this.showTabs();
     this.listen();
@@ -59,7 +62,7 @@ const page = {
     for (const view of shown.views) {
       if (view.isOpen) continue;
       view.isOpen = true;
-      view.begin(this.hasFailed || !view.subject.states);
+      view.begin((this.hasFailed && !this.data.commentary.harm) || !view.subject.states);
     }
     this.show(this.view);
   },

@@ -57,14 +57,18 @@ class Player {
     if (view.chart.past) view.choose(null);
     const story = film.positions[view.epilogue] ?? film.length;
     if (this.position === story || this.position >= film.length) view.go(0);
-    const end = this.position < story ? story : film.length;
+    // The film stops at a broken rule, so that the reader can predict the harm.
+    const stops = [film.positions[page.data.broken], story];
+    const end = stops.find((stop) => this.position < stop) ?? film.length;
     let before;
     const frame = (now) => {
       const seconds = Math.min(LONGEST_FRAME_SECONDS, (now - (before ?? now)) / 1000);
       before = now;
       this.playing = requestAnimationFrame(frame);
       this.seek(Math.min(end, this.position + seconds * page.byId("speed").value));
-      if (this.position === end) this.toggle();
+      if (this.position !== end) return;
+      if (end === stops[0]) this.seek(end, page.data.broken);
+      this.toggle();
     };
     this.playing = requestAnimationFrame(frame);
     page.byId("play").textContent = "Pause";

@@ -8,6 +8,8 @@ const TABLE_PIXELS = 285;
 const DIGIT_PIXELS = 6;
 /** What the letters of a scenario add to the names. */
 const LETTER_PIXELS = 24;
+/** A film has a column for each entry, if the logs are at most this long. */
+const MOST_SINGLE_ENTRIES = 12;
 const ROLES = ["follower", "candidate", "leader"];
 
 /** An element with its class and its contents, which are text or elements. */
@@ -22,7 +24,8 @@ function showEvent(panel, run, row) {
   const about = [`${run.clock(row)} s`, `event ${run.numbers[row]}`, run.thread(row)];
   const [first, ...more] = run.whole(row).split("\n");
   // The title of the page already shows this text.
-  const text = run.kind(row) === "x" && row === run.count - 1 ? "The failure" : first;
+  const ending = page.data.commentary.harm ? "The harm" : "The failure";
+  const text = run.kind(row) === "x" && row === run.count - 1 ? ending : first;
   panel.replaceChildren(
     element("p", "about", about.filter(Boolean).join(" · ")),
     element("p", "xw".includes(run.kind(row)) ? "text bad" : "text", text),
@@ -73,6 +76,11 @@ function logColumns(states, row, width) {
     for (const [, end] of log.runs) ends.add(end);
     ends.add(log.first - 1);
     ends.add(Math.min(last, valueAt(state.commit, row, 0)));
+  }
+  const longest = Math.max(...ends);
+  if (document.body.classList.contains("film") && longest <= MOST_SINGLE_ENTRIES) {
+    const column = (_, at) => ({ first: at + 1, last: at + 1, name: `${at + 1}` });
+    return Array.from({ length: longest }, column);
   }
   ends.delete(0);
   const sorted = [...ends].sort((one, other) => one - other);

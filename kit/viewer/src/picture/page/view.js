@@ -100,15 +100,16 @@ class View {
     return last ?? this.subject.count - 1;
   }
 
-  /** A failure opens at its cause, and any other run at its start. */
-  begin(hasFailed) {
+  /** A failure opens at its cause. Any other run, and a film with a harm, opens at its start. */
+  begin(opensAtCause) {
     const { chart, subject } = this;
-    if (!hasFailed) {
-      this.epilogue = subject.data.film.scenes.find((scene) => !scene[1])?.[0] ?? Infinity;
-      chart.cursor = subject.data.film.scenes[0]?.[0] ?? 0;
+    if (!opensAtCause) {
+      const { scenes } = subject.data.film;
+      if (!this.page.hasFailed) this.epilogue = scenes.find((scene) => !scene[1])?.[0] ?? Infinity;
+      chart.cursor = scenes[0]?.[0] ?? 0;
     }
     this.filter(false);
-    if (!hasFailed) return;
+    if (!opensAtCause) return;
     this.choose(this.opens ?? this.failure);
     chart.reveal(chart.cursor);
   }

@@ -1,0 +1,86 @@
+//! Plays a failed scenario on past its broken rule, until the harm.
+//!
+//! The rules on messages and the solution's invariants end a run before anything bad has happened.
+//! A film simulates the same seed again without them. It only explains: its result is not stored,
+//! and the verdict stays the broken rule.
+
+use crate::arguments::TestArguments;
+use crate::exit::CommandError;
+use crate::run::artifacts::CHOICES_FILE;
+use crate::run::origin::Origin;
+use crate::run::profile::Profile;
+use crate::select::select;
+use crate::session::Session;
+use course::{CauseId, ChoicesFile, Course, Mode, Role, Run, RunVerdict, Seeds, TestRequest};
+use std::path::Path;
+use std::slice::from_ref;
+use std::time::Duration;
+use trace::file::{self, AnnotatedTrace};
+
+/// What follows a broken rule.
+pub enum Sequel {
+    /// The events up to the harm, and the failure that it is.
+    Harm(Box<AnnotatedTrace>, String),
+    NoHarm,
+    /// The run ends at the same failure, or has gone another way before it.
+    Unknown,
+}
+
+/// Whether this run is of a current scenario, and may have ended before any harm.
+pub fn can_play_on(origin: &Origin, run: &Run) -> bool {
+    let is_early = || {
+        let cause = run.failure_cause();
+        cause.is_panic() || CauseId::from_id(&cause.id).is_some_and(CauseId::is_rule_on_messages)
+    };
+    let is_current = origin.test.scenario.is_some() && origin.warning().is_none();
+    let has_failed = run.verdict == RunVerdict::Fail && run.open_task().is_none();
+    is_current && run.simulated.is_some() && has_failed && is_early()
+}
+
+/// Simulates the failed run in `folder` again. `failed` are its events.
+pub fn play_on(
+    course: &Course,
+    origin: &Origin,
+    folder: &Path,
+    run: &Run,
+    failed: &AnnotatedTrace,
+) -> Result<Sequel, CommandError> {
+    eprintln!("playing {} on past the failure, to show its harm", origin.test.name);
+    let seeds = Seeds::one(run.seed);
+    let simulation = ChoicesFile::read(&folder.join(CHOICES_FILE))?.header.simulation()?;
+    let request = TestRequest {
+        role: Role::Child,
+        mode: Mode::Sim,
+        simulation,
+        plays_on: true,
+        ..TestRequest::default()
+    };
+    let arguments = TestArguments { request, ..TestArguments::default() };
+    let session = Session::begin(&arguments, select(course, from_ref(&origin.test.name))?)?;
+    let built = session.build(Profile::Film)?;
+    let played = session.runner(&built).simulate_with_log(&session.tests[0], seeds)?;
+    let Some(played) = played else { return Ok(Sequel::Unknown) };
+    let Ok(film) = file::read_annotated(&played.files.file(file::NAME)) else {
+        return Ok(Sequel::Unknown);
+    };
+    let result = played.result;
+    Ok(if !begins_like(&film, failed, time_of_failure(run)) {
+        Sequel::Unknown
+    } else if result.verdict == RunVerdict::Pass {
+        Sequel::NoHarm
+    } else if result.failed_at.is_some() && result.what != run.what {
+        Sequel::Harm(Box::new(film), result.in_full())
+    } else {
+        Sequel::Unknown
+    })
+}
+
+pub fn time_of_failure(run: &Run) -> Duration {
+    Duration::from_secs_f64(run.failed_at.as_ref().map_or(0.0, |failed| failed.seconds))
+}
+
+/// Whether two runs have the same events before this time.
+fn begins_like(film: &AnnotatedTrace, failed: &AnnotatedTrace, end: Duration) -> bool {
+    let count = failed.events.partition_point(|event| event.at < end);
+    film.events.starts_with(&failed.events[..count])
+}
