@@ -8,7 +8,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// Contains the kit's text of each merged file, named by its hash. The next merge starts from it.
-pub const ORIGINALS: &str = "tests/originals";
+pub const ORIGINALS: &str = "kit/upgrade/originals";
 pub const LOCK_FILE: &str = "Cargo.lock";
 pub const TABLE: &str = "tests/course.toml";
 

@@ -82,6 +82,7 @@ fn plan_upgrade<'t>(
     plan.refuse_links()?;
     let mut trial = Trial::new(old)?;
     crates::plan(&mut plan, &mut trial)?;
+    plan.keep_originals_of_merged_files();
     let lock = trial.load(&plan)?;
     if plan.changes.is_empty() {
         plan.record_as_old(Path::new(LOCK_FILE));
@@ -89,7 +90,6 @@ fn plan_upgrade<'t>(
         let is_copied = old.is_untouched(Path::new(LOCK_FILE)) != Some(true);
         plan.set(Path::new(LOCK_FILE), Change { text: Some(lock), is_copied });
     }
-    plan.keep_originals_of_merged_files();
     plan.add_record();
     plan.refuse_links()?;
     Ok(plan)

@@ -79,7 +79,8 @@ fn a_merged_file_is_merged_again_by_each_later_upgrade() {
         let page = bench.tree.text(PAGE);
         assert!(page.contains(after) && page.contains("mine"), "{page}");
         let files = bench.tree.files();
-        assert_eq!(files.keys().filter(|path| path.starts_with("tests/originals")).count(), 1);
+        let originals = files.keys().filter(|path| path.starts_with("kit/upgrade/originals"));
+        assert_eq!(originals.count(), 1);
     }
 }
 
