@@ -40,10 +40,11 @@ pub fn commit_time(tree: &Path) -> Option<u64> {
     ask(tree, &["log", "-1", "--format=%ct"])?.trim().parse().ok()
 }
 
-/// Whether a commit of all changes would contain this file.
+/// Whether a commit of all changes would contain this file, once it exists.
 pub fn would_commit(tree: &Path, file: &str) -> bool {
-    let listed = ["ls-files", "--cached", "--others", "--exclude-standard", "--", file];
-    answer(git(tree).args(listed)).is_some_and(|paths| !paths.is_empty())
+    let succeeds = |arguments: [&str; 2]| answer(git(tree).args(arguments)).is_some();
+    // A tracked file never counts as ignored.
+    succeeds(["rev-parse", "--git-dir"]) && !succeeds(["check-ignore", file])
 }
 
 /// Returns the files of the commit with which the tree was handed out.

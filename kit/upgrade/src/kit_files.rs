@@ -28,7 +28,7 @@ pub fn plan(plan: &mut Plan) -> Result<(), String> {
         plan.set(path, Change { text: None, is_copied: false });
     }
     let file = Solutions::FILE;
-    if git::would_commit(&old.root, file) {
+    if plan.new.files.contains_key(Path::new(file)) && git::would_commit(&old.root, file) {
         plan.remarks.push(format!(
             "A push would publish the answers. To stop that, add the line /{file} to .gitignore,\n\
              and run `git rm --cached {file}` in your tree. Earlier commits still contain them."

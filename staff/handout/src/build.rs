@@ -11,6 +11,21 @@ use std::path::Path;
 use std::process::{self, Command, Output};
 use std::time::SystemTime;
 
+/// The name of the hidden directory contains this.
+const UNFINISHED: &str = ".unfinished-";
+
+/// Whether a directory with this entry still counts as empty.
+pub fn can_stay(entry: &fs::DirEntry) -> bool {
+    entry.file_name() == ".git" || is_left_over(entry)
+}
+
+/// Whether an interrupted build has left this entry.
+fn is_left_over(entry: &fs::DirEntry) -> bool {
+    let name = entry.file_name().to_string_lossy().into_owned();
+    let process = name.rsplit_once(UNFINISHED).and_then(|(_, id)| id.parse().ok());
+    name.starts_with('.') && process.is_some_and(|id| !labos::process::exists(id))
+}
+
 /// Writes the tree into a hidden directory, lets rustfmt and Cargo finish it, and moves it to
 /// `directory`. Also names the unknown files of the workspace, which no tree has.
 pub fn build(directory: &Path, tree: &Tree, git: bool) -> Result<(), String> {
@@ -18,9 +33,12 @@ pub fn build(directory: &Path, tree: &Tree, git: bool) -> Result<(), String> {
         eprintln!("{notice}");
     }
     let name = directory.file_name().expect("a directory without a name was refused");
-    let hidden = format!(".{}.unfinished-{}", name.to_string_lossy(), process::id());
+    let hidden = format!(".{}{UNFINISHED}{}", name.to_string_lossy(), process::id());
     // An existing directory stays, because it may be a mount point, or a shell may be in it.
     let is_filled = directory.exists();
+    for entry in fs::read_dir(directory).into_iter().flatten().flatten().filter(is_left_over) {
+        fs::remove_dir_all(entry.path()).map_err(about(&entry.path()))?;
+    }
     let unfinished =
         if is_filled { directory.join(hidden) } else { directory.with_file_name(hidden) };
     let move_in = if is_filled { move_entries } else { move_folder };

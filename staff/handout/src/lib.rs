@@ -120,7 +120,7 @@ pub fn refuse_if_taken(directory: &Path) -> Result<(), String> {
         return Err(format!("{name} is a link: name the directory itself"));
     }
     match fs::read_dir(directory) {
-        Ok(entries) => match entries.flatten().filter(|it| it.file_name() != ".git").count() {
+        Ok(entries) => match entries.flatten().filter(|it| !build::can_stay(it)).count() {
             0 => Ok(()),
             _ => Err(format!(
                 "{name} is not empty, and nothing was written: name a new or an empty directory"

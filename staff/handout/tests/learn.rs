@@ -49,13 +49,22 @@ fn an_empty_repository_is_filled_in_place() {
     git(&bench.at(""), &["init"]);
     let folder = || fs::metadata(bench.at("")).expect("it exists").ino();
     let before = folder();
+    let interrupted = bench.at(".tree.unfinished-2000000000");
+    fs::create_dir(&interrupted).expect("writable");
     bench.make("learn", &[]).expect("the tree can be made");
+    assert!(!interrupted.exists());
     assert_eq!(folder(), before, "a shell in the folder would be left behind");
     assert_eq!(git(&bench.at(""), &["log", "--format=%s"]), "The labs, as handed out\n");
 
     fs::remove_file(bench.at(Solutions::FILE)).expect("it exists");
     let report = bench.make("upgrade", &[]).expect("the tree can be upgraded");
     assert!(bench.at(Solutions::FILE).exists() && !report.contains("git rm"), "{report}");
+
+    // An older tree does not ignore the file.
+    fs::remove_file(bench.at(Solutions::FILE)).expect("it exists");
+    fs::write(bench.at(".gitignore"), "/target\n").expect("writable");
+    let report = bench.make("upgrade", &[]).expect("the tree can be upgraded");
+    assert!(report.contains("git rm --cached .solutions"), "{report}");
 }
 
 #[test]

@@ -41,7 +41,8 @@ impl Folder {
             folder.write(path, text);
         }
         let manifest = format!(
-            "[workspace]\nresolver = '3'\nmembers = ['raft', 'rsm']\n\n\
+            "[workspace]\nresolver = '3'\nmembers = ['raft', 'rsm']\n\
+             default-members = ['raft', 'tests/*']\n\n\
              [workspace.package]\nversion = '{RELEASE}.0'\n\n\
              [workspace.dependencies]\nraft = {{ path = 'raft' }}\n"
         );
