@@ -92,7 +92,10 @@ fn finish_part(
     }
     print(&solution::where_to_compare(part));
     if tracked::is_in_tree() && root().ancestors().any(|folder| folder.join(".git").exists()) {
-        print(&format!("save  commit your code and {}, which records this\n", tracked::FILE));
+        print(&format!(
+            "save  commit your code and {}, which lists the finished parts\n",
+            tracked::FILE
+        ));
     }
     print_verdict(part, None);
     Ok(Exit::Passed)

@@ -1,4 +1,4 @@
-//! The language of the screen. Files and JSON are always in English.
+//! The language of the screen and of pictures. Output for programs is always in English.
 
 use explain::Language;
 use std::env;

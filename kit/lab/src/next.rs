@@ -114,7 +114,7 @@ fn films(course: &Course, part: &Part) -> String {
     let page = path_of_page(part);
     let what = say!(
         "optional: see what the rules prevent, with \"Break it\" in {page}",
-        "可选：看看这些规则防止了什么，见 {page} 的“弄坏它”"
+        "可选：看看这些规则防止了什么，见 {page} 的“故意改错”"
     );
     let command = format!("{MAKE} picture TEST={}", first.name);
     paragraph("film", &what)

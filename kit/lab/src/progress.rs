@@ -113,11 +113,13 @@ impl Progress {
 
     pub fn read(folder: &Path) -> Progress {
         let mut progress = Progress::read_results(folder);
-        // A tree of an earlier release has its finished parts only among the results.
+        progress.tracked = Tracked::read(folder).unwrap_or_default();
+        // The file may be missing or older, as after an upgrade or `git restore`.
         for (part, finish) in &progress.finishes {
-            progress.tracked.set_done(part, finish.why_not_done.is_none());
+            if finish.why_not_done.is_none() {
+                progress.tracked.set_done(part, true);
+            }
         }
-        progress.tracked = Tracked::read(folder).unwrap_or(progress.tracked);
         progress
     }
 
@@ -210,11 +212,12 @@ impl Progress {
         progress.write(folder);
     }
 
-    /// Notes that a part has its answers, and forgets the results of the learner's own code.
-    pub fn set_given<'p>(folder: &Path, part: &Part, played: impl Iterator<Item = &'p Part>) {
+    /// Forgets the results of code that was replaced. A part that is done stays so.
+    pub fn forget_part<'p>(folder: &Path, part: &Part, played: impl Iterator<Item = &'p Part>) {
         let mut progress = Progress::read(folder);
-        progress.tracked.set_given(&part.name);
-        progress.finishes.remove(&part.name);
+        if !progress.tracked.is_done(part) {
+            progress.finishes.remove(&part.name);
+        }
         for test in played.flat_map(|played| &played.tests) {
             progress.tests.remove(&test.name);
             progress.passes.remove(&test.name);

@@ -7,6 +7,7 @@ pub use take::take_crate;
 use crate::arguments::Place;
 use crate::exit::CommandError;
 use crate::position::{Position, current_part};
+use crate::progress::Progress;
 use crate::report::terminal;
 use crate::steps::check_number;
 use crate::text::wrapped;
@@ -24,9 +25,12 @@ pub fn solution(course: &Course, place: &Place) -> Result<String, CommandError> 
         None if place.is_whole_part => None,
         None => {
             let position = Position::find(course, part)?;
-            // The code of an earlier part's step would undo the work on this part.
-            let is_of_part = position.steps.part.name == part.name;
-            position.step().map(|step| step.row.number).filter(|_| is_of_part)
+            if position.steps.part.name == part.name {
+                position.step().map(|step| step.row.number)
+            } else {
+                // The code of an earlier part's step would undo the work on this part.
+                Progress::kept().step_in(part).flatten()
+            }
         }
     };
     let mut answers = solutions.answers;

@@ -7,6 +7,18 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
+/// Begins the `lib.rs` of a crate whose answers the learner has taken. The names of its parts
+/// follow. The mark is in the code, so that it goes when the learner's own files return.
+pub const ANSWERS_MARK: &str = "// This crate has the kit's answers to: ";
+
+/// Whether the learner has taken the answers to this part.
+pub fn has_answers(part: &Part) -> bool {
+    let file = root().join(part.student_crate()).join("src/lib.rs");
+    let text = fs::read_to_string(file).unwrap_or_default();
+    let parts = text.lines().next().and_then(|line| line.strip_prefix(ANSWERS_MARK));
+    parts.is_some_and(|parts| parts.split_whitespace().any(|name| name == part.name))
+}
+
 /// Returns the sources in a folder and below it, in order. Temporary files that editors keep next
 /// to the sources are skipped.
 pub fn sources(folder: &Path) -> Vec<PathBuf> {

@@ -16,8 +16,6 @@ const COMMENT: &str = "# The watch writes this file. Commit it. It never affects
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct Tracked {
     done: BTreeSet<String>,
-    /// The parts whose answers the learner has taken.
-    given: BTreeSet<String>,
     /// The part that the learner has chosen last.
     pub at: Option<String>,
 }
@@ -44,7 +42,6 @@ impl Tracked {
         for line in text.lines() {
             match line.split_whitespace().collect::<Vec<_>>()[..] {
                 ["done", part] => _ = tracked.done.insert(part.to_owned()),
-                ["given", part] => _ = tracked.given.insert(part.to_owned()),
                 ["at", part] => tracked.at = Some(part.to_owned()),
                 _ => {}
             }
@@ -55,7 +52,6 @@ impl Tracked {
     fn to_text(&self) -> String {
         let mut text = format!("{FORMAT}\n{COMMENT}\n");
         text.extend(self.done.iter().map(|part| format!("done {part}\n")));
-        text.extend(self.given.iter().map(|part| format!("given {part}\n")));
         text.extend(self.at.iter().map(|part| format!("at {part}\n")));
         text
     }
@@ -92,22 +88,12 @@ impl Tracked {
         self.done.contains(&part.name)
     }
 
-    pub fn is_given(&self, part: &Part) -> bool {
-        self.given.contains(&part.name)
-    }
-
     pub fn set_done(&mut self, part: &str, is_done: bool) {
         if is_done {
             self.done.insert(part.to_owned());
-            self.given.remove(part);
         } else {
             self.done.remove(part);
         }
-    }
-
-    pub fn set_given(&mut self, part: &str) {
-        self.done.remove(part);
-        self.given.insert(part.to_owned());
     }
 }
 
@@ -118,9 +104,8 @@ mod tests {
     use proptest::test_runner::RngSeed;
 
     fn any_progress() -> impl Strategy<Value = Tracked> {
-        let parts = || prop::collection::btree_set("[2-6][A-DR]", 0..5);
-        let fields = (parts(), parts(), prop::option::of("[2-6][A-DR]"));
-        fields.prop_map(|(done, given, at)| Tracked { done, given, at })
+        let done = prop::collection::btree_set("[2-6][A-DR]", 0..5);
+        (done, prop::option::of("[2-6][A-DR]")).prop_map(|(done, at)| Tracked { done, at })
     }
 
     proptest! {

@@ -5,6 +5,7 @@ use crate::kept_runs;
 use crate::language::say;
 use crate::progress::Progress;
 use crate::select::{part_named, played_for};
+use crate::sources::ANSWERS_MARK;
 use crate::text::short;
 use course::{Course, MAKE, SolvedCrate, cargo, root};
 use labos::files::move_folder;
@@ -20,8 +21,9 @@ pub fn take_crate(course: &Course, name: &str) -> Result<String, CommandError> {
     let missing =
         format!("this tree lacks the whole answer: run {MAKE} upgrade DIR=... in a clone");
     let solved = solutions.crates.iter().find(|solved| solved.name == name).ok_or(missing)?;
-    let own = replace_sources(root(), solved)
-        .map_err(|error| format!("cannot replace {name}/src, so it is unchanged: {error}"))?;
+    let own = replace_sources(root(), solved).map_err(|error| {
+        format!("cannot replace {name}/src: {error}; your files are there, or else in {OWN_CODE}")
+    })?;
     // Without rustfmt, some lines only look worse.
     let mut format = cargo();
     format.args(["fmt", "--package", name]).current_dir(root());
@@ -29,7 +31,7 @@ pub fn take_crate(course: &Course, name: &str) -> Result<String, CommandError> {
     let folder = kept_runs::folder()?;
     for part in &solved.parts {
         let part = part_named(course, part)?;
-        Progress::set_given(&folder, part, played_for(course, part));
+        Progress::forget_part(&folder, part, played_for(course, part));
     }
     let parts = solved.parts.join(", ");
     let own = short(&own);
@@ -50,7 +52,8 @@ fn replace_sources(tree: &Path, solved: &SolvedCrate) -> io::Result<PathBuf> {
     for (path, text) in &solved.sources {
         let file = unfinished.join(path);
         fs::create_dir_all(file.parent().expect("a file is in a folder"))?;
-        fs::write(file, text)?;
+        let mark = format!("{ANSWERS_MARK}{}\n", solved.parts.join(" "));
+        fs::write(file, if path == "lib.rs" { mark + text } else { text.clone() })?;
     }
     let mut places = (1..).map(|it| tree.join(OWN_CODE).join(format!("{}-{it}", solved.name)));
     let own = places.find(|place| !place.exists()).expect("the numbers are endless");
@@ -64,8 +67,8 @@ fn replace_sources(tree: &Path, solved: &SolvedCrate) -> io::Result<PathBuf> {
 fn each_version_of_the_learners_files_is_kept() {
     let tree = tempfile::tempdir().unwrap();
     let at = |path: &str| tree.path().join(path);
-    let sources = [(String::from("steps/a.rs"), String::from("answer"))].into();
-    let solved = SolvedCrate { name: "rsm".into(), parts: Vec::new(), sources };
+    let sources = ["lib.rs", "steps/a.rs"].map(|path| (path.into(), "answer".into())).into();
+    let solved = SolvedCrate { name: "rsm".into(), parts: vec!["3R".into()], sources };
     fs::create_dir_all(at("rsm/src")).unwrap();
     for text in ["first", "second"] {
         fs::write(at("rsm/src/mine.rs"), text).unwrap();
@@ -75,5 +78,6 @@ fn each_version_of_the_learners_files_is_kept() {
     assert_eq!(read("own-code/rsm-1/mine.rs").as_deref(), Some("first"));
     assert_eq!(read("own-code/rsm-2/mine.rs").as_deref(), Some("second"));
     assert_eq!(read("rsm/src/steps/a.rs").as_deref(), Some("answer"));
+    assert_eq!(read("rsm/src/lib.rs"), Some(format!("{ANSWERS_MARK}3R\nanswer")));
     assert_eq!(read("rsm/src/mine.rs"), None);
 }

@@ -3,7 +3,7 @@
 //! The two builds have separate locks. So the optimized one goes on during a round, at low
 //! priority, and even a crate that takes longer than the time between two saves gets done.
 
-use crate::run::cargo::{Cargo, was_built};
+use crate::run::cargo::{Cargo, mark_as_built, was_built};
 use crate::run::interrupt::Interrupt;
 use crate::run::profile::Profile;
 use crate::select::played_for;
@@ -55,13 +55,23 @@ impl BuildAhead {
         if let Some(running) = self.running.take_if(|running| running.thread.is_finished()) {
             self.ended.push(running.build);
         }
-        let is_free = self.running.is_none() && self.target.is_some();
-        let Some(build) = self.next_build(part).filter(|_| is_free) else { return };
+        let (None, Some(target), Some(build)) =
+            (&self.running, &self.target, self.next_build(part))
+        else {
+            return;
+        };
         let mut command = self.command(course, part, build.1);
+        let profile = build.1;
+        let package = part.package.clone();
+        let target = target.clone();
         // With its watchdog, the build ends even if the watch is killed.
         let supervisor = Arc::new(Supervisor::with_watchdog());
         let of_thread = Arc::clone(&supervisor);
-        let thread = thread::spawn(move || drop(of_thread.output(&mut command)));
+        let thread = thread::spawn(move || {
+            if let Ok(Some(_)) = of_thread.output(&mut command) {
+                mark_as_built(&package, profile, &target);
+            }
+        });
         self.running = Some(Running { build, supervisor, thread });
     }
 

@@ -36,7 +36,7 @@ pub fn list(course: &Course, current: &str) -> String {
     if solution::is_available() {
         text += &say!(
             "To skip a crate, type its name. It gets the answers, and your files are kept.\n",
-            "想跳过一个 crate，就输入它的名字。它会得到解答，你的文件会保留。\n"
+            "想跳过一个 crate，就输入它的名字。它的代码会换成解答，你的文件会保留。\n"
         );
     }
     text + "> "
