@@ -11,6 +11,7 @@ use crate::language::say;
 use crate::other_programs::Program;
 use crate::run::origin::Origin;
 use crate::step_notes;
+use crate::text::wrapped;
 use crate::user_files;
 use course::{Course, Run, RunVerdict, Test, root};
 use explain::Finding;
@@ -68,7 +69,27 @@ pub fn picture(course: &Course, path: &Path) -> Result<PathBuf, CommandError> {
         }
         eprintln!("warning: the film ends at the failure: {}", error.message);
     }
+    if let (Some(origin), Some(run)) = (&origin, &run)
+        && origin.test.scenario.is_some()
+    {
+        eprint!("{}", summary_of_film(&picture, origin, run));
+    }
     write(picture, path)
+}
+
+/// Says how a film ends, because the terminal may have no browser.
+fn summary_of_film(picture: &Picture, origin: &Origin, run: &Run) -> String {
+    let mut text = format!("{}  {}, seed {}\n", run.word(), origin.test.name, run.seed);
+    let commentary = &picture.commentary;
+    let harm = commentary.harm.as_ref().map(|harm| &harm.what);
+    for (label, words) in [("  what  ", commentary.what.as_ref()), ("  harm  ", harm)] {
+        let lines = words.into_iter().flat_map(|it| wrapped(it, 80, [label, "        "]));
+        text.extend(lines.map(|line| line + "\n"));
+    }
+    text + &say!(
+        "Open this page in a browser, and press Play:\n",
+        "在浏览器里打开这个页面，然后按 Play：\n"
+    )
 }
 
 /// Replaces the events of a failed scenario with those of its film, if the film shows a harm.

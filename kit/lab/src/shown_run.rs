@@ -103,7 +103,7 @@ fn simulate(
     test: &str,
     seed: u64,
 ) -> Result<PathBuf, CommandError> {
-    eprintln!("simulating {test} with seed {seed}, because no current run is kept");
+    eprintln!("simulating {test} with seed {seed} on your current code");
     let selectors = vec![test.to_owned()];
     simulate_and_keep(
         course,

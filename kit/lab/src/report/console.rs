@@ -183,7 +183,8 @@ impl LiveDisplay {
     fn new() -> LiveDisplay {
         let bars = MultiProgress::with_draw_target(ProgressDrawTarget::stderr_with_hz(10));
         let total = bars.add(ProgressBar::new(0));
-        let style = ProgressStyle::with_template("[{bar:30}] {msg}").expect("a valid template");
+        let style =
+            ProgressStyle::with_template("[{bar:20}] {wide_msg}").expect("a valid template");
         total.set_style(style.progress_chars("=> "));
         LiveDisplay {
             _hidden_controls: hide_control_characters(),

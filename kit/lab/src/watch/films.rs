@@ -25,7 +25,7 @@ pub fn list(films: &[Test]) -> String {
         text += &format!("{number}  {}\n{}\n", film.name, lines.join("\n"));
     }
     text + &say!(
-        "\nType a number and Enter to watch your code in that film, or only Enter to return.\n> ",
+        "\nType a number and Enter to see your code in it, or only Enter to return.\n> ",
         "\n输入编号并回车，就能在那部影片里观看你的代码；只按回车则返回。\n> "
     )
 }
