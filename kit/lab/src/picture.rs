@@ -1,124 +1,22 @@
-//! `lab picture`: draws a run, a file of events or a history as a page for the browser.
-//! The runner does this for every failure that it reports.
+//! Writes the picture of a run, a page for the browser. The runner does this for every failure that
+//! it reports.
 
 pub mod captions;
-mod commentary;
-mod film;
+pub mod commentary;
 
-use crate::exit::{CommandError, Exit};
-use crate::findings::{KeptRun, run_in};
-use crate::language::say;
-use crate::other_programs::Program;
+use crate::exit::CommandError;
 use crate::run::origin::Origin;
-use crate::step_notes;
-use crate::text::wrapped;
-use crate::user_files;
-use course::{Course, Run, RunVerdict, Test, root};
+use crate::{step_notes, user_files};
+use course::{Run, Test, root};
 use explain::Finding;
-use film::Sequel;
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::process::Stdio;
-use viewer::{Harm, Picture};
+use viewer::Picture;
 
 const PICTURE_FILE: &str = "picture.html";
 
 /// The pictures of all releases have this policy near their start.
 const PICTURE_MARK: &str = "default-src 'none'; style-src 'unsafe-inline'; script-src";
-
-/// Draws a file or the folder of a run. Returns the path of the page.
-pub fn picture(course: &Course, path: &Path) -> Result<PathBuf, CommandError> {
-    if path == Path::new("-") {
-        let problem = "a picture is written next to its file: save the input, and name that file";
-        return Err(String::from(problem).into());
-    }
-    user_files::refuse_compressed(path)?;
-    let mut picture =
-        if may_be_history(path) { check_history(path)? } else { Picture::read(path)? };
-    let folder = if path.file_name() == Some(trace::file::NAME.as_ref()) {
-        &path.with_file_name("")
-    } else {
-        path
-    };
-    let origin = Origin::read(course, folder);
-    // The lines of other code would be the wrong ones, and no source is found below a file.
-    let is_current = origin.as_ref().is_some_and(|origin| origin.has_same_code);
-    let sources = if is_current { root().to_owned() } else { folder.join(trace::file::NAME) };
-    let run = run_in(folder);
-    if let Some(run) = &run {
-        let mut findings = Vec::new();
-        if run.verdict != RunVerdict::Pass {
-            let kept = KeptRun::of(Run { files: Some(folder.to_owned()), ..run.clone() });
-            findings = explain::explain(&KeptRun { sources: sources.clone(), ..kept }.evidence());
-        }
-        picture.commentary = commentary::of(origin.as_ref(), run, &findings);
-    }
-    picture.commentary.warning = match &origin {
-        Some(origin) => origin.warning(),
-        None => folder.is_dir().then(|| String::from("This run may be from other code")),
-    };
-    let page = page_of(path);
-    picture.notes = (picture.trace.as_mut())
-        .and_then(|trace| step_notes::of(trace, &page.with_file_name(""), &sources));
-    if let (Some(origin), Some(run)) = (&origin, &run)
-        && film::can_play_on(origin, run)
-        && let Err(error) = add_harm(course, &mut picture, origin, folder, run)
-    {
-        if matches!(error.exit, Exit::Interrupted(_)) {
-            return Err(error);
-        }
-        eprintln!("warning: the film ends at the failure: {}", error.message);
-    }
-    if let (Some(origin), Some(run)) = (&origin, &run)
-        && origin.test.scenario.is_some()
-    {
-        eprint!("{}", summary_of_film(&picture, origin, run));
-    }
-    write(picture, path)
-}
-
-/// Says how a film ends, because the terminal may have no browser.
-fn summary_of_film(picture: &Picture, origin: &Origin, run: &Run) -> String {
-    let mut text = format!("{}  {}, seed {}\n", run.word(), origin.test.name, run.seed);
-    let commentary = &picture.commentary;
-    let harm = commentary.harm.as_ref().map(|harm| &harm.what);
-    for (label, words) in [("  what  ", commentary.what.as_ref()), ("  harm  ", harm)] {
-        let lines = words.into_iter().flat_map(|it| wrapped(it, 80, [label, "        "]));
-        text.extend(lines.map(|line| line + "\n"));
-    }
-    text + &say!(
-        "Open this page in a browser, and press Play:\n",
-        "在浏览器里打开这个页面，然后按 Play：\n"
-    )
-}
-
-/// Replaces the events of a failed scenario with those of its film, if the film shows a harm.
-fn add_harm(
-    course: &Course,
-    picture: &mut Picture,
-    origin: &Origin,
-    folder: &Path,
-    run: &Run,
-) -> Result<(), CommandError> {
-    let Some(failed) = &mut picture.trace else { return Ok(()) };
-    match film::play_on(course, origin, folder, run, failed)? {
-        Sequel::Harm(mut film, what) => {
-            picture.notes = step_notes::of_film(failed, &mut film, folder, root());
-            picture.trace = Some(*film);
-            let rule_broken_at = film::time_of_failure(run);
-            picture.commentary.harm =
-                Some(Harm { what: commentary::shortened(&what), rule_broken_at });
-        }
-        Sequel::NoHarm => {
-            picture.commentary.warning = Some(say!(
-                "If this run plays on, it does no harm. Another SEED or scenario may do some",
-                "这次运行继续下去没有造成危害。换一个 SEED 或场景则可能造成危害"
-            ));
-        }
-        Sequel::Unknown => {}
-    }
-    Ok(())
-}
 
 /// Draws a failure that has just happened into its folder. Returns the path of the page.
 pub fn draw(
@@ -134,11 +32,11 @@ pub fn draw(
     write(picture, folder).map_err(|error| error.message)
 }
 
-fn page_of(source: &Path) -> PathBuf {
+pub fn page_of(source: &Path) -> PathBuf {
     if source.is_dir() { source.join(PICTURE_FILE) } else { source.with_extension("html") }
 }
 
-fn write(mut picture: Picture, source: &Path) -> Result<PathBuf, CommandError> {
+pub fn write(mut picture: Picture, source: &Path) -> Result<PathBuf, CommandError> {
     let page = page_of(source);
     if !picture.commentary.has_passed {
         picture.failure = fs::read_to_string(source.join("report.txt")).ok().and_then(first_line);
@@ -147,48 +45,6 @@ fn write(mut picture: Picture, source: &Path) -> Result<PathBuf, CommandError> {
     Ok(page)
 }
 
-/// Whether a file is none of those that can be drawn directly: events, or the view of a history.
-fn may_be_history(path: &Path) -> bool {
-    let start = user_files::start_of(path);
-    let is_ours = String::from_utf8_lossy(&start).contains("\"raftlab_");
-    !start.is_empty() && !is_ours && Picture::read(path).is_err()
-}
-
-/// Lets the checker read a history in any of its formats, and returns the picture of its view.
-fn check_history(path: &Path) -> Result<Picture, CommandError> {
-    let mut linear = Program::build("linear", "linear")?;
-    let view = linear.artifacts.invocation_folder.join("view.json");
-    linear.command.arg("--view").arg(&view).arg("--").arg(path).stdout(Stdio::null());
-    let status = linear.command.status().map_err(|error| linear.cannot_start(&error))?;
-    if view.exists() {
-        return Ok(Picture::read(&view)?);
-    }
-    let path = path.display();
-    if status.code() == Some(Exit::Usage.code().into()) {
-        return Err(format!("{path} contains no events or history to draw: see above").into());
-    }
-    Err(CommandError::kit_fault(format!("the checker of {path} ended with {status}")))
-}
-
 fn first_line(report: String) -> Option<String> {
     report.lines().next().filter(|line| !line.trim().is_empty()).map(str::to_owned)
-}
-
-#[test]
-fn a_file_that_does_not_fit_in_memory_is_refused() {
-    let directory = crate::sample::TempDirectory::new("large-picture");
-    let large = directory.join("large.jsonl");
-    let file = fs::File::create(&large).expect("the directory is writable");
-    file.set_len(2 << 30).expect("a file may have holes");
-    let refused = Picture::read(&large).expect_err("the file is too large");
-    assert!(refused.contains("2048 MiB is too large (limit 256 MiB): `head -c 200M FILE"));
-}
-
-#[test]
-fn a_history_without_an_end_is_refused() {
-    let directory = crate::sample::TempDirectory::new("endless-picture");
-    let endless = directory.join("endless.json");
-    std::os::unix::fs::symlink("/dev/zero", &endless).expect("the directory is writable");
-    let refused = Picture::read(&endless).expect_err("the history is too large");
-    assert!(refused.contains("too large (limit 256 MiB): write it again"), "{refused}");
 }

@@ -117,8 +117,8 @@ mod tests {
             end in "\r?\n",
         ) {
             prop_assert_eq!(&Tracked::parse(&ours.to_text()), &ours);
-            let text =
-                format!("<<<<<<< HEAD\n{}=======\n{}>>>>>>> main\n", ours.to_text(), theirs.to_text());
+            let sides = [ours.to_text(), theirs.to_text()].join("=======\n");
+            let text = format!("<<<<<<< HEAD\n{sides}>>>>>>> main\n");
             let merged = Tracked::parse(&text.replace('\n', &end));
             prop_assert_eq!(merged.done, &ours.done | &theirs.done);
             prop_assert_eq!(merged.at, theirs.at.or(ours.at));
