@@ -38,7 +38,8 @@ pub fn take_crate(course: &Course, name: &str) -> Result<String, CommandError> {
     let own = own.display();
     Ok(say!(
         "{name} now has the answers to {parts}. Do not push them to a public place.\n\
-         Your own files are in {own}. You can move them back to {name}/src.\n",
+         Your own files are in {own}.\n\
+         To go on with them, move them back to {name}/src.\n",
         "{name} 现在有了 {parts} 的解答。请不要把它们推送到公开的地方。\n\
          你自己的文件在 {own}。你可以把它们移回 {name}/src。\n"
     ))
