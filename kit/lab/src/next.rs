@@ -127,8 +127,12 @@ fn path_of_page(part: &Part) -> String {
 
 fn done_line(done: &[&Part], progress: &Progress) -> String {
     let mut names = Vec::new();
-    for part in done {
-        let is_old = progress.finish_of(part).is_some_and(|finish| finish.is_old(part));
+    for (place, part) in done.iter().enumerate() {
+        // The finish of a later part has tested the earlier parts of its crate too.
+        let mut later =
+            done[place..].iter().filter(|it| it.student_crate() == part.student_crate());
+        let is_current = |it: &&Part| progress.finish_of(it).is_some_and(|end| !end.is_old(it));
+        let is_old = progress.finish_of(part).is_some() && !later.any(is_current);
         let remark = match is_old {
             true => say!(" (on older code)", "（较早的代码）"),
             false if is_given(part, progress) => say!(" (given)", "（已给出）"),

@@ -116,6 +116,8 @@ fn the_result_of_finish_decides_and_gets_old() {
     assert!(after(&code, None).starts_with("done  2A\n"));
     let old = after("other code", None);
     assert!(old.contains("done  2A (on older code)\n") && old.contains("\nnext  2B"), "{old}");
+    Progress::set_finish(&folder, &course.parts[1], Finish::new(code_of(&course.parts[1]), None));
+    assert!(after("other code", None).starts_with("done  2A, 2B\n"));
 }
 
 #[test]
