@@ -54,6 +54,7 @@ fn full() -> TestRequest {
         result: Some(PathBuf::from("/outcome.json")),
         only_last: true,
         until_failure: true,
+        plays_on: true,
         every_seed: true,
         trace: Some(PathBuf::from("/trace.txt")),
         choices: Some(PathBuf::from("/choices.txt")),
@@ -77,6 +78,7 @@ fn what_is_written_is_read_back() {
         result: None,
         only_last: false,
         until_failure: false,
+        plays_on: false,
         trace: None,
         choices: None,
         record: None,
@@ -98,7 +100,7 @@ fn a_process_is_not_asked_for_what_its_starter_was() {
     full().apply_to(&mut command);
     TestRequest::default().apply_to(&mut command);
     assert_eq!(command.get_envs().filter(|(_, value)| value.is_some()).count(), 0);
-    assert_eq!(command.get_envs().count(), 33, "inherited variables are removed");
+    assert_eq!(command.get_envs().count(), 34, "inherited variables are removed");
 }
 
 #[test]
