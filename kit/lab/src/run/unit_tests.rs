@@ -5,7 +5,9 @@ use crate::exit::CommandError;
 use crate::run::artifacts::Artifacts;
 use crate::run::cargo::{Cargo, Executable};
 use crate::run::interrupt::Interrupt;
+use crate::sources::sources;
 use course::limit_resources;
+use std::fs;
 use std::process::Command;
 use std::time::Duration;
 
@@ -61,6 +63,9 @@ impl<'i> UnitTests<'i> {
         }
         tests.names =
             list.lines().filter_map(|it| it.strip_suffix(": test")).map(From::from).collect();
+        let files = sources(&course::root().join(package).join("src"));
+        let code: String = files.iter().flat_map(fs::read_to_string).collect();
+        sort_as_written(&mut tests.names, &code);
         Ok(tests)
     }
 
@@ -88,6 +93,11 @@ impl<'i> UnitTests<'i> {
             Err(error) => (false, format!("panicked at its start: {error}")),
         }
     }
+}
+
+/// The basic test of a step is written first. If it fails, a later one may blame the wrong code.
+fn sort_as_written(names: &mut [String], code: &str) {
+    names.sort_by_cached_key(|name| code.find(&format!("fn {}(", name.rsplit("::").next()?)));
 }
 
 /// Returns the place and the message of the last panic in a test's output.
@@ -129,4 +139,11 @@ fn a_failure_is_the_last_panic_without_the_lines_of_the_test_runner() {
         note: run with `RUST_BACKTRACE=1`\ntest a ... FAILED\n";
     assert_eq!(failure_in(output), "a.rs:1:2:\nwrong\n left: 1");
     assert!(failure_in("running 1 test\n").contains("endless loop"));
+}
+
+#[test]
+fn tests_run_in_the_order_of_their_source() {
+    let mut names = ["steps::step_1_a", "steps::step_1_a_b", "steps::step_1_c"].map(String::from);
+    sort_as_written(&mut names, "fn step_1_c() {} fn step_1_a_b() {} fn step_1_a() {}");
+    assert_eq!(names, ["steps::step_1_c", "steps::step_1_a_b", "steps::step_1_a"]);
 }
