@@ -52,6 +52,9 @@ fn the_learner_goes_to_a_part_and_lists_its_films() {
     let bench = Bench::new("watch-parts");
     let mut terminal = Terminal::with_watch(&bench, &[]);
     assert!(terminal.answer("", KEYS).contains("Press v to watch its films."));
+    let done = terminal.answer("f", KEYS);
+    assert!(done.contains("DONE") && done.contains("Press r to go on with 2B."), "{done}");
+    assert!(terminal.answer("r", KEYS).contains("2B passes"));
     let list = terminal.answer("g", "to return.");
     assert!(list.contains("passes, not finished") && list.contains("  3A  key/value"), "{list}");
     assert!(terminal.answer("9z\n", "to return.").contains("error: "));
