@@ -1,4 +1,4 @@
-//! Puts an answer into a solution, as a learner would. The checks use this.
+//! Puts an answer into a solution, as a learner would.
 
 use crate::solutions::Sources;
 use course::{Answer, Part, StepRow};
