@@ -98,7 +98,9 @@ fn upgrade_from_handout(release: &Path, edition: &str) -> Result<(), Problem> {
     for style in ["BARE=0", "BARE=1"] {
         let older = hand_out(release, "older", edition, &[style])?;
         let newer = hand_out(root(), "newer", edition, &[style])?;
-        let expected = read(&newer)?;
+        let mut expected = read(&newer)?;
+        // This file belongs to the tree's owner, so an upgrade leaves it as it is.
+        expected.extend(read(&older)?.remove_entry(Path::new(".gitignore")));
         let mut upgrade = make(&newer, &["upgrade"], edition, &older);
         upgrade.env("CARGO_TARGET_DIR", target_directory().join("tmp/upgrade/build"));
         let said = expect(&mut upgrade, true, "is now at version")?;
