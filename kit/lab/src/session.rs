@@ -24,6 +24,7 @@ use crate::select::{SelectedTest, check_all_in_part, runnable_in_processes, sele
 use course::{Course, Mode, Part, Run, Seeds, root};
 use std::sync::Mutex;
 use std::thread::available_parallelism;
+use std::time::Duration;
 
 pub fn selected<'c>(
     course: &'c Course,
@@ -57,6 +58,8 @@ pub struct Session<'s> {
     pub arguments: &'s TestArguments,
     pub tests: Vec<SelectedTest<'s>>,
     pub interrupt: Interrupt,
+    /// The CPU time of earlier sessions of this process.
+    earlier_cpu: Duration,
 }
 
 pub struct BuildOutput {
@@ -73,7 +76,15 @@ impl<'s> Session<'s> {
         tests: Vec<SelectedTest<'s>>,
     ) -> Result<Session<'s>, CommandError> {
         let interrupt = Interrupt::watch()?;
-        Ok(Session { arguments, tests, interrupt })
+        let session = Session { arguments, tests, interrupt, earlier_cpu: Duration::ZERO };
+        Ok(Session { earlier_cpu: session.cpu(), ..session })
+    }
+
+    /// The CPU time of the tests, of their replays, and of the runner, which explains failures. It
+    /// leaves out the compiler's.
+    pub fn cpu(&self) -> Duration {
+        let own = labos::usage::cpu_time().unwrap_or_default();
+        (own + self.interrupt.supervisor.cpu_of_runs()).saturating_sub(self.earlier_cpu)
     }
 
     /// Returns how many tests run at a time, which is at most the number of runs. A simulated test

@@ -58,6 +58,7 @@ pub struct Supervisor {
 #[derive(Debug, Default)]
 struct Children {
     stopped: bool,
+    cpu_of_runs: Duration,
     /// The channels to the threads that wait for the children, by process id.
     waiters: BTreeMap<u32, Sender<ChildEvent>>,
 }
@@ -100,7 +101,13 @@ impl Supervisor {
         drop(command);
         let collector = Collector::start(reader);
         let exit = self.wait(running, Some(time_limit))?;
+        self.children().cpu_of_runs += exit.cpu;
         Ok(Some((exit, collector.finish(OUTPUT_TIMEOUT))))
+    }
+
+    /// The CPU time of all children that [`run`](Self::run) has waited for.
+    pub fn cpu_of_runs(&self) -> Duration {
+        self.children().cpu_of_runs
     }
 
     /// Runs a child without a time limit, and reads those of its streams that are pipes. Without a

@@ -10,6 +10,7 @@ use course::{
     Course, MAKE, MissingFact, Mode, NoteId, Part, Run, RunVerdict, SortedMap, SortedSet,
 };
 use std::fmt::Write;
+use std::time::Duration;
 
 const MAX_LISTED_NOTES: usize = 10;
 
@@ -133,6 +134,7 @@ fn points_line(label: &str, score: &Score, is_stopped: bool) -> String {
 /// number of scenario files that should have been played too.
 pub fn final_summary(
     results: &Results,
+    cpu: Duration,
     interrupted_by: Option<i32>,
     invalid_files: usize,
     colors: Colors,
@@ -144,7 +146,8 @@ pub fn final_summary(
     } else {
         overall_line(results, interrupted_by, colors)
     };
-    let (wall, cpu) = (results.began.elapsed().as_secs_f64(), results.cpu().as_secs_f64());
+    let wall = results.began.elapsed().as_secs_f64();
+    let cpu = cpu.as_secs_f64();
     let _ = write!(text, "\n{wall:.1} s, {cpu:.1} s of CPU");
     if let Some((test, peak)) = results.peak_memory() {
         let peak = peak.div_ceil(1024 * 1024);
@@ -241,15 +244,15 @@ fn overall_verdict(results: &Results) -> RunVerdict {
 }
 
 #[test]
-fn the_last_line_adds_up_the_time_and_names_the_largest_process() {
+fn the_last_line_gives_the_time_and_names_the_largest_process() {
     let course = crate::sample::course();
     let tests = crate::sample::all(&course);
     let mut results = Results::new(&tests[..4], course::Mode::Os, 1);
     for test in 0..4 {
         results.add(test, crate::sample::run(RunVerdict::Pass, 1, 3));
     }
-    let text = final_summary(&results, None, 0, Colors::plain());
-    assert!(text.contains(" s, 2.0 s of CPU, largest test process 3 MiB ("), "{text}");
+    let text = final_summary(&results, Duration::from_secs(7), None, 0, Colors::plain());
+    assert!(text.contains(" s, 7.0 s of CPU, largest test process 3 MiB ("), "{text}");
 }
 
 #[test]
