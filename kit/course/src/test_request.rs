@@ -40,6 +40,7 @@ const SCENARIO: &str = "LAB_SCENARIO";
 const RULES: &str = "RULES";
 const EVENTS: &str = "EVENTS";
 const VIEWS: &str = "LAB_VIEWS";
+const ENDS_REPEATS: &str = "LAB_ENDS_REPEATS";
 const PLAYS_ON: &str = "LAB_PLAYS_ON";
 
 /// The request to a test's process. Missing settings have their defaults.
@@ -85,6 +86,9 @@ pub struct TestRequest {
     /// `LAB_PLAYS_ON`: whether a broken rule on messages is only recorded, so that a film can show
     /// its harm. The result of such a run is never a verdict.
     pub plays_on: bool,
+    /// `LAB_ENDS_REPEATS`: whether a simulation ends as a storm of messages as soon as two servers
+    /// keep repeating an exchange. The run might have recovered, so this result is never a verdict.
+    pub ends_repeats: bool,
     /// `LAB_EVERY_SEED`, set by users: whether a test gets its remaining seeds even after one of
     /// them was [over its budget](crate::Run::is_over_budget).
     pub every_seed: bool,
@@ -224,6 +228,7 @@ impl TestRequest {
             (SEEDS, text(seeds)),
             (ONLY_LAST, flag(self.only_last)),
             (UNTIL_FAILURE, flag(self.until_failure)),
+            (ENDS_REPEATS, flag(self.ends_repeats)),
             (PLAYS_ON, flag(self.plays_on)),
             (EVERY_SEED, flag(self.every_seed)),
             (RULES, self.rules_required.then(|| OsString::from(RULES_REQUIRED))),

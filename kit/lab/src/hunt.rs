@@ -16,7 +16,7 @@ use crate::report::json_file::open_json;
 use crate::report::{stress as report, terminal};
 use crate::run::cargo::Cargo;
 use crate::run::event::RunEvent;
-use crate::run::profile::{Profile, first_scenarios};
+use crate::run::profile::{Profile, WHY_REPEATS_ARE_OPTIMIZED, first_scenarios};
 use crate::run::reproduce::command_to_reproduce;
 use crate::run::results::{Results, ShrunkScenario, TestResults};
 use crate::scenario_files::LAST_SHRUNK_FILE;
@@ -69,7 +69,15 @@ pub fn hunt(course: &Course, arguments: &StressArguments) -> Result<Exit, Comman
     let mut text = String::new();
     if let Some(test) = results.tests.iter_mut().find(|test| !test.failures.is_empty()) {
         let began = Instant::now();
-        text = shrink_and_report(&session, &built, test, &mut console)?;
+        // The end of the search has stopped all processes.
+        session.interrupt.supervisor.resume();
+        let is_repeating = session.interrupt.signal().is_none()
+            && session.runner(&built).is_repeating(test.selected(), &test.runs[0])?;
+        if is_repeating && built.profile == Profile::Unoptimized && tests.optimized.is_none() {
+            eprintln!("{WHY_REPEATS_ARE_OPTIMIZED}");
+            optimize(&session, &mut built, &results.setup.code)?;
+        }
+        text = shrink_and_report(&session, &built, test, is_repeating, &mut console)?;
         results.wall_seconds += began.elapsed().as_secs_f64();
     }
     console.close_live_display();
@@ -136,10 +144,12 @@ fn shrink_and_report(
     session: &Session,
     built: &BuildOutput,
     test: &mut TestResults,
+    is_repeating: bool,
     console: &mut Console,
 ) -> Result<String, CommandError> {
     let (selected, began) = (*test.selected(), Instant::now());
-    let (run, shrunk) = shrinker::shrink(session, built, &selected, test.runs[0].clone(), console)?;
+    let (run, shrunk) =
+        shrinker::shrink(session, built, &selected, test.runs[0].clone(), is_repeating, console)?;
     let (again, width) = (command_to_reproduce(&selected, &run), terminal::width());
     let as_generated = Run { seed: test.runs[0].seed, ..run.clone() };
     Progress::set(&built.artifacts.root, &test.name, Last::failed(&as_generated, again.clone()));

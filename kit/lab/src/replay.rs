@@ -19,7 +19,7 @@ use crate::report::json_file::open_json;
 use crate::report::{one_run, steps, terminal};
 use crate::run::artifacts::{CHOICES_FILE, LOG_FILE, OUTCOME_FILE, RECORD_FILE, RunFiles, RunId};
 use crate::run::process::TestProcess;
-use crate::run::profile::Profile;
+use crate::run::profile::{Profile, WHY_REPEATS_ARE_OPTIMIZED};
 use crate::run::results::Results;
 use crate::run::runner::Runner;
 use crate::run::simulate::LoggedRun;
@@ -131,6 +131,10 @@ impl Replay<'_> {
     fn run(&self, results: &mut Results) -> Result<String, CommandError> {
         let has_real_threads = self.session.arguments.request.simulation.has_real_threads();
         let profile = if has_real_threads { Profile::Debugger } else { self.session.profile() };
+        self.run_in(profile, results)
+    }
+
+    fn run_in(&self, profile: Profile, results: &mut Results) -> Result<String, CommandError> {
         let built = self.session.build(profile)?;
         results.began = Instant::now();
         let mut runner = self.session.runner(&built);
@@ -146,7 +150,16 @@ impl Replay<'_> {
         };
         let before = earlier.as_ref().and_then(|files| read_outcome(&files.file(OUTCOME_FILE)));
         let earlier_hash = before.as_ref().and_then(Run::hash);
+        runner.request.ends_repeats =
+            profile == Profile::Unoptimized && self.session.arguments.optimized.is_none();
         let played = runner.simulate_with_log(&self.selected, self.seeds)?;
+        if played.as_ref().is_some_and(|played| runner.was_cut_short(&played.result)) {
+            eprintln!("{WHY_REPEATS_ARE_OPTIMIZED}");
+            // Both builds use the same folder for this invocation.
+            drop((played, runner));
+            drop(built);
+            return self.run_in(Profile::Optimized, results);
+        }
         let Some(LoggedRun { files, result: mut run }) = played else { return Ok(String::new()) };
         if let Some(earlier) = earlier.filter(|_| run.hash() == earlier_hash) {
             copy_shrink_results(&earlier, &files)?;

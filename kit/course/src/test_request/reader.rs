@@ -56,6 +56,7 @@ impl VariableReader<'_> {
                 result: self.path(RESULT),
                 only_last: self.raw(ONLY_LAST).is_some(),
                 until_failure: self.raw(UNTIL_FAILURE).is_some(),
+                ends_repeats: self.raw(ENDS_REPEATS).is_some(),
                 plays_on: self.raw(PLAYS_ON).is_some(),
                 trace: self.path(TRACE),
                 choices: self.path(CHOICES),

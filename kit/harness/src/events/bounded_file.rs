@@ -93,6 +93,10 @@ struct Kind<'l> {
 }
 
 fn is_lasting(line: &[u8]) -> bool {
+    // Most lines are about calls. Quotes inside texts are escaped, so no text can look like this.
+    if String::from_utf8_lossy(line).split(',').any(|field| field.starts_with("\"call\":{")) {
+        return false;
+    }
     serde_json::from_slice(line).is_ok_and(|Kind { what, did }| {
         LASTING.contains(&what) && !matches!(did, Some(ShardFact::Wrote { .. }))
     })

@@ -36,6 +36,9 @@ const POINTS_PER_UNBATCHED_CALL: u64 = 25;
 /// A request that follows a reply within this time counts as a reaction to the reply.
 const AT_ONCE: Duration = Duration::from_millis(1);
 
+/// With `LAB_ENDS_REPEATS`, a run ends after this many reactions in a row that bring nothing new.
+const MAX_REPEATS: u64 = 500;
+
 #[derive(Default)]
 pub(super) struct Traffic {
     peer_calls: u64,
@@ -64,6 +67,9 @@ struct Flow {
     calls_by_line: SortedMap<Site, u64>,
     /// The calls that followed a reply at once.
     reactions: u64,
+    /// The largest term or index in any request, and the reactions since it first appeared.
+    largest: u64,
+    repeats: u64,
     refusals: u64,
     heartbeats: u64,
     asks_for_votes: bool,
@@ -132,12 +138,14 @@ impl TrafficWatcher {
         let traffic = &mut habits.traffic;
         let flow = traffic.flows.entry(key_of(call)?).or_insert_with_key(|key| self.new_flow(key));
         flow.count(call, at);
+        let is_cut_short =
+            flow.repeats > MAX_REPEATS && current().is_some_and(|it| it.request.ends_repeats);
         match flow.is_between_peers {
             true => traffic.peer_calls += 1,
             false => traffic.clerk_calls += 1,
         }
         traffic.elapsed = at;
-        if !world::simulated() || !traffic.is_over_budget(usual) {
+        if !world::simulated() || !(is_cut_short || traffic.is_over_budget(usual)) {
             return None;
         }
         let failure = failure!(MessageStorm, "{}", traffic.describe_with_advice(usual));
@@ -172,7 +180,16 @@ impl Flow {
         if let Some(site) = observer::operation_site() {
             *self.calls_by_line.entry(site).or_default() += 1;
         }
-        self.reactions += u64::from(self.last_reply.is_some_and(|reply| at < reply + AT_ONCE));
+        let is_reaction = self.last_reply.is_some_and(|reply| at < reply + AT_ONCE);
+        self.reactions += u64::from(is_reaction);
+        match call.fact.as_ref().map(Fact::largest) {
+            None | Some(0) => {}
+            Some(largest) if largest > self.largest => {
+                self.largest = largest;
+                self.repeats = 0;
+            }
+            Some(_) => self.repeats += u64::from(is_reaction),
+        }
         if let Some(Fact::AppendEntries { entry_terms, .. }) = &call.fact
             && entry_terms.is_empty()
         {

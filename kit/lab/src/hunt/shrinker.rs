@@ -55,11 +55,15 @@ const MEASURED_PER_TRIAL: usize = 5;
 /// Returns the run to report, with its files. If the failure could be shrunk, this is a run of the
 /// shrunk scenario. After Ctrl-C, the best scenario so far is the result, but a long run is not
 /// played again for it.
+///
+/// If the failure repeats an exchange, each trial ends as soon as it does so too. The result is
+/// then played in full, and counts only if it fails like the original.
 pub fn shrink(
     session: &Session,
     built: &BuildOutput,
     selected: &SelectedTest,
     mut failure: Run,
+    is_repeating: bool,
     console: &mut Console,
 ) -> io::Result<(Run, Option<ShrunkScenario>)> {
     let runner = session.runner(built);
@@ -70,8 +74,6 @@ pub fn shrink(
     } else if is_slow {
         console.print(&one_run::replay_lines(&failure));
     }
-    // The end of the search has stopped all processes.
-    runner.supervisor.resume();
     runner.keep_full_log(selected, &mut failure);
     let can_shrink = failure.verdict.is_failure()
         && failure.open_task().is_none()
@@ -104,7 +106,9 @@ pub fn shrink(
         trials.weight = WEIGHT_OF_GROUPS;
     }
     trials.count_work(&failure);
+    trials.runner.request.ends_repeats = is_repeating;
     let (best, seed, is_minimal) = search(&mut trials, original, &failure, console);
+    trials.runner.request.ends_repeats = false;
     let (failed_seeds, tried_seeds) = trials.measure(&best);
     let (text, steps) = (best.to_string(), best.steps.len());
     let shrunk =
@@ -186,7 +190,8 @@ impl<'t> Trials<'t> {
             let Some(last) = self.play(scenario, seeds.clone()).pop() else {
                 return Trial::Stopped;
             };
-            if last.verdict.is_failure() && last.cause() == cause {
+            let is_alike = last.verdict.is_failure() && last.cause() == cause;
+            if is_alike || self.runner.was_cut_short(&last) {
                 return Trial::FailedAlike(last.seed);
             }
             seeds.start = last.seed + 1;

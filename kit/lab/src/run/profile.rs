@@ -1,5 +1,6 @@
-//! Chooses the build in which tests run. The request alone decides, so the same command always runs
-//! the same code, whatever was built before.
+//! Chooses the build in which tests run. The request decides, so the same command always runs the
+//! same code, whatever was built before. Only a run that repeats an exchange without end moves a
+//! replay or a hunt's shrinking to the optimized build.
 
 use crate::arguments::TestArguments;
 use crate::select::SelectedTest;
@@ -17,6 +18,9 @@ const MAX_POINTS_OF_ONE_RUN: u64 = 250_000;
 /// scheduling points. Most bugs show by then.
 const FIRST_SCENARIOS: u64 = 100;
 const POINTS_OF_FIRST_SCENARIOS: u64 = 3_000_000;
+
+pub const WHY_REPEATS_ARE_OPTIMIZED: &str =
+    "two servers keep repeating an exchange, so this run needs the optimized build";
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Profile {

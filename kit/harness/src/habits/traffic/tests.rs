@@ -43,3 +43,15 @@ fn the_usual_gap_is_the_median() {
     assert_eq!(flow.usual_gap().unwrap(), " The usual gap between its heartbeats was 5 ms.");
     assert_eq!(Flow { calls: 30, ..flow }.usual_gap(), None);
 }
+
+#[test]
+fn only_a_prompt_request_without_a_new_index_is_a_repeat() {
+    let mut flow = Flow { last_reply: Some(Duration::ZERO), ..Flow::default() };
+    for (last_index, millis, repeats) in [(9, 0, 0), (9, 0, 1), (5, 0, 2), (9, 100, 2), (19, 0, 0)]
+    {
+        let fact = Some(Fact::InstallSnapshot { term: 1, leader: 0, last_index, last_term: 1 });
+        let call = Call { number: 1, from: None, to: None, rpc: "Raft".into(), fact };
+        flow.count(&call, Duration::from_millis(millis));
+        assert_eq!(flow.repeats, repeats, "index {last_index} after {millis} ms");
+    }
+}

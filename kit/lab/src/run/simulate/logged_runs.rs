@@ -58,6 +58,9 @@ impl Runner<'_> {
         }
         let logged = self.log_once(selected, seeds, self.request.views)?;
         let Some(logged) = logged else { return Ok(None) };
+        if self.was_cut_short(&logged.result) {
+            return Ok(Some(logged));
+        }
         let view = states::file::place_of_view(&logged.files.file(states::file::NAME));
         let Some(place) = view.filter(|_| self.request.views == Views::Logged) else {
             return Ok(Some(logged));
@@ -85,6 +88,21 @@ impl Runner<'_> {
         let text = [states::file::FIRST_LINE.as_bytes(), &states::file::line(&problem)].concat();
         fs::write(without.files.file(states::file::NAME), text)?;
         Ok(Some(without))
+    }
+
+    /// Whether this runner has ended a run early, because two servers kept repeating an exchange.
+    pub fn was_cut_short(&self, run: &Run) -> bool {
+        self.request.ends_repeats && run.failure_cause().is(CauseId::MessageStorm)
+    }
+
+    /// Whether a failed run is long because two servers keep repeating an exchange.
+    pub fn is_repeating(mut self, selected: &SelectedTest, failure: &Run) -> io::Result<bool> {
+        if !is_slow_to_log(failure) {
+            return Ok(false);
+        }
+        self.request.ends_repeats = true;
+        let run = self.simulate_without_log(selected, Seeds::one(failure.seed))?;
+        Ok(run.is_some_and(|run| self.was_cut_short(&run)))
     }
 
     fn simulate_without_log(
