@@ -1,71 +1,27 @@
-//! Clues to why a rule was broken, or why something did not happen in time: no leader, or no
-//! agreement. The test knows only the result, but the events show more.
+//! Clues to why a rule was broken, why nobody was elected, or why the members did not change.
 //!
-//! A clue states what the messages show, and lists the mistakes that fit the messages, or none. It
-//! uses the terms of figures 2 and 13, because each solution has its own functions and threads.
+//! A clue states what the messages show. Only `make hint` lists the mistakes that fit it. It uses
+//! the terms of figures 2 and 13, because each solution has its own functions and threads.
 
-use crate::{Evidence, Finding, sentence};
+use crate::{Evidence, Finding};
 use course::{Cause, CauseId, CauseKind, ClueId};
 use rules::NeedlessElections;
-use std::time::Duration;
 use trace::file::{Header, Trace};
-use trace::{Call, Event, EventKind, FactKind, Role};
+use trace::{Event, EventKind, Role};
 use viewer::ClusterState;
 use viewer::gaps::complete_from;
 
 mod broken_rules;
-mod conflicts;
 mod elections;
-mod entries;
 mod history;
 mod members;
 mod snapshot_terms;
-mod snapshots;
 
 pub(crate) use members::is_only_member;
-
-/// A shorter standstill does not count.
-const MIN_STANDSTILL: Duration = Duration::from_millis(500);
 
 /// Returns the choices that fit, in order.
 fn fitting<T>(choices: impl IntoIterator<Item = (bool, T)>) -> Vec<T> {
     choices.into_iter().filter_map(|(fits, choice)| fits.then_some(choice)).collect()
-}
-
-/// Something that happens again and again.
-#[derive(Debug, Clone, Copy)]
-struct Repeats {
-    since: Duration,
-    last: Duration,
-    count: usize,
-}
-
-impl Repeats {
-    /// After a reply, a leader's threads may still send a few messages that they had prepared.
-    const FEW: usize = 5;
-
-    /// A leader that answers each reply with a request may send this many in almost no time.
-    const MANY: usize = 500;
-
-    fn none_since(since: Duration) -> Repeats {
-        Repeats { since, last: since, count: 0 }
-    }
-
-    fn add(&mut self, at: Duration) {
-        (self.count, self.last) = (self.count + 1, at);
-    }
-
-    fn is_standstill(self) -> bool {
-        let lasts = self.last.saturating_sub(self.since) >= MIN_STANDSTILL;
-        self.count >= if lasts { Repeats::FEW } else { Repeats::MANY }
-    }
-}
-
-/// A leader and a follower.
-type LeaderAndFollower = (usize, usize);
-
-fn leader_and_follower(call: &Call) -> Option<LeaderAndFollower> {
-    Some((call.sender()?.server, call.to?))
 }
 
 /// Returns the clues of a run, the most helpful first.
@@ -104,21 +60,14 @@ fn clues(trace: &Trace, cause: &Cause, thread: &str) -> Vec<Finding> {
 fn standstill(trace: &Trace, end: usize, cause: &Cause) -> Vec<Finding> {
     let mut cluster = ClusterState::new(&trace.header);
     let mut elections = elections::Elections::default();
-    let mut entries = entries::Entries::new(trace.header.servers);
-    let mut conflicts = conflicts::Conflicts::default();
-    let mut snapshots = snapshots::Snapshots::default();
     let mut members = members::Members::default();
     let mut needless = NeedlessElections::default();
     // What seems to be missing before a gap in the file may have happened in the gap.
     let complete_from = complete_from(&trace.events[..end]);
     for (place, event) in trace.events[..end].iter().enumerate() {
-        let seen = cluster.see(event);
-        // A snapshot is sent once, and any later acceptance shows that it had its effect.
-        snapshots.see(event);
+        cluster.see(event);
         if place >= complete_from {
             elections.see(event, &cluster);
-            entries.see(event, &seen, &cluster);
-            conflicts.see(event);
             members.see(event, &cluster);
             needless.see(event);
         }
@@ -130,13 +79,8 @@ fn standstill(trace: &Trace, end: usize, cause: &Cause) -> Vec<Finding> {
         _ if about_members.is_some() => about_members,
         // These clues count all servers as members.
         _ if !cluster.members.is_empty() => None,
-        Some(leader) => (snapshots.clue(leader, &cluster))
-            .or_else(|| conflicts.clue(leader, &cluster))
-            .or_else(|| entries.clue(at, leader, &cluster))
-            .map(|clue| with_sender(clue, leader, &trace.events[..end])),
-        None => (elections.clue(at, &trace.header)).or_else(|| {
-            elections.no_election(at, &cluster).filter(|_| cause.is(CauseId::NoLeader))
-        }),
+        Some(_) => None,
+        None => elections.clue(at, &trace.header),
     });
     // Needless elections may be harmless, so they explain a standstill only if nothing else
     // does.
@@ -144,27 +88,6 @@ fn standstill(trace: &Trace, end: usize, cause: &Cause) -> Vec<Finding> {
         clues.extend(elections::needless(&needless, &trace.header));
     }
     clues
-}
-
-/// If a clue is about the leader's requests, names the thread that sent the last one. A thread
-/// without a name is called after the line that started it.
-fn with_sender(mut clue: Finding, leader: usize, events: &[Event]) -> Finding {
-    let kind = match clue.id {
-        "snapshot-sent-again" => FactKind::InstallSnapshot,
-        "next-index-stuck" | "conflict-not-resolved" | "commit-index-stuck" => {
-            FactKind::AppendEntries
-        }
-        _ => return clue,
-    };
-    let is_request = |event: &&Event| match &event.what {
-        EventKind::Sent { call } => call.fact.as_ref().is_some_and(|fact| fact.kind() == kind),
-        _ => false,
-    };
-    let last = events.iter().filter(is_request).rfind(|it| it.what.server() == Some(leader));
-    if let Some(thread) = last.and_then(|event| event.thread.as_ref()) {
-        clue.seen = sentence!("sent-by-thread", seen = clue.seen, thread);
-    }
-    clue
 }
 
 /// Returns the leader of the latest term, if other servers can reach it.

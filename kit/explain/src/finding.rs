@@ -21,14 +21,23 @@ pub struct Finding {
     pub step: Option<Moment>,
     /// The ids of the catalogue's mistakes that fit, the most likely first.
     pub mistakes: Vec<&'static str>,
+    /// The names of the servers whose threads matter. Empty if those of any server may.
+    #[serde(skip)]
+    pub servers: Vec<String>,
 }
 
 /// How much a finding says about the failure. The most helpful kind is the first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Kind {
-    /// The solution's own state shows what it did wrong. A report then lists no guesses.
+    /// The solution's own state shows what it did wrong.
     Wrong,
+    /// Raft was still making progress when the test gave up.
+    Slow,
+    /// Raft had stopped making progress.
+    Stuck,
+    /// Raft did the same again and again, without progress.
+    Repeating,
     /// The events show something that only a mistake explains.
     Clue,
     /// What has touched the thing that failed in a service.
@@ -72,6 +81,12 @@ pub struct Place {
     pub line: u32,
 }
 
+impl Kind {
+    pub fn is_about_progress(self) -> bool {
+        matches!(self, Kind::Slow | Kind::Stuck | Kind::Repeating)
+    }
+}
+
 impl Finding {
     pub fn new(kind: Kind, id: &'static str, seen: Sentence) -> Finding {
         Finding {
@@ -82,6 +97,7 @@ impl Finding {
             details: Vec::new(),
             step: None,
             mistakes: Vec::new(),
+            servers: Vec::new(),
         }
     }
 

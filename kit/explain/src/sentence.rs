@@ -5,7 +5,7 @@ use serde::Serialize;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-/// Creates a [`Sentence`]: `sentence!("no-election-starts", since = event.at)`. A test compares
+/// Creates a [`Sentence`]: `sentence!("nobody-leads", since = event.at)`. A test compares
 /// the id and the names with the catalogue.
 #[macro_export]
 macro_rules! sentence {

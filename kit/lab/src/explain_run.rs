@@ -3,7 +3,7 @@
 
 use crate::arguments::ExplainArguments;
 use crate::exit::CommandError;
-use crate::findings::{KeptRun, lists_guesses};
+use crate::findings::KeptRun;
 use course::Course;
 use serde_json::json;
 use std::path::Path;
@@ -28,9 +28,9 @@ pub fn json(course: &Course, arguments: &ExplainArguments) -> Result<String, Com
             named.push(mistake);
         }
     }
-    let in_report = if lists_guesses(&findings) { named.clone() } else { Vec::new() };
     let possibilities = explain::possibilities(&kept.evidence(), &findings, course, test);
     named.extend(possibilities.into_iter().flat_map(|possibility| possibility.mistakes));
-    let all = json!({ "findings": findings, "report_mistakes": in_report, "hint_mistakes": named });
+    // A report lists no mistakes, but programs may read the field.
+    let all = json!({ "findings": findings, "report_mistakes": [], "hint_mistakes": named });
     Ok(format!("{all}\n"))
 }

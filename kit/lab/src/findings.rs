@@ -2,13 +2,13 @@
 
 use crate::run::artifacts::OUTCOME_FILE;
 use crate::text::padded;
-use course::{Run, SeedLog, root};
-use explain::catalogue::Catalogue;
+use course::{Run, RunVerdict, SeedLog, root};
 use explain::{Detail, Evidence, Finding, Kind, Language};
 use std::path::{Path, PathBuf};
 use textwrap::core::display_width;
 use trace::file::{self, AnnotatedTrace};
 
+mod full_file;
 mod skim;
 
 pub use skim::is_long;
@@ -23,9 +23,14 @@ pub struct KeptRun {
 }
 
 impl KeptRun {
-    pub fn of(run: Run) -> KeptRun {
+    pub fn of(mut run: Run) -> KeptRun {
+        // This verdict would hide the cause that the test's process has reported.
+        if run.verdict == RunVerdict::Timeout && run.cause.is_some() {
+            run.verdict = RunVerdict::Fail;
+        }
         let path = run.failed_at.as_ref().and(run.files.as_ref()).map(|kept| kept.join(file::NAME));
         let skimmed = path.as_ref().and_then(|path| skim::read(path, &run));
+        let skimmed = skimmed.or_else(|| full_file::read(path.as_ref()?, &run));
         let is_skimmed = skimmed.is_some();
         let trace = skimmed.or_else(|| read_events(&path?));
         let trace = trace.filter(|trace| !trace.events.is_empty());
@@ -62,15 +67,13 @@ pub fn run_in(folder: &Path) -> Option<Run> {
     SeedLog::read(&folder.join(OUTCOME_FILE)).ok()?.ended.pop()
 }
 
-/// Whether a report lists the mistakes of these findings. A wrong step or a story needs the room.
-pub fn lists_guesses(findings: &[Finding]) -> bool {
-    findings.iter().all(|finding| ![Kind::Wrong, Kind::Story].contains(&finding.kind))
-}
-
 /// Returns the label of a finding, or `None` if the message of the failure already contains it.
 pub fn label(finding: &Finding, language: Language) -> Option<&'static str> {
     match finding.kind {
         Kind::Wrong => Some(language.choose("wrong", "错误")),
+        Kind::Slow => Some(language.choose("slow", "缓慢")),
+        Kind::Stuck => Some(language.choose("stuck", "停滞")),
+        Kind::Repeating => Some(language.choose("repeats", "重复")),
         Kind::Clue | Kind::Hunch => Some(language.choose("clue", "线索")),
         Kind::Story => Some(language.choose("story", "经过")),
         Kind::Suspect => None,
@@ -86,30 +89,6 @@ pub fn seen(finding: &Finding, language: Language) -> String {
         Some(place) => format!("{text} ({place})"),
         None => text,
     }
-}
-
-/// Returns what was seen, then the mistakes that fit, as a report lists them.
-pub fn with_mistakes(finding: &Finding, language: Language) -> String {
-    let seen = seen(finding, language);
-    let mistakes = finding.mistakes.iter().filter_map(|id| Catalogue::get().mistake(id));
-    let mistakes: Vec<_> = mistakes.collect();
-    let texts = mistakes.iter().map(|mistake| mistake.text(language));
-    let (introduction, causes) = match (finding.kind, mistakes.as_slice()) {
-        (_, []) => return seen,
-        (Kind::Hunch, _) => (
-            language.choose(". Check whether ", "。请检查是否"),
-            texts.collect::<Vec<_>>().join(language.choose("; or ", "；或者")),
-        ),
-        (_, [only]) => {
-            (language.choose(". Likely cause: ", "。很可能的原因："), only.with_section(language))
-        }
-        _ => {
-            let each = texts.zip('a'..).map(|(text, letter)| format!("({letter}) {text}"));
-            let all = each.collect::<Vec<_>>().join(language.choose("; ", "；"));
-            (language.choose(". Possible causes: ", "。可能的原因："), all)
-        }
-    };
-    format!("{seen}{introduction}{causes}")
 }
 
 /// Returns each label of a finding's details, with its rows. The places of a label's rows are in
@@ -131,12 +110,4 @@ fn row(detail: &Detail, language: Language, column: usize, width: usize) -> Stri
     let aligned = format!("{}  {place}", padded(&text, column));
     let row = if display_width(&aligned) <= width { aligned } else { format!("{text}  {place}") };
     row.trim_start().to_owned()
-}
-
-#[test]
-fn the_causes_of_a_finding_are_translated() {
-    let seen = explain::sentence!("lacks-entry", index = 7_u64);
-    let finding = Finding::new(Kind::Clue, "slow", seen).with_mistakes(["majority-too-small"]);
-    assert!(with_mistakes(&finding, Language::English).contains(". Likely cause: "));
-    assert!(with_mistakes(&finding, Language::Chinese).contains("。很可能的原因："));
 }

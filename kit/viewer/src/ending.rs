@@ -91,6 +91,8 @@ pub enum FailureFocus<'f> {
     RaftCheck,
     /// This thread panicked. Its last event is explained.
     Panic(&'f str),
+    /// Progress ended with these events.
+    Events(&'f [u64]),
     /// The run hung. What the threads are waiting for says more than any event.
     Nothing,
 }
@@ -136,6 +138,12 @@ impl RunEnding {
                 && !points_to_raft(events, &trace.header, explained, event);
             if let Some(event) = event {
                 shown.explain(events, event);
+            }
+            let mut scenario = scenario;
+            if let FailureFocus::Events(cited) = explained {
+                shown.evidence.extend(cited);
+                shown.led_to_failure.extend(cited);
+                scenario = until_soon_after(scenario, cited);
             }
             merge_repeats(event_lines(scenario, trace, &shown))
         });
@@ -279,6 +287,15 @@ impl Replay {
     }
 }
 
+/// Returns the events until the last cited one, and those of the moment after it.
+fn until_soon_after<'e>(events: &'e [Event], cited: &[u64]) -> &'e [Event] {
+    const MOMENT: Duration = Duration::from_millis(100);
+    let Some(last) = events.iter().rfind(|event| cited.contains(&event.number)) else {
+        return events;
+    };
+    &events[..events.partition_point(|event| event.at <= last.at + MOMENT)]
+}
+
 /// Whether the failure may lie in Raft's messages. `event` is the one that is explained.
 fn points_to_raft(
     events: &[Event],
@@ -291,7 +308,8 @@ fn points_to_raft(
         evidence.contains(&other.number) && !service::is_service_action(&other.what)
             || Some(other.number) == event && service::is_raft_message(other, header)
     };
-    matches!(explained, FailureFocus::RaftCheck) || events.iter().any(is_rafts)
+    matches!(explained, FailureFocus::RaftCheck | FailureFocus::Events(_))
+        || events.iter().any(is_rafts)
 }
 
 /// Returns the number of events up to the failure. Later events only show how the servers are shut
@@ -321,6 +339,6 @@ fn failure(events: &[Event], explained: FailureFocus<'_>) -> Option<u64> {
             let its = events.iter().rev().filter(is_its);
             its.filter(|event| !is_failure(event)).map(|event| event.number).next()
         }
-        FailureFocus::Nothing => None,
+        FailureFocus::Events(_) | FailureFocus::Nothing => None,
     }
 }

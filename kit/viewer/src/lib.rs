@@ -41,4 +41,4 @@ pub use parting::parting;
 pub use picture::{Commentary, Harm, PAGE_BYTES, PASSING_FILE, Picture};
 pub use shards::{Absence, MissingShards, Shards};
 pub use trace::{Role, Server};
-pub use views::StepNotes;
+pub use views::{StepNotes, as_viewed};

@@ -177,6 +177,17 @@ impl<'t> Views<'t> {
     }
 }
 
+/// Corrects these servers by their views at this event. A server whose view shows no log is `None`.
+pub fn as_viewed(trace: &AnnotatedTrace, at: &Event, servers: &[Server]) -> Vec<Option<Server>> {
+    let mut views = Views::new(trace, None);
+    views.skip_to(at);
+    let correct = |(number, server): (usize, &Server)| {
+        views.latest[number].filter(|(shown_by, _)| shown_by.number == server.life)?;
+        views.provided.contains(&Variable::Log).then(|| views.correct(number, server))
+    };
+    servers.iter().enumerate().map(correct).collect()
+}
+
 /// Returns the numbers of the servers in a server's group.
 pub(crate) fn group_of(header: &Header, server: usize) -> Range<usize> {
     let mut first = 0;

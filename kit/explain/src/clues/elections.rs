@@ -18,9 +18,6 @@ const MIN_TERMS: usize = 3;
 /// The winner of an election sends its first heartbeat within this time.
 const MAX_REQUEST_GAP: Duration = Duration::from_millis(100);
 
-/// Without a leader, some server starts an election within this time.
-const MAX_SILENCE: Duration = Duration::from_secs(2);
-
 /// The elections of one group.
 #[derive(Default)]
 pub(super) struct Elections {
@@ -42,8 +39,6 @@ pub(super) struct Elections {
     led: SortedSet<u64>,
     /// The terms in which a server said that it leads.
     claimed: SortedSet<u64>,
-    /// When a server last sent a request to another.
-    last_request: Duration,
 }
 
 /// A vote that was refused although the candidate's log was up to date.
@@ -69,9 +64,6 @@ impl Elections {
     fn see_message(&mut self, event: &Event, cluster: &ClusterState) {
         let Some(call) = event.what.call() else { return };
         let (Some(from), Some(to)) = (call.sender().map(|it| it.server), call.to) else { return };
-        if let EventKind::Sent { .. } = event.what {
-            self.last_request = event.at;
-        }
         match (&event.what, &call.fact) {
             (EventKind::Sent { .. }, Some(Fact::AppendEntries { term, .. })) => {
                 self.led.insert(*term);
@@ -117,15 +109,6 @@ impl Elections {
 
     fn has_voted_before(&self, term: u64, voter: usize) -> bool {
         self.voted.range(..(term, 0)).any(|(_, by)| *by == voter)
-    }
-
-    /// No server sends anything, although none leads.
-    pub(super) fn no_election(&self, now: Duration, cluster: &ClusterState) -> Option<Finding> {
-        let seen = sentence!("no-election-starts", since = self.last_request);
-        let mistakes = ["timer-never-elapses", "no-second-election", "no-vote-request"];
-        let is_anyone_up = cluster.servers.iter().any(|server| server.is_up && server.is_connected);
-        (is_anyone_up && now.saturating_sub(self.last_request) >= MAX_SILENCE)
-            .then(|| Finding::clue("no-election-starts", seen, mistakes))
     }
 
     /// Returns when the candidate started its next election, or `now` if it has not.

@@ -1,12 +1,15 @@
 //! Finds a single member that waits for a reply, and a server that its leader does not let join.
 
-use super::{MIN_STANDSTILL, Repeats, fitting};
+use super::fitting;
 use crate::{Finding, sentence};
 use course::{Cause, CauseId, SortedMap};
 use std::collections::BTreeSet;
 use std::time::Duration;
 use trace::{Entries as _, Event, EventKind, Role};
 use viewer::ClusterState;
+
+/// A shorter standstill does not count.
+const MIN_STANDSTILL: Duration = Duration::from_millis(500);
 
 /// A single member that has not led in this many terms is not just slow.
 const MIN_TERMS: u64 = 3;
@@ -148,5 +151,34 @@ impl RefusedJoiner {
         ]);
         let seen = sentence!("joiner-lacked-entry", leader, joiner, count);
         (self.lacking == count).then(|| Finding::clue("joiner-refused", seen, mistakes))
+    }
+}
+
+/// Something that happens again and again.
+#[derive(Debug, Clone, Copy)]
+struct Repeats {
+    since: Duration,
+    last: Duration,
+    count: usize,
+}
+
+impl Repeats {
+    /// After a reply, a leader's threads may still send a few messages that they had prepared.
+    const FEW: usize = 5;
+
+    /// A leader that answers each reply with a request may send this many in almost no time.
+    const MANY: usize = 500;
+
+    fn none_since(since: Duration) -> Repeats {
+        Repeats { since, last: since, count: 0 }
+    }
+
+    fn add(&mut self, at: Duration) {
+        (self.count, self.last) = (self.count + 1, at);
+    }
+
+    fn is_standstill(self) -> bool {
+        let lasts = self.last.saturating_sub(self.since) >= MIN_STANDSTILL;
+        self.count >= if lasts { Repeats::FEW } else { Repeats::MANY }
     }
 }

@@ -1,5 +1,6 @@
 use super::*;
 use crate::Language;
+use std::time::Duration;
 
 /// Checks files of cases. All events of a run belong to one thread.
 fn check(files: &[(&str, &str)], actual_value: impl Fn(&Trace, &str) -> String) {
@@ -31,15 +32,6 @@ fn clues_at(trace: &Trace, at: Duration, cause: &Cause) -> String {
     trace.events.push(Event { number: 9000, at, thread: None, what });
     let clues: Vec<_> = clues(&trace, cause, "").iter().map(text).collect();
     if clues.is_empty() { "no clue".to_owned() } else { clues.join("; ") }
-}
-
-#[test]
-fn a_long_silence_is_a_clue() {
-    let cause = Cause::new(course::CauseKind::Check, CauseId::NoLeader, "no leader");
-    let trace = trace_text::trace("S0 S1 S2 connected");
-    assert_eq!(clues_at(&trace, Duration::from_millis(900), &cause), "no clue");
-    let clue = "no connected server leads, but no server has sent a request";
-    assert!(clues_at(&trace, Duration::from_secs(5), &cause).starts_with(clue));
 }
 
 #[test]
@@ -91,16 +83,6 @@ fn a_clue_says_what_came_before_a_failure() {
     });
 }
 
-#[test]
-fn a_snapshot_before_a_gap_still_explains_the_refusals() {
-    let refused = "S0 -> S1 AppendEntries t1 after 6(t1) refused\n".repeat(3);
-    let installed = "S0 S1 S2 connected\nS0 -> S1 InstallSnapshot t1 last 6(t1) installed";
-    let mut trace = trace_text::trace(&format!("{installed}\n-- gap\n{refused}at 700\n{refused}"));
-    trace.events.retain(|event| !matches!(event.what, EventKind::Step { .. }));
-    let clue = clues_of(&trace);
-    assert!(clue.starts_with("S1 answered S0's InstallSnapshot up to 6"), "{clue}");
-}
-
 /// The steps of three terms.
 fn three_terms(term: impl Fn(u64) -> String) -> String {
     let steps: String = (1..=3).map(term).collect();
@@ -124,8 +106,8 @@ fn all_stand_for_election_at_the_same_moment() {
 }
 
 /// In each of three terms, S0 leads and sends heartbeats to S1, `between` milliseconds apart. S1
-/// starts an election `timeout` milliseconds after the third heartbeat. `then` happens at the end.
-fn heartbeats(between: u64, reply: &str, timeout: u64, then: &str) -> String {
+/// starts an election `timeout` milliseconds after the third heartbeat.
+fn heartbeats(between: u64, reply: &str, timeout: u64) -> String {
     three_terms(|term| {
         let beat = |beat: u64| {
             let at = term * 10_000 + beat * between;
@@ -135,8 +117,7 @@ fn heartbeats(between: u64, reply: &str, timeout: u64, then: &str) -> String {
         let at = term * 10_000 + 2 * between + timeout;
         // S1 asks two servers, but this counts as one election.
         let ask = |peer| format!("S1 -> {peer} RequestVote t{}\n", term + 1);
-        let then = if term == 3 { then } else { "" };
-        format!("{beats}at {at}\n{}{}{then}", ask("S0"), ask("S2"))
+        format!("{beats}at {at}\n{}{}", ask("S0"), ask("S2"))
     })
 }
 
@@ -144,22 +125,16 @@ fn heartbeats(between: u64, reply: &str, timeout: u64, then: &str) -> String {
 fn followers_stand_for_election_amid_heartbeats() {
     let needless = "S1 started 3 elections although they had just heard from their leader";
     for reply in ["matched", "refused"] {
-        let clue = heartbeats(100, reply, 60, "");
+        let clue = heartbeats(100, reply, 60);
         assert!(clue.contains(needless), "{clue}");
     }
     // The paper's shortest and longest timeouts, a shorter timeout with more frequent heartbeats,
     // and a leader whose earlier heartbeats were delayed.
     for (between, timeout) in [(100, 150), (100, 300), (30, 60), (3000, 150)] {
-        let clue = heartbeats(between, "matched", timeout, "");
+        let clue = heartbeats(between, "matched", timeout);
         assert!(
             !clue.contains("just heard from their leader"),
             "these elections were not needless: {clue}"
         );
     }
-    // The elections did no harm. What S0 has done since then explains the failure.
-    let refused = "S0 -> S1 AppendEntries t5 after 6(t1) [1] refused\n";
-    let then = format!("{}at 40000\n{refused}", refused.repeat(5));
-    let clue = heartbeats(100, "matched", 60, &then);
-    let order = ["S1 told S0 at", "; S1 started 3 elections"].map(|words| clue.find(words));
-    assert!(order[0] == Some(0) && order[1].is_some(), "{clue}");
 }

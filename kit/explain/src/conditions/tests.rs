@@ -48,7 +48,9 @@ fn a_mistake_is_offered_only_if_the_run_has_what_it_needs() {
 fn a_timer_elapses_if_terms_rise() {
     let silent = "S0 S1 S2 connected\nat 5000";
     assert!(offered(CauseId::NoLeader, silent).contains(&"timer-never-elapses"));
-    assert_eq!(offered(CauseId::NoLeader, &format!("{silent}\nS0 said t21")), ["no-vote-request"]);
+    let offered = offered(CauseId::NoLeader, &format!("{silent}\nS0 said t21"));
+    assert_eq!(offered[0], "no-vote-request");
+    assert!(!offered.contains(&"timer-never-elapses"), "{offered:?}");
 }
 
 #[test]

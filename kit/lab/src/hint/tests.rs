@@ -77,7 +77,7 @@ fn explained(test: &str, failure: &Cause, clue: Option<Finding>, language: Langu
 }
 
 fn finding(kind: Kind, id: &'static str, mistake: &'static str) -> Option<Finding> {
-    let seen = sentence!("lacks-entry", index = 7_u64);
+    let seen = sentence!("log-snapshot", index = 7_u64);
     Some(Finding::new(kind, id, seen).with_mistakes([mistake]))
 }
 
@@ -87,14 +87,10 @@ fn a_clue_comes_first_in_the_language_of_the_user() {
         let clue = finding(Kind::Clue, "entry-not-sent", "backs-up-slowly");
         explained("rejoin_2b", &check(CauseId::FatalSignal), clue, language)
     };
-    let english = "clue it lacks entry 7 may be nextIndex goes back by too few entries per \
+    let english = "clue snapshot to 7 may be nextIndex goes back by too few entries per \
                    refusal; see section 5.3 hint 2B, 10. Back up";
     assert!(shown(English).starts_with(english), "{}", shown(English));
-    assert!(
-        shown(Chinese).starts_with("线索 它没有条目 7 可能是 每次拒绝后"),
-        "{}",
-        shown(Chinese)
-    );
+    assert!(shown(Chinese).starts_with("线索 快照到 7 可能是 每次拒绝后"), "{}", shown(Chinese));
 }
 
 #[test]

@@ -29,6 +29,7 @@ pub fn of(origin: Option<&Origin>, run: &Run, findings: &[Finding]) -> Commentar
     // As in the report, a wrong step makes clues unnecessary.
     let is_shown = |it: &&Finding| match it.kind {
         Kind::Wrong | Kind::Story => true,
+        Kind::Slow | Kind::Stuck | Kind::Repeating => true,
         Kind::Clue => wrong.is_none(),
         Kind::Hunch | Kind::Suspect | Kind::Note => false,
     };

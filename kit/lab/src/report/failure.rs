@@ -159,9 +159,12 @@ impl Failure<'_> {
         if let Some(call) = threads::open_calls(run) {
             conclusion.next.add("call", &call);
         }
-        conclusion.threads = threads::rows(run);
+        let progress = explanation.findings.iter().find(|it| it.kind.is_about_progress());
+        conclusion.threads = threads::rows(run, progress);
         conclusion.hangs = self.hangs();
-        if !conclusion.has_wrong_step() || run.failure_cause().is_panic() {
+        // If the test has only waited, the line is that of its last question to a server.
+        let has_only_waited = progress.is_some() && !run.is_over_budget();
+        if !(conclusion.has_wrong_step() || has_only_waited) || run.failure_cause().is_panic() {
             self.add_last_line(&mut conclusion.next);
         }
         self.add_commands(&mut conclusion.next);

@@ -15,13 +15,7 @@ pub struct Row<'z> {
 /// The heading of a column, and whether a bug counts in it.
 type Column<T> = (&'static str, fn(&T) -> bool);
 
-const CAUSE_COLUMNS: [Column<(Causes, Causes)>; 5] = [
-    ("causes listed", |(report, _)| *report != Causes::NoneListed),
-    ("first is right", |(report, _)| *report == Causes::RightFirst),
-    ("any is right", |(report, _)| report.has_right_one()),
-    ("right one left out", |(report, _)| *report == Causes::RightLeftOut),
-    ("in the hint", |(_, hint)| hint.has_right_one()),
-];
+const CAUSE_COLUMNS: [Column<Causes>; 1] = [("in the hint", |hint| hint.has_right_one())];
 
 const STEP_COLUMNS: [Column<StepScore>; 3] = [
     ("step named", |step| step.is_named),
@@ -34,14 +28,14 @@ impl Row<'_> {
     pub fn line(&self) -> String {
         let specimen = self.specimen.to_string();
         let Some(score) = &self.score else { return format!("{specimen:56} not found") };
-        let [report, hint, step, function, findings] = cells(score);
-        let line = format!("{specimen:56} {report:9} {hint:9} {step:6} {function:4} {findings}");
+        let [hint, step, function, findings] = cells(score);
+        let line = format!("{specimen:56} {hint:9} {step:6} {function:4} {findings}");
         line.trim_end().to_owned()
     }
 }
 
-/// Returns the cells of a bug: the report, the hint, the step, the function and the findings.
-fn cells(score: &Score) -> [String; 5] {
+/// Returns the cells of a bug: the hint, the step, the function and the findings.
+fn cells(score: &Score) -> [String; 4] {
     let causes = |causes| match causes {
         None | Some(Causes::NoneListed) => "",
         Some(Causes::RightFirst) => "first",
@@ -52,12 +46,12 @@ fn cells(score: &Score) -> [String; 5] {
     let step = named.map_or("", |step| if step.is_right { "right" } else { "other" });
     let function = named.map_or("", |step| if step.shows_function { "yes" } else { "no" });
     let findings = score.findings.join(", ");
-    [causes(score.report), causes(score.hint), step, function, &findings].map(str::to_owned)
+    [causes(score.hint), step, function, &findings].map(str::to_owned)
 }
 
 /// Returns the tables of the causes and of the steps.
 pub fn summary(rows: &[Row]) -> String {
-    let causes = table("bugs", &CAUSE_COLUMNS, rows, |score| score.report.zip(score.hint));
+    let causes = table("bugs", &CAUSE_COLUMNS, rows, |score| score.hint);
     let steps = table("bugs of Raft", &STEP_COLUMNS, rows, |score| score.step);
     format!("{causes}\n{steps}")
 }
@@ -109,8 +103,8 @@ pub fn page(rows: &[Row]) -> String {
     let unused = list(Catalogue::get().findings().filter(|id| !found.contains(id)));
     text += &format!("\n## Findings that no kept run triggers\n\n{unused}");
 
-    text += "\n## Each bug\n\n| bug | mistake | report | hint | step | function | findings |\n";
-    text += "|---|---|---|---|---|---|---|\n";
+    text += "\n## Each bug\n\n| bug | mistake | hint | step | function | findings |\n";
+    text += "|---|---|---|---|---|---|\n";
     for Row { specimen, score } in rows {
         let Some(score) = score else { continue };
         let name = &specimen.patch.name;
@@ -134,9 +128,8 @@ mod tests {
     fn each_share_is_of_the_bugs_that_have_a_score() {
         let patch = bug("votes-twice", 1);
         let used = Catalogue::get().findings().next().expect("the catalogue has findings");
-        let row = |base, report, step| {
-            let hint = Some(Causes::RightLater);
-            let score = Score { findings: vec![used.to_owned()], report: Some(report), hint, step };
+        let row = |base, hint, step| {
+            let score = Score { findings: vec![used.to_owned()], hint: Some(hint), step };
             Row { specimen: Specimen { patch: &patch, base }, score: Some(score) }
         };
         let right = StepScore { is_named: true, is_right: true, shows_function: false };
@@ -148,11 +141,11 @@ mod tests {
             Row { specimen: Specimen { patch: &patch, base: None }, score: None },
         ]);
         for line in [
-            "| Lab 2 | 4 | 3 (75 %) | 1 (25 %) | 2 (50 %) | 1 (25 %) | 4 (100 %) |",
-            "| on naive | 1 | 1 (100 %) | 0 (0 %) | 0 (0 %) | 1 (100 %) | 1 (100 %) |",
+            "| Lab 2 | 4 | 2 (50 %) |",
+            "| on naive | 1 | 0 (0 %) |",
             "| all | 2 | 1 (50 %) | 1 (50 %) | 0 (0 %) |",
             "- `votes-twice`",
-            &format!("| `votes-twice` | vote-not-checked | first | later | right | no | {used} |"),
+            &format!("| `votes-twice` | vote-not-checked | first | right | no | {used} |"),
         ] {
             assert!(page.lines().any(|present| present == line), "{line}\n{page}");
         }

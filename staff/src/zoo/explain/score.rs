@@ -21,7 +21,6 @@ const LOOK_AT: &str = "label-look-at";
 #[derive(Debug, Deserialize)]
 pub struct Explanation {
     findings: Vec<Finding>,
-    report_mistakes: Vec<String>,
     hint_mistakes: Vec<String>,
 }
 
@@ -53,9 +52,7 @@ struct Place {
 #[derive(Debug, Clone, PartialEq)]
 pub struct Score {
     pub findings: Vec<String>,
-    /// The causes that the report lists. `None` if the bug names no mistake.
-    pub report: Option<Causes>,
-    /// The causes that `make hint LEVEL=3` lists.
+    /// The causes that `make hint LEVEL=3` lists. `None` if the bug names no mistake.
     pub hint: Option<Causes>,
     /// `None` unless the bug is in Raft.
     pub step: Option<StepScore>,
@@ -99,11 +96,10 @@ impl Explanation {
 
 impl Score {
     pub fn of(explanation: Explanation, bug: &Patch, guilt: &[Guilt], folder: &Path) -> Score {
-        let Explanation { findings, report_mistakes, hint_mistakes } = explanation;
+        let Explanation { findings, hint_mistakes } = explanation;
         let mistake = bug.mistake.as_deref();
         let is_in_raft = bug.crates.iter().eq(["raft"]);
         Score {
-            report: mistake.map(|mistake| Causes::of(&report_mistakes, mistake)),
             hint: mistake.map(|mistake| Causes::of(&hint_mistakes, mistake)),
             step: is_in_raft.then(|| StepScore::of(&findings, guilt, folder)),
             findings: findings.into_iter().map(|finding| finding.id).collect(),
@@ -174,8 +170,7 @@ mod tests {
         let step = json!({"server": 1, "nanoseconds": 500_000_000});
         let explanation = json!({
             "findings": [{"id": "wrong-step", "step": step, "details": details}],
-            "report_mistakes": mistakes,
-            "hint_mistakes": [],
+            "hint_mistakes": mistakes,
         });
         let explanation = serde_json::from_value(explanation).expect("valid");
         let guilt =
@@ -203,7 +198,7 @@ mod tests {
             (&["votes-kept"], Causes::RightLeftOut),
         ] {
             let score = score(&[], mistakes);
-            assert_eq!((score.report, score.hint), (Some(expected), Some(Causes::NoneListed)));
+            assert_eq!(score.hint, Some(expected));
         }
     }
 }

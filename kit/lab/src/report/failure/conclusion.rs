@@ -22,6 +22,8 @@ pub struct Conclusion {
     pub what: Option<String>,
     /// The wrong step, with one element per label.
     wrong: Vec<Lines>,
+    /// Whether Raft was slow, stuck or repeating, with one element per row.
+    progress: Vec<Lines>,
     pub evidence: Lines,
     /// The most helpful clue, with one element per label. It is empty beside a wrong step.
     clue: Vec<Lines>,
@@ -42,6 +44,7 @@ impl Conclusion {
             width,
             what: None,
             wrong: Vec::new(),
+            progress: Vec::new(),
             evidence: Lines::new(width),
             clue: Vec::new(),
             story: None,
@@ -59,7 +62,7 @@ impl Conclusion {
     /// Adds findings, of which the first is the most helpful.
     pub fn add_findings(&mut self, findings: &[Finding]) {
         let language = language_of_user();
-        for (position, finding) in findings.iter().enumerate() {
+        for finding in findings {
             let Some(label) = findings::label(finding, language) else { continue };
             if finding.kind == Kind::Story {
                 self.story = Some(Story::new(label, finding, self.width));
@@ -67,24 +70,24 @@ impl Conclusion {
             }
             // A clue infers from messages what the view has shown, so it could only repeat a wrong
             // step, or contradict it.
-            if self.has_wrong_step() && finding.kind != Kind::Note {
+            if self.has_wrong_step() && matches!(finding.kind, Kind::Clue | Kind::Hunch) {
                 continue;
             }
-            let text = if findings::lists_guesses(findings) {
-                findings::with_mistakes(finding, language)
-            } else {
-                findings::seen(finding, language)
-            };
+            let text = findings::seen(finding, language);
             let mut parts = vec![self.labelled(label, &[text])];
             let room = self.width.saturating_sub(LABEL_WIDTH);
             // The details of a note are for `make hint`.
-            if finding.kind != Kind::Note {
-                let details = findings::details(finding, language, room);
+            let details = findings::details(finding, language, room);
+            if finding.kind.is_about_progress() {
+                parts.extend(details.iter().flat_map(|(label, rows)| self.apart(label, rows)));
+            } else if finding.kind != Kind::Note {
                 parts.extend(details.iter().map(|(label, rows)| self.labelled(label, rows)));
             }
-            match (position, finding.kind) {
-                (0, Kind::Wrong) => self.wrong = parts,
-                (0, Kind::Clue | Kind::Hunch) => self.clue = parts,
+            let is_first_clue = self.clue.is_empty() && self.story.is_none();
+            match finding.kind {
+                Kind::Wrong if self.wrong.is_empty() => self.wrong = parts,
+                Kind::Slow | Kind::Stuck | Kind::Repeating => self.progress = parts,
+                Kind::Clue | Kind::Hunch if is_first_clue => self.clue = parts,
                 _ => self.remarks.extend(parts.into_iter().reduce(Lines::followed_by)),
             }
         }
@@ -100,6 +103,12 @@ impl Conclusion {
             lines.add(if number == 0 { label } else { "" }, row.as_ref());
         }
         lines
+    }
+
+    /// Returns each row by itself, so that a small screen can show the first ones.
+    fn apart(&self, label: &str, rows: &[String]) -> Vec<Lines> {
+        let labels = std::iter::once(label).chain(std::iter::repeat(""));
+        labels.zip(rows).map(|(label, row)| self.labelled(label, &[row])).collect()
     }
 
     /// Returns the text. Everything from `what` on fits on the screen, unless the screen lacks even
@@ -119,6 +128,8 @@ impl Conclusion {
         }
         let what = what.text();
         left = left.above(&what);
+        let (progress, whole_progress) = beginning(&self.progress, left);
+        left = left.above(&progress);
         // A story has the operations of the evidence, too.
         let (story, whole_story) =
             self.story.as_ref().map(|it| it.fitted(left)).unwrap_or_default();
@@ -137,13 +148,15 @@ impl Conclusion {
             &moved_remarks,
             &moved_threads,
             &whole_wrong,
+            &whole_progress,
             &whole_clue,
             &whole_story,
             &moved,
             label,
             &moved_evidence,
         ];
-        above.concat() + &[what, wrong, evidence, clue, story, remarks, threads, next].concat()
+        above.concat()
+            + &[what, wrong, progress, evidence, clue, story, remarks, threads, next].concat()
     }
 
     /// Returns as much of the table of threads as fits on the screen, and the rest.
@@ -168,6 +181,14 @@ impl Conclusion {
         let other = if end == 0 { heading } else { "besides those below, these are waiting:" };
         (table(heading, &rows[..end]), table(other, &rows[end..]))
     }
+}
+
+/// Returns as many of the first parts as fit. If any is missing, also returns their whole text.
+fn beginning(parts: &[Lines], screen: Screen) -> (String, String) {
+    let text = |count: usize| parts[..count].iter().map(Lines::text).collect::<String>();
+    let fits = |count: &usize| screen.rows(&text(*count)) <= screen.height;
+    let count = (1..=parts.len()).rfind(fits).unwrap_or(0);
+    (text(count), if count < parts.len() { text(parts.len()) } else { String::new() })
 }
 
 /// Returns the parts in at most `room` rows, by cutting the longest ones. If any is cut, also

@@ -5,7 +5,7 @@ use super::{Lines, scene};
 use crate::findings::{KeptRun, is_long};
 use crate::run::interrupt::was_interrupted;
 use course::Run;
-use explain::{Finding, Kind};
+use explain::Finding;
 use std::sync::mpsc::{RecvTimeoutError, channel};
 use std::thread;
 use std::time::Duration;
@@ -44,8 +44,7 @@ impl Explanation {
     fn read(run: Run, width: usize) -> Explanation {
         let kept = KeptRun::of(run);
         let findings = explain::explain(&kept.evidence());
-        let has_story = findings.iter().any(|finding| finding.kind == Kind::Story);
-        let scene = scene::describe(&kept, has_story, width);
+        let scene = scene::describe(&kept, &findings, width);
         Explanation { findings, scene, is_interrupted: false }
     }
 }

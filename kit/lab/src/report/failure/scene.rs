@@ -5,6 +5,7 @@ use super::Lines;
 use crate::findings::KeptRun;
 use crate::text::counted;
 use course::{CauseId, CauseKind};
+use explain::{Finding, Kind};
 use std::time::Duration;
 use trace::EventKind;
 use trace::file::{Header, Trace};
@@ -21,7 +22,10 @@ const RAFT_CHECKS: [CauseId; 3] =
     [CauseId::ElectionSafety, CauseId::MonotonicTerms, CauseId::Persistence];
 
 /// Returns the scene, if the run has events. A story takes the place of the last events.
-pub fn describe(kept: &KeptRun, has_story: bool, width: usize) -> Option<Lines> {
+pub fn describe(kept: &KeptRun, findings: &[Finding], width: usize) -> Option<Lines> {
+    let has_story = findings.iter().any(|finding| finding.kind == Kind::Story);
+    let progress = findings.iter().filter(|finding| finding.kind.is_about_progress());
+    let cited: Vec<u64> = progress.flat_map(|it| &it.details).filter_map(|row| row.event).collect();
     let trace = kept.trace.as_ref()?;
     let failed_at = kept.run.failed_at.as_ref()?;
     let mut scene = Lines::new(width);
@@ -29,6 +33,7 @@ pub fn describe(kept: &KeptRun, has_story: bool, width: usize) -> Option<Lines> 
     let at = Duration::try_from_secs_f64(failed_at.seconds).unwrap_or_default();
     let cause = kept.run.failure_cause();
     let (explained, room) = match cause.kind {
+        _ if !cited.is_empty() => (FailureFocus::Events(&cited), EVENTS),
         CauseKind::Hang => (FailureFocus::Nothing, EVENTS_OF_HANG),
         _ if cause.is_panic() => (FailureFocus::Panic(&failed_at.thread), EVENTS),
         _ if RAFT_CHECKS.iter().any(|id| id.as_str() == cause.id) => {
@@ -100,9 +105,14 @@ fn shards(shards: &Shards) -> Vec<String> {
 fn servers(ending: &RunEnding, trace: &Trace) -> Vec<String> {
     let servers = &ending.servers;
     let applies = trace.events.iter().any(|event| matches!(event.what, EventKind::Applied { .. }));
+    let has_clients = trace.events.iter().any(|event| is_of_client(&event.what));
     let groups = trace.header.all_groups();
     let mut lines = Vec::new();
     for (_, numbers) in &groups {
+        // A server without Raft stays in term 0. `so far` says whether it is up.
+        if has_clients && servers[numbers.clone()].iter().all(|server| server.term == 0) {
+            continue;
+        }
         let leader = ending.leader(numbers.clone()).filter(|_| groups.len() > 1);
         let shown = leader.map_or(numbers.clone(), |leader| leader..leader + 1);
         let mut alike = Vec::new();
@@ -110,6 +120,9 @@ fn servers(ending: &RunEnding, trace: &Trace) -> Vec<String> {
             // A Lab 3 service does not report what it applies.
             let server = &servers[number];
             let mut state = if applies { server.to_string() } else { format!("{server:#}") };
+            if server.snapshot > 0 {
+                state += &format!(", snapshot to {}", server.snapshot);
+            }
             if leader.is_some() && ending.lacks_entry_of_own_term(number) {
                 let term = servers[number].term;
                 state += &format!(": it commits nothing until it has an entry of t{term} (5.4.2)");
@@ -124,6 +137,10 @@ fn servers(ending: &RunEnding, trace: &Trace) -> Vec<String> {
         lines.extend(alike.into_iter().map(line));
     }
     lines
+}
+
+fn is_of_client(what: &EventKind) -> bool {
+    matches!(what, EventKind::Called { .. }) || what.call().is_some_and(|it| it.sender().is_none())
 }
 
 fn add_to_group(groups: &mut Vec<(String, Vec<String>)>, what: String, name: String) {

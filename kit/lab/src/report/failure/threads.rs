@@ -2,6 +2,7 @@
 //! names, and in how long they have waited, share a row.
 
 use course::{CauseId, CauseKind, Run, SortedSet, ThreadRow};
+use explain::{Finding, Kind};
 
 /// Shorter names are padded to this width, so that the descriptions line up.
 const NAME_WIDTH: usize = 18;
@@ -10,12 +11,15 @@ const NAME_WIDTH: usize = 18;
 pub type Row = Vec<String>;
 
 /// Returns the rows, the most suspicious first. Idle threads matter only if all threads hang, or if
-/// Raft has not applied a command: one of them may have missed a notification.
-pub fn rows(run: &Run) -> Vec<Row> {
+/// Raft has not applied a committed entry: one of them may have missed a notification.
+pub fn rows(run: &Run, progress: Option<&Finding>) -> Vec<Row> {
     let Some(failed_at) = &run.failed_at else { return Vec::new() };
     let cause = run.failure_cause();
-    let shows_idle = cause.kind == CauseKind::Hang || cause.id == CauseId::NoAgreement.as_str();
-    let shown = failed_at.waiting.rows.iter().filter(|row| shows_idle || !row.is_idle_applier);
+    let shown = failed_at.waiting.rows.iter().filter(|row| match progress {
+        _ if cause.kind == CauseKind::Hang => true,
+        Some(progress) if cause.suspects.is_empty() => may_hold_up(row, progress),
+        _ => !row.is_idle_applier,
+    });
     // In a service, an open call is normal, or is shown by `open_calls`. One that has a line
     // besides its callers holds a lock.
     let shows_calls = !CauseId::from_id(&cause.id).is_some_and(CauseId::is_of_service);
@@ -26,8 +30,20 @@ pub fn rows(run: &Run) -> Vec<Row> {
     let may_matter =
         |row: &&ThreadRow| stuck.zip(server_of(row)).is_none_or(|(one, own)| one == own);
     let shown: Vec<&ThreadRow> = shown.filter(may_matter).collect();
+    if shown.is_empty() && progress.is_some() {
+        return Vec::new();
+    }
     let rows = shown.chunk_by(|one, next| are_alike(one, next)).map(lines);
     rows.chain(failed_at.waiting.remarks.iter().map(|remark| vec![format!("  {remark}")])).collect()
+}
+
+/// Whether these threads may be the reason for a lack of progress. If Raft is slow or repeats
+/// itself, its threads are at work, and the moment of the failure says little about them.
+fn may_hold_up(row: &ThreadRow, progress: &Finding) -> bool {
+    let is_named = |server: &str| progress.servers.iter().any(|name| name == server);
+    let is_concerned = progress.servers.is_empty() || server_of(row).is_none_or(is_named);
+    let is_idle = row.is_idle_applier && !progress.has_work_for_idle_threads();
+    progress.kind == Kind::Stuck && is_concerned && !is_idle
 }
 
 /// If the test has waited in vain for a call, says where its open calls are.
@@ -82,12 +98,15 @@ mod tests {
 
     fn shown(kind: CauseKind, id: CauseId, threads: &[ThreadRow]) -> Vec<Row> {
         let waiting = WaitingThreads { rows: threads.to_vec(), remarks: Vec::new() };
-        rows(&Run {
-            verdict: RunVerdict::Fail,
-            cause: Some(Cause::new(kind, id, "")),
-            failed_at: Some(FailedAt { waiting, ..FailedAt::default() }),
-            ..Run::default()
-        })
+        rows(
+            &Run {
+                verdict: RunVerdict::Fail,
+                cause: Some(Cause::new(kind, id, "")),
+                failed_at: Some(FailedAt { waiting, ..FailedAt::default() }),
+                ..Run::default()
+            },
+            None,
+        )
     }
 
     #[test]
@@ -104,11 +123,26 @@ mod tests {
     }
 
     #[test]
+    fn only_threads_with_work_on_a_stuck_server_are_listed() {
+        let finding = |kind, id, server: &str| Finding {
+            servers: vec![server.to_owned()],
+            ..Finding::new(kind, id, explain::sentence!("verbatim", text = ""))
+        };
+        let waiting = submitter(1, "waits");
+        let idle = ThreadRow { is_idle_applier: true, ..waiting.clone() };
+        assert!(may_hold_up(&waiting, &finding(Kind::Stuck, "follower-left-behind", "S2")));
+        assert!(!may_hold_up(&waiting, &finding(Kind::Stuck, "follower-left-behind", "S1")));
+        assert!(!may_hold_up(&waiting, &finding(Kind::Slow, "slow-progress", "S2")));
+        assert!(!may_hold_up(&idle, &finding(Kind::Stuck, "follower-left-behind", "S2")));
+        assert!(may_hold_up(&idle, &finding(Kind::Stuck, "entry-not-applied", "S2")));
+    }
+
+    #[test]
     fn idle_threads_are_left_out_unless_they_may_be_the_cause() {
         let idle = [ThreadRow { is_idle_applier: true, ..submitter(1, "receives") }];
         assert_eq!(shown(CauseKind::Check, CauseId::ClerkAnswered, &idle).len(), 0);
         assert_eq!(shown(CauseKind::Check, CauseId::NoLeader, &idle).len(), 0);
-        assert_eq!(shown(CauseKind::Check, CauseId::NoAgreement, &idle).len(), 1);
+        assert_eq!(shown(CauseKind::Check, CauseId::NoAgreement, &idle).len(), 0);
         assert_eq!(shown(CauseKind::Hang, CauseId::ClerkAnswered, &idle).len(), 1);
     }
 }
