@@ -51,6 +51,7 @@ fn progress(trace: &AnnotatedTrace, cause: &Cause) -> Option<Finding> {
     // The table of threads explains these failures, and needs the room.
     let blocking = [CauseId::Deadlock.as_str(), ClueId::LockHeldInCall.as_str()];
     if cause.suspects.iter().any(|suspect| blocking.contains(&suspect.as_str())) {
+        finding.id = "threads-blocked";
         finding.details.clear();
     }
     Some(finding)
@@ -127,6 +128,11 @@ impl Finding {
         if let Some(row) = self.details.last_mut() {
             row.event = event.map(|event| event.number);
         }
+    }
+
+    /// Whether only the table of threads can explain this lack of progress.
+    pub fn has_blocked_threads(&self) -> bool {
+        self.id == "threads-blocked"
     }
 
     /// Whether this says that a server does not pass on an entry, so that even its threads which

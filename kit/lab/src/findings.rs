@@ -24,8 +24,11 @@ pub struct KeptRun {
 
 impl KeptRun {
     pub fn of(mut run: Run) -> KeptRun {
-        // This verdict would hide the cause that the test's process has reported.
-        if run.verdict == RunVerdict::Timeout && run.cause.is_some() {
+        // This verdict hides the cause that the test's process has reported.
+        if run.verdict == RunVerdict::Timeout
+            && let Some(cause) = run.files.as_deref().and_then(run_in).and_then(|it| it.cause)
+        {
+            run.cause = Some(cause);
             run.verdict = RunVerdict::Fail;
         }
         let path = run.failed_at.as_ref().and(run.files.as_ref()).map(|kept| kept.join(file::NAME));

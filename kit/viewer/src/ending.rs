@@ -10,7 +10,7 @@ use course::{SortedMap, StepKind, sorted};
 use lines::{event_lines, merge_repeats};
 use past::{causal_past, turning_points};
 use std::collections::{BTreeMap, BTreeSet};
-use std::ops::Range;
+use std::ops::{Range, RangeInclusive};
 use std::time::Duration;
 use trace::file::{AnnotatedTrace, Header};
 use trace::{Entries as _, Event, EventKind, Failure, Role, Server};
@@ -139,13 +139,16 @@ impl RunEnding {
             if let Some(event) = event {
                 shown.explain(events, event);
             }
-            let mut scenario = scenario;
+            let mut period = Duration::ZERO..=Duration::MAX;
             if let FailureFocus::Events(cited) = explained {
                 shown.evidence.extend(cited);
                 shown.led_to_failure.extend(cited);
-                scenario = until_soon_after(scenario, cited);
+                period = period_around(scenario, cited);
             }
-            merge_repeats(event_lines(scenario, trace, &shown))
+            let end = scenario.partition_point(|event| event.at <= *period.end());
+            let mut lines = event_lines(&scenario[..end], trace, &shown);
+            lines.retain(|line| period.contains(&line.at));
+            merge_repeats(lines)
         });
         let lost = |event: &&Event| match event.what {
             EventKind::Failed { why, .. } => {
@@ -287,13 +290,12 @@ impl Replay {
     }
 }
 
-/// Returns the events until the last cited one, and those of the moment after it.
-fn until_soon_after<'e>(events: &'e [Event], cited: &[u64]) -> &'e [Event] {
-    const MOMENT: Duration = Duration::from_millis(100);
-    let Some(last) = events.iter().rfind(|event| cited.contains(&event.number)) else {
-        return events;
-    };
-    &events[..events.partition_point(|event| event.at <= last.at + MOMENT)]
+/// Returns the period from shortly before the first cited event until shortly after the last.
+fn period_around(events: &[Event], cited: &[u64]) -> RangeInclusive<Duration> {
+    const MOMENT: Duration = Duration::from_millis(300);
+    let times = events.iter().filter(|event| cited.contains(&event.number)).map(|event| event.at);
+    let first = times.clone().min().unwrap_or_default();
+    first.saturating_sub(MOMENT)..=times.max().unwrap_or_default() + MOMENT
 }
 
 /// Whether the failure may lie in Raft's messages. `event` is the one that is explained.

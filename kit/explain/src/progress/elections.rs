@@ -60,7 +60,8 @@ fn candidate(history: &History<'_>, requests: &[&Exchange<'_>]) -> Option<Senten
     for voter in history.group.clone().filter(|voter| *voter != last.from) {
         let asked = requests.iter().rfind(|it| it.to == voter && it.request.term() == term);
         let fate = match asked {
-            Some(asked) if asked.arrived.is_some() => asked.fate(),
+            Some(asked) if asked.reply().is_some() => asked.fate(),
+            Some(asked) if asked.arrived.is_some() => sentence!("fate-no-reply"),
             Some(_) => sentence!("fate-not-reached"),
             None => sentence!("fate-not-asked"),
         };
@@ -140,7 +141,11 @@ pub(super) fn unrest(history: &History<'_>, since: Duration) -> Option<Finding> 
         since,
         leader = history.name(leader),
         term = *term,
-        candidate = history.name(challenge.from),
+        challenge = if challenge.from == leader {
+            sentence!("itself-stood")
+        } else {
+            sentence!("another-stood", server = history.name(challenge.from))
+        },
         time = challenge.sent.at.saturating_sub(elected.at),
     );
     let mut finding = Finding::new(Kind::Repeating, "leaders-change", seen);

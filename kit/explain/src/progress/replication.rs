@@ -213,8 +213,8 @@ fn stuck(
 fn sent_since(history: &History<'_>, spell: &Spell<'_>, heartbeats: Requests) -> Sentence {
     let leader = history.name(spell.leader);
     let follower = history.name(spell.server);
-    // A request that has only just left says nothing about the follower.
-    let is_settled = |it: &&&Exchange| it.end.is_some() || !is_recent(history, it);
+    // A request that has only just left or was just lost says nothing about the follower.
+    let is_settled = |it: &&&Exchange| it.reply().is_some() || !is_recent(history, it);
     let Some(last) = heartbeats.iter().rfind(is_settled).or(heartbeats.last()) else {
         return sentence!("sent-nothing", leader, follower);
     };

@@ -86,7 +86,7 @@ fn add_example(history: &History<'_>, spell: &Spell<'_>, finding: &mut Finding) 
     let during = spell.from.number + 1..spell.until.number;
     let is_command = |event: &&Event| matches!(event.what, EventKind::Took { .. });
     let command = history.events.iter().filter(is_command).rfind(|it| during.contains(&it.number));
-    events.extend(command.filter(|command| command.at > spell.from.at + time / 2));
+    events.extend(command.filter(|command| command.at + time / 4 > spell.until.at));
     history.add_rows(&events, &exchanges, finding);
 }
 

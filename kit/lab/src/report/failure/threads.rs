@@ -17,7 +17,7 @@ pub fn rows(run: &Run, progress: Option<&Finding>) -> Vec<Row> {
     let cause = run.failure_cause();
     let shown = failed_at.waiting.rows.iter().filter(|row| match progress {
         _ if cause.kind == CauseKind::Hang => true,
-        Some(progress) if cause.suspects.is_empty() => may_hold_up(row, progress),
+        Some(progress) if !progress.has_blocked_threads() => may_hold_up(row, progress),
         _ => !row.is_idle_applier,
     });
     // In a service, an open call is normal, or is shown by `open_calls`. One that has a line
