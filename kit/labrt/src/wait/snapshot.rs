@@ -111,6 +111,16 @@ impl ThreadSnapshot {
             && self.site.map(owner) == Some(Owner::User)
     }
 
+    /// Whether this is the handler of an RPC, and waits in the user's code for more than a lock.
+    pub(super) fn is_waiting_handler(&self) -> bool {
+        let owner = |site: Site| owner_of(&from_workspace_root(site.file()));
+        self.info.is_internal
+            && self.info.server.is_some()
+            && !self.info.is_observer
+            && matches!(self.activity, Activity::Waits | Activity::WaitsForTime)
+            && self.site.map(owner) == Some(Owner::User)
+    }
+
     fn of_thread(info: &Arc<ThreadInfo>, names: &ThreadNames) -> ThreadSnapshot {
         let (slot, now) = (info.wait_slot.lock(), info.now());
         let wait = slot.wait.as_ref();

@@ -37,7 +37,7 @@ pub(crate) fn report(world: Option<&Arc<World>>) -> ThreadTable {
 }
 
 /// The threads of `world` that may be the reason why something did not happen in time: threads that
-/// have waited a long time for a lock, its holder, the test's open calls, and
+/// have waited a long time for a lock, its holder, the test's open calls, their handlers, and
 /// [some](suspicious_waits) that wait without a deadline.
 pub(crate) fn report_stuck(world: &Arc<World>) -> ThreadTable {
     let threads = world.threads();
@@ -56,6 +56,7 @@ pub(crate) fn report_stuck(world: &Arc<World>) -> ThreadTable {
         holders.contains(&thread.info.number)
             || thread.info.endless_loop.get().is_some()
             || thread.is_in_call()
+            || thread.is_waiting_handler()
     };
     told.extend((0..snapshots.len()).filter(|index| matters(&snapshots[*index])));
     table(&threads, &snapshots, &told)
