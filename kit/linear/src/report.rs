@@ -21,6 +21,9 @@ pub(crate) fn format_report<P: Partition>(
     let _ = writeln!(report, ", {} operation{plural}", partition.len());
     let _ = writeln!(report, "  {} {reason}", client_and_times(partition, stuck));
     let others = match (partition.len() - witness.operations.len(), witness.until) {
+        _ if witness.operations.len() == 1 => {
+            String::from("No order of the other operations explains this one:")
+        }
         (0, _) => String::from("These cannot be ordered:"),
         (_, NEVER) => {
             String::from("These cannot be ordered, no matter when the other writes took effect:")
