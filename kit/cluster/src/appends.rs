@@ -12,6 +12,9 @@ use std::collections::BTreeMap;
 /// Values of up to this many bytes are shown in full.
 const SHOWN_IN_FULL_BYTES: usize = 40;
 
+/// The result of a get shows this many of the value's last characters.
+const SHOWN_END_CHARS: usize = 16;
+
 /// An excerpt of a longer value shows this many bytes before and after the position in question.
 const EXCERPT_BYTES_BEFORE: usize = 12;
 const EXCERPT_BYTES_AFTER: usize = 20;
@@ -119,6 +122,14 @@ fn read_element(text: &str) -> Option<(usize, usize)> {
     let (client, number) = (client.parse().ok()?, number.parse().ok()?);
     // Parsing also accepts numbers that clients never write, such as `+1` or `01`.
     text.starts_with(&element(client, number)).then_some((client, number))
+}
+
+/// Returns a short value in full. Of a longer one, returns the latest appends and the length.
+pub(crate) fn describe_value(value: &str) -> String {
+    match value.char_indices().nth_back(SHOWN_END_CHARS - 1) {
+        Some((start @ 1.., _)) => format!("..{:?} ({} bytes)", &value[start..], value.len()),
+        _ => format!("{value:?}"),
+    }
 }
 
 /// Describes in one line how two values differ, no matter how long they are.

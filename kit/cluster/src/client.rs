@@ -1,6 +1,6 @@
 //! Clients of a key/value service: students' clerks whose operations are all recorded.
 
-use crate::appends::{describe_difference, spoiled_byte};
+use crate::appends::{describe_difference, describe_value, spoiled_byte};
 use crate::cluster::{Cluster, Shared};
 use crate::group::Group;
 use crate::links::{ClientLinks, MakeEnd, make_end};
@@ -158,7 +158,7 @@ impl Client {
         events.record_about(called, &|| Some(operation.about()));
         let read = self.clerk.perform(&operation);
         let has_read = kind == Kind::Get && events.is_kept();
-        let result = if has_read { format!("{} bytes", read.len()) } else { String::new() };
+        let result = if has_read { describe_value(&read) } else { String::new() };
         let event = events.record_numbered(EventKind::Returned { client: number, result });
         match kind {
             Kind::Get => {

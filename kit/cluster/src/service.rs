@@ -62,6 +62,12 @@ impl Start<'_> {
         ShardRecorder::new(self.stream.clone(), self.incarnation)
     }
 
+    /// Returns the stream of events, and this server as the events name it.
+    #[doc(hidden)]
+    pub fn events(&self) -> (Stream, Incarnation) {
+        (self.stream.clone(), self.incarnation)
+    }
+
     fn group_and_cluster(&self) -> GroupAndCluster<'_> {
         self.group_and_cluster.expect("a server in its own process can reach only its own group")
     }

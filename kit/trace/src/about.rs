@@ -1,5 +1,6 @@
 //! The values behind the text of an operation, a result or a step, so that no reader parses it.
 
+use crate::Incarnation;
 use serde::{Deserialize, Serialize};
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -50,6 +51,34 @@ pub enum About {
         number: Option<usize>,
         cast: Vec<usize>,
     },
+    Journal {
+        server: Incarnation,
+        step: JournalStep,
+    },
+}
+
+/// What happens in the tests of the replicated state machine, whose state is the list of the
+/// applied commands. Each command is a number, and is submitted once.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum JournalStep {
+    /// A thread calls `submit`.
+    Submitted { command: u64 },
+    /// Raft has saved its state on the thread of this submit.
+    Saved { command: u64 },
+    /// `answer` is the command whose answer the submit returns.
+    Returned { command: u64, answer: Option<u64> },
+    /// Positions begin with 1.
+    Applied { command: u64, position: usize },
+    /// The state machine is asked for a snapshot while it has this many commands.
+    Snapshot { length: usize },
+    /// The state machine is given a snapshot with this many commands.
+    Restored { length: usize },
+}
+
+impl JournalStep {
+    /// The topic of the logged events that have such a step.
+    pub const TOPIC: &str = "journal";
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]

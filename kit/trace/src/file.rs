@@ -7,7 +7,7 @@
 //! The functions that read are `#[inline]`, so that only a crate that calls them compiles the
 //! parser. The tests never do, and their optimized build would take much longer.
 
-use crate::About;
+use crate::about::{About, JournalStep};
 #[allow(deprecated)]
 pub use crate::earlier::{ReadError, is_meant};
 use crate::event::{Call, Event, EventKind};
@@ -111,6 +111,9 @@ impl AnnotatedTrace {
                 self.about.extend(read_about(line).map(|about| (event.number, about)));
             }
             EventKind::Called { .. } | EventKind::Returned { .. } => {
+                self.about.extend(read_about(line).map(|about| (event.number, about)));
+            }
+            EventKind::Logged { topic, .. } if topic == JournalStep::TOPIC => {
                 self.about.extend(read_about(line).map(|about| (event.number, about)));
             }
             EventKind::Sent { call } => {

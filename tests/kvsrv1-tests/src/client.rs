@@ -5,6 +5,7 @@ use harness::{CheckFailure, failure};
 use kvsrv1::{KvClerk, PutError};
 use labrt::time::Duration;
 use linear::versioned::{Action, Status};
+use std::hash::{DefaultHasher, Hasher};
 use trace::About;
 
 /// Within this time, no clerk gives up on a call, because the network itself may take longer.
@@ -119,7 +120,7 @@ impl KvClerk for Client {
             None => Some(About::Get { key: key.to_owned() }),
             Some(None) => None,
             Some(Some((value, version))) => {
-                Some(About::Read { value: shortened(value), version: *version })
+                Some(About::Read { value: fingerprint(value), version: *version })
             }
         };
         let work = || clerk.get(key);
@@ -141,7 +142,7 @@ impl KvClerk for Client {
             Some(match answer {
                 None => About::Put {
                     key: key.to_owned(),
-                    value: shortened(value),
+                    value: fingerprint(value),
                     version: Some(version),
                 },
                 Some(Err(PutError::Maybe)) => About::Status { is_done: None },
@@ -186,4 +187,15 @@ fn shortened(value: &str) -> String {
         Some((end, _)) => format!("{}...", &value[..end]),
         None => value.to_owned(),
     }
+}
+
+/// Stands for a value in the events. Values may be huge, and the ids of locks may begin alike.
+fn fingerprint(value: &str) -> String {
+    let start = shortened(value);
+    if start == value {
+        return start;
+    }
+    let mut hasher = DefaultHasher::new();
+    hasher.write(value.as_bytes());
+    format!("{start}{:x}", hasher.finish())
 }

@@ -1,13 +1,18 @@
 //! The state machine that the tests use.
 
+use crate::witness::Witness;
 use labgob::DecodeError;
 use rsm::StateMachine;
 use serde::{Deserialize, Serialize};
+use std::sync::Arc;
+use trace::JournalStep;
 
 /// The numbers of all commands that were applied, in order.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Journal {
     pub commands: Vec<u64>,
+    #[serde(skip)]
+    pub(crate) witness: Option<Arc<Witness>>,
 }
 
 /// The answer to a command, which says where it was applied.
@@ -18,6 +23,14 @@ pub struct AppliedAt {
     pub position: usize,
 }
 
+impl Journal {
+    fn note(&self, step: JournalStep) {
+        if let Some(witness) = &self.witness {
+            witness.note(step);
+        }
+    }
+}
+
 impl StateMachine for Journal {
     /// The number of the command.
     type Command = u64;
@@ -25,15 +38,20 @@ impl StateMachine for Journal {
 
     fn apply(&mut self, command: u64) -> AppliedAt {
         self.commands.push(command);
-        AppliedAt { command, position: self.commands.len() }
+        let position = self.commands.len();
+        self.note(JournalStep::Applied { command, position });
+        AppliedAt { command, position }
     }
 
     fn snapshot(&self) -> Vec<u8> {
+        self.note(JournalStep::Snapshot { length: self.commands.len() });
         labgob::encode(self)
     }
 
     fn restore(&mut self, snapshot: &[u8]) -> Result<(), DecodeError> {
-        *self = labgob::decode(snapshot)?;
+        let restored: Journal = labgob::decode(snapshot)?;
+        self.commands = restored.commands;
+        self.note(JournalStep::Restored { length: self.commands.len() });
         Ok(())
     }
 }

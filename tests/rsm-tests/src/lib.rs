@@ -17,6 +17,7 @@ mod hunt;
 mod journal;
 mod probe;
 mod replicas;
+mod witness;
 
 pub use cluster::NetworkMode;
 pub use hunt::hunt;

@@ -3,6 +3,7 @@
 
 use crate::journal::{AppliedAt, Journal};
 use crate::probe::{ProbeLog, serve_probe};
+use crate::witness::Witness;
 use cluster::{Group, NetworkMode, SOON, Service, Start};
 use harness::checks::stop_if_failed;
 use harness::{CheckFailure, ScenarioResult, failure};
@@ -15,6 +16,7 @@ use rsm::{Rsm, ServerId};
 use std::collections::BTreeMap;
 use std::ops::Deref;
 use std::sync::Arc;
+use trace::JournalStep;
 
 /// The pause after a leader has left some commands unanswered, and between two checks of a server
 /// that has not caught up.
@@ -37,6 +39,17 @@ pub(crate) struct Replica {
     pub(crate) rsm: Rsm<Journal>,
     me: usize,
     probes: Arc<Mutex<ProbeLog>>,
+    witness: Option<Arc<Witness>>,
+}
+
+impl Replica {
+    fn submit(&self, command: u64) -> Option<AppliedAt> {
+        let note = |step| self.witness.iter().for_each(|witness| witness.note(step));
+        note(JournalStep::Submitted { command });
+        let answer = self.rsm.submit(command);
+        note(JournalStep::Returned { command, answer: answer.map(|answer| answer.command) });
+        answer
+    }
 }
 
 impl Service for Replica {
@@ -67,10 +80,12 @@ impl Replicas {
         let probes = Arc::new(Mutex::internal(ProbeLog::default()));
         let shared_probes = probes.clone();
         let group = Group::alone(servers, network_mode, move |start| {
+            let (stream, server) = start.events();
+            let witness = Witness::of(stream, server);
             let Start { me, peers, persister, .. } = start;
-            let journal = Journal::default();
+            let journal = Journal { commands: Vec::new(), witness: witness.clone() };
             let rsm = Rsm::new(peers, ServerId(me), persister, max_raft_state, journal);
-            Replica { rsm, me, probes: shared_probes.clone() }
+            Replica { rsm, me, probes: shared_probes.clone(), witness }
         });
         Replicas { group, probes, last_command: 0, answered: BTreeMap::new() }
     }
@@ -103,7 +118,7 @@ impl Replicas {
             let (command, sender, running) = (self.last_command, sender.clone(), running.clone());
             let life = life.clone();
             let submit = move || {
-                let answer = running.and_then(|running| running.rsm.submit(command));
+                let answer = running.and_then(|running| running.submit(command));
                 // If the test has failed, nobody is listening any more.
                 let _ = sender.send((command, answer.filter(|_| !life.is_over())));
             };

@@ -170,3 +170,9 @@ fn the_spoiled_byte_lies_in_the_write_that_is_missing_or_repeated() {
         assert_eq!(byte.map(|byte| byte / value(&[0]).len()), write, "{found:?}");
     }
 }
+
+#[test]
+fn a_short_value_is_shown_in_full_and_a_long_one_by_its_end() {
+    assert_eq!(describe_value("14"), r#""14""#);
+    assert_eq!(describe_value("x 0 9 yx 0 10 yx 0 11 y"), r#".."x 0 10 yx 0 11 y" (23 bytes)"#);
+}

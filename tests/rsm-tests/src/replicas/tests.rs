@@ -3,7 +3,7 @@
 use super::*;
 
 fn journal(commands: &[u64]) -> Journal {
-    Journal { commands: commands.to_vec() }
+    Journal { commands: commands.to_vec(), witness: None }
 }
 
 #[test]
