@@ -1,114 +1,147 @@
-//! The story of the thing that failed in a service: a key, a lock, a shard or a controller's call.
-//! It lists what has touched that thing. Each row was seen in the run, and none blames anything.
+//! The story of the thing that failed in a service: a key, a lock, a shard, a call or a submit.
+//! Each row was seen in the run, and none blames anything.
+//!
+//! A story is a fixed list of rules, each of which gives a few rows. A small screen loses the rows
+//! of the last rules first.
 
 use crate::{Detail, Evidence, Finding, Kind, Sentence, sentence};
-use course::{CauseKind, sorted};
+use course::{Cause, CauseId, CauseKind, ThreadRow, sorted};
 use std::collections::BTreeMap;
 use subject::Subject;
 use timeline::Timeline;
 use trace::Event;
 
+mod attempts;
 mod contents;
+mod disks;
+mod exchange;
+mod group_state;
 mod heading;
-mod requests;
+mod journal;
+mod moves;
+mod operations;
+mod replicas;
+mod slow;
 mod subject;
 mod surroundings;
 #[cfg(test)]
 mod tests;
 mod timeline;
-mod weights;
+mod waiting;
 
 /// A story has at most this many rows. `make log` has the others.
 const MAX_ROWS: usize = 16;
 
-/// So many rows may be there only as background.
-const MAX_BACKGROUND: usize = 5;
+type Rule = for<'t> fn(&Timeline<'t>, &Subject<'t>) -> Vec<Row<'t>>;
 
-/// Fewer equal rows stay apart, because their order may matter.
-const MIN_FOLDED: usize = 4;
+const RULES: [Rule; 15] = [
+    replicas::disagreements,
+    moves::evidence,
+    operations::named,
+    moves::last_owner,
+    attempts::retries_and_writes,
+    attempts::with_same_numbers,
+    moves::irregular_requests,
+    surroundings::lock_steps,
+    moves::around_answers,
+    surroundings::fates,
+    attempts::all,
+    moves::last_move,
+    operations::neighbors,
+    surroundings::leaders_and_partitions,
+    moves::earlier_moves,
+];
 
-/// The role of a row in a story. If space is short, the last roles in this list are cut first.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Weight {
-    /// The failure itself, and the last good state.
-    Failure,
-    /// A lost reply, a late request or a restart.
-    Trouble,
-    Change,
-    Routine,
+struct Story<'t> {
+    heading: Sentence,
+    /// The most important row is the first.
+    rows: Vec<Row<'t>>,
 }
 
+#[derive(Clone)]
 struct Row<'t> {
     event: &'t Event,
-    weight: Weight,
     text: Sentence,
 }
 
 pub(crate) fn find(evidence: &Evidence<'_>) -> Vec<Finding> {
-    Vec::from_iter(story(evidence))
+    Vec::from_iter(story(evidence).map(Story::into_finding))
 }
 
-fn story(evidence: &Evidence<'_>) -> Option<Finding> {
+fn story<'t>(evidence: &Evidence<'t>) -> Option<Story<'t>> {
     let trace = evidence.trace?;
     let cause = evidence.run.failure_cause();
+    let id = CauseId::from_id(&cause.id)?;
     let is_check = matches!(cause.kind, CauseKind::Check | CauseKind::BrokenRule);
-    if !is_check || !crate::is_of_service(&cause, &trace.events) {
+    let has_journals = journal::is_in(trace);
+    let is_of_service = has_journals || crate::is_of_service(&cause, &trace.events);
+    if !is_of_service || !(is_check || id == CauseId::TimeLimit) {
         return None;
     }
     let timeline = Timeline::of(trace, crate::until_failure(&trace.events)?);
-    let subject = Subject::of(&timeline, &cause)?;
-    // A history is checked at the end of a test, long after the operation that was wrong.
-    let timeline = match subject.last_event(&timeline) {
-        Some(last) => {
-            let end = timeline.events.partition_point(|event| event.number <= last);
-            Timeline::of(trace, &timeline.events[..end])
+    let threads = evidence.run.failed_at.as_ref().map_or(&[][..], |failed| &failed.waiting.rows);
+    match id {
+        CauseId::LogTooLong | CauseId::SnapshotSize => disks::story(&timeline, id),
+        _ if has_journals => journal::story(&timeline, id),
+        CauseId::OperationSpeed => slow::story(&timeline),
+        CauseId::TimeLimit | CauseId::ClerkAnswered if slow::is_progressing(&timeline, id) => {
+            slow::story(&timeline)
         }
-        None => timeline,
-    };
-    let mut rows = requests::rows(&timeline, &subject);
-    rows.extend(surroundings::rows(&timeline, &subject));
-    let mut finding = Finding::new(Kind::Story, "story", heading::of(&timeline, &subject));
-    let spoiled = subject.spoiled.and_then(|write| timeline.operations[write].returned);
-    finding.details = chosen(rows, subject.since, spoiled.or(timeline.events.last())?.number);
-    Some(finding)
-}
-
-/// Ranks the rows, and returns the best ones in the order of their events. What has happened before
-/// the event `since` is background. Among equals, the nearest to the event `focus` counts most.
-fn chosen(mut rows: Vec<Row<'_>>, since: u64, focus: u64) -> Vec<Detail> {
-    let is_background = |row: &Row| row.event.number < since && row.weight != Weight::Failure;
-    rows.retain(|row| !(is_background(row) && row.weight == Weight::Routine));
-    sorted::sort_by_key(&mut rows, |row| {
-        let weight = if is_background(row) { Weight::Change } else { row.weight };
-        (weight, row.event.number.abs_diff(focus))
-    });
-    let mut background = 0;
-    rows.retain(|row| {
-        background += usize::from(is_background(row));
-        !is_background(row) || background <= MAX_BACKGROUND
-    });
-    let mut ranked: Vec<(usize, Row)> = rows.into_iter().take(MAX_ROWS).enumerate().collect();
-    sorted::sort_by_key(&mut ranked, |(_, row)| row.event.number);
-    let detail = |(rank, row): (usize, Row)| {
-        let time = format!("{:7.3}", row.event.at.as_secs_f64());
-        let label = sentence!("verbatim", text = time);
-        Detail { label, text: row.text, place: None, rank, event: Some(row.event.number) }
-    };
-    ranked.into_iter().map(detail).collect()
-}
-
-/// Returns the items in groups, in the order of their likeness. Only frequent ones share a group.
-fn folded<T, L: Ord>(items: impl Iterator<Item = T>, likeness: impl Fn(&T) -> L) -> Vec<Vec<T>> {
-    let mut alike: BTreeMap<L, Vec<T>> = BTreeMap::new();
-    for item in items {
-        alike.entry(likeness(&item)).or_default().push(item);
+        _ => story_of_subject(timeline, &cause, threads),
     }
-    let mut groups = Vec::new();
-    for group in alike.into_values() {
-        if group.len() >= MIN_FOLDED {
-            groups.push(group);
-        } else {
-            groups.extend(group.into_iter().map(|item| vec![item]));
+}
+
+fn story_of_subject<'t>(
+    mut timeline: Timeline<'t>,
+    cause: &Cause,
+    threads: &[ThreadRow],
+) -> Option<Story<'t>> {
+    let subject = Subject::of(&timeline, cause)?;
+    // A history is checked at the end of a test, long after the operation that was wrong.
+    if let Some(last) = subject.until {
+        timeline = Timeline::of(timeline.trace, timeline.between(0, last));
+    }
+    let heading = heading::of(&timeline, &subject);
+    let mut story = waiting::story(&timeline, &subject, &heading, threads)
+        .unwrap_or(Story { heading, rows: Vec::new() });
+    story.rows.extend(RULES.iter().flat_map(|rule| rule(&timeline, &subject)));
+    Some(story)
+}
+
+impl Story<'_> {
+    /// Sorts the rows by their events. The first rule that names an event describes it.
+    fn into_finding(self) -> Finding {
+        let mut finding = Finding::new(Kind::Story, "story", self.heading);
+        for Row { event, text } in self.rows {
+            let rank = finding.details.len();
+            let label = sentence!("verbatim", text = format!("{:7.3}", event.at.as_secs_f64()));
+            let event = Some(event.number);
+            if rank < MAX_ROWS && finding.details.iter().all(|known| known.event != event) {
+                finding.details.push(Detail { label, text, place: None, rank, event });
+            }
+        }
+        sorted::sort_by_key(&mut finding.details, |detail| detail.event);
+        finding
+    }
+}
+
+impl<'t> Row<'t> {
+    /// Describes what a server does, in the words of the log.
+    fn of_action(event: &'t Event, name: &str) -> Row<'t> {
+        let text = format!("{name} {}", viewer::words::action_text(&event.what));
+        Row { event, text: sentence!("verbatim", text) }
+    }
+}
+
+/// Returns the groups of alike items, in the order of their first items.
+fn folded<T, L: Ord>(items: impl Iterator<Item = T>, likeness: impl Fn(&T) -> L) -> Vec<Vec<T>> {
+    let mut positions = BTreeMap::new();
+    let mut groups: Vec<Vec<T>> = Vec::new();
+    for item in items {
+        let position = *positions.entry(likeness(&item)).or_insert(groups.len());
+        match groups.get_mut(position) {
+            Some(group) => group.push(item),
+            None => groups.push(vec![item]),
         }
     }
     groups

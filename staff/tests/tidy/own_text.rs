@@ -30,7 +30,7 @@ const READERS: &[(&str, &str)] = &[
     ("kit/course/src/solutions.rs", "the first bytes of the solutions' file"),
     ("kit/course/src/table.rs", "course.toml, and the names of parts"),
     ("kit/explain/src/solution", "the student's source code"),
-    ("kit/explain/src/story/contents.rs", "the contents of the student's messages"),
+    ("kit/explain/src/story/contents", "the contents of the student's messages"),
     ("kit/harness/src/earlier.rs", "the source code of tests"),
     ("kit/harness/src/graded/parent.rs", "std's message about a failed allocation"),
     ("kit/harness/src/panics.rs", "std's backtraces"),

@@ -1,41 +1,59 @@
-//! Reads the contents of a student's message, and shortens them to a line or two.
+//! Reads the values in a student's message, and prints them in a line or less.
 
-/// How a stored configuration begins in the contents of a message.
-const CONFIGURATION: &str = r#""{\"number\":"#;
+use parse::{Item, Value, parse};
+
+mod parse;
+
+/// How the text of a stored configuration begins.
+const CONFIGURATION: &str = r#"{\"number\":"#;
 
 /// The number of characters from which inner values are left out, and that at which all ends.
-const WANTED_CHARS: usize = 48;
-const MAX_CHARS: usize = 96;
+const WANTED_CHARS: usize = 56;
+const MAX_CHARS: usize = 84;
 
-const STRING_CHARS: usize = 12;
+pub(super) const STRING_CHARS: usize = 14;
+
+/// A larger number is an id, of which the last digits are enough.
+const MAX_WHOLE_NUMBER: u64 = 9_999_999;
 
 /// Brackets that are nested deeper are always left out.
-const MAX_DEPTH: usize = 5;
+const MAX_DEPTH: usize = 4;
 
-/// Returns the number of a stored configuration in the contents of a message.
-pub(super) fn configuration_in(contents: &str) -> Option<usize> {
-    leading_number(contents.split_once(CONFIGURATION)?.1)
+/// Returns the number of a stored configuration in a message.
+pub(super) fn configuration_in(message: &str) -> Option<u64> {
+    // A long run has many thousands of messages, and few are worth parsing.
+    let message = message.contains(CONFIGURATION).then(|| parse(message))?;
+    message.all().into_iter().find_map(Value::configuration)
 }
 
-pub(super) fn has_configuration(contents: &str) -> bool {
-    configuration_in(contents).is_some()
+pub(super) fn numbers(message: &str) -> Vec<u64> {
+    parse(message).all().into_iter().filter_map(Value::number).collect()
 }
 
-/// `shard` is left out, because the story is about it.
-pub(super) fn shortened(text: &str, shard: Option<usize>) -> String {
-    let mut text = with_configuration_named(text).unwrap_or_else(|| text.to_owned());
-    if let Some(shard) = shard {
-        text = text.replacen(&format!(" shard: {shard},"), "", 1);
-    }
-    let text =
-        text.replace(": { ", ": {").replace(" { ", "{").replace("{ ", "{").replace(" }", "}");
-    let mut shorter = (2..=MAX_DEPTH).rev().map(|depth| up_to_depth(&text, depth));
-    let text = shorter.find(|it| it.len() <= WANTED_CHARS).unwrap_or_else(|| up_to_depth(&text, 2));
-    let start = cut(&text, MAX_CHARS);
-    match start.rsplit_once(", ").filter(|_| start != text) {
-        Some((fields, _)) => format!("{fields}, .."),
-        None => start,
-    }
+/// Whether a request may be about this shard. A field that is named after shards decides. Without
+/// one, any number in the request may be the shard's.
+pub(super) fn may_concern_shard(request: &str, shard: usize) -> bool {
+    let request = parse(request);
+    let values = request.all();
+    let shard = Value::Number(shard as u64);
+    let fields = values.iter().flat_map(|value| value.items());
+    let verdict = fields.filter(|field| field.is_named_after_shards()).find_map(|field| {
+        let mut listed = vec![&field.value];
+        listed.extend(field.value.items().iter().map(Item::key));
+        let is_cut = listed.iter().any(|value| matches!(value, Value::Rest(_)));
+        let has_numbers = listed.iter().any(|value| value.number().is_some());
+        has_numbers.then(|| is_cut || listed.contains(&&shard))
+    });
+    verdict.unwrap_or_else(|| values.contains(&&shard))
+}
+
+/// Prints a message without the fields that contain one of the `known` words or strings.
+pub(super) fn shortened(message: &str, known: &[&str]) -> String {
+    let message = parse(message);
+    let mut texts = (2..=MAX_DEPTH).rev().map(|depth| message.print(depth, known));
+    let text = texts.find(|text| text.len() <= WANTED_CHARS);
+    let text = text.unwrap_or_else(|| message.print(2, known));
+    if text.len() <= MAX_CHARS { text } else { cut(&message.print(1, known), MAX_CHARS) }
 }
 
 pub(super) fn cut(text: &str, characters: usize) -> String {
@@ -45,72 +63,92 @@ pub(super) fn cut(text: &str, characters: usize) -> String {
     }
 }
 
-fn with_configuration_named(text: &str) -> Option<String> {
-    let number = configuration_in(text)?;
-    let (before, rest) = text.split_once(CONFIGURATION)?;
-    let (_, after) = rest.split_once(" bytes)")?;
-    Some(format!("{before}<config {number}>{after}"))
-}
-
-/// Cuts long strings and numbers, and replaces what is inside more brackets than this with two
-/// dots. Brackets that open together count as one.
-fn up_to_depth(text: &str, limit: usize) -> String {
-    let mut kept = String::new();
-    let mut depths: Vec<usize> = Vec::new();
-    let mut rest = text;
-    let mut has_opened = false;
-    while let Some(first) = rest.chars().next() {
-        let quoted = (first == '"').then(|| string_at(rest)).flatten();
-        let digits = rest.bytes().take_while(u8::is_ascii_digit).count();
-        let (piece, after) = rest.split_at(quoted.map_or(digits.max(first.len_utf8()), str::len));
-        depths.pop_if(|_| ")]}".contains(first));
-        let depth = depths.last().copied().unwrap_or(0);
-        if depth > limit {
-            kept += if kept.ends_with("..") { "" } else { ".." };
-        } else if digits > STRING_CHARS {
-            kept += &cut(piece, 4);
-        } else if piece.chars().count() > STRING_CHARS + 3 {
-            kept += &(cut(piece, STRING_CHARS) + "\"");
-        } else {
-            kept += piece;
-        }
-        let opens = "([{".contains(first);
-        depths.extend(opens.then_some(depth + usize::from(!has_opened)));
-        has_opened = opens;
-        rest = after;
+impl<'t> Value<'t> {
+    fn items(&self) -> &[Item<'t>] {
+        if let Value::Compound { items, .. } = self { items } else { &[] }
     }
-    kept
+
+    /// Returns this value, and all values inside it.
+    fn all(&self) -> Vec<&Value<'t>> {
+        let mut all = vec![self];
+        for item in self.items() {
+            all.extend(&item.label);
+            all.extend(item.value.all());
+        }
+        all
+    }
+
+    fn number(&self) -> Option<u64> {
+        if let Value::Number(number) = self { Some(*number) } else { None }
+    }
+
+    fn configuration(&self) -> Option<u64> {
+        let Value::Text { start, .. } = self else { return None };
+        start.strip_prefix(CONFIGURATION)?.split_once(',')?.0.parse().ok()
+    }
+
+    fn print(&self, depth: usize, known: &[&str]) -> String {
+        if let Some(number) = self.configuration() {
+            return format!("<config {number}>");
+        }
+        match self {
+            Value::Number(number @ ..=MAX_WHOLE_NUMBER) => number.to_string(),
+            Value::Number(id) => format!("..{:04}", id % 10_000),
+            Value::Text { bytes: Some(bytes), .. } => format!("<{bytes} bytes>"),
+            Value::Text { start, .. } => format!("\"{}\"", cut(start, STRING_CHARS)),
+            Value::Word(word) | Value::Rest(word) => (*word).to_owned(),
+            Value::Compound { name, brackets: [opening, closing], items } => {
+                format!("{name}{opening}{}{closing}", print_items(items, depth, known))
+            }
+        }
+    }
 }
 
-/// Returns the string with which a text begins, with its quotes.
-fn string_at(text: &str) -> Option<&str> {
-    let mut is_escaped = false;
-    let length = text[1..].find(|character| {
-        let ends = character == '"' && !is_escaped;
-        is_escaped = character == '\\' && !is_escaped;
-        ends
-    })?;
-    Some(&text[..length + 2])
+fn print_items(items: &[Item<'_>], depth: usize, known: &[&str]) -> String {
+    let is_empty = items.is_empty();
+    let items: Vec<&Item<'_>> = items.iter().filter(|item| !item.is_among(known)).collect();
+    match items[..] {
+        [] if is_empty => String::new(),
+        [] => String::from(".."),
+        _ if depth == 0 => String::from(".."),
+        // A struct that is the only field needs no name and no brackets of its own.
+        [Item { label: Some(Value::Word(_)), value }] if is_struct(value) => {
+            print_items(value.items(), depth, known)
+        }
+        [only] => only.print(depth, known),
+        _ => items.iter().map(|item| item.print(depth - 1, known)).collect::<Vec<_>>().join(", "),
+    }
 }
 
-/// Returns the words of a text that are numbers.
-pub(super) fn numbers(text: &str) -> impl Iterator<Item = usize> {
-    text.split(|character: char| !character.is_alphanumeric()).filter_map(|word| word.parse().ok())
+fn is_struct(value: &Value<'_>) -> bool {
+    let has_field = |item: &Item<'_>| matches!(item.label, Some(Value::Word(_)));
+    matches!(value, Value::Compound { name: "", items, .. } if items.iter().any(has_field))
 }
 
-fn leading_number(text: &str) -> Option<usize> {
-    text.split(|character: char| !character.is_ascii_digit()).next()?.parse().ok()
-}
+impl<'t> Item<'t> {
+    fn is_named_after_shards(&self) -> bool {
+        matches!(self.label, Some(Value::Word(name)) if name.contains("shard"))
+    }
 
-/// Whether a student's request may be about this shard. A field that is named after shards decides.
-/// Without one, any number in the request may be the shard's.
-pub(super) fn may_concern_shard(request: &str, shard: usize) -> bool {
-    let fields = request.split(": ").zip(request.split(": ").skip(1));
-    let mut named = fields
-        .filter(|(before, _)| before.rsplit(' ').next().is_some_and(|name| name.contains("shard")));
-    match named.find_map(|(_, value)| leading_number(value)) {
-        Some(number) => number == shard,
-        None => numbers(request).any(|number| number == shard),
+    /// Returns the key in a map, the first value of a tuple, or else the whole element.
+    fn key(&self) -> &Value<'t> {
+        let first = self.value.items().first().map(|item| &item.value);
+        self.label.as_ref().or(first).unwrap_or(&self.value)
+    }
+
+    fn is_among(&self, known: &[&str]) -> bool {
+        let (Value::Word(text) | Value::Text { start: text, bytes: None }) = self.value else {
+            return false;
+        };
+        self.label.is_some() && known.contains(&text)
+    }
+
+    fn print(&self, depth: usize, known: &[&str]) -> String {
+        let value = self.value.print(depth, known);
+        match &self.label {
+            Some(label) => format!("{}: {value}", label.print(depth, known)),
+            None => value,
+        }
     }
 }
 
@@ -120,9 +158,18 @@ fn only_whole_names_and_numbers_count() {
         ("Freeze { shard_id: 3, number: 7 }", true),
         ("Freeze { number: 3, shard: 30 }", false),
         ("Pull { shards: [1, 3] }", true),
+        ("Pull { number: 3, shards: [1, 2] }", false),
+        ("Push { shards: {1: [], .. 4 in all} }", true),
         ("Freeze(3, 7)", true),
-        ("Install(4, {\"k3\": 13})", false),
+        ("Install(4, {\"shard: 3\": 13})", false),
     ] {
         assert_eq!(may_concern_shard(request, 3), concerns, "{request}");
     }
+}
+
+#[test]
+fn a_request_loses_what_its_operation_says() {
+    let request = r#"Write { id: { client: 123456789, seq: 5 }, op: Put, key: "k", value: "w" }"#;
+    assert_eq!(shortened(request, &["Put", "k", "w"]), "Write{client: ..6789, seq: 5}");
+    assert!(shortened(request, &["Put", "k", "v"]).ends_with(r#"value: "w"}"#));
 }

@@ -50,5 +50,5 @@ fn of_lock(timeline: &Timeline<'_>, key: &str) -> Option<Sentence> {
 }
 
 fn quoted(key: &str) -> String {
-    contents::shortened(&format!("{key:?}"), None)
+    contents::shortened(&format!("{key:?}"), &[])
 }

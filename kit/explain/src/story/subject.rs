@@ -1,19 +1,15 @@
 //! Finds what a failure is about, and when that thing was last in a good state.
 
+use super::contents;
 use super::timeline::{Operation, Timeline};
+use super::waiting::LONG_WAIT;
 use course::{Cause, CauseId};
-use std::time::Duration;
 use trace::{About, Event, EventKind, Party, ShardFact};
-
-/// An operation that has waited for less time has not made a test give up.
-const LONG_WAIT: Duration = Duration::from_secs(1);
 
 #[derive(Debug, Default)]
 pub(super) struct Subject<'t> {
     pub key: Option<&'t str>,
     pub is_lock: bool,
-    /// Whether a whole value is gone, so that the attempts of its write say little.
-    pub is_lost_later: bool,
     pub shard: Option<usize>,
     /// The client whose call has not returned.
     pub waiting: Option<usize>,
@@ -21,6 +17,10 @@ pub(super) struct Subject<'t> {
     pub operations: Vec<usize>,
     /// The number of the event at which all was still well.
     pub since: u64,
+    /// The event in which the last wrong operation has returned.
+    pub until: Option<u64>,
+    /// The reports about shards that a broken rule names.
+    pub reports: Vec<&'t Event>,
     /// The write that is missing or repeated, if the failure names one.
     pub spoiled: Option<usize>,
 }
@@ -31,7 +31,6 @@ impl<'t> Subject<'t> {
             return None;
         };
         let is_evidence = |event: &Event| evidence.contains(&event.number);
-        let operations = &timeline.operations;
         let named = positions(timeline, |it| it.returned.is_some_and(is_evidence));
         let client = cause.value("client").and_then(|number| number.parse().ok());
         match CauseId::from_id(&cause.id)? {
@@ -43,46 +42,73 @@ impl<'t> Subject<'t> {
             | CauseId::ChangeWaitsForGroup
             | CauseId::ConfigurationImmutable
             | CauseId::QuerySeesChanges
-            | CauseId::OldShardDeleted => {
+            | CauseId::OldShardDeleted
+                if timeline.is_sharded() =>
+            {
                 let since = timeline.configurations.last()?.event.number;
-                timeline.is_sharded().then(|| Subject { since, ..Subject::default() })
+                Some(Subject { since, ..Subject::default() })
             }
             CauseId::ClerkAnswered | CauseId::DoneAfterHealing | CauseId::TimeLimit => {
                 Subject::of_wait(timeline, client, false)
             }
             CauseId::ServesOwnShards => Subject::of_wait(timeline, client, true),
+            // These are about how the shards are divided, which the message shows in full.
+            CauseId::ConfigurationZeroEmpty
+            | CauseId::ShardsUnassigned
+            | CauseId::ShardOwnerExists
+            | CauseId::MoveChangesOneShard
+            | CauseId::ShardsBalanced
+            | CauseId::FewestMoves => None,
             _ if !named.is_empty() => Subject::of_value(timeline, named, cause),
             CauseId::ReadsLastWrite
             | CauseId::PutStatus
+            | CauseId::MaybeOnlyInDoubt
             | CauseId::RefusesOtherShards
             | CauseId::MinorityStalls => {
-                let own = positions(timeline, |it| {
-                    it.key.is_some() && client.is_none_or(|own| own == it.client)
-                });
-                let returned = |it: usize| Some((operations[it].returned?.number, it));
-                let (_, last) = own.into_iter().filter_map(returned).max()?;
+                let last = last_returned(timeline, |operation| {
+                    operation.key.is_some() && client.is_none_or(|own| own == operation.client)
+                })?;
                 Subject::of_value(timeline, vec![last], cause)
             }
-            _ => {
-                let first = timeline.events.iter().find(|event| is_evidence(event))?;
-                let last = timeline.events.iter().rfind(|event| is_evidence(event))?;
-                let shard = Some(shard_in(last)?);
-                Some(Subject { shard, since: first.number, ..Subject::default() })
+            CauseId::ChangeDoneOnce
+            | CauseId::ConfigurationsKept
+            | CauseId::QueryByNumber
+            | CauseId::QuerySeesChanges
+            | CauseId::ShardsStayPut => {
+                let last = last_returned(timeline, |operation| operation.key.is_none())?;
+                Subject::of_value(timeline, vec![last], cause)
             }
+            _ => Subject::of_reports(
+                timeline,
+                timeline.events.iter().filter(|event| is_evidence(event)).collect(),
+            ),
         }
     }
 
-    /// Returns the event at which the last of the wrong operations has returned. A wait has none.
-    pub fn last_event(&self, timeline: &Timeline<'_>) -> Option<u64> {
-        let returns = self.operations.iter().filter_map(|it| timeline.operations[*it].returned);
-        returns.map(|event| event.number).max().filter(|_| self.waiting.is_none() && !self.is_lock)
+    /// Takes the shard that a broken rule is about. A write has the operation with its numbers.
+    fn of_reports(timeline: &Timeline<'t>, mut reports: Vec<&'t Event>) -> Option<Subject<'t>> {
+        reports.retain(|event| matches!(event.what, EventKind::Sharded { .. }));
+        let shard = reports.iter().rev().find_map(|event| shard_in(event));
+        let since = reports.first()?.number;
+        let write = reports.iter().rev().find_map(|report| operation_behind(timeline, report));
+        let key = write.and_then(|write| timeline.operations[write].key);
+        let operations = Vec::from_iter(write);
+        Some(Subject {
+            key,
+            shard,
+            since,
+            reports,
+            operations,
+            spoiled: write,
+            ..Subject::default()
+        })
     }
 
     fn of_operations(timeline: &Timeline<'t>, operations: Vec<usize>) -> Option<Subject<'t>> {
-        let key = timeline.operations[*operations.iter().max()?].key?;
+        let key = timeline.operations[*operations.iter().max()?].key;
         let since = timeline.operations[*operations.iter().min()?].called.number;
-        let shard = timeline.shard_of(key);
-        Some(Subject { key: Some(key), shard, operations, since, ..Subject::default() })
+        let shard = key.and_then(|key| timeline.shard_of(key));
+        Some(Subject { key, shard, operations, since, ..Subject::default() })
     }
 
     /// A wrong value begins with the write that is missing or repeated, or else with the last one.
@@ -94,12 +120,19 @@ impl<'t> Subject<'t> {
         let spoiled = spoiled_write(timeline, &writes, cause);
         let operations = match spoiled {
             Some(write) => vec![write, last],
-            None if named.len() == 1 => writes.pop().into_iter().chain(named).collect(),
+            None if named.len() == 1 && !cause.is(CauseId::MinorityStalls) => {
+                let called = timeline.operations[last].called.number;
+                let is_done = |write: &usize| {
+                    let write = &timeline.operations[*write];
+                    write.returned.is_some_and(|event| event.number < called)
+                        && !write.says_done(Some(false))
+                };
+                writes.into_iter().rfind(is_done).into_iter().chain(named).collect()
+            }
             None => named,
         };
-        let is_lost_later =
-            cause.is(CauseId::ReadsLastWrite) && timeline.is_sharded() && spoiled.is_none();
-        Some(Subject { spoiled, is_lost_later, ..Subject::of_operations(timeline, operations)? })
+        let until = operations.iter().map(|own| timeline.operations[*own].event().number).max();
+        Some(Subject { spoiled, until, ..Subject::of_operations(timeline, operations)? })
     }
 
     /// Takes the operation of this client. Without one, takes the one that has waited longest.
@@ -109,16 +142,8 @@ impl<'t> Subject<'t> {
         client: Option<usize>,
         skips_cut_off: bool,
     ) -> Option<Subject<'t>> {
-        let waits =
-            |it: &Operation| it.returned.is_none() && it.called.at + LONG_WAIT <= timeline.end();
-        let mut waiting = positions(timeline, waits);
-        // A full file lacks some returns.
-        waiting.retain(|own| {
-            let client = timeline.operations[*own].client;
-            timeline.operations[own + 1..]
-                .iter()
-                .all(|later| later.client != client || later.key.is_none())
-        });
+        let mut waiting = timeline.pending();
+        waiting.retain(|own| timeline.operations[*own].called.at + LONG_WAIT <= timeline.end());
         let reaches_its_group = |position: &&usize| {
             let own = timeline.exchanges.iter().rev().filter(|it| it.operation == Some(**position));
             own.filter(|it| !timeline.is_store(it.to)).take(3).any(|it| it.answered.is_some())
@@ -131,7 +156,12 @@ impl<'t> Subject<'t> {
         let waiting = Some(stuck.client);
         if stuck.key.is_none() {
             let since = stuck.called.number;
-            return Some(Subject { waiting, since, ..Subject::default() });
+            return Some(Subject {
+                waiting,
+                since,
+                operations: vec![position],
+                ..Subject::default()
+            });
         }
         let is_good = |it: &Operation| it.key == stuck.key && it.returned.is_some();
         let good = timeline.operations[..position].iter().rposition(is_good);
@@ -163,6 +193,29 @@ impl<'t> Subject<'t> {
 
 fn positions(timeline: &Timeline<'_>, fits: impl Fn(&Operation<'_>) -> bool) -> Vec<usize> {
     (0..timeline.operations.len()).filter(|it| fits(&timeline.operations[*it])).collect()
+}
+
+fn last_returned(timeline: &Timeline<'_>, fits: impl Fn(&Operation<'_>) -> bool) -> Option<usize> {
+    let returned = positions(timeline, |operation| operation.returned.is_some() && fits(operation));
+    returned.into_iter().max_by_key(|position| timeline.operations[*position].event().number)
+}
+
+/// Returns the write whose request has the client and the sequence of a report, if only one has.
+fn operation_behind(timeline: &Timeline<'_>, report: &Event) -> Option<usize> {
+    let EventKind::Sharded { did: ShardFact::Wrote { shard, client, sequence, .. }, .. } =
+        report.what
+    else {
+        return None;
+    };
+    let writes = positions(timeline, |write| {
+        !write.is_read()
+            && write.key.and_then(|key| timeline.shard_of(key)) == Some(shard)
+            && timeline.last_attempt(write).is_some_and(|attempt| {
+                let numbers = contents::numbers(attempt.request);
+                numbers.contains(&client) && numbers.contains(&sequence)
+            })
+    });
+    writes.first().copied().filter(|_| writes.len() == 1)
 }
 
 /// Returns the put that has written what the last get of a key has read, if only one can have.

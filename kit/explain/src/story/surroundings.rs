@@ -1,143 +1,171 @@
-//! The rows of a story for what has happened around its subject: changes of owner, the test's
-//! steps, and the restarts, snapshots and leaders of the groups that have served it.
+//! The rows for what has happened around a story's subject: the test's steps, and the restarts,
+//! snapshots and leaders of the servers that were involved.
 
-use super::subject::{Subject, shard_in};
+use super::exchange::Fate;
+use super::subject::Subject;
 use super::timeline::Timeline;
-use super::{Row, Weight, contents};
-use crate::{Sentence, sentence};
+use super::{Row, contents};
+use crate::sentence;
 use course::{SortedMap, SortedSet, StepKind};
-use trace::{About, Event, EventKind, Fact, LockStep, Party, ShardFact};
-use viewer::words;
+use std::time::Duration;
+use trace::{About, Event, EventKind, Fact, LockStep, Party};
 
 const STEP_CHARS: usize = 130;
 
-/// What has happened to servers.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Fate {
-    Restart,
-    RestartFromSnapshot,
-    Snapshot,
-    /// The whole group is down at the failure.
-    Down,
-}
+/// Enough for two clients that hold a lock, and the release before.
+const MAX_LOCK_STEPS: usize = 3;
 
-pub(super) fn rows<'t>(timeline: &Timeline<'t>, subject: &Subject<'t>) -> Vec<Row<'t>> {
-    let mut rows = owners(timeline, subject);
-    rows.extend(shard_actions(timeline, subject));
-    rows.extend(timeline.events.iter().filter_map(|event| step(timeline, subject, event)));
-    for group in involved_groups(timeline, subject) {
-        rows.extend(fates(timeline, subject, group));
-    }
-    rows
-}
+/// Servers that restart within this time share a row.
+const TOGETHER: Duration = Duration::from_millis(20);
 
-fn owners<'t>(timeline: &Timeline<'t>, subject: &Subject<'t>) -> Vec<Row<'t>> {
-    let rows = timeline.configurations.windows(2).filter_map(|pair| {
-        let old = *pair[0].owners.get(subject.shard?)?;
-        let new = *pair[1].owners.get(subject.shard?)?;
-        let owner = &timeline.groups[timeline.group_with_id(new).filter(|_| new != old)?].0;
-        let text = sentence!("story-new-owner", number = pair[1].number, owner);
-        Some(Row { event: pair[1].event, weight: Weight::Change, text })
-    });
-    rows.collect()
-}
-
-/// Lists what groups report about the shard. Each server reports it, and again after a restart.
-fn shard_actions<'t>(timeline: &Timeline<'t>, subject: &Subject<'t>) -> Vec<Row<'t>> {
-    let evidence = viewer::evidence::of(timeline.events);
-    let mut known = SortedSet::new();
-    let mut rows = Vec::new();
-    for event in
-        timeline.events.iter().filter(|it| subject.shard.is_some() && shard_in(it) == subject.shard)
-    {
-        let EventKind::Sharded { server, did } = &event.what else { continue };
-        let is_evidence = evidence.contains(&event.number);
-        if matches!(did, ShardFact::Wrote { .. }) && !is_evidence {
-            continue;
-        }
-        let text = format!("{} {}", timeline.name(server.server), words::action_text(&event.what));
-        if known.insert(text.clone()) || is_evidence {
-            let weight = if is_evidence { Weight::Failure } else { Weight::Change };
-            rows.push(Row { event, weight, text: sentence!("verbatim", text) });
-        }
-    }
-    rows
-}
-
-fn step<'t>(timeline: &Timeline<'t>, subject: &Subject<'t>, event: &'t Event) -> Option<Row<'t>> {
-    let is_of_lock = || match timeline.trace.about.get(&event.number) {
+pub(super) fn lock_steps<'t>(timeline: &Timeline<'t>, subject: &Subject<'t>) -> Vec<Row<'t>> {
+    let is_of_lock = |event: &&Event| match timeline.trace.about.get(&event.number) {
         Some(About::Lock { key, step, .. }) => subject.key == Some(key) && *step != LockStep::Asks,
         _ => false,
     };
-    let is_partition = viewer::steps::kind(timeline.trace, event) == Some(StepKind::Partition);
-    let text = match &event.what {
-        EventKind::Step { text } if is_of_lock() || is_partition && !timeline.is_sharded() => {
-            contents::cut(text, STEP_CHARS)
-        }
-        EventKind::Said { server, leads: true, .. } if !timeline.is_sharded() => {
-            format!("{} {}", timeline.name(server.server), words::action_text(&event.what))
-        }
-        _ => return None,
-    };
-    Some(Row { event, weight: Weight::Change, text: sentence!("verbatim", text) })
+    timeline.events.iter().rev().filter(is_of_lock).filter_map(step).take(MAX_LOCK_STEPS).collect()
 }
 
-/// Returns the groups that the failed calls have asked, and those that have owned the shard since.
-fn involved_groups(timeline: &Timeline<'_>, subject: &Subject<'_>) -> SortedSet<usize> {
-    let asked = timeline.exchanges.iter().filter(|it| match subject.key {
-        Some(_) => it.operation.is_some_and(|it| subject.operations.contains(&it)),
-        None if subject.shard.is_some() => false,
-        None => subject.waiting.is_none_or(|client| it.call.from == Some(Party::Client(client))),
+/// Returns the latest leader, and any partition, at the end of each named operation.
+pub(super) fn leaders_and_partitions<'t>(
+    timeline: &Timeline<'t>,
+    subject: &Subject<'t>,
+) -> Vec<Row<'t>> {
+    let mut rows = Vec::new();
+    for position in subject.operations.iter().rev().filter(|_| !timeline.is_sharded()) {
+        let end = timeline.operations[*position].returned.map_or(u64::MAX, |event| event.number);
+        let election = timeline.elections.iter().rfind(|(event, _)| event.number < end);
+        rows.extend(election.and_then(|&(event, term)| {
+            let server = timeline.name(event.what.server()?);
+            Some(Row { event, text: sentence!("story-leads", server, term) })
+        }));
+        let kind = |event| viewer::steps::kind(timeline.trace, event);
+        let change = timeline.between(0, end).iter().rfind(|event| {
+            matches!(kind(event), Some(StepKind::Partition | StepKind::NetworkRestored))
+        });
+        rows.extend(change.filter(|event| kind(event) == Some(StepKind::Partition)).and_then(step));
+    }
+    rows
+}
+
+fn step(event: &Event) -> Option<Row<'_>> {
+    let EventKind::Step { text } = &event.what else { return None };
+    Some(Row { event, text: sentence!("verbatim", text = contents::cut(text, STEP_CHARS)) })
+}
+
+/// Returns how the involved servers have got their states: the last restart and the last snapshot
+/// from a leader, and the first ones since the last good state. Also returns the groups that are
+/// down.
+pub(super) fn fates<'t>(timeline: &Timeline<'t>, subject: &Subject<'t>) -> Vec<Row<'t>> {
+    let servers = involved_servers(timeline, subject);
+    let mut rows = groups_down(timeline, &servers);
+    for mut all in [restarts(timeline, &servers), snapshots(timeline, &servers)] {
+        rows.extend(all.pop());
+        rows.extend(all.into_iter().find(|row| row.event.number >= subject.since));
+    }
+    rows
+}
+
+/// Returns the servers that have given the wrong answer or report, or that a waiting client asks.
+/// After a move, the shard's state comes from its earlier owners, too.
+fn involved_servers(timeline: &Timeline<'_>, subject: &Subject<'_>) -> SortedSet<usize> {
+    let mut servers: SortedSet<usize> =
+        subject.reports.iter().filter_map(|event| event.what.server()).collect();
+    let named = subject.operations.iter().map(|position| &timeline.operations[*position]);
+    let answers = named.filter_map(|operation| timeline.answer(operation));
+    servers.extend(answers.rev().take(1).map(|answer| answer.to));
+    let recent = timeline.exchanges.iter().filter(|exchange| {
+        exchange.sent.number >= subject.since && !timeline.is_store(exchange.to)
     });
-    let asked = asked.filter(|it| it.sent.number >= subject.since && !timeline.is_store(it.to));
-    let earlier = timeline.configurations.partition_point(|it| it.event.number < subject.since);
-    let configurations = timeline.configurations[earlier.saturating_sub(1)..].iter();
-    let owners =
-        configurations.filter_map(|it| timeline.group_with_id(*it.owners.get(subject.shard?)?));
-    asked.filter_map(|it| timeline.group_of(it.to)).chain(owners).collect()
+    for exchange in recent.filter(|_| subject.reports.is_empty()) {
+        let is_awaited = subject.waiting.map(Party::Client) == exchange.call.from
+            && (exchange.may_have_effect(timeline) || exchange.fate() == Fate::Unreachable);
+        let concerns = |shard| contents::may_concern_shard(exchange.request, shard);
+        let is_move = exchange.operation.is_none_or(|own| timeline.operations[own].key.is_none());
+        let is_new = exchange.is_to_leader && !servers.contains(&exchange.to);
+        if is_awaited || is_move && is_new && subject.shard.is_some_and(concerns) {
+            servers.insert(exchange.to);
+        }
+    }
+    servers
 }
 
-/// Returns one row for each fate of a group's servers before the last good state, and one since.
-fn fates<'t>(timeline: &Timeline<'t>, subject: &Subject<'t>, group: usize) -> Vec<Row<'t>> {
-    let servers = &timeline.groups[group].1;
-    let end = viewer::steps::teardown(timeline.trace, timeline.events.len());
-    let mut fates: SortedMap<(bool, Fate), Vec<&Event>> = SortedMap::new();
+pub(super) fn restarts<'t>(timeline: &Timeline<'t>, servers: &SortedSet<usize>) -> Vec<Row<'t>> {
     let mut with_snapshot = SortedSet::new();
-    let mut down = SortedMap::new();
-    for event in &timeline.events[..end.unwrap_or(timeline.events.len())] {
-        let Some(server) = event.what.server().filter(|it| servers.contains(it)) else { continue };
-        let mut add =
-            |fate| fates.entry((event.number >= subject.since, fate)).or_default().push(event);
-        match &event.what {
-            EventKind::Saved { snapshot_bytes: 1.., .. } => _ = with_snapshot.insert(server),
-            EventKind::Crashed { .. } => _ = down.insert(server, event),
-            EventKind::Started { .. } if down.remove(&server).is_some() => {
-                add(if with_snapshot.contains(&server) {
-                    Fate::RestartFromSnapshot
-                } else {
-                    Fate::Restart
+    let mut down = SortedSet::new();
+    let mut restarts = Vec::new();
+    for event in timeline.events {
+        let Some(server) = event.what.server().filter(|own| servers.contains(own)) else {
+            continue;
+        };
+        match event.what {
+            EventKind::Saved { snapshot_bytes: 1.., .. } if !down.contains(&server) => {
+                with_snapshot.insert(server);
+            }
+            EventKind::Crashed { .. } => _ = down.insert(server),
+            EventKind::Started { .. } if down.contains(&server) => {
+                down.remove(&server);
+                restarts.push(Restart {
+                    event,
+                    server,
+                    has_snapshot: with_snapshot.contains(&server),
                 });
             }
-            EventKind::Answered { fact: Some(Fact::Installed { .. }), .. } => add(Fate::Snapshot),
             _ => {}
         }
     }
-    if down.len() == servers.len() {
-        fates.insert((true, Fate::Down), down.into_values().collect());
-    }
-    let row = |((_, fate), events): ((bool, Fate), Vec<&'t Event>)| {
-        let numbers: SortedSet<usize> = events.iter().filter_map(|it| it.what.server()).collect();
-        let (weight, text) = describe(fate, crate::clues::names(numbers, &timeline.trace.header));
-        Some(Row { event: events.into_iter().max_by_key(|event| event.number)?, weight, text })
-    };
-    fates.into_iter().filter_map(row).collect()
+    let together = restarts.chunk_by(|one, next| {
+        one.has_snapshot == next.has_snapshot && next.event.at < one.event.at + TOGETHER
+    });
+    together.map(|restarts| describe_restarts(timeline, restarts)).collect()
 }
 
-fn describe(fate: Fate, servers: String) -> (Weight, Sentence) {
-    match fate {
-        Fate::Restart => (Weight::Trouble, sentence!("story-restart", servers)),
-        Fate::RestartFromSnapshot => (Weight::Trouble, sentence!("story-restored", servers)),
-        Fate::Snapshot => (Weight::Routine, sentence!("story-snapshot", servers)),
-        Fate::Down => (Weight::Trouble, sentence!("story-down", servers)),
+struct Restart<'t> {
+    event: &'t Event,
+    server: usize,
+    has_snapshot: bool,
+}
+
+fn describe_restarts<'t>(timeline: &Timeline<'t>, restarts: &[Restart<'t>]) -> Row<'t> {
+    let servers = timeline.names(restarts.iter().map(|restart| restart.server).collect());
+    let text = if restarts[0].has_snapshot {
+        sentence!("story-restored", servers)
+    } else {
+        sentence!("story-restart", servers)
+    };
+    Row { event: restarts[0].event, text }
+}
+
+fn snapshots<'t>(timeline: &Timeline<'t>, servers: &SortedSet<usize>) -> Vec<Row<'t>> {
+    let is_own = |event: &&Event| event.what.server().is_some_and(|own| servers.contains(&own));
+    let own = timeline.events.iter().filter(is_own);
+    own.filter_map(|event| Some(snapshot(timeline, event)?.1)).collect()
+}
+
+/// If a server has handled a leader's snapshot in this event, returns its last index and its row.
+pub(super) fn snapshot<'t>(timeline: &Timeline<'t>, event: &'t Event) -> Option<(u64, Row<'t>)> {
+    let EventKind::Answered { call, by, .. } = &event.what else { return None };
+    let Some(Fact::InstallSnapshot { last_index: index, .. }) = call.fact else { return None };
+    let text = sentence!("story-snapshot", server = timeline.name(by.server), index);
+    Some((index, Row { event, text }))
+}
+
+fn groups_down<'t>(timeline: &Timeline<'t>, involved: &SortedSet<usize>) -> Vec<Row<'t>> {
+    let end = viewer::steps::teardown(timeline.trace, timeline.events.len());
+    let mut down = SortedMap::new();
+    for event in &timeline.events[..end.unwrap_or(timeline.events.len())] {
+        match event.what {
+            EventKind::Crashed { server } => _ = down.insert(server.server, event),
+            EventKind::Started { server } => _ = down.remove(&server.server),
+            _ => {}
+        }
     }
+    let rows = timeline.groups.iter().filter_map(|(_, servers)| {
+        servers.clone().find(|server| involved.contains(server))?;
+        let crashes: Option<Vec<_>> = servers.clone().map(|server| down.get(&server)).collect();
+        let event = *crashes?.into_iter().max_by_key(|crash| crash.number)?;
+        let servers = timeline.names(servers.clone().collect());
+        Some(Row { event, text: sentence!("story-down", servers) })
+    });
+    rows.collect()
 }

@@ -6,6 +6,9 @@ use proptest::test_runner::RngSeed;
 use trace::file::AnnotatedTrace;
 use trace::{About, EventKind, LockStep};
 
+mod journal;
+mod rules;
+
 /// The key "k2" is in shard 0.
 const SHARDED: &str = r#"groups C:1 G1:3 G2:3
     client 0 called | query
@@ -74,11 +77,33 @@ fn told(steps: &str, id: CauseId, message: &str) -> Vec<String> {
     let trace = annotated(&format!("{steps}\nat 5000\n!! {message}"));
     let mut cause = Cause::new(CauseKind::Check, id, "");
     cause.values.extend(message.split_once('=').map(|(name, value)| (name.into(), value.into())));
-    let run = Run { verdict: RunVerdict::Fail, cause: Some(cause), ..Run::default() };
-    let evidence = Evidence { run: &run, trace: Some(&trace), folder: None, sources: "".as_ref() };
-    let Finding { seen, details, .. } = story(&evidence).expect("a story");
+    texts(&trace, cause)
+}
+
+/// Returns the story of a run in which a handler of S0 waits at the end.
+fn texts(trace: &AnnotatedTrace, cause: Cause) -> Vec<String> {
+    let name = String::from("S0/KV.Wait (x2)");
+    let mut failed_at = course::FailedAt::default();
+    failed_at.waiting.rows.push(ThreadRow {
+        name,
+        place: Some("a.rs:7".into()),
+        ..ThreadRow::default()
+    });
+    let failed_at = Some(failed_at);
+    let run = Run { failed_at, verdict: RunVerdict::Fail, cause: Some(cause), ..Run::default() };
+    let evidence = Evidence { run: &run, trace: Some(trace), folder: None, sources: "".as_ref() };
+    let Finding { seen, details, .. } = find(&evidence).remove(0);
     let rows = [seen].into_iter().chain(details.into_iter().map(|row| row.text));
     rows.map(|row| row.text(Language::English)).collect()
+}
+
+/// Checks that rows end with these texts, in this order.
+#[track_caller]
+fn assert_shows(rows: &[String], expected: &[&str]) {
+    let mut rest = rows.iter();
+    for text in expected {
+        assert!(rest.any(|row| row.ends_with(text)), "no row ends with `{text}`: {rows:#?}");
+    }
 }
 
 /// Repeats steps 40 times, until the failure.
@@ -102,13 +127,15 @@ fn a_key_that_is_not_served_has_the_moves_and_restarts_of_its_shard() {
         {retries}client 1 -> G2.0 KV.Use arrived | Get"#
     );
     let expected = [
-        r#"of key "k2" in shard 0, which G2 owns in configuration 2"#,
-        r#"client 1 to G1: put "k2" "v" at version 0 -> Ok"#,
-        "client 2 to G1: Freeze{number: 2} -> Keys",
-        "client 2 to G2: Install(0, 2), NEVER ARRIVES",
-        "G2.0 restarted from a snapshot",
-        "configuration 2 gives the shard to G2",
-        "client 1 to G2: Get -> WrongGroup, 40 times",
+        "of key \"k2\" in shard 0, which G2 owns in configuration 2. Repeating: client 1 keeps \
+         asking",
+        r#"client 1: put "k2" "v" at version 0 returns Ok"#,
+        "client 2 to G1.1: Freeze{shard: 0, number: 2} -> Keys",
+        "client 2 to G2.0: Install(0, 2), has not arrived",
+        "G2.0 restarted, with a snapshot on disk",
+        "client 1 last asks for a configuration; 41 requests follow",
+        "configuration 2 gives the shard to G2 (before: G1)",
+        "client 1 to G2.0: Get -> WrongGroup, 40 times",
     ];
     assert_eq!(told(&steps, CauseId::ClerkAnswered, "it waits"), expected);
 }
@@ -152,7 +179,7 @@ fn a_story_ends_with_the_operation_that_was_wrong() {
         "{SHARDED}\nclient 1 called | get \"k2\"\nclient 1 returned | no key\nG1.1 restarted"
     );
     let rows = told(&steps, CauseId::ReadsLastWrite, "lost");
-    assert_eq!(rows[2..], ["client 1: get \"k2\" -> no key"]);
+    assert_eq!(rows[3..], ["client 1: get \"k2\" returns no key"]);
 }
 
 #[test]
@@ -170,7 +197,7 @@ fn a_repetition_with_another_reply_outlasts_later_moves() {
         client 1 returned | no key"#
     );
     let rows = told(&steps, CauseId::ReadsLastWrite, "lost");
-    assert_eq!(rows[3], "client 2 to G1: Freeze(0) -> Keys([])");
+    assert_eq!(rows[4], "client 2 to G1.1: Freeze(0) -> Keys([])");
     assert_eq!(rows.len(), 1 + MAX_ROWS);
 }
 
@@ -180,9 +207,9 @@ fn a_read_without_a_round_and_a_handler_that_hangs_are_named() {
     let asks = "client 1 called | get \"a\"\na: client 1 -> S0 KV.Get arrived | Get";
     let answers = "a answered silent | Old\nclient 1 returned | 3 bytes";
     let read =
-        |steps: [&str; 3]| told(&steps.join("\n"), CauseId::ReadsLastWrite, "stale").remove(1);
-    assert_eq!(read([asks, round, answers]), "client 1 to S0: get \"a\" -> 3 bytes");
-    assert!(read([round, asks, answers]).ends_with("answered before any peer replied"));
+        |steps: [&str; 3]| told(&steps.join("\n"), CauseId::ReadsLastWrite, "stale").remove(3);
+    assert_eq!(read([asks, round, answers]), "client 1: get \"a\" returns 3 bytes from S0");
+    assert!(read([round, asks, answers]).ends_with("answered before a majority replied"));
     assert!(told(asks, CauseId::ClerkAnswered, "it waits")[1].ends_with("has not returned"));
 }
 
@@ -223,6 +250,6 @@ proptest! {
 
     #[test]
     fn any_contents_become_short(text in r#"[a1é"\\(){}\[\]:, ]{0,300}"#) {
-        prop_assert!(contents::shortened(&text, Some(1)).chars().count() <= 98);
+        prop_assert!(contents::shortened(&text, &[]).chars().count() <= 98);
     }
 }
