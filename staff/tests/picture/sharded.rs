@@ -95,3 +95,19 @@ fn a_shard_that_nobody_serves_is_seen_at_once() {
     assert_eq!(browser.value(is_in_view), true, "a minute without news takes little room");
     done("shards", browser);
 }
+
+#[test]
+fn a_failure_with_a_story_opens_at_its_rows() {
+    let trace = stuck();
+    let returned =
+        trace.events.iter().filter(|event| matches!(event.what, EventKind::Returned { .. }));
+    let story: Vec<u64> = returned.map(|event| event.number).collect();
+    let mut picture = of(trace);
+    let row = |event: &u64| (String::from("0.100"), String::from("a get returns"), Some(*event));
+    picture.commentary.report = story.iter().map(row).collect();
+    let Some(mut browser) = shown("story", &picture, LAPTOP) else { return };
+    assert_eq!(browser.number("page.view.chart.past.size"), story.len() as f64);
+    let opens = browser.number("page.view.subject.numbers[page.view.chart.cursor]");
+    assert_eq!(opens, story[story.len() - 1] as f64);
+    done("story", browser);
+}

@@ -17,6 +17,12 @@ function showReport(page, run) {
   page.byId("report").replaceChildren(...cells);
 }
 
+/** The rows of the report's story, in order. A wrong step says more than a story. */
+function storyRows({ report, wrong }, run) {
+  const events = wrong ? [] : report.map((row) => row[2]).filter((event) => event !== null);
+  return events.map((event) => run.rowOf(event)).filter((row) => row >= 0);
+}
+
 function buttonToRow(page, label, row) {
   const button = element("button", "", label);
   button.title = "Go to this event";

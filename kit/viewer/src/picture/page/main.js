@@ -173,6 +173,7 @@ function viewsOf(data, runs, page) {
   if (runs.length) {
     const view = new View(runs[0], page);
     view.opens = data.opens ?? undefined;
+    view.story = storyRows(data.commentary, runs[0]);
     views.push({ name: "Timeline", views: [view] });
   }
   if (runs.length > 1) {

@@ -110,8 +110,18 @@ class View {
     }
     this.filter(false);
     if (!opensAtCause) return;
-    this.choose(this.opens ?? this.failure);
+    if (this.story?.length) this.showStory();
+    else this.choose(this.opens ?? this.failure);
     chart.reveal(chart.cursor);
+  }
+
+  /** Goes to the end of the report's story, and highlights its rows with their calls. */
+  showStory() {
+    const { chart, story, subject } = this;
+    this.choose(story.at(-1));
+    const rows = story.flatMap((row) => [row, ...callOf(subject, row)]);
+    chart.past = new Map(rows.map((row) => [row, row === chart.cursor ? 0 : 1]));
+    this.lay();
   }
 
   toFailure() {
