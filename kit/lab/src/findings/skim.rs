@@ -1,11 +1,13 @@
 //! Reads only what explains the failure of a service, if its run is long. A clerk that retries for
 //! a minute leaves 40 MB of events. Most are Raft's, and parsing them takes longer than the run.
 
-use course::{CauseId, Run, SortedSet};
+use course::{CauseId, Run, SortedMap, SortedSet};
 use std::path::Path;
 use trace::file::{self, AnnotatedTrace};
 use trace::{Append, Entries as _, Event, EventKind, Fact};
 use viewer::gaps::complete_from;
+
+pub mod states;
 
 /// The unoptimized runner explains and draws this many bytes of events in about a second.
 const LONG_BYTES: u64 = 2 << 20;
@@ -20,14 +22,49 @@ pub fn is_long(path: &Path) -> bool {
 
 /// Returns `None` if the whole file is needed, or is quick to read.
 pub fn read(path: &Path, run: &Run) -> Option<AnnotatedTrace> {
-    CauseId::from_id(&run.failure_cause().id).filter(|id| id.is_of_service() && is_long(path))?;
+    // The story of a submit needs Raft's messages.
+    let of_submits = CauseId::LeaderAnswers..=CauseId::SubmitOwnAnswer;
+    let id = CauseId::from_id(&run.failure_cause().id)?;
+    if !id.is_of_service() || of_submits.contains(&id) || !is_long(path) {
+        return None;
+    }
+    read_needed(path, END_BYTES).filter(|trace| !is_raft_stuck(trace))
+}
+
+/// Also keeps Raft's last messages on each link, because they show the state of a server that is
+/// silent at the end.
+fn read_needed(path: &Path, end_bytes: u64) -> Option<AnnotatedTrace> {
     let mut left = path.metadata().ok()?.len();
     let mut with_snapshot = SortedSet::new();
+    let mut last_messages = SortedMap::new();
     let mut is_wanted = |line: &[u8]| {
         left = left.saturating_sub(line.len() as u64 + 1);
-        left < END_BYTES || is_needed(&String::from_utf8_lossy(line), &mut with_snapshot)
+        let line = String::from_utf8_lossy(line);
+        let is_wanted = left < end_bytes || is_needed(&line, &mut with_snapshot);
+        if !is_wanted && let Some(link) = link_of(&line) {
+            last_messages.insert(link, line.into_owned());
+        }
+        is_wanted
     };
-    file::read_chosen(path, &mut is_wanted).ok().filter(|trace| !is_raft_stuck(trace))
+    let mut trace = file::read_chosen(path, &mut is_wanted).ok()?;
+    let events = &mut trace.trace.events;
+    for line in last_messages.values() {
+        let event: Event = serde_json::from_str(line).ok()?;
+        events.insert(events.partition_point(|known| known.number < event.number), event);
+    }
+    Some(trace)
+}
+
+/// For a request, or a reply that accepts one, returns its sender, receiver and RPC, and whether it
+/// is the reply.
+fn link_of(line: &str) -> Option<(String, bool)> {
+    let is_reply = line.ends_with("true}}}");
+    if !is_reply && !line.ends_with("}}}}") {
+        return None;
+    }
+    let mut fields = line.split(',').skip_while(|field| !field.starts_with("\"what\":"));
+    let is_sent = fields.next()? != "\"what\":\"delivered\"";
+    is_sent.then(|| (fields.skip(1).take(4).collect(), is_reply))
 }
 
 /// Looks at the line as the kit writes it. Any other line is parsed. Quotes inside texts are

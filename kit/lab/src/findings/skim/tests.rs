@@ -27,3 +27,16 @@ fn a_group_that_does_not_commit_needs_all_events() {
         assert_eq!(is_raft_stuck(&trace_text::trace(&steps).into()), is_stuck, "{steps}");
     }
 }
+
+#[test]
+fn the_last_messages_on_each_link_are_kept() {
+    let steps = "S0 -> S1 AppendEntries t1 [1] matched\n\
+                 S0 -> S1 AppendEntries t1 after 1(t1) commit 1 matched";
+    let trace = trace_text::trace(&format!("not started\n{steps}"));
+    let file = tempfile::NamedTempFile::new().expect("a temporary file");
+    let mut writer = file::Writer::begin(file.as_file(), trace.header, usize::MAX).expect("space");
+    trace.events.iter().for_each(|event| writer.write(event));
+    let skimmed = read_needed(file.path(), 0).expect("a trace");
+    let commit = |event: &Event| Some(Append::of(event.what.call()?.fact.as_ref()?)?.commit);
+    assert_eq!(Vec::from_iter(skimmed.events.iter().filter_map(commit)), [1, 1]);
+}
