@@ -45,6 +45,16 @@ impl KeptRun {
         Some(KeptRun::of(Run { files: Some(folder.to_owned()), ..run_in(folder)? }))
     }
 
+    /// Gives a skimmed trace the servers' last states. It is then unfit as evidence.
+    pub fn with_last_states(mut self) -> KeptRun {
+        if self.is_skimmed
+            && let Some((trace, folder)) = self.trace.as_mut().zip(self.run.files.as_ref())
+        {
+            trace.states = skim::states::read_last(folder, &trace.events);
+        }
+        self
+    }
+
     pub fn evidence(&self) -> Evidence<'_> {
         Evidence {
             run: &self.run,

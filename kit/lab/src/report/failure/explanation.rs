@@ -44,7 +44,7 @@ impl Explanation {
     fn read(run: Run, width: usize) -> Explanation {
         let kept = KeptRun::of(run);
         let findings = explain::explain(&kept.evidence());
-        let scene = scene::describe(&kept, &findings, width);
+        let scene = scene::describe(&kept.with_last_states(), &findings, width);
         Explanation { findings, scene, is_interrupted: false }
     }
 }
