@@ -30,7 +30,11 @@ fn leader<'t>(timeline: &Timeline<'t>, group: usize, since: &Event) -> Option<Ro
     );
     let (first, _) = appends.find(|(_, append)| append.commit == last.commit)?;
     let is_resting = first.at + LONG_WAIT <= event.at;
-    let text = if is_resting { sentence!("story-as-before", row, since = first.at) } else { row };
+    let text = if is_resting {
+        sentence!("story-as-before", row, time = event.at - first.at)
+    } else {
+        row
+    };
     Some(Row { event, text })
 }
 

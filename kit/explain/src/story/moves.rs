@@ -26,7 +26,7 @@ pub(super) fn last_owner<'t>(timeline: &Timeline<'t>, subject: &Subject<'t>) -> 
     Vec::from_iter(owners(timeline, subject).pop())
 }
 
-/// For each named operation, returns the last step of a move at the group that answered it. For a
+/// For each named operation, returns the last step of a move at the group that it asked last. For a
 /// write, also returns the next one.
 pub(super) fn around_answers<'t>(timeline: &Timeline<'t>, subject: &Subject<'t>) -> Vec<Row<'t>> {
     let mut steps = reports(timeline, subject);
@@ -36,9 +36,13 @@ pub(super) fn around_answers<'t>(timeline: &Timeline<'t>, subject: &Subject<'t>)
         steps.extend(done.map(|alike| exchange::row(timeline, alike)));
     }
     let mut rows = Vec::new();
-    for position in subject.operations.iter().filter(|_| subject.waiting.is_none()) {
+    for position in &subject.operations {
         let operation = &timeline.operations[*position];
-        let Some(answer) = timeline.answer(operation) else { continue };
+        let answer = match subject.waiting {
+            Some(_) => timeline.last_attempt(operation).filter(|_| operation.returned.is_none()),
+            None => timeline.answer(operation),
+        };
+        let Some(answer) = answer else { continue };
         let group = |row: &Row| timeline.group_of(row.event.what.server()?);
         let mut own = steps.iter().filter(|row| group(row) == timeline.group_of(answer.to));
         let is_earlier = |row: &&Row| row.event.number < answer.event().number;

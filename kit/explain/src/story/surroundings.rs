@@ -54,11 +54,16 @@ fn step(event: &Event) -> Option<Row<'_>> {
 }
 
 /// Returns how the involved servers have got their states: the last restart and the last snapshot
-/// from a leader, and the first ones since the last good state. Also returns the groups that are
-/// down.
+/// from a leader, and the first ones since the last good state. Also returns a group that is down.
 pub(super) fn fates<'t>(timeline: &Timeline<'t>, subject: &Subject<'t>) -> Vec<Row<'t>> {
     let servers = involved_servers(timeline, subject);
-    let mut rows = groups_down(timeline, &servers);
+    let mut down = groups_down(timeline, &servers);
+    // Many groups may have left by now. The one that was called last matters most.
+    course::sorted::sort_by_key(&mut down, |row| {
+        let group = row.event.what.server().and_then(|server| timeline.group_of(server));
+        timeline.exchanges.iter().rposition(|exchange| timeline.group_of(exchange.to) == group)
+    });
+    let mut rows = Vec::from_iter(down.pop());
     for mut all in [restarts(timeline, &servers), snapshots(timeline, &servers)] {
         rows.extend(all.pop());
         rows.extend(all.into_iter().find(|row| row.event.number >= subject.since));

@@ -101,7 +101,9 @@ fn applied_there<'t>(
     }
     let timeline = journals.timeline;
     let server = called.server.to_string();
-    let text = match index {
+    let mut applied = changes.iter().filter_map(|note| note.applied_command());
+    let knows_indexes = applied.all(|command| !journals.starts_of(command).is_empty());
+    let text = match index.filter(|_| knows_indexes) {
         Some(index) => sentence!("submit-index-not-applied", server, index),
         None => sentence!("submit-not-applied", server, command = commands[0]),
     };
