@@ -83,7 +83,7 @@ impl<'t> Views<'t> {
             let position = match record {
                 Record::Step(step) if is_violation => step.after,
                 Record::Step(step) => step.until,
-                Record::First { after, .. } | Record::End { after, is_early: true } => *after,
+                Record::First { after, .. } | Record::End { after, is_early: true, .. } => *after,
                 Record::End { .. } => return None,
                 _ => 0,
             };
