@@ -22,6 +22,7 @@ use trace::{Event, Reaction, Stream, Watcher};
 mod output;
 mod pieces;
 mod recorder;
+mod senders;
 mod server;
 mod threads;
 

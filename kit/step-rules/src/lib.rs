@@ -155,6 +155,14 @@ impl Fault {
         Fault { id, values: Vec::new(), blame }
     }
 
+    /// Returns the number with this name in its sentence.
+    pub fn number_called(&self, name: &str) -> Option<u64> {
+        self.values.iter().find_map(|(own, value)| match value {
+            Value::Number(number) if *own == name => Some(*number),
+            _ => None,
+        })
+    }
+
     fn with(mut self, name: &'static str, value: Value) -> Fault {
         self.values.push((name, value));
         self
@@ -225,7 +233,7 @@ pub fn judge(header: &Header, events: &[Event], records: &[Record]) -> Judgement
 /// Returns the events up to a gap, or to the end of the records, and whether the run went on.
 fn recorded_part<'e>(events: &'e [Event], records: &[Record]) -> (&'e [Event], bool) {
     let (last, is_early) = match records.last() {
-        Some(Record::End { after, is_early }) => (*after, *is_early),
+        Some(Record::End { after, is_early, .. }) => (*after, *is_early),
         Some(Record::Step(step)) => (step.after, true),
         _ => (0, true),
     };

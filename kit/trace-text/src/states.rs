@@ -57,8 +57,11 @@ pub fn states(events: &[Event]) -> Vec<Record> {
             _ => {}
         }
     }
-    records
-        .push(Record::End { after: events.last().map_or(0, |last| last.number), is_early: false });
+    records.push(Record::End {
+        after: events.last().map_or(0, |last| last.number),
+        is_early: false,
+        disorders: Vec::new(),
+    });
     records
 }
 

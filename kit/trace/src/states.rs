@@ -7,7 +7,10 @@
 use crate::{Entries, EntryTerms, Incarnation, Role, TermRun};
 use serde::{Deserialize, Serialize};
 
+mod disorder;
 pub mod file;
+
+pub use disorder::{Disorder, Relation, Sender};
 
 /// The variables of figures 2 and 13 on one server.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -101,6 +104,9 @@ pub enum Record {
     End {
         after: u64,
         is_early: bool,
+        /// The last message that each service has received out of order.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        disorders: Vec<Disorder>,
     },
 }
 

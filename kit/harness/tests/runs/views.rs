@@ -10,7 +10,7 @@ use labrt::sync::{Mutex, RwLock};
 use labrt::thread;
 use labrt::time::Duration;
 use std::sync::Arc;
-use trace::states::{Record, ViewProblem, file};
+use trace::states::{Record, Relation, ViewProblem, file};
 use trace::{EventKind, Incarnation};
 
 #[derive(Default)]
@@ -204,4 +204,61 @@ fn only_the_long_pauses_of_a_slow_service_are_stalls() {
     });
     let stalls: Vec<f64> = stalls.collect();
     assert!(stalls.len() > 10 && stalls.iter().all(|seconds| *seconds > 0.06), "{stalls:?}");
+}
+
+/// The second of two threads sends first. With `takes`, each moves lastApplied by itself.
+fn with_two_senders(takes: bool) -> Figures {
+    let events = begin();
+    let applied = Arc::new(Mutex::new(0));
+    view::watch(&applied, |applied| View { last_applied: *applied.lock(), ..View::default() });
+    let (apply, messages) = labrt::channel::bounded(0);
+    let send = |index: u64| {
+        thread::sleep(Duration::from_secs(index));
+        if takes {
+            *applied.lock() = index;
+        }
+        thread::sleep(Duration::from_secs(6 - 3 * index));
+        apply.send(index).expect("a receiver");
+    };
+    thread::scope(|scope| {
+        for index in [1, 2] {
+            scope.spawn(move || send(index));
+        }
+        let index = messages.recv().expect("a sender");
+        events.record(EventKind::Applied { server: Incarnation::default(), index });
+        messages.recv().expect("a sender");
+    });
+    events.end().expect("no fact is missing");
+    FIGURES
+}
+
+/// The applier leaves index 1 to a slow thread, and sends index 2 itself.
+fn with_a_second_sender() -> Figures {
+    let events = begin();
+    let applied = Arc::new(Mutex::new(0));
+    view::watch(&applied, |applied| View { last_applied: *applied.lock(), ..View::default() });
+    let (apply, messages) = unbounded();
+    *applied.lock() = 1;
+    let slow = thread::spawn(|| thread::sleep(Duration::from_secs(9)));
+    *applied.lock() = 2;
+    apply.send(2).expect("a receiver");
+    let index = messages.recv().expect("a sender");
+    events.record(EventKind::Applied { server: Incarnation::default(), index });
+    slow.join().expect("no panic");
+    events.end().expect("no fact is missing");
+    FIGURES
+}
+
+#[test]
+fn a_message_out_of_order_has_its_sender_and_the_thread_that_it_overtook() {
+    let relation = |records: Vec<Record>| {
+        let Some(Record::End { disorders, .. }) = records.last() else { panic!("no end") };
+        let disorder = &disorders[0];
+        assert_eq!((disorder.index, disorder.last), (2, 0));
+        assert!(disorder.sender.place.as_ref().is_some_and(|place| place.starts_with(file!())));
+        disorder.other.as_ref().map(|(relation, _)| *relation)
+    };
+    assert_eq!(relation(records(|| with_two_senders(true))), Some(Relation::TookEarlier));
+    assert_eq!(relation(records(|| with_two_senders(false))), Some(Relation::StartedEarlier));
+    assert_eq!(relation(records(with_a_second_sender)), Some(Relation::StartedByTaker));
 }

@@ -21,7 +21,7 @@ use crate::spin_lock::SpinLock;
 mod messages;
 mod side;
 
-use messages::Messages;
+use messages::{Messages, met, offered};
 pub(super) use side::SelectSide;
 
 /// The state that both sides share. The lock is held only briefly, and never while waiting.
@@ -149,7 +149,7 @@ impl<T> Channel<T> {
             let mut state = self.state.lock();
             let at = state.reserved_messages.iter().position(|(token, _)| *token == receiver)?;
             if state.reserved_messages[at].1.is_some() || sim.is_ending() {
-                return state.reserved_messages.swap_remove(at).1.map(messages::met);
+                return Some(met(receiver, state.reserved_messages.swap_remove(at).1?));
             }
             drop(state);
             sim.wait(&[self.promised_message_key()], None);
@@ -202,7 +202,7 @@ impl<T> SimSender<T> {
         }
         match self.0.capacity {
             Some(0) => match sim.wake_one(self.0.receivers_key()) {
-                Some(receiver) => state.reserved_messages.push((receiver, Some(message))),
+                Some(wait) => state.reserved_messages.push((wait, Some(offered(wait, message)))),
                 None => return Err(TrySendError::Full(message)),
             },
             Some(capacity) if state.messages.0.len() + state.reserved_room >= capacity => {
@@ -243,7 +243,7 @@ impl<T> SimSender<T> {
             let token = sim.next_wait_token();
             {
                 let mut state = self.0.state.lock();
-                state.offered_messages.push_back((token, message));
+                state.offered_messages.push_back((token, offered(token, message)));
                 self.0.notify_ready_watchers(&state, sim);
             }
             woken = sim.wait(&keys, deadline);
@@ -298,7 +298,7 @@ impl<T> SimReceiver<T> {
         }
         if let Some((sender, message)) = state.offered_messages.pop_front() {
             sim.wake(sender);
-            return Ok(messages::met(message));
+            return Ok(met(sender, message));
         }
         if let Some(alarm) =
             state.timer.take_if(|alarm| has_deadline_passed(sim, Some(alarm.deadline)))

@@ -72,7 +72,7 @@ mod tests {
             Record::Stall { at: 0.5, until: 1.5 },
             Record::Unfinished(Step { is_mixed: true, ..Step::default() }),
             Record::Problem { place, problem: ViewProblem::Blocked },
-            Record::End { after: 9, is_early: false },
+            Record::End { after: 9, is_early: false, disorders: Vec::new() },
         ]
     }
 

@@ -25,7 +25,7 @@ fn run(states: &[State], end: Option<Record>) -> AnnotatedTrace {
 }
 
 fn end() -> Option<Record> {
-    Some(Record::End { after: 6, is_early: false })
+    Some(Record::End { after: 6, is_early: false, disorders: Vec::new() })
 }
 
 fn candidate() -> State {
@@ -62,7 +62,9 @@ fn the_log_has_each_change_with_its_line_but_not_those_of_the_timer() {
 fn a_report_shows_the_real_state_only_if_it_was_recorded_to_the_end() {
     assert_eq!(first_server(&run(&[leader(4)], end())), "t2 leader, log to 4 (t2), commit 0");
     let problem = Record::Problem { place: String::new(), problem: ViewProblem::Blocked };
-    for end in [None, Some(Record::End { after: 4, is_early: true }), Some(problem)] {
+    for end in
+        [None, Some(Record::End { after: 4, is_early: true, disorders: Vec::new() }), Some(problem)]
+    {
         assert_eq!(first_server(&run(&[leader(4)], end)), "t0 follower, log to 0, commit 0");
     }
 }

@@ -4,6 +4,7 @@ use std::collections::VecDeque;
 use std::mem::{self, ManuallyDrop};
 use std::ptr;
 
+use crate::sim::engine::WaitToken;
 use crate::watch::{self, Action};
 
 /// If dropping one message panics, the others are leaked, as on the OS. A second panic would abort
@@ -27,9 +28,15 @@ impl<T> Messages<T> {
     }
 }
 
+/// Passes on a message that the calling thread leaves in a rendezvous, for the time of this wait.
+pub(super) fn offered<T>(wait: WaitToken, message: T) -> T {
+    watch::tell(Action::Offered(wait.task));
+    message
+}
+
 /// Passes on a message that the calling thread has received in a rendezvous.
-pub(super) fn met<T>(message: T) -> T {
-    watch::tell(Action::Met);
+pub(super) fn met<T>(wait: WaitToken, message: T) -> T {
+    watch::tell(Action::Met(wait.task));
     message
 }
 

@@ -1,5 +1,6 @@
 //! The two sides of a simulated channel, behind one trait, for `Select`.
 
+use super::messages::offered;
 use super::{SimReceiver, SimSender, TryRecvError, TrySendError, has_deadline_passed};
 use crate::runtime::Sim;
 use crate::sim::engine::{WaitKey, WaitToken};
@@ -164,7 +165,7 @@ impl<T> SimSender<T> {
         }
         let receivers = state.receivers;
         match state.reserved_messages.iter_mut().find(|(receiver, _)| *receiver == claim) {
-            Some((_, promised)) => *promised = Some(message),
+            Some((_, promised)) => *promised = Some(offered(claim, message)),
             None if receivers == 0 => return Err(TrySendError::Disconnected(message)),
             // The world is ending, and the receiver has already ended.
             None => return Err(TrySendError::Full(message)),

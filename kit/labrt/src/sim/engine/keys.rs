@@ -26,7 +26,7 @@ impl WaitKey {
 /// One wait of one thread.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct WaitToken {
-    pub(super) task: TaskId,
+    pub(crate) task: TaskId,
     pub(super) epoch: u64,
 }
 
