@@ -62,6 +62,20 @@ enum Task {
     Commit(u64),
 }
 
+/// Returns a fault if a candidate that has long had its majority stands again. A server without
+/// peers causes no event in between, at which the duty could be found overdue.
+pub(crate) fn abandoned<'r>(
+    server: &Server<'r>,
+    truth: &Truth,
+    change: Change,
+) -> Option<Found<'r>> {
+    if change.after.role != Role::Candidate || change.after.term == change.before.term {
+        return None;
+    }
+    let overdue = server.duties.overdue(change.step.at, truth);
+    overdue.filter(|found| found.fault.blame == Blame::Missing(Variable::Role))
+}
+
 /// Updates the duties after a step. Returns a fault if a peer is stuck.
 pub(crate) fn on_step<'r>(
     server: &mut Server<'r>,

@@ -193,6 +193,7 @@ impl<'r> Walk<'r> {
                 commits::check(server, truth, change),
             ];
             found.extend(faults.into_iter().flatten().map(|fault| fault.in_step(change)));
+            found.extend(duties::abandoned(server, truth, change));
         }
         found.extend(duties::on_step(server, truth, change).filter(|_| is_judged));
         agreement.on_step(change);
