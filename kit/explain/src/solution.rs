@@ -84,11 +84,11 @@ impl Solution {
         solution
     }
 
-    /// Returns the line with which a step has changed a variable, and whether no other line fits.
-    pub fn line_of(&self, observed: Observed<'_>, variable: Variable) -> Option<(Line, bool)> {
+    /// Guesses the line with which a step has changed a variable.
+    pub fn line_of(&self, observed: Observed<'_>, variable: Variable) -> Option<Line> {
         let reach = self.reach_of_step(observed);
         let writers = self.writers(&reach, variable, Some(observed));
-        Some((self.line(*writers.first()?), writers.len() == 1))
+        Some(self.line(*writers.first()?))
     }
 
     fn statement(&self, (function, statement): At) -> &parse::Statement {

@@ -3,14 +3,17 @@
 
 use crate::solution::{Observed, Solution, message_of};
 use crate::{Evidence, Finding, Kind, Moment, Place, Sentence, sentence};
-use course::{CauseKind, sorted};
+use course::{CauseId, CauseKind, Run, sorted};
 use step_rules::{Departure, Judgement};
 use trace::file::AnnotatedTrace;
 use trace::states::{Record, Variable, ViewProblem};
 use trace::{Event, EventKind, Role};
 use words::Words;
 
+mod echo;
 mod harm;
+mod restart;
+mod senders;
 #[cfg(test)]
 pub(crate) mod tests;
 mod tie;
@@ -32,20 +35,15 @@ pub(crate) fn find(evidence: &Evidence<'_>) -> Vec<Finding> {
     let mut findings = Vec::new();
     match step_rules::judge(&trace.header, &trace.events, &trace.states) {
         Judgement::Departs { view, departures, until } => {
-            let wrong = cause_among(&departures, until, trace, evidence.run);
-
-            let describe = |it| wrong_step(it, trace, &Solution::read(evidence.sources, &view));
-            findings.extend(wrong.map(describe));
-            // Only the first departure is certain not to follow from another one.
-            if wrong.is_none_or(|wrong| wrong.fault.id != departures[0].fault.id) {
-                findings.push(other_departure(&departures[0], trace));
-            }
+            let solution = Solution::read(evidence.sources, &view);
+            findings = of_departures(&departures, until, trace, evidence.run, &solution);
         }
         // Calling all steps right adds nothing to a panic, and would contradict a broken rule.
         Judgement::Follows { .. } if cause.kind != CauseKind::Check => {}
         _ if crate::is_of_service(&cause, &trace.events) => {}
         judgement => findings.extend(note_on_view(judgement, trace)),
     }
+    senders::add(&mut findings, trace, evidence.run);
     if cause.is_panic() && findings.iter().all(|finding| finding.kind != Kind::Wrong) {
         let failed_at = evidence.run.failed_at.as_ref();
         findings.extend(failed_at.and_then(|at| panic_in_step(&at.thread, trace, &trace.states)));
@@ -53,13 +51,40 @@ pub(crate) fn find(evidence: &Evidence<'_>) -> Vec<Finding> {
     findings
 }
 
-fn other_departure(departure: &Departure, trace: &AnnotatedTrace) -> Finding {
-    let server = trace.header.server_name(departure.server);
-    let seen = sentence!("other-departure", server, at = words::time(departure.at));
-    let mut note = Finding::new(Kind::Note, "other-departure", seen);
-    let words = Words::new(&trace.header, departure.first_of_group);
-    note.add_detail(sentence!("label-step"), words.departure(departure), None);
-    note
+/// Returns the wrong step, and a note on one other departure.
+fn of_departures(
+    departures: &[Departure],
+    until: Option<f64>,
+    trace: &AnnotatedTrace,
+    run: &Run,
+    solution: &Solution,
+) -> Vec<Finding> {
+    let cause = CauseId::from_id(&run.failure_cause().id);
+    let wrong = cause_among(departures, until, trace, run);
+    let mut findings = Vec::new();
+    if let Some(wrong) = wrong {
+        let mut finding = wrong_step(wrong, trace, solution);
+        if echo::repeats(cause, wrong) {
+            finding.seen = echo::instead(wrong, &trace.header);
+        }
+        findings.push(finding);
+    }
+    let is_news = |other: &&Departure| {
+        let is_shown = wrong.is_some_and(|wrong| wrong.fault.id == other.fault.id);
+        !is_shown && !echo::repeats(cause, other)
+    };
+    let note = |departure, introduce: fn(Sentence) -> Sentence| {
+        let Finding { seen, details, .. } = wrong_step(departure, trace, solution);
+        Finding { details, ..Finding::new(Kind::Note, "other-departure", introduce(seen)) }
+    };
+    let losses = restart::losses(departures, trace, run);
+    if let Some(loss) = losses.into_iter().rfind(is_news) {
+        findings.push(note(loss, |step| sentence!("earlier-loss", step)));
+    } else if let Some(first) = departures.first().filter(is_news) {
+        // Only the first departure is certain not to follow from another one.
+        findings.push(note(first, |step| sentence!("other-departure", step)));
+    }
+    findings
 }
 
 /// If a server's thread has panicked in the middle of a step, returns the state before that step.
@@ -174,9 +199,8 @@ fn wrong_step(departure: &Departure, trace: &AnnotatedTrace, solution: &Solution
         sorted::sort_by_key(&mut changes, |variable| Some(*variable) != blamed);
         for variable in changes.into_iter().take(ROWS) {
             let change = words.change(variable, observed.before, observed.after);
-            let (line, is_only) = solution.line_of(observed, variable).unzip();
-            let text =
-                if is_only == Some(false) { sentence!("change-guessed", change) } else { change };
+            let line = solution.line_of(observed, variable);
+            let text = if line.is_some() { sentence!("change-guessed", change) } else { change };
             finding.add_detail(sentence!("label-changed"), text, line.map(|line| line.place));
         }
     }

@@ -1,4 +1,4 @@
-//! Tells the log and the picture which step is wrong, and on which line each change is made.
+//! Tells the log and the picture which step is wrong, and guesses the line of each change.
 
 use crate::findings::run_in;
 use course::SortedMap;
@@ -107,7 +107,10 @@ impl StepNotes for Notes {
         let event = step.handles.and_then(|number| self.messages.get(&number));
         let search = || {
             let observed = Observed::new(step, before, after, event);
-            self.solution.line_of(observed, variable).map(|(line, _)| line.place.to_string())
+            match self.solution.line_of(observed, variable) {
+                Some(line) => Some(format!("{} (guess)", line.place)),
+                None => step.places.first().map(|place| format!("{place} (step)")),
+            }
         };
         if self.is_wrong(step) {
             return search();

@@ -72,6 +72,11 @@ impl Names {
         names.map(String::as_str).collect()
     }
 
+    /// Whether a field of the solution stands behind any variable.
+    pub(super) fn is_in_view(&self, field: &str) -> bool {
+        self.fields.values().flatten().any(|name| name == field)
+    }
+
     /// Returns the names of a message's type.
     pub(super) fn of_message(&self, kind: FactKind) -> Vec<&str> {
         let names = self
@@ -159,10 +164,7 @@ fn collect(
     }
     let Some(depth) = depth.checked_sub(1) else { return };
     for local in statement.locals().filter(|local| !local.contains("view")) {
-        let binds = |earlier: &Statement| {
-            earlier.token(0) == "let" && earlier.binds(local) && !earlier.has_any(&["lock", "read"])
-        };
-        if let Some(earlier) = statements[..position].iter().rposition(binds) {
+        if let Some(earlier) = definition(statements, position, local) {
             collect(function, earlier, all, depth, found);
         }
     }
@@ -170,7 +172,8 @@ fn collect(
     for name in (0..statement.tokens.len()).filter(is_call).map(|at| statement.token(at)) {
         let is_getter = |called: &&Function| {
             let is_reading = called.signature.starts_with(&["(", "&", "self"].map(String::from));
-            called.name == name && called.statements.len() <= 5 && is_reading
+            let has_result = called.signature.iter().any(|token| token == "->");
+            called.name == name && called.statements.len() <= 5 && is_reading && has_result
         };
         for called in all.iter().filter(is_getter) {
             let outer =
@@ -178,4 +181,25 @@ fn collect(
             outer.for_each(|at| collect(called, at, all, depth, found));
         }
     }
+}
+
+/// Returns the `let` that a local variable at this position comes from. Returns `None` if the
+/// variable stands for a whole state: a guard, a closure's parameter or a struct's literal.
+fn definition(statements: &[Statement], position: usize, local: &str) -> Option<usize> {
+    let blocks: Vec<usize> =
+        std::iter::successors(statements[position].parent, |at| statements[*at].parent).collect();
+    let nearest = (0..=position).rfind(|at| {
+        let statement = &statements[*at];
+        if *at == position || blocks.contains(at) {
+            return statement.has_parameter(local);
+        }
+        let is_in_scope = statement.parent.is_none_or(|parent| blocks.contains(&parent));
+        is_in_scope && statement.token(0) == "let" && statement.binds(local)
+    })?;
+    let statement = &statements[nearest];
+    let ends_with_type = statement.tokens.last()?.starts_with(char::is_uppercase);
+    let is_literal = ends_with_type && !statement.is_condition() && !statement.has_logic();
+    let is_whole =
+        is_literal || statement.has_parameter(local) || statement.has_any(&["lock", "read"]);
+    (!is_whole).then_some(nearest)
 }

@@ -205,6 +205,14 @@ impl Splitter {
     }
 }
 
+impl Function {
+    /// Whether it has a parameter besides `self`.
+    pub(super) fn needs_arguments(&self) -> bool {
+        let tokens = self.signature.windows(2).skip_while(|pair| pair[0] != "(");
+        tokens.take_while(|pair| pair[0] != ")").any(|pair| pair[1] == ":" && pair[0] != "self")
+    }
+}
+
 pub(super) fn is_name(token: &str) -> bool {
     token.starts_with(|first: char| first.is_alphabetic() || first == '_')
 }
@@ -263,6 +271,12 @@ impl Statement {
             .iter()
             .take_while(|token| !["=", "in"].contains(&token.as_str()));
         !["mut", "self"].contains(&name) && pattern.any(|token| token == name)
+    }
+
+    /// Whether it has a closure with this parameter.
+    pub(super) fn has_parameter(&self, name: &str) -> bool {
+        let lists = self.tokens.split(|token| token == "|").skip(1).step_by(2);
+        lists.flatten().any(|token| token == name)
     }
 
     /// Whether it chooses between two ways.

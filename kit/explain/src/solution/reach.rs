@@ -282,7 +282,11 @@ impl Solution {
                 }
                 _ => owner(own).is_empty(),
             };
-            let fitting: Vec<usize> = named.iter().copied().filter(fits).collect();
+            let mut fitting: Vec<usize> = named.iter().copied().filter(fits).collect();
+            // `persister.snapshot()` is not `Raft::snapshot`.
+            if statement.token(position + 1) == "(" && statement.token(position + 2) == ")" {
+                fitting.retain(|own| !self.functions[*own].needs_arguments());
+            }
             // `self.log.append(..)` is probably a method of `Log`.
             let is_named = |own: &&usize| owner(own).eq_ignore_ascii_case(receiver);
             match fitting.iter().find(is_named) {

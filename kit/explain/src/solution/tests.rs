@@ -85,8 +85,8 @@ fn each_design_leads_to_the_lines_that_write_and_to_what_they_use() {
         let message = Some(FactKind::Appended);
         let observed = Observed { message, ..Observed::new(&step, &before, &after, None) };
         for (variable, mark) in [(Variable::Match(1), "// has"), (Variable::Commit, "// stable")] {
-            let (line, is_only) = solution.line_of(observed, variable).expect("a line");
-            assert_eq!((line.place.line, is_only), (line_with(&text, mark), true), "{design}");
+            let line = solution.line_of(observed, variable).expect("a line");
+            assert_eq!(line.place.line, line_with(&text, mark), "{design}");
         }
         let blames = [
             (Blame::Value(Variable::Match(1)), ["// has", "// end"]),
@@ -99,6 +99,44 @@ fn each_design_leads_to_the_lines_that_write_and_to_what_they_use() {
             assert!(lines.iter().all(|line| !["count", "view"].contains(&line.function.as_str())));
         }
         assert_eq!(solution.beginning_of(observed).is_some(), design == WITH_A_GUARD);
+    }
+}
+
+#[test]
+fn a_change_never_gets_the_line_of_another_variable() {
+    let source = "
+impl Raft {
+    fn new() {
+        let node = Node { image: persister.snapshot(), votes: saved.votes };
+        BEGINNING
+            View { current_term: node.hard.term, voted_for: node.hard.vote }
+        });
+    }
+    fn tick(&self) {
+        let mut node = self.0.lock(); // step
+        node.votes += 1;
+        node.hard.vote = Some(me);
+        node.image = node.disk.snapshot();
+        CHANGE // term
+    }
+}
+impl Node {
+    fn snapshot(&self, index: Index) { self.hard.term += self.votes; }
+}";
+    let beginnings =
+        ["watch(&it, |it| { let node = it.lock();", "watch(&it, |node| {", "show(|| {"];
+    for beginning in beginnings {
+        for (change, is_found) in [("node.hard.term += 1;", true), ("raise!(node);", false)] {
+            let text = source.replace("BEGINNING", beginning).replace("CHANGE", change);
+            let solution = Solution::of([(String::from("a.rs"), text.clone())].into_iter());
+            let places = vec![format!("a.rs:{}", line_with(&text, "// step"))];
+            let step = Step { places, ..Step::default() };
+            let before = State::default();
+            let after = State { term: 1, ..State::default() };
+            let observed = Observed::new(&step, &before, &after, None);
+            let line = solution.line_of(observed, Variable::Term).map(|line| line.place.line);
+            assert_eq!(line, is_found.then(|| line_with(&text, "// term")), "{text}");
+        }
     }
 }
 

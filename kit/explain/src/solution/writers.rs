@@ -53,8 +53,9 @@ impl Solution {
         observed: Option<Observed<'_>>,
     ) -> Vec<At> {
         let names = self.names.of_variable(variable);
+        let is_foreign = |field: &str| !names.contains(&field) && self.names.is_in_view(field);
         let writing = |names: &[&str]| -> Vec<At> {
-            let writes = |at: &At| names.iter().any(|name| self.writes(*at, name));
+            let writes = |at: &At| names.iter().any(|name| self.writes(*at, name, &is_foreign));
             reach.statements.iter().copied().filter(writes).collect()
         };
         // A log may be a type that the state's field `log` holds, or that field itself.
@@ -74,7 +75,8 @@ impl Solution {
         writers
     }
 
-    fn writes(&self, at: At, field: &str) -> bool {
+    /// `is_foreign` accepts other variables' fields: `hard.vote = ..` leaves `hard.term` alone.
+    fn writes(&self, at: At, field: &str, is_foreign: &dyn Fn(&str) -> bool) -> bool {
         let statement = self.statement(at);
         let is_literal = |parent: At| {
             let name = self.statement(parent).tokens.last().map_or("", String::as_str);
@@ -96,7 +98,7 @@ impl Solution {
             statement.token(*position) == field && statement.before(*position) == "."
         };
         (0..statement.tokens.len()).filter(is_field).any(|position| {
-            match change_after(statement, position) {
+            match change_after(statement, position, is_foreign) {
                 Some("=") => true,
                 Some(method) => !is_own_method(method),
                 None => false,
@@ -158,7 +160,11 @@ impl Solution {
 }
 
 /// Returns how the field at a position is changed: with `=`, or with a method.
-fn change_after(statement: &Statement, field: usize) -> Option<&str> {
+fn change_after<'s>(
+    statement: &'s Statement,
+    field: usize,
+    is_foreign: &dyn Fn(&str) -> bool,
+) -> Option<&'s str> {
     let mut depth = 0_usize;
     for position in field + 1..statement.tokens.len() {
         match statement.token(position) {
@@ -172,6 +178,7 @@ fn change_after(statement: &Statement, field: usize) -> Option<&str> {
                 return Some(method);
             }
             "." | "?" | "0" => {}
+            inner if statement.token(position + 1) != "(" && is_foreign(inner) => return None,
             _ if statement.before(position) == "." => {}
             _ => return None,
         }

@@ -5,6 +5,7 @@ use crate::sentence::first_gap;
 use course::{Cause, CauseId, FailedAt, Run, RunVerdict};
 use std::cell::RefCell;
 use std::collections::BTreeSet;
+use trace::states::{Disorder, Relation, Sender};
 
 /// The cases of the rules, which have every fault.
 const CASES: [(&str, &str); 4] = [
@@ -115,7 +116,11 @@ fn a_panic_in_a_step_has_the_state_before_it_and_its_message() {
 }
 
 /// Returns the findings of a run that fails after these events. A broken rule names the last one.
-fn findings_after(mut trace: trace::file::Trace, id: CauseId) -> String {
+fn findings_with(
+    mut trace: trace::file::Trace,
+    id: CauseId,
+    disorder: Option<Disorder>,
+) -> Vec<Finding> {
     let kind = match id {
         CauseId::Panic => CauseKind::Panic,
         CauseId::Deadlock => CauseKind::Hang,
@@ -128,11 +133,17 @@ fn findings_after(mut trace: trace::file::Trace, id: CauseId) -> String {
     trace.events.push(Event { number: last.number + 1, what, ..last });
     let mut trace = AnnotatedTrace::from(trace);
     trace.states = trace_text::states(&trace.events);
+    if let Some(Record::End { disorders, .. }) = trace.states.last_mut() {
+        disorders.extend(disorder);
+    }
     let failed_at = Some(FailedAt { thread: "S0/ticker".into(), ..FailedAt::default() });
     let cause = Some(Cause::new(kind, id, ""));
     let run = Run { verdict: RunVerdict::Fail, cause, failed_at, ..Run::default() };
-    let findings =
-        find(&Evidence { run: &run, trace: Some(&trace), folder: None, sources: "".as_ref() });
+    find(&Evidence { run: &run, trace: Some(&trace), folder: None, sources: "".as_ref() })
+}
+
+fn findings_after(trace: trace::file::Trace, id: CauseId) -> String {
+    let findings = findings_with(trace, id, None);
     let texts: Vec<String> = findings.iter().map(|it| it.seen.text(Language::English)).collect();
     format!("{} [{}]", id.as_str(), texts.join(" | "))
 }
@@ -140,7 +151,7 @@ fn findings_after(mut trace: trace::file::Trace, id: CauseId) -> String {
 #[test]
 fn only_a_step_that_leads_to_the_failure_is_wrong() {
     trace_text::check(
-        &[("tie.txt", include_str!("tie.txt"))],
+        &[("tie.txt", include_str!("tie.txt")), ("restart.txt", include_str!("restart.txt"))],
         |header| trace::file::Trace { header: header.clone(), events: Vec::new(), cut_off: None },
         |trace, event| trace.events.push(event.clone()),
         |trace, expected| {
@@ -148,4 +159,34 @@ fn only_a_step_that_leads_to_the_failure_is_wrong() {
             findings_after(trace.clone(), id)
         },
     );
+}
+
+/// Returns the rows for a service that gets index 2 first.
+fn rows_of_gap(relation: Option<Relation>) -> Vec<String> {
+    let steps = "a: S1 -> S0 AppendEntries t1 [1,1] commit 2 arrived\n\
+        -- S0 term=1 log=1,1 commit=2\na answered matched\n-- S0 applied=2\nS0 applied 2";
+    let trace = trace_text::trace(steps);
+    let event = trace.events.last().expect("an event").number;
+    let sender = Sender { thread: "S0/applier".into(), place: Some("a.rs:7".into()) };
+    let other = relation.map(|relation| (relation, sender.clone()));
+    let disorder = Disorder { event, index: 2, last: 0, sender, other };
+    findings_with(trace, CauseId::AppliedOrder, Some(disorder)).iter().flat_map(rows).collect()
+}
+
+#[test]
+fn a_race_of_two_senders_names_both_and_blames_no_step() {
+    let rows = rows_of_gap(Some(Relation::TookEarlier));
+    assert!(rows[0].ends_with("one has overtaken the other"), "{rows:?}");
+    let senders = [
+        "senders S0/applier sent index 2",
+        "senders another S0/applier took index 1 earlier, and has not delivered it",
+    ];
+    assert_eq!(rows[1..], senders);
+}
+
+#[test]
+fn a_single_sender_keeps_the_step_that_skips() {
+    let rows = rows_of_gap(None);
+    assert!(rows[0].ends_with("covers index 1, which the service has not received"), "{rows:?}");
+    assert_eq!(rows[2..], ["changed lastApplied: 0 -> 2", "senders S0/applier sent index 2"]);
 }

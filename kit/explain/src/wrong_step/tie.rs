@@ -2,10 +2,11 @@
 //! harmless habits, so the first departure is often another matter. In doubt, there is none.
 
 use super::harm::{self, Harm, NO_LEADER, STALL, Scope, UNREST};
+use super::{restart, senders};
 use course::{CauseId, CauseKind, Run, SortedSet};
 use std::time::Duration;
 use step_rules::{Blame, Departure};
-use trace::file::Trace;
+use trace::file::{AnnotatedTrace, Trace};
 use trace::states::{State, Variable};
 use trace::{Entries as _, Event, EventKind, Fact};
 
@@ -26,6 +27,19 @@ struct Case<'c, 'd> {
 /// Returns the departure that has led to the failure of a run. If only the beginning of the run was
 /// judged, `until` is its end.
 pub fn cause_among<'d>(
+    departures: &'d [Departure],
+    until: Option<f64>,
+    trace: &AnnotatedTrace,
+    run: &Run,
+) -> Option<&'d Departure> {
+    let fitting = fitting_the_failure(departures, until, trace, run);
+    if senders::is_race(trace, run) {
+        return fitting.filter(|departure| departure.fault.id != "delivers-out-of-order");
+    }
+    fitting.or_else(|| restart::cause(departures, trace, run))
+}
+
+fn fitting_the_failure<'d>(
     departures: &'d [Departure],
     until: Option<f64>,
     trace: &Trace,

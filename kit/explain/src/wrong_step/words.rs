@@ -11,7 +11,7 @@ use trace::{Entries as _, Event, EventKind, Role};
 const RUNS_SHOWN: usize = 4;
 
 /// A view may list any number of servers.
-const MAX_SERVERS: usize = 16;
+pub(super) const MAX_SERVERS: usize = 16;
 
 /// Names the servers of one group.
 pub(super) struct Words<'w> {
@@ -75,6 +75,11 @@ impl<'w> Words<'w> {
         let own =
             [Variable::Role, Variable::Term, Variable::Log, Variable::Commit, Variable::Applied];
         let next = state.next.iter().take(MAX_SERVERS).map(|(peer, _)| Variable::Next(*peer));
+        self.values(own.into_iter().chain(next).collect(), state)
+    }
+
+    /// Lists these variables with their values.
+    pub(super) fn values(&self, variables: Vec<Variable>, state: &State) -> Vec<Sentence> {
         let named = |variable| {
             sentence!(
                 "variable-is",
@@ -82,7 +87,7 @@ impl<'w> Words<'w> {
                 value = self.of(variable, state)
             )
         };
-        own.into_iter().chain(next).map(named).collect()
+        variables.into_iter().map(named).collect()
     }
 
     fn value(&self, value: &step_rules::Value) -> Value {
