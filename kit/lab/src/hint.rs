@@ -18,7 +18,7 @@ use crate::sources::save_times;
 use crate::steps::{Verdict, check_number, is_reached, with_tasks};
 use crate::tasks::{Task, open};
 use crate::text::{printable, wrapped};
-use course::{Cause, Course, MAKE, Part, Run, RunVerdict, Test, root};
+use course::{Cause, CauseKind, Course, MAKE, Part, Run, RunVerdict, Test, root};
 use explain::Language;
 use std::slice::from_ref;
 use textwrap::core::display_width;
@@ -170,9 +170,16 @@ fn last_failure(test: &str, progress: &Progress) -> Option<KeptRun> {
         return kept.filter(|kept| kept.run.verdict.is_failure());
     }
     let cause = progress.failure_of(test)?;
-    let kept = kept.filter(|kept| kept.run.failure_cause().id == cause.id);
+    let kept = kept.filter(|kept| has_failed_with(&kept.run, &cause));
     let run = Run { verdict: RunVerdict::Fail, cause: Some(cause), ..Run::default() };
     Some(kept.unwrap_or_else(|| KeptRun::of(run)))
+}
+
+/// Whether a kept run is the failure that the progress has. The run has the cause that its process
+/// has reported. At a limit, the runner replaces that by a verdict, and keeps the message.
+fn has_failed_with(run: &Run, cause: &Cause) -> bool {
+    let is_verdict = cause.kind == CauseKind::Aborted;
+    run.failure_cause().id == cause.id || is_verdict && run.what.as_ref() == Some(&cause.headline)
 }
 
 /// Says how a test failed, with the findings and the nearest symptom of the catalogue.

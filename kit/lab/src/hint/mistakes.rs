@@ -19,7 +19,7 @@ pub fn explain(
 ) -> String {
     let about_cause = findings
         .iter()
-        .filter(|finding| finding.kind < Kind::Suspect || !finding.details.is_empty());
+        .filter(|finding| finding.kind < Kind::Suspect || finding.id == "other-departure");
     let mut blocks: Vec<String> =
         about_cause.map(|finding| format_finding(finding, pages, language)).collect();
     let heading = language.choose("possible causes", "可能的原因");

@@ -197,3 +197,14 @@ fn a_chinese_hint_has_chinese_labels() {
         assert!(labels.iter().all(|label| text.contains(label)), "{text}");
     }
 }
+
+#[test]
+fn a_timeout_finds_the_run_that_its_process_has_reported() {
+    let what = "a took longer than 120s";
+    let cause = Some(Cause::new(CauseKind::Check, course::CauseId::TimeLimit, what));
+    let kept = Run { verdict: RunVerdict::Fail, what: Some(what.into()), cause, ..Run::default() };
+    let judged = Run { verdict: RunVerdict::Timeout, ..kept.clone() };
+    assert!(super::has_failed_with(&kept, &judged.failure_cause()));
+    let other = Run { what: Some("killed".into()), ..judged };
+    assert!(!super::has_failed_with(&kept, &other.failure_cause()));
+}
