@@ -21,6 +21,7 @@ use trace::file;
 
 mod conclusion;
 mod explanation;
+mod for_grade;
 mod lines;
 mod scene;
 mod story;
@@ -88,7 +89,9 @@ impl Failure<'_> {
             details.add("seen by", &failed_at.thread);
         }
         add_steps(run, &mut details);
-        heading + &details.text() + &self.conclusion(&explanation, screen.width).fitted(screen)
+        let mut conclusion = self.conclusion(&explanation, screen.width);
+        self.add_commands(&mut conclusion.next);
+        heading + &details.text() + &conclusion.fitted(screen)
     }
 
     fn hangs(&self) -> bool {
@@ -167,7 +170,6 @@ impl Failure<'_> {
         if !(conclusion.has_wrong_step() || has_only_waited) || run.failure_cause().is_panic() {
             self.add_last_line(&mut conclusion.next);
         }
-        self.add_commands(&mut conclusion.next);
         conclusion
     }
 

@@ -56,6 +56,9 @@ struct TestJson<'r> {
     /// Present only for a simulated test.
     #[serde(skip_serializing_if = "Option::is_none")]
     simulated: Option<SimulationJson<'r>>,
+    /// Present only for the grader.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    report: Option<String>,
     runs: &'r [Run],
 }
 
@@ -98,6 +101,14 @@ impl<'r> TestReportJson<'r> {
             parts: PartJson::all(results),
             tests: tests.map(|test| TestJson::new(test, results.runs_per_test())).collect(),
         }
+    }
+
+    /// Adds the reports of failures, which are in the order of the tests.
+    pub fn with_reports(mut self, reports: Vec<Option<String>>) -> TestReportJson<'r> {
+        for (test, report) in self.tests.iter_mut().zip(reports) {
+            test.report = report;
+        }
+        self
     }
 }
 
@@ -143,6 +154,7 @@ impl<'r> TestJson<'r> {
                     failures: FailureGroupJson::of(results),
                 }
             }),
+            report: None,
             runs: &results.runs,
         }
     }
