@@ -4,14 +4,18 @@
 //! compile, its grade says so, and the next one is graded. If the kit or the machine is at fault,
 //! the submission has no points, which differs from 0 points.
 
+mod answers;
+mod build_progress;
 mod class;
 mod class_export;
 mod compile_errors;
+mod compiler_output;
 mod files;
 mod forbidden_code;
 mod formats;
 mod grader;
 pub mod limits;
+mod machine_paths;
 mod name_encoding;
 mod own_files;
 mod profile;

@@ -22,6 +22,8 @@ struct TestResults {
     name: String,
     #[serde(default)]
     part: String,
+    /// The report of a failure, if the grader has asked for it.
+    report: Option<String>,
     runs: Vec<Run>,
 }
 
@@ -37,6 +39,7 @@ impl Results {
         let tests = tests.map(|(name, runs)| TestResults {
             name: (*name).to_owned(),
             part: String::new(),
+            report: None,
             runs: runs.to_vec(),
         });
         Results { tests: tests.collect(), ..Results::default() }
@@ -67,6 +70,20 @@ impl Results {
     pub fn runs(&self, test: &str) -> &[Run] {
         let found = self.tests.iter().find(|results| results.name == test);
         found.map_or(&[], |results| &results.runs)
+    }
+
+    pub fn report(&self, test: &str) -> Option<&str> {
+        self.tests.iter().find(|results| results.name == test)?.report.as_deref()
+    }
+
+    /// Changes each report, and the message of each failure.
+    pub fn edit_texts(&mut self, edit: impl Fn(&str) -> String) {
+        for test in &mut self.tests {
+            let messages = test.runs.iter_mut().filter_map(|run| run.what.as_mut());
+            for text in messages.chain(&mut test.report) {
+                *text = edit(text);
+            }
+        }
     }
 
     /// Returns a test that has no run, or "the whole selection" if there are no tests at all. In

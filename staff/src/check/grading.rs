@@ -129,11 +129,26 @@ impl GradingFolder {
                 "{out}: `make grade` {verb} {NO_SANDBOX_NOTICE:?}"
             )));
         }
+        self.check_explanations(out)?;
         let file = format!("{out}/grades.csv");
         let table = self.read(&file)?;
         SAMPLE_CLASS
             .iter()
             .try_for_each(|(name, _, row)| require_text(&file, &table, &format!("\n{name},{row}")))
+    }
+
+    /// A grade has the compiler's message or the wrong step, and nothing of this machine.
+    fn check_explanations(&self, out: &str) -> Result<(), Problem> {
+        for (name, expected) in [("broken", "granted < \"half\""), ("wrong", "\n  changed  role")] {
+            let file = format!("{out}/{name}/grade.md");
+            let page = self.read(&file)?;
+            require_text(&file, &page, expected)?;
+            let secrets = [&root().display().to_string(), "seed 700", "SEED="];
+            if let Some(secret) = secrets.iter().find(|secret| page.contains(**secret)) {
+                return Err(Problem::Found(format!("{file} reveals {secret:?}:\n{page}")));
+            }
+        }
+        Ok(())
     }
 
     /// Runs the scripts in folders like those of Gradescope.

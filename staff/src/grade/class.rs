@@ -1,6 +1,7 @@
 //! Finds the submission of each student. Each path belongs to one student, or a single path
 //! contains the whole class.
 
+use crate::grade::answers;
 use crate::grade::class_export::{self, common_prefix};
 use crate::grade::files::{self, SubmittedFile, SubmittedFiles};
 use crate::grade::name_encoding;
@@ -79,7 +80,13 @@ pub fn read(paths: &[PathBuf]) -> Result<Class, String> {
         .map(|path| existing_absolute_path(path))
         .collect::<Result<_, _>>()?;
     match paths.as_slice() {
-        [path] if !path.ends_with(GRADESCOPE_FOLDER) => read_student_or_class(path),
+        [path] if !path.ends_with(GRADESCOPE_FOLDER) => {
+            let mut files = files::read_or_explain(path);
+            let notices = answers::take_notices(path, &mut files);
+            let mut class = read_student_or_class(path, files)?;
+            class.notices.extend(notices);
+            Ok(class)
+        }
         _ => read_each(paths),
     }
 }
@@ -95,12 +102,15 @@ fn read_each(paths: Vec<PathBuf>) -> Result<Class, String> {
             None => uploads.push(Upload { files: files::read_or_explain(&path), path }),
         }
     }
-    name_students(Path::new(""), uploads::by_student(uploads, loose))
+    let of_upload = |upload: &mut Upload| answers::take_notices(&upload.path, &mut upload.files);
+    let notices: Vec<String> = uploads.iter_mut().flat_map(of_upload).collect();
+    let mut class = uploads::by_student(uploads, loose);
+    class.notices.extend(notices);
+    name_students(Path::new(""), class)
 }
 
 /// Reads a path that contains one student's submission or the whole class.
-fn read_student_or_class(path: &Path) -> Result<Class, String> {
-    let mut files = files::read_or_explain(path);
+fn read_student_or_class(path: &Path, mut files: SubmittedFiles) -> Result<Class, String> {
     let skipped = files.iter().filter(|(_, file)| **file == SubmittedFile::Skipped);
     let mut skipped: BTreeSet<PathBuf> = skipped.map(|(path, _)| path.clone()).collect();
     files.retain(|path, _| !skipped.contains(path));

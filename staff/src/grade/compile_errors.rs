@@ -1,5 +1,4 @@
-//! Decides whether a failed build is the submission's fault, and explains it to the student, who
-//! does not see the compiler's output.
+//! Decides whether a failed build is the submission's fault, and explains it in one line.
 
 use crate::grade::sanitize::one_line;
 use crate::work_tree::{BuildFailure, CompileLimits};
@@ -70,7 +69,7 @@ pub fn blame(failure: &BuildFailure) -> Option<Blame> {
 
 /// Whether an error is about a source of a student's crate or its tests. Errors of the linker and
 /// the disk have neither a place nor a code.
-fn is_in_submission(error: &Value) -> bool {
+pub fn is_in_submission(error: &Value) -> bool {
     let manifest = Path::new(error["manifest_path"].as_str().unwrap_or_default());
     let package = manifest.parent().and_then(Path::file_name).unwrap_or_default().to_string_lossy();
     let message = &error["message"];
@@ -94,7 +93,7 @@ pub fn describe(failure: &BuildFailure) -> String {
 }
 
 /// Returns the first line of an error as the compiler prints it, and its place.
-fn headline(error: &Value) -> String {
+pub fn headline(error: &Value) -> String {
     let mut lines = error["message"]["rendered"].as_str().unwrap_or_default().lines();
     let first = lines.next().unwrap_or("the compiler gave no reason");
     let place = lines.next().and_then(|line| line.trim_start().strip_prefix("--> "));

@@ -135,11 +135,13 @@ fn is_left_out(path: &Path) -> bool {
 }
 
 /// Records the outermost left-out folder or archive on this path, because it may be a student's.
+/// Also records a learner's file of answers.
 fn record_skipped(path: &Path, is_folder: bool, into: &mut SubmittedFiles) {
     let skipped = path.ancestors().take_while(|it| is_left_out(it)).last().unwrap_or(path);
     let name = skipped.file_name().unwrap_or_default().to_string_lossy();
     let is_of_tool = TOOL_FOLDERS.contains(&&*name) || name.starts_with("._");
-    if !is_of_tool && (is_folder || skipped != path || is_archive(path)) {
+    let is_answers = name == course::Solutions::FILE;
+    if !is_of_tool && (is_answers || is_folder || skipped != path || is_archive(path)) {
         into.insert(skipped.to_owned(), SubmittedFile::Skipped);
     }
 }

@@ -1,5 +1,5 @@
 //! Formats grades for people and other programs: a CSV table of the class, and for each submission
-//! a Markdown page, JUnit XML, and the results that Gradescope and GitHub Classroom expect.
+//! a Markdown page, JUnit XML, and the results that Gradescope and GitHub's reporter expect.
 
 use crate::grade::sheet::{Grade, PartGrade, TestGrade};
 use base64::prelude::{BASE64_STANDARD, Engine};
@@ -49,12 +49,18 @@ pub fn to_markdown(grade: &Grade) -> String {
         text += &format!("\n{}", reason_line(grade.score, reason));
         return text;
     }
+    let mut last_output = None;
     for part in &grade.parts {
         let (name, title) = (&part.part, &part.title);
         let _ =
             write!(text, "\n## {name}, {title}: {}\n\n", format_score(part.score, part.possible));
         if let Some(reason) = &part.reason {
             text += &reason_line(part.score, reason);
+            // The parts of a lab share their build.
+            if part.compiler_output.as_deref() != last_output {
+                last_output = part.compiler_output.as_deref();
+                text.extend(last_output.map(code_block));
+            }
             continue;
         }
         text += "| test | points | runs that passed | what went wrong |\n|---|---:|---:|---|\n";
@@ -72,8 +78,25 @@ pub fn to_markdown(grade: &Grade) -> String {
             let advice = "With the code that you handed in, this repeats a failed run";
             let _ = writeln!(text, "\n{advice}: `make replay RECORD={record}`");
         }
+        text.extend(part.tests.iter().filter_map(report_section));
     }
     text
+}
+
+fn report_section(test: &TestGrade) -> Option<String> {
+    let report = code_block(test.report.as_ref()?);
+    Some(format!("\n### {}\n{report}", escape_markdown(&test.title)))
+}
+
+/// Returns a block of Markdown that no line of the text can end.
+fn code_block(text: &str) -> String {
+    let fence = "`".repeat(most_backticks(text).max(2) + 1);
+    format!("\n{fence}text\n{text}\n{fence}\n")
+}
+
+/// Returns the length of the longest run of backticks.
+fn most_backticks(text: &str) -> usize {
+    text.split(|character| character != '`').map(str::len).max().unwrap_or_default()
 }
 
 fn reason_line(score: Option<f64>, reason: &str) -> String {
@@ -97,8 +120,8 @@ pub fn to_junit(grade: &Grade) -> Result<String, String> {
                 status = TestCaseStatus::non_success(NonSuccessKind::Failure);
                 // GitLab shows the text of the element, and other programs show its `message`
                 // attribute.
-                let why = explain_test(part, test);
-                status.set_message(why.clone()).set_description(why);
+                status.set_message(explain_test(part, test));
+                status.set_description(explain_in_full(part, test));
             }
             let mut case = TestCase::new(test.test.clone(), status);
             case.set_classname(part.part.clone());
@@ -140,7 +163,7 @@ pub fn to_gradescope(grade: &Grade) -> Value {
     })
 }
 
-/// The `result` of a GitHub Classroom grader. Classroom adds up the tests' scores.
+/// The `result` for GitHub's action `autograding-grading-reporter`, which adds up the tests' scores.
 pub fn to_classroom(grade: &Grade) -> String {
     let status = |score: Option<f64>, has_passed| match score {
         None => "error",
@@ -192,7 +215,7 @@ fn score_entries(grade: &Grade) -> impl Iterator<Item = ScoreEntry> {
             score: Some(test.score),
             possible: test.possible,
             passed: test.has_passed(),
-            explanation: explain_test(part, test),
+            explanation: explain_in_full(part, test),
         };
         match part.tests.iter().all(|test| test.possible == 0.0) {
             true => vec![whole],
@@ -204,8 +227,18 @@ fn score_entries(grade: &Grade) -> impl Iterator<Item = ScoreEntry> {
 /// Explains why a part did not pass, using its first test that failed.
 fn explain_part(part: &PartGrade) -> String {
     let first = part.tests.iter().find(|test| !test.has_passed());
-    let of_test = first.map(|test| format!("{}: {}", test.title, explain_test(part, test)));
+    let of_test = first.map(|test| format!("{}: {}", test.title, explain_in_full(part, test)));
     of_test.or_else(|| part.reason.clone()).unwrap_or_default()
+}
+
+/// Adds the test's report to its line. The first test of a part has the compiler's errors.
+fn explain_in_full(part: &PartGrade, test: &TestGrade) -> String {
+    let line = explain_test(part, test);
+    let errors = part.compiler_output.as_ref().filter(|_| part.tests.first() == Some(test));
+    match test.report.as_ref().or(errors) {
+        Some(details) => format!("{line}\n\n{details}"),
+        None => line,
+    }
 }
 
 /// Explains in one line why some runs of a test did not pass.
@@ -241,8 +274,7 @@ fn escape_markdown(text: &str) -> String {
         return text;
     }
     // The fence must be longer than any run of backticks in the text.
-    let longest = text.split(|it| it != '`').map(str::len).max().unwrap_or_default();
-    let fence = "`".repeat(longest + 1);
+    let fence = "`".repeat(most_backticks(&text) + 1);
     let blank = if text.starts_with('`') || text.ends_with('`') { " " } else { "" };
     format!("{fence}{blank}{text}{blank}{fence}")
 }

@@ -9,6 +9,35 @@ pub fn escape_control_characters(text: &str) -> String {
     text.chars().map(escaped).collect()
 }
 
+/// Services such as Gradescope limit the size of a result.
+const MAX_BLOCK_CHARS: usize = 30_000;
+
+const REPORT_WIDTH: usize = 100;
+
+/// The width of a report's column of labels.
+const REPORT_INDENT: usize = 11;
+
+/// Prepares several lines that keep their layout.
+pub fn block(text: &str) -> String {
+    let text = escape_control_characters(text.trim_end());
+    match text.char_indices().nth(MAX_BLOCK_CHARS) {
+        Some((end, _)) => format!("{}\n... the rest is left out", &text[..end]),
+        None => text,
+    }
+}
+
+/// Prepares the runner's report, whose lines are not wrapped yet.
+pub fn report(text: &str) -> String {
+    let indent = " ".repeat(REPORT_INDENT);
+    let options = textwrap::Options::new(REPORT_WIDTH)
+        .subsequent_indent(&indent)
+        .word_splitter(textwrap::WordSplitter::NoHyphenation)
+        .break_words(false);
+    let text = block(&mask_seeds(text));
+    let lines: Vec<String> = text.lines().map(|line| textwrap::fill(line, &options)).collect();
+    lines.join("\n")
+}
+
 /// The length of the longest line that [`one_line`] returns, in characters.
 const MAX_LINE_CHARS: usize = 300;
 

@@ -4,7 +4,7 @@
 mod merge;
 
 use crate::grade::rules::{GradingRules, ScoringUnit};
-use crate::grade::sanitize::{escape_control_characters, mask_seeds, one_line};
+use crate::grade::sanitize::{self, escape_control_characters, mask_seeds, one_line};
 use crate::results::{Results, has_passed};
 use course::{Course, Part, Run, RunVerdict, Test};
 use serde::{Deserialize, Serialize};
@@ -43,6 +43,9 @@ pub struct PartGrade {
     /// The points of a perfect solution.
     pub possible: f64,
     pub reason: Option<String>,
+    /// The compiler's errors, if they are the reason.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub compiler_output: Option<String>,
     pub tests: Vec<TestGrade>,
 }
 
@@ -58,6 +61,9 @@ pub struct TestGrade {
     pub runs: usize,
     /// The first failure.
     pub what: Option<String>,
+    /// The runner's report of a failure.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub report: Option<String>,
     /// The record of a failure on real threads, in the student's folder.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub record: Option<String>,
@@ -71,6 +77,8 @@ pub type PartResults = Result<Vec<Results>, NoResults>;
 pub enum NoResults {
     /// The submission is at fault, and gets 0 points.
     Refused(String),
+    /// Like `Refused`, with the compiler's errors.
+    NotCompiled { reason: String, output: String },
     /// Nothing shows that the submission is at fault, so its points are unknown.
     NotGraded(String),
 }
@@ -187,12 +195,20 @@ impl PartGrade {
     }
 
     fn new(part: &Part, rules: &GradingRules, found: &PartResults) -> PartGrade {
+        let compiler_output = match found {
+            Err(NoResults::NotCompiled { output, .. }) if !output.is_empty() => {
+                Some(sanitize::block(output))
+            }
+            _ => None,
+        };
         let (found, reason) = match found {
             Ok(found) => match why_unknown(part, rules, found) {
                 Some(why) => return PartGrade::not_graded(part, rules, &mask_seeds(&why)),
                 None => (found.as_slice(), None),
             },
-            Err(NoResults::Refused(reason)) => (&[][..], Some(escape_control_characters(reason))),
+            Err(NoResults::Refused(reason) | NoResults::NotCompiled { reason, .. }) => {
+                (&[][..], Some(escape_control_characters(reason)))
+            }
             Err(NoResults::NotGraded(why)) => return PartGrade::not_graded(part, rules, why),
         };
         let score = rules.scoring_for(part);
@@ -216,7 +232,13 @@ impl PartGrade {
             ScoringUnit::Test => tests.iter().map(|test| test.score).sum(),
             ScoringUnit::Part => possible * score.share_of_points(of_whole()),
         };
-        PartGrade { score: Some(sum), reason, tests, ..PartGrade::blank(part, rules) }
+        PartGrade {
+            score: Some(sum),
+            reason,
+            compiler_output,
+            tests,
+            ..PartGrade::blank(part, rules)
+        }
     }
 
     fn not_graded(part: &Part, rules: &GradingRules, why: &str) -> PartGrade {
@@ -233,6 +255,7 @@ impl PartGrade {
             earlier_score: None,
             possible: rules.points_for(part),
             reason: None,
+            compiler_output: None,
             tests: Vec::new(),
         }
     }
@@ -255,6 +278,10 @@ impl TestGrade {
             possible: 0.0,
             passed: all.iter().filter(|passed| **passed).count(),
             runs: all.len(),
+            report: found
+                .iter()
+                .find_map(|results| results.report(&test.name))
+                .map(sanitize::report),
             record: None,
             what: what.map(|what| match rules.seeds {
                 Some(_) => escape_control_characters(&mask_seeds(&what)),

@@ -1,9 +1,12 @@
 //! Compiles a submission in a clean handout and runs the tests there. A failure counts against the
 //! submission only if there is evidence that its code is the cause.
 
+use crate::grade::build_progress::announced;
 use crate::grade::compile_errors::{self, Blame, SUBMISSION_COMPILE_LIMITS, explain_compile_error};
+use crate::grade::compiler_output;
 use crate::grade::forbidden_code::find_forbidden_code;
 use crate::grade::limits::TestLimits;
+use crate::grade::machine_paths::MachinePaths;
 use crate::grade::profile;
 use crate::grade::rules::GradingRules;
 use crate::grade::sanitize::{escape_control_characters, one_line};
@@ -42,16 +45,21 @@ pub struct Tester<'s> {
     setup: Setup<'s>,
     work_tree: WorkTree,
     profile: Profile,
+    paths: MachinePaths,
 }
 
 impl<'s> Tester<'s> {
     pub fn new(setup: Setup<'s>, folder: &Path) -> Result<Tester<'s>, String> {
         let work_tree = WorkTree::in_folder(folder).map_err(|why| describe_fault(&why, folder))?;
         let profile = profile::choose(setup.course, setup.rules, setup.limits);
-        let mut tester = Tester { setup, work_tree, profile };
+        let paths = MachinePaths::of(&work_tree);
+        let mut tester = Tester { setup, work_tree, profile, paths };
         match tester.compile_kit() {
             Ok(()) => Ok(tester),
-            Err(why) => Err(format!("the kit does not build: {}", describe_fault(&why, folder))),
+            Err(why) => {
+                let why = tester.paths.hide(&describe_fault(&why, folder));
+                Err(format!("the kit does not build: {why}"))
+            }
         }
     }
 
@@ -69,10 +77,11 @@ impl<'s> Tester<'s> {
         let of_stubs =
             if self.profile == Profile::Optimized { Profile::OptimizedKit } else { self.profile };
         for parts in &packages {
-            let built = self.work_tree.compile_tests(parts, of_stubs, &KIT_COMPILE_LIMITS)?;
+            let build = || self.work_tree.compile_tests(parts, of_stubs, &KIT_COMPILE_LIMITS);
+            let built = announced(&parts[0].package, build)?;
             built.map_err(|failure| compile_errors::describe(&failure))?;
         }
-        self.work_tree.build_runner()?;
+        announced("the runner", || self.work_tree.build_runner())?;
         let of_tests = packages.iter().map(|parts| parts[0].package.as_str());
         self.work_tree.keep_build(student_crates().iter().copied().chain(of_tests))
     }
@@ -92,14 +101,14 @@ impl<'s> Tester<'s> {
     /// Returns the results by [`results_key`]. The tests of each package run separately, so that a
     /// problem in one lab leaves the points of the others alone.
     pub fn test(&self, submission: &Submission) -> Result<BTreeMap<String, PartResults>, String> {
-        let describe = |why: String| describe_fault(&why, &self.work_tree.build);
+        let describe = |why: String| self.paths.hide(&describe_fault(&why, &self.work_tree.build));
         let not_graded = |why| NoResults::NotGraded(describe(why));
         self.install(&submission.sources).map_err(describe)?;
         let mut found = BTreeMap::new();
         for parts in self.parts_by_package() {
             let vetted = match self.compile_and_vet(&parts, submission) {
                 Ok(None) => Ok(()),
-                Ok(Some(reason)) => Err(NoResults::Refused(reason)),
+                Ok(Some(refusal)) => Err(refusal),
                 Err(why) => Err(not_graded(why)),
             };
             // The hunts come after the other parts.
@@ -140,7 +149,7 @@ impl<'s> Tester<'s> {
         &self,
         parts: &[&Part],
         submission: &Submission,
-    ) -> Result<Option<String>, String> {
+    ) -> Result<Option<NoResults>, String> {
         let sources = &submission.sources;
         let is_handed_in = |name: &&str| sources.contains_key(&Path::new(name).join("src/lib.rs"));
         let (handed_in, missing): (Vec<&str>, _) =
@@ -154,14 +163,18 @@ impl<'s> Tester<'s> {
         for name in handed_in {
             let read = self.work_tree.files_compiled_for(name)?;
             if let Some(reason) = find_forbidden_code(&read, sources) {
-                return Ok(Some(reason));
+                return Ok(Some(NoResults::Refused(self.paths.hide(&reason))));
             }
         }
         Ok(None)
     }
 
     /// Returns the reason if the build fails because of the submission.
-    fn compile(&self, parts: &[&Part], submission: &Submission) -> Result<Option<String>, String> {
+    fn compile(
+        &self,
+        parts: &[&Part],
+        submission: &Submission,
+    ) -> Result<Option<NoResults>, String> {
         let build =
             || self.work_tree.compile_tests(parts, self.profile, &SUBMISSION_COMPILE_LIMITS);
         let Err(mut failure) = build()? else { return Ok(None) };
@@ -175,7 +188,9 @@ impl<'s> Tester<'s> {
             None => Err(compile_errors::describe(&failure)),
             Some(Blame::Error(error)) => {
                 let reason = explain_compile_error(&error, &submission.manifests);
-                Ok(Some(reason + &self.upgraded_files(&submission.sources)))
+                let reason = self.paths.hide(&reason) + &self.upgraded_files(&submission.sources);
+                let output = compiler_output::for_student(&failure.errors, &submission.sources);
+                Ok(Some(NoResults::NotCompiled { reason, output: self.paths.hide(&output) }))
             }
             Some(Blame::TooExpensive(reason)) => {
                 // On a slow machine, the tests exceed the limit with any solution.
@@ -185,7 +200,7 @@ impl<'s> Tester<'s> {
                 let also = "the handout fails to build within the same limits";
                 of_handout
                     .map_err(|failure| format!("{also}: {}", compile_errors::describe(&failure)))?;
-                Ok(Some(reason))
+                Ok(Some(NoResults::Refused(reason)))
             }
         }
     }
@@ -217,13 +232,14 @@ impl<'s> Tester<'s> {
             }
             let arguments: Vec<&str> =
                 ["test", &optimized].into_iter().chain(batch.split(' ')).collect();
-            // Nobody reads the reports, so the runner need not explain a failure.
-            let mut variables = vec![("LAB_VIEWS", "off".into())];
+            // The runner then puts its reports into the results.
+            let mut variables = vec![("LAB_GRADING", "1".into())];
             // A grade counts the runs that pass, so no seed of a batch may be skipped.
             variables.push(("LAB_EVERY_SEED", "1".into()));
             variables.extend(limits.variables.clone());
             let made = self.work_tree.run_make_tests(&arguments, &open, &variables);
-            let (results, said) = made.map_err(|said| self.redact_for_student(&said))?;
+            let (mut results, said) = made.map_err(|said| self.redact_for_student(&said))?;
+            results.edit_texts(|text| self.paths.hide(text));
             // If the runs show which tests the machine has spoiled, the other parts still count.
             let names_fault = results.all().any(|(_, run)| run.verdict == RunVerdict::Kit);
             match results.ended.as_str() {

@@ -4,6 +4,7 @@
 #![forbid(unsafe_code)]
 
 mod faults;
+mod reports;
 mod saved;
 
 use serde_json::Value;

@@ -50,7 +50,7 @@ impl Runner<'_> {
     }
 
     /// Replaces the log and the events of a run with those of its replay.
-    fn complete_files(&self, selected: &SelectedTest, run: &Run) -> io::Result<()> {
+    pub fn complete_files(&self, selected: &SelectedTest, run: &Run) -> io::Result<()> {
         let Some(folder) = &run.files else { return Ok(()) };
         let record = folder.join(RECORD_FILE);
         if fs::metadata(&record)?.len() > MAX_BYTES_FOR_A_REPORT {

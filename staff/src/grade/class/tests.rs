@@ -222,3 +222,18 @@ fn a_student_with_a_hidden_name_or_that_of_a_build_is_named() {
         }
     }
 }
+
+#[test]
+fn a_file_of_answers_gets_a_notice() {
+    let folder =
+        Folder::with(&["c/ann/raft/src/lib.rs", "c/ann/.solutions", "c/ben/raft/src/lib.rs"]);
+    let archive = zip(&[("raft/src/lib.rs", b""), (".solutions", b"")]);
+    std::fs::write(folder.at("cy.zip"), archive).expect("writable");
+    for paths in [&["c"][..], &["c/ann"], &["cy.zip"], &["c/ben", "cy.zip"]] {
+        let paths: Vec<PathBuf> = paths.iter().map(|path| folder.at(path)).collect();
+        let notices = read(&paths).expect("the paths exist").notices;
+        assert_eq!(notices.len(), 1, "{notices:?}");
+        assert!(notices[0].contains("/.solutions was handed in"), "{notices:?}");
+    }
+    assert_eq!(notice(&folder, "c/ben"), "");
+}

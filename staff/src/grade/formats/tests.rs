@@ -10,7 +10,7 @@ use base64::prelude::{BASE64_STANDARD, Engine};
 use course::Course;
 use serde_json::Value;
 
-/// Returns the result for GitHub Classroom.
+/// Returns the result in `classroom.txt`.
 fn for_classroom(grade: &Grade) -> Value {
     let result = BASE64_STANDARD.decode(to_classroom(grade)).expect("the result is base64");
     serde_json::from_slice(&result).expect("the result is JSON")

@@ -1,0 +1,43 @@
+//! The reports that the grader passes on to a student. They go into the results instead of onto the
+//! screen, and are made after the last verdict.
+
+use crate::report::failure::Failure;
+use crate::report::failures;
+use crate::run::results::{Results, TestResults};
+use crate::session::{BuildOutput, Session};
+use course::Run;
+use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::time::{Duration, Instant};
+use std::{env, slice};
+
+/// A submission may fail every test. After this time, the remaining reports do without the events.
+const TIME_FOR_EVENTS: Duration = Duration::from_secs(60);
+
+pub fn is_asked() -> bool {
+    env::var_os("LAB_GRADING").is_some_and(|value| value == "1")
+}
+
+/// Returns the report of each test, if it has failed.
+pub fn reports(session: &Session, built: &BuildOutput, results: &Results) -> Vec<Option<String>> {
+    let deadline = Instant::now() + TIME_FOR_EVENTS;
+    let report = |test: &TestResults| {
+        let selected = test.selected();
+        let mut run =
+            failures::first(slice::from_ref(test)).filter(|run| needs_report(run))?.clone();
+        if Instant::now() > deadline || session.interrupt.signal().is_some() {
+            run.files = None;
+        } else if run.simulated.is_none() {
+            // Without the replay, the report has the last events.
+            let _ = session.runner(built).complete_files(selected, &run);
+        }
+        Some(Failure { selected, run: &run, also: &[] }.report_for_grade())
+    };
+    // The points must not depend on whether a failure can be explained.
+    let attempt = |test| catch_unwind(AssertUnwindSafe(|| report(test))).ok().flatten();
+    results.tests.iter().map(attempt).collect()
+}
+
+/// An open task says everything in one line.
+fn needs_report(run: &Run) -> bool {
+    run.verdict.is_failure() && run.open_task().is_none()
+}
