@@ -249,16 +249,26 @@ fn with_a_second_sender() -> Figures {
     FIGURES
 }
 
+/// Checks the sender of index 2, and returns what the second thread has done.
+fn relation(scenario: fn() -> Figures) -> Option<Relation> {
+    let Some(Record::End { disorders, .. }) = records(scenario).pop() else { panic!("no end") };
+    let disorder = &disorders[0];
+    assert_eq!((disorder.index, disorder.last), (2, 0));
+    assert!(disorder.sender.place.as_ref().is_some_and(|place| place.starts_with(file!())));
+    disorder.other.as_ref().map(|(relation, _)| *relation)
+}
+
 #[test]
-fn a_message_out_of_order_has_its_sender_and_the_thread_that_it_overtook() {
-    let relation = |records: Vec<Record>| {
-        let Some(Record::End { disorders, .. }) = records.last() else { panic!("no end") };
-        let disorder = &disorders[0];
-        assert_eq!((disorder.index, disorder.last), (2, 0));
-        assert!(disorder.sender.place.as_ref().is_some_and(|place| place.starts_with(file!())));
-        disorder.other.as_ref().map(|(relation, _)| *relation)
-    };
-    assert_eq!(relation(records(|| with_two_senders(true))), Some(Relation::TookEarlier));
-    assert_eq!(relation(records(|| with_two_senders(false))), Some(Relation::StartedEarlier));
-    assert_eq!(relation(records(with_a_second_sender)), Some(Relation::StartedByTaker));
+fn a_sender_overtakes_a_thread_that_took_its_index_earlier() {
+    assert_eq!(relation(|| with_two_senders(true)), Some(Relation::TookEarlier));
+}
+
+#[test]
+fn a_sender_overtakes_a_thread_that_was_started_earlier() {
+    assert_eq!(relation(|| with_two_senders(false)), Some(Relation::StartedEarlier));
+}
+
+#[test]
+fn a_sender_overtakes_a_thread_that_it_has_started() {
+    assert_eq!(relation(with_a_second_sender), Some(Relation::StartedByTaker));
 }
