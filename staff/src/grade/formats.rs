@@ -163,7 +163,7 @@ pub fn to_gradescope(grade: &Grade) -> Value {
     })
 }
 
-/// The `result` for GitHub's action `autograding-grading-reporter`, which adds up the tests' scores.
+/// The `result` for GitHub's action `autograding-grading-reporter`, which adds up the scores.
 pub fn to_classroom(grade: &Grade) -> String {
     let status = |score: Option<f64>, has_passed| match score {
         None => "error",
