@@ -4,7 +4,7 @@
 use crate::catalogue::{Catalogue, Symptom};
 use crate::conditions::Refuted;
 use crate::{Evidence, Finding, Kind};
-use course::{CauseKind, Course};
+use course::{CauseId, CauseKind, Course};
 
 /// A symptom, with those of its mistakes that may explain a run.
 #[derive(Debug)]
@@ -54,7 +54,9 @@ fn matching_ids(evidence: &Evidence<'_>, findings: &[Finding]) -> Vec<String> {
     let cause = evidence.run.failure_cause();
     // A clue to a failed check rules out most mistakes in the general row of that check.
     let narrows = |finding: &Finding| finding.kind == Kind::Clue && !finding.mistakes.is_empty();
-    let is_narrowed = cause.kind == CauseKind::Check && findings.iter().any(narrows);
+    // The general rows of a timeout are about hangs.
+    let is_slow = cause.is(CauseId::TimeLimit) && findings.iter().any(|it| it.kind == Kind::Slow);
+    let is_narrowed = is_slow || (cause.kind == CauseKind::Check && findings.iter().any(narrows));
     let mut ids: Vec<String> = findings.iter().map(|finding| finding.id.to_owned()).collect();
     ids.extend((!is_narrowed).then_some(cause.id));
     ids
