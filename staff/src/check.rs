@@ -23,6 +23,7 @@ mod records;
 mod reference;
 mod samples;
 mod schedule;
+mod screens;
 mod seed_hashes;
 mod sources;
 mod stand_ins;

@@ -116,8 +116,12 @@ impl LearnerTree {
     }
 
     pub fn save(&self) -> Result<(), String> {
+        self.work_tree.replace(&self.files())
+    }
+
+    pub fn files(&self) -> Tree {
         let mut files = self.others.clone();
         files.extend(self.sources.iter().map(|(path, text)| (path.clone(), text.clone().into())));
-        self.work_tree.replace(&files)
+        files
     }
 }

@@ -4,9 +4,9 @@
 //! of each step, below a line such as `# 2A step 1`. An answer is pasted into the solution as it
 //! stood before that step, and the watch must then get past the step.
 
-use super::CheckRun;
 use super::learner_tree::{LearnerTree, Stop, parts_of};
 use super::programs::{empty_folder, run};
+use super::{CheckRun, screens};
 use crate::problem::Problem;
 use course::{Course, Edition, Part};
 use handout::editions;
@@ -71,9 +71,10 @@ fn try_answer(tree: &mut LearnerTree, part: &Part, step: usize) -> Result<Option
     Ok((!fits).then_some(row))
 }
 
-/// Checks that the diffs still apply to the skeleton.
+/// Checks that the diffs still apply to the skeleton, and the bugs of [`screens`] to the result.
 pub fn check_patches(_: &CheckRun) -> Result<(), Problem> {
-    editions::all()?.iter().try_for_each(check_patches_of)
+    editions::all()?.iter().try_for_each(check_patches_of)?;
+    screens::planted_trees().map(drop)
 }
 
 fn check_patches_of(edition: &Edition) -> Result<(), Problem> {
@@ -81,14 +82,20 @@ fn check_patches_of(edition: &Edition) -> Result<(), Problem> {
     let mut learners: Vec<String> = all_files()?.into_iter().map(|(learner, _)| learner).collect();
     learners.dedup();
     for learner in learners {
-        let mut sources = tree.sources.clone();
-        for part in parts_of(edition).filter(|part| !edition.shares(part)) {
-            for step in 1..=part.steps().len() {
-                sources = after_step(&sources, &learner, part, step)?;
-            }
-        }
+        solution(&tree.sources, &learner, edition)?;
     }
     Ok(())
+}
+
+/// Returns the sources after the learner's work on all of the edition's own parts.
+pub fn solution(skeleton: &Sources, learner: &str, edition: &Edition) -> Result<Sources, Problem> {
+    let mut sources = skeleton.clone();
+    for part in parts_of(edition).filter(|part| !edition.shares(part)) {
+        for step in 1..=part.steps().len() {
+            sources = after_step(&sources, learner, part, step)?;
+        }
+    }
+    Ok(sources)
 }
 
 /// Returns the sources after the learner's own work on a step.
@@ -105,6 +112,10 @@ fn after_step(
     let (_, rest) = text.split_once(&heading).ok_or(format!("{place} is missing"))?;
     let diff: String =
         rest.split_inclusive('\n').take_while(|line| !line.starts_with('#')).collect();
+    patched(before, &diff).map_err(|problem| problem.at(&place))
+}
+
+pub fn patched(before: &Sources, diff: &str) -> Result<Sources, Problem> {
     let folder = empty_folder("tmp/learner-step")?;
     let sources = folder.join("sources");
     for (path, text) in before {
@@ -115,7 +126,7 @@ fn after_step(
     git.args(["apply", "--allow-empty", "--whitespace=nowarn", "../step.patch"]);
     // The paths are relative to this directory, not to a repository that contains it.
     git.current_dir(&sources).env("GIT_CEILING_DIRECTORIES", &folder);
-    run(&mut git).map_err(|problem| problem.at(&place))?;
+    run(&mut git)?;
     let mut after = Sources::new();
     for path in files_below(&sources, Path::is_dir, |_| false)? {
         after.insert(path.clone(), read_text(&sources.join(path))?);

@@ -5,7 +5,7 @@ use super::{
     answers, failure_path, learner_loop, learners, systems, test_programs, upgrades, valgrind,
 };
 use super::{compatibility, editions, grading, hunts, layouts, originals, packages, platforms};
-use super::{programs, records, reference, samples, sources, stand_ins, stored_reports};
+use super::{programs, records, reference, samples, screens, sources, stand_ins, stored_reports};
 use crate::check_course::tree_names;
 use crate::cli::{Arguments, Command};
 use crate::problem::Problem;
@@ -110,6 +110,7 @@ pub const STEPS: &[Step] = &[
     sweep("records", Alone, records::record_and_replay).each(|_| words("5 2 3 4")),
     on_request("quick-tests", Alone, test_programs::run_quick_tests),
     on_request("rewrite-reports", Alone, stored_reports::rewrite),
+    on_request("screens", Handout, screens::write_all),
 ];
 
 const fn on_request(name: &'static str, lane: Lane, run: Run) -> Step {
