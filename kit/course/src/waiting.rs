@@ -34,8 +34,28 @@ pub struct ThreadRow {
     pub is_call: bool,
 }
 
+impl ThreadRow {
+    /// Whether some of these threads work for this server.
+    pub fn is_of_server(&self, server: &str) -> bool {
+        let Some((servers, _)) = self.name.split_once('/') else { return false };
+        let number = |name: &str| name.strip_prefix('S')?.parse::<usize>().ok();
+        match servers.split_once(" to ") {
+            Some((first, last)) => (number(first)..=number(last)).contains(&number(server)),
+            None => servers.split(", ").any(|name| name == server),
+        }
+    }
+}
+
 impl WaitingThreads {
     pub fn is_empty(&self) -> bool {
         self.rows.is_empty() && self.remarks.is_empty()
     }
+}
+
+#[test]
+fn a_row_belongs_to_each_server_of_its_list_or_range() {
+    let has_s1 =
+        |name: &str| ThreadRow { name: name.into(), ..ThreadRow::default() }.is_of_server("S1");
+    assert_eq!(["S1/a", "S1, S3/a", "S0 to S2/a"].map(has_s1), [true; 3]);
+    assert_eq!(["S10/a", "S0, S2/a", "S2 to S4/a", "test"].map(has_s1), [false; 4]);
 }

@@ -74,8 +74,11 @@ fn of_raft(history: &History<'_>, id: CauseId) -> Option<Finding> {
     let now = history.now();
     let last_command = history.waits.commands.last();
     let was_agreeing = last_command.is_some_and(|command| command.end + LONGEST_AGREEMENT > now);
-    if id == CauseId::TimeLimit && was_agreeing {
-        return slow::describe(history, history.events[0].at);
+    if id == CauseId::TimeLimit
+        && was_agreeing
+        && let Some(slow) = slow::describe(history, history.events[0].at)
+    {
+        return Some(slow);
     }
     let since = history.beginning_of_wait();
     if let Some(unrest) = elections::unrest(history, since) {
@@ -111,7 +114,10 @@ fn last_wait(history: &History<'_>) -> Option<Finding> {
             replication::describe(history, spell)
         }
     };
-    let servers = vec![history.name(spell.leader), history.name(spell.server)];
+    let mut servers = vec![history.name(spell.server)];
+    if spell.wait != Wait::Apply {
+        servers.push(history.name(spell.leader));
+    }
     Some(Finding { servers, ..finding })
 }
 

@@ -104,6 +104,11 @@ fn story_of_subject<'t>(
     let heading = heading::of(&timeline, &subject);
     let mut story = waiting::story(&timeline, &subject, &heading, threads)
         .unwrap_or(Story { heading, rows: Vec::new() });
+    if subject.waiting.is_some() && subject.shard.is_some() {
+        // Only the client's main request matters more than the move that it may be waiting for.
+        let second = story.rows.len().min(1);
+        story.rows.splice(second..second, moves::last_move(&timeline, &subject));
+    }
     story.rows.extend(RULES.iter().flat_map(|rule| rule(&timeline, &subject)));
     Some(story)
 }

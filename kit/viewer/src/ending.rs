@@ -269,9 +269,11 @@ impl Replay {
         let seen = self.cluster.see(event);
         for (server, before) in seen.changed {
             let known = &self.cluster.servers[server];
-            let leaves = before.is_up && !known.is_up || before.is_connected && !known.is_connected;
+            let crashes = before.is_up && !known.is_up;
+            let leaves = crashes || before.is_connected && !known.is_connected;
             // A server that is up but not connected, or the reverse, is still away.
-            let since = self.away_since[server].or(leaves.then_some(event.at));
+            let earlier = self.away_since[server].filter(|_| !crashes);
+            let since = earlier.or(leaves.then_some(event.at));
             self.away_since[server] = since.filter(|_| !(known.is_up && known.is_connected));
         }
         self.causes.insert(event.number, seen.causes);

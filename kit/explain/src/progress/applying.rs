@@ -28,6 +28,11 @@ pub(super) fn not_committed(history: &History<'_>, spell: &Spell<'_>) -> Finding
         let ends: Vec<&Exchange> =
             requests.first().into_iter().chain(requests.last()).copied().collect();
         history.add_rows(&[], &ends, &mut finding);
+        if let count @ 2.. = requests.iter().filter(|it| it.carries(spell.index)).count() {
+            let follower = history.name(follower);
+            let text = sentence!("accepted-again", follower, index = spell.index, count);
+            finding.add_detail(sentence!("label-since"), text, None);
+        }
         history.add_logs([spell.leader, follower], &mut finding);
     }
     finding

@@ -74,13 +74,14 @@ fn candidate(history: &History<'_>, requests: &[&Exchange<'_>]) -> Option<Senten
     let replies: Vec<Sentence> =
         replies.map(|(fate, all)| sentence!("reply-of", voter = all.join(" "), fate)).collect();
     let server = history.name(last.from);
+    let began = requests.iter().find(|it| it.request.term() == term)?.sent.at;
     let rounds = requests.iter().filter(|it| it.to == last.to).count();
     let stood = match terms.len() {
         1 if rounds > 1 => sentence!("stood-in-one-term", server, rounds),
         1 => sentence!("stood-once", server),
         count => sentence!("stood-often", server, count),
     };
-    Some(sentence!("last-election", stood, at = last.sent.at, term, last_index, last_term, replies))
+    Some(sentence!("last-election", stood, at = began, term, last_index, last_term, replies))
 }
 
 /// Describes a server that has asked for no vote, and the last thing that has changed its role.
@@ -125,7 +126,11 @@ pub(super) fn unrest(history: &History<'_>, since: Duration) -> Option<Finding> 
         leaders.entry(term).or_insert(event);
     }
     let leaders: Vec<_> = leaders.iter().filter(|(_, first)| first.at >= since).collect();
-    let [.., (term, elected), (_, latest)] = leaders[..] else { return None };
+    // The leader with the most time until its successor has had the best chance to stay.
+    let longest =
+        leaders.windows(2).max_by_key(|pair| pair[1].1.at.saturating_sub(pair[0].1.at))?;
+    let (term, elected) = longest[0];
+    let (_, latest) = leaders.last()?;
     // A leader that has lasted for half of the time has ended the unrest.
     let has_settled = latest.at.saturating_sub(since) * 2 < history.now().saturating_sub(since);
     if leaders.len() < MIN_LEADERS || has_settled {
@@ -137,7 +142,6 @@ pub(super) fn unrest(history: &History<'_>, since: Duration) -> Option<Finding> 
     let challenge = later.find(|it| it.asks_for_vote() && it.arrived.is_some())?;
     let seen = sentence!(
         "leaders-change",
-        count = leaders.len(),
         since,
         leader = history.name(leader),
         term = *term,

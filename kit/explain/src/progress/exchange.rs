@@ -91,6 +91,10 @@ impl<'t> Exchange<'t> {
         last_carried(self.request).is_some()
     }
 
+    pub fn carries(&self, index: u64) -> bool {
+        self.previous_index() < Some(index) && last_carried(self.request) >= Some(index)
+    }
+
     pub fn is_refused(&self) -> bool {
         matches!(
             self.reply(),

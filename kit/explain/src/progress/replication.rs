@@ -158,8 +158,31 @@ fn repeating(history: &History<'_>, requests: Requests) -> Option<Finding> {
     if let Some(count @ 1..) = repeated.len().checked_sub(MAX_SHOWN) {
         finding.add_detail(sentence!("label-since"), sentence!("more-exchanges", count), None);
     }
+    add_earlier_refusals(history, requests, first, &mut finding);
     add_last_advance(history, first, &mut finding);
     Some(finding)
+}
+
+/// The index of a refused request may rise with each command, so the refusals may have begun long
+/// before the exchange that repeats at the end.
+fn add_earlier_refusals(
+    history: &History<'_>,
+    requests: Requests,
+    later: &Exchange<'_>,
+    finding: &mut Finding,
+) {
+    let earlier = requests.iter().filter(|it| it.sent.number < later.sent.number);
+    let refused: Vec<_> = earlier.filter(|it| it.is_refused() && !it.asks_for_vote()).collect();
+    if refused.len() >= MIN_REPEATS {
+        let text = sentence!(
+            "earlier-refusals",
+            follower = history.name(later.to),
+            count = refused.len(),
+            since = refused[0].sent.at,
+            lowest = refused.iter().filter_map(|it| it.previous_index()).min(),
+        );
+        finding.add_detail(sentence!("label-earlier"), text, None);
+    }
 }
 
 /// Adds the last exchange that brought the follower forward, and a restart after it.

@@ -8,6 +8,7 @@ use super::waiting::LONG_WAIT;
 use super::{Row, contents, folded};
 use crate::sentence;
 use std::cmp::Reverse;
+use std::collections::BTreeSet;
 use trace::{Event, EventKind, ShardFact};
 
 /// A move has this many steps: the shard is given up, installed, and deleted.
@@ -158,16 +159,22 @@ fn requests<'e, 't>(
     timeline: &'e Timeline<'t>,
     subject: &Subject<'t>,
 ) -> Vec<Vec<&'e Exchange<'t>>> {
+    // A request that has reached only followers is more than the search for a leader.
+    let effective = timeline.exchanges.iter().filter(|it| it.may_have_effect(timeline));
+    let effective: BTreeSet<&str> = effective.map(|exchange| exchange.request).collect();
     let is_candidate = |exchange: &&Exchange<'t>| {
         let is_held = exchange.fate() == Fate::OnItsWay
             && exchange.sent.at + LONG_WAIT <= timeline.end()
             && exchange.sent.at >= timeline.complete_since;
         let is_query = timeline.is_store(exchange.to)
             && contents::configuration_in(exchange.request).is_none();
+        let misses_leader = exchange.fate() == Fate::Answered
+            && subject.waiting.is_some()
+            && !effective.contains(exchange.request);
         timeline.is_sharded()
             && !is_query
             && exchange.operation.is_none_or(|own| timeline.operations[own].key.is_none())
-            && (is_held || exchange.may_have_effect(timeline))
+            && (is_held || misses_leader || exchange.may_have_effect(timeline))
     };
     let mut groups = folded(timeline.exchanges.iter().filter(is_candidate), |exchange| {
         let ends = (exchange.sender(timeline), timeline.group_of(exchange.to));

@@ -84,6 +84,7 @@ fn involved_servers(timeline: &Timeline<'_>, subject: &Subject<'_>) -> SortedSet
     });
     for exchange in recent.filter(|_| subject.reports.is_empty()) {
         let is_awaited = subject.waiting.map(Party::Client) == exchange.call.from
+            && exchange.operation.is_none_or(|own| timeline.operations[own].returned.is_none())
             && (exchange.may_have_effect(timeline) || exchange.fate() == Fate::Unreachable);
         let concerns = |shard| contents::may_concern_shard(exchange.request, shard);
         let is_move = exchange.operation.is_none_or(|own| timeline.operations[own].key.is_none());

@@ -144,9 +144,9 @@ fn handlers_line(
 ) -> Option<Vec<String>> {
     let server = timeline.name(exchange.to);
     let places = threads.iter().filter_map(|thread| {
-        let (servers, role) = thread.name.split_once('/')?;
+        let (_, role) = thread.name.split_once('/')?;
         let is_handler = role.split([' ', '#']).next() == Some(&exchange.call.rpc);
-        let is_there = servers.split([' ', ',']).any(|name| name == server);
+        let is_there = thread.is_of_server(&server);
         let place = thread.place.as_ref().filter(|_| is_handler && is_there)?;
         // The last detail names a lock that others wait for, if the handler holds one.
         Some(thread.details.last().map_or(place.clone(), |detail| format!("{place}, {detail}")))

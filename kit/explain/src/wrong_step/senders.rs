@@ -56,9 +56,10 @@ fn race(disorder: &Disorder) -> Option<Sentence> {
     match disorder.other.as_ref()? {
         (Relation::SendsToo | Relation::SentLast, _) => None,
         // Nothing shows that this thread would ever have sent.
-        (Relation::TookEarlier | Relation::StartedByTaker, Sender { place: None, .. }) => {
-            Some(sentence!("overtakes-probably"))
-        }
+        (
+            Relation::TookEarlier | Relation::StartedByTaker | Relation::StartedEarlier,
+            Sender { place: None, .. },
+        ) => Some(sentence!("overtakes-probably")),
         _ => Some(sentence!("overtakes")),
     }
 }

@@ -79,8 +79,11 @@ impl Progress {
                 let named: Vec<_> =
                     named.map(|it| format!("S{} led term {}", it.server, it.term)).collect();
                 let more = several.len().saturating_sub(MAX_NAMED_LEADERS);
-                let before =
-                    if more > 0 { format!("{more} leaders, then ") } else { String::new() };
+                let before = match more {
+                    0 => String::new(),
+                    1 => String::from("1 leader, then "),
+                    _ => format!("{more} leaders, then "),
+                };
                 format!("{before}{}", named.join(", "))
             }
         };

@@ -36,7 +36,7 @@ const POINTS_PER_UNBATCHED_CALL: u64 = 25;
 /// A request that follows a reply within this time counts as a reaction to the reply.
 const AT_ONCE: Duration = Duration::from_millis(1);
 
-/// With `LAB_ENDS_REPEATS`, a run ends after this many reactions in a row that bring nothing new.
+/// With `LAB_ENDS_REPEATS`, a run ends after this many reactions without a new term or index.
 const MAX_REPEATS: u64 = 500;
 
 #[derive(Default)]

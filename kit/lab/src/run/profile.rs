@@ -20,7 +20,7 @@ const FIRST_SCENARIOS: u64 = 100;
 const POINTS_OF_FIRST_SCENARIOS: u64 = 3_000_000;
 
 pub const WHY_REPEATS_ARE_OPTIMIZED: &str =
-    "two servers keep repeating an exchange, so this run needs the optimized build";
+    "this run repeats a request without end, so it needs the optimized build";
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Profile {

@@ -5,7 +5,7 @@ use crate::sentence;
 use crate::story::{Row, Story, surroundings};
 use course::{SortedMap, SortedSet};
 use std::collections::BTreeMap;
-use trace::{EventKind, Incarnation, JournalStep};
+use trace::{Event, EventKind, Incarnation, JournalStep};
 
 /// Finds the first position with two commands, or the first command with two positions.
 pub(super) fn first_conflict<'t>(journals: &Journals<'_, 't>) -> Option<Story<'t>> {
@@ -67,13 +67,26 @@ fn origin<'t>(
         let made = made.max_by_key(|note| note.server.server == server.server);
         rows.extend(made.map(|note| journals.row(note)));
     } else if let Some(Row { event, text }) = source {
-        let is_snapshot = |note: &Note| matches!(note.step, JournalStep::Snapshot { .. });
-        let may_restore = shows_apply && journals.notes.iter().any(is_snapshot);
+        let may_restore = shows_apply && has_snapshot_to_restore(journals, event, applied.copied());
         let text = if may_restore { sentence!("journal-not-restored", row = text) } else { text };
         rows.push(Row { event, text });
     }
     rows.extend(applied.filter(|_| shows_apply).map(|note| journals.row(note)));
     rows
+}
+
+/// Whether a restart has found a snapshot on the disk, or a leader's snapshot goes beyond the
+/// server's last applied command.
+fn has_snapshot_to_restore(journals: &Journals, source: &Event, applied: Option<&Note>) -> bool {
+    if let Some((index, _)) = surroundings::snapshot(journals.timeline, source) {
+        let Some(command) = applied.and_then(Note::applied_command) else { return true };
+        let starts = journals.starts_of(command);
+        return starts.iter().map(|start| start.index).max().is_some_and(|last| last < index);
+    }
+    journals.timeline.between(0, source.number).iter().any(|event| {
+        matches!(event.what, EventKind::Saved { snapshot_bytes: 1.., .. })
+            && event.what.server() == source.what.server()
+    })
 }
 
 /// Returns a server's last restart or snapshot from a leader between two events.

@@ -32,7 +32,11 @@ fn note(text: &str, running: &BTreeMap<usize, Incarnation>) -> Option<About> {
 }
 
 fn after_rivals(steps: &str, id: CauseId) -> Vec<String> {
-    let mut trace = annotated(&format!("{RIVALS}\n{steps}\n!! failed"));
+    after(&format!("{RIVALS}\n{steps}"), id)
+}
+
+fn after(steps: &str, id: CauseId) -> Vec<String> {
+    let mut trace = annotated(&format!("{steps}\n!! failed"));
     let mut running = BTreeMap::new();
     for event in &mut trace.trace.events {
         match &mut event.what {
@@ -89,4 +93,12 @@ fn a_conflict_says_whether_a_restart_has_restored_the_snapshot() {
 fn without_a_conflict_the_shortest_journal_is_named() {
     let rows = after_rivals("-- 0 applies 8 1", CauseId::EveryCommandApplied);
     assert_eq!(rows[0], "of S2. Stuck: its state machine has 0 commands");
+}
+
+#[test]
+fn a_server_without_a_snapshot_has_nothing_to_restore() {
+    let steps = "-- 1 snapshots 1\nS2 restarted\n-- 2 applies 9 1";
+    let rows = after(&format!("-- 1 applies 8 1\n{steps}"), CauseId::SameCommands);
+    assert_shows(&rows, &["S2 restarted", "9 at position 1"]);
+    assert!(rows.iter().all(|row| !row.contains("`restore`")), "{rows:?}");
 }

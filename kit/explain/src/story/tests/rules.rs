@@ -128,3 +128,14 @@ fn a_large_state_has_the_saves_of_its_server() {
     let rows = told(&format!("{GET}\nS1 saved"), CauseId::LogTooLong, "too large");
     assert_shows(&rows, &["of S1's disk", "and a snapshot of 1"]);
 }
+
+#[test]
+fn a_move_that_reaches_only_followers_is_shown_to_a_waiting_client() {
+    let steps = r#"G2.0 -> G2.1 AppendEntries t1 matched
+        G1.1 -> G2.1 KV.Move silent | Install { shard: 0 } | NotYet
+        G1.1 -> G2.2 KV.Move silent | Install { shard: 0 } | NotYet
+        client 1 called | get "k2"
+        client 1 -> G2.0 KV.Use silent | Get | WrongGroup"#;
+    let rows = told(&format!("{SHARDED}\n{steps}"), CauseId::ClerkAnswered, "it waits");
+    assert!(rows.iter().any(|row| row.starts_with("G1 to G2.1 G2.2: Install")), "{rows:?}");
+}

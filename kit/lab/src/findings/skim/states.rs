@@ -55,7 +55,8 @@ fn the_last_state_before_the_failure_counts() {
         let state = trace::states::State { commit: after, ..Default::default() };
         Record::Step(Step { after, state: Some(state), ..Step::default() })
     };
-    let records = [step(1), step(2), step(3), Record::End { after: 3, is_early: false }];
+    let end = Record::End { after: 3, is_early: false, disorders: Vec::new() };
+    let records = [step(1), step(2), step(3), end];
     let lines = records.map(|record| serde_json::to_string(&record).expect("JSON"));
     let last = last_states(&lines.join("\n"), &events).expect("a complete file");
     assert!(matches!(&last[..], [Record::First { state, .. }, _] if state.commit == 2));

@@ -117,7 +117,8 @@ impl Conclusion {
         let next = self.next.text();
         let mut left = screen.above(&next);
         let mut what = self.labelled("what", self.what.as_slice());
-        let room = left.height.saturating_sub(screen.rows(&what.text()));
+        let kind_of_wait = self.progress.first().map(Lines::text).unwrap_or_default();
+        let room = left.above(&what.text()).above(&kind_of_wait).height;
         let (wrong, whole_wrong) = shortened(&self.wrong, room, screen);
         let (clue, whole_clue) = shortened(&self.clue, room, screen);
         left = left.above(&wrong).above(&clue);

@@ -15,6 +15,9 @@ pub type Row = Vec<String>;
 pub fn rows(run: &Run, progress: Option<&Finding>) -> Vec<Row> {
     let Some(failed_at) = &run.failed_at else { return Vec::new() };
     let cause = run.failure_cause();
+    if CauseId::from_id(&cause.id).is_some_and(is_wrong_result) {
+        return Vec::new();
+    }
     let shown = failed_at.waiting.rows.iter().filter(|row| match progress {
         _ if cause.kind == CauseKind::Hang => true,
         Some(progress) if !progress.has_blocked_threads() => may_hold_up(row, progress),
@@ -37,11 +40,19 @@ pub fn rows(run: &Run, progress: Option<&Finding>) -> Vec<Row> {
     rows.chain(failed_at.waiting.remarks.iter().map(|remark| vec![format!("  {remark}")])).collect()
 }
 
+/// Whether a service has given a wrong result, which no waiting thread can explain.
+fn is_wrong_result(id: CauseId) -> bool {
+    use CauseId::*;
+    let waits = [OperationSpeed, LeaderAnswers, EveryCommandApplied, OldShardDeleted];
+    id.is_of_service() && !id.is_of_open_call() && !waits.contains(&id)
+}
+
 /// Whether these threads may be the reason for a lack of progress. If Raft is slow or repeats
 /// itself, its threads are at work, and the moment of the failure says little about them.
 fn may_hold_up(row: &ThreadRow, progress: &Finding) -> bool {
-    let is_named = |server: &str| progress.servers.iter().any(|name| name == server);
-    let is_concerned = progress.servers.is_empty() || server_of(row).is_none_or(is_named);
+    let is_concerned = progress.servers.is_empty()
+        || row.is_call
+        || progress.servers.iter().any(|server| row.is_of_server(server));
     let is_idle = row.is_idle_applier && !progress.has_work_for_idle_threads();
     progress.kind == Kind::Stuck && is_concerned && !is_idle
 }
@@ -57,7 +68,7 @@ pub fn open_calls(run: &Run) -> Option<String> {
     // Nothing says which of these threads is that of the stuck client.
     let places: SortedSet<&str> = calls.filter_map(|row| row.place.as_deref()).collect();
     let places = Vec::from_iter(places).join(", ");
-    (!places.is_empty()).then(|| format!("the open calls are at {places}; report.txt has more"))
+    (!places.is_empty()).then(|| format!("the open calls are at {places}"))
 }
 
 /// Returns the server of a row's threads, if they have just one.
@@ -120,6 +131,7 @@ mod tests {
             &["  S2/submits-4       sleeps, for 1.4 s"],
         ];
         assert_eq!(shown(CauseKind::Check, CauseId::ClerkAnswered, &threads), expected);
+        assert_eq!(shown(CauseKind::Check, CauseId::ReadsLastWrite, &threads).len(), 0);
     }
 
     #[test]
