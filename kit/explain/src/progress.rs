@@ -87,11 +87,16 @@ fn of_raft(history: &History<'_>, id: CauseId) -> Option<Finding> {
     if id == CauseId::NoLeader {
         return Some(elections::no_leader(history));
     }
+    // A fast exchange fills the file of events, so its standstill may seem to be a short one.
+    let last = last_wait(history);
+    if last.as_ref().is_some_and(|finding| finding.kind == Kind::Repeating) {
+        return last;
+    }
     let has_finished_one = last_command.is_some_and(|command| command.start >= since);
     let is_recent = history.waits.last_progress + RECENT > now;
     let is_slow = is_recent || (has_finished_one && history.awaits_agreement());
     let slow = is_slow.then(|| slow::describe(history, since)).flatten();
-    slow.or_else(|| last_wait(history)).or_else(|| Some(applying::nothing_pending(history)))
+    slow.or(last).or_else(|| Some(applying::nothing_pending(history)))
 }
 
 /// A service's story explains its failure, unless its Raft has stood still for a long time.
