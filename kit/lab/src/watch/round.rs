@@ -11,7 +11,7 @@ use crate::report::console::Console;
 use crate::select::{part_named, played_for};
 use crate::tasks::open;
 use crate::test::test;
-use course::{Course, Mode, Part, Seeds, Simulation, root};
+use course::{CauseId, Course, Mode, Part, Seeds, Simulation, root};
 
 pub fn round(course: &Course, common: &TestArguments) -> Result<Exit, CommandError> {
     let named = common.part.as_deref();
@@ -84,8 +84,13 @@ fn run_tests(course: &Course, part: &Part, common: &TestArguments) -> Result<Exi
     let Part { name, title, .. } = part;
     print(&say!("{name}  {title}: testing\n", "{name}  {title}：正在测试\n"));
     for test in played_for(course, part).flat_map(|part| &part.tests) {
-        if let Some(Last::Failed { seed, .. }) = progress.of(&test.name) {
-            let exit = repeat(course, common, &test.name, *seed)?;
+        if let Some(Last::Failed { seed, cause, .. }) = progress.of(&test.name) {
+            // A hunt waits long for an agreement, and two servers may repeat an exchange meanwhile.
+            let is_hunt = course.test(&test.name).is_some_and(|(part, _)| part.is_hunt());
+            let is_long = is_hunt && cause.as_ref().is_some_and(|it| it.is(CauseId::NoAgreement));
+            let optimized = common.optimized.or(is_long.then_some(true));
+            let arguments = TestArguments { optimized, ..common.clone() };
+            let exit = repeat(course, &arguments, &test.name, *seed)?;
             if exit != Exit::Passed {
                 return Ok(exit);
             }
