@@ -16,6 +16,7 @@ use crate::report::json_file::open_json;
 use crate::report::{stress as report, terminal};
 use crate::run::cargo::Cargo;
 use crate::run::event::RunEvent;
+use crate::run::interrupt::forget_interruption;
 use crate::run::profile::{Profile, WHY_REPEATS_ARE_OPTIMIZED, first_scenarios};
 use crate::run::reproduce::command_to_reproduce;
 use crate::run::results::{Results, ShrunkScenario, TestResults};
@@ -150,6 +151,10 @@ fn shrink_and_report(
     let (selected, began) = (*test.selected(), Instant::now());
     let (run, shrunk) =
         shrinker::shrink(session, built, &selected, test.runs[0].clone(), is_repeating, console)?;
+    if shrunk.is_some() {
+        // During shrinking, Ctrl-C asks for the report.
+        forget_interruption();
+    }
     let (again, width) = (command_to_reproduce(&selected, &run), terminal::width());
     let as_generated = Run { seed: test.runs[0].seed, ..run.clone() };
     Progress::set(&built.artifacts.root, &test.name, Last::failed(&as_generated, again.clone()));
