@@ -73,7 +73,7 @@ pub fn hunt(course: &Course, arguments: &StressArguments) -> Result<Exit, Comman
         // The end of the search has stopped all processes.
         session.interrupt.supervisor.resume();
         let is_repeating = session.interrupt.signal().is_none()
-            && session.runner(&built).is_repeating(test.selected(), &test.runs[0])?;
+            && session.runner(&built).probe_for_repeats(test.selected(), &test.runs[0])?;
         if is_repeating && built.profile == Profile::Unoptimized && tests.optimized.is_none() {
             eprintln!("{WHY_REPEATS_ARE_OPTIMIZED}");
             optimize(&session, &mut built, &results.setup.code)?;

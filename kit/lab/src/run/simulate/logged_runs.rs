@@ -96,7 +96,7 @@ impl Runner<'_> {
     }
 
     /// Whether a failed run is long because two servers keep repeating an exchange.
-    pub fn is_repeating(mut self, selected: &SelectedTest, failure: &Run) -> io::Result<bool> {
+    pub fn probe_for_repeats(mut self, selected: &SelectedTest, failure: &Run) -> io::Result<bool> {
         if !is_slow_to_log(failure) {
             return Ok(false);
         }
