@@ -32,17 +32,17 @@ pub struct ThreadRow {
     /// Whether these are threads of the test, in a call of the student's code.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_call: bool,
+    /// The names of the servers that these threads work for.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub servers: Vec<String>,
 }
 
 impl ThreadRow {
     /// Whether some of these threads work for this server.
     pub fn is_of_server(&self, server: &str) -> bool {
-        let Some((servers, _)) = self.name.split_once('/') else { return false };
-        let number = |name: &str| name.strip_prefix('S')?.parse::<usize>().ok();
-        match servers.split_once(" to ") {
-            Some((first, last)) => (number(first)..=number(last)).contains(&number(server)),
-            None => servers.split(", ").any(|name| name == server),
-        }
+        // The rows of earlier releases have only their names.
+        let named = self.name.split_once('/').map(|(server, _)| server);
+        named == Some(server) || self.servers.iter().any(|own| own == server)
     }
 }
 
@@ -53,9 +53,8 @@ impl WaitingThreads {
 }
 
 #[test]
-fn a_row_belongs_to_each_server_of_its_list_or_range() {
-    let has_s1 =
-        |name: &str| ThreadRow { name: name.into(), ..ThreadRow::default() }.is_of_server("S1");
-    assert_eq!(["S1/a", "S1, S3/a", "S0 to S2/a"].map(has_s1), [true; 3]);
-    assert_eq!(["S10/a", "S0, S2/a", "S2 to S4/a", "test"].map(has_s1), [false; 4]);
+fn a_row_belongs_to_each_of_its_servers() {
+    let servers = ["S0", "S1", "S2"].map(String::from).into();
+    let row = ThreadRow { name: "S0 to S2/applier".into(), servers, ..ThreadRow::default() };
+    assert_eq!(["S1", "S3"].map(|server| row.is_of_server(server)), [true, false]);
 }

@@ -50,6 +50,7 @@ impl RunContext {
         let convert = |row: ThreadRow| course::ThreadRow {
             is_idle_applier: is_idle_applier(&row),
             is_call: row.is_call,
+            servers: row.servers,
             name: row.name,
             family: row.family,
             doing: row.doing,
@@ -98,7 +99,7 @@ fn add_callers(mut table: ThreadTable, frames: &FramesOfRows) -> ThreadTable {
 fn is_idle_applier(row: &ThreadRow) -> bool {
     let receives_entries = row.received_type.is_some_and(|name| name.contains("::ApplyMsg"));
     let is_in_raft = row.place.as_ref().is_some_and(|place| Path::new(place).starts_with("raft"));
-    row.is_resting && (receives_entries || is_in_raft && row.servers > 1)
+    row.is_resting && (receives_entries || is_in_raft && row.servers.len() > 1)
 }
 
 #[cfg(test)]
@@ -142,7 +143,7 @@ mod tests {
     fn a_thread_that_may_have_missed_a_wake_up_is_not_an_idle_applier() {
         let resting = |place: &str, servers, received_type| ThreadRow {
             place: Some(place.into()),
-            servers,
+            servers: vec![String::new(); servers],
             received_type,
             is_resting: true,
             ..ThreadRow::default()

@@ -35,8 +35,8 @@ pub struct ThreadRow {
     pub is_test: bool,
     /// Whether these are threads of the test, in a call of the code under test.
     pub is_call: bool,
-    /// The number of servers that these threads work for.
-    pub servers: usize,
+    /// The names of the servers that these threads work for.
+    pub servers: Vec<String>,
     /// Whether the threads wait for work without a deadline, and no other thread waits for them.
     pub is_resting: bool,
     /// The type of the messages, if the threads receive from a channel.

@@ -170,7 +170,7 @@ impl ThreadGroup<'_> {
             details,
             is_call: first.is_in_call(),
             is_test: first.info.server.is_none() && first.info.name() == "test",
-            servers: self.servers().len(),
+            servers: self.servers().into_iter().map(String::from).collect(),
             is_resting: waits_for_work && first.awaited_by == 0 && first.awaited_threads.is_empty(),
             received_type: first.received_type,
             long_wait: (is_long || first.is_in_call())
