@@ -30,6 +30,10 @@ pub enum NoteId {
     /// The second simulation of a seed differed from the first.
     ReplayDiffers,
     FilesNotSaved,
+    /// A panic in MapReduce has counted as a crash.
+    PanicAsCrash,
+    /// A worker of MapReduce went on after its coordinator had ended.
+    WorkerNeverReturns,
     /// A scenario's own note, or a note whose id this kit does not know.
     #[default]
     #[serde(other)]

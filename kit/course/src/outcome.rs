@@ -91,6 +91,29 @@ pub struct FailedAt {
     /// The threads and what they are waiting for, if that may be the reason.
     #[serde(default, skip_serializing_if = "WaitingThreads::is_empty")]
     pub waiting: WaitingThreads,
+    /// A test without events tells the story of its failure itself.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub story: Option<ToldStory>,
+}
+
+/// The lines of a test's log that concern its failure.
+#[doc(hidden)]
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+pub struct ToldStory {
+    pub heading: String,
+    /// The oldest row is the first.
+    pub rows: Vec<ToldRow>,
+    /// The other servers of the test have nothing to do with the failure.
+    pub servers: Vec<String>,
+}
+
+#[doc(hidden)]
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+pub struct ToldRow {
+    pub seconds: f64,
+    pub text: String,
+    /// A small screen loses the rows from the highest rank down.
+    pub rank: usize,
 }
 
 /// The figures of a simulated run. Most of them are unknown if the run crashed its process.

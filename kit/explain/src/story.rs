@@ -5,7 +5,7 @@
 //! of the last rules first.
 
 use crate::{Detail, Evidence, Finding, Kind, Sentence, sentence};
-use course::{Cause, CauseId, CauseKind, ThreadRow, sorted};
+use course::{Cause, CauseId, CauseKind, ThreadRow, ToldStory, sorted};
 use std::collections::BTreeMap;
 use subject::Subject;
 use timeline::Timeline;
@@ -65,7 +65,24 @@ struct Row<'t> {
 }
 
 pub(crate) fn find(evidence: &Evidence<'_>) -> Vec<Finding> {
-    Vec::from_iter(story(evidence).map(Story::into_finding))
+    let told = evidence.run.failed_at.as_ref().and_then(|failed| failed.story.as_ref());
+    let told = told.filter(|told| !told.rows.is_empty()).map(told_by_test);
+    Vec::from_iter(told.or_else(|| story(evidence).map(Story::into_finding)))
+}
+
+fn told_by_test(told: &ToldStory) -> Finding {
+    let heading = sentence!("verbatim", text = &told.heading);
+    let mut finding = Finding::new(Kind::Story, "story", heading);
+    for row in &told.rows {
+        let label = time_label(row.seconds);
+        let text = sentence!("verbatim", text = &row.text);
+        finding.details.push(Detail { label, text, place: None, rank: row.rank, event: None });
+    }
+    finding
+}
+
+fn time_label(seconds: f64) -> Sentence {
+    sentence!("verbatim", text = format!("{seconds:7.3}"))
 }
 
 fn story<'t>(evidence: &Evidence<'t>) -> Option<Story<'t>> {
@@ -119,7 +136,7 @@ impl Story<'_> {
         let mut finding = Finding::new(Kind::Story, "story", self.heading);
         for Row { event, text } in self.rows {
             let rank = finding.details.len();
-            let label = sentence!("verbatim", text = format!("{:7.3}", event.at.as_secs_f64()));
+            let label = time_label(event.at.as_secs_f64());
             let event = Some(event.number);
             if rank < MAX_ROWS && finding.details.iter().all(|known| known.event != event) {
                 finding.details.push(Detail { label, text, place: None, rank, event });

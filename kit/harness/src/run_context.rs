@@ -5,7 +5,7 @@
 //! gets a new context, so nothing has to be reset between two seeds.
 
 use crate::events::Recording;
-use crate::failing::Findings;
+use crate::failing::{Findings, Storyteller};
 use crate::graded::PassedChecks;
 use crate::habits::Habits;
 use crate::log::ShownTerms;
@@ -47,6 +47,7 @@ pub(crate) struct RunContext {
     pub(crate) passed_checks: Mutex<Option<PassedChecks>>,
     /// The callers of the threads that waited long when the run failed.
     pub(crate) frames_of_rows: Mutex<FramesOfRows>,
+    pub(crate) storyteller: OnceLock<Storyteller>,
     /// Where the run's world leaves its clues when it fails.
     pub(crate) clues: OnceLock<Arc<OnceLock<FailureClues>>>,
 }

@@ -3,6 +3,7 @@
 
 use crate::arguments::LogArguments;
 use crate::exit::{CommandError, Exit};
+use crate::findings::run_in;
 use crate::kept_runs::folder;
 use crate::report::{color, terminal};
 use crate::shown_run;
@@ -43,6 +44,16 @@ struct Log {
     problem: Option<String>,
 }
 
+impl Log {
+    /// If the run in this folder had several jobs, drops those that did not fail.
+    fn keep_failed_job(&mut self, folder: &Path) {
+        let Some(story) = run_in(folder).and_then(|run| run.failed_at?.story) else { return };
+        let is_concerned = |server: &String| story.servers.contains(server);
+        self.entries.retain(|entry| entry.server.as_ref().is_none_or(is_concerned));
+        self.servers = story.servers;
+    }
+}
+
 fn read(path: &Path) -> Result<Log, CommandError> {
     let problem = |what: &dyn Display| CommandError::from(format!("{}: {what}", path.display()));
     if path == Path::new("-") {
@@ -62,7 +73,8 @@ fn read(path: &Path) -> Result<Log, CommandError> {
     user_files::refuse_compressed(&file)?;
     if !is_trace(&file).map_err(|error| problem(&error))? {
         let log = File::open(&file).map_err(|error| problem(&error))?;
-        let log = lines(BufReader::new(log));
+        let mut log = lines(BufReader::new(log));
+        log.keep_failed_job(path);
         let neither = "this file contains neither events nor log lines";
         return match log.entries.is_empty() {
             true => Err(problem(&log.problem.as_deref().unwrap_or(neither))),

@@ -192,7 +192,10 @@ impl Failure<'_> {
         }
         lines.command("again", &command_to_reproduce(self.selected, run));
         run.seed_search.iter().for_each(|search| self.add_similar_seed(*search, lines));
-        if let Some(kept) = run.files.as_ref().filter(|kept| kept.join(file::NAME).exists()) {
+        let has_story = run.failed_at.as_ref().is_some_and(|failed| failed.story.is_some());
+        if let Some(kept) =
+            run.files.as_ref().filter(|kept| has_story || kept.join(file::NAME).exists())
+        {
             let latest = canonical(&Artifacts::latest_in(&kept.with_file_name(".."))).ok();
             match latest.is_some() && latest == canonical(kept).ok() {
                 true => lines.command("log", &format!("{MAKE} log")),

@@ -40,7 +40,7 @@ pub(crate) fn report(world: Option<&Arc<World>>) -> ThreadTable {
 /// have waited a long time for a lock, its holder, the test's open calls, their handlers, and
 /// [some](suspicious_waits) that wait without a deadline.
 pub(crate) fn report_stuck(world: &Arc<World>) -> ThreadTable {
-    let threads = world.threads();
+    let threads = world.suspect_threads();
     let snapshots = snapshot_threads(&threads);
     let mut told = suspicious_waits(&snapshots);
     let mut holders = BTreeSet::new();
@@ -65,7 +65,7 @@ pub(crate) fn report_stuck(world: &Arc<World>) -> ThreadTable {
 /// The table's line about a lock that its holder keeps during a call or a send, while other threads
 /// wait for it.
 pub(crate) fn lock_held_in_call(world: &Arc<World>) -> Option<String> {
-    let snapshots = snapshot_threads(&world.threads());
+    let snapshots = snapshot_threads(&world.suspect_threads());
     let mut holders: Vec<&ThreadSnapshot> =
         snapshots.iter().filter(|thread| thread.is_communicating).collect();
     holders.sort_by_key(|thread| Reverse((thread.awaited_by, thread.duration)));

@@ -31,6 +31,10 @@ pub(crate) fn install_hook() {
             Some(_) if crate::watch::keeps_panic(info) => {}
             Some(world) if world.goes_on_after_panics() => {
                 world.note_panic(info);
+                if let Some((processes, server)) = world.process_that_may_panic() {
+                    let place = info.location().map(file_line);
+                    return processes.on_panic(&server, panic_message(info.payload()), place);
+                }
                 bypass(
                     || {
                         if world.omits_backtraces() { print_panic(info) } else { previous(info) }
@@ -71,7 +75,8 @@ impl World {
     /// Do the other threads go on after a panic? Not while the world is being shut down.
     pub(crate) fn goes_on_after_panics(&self) -> bool {
         let ends = || self.engine().is_some_and(|engine| engine.is_ending());
-        self.survives_panics.load(Ordering::Relaxed) && !ends()
+        let survives_all = self.survives_panics.load(Ordering::Relaxed);
+        (survives_all || self.process_that_may_panic().is_some()) && !ends()
     }
 
     /// Would std's hook resolve a backtrace for each seed of a `Simulation`?
