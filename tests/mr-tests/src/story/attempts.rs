@@ -1,0 +1,118 @@
+//! Divides a journal into the workers' attempts at tasks, without knowing their messages.
+//!
+//! An attempt is the work between two calls of a worker. The reply before it is its *order*, and
+//! the request after it is its *report*. All numbers here are positions in the journal.
+
+use crate::journal::{Act, Entry, Who};
+use crate::output::OUTPUT_PREFIX;
+use std::collections::BTreeSet;
+
+#[derive(Default, PartialEq)]
+pub struct Attempt<'e> {
+    pub order: Option<usize>,
+    pub work: Vec<usize>,
+    /// What has interrupted the work or its report.
+    pub faults: Vec<usize>,
+    pub report: Option<usize>,
+    pub marks: BTreeSet<Mark<'e>>,
+    /// The first file that the worker turned to.
+    first_file: Option<&'e str>,
+}
+
+/// Something that belongs to only one task. The first one names the task best.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+pub enum Mark<'e> {
+    Input(&'e str),
+    Output(&'e str),
+    Key(&'e str),
+}
+
+/// Returns the attempts in the order in which they began.
+pub fn attempts(entries: &[Entry]) -> Vec<Attempt<'_>> {
+    let mut workers = BTreeSet::from_iter(entries.iter().map(|entry| entry.who));
+    workers.remove(&Who::Coordinator);
+    let mut all = Vec::from_iter(workers.into_iter().flat_map(|who| of_worker(entries, who)));
+    all.sort_by_key(Attempt::start);
+    all
+}
+
+/// Returns a worker's entries. If its working threads make calls, those of its other threads are
+/// left out, because they are heartbeats.
+pub fn main_entries(entries: &[Entry], who: Who) -> Vec<usize> {
+    let mut own = Vec::from_iter((0..entries.len()).filter(|&at| entries[at].who == who));
+    let is_message = |&at: &usize| entries[at].act.is_message();
+    let work = own.iter().map(|&at| &entries[at]).filter(|entry| entry.act.is_work());
+    let mut working = Vec::from_iter(work.map(|entry| entry.thread));
+    working.dedup();
+    let is_working = |&at: &usize| working.contains(&entries[at].thread);
+    if own.iter().any(|at| is_message(at) && is_working(at)) {
+        own.retain(|at| !is_message(at) || is_working(at));
+    }
+    own
+}
+
+fn of_worker(entries: &[Entry], who: Who) -> Vec<Attempt<'_>> {
+    let mut all: Vec<Attempt> = Vec::new();
+    let mut order = None;
+    for at in main_entries(entries, who) {
+        let entry = &entries[at];
+        if entry.act.is_work() || !entry.file.is_empty() {
+            // Each task begins by reading. A worker may still write after its report.
+            if all.is_empty() || order.is_some() && !entry.act.is_change() {
+                all.push(Attempt { order, ..Attempt::default() });
+            }
+            order = None;
+            all.last_mut().expect("an attempt has begun").add(at, entry);
+            continue;
+        }
+        let open = all.last_mut().filter(|attempt| attempt.report.is_none());
+        match (&entry.act, open) {
+            (Act::Gets { .. }, _) => order = Some(at),
+            (Act::Sends { .. }, Some(attempt)) => attempt.report = Some(at),
+            (_, Some(attempt)) => attempt.faults.push(at),
+            (_, None) => {}
+        }
+    }
+    all
+}
+
+impl<'e> Attempt<'e> {
+    fn add(&mut self, at: usize, entry: &'e Entry) {
+        if entry.act.is_work() {
+            self.work.push(at);
+        } else {
+            self.faults.push(at);
+        }
+        if !entry.file.is_empty() {
+            self.first_file.get_or_insert(&entry.file);
+        }
+        self.marks.extend(match &entry.act {
+            Act::Maps { input } => Some(Mark::Input(input)),
+            Act::Reduces { key, .. } => Some(Mark::Key(key)),
+            _ => is_output(&entry.file).then_some(Mark::Output(&entry.file)),
+        });
+    }
+
+    pub fn start(&self) -> usize {
+        self.work.iter().chain(&self.faults).copied().min().unwrap_or_default()
+    }
+
+    pub fn contains(&self, at: usize) -> bool {
+        self.work.contains(&at) || self.faults.contains(&at) || self.report == Some(at)
+    }
+
+    pub fn is_of_input(&self, input: &str) -> bool {
+        self.marks.contains(&Mark::Input(input)) || self.first_file == Some(input)
+    }
+
+    pub fn has_same_task(&self, other: &Attempt<'e>) -> bool {
+        if self.marks.is_empty() || other.marks.is_empty() {
+            return self.first_file == other.first_file;
+        }
+        !self.marks.is_disjoint(&other.marks)
+    }
+}
+
+pub fn is_output(name: &str) -> bool {
+    name.strip_prefix(OUTPUT_PREFIX).is_some_and(|number| number.parse::<usize>().is_ok())
+}
