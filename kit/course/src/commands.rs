@@ -67,6 +67,7 @@ pub const COMMANDS: &[Command] = &[
     Command { passes_words_on: true, ..command("linear", Lab, "") },
     Command { passes_words_on: true, ..command("cluster", Lab, "") },
     target("chaos", Lab, ""),
+    target("mapreduce", Lab, ""),
     command("book", Lab, ""),
     // With DIR, a clone gives this one to `handout`, and a handout to the program `upgrade`.
     command("upgrade", Lab, ""),

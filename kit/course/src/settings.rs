@@ -110,6 +110,10 @@ table! { OF_OTHER_COMMANDS:
     SPARE: usize = |it| number(it, "a number of servers"),
         row("SPARE", "", "cluster chaos").inherited();
     CHAOS_TIME: Duration = duration_or_seconds, row("FOR", "", "chaos").inherited();
+    JOB_INPUTS: Vec<OsString> = paths, row("FILES", "", "mapreduce").for_words();
+    JOB_FOLDER: PathBuf = path_from_home, row("OUT", "", "mapreduce");
+    APP: String = |it| one_of(it, "wc index"), row("APP", "", "mapreduce");
+    PAUSE: Duration = duration_or_seconds, row("PAUSE", "", "mapreduce");
     AS_JSON: bool = switch, row("", "json", "explain");
     EXPLAINED_TEST: String = text, row("", "test=", "explain");
     SOURCES: PathBuf = path, row("", "sources=", "explain");

@@ -2,6 +2,7 @@
 
 use crate::select::part_named;
 use course::{Course, Mode, Part, RunShare, Seeds, TestRequest};
+use std::ffi::OsString;
 use std::num::NonZeroU32;
 use std::path::PathBuf;
 use std::time::Duration;
@@ -137,4 +138,14 @@ impl Place {
     pub fn part_in<'c>(&self, course: &'c Course) -> Result<Option<&'c Part>, String> {
         self.part.as_ref().map(|word| part_named(course, word)).transpose()
     }
+}
+
+/// A job of MapReduce on real files.
+#[derive(Debug, PartialEq)]
+pub struct JobArguments {
+    pub inputs: Vec<OsString>,
+    pub folder: Option<PathBuf>,
+    /// Empty for the default.
+    pub app: String,
+    pub pause: Duration,
 }

@@ -12,7 +12,7 @@ pub mod without_make;
 pub use help::{overview, page};
 
 use crate::arguments::{
-    ExplainArguments, LogArguments, Place, ShownRun, StressArguments, TestArguments,
+    ExplainArguments, JobArguments, LogArguments, Place, ShownRun, StressArguments, TestArguments,
 };
 use crate::run::artifacts::through_latest;
 use crate::scenario_files::InvalidFile;
@@ -52,6 +52,7 @@ pub enum Command {
     Linear(Vec<OsString>),
     /// Starts a real cluster. Its program reads these arguments itself.
     Cluster(Vec<OsString>),
+    MapReduce(JobArguments),
     Book,
     Upgrade,
     Events(PathBuf, Option<ExportFormat>),
@@ -172,6 +173,7 @@ fn command(call: &Call) -> Result<Command, String> {
         "upgrade" => without_words(Command::Upgrade),
         "linear" => Ok(Command::Linear(call.words.clone())),
         "cluster" | "chaos" => Ok(Command::Cluster(arguments_of_cluster(call))),
+        "mapreduce" => arguments_of_job(call).map(Command::MapReduce),
         "help" | "help-all" => Ok(Command::Help),
         _ => Err(call.unknown()),
     }
@@ -205,6 +207,18 @@ fn arguments_of_cluster(call: &Call) -> Vec<OsString> {
     words.extend(call.is_on(settings::FRESH).then(|| "--fresh".into()));
     words.extend(call.get(settings::SPARE).map(|count| format!("--spare={count}").into()));
     words
+}
+
+fn arguments_of_job(call: &Call) -> Result<JobArguments, String> {
+    if call.words.is_empty() {
+        return Err(format!("name some text files, as in {MAKE} mapreduce FILES=\"docs/*.md\""));
+    }
+    Ok(JobArguments {
+        inputs: call.words.clone(),
+        folder: call.get(settings::JOB_FOLDER),
+        app: call.get(settings::APP).unwrap_or_default(),
+        pause: call.get(settings::PAUSE).unwrap_or_default(),
+    })
 }
 
 fn with_latest_followed(path: PathBuf) -> PathBuf {

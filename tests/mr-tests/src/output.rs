@@ -2,8 +2,9 @@
 
 use crate::apps::Workload;
 use crate::files::Files;
-use mr::App;
+use mr::{App, Folder};
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 pub const OUTPUT_PREFIX: &str = "mr-out-";
 
@@ -20,7 +21,7 @@ pub struct Expected {
 struct Group {
     values: Vec<String>,
     /// The input of each value.
-    inputs: Vec<String>,
+    inputs: Vec<Arc<str>>,
     line: String,
 }
 
@@ -31,7 +32,7 @@ pub struct WrongOutput {
     pub file: Option<String>,
     pub key: Option<String>,
     /// An input that has this key.
-    pub input: Option<String>,
+    pub input: Option<Arc<str>>,
 }
 
 /// The values of a key differ from those of a sequential run.
@@ -40,17 +41,29 @@ pub struct WrongValues {
     pub count: usize,
     pub expected: usize,
     /// The input of a missing or repeated value, if only one input has that value.
-    pub input: Option<String>,
+    pub input: Option<Arc<str>>,
+}
+
+/// Compares the output in a folder with a sequential run. Returns the number of its lines.
+pub fn check_output(workload: &Workload, folder: &dyn Folder) -> Result<usize, String> {
+    let mut files = Files::default();
+    for number in 0..workload.reduces {
+        let name = format!("{OUTPUT_PREFIX}{number}");
+        files.add(&name, &folder.read(&name).unwrap_or_default());
+    }
+    let expected = Expected::of(workload);
+    expected.compare(&files).map_or(Ok(expected.key_count()), |wrong| Err(wrong.what))
 }
 
 impl Expected {
     pub fn of(workload: &Workload) -> Expected {
         let mut keys: BTreeMap<String, Group> = BTreeMap::new();
         for (name, text) in &workload.inputs {
+            let input = Arc::<str>::from(name.as_str());
             for (key, value) in workload.app.map(name, text) {
                 let group = keys.entry(key).or_default();
                 group.values.push(value);
-                group.inputs.push(name.clone());
+                group.inputs.push(input.clone());
             }
         }
         for (key, group) in &mut keys {
@@ -134,8 +147,7 @@ mod tests {
     fn problem(output: &[(&str, &str)]) -> Option<String> {
         let mut files = Files::default();
         for (name, text) in output {
-            let file = files.open(name);
-            files.all[file].put(None, text.as_bytes());
+            files.add(name, text.as_bytes());
         }
         Some(Expected::of(&Workload::keys(&["a", "b"], 1, 2)).compare(&files)?.what)
     }
