@@ -80,9 +80,13 @@ impl Expected {
     pub fn compare(&self, files: &Files) -> Option<WrongOutput> {
         let lines = self.keys.iter().map(|(key, group)| (group.line.as_str(), key));
         let mut missing = BTreeMap::from_iter(lines);
+        let mut absent = Vec::new();
         for number in 0..self.reduces {
             let name = format!("{OUTPUT_PREFIX}{number}");
-            let Some(file) = files.get(&name) else { continue };
+            let Some(file) = files.get(&name) else {
+                absent.push(name);
+                continue;
+            };
             for line in String::from_utf8_lossy(&file.bytes).lines() {
                 if !line.is_empty() && missing.remove(line).is_none() {
                     return Some(self.wrong_line(name, line));
@@ -91,8 +95,13 @@ impl Expected {
         }
         let (line, &key) = missing.first_key_value()?;
         let count = format!("{} of {} lines", missing.len(), self.keys.len());
+        let absent = match &absent[..] {
+            [_] | [_, _] => format!(". There is no {}", absent.join(" and no ")),
+            all if all.len() == self.reduces => format!(". There is no file {OUTPUT_PREFIX}N"),
+            _ => String::new(),
+        };
         Some(WrongOutput {
-            what: format!("the output lacks {count}, such as {}", quoted(line)),
+            what: format!("the output lacks {count}, such as {}{absent}", quoted(line)),
             file: None,
             key: Some(key.clone()),
             input: self.keys[key].inputs.first().cloned(),
@@ -162,7 +171,7 @@ mod tests {
     fn a_missing_repeated_or_wrong_line_is_named() {
         let beside_a = |name, text| problem(&[("mr-out-0", "a 1 text-0\n"), (name, text)]).unwrap();
         assert!(
-            beside_a("mr-out-2", "b 1 text-0").ends_with("1 of 2 lines, such as \"b 1 text-0\"")
+            beside_a("mr-out-2", "b 1 text-0").ends_with("\"b 1 text-0\". There is no mr-out-1")
         );
         assert!(beside_a("mr-out-1", "a 1 text-0").ends_with("which the output has twice"));
         assert!(beside_a("mr-out-1", "b\t1").ends_with("instead of \"b 1 text-0\""));

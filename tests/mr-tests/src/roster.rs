@@ -20,6 +20,7 @@ pub struct Roster {
     members: Mutex<BTreeMap<String, Arc<Member>>>,
     /// The job of the first check that has failed.
     failed: Mutex<Option<(Arc<JobRecord>, Focus)>>,
+    panics: Mutex<Vec<Note>>,
 }
 
 #[derive(Default)]
@@ -95,6 +96,12 @@ impl Roster {
         self.failed.lock().get_or_insert((job.clone(), focus));
     }
 
+    /// Adds the notes on panics. A failed test gets none, because they may be of other jobs.
+    pub fn note_panics(&self) {
+        let panics = self.panics.lock().clone();
+        panics.into_iter().for_each(harness::note_once);
+    }
+
     pub fn story_of(&self, failure: &Failure) -> Option<ToldStory> {
         let of_check = self.failed.lock().clone().filter(|_| failure.kind != FailureKind::Panic);
         let (job, focus) = of_check.or_else(|| {
@@ -131,7 +138,7 @@ impl Processes for Roster {
         let message = message.lines().next().unwrap_or_default();
         let message = format!("{message}, at {}", place.as_deref().unwrap_or("an unknown line"));
         let text = format!("a panic counted as a crash: {message}");
-        harness::note_once(Note::new(NoteId::PanicAsCrash, text).at(place));
+        self.panics.lock().push(Note::new(NoteId::PanicAsCrash, text).at(place));
         member.note(Act::Panics { message });
     }
 

@@ -30,6 +30,10 @@ impl Picture {
         let trace = optional(&path.join(file::NAME), read_trace)?;
         let history = optional(&path.join(HISTORY_FILE), read_history)?;
         if trace.is_none() && history.is_none() {
+            if path.join("log.txt").exists() {
+                let make = course::MAKE;
+                return Err(format!("this run has no events to draw; `{make} log` shows its log"));
+            }
             return Err(format!(
                 "{} contains neither {} nor {HISTORY_FILE}: name the folder of a saved failure, \
                  such as target/lab/latest",

@@ -8,7 +8,7 @@ use crate::story::Focus;
 use course::{Note, NoteId};
 use harness::checks::{leave, stop_if_failed};
 use harness::{CheckFailure, failure, proved_wrong};
-use labrt::thread;
+use labrt::{thread, world};
 
 /// How many seconds a worker gets to notice that its coordinator has ended.
 const SECONDS_TO_RETURN: u32 = 15;
@@ -115,7 +115,9 @@ impl Job {
     fn fail(&self, failure: CheckFailure, focus: Focus) {
         let _failing = self.failing.lock();
         self.roster.set_failed(&self.record, focus);
-        log::info!(target: "violation", "{failure}");
+        if !world::failed() {
+            log::info!(target: "violation", "{failure}");
+        }
         harness::fail_without_events(failure);
     }
 }

@@ -5,7 +5,7 @@
 
 use crate::journal::{Act, Entry, Who};
 use crate::output::OUTPUT_PREFIX;
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, HashSet};
 
 #[derive(Default, PartialEq)]
 pub struct Attempt<'e> {
@@ -15,6 +15,7 @@ pub struct Attempt<'e> {
     pub faults: Vec<usize>,
     pub report: Option<usize>,
     pub marks: BTreeSet<Mark<'e>>,
+    order_text: Option<&'e Act>,
     /// The first file that the worker turned to.
     first_file: Option<&'e str>,
 }
@@ -36,19 +37,17 @@ pub fn attempts(entries: &[Entry]) -> Vec<Attempt<'_>> {
     all
 }
 
-/// Returns a worker's entries. If its working threads make calls, those of its other threads are
-/// left out, because they are heartbeats.
+/// Returns a worker's entries. If working threads make calls, the calls from all other lines are left
+/// out, because they are heartbeats.
 pub fn main_entries(entries: &[Entry], who: Who) -> Vec<usize> {
-    let mut own = Vec::from_iter((0..entries.len()).filter(|&at| entries[at].who == who));
-    let is_message = |&at: &usize| entries[at].act.is_message();
-    let work = own.iter().map(|&at| &entries[at]).filter(|entry| entry.act.is_work());
-    let mut working = Vec::from_iter(work.map(|entry| entry.thread));
-    working.dedup();
-    let is_working = |&at: &usize| working.contains(&entries[at].thread);
-    if own.iter().any(|at| is_message(at) && is_working(at)) {
-        own.retain(|at| !is_message(at) || is_working(at));
-    }
-    own
+    let work = entries.iter().filter(|entry| entry.act.is_work());
+    let working = HashSet::<_>::from_iter(work.map(|entry| entry.thread));
+    let messages = entries.iter().filter(|entry| entry.act.is_message());
+    let of_working = messages.filter(|message| working.contains(&message.thread));
+    let sites = BTreeSet::from_iter(of_working.map(|message| message.site));
+    let is_main =
+        |entry: &Entry| !entry.act.is_message() || sites.is_empty() || sites.contains(&entry.site);
+    (0..entries.len()).filter(|&at| entries[at].who == who && is_main(&entries[at])).collect()
 }
 
 fn of_worker(entries: &[Entry], who: Who) -> Vec<Attempt<'_>> {
@@ -59,7 +58,8 @@ fn of_worker(entries: &[Entry], who: Who) -> Vec<Attempt<'_>> {
         if entry.act.is_work() || !entry.file.is_empty() {
             // Each task begins by reading. A worker may still write after its report.
             if all.is_empty() || order.is_some() && !entry.act.is_change() {
-                all.push(Attempt { order, ..Attempt::default() });
+                let order_text = order.map(|at: usize| &entries[at].act);
+                all.push(Attempt { order, order_text, ..Attempt::default() });
             }
             order = None;
             all.last_mut().expect("an attempt has begun").add(at, entry);
@@ -107,9 +107,19 @@ impl<'e> Attempt<'e> {
 
     pub fn has_same_task(&self, other: &Attempt<'e>) -> bool {
         if self.marks.is_empty() || other.marks.is_empty() {
-            return self.first_file == other.first_file;
+            let has_same_file = self.first_file.is_some() && self.first_file == other.first_file;
+            return has_same_file || self.order_text == other.order_text;
         }
-        !self.marks.is_disjoint(&other.marks)
+        match self.output().zip(other.output()) {
+            Some((own, others)) => own == others,
+            None => !self.marks.is_disjoint(&other.marks),
+        }
+    }
+
+    pub fn output(&self) -> Option<&'e str> {
+        self.marks
+            .iter()
+            .find_map(|mark| if let Mark::Output(name) = mark { Some(*name) } else { None })
     }
 }
 

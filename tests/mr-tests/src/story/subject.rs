@@ -57,13 +57,32 @@ impl<'j> Journal<'j> {
             .or_else(|| self.unfinished_at(self.entries.len()))
             .or_else(|| latest(&|attempt| self.bad_read(attempt).is_some()))
             .or_else(|| wrong.input.as_ref().and_then(|name| latest(&|it| it.is_of_input(name))));
-        let mut files = Vec::from_iter(wrong.file.as_deref());
-        for mark in attempt.iter().flat_map(|attempt| &attempt.marks) {
-            if let Mark::Output(name) = mark {
-                files.push(name);
-            }
-        }
-        self.traced_back(Subject { attempt, files, evidence: Vec::new() }, key)
+        let files = Vec::from_iter(wrong.file.as_deref().or(attempt.and_then(Attempt::output)));
+        let evidence = attempt.zip(key).and_then(|(attempt, key)| self.rival_for(key, attempt));
+        self.traced_back(Subject { attempt, files, evidence: evidence.unwrap_or_default() }, key)
+    }
+
+    /// If another task has reduced the same key, shows that, and a file that both have read.
+    fn rival_for(&'j self, key: &str, attempt: &Attempt<'j>) -> Option<Vec<usize>> {
+        let reducing = |attempt: &Attempt| {
+            let mut work = attempt.work.iter().copied();
+            work.find(
+                |&at| matches!(&self.entries[at].act, Act::Reduces { key: own, .. } if own == key),
+            )
+        };
+        let mut others = self.attempts.iter().filter(|other| !other.has_same_task(attempt));
+        let rival = others.find(|other| reducing(other).is_some())?;
+        let own_reads = self.reads_from(None, attempt);
+        let is_shared = |&at: &usize| {
+            own_reads.iter().any(|&own| self.entries[own].file == self.entries[at].file)
+        };
+        let shared = self.reads_from(None, rival).into_iter().find(is_shared);
+        Some(
+            [reducing(rival), rival.order, shared, reducing(attempt)]
+                .into_iter()
+                .flatten()
+                .collect(),
+        )
     }
 
     fn behind_no_end(&'j self, wrong: Option<&'j WrongOutput>) -> Subject<'j> {
@@ -76,7 +95,8 @@ impl<'j> Journal<'j> {
             return self.behind_output(wrong);
         }
         let disturbed = || self.attempts.iter().rfind(|attempt| !attempt.faults.is_empty());
-        let attempt = unfinished.or_else(disturbed).or(self.attempts.last());
+        let finished = disturbed().or(self.attempts.last());
+        let attempt = unfinished.or(finished.filter(|_| self.lost_orders().is_empty()));
         let mut subject = Subject { attempt, ..Subject::default() };
         subject.evidence.extend(self.positions(|entry| entry.act.is_error()).next());
         subject
@@ -94,9 +114,12 @@ impl<'j> Journal<'j> {
         let bad_read = self.bad_read(victim);
         let Some(seen) = bad_read.or(wrong_values.map(|(at, _)| at)) else { return subject };
         let input = wrong_values.and_then(|(_, input)| input);
+        let is_disturbed =
+            |other: &&Attempt| !other.faults.is_empty() && other.start() < victim.start();
         let source = (input.and_then(|name| self.attempts.iter().find(|it| it.is_of_input(name))))
             .or_else(|| self.writer_of(&self.entries[bad_read?].file))
-            .or_else(|| self.unfinished_at(victim.start()));
+            .or_else(|| self.unfinished_at(victim.start()))
+            .or_else(|| self.attempts.iter().find(is_disturbed));
         let mut reads = Vec::from_iter(bad_read);
         if reads.is_empty() {
             reads = self.reads_from(source, victim);
