@@ -19,6 +19,7 @@ mod packages;
 mod platforms;
 mod processes;
 pub mod programs;
+mod real_files;
 mod records;
 mod reference;
 mod samples;

@@ -157,6 +157,10 @@ fn step_5_a_phase_ends_when_all_its_tasks_are_done() {
         assert!(is_right, "both map tasks are done, so reduce task 0 is next, not {order:?}");
         job.expect_wait("the reduce task may still need another worker");
         assert!(!job.coordinator.done(), "the reduce task is still running");
+        thread::sleep(OVERDUE);
+        let order = job.call(Ask);
+        let is_again = matches!(order, Order::Reduce { .. });
+        assert!(is_again, "the reduce task is overdue, but the order is {order:?}");
         job.call(Finished::Reduce(0));
         assert!(job.coordinator.done(), "all tasks are done");
         let order = job.call(Ask);

@@ -1,6 +1,6 @@
 //! The table of all steps, and the choice of those that a command runs.
 
-use super::{CheckRun, logs_folder};
+use super::{CheckRun, logs_folder, real_files};
 use super::{
     answers, failure_path, learner_loop, learners, systems, test_programs, upgrades, valgrind,
 };
@@ -57,6 +57,7 @@ pub const STEPS: &[Step] = &[
     check_all("old-programs", Tree, compatibility::check_old_programs),
     check_all("seeds", Tree, reference::simulate_many_seeds),
     check_all("hunts", Tree, hunts::hunt_on_reference),
+    check_all("mapreduce", Tree, real_files::run_jobs),
     check_all("editions", Tree, editions::check_reference),
     check_all("handouts", Handout, samples::check_handouts),
     check_all("handout-programs", Handout, compatibility::check_programs_in_handout),

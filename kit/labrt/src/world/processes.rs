@@ -45,3 +45,40 @@ impl World {
         threads
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::sim::{Schedule, simulate};
+    use crate::thread;
+    use crate::world::Options;
+    use std::time::Duration;
+
+    struct OnlyWorker;
+
+    impl Processes for OnlyWorker {
+        fn may_panic(&self, server: &str) -> bool {
+            server == "W0"
+        }
+
+        fn on_panic(&self, _: &str, _: String, _: Option<String>) {}
+
+        fn is_suspect(&self, _: &str) -> bool {
+            true
+        }
+    }
+
+    #[test]
+    fn only_a_server_that_may_panic_dies_alone() {
+        let options = Options { name: "test".into(), seed: 0, time_limit: Duration::from_secs(9) };
+        let run = simulate(options, Schedule::default(), || {
+            set_processes(Arc::new(OnlyWorker));
+            for server in ["W0", "C0"] {
+                let thread =
+                    thread::Builder::new().server(server).spawn(move || panic!("{server}"));
+                assert!(thread.unwrap().join().is_err());
+            }
+        });
+        assert_eq!(run.result.unwrap_err().message, "C0");
+    }
+}

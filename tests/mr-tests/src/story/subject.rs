@@ -176,14 +176,15 @@ impl<'j> Journal<'j> {
         None
     }
 
-    /// The first attempt before this entry at a task that nobody had finished by then.
+    /// Among the tasks that nobody had finished before this entry, the attempt that has done least.
     fn unfinished_at(&'j self, end: usize) -> Option<&'j Attempt<'j>> {
         let is_finished = |attempt: &Attempt| {
             let is_idle = attempt.work.last().is_none_or(|&at| at < end);
             is_idle && attempt.report.is_some_and(|at| at < end)
         };
-        let mut begun = self.attempts.iter().filter(|attempt| attempt.start() < end);
-        begun.find(|attempt| !self.of_task(Some(attempt)).any(is_finished))
+        let begun = self.attempts.iter().filter(|attempt| attempt.start() < end);
+        let unfinished = begun.filter(|attempt| !self.of_task(Some(attempt)).any(is_finished));
+        unfinished.min_by_key(|attempt| attempt.work.len())
     }
 
     /// The attempt that took longest, during which another worker should have got a task.
