@@ -71,9 +71,19 @@ impl Member {
                 thread::for_server(&*self.label, write);
             }
             let mut entries = self.job.entries.lock();
-            if entries.len() < MAX_ENTRIES {
-                entries.push(entry);
+            if entries.len() == MAX_ENTRIES {
+                return;
             }
+            // The worker never got this reply.
+            if let Act::Loses { reply: Some(_), .. } = entry.act {
+                let is_reply = |other: &Entry| {
+                    other.thread == entry.thread && matches!(other.act, Act::Gets { .. })
+                };
+                if let Some(reply) = entries.iter().rposition(is_reply) {
+                    entries.remove(reply);
+                }
+            }
+            entries.push(entry);
         });
     }
 }

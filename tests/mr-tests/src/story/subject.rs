@@ -91,6 +91,15 @@ impl<'j> Journal<'j> {
         if let Some(error) = faults.find(|&at| self.entries[at].act.is_error()) {
             return self.around(Some(error));
         }
+        // A worker may also drop a task without a word.
+        let ends_in_read = |attempt: &&Attempt| {
+            attempt.work.last().is_some_and(|&at| self.entries[at].act.is_read())
+        };
+        if let Some(dropped) =
+            self.attempts.last().filter(ends_in_read).filter(|_| unfinished.is_none())
+        {
+            return self.around(dropped.work.last().copied());
+        }
         if let Some(wrong) = wrong.filter(|wrong| wrong.file.is_some()) {
             return self.behind_output(wrong);
         }
@@ -131,6 +140,12 @@ impl<'j> Journal<'j> {
         evidence.extend(victim.order);
         evidence.extend(victim.work.iter().find(|&&at| self.entries[at].act == Act::Lists));
         evidence.extend(reads);
+        let is_of_source = |file: &str| {
+            source.zip(self.writer_of(file)).is_some_and(|(one, other)| one.has_same_task(other))
+        };
+        let removals =
+            self.positions(|entry| entry.act == Act::Removes && is_of_source(&entry.file));
+        evidence.extend(removals.rev().filter(|&at| at < seen).take(1));
         Subject { attempt: source.or(Some(victim)), files: files.unwrap_or_default(), evidence }
     }
 
@@ -158,7 +173,7 @@ impl<'j> Journal<'j> {
         let mut reading = work().take_while(|&at| !self.entries[at].act.is_change());
         let missed = reading
             .find(|&at| self.entries[at].act == Act::Misses && !is_output(&self.entries[at].file));
-        partial.or(last.filter(|_| attempt.report.is_none())).or(missed)
+        partial.or(missed).or(last)
     }
 
     /// The last attempt that has made this file, perhaps under another name.

@@ -74,7 +74,6 @@ fn a_task_whose_order_was_lost_does_not_blame_a_finished_one() {
     let case = "0 gets M0
          0 maps x
          0 sends M0
-         0 gets M1
         *0 loses M1
         *0 sends Ask
         *0 gets Wait";
