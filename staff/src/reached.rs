@@ -24,7 +24,7 @@ const FILE_HEADER: &str = "\
 /// longer than one of Raft.
 pub fn shares() -> impl Iterator<Item = (&'static str, u32)> {
     edition().outline.labs.iter().map(|(lab, kind)| match kind {
-        LabKind::Raft => (lab.as_str(), 1),
+        LabKind::Raft | LabKind::Batch => (lab.as_str(), 1),
         LabKind::Service => (lab.as_str(), 4),
         LabKind::Sharded => (lab.as_str(), 10),
     })
@@ -33,7 +33,8 @@ pub fn shares() -> impl Iterator<Item = (&'static str, u32)> {
 pub fn record_reached(course: &Course, seeds: Option<NonZeroU32>) -> Result<String, Problem> {
     let seeds = seeds.map_or(DEFAULT_SEEDS, NonZeroU32::get);
     let mut text = FILE_HEADER.to_owned();
-    for (lab, share) in shares() {
+    // A job has no servers, so it reaches none of the situations.
+    for (lab, share) in shares().filter(|(lab, _)| LabKind::of(lab) != Some(LabKind::Batch)) {
         let is_recorded = |part: &Part| part.lab() == lab && !part.is_hunt();
         let parts = course.parts.iter().filter(|part| is_recorded(part));
         let names: Vec<&str> = parts.map(|part| part.name.as_str()).collect();

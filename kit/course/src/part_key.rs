@@ -12,6 +12,7 @@ use std::borrow::Cow;
 pub struct PartKey(Cow<'static, str>);
 
 impl PartKey {
+    pub(crate) const MAPREDUCE: PartKey = PartKey(Cow::Borrowed("1A"));
     pub const ELECTION: PartKey = PartKey(Cow::Borrowed("2A"));
     pub const REPLICATION: PartKey = PartKey(Cow::Borrowed("2B"));
     pub const PERSISTENCE: PartKey = PartKey(Cow::Borrowed("2C"));

@@ -56,7 +56,8 @@ impl Part {
 fn steps_are_numbered_in_order_and_name_tests_of_their_part() {
     let check = |number, test: &str| {
         let step = StepRow { number, tests: vec![test.into()], ..StepRow::default() };
-        Part { step_rows: Some(vec![step]), ..crate::Course::load().parts.remove(0) }.check_steps()
+        Part { step_rows: Some(vec![step]), ..crate::Course::load().first_part().clone() }
+            .check_steps()
     };
     assert_eq!(check(1, "re_election_2a"), Ok(()));
     assert_eq!(check(2, "re_election_2a").unwrap_err(), "step 1 of 2A needs `number = 1`");

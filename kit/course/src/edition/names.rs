@@ -3,7 +3,7 @@
 
 use super::DEFAULT_EDITION;
 use crate::table::without_letter;
-use crate::{Course, Part, SortedMap};
+use crate::{Course, Part, PartKey, SortedMap};
 
 /// The targets of make that the number of a lab may follow.
 const TARGETS: &str = "beyond- examples- finish- hunt- sim- stress- tasks- test- watch-";
@@ -19,6 +19,10 @@ impl Names {
     pub(super) fn new(parts: &[Part], main: Option<&Course>) -> Names {
         let mut new_names = SortedMap::new();
         let mut add = |old: &str, new: &str| drop(new_names.insert(old.to_owned(), new.to_owned()));
+        // The shared pages name this part, even if the main table is older and lacks it.
+        if main.is_some() {
+            add(PartKey::MAPREDUCE.as_str(), "");
+        }
         for part in main.map_or(&[][..], |main| &main.parts) {
             add(part.in_course(), "");
             add(part.lab(), "");

@@ -8,7 +8,7 @@ use serde::Deserialize;
 pub struct Outline {
     /// The value of `EDITION`, which is also the name of the edition's folder.
     pub name: String,
-    /// The number of each lab, with `raft`, `service` or `sharded`.
+    /// The number of each lab, with `raft`, `service`, `sharded` or `batch`.
     pub labs: SortedMap<String, LabKind>,
     /// No crate uses a later one.
     pub crates: Vec<StudentCrate>,

@@ -60,7 +60,7 @@ impl Edition {
             }
         }
         let texts = [&row.package, &row.binary, &row.heading, &row.figures];
-        let has_options = row.scenarios.is_some() || row.servers.is_some();
+        let has_options = row.scenarios.is_some() || row.servers.is_some() || row.on_request;
         let has_limits = row.tests_per_core > 0 || row.in_one_process.is_some();
         if has_options || has_limits || texts.iter().any(|text| !text.is_empty()) {
             return Err(String::from(
@@ -101,6 +101,7 @@ impl Edition {
         if part.key.as_str().is_empty() {
             part.key = PartKey::new(self.name(), part.in_course());
         }
+        part.on_request |= self.course.part(&part.key).is_some_and(|extended| extended.on_request);
         add_deaths_to_earlier_row(&mut part);
         let tests = std::mem::take(&mut part.tests);
         let last = self.course.parts.len();

@@ -27,7 +27,9 @@ fn the_table_of_the_reference_is_about_this_course() {
         assert!(course.test(test).is_some(), "reached.toml: no test {test}: run `make reached`");
     }
     let in_table: BTreeSet<&str> = reference.tests().collect();
-    for (_, test) in course.tests().filter(|(part, _)| !part.is_beyond()) {
+    let has_events = |lab| crate::LabKind::of(lab) != Some(crate::LabKind::Batch);
+    for (_, test) in course.tests().filter(|(part, _)| !part.is_beyond() && has_events(part.lab()))
+    {
         let name = test.name.as_str();
         assert!(in_table.contains(name), "reached.toml lacks {name}: run `make reached`");
     }

@@ -61,7 +61,8 @@ fn lab_2_has_its_28_tests_and_lab_3_its_23() {
     let course = Course::load();
     let graded = course.parts.iter().filter(|part| part.points() > 0);
     let sizes: Vec<_> = graded.map(|part| (&*part.name, part.tests.len())).collect();
-    let (lab_2_and_3, lab_4) = sizes.split_at(6);
+    assert_eq!(sizes[0], ("1A", 7));
+    let (lab_2_and_3, lab_4) = sizes[1..].split_at(6);
     assert_eq!(lab_2_and_3, [("2A", 3), ("2B", 10), ("2C", 8), ("2D", 7), ("3A", 14), ("3B", 9)]);
     assert_eq!(lab_4, [("4A", 3), ("4B", 14)]);
 }
@@ -87,7 +88,9 @@ fn parts_are_found_by_name_in_either_case_and_by_lab() {
     let parts = ["2A", "2B", "2C", "2D", "3R", "3A", "3B", "4A", "4B", "5A"];
     let beyond_labs = ["beyond-2", "beyond-3", "beyond-4"];
     let beyond_later = ["beyond-3A", "beyond-3B", "beyond-4A", "beyond-4B"];
-    let all = [&labs[..], &parts, &beyond_labs, &beyond, &beyond_later].concat();
+    let in_course = [&["1"][..], &labs, &["1A"], &parts].concat();
+    let all = [&in_course[..], &["beyond-1"], &beyond_labs, &["beyond-1A"], &beyond, &beyond_later]
+        .concat();
     let (hunts, others): (Vec<_>, Vec<_>) =
         course.part_names().into_iter().partition(|name| name.starts_with("hunt-"));
     assert_eq!(others, all);
@@ -110,11 +113,21 @@ fn every_graded_part_is_taken_further_and_nothing_beyond_the_course_counts() {
 #[test]
 fn the_hunt_of_each_part_plays_its_scenario_files() {
     let mut course = Course::load();
-    for part in Course::load().parts.iter().filter(|part| !part.is_beyond()) {
+    for part in Course::load().parts.iter().filter(|part| part.scenarios.is_some()) {
         course.add_scenarios(&part.name, vec![(String::from("late"), PathBuf::from("late.txt"))]);
         let (hunt, kept) = (course.hunt(part).unwrap(), course.scenarios(part).unwrap());
         assert_eq!(kept.tests[0].function, hunt.tests[0].name);
         assert_eq!((kept.points(), kept.in_course(), kept.is_hunt()), (0, &*part.name, false));
+    }
+}
+
+#[test]
+fn only_mapreduce_is_on_request() {
+    for Edition { course, outline, .. } in Edition::all(crate::root()).unwrap() {
+        let optional = course.parts.iter().filter(|part| part.on_request);
+        assert!(optional.map(|part| &part.name).eq(["1A", "beyond-1A"]));
+        assert!(outline.crate_names().filter(|name| course.is_optional_crate(name)).eq(["mr"]));
+        assert_eq!(course.first_part().name, "2A");
     }
 }
 
