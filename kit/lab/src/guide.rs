@@ -207,7 +207,7 @@ fn marks_of_markdown_are_left_out() {
 
 #[test]
 fn a_page_supplies_only_the_words_of_a_step() {
-    let part = &course::Course::load().parts[0];
+    let part = course::edition().course.first_part();
     let titles = |old, new| {
         let mut page = Page::of(part).expect("2A has a page");
         page.text = page.text.replace(old, new);

@@ -13,7 +13,7 @@ use crate::position::{Position, current_part, failed_test};
 use crate::progress::Progress;
 use crate::report::terminal;
 use crate::run::artifacts::OUTCOME_FILE;
-use crate::select::{SelectedTest, select};
+use crate::select::{SelectedTest, parts_of, select};
 use crate::sources::save_times;
 use crate::steps::{Verdict, check_number, is_reached, with_tasks};
 use crate::tasks::{Task, open};
@@ -41,7 +41,10 @@ pub fn of(
         check_number(part, number)?;
         return Ok(step::hint(part, number, level, language_of_user()));
     }
-    if let Some(test) = failure_since_last_save().filter(|_| place.part.is_none()) {
+    // A learner who has turned to a part on request has left the other failures behind.
+    let is_in_part = |test: &str| course.test(test).is_some_and(|(its, _)| its.key == part.key);
+    let is_meant = |test: &String| place.part.is_none() && (!part.on_request || is_in_part(test));
+    if let Some(test) = failure_since_last_save().filter(is_meant) {
         return of_tests(course, &[test], level);
     }
     let position = Position::find(course, part)?;
@@ -58,7 +61,7 @@ pub fn of(
         return Ok(failure + &hint);
     }
     let latest = kept_runs::latest_test_and_run().map(|(test, _)| test);
-    let latest = latest.filter(|test| place.part.is_none() && progress.failure_of(test).is_some());
+    let latest = latest.filter(|test| is_meant(test) && progress.failure_of(test).is_some());
     let test = latest.as_deref().or(failed_test(course, part, &progress));
     of_tests(course, &[test.unwrap_or(&part.tests[0].name).to_owned()], level)
 }
@@ -121,7 +124,8 @@ fn hint(
 
 /// Returns the page of a part, then the pages of the parts before it, nearest first.
 fn pages(course: &Course, part: &Part, language: Language) -> Vec<Page> {
-    let parts: Vec<&Part> = course.parts.iter().filter(|it| !it.is_beyond()).collect();
+    let is_related = |other: &&Part| !other.on_request || other.package == part.package;
+    let parts: Vec<&Part> = parts_of(course).filter(is_related).collect();
     let last = parts.iter().position(|it| it.name == part.in_course());
     let until = last.map_or(0, |last| last + 1);
     parts[..until].iter().rev().filter_map(|part| Page::translated(part, language)).collect()

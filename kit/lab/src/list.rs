@@ -3,7 +3,9 @@
 
 use crate::exit::CommandError;
 use crate::guide::{Page, title_of_step};
+use crate::progress::Progress;
 use crate::report::terminal;
+use crate::select::parts_of;
 use crate::steps;
 use crate::tasks::{Task, invalid_files, open};
 use crate::text::{counted, short, wrapped};
@@ -20,7 +22,8 @@ pub fn tasks(course: &Course, words: &[String]) -> Result<String, CommandError> 
         parts.extend(named);
     }
     if parts.is_empty() {
-        parts = course.parts.iter().filter(|part| !part.is_beyond()).collect();
+        let tracked = Progress::kept().tracked;
+        parts.extend(parts_of(course).filter(|part| !part.on_request || tracked.is_detour(part)));
     }
     let open = open(root());
     let invalid = invalid_files(root());
@@ -66,7 +69,11 @@ pub fn list(course: &Course) -> String {
 }
 
 fn part_table(part: &Part, width: usize) -> String {
-    let worth = if part.points() == 0 { " (no points)" } else { "" };
+    let worth = match part.points() {
+        0 => " (no points)",
+        _ if part.on_request => " (optional)",
+        _ => "",
+    };
     let mut text = format!("{}  {}{worth}\n", part.name, part.title);
     for test in &part.tests {
         let (name, title, seconds) = (&test.name, &test.title, test.seconds);

@@ -52,7 +52,11 @@ pub fn next(course: &Course, position: &Position) -> String {
             "{name} 已经没有任务：请删掉它的 lib.rs 里的 #![allow(unused, ...)]"
         );
         let effect = say!("then lists unused code", "随后列出没有用到的代码");
-        text += &(paragraph("also", &what) + &ways(&[("cargo clippy", &effect)]));
+        let mut clippy = String::from("cargo clippy");
+        if course.is_optional_crate(name) {
+            clippy += &format!(" -p {name}");
+        }
+        text += &(paragraph("also", &what) + &ways(&[(&clippy, &effect)]));
     }
     if has_passed {
         text += &films(course, position.part);

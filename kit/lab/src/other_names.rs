@@ -2,7 +2,7 @@
 //! means one thing here and another at MIT, ours counts, and a notice may point to the other.
 
 use crate::progress::{Last, Progress};
-use crate::select::is_known;
+use crate::select::{is_known, usual_parts};
 use crate::tasks::open;
 use course::{Course, Part, SortedSet, Test, meaning_at_mit, our_part, root};
 
@@ -77,7 +77,7 @@ impl Standing {
 
     /// Returns the lab of the first part that has open tasks, or from which on nothing has passed.
     fn current_lab<'c>(&self, course: &'c Course) -> Option<&'c str> {
-        let parts: Vec<&Part> = course.parts.iter().filter(|part| !part.is_beyond()).collect();
+        let parts: Vec<&Part> = usual_parts(course).collect();
         let last_passed = parts.iter().rposition(|part| self.passed.contains(&part.name));
         let is_unfinished =
             |(at, part): &(usize, &Part)| self.open.contains(&part.name) || Some(*at) > last_passed;
@@ -119,7 +119,7 @@ fn a_colliding_name_points_to_the_other_part_only_while_that_is_the_likely_one()
         names.filter(|it| collision(&course, it, standing).is_some()).collect::<Vec<_>>().join(" ")
     };
     assert_eq!(pointing("", ""), "3 3A hunt-3b");
-    assert_eq!(pointing("2A", "3A"), "3 3A hunt-3b");
+    assert_eq!(pointing("2A", "1A 3A"), "3 3A hunt-3b");
     assert_eq!(pointing("2D", "2C"), "3 3A hunt-3b");
     assert_eq!(pointing("2D 3A", "2C"), "hunt-3b");
     assert_eq!(pointing("2D", "3A 4A 5A"), "4A 4B");

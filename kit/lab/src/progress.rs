@@ -201,14 +201,20 @@ impl Progress {
     pub fn set_finish(folder: &Path, part: &Part, finish: Finish) {
         let mut progress = Progress::read(folder);
         progress.tracked.set_done(&part.name, finish.why_not_done.is_none());
+        if finish.why_not_done.is_none() && progress.tracked.is_detour(part) {
+            progress.tracked.detour = None;
+        }
         progress.finishes.insert(part.name.clone(), finish);
         progress.write(folder);
     }
 
-    /// Stores the part that the learner has chosen.
-    pub fn set_part(folder: &Path, part: &Part) {
+    /// Stores the part that the learner has chosen. A part that is done only ends a detour.
+    pub fn set_part(folder: &Path, part: &Part, is_open: bool) {
         let mut progress = Progress::read(folder);
-        progress.tracked.at = Some(part.name.clone());
+        progress.tracked.detour = (is_open && part.on_request).then(|| part.name.clone());
+        if is_open && !part.on_request {
+            progress.tracked.at = Some(part.name.clone());
+        }
         progress.write(folder);
     }
 

@@ -46,6 +46,11 @@ pub fn parts_of(course: &Course) -> impl Iterator<Item = &Part> {
     course.parts.iter().filter(|part| !part.is_beyond())
 }
 
+/// The parts through which the watch leads by itself.
+pub fn usual_parts(course: &Course) -> impl Iterator<Item = &Part> {
+    parts_of(course).filter(|part| !part.on_request)
+}
+
 /// The part itself, and the other tests and scenarios that finishing it plays.
 pub fn played_for<'c>(course: &'c Course, part: &'c Part) -> impl Iterator<Item = &'c Part> {
     let others =
@@ -109,15 +114,25 @@ fn names(course: &Course) -> impl Iterator<Item = &str> {
     course.tests().map(|(_, test)| test.name.as_str())
 }
 
+/// Returns the names that fit. Those of a part on request count only if no other name fits, so that
+/// such a part makes no shortened name ambiguous.
+fn fitting_names(course: &Course, fits: impl Fn(&str) -> bool) -> Vec<&str> {
+    let mut tests: Vec<_> = course.tests().filter(|(_, test)| fits(&test.name)).collect();
+    if tests.iter().any(|(part, _)| !part.on_request) {
+        tests.retain(|(part, _)| !part.on_request);
+    }
+    tests.into_iter().map(|(_, test)| test.name.as_str()).collect()
+}
+
 /// Returns the names of the tests that a word stands for. The word is a part, a test, or the start
 /// of exactly one test's name. The result is empty for an unknown word.
 fn tests_named_by<'c>(course: &'c Course, word: &str) -> Vec<&'c str> {
     let in_parts = course.parts_named(word).into_iter().flat_map(|part| &part.tests);
     let in_parts: Vec<&str> = in_parts.map(|test| test.name.as_str()).collect();
-    let mut with_prefix = names(course).filter(|name| !word.is_empty() && name.starts_with(word));
-    match (names(course).find(|name| *name == word), with_prefix.next(), with_prefix.next()) {
+    let with_prefix = fitting_names(course, |name| !word.is_empty() && name.starts_with(word));
+    match (names(course).find(|name| *name == word), &with_prefix[..]) {
         _ if !in_parts.is_empty() => in_parts,
-        (Some(name), ..) | (None, Some(name), None) => vec![name],
+        (Some(name), _) | (None, &[name]) => vec![name],
         _ => Vec::new(),
     }
 }
@@ -130,8 +145,8 @@ const MIN_SIMILARITY: f64 = 0.8;
 /// is that name. Otherwise, it is the most similar valid word, if any is similar enough.
 fn suggestion<'c>(course: &'c Course, word: &str) -> Option<&'c str> {
     let word = word.to_lowercase();
-    let mut containing = names(course).filter(|name| word.len() >= 3 && name.contains(&word));
-    if let (Some(only), None) = (containing.next(), containing.next()) {
+    let containing = fitting_names(course, |name| word.len() >= 3 && name.contains(&word));
+    if let [only] = containing[..] {
         return Some(only);
     }
     let valid_words = course.part_names().into_iter().chain(names(course));
@@ -142,10 +157,20 @@ fn suggestion<'c>(course: &'c Course, word: &str) -> Option<&'c str> {
         .map(|(_, valid)| valid)
 }
 
+/// Says what to run instead, if an unknown word asks for the hunt of a known part.
+fn missing_hunt(course: &Course, word: &str) -> Option<String> {
+    let part = part_named(course, word.strip_prefix("hunt-")?).ok()?;
+    let tests = &course.beyond(part).unwrap_or(part).name;
+    let name = &part.name;
+    Some(format!("{name} has no hunt; `{MAKE} stress-{tests} FOR=1m` looks for its rare failures"))
+}
+
 /// Refuses a word that names no part and no test, or a missing word, and suggests valid words.
 fn unknown_word_error(course: &Course, word: Option<&str>) -> CommandError {
-    let with_prefix =
-        |word| names(course).filter(|name| name.starts_with(word)).collect::<Vec<_>>();
+    if let Some(problem) = word.and_then(|word| missing_hunt(course, word)) {
+        return problem.into();
+    }
+    let with_prefix = |word| fitting_names(course, |name| name.starts_with(word));
     let problem = match word {
         None => String::from("no tests given: name a part, a lab (all its parts) or tests"),
         Some(word) => match (word, with_prefix(word).as_slice()) {
@@ -163,4 +188,15 @@ fn unknown_word_error(course: &Course, word: Option<&str>) -> CommandError {
     CommandError::from(format!(
         "{problem}{suggestion}\nparts  {parts}\n`{MAKE} list` shows the tests of each"
     ))
+}
+
+#[test]
+fn a_part_on_request_changes_no_shortened_name() {
+    let course = Course::load();
+    let mut without = course.clone();
+    without.parts.retain(|part| !part.on_request);
+    for word in names(&without).flat_map(|name| (1..=name.len()).map(|end| &name[..end])) {
+        assert_eq!(tests_named_by(&course, word), tests_named_by(&without, word), "{word}");
+    }
+    assert_eq!(tests_named_by(&course, "early_exit"), ["early_exit_1a"]);
 }

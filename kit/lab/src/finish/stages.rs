@@ -20,6 +20,9 @@ const FEWEST_SEEDS: u64 = 10;
 const SEEDS: u64 = crate::arguments::SEEDS;
 const MANY_SEEDS: u64 = 1000;
 
+/// In a part without a hunt, the tests beyond the course get the hunt's time.
+const SEEDS_WITHOUT_HUNT: u64 = 300;
+
 /// The hunt gets fewer scenarios if one has more than this many points, as with shards.
 const POINTS_OF_LIGHT_SCENARIO: u64 = 30_000;
 const SCENARIOS: u32 = 6000;
@@ -49,8 +52,9 @@ pub fn of(
 ) -> Result<Vec<Stage>, CommandError> {
     let mut stages = vec![on_real_threads(course, part, common)];
     stages.extend(simulations(part, MANY_SEEDS, common));
+    let seeds = if course.hunt(part).is_some() { SEEDS } else { SEEDS_WITHOUT_HUNT };
     for extra in [course.examples(part), course.beyond(part)].into_iter().flatten() {
-        stages.extend(simulations(extra, SEEDS, common));
+        stages.extend(simulations(extra, seeds, common));
     }
     if let Some(hunt) = course.hunt(part) {
         let first = first_scenarios(&[SelectedTest { part: hunt, test: &hunt.tests[0] }]);
@@ -125,7 +129,7 @@ fn simulations(part: &Part, most_seeds: u64, common: &TestArguments) -> Vec<Stag
         arguments.request.mode = Mode::Sim;
         arguments.request.seeds = count.to_string().parse().ok();
         arguments.with_scenarios = true;
-        // The hunt needs the optimized build anyway.
+        // The last stage needs the optimized build anyway.
         arguments.optimized = common.optimized.or((count > first).then_some(true));
         let command = format!("{MAKE} {prefix}{} SEEDS={count}", part.name);
         Stage { command, work: Work::Test(arguments) }
@@ -195,6 +199,12 @@ mod tests {
             "make sim-2B SEEDS=1000",
         ];
         assert_eq!(commands("2B"), expected);
+    }
+
+    #[test]
+    fn a_part_without_a_hunt_gets_more_seeds_beyond_the_course() {
+        let commands = commands("1A");
+        assert!(commands.contains(&"make beyond-1A SEEDS=300".into()), "{commands:?}");
     }
 
     #[test]

@@ -89,7 +89,11 @@ fn a_later_failure_of_a_finished_part_is_named() {
     let (course, folder) = (Course::load(), TempDirectory::new("next-hunt"));
     let shown = || overview(&course, &Progress::read(&folder), &[]);
     assert!(!shown().contains("also  fix"), "{}", shown());
-    course.parts[0].tests.iter().for_each(|test| Progress::set(&folder, &test.name, Last::Passed));
+    course
+        .first_part()
+        .tests
+        .iter()
+        .for_each(|test| Progress::set(&folder, &test.name, Last::Passed));
     assert!(shown().contains("\nnext  2B"), "{}", shown());
     let failed = Last::failed(&sample::run(RunVerdict::Fail, 1, 1), String::from("make replay"));
     Progress::set(&folder, "hunt_2a", failed);
@@ -101,7 +105,7 @@ fn a_later_failure_of_a_finished_part_is_named() {
 #[test]
 fn the_result_of_finish_decides_and_gets_old() {
     let course = Course::load();
-    let part = &course.parts[0];
+    let part = course.first_part();
     let folder = TempDirectory::new("next-finish");
     part.tests.iter().for_each(|test| Progress::set(&folder, &test.name, Last::Passed));
     let after = |code: &str, why_not: Option<&str>| {
@@ -116,7 +120,8 @@ fn the_result_of_finish_decides_and_gets_old() {
     assert!(after(&code, None).starts_with("done  2A\n"));
     let old = after("other code", None);
     assert!(old.contains("done  2A (on older code)\n") && old.contains("\nnext  2B"), "{old}");
-    Progress::set_finish(&folder, &course.parts[1], Finish::new(code_of(&course.parts[1]), None));
+    let second = course.parts_named("2B")[0];
+    Progress::set_finish(&folder, second, Finish::new(code_of(second), None));
     assert!(after("other code", None).starts_with("done  2A, 2B\n"));
 }
 
@@ -138,4 +143,26 @@ fn steps_without_a_task_or_a_test_are_shown_as_in_an_older_tree() {
     for words in ["8 of 9 steps", "FAILS          9. ", "_5a needs 5A, step 9 of 9"] {
         assert!(failed.contains(words), "{failed}");
     }
+}
+
+#[test]
+fn a_part_on_request_is_current_from_its_choice_to_its_finish_or_another_choice() {
+    let course = Course::load();
+    let folder = TempDirectory::new("next-detour");
+    let part = |name| course.parts_named(name)[0];
+    let current = || first_not_done(&course, &Progress::read(&folder), &[]).name.as_str();
+    assert_eq!(current(), "2A");
+    for name in ["1A", "3A", "1A"] {
+        Progress::set_part(&folder, part(name), true);
+        assert_eq!(current(), name);
+    }
+    for (why_not_done, expected) in [(Some("failed"), "1A"), (None, "3A"), (Some("failed"), "3A")] {
+        let finish = Finish::new(String::new(), why_not_done.map(String::from));
+        Progress::set_finish(&folder, part("1A"), finish);
+        assert_eq!(current(), expected);
+    }
+    for usual in crate::select::usual_parts(&course) {
+        Progress::set_finish(&folder, usual, Finish::new(String::new(), None));
+    }
+    assert!(overview(&course, &Progress::read(&folder), &[]).contains("everything is done"));
 }

@@ -16,8 +16,10 @@ const COMMENT: &str = "# The watch writes this file. Commit it. It never affects
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct Tracked {
     done: BTreeSet<String>,
-    /// The part that the learner has chosen last.
+    /// The part that the learner has chosen last, apart from those on request.
     pub at: Option<String>,
+    /// The part on request that the learner has chosen since. Afterwards, they return to `at`.
+    pub detour: Option<String>,
 }
 
 /// A clone of the kit must stay clean, so it keeps the file in `target/lab`.
@@ -43,6 +45,7 @@ impl Tracked {
             match line.split_whitespace().collect::<Vec<_>>()[..] {
                 ["done", part] => _ = tracked.done.insert(part.to_owned()),
                 ["at", part] => tracked.at = Some(part.to_owned()),
+                ["detour", part] => tracked.detour = Some(part.to_owned()),
                 _ => {}
             }
         }
@@ -53,6 +56,7 @@ impl Tracked {
         let mut text = format!("{FORMAT}\n{COMMENT}\n");
         text.extend(self.done.iter().map(|part| format!("done {part}\n")));
         text.extend(self.at.iter().map(|part| format!("at {part}\n")));
+        text.extend(self.detour.iter().map(|part| format!("detour {part}\n")));
         text
     }
 
@@ -84,6 +88,10 @@ impl Tracked {
         written.inspect_err(|_| _ = fs::remove_file(&unfinished))
     }
 
+    pub fn is_detour(&self, part: &Part) -> bool {
+        self.detour.as_ref() == Some(&part.name)
+    }
+
     pub fn is_done(&self, part: &Part) -> bool {
         self.done.contains(&part.name)
     }
@@ -105,7 +113,8 @@ mod tests {
 
     fn any_progress() -> impl Strategy<Value = Tracked> {
         let done = prop::collection::btree_set("[2-6][A-DR]", 0..5);
-        (done, prop::option::of("[2-6][A-DR]")).prop_map(|(done, at)| Tracked { done, at })
+        let fields = (done, prop::option::of("[2-6][A-DR]"), prop::option::of("1A"));
+        fields.prop_map(|(done, at, detour)| Tracked { done, at, detour })
     }
 
     proptest! {

@@ -17,7 +17,7 @@ fn steps_with(open: &[Task]) -> (Vec<Step>, Vec<Task>) {
         StepRow { number: 2, tests: names(&["re_election_2a"]), ..StepRow::default() },
         StepRow { number: 3, tasks: names(&["Raft::wake", "State::tick"]), ..StepRow::default() },
     ];
-    with_tasks(&Part { step_rows: Some(rows), ..Course::load().parts.remove(0) }, open)
+    with_tasks(&Part { step_rows: Some(rows), ..Course::load().first_part().clone() }, open)
 }
 
 #[test]

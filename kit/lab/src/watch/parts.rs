@@ -26,7 +26,10 @@ pub fn list(course: &Course, current: &str) -> String {
     for part in parts_of(course) {
         let Part { name, title, .. } = part;
         let mark = if name == current { '>' } else { ' ' };
-        let state = state_of(course, part, &progress, &open);
+        let mut state = state_of(course, part, &progress, &open);
+        if part.on_request {
+            state += &say!(" (optional)", "（可选）");
+        }
         text += &format!("{mark} {name}  {title:width$}  {:11}  {state}\n", part.student_crate());
     }
     text += &say!(
@@ -73,8 +76,6 @@ pub fn choose<'c>(course: &'c Course, word: &str) -> Result<Choice<'c>, CommandE
 pub fn go_to(course: &Course, part: &Part) -> Result<bool, CommandError> {
     let position = Position::stored(course, part, &Progress::kept(), &open(root()));
     let is_open = position.need != Need::Nothing;
-    if is_open {
-        Progress::set_part(&kept_runs::folder()?, part);
-    }
+    Progress::set_part(&kept_runs::folder()?, part, is_open);
     Ok(is_open)
 }

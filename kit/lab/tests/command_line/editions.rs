@@ -21,7 +21,7 @@ fn each_of_mits_tests_has_a_counterpart_under_its_own_name() {
     let said = lab("2026", &[&["test"], &names[..]].concat(), "");
     let notices = said.lines().filter_map(|line| line.strip_suffix(" here")?.split_once(" is "));
     let found: BTreeSet<&str> = notices.map(|(_, ours)| ours).collect();
-    assert_eq!((names.len(), found.len()), (91, 91), "{said}");
+    assert_eq!((names.len(), found.len()), (98, 98), "{said}");
 }
 
 #[test]
@@ -32,7 +32,8 @@ fn a_command_has_the_names_of_its_edition_or_says_what_that_lacks() {
         ("2026", "hint persist_1_3c --level=3", "", "3C: what a reply"),
         ("2026", "hunt", "", "as in make hunt-3C"),
         ("2026", "cluster --help", "", "the edition 2026 has no cluster"),
-        ("2026", "make mr", "", "leaves out MIT's Lab 1"),
+        ("2026", "make mr RUN", "-run Rejoin", "no test of 1A matches Rejoin"),
+        ("2026", "hunt 1A", "", "1A has no hunt; `make stress-beyond-1A"),
         ("2026", "make kvsrv1 RUN", "-run Test.*Put", "RUN does not support patterns"),
         ("2026", "--version", "", ", edition 2026"),
         ("../editions/2026", "make list EDITION", "", "the editions are 2023 (the default), 2026"),

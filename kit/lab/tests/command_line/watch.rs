@@ -67,6 +67,19 @@ fn the_learner_goes_to_a_part_and_lists_its_films() {
 }
 
 #[test]
+fn the_learner_chooses_the_optional_part_and_returns() {
+    let bench = Bench::new("watch-detour");
+    let mut terminal = Terminal::with_watch(&bench, &[]);
+    assert!(terminal.answer("", KEYS).contains("2A passes"));
+    assert!(terminal.answer("g", "to return.").contains("not tested (optional)"));
+    let round = terminal.answer("1a\n", KEYS);
+    assert!(round.contains("1A passes") && !round.contains("p picture"), "{round}");
+    assert!(terminal.answer("v", KEYS).contains("1A has no films."));
+    assert!(terminal.answer("f", KEYS).contains("Press r to go on with 2A."));
+    terminal.answer("q", "ready> ");
+}
+
+#[test]
 fn keys_work_after_ctrl_z() {
     let bench = Bench::new("watch-suspended");
     let mut terminal = Terminal::with_watch(&bench, &[]);
