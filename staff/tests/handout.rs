@@ -101,7 +101,7 @@ fn what_cannot_be_done_is_told_and_changes_nothing() {
     std::os::unix::fs::symlink("empty", at("link")).expect("writable");
     let inside = course::root().join("raft/my-raft");
     let inside = inside.to_str().expect("the path of this tree is text");
-    let parts = "there is no part \"2E\"; the parts are 2A, 2B, 2C, 2D, 3R, 3A, 3B, 4A, 4B, 5A";
+    let parts = "there is no part \"2E\"; the parts are 2A, 2B, 2C, 2D, 3R, 3A, 3B, 4A, 4B, 5A, 1A";
     for (arguments, expected) in [
         (&[][..], "make handout DIR=../my-raft"),
         (&["my-raft", "--through", "2E"], parts),

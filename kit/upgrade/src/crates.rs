@@ -39,7 +39,9 @@ pub fn plan(plan: &mut Plan, trial: &mut Trial) -> Result<(), String> {
     for name in &names {
         if let Some(changes) = replaced.remove(name).filter(|changes| !changes.is_empty()) {
             plan.changes.extend(changes);
-            plan.note(Outcome::Upgraded, format!("{name}: you had not begun it"));
+            let is_added = !plan.old.root.join(name).exists();
+            let why = if is_added { "your tree lacked it" } else { "you had not begun it" };
+            plan.note(Outcome::Upgraded, format!("{name}: {why}"));
         }
     }
     for name in names {

@@ -54,14 +54,14 @@ impl OldTree {
         if self.record.style.is_some() || self.style() != Style::Bare {
             return None;
         }
-        first_part_of(student_crates().iter().rfind(|name| !self.is_bare(name))?)
+        first_part_of(usual_crates().iter().rfind(|name| !self.is_bare(name))?)
     }
 
     pub fn style(&self) -> Style {
         if let Some(style) = self.record.style {
             return style;
         }
-        let crates = student_crates();
+        let crates = usual_crates();
         if crates.last().is_some_and(|name| self.is_bare(name)) {
             return Style::Bare;
         }
@@ -127,6 +127,12 @@ impl OldTree {
 /// Returns the parts with tasks, in their order.
 pub fn parts() -> impl DoubleEndedIterator<Item = &'static Part> {
     edition().course.parts.iter().filter(|part| !part.is_beyond())
+}
+
+/// Returns the crates that show the style of an early tree, which lacks the optional ones.
+fn usual_crates() -> Vec<&'static str> {
+    let is_usual = |name: &&str| !edition().course.is_optional_crate(name);
+    student_crates().iter().copied().filter(is_usual).collect()
 }
 
 fn first_part_of(name: &str) -> Option<&'static Part> {

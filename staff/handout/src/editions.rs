@@ -11,6 +11,10 @@ use std::sync::LazyLock;
 /// The folder of an edition with sources that its students get instead of a task.
 const PROVIDED: &str = "provided";
 
+/// The files of MapReduce. A course's own tables may all be older, and then none of them lists it.
+const MAPREDUCE: [&str; 4] =
+    ["mr", "tests/mr-tests", "docs/1a-mapreduce.md", "docs/zh/1a-mapreduce.md"];
+
 /// Returns the editions of this tree, the main one first.
 pub fn all() -> Result<&'static [Edition], String> {
     static ALL: LazyLock<Result<Vec<Edition>, String>> =
@@ -18,11 +22,15 @@ pub fn all() -> Result<&'static [Edition], String> {
     ALL.as_deref().map_err(String::clone)
 }
 
-/// Returns the folders of the packages that only other editions have.
-pub fn foreign_folders() -> Result<Vec<String>, String> {
+/// Returns the paths of the packages and pages that only other editions have.
+pub fn foreign_paths() -> Result<Vec<String>, String> {
     let own = edition().outline.package_folders();
     let folders = all()?.iter().flat_map(|other| other.outline.package_folders());
-    Ok(folders.filter(|folder| !own.contains(folder)).collect())
+    let mut foreign: Vec<String> = folders.filter(|folder| !own.contains(folder)).collect();
+    if !own.iter().any(|folder| MAPREDUCE.contains(&folder.as_str())) {
+        foreign.extend(MAPREDUCE.map(String::from));
+    }
+    Ok(foreign)
 }
 
 /// Removes the test programs and the graded tests that only other editions list.

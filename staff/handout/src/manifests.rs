@@ -5,7 +5,7 @@
 //! on features of winnow, and every student's first build would have to compile them.
 
 use super::marks::join_collapsing_blanks;
-use course::student_crates;
+use course::{edition, student_crates};
 use std::ops::Range;
 use std::path::Path;
 use toml::Spanned;
@@ -35,9 +35,21 @@ pub fn adapt_workspace_manifest(
         };
         is_left_out(folder.as_ref()).then(String::new)
     })?;
-    let default = [student_crates(), &["tests/*", "kit/lab"]].concat();
-    let with_default = |entry: &Entry| format!("default-members = {default:?}\n{}", entry.source);
+    let with_default = |entry: &Entry| {
+        format!("default-members = {:?}\n{}", default_members(entry.value), entry.source)
+    };
     edit(&text, |entry| (entry.path == ["workspace", "members"]).then(|| with_default(entry)))
+}
+
+/// Leaves out an optional crate and its tests, whose open tasks would stop plain `cargo test`.
+fn default_members<'v>(members: &'v DeValue<'v>) -> Vec<&'v str> {
+    let members = children(members).into_iter().map(|(folder, ..)| folder);
+    let tests = members.filter(|folder| folder.starts_with("tests/"));
+    let is_usual = |folder: &&str| {
+        let name = folder.trim_start_matches("tests/").trim_end_matches("-tests");
+        !edition().course.is_optional_crate(name)
+    };
+    student_crates().iter().copied().chain(tests).filter(is_usual).chain(["kit/lab"]).collect()
 }
 
 /// Returns the manifest of a package, without the dependencies of tests that are not handed out.

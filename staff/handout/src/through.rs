@@ -1,12 +1,14 @@
 //! A handout may contain the solution up to a certain part (`THROUGH=2B`). These parts are filled
-//! in, and the others are open.
+//! in, and the others are open. A part on request stands outside this order: it is filled in only
+//! if it is named, together with the parts that it is built on.
 
-use course::Course;
+use course::{Course, Part};
 use std::fmt;
 
 /// The parts whose solutions are filled in: none, or all parts up to a certain one.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Through {
+    /// The filled-in parts come first.
     parts: Vec<String>,
     filled: usize,
     pub style: Style,
@@ -26,9 +28,24 @@ pub enum Style {
 impl Through {
     /// Fills in nothing. This is the tree that a student begins with.
     pub fn nothing(course: &Course) -> Through {
-        let parts = course.parts.iter().filter(|part| !part.is_beyond());
-        let parts = parts.map(|part| part.name.clone()).collect();
-        Through { parts, filled: 0, style: Style::Guided }
+        Through::filling(course, &[])
+    }
+
+    fn filling(course: &Course, filled: &[&String]) -> Through {
+        let mut parts: Vec<&Part> = parts_of(course).collect();
+        parts.sort_by_key(|part| (!filled.contains(&&part.name), part.on_request));
+        let parts = parts.iter().map(|part| part.name.clone()).collect();
+        Through { parts, filled: filled.len(), style: Style::Guided }
+    }
+
+    fn up_to(course: &Course, last: &Part) -> Through {
+        let is_filled = |part: &&Part| {
+            let is_needed = last.student_crates().contains(&part.student_crate());
+            is_needed || !(last.on_request || part.on_request)
+        };
+        let earlier = parts_of(course).take_while(|part| part.name != last.name).filter(is_filled);
+        let filled: Vec<&String> = earlier.chain([last]).map(|part| &part.name).collect();
+        Through::filling(course, &filled)
     }
 
     pub fn in_style(self, style: Style) -> Through {
@@ -37,18 +54,17 @@ impl Through {
 
     /// Fills in all parts up to `word`. The error says what is wrong with the word.
     pub fn part(course: &Course, word: &str) -> Result<Through, String> {
-        let nothing = Through::nothing(course);
         let word = course::our_part(word).unwrap_or(word);
-        let named = nothing.parts.iter().find(|part| part.eq_ignore_ascii_case(word));
-        let position = nothing.position(named.map_or(word, String::as_str))?;
-        Ok(Through { filled: position + 1, ..nothing })
+        let named = parts_of(course).find(|part| part.name.eq_ignore_ascii_case(word));
+        let last = named.ok_or_else(|| Through::nothing(course).unknown_part(word))?;
+        Ok(Through::up_to(course, last))
     }
 
     /// Returns every state that can be handed out: with nothing filled in, then up to the first
     /// part, up to the second, and so on.
     pub fn all(course: &Course) -> Vec<Through> {
-        let nothing = Through::nothing(course);
-        (0..=nothing.parts.len()).map(|filled| Through { filled, ..nothing.clone() }).collect()
+        let filled = parts_of(course).map(|last| Through::up_to(course, last));
+        [Through::nothing(course)].into_iter().chain(filled).collect()
     }
 
     pub fn everything(&self) -> Through {
@@ -63,13 +79,20 @@ impl Through {
         &self.parts[self.filled..]
     }
 
-    /// Returns the index of a part in the course. The error says what is wrong with its name.
+    /// Returns the index of a part, counting the filled-in ones first. The error says what is wrong
+    /// with its name.
     pub fn position(&self, part: &str) -> Result<usize, String> {
         let position = self.parts.iter().position(|known| known == part);
-        position.ok_or_else(|| {
-            format!("there is no part {part:?}; the parts are {}", self.parts.join(", "))
-        })
+        position.ok_or_else(|| self.unknown_part(part))
     }
+
+    fn unknown_part(&self, name: &str) -> String {
+        format!("there is no part {name:?}; the parts are {}", self.parts.join(", "))
+    }
+}
+
+fn parts_of(course: &Course) -> impl Iterator<Item = &Part> {
+    course.parts.iter().filter(|part| !part.is_beyond())
 }
 
 impl fmt::Display for Through {

@@ -207,7 +207,7 @@ fn list_known_and_unknown(workspace: &Path) -> Result<(Vec<PathBuf>, Vec<PathBuf
         }
         !is_known
     };
-    let foreign = editions::foreign_folders()?;
+    let foreign = editions::foreign_paths()?;
     let is_foreign = |path: &Path| foreign.iter().any(|folder| path == Path::new(folder));
     let is_skipped = |path: &Path| is_left_out(path) || is_foreign(path) || is_unknown(path);
     let files = files_below(workspace, Path::is_dir, is_skipped)?;
@@ -247,7 +247,7 @@ pub fn is_in_module(source: &Path, module: &Path) -> bool {
 pub fn adapt_for_handout(path: &Path, text: &str) -> Result<String, String> {
     match path.to_str() {
         Some("Cargo.toml") => {
-            let foreign = editions::foreign_folders()?;
+            let foreign = editions::foreign_paths()?;
             // A profile names a package without its folder.
             let is_foreign = |it: &Path| foreign.iter().any(|other| Path::new(other).ends_with(it));
             manifests::adapt_workspace_manifest(text, |it| is_left_out(it) || is_foreign(it))

@@ -25,7 +25,8 @@ fn a_learners_tree_is_under_git_and_hides_its_solutions() {
     let files = bench.files();
     let solutions = Solutions::decode(&files[Path::new(Solutions::FILE)]).expect("a whole file");
     let line = "self.election_deadline = now + timeout;";
-    assert!(solutions.answers[0].pieces.iter().any(|piece| piece.code.contains(line)));
+    let mut pieces = solutions.answers.iter().flat_map(|answer| &answer.pieces);
+    assert!(pieces.any(|piece| piece.code.contains(line)));
     assert!(!files.values().any(|text| String::from_utf8_lossy(text).contains(line)));
     bench.refuses("learn", &[], "is not empty");
     bench.refuses("upgrade", &[("EDITION", "2026")], "upgrade it with EDITION=2023");

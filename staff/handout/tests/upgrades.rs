@@ -7,6 +7,7 @@ mod bench;
 use bench::Bench;
 use handout::files::read_text;
 use handout::tree::Tree;
+use std::fs;
 use std::path::{Path, PathBuf};
 use upgrade::Record;
 
@@ -59,4 +60,26 @@ fn a_handout_of_another_course_is_upgraded_only_by_force() {
     bench.make("upgrade", &[("FORCE", "1")]).expect("it is forced");
     assert_eq!(text(&bench, ".before-upgrade/1/docs/our-rules.md"), "ours");
     assert_eq!(first_difference(bench.files(), fresh), None);
+}
+
+#[test]
+fn an_older_tree_gets_the_optional_part_open_and_outside_plain_cargo_test() {
+    for setting in [("BARE", "1"), ("THROUGH", "2B")] {
+        let bench = Bench::with_tree("handout", &[setting]);
+        let fresh = bench.files();
+        fs::remove_dir_all(bench.at("mr")).expect("writable");
+        fs::remove_file(bench.at("docs/1a-mapreduce.md")).expect("writable");
+        let table = text(&bench, "tests/course.toml");
+        let rows: Vec<&str> =
+            table.split("[[part]]").filter(|row| !row.contains("mr-tests")).collect();
+        hand_out(&bench, "tests/course.toml", &rows.join("[[part]]"));
+        let record = Record { style: None, ..Record::read(&bench.at("")) };
+        bench.write(Record::FILE, &record.to_text());
+        let said = bench.make("upgrade", &[]).expect("the tree fits");
+        assert!(said.contains("mr: your tree lacked it"), "{said}");
+        assert_eq!(first_difference(bench.files(), fresh), None);
+        let manifest = text(&bench, "Cargo.toml");
+        let default = manifest.lines().find(|line| line.starts_with("default-members"));
+        assert!(default.is_some_and(|line| line.contains("raft-tests") && !line.contains("mr")));
+    }
 }

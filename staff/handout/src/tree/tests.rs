@@ -194,7 +194,7 @@ fn lines_that_name_what_is_left_out_go_and_no_others() {
              [workspace.dependencies]\n# Why.\nstory.path=\"kit/trace-text\"\nlog = \"1\"\n\
              [profile.dev.package]\nstaff = { debug = false }\n",
             "[workspace]\ndefault-members = [\"raft\", \"rsm\", \"kvraft\", \"shardctrler\", \
-             \"shardkv\", \"tests/*\", \"kit/lab\"]\nmembers = [\n    \"raft\",\n    \"rsm\",\n]\n\
+             \"shardkv\", \"kit/lab\"]\nmembers = [\n    \"raft\",\n    \"rsm\",\n]\n\
              [workspace.dependencies]\n# Why.\nlog = \"1\"\n[profile.dev.package]\n",
         ),
         (
