@@ -80,8 +80,11 @@ impl<'g> Grader<'g> {
             }
         };
         let key = input_hash(&self.setup, &submission.sources);
-        let valid = earlier.and_then(|grade| grade.valid_for(&key, &rules.graded_parts(course)));
-        if let Some(grade) = valid.filter(|_| submission.unread.is_none()) {
+        let parts = rules.graded_parts(course);
+        let is_unusable = |part: &&Part| submission.unusable.contains_key(part.student_crate());
+        let is_incomplete = submission.unread.is_some() || parts.iter().any(is_unusable);
+        let valid = earlier.and_then(|grade| grade.valid_for(&key, &parts));
+        if let Some(grade) = valid.filter(|_| !is_incomplete) {
             return Grade { name: name.clone(), ..grade };
         }
         let number = worker.number;
@@ -91,10 +94,7 @@ impl<'g> Grader<'g> {
                 let of_part = |part: &Part| &found[results_key(part)];
                 let mut grade = Grade::new(name, course, rules, of_part).with_key(&key);
                 records::save(&mut grade, &found, self.output_folder, rules.records);
-                Grade {
-                    needs_review: grade.score.is_none() && submission.unread.is_some(),
-                    ..grade
-                }
+                Grade { needs_review: grade.score.is_none() && is_incomplete, ..grade }
             }
             Err(why) => not_run(NoResults::NotGraded(why)),
         }

@@ -18,7 +18,7 @@ const MAX_UNOPTIMIZED_POINTS: u64 = 2_000_000;
 pub fn choose(course: &Course, rules: &GradingRules, limits: &TestLimits) -> Profile {
     let parts = rules.graded_parts(course);
     let is_light = |part: &&Part| {
-        LabKind::of(part.lab()) == Some(LabKind::Raft)
+        matches!(LabKind::of(part.lab()), Some(LabKind::Raft | LabKind::Batch))
             && !part.is_hunt()
             && part.tests.iter().all(|test| test.scheduling_points <= MAX_POINTS_OF_A_LIGHT_TEST)
     };
@@ -37,6 +37,7 @@ pub fn choose(course: &Course, rules: &GradingRules, limits: &TestLimits) -> Pro
 fn only_light_tests_with_the_usual_limits_do_without_the_optimizer() {
     let course = Course::load();
     for (text, expected) in [
+        ("parts = ['1A']\nruns = 1", Profile::Unoptimized),
         ("parts = ['2A', '2B']\nruns = 50", Profile::Unoptimized),
         ("parts = ['2A']\nseeds = '0..100'", Profile::Unoptimized),
         ("parts = ['2A']\nseeds = '0..1000'", Profile::Optimized),

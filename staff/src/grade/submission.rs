@@ -20,6 +20,8 @@ pub struct Submission {
     pub manifests: BTreeMap<String, String>,
     /// An archive or a folder that cannot be read, with the reason. A missing crate may be in it.
     pub unread: Option<String>,
+    /// The optional crates whose sources cannot be taken. That affects only their own parts.
+    pub unusable: BTreeMap<&'static str, SubmissionError>,
 }
 
 #[derive(Debug, PartialEq)]
@@ -40,15 +42,11 @@ pub fn read(files: &SubmittedFiles) -> Result<Submission, SubmissionError> {
         let mut copies = found.iter().filter(|found| found.name == name);
         // If a crate is missing, the student has not begun its lab.
         let Some(first) = copies.next() else { continue };
-        let sources = read_sources(files, first)?;
-        for other in copies {
-            if self::read_sources(files, other)? != sources {
-                let [one, other] = [first, other].map(|it| it.sources.display());
-                let why = format!("it has two versions of {name}, {one} and {other}: remove one");
-                return Err(SubmissionError::NeedsReview(why));
-            }
+        match read_equal_copies(files, first, copies) {
+            Ok(sources) => submission.sources.extend(sources),
+            Err(error) if is_optional(name) => _ = submission.unusable.insert(name, error),
+            Err(error) => return Err(error),
         }
-        submission.sources.extend(sources);
         let manifest = first.manifest().and_then(|path| files.get(&path)?.read_contents().ok());
         if let Some(manifest) = manifest {
             let manifest = String::from_utf8_lossy(&manifest).into_owned();
@@ -57,7 +55,10 @@ pub fn read(files: &SubmittedFiles) -> Result<Submission, SubmissionError> {
     }
     let bytes: usize = submission.sources.values().map(Vec::len).sum();
     match submission.sources.is_empty() {
-        true => Err(explain_no_sources(files)),
+        true => {
+            let error = submission.unusable.into_values().next();
+            Err(error.unwrap_or_else(|| explain_no_sources(files)))
+        }
         false if submission.sources.len() > MAX_SOURCE_FILES || bytes as u64 > MAX_SOURCE_BYTES => {
             Err(too_large_error())
         }
@@ -65,15 +66,37 @@ pub fn read(files: &SubmittedFiles) -> Result<Submission, SubmissionError> {
     }
 }
 
+fn is_optional(name: &str) -> bool {
+    edition().course.is_optional_crate(name)
+}
+
+fn read_equal_copies<'c>(
+    files: &SubmittedFiles,
+    first: &SubmittedCrate,
+    others: impl Iterator<Item = &'c SubmittedCrate>,
+) -> Result<Tree, SubmissionError> {
+    let sources = read_sources(files, first)?;
+    for other in others {
+        if read_sources(files, other)? != sources {
+            let name = first.name;
+            let [one, other] = [first, other].map(|copy| copy.sources.display());
+            let why = format!("it has two versions of {name}, {one} and {other}: remove one");
+            return Err(SubmissionError::NeedsReview(why));
+        }
+    }
+    Ok(sources)
+}
+
 /// Says why a submission belongs to another edition, if it has crates of that one and none that
-/// only this one has. Raft is the same in all editions.
+/// only this one has. Raft and the optional crates fit any edition.
 fn other_edition(files: &SubmittedFiles) -> Option<String> {
     let is_submitted = |name: &&str| {
         let library = Path::new(name).join("src/lib.rs");
         files.keys().any(|path| path.ends_with(&library))
     };
     let only_in = |one: &Edition, other: &Edition| {
-        let mut submitted = one.outline.crate_names().filter(is_submitted);
+        let usual = one.outline.crate_names().filter(|name| !one.course.is_optional_crate(name));
+        let mut submitted = usual.filter(is_submitted);
         submitted.find(|name| other.outline.crate_names().all(|it| it != *name)).map(String::from)
     };
     let ours = edition();

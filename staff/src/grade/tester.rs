@@ -11,7 +11,7 @@ use crate::grade::profile;
 use crate::grade::rules::GradingRules;
 use crate::grade::sanitize::{escape_control_characters, one_line};
 use crate::grade::sheet::{self, NoResults, PartResults};
-use crate::grade::submission::Submission;
+use crate::grade::submission::{Submission, SubmissionError};
 use crate::results::Results;
 use crate::work_tree::{CompileLimits, Profile, WorkTree, target_directory};
 use course::{Course, Part, RunVerdict, full_disk_message, student_crates, without_values};
@@ -150,6 +150,13 @@ impl<'s> Tester<'s> {
         parts: &[&Part],
         submission: &Submission,
     ) -> Result<Option<NoResults>, String> {
+        match submission.unusable.get(parts[0].student_crate()) {
+            Some(SubmissionError::NoSolution(why)) => {
+                return Ok(Some(NoResults::Refused(why.clone())));
+            }
+            Some(SubmissionError::NeedsReview(why)) => return Err(why.clone()),
+            None => {}
+        }
         let sources = &submission.sources;
         let is_handed_in = |name: &&str| sources.contains_key(&Path::new(name).join("src/lib.rs"));
         let (handed_in, missing): (Vec<&str>, _) =

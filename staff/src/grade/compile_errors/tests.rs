@@ -19,7 +19,7 @@ fn told(error: &str) -> String {
 fn compile(code: &[u8], seconds: [u64; 2]) -> Result<(), BuildFailure> {
     let folder = Folder::with(&[]);
     let mut work_tree = WorkTree::in_folder(&folder.at("")).expect("writable");
-    let part = course::Course::load().parts.remove(0);
+    let part = course::Course::load().first_part().clone();
     let workspace = "[workspace]\nmembers = [\"raft\"]\n[profile.optimized]\ninherits = \"dev\"\n";
     let package = format!("[package]\nname = \"{}\"\nedition = \"2024\"\n", part.package);
     let tree = Tree::from([

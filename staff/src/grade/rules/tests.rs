@@ -48,7 +48,7 @@ fn mistakes_are_shown_where_they_stand() {
         ("parts = [\"2A\"]\nruns = 1\n[score]\nabvoe = 0.5", "line 4"),
         ("parts = [\"2A\"]\nruns = 1\n[score]\nabvoe = 0.5", "abvoe"),
         ("parts = [\"2A\"]\nruns = 1\n[score]\nabvoe = 0.5", "`above`"),
-        ("parts = [\"2E\"]\nruns = 1", "there is no part \"2E\"; the parts are 2 3 4 5 2A"),
+        ("parts = [\"2E\"]\nruns = 1", "there is no part \"2E\"; the parts are 1 2 3 4 5 1A 2A"),
         ("parts = [\"2A\"]", "no tests to run"),
         ("parts = [\"2A\"]\nseeds = \"7.9\"", "\"7.9\" is not a range of seeds"),
         ("parts = []\nruns = 1", "no parts to grade"),

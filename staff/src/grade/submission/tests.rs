@@ -75,8 +75,8 @@ fn a_solution_is_found_however_it_is_packed() {
 #[test]
 fn what_is_no_solution_has_its_reason_and_a_person_looks_at_what_may_be_one() {
     let folder = Folder::with(&["other/notes.md", "linked/raft/src/a.rs", "x/essay.rar"]);
-    let none = "it has no sources: there is no raft/src, rsm/src, kvraft/src, shardctrler/src, \
-                shardkv/src";
+    let none = "it has no sources: there is no mr/src, raft/src, rsm/src, kvraft/src, \
+                shardctrler/src, shardkv/src";
     assert_eq!(submission(&folder, "other"), handed_in(none));
     let incomplete = handed_in("raft/src has no lib.rs: hand in the whole crate");
     assert_eq!(submission(&folder, "linked"), incomplete);
@@ -119,6 +119,8 @@ fn too_much_is_refused() {
 fn a_library_without_a_manifest_is_known_by_what_it_exports() {
     for &name in student_crates() {
         let text = fs::read(root().join(name).join("src/lib.rs")).expect("readable");
+        // Any crate may have a type with the name that `mr` exports.
+        let text = [&text[..], b"struct Coordinator;"].concat();
         let files =
             SubmittedFiles::from([(PathBuf::from("src/lib.rs"), SubmittedFile::Text(text))]);
         let found = find_crates(&files).into_iter().map(|found| found.name);
@@ -151,4 +153,15 @@ fn a_submission_of_another_edition_is_named_and_not_graded() {
     let why = "its crate kvsrv1 belongs to the edition 2026, not 2023: grade it with EDITION=2026";
     assert_eq!(with(&["raft", "kvsrv1"]), Err(SubmissionError::NeedsReview(why.to_owned())));
     assert!(with(&["raft"]).is_ok() && with(&["raft", "kvraft", "kvsrv1"]).is_ok());
+}
+
+#[test]
+fn an_unusable_optional_crate_leaves_the_others_alone() {
+    for files in [&["mr/src/worker.rs"][..], &["a/mr/src/lib.rs", "b/mr/src/lib.rs"]] {
+        assert!(submission(&Folder::with(files), "").is_err());
+        let folder = Folder::with(&[files, &["raft/src/lib.rs"]].concat());
+        let taken = submission(&folder, "").expect("Raft can be graded");
+        assert!(taken.sources.keys().eq([Path::new("raft/src/lib.rs")]));
+        assert!(taken.unusable.contains_key("mr"));
+    }
 }
