@@ -178,9 +178,10 @@ impl TreeCheck<'_> {
         if said.contains("warning") {
             return Err(Problem::Found(format!("cargo run prints a warning:\n{said}")));
         }
-        let name = &self.course.parts[0].tests[0].name;
+        let first = self.course.first_part();
+        let name = &first.tests[0].name;
         let (has_passed, said) = self.work_tree.cargo(&["test", name])?;
-        let must_pass = !self.tree.through.filled().is_empty();
+        let must_pass = self.tree.through.filled().contains(&first.name);
         let line = format!("test {name} ... {}", if must_pass { "ok" } else { "FAILED" });
         if has_passed != must_pass || !said.contains(&line) {
             return Err(Problem::Found(format!("cargo test does not print {line:?}:\n{said}")));

@@ -41,6 +41,7 @@ const CASES: [(&str, &[&str]); 7] = [
 
 pub fn check_reference(check: &CheckRun) -> Result<(), Problem> {
     stored::compare_with_release(check)?;
+    run(&mut make(&["mr", "RUN=-run Wc", "SEEDS=1", "OPTIMIZED=1"]))?;
     SEED_BATCHES.iter().try_for_each(|words| run(make(&["sim", "OPTIMIZED=1"]).args(*words)))
 }
 
@@ -52,23 +53,23 @@ pub fn check_handout(check: &CheckRun) -> Result<(), Problem> {
     compatibility::compile_in_handout(check, &trees::place_for_handout()?, EDITION)
 }
 
-/// Grades a part of its own and a shared one, for two students, one of whom lacks Raft.
+/// Grades a part of its own and two shared ones. One student lacks Raft, the other MapReduce.
 pub fn check_grading(_: &CheckRun) -> Result<(), Problem> {
     let folder = empty_folder("tmp/check-grading")?;
-    for (student, name) in [("kim", "kvsrv1"), ("lee", "kvsrv1"), ("lee", "raft")] {
+    for (student, name) in [("kim", "mr"), ("kim", "kvsrv1"), ("lee", "kvsrv1"), ("lee", "raft")] {
         let sources = root().join(name).join("src");
         let files = tree::read(&sources, files_below(&sources, Path::is_dir, |_| false)?)?;
         build::write(&folder.join("class").join(student).join(name).join("src"), &files)?;
     }
-    write_file(&folder.join("grade.toml"), "parts = ['2A', '3A']\nseeds = '0..2'\n")?;
+    write_file(&folder.join("grade.toml"), "parts = ['1A', '2A', '3A']\nseeds = '0..2'\n")?;
     let mut grade = make(&["grade"]);
     for (setting, name) in [("DIRS", "class"), ("RULES", "grade.toml"), ("OUT", "grades")] {
         grade.arg(format!("{setting}={}", folder.join(name).display()));
     }
     expect(&mut grade, true, "2 submissions graded")?;
     let table = read_text(&folder.join("grades/grades.csv"))?;
-    require_text("grades.csv", &table, "\nkim,100,200,100,0,")?;
-    require_text("grades.csv", &table, "\nlee,200,200,100,100,")?;
+    require_text("grades.csv", &table, "\nkim,200,300,100,100,0,")?;
+    require_text("grades.csv", &table, "\nlee,200,300,0,100,100,")?;
     expect(grade.arg("EDITION=2023"), false, "has a grade of the edition 2026").map(drop)
 }
 

@@ -19,7 +19,7 @@ pub fn all_parts(_: &Course) -> Result<Vec<String>, Problem> {
 
 pub fn follow(check: &CheckRun) -> Result<(), Problem> {
     let (edition, part) = part_of_case(check)?;
-    let before = parts_of(edition).take_while(|other| other.name != part.name).last();
+    let before = parts_before(edition, part).last();
     let mut tree = LearnerTree::new(edition, before.map_or("", |before| &before.name))?;
     if take_answers(&mut tree, part)?.is_empty() {
         return Err(Problem::Found(format!("{} passes before any work", part.name)));
@@ -30,7 +30,7 @@ pub fn follow(check: &CheckRun) -> Result<(), Problem> {
 pub fn follow_and_finish(check: &CheckRun) -> Result<(), Problem> {
     let (edition, part) = part_of_case(check)?;
     let mut tree = LearnerTree::new(edition, "")?;
-    for earlier in parts_of(edition).take_while(|other| other.name != part.name) {
+    for earlier in parts_before(edition, part) {
         tree.solve(earlier)?;
     }
     let at_start = tree.sources.clone();
@@ -44,8 +44,14 @@ pub fn follow_and_finish(check: &CheckRun) -> Result<(), Problem> {
     if is_done { Ok(()) } else { Err(Problem::Found(format!("{} is not done", part.name))) }
 }
 
+/// Returns the parts that a learner has done on the way to this one.
+fn parts_before<'e>(edition: &'e Edition, part: &Part) -> impl Iterator<Item = &'e Part> {
+    let earlier = parts_of(edition).take_while(|other| other.name != part.name);
+    earlier.filter(|other| !other.on_request)
+}
+
 fn part_of_case(check: &CheckRun) -> Result<(&'static Edition, &'static Part), String> {
-    let first = (edition().name(), check.course.parts[0].name.as_str());
+    let first = (edition().name(), check.course.first_part().name.as_str());
     let (edition, name) = check.case.rsplit_once('-').unwrap_or(first);
     let edition = edition_named(edition)?;
     let part = parts_of(edition).find(|part| part.name == name);

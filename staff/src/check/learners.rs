@@ -40,7 +40,7 @@ pub fn try_answers(check: &CheckRun) -> Result<(), Problem> {
     let edition = editions::all()?.iter().find(has_crate).ok_or_else(usage)?;
     let mut tree = LearnerTree::new(edition, "")?;
     let mut misfits = Vec::new();
-    for part in parts_of(edition) {
+    for part in parts_of(edition).filter(|part| !part.on_request) {
         if edition.shares(part) {
             tree.solve(part)?;
             continue;
@@ -87,10 +87,10 @@ fn check_patches_of(edition: &Edition) -> Result<(), Problem> {
     Ok(())
 }
 
-/// Returns the sources after the learner's work on all of the edition's own parts.
+/// Returns the sources after the learner's work on the edition's own parts, except optional ones.
 pub fn solution(skeleton: &Sources, learner: &str, edition: &Edition) -> Result<Sources, Problem> {
     let mut sources = skeleton.clone();
-    for part in parts_of(edition).filter(|part| !edition.shares(part)) {
+    for part in parts_of(edition).filter(|part| !edition.shares(part) && !part.on_request) {
         for step in 1..=part.steps().len() {
             sources = after_step(&sources, learner, part, step)?;
         }

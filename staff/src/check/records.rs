@@ -6,7 +6,7 @@ use super::reference::{SHORT_TESTS, run_lab_test};
 use crate::problem::Problem;
 use crate::results::Results;
 use crate::work_tree::target_directory;
-use course::{Run, RunVerdict};
+use course::{LabKind, Run, RunVerdict};
 use staff::tree::about;
 use std::fs;
 use std::path::Path;
@@ -19,7 +19,14 @@ pub fn record_and_replay(check: &CheckRun) -> Result<(), Problem> {
     let arguments = format!("--mode=os --optimized=1 --keep {tests}");
     let results = run_lab_test(check, &arguments, &[], &[("EVENTS", "1")], &json)?;
     for (test, run) in results.all() {
-        let events = replay(run, &json).map_err(|why| format!("{test}: {why}"))?;
+        let about_test = |why| format!("{test}: {why}");
+        let again = replay(run, &json).map_err(about_test)?;
+        let kind = check.course.test(test).and_then(|(part, _)| LabKind::of(part.lab()));
+        if kind == Some(LabKind::Batch) {
+            println!("{test}: the replay has the same figures");
+            continue;
+        }
+        let events = compare_events(run, &again).map_err(about_test)?;
         let kib = run.record_file().and_then(|file| file.metadata().ok());
         let kib = kib.map_or(0, |file| file.len() >> 10);
         println!("{test}: the replay has the same {events} events, from {kib} KiB");
@@ -27,8 +34,8 @@ pub fn record_and_replay(check: &CheckRun) -> Result<(), Problem> {
     Ok(())
 }
 
-/// Returns the number of events that were compared.
-fn replay(run: &Run, json: &Path) -> Result<usize, String> {
+/// Returns the replay, which must pass with the same figures.
+fn replay(run: &Run, json: &Path) -> Result<Run, String> {
     let record = run.record_file().ok_or("the run has left no record")?;
     let mut lab = lab(&["replay", "--optimized=1", "--record"]);
     lab.arg(record).arg("--json").arg(json);
@@ -41,6 +48,11 @@ fn replay(run: &Run, json: &Path) -> Result<usize, String> {
     if again.figures != run.figures {
         return Err(format!("the figures are {:?}, then {:?}", run.figures, again.figures));
     }
+    Ok(again.clone())
+}
+
+/// Returns the number of events that were compared.
+fn compare_events(run: &Run, again: &Run) -> Result<usize, String> {
     // The recorded run goes on after the end of its record.
     let first = events(run)?;
     let second = events(again)?;

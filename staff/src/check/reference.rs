@@ -16,7 +16,7 @@ use std::path::Path;
 
 /// Tests that take a few seconds each, and do not measure speed. Each crate has at least one.
 pub const SHORT_TESTS: &str = "2A basic_agree_2b persist_1_2c snapshot_basic_2d ask_servers_3r \
-    one_partition_3a snapshot_rpc_3b basic_4a join_leave_4b grow_and_shrink_5a";
+    one_partition_3a snapshot_rpc_3b basic_4a join_leave_4b grow_and_shrink_5a wc_1a";
 
 /// Tests with crashes and snapshots, for Raft and for a service.
 const MULTI_PROCESS_TESTS: &str =
@@ -25,10 +25,10 @@ const MULTI_PROCESS_TESTS: &str =
 /// The seeds are few, because they are the same each time. `make sim-2 SEEDS=1000` looks for rare
 /// failures.
 const SEED_BATCHES: [&str; 6] = [
-    "--seeds=10 2 5 beyond-2",
+    "--seeds=10 1 2 5 beyond-1 beyond-2",
     "--seeds=5 3 beyond-3",
     "--seeds=3 4 beyond-4",
-    "--seeds=5 --check=determinism 2 5",
+    "--seeds=5 --check=determinism 1 2 5 beyond-1",
     "--seeds=2 --check=determinism 3",
     "--seeds=1 --check=determinism 4",
 ];
@@ -42,7 +42,7 @@ pub fn simulate_short_tests(check: &CheckRun) -> Result<(), Problem> {
 }
 
 pub fn simulate_few_seeds(check: &CheckRun) -> Result<(), Problem> {
-    let seeds = ["--seeds=5 2 5 beyond-2", "--seeds=2 3", "--seeds=1 4"];
+    let seeds = ["--seeds=5 2 5 beyond-2", "--seeds=2 3", "--seeds=1 1 4"];
     seeds.iter().try_for_each(|seeds| simulate(check, seeds))
 }
 
@@ -55,7 +55,7 @@ pub fn test_short_on_real_threads(check: &CheckRun) -> Result<(), Problem> {
 }
 
 pub fn test_on_real_threads(check: &CheckRun) -> Result<(), Problem> {
-    ["2 5", "3", "4"]
+    ["1 beyond-1", "2 5", "3", "4"]
         .iter()
         .try_for_each(|labs| test_in_real_time(check, &format!("--mode=os {labs}")))
 }

@@ -108,7 +108,7 @@ pub const STEPS: &[Step] = &[
     sweep("editions", Alone, editions::check_case).each(editions::all_cases),
     sweep("selftest", Alone, samples::run_selftest).each(samples::all_selftests),
     sweep("handouts", Alone, samples::check_handouts).each(tree_names),
-    sweep("records", Alone, records::record_and_replay).each(|_| words("5 2 3 4")),
+    sweep("records", Alone, records::record_and_replay).each(|_| words("5 2 3 4 1")),
     on_request("quick-tests", Alone, test_programs::run_quick_tests),
     on_request("rewrite-reports", Alone, stored_reports::rewrite),
     on_request("screens", Handout, screens::write_all),

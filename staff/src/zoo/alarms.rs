@@ -21,7 +21,10 @@ const MAX_UNOPTIMIZED_SCENARIOS: u32 = 200;
 
 pub fn alarms(runner: &ZooRunner, arguments: &Arguments) -> Result<String, Problem> {
     let scenarios = arguments.seeds.map_or(SCENARIOS, NonZeroU32::get);
-    let specimens = runner.chosen(Kind::Correct, &arguments.names)?;
+    let mut specimens = runner.chosen(Kind::Correct, &arguments.names)?;
+    if arguments.names.is_empty() {
+        specimens.retain(|specimen| !hunts(runner, specimen, scenarios).is_empty());
+    }
     let mut accused = Vec::new();
     for specimen in &specimens {
         let name = specimen.patch.name.as_str();

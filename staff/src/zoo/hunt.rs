@@ -6,7 +6,7 @@ mod page;
 
 use super::bugs::TreeUnderTest;
 use super::patch::Kind;
-use super::plan::next_hunt;
+use super::plan::{has_hunt, next_hunt};
 use super::record::{Record, write_atomically};
 use super::run::{Specimen, ZooRunner, kept};
 use crate::cli::Arguments;
@@ -36,7 +36,8 @@ pub fn hunt(runner: &ZooRunner, arguments: &Arguments) -> Result<String, Problem
         rows.push(row);
     }
     if arguments.names.is_empty() {
-        let text = page::page(runner.course, &rows, runner.zoo.of(Kind::Bug));
+        let bugs = runner.zoo.of(Kind::Bug).filter(|bug| has_hunt(&bug.lab));
+        let text = page::page(runner.course, &rows, bugs);
         let path = course::edition().own(PAGE);
         write_atomically(&root().join(&path), text.as_bytes()).map_err(about(&path))?;
         println!("wrote {}", path.display());
@@ -48,6 +49,10 @@ pub fn hunt(runner: &ZooRunner, arguments: &Arguments) -> Result<String, Problem
 /// each other, so that Cargo rebuilds as little as possible.
 fn specimens<'z>(runner: &ZooRunner<'z>, names: &[String]) -> Result<Vec<Specimen<'z>>, Problem> {
     let mut specimens = runner.chosen(Kind::Bug, names)?;
+    specimens.retain(|specimen| has_hunt(&specimen.patch.lab));
+    if specimens.is_empty() {
+        return Err(Problem::Usage("the lab of these bugs has no hunt: use make zoo".into()));
+    }
     specimens.retain(|it| it.patch.harmless.is_none());
     // A bug in a variation's own code fits no other base.
     let fits = |it: &&Specimen| {

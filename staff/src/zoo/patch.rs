@@ -216,10 +216,14 @@ impl Patch {
         let mut files = files_below(folder, Path::is_dir, is_other)?;
         files.sort();
         let is_shared = !edition().is_main() && folder == root().join(kind.folder());
+        let foreign = handout::editions::foreign_paths()?;
         let mut patches = Vec::new();
         for file in files.iter().map(|file| folder.join(file)) {
             let text = fs::read_to_string(&file).map_err(about(&file))?;
             let mut fields = Fields::read(&text).map_err(about(&file))?;
+            if changed_crates(&text).iter().any(|name| foreign.contains(name)) {
+                continue;
+            }
             if is_shared {
                 let is_ours = |name: &String| student_crates().contains(&name.as_str());
                 match fields.with_names(&edition().names) {

@@ -3,7 +3,7 @@
 
 use super::record::{Detections, Record, Suite};
 use course::LabKind;
-use course::{Course, Part};
+use course::{Course, Part, edition};
 use std::collections::BTreeMap;
 use std::ops::Range;
 
@@ -41,10 +41,14 @@ pub struct Plan<'p> {
 /// Returns the numbers for a lab. A seed of Lab 3 or 4 takes several times as long as one of Lab 2.
 pub fn seed_counts(lab: &str) -> SeedCounts {
     match LabKind::of(lab) {
-        Some(LabKind::Raft) => [4, 10, 40, 200],
+        Some(LabKind::Raft | LabKind::Batch) => [4, 10, 40, 200],
         Some(LabKind::Service) => [2, 4, 10, 48],
         _ => [2, 4, 10, 100],
     }
+}
+
+pub fn has_hunt(lab: &str) -> bool {
+    edition().course.parts.iter().any(|part| part.is_hunt() && part.lab() == lab)
 }
 
 /// The CPU time in seconds within which the hunt should find a bug of this lab.
@@ -129,7 +133,8 @@ impl Plan<'_> {
         let done = scenarios_played(record);
         let end = (done + FIRST_HUNT_SEEDS).max(done * 10).min(scenarios_to_name(self.lab));
         let goes_on = done < end && record.of(Suite::Hunt).count() < MAX_HUNT_STEPS;
-        (goes_on && !is_named).then_some(ZooStep { suite: Suite::Hunt, seeds: done..end })
+        (goes_on && !is_named && has_hunt(self.lab))
+            .then_some(ZooStep { suite: Suite::Hunt, seeds: done..end })
     }
 
     /// Returns a step with more seeds for a suite, if they are needed.

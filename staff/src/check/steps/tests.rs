@@ -35,7 +35,7 @@ fn a_full_check_is_the_gate_and_the_sweep_and_no_job_is_in_both() {
 
 #[test]
 fn a_name_means_the_row_of_the_gate_or_the_cases_of_the_sweep() {
-    let cases = ["records:5", "records:2", "records:3", "records:4"];
+    let cases = ["records:5", "records:2", "records:3", "records:4", "records:1"];
     assert_eq!(names("check records valgrind records:3"), ["records", "valgrind", "records:3"]);
     assert_eq!(names("sweep records"), cases);
     assert_eq!(names("check --full records"), [&["records"][..], &cases].concat());

@@ -156,12 +156,13 @@ fn attempts(
     let is_of_raft = course::LabKind::of(part) == Some(course::LabKind::Raft);
     let size = if is_of_raft { RAFT_BATCH } else { SERVICE_BATCH };
     let batch = move |tests: &str, round: u32| (tests.to_owned(), round * size..(round + 1) * size);
-    let hunt = format!("hunt-{part}");
+    let has_hunt = !course::edition().course.parts_named(&format!("hunt-{part}")).is_empty();
+    let search = if has_hunt { format!("hunt-{part}") } else { format!("beyond-{part}") };
     let mut first = Vec::new();
     if let Some((test, seed)) = known {
         // The seed may be from another version.
         first.extend([(test.clone(), seed..seed + 1), batch(&test, 0)]);
     }
-    first.extend([batch(&hunt, 0), (part.to_owned(), 0..1), (format!("beyond-{part}"), 0..2)]);
-    first.into_iter().chain((1..MAX_BATCHES).map(move |round| batch(&hunt, round)))
+    first.extend([batch(&search, 0), (part.to_owned(), 0..1), (format!("beyond-{part}"), 0..2)]);
+    first.into_iter().chain((1..MAX_BATCHES).map(move |round| batch(&search, round)))
 }

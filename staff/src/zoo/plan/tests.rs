@@ -108,3 +108,9 @@ fn tests_on_real_threads_failed_before_and_are_short() {
     let of_part = real_tests(&course, part("beyond-2A"), &failures(&[]));
     assert_eq!(of_part, ["initial_election_2a", "re_election_2a", "many_elections_2a"]);
 }
+
+#[test]
+fn a_lab_without_a_hunt_plays_no_scenario() {
+    let plan = Plan { lab: "1", seed_counts: seed_counts("1"), rules: &[], on_real_threads: false };
+    assert_eq!(plan.hunt_until_named(&Record::default()), None);
+}
