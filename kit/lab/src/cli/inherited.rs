@@ -11,7 +11,9 @@ use std::ffi::OsString;
 pub fn ignore_those_of_others(call: &mut Call, course: &Course, invalid: &[InvalidFile]) {
     let is_test = |word: &OsString| {
         let word = word.to_string_lossy();
-        other_names::has_meaning(course, &word)
+        // For other programs, `TEST=1` is a switch.
+        let is_switch = word == "1" && course.parts_named(&word).iter().any(|part| part.on_request);
+        (other_names::has_meaning(course, &word) && !is_switch)
             || step_of_unit_test(&word).is_some()
             || invalid.iter().any(|file| file.name == word)
     };
