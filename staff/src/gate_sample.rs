@@ -23,19 +23,21 @@ pub const HANDOUTS: [&str; 4] = ["bare", "guided", "2B", "2026.2"];
 pub const SELFTESTS: [&str; 3] = ["conflicts-kept", "old-terms-counted", "shares-its-log"];
 
 /// Correct variations, each with the labs and parts that it must pass.
-pub const VARIATIONS: [(&str, &[&str]); 4] = [
+pub const VARIATIONS: [(&str, &[&str]); 5] = [
     ("owner-thread", &["2", "3R", "3B"]),
     ("plain-mutex", &["2"]),
     ("odd-requests-carried-out", &["4A"]),
     ("pre-vote", &["5"]),
+    ("mr-blocking", &["1"]),
 ];
 
 /// A bug of each lab, with a test that must name it. The first one is a storm of messages.
-pub const BUGS: [(&str, &str); 4] = [
+pub const BUGS: [(&str, &str); 5] = [
     ("refused-request-sent-again", "fail_agree_2b"),
     ("done-when-deposed", "one_partition_3a"),
     ("contents-read-too-early", "miss_change_4b"),
     ("two-changes", "one_change_at_a_time_5a"),
+    ("output-in-place", "wakes_after_the_job_beyond_1a"),
 ];
 
 pub fn is_short(test: &Test) -> bool {
