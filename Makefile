@@ -17,7 +17,8 @@ LAUNCH = $(if $(IS_BUILT),$(SHOW_WAIT); $(START) --quiet,$(FIRST_START)) --
 GIVEN = $(foreach name,$(.VARIABLES),$(if $(findstring command,$(origin $(name))),'$(name)'))
 FORWARD = $(LAUNCH) make '$@' $(GIVEN)
 
-COMMANDS = next hint list linear events log picture merge replay shrink keep cluster chaos mapreduce book
+COMMANDS = next hint list linear events log picture merge replay shrink keep cluster chaos book
+COMMANDS += mapreduce
 # These commands take a part or a lab, as in `make test-2A`.
 OF_PARTS = finish test sim stress hunt watch tasks solution
 

@@ -73,5 +73,6 @@ fn unexplained_panic(evidence: &Evidence<'_>) -> Option<String> {
 fn parts_up_to<'c>(course: &'c Course, test: &str) -> Vec<&'c str> {
     let Some((own, _)) = course.test(test) else { return Vec::new() };
     let parts = course.parts.iter().rev().filter(|part| !part.is_beyond());
+    let parts = parts.filter(|part| !part.on_request || part.package == own.package);
     parts.map(|part| part.name.as_str()).skip_while(|name| *name != own.in_course()).collect()
 }

@@ -1,4 +1,4 @@
-//! A machine's access to the shared folder. A write takes three steps, and every other operation one.
+//! A machine's access to the shared folder. A write takes three steps, and all else one.
 
 use crate::files::{Files, check_name};
 use crate::journal::{Act, Entry};

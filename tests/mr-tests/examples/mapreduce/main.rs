@@ -14,6 +14,7 @@ use mr_tests::apps::{Application, Workload};
 use std::ffi::OsString;
 use std::path::Path;
 use std::process::{self, ExitCode};
+// Off the record: this program runs in no world.
 use std::sync::{Arc, mpsc};
 use std::time::{Duration, Instant};
 use std::{env, panic, thread};

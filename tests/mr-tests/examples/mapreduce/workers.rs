@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 use std::ffi::OsString;
 use std::process::{self, Child, Command, ExitCode, Stdio};
 use std::sync::Arc;
+// Off the record: this program runs in no world.
 use std::sync::mpsc::Receiver;
 use std::time::{Duration, Instant};
 use std::{env, io, thread};

@@ -37,8 +37,8 @@ pub fn attempts(entries: &[Entry]) -> Vec<Attempt<'_>> {
     all
 }
 
-/// Returns a worker's entries. If working threads make calls, the calls from all other lines are left
-/// out, because they are heartbeats.
+/// Returns a worker's entries. If working threads make calls, the calls from all other lines are
+/// left out, because they are heartbeats.
 pub fn main_entries(entries: &[Entry], who: Who) -> Vec<usize> {
     let work = entries.iter().filter(|entry| entry.act.is_work());
     let working = HashSet::<_>::from_iter(work.map(|entry| entry.thread));
