@@ -16,6 +16,7 @@ use std::path::Path;
 use std::process::{self, ExitCode};
 // Off the record: this program runs in no world.
 use std::sync::{Arc, mpsc};
+// Off the record: its workers are real processes.
 use std::time::{Duration, Instant};
 use std::{env, panic, thread};
 

@@ -10,6 +10,7 @@ use std::process::{self, Child, Command, ExitCode, Stdio};
 use std::sync::Arc;
 // Off the record: this program runs in no world.
 use std::sync::mpsc::Receiver;
+// Off the record: its workers are real processes.
 use std::time::{Duration, Instant};
 use std::{env, io, thread};
 

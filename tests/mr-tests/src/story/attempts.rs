@@ -5,7 +5,7 @@
 
 use crate::journal::{Act, Entry, Who};
 use crate::output::OUTPUT_PREFIX;
-use std::collections::{BTreeSet, HashSet};
+use std::collections::BTreeSet;
 
 #[derive(Default, PartialEq)]
 pub struct Attempt<'e> {
@@ -41,7 +41,8 @@ pub fn attempts(entries: &[Entry]) -> Vec<Attempt<'_>> {
 /// left out, because they are heartbeats.
 pub fn main_entries(entries: &[Entry], who: Who) -> Vec<usize> {
     let work = entries.iter().filter(|entry| entry.act.is_work());
-    let working = HashSet::<_>::from_iter(work.map(|entry| entry.thread));
+    let mut working = Vec::from_iter(work.map(|entry| entry.thread));
+    working.dedup();
     let messages = entries.iter().filter(|entry| entry.act.is_message());
     let of_working = messages.filter(|message| working.contains(&message.thread));
     let sites = BTreeSet::from_iter(of_working.map(|message| message.site));
