@@ -68,6 +68,7 @@ impl BuildAhead {
         let supervisor = Arc::new(Supervisor::with_watchdog());
         let of_thread = Arc::clone(&supervisor);
         let thread = thread::spawn(move || {
+            labos::signal::shield_children_from_ctrl_z();
             if let Ok(Some(_)) = of_thread.output(&mut command) {
                 mark_as_built(&package, profile, &target);
             }

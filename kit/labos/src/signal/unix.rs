@@ -28,3 +28,15 @@ fn is_ignored(signal: i32) -> bool {
         action.sa_sigaction == libc::SIG_IGN
     }
 }
+
+/// Keeps Ctrl-Z from the children that the calling thread starts. A child that gets it just before
+/// it enters its own process group would stop there, where no `fg` reaches it.
+pub fn shield_children_from_ctrl_z() {
+    // SAFETY: `sigemptyset` initializes the set, and the calls keep no pointer to it.
+    unsafe {
+        let mut signals: libc::sigset_t = std::mem::zeroed();
+        libc::sigemptyset(&raw mut signals);
+        libc::sigaddset(&raw mut signals, libc::SIGTSTP);
+        libc::pthread_sigmask(libc::SIG_BLOCK, &raw const signals, std::ptr::null_mut());
+    }
+}

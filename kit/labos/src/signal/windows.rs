@@ -60,3 +60,6 @@ pub fn name(signal: i32) -> Option<&'static str> {
         _ => None,
     }
 }
+
+/// Ctrl-Z stops no process here.
+pub fn shield_children_from_ctrl_z() {}
