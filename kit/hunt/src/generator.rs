@@ -6,7 +6,7 @@
 //! probably leads. They are the same in all labs, and only the work that they ask for differs
 //! ([`workloads`]).
 //!
-//! The scenarios of some seeds consist of [`crossings`] instead.
+//! The scenarios of some seeds consist of [`crossings`] instead, and some get [`surprises`].
 
 mod chains;
 mod crossings;
@@ -14,7 +14,10 @@ mod events;
 mod message_moves;
 mod moves;
 mod service_moves;
+mod surprises;
 mod workloads;
+
+pub(crate) use surprises::with_late_copies;
 
 use labrt::rand::{Rng, RngExt, mix, seeded};
 use moves::{MOVES, Move};
@@ -48,7 +51,8 @@ const MOTIF_CHANCE: f64 = 0.2;
 /// The share of the scenarios of Lab 2 that end with `settle`, and so require a steady leader.
 const STEADY_CHANCE: f64 = 0.05;
 
-/// From this seed on, odd seeds get crossings. Moves find the common bugs sooner.
+/// From this seed on, there are surprises, and odd seeds get crossings. Plain moves find the common
+/// bugs sooner.
 const FIRST_CROSSING: u64 = 101;
 
 /// Returns the scenario of this seed.
@@ -61,15 +65,23 @@ pub(crate) fn generate_with(part: Part, seed: u64, allows_lone_server: bool) -> 
     let mut generator = Generator::new(part, seed);
     let start = generator.choose_start(allows_lone_server);
     if seed >= FIRST_CROSSING && seed % 2 == 1 {
-        return generator.generate_crossings(start);
+        generator.generate_crossings(start);
+    } else {
+        let move_count = generator.within(MOVE_COUNTS);
+        generator.generate(start, move_count);
     }
-    let move_count = generator.within(MOVE_COUNTS);
-    generator.generate(start, move_count)
+    if seed >= FIRST_CROSSING {
+        surprises::add_faults(&mut generator);
+        generator.choose_steady_check();
+    }
+    generator.scenario
 }
 
 /// Returns a scenario that begins with this step, and has as many moves as any.
 pub(crate) fn generate_long(part: Part, seed: u64, start: Step) -> Scenario {
-    Generator::new(part, seed).generate(start, *MOVE_COUNTS.end())
+    let mut generator = Generator::new(part, seed);
+    generator.generate(start, *MOVE_COUNTS.end());
+    generator.scenario
 }
 
 struct Generator {
@@ -128,25 +140,24 @@ impl Generator {
         self.prepare_work();
     }
 
-    fn generate_crossings(mut self, start: Step) -> Scenario {
+    fn generate_crossings(&mut self, start: Step) {
         self.begin(start);
         let most = if self.has(Feature::Groups) { 1 } else { 4 };
         for _ in 0..self.within(1..=most) {
-            crossings::cross(&mut self);
+            crossings::cross(self);
         }
-        self.scenario
     }
 
-    fn generate(mut self, start: Step, move_count: u32) -> Scenario {
+    fn generate(&mut self, start: Step, move_count: u32) {
         self.begin(start);
         let (bag, pause_chance) = (self.choose_moves(), self.pick(&[0.3, 0.6, 0.9]));
         let motif_at = self.chance(MOTIF_CHANCE).then(|| self.below(move_count.min(4)));
         for number in 0..move_count {
             if motif_at == Some(number) {
-                chains::repeat_motif(&mut self, &bag);
+                chains::repeat_motif(self, &bag);
                 break;
             }
-            self.pick(&bag)(&mut self);
+            self.pick(&bag)(self);
             if self.chance(pause_chance) {
                 self.pause();
             }
@@ -156,7 +167,16 @@ impl Generator {
         } else if self.has(Feature::Crashes) && self.chance(0.5) {
             self.end_with_restart();
         }
-        self.scenario
+    }
+
+    /// A move may happen to end with `settle`, which would then require a steady leader.
+    fn choose_steady_check(&mut self) {
+        if self.scenario.part.is_plain_raft() {
+            while self.scenario.steps.pop_if(|step| *step == Step::Settle {}).is_some() {}
+            if self.chance(STEADY_CHANCE) {
+                self.push(Step::Settle {});
+            }
+        }
     }
 
     /// Returns the scenario's moves, each as often as its weight says.
@@ -300,6 +320,21 @@ mod tests {
             assert_eq!(scenario.to_string().parse(), Ok(scenario), "{} {seed}", part.name);
         }
         assert_eq!(kinds.len(), Step::TEMPLATES.len());
+    }
+
+    #[test]
+    fn few_scenarios_require_a_steady_leader_and_about_half_have_late_copies() {
+        let scenarios = Vec::from_iter((0..2000).map(|seed| generate(Part::ALL[3], seed)));
+        let steady = scenarios.iter().filter(|it| it.steps.last() == Some(&Step::Settle {}));
+        assert!((70..130).contains(&steady.count()));
+        let scripts =
+            scenarios.into_iter().zip(0..).map(|(it, seed)| with_late_copies(it.into(), seed));
+        let with_copies = Vec::from_iter(scripts.filter(|script| script.version() == 2));
+        assert!((800..1000).contains(&with_copies.len()));
+        for script in with_copies {
+            let read = crate::parts::scenario_edition().read_script(script.to_string().as_bytes());
+            assert_eq!(read, Ok(script));
+        }
     }
 
     #[test]

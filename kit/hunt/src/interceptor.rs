@@ -1,7 +1,7 @@
 //! Faults of single messages: the network asks here what to do with each call.
 
 use labrpc::{Fate, Hold, Interception};
-use labrt::rand::random_range;
+use labrt::rand::{random_bool, random_range};
 use labrt::sync::ReplySlot;
 use labrt::time::Duration;
 use scenario::Subject;
@@ -11,6 +11,9 @@ use trace::{Call, Fact, Party};
 
 /// The shortest delay of scattered messages, as a fraction of the longest.
 const SHORTEST_SCATTER: f64 = 0.002;
+
+/// A scenario repeats at most this many requests, because each copy waits on a thread.
+const MAX_REPEATS: usize = 2000;
 
 /// A set of senders or receivers.
 #[derive(Debug, Clone, PartialEq)]
@@ -49,6 +52,14 @@ pub(crate) struct MessageFault {
     pub(crate) effect: Effect,
 }
 
+/// Repeats some requests of servers that no other fault affects.
+#[derive(Clone, Copy)]
+pub(crate) struct Repetition {
+    pub(crate) step: usize,
+    pub(crate) chance: f64,
+    pub(crate) longest: Duration,
+}
+
 /// A message that the network holds or delays.
 struct HeldMessage {
     from: Endpoint,
@@ -69,6 +80,8 @@ enum Endpoint {
 pub(crate) struct Interceptor {
     /// If several faults fit a message, the last one applies.
     pub(crate) faults: Vec<MessageFault>,
+    pub(crate) repetition: Option<Repetition>,
+    repeats: usize,
     held: Vec<HeldMessage>,
     /// The steps whose faults have met a message.
     pub(crate) effective_steps: BTreeSet<usize>,
@@ -83,6 +96,7 @@ impl Interceptor {
         };
         let server = Endpoint::Server(call.to?);
         let request = self.decide_fate(call, (caller, server), false);
+        let request = request.or_else(|| self.repeat(caller, server));
         let reply = match request {
             Some(Fate::Lost) => None,
             _ => self.decide_fate(call, (server, caller), true),
@@ -110,16 +124,29 @@ impl Interceptor {
             Effect::Lose => return Some(Fate::Lost),
             Effect::Hold | Effect::Duplicate => None,
             Effect::Delay(delay) => Some(delay),
-            // All orders of magnitude are equally likely.
-            Effect::DelayUpTo(longest) => {
-                Some(longest.mul_f64(SHORTEST_SCATTER.powf(random_range(0.0..1.0))))
-            }
+            Effect::DelayUpTo(longest) => Some(scattered(longest)),
         };
+        let hold = self.hold(from, to, limit);
+        Some(if effect == Effect::Duplicate { Fate::Copied(hold) } else { Fate::Held(hold) })
+    }
+
+    /// A clerk with versions cannot notice a copy, so the requests of clients are left alone.
+    fn repeat(&mut self, from: Endpoint, to: Endpoint) -> Option<Fate> {
+        let Repetition { step, chance, longest } = self.repetition?;
+        let is_of_server = matches!(from, Endpoint::Server(_));
+        if !is_of_server || self.repeats == MAX_REPEATS || !random_bool(chance) {
+            return None;
+        }
+        self.repeats += 1;
+        self.effective_steps.insert(step);
+        Some(Fate::Copied(self.hold(from, to, Some(scattered(longest)))))
+    }
+
+    fn hold(&mut self, from: Endpoint, to: Endpoint, limit: Option<Duration>) -> Hold {
         let release = Arc::new(ReplySlot::empty());
         let is_delayed = limit.is_some();
         self.held.push(HeldMessage { from, to, is_delayed, release: release.clone() });
-        let hold = Hold { release, limit };
-        Some(if effect == Effect::Duplicate { Fate::Copied(hold) } else { Fate::Held(hold) })
+        Hold { release, limit }
     }
 
     /// Whether a fault is still waiting for its one message.
@@ -164,6 +191,11 @@ impl Endpoints {
     }
 }
 
+/// A delay for which all orders of magnitude are equally likely.
+fn scattered(longest: Duration) -> Duration {
+    longest.mul_f64(SHORTEST_SCATTER.powf(random_range(0.0..1.0)))
+}
+
 /// Whether a call has this subject. A server's request without a fact may have any subject.
 fn is_about(call: &Call, subject: Option<Subject>) -> bool {
     match (subject, &call.fact) {
@@ -192,6 +224,16 @@ mod tests {
         let from = Some(Party::Server(Incarnation::default()));
         let call = Call { number: 1, from, to: Some(1), rpc: "Raft.Any".into(), fact: None };
         Interceptor { faults: faults.to_vec(), ..Interceptor::default() }.intercept(&call)
+    }
+
+    #[test]
+    fn only_requests_of_servers_are_repeated_and_not_without_end() {
+        let repetition = Some(Repetition { step: 2, chance: 1.0, longest: Duration::from_secs(1) });
+        let mut interceptor = Interceptor { repetition, ..Interceptor::default() };
+        let server = Endpoint::Server(0);
+        assert!(interceptor.repeat(Endpoint::Client(1), server).is_none());
+        let copies = (0..2 * MAX_REPEATS).filter_map(|_| interceptor.repeat(server, server));
+        assert_eq!(copies.filter(|fate| matches!(fate, Fate::Copied(_))).count(), MAX_REPEATS);
     }
 
     #[test]

@@ -2,7 +2,7 @@
 //! never a second meaning of other words.
 
 use crate::table::steps;
-use crate::{Client, Part, Step};
+use crate::{Client, Part, Percent, Span, Step};
 use std::mem::discriminant;
 
 /// In version 1, this step kills a controller if the part has such deaths.
@@ -15,6 +15,9 @@ steps! {
 
     /// Kills the controller that is at work, so that a new one recovers.
     KillController {} "kill the controller" Configurations;
+    /// From now on, this share of the servers' requests arrives a second time, except during a
+    /// step that settles.
+    Repeat { share: Percent, span: Span } "repeat {share} of the requests within {span}";
 }
 
 impl AnyStep {
@@ -28,6 +31,7 @@ impl AnyStep {
         match self {
             AnyStep::Step(step) => step.entry_count(),
             AnyStep::KillController {} => 1,
+            AnyStep::Repeat { .. } => 0,
         }
     }
 
@@ -56,6 +60,7 @@ impl AnyStep {
             AnyStep::Step(KILL_IN_VERSION_1) if part.has_deaths() => None,
             AnyStep::Step(step) => Some(step.clone()),
             AnyStep::KillController {} => Some(KILL_IN_VERSION_1),
+            AnyStep::Repeat { .. } => None,
         }
     }
 }

@@ -110,6 +110,7 @@ fn smaller_numbers(number: u32, least: u32) -> Vec<u32> {
 quantity!(Servers 1..=7, " server", " servers");
 quantity!(Commands 1..=100, " command", " commands");
 quantity!(Times 1..=100, " time", " times");
+quantity!(Percent 1..=100, " percent", " percent");
 quantity!(Bytes 1..=1_000_000, " byte", " bytes");
 quantity!(
     /// A key, a shard, a configuration, or the number of spare servers.

@@ -33,7 +33,7 @@ mod table;
 pub use any_step::AnyStep;
 pub use argument::{
     Action, Bytes, Client, Commands, CrashPoint, GroupName, KeyOperation, List, Message, Number,
-    Outage, Party, Role, Selection, Servers, Span, Subject, Times,
+    Outage, Party, Percent, Role, Selection, Servers, Span, Subject, Times,
 };
 pub use edition::Edition;
 pub use file::comments::comments;
