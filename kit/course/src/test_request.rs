@@ -119,6 +119,8 @@ pub enum Views {
     Off,
     /// `required`, for the kit's own checks: a run fails unless every step follows the paper.
     Required,
+    /// `safe`, for the hunt's warning: the same, but a step that only causes a delay passes.
+    Safe,
 }
 
 /// The role of a process in a test.
@@ -256,12 +258,14 @@ impl Views {
             Views::Logged => None,
             Views::Off => Some("off"),
             Views::Required => Some("required"),
+            Views::Safe => Some("safe"),
         }
     }
 
     fn from_word(word: &str) -> Result<Views, &'static str> {
-        let named =
-            [Views::Off, Views::Required].into_iter().find(|views| views.word() == Some(word));
+        let named = [Views::Off, Views::Required, Views::Safe]
+            .into_iter()
+            .find(|views| views.word() == Some(word));
         named.ok_or("off or required")
     }
 }

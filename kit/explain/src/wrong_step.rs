@@ -4,6 +4,7 @@
 use crate::solution::{Observed, Solution, message_of};
 use crate::{Evidence, Finding, Kind, Moment, Place, Sentence, sentence};
 use course::{CauseId, CauseKind, Run, sorted};
+use std::path::Path;
 use step_rules::{Departure, Judgement};
 use trace::file::AnnotatedTrace;
 use trace::states::{Record, Variable, ViewProblem};
@@ -49,6 +50,14 @@ pub(crate) fn find(evidence: &Evidence<'_>) -> Vec<Finding> {
         findings.extend(failed_at.and_then(|at| panic_in_step(&at.thread, trace, &trace.states)));
     }
     findings
+}
+
+/// Returns the first step of a run that is unsafe, even if it has done no harm.
+pub fn unsafe_step(trace: &AnnotatedTrace, sources: &Path) -> Option<Finding> {
+    let judgement = step_rules::judge(&trace.header, &trace.events, &trace.states);
+    let Judgement::Departs { view, departures, .. } = judgement else { return None };
+    let departure = departures.iter().find(|departure| departure.is_unsafe())?;
+    Some(wrong_step(departure, trace, &Solution::read(sources, &view)))
 }
 
 /// Returns the wrong step, and a note on one other departure.

@@ -46,12 +46,13 @@ impl ViewRecording {
     pub(crate) fn begin(stream: &Stream, header: &Header) -> Option<ViewRecording> {
         let views = current().filter(|_| header.simulated || record::is_replay())?.request.views;
         let path = beside(file::NAME).filter(|_| views != Views::Off);
-        if path.is_none() && views != Views::Required {
+        let is_judged = matches!(views, Views::Required | Views::Safe);
+        if path.is_none() && !is_judged {
             return None;
         }
         watch::listen(on_action);
         view_observer::install(ViewObserver { watch: on_watch, show: on_show });
-        let output = Output::new(path.as_deref(), views == Views::Required);
+        let output = Output::new(path.as_deref(), is_judged);
         let recording = ViewRecording(Arc::new(Mutex::new(Recorder::new(output))));
         stream.watch(recording.clone());
         Some(recording)
@@ -65,12 +66,20 @@ impl ViewRecording {
         }
     }
 
-    /// With `LAB_VIEWS=required`: returns an error unless the views show a correct Raft.
+    /// With `LAB_VIEWS=required` or `safe`: returns an error unless the views show a correct Raft.
     pub(crate) fn check(&self, header: &Header) -> Result<(), String> {
         self.end();
         let Some((events, records)) = self.0.lock().output.take_kept() else { return Ok(()) };
+        let is_only_safety = current().is_some_and(|test| test.request.views == Views::Safe);
         match step_rules::judge(header, &events, &records) {
             step_rules::Judgement::Follows { .. } => Ok(()),
+            step_rules::Judgement::Departs { departures, .. }
+                if is_only_safety && !departures.iter().any(step_rules::Departure::is_unsafe) =>
+            {
+                Ok(())
+            }
+            // One run may say too little about a variable.
+            step_rules::Judgement::DoubtedView { .. } if is_only_safety => Ok(()),
             // Servers that never call each other have no Raft.
             step_rules::Judgement::NoView if !events.iter().any(is_call_by_server) => Ok(()),
             judgement => Err(format!("LAB_VIEWS=required: {}", judgement.name())),

@@ -6,6 +6,7 @@
 //! same run in both builds, and most bugs show before the optimizer would be done.
 
 mod shrinker;
+mod unsafe_steps;
 
 use crate::arguments::StressArguments;
 use crate::exit::{CommandError, Exit};
@@ -82,6 +83,10 @@ pub fn hunt(course: &Course, arguments: &StressArguments) -> Result<Exit, Comman
         results.wall_seconds += began.elapsed().as_secs_f64();
     }
     console.close_live_display();
+    // A finish has two hunts, and warns after the second.
+    if exit == Exit::Passed && (!tests.is_stage || numbers.start > 0) {
+        console.print(&first_warning(&session, &built, &results));
+    }
     let mut text = text + &report::final_summary(&results, exit, console.colors);
     if exit == Exit::Passed {
         session.remove_outdated_runs(&built)?;
@@ -96,6 +101,19 @@ pub fn hunt(course: &Course, arguments: &StressArguments) -> Result<Exit, Comman
         json.write(&results)?;
     }
     Ok(exit)
+}
+
+/// Returns the warning about an unsafe step, if there is one. An error costs only the warning.
+fn first_warning(session: &Session, built: &BuildOutput, results: &Results) -> String {
+    // The end of the search has stopped all processes.
+    session.interrupt.supervisor.resume();
+    let runner = session.runner(built);
+    let passed = results.run_numbers().start..results.first_missing_run();
+    let mut warnings = session.tests.iter().filter_map(|selected| {
+        let warning = unsafe_steps::warning(&runner, selected, passed.clone());
+        warning.inspect_err(|error| eprintln!("NOTICE: the steps were not judged: {error}")).ok()
+    });
+    warnings.find(|warning| !warning.is_empty()).unwrap_or_default()
 }
 
 /// Switches to the optimized build. The old one stays if the sources no longer have the hash

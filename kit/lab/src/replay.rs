@@ -16,7 +16,7 @@ use crate::report::console::Console;
 use crate::report::failure::Failure;
 use crate::report::json::TestReportJson;
 use crate::report::json_file::open_json;
-use crate::report::{one_run, steps, terminal};
+use crate::report::{one_run, steps, terminal, unsafe_step};
 use crate::run::artifacts::{CHOICES_FILE, LOG_FILE, OUTCOME_FILE, RECORD_FILE, RunFiles, RunId};
 use crate::run::process::TestProcess;
 use crate::run::profile::{Profile, WHY_REPEATS_ARE_OPTIMIZED};
@@ -175,7 +175,11 @@ impl Replay<'_> {
         let text = match run.verdict {
             RunVerdict::Pass => {
                 Progress::forget(&built.artifacts.root, &self.selected, &run);
+                let kept = run.files.as_ref().filter(|_| self.selected.part.is_hunt());
+                let warning =
+                    kept.and_then(|kept| unsafe_step::warning(&kept.join(trace::file::NAME)));
                 one_run::passed_lines(&run)
+                    + &warning.map_or_else(String::new, |lines| lines.text())
                     + &before.map_or_else(String::new, |run| earlier_failure_note(name, &run))
             }
             _ => {

@@ -1,5 +1,5 @@
 //! Finds the steps at which servers depart from figures 2 and 13, in the states that a solution's
-//! view has shown. The result explains a failure, and never decides a verdict.
+//! view has shown. The result explains a failure or warns of one, and never decides a verdict.
 //!
 //! # Why a correct Raft is not accused
 //!
@@ -29,6 +29,7 @@ mod doubts;
 mod duties;
 mod elections;
 mod group;
+mod harm;
 mod life;
 mod logs;
 mod members;
@@ -38,6 +39,8 @@ mod server;
 #[cfg(test)]
 mod tests;
 mod waits;
+
+pub use harm::Harm;
 
 /// What the states of a run show.
 #[derive(Debug, Clone, PartialEq)]
@@ -178,6 +181,13 @@ impl Fault {
 
     fn log(self, name: &'static str, log: &StateLog) -> Fault {
         self.with(name, Value::Log(log.clone()))
+    }
+}
+
+impl Departure {
+    /// Whether it may lead to a wrong result, and not only to a delay.
+    pub fn is_unsafe(&self) -> bool {
+        Harm::of(&self.fault).is_some()
     }
 }
 

@@ -1,0 +1,50 @@
+//! Looks for an unsafe step in scenarios that have passed. Such a step often needs thousands of
+//! scenarios to do harm. These runs are separate from the hunt's, so they change no verdict.
+
+use crate::report::unsafe_step;
+use crate::run::reproduce::command_to_simulate;
+use crate::run::runner::Runner;
+use crate::select::SelectedTest;
+use course::{LabKind, Seeds, TestRequest, Views};
+use std::io;
+use std::ops::Range;
+
+/// One in this many of the hunt's scenarios is judged, which takes about three times as long.
+const SHARE: u64 = 10;
+
+const MAX_SCENARIOS: u64 = 200;
+
+/// Returns a warning about the first unsafe step, or nothing. `passed` are the hunt's seeds.
+pub fn warning(runner: &Runner, selected: &SelectedTest, passed: Range<u64>) -> io::Result<String> {
+    let is_of_raft = LabKind::of(selected.part.lab()) == Some(LabKind::Raft);
+    if !is_of_raft || runner.request.views != Views::Logged {
+        return Ok(String::new());
+    }
+    let count = (passed.end.saturating_sub(passed.start) / SHARE).min(MAX_SCENARIOS);
+    let seeds = format!("{}..{}", passed.start, passed.start + count).parse().ok();
+    let Some(seed) = first_suspect(runner, selected, seeds)? else { return Ok(String::new()) };
+    let logged = runner.simulate_with_log(selected, Seeds::one(seed))?;
+    let events = logged.as_ref().map(|logged| logged.files.file(trace::file::NAME));
+    let Some(mut lines) = events.and_then(|events| unsafe_step::warning(&events)) else {
+        return Ok(String::new());
+    };
+    lines.command("again", &command_to_simulate(selected, seed));
+    Ok(lines.text())
+}
+
+/// Returns the first seed with an unsafe step, or without a usable view.
+fn first_suspect(
+    runner: &Runner,
+    selected: &SelectedTest,
+    mut seeds: Option<Seeds>,
+) -> io::Result<Option<u64>> {
+    let request = TestRequest { views: Views::Safe, until_failure: true, ..runner.request.clone() };
+    while let Some(batch) = seeds {
+        let outcome = runner.simulate_batch(selected, batch, &request)?;
+        if let Some(run) = outcome.results.iter().find(|run| run.verdict.is_failure()) {
+            return Ok(Some(run.seed));
+        }
+        seeds = outcome.rest;
+    }
+    Ok(None)
+}

@@ -1,0 +1,30 @@
+//! The warning about an unsafe step in a run that has passed.
+
+use super::failure::Lines;
+use super::terminal;
+use crate::findings::{details, is_long, seen};
+use crate::language::{language_of_user, say};
+use std::path::Path;
+
+/// Judges the run with this file of events, unless that would take long.
+pub fn warning(events: &Path) -> Option<Lines> {
+    if is_long(events) {
+        return None;
+    }
+    let trace = trace::file::read_annotated(events).ok()?;
+    let finding = explain::unsafe_step(&trace, course::root())?;
+    let language = language_of_user();
+    let mut lines = Lines::new(terminal::width());
+    let advice = say!(
+        "a run has passed, but your view shows a step that may break Raft's safety in another run",
+        "这次运行通过了，但你的视图显示有一步可能在别的运行里破坏 Raft 的安全性"
+    );
+    lines.add(&say!("warning", "警告"), &advice);
+    lines.add(&say!("step", "这一步"), &seen(&finding, language));
+    for (label, rows) in details(&finding, language, 0) {
+        for (number, row) in rows.iter().enumerate() {
+            lines.add(if number == 0 { &label } else { "" }, row);
+        }
+    }
+    Some(lines)
+}
