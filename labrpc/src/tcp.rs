@@ -33,6 +33,8 @@ mod listen;
 
 pub use encryption::{Encrypted, Encryption};
 pub use end::end;
+#[doc(hidden)]
+pub use end::end_with_timeout;
 pub use hello::Refusal;
 pub use listen::TcpServer;
 

@@ -61,7 +61,7 @@ pub fn where_to_compare(part: &Part) -> String {
     }
     format!(
         "see   {MAKE} solution-{} shows the answers, to compare\n\
-         read  {}/src in your clone of the kit has the fast reference\n",
+         read  {}/src in your clone of the kit has the reference solution\n",
         part.name,
         part.student_crate()
     )

@@ -40,10 +40,21 @@ const LONGEST_TO_A_STOPPED_SERVER: Duration = Duration::from_millis(150);
 /// If the OS cannot start a thread.
 #[must_use]
 pub fn end(address: impl Into<String>, me: &Identity, server: impl Into<String>) -> ClientEnd {
+    end_with_timeout(address.into(), me, server.into(), CALL_TIMEOUT)
+}
+
+/// Like [`end`], for a server whose handlers may wait longer.
+#[must_use]
+pub fn end_with_timeout(
+    address: String,
+    me: &Identity,
+    server: String,
+    timeout: Duration,
+) -> ClientEnd {
     let shared = Arc::new(Shared {
-        address: address.into(),
+        address,
         identity: me.clone(),
-        server: server.into(),
+        server,
         link: Mutex::internal(Default::default()),
         changed: Condvar::new(),
     });
@@ -52,12 +63,13 @@ pub fn end(address: impl Into<String>, me: &Identity, server: impl Into<String>)
     if let Err(error) = thread.spawn(move || keeps.keep_connected()) {
         panic!("cannot start a thread: {error}");
     }
-    ClientEnd::over(TcpEnd { shared })
+    ClientEnd::over(TcpEnd { shared, timeout })
 }
 
 /// Closes the connection when it is dropped.
 struct TcpEnd {
     shared: Arc<Shared>,
+    timeout: Duration,
 }
 
 struct Shared {
@@ -81,7 +93,7 @@ struct DisconnectListener(Arc<Shared>);
 
 impl Transport for TcpEnd {
     fn call(&self, rpc: &'static str, request: &[u8], fact: Option<&Fact>) -> Option<Answer> {
-        self.call_within(CALL_TIMEOUT, rpc, request, fact)
+        self.call_within(self.timeout, rpc, request, fact)
     }
 
     fn call_within(
@@ -92,7 +104,7 @@ impl Transport for TcpEnd {
         fact: Option<&Fact>,
     ) -> Option<Answer> {
         let connection = self.shared.connection()?;
-        connection.to(0, Some(limit.min(CALL_TIMEOUT))).call(rpc, request, fact)
+        connection.to(0, Some(limit.min(self.timeout))).call(rpc, request, fact)
     }
 
     fn may_differ(&self) -> bool {

@@ -1,6 +1,6 @@
 //! What happens in a job, for its log and its story. No verdict depends on this.
 
-use crate::output::WrongValues;
+use crate::output::{WrongValues, quoted};
 use labrt::thread::ThreadId;
 use labrt::time::Duration;
 use labrt::{thread, world};
@@ -49,6 +49,11 @@ pub enum Act {
     Maps {
         input: String,
     },
+    /// The name or the text is not that of an input.
+    MapsOther {
+        name: String,
+        bytes: usize,
+    },
     Reduces {
         key: String,
         wrong: Option<WrongValues>,
@@ -87,7 +92,7 @@ impl Entry {
 
     pub fn topic(&self) -> &'static str {
         match self.act {
-            Act::Maps { .. } | Act::Reduces { .. } => "app",
+            Act::Maps { .. } | Act::MapsOther { .. } | Act::Reduces { .. } => "app",
             _ if self.act.is_message() => "message",
             _ if self.act.is_work() => "file",
             _ => "machine",
@@ -117,10 +122,14 @@ impl Entry {
             Act::Renames { from, .. } => format!("renames the partly written {from} to {file}"),
             Act::Removes => format!("removes {file}"),
             Act::Maps { input } => format!("begins to map {input}"),
+            Act::MapsOther { name, bytes } => format!(
+                "calls map with {bytes} bytes of text and the name {}, unlike any input",
+                quoted(name)
+            ),
             Act::Reduces { key, wrong: None } => format!("begins to reduce {key:?}"),
             Act::Reduces { key, wrong: Some(WrongValues { count, expected, .. }) } => {
                 match expected {
-                    0 => format!("reduces {key:?}, which no map has returned"),
+                    0 => format!("reduces {key:?}, which a sequential run does not have"),
                     _ if count == expected => format!("reduces {key:?} with changed values"),
                     _ => format!("reduces {key:?}: it has {expected} values, but gets {count}"),
                 }
@@ -163,7 +172,10 @@ impl Act {
 
     /// Whether the act uses the folder or the application.
     pub fn is_work(&self) -> bool {
-        let is_other = matches!(self, Act::Lists | Act::Maps { .. } | Act::Reduces { .. });
+        let is_other = matches!(
+            self,
+            Act::Lists | Act::Maps { .. } | Act::MapsOther { .. } | Act::Reduces { .. }
+        );
         self.is_read() || self.is_change() || is_other
     }
 

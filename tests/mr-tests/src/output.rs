@@ -44,15 +44,14 @@ pub struct WrongValues {
     pub input: Option<Arc<str>>,
 }
 
-/// Compares the output in a folder with a sequential run. Returns the number of its lines.
-pub fn check_output(workload: &Workload, folder: &dyn Folder) -> Result<usize, String> {
+/// Compares the output in a folder with a sequential run.
+pub fn check_output(workload: &Workload, folder: &dyn Folder) -> Result<(), String> {
     let mut files = Files::default();
     for number in 0..workload.reduces {
         let name = format!("{OUTPUT_PREFIX}{number}");
         files.add(&name, &folder.read(&name).unwrap_or_default());
     }
-    let expected = Expected::of(workload);
-    expected.compare(&files).map_or(Ok(expected.key_count()), |wrong| Err(wrong.what))
+    Expected::of(workload).compare(&files).map_or(Ok(()), |wrong| Err(wrong.what))
 }
 
 impl Expected {
@@ -142,7 +141,7 @@ impl Expected {
     }
 }
 
-fn quoted(line: &str) -> String {
+pub fn quoted(line: &str) -> String {
     match line.char_indices().nth(SHOWN_CHARACTERS) {
         Some((end, _)) => format!("{:?}..", &line[..end]),
         None => format!("{line:?}"),

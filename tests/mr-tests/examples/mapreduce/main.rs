@@ -85,9 +85,9 @@ fn coordinate(workload: &Workload, disk: Arc<Disk>, settings: &[&OsString]) -> R
     });
     workers::keep_until(&done, settings, &listening.address().to_string())?;
     println!("done() returned true after {:.0} s", began.elapsed().as_secs_f64());
-    let lines = mr_tests::check_output(workload, &*disk)?;
+    mr_tests::check_output(workload, &*disk)?;
     let files = disk.0.join("mr-out-*");
-    println!("the output equals that of a sequential run: {lines} lines in {}", files.display());
+    println!("the output equals that of a sequential run, and is in {}", files.display());
     Ok(())
 }
 

@@ -10,8 +10,7 @@ use std::process::{self, Child, Command, ExitCode, Stdio};
 use std::sync::Arc;
 // Off the record: this program runs in no world.
 use std::sync::mpsc::Receiver;
-// Off the record: its workers are real processes.
-use std::time::{Duration, Instant};
+use std::time::Duration;
 use std::{env, io, thread};
 
 pub const CLUSTER: &str = "mapreduce";
@@ -24,9 +23,8 @@ const RETURNED: i32 = 0;
 const RETURNED_ERROR: i32 = 70;
 const PANICKED: i32 = 101;
 
-/// A worker that ends by itself within this time is not replaced, because the next one would end
-/// too. One that lives longer may have waited in a call, which TCP gives up after 7 s.
-const SHORT_LIFE: Duration = Duration::from_secs(6);
+/// A handler may wait until there is a task.
+const CALL_TIMEOUT: Duration = Duration::from_secs(24 * 3600);
 
 /// This is longer than the pause between two calls of `done`, so the job's end explains the end of
 /// a worker before that is reported.
@@ -46,10 +44,9 @@ impl Rpc for Ready {
 
 struct Worker {
     process: Child,
-    started_at: Instant,
 }
 
-/// Starts the workers, and replaces them until the job is done.
+/// Starts the workers, and replaces the killed ones until the job is done.
 pub fn keep_until(
     done: &Receiver<()>,
     settings: &[&OsString],
@@ -63,16 +60,17 @@ pub fn keep_until(
         let mut ended = Vec::new();
         workers.retain_mut(|worker| {
             let Ok(Some(status)) = worker.process.try_wait() else { return true };
-            ended.push((worker.process.id(), status, worker.started_at.elapsed()));
+            ended.push((worker.process.id(), status));
             false
         });
         if done.recv_timeout(LOOK_INTERVAL).is_ok() {
             return Ok(());
         }
-        for (id, status, life) in ended {
+        for (id, status) in ended {
             let is_killed = !matches!(status.code(), Some(RETURNED | RETURNED_ERROR | PANICKED));
             println!("worker {id} {}", if is_killed { "was killed" } else { "has ended" });
-            if is_killed || life > SHORT_LIFE {
+            // The successor of a worker that has ended by itself would probably end too.
+            if is_killed {
                 workers.push(start()?);
             }
         }
@@ -87,7 +85,7 @@ impl Worker {
         command.arg("worker").args(settings).arg(address).stdin(Stdio::piped());
         let process = command.spawn()?;
         println!("a worker is process {}", process.id());
-        Ok(Worker { process, started_at: Instant::now() })
+        Ok(Worker { process })
     }
 }
 
@@ -105,7 +103,8 @@ pub fn work(settings: Settings, address: &str) -> ExitCode {
         process::exit(RETURNED);
     });
     let name = format!("worker {}", process::id());
-    let end = tcp::end(address, &tcp::Identity::new(CLUSTER, &name), COORDINATOR);
+    let identity = tcp::Identity::new(CLUSTER, &name);
+    let end = tcp::end_with_timeout(address.into(), &identity, COORDINATOR.into(), CALL_TIMEOUT);
     while end.call(&Ready).is_none() {}
     if let Err(error) = mr::worker(end, settings.disk.clone(), Arc::new(settings)) {
         eprintln!("{name} returns an error: {error}");

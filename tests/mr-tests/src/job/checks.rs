@@ -9,6 +9,7 @@ use course::{Note, NoteId};
 use harness::checks::{leave, stop_if_failed};
 use harness::{CheckFailure, failure, proved_wrong};
 use labrt::{thread, world};
+use std::cell::Cell;
 
 /// How many seconds a worker gets to notice that its coordinator has ended.
 const SECONDS_TO_RETURN: u32 = 15;
@@ -16,10 +17,12 @@ const SECONDS_TO_RETURN: u32 = 15;
 impl Job {
     /// Requires `done` within this many seconds, without new workers.
     pub fn require_done(&self, seconds: u32) {
+        // If `done` is about to return true, its check says more. So it gets one more tick.
+        let was_deserted = Cell::new(false);
         self.require_done_with(seconds, |_| {
             // The coordinator may still publish results, but only a worker can compute them.
             let lacks_results = || self.reduced_keys.get() < self.expected.key_count() as u64;
-            if self.workers_left() == 0 && lacks_results() {
+            if self.workers_left() == 0 && lacks_results() && was_deserted.replace(true) {
                 self.fail_to_end("all workers have returned");
             }
         });

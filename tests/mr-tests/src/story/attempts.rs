@@ -102,6 +102,10 @@ impl<'e> Attempt<'e> {
         self.work.contains(&at) || self.faults.contains(&at) || self.report == Some(at)
     }
 
+    pub fn is_reduce(&self) -> bool {
+        matches!(self.marks.first(), Some(Mark::Output(_) | Mark::Key(_)))
+    }
+
     pub fn is_of_input(&self, input: &str) -> bool {
         self.marks.contains(&Mark::Input(input)) || self.first_file == Some(input)
     }

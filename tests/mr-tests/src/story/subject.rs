@@ -123,11 +123,12 @@ impl<'j> Journal<'j> {
         let bad_read = self.bad_read(victim);
         let Some(seen) = bad_read.or(wrong_values.map(|(at, _)| at)) else { return subject };
         let input = wrong_values.and_then(|(_, input)| input);
-        let is_disturbed =
-            |other: &&Attempt| !other.faults.is_empty() && other.start() < victim.start();
+        let is_disturbed = |other: &&Attempt| {
+            !other.is_reduce() && !other.faults.is_empty() && other.start() < victim.start()
+        };
         let source = (input.and_then(|name| self.attempts.iter().find(|it| it.is_of_input(name))))
             .or_else(|| self.writer_of(&self.entries[bad_read?].file))
-            .or_else(|| self.unfinished_at(victim.start()))
+            .or_else(|| self.unfinished_at(victim.start()).filter(|other| !other.is_reduce()))
             .or_else(|| self.attempts.iter().find(is_disturbed));
         let mut reads = Vec::from_iter(bad_read);
         if reads.is_empty() {
