@@ -72,6 +72,7 @@ pub(crate) fn generate_with(part: Part, seed: u64, allows_lone_server: bool) -> 
     }
     if seed >= FIRST_CROSSING {
         surprises::add_faults(&mut generator);
+        surprises::add_stream(&mut generator);
         generator.choose_steady_check();
     }
     generator.scenario

@@ -4,36 +4,58 @@
 use super::message_moves::fault;
 use super::{FIRST_CROSSING, Generator};
 use labrt::rand::{RngExt, mix, seeded};
-use scenario::Feature::Crashes;
+use scenario::Feature::{Crashes, RawCommands};
 use scenario::{
-    AnyStep, CrashPoint, Message, Outage, Party, Percent, Role, Script, Selection, Span, Step,
+    AnyStep, Commands, CrashPoint, Message, Outage, Party, Percent, Role, Script, Selection, Span,
+    Step,
 };
 
 /// The share of the scenarios with such faults. A fault may also spoil what a move has prepared.
 const SURPRISE_CHANCE: f64 = 0.3;
 
+/// The share of Raft's scenarios with a stream of commands, and its length.
+const STREAM_CHANCE: f64 = 0.25;
+const STREAM_COMMANDS: u32 = 25;
+
 /// The share of the scenarios with late copies. A copy may also repair what a bug has damaged.
 const COPY_CHANCE: f64 = 0.5;
 
 /// Keeps the random numbers for copies apart from those of the scenario and of the run.
-const COPY_STREAM: u64 = 0x63_6f_70_79;
+const COPY_SALT: u64 = 0x63_6f_70_79;
 
-/// A move lets time pass when it has set up a situation. A fault begins before or after that.
 pub(super) fn add_faults(generator: &mut Generator) {
     if !generator.chance(SURPRISE_CHANCE) {
         return;
     }
     for _ in 0..generator.within(1..=3) {
-        let steps = &generator.scenario.steps;
-        let is_wait = |step: &Step| step.waits_for_event() || matches!(step, Step::Wait { .. });
-        let waits = Vec::from_iter((0..steps.len()).filter(|&at| is_wait(&steps[at])));
-        if waits.is_empty() {
-            return;
-        }
-        let position = generator.pick(&waits) + generator.below(2) as usize;
+        let Some(position) = beside_a_wait(generator) else { return };
         let fault = any_fault(generator);
         generator.scenario.steps.insert(position, fault);
     }
+}
+
+/// Moves give their commands in bursts. These keep coming while the servers work on earlier ones.
+pub(super) fn add_stream(generator: &mut Generator) {
+    if !generator.has(RawCommands) || !generator.chance(STREAM_CHANCE) {
+        return;
+    }
+    let Some(position) = beside_a_wait(generator) else { return };
+    let give = Step::Give { server: Role::Leader, commands: Commands(1) };
+    let gap = Step::Wait { span: Span::Heartbeats(generator.log_uniform(2.0..20.0)) };
+    let stream = std::iter::repeat_n([give, gap], generator.spend(STREAM_COMMANDS) as usize);
+    let mut longer = generator.scenario.clone();
+    longer.steps.splice(position..position, stream.flatten());
+    if longer.is_playable() {
+        generator.scenario = longer;
+    }
+}
+
+/// A move lets time pass when it has set up a situation. Returns the place before or after that.
+fn beside_a_wait(generator: &mut Generator) -> Option<usize> {
+    let steps = &generator.scenario.steps;
+    let is_wait = |step: &Step| step.waits_for_event() || matches!(step, Step::Wait { .. });
+    let waits = Vec::from_iter((0..steps.len()).filter(|&at| is_wait(&steps[at])));
+    (!waits.is_empty()).then(|| generator.pick(&waits) + generator.below(2) as usize)
 }
 
 fn any_fault(generator: &mut Generator) -> Step {
@@ -57,7 +79,7 @@ fn any_fault(generator: &mut Generator) -> Step {
 
 /// In some scenarios, old requests arrive again from the beginning to the end.
 pub(crate) fn with_late_copies(mut script: Script, seed: u64) -> Script {
-    let mut random = seeded(mix(seed, COPY_STREAM));
+    let mut random = seeded(mix(seed, COPY_SALT));
     if seed >= FIRST_CROSSING && script.opening().servers() > 1 && random.random_bool(COPY_CHANCE) {
         let share = Percent([10, 30, 90][random.random_range(0..3)]);
         // The first wait measures the solution's timeout.
