@@ -81,7 +81,8 @@ fn run(report: &StoredReport, patches: &[&Patch], planter: &Planter) -> Result<S
     arguments.extend(screen.iter().map(String::as_str));
     let output = work_tree.make_output(&arguments)?;
     let printed = String::from_utf8_lossy(&output.stdout);
-    let verdict = if report.bug.is_some() { "FAIL" } else { "PASS" };
+    let has_warning = printed.lines().any(|line| has_label(line, "warning"));
+    let verdict = if report.bug.is_some() && !has_warning { "FAIL" } else { "PASS" };
     if printed.lines().any(|line| has_label(line, verdict)) {
         return Ok(printed.replace(&*work_tree.build.to_string_lossy(), "target"));
     }
