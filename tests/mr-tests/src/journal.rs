@@ -49,7 +49,7 @@ pub enum Act {
     Maps {
         input: String,
     },
-    /// The name or the text is not that of an input.
+    /// The name is not that of an input.
     MapsOther {
         name: String,
         bytes: usize,
@@ -123,7 +123,7 @@ impl Entry {
             Act::Removes => format!("removes {file}"),
             Act::Maps { input } => format!("begins to map {input}"),
             Act::MapsOther { name, bytes } => format!(
-                "calls map with {bytes} bytes of text and the name {}, unlike any input",
+                "calls map with {bytes} bytes of text and the name {}, which no input has",
                 quoted(name)
             ),
             Act::Reduces { key, wrong: None } => format!("begins to reduce {key:?}"),

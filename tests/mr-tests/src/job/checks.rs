@@ -49,7 +49,7 @@ impl Job {
 
     /// Ends the coordinator, and adds a note if a worker goes on.
     pub fn note_workers_left(&self) {
-        for second in 0..SECONDS_TO_RETURN {
+        for second in 0..=SECONDS_TO_RETURN {
             if self.workers_left() == 0 {
                 return;
             }

@@ -40,9 +40,12 @@ pub fn attempts(entries: &[Entry]) -> Vec<Attempt<'_>> {
 /// Returns a worker's entries. If working threads make calls, the calls from all other lines are
 /// left out, because they are heartbeats.
 pub fn main_entries(entries: &[Entry], who: Who) -> Vec<usize> {
-    let work = entries.iter().filter(|entry| entry.act.is_work());
-    let mut working = Vec::from_iter(work.map(|entry| entry.thread));
-    working.dedup();
+    let mut working = Vec::new();
+    for entry in entries.iter().filter(|entry| entry.act.is_work()) {
+        if !working.contains(&entry.thread) {
+            working.push(entry.thread);
+        }
+    }
     let messages = entries.iter().filter(|entry| entry.act.is_message());
     let of_working = messages.filter(|message| working.contains(&message.thread));
     let sites = BTreeSet::from_iter(of_working.map(|message| message.site));

@@ -144,17 +144,18 @@ impl<'j> Journal<'j> {
         let is_of_source = |file: &str| {
             source.zip(self.writer_of(file)).is_some_and(|(one, other)| one.has_same_task(other))
         };
-        let removals =
-            self.positions(|entry| entry.act == Act::Removes && is_of_source(&entry.file));
-        evidence.extend(removals.rev().filter(|&at| at < seen).take(1));
+        let removals = self.positions(|entry| entry.act == Act::Removes);
+        evidence
+            .extend(removals.rev().find(|&at| at < seen && is_of_source(&self.entries[at].file)));
         Subject { attempt: source.or(Some(victim)), files: files.unwrap_or_default(), evidence }
     }
 
     /// The reads of files that the source's task has written, or all reads if there is no source.
     fn reads_from(&'j self, source: Option<&'j Attempt<'j>>, reader: &Attempt) -> Vec<usize> {
         let is_from_source = |file| {
-            let writer = self.writer_of(file);
-            source.is_none_or(|source| writer.is_some_and(|writer| writer.has_same_task(source)))
+            source.is_none_or(|source| {
+                self.writer_of(file).is_some_and(|writer| writer.has_same_task(source))
+            })
         };
         let mut reads = reader.work.clone();
         reads
