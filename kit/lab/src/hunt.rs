@@ -63,6 +63,7 @@ pub fn hunt(course: &Course, arguments: &StressArguments) -> Result<Exit, Comman
         search(&session, &built, &mut results, *time, numbers.end);
     }
     let mut console = Console::open();
+    console.print(&first_warning(&session, &built, &results));
     let exit = match (results.exit_by_failures(), session.interrupt.signal()) {
         (Exit::Passed, Some(signal)) => Exit::Interrupted(signal),
         _ => results.exit_of_search(),
@@ -83,10 +84,6 @@ pub fn hunt(course: &Course, arguments: &StressArguments) -> Result<Exit, Comman
         results.wall_seconds += began.elapsed().as_secs_f64();
     }
     console.close_live_display();
-    // A finish has two hunts, and warns after the second.
-    if exit == Exit::Passed && (!tests.is_stage || numbers.start > 0) {
-        console.print(&first_warning(&session, &built, &results));
-    }
     let mut text = text + &report::final_summary(&results, exit, console.colors);
     if exit == Exit::Passed {
         session.remove_outdated_runs(&built)?;
@@ -105,11 +102,17 @@ pub fn hunt(course: &Course, arguments: &StressArguments) -> Result<Exit, Comman
 
 /// Returns the warning about an unsafe step, if there is one. An error costs only the warning.
 fn first_warning(session: &Session, built: &BuildOutput, results: &Results) -> String {
+    let passed = results.run_numbers().start..results.first_missing_run();
+    // A finish has two hunts, and warns after the second.
+    let is_early = session.arguments.is_stage && passed.start == 0;
+    if is_early || results.exit_of_search() != Exit::Passed {
+        return String::new();
+    }
     // The end of the search has stopped all processes.
     session.interrupt.supervisor.resume();
     let runner = session.runner(built);
-    let passed = results.run_numbers().start..results.first_missing_run();
-    let mut warnings = session.tests.iter().filter_map(|selected| {
+    let tests = session.tests.iter().take_while(|_| session.interrupt.signal().is_none());
+    let mut warnings = tests.filter_map(|selected| {
         let warning = unsafe_steps::warning(&runner, selected, passed.clone());
         warning.inspect_err(|error| eprintln!("NOTICE: the steps were not judged: {error}")).ok()
     });

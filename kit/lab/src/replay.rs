@@ -175,7 +175,8 @@ impl Replay<'_> {
         let text = match run.verdict {
             RunVerdict::Pass => {
                 Progress::forget(&built.artifacts.root, &self.selected, &run);
-                let kept = run.files.as_ref().filter(|_| self.selected.part.is_hunt());
+                let kept =
+                    run.files.as_ref().filter(|_| unsafe_step::is_sought_in(self.selected.part));
                 let warning =
                     kept.and_then(|kept| unsafe_step::warning(&kept.join(trace::file::NAME)));
                 one_run::passed_lines(&run)
@@ -240,10 +241,13 @@ fn with_choices(
     let simulation = header.simulation()?;
     arguments.request.simulation = simulation.on_backend_of(&arguments.request.simulation);
     arguments.request.mode = Mode::Sim;
-    // The seed alone does not generate a scenario that a hunt has shrunk.
+    // The seed alone does not generate a scenario that a hunt has shrunk. In another release, it
+    // may not even generate the original.
+    let is_of_other_release =
+        header.kit != course::version() && file.with_file_name(scenario::FILE_NAME).exists();
     let is_hunt = course.test(&header.test).is_some_and(|(part, _)| part.is_hunt());
-    if is_hunt && header.shrunk_from.is_some() {
-        arguments.request.scenario = Some(shrunk_scenario(file, &header)?);
+    if is_hunt && (header.shrunk_from.is_some() || is_of_other_release) {
+        arguments.request.scenario = Some(stored_scenario(file, &header)?);
     }
     arguments.selectors = vec![header.test];
     arguments.request.seeds = Some(Seeds::one(header.seed));
@@ -253,7 +257,7 @@ fn with_choices(
 }
 
 /// Returns a file with the scenario that these choices belong to.
-fn shrunk_scenario(choices: &Path, header: &ChoicesHeader) -> Result<PathBuf, CommandError> {
+fn stored_scenario(choices: &Path, header: &ChoicesHeader) -> Result<PathBuf, CommandError> {
     let mut file = choices.with_file_name(scenario::FILE_NAME);
     let is_in_its_folder = choices.file_name() == Some(CHOICES_FILE.as_ref()) && file.is_file();
     if let Some(text) = header.scenario.as_ref().filter(|_| !is_in_its_folder) {

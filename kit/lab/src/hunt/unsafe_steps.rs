@@ -5,7 +5,7 @@ use crate::report::unsafe_step;
 use crate::run::reproduce::command_to_simulate;
 use crate::run::runner::Runner;
 use crate::select::SelectedTest;
-use course::{LabKind, Seeds, TestRequest, Views};
+use course::{Seeds, TestRequest, Views};
 use std::io;
 use std::ops::Range;
 
@@ -14,13 +14,19 @@ const SHARE: u64 = 10;
 
 const MAX_SCENARIOS: u64 = 200;
 
+/// A longer search is announced.
+const SILENT_SCENARIOS: u64 = 20;
+
 /// Returns a warning about the first unsafe step, or nothing. `passed` are the hunt's seeds.
 pub fn warning(runner: &Runner, selected: &SelectedTest, passed: Range<u64>) -> io::Result<String> {
-    let is_of_raft = LabKind::of(selected.part.lab()) == Some(LabKind::Raft);
-    if !is_of_raft || runner.request.views != Views::Logged {
+    if !unsafe_step::is_sought_in(selected.part) || runner.request.views != Views::Logged {
         return Ok(String::new());
     }
     let count = (passed.end.saturating_sub(passed.start) / SHARE).min(MAX_SCENARIOS);
+    if count > SILENT_SCENARIOS {
+        let name = &selected.part.name;
+        eprintln!("looking for unsafe steps in {count} scenarios of {name}, if you have a view");
+    }
     let seeds = format!("{}..{}", passed.start, passed.start + count).parse().ok();
     let Some(seed) = first_suspect(runner, selected, seeds)? else { return Ok(String::new()) };
     let logged = runner.simulate_with_log(selected, Seeds::one(seed))?;

@@ -2,15 +2,18 @@
 
 use super::failure::Lines;
 use super::terminal;
-use crate::findings::{details, is_long, seen};
+use crate::findings::{details, seen};
 use crate::language::{language_of_user, say};
+use course::{LabKind, Part};
 use std::path::Path;
 
-/// Judges the run with this file of events, unless that would take long.
+/// A view shows only Raft's state, and the runs of a service are long.
+pub fn is_sought_in(part: &Part) -> bool {
+    part.is_hunt() && LabKind::of(part.lab()) == Some(LabKind::Raft)
+}
+
+/// Judges the run with this file of events.
 pub fn warning(events: &Path) -> Option<Lines> {
-    if is_long(events) {
-        return None;
-    }
     let trace = trace::file::read_annotated(events).ok()?;
     let finding = explain::unsafe_step(&trace, course::root())?;
     let language = language_of_user();
