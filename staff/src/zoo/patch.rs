@@ -299,12 +299,13 @@ impl Patch {
 /// Checks that a cause has this id. The error names the most similar one.
 fn check_cause_id(id: &str) -> Result<(), String> {
     let known = CauseId::ALL.iter().map(|cause| cause.as_str());
-    match known.min_by_key(|known| strsim::levenshtein(id, known)) {
-        Some(nearest) if nearest != id => Err(format!(
-            "no cause has the id {id:?}; did you mean {nearest}? kit/course/src/ids.rs lists all"
-        )),
-        _ => Ok(()),
+    if known.clone().any(|known| known == id) {
+        return Ok(());
     }
+    let nearest = known.min_by_key(|known| strsim::levenshtein(id, known)).unwrap_or_default();
+    Err(format!(
+        "no cause has the id {id:?}; did you mean {nearest}? kit/course/src/ids.rs lists all"
+    ))
 }
 
 fn changed_crates(diff: &str) -> BTreeSet<String> {
