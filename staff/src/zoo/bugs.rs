@@ -63,6 +63,9 @@ pub fn bugs(runner: &ZooRunner, arguments: &Arguments) -> Result<String, Problem
     }
     if arguments.full {
         rows.retain(|row| !UNSEEN.contains(&row.specimen.patch.number));
+        if rows.is_empty() {
+            return Ok(String::from("measured; the sweep does not require that this bug is found"));
+        }
     } else if arguments.seeds.is_none() {
         write_pages(runner, &rows)?;
     }

@@ -171,6 +171,7 @@ pub fn page(course: &Course, lab: &str, rows: &[Row], reference: &Record) -> Str
     let mut page = heading_of_page(&format!("Lab {lab}"), "zoo", "read-a-page");
     summary::add(&mut page, lab, rows, reference);
     add_survivors(&mut page, rows);
+    add_only_hunted(&mut page, rows);
     add_hardest(&mut page, rows);
     for part in &course.parts {
         let mut of_part: Vec<&Row> =
@@ -199,7 +200,7 @@ fn add_survivors(page: &mut String, rows: &[Row]) {
     page.push_str("\n## What survives\n\n");
     let survivors: Vec<&Row> = rows.iter().filter(|row| row.outcome() != Outcome::Named).collect();
     if survivors.is_empty() {
-        page.push_str("The tests name each bug on this page, but may miss other bugs.\n");
+        page.push_str("The tests or the hunt name each bug on this page. They may miss others.\n");
     }
     for row in survivors {
         let why = match (row.outcome(), &row.patch().survives) {
@@ -209,6 +210,17 @@ fn add_survivors(page: &mut String, rows: &[Row]) {
             (_, None) => "nothing finds it, and its header does not say why",
         };
         let _ = writeln!(page, "- `{}` on {}: {why}.", row.patch().name, row.specimen.base_name());
+    }
+}
+
+fn add_only_hunted(page: &mut String, rows: &[Row]) {
+    let is_only_hunted = |row: &&Row| row.outcome() == Outcome::Named && row.rate() == 0.0;
+    let hunted: Vec<&Row> = rows.iter().filter(is_only_hunted).collect();
+    if !hunted.is_empty() {
+        page.push_str("\n## What only the hunt names\n\n");
+    }
+    for row in hunted {
+        let _ = writeln!(page, "- `{}` on {}", row.patch().name, row.specimen.base_name());
     }
 }
 

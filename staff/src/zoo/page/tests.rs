@@ -29,6 +29,18 @@ fn reference() -> Record {
 }
 
 #[test]
+fn the_page_lists_what_only_the_hunt_names() {
+    let common = bug("common", 1);
+    let rare = bug("rare", 2);
+    let mut hunted = row(&rare, Vec::new(), Vec::new());
+    hunted.record.stages.push(stage(Suite::Hunt, 0..50, vec![named(7)]));
+    let rows = [row(&common, Vec::new(), vec![named(3)]), hunted];
+    let text = |rows: &[Row]| page(&sample::course(), "2", rows, &reference());
+    assert!(text(&rows).contains("## What only the hunt names\n\n- `rare` on reference\n\n"));
+    assert!(!text(&rows[..1]).contains("only the hunt"));
+}
+
+#[test]
 fn the_page_has_the_key_the_kills_and_the_survivors() {
     let (twice, waits) = (bug("votes-twice", 17), survivor("waits", "it waits; 200 seeds."));
     let rows = [
