@@ -5,6 +5,7 @@ mod causes;
 mod clients;
 mod moves;
 mod server_updates;
+mod snapshots;
 mod truncated_start;
 
 use crate::shards::Shards;
@@ -36,6 +37,8 @@ pub struct ClusterState {
     pub shards: Shards,
     /// The members from each of these entries on, by its index and term.
     pub members: BTreeMap<(u64, u64), Vec<usize>>,
+    /// The last term of each snapshot that has arrived, by its receiver and its last index.
+    snapshot_terms: SortedMap<(usize, u64), u64>,
     /// The members that a server was last asked for.
     asked: Vec<usize>,
     /// The last message from one group to another: the event in which a request arrived or a reply
@@ -130,6 +133,7 @@ impl ClusterState {
         self.infer_from(event);
         self.record_silent_election(event);
         self.record_changes(event);
+        self.record_snapshot(event);
         self.record_members(event);
         let changed = std::mem::take(&mut self.changed);
         for (server, before) in &changed {
