@@ -146,3 +146,14 @@ fn a_network_that_is_dropped_is_closed_and_forgets_its_servers() {
     assert_eq!(end.call(&Echo(1)), None);
     assert!(gone.recv().is_err(), "the handlers were dropped");
 }
+
+#[test]
+fn a_call_under_way_does_not_keep_a_dropped_network_open() {
+    let setup = setup();
+    let call = setup.blocked_call("end");
+    let late = setup.end("late");
+    drop(setup.network);
+    assert_eq!(late.call(&Echo(1)), None);
+    setup.gate.send(()).unwrap();
+    assert_eq!(call.join().unwrap(), Some(7));
+}
