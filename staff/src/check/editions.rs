@@ -6,7 +6,7 @@ mod third;
 
 pub use third::check_third_edition;
 
-use super::grading::require_text;
+use super::grading::{OPTIMIZING_RULE, require_text};
 use super::programs::{empty_folder, expect, run};
 use super::{CheckRun, compatibility, trees};
 use crate::problem::Problem;
@@ -54,14 +54,19 @@ pub fn check_handout(check: &CheckRun) -> Result<(), Problem> {
 }
 
 /// Grades a part of its own and two shared ones. One student lacks Raft, the other MapReduce.
-pub fn check_grading(_: &CheckRun) -> Result<(), Problem> {
+/// The case of the sweep grades them in the optimized build.
+pub fn check_grading(check: &CheckRun) -> Result<(), Problem> {
     let folder = empty_folder("tmp/check-grading")?;
     for (student, name) in [("kim", "mr"), ("kim", "kvsrv1"), ("lee", "kvsrv1"), ("lee", "raft")] {
         let sources = root().join(name).join("src");
         let files = tree::read(&sources, files_below(&sources, Path::is_dir, |_| false)?)?;
         build::write(&folder.join("class").join(student).join(name).join("src"), &files)?;
     }
-    write_file(&folder.join("grade.toml"), "parts = ['1A', '2A', '3A']\nseeds = '0..2'\n")?;
+    let mut rules = String::from("parts = ['1A', '2A', '3A']\nseeds = '0..2'\n");
+    if !check.case.is_empty() {
+        rules += OPTIMIZING_RULE;
+    }
+    write_file(&folder.join("grade.toml"), rules)?;
     let mut grade = make(&["grade"]);
     for (setting, name) in [("DIRS", "class"), ("RULES", "grade.toml"), ("OUT", "grades")] {
         grade.arg(format!("{setting}={}", folder.join(name).display()));

@@ -24,7 +24,7 @@ use std::process::Command;
 const GRADING_RULES: &str = "parts = [\"2A\"]\nseeds = \"7000..7003\"\n";
 
 /// With a time limit of its own, grading uses the optimizer, as it does for most parts.
-const OPTIMIZING_RULE: &str = "time_limit = 120\n";
+pub const OPTIMIZING_RULE: &str = "time_limit = 120\n";
 
 /// Each student hands in the reference's Raft, with another text in place of this one.
 pub const MAJORITY_CONDITION: &str = "granted < quorum(self.members().count())";

@@ -7,7 +7,7 @@
 use crate::grade::limits::TestLimits;
 use crate::grade::rules::GradingRules;
 use crate::work_tree::Profile;
-use course::{Course, LabKind, Part};
+use course::{Course, Part};
 
 /// A test with this few scheduling points mostly sleeps on real threads.
 const MAX_POINTS_OF_A_LIGHT_TEST: u64 = 25_000;
@@ -18,7 +18,8 @@ const MAX_UNOPTIMIZED_POINTS: u64 = 2_000_000;
 pub fn choose(course: &Course, rules: &GradingRules, limits: &TestLimits) -> Profile {
     let parts = rules.graded_parts(course);
     let is_light = |part: &&Part| {
-        matches!(LabKind::of(part.lab()), Some(LabKind::Raft | LabKind::Batch))
+        let is_replicated_service = part.student_crates().len() > 1;
+        !is_replicated_service
             && !part.is_hunt()
             && part.tests.iter().all(|test| test.scheduling_points <= MAX_POINTS_OF_A_LIGHT_TEST)
     };
@@ -44,6 +45,7 @@ fn only_light_tests_with_the_usual_limits_do_without_the_optimizer() {
         ("parts = ['2A']\nruns = 1\ntime_limit = 20", Profile::Optimized),
         ("parts = ['2A', 'hunt-2A']\nruns = 1", Profile::Optimized),
         ("parts = ['2']\nruns = 1", Profile::Optimized),
+        ("parts = ['3R']\nruns = 1", Profile::Optimized),
         ("parts = ['4A']\nruns = 1", Profile::Optimized),
     ] {
         let rules: GradingRules = toml::from_str(text).expect("valid rules");
