@@ -62,11 +62,12 @@ pub const STEPS: &[Step] = &[
     check_all("handouts", Handout, samples::check_handouts),
     check_all("handout-programs", Handout, compatibility::check_programs_in_handout),
     check_all("loop", Handout, learner_loop::follow),
-    check_all("answers", Handout, answers::lint_and_test),
     check_all("learners", Handout, learners::check_patches),
     check_all("variations", Handout, samples::check_variations),
     check_all("bugs", Handout, samples::check_bugs),
     check_all("stored-reports", Handout, stored_reports::compare),
+    // Each change of the edition compiles the runner again, and this step ends with that of 2026.
+    check_all("answers", Handout, answers::lint_and_test),
     check_all("edition-handout", Handout, editions::check_handout),
     check_all("third-edition", Handout, editions::check_third_edition),
     check_all("grading", Grading, grading::grade_sample_class),
