@@ -140,6 +140,10 @@ impl Shared {
         };
         // Lock first, so that a caller that has received an answer is always listed.
         let mut callers = self.callers.lock();
+        if self.closed.load(Ordering::SeqCst) {
+            // The server was dropped during the greeting, and nobody would end this connection.
+            return Ok(());
+        }
         let connection = Connection::begin(stream, answers)?;
         callers.retain(|_, caller| caller.connection.is_open());
         let previous = callers.insert(name, Caller { process, connection, last_heartbeat: heard });

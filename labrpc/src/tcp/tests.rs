@@ -9,6 +9,7 @@ use labrt::time::Instant;
 use serde::{Deserialize, Serialize};
 use std::io::{Read, Write};
 use std::net::{SocketAddr, TcpListener, TcpStream};
+use std::sync::Barrier;
 use trace::Fact;
 
 #[derive(Serialize, Deserialize)]
@@ -207,6 +208,36 @@ fn members_compare_what_they_know_and_clients_need_not() {
         let end = end(server.address().to_string(), &caller, "S1");
         assert_eq!(soon(|| end.call(&Double(4))), 8);
     }
+}
+
+/// Admits each caller, after meeting the test twice at this barrier.
+struct Slow(Arc<Barrier>);
+
+impl Membership for Slow {
+    fn tell(&self, _to: &str) -> String {
+        String::new()
+    }
+
+    fn doubt(&self, _caller: &str, _told: &str) -> Option<String> {
+        self.0.wait();
+        self.0.wait();
+        None
+    }
+}
+
+#[test]
+fn a_server_that_is_dropped_during_a_greeting_does_not_serve_that_caller() {
+    let barrier = Arc::new(Barrier::new(2));
+    let me = Identity::new("test", "S1").member(Arc::new(Slow(barrier.clone())));
+    let server = TcpServer::listen("127.0.0.1:0", me, Server::new()).unwrap();
+    let mut stream = TcpStream::connect(server.address()).unwrap();
+    hello::write(&mut stream, &[hello::KIT_VERSION, "test", "S1", "S2", "a", "told"]).unwrap();
+    barrier.wait();
+    drop(server);
+    barrier.wait();
+    let _: [String; 1] = hello::read(&mut stream).unwrap();
+    let connection = Connection::begin(stream, Mute).unwrap();
+    assert!(connection.to(0, None).call(HEARTBEAT_RPC, &[], None).is_none());
 }
 
 /// A machine that crashes leaves its connections open.
