@@ -4,7 +4,7 @@
 use super::firing::Firings;
 use super::hunt;
 use super::page::{self, Row};
-use super::patch::{Kind, Patch, REFERENCE};
+use super::patch::{Kind, Patch};
 use super::plan::{Plan, ZooStep, real_tests, seed_counts};
 use super::record::{Detections, Record, Stage, Suite, write_atomically};
 use super::run::{Specimen, ZooRunner, kept, run};
@@ -20,15 +20,10 @@ use std::ffi::OsString;
 use std::fs;
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::num::NonZeroU32;
-use std::ops::Range;
 use std::path::{Path, PathBuf};
 
 /// The number of seeds for each bug of the sample.
 const SAMPLE_SEEDS: u32 = 2;
-
-/// The numbers of the bugs that measure what the kit finds by itself. The sweep does not require
-/// that it finds them, because it would then be tuned on them.
-const UNSEEN: Range<u32> = 500..600;
 
 /// A bug may have a scenario here, which must fail with one of these seeds.
 const SCENARIOS_FOLDER: &str = "staff/zoo/scenarios";
@@ -61,12 +56,7 @@ pub fn bugs(runner: &ZooRunner, arguments: &Arguments) -> Result<String, Problem
             check_scenario(runner, &specimen)?;
         }
     }
-    if arguments.full {
-        rows.retain(|row| !UNSEEN.contains(&row.specimen.patch.number));
-        if rows.is_empty() {
-            return Ok(String::from("measured; the sweep does not require that this bug is found"));
-        }
-    } else if arguments.seeds.is_none() {
+    if !arguments.full && arguments.seeds.is_none() {
         write_pages(runner, &rows)?;
     }
     page::verdict(&rows)
@@ -82,7 +72,7 @@ fn write_pages(runner: &ZooRunner, rows: &[Row]) -> Result<(), Problem> {
             continue;
         }
         let path = page::path(lab);
-        let text = page::page(runner.course, lab, rows, &reference(runner, lab)?);
+        let text = page::page(runner.course, lab, rows);
         write_atomically(&root().join(&path), text.as_bytes()).map_err(about(&path))?;
         println!("wrote {}", path.display());
     }
@@ -157,29 +147,17 @@ fn examine(
     bug.record(None, |record| first_missing(record, steps.map(|suite| (suite, seeds.get()))))
 }
 
-/// Measures the cost of a lab's tests with a correct solution, the reference.
-fn reference(runner: &ZooRunner, lab: &str) -> Result<Record, Problem> {
-    let tree = runner.planter.tree(&[])?;
-    let [few, ..] = seed_counts(lab);
-    let steps = [(Suite::Graded, few), (Suite::Beyond, few), (Suite::RealThreads, 1)];
-    let file = kept().join(format!("{REFERENCE}-{lab}.json"));
-    let reference = TreeUnderTest { runner, tree, lab, bug: None };
-    reference.record(Some(&file), |record| first_missing(record, steps))
-}
-
 /// Returns the first suite without a result in a record, as a step with its number of seeds.
 fn first_missing<const N: usize>(record: &Record, suites: [(Suite, u32); N]) -> Option<ZooStep> {
     let missing = suites.into_iter().find(|(suite, _)| record.of(*suite).next().is_none());
     missing.map(|(suite, seeds)| ZooStep { suite, seeds: 0..seeds })
 }
 
-/// A tree, and what the tests of a lab need to know about it.
+/// A tree, and the bug that is planted in it.
 pub struct TreeUnderTest<'k> {
     runner: &'k ZooRunner<'k>,
     tree: Tree,
-    lab: &'k str,
-    /// The bug that is planted in the tree. The reference has none.
-    bug: Option<&'k Patch>,
+    bug: &'k Patch,
 }
 
 impl<'k> TreeUnderTest<'k> {
@@ -187,9 +165,7 @@ impl<'k> TreeUnderTest<'k> {
         runner: &'k ZooRunner,
         specimen: &Specimen<'k>,
     ) -> Result<TreeUnderTest<'k>, Problem> {
-        let patch = specimen.patch;
-        let tree = runner.tree(specimen)?;
-        Ok(TreeUnderTest { runner, tree, lab: &patch.lab, bug: Some(patch) })
+        Ok(TreeUnderTest { runner, tree: runner.tree(specimen)?, bug: specimen.patch })
     }
 
     /// Runs one step after another. If there is a file, it stores the record, and steps that the
@@ -228,23 +204,23 @@ impl<'k> TreeUnderTest<'k> {
         variables.push(("LAB_EVERY_SEED", "1".into()));
         variables.push(("REPORTS", "0".into()));
         let seeds = format!("SEEDS={}..{}", step.seeds.start, step.seeds.end);
-        let beyond = format!("beyond-{}", self.lab);
+        let bug = self.bug;
+        let beyond = format!("beyond-{}", bug.lab);
         if step.suite == Suite::Beyond && self.runner.course.parts_named(&beyond).is_empty() {
             return Ok(Stage::of(step.suite, step.seeds.clone(), &Results::default(), 0));
         }
-        let (target, tests) = match (step.suite, self.bug) {
-            (Suite::Graded, _) => (&["sim", &*seeds][..], vec![self.lab.to_owned()]),
-            (Suite::Beyond, _) => (&["sim", &*seeds][..], vec![beyond]),
-            (Suite::Hunt, bug) => {
-                let part = self.runner.course.parts_named(bug.map_or(self.lab, |it| &it.part))[0];
+        let (target, tests) = match step.suite {
+            Suite::Graded => (&["sim", &*seeds][..], vec![bug.lab.clone()]),
+            Suite::Beyond => (&["sim", &*seeds][..], vec![beyond]),
+            Suite::Hunt => {
+                let part = self.runner.course.parts_named(&bug.part)[0];
                 let hunt = format!("hunt-{}", part.in_course());
                 // If the first failure has not named the bug, many more may follow.
                 let is_first = record.of(Suite::Hunt).all(|stage| stage.failures.is_empty());
                 let first = if is_first { "FIRST=1" } else { "FIRST=0" };
                 (&["sim", &*seeds, first, "JOBS=1"][..], vec![hunt])
             }
-            (Suite::RealThreads, None) => (&["test"][..], vec![self.lab.to_owned()]),
-            (Suite::RealThreads, Some(bug)) => {
+            Suite::RealThreads => {
                 variables.push(("LAB_TIME_LIMIT", REAL_THREADS_TIME_LIMIT.into()));
                 let course = self.runner.course;
                 let part = course.parts.iter().find(|part| part.name == bug.part);

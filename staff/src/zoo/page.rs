@@ -44,7 +44,12 @@ impl Row<'_> {
     }
 
     fn suites(&self) -> [Detections; 3] {
-        [Suite::Graded, Suite::Beyond, Suite::RealThreads].map(|suite| self.detections(suite))
+        let beyond = self.has_run_beyond().then(|| self.detections(Suite::Beyond));
+        [
+            self.detections(Suite::Graded),
+            beyond.unwrap_or_default(),
+            self.detections(Suite::RealThreads),
+        ]
     }
 
     /// Real threads do not count, because the outcome would then depend on luck.
@@ -59,6 +64,11 @@ impl Row<'_> {
             (_, false, true) => Outcome::Misnamed,
             (_, false, false) => Outcome::Survived,
         }
+    }
+
+    /// Whether the lab has tests beyond the course.
+    fn has_run_beyond(&self) -> bool {
+        self.record.of(Suite::Beyond).any(|stage| stage.runs > 0)
     }
 
     fn cpu_seconds(&self) -> f64 {
@@ -165,11 +175,10 @@ pub fn verdict(rows: &[Row]) -> Result<String, Problem> {
     Ok(format!("planted trees: {all}, named: {}, surviving: {survivors}", all - survivors))
 }
 
-/// Returns the page of a lab. All rows must belong to that lab. `reference` is the record of the
-/// tests on the reference, which shows their cost.
-pub fn page(course: &Course, lab: &str, rows: &[Row], reference: &Record) -> String {
+/// Returns the page of a lab. All rows must belong to that lab.
+pub fn page(course: &Course, lab: &str, rows: &[Row]) -> String {
     let mut page = heading_of_page(&format!("Lab {lab}"), "zoo", "read-a-page");
-    summary::add(&mut page, lab, rows, reference);
+    summary::add(&mut page, lab, rows);
     add_survivors(&mut page, rows);
     add_only_hunted(&mut page, rows);
     add_hardest(&mut page, rows);

@@ -1,55 +1,44 @@
-//! The share of the bugs that each command finds, and the cost of the command. This helps staff
-//! choose how to grade.
+//! The share of the bugs that each command finds. This helps staff choose how to grade.
 
 use super::Row;
 use crate::zoo::plan::seed_counts;
-use crate::zoo::record::{Record, Suite};
+use crate::zoo::record::Suite;
 use std::fmt::Write;
 
-/// Adds the summary. `cost` is the record of the tests with a correct solution.
-pub fn add(page: &mut String, lab: &str, rows: &[Row], cost: &Record) {
+pub fn add(page: &mut String, lab: &str, rows: &[Row]) {
     page.push_str("\n## In short\n\n");
-    page.push_str("| command | what it runs | sees | CPU |\n|---|---|---:|---:|\n");
-    // `share` is the share of the bugs that the command finds, and `cpu` is the CPU time in seconds
-    // that a correct solution takes.
-    let mut add = |command: &str, what: &str, share: f64, cpu: Option<f64>| {
-        let cpu = cpu.map_or_else(String::new, |seconds| format!("{seconds:.1} s"));
+    page.push_str("| command | what it runs | sees |\n|---|---|---:|\n");
+    let mut add = |command: &str, what: &str, share: f64| {
         let percent = (share * 100.0).round();
-        let _ = writeln!(page, "| `{command}` | {what} | {percent} % | {cpu} |");
+        let _ = writeln!(page, "| `{command}` | {what} | {percent} % |");
     };
     let seeds = seed_counts(lab)[2];
-    let [graded, beyond] = [Suite::Graded, Suite::Beyond].map(|suite| cpu_of(cost, suite));
     let all = rows.len() as f64;
     let rates = rows.iter().map(|row| row.detections(Suite::Graded).rate());
     add(
         &format!("make test-{lab} MODE=sim"),
         "the course's tests once, simulated",
         rates.sum::<f64>() / all,
-        graded,
     );
     add(
         &format!("make test-{lab}"),
         "the course's tests once, on real threads (here up to three of them)",
         real_threads_share(rows),
-        cpu_of(cost, Suite::RealThreads),
     );
     let share = |suites: &[Suite]| {
         let sees = |row: &&Row| suites.iter().any(|it| row.detections(*it).is_named_within(seeds));
         rows.iter().filter(sees).count() as f64 / all
     };
-    let times = |cpu: f64| cpu * f64::from(seeds);
     add(
         &format!("make sim-{lab} SEEDS={seeds}"),
         &format!("the same with {seeds} seeds, simulated"),
         share(&[Suite::Graded]),
-        graded.map(times),
     );
-    if beyond.is_some() {
+    if rows.iter().any(Row::has_run_beyond) {
         add(
-            &format!("make beyond-{lab} SEEDS={seeds}"),
+            &format!("make sim TEST=\"{lab} beyond-{lab}\" SEEDS={seeds}"),
             &format!("beyond the course as well, {seeds} seeds"),
             share(&[Suite::Graded, Suite::Beyond]),
-            graded.zip(beyond).map(|(graded, beyond)| times(graded) + times(beyond)),
         );
     }
     page.push_str(&certainty_summary(lab, rows));
@@ -62,15 +51,6 @@ fn real_threads_share(rows: &[Row]) -> f64 {
     let run = rows.iter().filter(was_run);
     let sees = |row: &&Row| !row.detections(Suite::RealThreads).named.is_empty();
     run.clone().filter(sees).count() as f64 / run.count().max(1) as f64
-}
-
-/// Returns the CPU time of one seed of a suite with a correct solution, in seconds. On real
-/// threads, this is one run. `None` if the suite has no tests.
-fn cpu_of(cost: &Record, suite: Suite) -> Option<f64> {
-    let stages = || cost.of(suite).filter(|stage| stage.runs > 0);
-    let seeds: u32 = stages().map(|stage| stage.seeds.end - stage.seeds.start).sum();
-    let cpu: f64 = stages().map(|stage| stage.cpu_seconds).sum();
-    (seeds > 0).then(|| cpu / f64::from(seeds))
 }
 
 /// Says how many bugs are found on every seed, and how many on none.

@@ -2,7 +2,7 @@
 
 use super::*;
 use crate::sample;
-use crate::zoo::record::{Failure, Stage};
+use crate::zoo::record::Failure;
 use crate::zoo::sample::{bug, failure, record, stage};
 
 fn survivor(name: &str, why: &str) -> Patch {
@@ -18,16 +18,6 @@ fn named(seed: u64) -> Failure {
     failure("initial_2a", seed, "one-vote-per-term")
 }
 
-fn reference() -> Record {
-    let costs =
-        [(3.0, Suite::Graded, 0..10), (5.0, Suite::Beyond, 0..10), (7.0, Suite::RealThreads, 0..1)];
-    let stages = costs.map(|(cpu_seconds, suite, seeds)| Stage {
-        cpu_seconds,
-        ..stage(suite, seeds, Vec::new())
-    });
-    record(stages.into())
-}
-
 #[test]
 fn the_page_lists_what_only_the_hunt_names() {
     let common = bug("common", 1);
@@ -35,7 +25,7 @@ fn the_page_lists_what_only_the_hunt_names() {
     let mut hunted = row(&rare, Vec::new(), Vec::new());
     hunted.record.stages.push(stage(Suite::Hunt, 0..50, vec![named(7)]));
     let rows = [row(&common, Vec::new(), vec![named(3)]), hunted];
-    let text = |rows: &[Row]| page(&sample::course(), "2", rows, &reference());
+    let text = |rows: &[Row]| page(&sample::course(), "2", rows);
     assert!(text(&rows).contains("## What only the hunt names\n\n- `rare` on reference\n\n"));
     assert!(!text(&rows[..1]).contains("only the hunt"));
 }
@@ -47,7 +37,7 @@ fn the_page_has_the_key_the_kills_and_the_survivors() {
         row(&twice, vec![named(3), failure("initial_2a", 4, "timeout")], Vec::new()),
         row(&waits, Vec::new(), Vec::new()),
     ];
-    let page = page(&sample::course(), "2", &rows, &reference());
+    let page = page(&sample::course(), "2", &rows);
     for line in [
         &format!(
             "This page describes version {RELEASE} of the kit, and is not handed out. `make zoo` \
@@ -59,9 +49,9 @@ fn the_page_has_the_key_the_kills_and_the_survivors() {
          0 of 10 | 2 | 2 |",
         "- `waits` on reference: it waits; 200 seeds.",
         "| `votes-twice` | reference | 1 of 10 | 0 of 10 |",
-        "| `make test-2 MODE=sim` | the course's tests once, simulated | 5 % | 0.3 s |",
-        "| `make sim-2 SEEDS=40` | the same with 40 seeds, simulated | 50 % | 12.0 s |",
-        "| `make beyond-2 SEEDS=40` | beyond the course as well, 40 seeds | 50 % | 32.0 s |",
+        "| `make test-2 MODE=sim` | the course's tests once, simulated | 5 % |",
+        "| `make sim-2 SEEDS=40` | the same with 40 seeds, simulated | 50 % |",
+        "| `make sim TEST=\"2 beyond-2\" SEEDS=40` | beyond the course as well, 40 seeds | 50 % |",
     ] {
         assert!(page.lines().any(|it| it == line), "no line {line:?} in\n{page}");
     }
@@ -74,17 +64,27 @@ fn the_page_has_the_key_the_kills_and_the_survivors() {
     assert_eq!(first_failure(&page, "votes-twice", "reference"), Some(("initial_2a".into(), 3)));
     assert_eq!(first_failure(&page, "votes-twice", "naive"), None);
     assert_eq!(first_failure(&page, "waits", "reference"), None);
-    assert_eq!(page, super::page(&sample::course(), "2", &rows, &reference()));
+    assert_eq!(page, super::page(&sample::course(), "2", &rows));
+}
+
+#[test]
+fn a_lab_without_tests_beyond_the_course_has_no_figures_for_them() {
+    let twice = bug("votes-twice", 17);
+    let mut rows = [row(&twice, vec![named(3)], Vec::new())];
+    rows[0].record.stages[1].runs = 0;
+    let page = page(&sample::course(), "2", &rows);
+    assert!(page.contains("\n| `votes-twice` | reference | 1 of 10 |  |\n"), "{page}");
+    assert!(!page.contains("0 of 10") && !page.contains("beyond-2"), "{page}");
 }
 
 #[test]
 fn what_is_of_an_earlier_state_is_marked() {
     let twice = bug("votes-twice", 17);
     let mut rows = [row(&twice, vec![named(3)], Vec::new())];
-    let of_now = page(&sample::course(), "2", &rows, &reference());
+    let of_now = page(&sample::course(), "2", &rows);
     assert!(!of_now.contains("earlier"), "{of_now}");
     rows[0].is_earlier = true;
-    let page = page(&sample::course(), "2", &rows, &reference());
+    let page = page(&sample::course(), "2", &rows);
     assert!(page.contains("| `votes-twice` | reference, earlier | 1 of 10 |"), "{page}");
 }
 
