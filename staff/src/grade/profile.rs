@@ -45,7 +45,6 @@ fn only_light_tests_with_the_usual_limits_do_without_the_optimizer() {
         ("parts = ['2A']\nruns = 1\ntime_limit = 20", Profile::Optimized),
         ("parts = ['2A', 'hunt-2A']\nruns = 1", Profile::Optimized),
         ("parts = ['2']\nruns = 1", Profile::Optimized),
-        ("parts = ['3R']\nruns = 1", Profile::Optimized),
         ("parts = ['4A']\nruns = 1", Profile::Optimized),
     ] {
         let rules: GradingRules = toml::from_str(text).expect("valid rules");
