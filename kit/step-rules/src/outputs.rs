@@ -109,7 +109,10 @@ fn entries(
     event: u64,
     agreement: &mut Agreement,
 ) -> Option<Fault> {
-    let fault = |id, variable| Fault::new(id, Blame::Request(FactKind::AppendEntries, variable));
+    let fault = |id, variable| {
+        let blame = Blame::Request(FactKind::AppendEntries, variable);
+        Fault::new(id, blame).number("term", append.term)
+    };
     let leaders =
         || states_of(server, append.term, event).filter(|state| state.role == Role::Leader);
     // A heartbeat may name an entry that a snapshot covers by now, such as entry 0.
