@@ -229,6 +229,10 @@ struct Replay {
     moves: BTreeSet<u64>,
     /// The calls that have ended without a reply.
     failed_calls: BTreeSet<u64>,
+    /// The calls whose request has arrived.
+    arrived_calls: BTreeSet<u64>,
+    /// The events in which such a request arrives again.
+    second_copies: BTreeSet<u64>,
 }
 
 impl Replay {
@@ -279,6 +283,11 @@ impl Replay {
         self.causes.insert(event.number, seen.causes);
         if let EventKind::Failed { call, .. } = &event.what {
             self.failed_calls.insert(call.number);
+        }
+        if let EventKind::Arrived { call, .. } = &event.what
+            && !self.arrived_calls.insert(call.number)
+        {
+            self.second_copies.insert(event.number);
         }
         if seen.moves_shards {
             self.moves.insert(event.number);

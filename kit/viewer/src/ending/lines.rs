@@ -72,7 +72,6 @@ pub(super) fn event_lines(
     let marked = marked_events(events, &shown.led_to_failure, shown);
     let decisive = marked_events(events, &shown.evidence, shown);
     let exchanges = exchanges(events, trace, &marked);
-    let second_copies = second_copies(events);
     let mut lines: Vec<EventLine> = Vec::new();
     let mut action: Option<ShardAction> = None;
     // The last step: its event, whether it changes the network, and its position among the moments.
@@ -129,8 +128,7 @@ pub(super) fn event_lines(
         action = next;
         line = kind.map(|_| lines.len()).or(line);
         let routine_step = kind.and_then(routine);
-        let at = event.at;
-        let text = text(event, trace, shown, &second_copies);
+        let (at, text) = (event.at, text(event, trace, shown));
         lines.push(EventLine { at, text, repeated: None, led_to_failure, routine_step, need });
     }
     lines
@@ -159,22 +157,7 @@ fn exchanges(events: &[Event], trace: &AnnotatedTrace, marked: &BTreeSet<u64>) -
     calls.filter(|call| trace.requests.contains_key(call)).collect()
 }
 
-/// Returns the numbers of the events in which a request that has arrived before arrives again.
-fn second_copies(events: &[Event]) -> BTreeSet<u64> {
-    let mut arrived = BTreeSet::new();
-    let copies = events.iter().filter(|event| match &event.what {
-        EventKind::Arrived { call, .. } => !arrived.insert(call.number),
-        _ => false,
-    });
-    copies.map(|event| event.number).collect()
-}
-
-fn text(
-    event: &Event,
-    trace: &AnnotatedTrace,
-    shown: &Replay,
-    second_copies: &BTreeSet<u64>,
-) -> String {
+fn text(event: &Event, trace: &AnnotatedTrace, shown: &Replay) -> String {
     let mut text = words::exchange(event, trace).unwrap_or_else(|| {
         let (who, _, what) = words::parts_with_contents(event, trace);
         format!("{who}  {what}")
@@ -188,7 +171,7 @@ fn text(
     {
         text += ", REPLY LOST";
     }
-    if second_copies.contains(&event.number) {
+    if shown.second_copies.contains(&event.number) {
         text += ", SECOND COPY";
     }
     if let Some(request) = shown.between.get(&event.number) {
