@@ -2,6 +2,7 @@
 //! led to the failure are marked.
 
 use crate::cluster::ClusterState;
+use crate::copies::SecondCopies;
 use crate::evidence::{self, RequestBetween};
 use crate::shards::Shards;
 use crate::steps::teardown;
@@ -229,10 +230,7 @@ struct Replay {
     moves: BTreeSet<u64>,
     /// The calls that have ended without a reply.
     failed_calls: BTreeSet<u64>,
-    /// The calls whose request has arrived.
-    arrived_calls: BTreeSet<u64>,
-    /// The events in which such a request arrives again.
-    second_copies: BTreeSet<u64>,
+    second_copies: SecondCopies,
 }
 
 impl Replay {
@@ -284,11 +282,7 @@ impl Replay {
         if let EventKind::Failed { call, .. } = &event.what {
             self.failed_calls.insert(call.number);
         }
-        if let EventKind::Arrived { call, .. } = &event.what
-            && !self.arrived_calls.insert(call.number)
-        {
-            self.second_copies.insert(event.number);
-        }
+        self.second_copies.see(event);
         if seen.moves_shards {
             self.moves.insert(event.number);
         }

@@ -1,6 +1,7 @@
 //! An entry in the columns of `lab log`: when something happened, on which server, and about what.
 //! An entry is made from an event, or from a line of a log.
 
+use crate::copies::SecondCopies;
 use crate::shard_action::ShardAction;
 use crate::views::{Change, StepNotes, Views};
 use crate::words;
@@ -54,7 +55,9 @@ impl Entry {
         let mut action: Option<ShardAction> = None;
         let mut views = Views::new(trace, notes);
         let mut keys = Keys::default();
+        let mut second_copies = SecondCopies::default();
         for event in &trace.events {
+            second_copies.see(event);
             let key = keys.of(event, trace);
             while let Some(change) = views.next_before(event) {
                 entries.push(Entry::of_change(&change, event, &trace.header));
@@ -62,6 +65,7 @@ impl Entry {
             }
             let Some(mut entry) = Entry::of_event(event, trace) else { continue };
             entry.key = key.map(String::from);
+            entry.text.extend(second_copies.mark(event));
             let next = ShardAction::of(event);
             if let (Some(action), Some(next), Some(last)) = (&mut action, &next, entries.last_mut())
                 && action.try_merge(next)

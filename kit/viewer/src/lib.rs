@@ -16,6 +16,7 @@
 
 mod cluster;
 mod columns;
+mod copies;
 mod ending;
 pub mod entry;
 pub mod evidence;

@@ -44,8 +44,13 @@ fn marked_events(
         EventKind::Violated { .. } => false,
         _ => true,
     };
+    // A copy may be harmless although its request has led to the failure.
+    let subject = |event: &Event| match shown.second_copies.mark(event) {
+        Some(_) => Subject::Other(event.number),
+        None => Subject::of(event),
+    };
     let led_to_failure = events.iter().filter(|event| led_to_failure.contains(&event.number));
-    let subjects: BTreeSet<Subject> = led_to_failure.filter(is_told).map(Subject::of).collect();
+    let subjects: BTreeSet<Subject> = led_to_failure.filter(is_told).map(subject).collect();
     let arrived = |event: &Event| match &event.what {
         EventKind::Arrived { call, .. } => Some(call.number),
         _ => None,
@@ -57,7 +62,7 @@ fn marked_events(
         EventKind::Planned { .. } | EventKind::Delivered { .. } => false,
         _ => true,
     };
-    let shown = events.iter().filter(shows).filter(|it| subjects.contains(&Subject::of(it)));
+    let shown = events.iter().filter(shows).filter(|it| subjects.contains(&subject(it)));
     shown.map(|event| event.number).collect()
 }
 
@@ -171,9 +176,7 @@ fn text(event: &Event, trace: &AnnotatedTrace, shown: &Replay) -> String {
     {
         text += ", REPLY LOST";
     }
-    if shown.second_copies.contains(&event.number) {
-        text += ", SECOND COPY";
-    }
+    text.extend(shown.second_copies.mark(event));
     if let Some(request) = shown.between.get(&event.number) {
         text += &format!(": {}", request.label);
     }
