@@ -19,6 +19,9 @@ const SHOWN_END_CHARS: usize = 16;
 const EXCERPT_BYTES_BEFORE: usize = 12;
 const EXCERPT_BYTES_AFTER: usize = 20;
 
+/// A failure's cause has this many characters of a value that is too long.
+const SURPLUS_CHARS: usize = 40;
+
 /// The text that client `client` appends as its element `number`, counted from 0.
 pub fn element(client: usize, number: usize) -> String {
     format!("x {client} {number} y")
@@ -147,7 +150,7 @@ pub(crate) fn describe_difference(expected: &str, found: &str) -> String {
     )
 }
 
-/// Returns the position in `expected` of a write that `found` lacks, or that it repeats.
+/// Returns the position in `expected` of a write that `found` lacks, or repeats at once.
 pub(crate) fn spoiled_byte(expected: &str, found: &str) -> Option<usize> {
     let same = expected.bytes().zip(found.bytes()).take_while(|(one, other)| one == other).count();
     if found.len() <= expected.len() {
@@ -156,6 +159,15 @@ pub(crate) fn spoiled_byte(expected: &str, found: &str) -> Option<usize> {
     // Writes may begin alike, so the values may part in the middle of the repetition.
     let (before, after) = found.as_bytes().split_at(same);
     (0..same.saturating_sub(2)).rfind(|start| after.starts_with(&before[*start..]))
+}
+
+/// If `found` is longer than `expected`, returns the byte at which they part, and the text there.
+pub(crate) fn surplus(expected: &str, found: &str) -> Option<(usize, String)> {
+    let pairs = expected.chars().zip(found.chars());
+    let common = pairs.take_while(|(one, other)| one == other);
+    let same: usize = common.map(|(one, _)| one.len_utf8()).sum();
+    let text = found[same..].chars().take(SURPLUS_CHARS).collect();
+    (found.len() > expected.len()).then_some((same, text))
 }
 
 /// A few characters around this position, in quotes.

@@ -1,6 +1,6 @@
 //! Clients of a key/value service: students' clerks whose operations are all recorded.
 
-use crate::appends::{describe_difference, describe_value, spoiled_byte};
+use crate::appends::{describe_difference, describe_value, spoiled_byte, surplus};
 use crate::cluster::{Cluster, Shared};
 use crate::group::Group;
 use crate::links::{ClientLinks, MakeEnd, make_end};
@@ -183,8 +183,11 @@ impl Client {
         self.ensure(found == expected, key, || {
             let (number, difference) = (self.number, describe_difference(expected, &found));
             let byte = spoiled_byte(expected, &found);
+            let (surplus_byte, surplus_text) = surplus(expected, &found).unzip();
             failure!(ReadsLastWrite, "client {number} read key {key:?}: {difference}")
                 .with_value(byte.map(|byte| ("spoiled_byte", byte.to_string())))
+                .with_value(surplus_byte.map(|byte| ("surplus_byte", byte.to_string())))
+                .with_value(surplus_text.map(|text| ("surplus_text", text)))
         });
     }
 

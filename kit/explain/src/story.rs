@@ -22,6 +22,7 @@ mod moves;
 mod operations;
 mod replicas;
 mod slow;
+mod spoiled;
 mod subject;
 mod surroundings;
 #[cfg(test)]

@@ -172,6 +172,15 @@ fn the_spoiled_byte_lies_in_the_write_that_is_missing_or_repeated() {
 }
 
 #[test]
+fn a_surplus_begins_with_the_first_character_that_differs() {
+    let surplus = |found| surplus("aäbc", found);
+    assert_eq!(surplus("aäabc"), Some((3, "abc".into())));
+    assert_eq!(surplus("aöäbc"), Some((1, "öäbc".into())));
+    assert_eq!(surplus("aäbcc"), Some((5, "c".into())));
+    assert_eq!(surplus("aäc"), None);
+}
+
+#[test]
 fn a_short_value_is_shown_in_full_and_a_long_one_by_its_end() {
     assert_eq!(describe_value("14"), r#""14""#);
     assert_eq!(describe_value("x 0 9 yx 0 10 yx 0 11 y"), r#".."x 0 10 yx 0 11 y" (23 bytes)"#);

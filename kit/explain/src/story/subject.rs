@@ -1,8 +1,8 @@
 //! Finds what a failure is about, and when that thing was last in a good state.
 
-use super::contents;
 use super::timeline::{Operation, Timeline};
 use super::waiting::LONG_WAIT;
+use super::{contents, spoiled};
 use course::{Cause, CauseId};
 use trace::{About, Event, EventKind, Party, ShardFact};
 
@@ -117,7 +117,7 @@ impl<'t> Subject<'t> {
         let key = timeline.operations[last].key;
         let mut writes = positions(timeline, |it| it.key == key && !it.is_read());
         writes.retain(|write| *write < last);
-        let spoiled = spoiled_write(timeline, &writes, cause);
+        let spoiled = spoiled::write(timeline, &writes, cause);
         let operations = match spoiled {
             Some(write) => vec![write, last],
             None if named.len() == 1 && !cause.is(CauseId::MinorityStalls) => {
@@ -229,23 +229,6 @@ pub(super) fn put_of_value(timeline: &Timeline<'_>, key: Option<&str>) -> Option
     let puts = positions(timeline, |it| it.about == Some(&put) && may_be_done(it));
     let certain = puts.iter().find(|put| timeline.operations[**put].says_done(Some(true)));
     certain.or(puts.first().filter(|_| puts.len() == 1)).copied()
-}
-
-/// Returns the write that the cause names, by its value or by one of its bytes in the key's value.
-fn spoiled_write(timeline: &Timeline<'_>, writes: &[usize], cause: &Cause) -> Option<usize> {
-    let value = |write: &usize| timeline.operations[*write].value();
-    if let Some(text) = cause.value("repeated_append").or(cause.value("missing_append")) {
-        return writes.iter().copied().rfind(|write| value(write) == text);
-    }
-    let byte: usize = cause.value("spoiled_byte")?.parse().ok()?;
-    let put = writes
-        .iter()
-        .rposition(|write| matches!(timeline.operations[*write].about, Some(About::Put { .. })));
-    let mut length = 0;
-    writes[put.unwrap_or(0)..].iter().copied().find(|write| {
-        length += value(write).len();
-        length > byte
-    })
 }
 
 pub(super) fn shard_in(event: &Event) -> Option<usize> {

@@ -76,7 +76,8 @@ fn annotated(steps: &str) -> AnnotatedTrace {
 fn told(steps: &str, id: CauseId, message: &str) -> Vec<String> {
     let trace = annotated(&format!("{steps}\nat 5000\n!! {message}"));
     let mut cause = Cause::new(CauseKind::Check, id, "");
-    cause.values.extend(message.split_once('=').map(|(name, value)| (name.into(), value.into())));
+    let values = message.split(", ").filter_map(|value| value.split_once('='));
+    cause.values.extend(values.map(|(name, value)| (name.into(), value.into())));
     texts(&trace, cause)
 }
 
@@ -168,7 +169,7 @@ fn a_repeated_append_has_its_attempts() {
         client 1 returned | 6 bytes"#;
     let expected =
         ["client 1 to S0: Append(7) -> Ok, REPLY LOST", "client 1 to S1: Append(8) -> Ok"];
-    for value in ["repeated_append=xx", "spoiled_byte=1"] {
+    for value in ["repeated_append=xx", "spoiled_byte=1", "surplus_byte=4, surplus_text=xx"] {
         assert_eq!(told(steps, CauseId::ReadsLastWrite, value)[1..3], expected);
     }
 }
