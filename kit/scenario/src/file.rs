@@ -88,9 +88,10 @@ impl Edition {
         let missing = Line { number: end, text: String::new() };
         let (version, part, steps) = match find_heading(&lines) {
             Some((heading, name)) => {
-                lines[heading].read(|line| check_edition(line, self))?;
+                let version = pasted::version(&lines, heading);
+                lines[heading].read(|line| check_edition(line, self, version))?;
                 (
-                    pasted::version(&lines, heading),
+                    version,
                     lines[heading].read(|_| read_part(&name, self))?,
                     pasted::step_lines(&lines, heading)?,
                 )
@@ -184,7 +185,7 @@ fn read_version(line: &Line, edition: &Edition) -> Result<u32, String> {
         ["raftlab", "scenario", version] | ["raftlab", "scenario", version, "edition", _] => {
             let version = version.trim_end_matches(',');
             match version.parse() {
-                Ok(known @ (1 | 2)) => check_edition(line, edition).map(|()| known),
+                Ok(known @ (1 | 2)) => check_edition(line, edition, known).map(|()| known),
                 _ => Err(format!("this kit reads versions 1 and 2, not version {version}")),
             }
         }
@@ -193,7 +194,7 @@ fn read_version(line: &Line, edition: &Edition) -> Result<u32, String> {
 }
 
 /// Checks the edition that the first line of a file, or the heading in a report, names.
-fn check_edition(line: &Line, edition: &Edition) -> Result<(), String> {
+fn check_edition(line: &Line, edition: &Edition, version: u32) -> Result<(), String> {
     let text = line.text.to_lowercase();
     let mut after = text.split([' ', ',']).skip_while(|word| *word != "edition").skip(1);
     match after.find(|word| !word.is_empty()).unwrap_or(DEFAULT_EDITION) {
@@ -202,7 +203,7 @@ fn check_edition(line: &Line, edition: &Edition) -> Result<(), String> {
             "this scenario is for the edition {other}, but this tree has the edition {}; \
              its own scenarios begin with `{}`",
             edition.name,
-            first_line(1, edition.name)
+            first_line(version, edition.name)
         )),
     }
 }

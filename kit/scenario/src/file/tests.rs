@@ -222,6 +222,8 @@ fn a_scenario_of_another_edition_is_named() {
         let problem = read(head).expect_err(head).problem;
         assert!(problem.starts_with("this scenario is for the edition 2026, but"), "{problem}");
     }
+    let refused = with_deaths("raftlab scenario 2\npart 5B").unwrap_err().to_string();
+    assert!(refused.ends_with("with `raftlab scenario 2, edition 2026`"), "{refused}");
 }
 
 const KILL: &str = "kill the controller";
