@@ -209,7 +209,7 @@ fn add_survivors(page: &mut String, rows: &[Row]) {
     page.push_str("\n## What survives\n\n");
     let survivors: Vec<&Row> = rows.iter().filter(|row| row.outcome() != Outcome::Named).collect();
     if survivors.is_empty() {
-        page.push_str("A failure names each bug on this page. Other bugs may survive.\n");
+        page.push_str("A test or the hunt names each bug here. Other bugs may survive.\n");
     }
     for row in survivors {
         let why = match (row.outcome(), &row.patch().survives) {
