@@ -98,6 +98,7 @@ struct CallEvents {
     sent: u64,
     /// By the number of the arrival, because a request may arrive twice.
     arrived: Vec<(u64, u64)>,
+    /// The first reply, because the caller never gets a later one.
     answered: u64,
 }
 
@@ -154,7 +155,7 @@ impl ClusterState {
         match event.what {
             EventKind::Sent { .. } => steps.sent = event.number,
             EventKind::Arrived { arrival, .. } => steps.arrived.push((arrival, event.number)),
-            EventKind::Answered { .. } => steps.answered = event.number,
+            EventKind::Answered { .. } if steps.answered == 0 => steps.answered = event.number,
             _ => {}
         }
     }

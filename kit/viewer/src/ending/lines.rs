@@ -117,7 +117,7 @@ pub(super) fn event_lines(
             || shown.turning_points.contains(&event.number);
         let is_wanted = led_to_failure || has_begun && is_notable(event, trace, shown);
         let is_in_exchange =
-            matches!(Subject::of(event), Subject::Request(call) if exchanges.contains(&call));
+            matches!(event.what, EventKind::Arrived { arrival: it, .. } if exchanges.contains(&it));
         if !is_needed && (is_known || is_in_exchange || !is_wanted) {
             continue;
         }
@@ -154,12 +154,17 @@ fn need(event: &Event, decisive: &BTreeSet<u64>, shown: &Replay) -> Need {
     }
 }
 
-/// Returns the numbers of the calls whose request is shown on the marked line of its reply.
+/// Returns the numbers of the arrivals whose request is shown on the marked line of its reply.
 fn exchanges(events: &[Event], trace: &AnnotatedTrace, marked: &BTreeSet<u64>) -> BTreeSet<u64> {
     let replies = events.iter().filter(|event| marked.contains(&event.number));
     let replies = replies.filter(|event| trace.replies.contains_key(&event.number));
-    let calls = replies.filter_map(|event| Some(event.what.call()?.number));
-    calls.filter(|call| trace.requests.contains_key(call)).collect()
+    let arrival = |event: &Event| match &event.what {
+        EventKind::Answered { call, arrival, .. } if trace.requests.contains_key(&call.number) => {
+            Some(*arrival)
+        }
+        _ => None,
+    };
+    replies.filter_map(arrival).collect()
 }
 
 fn text(event: &Event, trace: &AnnotatedTrace, shown: &Replay) -> String {
@@ -171,12 +176,12 @@ fn text(event: &Event, trace: &AnnotatedTrace, shown: &Replay) -> String {
     if let Some((role, term @ 1..)) = shown.answered_as.get(&event.number) {
         text += &format!(", as a {role} in t{term}");
     }
+    text.extend(shown.second_copies.mark(event));
     if let EventKind::Answered { call, .. } = &event.what
         && shown.failed_calls.contains(&call.number)
     {
         text += ", REPLY LOST";
     }
-    text.extend(shown.second_copies.mark(event));
     if let Some(request) = shown.between.get(&event.number) {
         text += &format!(": {}", request.label);
     }

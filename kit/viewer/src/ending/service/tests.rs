@@ -56,6 +56,16 @@ fn the_service_has_its_own_messages_instead_of_those_of_raft() {
 }
 
 #[test]
+fn a_request_is_shown_beside_the_exchange_of_its_copy() {
+    let steps = format!("{OPERATION}\nask arrived as copy\ncopy answered silent");
+    let reply = last_event(&steps, |what| matches!(what, EventKind::Answered { .. }));
+    let shown = shown(&with_contents(&format!("{steps}\n!! wrong [{reply}]")), 12);
+    let texts: Vec<&str> = shown.iter().map(|(text, _)| text.as_str()).collect();
+    assert!(texts.contains(&"client 1 -> S0  Get { key: \"a\" }"), "{texts:?}");
+    assert_eq!(texts.last().copied(), Some(&*format!("{EXCHANGE}, for the SECOND COPY")));
+}
+
+#[test]
 fn a_broken_rule_of_raft_brings_its_messages_back() {
     let vote =
         last_event(OPERATION, |what| matches!(what, EventKind::Answered { fact: Some(_), .. }));
