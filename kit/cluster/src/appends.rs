@@ -19,7 +19,7 @@ const SHOWN_END_CHARS: usize = 16;
 const EXCERPT_BYTES_BEFORE: usize = 12;
 const EXCERPT_BYTES_AFTER: usize = 20;
 
-/// A failure's cause has this many characters of a value that is too long.
+/// A failure's cause quotes this many characters of a value that is too long.
 const SURPLUS_CHARS: usize = 40;
 
 /// The text that client `client` appends as its element `number`, counted from 0.
@@ -150,7 +150,8 @@ pub(crate) fn describe_difference(expected: &str, found: &str) -> String {
     )
 }
 
-/// Returns the position in `expected` of a write that `found` lacks, or repeats at once.
+/// Returns the position in `expected` of a write that `found` lacks, or that it repeats. For a
+/// repetition, this is only a guess, for programs that read results. Reports use [`surplus`].
 pub(crate) fn spoiled_byte(expected: &str, found: &str) -> Option<usize> {
     let same = expected.bytes().zip(found.bytes()).take_while(|(one, other)| one == other).count();
     if found.len() <= expected.len() {

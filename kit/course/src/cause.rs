@@ -37,7 +37,8 @@ pub struct Cause {
     pub place: Option<String>,
     /// The log `index` or the `client` that the failure concerns, the `part` and the `task` that
     /// are open, the text of a `missing_append` or a `repeated_append`, or a `spoiled_byte` in it.
-    /// A value that is too long is wrong from its `surplus_byte` on, where it has `surplus_text`.
+    /// If a value is too long, `surplus_byte` is its first wrong byte, and `surplus_text` is the
+    /// text from there.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub values: BTreeMap<String, String>,
     /// The ids of other causes and of clues that may explain this failure.

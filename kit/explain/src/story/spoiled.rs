@@ -16,9 +16,9 @@ pub(super) fn write(timeline: &Timeline<'_>, writes: &[usize], cause: &Cause) ->
     let writes = &writes[writes.iter().rposition(is_put).unwrap_or(0)..];
     let values: Vec<&str> = writes.iter().map(value).collect();
     let byte = |name| cause.value(name)?.parse().ok();
-    let position = match byte("spoiled_byte") {
-        Some(spoiled) => locate(&values, spoiled).0,
-        None => repeated(&values, byte("surplus_byte")?, cause.value("surplus_text")?)?,
+    let position = match cause.value("surplus_text") {
+        Some(text) => repeated(&values, byte("surplus_byte")?, text)?,
+        None => locate(&values, byte("spoiled_byte")?).0,
     };
     writes.get(position).copied()
 }
@@ -35,8 +35,8 @@ fn locate(values: &[&str], mut byte: usize) -> (usize, usize) {
     (values.len(), byte)
 }
 
-/// Returns the earlier value that stands in the place of the one with this byte. `text` is what was
-/// read from the byte on. It may be cut short.
+/// Returns which of the `values` was read a second time. The read differs from the joined values at
+/// `byte`, and continues with `text`, which may be cut short.
 fn repeated(values: &[&str], byte: usize, text: &str) -> Option<usize> {
     let (due, place) = locate(values, byte);
     // Writes may begin alike, so the repetition may begin before the byte.
@@ -78,7 +78,7 @@ mod tests {
     }
 
     #[test]
-    fn a_text_that_nobody_has_written_is_no_repetition() {
+    fn a_text_that_nobody_has_written_is_not_a_repetition() {
         assert_eq!(repeated_in((0..12).chain([17])), None);
         assert_eq!(repeated_in([0, 1, 17].into_iter().chain(2..12)), None);
     }

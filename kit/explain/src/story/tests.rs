@@ -169,7 +169,8 @@ fn a_repeated_append_has_its_attempts() {
         client 1 returned | 6 bytes"#;
     let expected =
         ["client 1 to S0: Append(7) -> Ok, REPLY LOST", "client 1 to S1: Append(8) -> Ok"];
-    for value in ["repeated_append=xx", "spoiled_byte=1", "surplus_byte=4, surplus_text=xx"] {
+    let surplus = "spoiled_byte=3, surplus_byte=4, surplus_text=xx";
+    for value in ["repeated_append=xx", "spoiled_byte=1", surplus] {
         assert_eq!(told(steps, CauseId::ReadsLastWrite, value)[1..3], expected);
     }
 }
