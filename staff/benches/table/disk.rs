@@ -8,7 +8,7 @@ use bytes::Bytes;
 use labdisk::{Options, Persister, RaftState, Sync};
 use redb::backends::FileBackend;
 use redb::{Database, ReadableTable, StorageBackend, TableDefinition};
-use std::fs::File;
+use std::fs::{self, File};
 use std::io;
 use std::path::Path;
 
@@ -38,10 +38,12 @@ fn measure_log(megabytes: usize, sync: Sync, how: &str, saves: u32) {
         || save(&mut ours),
         &mut [("redb", &mut || Ok(save(&mut theirs)))],
     );
-    drop((ours, theirs));
     if sync == Sync::Always {
+        let what = format!("a save that rewrites a log of {megabytes} MB, {how}");
+        row(&what, "ms", || ours.time_rewrite(own), &mut []);
         return;
     }
+    drop((ours, theirs));
     let restart = |open: &dyn Fn() -> usize| {
         nanoseconds(1, || assert!(open() >= megabytes * 1_000_000)) / 1e6
     };
@@ -78,6 +80,18 @@ impl Ours {
         let options = Options { owner: "benchmark".into(), sync };
         let disk = labdisk::open(directory, &options).expect("cannot open the disk");
         Ours { disk, log: Vec::new() }
+    }
+
+    /// Makes more than half of the file stale. Returns the milliseconds of the next save.
+    fn time_rewrite(&mut self, directory: &Path) -> f64 {
+        let file_bytes = || fs::metadata(directory.join("journal")).expect("the disk's file").len();
+        let stale_bytes = self.disk.state_size() + 10_000_000;
+        self.fill(stale_bytes / ENTRY_BYTES);
+        self.log.pop();
+        let before = file_bytes();
+        let milliseconds = nanoseconds(1, || self.save()) / 1e6;
+        assert!(file_bytes() < before / 2, "the save has not rewritten the file");
+        milliseconds
     }
 }
 

@@ -10,6 +10,7 @@ use std::mem;
 use std::path::PathBuf;
 use std::process::Command;
 use std::thread;
+use std::time::Duration;
 
 #[derive(Serialize, Deserialize)]
 struct Echo(String);
@@ -37,7 +38,8 @@ pub fn measure() {
         || microseconds(&ends[..1]),
         &mut [("the course's", &mut of_the_course)],
     );
-    row("the same, 64 at a time", "µs", || microseconds(&ends), &mut []);
+    row("the same, after a pause of 1 ms", "µs", || microseconds_after_pause(&ends[0]), &mut []);
+    row("64 calls at a time, per call", "µs", || microseconds(&ends), &mut []);
     network.cleanup();
     let over_tcp = over_tcp();
     row("the same over TCP", "µs", || microseconds(&vec![over_tcp.clone(); 64]), &mut []);
@@ -83,6 +85,17 @@ fn microseconds(ends: &[ClientEnd]) -> f64 {
     let together =
         || thread::scope(|scope| ends.iter().for_each(|end| drop(scope.spawn(|| call(end)))));
     nanoseconds(CALLS, together) / 1e3
+}
+
+/// Returns the microseconds per call if the threads that serve it have gone to sleep.
+fn microseconds_after_pause(end: &ClientEnd) -> f64 {
+    const CALLS: u32 = 200;
+    let request = Echo("twenty bytes of text".into());
+    let call = |_| {
+        thread::sleep(Duration::from_millis(1));
+        nanoseconds(CALLS, || assert!(end.call(&request).is_some()))
+    };
+    (0..CALLS).map(call).sum::<f64>() / 1e3
 }
 
 /// Runs the benchmark of the course's `labrpc`: one caller, 100,000 calls with a number.
