@@ -8,7 +8,7 @@ body:
     attributes:
       label: Version
       description: What `cargo lab --version` prints.
-      placeholder: "2026.7"
+      placeholder: "2026.8"
     validations:
       required: true
   - type: input

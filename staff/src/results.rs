@@ -130,6 +130,8 @@ mod tests {
             ("b2e19dd/results/failed-simulated.json", "failed", 1, 0),
             ("b2e19dd/results/failed-on-threads.json", "failed", 1, 0),
             ("e1ff83c/results/failed-on-threads.json", "failed", 1, 0),
+            ("eb60174/results/failed-on-threads.json", "failed", 1, 0),
+            ("eb60174/results/mr-failed.json", "failed", 1, 0),
         ] {
             let json = fs::read(folder.at(file)).expect("readable");
             let results = Results::read(&json).expect("valid");

@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use tempfile::TempDir;
 
 /// The earlier releases whose files are in `kit/lab/tests/stored`.
-const COMMITS: [&str; 5] = ["69c7067", "3bc8241", "786efc8", "b2e19dd", "e1ff83c"];
+const COMMITS: [&str; 6] = ["69c7067", "3bc8241", "786efc8", "b2e19dd", "e1ff83c", "eb60174"];
 
 /// The parts 2A, 2B and 3A, with one test each.
 pub fn course() -> Course {

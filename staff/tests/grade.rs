@@ -15,6 +15,7 @@ fn a_later_grading_keeps_the_rows_of_earlier_releases() {
         ("786efc8", vec!["Alice Smith_101_", "\"'=1+1 <b>", "张三_103_"], "120,220,100,0,20,"),
         ("b2e19dd", vec!["alice", "bob,30,", "carol,,"], "100,200,100,0,"),
         ("e1ff83c", vec!["buggy"], "30,200,30,0,"),
+        ("eb60174", vec!["amesalice_", "bobo_", "cruzcarla_", "deedan_"], "100,300,0,100,0,"),
     ] {
         let folder = tempfile::tempdir().expect("writable");
         let archive = course::root().join(format!("kit/lab/tests/stored/{commit}.tar.gz"));

@@ -22,7 +22,7 @@ use std::path::{Path, PathBuf};
 
 const RELEASES_FOLDER: &str = "staff/earlier";
 
-const LAST_RELEASE: &str = "2026.6";
+const LAST_RELEASE: &str = "2026.7";
 
 struct Release {
     name: String,

@@ -12,12 +12,14 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 /// Commits, each with an edition.
-const RELEASES: [(&str, &str); 5] = [
+const RELEASES: [(&str, &str); 7] = [
     ("786efc8", "2023"),
     ("b2e19dd", "2023"),
     ("b2e19dd", "2026"),
     ("e1ff83c", "2023"),
     ("e1ff83c", "2026"),
+    ("eb60174", "2023"),
+    ("eb60174", "2026"),
 ];
 
 /// The files that the student changes, each with the folder in which the change must be afterwards.

@@ -100,6 +100,7 @@ fn files_of_earlier_releases() {
     check(include_str!("cases/stored-2026.3.txt"));
     check(include_str!("cases/stored-2026.5.txt"));
     check(include_str!("cases/stored-2026.6.txt"));
+    check(include_str!("cases/stored-2026.7.txt"));
 }
 
 #[test]

@@ -92,3 +92,21 @@ fn the_tree_the_table_and_the_progress_of_2026_6_are_read() {
         assert!(said.contains(expected), "{words}: {said}");
     }
 }
+
+#[test]
+fn the_tree_and_the_progress_of_2026_7_are_read() {
+    let bench = Bench::new("tree-of-2026.7");
+    let tree = bench.stored("eb60174/learner-tree");
+    fs::rename(tree.join("solutions.bin"), tree.join(".solutions")).unwrap();
+    for folder in ["kit/course", "mr", "raft", "tests/raft-tests"] {
+        fs::create_dir_all(tree.join(folder)).unwrap();
+    }
+    std::os::unix::fs::symlink(root().join("docs"), tree.join("docs")).unwrap();
+    let in_tree =
+        |words: &[&str]| bench.run(words, &[("CARGO_MANIFEST_DIR", tree.to_str().unwrap())]);
+    in_tree(&["solution", "2C", "--step=1"]).says("`persist` runs after every rule");
+    in_tree(&["next"]).says("2A (given), 2B (given)").says("next  1A");
+    let progress = fs::read_to_string(tree.join("progress.txt")).unwrap();
+    fs::write(tree.join("progress.txt"), progress.replace("detour 1A\n", "")).unwrap();
+    in_tree(&["next"]).says("next  2D");
+}

@@ -16,26 +16,42 @@ struct StoredRuns {
     commit: &'static str,
     /// Scenarios that the release's solution passes.
     scenarios: &'static [&'static str],
-    /// The records of failures with the stored bug, each after its edition.
+    /// The patches with the stored bugs.
+    bugs: &'static [&'static str],
+    /// The records of failures with these bugs, each after its edition.
     records: &'static [(&'static str, &'static str)],
 }
 
-const STORED: [StoredRuns; 2] = [
+const STORED: [StoredRuns; 3] = [
     StoredRuns {
         release: "2026.5",
         commit: "b2e19dd",
         scenarios: &["scenarios/one-vote-short.txt", "scenarios/pasted-report.txt"],
+        bugs: &["bug.patch"],
         records: &[("2023", "kept-simulated/choices.txt"), ("2023", "kept-threads/record.bin")],
     },
     StoredRuns {
         release: "2026.6",
         commit: "e1ff83c",
         scenarios: &["kept-hunt/scenario.txt"],
+        bugs: &["bug.patch"],
         records: &[
             ("2023", "kept-hunt/choices.txt"),
             ("2023", "kept-threads/record.bin"),
             ("2023", "grades/buggy/records/many_elections_2a-2185707141.bin"),
             ("2026", "edition-2026/record.bin"),
+        ],
+    },
+    StoredRuns {
+        release: "2026.7",
+        commit: "eb60174",
+        scenarios: &["scenarios/late-votes.txt"],
+        bugs: &["bug.patch", "mr-bug.patch"],
+        records: &[
+            ("2023", "kept-scenario/choices.txt"),
+            ("2023", "kept-threads/record.bin"),
+            ("2023", "mapreduce/kept-simulated/choices.txt"),
+            ("2023", "mapreduce/record.bin"),
         ],
     },
 ];
@@ -69,22 +85,26 @@ pub fn replay_on_moved_sources(check: &CheckRun) -> Result<(), Problem> {
 
 fn replay_failures(check: &CheckRun, work_tree: &WorkTree, kit: &Tree) -> Result<(), Problem> {
     let releases = unpack_releases("stored-runs")?;
-    for StoredRuns { release, commit, scenarios, records } in STORED {
+    for StoredRuns { release, commit, scenarios, bugs, records } in STORED {
         let stored = unpack_stored(commit, "stored-runs")?;
         let archive = releases.iter().find(|it| it.name == release);
         let archive = archive.ok_or_else(|| format!("the archive of {release} is missing"))?;
         let mut files = with_crates(kit, &read_crates(&archive.folder)?);
         for path in scenarios {
-            files.insert("scenarios/stored.txt".into(), read_text(&stored.join(path))?.into());
+            // A record names its scenario.
+            let name = Path::new(path).file_stem().unwrap_or_default().display();
+            let text = read_text(&stored.join(path))?;
+            files.insert(format!("scenarios/{name}.txt").into(), text.into());
             work_tree.replace(&files)?;
             let mut make = work_tree.command("make");
-            expect(make.args(["sim", "TEST=stored", "SEEDS=2"]), true, "1 of 1 tests passed")?;
+            make.args(["sim", &format!("TEST={name}"), "SEEDS=2"]);
+            expect(&mut make, true, "1 of 1 tests passed")?;
         }
 
         let mut git = work_tree.command("git");
         git.env("GIT_CEILING_DIRECTORIES", work_tree.tree.with_file_name(""));
         git.env_remove("GIT_DIR").env_remove("GIT_WORK_TREE");
-        run(git.arg("apply").arg(stored.join("bug.patch")))?;
+        run(git.arg("apply").args(bugs.iter().map(|bug| stored.join(bug))))?;
         for (edition, record) in records {
             replay(work_tree, edition, &stored.join(record), false)?;
         }

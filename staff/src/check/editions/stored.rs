@@ -66,12 +66,14 @@ fn replay_clients() -> Result<(), Problem> {
 /// Plays the stored scenarios from the folder to which `make keep` wrote them in 2026.5.
 fn play_scenarios(stored: &Path) -> Result<(), Problem> {
     let later = unpack_stored("e1ff83c", "editions")?;
+    let latest = unpack_stored("eb60174", "editions")?;
     let kept = format!("editions/{EDITION}/scenarios/stored-by-a-release.txt");
     let scenario = target_directory().join(kept);
     for (file, words) in [
         (stored.join("scenarios/one-vote-short.txt"), "move them to editions/2026/scenarios"),
         (later.join("edition-2026/one-vote-short.txt"), "scenarios-3A"),
         (later.join("edition-2026/part-5b.txt"), "step 6 (kill the controller)"),
+        (latest.join("scenarios/kill-the-controller.txt"), "scenarios-5B"),
     ] {
         write_file(&scenario, read_text(&file)?)?;
         let mut play = make(&["sim", "TEST=stored-by-a-release", "SEEDS=2", "OPTIMIZED=1"]);
@@ -79,7 +81,8 @@ fn play_scenarios(stored: &Path) -> Result<(), Problem> {
         fs::remove_file(&scenario).map_err(about(&scenario))?;
         require_text("make sim", &played?, words)?;
     }
-    Ok(remove(&later)?)
+    remove(&later)?;
+    Ok(remove(&latest)?)
 }
 
 /// Checks that the handout in the work tree has each test under its earlier name.
