@@ -92,6 +92,11 @@ pub fn tree_names(course: &Course) -> Result<Vec<String>, Problem> {
     Ok(trees.iter().map(|tree| tree.short_name().to_owned()).collect())
 }
 
+/// Whether `THROUGH` can have this value.
+pub fn names_a_tree(course: &Course, name: &str) -> bool {
+    !matches!(trees_to_check(course, Some(name), false), Err(Problem::Usage(_)))
+}
+
 /// Returns the tree that `THROUGH` and `BARE` name. Without them, returns all trees, the bare and
 /// the guided handout first.
 fn trees_to_check(
@@ -100,7 +105,7 @@ fn trees_to_check(
     is_bare: bool,
 ) -> Result<Vec<TreeToCheck>, Problem> {
     let mut earlier = EarlierSolution::all()?;
-    earlier.retain(|earlier| !is_bare && named.is_none_or(|word| word == earlier.kit_version));
+    earlier.retain(|earlier| !is_bare && named.is_none_or(|word| earlier.is_named(word)));
     let bare = Through::nothing(course).in_style(Style::Bare);
     let style = if is_bare { Style::Bare } else { Style::Guided };
     let handouts = match named {

@@ -1,7 +1,7 @@
 //! Turns a [`Call`] of `staff` into its arguments.
 
 use crate::check::steps::STEPS;
-use crate::check_course::tree_names;
+use crate::check_course::names_a_tree;
 use crate::grade::limits::LIMIT_VARIABLES;
 use crate::zoo::patch::{Kind, Zoo};
 use course::{Call, Course, Environment, settings};
@@ -244,9 +244,7 @@ fn ignore_those_of_others(call: &mut Call, course: &Course) {
         // The command itself reports a zoo that cannot be read.
         word.starts_with(char::is_numeric) || zoo().is_none_or(has_it)
     };
-    let is_tree = |name: String| {
-        tree_names(course).map_or(true, |all| all.iter().any(|it| it.eq_ignore_ascii_case(&name)))
-    };
+    let is_tree = |name: String| names_a_tree(course, &name);
     call.ignore_unless(settings::STEPS, "steps of the checks", &|words| words.iter().any(is_step));
     call.ignore_unless(settings::THROUGH, "a part", &is_tree);
     for setting in [settings::COURSE, settings::HISTORIES, settings::PATCHES] {

@@ -17,7 +17,7 @@ pub const SEEDS: u32 = 1;
 
 /// The two handouts with nothing filled in, one that is filled in through a part, and one with the
 /// solution of an earlier kit.
-pub const HANDOUTS: [&str; 4] = ["bare", "guided", "2B", "2026.2"];
+pub const HANDOUTS: [&str; 4] = ["bare", "guided", "2B", "2026.2a"];
 
 /// Patches of `staff selftest`: a bug for a graded test, a bug for an example, and a cheat.
 pub const SELFTESTS: [&str; 3] = ["conflicts-kept", "old-terms-counted", "shares-its-log"];

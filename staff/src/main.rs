@@ -21,6 +21,7 @@ mod grade;
 mod isolation;
 mod parallel;
 mod reached;
+mod releases;
 mod results;
 #[cfg(test)]
 mod sample;

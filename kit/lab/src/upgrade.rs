@@ -96,7 +96,11 @@ mod tests {
     const OLD_MANIFEST: &str = "[dependencies]\nlog = \"0.4\"\n";
 
     fn old_persister() -> String {
-        read(course::root(), "staff/earlier/2026.1/raft/src/persister.rs").expect("readable")
+        let mut tar = std::process::Command::new("tar");
+        tar.args(["-xzOf", "staff/earlier/2026.1.tar.gz", PERSISTER]).current_dir(course::root());
+        let output = tar.output().expect("tar runs");
+        assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+        String::from_utf8(output.stdout).expect("a source is text")
     }
 
     #[test]

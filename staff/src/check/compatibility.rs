@@ -11,63 +11,44 @@ pub use api::check_api;
 pub use old_programs::{check_old_programs, check_programs_in_handout, compile_in_handout};
 pub use stored_runs::{WITH_CLIENTS, replay_on_moved_sources, replay_stored_runs};
 
-use crate::work_tree::{remove, target_directory};
-use course::{DEFAULT_EDITION, root};
-use flate2::read::GzDecoder;
+use crate::releases::{RELEASES_FOLDER, Release, unpack};
+use crate::work_tree::target_directory;
+use course::root;
 use serde_json::Value;
-use staff::tree::{about, files_below};
-use std::fs::File;
-use std::io;
+use staff::tree::files_below;
 use std::path::{Path, PathBuf};
-
-const RELEASES_FOLDER: &str = "staff/earlier";
 
 const LAST_RELEASE: &str = "2026.7";
 
-struct Release {
+struct UnpackedRelease {
     name: String,
+    edition: String,
     /// The folder with the contents of the archive.
     folder: PathBuf,
 }
 
-impl Release {
-    fn edition(&self) -> &str {
-        self.name.split_once("-edition-").map_or(DEFAULT_EDITION, |(_, edition)| edition)
-    }
-}
-
-/// Unpacks the archives of all releases. Steps run side by side, so each has its own copy.
-fn unpack_releases(step: &str) -> Result<Vec<Release>, String> {
+/// Unpacks the archives of the promised releases. Steps run side by side, so each has its own copy.
+fn unpack_releases(step: &str) -> Result<Vec<UnpackedRelease>, String> {
     let mut releases = Vec::new();
-    for archive in sorted_entries(&root().join(RELEASES_FOLDER))? {
-        let name = archive.file_name().unwrap_or_default().to_string_lossy();
-        let Some(name) = name.strip_suffix(".tar.gz") else { continue };
-        let folder = target_directory().join("releases").join(step).join(name);
-        unpack(&archive, &folder)?;
-        releases.push(Release { name: name.to_owned(), folder });
-    }
-    if releases.is_empty() {
-        return Err(format!("{RELEASES_FOLDER} contains no archive of a release; see docs/api.md"));
+    for release in Release::all()?.into_iter().filter(Release::is_promised) {
+        let folder = target_directory().join("releases").join(step).join(&release.name);
+        unpack(&release.archive, &folder)?;
+        let edition = release.edition().to_owned();
+        releases.push(UnpackedRelease { name: release.name, edition, folder });
     }
     Ok(releases)
 }
 
 /// Reads a file in the archive of an edition's last release.
 pub fn read_from_last_release(edition: &str, name: &str) -> Result<String, String> {
-    let archive = root().join(RELEASES_FOLDER).join(match edition {
-        DEFAULT_EDITION => format!("{LAST_RELEASE}.tar.gz"),
-        _ => format!("{LAST_RELEASE}-edition-{edition}.tar.gz"),
-    });
-    let read = || {
-        for entry in tar::Archive::new(GzDecoder::new(File::open(&archive)?)).entries()? {
-            let entry = entry?;
-            if entry.path()? == Path::new(name) {
-                return io::read_to_string(entry);
-            }
-        }
-        Err(io::Error::other(format!("{name} is missing")))
-    };
-    read().map_err(about(&archive))
+    let is_meant =
+        |release: &Release| release.version() == LAST_RELEASE && release.edition() == edition;
+    let release = Release::all()?.into_iter().find(is_meant);
+    let release = release
+        .ok_or(format!("{RELEASES_FOLDER} lacks {LAST_RELEASE} of the edition {edition}"))?;
+    let bytes = release.files()?.remove(Path::new(name));
+    let bytes = bytes.ok_or(format!("{}: {name} is missing", release.archive.display()))?;
+    Ok(String::from_utf8_lossy(&bytes).into_owned())
 }
 
 /// Returns the lines of a list of exceptions. Each paragraph must begin with a comment.
@@ -83,13 +64,6 @@ pub fn lines_with_reasons(text: &str) -> Result<Vec<&str>, String> {
         }
     }
     Ok(lines)
-}
-
-/// Replaces a folder with the contents of an archive.
-fn unpack(archive: &Path, folder: &Path) -> Result<(), String> {
-    remove(folder)?;
-    let file = File::open(archive).map_err(about(archive))?;
-    tar::Archive::new(GzDecoder::new(file)).unpack(folder).map_err(about(archive))
 }
 
 /// Unpacks the files that a release has stored, and returns their folder.
@@ -121,6 +95,6 @@ fn json_array(value: &Value) -> &[Value] {
 #[test]
 fn a_missing_input_is_an_error() {
     assert!(sorted_entries(&root().join("missing")).is_err());
-    assert!(read_from_last_release(DEFAULT_EDITION, "missing.txt").is_err());
+    assert!(read_from_last_release(course::DEFAULT_EDITION, "missing.txt").is_err());
     assert!(read_from_last_release("missing", "api.txt").is_err());
 }

@@ -1,45 +1,38 @@
-//! Puts solutions from earlier handouts into the current tree, where they must still compile and
-//! pass. The solutions are in `staff/earlier`, without their comments.
-//!
-//! Each solution has its own folder, named after the version of its kit. The folder contains the
-//! student's files: the `src` folder of each crate, and the crate's manifest if it differs from the
-//! current one.
+//! Puts the solutions of earlier [releases](crate::releases) into the current tree, where they must
+//! still compile and pass.
 
+use crate::releases::Release;
 use course::{Course, Part, PartKey, edition, student_crates};
 use handout::through::Through;
-use handout::tree::{Tree, read_crates, tree, with_crates};
-use staff::tree::{about, root};
-use std::fs;
+use handout::tree::{Tree, in_student_crate, tree, with_crates};
+use staff::tree::root;
 use std::path::Path;
 
-const SOLUTIONS_FOLDER: &str = "staff/earlier";
+/// Two releases print the version 2026.2, and `THROUGH=2026.2` means the first.
+const SHORT_NAME: (&str, &str) = ("2026.2", "2026.2a");
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct EarlierSolution {
     /// The version of the kit whose handout this solution was written for.
     pub kit_version: String,
+    /// The `src` folder of each crate, and its manifest if that differs from the current one.
     files: Tree,
 }
 
 impl EarlierSolution {
+    /// Returns the solutions of this edition, the oldest first.
     pub fn all() -> Result<Vec<EarlierSolution>, String> {
-        let folder = root().join(edition().own(SOLUTIONS_FOLDER));
         let mut all = Vec::new();
-        // A new edition has no earlier handouts.
-        if !folder.exists() {
-            return Ok(all);
+        for release in Release::all()?.iter().filter(|it| it.edition() == edition().name()) {
+            let mut files = release.files()?;
+            files.retain(|path, _| in_student_crate(path));
+            all.push(EarlierSolution { kit_version: release.version().to_owned(), files });
         }
-        for entry in fs::read_dir(&folder).map_err(about(&folder))? {
-            let entry = entry.map_err(about(&folder))?;
-            let kit_version = entry.file_name().to_string_lossy().into_owned();
-            // The rest belongs to the steps `old-programs` and `api`.
-            if !entry.path().is_dir() || kit_version == "programs" {
-                continue;
-            }
-            all.push(EarlierSolution { kit_version, files: read_crates(&entry.path())? });
-        }
-        all.sort_by(|one, other| one.kit_version.cmp(&other.kit_version));
         Ok(all)
+    }
+
+    pub fn is_named(&self, name: &str) -> bool {
+        name == self.kit_version || (name, self.kit_version.as_str()) == SHORT_NAME
     }
 
     /// Returns the current handout with this solution in it.
@@ -66,6 +59,16 @@ impl EarlierSolution {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn every_release_has_a_solution_and_keeps_its_name() {
+        let all = EarlierSolution::all().expect("the archives are readable");
+        for name in ["2026.1", "2026.2", "2026.2a", "2026.2b", "2026.3", "2026.6", "2026.7"] {
+            let named: Vec<_> = all.iter().filter(|solution| solution.is_named(name)).collect();
+            assert_eq!(named.len(), 1, "{name}");
+            assert!(named[0].solved_parts(&Course::load()).contains(&"3B".into()), "{name}");
+        }
+    }
 
     #[test]
     fn a_solution_takes_the_place_of_the_tasks() {

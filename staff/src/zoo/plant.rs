@@ -8,7 +8,6 @@ use handout::build;
 use handout::through::Through;
 use handout::tree::{self, Tree, is_marked_source};
 use staff::tree::root;
-use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
@@ -34,19 +33,12 @@ impl Planter {
         Ok(Planter { reference, sources, patched, target: target.to_owned() })
     }
 
-    /// Returns a planter for the same sources in the kit of an earlier commit, from Git's history.
-    pub fn with_kit_of(&self, commit: &str, target: &Path) -> Result<Planter, String> {
-        let mut git = Command::new("git");
-        let output = build::output(git.args(["archive", commit]).current_dir(root()))?;
-        if !output.status.success() {
-            let said = String::from_utf8_lossy(&output.stderr);
-            return Err(format!("Git cannot read the commit {commit}: {}", said.trim_end()));
-        }
-        let mut reference = files_of_archive(&output.stdout).map_err(|error| error.to_string())?;
-        reference.retain(|path, _| !is_marked_source(path));
+    /// Returns a planter for the same sources in the files of another kit.
+    pub fn with_kit(&self, mut kit: Tree, target: &Path) -> Result<Planter, String> {
+        kit.retain(|path, _| !is_marked_source(path));
         let sources = self.sources.clone();
         let patched = WorkTree::in_folder(&target.join("course/patched"))?;
-        Ok(Planter { reference, sources, patched, target: target.to_owned() })
+        Ok(Planter { reference: kit, sources, patched, target: target.to_owned() })
     }
 
     /// Returns the sources of the students' crates with these patches, applied one after the other.
@@ -99,19 +91,6 @@ impl Planter {
         work_tree.replace(tree)?;
         Ok(work_tree)
     }
-}
-
-fn files_of_archive(archive: &[u8]) -> io::Result<Tree> {
-    let mut files = Tree::new();
-    for entry in tar::Archive::new(archive).entries()? {
-        let mut entry = entry?;
-        if entry.header().entry_type().is_file() {
-            let mut bytes = Vec::new();
-            entry.read_to_end(&mut bytes)?;
-            files.insert(entry.path()?.into_owned(), bytes);
-        }
-    }
-    Ok(files)
 }
 
 /// Switches off the assertions of the students' crates. The reference's own assertions would catch

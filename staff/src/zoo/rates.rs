@@ -9,8 +9,13 @@ use super::record::{Record, Stage, Suite};
 use super::run::{Specimen, ZooRunner, kept, run};
 use crate::cli::Arguments;
 use crate::problem::Problem;
+use crate::releases::files_of_archive;
 use crate::work_tree::target_directory;
+use course::root;
+use handout::build;
+use handout::tree::Tree;
 use std::ops::Range;
+use std::process::Command;
 
 /// The commit of the earlier release.
 const RELEASE: &str = "e1ff83c";
@@ -54,7 +59,7 @@ pub fn rates(runner: &ZooRunner, arguments: &Arguments) -> Result<String, Proble
         return Err(Problem::Usage("no hunt looks for these bugs: use make zoo".into()));
     }
     let folder = target_directory().join("course").join(RELEASE);
-    let planter = runner.planter.with_kit_of(RELEASE, &folder)?;
+    let planter = runner.planter.with_kit(files_of_commit(RELEASE)?, &folder)?;
     println!("{:44} {RELEASE:>20} {:>20} {:>6}", "failures per CPU minute", "this tree", "ratio");
     let mut ratios = Vec::new();
     for specimen in &specimens {
@@ -68,6 +73,17 @@ pub fn rates(runner: &ZooRunner, arguments: &Arguments) -> Result<String, Proble
     let lowest = ratios.iter().copied().fold(f64::INFINITY, f64::min);
     let mean = geometric_mean(&ratios);
     Ok(format!("the ratios have a geometric mean of {mean:.2}, and the lowest is {lowest:.2}"))
+}
+
+/// Reads the files of a commit from Git's history.
+fn files_of_commit(commit: &str) -> Result<Tree, String> {
+    let mut git = Command::new("git");
+    let output = build::output(git.args(["archive", commit]).current_dir(root()))?;
+    if !output.status.success() {
+        let said = String::from_utf8_lossy(&output.stderr);
+        return Err(format!("Git cannot read the commit {commit}: {}", said.trim_end()));
+    }
+    files_of_archive(&output.stdout[..]).map_err(|error| error.to_string())
 }
 
 /// Hunts one bug with the planter's kit. A kept record of the same tree is not measured again.

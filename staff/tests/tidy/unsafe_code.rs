@@ -11,7 +11,7 @@ const FORBID: &str = "#![forbid(unsafe_code)]";
 /// The folders of a package in which each file, and each folder with a `main.rs`, is a crate.
 const FOLDERS: [&str; 4] = ["src/bin", "tests", "benches", "examples"];
 
-/// The solutions of earlier releases, which must stay as they were.
+/// The programs of earlier releases, which must stay as they were.
 const EARLIER: &str = "staff/earlier";
 
 #[test]

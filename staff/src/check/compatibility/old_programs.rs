@@ -6,7 +6,8 @@
 //! tests. A workspace per release would build the whole kit again.
 
 use super::{
-    LAST_RELEASE, RELEASES_FOLDER, Release, crate_name, json_array, sorted_entries, unpack_releases,
+    LAST_RELEASE, RELEASES_FOLDER, UnpackedRelease, crate_name, json_array, sorted_entries,
+    unpack_releases,
 };
 use crate::check::programs::{
     build_artifacts, cargo, dependency_options, expect, package_metadata, run, rustc,
@@ -70,7 +71,7 @@ pub fn compile_in_handout(
 ) -> Result<(), Problem> {
     let compiler = Compiler::new(&work_tree.tree, work_tree.command(cargo(&[]).get_program()))?;
     let releases = unpack_releases("handout-programs")?;
-    for release in releases.iter().filter(|release| release.edition() == edition) {
+    for release in releases.iter().filter(|release| release.edition == edition) {
         copy_programs(release)?;
         apply_changelog_edits(release)?;
         check.add_passed(compiler.run_programs(release)?);
@@ -81,7 +82,7 @@ pub fn compile_in_handout(
     Ok(())
 }
 
-fn copy_programs(release: &Release) -> Result<(), String> {
+fn copy_programs(release: &UnpackedRelease) -> Result<(), String> {
     let folder = release.folder.join("programs");
     fs::create_dir(&folder).map_err(about(&folder))?;
     for program in
@@ -94,7 +95,7 @@ fn copy_programs(release: &Release) -> Result<(), String> {
 }
 
 /// Plays a release's scenario texts on this tree's reference solution, and returns their number.
-fn play_scenario_texts(check: &CheckRun, release: &Release) -> Result<usize, Problem> {
+fn play_scenario_texts(check: &CheckRun, release: &UnpackedRelease) -> Result<usize, Problem> {
     let mut files = sorted_entries(&release.folder.join("programs"))?;
     files.retain(|file| file.extension().is_some_and(|extension| extension == "txt"));
     for file in &files {
@@ -114,7 +115,7 @@ fn play_scenario_texts(check: &CheckRun, release: &Release) -> Result<usize, Pro
 
 /// Makes the edits that the changelog asks of this release's users, and returns their number. They
 /// are rows of a table there, so the check cannot make an edit that users are not told about.
-fn apply_changelog_edits(release: &Release) -> Result<usize, String> {
+fn apply_changelog_edits(release: &UnpackedRelease) -> Result<usize, String> {
     let changelog = read_text(&root().join("CHANGELOG.md"))?;
     let start = format!("| {} | `", release.name);
     let rows = changelog.lines().filter_map(|row| row.strip_prefix(&start)?.strip_suffix("` |"));
@@ -161,7 +162,7 @@ impl Compiler {
 
     /// Compiles a release's solution, and the libraries of this tree's tests against it. These
     /// libraries contain the signatures that the tests call.
-    fn compile_solution(mut self, release: &Release) -> Result<(), Problem> {
+    fn compile_solution(mut self, release: &UnpackedRelease) -> Result<(), Problem> {
         let is_released = |name: &str| release.folder.join(name).exists();
         let outline = &edition_of(release)?.outline;
         let crates = || outline.crate_names().filter(|name| is_released(name));
@@ -181,7 +182,7 @@ impl Compiler {
     }
 
     /// Compiles a release's scenario files as if they were in this tree's packages of tests.
-    fn compile_scenarios(&self, release: &Release) -> Result<usize, Problem> {
+    fn compile_scenarios(&self, release: &UnpackedRelease) -> Result<usize, Problem> {
         let mut compiled = 0;
         for folder in sorted_entries(&release.folder.join("tests"))? {
             let package = folder.file_name().unwrap_or_default().to_string_lossy();
@@ -202,7 +203,7 @@ impl Compiler {
     }
 
     /// Compiles and runs a release's programs. Each gets the path of a file of events.
-    fn run_programs(&self, release: &Release) -> Result<usize, Problem> {
+    fn run_programs(&self, release: &UnpackedRelease) -> Result<usize, Problem> {
         let folder = release.folder.join("programs");
         let mut sources = sorted_entries(&folder)?;
         sources.retain(|source| source.extension().is_some_and(|extension| extension == "rs"));
@@ -248,9 +249,9 @@ impl Compiler {
     }
 }
 
-fn edition_of(release: &Release) -> Result<&'static Edition, String> {
-    let found = editions::all()?.iter().find(|edition| edition.name() == release.edition());
-    found.ok_or_else(|| format!("unknown edition {}", release.edition()))
+fn edition_of(release: &UnpackedRelease) -> Result<&'static Edition, String> {
+    let found = editions::all()?.iter().find(|edition| edition.name() == release.edition);
+    found.ok_or_else(|| format!("unknown edition {}", release.edition))
 }
 
 fn compile(rustc: &mut Command, output: &Path) -> Result<(), Problem> {
