@@ -1,15 +1,17 @@
-# The commands for the course's staff, which are not handed out. Each target is forwarded to the
-# program `staff` (staff/src/cli.rs).
+# The commands for the course's staff and for the kit's maintainers, which are not handed out.
 
-STAFF = check check-all quick unit-tests exercise grade check-course packages example \
-	selftest reached zoo zoo-correct zoo-alarms zoo-explain zoo-hunt zoo-reach zoo-schedules bench \
-	check-sources check-seeds check-reference check-handouts check-zoo
-STAFF += reports sweep zoo-check zoo-rates zoo-several
+STAFF = exercise grade
+CHECKS = check check-all quick unit-tests sweep check-course packages example reports selftest \
+	reached bench zoo zoo-check zoo-correct zoo-alarms zoo-explain zoo-hunt zoo-rates zoo-reach \
+	zoo-schedules zoo-several check-sources check-seeds check-reference check-handouts check-zoo
 
-.PHONY: clean-editions learner-help staff-help learn handout $(STAFF)
+.PHONY: clean-editions learner-help staff-help learn handout $(STAFF) $(CHECKS)
 
 $(STAFF):
 	@$(call FORWARD,staff)
+
+$(CHECKS):
+	@$(call FORWARD,checks)
 
 # This covers the build of the grader itself.
 grade: export RUSTUP_AUTO_INSTALL = 0
@@ -33,7 +35,7 @@ learner-help:
 	@echo 'This tree contains the solutions. To do the labs: make learn DIR=../my-raft'; echo
 
 staff-help:
-	@cat staff/help.txt; echo; echo 'For students and staff:'
+	@cat staff/help.txt; echo; cat checks/help.txt; echo; echo 'For students and staff:'
 
 # `make clean` covers all editions.
 clean-editions: clean

@@ -31,7 +31,7 @@ remove() {
 # Cleans the current directory, whose name is $1.
 clean() {
 	# A program of the kit shows that Cargo builds here, even in a directory of the user.
-	if [ -f debug/lab ] || [ -f debug/staff ]; then
+	if [ -f debug/lab ] || [ -f debug/staff ] || [ -f debug/checks ]; then
 		remove debug release $profiles
 	fi
 	remove lab/*/seed-* lab/*/run-*-seed-* lab/running-* lab/latest lab/last-scenario.txt

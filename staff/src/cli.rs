@@ -1,257 +1,111 @@
-//! Turns a [`Call`] of `staff` into its arguments.
+//! Turns a [`Call`] of `staff` into its command.
 
-use crate::check::steps::STEPS;
-use crate::check_course::names_a_tree;
 use crate::grade::limits::LIMIT_VARIABLES;
-use crate::zoo::patch::{Kind, Zoo};
-use course::{Call, Course, Environment, settings};
+use crate::{exercise, grade};
+use course::commands::{self, Program};
+use course::{Call, Environment, settings};
+use handout::Order;
+use handout::through::Through;
 use std::ffi::OsString;
-use std::num::{NonZeroU32, NonZeroUsize};
 use std::path::PathBuf;
-use std::sync::OnceLock;
-use std::time::Duration;
-
-/// A check puts this and the name of a step before its own words, to start the step's process.
-pub const IN_STEP: &str = "--in-step";
 
 /// The text that `make help-all` prints, and how to do without make.
 pub const HELP: &str = concat!(
     include_str!("../help.txt"),
     "
-Without make, a setting is an option or a word: `make zoo-correct SEEDS=9 NAMES=4`
-is `staff zoo correct --seeds 9 4`, `make zoo` is `staff zoo bugs`, and PARTS is
---part. `staff zoo check` checks that every patch applies. With --sample,
-check-course, selftest and zoo check only the sample of the gate.
+Without make, a setting is an option or a word: `make grade DIRS=../class PARTS=2`
+is `staff grade --part 2 ../class`. The commands that check the kit itself, such
+as `staff zoo`, start the program `checks`; `staff check --help` lists them.
 
 Exit codes:
-  0    success: no check found a problem
-  1    a check found a problem
+  0    success
   4    the kit or the machine is at fault
   64   the command line is wrong"
 );
 
-#[derive(Debug, Clone, Copy, Default, PartialEq)]
+#[derive(Debug)]
 pub enum Command {
-    #[default]
     Help,
-    Handout,
-    Exercise,
-    Grade,
-    /// Runs the project's tests.
-    Check,
-    /// Runs the rest of the gate.
-    CheckAll,
-    /// Works through the checks that are not in the gate.
-    Sweep,
-    Bench,
-    CheckCourse,
-    Reached,
-    /// Checks that the graded tests catch a selection of the bugs and cheats.
-    Selftest,
-    /// Applies every patch, and builds nothing.
-    ZooCheck,
-    ZooCorrect,
-    /// Checks that no step of a correct Raft is called wrong.
-    ZooAlarms,
-    ZooBugs,
-    /// Measures how well the reports explain the bugs.
-    ZooExplain,
-    ZooSeveral,
-    /// Measures how soon the hunt finds each bug.
-    ZooHunt,
-    /// Compares how often the hunt fails with how often that of an earlier release does.
-    ZooRates,
-    /// Counts the hunt's scenarios in which each kind of message arrives after each kind of event.
-    ZooReach,
-    /// Compares the ways to order threads and messages, by running the tests on the bugs with each
-    /// way.
-    ZooSchedules,
-}
-
-/// The targets that run some steps of the checks.
-const STEP_TARGETS: [(&str, &str); 10] = [
-    ("quick", "format clippy quick-tests"),
-    ("unit-tests", "unit-tests library-tests"),
-    ("packages", "packages example"),
-    ("example", "example"),
-    ("reports", "rewrite-reports"),
-    ("check-sources", "clippy rustdoc other-targets"),
-    ("check-seeds", "seeds"),
-    ("check-reference", "seeds chaos processes real-threads"),
-    ("check-handouts", "handouts"),
-    ("check-zoo", "patches selftest variations bugs"),
-];
-
-/// A command with its arguments. Those that it does not have keep their defaults.
-#[derive(Debug, Default, PartialEq)]
-pub struct Arguments {
-    pub command: Command,
-    /// The directory for the tree of `handout` or `exercise`, which must be empty or not exist yet.
-    /// For `grade`, a folder or an archive for each submission, or a single one that contains them
-    /// all.
-    pub paths: Vec<PathBuf>,
-    /// The patches of the zoo, or the steps of a check, to run. An empty list means all of them.
-    pub names: Vec<String>,
-    /// The folder with the bugs or the designs to measure instead of those of the zoo.
-    pub dir: Option<PathBuf>,
-    /// Whether to check all handouts and patches, and to test handouts on real threads as well.
-    pub full: bool,
-    /// Whether the crates of a handout contain only what the tests call.
-    pub bare: bool,
-    /// Whether to make the tree a Git repository with one commit.
-    pub git: bool,
-    /// Whether results from an earlier state of the kit count as well.
-    pub kept: bool,
-    /// Whether to check only the sample of the gate.
-    pub sample: bool,
-    /// How long each step of a check may take, if not the default.
-    pub deadline: Option<Duration>,
-    /// For how long the sweep starts further steps. `None` means until the end of its round.
-    pub budget: Option<Duration>,
-    /// The step that this process runs, if a check has started it for that.
-    pub in_step: Option<String>,
-    /// Whether to run the unit tests in the optimized build.
-    pub optimized: bool,
-    /// The options that a check passes to the runner, for the tests on real threads.
-    pub runner_options: Vec<String>,
-    /// How often each of those tests runs.
-    pub runs: Option<NonZeroU32>,
-    /// The file for the results of those tests.
-    pub json: Option<PathBuf>,
-    /// The folders with the course's Go kit and with histories, for the benchmarks.
-    pub go_kit: Option<PathBuf>,
-    pub histories: Option<PathBuf>,
-    /// The number of the bug in an exercise.
-    pub bug: Option<u32>,
-    /// How many submissions are graded at a time. `None` means one.
-    pub jobs: Option<NonZeroUsize>,
-    pub out: Option<PathBuf>,
-    /// The parts or labs to grade by the course's own rules.
-    pub parts: Vec<String>,
-    pub rules: Option<PathBuf>,
-    /// The number of seeds per test. `None` means the default.
-    pub seeds: Option<NonZeroU32>,
-    /// The last part whose solution is filled in. `check-course` also accepts the kit of an earlier
-    /// solution, and checks only this tree.
-    pub through: Option<String>,
+    Handout(Order),
+    Exercise(exercise::Arguments),
+    Grade(grade::Arguments),
+    /// A command of the program `checks`, which reads the words itself.
+    OfChecks,
 }
 
 /// Reads the words after `staff`. The error says what is wrong with them.
-pub fn parse(words: &[OsString], environment: Environment) -> Result<Arguments, String> {
+pub fn parse(words: &[OsString], environment: Environment) -> Result<Command, String> {
     let read = match words {
-        [] => Err(String::from("no command given: name one, such as grade or check")),
-        [flag, step, rest @ ..] if flag == IN_STEP => {
-            let in_step = Some(step.to_string_lossy().into_owned());
-            return Ok(Arguments { in_step, ..parse(rest, environment)? });
-        }
-        _ if words.iter().any(|word| word == "-h" || word == "--help") => Ok(Arguments::default()),
-        _ => Call::read(words, environment).and_then(arguments_of),
+        [] => Err(String::from("no command given: name one, such as grade or handout")),
+        _ if program_of(words) == Some(Program::Checks) => Ok(Command::OfChecks),
+        _ if words.iter().any(|word| word == "-h" || word == "--help") => Ok(Command::Help),
+        _ => Call::read(words, environment).and_then(command_of),
     };
     read.map_err(|wrong| format!("{wrong}\n`make help-all` lists the commands and their settings"))
 }
 
-fn arguments_of(mut call: Call) -> Result<Arguments, String> {
-    ignore_those_of_others(&mut call, &course::edition().course);
-    let command = take_command(&mut call)?;
-    let is_unoptimized_empty = call.is_given(settings::UNOPTIMIZED.row.name())
-        && call.get(settings::UNOPTIMIZED).is_none();
-    let keep = call.is_on(settings::KEEP).then(|| String::from("--keep"));
-    let seed = call.get(settings::SEED).map(|seed| format!("--seed={seed}"));
-    let mut arguments = Arguments {
-        command,
-        paths: Vec::from_iter(call.get(settings::DIR)),
-        names: Vec::new(),
-        dir: call.get(settings::PATCHES),
-        full: call.is_on(settings::FULL),
-        bare: call.is_on(settings::BARE),
-        git: call.is_on(settings::GIT),
-        kept: call.is_on(settings::KEPT),
-        sample: call.is_on(settings::SAMPLE),
-        deadline: call.get(settings::DEADLINE),
-        budget: call.get(settings::FOR),
-        in_step: None,
-        optimized: call.is_on(settings::OPTIMIZED_CHECKS)
-            || is_unoptimized_empty && matches!(command, Command::Check | Command::CheckAll),
-        runner_options: keep.into_iter().chain(seed).collect(),
-        runs: call.get(settings::RUNS),
-        json: call.get(settings::JSON),
-        go_kit: call.get(settings::COURSE),
-        histories: call.get(settings::HISTORIES),
-        bug: call.get(settings::BUG),
-        jobs: call.get(settings::JOBS).and_then(|jobs| jobs.try_into().ok()),
-        out: call.get(settings::OUT),
-        parts: call.all(settings::PARTS).iter().map(|part| part.display().to_string()).collect(),
-        rules: call.get(settings::GRADING_RULES),
-        seeds: call.get(settings::SEED_COUNT),
-        through: call.get(settings::THROUGH),
-    };
-    match command {
-        Command::Help => {}
-        Command::Handout | Command::Exercise => {
-            call.expect_at_most(1)?;
-            arguments.paths.extend(call.words.iter().map(PathBuf::from));
-        }
-        Command::Grade => {
-            report_ignored_by_grading(&call);
-            arguments.paths.extend(call.words.iter().map(PathBuf::from));
-        }
-        Command::Bench | Command::CheckCourse | Command::Selftest | Command::Reached => {
-            call.expect_at_most(0)?;
-        }
-        _ => arguments.names = call.texts()?,
-    }
-    arguments.validate()?;
-    Ok(arguments)
+fn program_of(words: &[OsString]) -> Option<Program> {
+    let name = words.iter().find(|word| *word != "make")?;
+    commands::Command::named(name.to_str()?).map(|command| command.program)
 }
 
-/// Returns the command, and leaves the call with the words that belong to it.
-fn take_command(call: &mut Call) -> Result<Command, String> {
-    let name = call.command.name;
-    if let Some((_, steps)) = STEP_TARGETS.iter().find(|(target, _)| *target == name) {
-        call.words = steps.split(' ').map(OsString::from).collect();
-        return Ok(Command::Check);
+fn command_of(mut call: Call) -> Result<Command, String> {
+    match call.command.name {
+        "help" => Ok(Command::Help),
+        "handout" => handout_order(&mut call).map(Command::Handout),
+        "exercise" => exercise_arguments(&call).map(Command::Exercise),
+        "grade" => grade_arguments(&call).map(Command::Grade),
+        _ => Err(call.unknown()),
     }
-    Ok(match name {
-        "help" => Command::Help,
-        "handout" => Command::Handout,
-        "exercise" => Command::Exercise,
-        "grade" => Command::Grade,
-        "check" => Command::Check,
-        "check-all" => Command::CheckAll,
-        "sweep" => Command::Sweep,
-        "bench" => Command::Bench,
-        "check-course" => Command::CheckCourse,
-        "selftest" => Command::Selftest,
-        "reached" => Command::Reached,
-        "zoo" if call.target.is_some() => Command::ZooBugs,
-        "zoo" if call.words.is_empty() => zoo_command("")?,
-        "zoo" => zoo_command(&call.words.remove(0).to_string_lossy())?,
-        _ => zoo_command(name.strip_prefix("zoo-").ok_or(call.unknown())?)?,
+}
+
+fn handout_order(call: &mut Call) -> Result<Order, String> {
+    let course = &course::edition().course;
+    call.ignore_unless(settings::THROUGH, "a part", &|name| Through::part(course, &name).is_ok());
+    Ok(Order {
+        directory: directory(call)?.ok_or("no directory given: make handout DIR=../my-raft")?,
+        through: call.get(settings::THROUGH),
+        is_bare: call.is_on(settings::BARE),
+        has_git: call.is_on(settings::GIT),
+        has_solutions: false,
     })
 }
 
-/// Recognizes variables of other programs whose values are well formed, but name nothing here.
-fn ignore_those_of_others(call: &mut Call, course: &Course) {
-    let is_step = |word: &OsString| {
-        STEPS.iter().any(|step| word.to_string_lossy().split(':').next() == Some(step.name))
+fn exercise_arguments(call: &Call) -> Result<exercise::Arguments, String> {
+    let missing = |what| format!("no {what} given: make exercise BUG=17 DIR=../hunt");
+    let directory = directory(call)?;
+    Ok(exercise::Arguments {
+        bug: call.get(settings::BUG).ok_or_else(|| missing("bug"))?,
+        directory: directory.ok_or_else(|| missing("directory"))?,
+    })
+}
+
+/// Returns the directory for a tree, which is a setting or the only word.
+fn directory(call: &Call) -> Result<Option<PathBuf>, String> {
+    call.expect_at_most(1)?;
+    let directory = call.get(settings::DIR).or_else(|| call.words.first().map(PathBuf::from));
+    Ok(directory.filter(|path| !path.as_os_str().is_empty()))
+}
+
+fn grade_arguments(call: &Call) -> Result<grade::Arguments, String> {
+    report_ignored_by_grading(call);
+    let arguments = grade::Arguments {
+        paths: call.words.iter().map(PathBuf::from).collect(),
+        parts: call.all(settings::PARTS).iter().map(|part| part.display().to_string()).collect(),
+        rules: call.get(settings::GRADING_RULES),
+        out: call.get(settings::OUT),
+        jobs: call.get(settings::JOBS).and_then(|jobs| jobs.try_into().ok()),
     };
-    let is_patch = |word: &OsString| {
-        let word = word.to_string_lossy();
-        static ZOO: OnceLock<Option<Zoo>> = OnceLock::new();
-        let zoo = || ZOO.get_or_init(|| Zoo::read(course).ok()).as_ref();
-        let has_it =
-            |zoo: &Zoo| [Kind::Bug, Kind::Correct].iter().any(|it| zoo.find(*it, &word).is_some());
-        // The command itself reports a zoo that cannot be read.
-        word.starts_with(char::is_numeric) || zoo().is_none_or(has_it)
-    };
-    let is_tree = |name: String| names_a_tree(course, &name);
-    call.ignore_unless(settings::STEPS, "steps of the checks", &|words| words.iter().any(is_step));
-    call.ignore_unless(settings::THROUGH, "a part", &is_tree);
-    for setting in [settings::COURSE, settings::HISTORIES, settings::PATCHES] {
-        call.ignore_unless(setting, "a folder", &|path| path.is_dir());
+    if arguments.paths.is_empty() {
+        return Err("no submission given: make grade DIRS=\"../alice ../bob\" PARTS=2".into());
     }
-    if call.get(settings::PATCHES).is_none() {
-        call.ignore_unless(settings::NAMES, "patches or parts", &|it| it.iter().any(is_patch));
+    match (&arguments.parts[..], &arguments.rules) {
+        ([], None) => Err("no parts given: set PARTS=\"2A 2B\" or RULES=grade.toml".into()),
+        ([_, ..], Some(_)) => {
+            Err("PARTS and RULES are both set: remove PARTS, because the rules name the parts"
+                .into())
+        }
+        _ => Ok(arguments),
     }
 }
 
@@ -261,69 +115,6 @@ fn report_ignored_by_grading(call: &Call) {
         if !LIMIT_VARIABLES.contains(&name.as_str()) {
             eprintln!("NOTICE: make grade ignores {name}; RULES=grade.toml sets how tests run");
         }
-    }
-}
-
-impl Arguments {
-    pub fn handout_order(&self) -> handout::Order {
-        handout::Order {
-            directory: self.paths[0].clone(),
-            through: self.through.clone(),
-            is_bare: self.bare,
-            has_git: self.git,
-            has_solutions: false,
-        }
-    }
-
-    /// Refuses arguments if something is missing, or if they do not fit together.
-    fn validate(&self) -> Result<(), String> {
-        let has_directory = self.paths.first().is_some_and(|path| !path.as_os_str().is_empty());
-        let (has_parts, has_rules) = (!self.parts.is_empty(), self.rules.is_some());
-        let problem = match self.command {
-            Command::Handout if !has_directory => "no directory given: make handout DIR=../my-raft",
-            Command::Exercise if self.bug.is_none() => {
-                "no bug given: make exercise BUG=17 DIR=../hunt"
-            }
-            Command::Exercise if !has_directory => {
-                "no directory given: make exercise BUG=17 DIR=../hunt"
-            }
-            Command::Grade if self.paths.is_empty() => {
-                "no submission given: make grade DIRS=\"../alice ../bob\" PARTS=2"
-            }
-            Command::Grade if !has_parts && !has_rules => {
-                "no parts given: set PARTS=\"2A 2B\" or RULES=grade.toml"
-            }
-            Command::Grade if has_parts && has_rules => {
-                "PARTS and RULES are both set: remove PARTS, because the rules name the parts"
-            }
-            command
-                if self.dir.is_some()
-                    && ![Command::ZooExplain, Command::ZooSeveral].contains(&command) =>
-            {
-                "only staff zoo explain and staff zoo several take --dir"
-            }
-            _ => return Ok(()),
-        };
-        Err(problem.into())
-    }
-}
-
-fn zoo_command(word: &str) -> Result<Command, String> {
-    const USE: &str = "use staff zoo check, correct, alarms, bugs, explain, several, hunt, rates, \
-                       reach or schedules";
-    match word {
-        "check" => Ok(Command::ZooCheck),
-        "correct" => Ok(Command::ZooCorrect),
-        "alarms" => Ok(Command::ZooAlarms),
-        "bugs" => Ok(Command::ZooBugs),
-        "several" => Ok(Command::ZooSeveral),
-        "explain" => Ok(Command::ZooExplain),
-        "hunt" => Ok(Command::ZooHunt),
-        "rates" => Ok(Command::ZooRates),
-        "reach" => Ok(Command::ZooReach),
-        "schedules" => Ok(Command::ZooSchedules),
-        "" => Err(format!("no action given: {USE}")),
-        word => Err(format!("there is no action {word:?}: {USE}")),
     }
 }
 

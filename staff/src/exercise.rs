@@ -5,24 +5,31 @@
 //! patch except doc comments. All files have the same modification time. The reference's own
 //! assertions are disabled, because they would reveal the bug immediately.
 
-use crate::cli::Arguments;
-use crate::problem::Problem;
 use crate::work_tree::target_directory;
 use crate::zoo::firing;
 use crate::zoo::patch::{Kind, Patch, Zoo};
 use crate::zoo::plant::{self, Planter};
 use course::{Course, student_crates};
+use handout::files::root;
+use handout::problem::Problem;
 use handout::through::{Style, Through};
 use handout::tree::{self, Tree};
 use handout::{build, refuse_if_taken};
-use staff::tree::root;
 use std::collections::BTreeSet;
+use std::path::PathBuf;
+
+#[derive(Debug)]
+pub struct Arguments {
+    /// The number of the bug.
+    pub bug: u32,
+    /// The directory for the tree, which must be empty or not exist yet.
+    pub directory: PathBuf,
+}
 
 pub fn exercise(course: &Course, arguments: &Arguments) -> Result<String, Problem> {
     let zoo = Zoo::read(course)?;
-    let number = arguments.bug.expect("the command line has a bug");
-    let bug = find(&zoo, number).map_err(Problem::Usage)?;
-    let directory = &arguments.paths[0];
+    let bug = find(&zoo, arguments.bug).map_err(Problem::Usage)?;
+    let directory = &arguments.directory;
     refuse_if_taken(directory).map_err(Problem::Usage)?;
     let planter = Planter::new(course, &target_directory())?;
     let tree = exercise_tree(course, &planter, &zoo, bug, tree::files(&root())?)?;

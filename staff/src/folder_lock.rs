@@ -1,8 +1,8 @@
 //! Lets only one command at a time use a folder. The system releases the lock when the command
 //! ends, even if it is killed.
 
+use handout::files::about;
 use labos::lock::{Access, try_lock};
-use staff::tree::about;
 use std::collections::BTreeMap;
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};

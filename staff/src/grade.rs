@@ -14,14 +14,14 @@ mod files;
 mod forbidden_code;
 mod formats;
 mod grader;
-pub mod limits;
+pub(crate) mod limits;
 mod machine_paths;
 mod name_encoding;
 mod own_files;
 mod profile;
 mod records;
 mod restricted_handout;
-pub mod rules;
+mod rules;
 #[cfg(test)]
 mod sample;
 mod sanitize;
@@ -32,23 +32,35 @@ mod tester;
 mod upload_names;
 mod uploads;
 
-use crate::cli::Arguments;
 use crate::folder_lock::FolderLock;
-use crate::problem::Problem;
 use crate::work_tree::target_directory;
 use course::Course;
-use grader::{Graded, Grader};
+use grader::{Graded, grade_all};
+use handout::files::{normalize, root};
+use handout::problem::Problem;
 use handout::through::Through;
 use handout::tree;
 use limits::TestLimits;
 use rules::GradingRules;
 use sanitize::escape_control_characters;
-use staff::tree::{normalize, root};
 use std::env;
 use std::num::NonZeroUsize;
 use std::path::{self, Path, PathBuf};
-use std::sync::Once;
 use tester::Setup;
+
+#[derive(Debug)]
+pub struct Arguments {
+    /// A folder or an archive for each submission, or a single one that contains them all.
+    pub paths: Vec<PathBuf>,
+    /// The parts or labs to grade by the course's own rules.
+    pub parts: Vec<String>,
+    /// The file with other rules.
+    pub rules: Option<PathBuf>,
+    /// The folder for the grades.
+    pub out: Option<PathBuf>,
+    /// How many submissions are graded at a time. `None` means one.
+    pub jobs: Option<NonZeroUsize>,
+}
 
 pub fn grade(course: &Course, arguments: &Arguments) -> Result<String, Problem> {
     let rules = match &arguments.rules {
@@ -71,8 +83,8 @@ pub fn grade(course: &Course, arguments: &Arguments) -> Result<String, Problem> 
     let handout =
         restricted_handout::restrict_handout(tree::tree(&root(), &Through::nothing(course))?)?;
     let setup = Setup { course, rules: &rules, limits: &limits, handout: &handout };
-    let grader = Grader { setup, output_folder: &out, build_announcement: Once::new() };
-    let graded = grader.grade_all(class.students, arguments.jobs.map_or(1, NonZeroUsize::get));
+    let jobs = arguments.jobs.map_or(1, NonZeroUsize::get);
+    let graded = grade_all(setup, &out, class.students, jobs);
     of_folder.iter().for_each(print_notice);
     finish(course, &out, graded)
 }

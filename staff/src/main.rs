@@ -1,76 +1,52 @@
-//! `staff`, the commands for course staff: `staff handout` makes the tree that a student receives,
-//! `staff check-course` checks every such tree, `staff selftest` checks that the graded tests catch
-//! broken solutions, `staff reached` records which situations the reference reaches in them, `staff
-//! zoo` runs them on correct variations of the reference and on bugs planted in it, and `staff
-//! grade` grades what students hand in. `staff check`, `staff check-all` and `staff sweep` check
-//! this tree.
-//!
-//! No handout contains this package, and no other package depends on it. `make help-all` lists the
-//! targets that call it; docs/for-staff.md explains them.
+//! The program behind `make grade` and `make exercise`. With flags, it also makes handouts.
 
 #![forbid(unsafe_code)]
 
-mod bench;
-mod check;
-mod check_course;
-mod cli;
-mod exercise;
-mod folder_lock;
-mod gate_sample;
-mod grade;
-mod isolation;
-mod parallel;
-mod reached;
-mod releases;
-mod results;
-#[cfg(test)]
-mod sample;
-mod toolchain;
-mod work_tree;
-mod zoo;
-
-use cli::Command;
-use course::Course;
-use handout::{capture, problem};
-use problem::{KIT_FAULT, Problem, print_outcome};
+use course::{CargoArtifact, Course};
+use handout::problem::{KIT_FAULT, Problem, print_outcome};
+use staff::cli::{self, Command};
+use staff::{exercise, grade};
+use std::env;
 use std::ffi::OsString;
 use std::panic::catch_unwind;
-use std::process::ExitCode;
+use std::process::{self, ExitCode, Stdio};
 
 fn main() -> ExitCode {
     // If this program itself panics, the exit code reports a fault of the kit.
     ExitCode::from(catch_unwind(|| print_outcome(run_command_line())).unwrap_or(KIT_FAULT))
 }
 
-/// Returns what the command did. If a check found no problem, this begins with PASS.
+/// Returns what the command did.
 fn run_command_line() -> Result<String, Problem> {
     labos::usage::lift_default_limits();
-    let words: Vec<OsString> = std::env::args_os().skip(1).collect();
+    let words: Vec<OsString> = env::args_os().skip(1).collect();
     if words.first().is_some_and(|word| word == "make") {
         course::restart_if_outdated().map_err(|error| error.to_string())?;
     }
     let course = Course::try_load()?;
-    let arguments = cli::parse(&words, &|name| std::env::var_os(name)).map_err(Problem::Usage)?;
-    let concerns_whole_tree = matches!(
-        arguments.command,
-        Command::Bench | Command::Check | Command::CheckAll | Command::Selftest | Command::Sweep
-    );
-    if concerns_whole_tree && !course::edition().is_main() {
-        let advice = "leave EDITION out; `make check-all` checks all editions";
-        return Err(Problem::Usage(format!("this command concerns the whole kit: {advice}")));
+    match cli::parse(&words, &|name| env::var_os(name)).map_err(Problem::Usage)? {
+        Command::Help => Ok(cli::HELP.to_owned()),
+        Command::Handout(order) => handout::make(&course, &order),
+        Command::Exercise(arguments) => exercise::exercise(&course, &arguments),
+        Command::Grade(arguments) => grade::grade(&course, &arguments),
+        Command::OfChecks => Err(hand_over_to_checks(&words).into()),
     }
-    let passed = match arguments.command {
-        Command::Help => return Ok(cli::HELP.to_owned()),
-        Command::Handout => return handout::make(&course, &arguments.handout_order()),
-        Command::Exercise => return exercise::exercise(&course, &arguments),
-        Command::Grade => return grade::grade(&course, &arguments),
-        Command::Bench => return bench::bench(&arguments),
-        Command::Check | Command::CheckAll | Command::Sweep => {
-            check::check(&course, &arguments, &words)?
-        }
-        Command::CheckCourse => check_course::check_course(&course, &arguments)?,
-        Command::Reached => reached::record_reached(&course, arguments.seeds)?,
-        _ => zoo::zoo(&course, &arguments)?,
+}
+
+/// Builds `checks`, and replaces this process with it. Returns only if that fails.
+fn hand_over_to_checks(words: &[OsString]) -> String {
+    // Cargo needs the tree's configuration, and the words need the current directory.
+    let mut build = course::cargo();
+    build.args(["build", "--package=checks", "--message-format=json-render-diagnostics"]);
+    let output = match build.current_dir(course::root()).stderr(Stdio::inherit()).output() {
+        Ok(output) => output,
+        Err(error) => return format!("cargo cannot be started: {error}"),
     };
-    Ok(format!("PASS  {passed}"))
+    let mut built = CargoArtifact::all_in(&output.stdout);
+    built.retain(|artifact| artifact.name == "checks");
+    let Some(program) = built.into_iter().find_map(|artifact| artifact.program) else {
+        return String::from("the package checks does not compile (see above)");
+    };
+    let error = labos::process::replace_with(process::Command::new(&program).args(words));
+    format!("{} cannot be started: {error}", program.display())
 }

@@ -33,7 +33,7 @@ pub fn has_passed(run: &Run) -> bool {
 }
 
 impl Results {
-    #[cfg(test)]
+    /// Returns the results of these tests, each with its runs.
     pub fn of(tests: &[(&str, &[Run])]) -> Results {
         let tests = tests.iter();
         let tests = tests.map(|(name, runs)| TestResults {
@@ -106,7 +106,18 @@ impl Results {
 mod tests {
     use super::*;
     use crate::sample::Folder;
-    use std::fs;
+    use flate2::read::GzDecoder;
+    use std::fs::{self, File};
+
+    /// Reads a file that an earlier release wrote. Its path begins with the release's commit.
+    fn read_stored(path: &str) -> Vec<u8> {
+        let (commit, _) = path.split_once('/').expect("the path begins with a commit");
+        let archive = course::root().join(format!("kit/lab/tests/stored/{commit}.tar.gz"));
+        let archive = GzDecoder::new(File::open(archive).expect("readable"));
+        let folder = Folder::with(&[]);
+        tar::Archive::new(archive).unpack(folder.at("")).expect("a valid archive");
+        fs::read(folder.at(path)).expect("readable")
+    }
 
     #[test]
     fn a_test_that_was_not_run_is_named() {
@@ -118,7 +129,6 @@ mod tests {
 
     #[test]
     fn stored_results_are_read() {
-        let folder = Folder::stored();
         for (file, ended, tests, expected) in [
             ("69c7067/results/results-passed.json", "passed", 3, 3),
             ("69c7067/results/results-failed.json", "failed", 3, 1),
@@ -133,8 +143,7 @@ mod tests {
             ("eb60174/results/failed-on-threads.json", "failed", 1, 0),
             ("eb60174/results/mr-failed.json", "failed", 1, 0),
         ] {
-            let json = fs::read(folder.at(file)).expect("readable");
-            let results = Results::read(&json).expect("valid");
+            let results = Results::read(&read_stored(file)).expect("valid");
             let passed = results.tests.iter().filter(|it| it.runs.iter().all(has_passed));
             assert_eq!((&*results.ended, results.tests.len()), (ended, tests), "{file}");
             assert_eq!((passed.count(), results.not_run()), (expected, None), "{file}");

@@ -1,14 +1,10 @@
-//! Samples for the unit tests: a small course, and folders.
+//! Samples for the unit tests: a small course, and folders. The tests of `checks` use them too.
 
 use course::Course;
-use flate2::read::GzDecoder;
 use serde_json::json;
 use std::fs;
 use std::path::{Path, PathBuf};
 use tempfile::TempDir;
-
-/// The earlier releases whose files are in `kit/lab/tests/stored`.
-const COMMITS: [&str; 6] = ["69c7067", "3bc8241", "786efc8", "b2e19dd", "e1ff83c", "eb60174"];
 
 /// The parts 2A, 2B and 3A, with one test each.
 pub fn course() -> Course {
@@ -32,17 +28,6 @@ impl Folder {
         let folder = tempfile::Builder::new().prefix("raftlab-").tempdir().expect("writable");
         let folder = Folder(folder);
         files.iter().for_each(|file| folder.write(file, file));
-        folder
-    }
-
-    /// Creates a folder with the files that earlier releases wrote, in one folder per commit.
-    pub fn stored() -> Folder {
-        let folder = Folder::with(&[]);
-        for commit in COMMITS {
-            let archive = course::root().join(format!("kit/lab/tests/stored/{commit}.tar.gz"));
-            let archive = GzDecoder::new(fs::File::open(archive).expect("readable"));
-            tar::Archive::new(archive).unpack(folder.at("")).expect("a valid archive");
-        }
         folder
     }
 

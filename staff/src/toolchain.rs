@@ -2,7 +2,6 @@
 //! of a dependency, and might install another Rust in the middle of grading.
 
 use crate::isolation::rustup_home;
-use staff::tools::answer;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::sync::LazyLock;
@@ -12,7 +11,8 @@ const NO_INSTALLING: [(&str, &str); 1] = [("RUSTUP_AUTO_INSTALL", "0")];
 static SYSROOT: LazyLock<Option<PathBuf>> = LazyLock::new(|| {
     let mut rustc = Command::new("rustc");
     rustc.args(["--print", "sysroot"]).envs(NO_INSTALLING).current_dir(course::root());
-    answer(&mut rustc).map(PathBuf::from)
+    let output = rustc.output().ok().filter(|output| output.status.success())?;
+    Some(String::from_utf8_lossy(&output.stdout).trim().into())
 });
 
 /// The folder of the compiler that this tree had when it was first asked for.

@@ -3,19 +3,20 @@
 //! second command that needs the same directory waits for the first.
 
 mod compile;
+mod identity;
 
 pub use compile::{BuildFailure, CompileLimits, Profile};
 
 use crate::folder_lock::FolderLock;
 use crate::isolation::Isolation;
-use crate::problem::Problem;
 use crate::results::Results;
 use crate::toolchain;
 use course::{Make, OPTIMIZED_BUILD, Supervisor};
 use handout::build;
 use handout::files::copy_with_times;
+use handout::files::{about, files_below, root};
+use handout::problem::Problem;
 use handout::tree::{self, Tree};
-use staff::tree::{about, files_below, root};
 use std::env;
 use std::ffi::{OsStr, OsString};
 use std::fs;
@@ -84,7 +85,20 @@ impl WorkTree {
         copy_with_times(&kept, &self.build).map_err(about(&self.build))
     }
 
-    fn kept_build(&self) -> PathBuf {
+    /// Replaces the files and the kept build with copies of another work tree's. Nothing may run in
+    /// the other one meanwhile.
+    pub fn copy_from(&self, other: &WorkTree) -> Result<(), String> {
+        // Without a kept build, an interrupted copy cannot make older files look compiled.
+        let kept = self.kept_build();
+        for folder in [&kept, &self.tree, &self.build] {
+            remove(folder)?;
+        }
+        copy_with_times(&other.tree, &self.tree).map_err(about(&self.tree))?;
+        copy_with_times(&other.kept_build(), &self.build).map_err(about(&self.build))?;
+        fs::rename(&self.build, &kept).map_err(about(&kept))
+    }
+
+    pub fn kept_build(&self) -> PathBuf {
         self.build.with_file_name("kept-build")
     }
 
@@ -106,8 +120,9 @@ impl WorkTree {
         let differs = |path: &Path, text: &[u8]| {
             fs::read(self.tree.join(path)).map_or(true, |present| present != text)
         };
-        let changed = tree.iter().filter(|(path, text)| differs(path, text));
-        let changed = changed.map(|(path, text)| (path.clone(), text.clone())).collect();
+        let files = tree.iter().map(|(path, text)| (path, identity::as_written(path, text)));
+        let changed = files.filter(|(path, text)| differs(path, text));
+        let changed = changed.map(|(path, text)| (path.clone(), text.into_owned())).collect();
         build::write(&self.tree, &changed)
     }
 

@@ -127,36 +127,3 @@ fn nothing_half_made_is_left_behind() {
     let said = bench.refuses(&made.expect("cannot run staff"), 4, &[]);
     assert!(said.contains("/no/such/cargo cannot be started"), "{said}");
 }
-
-/// Git for Windows converts line breaks by default, but make, sh and `git apply` in WSL need LF.
-#[test]
-fn a_clone_with_autocrlf_has_lf_in_makefiles_scripts_and_patches() {
-    let bench = Bench::new();
-    assert!(bench.staff(&["handout", "--git"]).status.success());
-    // The tree may come from an archive, and its last commit may lack the changes under test.
-    let tree = bench.path().join("tree");
-    for source in staff::tree::sources() {
-        let file = tree.join(source.path);
-        fs::create_dir_all(file.parent().expect("a file is in a folder")).expect("writable");
-        fs::write(file, source.text).expect("writable");
-    }
-    git(&tree, &["init"]);
-    git(&tree, &["add", "--all"]);
-    let settings = "-c user.name=a -c user.email=a@b -c commit.gpgsign=false";
-    git(&tree, &settings.split(' ').chain(["commit", "--no-verify", "-ma"]).collect::<Vec<_>>());
-
-    let of_both = ["Makefile", "kit/lab/needs.sh"];
-    let of_tree = ["staff/staff.mk", ".ci/run", "staff/zoo/bugs/votes-twice.patch"];
-    for (name, needed) in [("handout", &of_both[..]), ("tree", &[&of_both[..], &of_tree].concat())]
-    {
-        git(bench.path(), &["clone", "--config=core.autocrlf=true", name, "clone"]);
-        let clone = bench.path().join("clone");
-        let files = staff::tree::sources_in(&clone);
-        for path in needed {
-            assert!(files.iter().any(|it| it.path == Path::new(path)), "{name} lacks {path}");
-        }
-        let with_crlf = files.iter().find(|it| it.text.contains("\r\n"));
-        assert_eq!(with_crlf.map(|it| &it.path), None, "in the {name}");
-        fs::remove_dir_all(clone).expect("writable");
-    }
-}

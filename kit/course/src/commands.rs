@@ -12,13 +12,14 @@
 //! | `seeded` | take a number of seeds for the kit's own checks |
 //! | `patches` | take the names of patches of the zoo |
 
-use Program::{Handout, Lab, Script, Staff};
+use Program::{Checks, Handout, Lab, Script, Staff};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Program {
     Lab,
     Handout,
     Staff,
+    Checks,
     /// A script of the shell, because the command must work without a build.
     Script,
 }
@@ -79,33 +80,33 @@ pub const COMMANDS: &[Command] = &[
     command("handout", Handout, ""),
     command("exercise", Staff, ""),
     Command { is_strict: true, ..command("grade", Staff, "") },
-    command("check", Staff, "runs checks"),
-    command("check-all", Staff, "runs checks"),
-    command("sweep", Staff, "runs"),
-    target("quick", Staff, "runs checks"),
-    target("unit-tests", Staff, "runs checks"),
-    target("packages", Staff, "runs checks"),
-    target("example", Staff, "runs checks"),
-    target("reports", Staff, "runs checks"),
-    target("check-sources", Staff, "runs checks"),
-    target("check-seeds", Staff, "runs checks"),
-    target("check-reference", Staff, "runs checks"),
-    target("check-handouts", Staff, "runs checks"),
-    target("check-zoo", Staff, "runs checks"),
-    command("bench", Staff, ""),
-    command("check-course", Staff, "seeded"),
-    command("selftest", Staff, "seeded"),
-    command("reached", Staff, "seeded"),
-    command("zoo", Staff, "seeded patches"),
-    target("zoo-check", Staff, ""),
-    target("zoo-correct", Staff, "seeded patches"),
-    target("zoo-alarms", Staff, "seeded patches"),
-    target("zoo-reach", Staff, "seeded patches"),
-    target("zoo-schedules", Staff, "seeded patches"),
-    target("zoo-hunt", Staff, "patches"),
-    target("zoo-rates", Staff, "patches"),
-    target("zoo-explain", Staff, "patches"),
-    target("zoo-several", Staff, "seeded"),
+    command("check", Checks, "runs checks"),
+    command("check-all", Checks, "runs checks"),
+    command("sweep", Checks, "runs"),
+    target("quick", Checks, "runs checks"),
+    target("unit-tests", Checks, "runs checks"),
+    target("packages", Checks, "runs checks"),
+    target("example", Checks, "runs checks"),
+    target("reports", Checks, "runs checks"),
+    target("check-sources", Checks, "runs checks"),
+    target("check-seeds", Checks, "runs checks"),
+    target("check-reference", Checks, "runs checks"),
+    target("check-handouts", Checks, "runs checks"),
+    target("check-zoo", Checks, "runs checks"),
+    command("bench", Checks, ""),
+    command("check-course", Checks, "seeded"),
+    command("selftest", Checks, "seeded"),
+    command("reached", Checks, "seeded"),
+    command("zoo", Checks, "seeded patches"),
+    target("zoo-check", Checks, ""),
+    target("zoo-correct", Checks, "seeded patches"),
+    target("zoo-alarms", Checks, "seeded patches"),
+    target("zoo-reach", Checks, "seeded patches"),
+    target("zoo-schedules", Checks, "seeded patches"),
+    target("zoo-hunt", Checks, "patches"),
+    target("zoo-rates", Checks, "patches"),
+    target("zoo-explain", Checks, "patches"),
+    target("zoo-several", Checks, "seeded"),
 ];
 
 /// Stands for each of MIT's own targets that the edition has, such as `raft1`.

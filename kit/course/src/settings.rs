@@ -1,4 +1,5 @@
-//! The table of all settings of `lab`, `handout` and `staff`. [`Call`](crate::Call) reads them.
+//! The table of all settings of `lab`, `handout`, `staff` and `checks`. [`Call`](crate::Call)
+//! reads them.
 //!
 //! A row has the type of the value and the function that reads it. Then come its names for make,
 //! its flags, and the [commands or groups](crate::commands) that take it. Further names and flags

@@ -97,7 +97,7 @@ mod tests {
 
     fn old_persister() -> String {
         let mut tar = std::process::Command::new("tar");
-        tar.args(["-xzOf", "staff/earlier/2026.1.tar.gz", PERSISTER]).current_dir(course::root());
+        tar.args(["-xzOf", "checks/earlier/2026.1.tar.gz", PERSISTER]).current_dir(course::root());
         let output = tar.output().expect("tar runs");
         assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
         String::from_utf8(output.stdout).expect("a source is text")

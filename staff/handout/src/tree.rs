@@ -19,9 +19,10 @@ use std::path::{Path, PathBuf};
 
 /// The paths that are not handed out. Marked code, the kit's own tests and hidden files are
 /// left out as well.
-const LEFT_OUT: [&str; 17] = [
+const LEFT_OUT: [&str; 19] = [
     "CHANGELOG.md",
     "CONTRIBUTING.md",
+    "checks",
     "docs/ARCHITECTURE.md",
     "docs/any-threads.md",
     "docs/api.md",
@@ -33,6 +34,7 @@ const LEFT_OUT: [&str; 17] = [
     "docs/zoo.md",
     "editions",
     "fuzz",
+    "kit/README.md",
     "kit/plain/example",
     "kit/plain/suite",
     "kit/trace-text",

@@ -5,78 +5,50 @@ mod effects;
 
 use super::*;
 
-fn parsed(line: &str) -> Result<Arguments, String> {
+fn parsed(line: &str) -> Result<Command, String> {
     parse(&Vec::from_iter(line.split_whitespace().map(OsString::from)), &|_| None)
 }
 
 #[test]
 fn every_setting_has_its_recorded_effect() {
-    let calls = "exercise BUG=2 DIR=a,grade DIRS=a PARTS=2,check,check-all,quick,sweep,bench,\
-        check-course,selftest,reached,zoo,zoo-check,zoo-correct,zoo-alarms,zoo-reach,\
-        zoo-schedules,zoo-hunt,zoo-rates,zoo-explain,zoo-several";
-    effects::compare("staff/src/cli/effects.txt", calls, parse);
+    effects::compare(
+        "staff/src/cli/effects.txt",
+        "exercise BUG=2 DIR=a,grade DIRS=a PARTS=2",
+        parse,
+    );
 }
 
 #[test]
 fn every_setting_has_its_recorded_effect_on_a_tree() {
     let calls = "learn DIR=a,handout DIR=a";
     effects::compare("staff/handout/src/effects.txt", calls, |words, environment| {
-        handout::Order::of(&mut Call::read(words, environment)?, &course::edition().course)
+        Order::of(&mut Call::read(words, environment)?, &course::edition().course)
     });
 }
 
 #[test]
-fn each_target_names_steps_that_exist() {
-    for (target, _) in STEP_TARGETS {
-        let names = effects::call(target, "", parse).expect(target).names;
-        assert!(names.iter().all(|name| STEPS.iter().any(|step| step.name == name)), "{target}");
+fn a_line_is_read_as_written() {
+    let Ok(Command::Handout(plain)) = parsed("handout ../my-raft") else { panic!("no handout") };
+    assert_eq!((plain.directory, plain.through, plain.has_git), ("../my-raft".into(), None, false));
+    let Ok(Command::Handout(order)) = parsed("handout --git --through=2B ../my-raft") else {
+        panic!("no handout")
+    };
+    assert_eq!((order.through.as_deref(), order.has_git), (Some("2B"), true));
+    let Ok(Command::Exercise(exercise)) = parsed("exercise --bug 17 ../hunt") else {
+        panic!("no exercise")
+    };
+    assert_eq!((exercise.bug, exercise.directory), (17, "../hunt".into()));
+    for line in ["help", "--help", "-h", "handout --help"] {
+        assert!(matches!(parsed(line), Ok(Command::Help)), "{line}");
     }
 }
 
 #[test]
-fn a_line_is_read_as_written() {
-    let of = |command| Arguments { command, ..Arguments::default() };
-    let on = |command, path: &str| Arguments { paths: vec![path.into()], ..of(command) };
-    let with = |command, seeds| Arguments { seeds: NonZeroU32::new(seeds), ..of(command) };
-    let through = |part: &str| Some(part.to_owned());
-    let names = ["votes-twice", "vote-forgotten"].map(str::to_owned).into();
-    for (line, expected) in [
-        ("handout ../my-raft", on(Command::Handout, "../my-raft")),
-        (
-            "handout --git --through=2B ../my-raft",
-            Arguments { through: through("2B"), git: true, ..on(Command::Handout, "../my-raft") },
-        ),
-        (
-            "exercise --bug 17 ../hunt",
-            Arguments { bug: Some(17), ..on(Command::Exercise, "../hunt") },
-        ),
-        ("check-course", of(Command::CheckCourse)),
-        (
-            "check-course --full --seeds 50",
-            Arguments { full: true, ..with(Command::CheckCourse, 50) },
-        ),
-        (
-            "check-course --through 3A",
-            Arguments { through: through("3A"), ..of(Command::CheckCourse) },
-        ),
-        ("reached", of(Command::Reached)),
-        ("reached --seeds=3", with(Command::Reached, 3)),
-        ("zoo check", of(Command::ZooCheck)),
-        ("zoo correct --today", Arguments { sample: true, ..of(Command::ZooCorrect) }),
-        (
-            "zoo bugs --seeds=200 votes-twice vote-forgotten",
-            Arguments { names, ..with(Command::ZooBugs, 200) },
-        ),
-        ("selftest", of(Command::Selftest)),
-        ("selftest --seeds=3", with(Command::Selftest, 3)),
-        ("selftest --sample", Arguments { sample: true, ..of(Command::Selftest) }),
-        ("help", of(Command::Help)),
-        ("--help", of(Command::Help)),
-        ("-h", of(Command::Help)),
-        ("handout --help", of(Command::Help)),
-        ("check-course -h", of(Command::Help)),
-    ] {
-        assert_eq!(parsed(line), Ok(expected), "{line}");
+fn each_command_of_the_checks_is_left_to_them() {
+    for command in commands::COMMANDS.iter().filter(|it| it.program == Program::Checks) {
+        for line in [format!("make {}", command.name), format!("{} --seeds 9 4", command.name)] {
+            assert!(matches!(parsed(&line), Ok(Command::OfChecks)), "{line}");
+        }
     }
 }
 
@@ -93,17 +65,6 @@ fn what_is_wrong_is_named() {
         ("exercise ../hunt", "no bug given: "),
         ("exercise --bug 17", "no directory given: "),
         ("exercise --bug x ../hunt", "BUG (--bug) is \"x\", but must be the number of a bug"),
-        ("check-course 2A", "unexpected argument \"2A\""),
-        ("check-course --seeds 0", "SEEDS (--seeds) is \"0\", but must be a whole number from 1 "),
-        ("check-course --seeds x", "SEEDS (--seeds) is \"x\", but must be "),
-        ("reached 2A", "unexpected argument \"2A\""),
-        ("sweep --for 30", "FOR (--for) is \"30\", but must be a number of seconds, minutes or "),
-        ("selftest x", "unexpected argument \"x\""),
-        ("zoo", "no action given: use staff zoo check, "),
-        ("zoo bug", "there is no action \"bug\": use staff zoo check, "),
-        ("zoo votes-twice", "there is no action \"votes-twice\""),
-        ("zoo bugs --seeds 0", "SEEDS (--seeds) is \"0\""),
-        ("zoo bugs --full", "invalid option '--full'"),
     ] {
         let wrong = parsed(line).expect_err(line);
         assert!(wrong.starts_with(expected), "{line}: {wrong}");

@@ -9,7 +9,7 @@ use crate::grade::saved_grades::TABLE_FILE;
 use crate::grade::submission::{self, Submission, SubmissionError};
 use crate::grade::upload_names::{ExportedName, is_canvas_export, is_same_student};
 use crate::grade::uploads::{self, ClassUploads, Upload};
-use staff::tree::about;
+use handout::files::about;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::OsStr;
 use std::path::{Path, PathBuf};

@@ -5,7 +5,7 @@ mod archives;
 
 use crate::grade::name_encoding;
 use archives::{UnpackBudget, unpack};
-use staff::tree::about;
+use handout::files::about;
 use std::collections::BTreeMap;
 use std::fs;
 use std::io;

@@ -14,13 +14,16 @@ use course::{Part, version};
 use handout::tree::Tree;
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::{Path, PathBuf};
-use std::sync::Once;
+use std::sync::OnceLock;
 
-pub struct Grader<'g> {
-    pub setup: Setup<'g>,
-    pub output_folder: &'g Path,
-    /// Announces the first build once, because it takes minutes.
-    pub build_announcement: Once,
+struct Grader<'g> {
+    setup: Setup<'g>,
+    output_folder: &'g Path,
+    /// How many submissions are graded at a time.
+    workers: usize,
+    /// One for each worker, from the time that a submission needs one. If the kit does not build,
+    /// it is not tried again.
+    testers: OnceLock<Result<Vec<Tester<'g>>, String>>,
 }
 
 /// What became of one student's submission.
@@ -33,21 +36,20 @@ pub struct Graded {
     pub copies: Vec<PathBuf>,
 }
 
-/// Tests one submission after the other, in its own folder.
-struct Worker<'g> {
-    number: usize,
-    /// `None` until a submission needs it. If the kit does not build, it is not tried again.
-    tester: Option<Result<Tester<'g>, String>>,
+/// Grades all submissions, `jobs` at a time.
+pub fn grade_all(
+    setup: Setup,
+    output_folder: &Path,
+    all: Vec<Student>,
+    jobs: usize,
+) -> Vec<Graded> {
+    let workers = jobs.min(all.len());
+    let grader = Grader { setup, output_folder, workers, testers: OnceLock::new() };
+    parallel::map_with(all, 0..workers, |worker, student| grader.grade_and_save(&student, *worker))
 }
 
 impl<'g> Grader<'g> {
-    /// Grades all submissions, `jobs` at a time.
-    pub fn grade_all(&self, all: Vec<Student>, jobs: usize) -> Vec<Graded> {
-        let workers = (0..jobs).map(|number| Worker { number, tester: None });
-        parallel::map_with(all, workers, |worker, student| self.grade_and_save(&student, worker))
-    }
-
-    fn grade_and_save(&self, student: &Student, worker: &mut Worker<'g>) -> Graded {
+    fn grade_and_save(&self, student: &Student, worker: usize) -> Graded {
         let place = self.output_folder.join(&student.name);
         let earlier = saved_grades::load_grade(&place).ok();
         let latest = self.grade_student(student, earlier.as_ref(), worker);
@@ -66,7 +68,7 @@ impl<'g> Grader<'g> {
         &self,
         Student { name, submission }: &Student,
         earlier: Option<&Grade>,
-        worker: &mut Worker<'g>,
+        worker: usize,
     ) -> Grade {
         let Setup { course, rules, .. } = self.setup;
         let not_run = |reason| Grade::not_run(name, course, rules, reason);
@@ -87,9 +89,8 @@ impl<'g> Grader<'g> {
         if let Some(grade) = valid.filter(|_| !is_incomplete) {
             return Grade { name: name.clone(), ..grade };
         }
-        let number = worker.number;
-        let tester = worker.tester.get_or_insert_with(|| self.new_tester(number));
-        match tester.as_ref().map_err(String::clone).and_then(|tester| tester.test(submission)) {
+        let testers = self.testers.get_or_init(|| self.new_testers()).as_ref();
+        match testers.map_err(String::clone).and_then(|all| all[worker].test(submission)) {
             Ok(found) => {
                 let of_part = |part: &Part| &found[results_key(part)];
                 let mut grade = Grade::new(name, course, rules, of_part).with_key(&key);
@@ -100,14 +101,18 @@ impl<'g> Grader<'g> {
         }
     }
 
-    fn new_tester(&self, number: usize) -> Result<Tester<'g>, String> {
-        self.build_announcement.call_once(|| {
-            eprintln!(
-                "Compiling the kit. This may take a few minutes. After that, each submission gets \
-                 one line."
-            );
-        });
-        Tester::new(self.setup, &target_directory().join(format!("course/grade-{number}")))
+    /// The first tester compiles the kit. The others copy its build before any submission runs.
+    fn new_testers(&self) -> Result<Vec<Tester<'g>>, String> {
+        eprintln!(
+            "Compiling the kit. This may take a few minutes. After that, each submission gets one \
+             line."
+        );
+        let mut testers = Vec::new();
+        for number in 0..self.workers {
+            let folder = target_directory().join(format!("course/grade-{number}"));
+            testers.push(Tester::new(self.setup, &folder, testers.first())?);
+        }
+        Ok(testers)
     }
 }
 

@@ -11,15 +11,16 @@ use std::path::PathBuf;
 pub struct MachinePaths(Vec<(String, &'static str)>);
 
 impl MachinePaths {
-    pub fn of(work_tree: &WorkTree) -> MachinePaths {
+    pub fn of<'w>(work_trees: impl Iterator<Item = &'w WorkTree>) -> MachinePaths {
         let mut folders = vec![
-            (work_tree.tree.clone(), "."),
-            (work_tree.build.clone(), "target"),
             (target_directory(), "target"),
-            (staff::tree::root(), "."),
+            (handout::files::root(), "."),
             (cargo_home(), "$CARGO_HOME"),
             (rustup_home(), "$RUSTUP_HOME"),
         ];
+        for work_tree in work_trees {
+            folders.extend([(work_tree.tree.clone(), "."), (work_tree.build.clone(), "target")]);
+        }
         folders.extend(toolchain::sysroot().map(|folder| (folder.to_owned(), "$SYSROOT")));
         folders.extend(env::var_os("HOME").map(|folder| (folder.into(), "~")));
         MachinePaths::new(folders)

@@ -3,7 +3,7 @@
 //! edited, is kept as a numbered copy: `grades.csv.~1~`.
 
 use flate2::Crc;
-use staff::tree::{about, replace_file};
+use handout::files::{about, replace_file};
 use std::collections::BTreeMap;
 use std::fs;
 use std::io::ErrorKind;

@@ -3,7 +3,7 @@
 
 use crate::grade::sheet::{Grade, PartResults};
 use course::RecordFile;
-use staff::tree::replace_file;
+use handout::files::replace_file;
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};

@@ -4,9 +4,9 @@
 //! generates it.
 
 use course::student_crates;
+use handout::files::{about, root};
 use handout::manifests::{self, Entry};
 use handout::tree::{self, Tree};
-use staff::tree::{about, root};
 use std::path::Path;
 
 /// The crates that restricted ones in `staff/grade` replace.

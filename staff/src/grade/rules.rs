@@ -5,8 +5,8 @@
 mod text;
 
 use course::{Course, Part, Seeds};
+use handout::files::about;
 use serde::Deserialize;
-use staff::tree::about;
 use std::collections::BTreeMap;
 use std::fs;
 use std::num::NonZeroU32;

@@ -49,12 +49,21 @@ pub struct Tester<'s> {
 }
 
 impl<'s> Tester<'s> {
-    pub fn new(setup: Setup<'s>, folder: &Path) -> Result<Tester<'s>, String> {
+    /// Compiles the kit in a folder. Most of that is spared if `first` has compiled it already, and
+    /// has tested nothing yet.
+    pub fn new(
+        setup: Setup<'s>,
+        folder: &Path,
+        first: Option<&Tester>,
+    ) -> Result<Tester<'s>, String> {
         let work_tree = WorkTree::in_folder(folder).map_err(|why| describe_fault(&why, folder))?;
         let profile = profile::choose(setup.course, setup.rules, setup.limits);
-        let paths = MachinePaths::of(&work_tree);
+        let first = first.map(|first| &first.work_tree);
+        // A copied build names the folders in which it was compiled.
+        let paths = MachinePaths::of(iter::once(&work_tree).chain(first));
+        let copied = first.map_or(Ok(()), |first| work_tree.copy_from(first));
         let mut tester = Tester { setup, work_tree, profile, paths };
-        match tester.compile_kit() {
+        match copied.and_then(|()| tester.compile_kit()) {
             Ok(()) => Ok(tester),
             Err(why) => {
                 let why = tester.paths.hide(&describe_fault(&why, folder));

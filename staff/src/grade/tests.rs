@@ -1,10 +1,9 @@
 //! Arguments that are refused before anything is compiled, and the script for Gradescope.
 
-use super::grade;
-use crate::cli::Arguments;
-use crate::problem::Problem;
+use super::{Arguments, grade};
 use crate::sample::Folder;
 use course::Course;
+use handout::problem::Problem;
 use serde_json::Value;
 use std::fs;
 use std::process::Command;
@@ -12,7 +11,7 @@ use std::process::Command;
 #[test]
 fn a_mistyped_path_is_an_error_of_the_command() {
     let (paths, parts) = (vec!["../no such student".into()], vec![String::from("2A")]);
-    let arguments = Arguments { paths, parts, ..Arguments::default() };
+    let arguments = Arguments { paths, parts, rules: None, out: None, jobs: None };
     let problem = grade(&Course::load(), &arguments).expect_err("no submissions");
     assert!(matches!(problem, Problem::Usage(why) if why.starts_with("../no such student: ")));
 }

@@ -5,8 +5,8 @@ use course::{
     CargoArtifact, OPTIMIZED_BUILD, Part, Supervisor, cargo_messages, limit_resources,
     student_crates,
 };
+use handout::files::about;
 use serde_json::Value;
-use staff::tree::about;
 use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};

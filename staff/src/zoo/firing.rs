@@ -96,7 +96,7 @@ impl Firing {
         Firing::parse_all(&fs::read_to_string(folder.join("fired.txt")).unwrap_or_default())
     }
 
-    /// Reads the firings of one switch of a design in `staff/zoo/several`.
+    /// Reads the firings of one switch of a design in `checks/zoo/several`.
     pub fn of_switch(folder: &Path, name: &str) -> Vec<Firing> {
         let file = folder.join(format!("fired-{name}.txt"));
         Firing::parse_all(&fs::read_to_string(file).unwrap_or_default())

@@ -27,9 +27,8 @@ mod fields;
 
 use super::firing;
 use course::{CauseId, Course, Part, edition, student_crates};
-use explain::catalogue::Catalogue;
 use fields::Fields;
-use staff::tree::{about, files_below, root};
+use handout::files::{about, files_below, root};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::ops::RangeInclusive;
@@ -39,7 +38,6 @@ use std::path::{Path, PathBuf};
 pub const REFERENCE: &str = "reference";
 
 const FOLDER: &str = "staff/zoo";
-const MISTAKES_FOLDER: &str = "kit/explain/catalogue/mistakes";
 
 /// The fields that a bug from outside the zoo must have.
 const NEEDED_OUTSIDE: [&str; 2] = ["What", "Part"];
@@ -237,8 +235,8 @@ impl Patch {
         Ok(patches)
     }
 
-    /// Reads a header, which must have the `needed` fields. The parts, the causes and the mistake
-    /// in it must exist.
+    /// Reads a header, which must have the `needed` fields. The parts and the causes in it must
+    /// exist.
     fn read(
         kind: Kind,
         needed: &[&str],
@@ -266,10 +264,6 @@ impl Patch {
         }
         let rules: Vec<&str> = list(fields.value("Rule"), ";").collect();
         rules.iter().try_for_each(|rule| check_cause_id(rule))?;
-        let mistake = fields.value("Mistake");
-        if !mistake.is_empty() && Catalogue::get().mistake(mistake).is_none() {
-            return Err(format!("no mistake has the id {mistake:?}; {MISTAKES_FOLDER} lists all"));
-        }
         let bases = match fields.value("Base") {
             "" => vec![None],
             bases => list(bases, ",").map(|it| (it != REFERENCE).then(|| it.to_owned())).collect(),

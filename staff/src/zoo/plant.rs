@@ -5,9 +5,9 @@ use super::patch::{Kind, Patch};
 use crate::work_tree::WorkTree;
 use course::{Course, student_crates};
 use handout::build;
+use handout::files::root;
 use handout::through::Through;
 use handout::tree::{self, Tree, is_marked_source};
-use staff::tree::root;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 

@@ -34,11 +34,11 @@ impl Office {
     }
 
     fn write(&self, path: &str, text: &str) {
-        staff::tree::write_file(&self.at(path), text).expect("writable");
+        handout::files::write_file(&self.at(path), text).expect("writable");
     }
 
     fn read(&self, path: &str) -> String {
-        staff::tree::read_text(&self.at(path)).expect("readable")
+        handout::files::read_text(&self.at(path)).expect("readable")
     }
 
     fn json(&self, path: &str) -> Value {

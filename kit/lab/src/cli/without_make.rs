@@ -58,7 +58,7 @@ impl<'w> Targets<'w> {
             }
         }
         let Some((&target, rest)) = others.split_first() else { return Ok(None) };
-        if program_of(target) == Some(Program::Staff) {
+        if matches!(program_of(target), Some(Program::Staff | Program::Checks)) {
             labos::require_unix(target)?;
             return Err(format!("{target} is a command for staff: make {target}"));
         }

@@ -51,6 +51,7 @@ fn what_is_for_the_reference_or_a_leftover_is_not_in_it() {
         ("raft/tests/threads.rs", false),
         (".github/workflows/check.yml", false),
         ("staff/src/main.rs", false),
+        ("checks/src/main.rs", false),
         ("docs/.page.md.swp", false),
         ("raft/src/vote.rs~", false),
         ("raft/src/vote.rs.orig", false),

@@ -4,10 +4,10 @@
 use super::{RESTRICTED_CRATES, restrict_handout};
 use crate::sample::Folder;
 use course::{Course, dependencies, student_crates};
+use handout::files::root;
 use handout::through::Through;
 use handout::tree;
 use restrictions::RESTRICTED;
-use staff::tree::root;
 use std::collections::BTreeSet;
 use std::fs;
 use std::path::PathBuf;

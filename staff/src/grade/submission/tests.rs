@@ -6,7 +6,7 @@ use crate::grade::files::{self, SubmittedFile, SubmittedFiles};
 use crate::grade::sample::zip;
 use crate::sample::Folder;
 use course::student_crates;
-use staff::tree::root;
+use handout::files::root;
 use std::fs;
 use std::os::unix::fs::symlink;
 use std::path::{Path, PathBuf};

@@ -2,7 +2,6 @@
 
 use super::*;
 use crate::sample;
-use crate::zoo::sample::bug;
 
 const BUG: &str = "\
 What: a server votes
@@ -51,7 +50,6 @@ fn what_is_wrong_with_a_header_is_said() {
     };
     for (text, expected) in [
         (without("Rule"), "the header has no field \"Rule\""),
-        (BUG.replace("vote-not-checked", "votes"), "no mistake has the id \"votes\"; kit/"),
         (without("Paper"), "the header has no field \"Paper\""),
         (without("Number"), "the header has no field \"Number\""),
         (BUG.replace("17", "0"), "Number is \"0\", but must be a number from 1 to "),
@@ -73,6 +71,11 @@ fn what_is_wrong_with_a_header_is_said() {
         let problem = read(Kind::Bug, &text).expect_err("the header is invalid");
         assert!(problem.starts_with(expected), "{problem}");
     }
+}
+
+fn bug(name: &str, number: u32) -> Patch {
+    let bug = read(Kind::Bug, BUG).expect("a valid header");
+    Patch { name: name.to_owned(), file: format!("{name}.patch").into(), number, ..bug }
 }
 
 fn patch(kind: Kind, name: &str, number: u32, base: Option<&str>) -> Patch {

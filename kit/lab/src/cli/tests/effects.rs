@@ -1,5 +1,5 @@
 //! Goes through every setting with every target, on the command line and in the environment, and
-//! compares what it changes with a file. The tests of `staff` use this too.
+//! compares what it changes with a file. The tests of `staff` and `checks` use this too.
 //!
 //! In that file, each line has the targets for which a value has the same effects. The left of `|`
 //! is for the command line, and the right for the environment. A dash means no effect.

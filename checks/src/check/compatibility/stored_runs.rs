@@ -1,0 +1,123 @@
+//! The step `stored-runs`: a student who moves a solution from an earlier release to this kit can
+//! still play its scenarios, and replay its records.
+
+use super::{unpack_releases, unpack_stored};
+use crate::check::programs::{expect, run};
+use crate::check::{CheckRun, trees};
+use crate::places;
+use crate::problem::Problem;
+use checks::tree::read_text;
+use course::root;
+use handout::tree::{Tree, read_crates, with_crates};
+use staff::work_tree::{WorkTree, remove};
+use std::path::Path;
+
+struct StoredRuns {
+    release: &'static str,
+    commit: &'static str,
+    /// Scenarios that the release's solution passes.
+    scenarios: &'static [&'static str],
+    /// The patches with the stored bugs.
+    bugs: &'static [&'static str],
+    /// The records of failures with these bugs, each after its edition.
+    records: &'static [(&'static str, &'static str)],
+}
+
+const STORED: [StoredRuns; 3] = [
+    StoredRuns {
+        release: "2026.5",
+        commit: "b2e19dd",
+        scenarios: &["scenarios/one-vote-short.txt", "scenarios/pasted-report.txt"],
+        bugs: &["bug.patch"],
+        records: &[("2023", "kept-simulated/choices.txt"), ("2023", "kept-threads/record.bin")],
+    },
+    StoredRuns {
+        release: "2026.6",
+        commit: "e1ff83c",
+        scenarios: &["kept-hunt/scenario.txt"],
+        bugs: &["bug.patch"],
+        records: &[
+            ("2023", "kept-hunt/choices.txt"),
+            ("2023", "kept-threads/record.bin"),
+            ("2023", "grades/buggy/records/many_elections_2a-2185707141.bin"),
+            ("2026", "edition-2026/record.bin"),
+        ],
+    },
+    StoredRuns {
+        release: "2026.7",
+        commit: "eb60174",
+        scenarios: &["scenarios/late-votes.txt"],
+        bugs: &["bug.patch", "mr-bug.patch"],
+        records: &[
+            ("2023", "kept-scenario/choices.txt"),
+            ("2023", "kept-threads/record.bin"),
+            ("2023", "mapreduce/kept-simulated/choices.txt"),
+            ("2023", "mapreduce/record.bin"),
+        ],
+    },
+];
+
+/// The records of passed tests with clients, in `b2e19dd-clients`, each after its edition.
+pub const WITH_CLIENTS: [(&str, &str); 2] =
+    [("2023", "one_partition_3a.bin"), ("2026", "one_client_unreliable_2b.bin")];
+
+pub fn replay_stored_runs(check: &CheckRun) -> Result<(), Problem> {
+    replay_failures(check, &places::for_clone()?, &trees::files_of(root())?)
+}
+
+/// Moves all code of the kit to another line and another column first.
+pub fn replay_on_moved_sources(check: &CheckRun) -> Result<(), Problem> {
+    let mut files = trees::files_of(root())?;
+    for (path, bytes) in &mut files {
+        let is_kit = ["kit", "labgob", "labrpc", "tests"].iter().any(|it| path.starts_with(it));
+        if is_kit && path.extension().is_some_and(|extension| extension == "rs") {
+            let moved = String::from_utf8_lossy(bytes).replace("\n    ", "\n       ");
+            *bytes = format!("\n{moved}").into_bytes();
+        }
+    }
+    let work_tree = places::for_clone()?;
+    work_tree.replace(&files)?;
+    let stored = unpack_stored("b2e19dd-clients", "stored-runs")?;
+    for (edition, record) in WITH_CLIENTS {
+        replay(&work_tree, edition, &stored.join(record), true)?;
+    }
+    replay_failures(check, &work_tree, &files)
+}
+
+fn replay_failures(check: &CheckRun, work_tree: &WorkTree, kit: &Tree) -> Result<(), Problem> {
+    let releases = unpack_releases("stored-runs")?;
+    for StoredRuns { release, commit, scenarios, bugs, records } in STORED {
+        let stored = unpack_stored(commit, "stored-runs")?;
+        let archive = releases.iter().find(|it| it.name == release);
+        let archive = archive.ok_or_else(|| format!("the archive of {release} is missing"))?;
+        let mut files = with_crates(kit, &read_crates(&archive.folder)?);
+        for path in scenarios {
+            // A record names its scenario.
+            let name = Path::new(path).file_stem().unwrap_or_default().display();
+            let text = read_text(&stored.join(path))?;
+            files.insert(format!("scenarios/{name}.txt").into(), text.into());
+            work_tree.replace(&files)?;
+            let mut make = work_tree.command("make");
+            make.args(["sim", &format!("TEST={name}"), "SEEDS=2"]);
+            expect(&mut make, true, "1 of 1 tests passed")?;
+        }
+
+        let mut git = work_tree.command("git");
+        git.env("GIT_CEILING_DIRECTORIES", work_tree.tree.with_file_name(""));
+        git.env_remove("GIT_DIR").env_remove("GIT_WORK_TREE");
+        run(git.arg("apply").args(bugs.iter().map(|bug| stored.join(bug))))?;
+        for (edition, record) in records {
+            replay(work_tree, edition, &stored.join(record), false)?;
+        }
+        check.add_passed(scenarios.len() + records.len());
+        // `make clean` would keep a folder with grades.
+        remove(&stored)?;
+    }
+    Ok(())
+}
+
+fn replay(work_tree: &WorkTree, edition: &str, record: &Path, passes: bool) -> Result<(), Problem> {
+    let mut make = work_tree.command("make");
+    make.args(["replay", "OPTIMIZED=0"]).arg(format!("RECORD={}", record.display()));
+    expect(make.env("EDITION", edition), passes, "followed to its end").map(drop)
+}

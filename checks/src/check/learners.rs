@@ -1,0 +1,135 @@
+//! The step `learners`: tries each answer in solutions that have their own fields and functions.
+//!
+//! A solution is a folder in `checks/learners` with one file per crate. The file contains the diff
+//! of each step, below a line such as `# 2A step 1`. An answer is pasted into the solution as it
+//! stood before that step, and the watch must then get past the step.
+
+use super::learner_tree::{LearnerTree, Stop, parts_of};
+use super::programs::{empty_folder, run};
+use super::{CheckRun, screens};
+use crate::problem::Problem;
+use checks::tree::{files_below, read_text, root, write_file};
+use course::{Course, Edition, Part};
+use handout::editions;
+use handout::solutions::Sources;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+const FOLDER: &str = "checks/learners";
+
+/// Returns a case for each crate of each solution, such as `first-raft`.
+pub fn all_crates(_: &Course) -> Result<Vec<String>, Problem> {
+    Ok(all_files()?.into_iter().map(|(learner, name)| format!("{learner}-{name}")).collect())
+}
+
+/// Returns the names of each solution and of its crates.
+fn all_files() -> Result<Vec<(String, String)>, String> {
+    let names = |file: PathBuf| {
+        let learner = file.parent()?.to_str()?.to_owned();
+        Some((learner, file.file_name()?.to_str()?.strip_suffix(".patch")?.to_owned()))
+    };
+    let mut files = files_below(&root().join(FOLDER), Path::is_dir, |_| false)?;
+    files.sort();
+    Ok(files.into_iter().filter_map(names).collect())
+}
+
+pub fn try_answers(check: &CheckRun) -> Result<(), Problem> {
+    let usage = || Problem::Usage(format!("unknown case {}", check.case));
+    let (learner, name) = check.case.rsplit_once('-').ok_or_else(usage)?;
+    let has_crate = |edition: &&Edition| parts_of(edition).any(|part| part.student_crate() == name);
+    let edition = editions::all()?.iter().find(has_crate).ok_or_else(usage)?;
+    let mut tree = LearnerTree::new(edition, "")?;
+    let mut misfits = Vec::new();
+    for part in parts_of(edition).filter(|part| !part.on_request) {
+        if edition.shares(part) {
+            tree.solve(part)?;
+            continue;
+        }
+        for step in 1..=part.steps().len() {
+            let before = tree.sources.clone();
+            if part.student_crate() == name {
+                misfits.extend(try_answer(&mut tree, part, step)?);
+            }
+            tree.sources = after_step(&before, learner, part, step)?;
+        }
+    }
+    Problem::of(&misfits)
+}
+
+/// Returns a line about the answer, if it does not fit.
+fn try_answer(tree: &mut LearnerTree, part: &Part, step: usize) -> Result<Option<String>, String> {
+    tree.forget_progress()?;
+    let lines = tree.take_answer(part, step)?;
+    let (fits, result) = match tree.watch(part)? {
+        Stop::Passes => (true, "passes, with the graded tests"),
+        Stop::Step(next) if next > step => (true, "passes"),
+        Stop::NotCompiled => (false, "does not compile"),
+        Stop::Step(_) | Stop::Elsewhere => (false, "compiles, but fails"),
+    };
+    let row = format!("the answer to {}, step {step} ({lines} lines) {result}", part.name);
+    println!("{row}");
+    Ok((!fits).then_some(row))
+}
+
+/// Checks that the diffs still apply to the skeleton, and the bugs of [`screens`] to the result.
+pub fn check_patches(_: &CheckRun) -> Result<(), Problem> {
+    editions::all()?.iter().try_for_each(check_patches_of)?;
+    screens::planted_trees().map(drop)
+}
+
+fn check_patches_of(edition: &Edition) -> Result<(), Problem> {
+    let tree = LearnerTree::new(edition, "")?;
+    let mut learners: Vec<String> = all_files()?.into_iter().map(|(learner, _)| learner).collect();
+    learners.dedup();
+    for learner in learners {
+        solution(&tree.sources, &learner, edition)?;
+    }
+    Ok(())
+}
+
+/// Returns the sources after the learner's work on the edition's own parts, except optional ones.
+pub fn solution(skeleton: &Sources, learner: &str, edition: &Edition) -> Result<Sources, Problem> {
+    let mut sources = skeleton.clone();
+    for part in parts_of(edition).filter(|part| !edition.shares(part) && !part.on_request) {
+        for step in 1..=part.steps().len() {
+            sources = after_step(&sources, learner, part, step)?;
+        }
+    }
+    Ok(sources)
+}
+
+/// Returns the sources after the learner's own work on a step.
+fn after_step(
+    before: &Sources,
+    learner: &str,
+    part: &Part,
+    step: usize,
+) -> Result<Sources, Problem> {
+    let file = Path::new(FOLDER).join(learner).join(format!("{}.patch", part.student_crate()));
+    let heading = format!("# {} step {step}\n", part.name);
+    let place = format!("{}, {}", file.display(), heading.trim_end());
+    let text = read_text(&root().join(&file))?;
+    let (_, rest) = text.split_once(&heading).ok_or(format!("{place} is missing"))?;
+    let diff: String =
+        rest.split_inclusive('\n').take_while(|line| !line.starts_with('#')).collect();
+    patched(before, &diff).map_err(|problem| problem.at(&place))
+}
+
+pub fn patched(before: &Sources, diff: &str) -> Result<Sources, Problem> {
+    let folder = empty_folder("tmp/learner-step")?;
+    let sources = folder.join("sources");
+    for (path, text) in before {
+        write_file(&sources.join(path), text)?;
+    }
+    write_file(&folder.join("step.patch"), diff)?;
+    let mut git = Command::new("git");
+    git.args(["apply", "--allow-empty", "--whitespace=nowarn", "../step.patch"]);
+    // The paths are relative to this directory, not to a repository that contains it.
+    git.current_dir(&sources).env("GIT_CEILING_DIRECTORIES", &folder);
+    run(&mut git)?;
+    let mut after = Sources::new();
+    for path in files_below(&sources, Path::is_dir, |_| false)? {
+        after.insert(path.clone(), read_text(&sources.join(path))?);
+    }
+    Ok(after)
+}

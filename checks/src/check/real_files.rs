@@ -1,0 +1,78 @@
+//! The step `mapreduce`: `make mapreduce` on files as people save them, and with killed processes.
+
+use super::CheckRun;
+use super::programs::{cannot_start, empty_folder, expect, lab, quoted, run};
+use crate::problem::Problem;
+use checks::tree::about;
+use std::fs;
+use std::io::{BufRead, BufReader};
+use std::path::Path;
+use std::process::{Command, Stdio};
+
+const TEXTS: [(&str, &[u8]); 6] = [
+    ("one/same.txt", b"ant bee\r\nant\r\n"),
+    ("two/same.txt", b"\xef\xbb\xbfant"),
+    ("one/empty.txt", b""),
+    ("one/my 笔记.txt", "山 bee".as_bytes()),
+    ("one/mr-out-0", b"bee"),
+    ("two/wide.txt", b"\xff\xfea\0n\0t\0"),
+];
+
+const COUNTS: [&str; 3] = ["ant 4", "bee 3", "山 1"];
+
+pub fn run_jobs(_: &CheckRun) -> Result<(), Problem> {
+    let folder = &empty_folder("real-files")?;
+    for (name, bytes) in TEXTS.into_iter().chain([("picture.png", &b"\x89PNG\0"[..])]) {
+        let file = folder.join(name);
+        fs::create_dir_all(file.with_file_name("")).map_err(about(&file))?;
+        fs::write(&file, bytes).map_err(about(&file))?;
+    }
+    let texts = TEXTS.map(|(name, _)| name);
+    expect(&mut job(folder, &[texts[0], "missing.txt"], "out"), false, "missing.txt")?;
+    expect(&mut job(folder, &[texts[0], "picture.png"], "out"), false, "picture.png")?;
+    expect(&mut job(folder, &texts, "one"), false, "exists already")?;
+    if !kill_in_first_map(job(folder, &texts, "out"), Victim::Worker)? {
+        return Err(Problem::Found(String::from("the job must survive a killed worker")));
+    }
+    check_counts(&folder.join("out"))?;
+    kill_in_first_map(job(folder, &texts, "stopped"), Victim::Coordinator).map(drop)
+}
+
+fn job(folder: &Path, inputs: &[&str], out: &str) -> Command {
+    let files = Vec::from_iter(inputs.iter().map(|name| quoted(&folder.join(name))));
+    let mut command = lab(&["make", "mapreduce", "FILES", "OUT", "PAUSE"]);
+    command.env("FILES", files.join(" ")).env("OUT", folder.join(out)).env("PAUSE", "1s");
+    command
+}
+
+enum Victim {
+    Worker,
+    Coordinator,
+}
+
+/// Returns whether the job has succeeded. Its output ends only when all its processes have ended.
+fn kill_in_first_map(mut job: Command, victim: Victim) -> Result<bool, Problem> {
+    let mut coordinator = job.stdout(Stdio::piped()).spawn().map_err(cannot_start(&job))?;
+    let output = BufReader::new(coordinator.stdout.take().expect("the output is piped"));
+    let mut lines = output.lines().map_while(Result::ok).inspect(|line| println!("{line}"));
+    let mapping = lines.find(|line| line.starts_with("worker"));
+    let mapping = mapping.ok_or_else(|| Problem::Found(String::from("no worker has begun")))?;
+    let id = match victim {
+        Victim::Worker => mapping.split(' ').nth(1).unwrap_or_default().to_owned(),
+        Victim::Coordinator => coordinator.id().to_string(),
+    };
+    run(Command::new("sh").args(["-c", "kill -9 $0", &id]))?;
+    lines.for_each(drop);
+    Ok(coordinator.wait().is_ok_and(|status| status.success()))
+}
+
+fn check_counts(out: &Path) -> Result<(), Problem> {
+    let read = |number| fs::read_to_string(out.join(format!("mr-out-{number}"))).ok();
+    let text: String = (0..10).filter_map(read).collect();
+    let mut lines = Vec::from_iter(text.lines());
+    lines.sort();
+    if lines != COUNTS {
+        return Err(Problem::Found(format!("the counts must be {COUNTS:?}, not {lines:?}")));
+    }
+    Ok(())
+}

@@ -1,0 +1,107 @@
+//! The steps that run the graded tests on the reference solution.
+//!
+//! Simulated runs have fixed seeds. No seed decides a run on real threads, but the reference must
+//! pass every such run, so a failure there is a bug and not bad luck.
+
+use super::programs::{lab, run};
+use super::{CheckRun, seed_hashes};
+use crate::gate_sample;
+use crate::problem::Problem;
+use checks::tree::about;
+use course::{DEFAULT_EDITION, RunVerdict, TestRequest};
+use staff::results::Results;
+use staff::work_tree::target_directory;
+use std::fs;
+use std::path::Path;
+
+/// Tests that take a few seconds each, and do not measure speed. Each crate has at least one.
+pub const SHORT_TESTS: &str = "2A basic_agree_2b persist_1_2c snapshot_basic_2d ask_servers_3r \
+    one_partition_3a snapshot_rpc_3b basic_4a join_leave_4b grow_and_shrink_5a wc_1a";
+
+/// Tests with crashes and snapshots, for Raft and for a service.
+const MULTI_PROCESS_TESTS: &str =
+    "persist_1_2c snapshot_install_crash_2d one_partition_3a snapshot_rpc_3b";
+
+/// The seeds are few, because they are the same each time. `make sim-2 SEEDS=1000` looks for rare
+/// failures.
+const SEED_BATCHES: [&str; 6] = [
+    "--seeds=10 1 2 5 beyond-1 beyond-2",
+    "--seeds=5 3 beyond-3",
+    "--seeds=3 4 beyond-4",
+    "--seeds=5 --check=determinism 1 2 5 beyond-1",
+    "--seeds=2 --check=determinism 3",
+    "--seeds=1 --check=determinism 4",
+];
+
+/// Leaves the long tests, and those beyond the course, to [`simulate_many_seeds`].
+pub fn simulate_short_tests(check: &CheckRun) -> Result<(), Problem> {
+    let tests = check.course.tests().filter(|(part, _)| !part.is_beyond());
+    let tests = tests.filter(|(_, test)| gate_sample::is_short(test));
+    let names: Vec<&str> = tests.map(|(_, test)| test.name.as_str()).collect();
+    simulate(check, &format!("--optimized=0 --seeds=1 {}", names.join(" ")))
+}
+
+pub fn simulate_few_seeds(check: &CheckRun) -> Result<(), Problem> {
+    let seeds = ["--seeds=5 2 5 beyond-2", "--seeds=2 3", "--seeds=1 1 4"];
+    seeds.iter().try_for_each(|seeds| simulate(check, seeds))
+}
+
+pub fn simulate_many_seeds(check: &CheckRun) -> Result<(), Problem> {
+    SEED_BATCHES.iter().try_for_each(|seeds| simulate(check, &format!("--optimized=1 {seeds}")))
+}
+
+pub fn test_short_on_real_threads(check: &CheckRun) -> Result<(), Problem> {
+    test_in_real_time(check, &format!("--mode=os --optimized=0 --jobs=6 {SHORT_TESTS}"))
+}
+
+pub fn test_on_real_threads(check: &CheckRun) -> Result<(), Problem> {
+    ["1 beyond-1", "2 5", "3", "4"]
+        .iter()
+        .try_for_each(|labs| test_in_real_time(check, &format!("--mode=os {labs}")))
+}
+
+pub fn test_in_processes(check: &CheckRun) -> Result<(), Problem> {
+    test_in_real_time(check, &format!("--mode=process {MULTI_PROCESS_TESTS}"))
+}
+
+pub fn run_chaos(_: &CheckRun) -> Result<(), Problem> {
+    run(&mut lab(&["cluster", "--data=target/chaos", "--fresh", "--chaos=1m"]))
+}
+
+fn simulate(check: &CheckRun, arguments: &str) -> Result<(), Problem> {
+    let results = run_lab_test(check, arguments, &[], &[], &target_directory().join("check.json"))?;
+    // Settings such as PCT change what a seed does.
+    let request = TestRequest::from_environment();
+    let is_default =
+        request.is_ok_and(|request| request.seed_affecting_variables().next().is_none());
+    if is_default { seed_hashes::compare_with_release(&results, DEFAULT_EDITION) } else { Ok(()) }
+}
+
+fn test_in_real_time(check: &CheckRun, arguments: &str) -> Result<(), Problem> {
+    let given = check.arguments;
+    let jobs = given.jobs.map(|jobs| format!("--jobs={jobs}"));
+    let runs = given.runs.map(|runs| format!("--runs={runs}"));
+    let options: Vec<String> =
+        given.runner_options.iter().cloned().chain(jobs).chain(runs).collect();
+    let json = given.json.clone().unwrap_or_else(|| target_directory().join("check.json"));
+    run_lab_test(check, arguments, &options, &[], &json).map(drop)
+}
+
+pub fn run_lab_test(
+    check: &CheckRun,
+    arguments: &str,
+    options: &[String],
+    variables: &[(&str, &str)],
+    json: &Path,
+) -> Result<Results, Problem> {
+    let mut lab = lab(&["test", "--first"]);
+    lab.envs(variables.iter().copied());
+    run(lab.args(arguments.split(' ')).args(options).arg("--json").arg(json))?;
+    let results = Results::read(&fs::read(json).map_err(about(json))?)?;
+    // The runner repeats a run that fails on a busy machine. That would hide a rare failure.
+    if let Some((test, _)) = results.all().find(|(_, run)| run.verdict == RunVerdict::Busy) {
+        return Err(Problem::Found(format!("{test} passed only when it ran again (BUSY above)")));
+    }
+    check.add_passed(results.all().count());
+    Ok(results)
+}

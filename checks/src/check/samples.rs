@@ -1,0 +1,68 @@
+//! The steps for handouts and for the zoo. In the gate, each checks [its
+//! sample](crate::gate_sample). In the sweep, each tree or patch is a case, and is checked fully.
+
+use super::CheckRun;
+use crate::check_course::check_course;
+use crate::cli::{Arguments, Command};
+use crate::problem::Problem;
+use crate::zoo::{selftest, zoo};
+use course::Course;
+use staff::zoo::patch::{Kind, Patch, Zoo};
+use std::num::NonZeroU32;
+
+/// The number of seeds for a variation in the sweep.
+const VARIATION_SEEDS: Option<NonZeroU32> = NonZeroU32::new(10);
+
+pub fn check_handouts(check: &CheckRun) -> Result<(), Problem> {
+    println!("{}", check_course(check.course, &arguments(check, Command::CheckCourse))?);
+    Ok(())
+}
+
+pub fn apply_patches(check: &CheckRun) -> Result<(), Problem> {
+    run_zoo(check, arguments(check, Command::ZooCheck))
+}
+
+pub fn run_selftest(check: &CheckRun) -> Result<(), Problem> {
+    run_zoo(check, arguments(check, Command::Selftest))
+}
+
+pub fn check_variations(check: &CheckRun) -> Result<(), Problem> {
+    let arguments = arguments(check, Command::ZooCorrect);
+    run_zoo(check, Arguments { seeds: VARIATION_SEEDS.filter(|_| arguments.full), ..arguments })
+}
+
+pub fn check_bugs(check: &CheckRun) -> Result<(), Problem> {
+    run_zoo(check, arguments(check, Command::ZooBugs))
+}
+
+pub fn check_several(check: &CheckRun) -> Result<(), Problem> {
+    run_zoo(check, arguments(check, Command::ZooSeveral))
+}
+
+pub fn all_selftests(_: &Course) -> Result<Vec<String>, Problem> {
+    Ok(selftest::patch_names().into_iter().map(String::from).collect())
+}
+
+pub fn all_variations(course: &Course) -> Result<Vec<String>, Problem> {
+    Ok(Zoo::read(course)?.of(Kind::Correct).map(|patch| patch.name.clone()).collect())
+}
+
+pub fn all_bugs(course: &Course) -> Result<Vec<String>, Problem> {
+    let zoo = Zoo::read(course)?;
+    let mut bugs: Vec<&Patch> = zoo.of(Kind::Bug).collect();
+    // Cargo rebuilds less if the bugs of a lab follow each other.
+    bugs.sort_by_key(|bug| (&bug.lab, &bug.crates));
+    Ok(bugs.into_iter().map(|bug| bug.name.clone()).collect())
+}
+
+fn arguments(check: &CheckRun, command: Command) -> Arguments {
+    match check.case {
+        "" => Arguments { command, sample: true, ..Arguments::default() },
+        case => Arguments { command, full: true, names: vec![case.into()], ..Arguments::default() },
+    }
+}
+
+fn run_zoo(check: &CheckRun, arguments: Arguments) -> Result<(), Problem> {
+    println!("{}", zoo(check.course, &arguments)?);
+    Ok(())
+}

@@ -1,0 +1,77 @@
+//! Checks that seeds do what they did in the last release, except for the listed changes. Students
+//! and staff exchange seeds, and rely on the changelog to tell whether a seed still means the same
+//! run.
+
+use super::compatibility::{lines_with_reasons, read_from_last_release};
+use crate::problem::Problem;
+use checks::tree::{about, read_text, write_file};
+use course::root;
+use staff::results::Results;
+use staff::work_tree::target_directory;
+use std::collections::BTreeMap;
+
+const CHANGES: &str = "checks/earlier/changed-seeds.txt";
+
+/// The name of the hashes in a release's archive.
+const RECORD_FILE: &str = "seeds.txt";
+
+/// The hash of seed 0, by test.
+type Hashes = BTreeMap<String, String>;
+
+/// Compares the runs with seed 0 with the edition's hashes. Also writes these hashes for the next
+/// release.
+pub fn compare_with_release(results: &Results, edition: &str) -> Result<(), Problem> {
+    let released = read_from_last_release(edition, RECORD_FILE)?;
+    let changes = read_text(&root().join(CHANGES))?;
+    let expected =
+        expected_hashes(&released, &changes, edition).map_err(about(CHANGES.as_ref()))?;
+    let lines: String = expected.iter().map(|(test, hash)| format!("{test} {hash}\n")).collect();
+    write_file(&target_directory().join("seeds").join(edition).join(RECORD_FILE), lines)?;
+
+    let first_runs = results.all_of_kit().filter(|(_, run)| run.seed == 0);
+    let found: Vec<_> = first_runs.map(|(test, run)| (test, run.hash())).collect();
+    Problem::of(&differences(&expected, &found, edition))
+}
+
+fn expected_hashes(released: &str, changes: &str, edition: &str) -> Result<Hashes, String> {
+    let changes = lines_with_reasons(changes)?;
+    let changes = changes.iter().filter_map(|line| line.strip_prefix(edition)?.strip_prefix(' '));
+    let mut hashes = Hashes::new();
+    for line in released.lines().chain(changes) {
+        let (test, hash) = line.split_once(' ').ok_or(format!("`{line}` lacks its hash"))?;
+        hashes.insert(test.to_owned(), hash.to_owned());
+    }
+    Ok(hashes)
+}
+
+fn differences(expected: &Hashes, found: &[(&str, Option<u64>)], edition: &str) -> Vec<String> {
+    if found.is_empty() {
+        return vec![String::from("no test has run with seed 0")];
+    }
+    let difference = |(test, hash): &(&str, Option<u64>)| {
+        let Some(hash) = hash else { return Some(format!("seed 0 of {test} has no hash")) };
+        let hash = format!("{hash:016x}");
+        let what = match expected.get(*test) {
+            Some(known) if *known == hash => return None,
+            Some(_) => "has changed",
+            None => "is not recorded",
+        };
+        Some(format!(
+            "seed 0 of {test} {what}; if that is intended, add `{edition} {test} {hash}` and the \
+             reason to {CHANGES}"
+        ))
+    };
+    found.iter().filter_map(difference).collect()
+}
+
+#[test]
+fn only_a_released_or_a_listed_hash_passes() {
+    let released = "a 0000000000000001\nb 0000000000000002\n";
+    let changes = "# Why.\n2023 b 0000000000000003\n2026 c 0000000000000004\n";
+    let expected = expected_hashes(released, changes, "2023").expect("valid");
+    let count = |found: &[(&str, Option<u64>)]| differences(&expected, found, "2023").len();
+    assert_eq!(count(&[("a", Some(1)), ("b", Some(3))]), 0);
+    assert_eq!(count(&[("a", None), ("b", Some(2)), ("c", Some(4))]), 3);
+    assert_eq!(count(&[]), 1);
+    assert!(expected_hashes(released, "2023 b 3", "2023").is_err());
+}

@@ -1,0 +1,124 @@
+//! The step `upgrade`: an earlier release makes a handout, a student changes it, and this tree
+//! upgrades it. The releases come from Git's history.
+
+use super::CheckRun;
+use super::programs::{empty_folder, expect, run};
+use crate::places;
+use crate::problem::Problem;
+use checks::tree::{files_below, read_text, write_file};
+use course::{Make, root};
+use handout::tree::{self, Tree};
+use staff::work_tree::target_directory;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+/// Commits, each with an edition.
+const RELEASES: [(&str, &str); 7] = [
+    ("786efc8", "2023"),
+    ("b2e19dd", "2023"),
+    ("b2e19dd", "2026"),
+    ("e1ff83c", "2023"),
+    ("e1ff83c", "2026"),
+    ("eb60174", "2023"),
+    ("eb60174", "2026"),
+];
+
+/// The files that the student changes, each with the folder in which the change must be afterwards.
+const CHANGED: [(&str, &str); 4] = [
+    ("raft/src/lib.rs", ""),
+    ("notes.md", ""),
+    ("kit/course/src/lib.rs", ".before-upgrade/1"),
+    ("tests/course.toml", ".before-upgrade/1"),
+];
+
+pub fn upgrade_handouts(_: &CheckRun) -> Result<(), Problem> {
+    let release = empty_folder("tmp/upgrade/release")?;
+    run(Command::new("git").args(["clone", "--quiet"]).arg(root()).arg(&release))?;
+    for (commit, edition) in RELEASES {
+        run(Command::new("git").args(["checkout", "--quiet", commit]).current_dir(&release))?;
+        let checked = upgrade_from_clone(&release, edition)
+            .and_then(|()| upgrade_from_handout(&release, edition));
+        checked.map_err(|problem| problem.at(commit))?;
+    }
+    Ok(())
+}
+
+/// Returns a command for make in one tree, about another one.
+fn make(place: &Path, words: &[&str], edition: &str, directory: &Path) -> Command {
+    let mut make = Command::new("make");
+    Make::clear(make.current_dir(place).args(words).arg(format!("EDITION={edition}")));
+    make.arg(format!("DIR={}", directory.display()));
+    if place != root() {
+        make.env_remove("CARGO_TARGET_DIR");
+    }
+    make
+}
+
+fn hand_out(place: &Path, name: &str, edition: &str, words: &[&str]) -> Result<PathBuf, Problem> {
+    let handout = empty_folder(&format!("tmp/upgrade/{name}"))?;
+    run(make(place, &["handout"], edition, &handout).args(words))?;
+    Ok(handout)
+}
+
+fn own_line(path: &str) -> String {
+    let comment = if path.ends_with(".rs") { "//" } else { "#" };
+    format!("{comment} The student's own line.\n")
+}
+
+fn edit(tree: &Path, path: &str) -> Result<(), String> {
+    let file = tree.join(path);
+    write_file(&file, read_text(&file).unwrap_or_default() + &own_line(path))
+}
+
+fn read(folder: &Path) -> Result<Tree, String> {
+    tree::read(folder, files_below(folder, Path::is_dir, |_| false)?)
+}
+
+/// A student has begun Raft in a handout with a given part, and has changed files of the kit.
+fn upgrade_from_clone(release: &Path, edition: &str) -> Result<(), Problem> {
+    let handout = hand_out(release, "handout", edition, &["THROUGH=2A"])?;
+    for (path, _) in CHANGED {
+        edit(&handout, path)?;
+    }
+    let upgrade = || make(root(), &["upgrade"], edition, &handout);
+    expect(&mut upgrade(), true, "you had changed kit/course/src/lib.rs")?;
+    expect(&mut upgrade(), true, "is up to date")?;
+    for (path, place) in CHANGED {
+        if !read_text(&handout.join(place).join(path))?.contains(&own_line(path)) {
+            return Err(Problem::Found(format!("the change of {path} is lost")));
+        }
+    }
+    let work_tree = places::for_handout()?;
+    work_tree.replace(&read(&handout)?)?;
+    expect(work_tree.command("make").args(["sim-2A", "SEEDS=1"]), true, "PASS")?;
+    expect(work_tree.command("make").arg("finish-2B"), false, "next  2B, step 1 of")?;
+    expect(work_tree.command("make").arg("solution"), false, "contains no solutions").map(drop)
+}
+
+/// A class has handouts without Git, in which nothing was begun. The newer handout must recognize
+/// each skeleton, and replace it with its own.
+fn upgrade_from_handout(release: &Path, edition: &str) -> Result<(), Problem> {
+    for style in ["BARE=0", "BARE=1"] {
+        let older = hand_out(release, "older", edition, &[style])?;
+        let newer = hand_out(root(), "newer", edition, &[style])?;
+        let mut expected = read(&newer)?;
+        // This file belongs to the tree's owner, so an upgrade leaves it as it is.
+        expected.extend(read(&older)?.remove_entry(Path::new(".gitignore")));
+        let mut upgrade = make(&newer, &["upgrade"], edition, &older);
+        upgrade.env("CARGO_TARGET_DIR", target_directory().join("tmp/upgrade/build"));
+        let said = expect(&mut upgrade, true, "is now at version")?;
+        if said.contains("stays old") {
+            return Err(Problem::Found(format!("with {style}, something stays old:\n{said}")));
+        }
+        let found = read(&older)?;
+        let is_alike = |path: &PathBuf| {
+            let hash = |tree: &Tree| tree.get(path).map(|text| restrictions::hash(text));
+            hash(&found) == hash(&expected)
+        };
+        if let Some(path) = expected.keys().find(|path| !is_alike(path)) {
+            let path = path.display();
+            return Err(Problem::Found(format!("with {style}, {path} is not the newer one")));
+        }
+    }
+    Ok(())
+}

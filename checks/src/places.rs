@@ -1,0 +1,55 @@
+//! The work trees in which the checks act as users do. Each starts from a [copied
+//! build](crate::copied_build).
+
+use crate::check::programs::package_metadata;
+use crate::copied_build::{self, BuiltTree, KIT_FOLDERS};
+use course::root;
+use staff::work_tree::{WorkTree, target_directory};
+use std::path::Path;
+
+const FOLDER_OF_HANDOUTS: &str = "course";
+
+/// The place for a copy of this tree, in which a step may plant a bug.
+pub fn for_clone() -> Result<WorkTree, String> {
+    start_from_this_tree("course/clone", &KIT_FOLDERS)
+}
+
+/// The place for handouts and learners' trees. Their kit has no tests, so it is compiled again.
+pub fn for_handout() -> Result<WorkTree, String> {
+    start_from_this_tree(FOLDER_OF_HANDOUTS, &[])
+}
+
+/// Gives `make grade` the build of the handouts, whose kit is the same.
+pub fn prepare_grading() -> Result<(), String> {
+    let work_tree = WorkTree::in_folder(&target_directory().join("course/grade-0"))?;
+    let kept = work_tree.kept_build();
+    if kept.exists() {
+        return Ok(());
+    }
+    // Locking the handouts' place would mean waiting for another step.
+    let handouts = target_directory().join(FOLDER_OF_HANDOUTS);
+    let origin = BuiltTree { tree: &handouts.join("tree"), build: &handouts.join("build") };
+    let copy = BuiltTree { tree: &work_tree.tree, build: &kept };
+    copied_build::start(copy, origin, &packages_outside(&KIT_FOLDERS)?)
+}
+
+fn start_from_this_tree(folder: &str, reused: &[&str]) -> Result<WorkTree, String> {
+    let target = target_directory();
+    let work_tree = WorkTree::in_folder(&target.join(folder))?;
+    let origin = BuiltTree { tree: root(), build: &target };
+    let copy = BuiltTree { tree: &work_tree.tree, build: &work_tree.build };
+    copied_build::start(copy, origin, &packages_outside(reused)?)?;
+    Ok(work_tree)
+}
+
+/// Returns the packages of this tree that are in none of these folders.
+fn packages_outside(folders: &[&str]) -> Result<Vec<String>, String> {
+    let mut names = Vec::new();
+    for package in package_metadata(root(), "--no-deps")? {
+        let manifest = Path::new(package["manifest_path"].as_str().unwrap_or_default());
+        if !folders.iter().any(|folder| manifest.starts_with(root().join(folder))) {
+            names.extend(package["name"].as_str().map(String::from));
+        }
+    }
+    Ok(names)
+}

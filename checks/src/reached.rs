@@ -1,0 +1,92 @@
+//! `checks reached`: simulates the reference, and records in how many runs of each test it reached
+//! each situation (`tests/reached.toml`). The runner compares a student's seeds with these numbers.
+
+use crate::check::programs::lab;
+use crate::problem::Problem;
+use checks::tree::{about, replace_file, root};
+use course::{Course, LabKind, Make, Part, Situation, edition};
+use staff::results::Results;
+use staff::work_tree::target_directory;
+use std::fmt::Write;
+use std::fs;
+use std::num::NonZeroU32;
+
+/// The default number of seeds per test.
+const DEFAULT_SEEDS: u32 = 200;
+
+const FILE_HEADER: &str = "\
+# For each test, the number of simulated runs in which the reference solution reached each
+# situation. `make reached` writes this file, and the runner compares a student's seeds with it.
+# `Situation` (kit/course/src/reached.rs) defines the names.
+";
+
+/// Returns each lab with the divisor of its number of seeds, because a seed of a service takes
+/// longer than one of Raft.
+pub fn shares() -> impl Iterator<Item = (&'static str, u32)> {
+    edition().outline.labs.iter().map(|(lab, kind)| match kind {
+        LabKind::Raft | LabKind::Batch => (lab.as_str(), 1),
+        LabKind::Service => (lab.as_str(), 4),
+        LabKind::Sharded => (lab.as_str(), 10),
+    })
+}
+
+pub fn record_reached(course: &Course, seeds: Option<NonZeroU32>) -> Result<String, Problem> {
+    let seeds = seeds.map_or(DEFAULT_SEEDS, NonZeroU32::get);
+    let mut text = FILE_HEADER.to_owned();
+    // A job has no servers, so it reaches none of the situations.
+    for (lab, share) in shares().filter(|(lab, _)| LabKind::of(lab) != Some(LabKind::Batch)) {
+        let is_recorded = |part: &Part| part.lab() == lab && !part.is_hunt();
+        let parts = course.parts.iter().filter(|part| is_recorded(part));
+        let names: Vec<&str> = parts.map(|part| part.name.as_str()).collect();
+        let results = simulate(&names, seeds.div_ceil(share))?;
+        if let Some((test, run)) = results.all().find(|(_, run)| run.verdict != "pass") {
+            return Err(Problem::Found(format!("{test}: {}", run.summary())));
+        }
+        for (_, test) in course.tests().filter(|(part, _)| is_recorded(part)) {
+            text += &format_test_counts(&test.name, &results)?;
+        }
+    }
+    let table = edition().coverage_file();
+    replace_file(&root().join(&table), text)?;
+    let others = "and fewer for the other labs";
+    Ok(format!("wrote {}, with {seeds} seeds for each test of Raft, {others}", table.display()))
+}
+
+/// Returns the rows of one test.
+fn format_test_counts(test: &str, results: &Results) -> Result<String, String> {
+    let of_runs: Option<Vec<_>> = results.runs(test).iter().map(|run| run.reached()).collect();
+    let of_runs =
+        of_runs.ok_or_else(|| format!("{test}: a run has no record of what it reached"))?;
+    let mut text = format!("\n[tests.{test}]\nruns = {}\n", of_runs.len());
+    let mut reached = String::new();
+    for situation in Situation::ALL {
+        let count = of_runs.iter().filter(|run| run.has(situation)).count();
+        if count > 0 {
+            let _ = writeln!(reached, "\"{situation}\" = {count}");
+        }
+    }
+    if !reached.is_empty() {
+        let _ = write!(text, "[tests.{test}.reached]\n{reached}");
+    }
+    Ok(text)
+}
+
+/// Simulates parts with the runner of this tree, whose output appears on the screen.
+fn simulate(parts: &[&str], seeds: u32) -> Result<Results, Problem> {
+    let json = target_directory().join("reached.json");
+    // The results of an earlier run must not count.
+    let _ = fs::remove_file(&json);
+    let mut command = lab(&["test"]);
+    Make::clear(&mut command);
+    command.env("EDITION", edition().name());
+    command.arg(format!("--seeds={seeds}")).arg(format!("--json={}", json.display())).args(parts);
+    command.status().map_err(|error| format!("cargo cannot be started: {error}"))?;
+    let results = Results::read(&fs::read(&json).map_err(about(&json))?)?;
+    match results.not_run() {
+        None => Ok(results),
+        Some(test) => Err(format!("{test} was not run: see what the runner printed above").into()),
+    }
+}
+
+#[cfg(test)]
+mod tests;

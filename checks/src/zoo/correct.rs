@@ -1,0 +1,130 @@
+//! Correct variations of the reference: every test of the labs that they can affect must pass,
+//! and their views must show no step that departs from the paper.
+
+use super::alarms;
+use super::run::{Specimen, ZooRunner, run};
+use crate::cli::Arguments;
+use crate::gate_sample;
+use crate::problem::Problem;
+use crate::reached::shares;
+use course::{CauseId, Course};
+use staff::zoo::patch::Kind;
+use std::ffi::OsString;
+use std::num::NonZeroU32;
+use std::time::Instant;
+
+/// The number of seeds for each test of Lab 2, including the tests beyond the course. Later labs
+/// get fewer.
+const SEEDS: u32 = 20;
+
+pub fn correct(runner: &ZooRunner, arguments: &Arguments) -> Result<String, Problem> {
+    let mut specimens = runner.chosen(Kind::Correct, &arguments.names)?;
+    if arguments.sample {
+        specimens.retain(|specimen| !sampled_parts(specimen).is_empty());
+    }
+    let mut accused = Vec::new();
+    for specimen in &specimens {
+        let name = specimen.patch.name.as_str();
+        let mut has_passed = passes(runner, specimen, arguments).map_err(|it| it.at(name))?;
+        // While the variation is compiled, the sweep looks for false alarms of the hunt too.
+        if arguments.full {
+            has_passed &= alarms::raises_none(runner, specimen).map_err(|it| it.at(name))?;
+        }
+        if !has_passed {
+            accused.push(name);
+        }
+    }
+    let all = specimens.len();
+    if accused.is_empty() {
+        return Ok(format!("{all} correct variations pass every test"));
+    }
+    let (some, names) = (accused.len(), accused.join(", "));
+    Err(Problem::Found(format!("{some} of {all} correct variations do not pass: {names}")))
+}
+
+/// Whether a change to a student's crate can change the results of a lab's tests.
+fn concerns(course: &Course, name: &str, lab: &str) -> bool {
+    course.parts_named(lab).iter().any(|part| part.student_crates().contains(&name))
+}
+
+/// Returns the labs or the part whose tests a variation must pass, with their shares of seeds.
+pub fn tested<'z>(runner: &ZooRunner<'z>, specimen: &Specimen<'z>) -> Vec<(&'z str, u32)> {
+    let patch = specimen.patch;
+    let stack = runner.zoo.stack(patch, specimen.base);
+    let whole = stack.iter().rfind(|patch| patch.solution().is_some());
+    let changed = || stack.iter().flat_map(|patch| &patch.crates);
+    let is_affected = |lab: &str| match whole {
+        Some(whole) => whole.solved_labs.iter().any(|solved| solved == lab),
+        None => changed().any(|name| concerns(runner.course, name, lab)),
+    };
+    let labs = shares().filter(|(lab, _)| is_affected(lab));
+    // A variation may be correct only for a single part.
+    let narrow = |(lab, share)| match patch.part.as_str() {
+        "" => Some((lab, share)),
+        part => (patch.lab == lab).then_some((part, share)),
+    };
+    labs.filter_map(narrow).collect()
+}
+
+/// Returns the labs and parts that a variation must pass in the gate, each with all seeds.
+fn sampled_parts(specimen: &Specimen) -> Vec<(&'static str, u32)> {
+    let rows = gate_sample::VARIATIONS.iter().filter(|(name, _)| *name == specimen.patch.name);
+    rows.flat_map(|(_, parts)| parts.iter().map(|part| (*part, 1))).collect()
+}
+
+/// Returns the variable with which a simulated run fails unless every step follows the paper.
+pub fn views_required() -> (&'static str, OsString) {
+    ("LAB_VIEWS", "required".into())
+}
+
+/// Whether a variation passes every test, or every test of its part. Prints its failures.
+fn passes(runner: &ZooRunner, specimen: &Specimen, arguments: &Arguments) -> Result<bool, Problem> {
+    let usual = if arguments.sample { gate_sample::SEEDS } else { SEEDS };
+    let seeds = arguments.seeds.map_or(usual, NonZeroU32::get);
+    let parts = if arguments.sample { sampled_parts(specimen) } else { tested(runner, specimen) };
+    let began = Instant::now();
+    let name = &specimen.patch.name;
+    let work_tree = runner.plant(specimen)?;
+    let (mut runs, mut failed) = (0, 0);
+    let patch = specimen.patch;
+    for (tested, share) in parts {
+        let seeds = format!("SEEDS={}", seeds.div_ceil(share));
+        let mut tests =
+            vec![tested.to_owned(), format!("beyond-{tested}"), format!("hunt-{tested}")];
+        tests.retain(|name| !runner.course.parts_named(name).is_empty());
+        let mut make = vec!["sim", &seeds];
+        if arguments.sample {
+            make.push(gate_sample::BUILD);
+            tests = gate_sample::short_tests(runner.course, &tests);
+        }
+        let results = run(&work_tree, &make, &tests, &[views_required()])?;
+        for (test, run) in results.all() {
+            runs += 1;
+            if run.verdict != "pass" {
+                let is_late = run.failure_cause().is(CauseId::NoAgreement);
+                failed += usize::from(!(is_late && test == patch.too_slow_for));
+                println!("{name}: {test}: {}", run.summary());
+            }
+        }
+    }
+    let seconds = began.elapsed().as_secs_f64();
+    println!("{name}: {failed} of {runs} runs count as failed, {seconds:.1} s");
+    Ok(runs > 0 && failed == 0)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_change_concerns_the_labs_above_its_crate() {
+        let course = Course::load();
+        let all = || shares().map(|(lab, _)| lab);
+        let labs = |name| all().filter(|lab| concerns(&course, name, lab)).collect();
+        let expected = [("raft", "2345"), ("rsm", "34"), ("kvraft", "3"), ("shardkv", "4")];
+        for (name, expected) in expected {
+            let labs: String = labs(name);
+            assert_eq!(labs, expected, "{name}");
+        }
+    }
+}

@@ -1,0 +1,67 @@
+//! `checks zoo explain`: measures how well a report explains each planted bug, and writes
+//! docs/zoo/explanations.md. One failed run of each bug is kept ([`corpus`]), so the explanations
+//! can be scored again ([`score`]) without building any bug.
+
+mod corpus;
+mod guilt;
+mod page;
+pub mod right_step;
+mod score;
+
+pub use corpus::{RUN_FOLDER, SOURCES_FOLDER};
+pub use score::explanation_of;
+
+use super::record::write_atomically;
+use super::run::{Specimen, ZooRunner, kept};
+use crate::cli::Arguments;
+use crate::problem::Problem;
+use checks::tree::{about, root};
+use page::Row;
+use score::Score;
+use staff::zoo::patch::Kind;
+use std::path::Path;
+
+const PAGE: &str = "docs/zoo/explanations.md";
+
+/// Scores the selected bugs. If they are all bugs of the zoo, the page is written.
+pub fn explain(runner: &ZooRunner, arguments: &Arguments) -> Result<String, Problem> {
+    let is_of_zoo = arguments.dir.is_none();
+    let mut specimens = runner.chosen(Kind::Bug, &arguments.names)?;
+    specimens.retain(|specimen| !is_of_zoo || specimen.is_on_first_base());
+    let corpus = kept().join(if is_of_zoo { "explain" } else { "explain-outside" });
+    let mut rows = Vec::new();
+    for specimen in specimens {
+        let folder = corpus.join(specimen.file_name()).with_extension("");
+        let score = examine(runner, &specimen, &folder, arguments.kept);
+        let score = score.map_err(|problem| problem.at(&specimen.to_string()))?;
+        let row = Row { specimen, score };
+        println!("{}", row.line());
+        rows.push(row);
+    }
+    println!("\n{}", page::summary(&rows));
+    if is_of_zoo && arguments.names.is_empty() {
+        let text = page::page(&rows);
+        let path = course::edition().own(PAGE);
+        write_atomically(&root().join(&path), text.as_bytes()).map_err(about(&path))?;
+        println!("wrote {}", path.display());
+    }
+    let scored = rows.iter().filter(|row| row.score.is_some()).count();
+    Ok(format!(
+        "{scored} of {} bugs are scored; their runs are in {}",
+        rows.len(),
+        corpus.display()
+    ))
+}
+
+/// Returns the score of a bug, or `None` if no test has failed.
+fn examine(
+    runner: &ZooRunner,
+    specimen: &Specimen,
+    folder: &Path,
+    accepts_outdated: bool,
+) -> Result<Option<Score>, Problem> {
+    let bug = corpus::kept_or_found(runner, specimen, folder, accepts_outdated)?;
+    let Some(failure) = &bug.failure else { return Ok(None) };
+    let explanation = explanation_of(folder, &failure.test)?;
+    Ok(Some(Score::of(explanation, specimen.patch, &bug.guilt, folder)))
+}

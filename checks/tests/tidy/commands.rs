@@ -1,0 +1,172 @@
+//! `make help` is the only list of make's commands. The commands that a page names must exist. No
+//! table, list or block of code may name so many that it becomes a second list.
+
+use checks::tree::{Source, assert_tidy, read_text, root, sources};
+use course::commands::{self, COMMANDS};
+use course::settings::{self, Row};
+use std::collections::BTreeSet;
+use std::process::Command;
+
+/// How many commands of make a table, list or block of code in a page may name.
+const FEW: usize = 5;
+
+/// The help leaves out itself, and what only the scripts for earlier versions use.
+const UNLISTED: &str = "help help-all example check-sources check-seeds check-reference \
+    check-handouts check-zoo CHOICES UNOPTIMIZED";
+
+#[test]
+fn commands_exist_and_are_listed_once() {
+    let sources = sources();
+    let rules = rules_of_make();
+    let targets: Vec<&str> = targets(&rules).collect();
+    let pages: Vec<&Source> = sources.iter().filter(|source| source.is("md")).collect();
+    let unknown = pages.iter().flat_map(|page| unknown_commands(page, &targets));
+    assert_tidy(unknown.chain(pages.iter().flat_map(|page| second_lists(page))).collect());
+}
+
+#[test]
+fn the_makefiles_and_the_help_agree_with_the_tables() {
+    let rules = rules_of_make();
+    let targets: Vec<&str> = targets(&rules).collect();
+    let read = |file| read_text(&root().join(file)).expect("the help exists");
+    let help = read("docs/help-all.txt") + &read("staff/help.txt") + &read("checks/help.txt");
+    let mut wrong = Vec::new();
+    for command in COMMANDS.iter().filter(|command| command.is_target) {
+        let name = command.name;
+        if !exists(name, &targets) || exists(&format!("{name}-9Z"), &targets) != command.takes_part
+        {
+            wrong.push(format!("the makefiles and the table differ about {name}"));
+        }
+        if !help.contains(&format!("make {name}")) && !UNLISTED.split(' ').any(|it| it == name) {
+            wrong.push(format!("the help lacks make {name}"));
+        }
+    }
+    let names: BTreeSet<&str> = settings::rows().map(Row::name).collect();
+    for name in names.iter().filter(|name| !UNLISTED.split(' ').any(|it| it == **name)) {
+        if !help.contains(&format!("{name}=")) {
+            wrong.push(format!("the help lacks {name}"));
+        }
+    }
+    for (name, _) in help.split([' ', '(']).filter_map(|word| word.split_once('=')) {
+        if !names.contains(name) {
+            wrong.push(format!("the table of settings lacks {name}"));
+        }
+    }
+    for target in help.lines().filter(|line| line.starts_with("  make")).filter_map(command) {
+        if commands::Command::of_target(target).is_none() && target != "raft1" {
+            wrong.push(format!("the table of commands lacks {target}"));
+        }
+    }
+    assert_tidy(wrong);
+}
+
+fn rules_of_make() -> Source {
+    // This prints all rules, with their variables expanded.
+    let mut make = Command::new("make");
+    course::Make::clear(make.args(["-npq", ".DEFAULT"]).current_dir(root()));
+    let rules = make.output().expect("cannot start make").stdout;
+    Source::new("Makefile", &String::from_utf8_lossy(&rules))
+}
+
+fn targets(makefile: &Source) -> impl Iterator<Item = &str> {
+    let rules = makefile.lines().filter_map(|(_, line)| line.split_once(':'));
+    let rules = rules.filter(|(names, rest)| {
+        names.starts_with(|it: char| it.is_ascii_lowercase()) && !rest.starts_with('=')
+    });
+    rules.flat_map(|(names, _)| names.split_whitespace())
+}
+
+/// Whether make has a command. The rule `test-%` also provides `test-2A`.
+fn exists(command: &str, targets: &[&str]) -> bool {
+    targets.iter().any(|target| match target.split_once('%') {
+        Some((start, _)) => command.starts_with(start) && command.len() > start.len(),
+        None => *target == command,
+    })
+}
+
+fn unknown_commands(page: &Source, targets: &[&str]) -> Vec<String> {
+    let named = blocks(page).into_iter().flatten();
+    let unknown = named.filter(|(_, command)| !exists(command, targets));
+    let why = |command| format!("the Makefile has no `{command}`: see `make help`");
+    unknown.map(|(line, command)| page.finding(line, why(command))).collect()
+}
+
+fn second_lists(page: &Source) -> Vec<String> {
+    let blocks = blocks(page).into_iter().filter_map(|block| {
+        let (first, _) = *block.first()?;
+        let named: BTreeSet<&str> = block.iter().map(|(_, command)| kind(command)).collect();
+        let what = format!(
+            "this block names {} commands of make (limit {FEW}): name only those that are needed \
+             here, because `make help` lists them all",
+            named.len()
+        );
+        (named.len() > FEW).then(|| page.finding(first, what))
+    });
+    blocks.collect()
+}
+
+/// Returns the kind of a command. `test-2A` and `test-2` are of the same kind.
+fn kind(command: &str) -> &str {
+    let part = command.split_once('-');
+    part.filter(|(_, part)| part.starts_with(char::is_numeric)).map_or(command, |(kind, _)| kind)
+}
+
+fn command(code: &str) -> Option<&str> {
+    let code = code.trim_start().trim_start_matches("$ ");
+    let command = code.strip_prefix("make ")?.split_whitespace().next()?;
+    let is_target = command.starts_with(|it: char| it.is_ascii_lowercase())
+        && command.chars().all(|it| it.is_ascii_alphanumeric() || it == '-');
+    // A step of a scenario begins with "make the".
+    (is_target && command != "the").then_some(command)
+}
+
+/// Returns the commands that a line names. Each follows `make` at the beginning of a span of code.
+fn spans(line: &str) -> impl Iterator<Item = &str> {
+    line.split('`').skip(1).step_by(2).filter_map(command)
+}
+
+/// Returns the commands that each block of a page names, with their lines. A block is a code block,
+/// or a table, list or paragraph that blank lines separate from the rest.
+fn blocks(page: &Source) -> Vec<Vec<(usize, &str)>> {
+    let code = page.code_blocks().into_iter().map(|(first, lines)| {
+        let numbered = lines.into_iter().enumerate();
+        numbered.filter_map(|(after, line)| Some((first + after, command(line)?))).collect()
+    });
+    let text: Vec<(usize, &str)> =
+        page.text_lines().filter(|(_, line)| !line.trim().is_empty()).collect();
+    let runs = text.chunk_by(|(line, _), (next, _)| line + 1 == *next);
+    let runs = runs.map(|run| {
+        run.iter().flat_map(|(number, line)| spans(line).map(|it| (*number, it))).collect()
+    });
+    code.chain(runs).collect()
+}
+
+#[test]
+fn a_command_that_does_not_exist_is_found_and_words_are_left_alone() {
+    let makefile = "CARGO ?= cargo\nOPTIONS := x\n.PHONY: help\n\
+        help:\n\t@echo a: b\nsim-%: force\n\t@x\nlist test test-:\nforce:\n";
+    let makefile = Source::new("Makefile", makefile);
+    let targets: Vec<&str> = targets(&makefile).collect();
+    let unknown = |line: &str| {
+        unknown_commands(&Source::new("docs/a.md", &format!("# A\n\n{line}\n")), &targets)
+    };
+    for line in ["Type `make sim2`.", "```console\n$ make sim2 SEED=3\n```", "`make sim-`"] {
+        assert_eq!(unknown(line).len(), 1, "{line}");
+    }
+    let expected = "docs/a.md:3: the Makefile has no `tests`: see `make help`";
+    assert_eq!(unknown("Type `make tests`."), [expected]);
+    assert_tidy(unknown(
+        "`make sim-2A SEEDS=3` and `make list`. These\nmake it run: `make TEST=x`, `make sim-*`",
+    ));
+}
+
+#[test]
+fn a_second_list_is_found_and_a_short_one_is_not() {
+    let found = |rows: &str| second_lists(&Source::new("docs/a.md", &format!("# A\n\n{rows}")));
+    let names = ["test-2A", "test-3", "sim", "replay", "list", "book"];
+    let few = names.map(|name| format!("| so | `make {name}` |\n")).concat();
+    assert_tidy(found(&format!("{few}\n{few}")));
+    let expected = "docs/a.md:3: this block names 6 commands of make (limit 5): name only those \
+                    that are needed here, because `make help` lists them all";
+    assert_eq!(found(&(few + "| so | `make clean` |\n")), [expected]);
+}

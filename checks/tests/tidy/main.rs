@@ -1,0 +1,31 @@
+//! Tidy: checks the rules of this tree that neither the compiler nor clippy nor rustfmt checks.
+//! `cargo test -p checks --test tidy` runs it, and so do `make quick` and `make check`.
+//!
+//! A rule is a function over files that returns findings, each with file and line
+//! ([`checks::tree::Source::finding`]). Each has its own module: first the test that applies it to
+//! this tree, then the rule, then tests that it finds a broken sample and accepts a similar good
+//! one.
+
+#![forbid(unsafe_code)]
+
+mod commands;
+mod crate_table;
+mod english;
+mod features;
+mod layers;
+mod leftovers;
+mod lengths;
+mod links;
+mod nevers;
+mod orphans;
+mod other_setups;
+mod own_text;
+mod part_names;
+mod portable;
+mod samples;
+mod seeds;
+mod shared_target;
+mod translations;
+mod unrecorded;
+mod unsafe_code;
+mod workspace;

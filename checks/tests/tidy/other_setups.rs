@@ -1,0 +1,18 @@
+//! What only a later Cargo or GitHub would complain about.
+
+use checks::tree::{read_text, root, sources};
+
+#[test]
+fn build_dependencies_have_a_build_script() {
+    for source in sources().iter().filter(|source| source.path.ends_with("Cargo.toml")) {
+        let script = root().join(source.path.with_file_name("build.rs"));
+        let is_needed = source.text.contains("build-dependencies]");
+        assert!(script.exists() || !is_needed, "Cargo would warn about {}", source.path.display());
+    }
+}
+
+#[test]
+fn the_nightly_sweep_has_the_earlier_releases() {
+    let workflow = read_text(&root().join(".github/workflows/nightly.yml")).expect("readable");
+    assert!(workflow.contains("fetch-depth: 0"));
+}

@@ -1,0 +1,68 @@
+//! Each sample of the runner's output in a page is an excerpt of a stored report
+//! ([`checks::reports`]).
+
+use checks::reports::{self, REWRITE, StoredReport};
+use checks::tree::{Source, assert_tidy, sources};
+
+/// The starts of lines that only the runner prints.
+const OUTPUT: [&str; 9] = [
+    "FAIL  ",
+    "PASS  ",
+    "PANIC  ",
+    "HANG  ",
+    "TIMEOUT  ",
+    "  ... Passed --",
+    "  what     ",
+    "  wrong    ",
+    "  clue     ",
+];
+
+#[test]
+fn samples_come_from_stored_reports() {
+    let stored = reports::read_all().expect("the stored reports can be read");
+    let sources = sources();
+    let pages = sources.iter().filter(|source| source.is("md"));
+    assert_tidy(pages.flat_map(|page| false_samples(page, &stored)).collect());
+}
+
+fn false_samples(page: &Source, stored: &[StoredReport]) -> Vec<String> {
+    let lines: Vec<&str> = page.text.lines().collect();
+    let mut findings = Vec::new();
+    for (fence, code) in page.code_blocks() {
+        let is_output = code.iter().any(|line| OUTPUT.iter().any(|start| line.starts_with(start)));
+        let is_marked = lines[..fence - 1].last().is_some_and(|line| reports::is_marker(line));
+        if is_output && !is_marked {
+            let what = "this sample names no stored report: see checks/src/reports.rs";
+            findings.push(page.finding(fence, what));
+        }
+    }
+    match reports::with_samples(page, stored) {
+        Ok(text) if text == page.text => {}
+        Ok(text) => {
+            let same = text.lines().zip(&lines).take_while(|(new, old)| new == *old).count();
+            let what = format!("this sample differs from its stored report: run `{REWRITE}`");
+            findings.push(page.finding(same + 1, what));
+        }
+        Err(finding) => findings.push(finding),
+    }
+    findings
+}
+
+#[test]
+fn a_sample_that_was_typed_or_edited_is_found() {
+    let text = "Command: make sim\nScreen: 80x24\n\n  what     lost\n";
+    let stored = [StoredReport::parse("lost", text).expect("a stored report")];
+    let found = |text: &str| false_samples(&Source::new("docs/a.md", text), &stored);
+    assert_tidy(found("<!-- report lost: what -->\n```text\n  what     lost\n```\n"));
+    for (page, line) in [
+        ("Text.\n```text\n  what     lost\n```\n", 2),
+        ("<!-- report lost: what -->\n```text\n  what     found\n```\n", 3),
+        ("<!-- report other: what -->\n```text\n  what     lost\n```\n", 1),
+    ] {
+        let found = found(page);
+        assert!(
+            found.len() == 1 && found[0].starts_with(&format!("docs/a.md:{line}: ")),
+            "{found:?}"
+        );
+    }
+}
