@@ -2,8 +2,8 @@
 //! and the files that only they include. The graded tests stay.
 
 use super::tree::{Tree, file_of_module, in_student_crate, is_in_module};
-use crate::files::normalize;
-use proc_macro2::{Delimiter, TokenStream, TokenTree};
+use crate::files::{about, normalize};
+use proc_macro2::{Delimiter, LexError, TokenStream, TokenTree};
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 use std::path::{Path, PathBuf};
@@ -22,28 +22,37 @@ pub fn is_test_program(path: &Path) -> bool {
 
 pub fn remove_kit_tests(tree: &mut Tree) -> Result<(), String> {
     let is_rust = |path: &Path| path.extension().is_some_and(|extension| extension == "rs");
-    let (mut modules, mut included) = (Vec::new(), Vec::new());
-    for (path, text) in tree.iter_mut().filter(|(path, _)| is_in_kit(path) && is_rust(path)) {
+    let mut sources =
+        Vec::from_iter(tree.iter_mut().filter(|(path, _)| is_in_kit(path) && is_rust(path)));
+    // A module comes after the file that declares it, so a module of tests is never parsed.
+    sources.sort_by_cached_key(|(path, _)| file_of_module(path, "any").iter().count());
+    let mut test_modules: Vec<PathBuf> = Vec::new();
+    let mut included = BTreeSet::new();
+    for (path, text) in sources {
+        if is_in_any(path, &test_modules) {
+            continue;
+        }
         let source = String::from_utf8_lossy(text).into_owned();
-        let tokens = blank_irrelevant_start(&source).parse().or_else(|_| source.parse());
-        let tokens = tokens.map_err(|error| format!("{}: {error}", path.display()))?;
-        let mut found = SourceScan::default();
-        found.scan(tokens);
-        modules.extend(found.test_modules.iter().map(|name| file_of_module(path, name)));
-        included.extend(
-            found
-                .included_files
-                .iter()
-                .map(|file| (path.clone(), normalize(&path.with_file_name(file)))),
-        );
+        let found = SourceScan::of(&source).map_err(about(path))?;
+        test_modules.extend(found.test_modules.iter().map(|name| file_of_module(path, name)));
+        included
+            .extend(found.included_files.iter().map(|file| normalize(&path.with_file_name(file))));
         *text = found.without_tests(&source).into_bytes();
     }
-    let is_of_tests = |path: &Path| modules.iter().any(|module| is_in_module(path, module));
-    let included = included.into_iter().filter(|(source, _)| !is_of_tests(source));
-    let included: BTreeSet<PathBuf> = included.map(|(_, file)| file).collect();
     let is_needed = |path: &Path| is_rust(path) || included.contains(path);
-    tree.retain(|path, _| !is_in_kit(path) || (is_needed(path) && !is_of_tests(path)));
+    tree.retain(|path, _| !is_in_kit(path) || (is_needed(path) && !is_in_any(path, &test_modules)));
     Ok(())
+}
+
+/// Whether a source is in one of these modules. Comparing texts first spares most comparisons of
+/// paths, which are slow without optimization.
+fn is_in_any(source: &Path, modules: &[PathBuf]) -> bool {
+    let text = source.as_os_str().as_encoded_bytes();
+    modules.iter().any(|module| {
+        let module_text = module.as_os_str().as_encoded_bytes();
+        text.starts_with(&module_text[..module_text.len() - ".rs".len()])
+            && is_in_module(source, module)
+    })
 }
 
 /// Returns a source without the `#[test]` functions with these names.
@@ -56,11 +65,9 @@ pub fn without_functions(source: &str, names: &[&str]) -> Result<String, String>
     Ok(found.without_tests(source))
 }
 
-/// Returns a source with empty lines in place of the items before the first one that may matter.
-/// Parsing all of the kit would take seconds.
-fn blank_irrelevant_start(source: &str) -> String {
-    let words = ["test]", "(test", "include_"].into_iter().filter_map(|word| source.find(word));
-    let items = source[..words.min().unwrap_or(source.len())].rmatch_indices("\n\n");
+/// Returns a source with empty lines in place of the items before the one at this position.
+fn blank_items_before(source: &str, position: usize) -> String {
+    let items = source[..position].rmatch_indices("\n\n");
     let mut items = items.map(|(at, _)| at).filter(|at| !source[at + 2..].starts_with(' '));
     let (start, end) = source.split_at(items.next().unwrap_or(0));
     "\n".repeat(start.matches('\n').count()) + end
@@ -83,6 +90,16 @@ struct SourceScan {
 }
 
 impl SourceScan {
+    /// Begins at the first item that may matter, because parsing all of the kit would take seconds.
+    fn of(source: &str) -> Result<SourceScan, LexError> {
+        let mut found = SourceScan::default();
+        let words = ["test]", "(test", "include_"];
+        if let Some(first) = words.iter().filter_map(|word| source.find(word)).min() {
+            found.scan(blank_items_before(source, first).parse().or_else(|_| source.parse())?);
+        }
+        Ok(found)
+    }
+
     fn scan(&mut self, tokens: TokenStream) {
         let tokens: Vec<TokenTree> = tokens.into_iter().collect();
         let mut rest = tokens.as_slice();

@@ -4,11 +4,10 @@
 //! A line belongs to a solution if it is long enough to be specific, and if it appears only in
 //! the answers, or in the reference where marks cover it.
 
-use super::editions;
 use super::marks::MarkedSource;
 use super::through::Through;
 use super::tree::{self, Tree, in_student_crate};
-use crate::files::root;
+use crate::solutions::{answers, marked_sources};
 use course::{Answer, edition};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Bound::{Included, Unbounded};
@@ -37,13 +36,13 @@ impl SolutionLines {
     /// the answers.
     pub fn read(through: &Through) -> Result<SolutionLines, String> {
         let mut solutions = SolutionLines::default();
-        let whole = tree::tree(&root(), &through.everything())?;
-        let sources = tree::take_sources(&mut editions::with_names(tree::files(&root())?)?);
+        let sources = marked_sources()?;
+        let whole = tree::strip_open_solutions(&sources, &through.everything())?;
         for (path, text) in sources.iter().filter(|(path, _)| whole.contains_key(*path)) {
             let about = |problem| format!("{}:{problem}", path.display());
             solutions.add_source(text, through).map_err(about)?;
         }
-        for answer in crate::solutions::of(&edition().course)?.answers {
+        for answer in answers(&edition().course, &sources)? {
             solutions.add_answer(&answer);
         }
         Ok(solutions)

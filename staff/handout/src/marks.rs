@@ -252,6 +252,9 @@ fn parse_mark_keyword(line: &str) -> Option<(bool, &str)> {
 /// Whether a line is a mark, or has a comment that was probably meant as one: `# FROM 2B`,
 /// `/// Task 2A: vote`. `// From 2A on` is prose.
 fn reads_like_a_mark(line: &str) -> bool {
+    if !has_keyword(line) {
+        return false;
+    }
     let comment = ["//", "#", "<!--", "/*"].iter().find_map(|sign| line.split_once(sign));
     let words =
         comment.map_or("", |(_, words)| words.trim_start_matches(['/', '!', '*', '#', ' ']));
@@ -260,6 +263,20 @@ fn reads_like_a_mark(line: &str) -> bool {
     let part = part.and_then(|part| part.split([':', '-', '*']).next()).unwrap_or_default().trim();
     parse_mark_keyword(line).is_some()
         || (part.len() == 2 && part.starts_with(|c: char| c.is_ascii_digit()))
+}
+
+/// Whether a line contains TASK or FROM, in either case. Without optimization, this loop is several
+/// times as fast as a search, and it runs on every line of the kit.
+fn has_keyword(line: &str) -> bool {
+    let mut rest = line.as_bytes();
+    loop {
+        match rest {
+            [b'T' | b't', b'A' | b'a', b'S' | b's', b'K' | b'k', ..]
+            | [b'F' | b'f', b'R' | b'r', b'O' | b'o', b'M' | b'm', ..] => return true,
+            [_, after @ ..] => rest = after,
+            [] => return false,
+        }
+    }
 }
 
 fn is_blank(line: &str) -> bool {

@@ -24,12 +24,19 @@ pub type Sources = BTreeMap<PathBuf, String>;
 
 pub fn of(course: &Course) -> Result<Solutions, String> {
     let marked = marked_sources()?;
+    let answers = answers(course, &marked)?;
+    let skeleton = sources(&marked, &Through::nothing(course))?;
+    let crates = solved_crates(course, skeleton, &answers)?;
+    Ok(Solutions { answers, crates })
+}
+
+pub(crate) fn answers(course: &Course, marked: &Sources) -> Result<Vec<Answer>, String> {
     let stages = Through::all(course);
-    let skeleton = sources(&marked, &stages[0])?;
+    let skeleton = sources(marked, &stages[0])?;
     let mut answers = Vec::new();
     let parts = course.parts.iter().filter(|part| !part.is_beyond());
     for (part, through) in parts.zip(&stages[1..]) {
-        let reference = sources(&marked, through)?;
+        let reference = sources(marked, through)?;
         for step in 1..=part.steps().len() {
             let file = root().join(FOLDER).join(file_in(edition(), part, step));
             // A course may add steps without answers.
@@ -42,8 +49,7 @@ pub fn of(course: &Course) -> Result<Solutions, String> {
             }
         }
     }
-    let crates = solved_crates(course, skeleton, &answers)?;
-    Ok(Solutions { answers, crates })
+    Ok(answers)
 }
 
 /// Pastes the answers into each crate, up to the first part of another crate. A crate is left out
@@ -101,7 +107,7 @@ fn with_names_of_edition(part: &Part, text: &str) -> String {
     if edition().shares(part) { edition().names.translate(text) } else { text.to_owned() }
 }
 
-fn marked_sources() -> Result<Sources, String> {
+pub(crate) fn marked_sources() -> Result<Sources, String> {
     let mut files = tree::files(&root())?;
     files.retain(|path, _| tree::in_student_crate(path));
     Ok(tree::take_sources(&mut editions::with_names(files)?))
