@@ -5,14 +5,41 @@ use serde_json::Value;
 use signal_hook::consts::SIGINT;
 use signal_hook::flag::register_conditional_default;
 use std::fs;
+use std::os::unix::fs::symlink;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Output, Stdio};
-use std::sync::{Arc, Once};
+use std::sync::{Arc, LazyLock, Once};
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
 /// The earlier releases whose archives in `tests/stored` contain the same kinds of files.
 pub const COMMITS: [&str; 2] = ["69c7067", "3bc8241"];
+
+/// The real course and guide, with nearly empty crates. The runner reads the students' crates in
+/// each command, which takes most of its time if they contain the reference.
+static SMALL_TREE: LazyLock<PathBuf> = LazyLock::new(|| {
+    let tree = Bench::new("small-tree").directory;
+    for folder in ["kit/course", "staff", "tests"] {
+        fs::create_dir_all(tree.join(folder)).expect("writable");
+    }
+    for path in ["docs", "editions", "tests/course.toml", "tests/reached.toml"] {
+        symlink(course::root().join(path), tree.join(path)).expect("writable");
+    }
+    for name in course::student_crates() {
+        for folder in [format!("{name}/src"), format!("tests/{name}-tests")] {
+            fs::create_dir_all(tree.join(folder)).expect("writable");
+        }
+        fs::write(tree.join(name).join("src/lib.rs"), "").expect("writable");
+    }
+    // The runner needs a module as a topic of the log, and the steps' tests.
+    fs::write(tree.join("raft/src/lib.rs"), "mod election;\n#[cfg(test)]\nmod steps;\n")
+        .expect("writable");
+    fs::write(tree.join("raft/src/election.rs"), "").expect("writable");
+    for path in ["raft/src/steps.rs", "raft/src/steps"] {
+        symlink(course::root().join(path), tree.join(path)).expect("writable");
+    }
+    tree
+});
 
 /// A separate target directory for the runner and the fakes.
 pub struct Bench {
@@ -39,6 +66,7 @@ impl Bench {
         command.args(arguments).current_dir(&self.directory);
         command.env("CARGO", course::root().join("kit/lab/tests/fake/cargo"));
         command.env("FAKE_TARGET", &self.directory).env("FAKE_KIT", RELEASE);
+        command.env("CARGO_MANIFEST_DIR", &*SMALL_TREE);
         // `cargo test` sets this variable too, but the runner must not build itself again.
         command.env_remove("CARGO_PKG_NAME");
         // Wide enough for every line. Other tests check how lines are wrapped.
