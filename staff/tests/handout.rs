@@ -74,6 +74,9 @@ fn a_tree_is_made_and_is_a_repository_if_asked_for() {
     let help = String::from_utf8_lossy(&help.stdout);
     assert!(help.contains("make next") && !help.contains("make handout"), "{help}");
     assert!(!tree.join("kit/lab/tests").exists(), "the stored files of earlier releases stay here");
+    assert!(!tree.join("checks").exists(), "the checks contain solutions");
+    assert!(fs::read_to_string(tree.join(".ignore")).expect("readable").contains("\n/kit/\n"));
+    assert_eq!(git(&tree, &["ls-files", "kit/lab/Cargo.toml"]), "kit/lab/Cargo.toml\n");
     assert_eq!(bench.names(), ["my-raft"]);
 }
 

@@ -14,7 +14,8 @@ pub fn plan(plan: &mut Plan) -> Result<(), String> {
     let scratch = Scratch::beside(&old.root)?;
     let paths: BTreeSet<&PathBuf> = plan.new.files.keys().chain(old.record.hashes.keys()).collect();
     for path in paths {
-        let is_owners = path == Path::new(".gitignore") && old.files.contains_key(path);
+        let is_filter = [".gitignore", ".ignore"].iter().any(|name| path == Path::new(name));
+        let is_owners = is_filter && old.files.contains_key(path);
         if !is_owners && !in_student_crate(path) && path != Path::new(LOCK_FILE) {
             plan_file(plan, &scratch, path);
         }

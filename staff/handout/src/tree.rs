@@ -48,6 +48,10 @@ const HANDED_OUT_DOTFILES: [&str; 3] = [".cargo", ".gitattributes", ".gitignore"
 /// The README of the handouts, which replaces the one of this tree.
 const README: &str = "staff/handout/README.md";
 
+/// The name and the text of the file that ripgrep and the editors that use it obey.
+const SEARCH_FILTER: (&str, &str) =
+    (".ignore", "# A search in your editor skips these folders. Git still tracks them.\n/kit/\n");
+
 /// The module of a student's crate with the unit tests for the steps of the guide.
 const STEP_TESTS: &str = "steps";
 
@@ -112,6 +116,7 @@ pub fn handed_out(workspace: &Path, files: Tree, through: &Through) -> Result<Tr
             *text = adapt_for_handout(path, whole).map_err(about(path))?.into_bytes();
         }
     }
+    tree.insert(SEARCH_FILTER.0.into(), SEARCH_FILTER.1.into());
     let readme = workspace.join(README);
     let text = fs::read(&readme).map_err(about(&readme))?;
     tree.insert(PathBuf::from("README.md"), guide::render(README.as_ref(), &text)?);
