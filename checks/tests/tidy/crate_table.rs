@@ -1,14 +1,14 @@
-//! The table of crates in docs/ARCHITECTURE.md has a row for each package, with what it depends on.
+//! The tables of kit/README.md have one row for each package, with what it depends on.
 
 use crate::workspace::{Packages, packages, sample};
 use checks::tree::{Source, assert_tidy, sources};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-const PAGE: &str = "docs/ARCHITECTURE.md";
+const PAGE: &str = "kit/README.md";
 
-/// The beginning of the table's first line.
-const HEAD: &str = "| crate ";
+/// The beginning of a row.
+const ROW: &str = "| [`";
 
 #[test]
 fn the_table_is_what_cargo_says() {
@@ -25,9 +25,7 @@ fn wrong_rows(page: &Source, packages: &Packages) -> Vec<String> {
         expected.entry(row_of(package)).or_default().extend(dependencies);
     }
     let mut findings = Vec::new();
-    let table = page.lines().skip_while(|(_, line)| !line.starts_with(HEAD)).skip(2);
-    let table = table.take_while(|(_, line)| line.starts_with('|'));
-    for (line, row) in table {
+    for (line, row) in page.lines().filter(|(_, line)| line.starts_with(ROW)) {
         let cells: Vec<&str> = row.trim_matches('|').split('|').collect();
         let name = quoted(cells[0]).next().unwrap_or_default();
         let what = match expected.remove(name) {
@@ -61,11 +59,12 @@ fn a_wrong_row_is_found_and_a_missing_one() {
         let text = format!("# Crates\n\n| crate | what | on |\n|---|---|---|\n{rows}\nEnd\n");
         wrong_rows(&Source::new(PAGE, &text), &workspace)
     };
-    let (labrt, raft) = ("| `labrt` | `x` | |\n", "| `raft` | | `labgob`, `labrt` |\n");
+    let labrt = "| [`labrt`](a) | `x` | |\n";
+    let raft = "| [`raft`](a) | | `labgob`, `labrt` |\n";
     assert_tidy(found(&format!("{labrt}{raft}")));
-    let wrong = "docs/ARCHITECTURE.md:6: cargo says that `raft` depends on {\"labgob\", \
+    let wrong = "kit/README.md:6: cargo says that `raft` depends on {\"labgob\", \
                  \"labrt\"}, in this order";
-    assert_eq!(found(&format!("{labrt}| `raft` | | `labrt` |\n")), [wrong]);
-    assert_eq!(found(raft), ["docs/ARCHITECTURE.md:1: no row for `labrt`, which depends on {}"]);
-    assert_eq!(found(&format!("{labrt}{raft}| `sim` | | |\n")).len(), 1);
+    assert_eq!(found(&format!("{labrt}| [`raft`](a) | | `labrt` |\n")), [wrong]);
+    assert_eq!(found(raft), ["kit/README.md:1: no row for `labrt`, which depends on {}"]);
+    assert_eq!(found(&format!("{labrt}{raft}| [`sim`](a) | | |\n")).len(), 1);
 }
