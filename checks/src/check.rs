@@ -1,8 +1,8 @@
 //! `checks check`, `checks check-all` and `checks sweep`: the checks of this tree.
 //!
-//! The first two are the gate, which checks the same things on every commit. The [`sweep`] works
-//! through the rest. One table lists the [`steps`] of all three. The [`schedule`] runs each step in
-//! its own process ([`step_process`]), and the run ends with a [`summary`].
+//! CI runs `check` and a part of `check-all`, which together are the gate. The [`sweep`] works
+//! through what neither checks. One table lists the [`steps`] of all three. The [`schedule`] runs
+//! each step in its own process ([`step_process`]), and the run ends with a [`summary`].
 
 mod answers;
 mod compatibility;

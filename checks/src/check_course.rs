@@ -87,7 +87,7 @@ impl TreeToCheck {
     }
 }
 
-/// Returns a word for each tree, by which the gate and the sweep select it.
+/// Returns a word for each tree, by which the steps select it.
 pub fn tree_names(course: &Course) -> Result<Vec<String>, Problem> {
     let trees = trees_to_check(course, None, false)?;
     Ok(trees.iter().map(|tree| tree.short_name().to_owned()).collect())
@@ -157,7 +157,10 @@ impl TreeCheck<'_> {
             self.run_step("has no dead links", || Problem::of(&dead_links(&self.work_tree.tree)))?;
         }
         self.test_parts(&self.parts_that_must_pass(), Expected::Passes)?;
-        self.run_step("works with plain Cargo", || self.check_plain_cargo())?;
+        // This compiles every test program.
+        if !self.arguments.sample || self.tree.short_name() == gate_sample::WITH_PLAIN_CARGO {
+            self.run_step("works with plain Cargo", || self.check_plain_cargo())?;
+        }
         if through.style == Style::Guided {
             let check = || steps::check(self.work_tree, self.course, through);
             self.run_step("has a step for each task, and passes those that are done", check)?;

@@ -1,6 +1,6 @@
 //! Turns a [`Call`] of `checks` into its arguments.
 
-use crate::check::steps::STEPS;
+use crate::check::steps::{GATE, STEPS};
 use crate::check_course::names_a_tree;
 use course::{Call, Course, Environment, settings};
 use staff::zoo::patch::{Kind, Zoo};
@@ -35,9 +35,9 @@ pub enum Command {
     Help,
     /// Runs the project's tests.
     Check,
-    /// Runs the rest of the gate.
+    /// Runs the linters and the longer checks.
     CheckAll,
-    /// Works through the checks that are not in the gate.
+    /// Works through all other checks.
     Sweep,
     Bench,
     CheckCourse,
@@ -67,7 +67,7 @@ pub enum Command {
 /// The targets that run some steps of the checks.
 const STEP_TARGETS: [(&str, &str); 10] = [
     ("quick", "format clippy quick-tests"),
-    ("unit-tests", "unit-tests library-tests"),
+    ("unit-tests", "unit-tests tree-tests library-tests"),
     ("packages", "packages example"),
     ("example", "example"),
     ("reports", "rewrite-reports"),
@@ -92,7 +92,7 @@ pub struct Arguments {
     pub bare: bool,
     /// Whether results from an earlier state of the kit count as well.
     pub kept: bool,
-    /// Whether to check only the sample of the gate.
+    /// Whether to check only [the sample](crate::gate_sample).
     pub sample: bool,
     /// How long each step of a check may take, if not the default.
     pub deadline: Option<Duration>,
@@ -202,7 +202,8 @@ fn take_command(call: &mut Call) -> Result<Command, String> {
 /// Recognizes variables of other programs whose values are well formed, but name nothing here.
 fn ignore_those_of_others(call: &mut Call, course: &Course) {
     let is_step = |word: &OsString| {
-        STEPS.iter().any(|step| word.to_string_lossy().split(':').next() == Some(step.name))
+        word == GATE
+            || STEPS.iter().any(|step| word.to_string_lossy().split(':').next() == Some(step.name))
     };
     let is_patch = |word: &OsString| {
         let word = word.to_string_lossy();

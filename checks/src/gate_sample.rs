@@ -1,5 +1,5 @@
-//! The handouts and the patches of the zoo that the gate checks on every commit. The sweep checks
-//! all of them, with more tests and seeds.
+//! The handouts and the patches of the zoo that `make check-all` checks. The sweep checks all of
+//! them, with more tests and seeds.
 //!
 //! The sample runs without the optimizer, which would have to compile the kit once more. So its
 //! correct solutions need to pass only the short tests.
@@ -18,6 +18,9 @@ pub const SEEDS: u32 = 1;
 /// The two handouts with nothing filled in, one that is filled in through a part, and one with the
 /// solution of an earlier kit.
 pub const HANDOUTS: [&str; 4] = ["bare", "guided", "2B", "2026.2a"];
+
+/// The one of them in which plain `cargo test` is tried too.
+pub const WITH_PLAIN_CARGO: &str = "guided";
 
 /// Patches of `checks selftest`: a bug for a graded test, a bug for an example, and a cheat.
 pub const SELFTESTS: [&str; 3] = ["conflicts-kept", "old-terms-counted", "shares-its-log"];

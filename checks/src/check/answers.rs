@@ -1,4 +1,4 @@
-//! The gate's step `answers`: pastes all answers of an edition into its skeleton. The result must
+//! The step `answers`: pastes all answers of an edition into its skeleton. The result must
 //! be formatted, pass clippy, and pass the unit tests of all steps.
 
 use super::CheckRun;

@@ -1,5 +1,5 @@
-//! The step that grades a small class as the staff do: with the sandbox and the optimizer, without
-//! them, and through the two scripts for Gradescope in `docs/for-staff.md`.
+//! The steps that grade a small class as the staff do: with two workers, with the sandbox and the
+//! optimizer, without them, and through the two scripts for Gradescope in `docs/for-staff.md`.
 //!
 //! The tests are simulated, so the points do not depend on the speed of the machine. All commands
 //! share the build of the kit that `make grade` keeps.
@@ -56,24 +56,53 @@ const SCRIPT_REPLACEMENTS: [(&str, &str); 5] = [
 
 const NO_SANDBOX_NOTICE: &str = "NOTICE: submissions run without a sandbox";
 
+/// One way to grade the class.
+struct Grading {
+    /// The folder for the grades.
+    out: &'static str,
+    rules: &'static str,
+    in_sandbox: bool,
+    jobs: u32,
+}
+
+const OPTIMIZED_IN_SANDBOX: Grading =
+    Grading { out: "with-sandbox", rules: "optimized.toml", in_sandbox: true, jobs: 1 };
+const WITHOUT_SANDBOX: Grading =
+    Grading { out: "without-sandbox", rules: "grade.toml", in_sandbox: false, jobs: 1 };
+const WITH_TWO_WORKERS: Grading =
+    Grading { out: "with-two-workers", rules: "grade.toml", in_sandbox: true, jobs: 2 };
+
 pub fn grade_sample_class(check: &CheckRun) -> Result<(), Problem> {
-    places::prepare_grading()?;
-    // The mocks must be executable, and the system's temporary folder may forbid that.
-    let scratch = GradingFolder::new(empty_folder("tmp/check-grading")?)?;
-    if can_make_sandbox() {
-        scratch.grade_class(true)?;
-    } else {
-        check.skip("grading in a sandbox", "install bubblewrap, and allow user namespaces");
+    let scratch = scratch_folder()?;
+    if has_sandbox(check) {
+        scratch.grade_class(&OPTIMIZED_IN_SANDBOX)?;
     }
-    scratch.grade_class(false)?;
+    scratch.grade_class(&WITHOUT_SANDBOX)?;
     scratch.check_gradescope_scripts()?;
     Ok(remove(&scratch.path)?)
 }
 
+/// Each worker has a copied build, and each submission must still get its own points.
+pub fn grade_with_two_workers(check: &CheckRun) -> Result<(), Problem> {
+    let scratch = scratch_folder()?;
+    scratch.grade_class(&Grading { in_sandbox: has_sandbox(check), ..WITH_TWO_WORKERS })?;
+    Ok(remove(&scratch.path)?)
+}
+
+fn scratch_folder() -> Result<GradingFolder, Problem> {
+    places::prepare_grading()?;
+    // The mocks must be executable, and the system's temporary folder may forbid that.
+    GradingFolder::new(empty_folder("tmp/check-grading")?)
+}
+
 /// Asks bubblewrap directly, so that a mistake in our own sandbox fails the step.
-fn can_make_sandbox() -> bool {
+fn has_sandbox(check: &CheckRun) -> bool {
     let options = "--unshare-all --ro-bind / / --proc /proc --dev /dev true";
-    answer(Command::new("bwrap").args(options.split(' '))).is_some()
+    let works = answer(Command::new("bwrap").args(options.split(' '))).is_some();
+    if !works {
+        check.skip("grading in a sandbox", "install bubblewrap, and allow user namespaces");
+    }
+    works
 }
 
 /// A temporary folder with the class, the rules and the mocks. It remains if the step fails.
@@ -113,12 +142,11 @@ impl GradingFolder {
         Ok(write_file(&self.path.join(&file), election.replace(MAJORITY_CONDITION, text))?)
     }
 
-    fn grade_class(&self, in_sandbox: bool) -> Result<(), Problem> {
-        let out = if in_sandbox { "with-sandbox" } else { "without-sandbox" };
-        let rules = if in_sandbox { "optimized.toml" } else { "grade.toml" };
-        println!("make grade, {}", out.replace('-', " a "));
+    fn grade_class(&self, grading: &Grading) -> Result<(), Problem> {
+        let Grading { out, rules, in_sandbox, jobs } = *grading;
+        println!("make grade, {}", out.replace('-', " "));
         let mut make = Command::new("make");
-        make.arg("grade").current_dir(root());
+        make.args(["grade", &format!("JOBS={jobs}")]).current_dir(root());
         for (name, path) in [("DIRS", "class"), ("RULES", rules), ("OUT", out)] {
             make.arg(format!("{name}={}", self.path.join(path).display()));
         }

@@ -5,10 +5,10 @@
 
 use super::programs::{lab, run};
 use super::{CheckRun, seed_hashes};
-use crate::gate_sample;
 use crate::problem::Problem;
 use checks::tree::about;
-use course::{DEFAULT_EDITION, RunVerdict, TestRequest};
+use course::{DEFAULT_EDITION, Part, RunVerdict, TestRequest};
+use handout::editions;
 use staff::results::Results;
 use staff::work_tree::target_directory;
 use std::fs;
@@ -33,12 +33,19 @@ const SEED_BATCHES: [&str; 6] = [
     "--seeds=1 --check=determinism 4",
 ];
 
-/// Leaves the long tests, and those beyond the course, to [`simulate_many_seeds`].
-pub fn simulate_short_tests(check: &CheckRun) -> Result<(), Problem> {
-    let tests = check.course.tests().filter(|(part, _)| !part.is_beyond());
-    let tests = tests.filter(|(_, test)| gate_sample::is_short(test));
-    let names: Vec<&str> = tests.map(|(_, test)| test.name.as_str()).collect();
-    simulate(check, &format!("--optimized=0 --seeds=1 {}", names.join(" ")))
+/// Simulates each graded test of each edition once. A part that editions share is tested once.
+pub fn simulate_graded_tests(check: &CheckRun) -> Result<(), Problem> {
+    for edition in editions::all()? {
+        let is_own =
+            |part: &&Part| !part.is_beyond() && (edition.is_main() || !edition.shares(part));
+        let parts = edition.course.parts.iter().filter(is_own);
+        let names: Vec<&str> = parts.flat_map(|part| &part.tests).map(|test| &*test.name).collect();
+        if !names.is_empty() {
+            let arguments = format!("--optimized=0 --seeds=1 {}", names.join(" "));
+            simulate_in(check, edition.name(), &arguments)?;
+        }
+    }
+    Ok(())
 }
 
 pub fn simulate_few_seeds(check: &CheckRun) -> Result<(), Problem> {
@@ -69,12 +76,17 @@ pub fn run_chaos(_: &CheckRun) -> Result<(), Problem> {
 }
 
 fn simulate(check: &CheckRun, arguments: &str) -> Result<(), Problem> {
-    let results = run_lab_test(check, arguments, &[], &[], &target_directory().join("check.json"))?;
+    simulate_in(check, DEFAULT_EDITION, arguments)
+}
+
+fn simulate_in(check: &CheckRun, edition: &str, arguments: &str) -> Result<(), Problem> {
+    let json = target_directory().join("check.json");
+    let results = run_lab_test(check, arguments, &[], &[("EDITION", edition)], &json)?;
     // Settings such as PCT change what a seed does.
     let request = TestRequest::from_environment();
     let is_default =
         request.is_ok_and(|request| request.seed_affecting_variables().next().is_none());
-    if is_default { seed_hashes::compare_with_release(&results, DEFAULT_EDITION) } else { Ok(()) }
+    if is_default { seed_hashes::compare_with_release(&results, edition) } else { Ok(()) }
 }
 
 fn test_in_real_time(check: &CheckRun, arguments: &str) -> Result<(), Problem> {

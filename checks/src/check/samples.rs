@@ -1,4 +1,4 @@
-//! The steps for handouts and for the zoo. In the gate, each checks [its
+//! The steps for handouts and for the zoo. In `make check-all`, each checks [its
 //! sample](crate::gate_sample). In the sweep, each tree or patch is a case, and is checked fully.
 
 use super::CheckRun;
@@ -15,6 +15,14 @@ const VARIATION_SEEDS: Option<NonZeroU32> = NonZeroU32::new(10);
 
 pub fn check_handouts(check: &CheckRun) -> Result<(), Problem> {
     println!("{}", check_course(check.course, &arguments(check, Command::CheckCourse))?);
+    Ok(())
+}
+
+/// The gate checks only this handout of the sample.
+pub fn check_guided_handout(check: &CheckRun) -> Result<(), Problem> {
+    let names = vec![String::from("guided")];
+    let arguments = Arguments { names, ..arguments(check, Command::CheckCourse) };
+    println!("{}", check_course(check.course, &arguments)?);
     Ok(())
 }
 

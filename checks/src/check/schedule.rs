@@ -19,6 +19,9 @@ use wait4::{ResUse, Wait4};
 /// Cargo and the runner use all cores by themselves. A second step fills their gaps.
 const MAX_STEPS_AT_ONCE: usize = 2;
 
+/// With this, the compiler's allocator causes a tenth of the page faults. Other systems refuse it.
+const HUGE_PAGES: (&str, &str) = ("MALLOC_CONF", "thp:always,metadata_thp:always");
+
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
 pub(super) struct Finished {
@@ -97,6 +100,9 @@ impl Running {
         let log = File::open(&path).map_err(about(&path))?;
         let mut command = Command::new(checks);
         command.args([crate::cli::IN_STEP, &job.to_string()]).args(words);
+        if cfg!(target_os = "linux") && std::env::var_os(HUGE_PAGES.0).is_none() {
+            command.envs([HUGE_PAGES]);
+        }
         command.stdin(Stdio::piped()).stdout(output).stderr(errors);
         let mut child = command.spawn().map_err(about(checks))?;
         Ok(Running {

@@ -1,4 +1,4 @@
-//! The step `screens`: writes the last screen of a failed test for each bug in `checks/zoo/screens`.
+//! The step `screens`: writes the last screen of a failure for each bug in `checks/zoo/screens`.
 //!
 //! Each edition has one tree, in which a patch plants bugs behind switches in a learner's solution.
 //! The step never prints what a bug is, so that the screens can be scored blind.

@@ -16,8 +16,11 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 /// The deadlines are several times what the longest step takes on two cores.
-const DEADLINE_IN_GATE: Duration = Duration::from_secs(20 * 60);
+const USUAL_DEADLINE: Duration = Duration::from_secs(20 * 60);
 const DEADLINE_IN_SWEEP: Duration = Duration::from_secs(60 * 60);
+
+/// This name selects the steps that CI runs after `make check`, because they find most per minute.
+pub const GATE: &str = "gate";
 
 /// The build that a step works in. Steps of the same lane never run side by side.
 #[derive(Debug, Clone, Copy, PartialEq)]
@@ -39,50 +42,59 @@ pub struct Step {
     pub name: &'static str,
     /// The command that runs this step without being asked for it.
     command: Option<Command>,
+    /// Whether [`GATE`] selects this step.
+    is_in_gate: bool,
+    /// The CPU time that the step may take before the summary names it. It includes the builds that
+    /// the step makes in a clean clone. The sweep has one budget for all its steps, `FOR`.
+    pub budget: Option<Duration>,
     pub lane: Lane,
     pub run: Run,
     cases: Cases,
 }
 
-/// A name may have a row in the gate, and a row with further cases in the sweep.
+/// A name may have one row, and a row with further cases in the sweep. A number is a budget in
+/// seconds.
 pub const STEPS: &[Step] = &[
-    check("unit-tests", Alone, test_programs::run_unit_tests),
-    check("simulated", Tree, reference::simulate_short_tests),
-    check("short-real-threads", Alone, reference::test_short_on_real_threads),
-    check_all("format", Tree, sources::check_formatting),
-    check_all("patches", Handout, samples::apply_patches),
-    check_all("clippy", Tree, sources::lint_workspace),
-    check_all("rustdoc", Tree, sources::check_rustdoc),
-    check_all("book", Tree, |_| programs::run(&mut programs::lab(&["book"]))),
-    check_all("old-programs", Tree, compatibility::check_old_programs),
-    check_all("seeds", Tree, reference::simulate_many_seeds),
-    check_all("hunts", Tree, hunts::hunt_on_reference),
-    check_all("mapreduce", Tree, real_files::run_jobs),
-    check_all("editions", Tree, editions::check_reference),
-    check_all("handouts", Handout, samples::check_handouts),
-    check_all("handout-programs", Handout, compatibility::check_programs_in_handout),
-    check_all("loop", Handout, learner_loop::follow),
-    check_all("learners", Handout, learners::check_patches),
-    check_all("variations", Handout, samples::check_variations),
-    check_all("bugs", Handout, samples::check_bugs),
-    check_all("stored-reports", Handout, stored_reports::compare),
+    check("unit-tests", Alone, 999, test_programs::run_unit_tests),
+    check("simulated", Tree, 999, reference::simulate_graded_tests),
+    check("short-real-threads", Alone, 999, reference::test_short_on_real_threads),
+    gate("format", Tree, 999, sources::check_formatting),
+    gate("patches", Handout, 999, samples::apply_patches),
+    gate("clippy", Tree, 999, sources::lint_workspace),
+    gate("rustdoc", Tree, 999, sources::check_rustdoc),
+    gate("book", Tree, 999, |_| programs::run(&mut programs::lab(&["book"]))),
+    gate("old-programs", Tree, 999, compatibility::check_old_programs),
+    gate("seeds", Tree, 999, reference::simulate_many_seeds),
+    gate("hunts", Tree, 999, hunts::hunt_on_reference),
+    check_all("mapreduce", Tree, 999, real_files::run_jobs),
+    gate("editions", Tree, 999, editions::check_reference),
+    part_for_gate("guided-handout", Handout, 999, samples::check_guided_handout),
+    check_all("handouts", Handout, 999, samples::check_handouts),
+    check_all("handout-programs", Handout, 999, compatibility::check_programs_in_handout),
+    gate("loop", Handout, 999, learner_loop::follow),
+    gate("learners", Handout, 999, learners::check_patches),
+    check_all("variations", Handout, 999, samples::check_variations),
+    check_all("bugs", Handout, 999, samples::check_bugs),
+    gate("stored-reports", Handout, 999, stored_reports::compare),
     // Each change of the edition compiles the runner again, and this step ends with that of 2026.
-    check_all("answers", Handout, answers::lint_and_test),
-    check_all("edition-handout", Handout, editions::check_handout),
-    check_all("third-edition", Handout, editions::check_third_edition),
-    check_all("grading", Grading, grading::grade_sample_class),
-    check_all("layouts", Grading, layouts::check_both_layouts),
-    check_all("edition-grading", Grading, editions::check_grading),
-    check_all("keep", Copied, failure_path::follow_in_clone),
-    check_all("stored-runs", Copied, compatibility::replay_stored_runs),
-    check_all("oldest-rust", Oldest, platforms::test_with_oldest_rust),
-    check_all("api", Oldest, compatibility::check_api),
-    check_all("other-targets", Oldest, systems::lint_other_targets),
-    check_all("library-tests", Alone, test_programs::run_library_tests),
-    check_all("browser", Alone, test_programs::run_browser_tests),
-    check_all("selftest", Alone, samples::run_selftest),
-    check_all("processes", Alone, reference::test_in_processes),
-    check_all("records", Alone, records::record_and_replay),
+    check_all("answers", Handout, 999, answers::lint_and_test),
+    check_all("edition-handout", Handout, 999, editions::check_handout),
+    check_all("third-edition", Handout, 999, editions::check_third_edition),
+    gate("workers", Grading, 999, grading::grade_with_two_workers),
+    check_all("grading", Grading, 999, grading::grade_sample_class),
+    check_all("layouts", Grading, 999, layouts::check_both_layouts),
+    check_all("edition-grading", Grading, 999, editions::check_grading),
+    gate("keep", Copied, 999, failure_path::follow_in_clone),
+    check_all("stored-runs", Copied, 999, compatibility::replay_stored_runs),
+    gate("oldest-rust", Oldest, 999, platforms::test_with_oldest_rust),
+    gate("api", Oldest, 999, compatibility::check_api),
+    check_all("other-targets", Oldest, 999, systems::lint_other_targets),
+    gate("tree-tests", Alone, 999, test_programs::run_tree_tests),
+    gate("library-tests", Alone, 999, test_programs::run_library_tests),
+    gate("browser", Alone, 999, test_programs::run_browser_tests),
+    check_all("selftest", Alone, 999, samples::run_selftest),
+    gate("processes", Alone, 999, reference::test_in_processes),
+    gate("records", Alone, 999, records::record_and_replay),
     sweep("stand-ins", Tree, stand_ins::compare_with_originals),
     sweep("packages", Tree, packages::check_packages),
     sweep("example", Tree, packages::check_example),
@@ -117,15 +129,27 @@ pub const STEPS: &[Step] = &[
 ];
 
 const fn on_request(name: &'static str, lane: Lane, run: Run) -> Step {
-    Step { name, command: None, lane, run, cases: |_| Ok(vec![String::new()]) }
+    let cases: Cases = |_| Ok(vec![String::new()]);
+    Step { name, command: None, is_in_gate: false, budget: None, lane, run, cases }
 }
 
-const fn check(name: &'static str, lane: Lane, run: Run) -> Step {
-    Step { command: Some(Command::Check), ..on_request(name, lane, run) }
+const fn check(name: &'static str, lane: Lane, seconds: u64, run: Run) -> Step {
+    let budget = Some(Duration::from_secs(seconds));
+    Step { command: Some(Command::Check), budget, ..on_request(name, lane, run) }
 }
 
-const fn check_all(name: &'static str, lane: Lane, run: Run) -> Step {
-    Step { command: Some(Command::CheckAll), ..on_request(name, lane, run) }
+const fn check_all(name: &'static str, lane: Lane, seconds: u64, run: Run) -> Step {
+    Step { command: Some(Command::CheckAll), ..check(name, lane, seconds, run) }
+}
+
+/// A step of `make check-all` that CI runs too.
+const fn gate(name: &'static str, lane: Lane, seconds: u64, run: Run) -> Step {
+    Step { is_in_gate: true, ..check_all(name, lane, seconds, run) }
+}
+
+/// CI runs this part of a step that is too long for it. `make check-all` runs the whole step.
+const fn part_for_gate(name: &'static str, lane: Lane, seconds: u64, run: Run) -> Step {
+    Step { command: None, ..gate(name, lane, seconds, run) }
 }
 
 const fn sweep(name: &'static str, lane: Lane, run: Run) -> Step {
@@ -155,7 +179,7 @@ pub struct Job {
 
 impl Job {
     pub fn deadline(&self, arguments: &Arguments) -> Duration {
-        let usual = if self.step.is_in_sweep() { DEADLINE_IN_SWEEP } else { DEADLINE_IN_GATE };
+        let usual = if self.step.is_in_sweep() { DEADLINE_IN_SWEEP } else { USUAL_DEADLINE };
         arguments.deadline.unwrap_or(usual * arguments.runs.map_or(1, u32::from))
     }
 
@@ -186,6 +210,10 @@ pub fn select(course: &Course, arguments: &Arguments) -> Result<Vec<Job>, Proble
     }
     let mut jobs = Vec::new();
     for name in names {
+        if name == GATE {
+            jobs.extend(jobs_of(course, |step| step.is_in_gate)?);
+            continue;
+        }
         let of_sweep = || jobs_of(course, |step| step.name == name && step.is_in_sweep());
         let cases = if full || command == Command::Sweep { of_sweep()? } else { Vec::new() };
         if cases.is_empty() || (full && !cases[0].case.is_empty()) {
@@ -204,7 +232,7 @@ pub fn job_named(course: &Course, name: &str) -> Result<Job, Problem> {
         all.sort();
         all.dedup();
         return Err(Problem::Usage(format!(
-            "unknown step {name}; the steps are {}",
+            "unknown step {name}; name {GATE}, or some of {}",
             all.join(", ")
         )));
     };

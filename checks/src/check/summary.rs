@@ -18,7 +18,16 @@ pub(super) fn table(finished: &[Finished], wall: Duration) -> String {
         };
         text += &row(*wall, *cpu, result, &job.to_string());
     }
-    text + &row(wall, finished.iter().map(|step| step.cpu).sum(), "", "all")
+    text += &row(wall, finished.iter().map(|step| step.cpu).sum(), "", "all");
+    text.extend(finished.iter().filter_map(over_budget));
+    text
+}
+
+/// A budget decides no verdict, because times depend on the machine.
+fn over_budget(Finished { job, cpu, .. }: &Finished) -> Option<String> {
+    let used = cpu.as_secs_f64().round();
+    let budget = job.step.budget?.as_secs_f64();
+    (used > budget).then(|| format!("over budget: {job} took {used} CPU s of its {budget}\n"))
 }
 
 /// Prints the problem of each step that has failed. Returns the last line of the check.
@@ -52,4 +61,18 @@ fn totals(finished: &[Finished], passed: usize, wall: Duration) -> String {
         text += &format!("; not checked: {}", not_checked.join(", "));
     }
     text
+}
+
+#[test]
+fn only_a_step_over_its_budget_is_named_and_it_still_passes() {
+    let finished = |name: &str, extra_seconds: u64| {
+        let job = super::steps::job_named(&course::Course::load(), name).expect("a known step");
+        let cpu = job.step.budget.unwrap_or_default() + Duration::from_secs(extra_seconds);
+        Finished { job, outcome: Default::default(), wall: Duration::ZERO, cpu }
+    };
+    let steps = [finished("format", 0), finished("clippy", 1), finished("bugs:votes-twice", 9999)];
+    let text = table(&steps, Duration::ZERO);
+    let named: Vec<&str> = text.lines().filter(|line| line.starts_with("over budget")).collect();
+    assert!(matches!(named[..], [line] if line.starts_with("over budget: clippy took ")), "{text}");
+    assert!(verdict(&steps, Duration::ZERO).is_ok());
 }

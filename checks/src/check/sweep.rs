@@ -1,4 +1,4 @@
-//! `checks sweep`: works through the steps that are not in the gate, in rounds.
+//! `checks sweep`: works through the steps that `check-all` leaves out, in rounds.
 //!
 //! A file lists the steps that this round has run, so the next sweep continues with the others. It
 //! lists them by name, so it stays valid if the tree gains or loses steps. A step runs again

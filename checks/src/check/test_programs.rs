@@ -13,54 +13,102 @@ use course::{CargoArtifact, Make, Supervisor};
 use handout::editions;
 use staff::parallel;
 use std::cmp::Reverse;
+use std::collections::BTreeSet;
 use std::iter;
-use std::path::Path;
 use std::process::Command;
 use std::time::Duration;
 
 /// A test program that runs for this long hangs. The longest one takes a minute or two.
 const TIME_LIMIT: Duration = Duration::from_secs(10 * 60);
 
-/// The packages that know nothing of the course's tests, with their folders. They seldom change and
-/// their tests are long, so `make check` leaves them to `make check-all`.
-const LIBRARIES: [(&str, &str); 7] = [
-    ("labdisk", "kit/labdisk"),
-    ("labgob", "labgob"),
-    ("labrpc", "labrpc"),
-    ("labrt", "kit/labrt"),
-    ("linear", "kit/linear"),
-    ("plain-*", "kit/plain"),
-    ("raftlab", "kit/raftlab"),
-];
+/// The packages that `make check` tests, besides the students' crates: the network, the runtime, the
+/// rules, the checker and the runner. `checks` is here for tidy.
+const CORE_PACKAGES: [&str; 7] =
+    ["labrpc", "labrt", "rules", "step-rules", "linear", "lab", "checks"];
+
+/// The programs in their `tests` folders that `make check` runs. The others take much longer.
+const CORE_PROGRAMS: [&str; 7] =
+    ["network", "records", "threads", "world", "versioned", "command_line", "tidy"];
+
+/// The packages whose tests make whole trees.
+const TREE_PACKAGES: [&str; 4] = ["checks", "handout", "staff", "upgrade"];
+
+/// Each test program is in one of these groups, and each group has its step.
+#[derive(Debug, PartialEq)]
+enum Group {
+    Core,
+    Trees,
+    Libraries,
+}
+
+impl Group {
+    fn of(program: &CargoArtifact) -> Result<Group, String> {
+        let package = program.directory.file_name().unwrap_or_default().to_string_lossy();
+        let is_selected = if program.is_integration_test {
+            CORE_PROGRAMS.contains(&program.name.as_str())
+        } else {
+            package != "checks"
+        };
+        Ok(if is_selected && core_packages()?.contains(&*package) {
+            Group::Core
+        } else if TREE_PACKAGES.contains(&&*package) {
+            Group::Trees
+        } else {
+            Group::Libraries
+        })
+    }
+}
+
+fn core_packages() -> Result<BTreeSet<&'static str>, String> {
+    let solutions = editions::all()?.iter().flat_map(|edition| edition.outline.crate_names());
+    Ok(solutions.chain(CORE_PACKAGES).collect())
+}
 
 pub fn run_unit_tests(check: &CheckRun) -> Result<(), Problem> {
+    let packages = core_packages()?.into_iter().map(|name| format!("--package={name}"));
+    let mut build = cargo_test(check, &["--lib", "--bin=lab", "--bin=linear"]);
+    build.args(packages).args(CORE_PROGRAMS.map(|name| format!("--test={name}")));
+    run_all(check, of_group(Group::Core, build_test_programs(&mut build)?)?)
+}
+
+pub fn run_tree_tests(check: &CheckRun) -> Result<(), Problem> {
     // The tests of handouts and of the zoo use these tools.
     require_component("rustfmt", "fmt")?;
     require_git()?;
-    let excluded = LIBRARIES.map(|(package, _)| format!("--exclude={package}"));
-    let mut what = vec!["--tests"];
-    what.extend(excluded.iter().map(String::as_str));
-    run_all(check, build_test_programs(check, &what)?)
+    run_all(check, of_group(Group::Trees, build_all_test_programs(check)?)?)
 }
 
-/// Runs the tests of the [`LIBRARIES`], and the examples in the documentation of all crates.
+/// Runs the remaining test programs, and the examples in the documentation of all crates.
 pub fn run_library_tests(check: &CheckRun) -> Result<(), Problem> {
-    let examples = ("doc tests".to_owned(), cargo_test(check, &["--quiet", "--doc"]));
-    // Built alone, the libraries would get other features, and be compiled again.
-    let mut programs = build_test_programs(check, &["--tests"])?;
-    let is_library = |package: &Path| {
-        LIBRARIES.iter().any(|(_, folder)| package.starts_with(course::root().join(folder)))
-    };
-    programs.retain(|(_, command)| command.get_current_dir().is_some_and(is_library));
-    run_all(check, iter::once(examples).chain(programs).collect())
+    let examples = cargo_test(check, &["--workspace", "--quiet", "--doc"]);
+    let programs = of_group(Group::Libraries, build_all_test_programs(check)?)?;
+    run_all(check, iter::once(("doc tests".to_owned(), examples)).chain(programs).collect())
+}
+
+/// Built alone, some packages would get other features, and be compiled again.
+fn build_all_test_programs(check: &CheckRun) -> Result<Vec<CargoArtifact>, Problem> {
+    build_test_programs(&mut cargo_test(check, &["--workspace", "--tests"]))
+}
+
+fn of_group(group: Group, built: Vec<CargoArtifact>) -> Result<Vec<(String, Command)>, String> {
+    let mut programs = Vec::new();
+    for program in built {
+        if Group::of(&program)? == group {
+            programs.extend(named_command(program));
+        }
+    }
+    Ok(programs)
+}
+
+/// Runs the test programs of the workspace that these options select.
+fn run_selected(check: &CheckRun, what: &[&str]) -> Result<(), Problem> {
+    let built = build_test_programs(cargo_test(check, what).arg("--workspace"))?;
+    run_all(check, built.into_iter().filter_map(named_command).collect())
 }
 
 /// Leaves out most programs in `tests` folders, because they take longer.
 pub fn run_quick_tests(check: &CheckRun) -> Result<(), Problem> {
-    run_all(
-        check,
-        build_test_programs(check, &["--lib", "--bin=lab", "--bin=staff", "--test=tidy"])?,
-    )?;
+    run_selected(check, &["--lib", "--bin=lab", "--bin=checks", "--test=tidy"])?;
     reference::simulate_few_seeds(check)
 }
 
@@ -69,7 +117,7 @@ pub fn run_browser_tests(check: &CheckRun) -> Result<(), Problem> {
         check.skip("the picture in a browser", "install Chromium or Chrome");
     }
     // One of these tests needs no browser.
-    run_all(check, build_test_programs(check, &["--test=picture"])?)
+    run_selected(check, &["--test=picture"])
 }
 
 pub fn run_editor_tests(check: &CheckRun) -> Result<(), Problem> {
@@ -77,11 +125,11 @@ pub fn run_editor_tests(check: &CheckRun) -> Result<(), Problem> {
         check.skip("the editor", "run `rustup component add rust-analyzer rust-src`");
         return Ok(());
     }
-    run_all(check, build_test_programs(check, &["--test=editor"])?)
+    run_selected(check, &["--test=editor"])
 }
 
 fn cargo_test(check: &CheckRun, what: &[&str]) -> Command {
-    let mut cargo = cargo(&["test", "--workspace"]);
+    let mut cargo = cargo(&["test"]);
     cargo.args(what).args(check.arguments.optimized.then_some("--profile=optimized"));
     cargo
 }
@@ -96,15 +144,15 @@ fn run_all(check: &CheckRun, programs: Vec<(String, Command)>) -> Result<(), Pro
     failures.reduce(|all, next| all.and("; ").and(next.message())).map_or(Ok(()), Err)
 }
 
-/// Builds test programs. Returns the name and the command of each one that is not graded.
-fn build_test_programs(check: &CheckRun, what: &[&str]) -> Result<Vec<(String, Command)>, Problem> {
-    let mut built = build_artifacts(cargo_test(check, what).arg("--no-run"))?;
+/// Builds test programs. Returns each one that is not graded.
+fn build_test_programs(cargo: &mut Command) -> Result<Vec<CargoArtifact>, Problem> {
+    let mut built = build_artifacts(cargo.arg("--no-run"))?;
     let parts = editions::all()?.iter().flat_map(|edition| &edition.course.parts);
     built.retain(|it| parts.clone().all(|part| part.binary != it.name));
     // Integration tests take longer. If they came last, the other cores would wait for them.
     built
         .sort_by_key(|it| Reverse((it.is_integration_test, it.directory.clone(), it.name.clone())));
-    Ok(built.into_iter().filter_map(named_command).collect())
+    Ok(built)
 }
 
 /// Returns the name of a test program, and the command with which Cargo would start it.

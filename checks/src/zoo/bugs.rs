@@ -79,7 +79,7 @@ fn write_pages(runner: &ZooRunner, rows: &[Row]) -> Result<(), Problem> {
     Ok(())
 }
 
-/// Runs one test on each bug of the gate's sample.
+/// Runs one test on each bug of the sample.
 fn check_sample(runner: &ZooRunner) -> Result<String, Problem> {
     let seeds = format!("SEEDS={SAMPLE_SEEDS}");
     let arguments = ["sim", &seeds, "JOBS=1", "REPORTS=0", gate_sample::BUILD];

@@ -66,7 +66,7 @@ pub fn tested<'z>(runner: &ZooRunner<'z>, specimen: &Specimen<'z>) -> Vec<(&'z s
     labs.filter_map(narrow).collect()
 }
 
-/// Returns the labs and parts that a variation must pass in the gate, each with all seeds.
+/// Returns the labs and parts that a variation must pass in the sample, each with all seeds.
 fn sampled_parts(specimen: &Specimen) -> Vec<(&'static str, u32)> {
     let rows = gate_sample::VARIATIONS.iter().filter(|(name, _)| *name == specimen.patch.name);
     rows.flat_map(|(_, parts)| parts.iter().map(|part| (*part, 1))).collect()

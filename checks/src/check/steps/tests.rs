@@ -23,7 +23,7 @@ fn the_page_for_contributors_names_each_step() {
 }
 
 #[test]
-fn a_full_check_is_the_gate_and_the_sweep_and_no_job_is_in_both() {
+fn a_full_check_is_check_all_and_the_sweep_and_no_job_is_in_both() {
     let full = names("check-all --full");
     assert_eq!(full, [names("check-all"), names("sweep")].concat());
     assert_eq!(BTreeSet::from_iter(&full).len(), full.len());
@@ -34,7 +34,7 @@ fn a_full_check_is_the_gate_and_the_sweep_and_no_job_is_in_both() {
 }
 
 #[test]
-fn a_name_means_the_row_of_the_gate_or_the_cases_of_the_sweep() {
+fn a_name_means_the_row_without_cases_or_the_cases_of_the_sweep() {
     let cases = ["records:5", "records:2", "records:3", "records:4", "records:1"];
     assert_eq!(names("check records valgrind records:3"), ["records", "valgrind", "records:3"]);
     assert_eq!(names("sweep records"), cases);
@@ -43,4 +43,15 @@ fn a_name_means_the_row_of_the_gate_or_the_cases_of_the_sweep() {
     for wrong in ["check record", "sweep record", "check records:9", "check format:a"] {
         assert!(matches!(selected(wrong), Err(Problem::Usage(_))), "{wrong}");
     }
+}
+
+#[test]
+fn the_gate_has_the_linters_and_all_unit_tests_and_check_all_covers_it() {
+    let gate = [names("check"), names("check-all gate")].concat();
+    for name in [names("make quick"), names("make unit-tests")].concat() {
+        assert!(gate.contains(&name) || name == "quick-tests", "{name}");
+    }
+    let mut beyond = names("check-all gate");
+    beyond.retain(|name| !names("check-all").contains(name));
+    assert_eq!(beyond, ["guided-handout"], "`handouts` has this one among its trees");
 }

@@ -1,5 +1,5 @@
-//! The differences from earlier APIs that are accepted. `checks/earlier/accepted.txt` lists them and
-//! explains their form.
+//! The differences from earlier APIs that are accepted. `checks/earlier/accepted.txt` lists them
+//! and explains their form.
 
 use crate::check::compatibility::lines_with_reasons;
 
