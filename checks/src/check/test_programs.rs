@@ -21,14 +21,13 @@ use std::time::Duration;
 /// A test program that runs for this long hangs. The longest one takes a minute or two.
 const TIME_LIMIT: Duration = Duration::from_secs(10 * 60);
 
-/// The packages that `make check` tests, besides the students' crates: the network, the runtime, the
-/// rules, the checker and the runner. `checks` is here for tidy.
+/// The packages that `make check` tests, besides the students' crates: the network, the runtime,
+/// the rules, the checker and the runner. `checks` is here for tidy.
 const CORE_PACKAGES: [&str; 7] =
     ["labrpc", "labrt", "rules", "step-rules", "linear", "lab", "checks"];
 
 /// The programs in their `tests` folders that `make check` runs. The others take much longer.
-const CORE_PROGRAMS: [&str; 7] =
-    ["network", "records", "threads", "world", "versioned", "command_line", "tidy"];
+const CORE_PROGRAMS: [&str; 6] = ["network", "records", "threads", "world", "versioned", "tidy"];
 
 /// The packages whose tests make whole trees.
 const TREE_PACKAGES: [&str; 4] = ["checks", "handout", "staff", "upgrade"];
@@ -66,7 +65,7 @@ fn core_packages() -> Result<BTreeSet<&'static str>, String> {
 
 pub fn run_unit_tests(check: &CheckRun) -> Result<(), Problem> {
     let packages = core_packages()?.into_iter().map(|name| format!("--package={name}"));
-    let mut build = cargo_test(check, &["--lib", "--bin=lab", "--bin=linear"]);
+    let mut build = cargo_test(check, &["--lib", "--bin=lab"]);
     build.args(packages).args(CORE_PROGRAMS.map(|name| format!("--test={name}")));
     run_all(check, of_group(Group::Core, build_test_programs(&mut build)?)?)
 }

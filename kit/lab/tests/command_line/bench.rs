@@ -15,7 +15,7 @@ use std::time::{Duration, Instant};
 /// The earlier releases whose archives in `tests/stored` contain the same kinds of files.
 pub const COMMITS: [&str; 2] = ["69c7067", "3bc8241"];
 
-/// The real course and guide, with nearly empty crates. The runner reads the students' crates in
+/// The real course and guide, with empty crates. The runner reads the students' crates in
 /// each command, which takes most of its time if they contain the reference.
 static SMALL_TREE: LazyLock<PathBuf> = LazyLock::new(|| {
     let tree = Bench::new("small-tree").directory;
@@ -31,19 +31,14 @@ static SMALL_TREE: LazyLock<PathBuf> = LazyLock::new(|| {
         }
         fs::write(tree.join(name).join("src/lib.rs"), "").expect("writable");
     }
-    // The runner needs a module as a topic of the log, and the steps' tests.
-    fs::write(tree.join("raft/src/lib.rs"), "mod election;\n#[cfg(test)]\nmod steps;\n")
-        .expect("writable");
-    fs::write(tree.join("raft/src/election.rs"), "").expect("writable");
-    for path in ["raft/src/steps.rs", "raft/src/steps"] {
-        symlink(course::root().join(path), tree.join(path)).expect("writable");
-    }
     tree
 });
 
 /// A separate target directory for the runner and the fakes.
 pub struct Bench {
     pub directory: PathBuf,
+    /// Whether the runner works in this tree instead of the [`SMALL_TREE`].
+    pub has_reference: bool,
 }
 
 impl Bench {
@@ -51,7 +46,7 @@ impl Bench {
         let directory = Path::new(env!("CARGO_TARGET_TMPDIR")).join(name);
         let _ = fs::remove_dir_all(&directory);
         fs::create_dir_all(&directory).expect("Cargo's directory for tests is writable");
-        Bench { directory }
+        Bench { directory, has_reference: false }
     }
 
     /// Returns the command for the runner, with these arguments and these settings for the fakes.
@@ -66,7 +61,10 @@ impl Bench {
         command.args(arguments).current_dir(&self.directory);
         command.env("CARGO", course::root().join("kit/lab/tests/fake/cargo"));
         command.env("FAKE_TARGET", &self.directory).env("FAKE_KIT", RELEASE);
-        command.env("CARGO_MANIFEST_DIR", &*SMALL_TREE);
+        command.env(
+            "CARGO_MANIFEST_DIR",
+            if self.has_reference { course::root() } else { &SMALL_TREE },
+        );
         // `cargo test` sets this variable too, but the runner must not build itself again.
         command.env_remove("CARGO_PKG_NAME");
         // Wide enough for every line. Other tests check how lines are wrapped.

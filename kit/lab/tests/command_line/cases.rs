@@ -3,6 +3,7 @@
 //!
 //! | step                          | meaning                                                      |
 //! |-------------------------------|--------------------------------------------------------------|
+//! | `with the reference`          | give the runner the real solution instead of empty crates    |
 //! | `$ MODE=sim lab test 2A`      | run this command line, with these settings                   |
 //! | `& MODE=sim lab test 2A`      | start it in the background                                   |
 //! | `awaits PATH`                 | wait until this folder exists, or this file has a whole line |
@@ -117,7 +118,8 @@ fn mistakes() {
 fn check(cases: &str) {
     let cases = cases.replace("{VERSION}", RELEASE).replace("\n  | ", "\\n");
     let cases = cases.replace("\\e", "\x1b");
-    let (mut title, mut bench) = ("", Bench { directory: PathBuf::new() });
+    let mut title = "";
+    let mut bench = Bench { directory: PathBuf::new(), has_reference: false };
     let (mut started, mut ran) = (None, Ran::default());
     let mut wrong = String::new();
     for line in cases.lines().filter(|line| !line.is_empty() && !line.starts_with('#')) {
@@ -126,7 +128,10 @@ fn check(cases: &str) {
             bench = Bench::new(&title.replace(|it: char| !it.is_alphanumeric(), "-"));
             continue;
         };
-        let holds = if let Some(line) = step.strip_prefix("$ ") {
+        let holds = if step == "with the reference" {
+            bench.has_reference = true;
+            true
+        } else if let Some(line) = step.strip_prefix("$ ") {
             ran = run(&bench, line);
             true
         } else if let Some(line) = step.strip_prefix("& ") {

@@ -91,9 +91,8 @@ fn keys_work_after_ctrl_z() {
 
 #[test]
 fn ctrl_c_stops_the_run_and_then_the_watch_with_its_build() {
-    let bench = Bench::new("watch-interrupted");
-    let tree = ("CARGO_MANIFEST_DIR", env!("CARGO_MANIFEST_DIR"));
-    let settings = [("FAKE_re_election_2a", "hang-7"), ("FAKE_BUILD", "slow-ahead"), tree];
+    let bench = Bench { has_reference: true, ..Bench::new("watch-interrupted") };
+    let settings = [("FAKE_re_election_2a", "hang-7"), ("FAKE_BUILD", "slow-ahead")];
     let mut terminal = Terminal::with_watch(&bench, &settings);
     let test = await_file(&bench.file("hanging-re_election_2a"));
     assert!(terminal.answer(CTRL_C, KEYS).contains("STOPPED"));
