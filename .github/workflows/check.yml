@@ -15,23 +15,27 @@ concurrency:
 
 env:
   CARGO_TERM_COLOR: always
+  # Clippy's lints are errors, and each Rust adds some. The job `stable` tries the newest.
+  RUST: "1.95"
 
 jobs:
   check:
-    name: make check and check-all (Linux)
+    name: the gate (Linux)
     runs-on: ubuntu-latest
-    timeout-minutes: 120
+    timeout-minutes: 90
     steps:
       - uses: actions/checkout@v6
-      - run: rustup toolchain install stable --profile minimal --component rustfmt,clippy
+      - run: rustup toolchain install "$RUST" --profile minimal --component rustfmt,clippy
       - run: rustup toolchain install 1.88 --profile minimal
-      - run: rustup default stable
+      - run: rustup default "$RUST"
       - uses: Swatinem/rust-cache@v2
       - name: Install the sandbox for grading
         run: |
           sudo apt-get install -y bubblewrap
           sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
-      - run: make --keep-going check check-all
+      - run: make check
+      - run: make check-all STEPS=gate
+        if: ${{ !cancelled() }}
       - name: Keep the logs of what failed
         if: failure()
         uses: actions/upload-artifact@v7
@@ -47,6 +51,19 @@ jobs:
           name: pictures
           path: target/pictures/*.png
 
+  # A failure here means work for the maintainers, and blocks no change.
+  stable:
+    name: the newest Rust
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    continue-on-error: true
+    steps:
+      - uses: actions/checkout@v6
+      - run: rustup toolchain install stable --profile minimal --component rustfmt,clippy
+      - run: rustup toolchain install 1.88 --profile minimal
+      - run: rustup default stable
+      - run: make check STEPS="format clippy rustdoc unit-tests simulated layouts"
+
   # A student's commands, on the systems that the sweep can only emulate or link for.
   systems:
     name: a student's commands (${{ matrix.os }})
@@ -58,8 +75,8 @@ jobs:
         os: [ubuntu-24.04-arm, macos-latest, windows-latest]
     steps:
       - uses: actions/checkout@v6
-      - run: rustup toolchain install stable --profile minimal --component rustfmt
-      - run: rustup default stable
+      - run: rustup toolchain install ${{ env.RUST }} --profile minimal --component rustfmt
+      - run: rustup default ${{ env.RUST }}
       - run: cargo test --package labos
       - run: cargo lab learn DIR=../my-raft THROUGH=2B
       - run: cargo lab test TEST="1 2 3 4 5" SEEDS=1 OPTIMIZED=0
@@ -87,7 +104,7 @@ jobs:
         include:
           - name: macOS
             os: macos-latest
-            rust: stable
+            rust: "1.95"
           # The rust-version of Cargo.toml.
           - name: oldest Rust
             os: ubuntu-latest

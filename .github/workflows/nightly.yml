@@ -1,4 +1,4 @@
-# Every night, the sweep goes on where it stopped.
+# Every night, `make check-all` runs whole, and the sweep goes on where it stopped.
 name: nightly
 
 on:
@@ -9,7 +9,32 @@ on:
 permissions:
   contents: read
 
+env:
+  # The same as in check.yml.
+  RUST: "1.95"
+
 jobs:
+  check-all:
+    runs-on: ubuntu-latest
+    timeout-minutes: 180
+    steps:
+      - uses: actions/checkout@v6
+      - run: rustup toolchain install "$RUST" --profile minimal --component rustfmt,clippy
+      - run: rustup toolchain install 1.88 --profile minimal
+      - run: rustup default "$RUST"
+      - uses: mamba-org/setup-micromamba@v3
+      - name: Install the sandbox for grading
+        run: |
+          sudo apt-get install -y bubblewrap
+          sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
+      - run: make check-all
+      - name: Keep the logs of what failed
+        if: failure()
+        uses: actions/upload-artifact@v7
+        with:
+          name: failures-of-check-all
+          path: target/checks
+
   sweep:
     runs-on: ubuntu-latest
     timeout-minutes: 360
@@ -18,21 +43,21 @@ jobs:
         with:
           # The step `upgrade` checks out earlier releases.
           fetch-depth: 0
-      - run: rustup toolchain install stable --component rust-analyzer,rust-src
+      - run: rustup toolchain install "$RUST" --component rust-analyzer,rust-src
       - run: rustup toolchain install 1.88 --profile minimal
-      - run: rustup default stable
-      - uses: mamba-org/setup-micromamba@v2
+      - run: rustup default "$RUST"
+      - uses: mamba-org/setup-micromamba@v3
       - run: sudo apt-get update
       - run: >
           sudo apt-get install -y --no-install-recommends valgrind qemu-user gcc-aarch64-linux-gnu
           libc6-dev-arm64-cross gcc-mingw-w64-x86-64-win32 wine wine64
-      - uses: actions/cache/restore@v4
+      - uses: actions/cache/restore@v5
         with:
           path: target/sweep.json
           key: sweep-${{ github.run_id }}
           restore-keys: sweep-
       - run: make sweep FOR=4h
-      - uses: actions/cache/save@v4
+      - uses: actions/cache/save@v5
         if: always()
         with:
           path: target/sweep.json

@@ -16,3 +16,16 @@ fn the_nightly_sweep_has_the_earlier_releases() {
     let workflow = read_text(&root().join(".github/workflows/nightly.yml")).expect("readable");
     assert!(workflow.contains("fetch-depth: 0"));
 }
+
+#[test]
+fn the_workflows_run_both_tiers_with_one_rust() {
+    let read =
+        |name: &str| read_text(&root().join(".github/workflows").join(name)).expect("readable");
+    let [check, nightly] = ["check.yml", "nightly.yml"].map(read);
+    assert!(
+        check.contains("run: make check\n") && check.contains("run: make check-all STEPS=gate\n")
+    );
+    assert!(nightly.contains("run: make check-all\n"));
+    let pinned = check.lines().find(|line| line.starts_with("  RUST: \"1.")).expect("a version");
+    assert!(nightly.contains(pinned), "nightly.yml lacks {pinned}");
+}
