@@ -8,7 +8,7 @@
 
 use course::{cargo, root};
 use handout::build;
-use handout::files::{about, files_below};
+use handout::files::about;
 use labos::files::{is_executable, set_modified};
 use staff::work_tree::remove;
 use std::fs;
@@ -29,8 +29,8 @@ pub struct BuiltTree<'p> {
     pub build: &'p Path,
 }
 
-/// Replaces `copy`, unless it has a build already. `without` names the packages of this workspace
-/// whose builds are left out. Cargo may be at work in `origin` meanwhile.
+/// Replaces the files and the build of `copy`, unless it has a build already. `without` names the
+/// packages of this workspace whose builds are left out. Cargo may be at work in `origin`.
 pub fn start(copy: BuiltTree, origin: BuiltTree, without: &[String]) -> Result<(), String> {
     let built = origin.build.join(PROFILE);
     if copy.build.join(PROFILE).exists() || !built.exists() {
@@ -63,8 +63,7 @@ fn is_worth_copying(path: &Path, file: &Path) -> bool {
 /// therefore existed together at one moment. `is_wanted` gets a relative and a full path.
 fn copy_files(from: &Path, to: &Path, is_wanted: fn(&Path, &Path) -> bool) -> Result<(), String> {
     fs::create_dir_all(to).map_err(about(to))?;
-    // Cargo deletes its temporary folders at any time. Without the files, it compiles more.
-    let paths = files_below(from, Path::is_dir, |_| false).unwrap_or_default();
+    let paths = list_files(from, Path::new("")).map_err(about(from))?;
     let mut copied: Vec<(PathBuf, SystemTime)> = Vec::new();
     for path in paths.into_iter().filter(|path| is_wanted(path, &from.join(path))) {
         match copy_file(&from.join(&path), &to.join(&path)) {
@@ -79,6 +78,25 @@ fn copy_files(from: &Path, to: &Path, is_wanted: fn(&Path, &Path) -> bool) -> Re
         }
     }
     Ok(())
+}
+
+/// Returns the files in a folder below `top`, by their paths from `top`. Cargo may delete a
+/// temporary folder at any time, which then counts as empty.
+fn list_files(top: &Path, folder: &Path) -> io::Result<Vec<PathBuf>> {
+    let entries = match fs::read_dir(top.join(folder)) {
+        Err(error) if error.kind() == ErrorKind::NotFound => return Ok(Vec::new()),
+        entries => entries?,
+    };
+    let mut files = Vec::new();
+    for entry in entries {
+        let path = folder.join(entry?.file_name());
+        if top.join(&path).is_dir() {
+            files.extend(list_files(top, &path)?);
+        } else {
+            files.push(path);
+        }
+    }
+    Ok(files)
 }
 
 /// Returns the time that the file had before it was copied.

@@ -1,5 +1,5 @@
 //! The handouts and the patches of the zoo that `make check-all` checks. The sweep checks all of
-//! them, with more tests and seeds.
+//! them, with more tests and seeds. CI runs only a part of this sample.
 //!
 //! The sample runs without the optimizer, which would have to compile the kit once more. So its
 //! correct solutions need to pass only the short tests.
@@ -17,7 +17,7 @@ pub const SEEDS: u32 = 1;
 
 /// The two handouts with nothing filled in, one that is filled in through a part, and one with the
 /// solution of an earlier kit.
-pub const HANDOUTS: [&str; 4] = ["bare", "guided", "2B", "2026.2a"];
+pub const HANDOUTS: [&str; 4] = ["bare", "guided", "2B", "2026.2"];
 
 /// The one of them in which plain `cargo test` is tried too.
 pub const WITH_PLAIN_CARGO: &str = "guided";

@@ -3,11 +3,10 @@
 
 use crate::check::programs::package_metadata;
 use crate::copied_build::{self, BuiltTree, KIT_FOLDERS};
-use course::root;
+use course::{Course, root};
 use staff::work_tree::{WorkTree, target_directory};
+use staff::zoo::plant::Planter;
 use std::path::Path;
-
-const FOLDER_OF_HANDOUTS: &str = "course";
 
 /// The place for a copy of this tree, in which a step may plant a bug.
 pub fn for_clone() -> Result<WorkTree, String> {
@@ -16,21 +15,15 @@ pub fn for_clone() -> Result<WorkTree, String> {
 
 /// The place for handouts and learners' trees. Their kit has no tests, so it is compiled again.
 pub fn for_handout() -> Result<WorkTree, String> {
-    start_from_this_tree(FOLDER_OF_HANDOUTS, &[])
+    start_from_this_tree("course", &[])
 }
 
-/// Gives `make grade` the build of the handouts, whose kit is the same.
-pub fn prepare_grading() -> Result<(), String> {
-    let work_tree = WorkTree::in_folder(&target_directory().join("course/grade-0"))?;
-    let kept = work_tree.kept_build();
-    if kept.exists() {
-        return Ok(());
-    }
-    // Locking the handouts' place would mean waiting for another step.
-    let handouts = target_directory().join(FOLDER_OF_HANDOUTS);
-    let origin = BuiltTree { tree: &handouts.join("tree"), build: &handouts.join("build") };
-    let copy = BuiltTree { tree: &work_tree.tree, build: &kept };
-    copied_build::start(copy, origin, &packages_outside(&KIT_FOLDERS)?)
+/// Returns a planter, whose trees are in the place for handouts.
+pub fn planter(course: &Course) -> Result<Planter, String> {
+    // Every command takes the planter's lock first, so no two wait for each other.
+    let planter = Planter::new(course, &target_directory())?;
+    for_handout()?;
+    Ok(planter)
 }
 
 fn start_from_this_tree(folder: &str, reused: &[&str]) -> Result<WorkTree, String> {

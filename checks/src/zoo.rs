@@ -45,9 +45,11 @@ pub fn zoo(course: &Course, arguments: &Arguments) -> Result<String, Problem> {
         zoo = zoo.with_bugs_from(folder, course).map_err(Problem::Usage)?;
     }
     zoo.of(Kind::Bug).try_for_each(check_mistake)?;
-    // The planter makes its trees in this place.
-    let _place = (arguments.command != Command::ZooCheck).then(places::for_handout).transpose()?;
-    let planter = Planter::new(course, &target_directory())?;
+    let planter = match arguments.command {
+        // This command builds nothing.
+        Command::ZooCheck => Planter::new(course, &target_directory())?,
+        _ => places::planter(course)?,
+    };
     let runner = ZooRunner { course, zoo: &zoo, planter: &planter };
     let done = match arguments.command {
         Command::ZooCheck => check(&runner)?,

@@ -17,17 +17,21 @@ use handout::files::copy_with_times;
 use handout::files::{about, files_below, root};
 use handout::problem::Problem;
 use handout::tree::{self, Tree};
+use labos::files::set_modified;
 use std::env;
 use std::ffi::{OsStr, OsString};
 use std::fs;
 use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
+use std::time::{Duration, SystemTime};
 
 /// The directory of the trees, and the directory that they are built into.
 pub struct WorkTree {
     pub tree: PathBuf,
     pub build: PathBuf,
+    /// The build from which [`reset_build`](WorkTree::reset_build) starts, if that folder exists.
+    kept_build: PathBuf,
     /// The sandbox for programs that run in the tree, if there is one.
     isolation: Option<Isolation>,
     _lock: FolderLock,
@@ -49,7 +53,8 @@ impl WorkTree {
         for path in [&tree, &build] {
             fs::create_dir_all(path).map_err(about(path))?;
         }
-        Ok(WorkTree { tree, build, isolation: None, _lock: lock })
+        let kept_build = folder.join("kept-build");
+        Ok(WorkTree { tree, build, kept_build, isolation: None, _lock: lock })
     }
 
     /// From now on, isolates programs in the tree from the machine, as far as possible. Fetches the
@@ -70,36 +75,34 @@ impl WorkTree {
         let packages = without.flat_map(|name| ["--package", name]);
         let mut clean = self.command(cargo());
         self.succeed(clean.args(["clean", "--quiet"]).args(OPTIMIZED_BUILD).args(packages))?;
-        let kept = self.kept_build();
-        remove(&kept)?;
-        fs::rename(&self.build, &kept).map_err(about(&kept))
+        remove(&self.kept_build)?;
+        fs::rename(&self.build, &self.kept_build).map_err(about(&self.kept_build))
     }
 
     /// Removes everything that was built. If a build was kept, starts again from a copy of it.
     pub fn reset_build(&self) -> Result<(), String> {
         remove(&self.build)?;
-        let kept = self.kept_build();
-        if !kept.exists() {
+        if !self.kept_build.exists() {
             return fs::create_dir(&self.build).map_err(about(&self.build));
         }
-        copy_with_times(&kept, &self.build).map_err(about(&self.build))
+        copy_with_times(&self.kept_build, &self.build).map_err(about(&self.build))
     }
 
-    /// Replaces the files and the kept build with copies of another work tree's. Nothing may run in
-    /// the other one meanwhile.
-    pub fn copy_from(&self, other: &WorkTree) -> Result<(), String> {
-        // Without a kept build, an interrupted copy cannot make older files look compiled.
-        let kept = self.kept_build();
-        for folder in [&kept, &self.tree, &self.build] {
-            remove(folder)?;
+    /// From now on, starts from the build that `other` has kept. That build must be of the same
+    /// `tree`, apart from the students' crates.
+    pub fn adopt_build(&mut self, other: &WorkTree, tree: &Tree) -> Result<(), String> {
+        remove(&self.kept_build)?;
+        self.kept_build = other.kept_build.clone();
+        remove(&self.tree)?;
+        fs::create_dir(&self.tree).map_err(about(&self.tree))?;
+        self.replace(tree)?;
+        // Cargo compiles only files that are newer than the build.
+        let before_the_build = SystemTime::UNIX_EPOCH + Duration::from_secs(1 << 30);
+        for path in tree.keys().filter(|path| !tree::in_student_crate(path)) {
+            let file = self.tree.join(path);
+            set_modified(&file, before_the_build).map_err(about(&file))?;
         }
-        copy_with_times(&other.tree, &self.tree).map_err(about(&self.tree))?;
-        copy_with_times(&other.kept_build(), &self.build).map_err(about(&self.build))?;
-        fs::rename(&self.build, &kept).map_err(about(&kept))
-    }
-
-    pub fn kept_build(&self) -> PathBuf {
-        self.build.with_file_name("kept-build")
+        Ok(())
     }
 
     /// Replaces the files in the directory with those of `tree`, and formats them. Files that are
@@ -220,6 +223,7 @@ impl WorkTree {
         command.current_dir(&self.tree).env("CARGO_TARGET_DIR", &self.build);
         // Cargo's configuration may name one folder for the intermediate files of all projects.
         command.env("CARGO_BUILD_BUILD_DIR", &self.build);
+        identity::set(&mut command);
         // `make check-course SEEDS=3` must not change how a tree's own tests run.
         Make::clear(&mut command);
         command

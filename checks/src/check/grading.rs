@@ -6,7 +6,6 @@
 
 use super::CheckRun;
 use super::programs::{empty_folder, output};
-use crate::places;
 use crate::problem::Problem;
 use checks::tools::answer;
 use checks::tree::{about, read_text, write_file, write_script};
@@ -82,7 +81,7 @@ pub fn grade_sample_class(check: &CheckRun) -> Result<(), Problem> {
     Ok(remove(&scratch.path)?)
 }
 
-/// Each worker has a copied build, and each submission must still get its own points.
+/// The second worker has a copied build, and each submission must still get its own points.
 pub fn grade_with_two_workers(check: &CheckRun) -> Result<(), Problem> {
     let scratch = scratch_folder()?;
     scratch.grade_class(&Grading { in_sandbox: has_sandbox(check), ..WITH_TWO_WORKERS })?;
@@ -90,7 +89,6 @@ pub fn grade_with_two_workers(check: &CheckRun) -> Result<(), Problem> {
 }
 
 fn scratch_folder() -> Result<GradingFolder, Problem> {
-    places::prepare_grading()?;
     // The mocks must be executable, and the system's temporary folder may forbid that.
     GradingFolder::new(empty_folder("tmp/check-grading")?)
 }

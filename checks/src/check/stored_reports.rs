@@ -1,13 +1,14 @@
 //! Repeats the runs of the [stored reports](checks::reports), and compares or rewrites them.
 
 use super::CheckRun;
+use crate::places;
 use crate::problem::Problem;
 use checks::reports::excerpt::{begins_entry, has_label};
 use checks::reports::{self, REWRITE, StoredReport};
 use checks::tree::{replace_file, root, sources};
 use course::Course;
 use handout::tree::Tree;
-use staff::work_tree::{remove, target_directory};
+use staff::work_tree::remove;
 use staff::zoo::firing;
 use staff::zoo::patch::{Kind, Patch, Zoo};
 use staff::zoo::plant::Planter;
@@ -54,7 +55,7 @@ pub(super) fn rewrite(check: &CheckRun) -> Result<(), Problem> {
 /// Returns the reports with the output that their commands print now.
 fn repeat(course: &Course, stored: &[StoredReport]) -> Result<Vec<StoredReport>, String> {
     let zoo = Zoo::read(course)?;
-    let planter = Planter::new(course, &target_directory())?;
+    let planter = places::planter(course)?;
     let mut repeated = Vec::new();
     for report in stored {
         println!("{}: make {}", report.name, report.arguments);

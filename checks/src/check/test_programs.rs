@@ -46,7 +46,7 @@ impl Group {
         let is_selected = if program.is_integration_test {
             CORE_PROGRAMS.contains(&program.name.as_str())
         } else {
-            package != "checks"
+            package != "checks" && program.name.replace('_', "-") == package
         };
         Ok(if is_selected && core_packages()?.contains(&*package) {
             Group::Core

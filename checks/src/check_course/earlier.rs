@@ -8,13 +8,14 @@ use handout::through::Through;
 use handout::tree::{Tree, in_student_crate, tree, with_crates};
 use std::path::Path;
 
-/// Two releases print the version 2026.2, and `THROUGH=2026.2` means the first.
-const SHORT_NAME: (&str, &str) = ("2026.2", "2026.2a");
+/// Two releases print the version 2026.2. The solution of the first one has that name.
+const FIRST_OF_2026_2: &str = "2026.2a";
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct EarlierSolution {
     /// The version of the kit whose handout this solution was written for.
     pub kit_version: String,
+    release: String,
     /// The `src` folder of each crate, and its manifest if that differs from the current one.
     files: Tree,
 }
@@ -26,13 +27,15 @@ impl EarlierSolution {
         for release in Release::all()?.iter().filter(|it| it.edition() == edition().name()) {
             let mut files = release.files()?;
             files.retain(|path, _| in_student_crate(path));
-            all.push(EarlierSolution { kit_version: release.version().to_owned(), files });
+            let release = release.version().to_owned();
+            let kit_version = release.replace(FIRST_OF_2026_2, "2026.2");
+            all.push(EarlierSolution { kit_version, release, files });
         }
         Ok(all)
     }
 
     pub fn is_named(&self, name: &str) -> bool {
-        name == self.kit_version || (name, self.kit_version.as_str()) == SHORT_NAME
+        name == self.kit_version || name == self.release
     }
 
     /// Returns the current handout with this solution in it.

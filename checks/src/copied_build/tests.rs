@@ -42,7 +42,7 @@ fn run_in_copy(of_origin: &Tree, of_copy: &Tree) -> String {
     copy.replace(of_copy).expect("writable");
     run(&origin, of_origin);
     start(built_tree(&copy), built_tree(&origin), &["raft".into()]).expect("it can be copied");
-    let files = files_below(&copy.build, Path::is_dir, |_| false).expect("readable");
+    let files = list_files(&copy.build, Path::new("")).expect("readable");
     let of_solution = files.iter().find(|path| path.to_string_lossy().contains("raft-"));
     assert_eq!(of_solution, None);
     run(&copy, of_copy)
@@ -71,4 +71,19 @@ fn a_work_tree_with_a_build_stays_as_it_is() {
     start(built_tree(&copy), built_tree(&origin), &["raft".into()]).expect("nothing is copied");
     assert!(folder.at("copy/build/debug/a/old").exists());
     assert!(!folder.at("copy/build/debug/a/new").exists());
+}
+
+#[test]
+fn a_command_that_is_typed_in_a_work_tree_spoils_no_shared_build() {
+    let folder = Folder::with(&[]);
+    let origin = WorkTree::in_folder(&folder.at("origin")).expect("writable");
+    let planted = WorkTree::in_folder(&folder.at("planted")).expect("writable");
+    run(&origin, &tiny_tree("kit", "correct"));
+    planted.replace(&tiny_tree("kit", "planted")).expect("writable");
+    let mut by_hand = cargo();
+    by_hand.arg("run").current_dir(&planted.tree).env_remove("RAFTLAB_TREE");
+    by_hand.env("CARGO_TARGET_DIR", &origin.build).env("CARGO_BUILD_BUILD_DIR", &origin.build);
+    assert_eq!(by_hand.output().expect("Cargo runs").stdout, b"<kit planted>");
+    let said = run(&origin, &tiny_tree("kit", "correct"));
+    assert!(said.starts_with("<kit correct>"), "{said}");
 }

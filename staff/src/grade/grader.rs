@@ -19,11 +19,16 @@ use std::sync::OnceLock;
 struct Grader<'g> {
     setup: Setup<'g>,
     output_folder: &'g Path,
-    /// How many submissions are graded at a time.
-    workers: usize,
-    /// One for each worker, from the time that a submission needs one. If the kit does not build,
-    /// it is not tried again.
-    testers: OnceLock<Result<Vec<Tester<'g>>, String>>,
+    /// The tester of worker 0, which compiles the kit for all workers when a submission needs it.
+    /// If the kit does not build, it is not tried again.
+    first_tester: OnceLock<Result<Tester<'g>, String>>,
+}
+
+/// Tests one submission after the other, in its own folder.
+struct Worker<'g> {
+    number: usize,
+    /// `None` for worker 0, and until a submission needs it.
+    tester: Option<Result<Tester<'g>, String>>,
 }
 
 /// What became of one student's submission.
@@ -43,13 +48,13 @@ pub fn grade_all(
     all: Vec<Student>,
     jobs: usize,
 ) -> Vec<Graded> {
-    let workers = jobs.min(all.len());
-    let grader = Grader { setup, output_folder, workers, testers: OnceLock::new() };
-    parallel::map_with(all, 0..workers, |worker, student| grader.grade_and_save(&student, *worker))
+    let grader = Grader { setup, output_folder, first_tester: OnceLock::new() };
+    let workers = (0..jobs).map(|number| Worker { number, tester: None });
+    parallel::map_with(all, workers, |worker, student| grader.grade_and_save(&student, worker))
 }
 
 impl<'g> Grader<'g> {
-    fn grade_and_save(&self, student: &Student, worker: usize) -> Graded {
+    fn grade_and_save(&self, student: &Student, worker: &mut Worker<'g>) -> Graded {
         let place = self.output_folder.join(&student.name);
         let earlier = saved_grades::load_grade(&place).ok();
         let latest = self.grade_student(student, earlier.as_ref(), worker);
@@ -68,7 +73,7 @@ impl<'g> Grader<'g> {
         &self,
         Student { name, submission }: &Student,
         earlier: Option<&Grade>,
-        worker: usize,
+        worker: &mut Worker<'g>,
     ) -> Grade {
         let Setup { course, rules, .. } = self.setup;
         let not_run = |reason| Grade::not_run(name, course, rules, reason);
@@ -89,8 +94,7 @@ impl<'g> Grader<'g> {
         if let Some(grade) = valid.filter(|_| !is_incomplete) {
             return Grade { name: name.clone(), ..grade };
         }
-        let testers = self.testers.get_or_init(|| self.new_testers()).as_ref();
-        match testers.map_err(String::clone).and_then(|all| all[worker].test(submission)) {
+        match self.tester_of(worker).and_then(|tester| tester.test(submission)) {
             Ok(found) => {
                 let of_part = |part: &Part| &found[results_key(part)];
                 let mut grade = Grade::new(name, course, rules, of_part).with_key(&key);
@@ -101,18 +105,21 @@ impl<'g> Grader<'g> {
         }
     }
 
-    /// The first tester compiles the kit. The others copy its build before any submission runs.
-    fn new_testers(&self) -> Result<Vec<Tester<'g>>, String> {
-        eprintln!(
-            "Compiling the kit. This may take a few minutes. After that, each submission gets one \
-             line."
-        );
-        let mut testers = Vec::new();
-        for number in 0..self.workers {
-            let folder = target_directory().join(format!("course/grade-{number}"));
-            testers.push(Tester::new(self.setup, &folder, testers.first())?);
+    fn tester_of<'w>(&'w self, worker: &'w mut Worker<'g>) -> Result<&'w Tester<'g>, String> {
+        let folder = |number| target_directory().join(format!("course/grade-{number}"));
+        let first = self.first_tester.get_or_init(|| {
+            eprintln!(
+                "Compiling the kit. This may take a few minutes. After that, each submission gets \
+                 one line."
+            );
+            Tester::new(self.setup, &folder(0), None)
+        });
+        let first = first.as_ref().map_err(String::clone)?;
+        if worker.number == 0 {
+            return Ok(first);
         }
-        Ok(testers)
+        let new = || Tester::new(self.setup, &folder(worker.number), Some(first));
+        worker.tester.get_or_insert_with(new).as_ref().map_err(String::clone)
     }
 }
 

@@ -49,8 +49,7 @@ pub struct Tester<'s> {
 }
 
 impl<'s> Tester<'s> {
-    /// Compiles the kit in a folder. Most of that is spared if `first` has compiled it already, and
-    /// has tested nothing yet.
+    /// Compiles the kit in a folder, or uses the build of `first`.
     pub fn new(
         setup: Setup<'s>,
         folder: &Path,
@@ -61,9 +60,12 @@ impl<'s> Tester<'s> {
         let first = first.map(|first| &first.work_tree);
         // A copied build names the folders in which it was compiled.
         let paths = MachinePaths::of(iter::once(&work_tree).chain(first));
-        let copied = first.map_or(Ok(()), |first| work_tree.copy_from(first));
         let mut tester = Tester { setup, work_tree, profile, paths };
-        match copied.and_then(|()| tester.compile_kit()) {
+        let prepared = match first {
+            None => tester.compile_kit(),
+            Some(first) => tester.adopt_kit(first),
+        };
+        match prepared {
             Ok(()) => Ok(tester),
             Err(why) => {
                 let why = tester.paths.hide(&describe_fault(&why, folder));
@@ -72,16 +74,26 @@ impl<'s> Tester<'s> {
         }
     }
 
-    /// Compiles what all submissions share, so that each of them starts from the same build.
-    fn compile_kit(&mut self) -> Result<(), String> {
-        self.work_tree.reset_build()?;
-        self.work_tree.make(self.setup.handout)?;
+    fn adopt_kit(&mut self, first: &WorkTree) -> Result<(), String> {
+        self.work_tree.adopt_build(first, self.setup.handout)?;
+        self.isolate()
+    }
+
+    fn isolate(&mut self) -> Result<(), String> {
         if let Some(why) = self.work_tree.isolate()? {
             eprintln!(
                 "NOTICE: submissions run without a sandbox: {why}. Only the restricted crates keep \
                  them away from your files and your network."
             );
         }
+        Ok(())
+    }
+
+    /// Compiles what all submissions share, so that each of them starts from the same build.
+    fn compile_kit(&mut self) -> Result<(), String> {
+        self.work_tree.reset_build()?;
+        self.work_tree.make(self.setup.handout)?;
+        self.isolate()?;
         let packages = self.parts_by_package();
         let of_stubs =
             if self.profile == Profile::Optimized { Profile::OptimizedKit } else { self.profile };

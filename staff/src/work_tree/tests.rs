@@ -90,7 +90,7 @@ fn a_build_starts_from_what_was_kept_and_from_nothing_else() {
     write("the kit");
     let modified = || fs::metadata(build.join("the kit")).and_then(|it| it.modified()).ok();
     let built_at = modified();
-    fs::rename(build, work_tree.kept_build()).expect("the directory is writable");
+    fs::rename(build, &work_tree.kept_build).expect("the directory is writable");
     for _ in 0..2 {
         assert_eq!((left(), modified()), (1, built_at));
         write("of one submission");
@@ -123,4 +123,21 @@ fn a_build_is_in_its_own_folder_whatever_cargo_is_set_to() {
         let own = (OsStr::new(name), Some(work_tree.build.as_os_str()));
         assert!(command.get_envs().any(|variable| variable == own), "{name}");
     }
+}
+
+#[test]
+fn an_adopted_build_is_newer_than_the_kit_and_older_than_any_solution() {
+    let (first_folder, first) = opened();
+    let (folder, mut second) = opened();
+    let files = tree(&[("kit/a.rs", "1"), ("raft/src/lib.rs", "1")]);
+    second.replace(&files).expect("the directory is writable");
+    folder.write("kept-build/of an earlier kit", "");
+    first_folder.write("kept-build/the kit", "");
+    second.adopt_build(&first, &files).expect("the directory is writable");
+    second.reset_build().expect("the directory is writable");
+    assert_eq!(fs::read_dir(&second.build).expect("readable").count(), 1);
+    let modified =
+        |path| fs::metadata(folder.at(path)).and_then(|it| it.modified()).expect("a file");
+    assert!(modified("tree/kit/a.rs") < modified("build/the kit"));
+    assert!(modified("tree/raft/src/lib.rs") >= modified("build/the kit"));
 }
