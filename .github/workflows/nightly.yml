@@ -14,9 +14,14 @@ env:
   RUST: "1.95"
 
 jobs:
+  # The builds of both parts together exceed the 14 GB that a runner is sure to have.
   check-all:
     runs-on: ubuntu-latest
-    timeout-minutes: 180
+    timeout-minutes: 120
+    strategy:
+      fail-fast: false
+      matrix:
+        steps: [gate, nightly]
     steps:
       - uses: actions/checkout@v6
       - run: rustup toolchain install "$RUST" --profile minimal --component rustfmt,clippy
@@ -27,12 +32,12 @@ jobs:
         run: |
           sudo apt-get install -y bubblewrap
           sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
-      - run: make check-all
+      - run: make check-all STEPS=${{ matrix.steps }}
       - name: Keep the logs of what failed
         if: failure()
         uses: actions/upload-artifact@v7
         with:
-          name: failures-of-check-all
+          name: failures-${{ matrix.steps }}
           path: target/checks
 
   sweep:

@@ -1,6 +1,6 @@
 //! Turns a [`Call`] of `checks` into its arguments.
 
-use crate::check::steps::{GATE, STEPS};
+use crate::check::steps::{GATE, NIGHTLY, STEPS};
 use crate::check_course::names_a_tree;
 use course::{Call, Course, Environment, settings};
 use staff::zoo::patch::{Kind, Zoo};
@@ -203,6 +203,7 @@ fn take_command(call: &mut Call) -> Result<Command, String> {
 fn ignore_those_of_others(call: &mut Call, course: &Course) {
     let is_step = |word: &OsString| {
         word == GATE
+            || word == NIGHTLY
             || STEPS.iter().any(|step| word.to_string_lossy().split(':').next() == Some(step.name))
     };
     let is_patch = |word: &OsString| {

@@ -48,6 +48,16 @@ pub fn simulate_graded_tests(check: &CheckRun) -> Result<(), Problem> {
     Ok(())
 }
 
+/// A part of `seeds` and `hunts`, without the optimized build that takes most of their time.
+pub fn simulate_beyond_graded_tests(check: &CheckRun) -> Result<(), Problem> {
+    let batches = [
+        "--seeds=1 beyond-1 beyond-2 beyond-3 beyond-4",
+        "--seeds=1 --check=determinism 1 2 5",
+        "--seeds=20 hunt-2 hunt-3 hunt-4 hunt-5",
+    ];
+    batches.iter().try_for_each(|seeds| simulate(check, &format!("--optimized=0 {seeds}")))
+}
+
 pub fn simulate_few_seeds(check: &CheckRun) -> Result<(), Problem> {
     let seeds = ["--seeds=5 2 5 beyond-2", "--seeds=2 3", "--seeds=1 1 4"];
     seeds.iter().try_for_each(|seeds| simulate(check, seeds))

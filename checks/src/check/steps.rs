@@ -19,8 +19,10 @@ use std::time::Duration;
 const USUAL_DEADLINE: Duration = Duration::from_secs(20 * 60);
 const DEADLINE_IN_SWEEP: Duration = Duration::from_secs(60 * 60);
 
-/// This name selects the steps that CI runs after `make check`, because they find most per minute.
+/// These names select the two parts of `make check-all`. CI runs the first after `make check`,
+/// because its steps find most per minute.
 pub const GATE: &str = "gate";
+pub const NIGHTLY: &str = "nightly";
 
 /// The build that a step works in. Steps of the same lane never run side by side.
 #[derive(Debug, Clone, Copy, PartialEq)]
@@ -55,46 +57,47 @@ pub struct Step {
 /// A name may have one row, and a row with further cases in the sweep. A number is a budget in
 /// seconds.
 pub const STEPS: &[Step] = &[
-    check("unit-tests", Alone, 999, test_programs::run_unit_tests),
-    check("simulated", Tree, 999, reference::simulate_graded_tests),
-    check("short-real-threads", Alone, 999, reference::test_short_on_real_threads),
-    gate("format", Tree, 999, sources::check_formatting),
-    gate("patches", Handout, 999, samples::apply_patches),
-    gate("clippy", Tree, 999, sources::lint_workspace),
-    gate("rustdoc", Tree, 999, sources::check_rustdoc),
-    gate("book", Tree, 999, |_| programs::run(&mut programs::lab(&["book"]))),
-    gate("old-programs", Tree, 999, compatibility::check_old_programs),
-    gate("seeds", Tree, 999, reference::simulate_many_seeds),
-    gate("hunts", Tree, 999, hunts::hunt_on_reference),
-    check_all("mapreduce", Tree, 999, real_files::run_jobs),
-    gate("editions", Tree, 999, editions::check_reference),
-    part_for_gate("guided-handout", Handout, 999, samples::check_guided_handout),
-    check_all("handouts", Handout, 999, samples::check_handouts),
-    check_all("handout-programs", Handout, 999, compatibility::check_programs_in_handout),
-    gate("loop", Handout, 999, learner_loop::follow),
-    gate("learners", Handout, 999, learners::check_patches),
-    check_all("variations", Handout, 999, samples::check_variations),
-    check_all("bugs", Handout, 999, samples::check_bugs),
-    gate("stored-reports", Handout, 999, stored_reports::compare),
+    check("unit-tests", Alone, 540, test_programs::run_unit_tests),
+    check("simulated", Tree, 370, reference::simulate_graded_tests),
+    check("short-real-threads", Alone, 10, reference::test_short_on_real_threads),
+    gate("format", Tree, 10, sources::check_formatting),
+    gate("patches", Handout, 10, samples::apply_patches),
+    gate("clippy", Tree, 400, sources::lint_workspace),
+    gate("rustdoc", Tree, 160, sources::check_rustdoc),
+    gate("book", Tree, 10, |_| programs::run(&mut programs::lab(&["book"]))),
+    gate("old-programs", Tree, 150, compatibility::check_old_programs),
+    part_for_gate("few-seeds", Tree, 250, reference::simulate_beyond_graded_tests),
+    check_all("seeds", Tree, 990, reference::simulate_many_seeds),
+    check_all("hunts", Tree, 120, hunts::hunt_on_reference),
+    check_all("mapreduce", Tree, 20, real_files::run_jobs),
+    check_all("editions", Tree, 290, editions::check_reference),
+    part_for_gate("guided-handout", Handout, 470, samples::check_guided_handout),
+    check_all("handouts", Handout, 960, samples::check_handouts),
+    check_all("handout-programs", Handout, 70, compatibility::check_programs_in_handout),
+    gate("loop", Handout, 110, learner_loop::follow),
+    gate("learners", Handout, 40, learners::check_patches),
+    check_all("variations", Handout, 420, samples::check_variations),
+    check_all("bugs", Handout, 160, samples::check_bugs),
+    gate("stored-reports", Handout, 130, stored_reports::compare),
     // Each change of the edition compiles the runner again, and this step ends with that of 2026.
-    check_all("answers", Handout, 999, answers::lint_and_test),
-    check_all("edition-handout", Handout, 999, editions::check_handout),
-    check_all("third-edition", Handout, 999, editions::check_third_edition),
-    gate("workers", Grading, 999, grading::grade_with_two_workers),
-    check_all("grading", Grading, 999, grading::grade_sample_class),
-    check_all("layouts", Grading, 999, layouts::check_both_layouts),
-    check_all("edition-grading", Grading, 999, editions::check_grading),
-    gate("keep", Copied, 999, failure_path::follow_in_clone),
-    check_all("stored-runs", Copied, 999, compatibility::replay_stored_runs),
-    gate("oldest-rust", Oldest, 999, platforms::test_with_oldest_rust),
-    gate("api", Oldest, 999, compatibility::check_api),
-    check_all("other-targets", Oldest, 999, systems::lint_other_targets),
-    gate("tree-tests", Alone, 999, test_programs::run_tree_tests),
-    gate("library-tests", Alone, 999, test_programs::run_library_tests),
-    gate("browser", Alone, 999, test_programs::run_browser_tests),
-    check_all("selftest", Alone, 999, samples::run_selftest),
-    gate("processes", Alone, 999, reference::test_in_processes),
-    gate("records", Alone, 999, records::record_and_replay),
+    check_all("answers", Handout, 160, answers::lint_and_test),
+    check_all("edition-handout", Handout, 240, editions::check_handout),
+    check_all("third-edition", Handout, 60, editions::check_third_edition),
+    gate("workers", Grading, 30, grading::grade_with_two_workers),
+    check_all("grading", Grading, 170, grading::grade_sample_class),
+    check_all("layouts", Grading, 460, layouts::check_both_layouts),
+    check_all("edition-grading", Grading, 20, editions::check_grading),
+    gate("keep", Copied, 130, failure_path::follow_in_clone),
+    check_all("stored-runs", Copied, 80, compatibility::replay_stored_runs),
+    gate("oldest-rust", Oldest, 260, platforms::test_with_oldest_rust),
+    gate("api", Oldest, 100, compatibility::check_api),
+    check_all("other-targets", Oldest, 420, systems::lint_other_targets),
+    gate("tree-tests", Alone, 760, test_programs::run_tree_tests),
+    gate("library-tests", Alone, 580, test_programs::run_library_tests),
+    gate("browser", Alone, 130, test_programs::run_browser_tests),
+    check_all("selftest", Alone, 120, samples::run_selftest),
+    check_all("processes", Alone, 10, reference::test_in_processes),
+    check_all("records", Alone, 30, records::record_and_replay),
     sweep("stand-ins", Tree, stand_ins::compare_with_originals),
     sweep("packages", Tree, packages::check_packages),
     sweep("example", Tree, packages::check_example),
@@ -165,6 +168,13 @@ impl Step {
         Step { cases, ..self }
     }
 
+    fn tier(&self) -> Option<&'static str> {
+        if self.is_in_gate {
+            return Some(GATE);
+        }
+        (self.command == Some(Command::CheckAll)).then_some(NIGHTLY)
+    }
+
     fn is_in_sweep(&self) -> bool {
         self.command == Some(Command::Sweep)
     }
@@ -210,8 +220,8 @@ pub fn select(course: &Course, arguments: &Arguments) -> Result<Vec<Job>, Proble
     }
     let mut jobs = Vec::new();
     for name in names {
-        if name == GATE {
-            jobs.extend(jobs_of(course, |step| step.is_in_gate)?);
+        if name == GATE || name == NIGHTLY {
+            jobs.extend(jobs_of(course, |step| step.tier() == Some(name))?);
             continue;
         }
         let of_sweep = || jobs_of(course, |step| step.name == name && step.is_in_sweep());
@@ -232,7 +242,7 @@ pub fn job_named(course: &Course, name: &str) -> Result<Job, Problem> {
         all.sort();
         all.dedup();
         return Err(Problem::Usage(format!(
-            "unknown step {name}; name {GATE}, or some of {}",
+            "unknown step {name}; name {GATE}, {NIGHTLY}, or some of {}",
             all.join(", ")
         )));
     };

@@ -25,7 +25,7 @@ fn the_workflows_run_both_tiers_with_one_rust() {
     assert!(
         check.contains("run: make check\n") && check.contains("run: make check-all STEPS=gate\n")
     );
-    assert!(nightly.contains("run: make check-all\n"));
+    assert!(nightly.contains("steps: [gate, nightly]\n"));
     let pinned = check.lines().find(|line| line.starts_with("  RUST: \"1.")).expect("a version");
     assert!(nightly.contains(pinned), "nightly.yml lacks {pinned}");
 }

@@ -46,12 +46,16 @@ fn a_name_means_the_row_without_cases_or_the_cases_of_the_sweep() {
 }
 
 #[test]
-fn the_gate_has_the_linters_and_all_unit_tests_and_check_all_covers_it() {
+fn the_gate_has_the_linters_and_all_unit_tests_and_both_tiers_are_check_all() {
     let gate = [names("check"), names("check-all gate")].concat();
     for name in [names("make quick"), names("make unit-tests")].concat() {
         assert!(gate.contains(&name) || name == "quick-tests", "{name}");
     }
-    let mut beyond = names("check-all gate");
-    beyond.retain(|name| !names("check-all").contains(name));
-    assert_eq!(beyond, ["guided-handout"], "`handouts` has this one among its trees");
+    let mut tiers = names("check-all gate nightly");
+    // These are parts of `handouts`, `seeds` and `hunts`.
+    tiers.retain(|name| name != "guided-handout" && name != "few-seeds");
+    let mut all = names("check-all");
+    tiers.sort();
+    all.sort();
+    assert_eq!(tiers, all);
 }
