@@ -150,4 +150,13 @@ pub trait Rpc: Serialize + DeserializeOwned {
         let fact = Self::reply_fact(reply)?;
         Some(if request == Some(&Fact::Other) { Fact::Other } else { fact })
     }
+
+    /// Whether this reply to AppendEntries says that the follower's log lacks the request's
+    /// previous entry. It adds to the fact `Appended`, whose `matched: false` gives no reason.
+    ///
+    /// A test fails at once if a follower denies an entry that it has acknowledged. So return
+    /// `false` for any other refusal, such as that of a follower without room.
+    fn denies_previous_entry(_reply: &Self::Reply) -> bool {
+        false
+    }
 }

@@ -27,15 +27,17 @@
 //! ```
 
 use crate::ClientEnd;
-use crate::connection::{Connection, Request, RequestHandler, Stream};
-use crate::server::Server;
-use crate::transport::Answer;
+use crate::connection::{Connection, Peer, Request, RequestHandler, Stream};
+use crate::server::{Handled, Server};
+use crate::transport::{Answer, Transport};
 use labrt::sync::Mutex;
+use labrt::time::Duration;
 use std::collections::BTreeMap;
 use std::fmt;
 use std::io;
 use std::mem;
 use std::sync::Arc;
+use trace::Fact;
 
 /// A handle to the other process. Dropping the last clone closes the connection.
 #[derive(Clone)]
@@ -64,6 +66,9 @@ struct RemoteHandler<H> {
     offers: Arc<OfferedServers>,
     listener: H,
 }
+
+/// A server on the other side.
+struct RemoteServer(Peer);
 
 impl Remote {
     /// Starts sharing, and offers these servers, numbered from 0.
@@ -94,13 +99,16 @@ impl Remote {
     /// the other process ends.
     #[must_use]
     pub fn end(&self, number: u32) -> ClientEnd {
-        ClientEnd::over(self.connection.to(number, None))
+        ClientEnd::over(RemoteServer(self.connection.to(number, None)))
     }
 
     /// Returns the remote server with this number as a [`Server`], which can join another network.
     #[must_use]
     pub fn server(&self, number: u32) -> Server {
-        Server::elsewhere(self.connection.to(number, None))
+        let peer = self.connection.to(number, None);
+        Server::forwarding(Box::new(move |rpc, request, fact| {
+            unpack(peer.call(rpc, request, fact)?)
+        }))
     }
 
     /// Sends the other side a message that has no answer ([`NoteListener::note`]).
@@ -118,11 +126,39 @@ impl Remote {
     }
 }
 
+/// An [`Answer`] has no field for a denial, so that crosses the connection as a byte after the
+/// reply.
+fn pack(Handled { mut answer, denies }: Handled) -> Answer {
+    answer.reply.push(u8::from(denies));
+    answer
+}
+
+fn unpack(mut answer: Answer) -> Option<Handled> {
+    let denies = answer.reply.pop()? == 1;
+    Some(Handled { answer, denies })
+}
+
+impl Transport for RemoteServer {
+    fn call(&self, rpc: &'static str, request: &[u8], fact: Option<&Fact>) -> Option<Answer> {
+        Some(unpack(self.0.call(rpc, request, fact)?)?.answer)
+    }
+
+    fn call_within(
+        &self,
+        limit: Duration,
+        rpc: &'static str,
+        request: &[u8],
+        fact: Option<&Fact>,
+    ) -> Option<Answer> {
+        Some(unpack(self.0.call_within(limit, rpc, request, fact)?)?.answer)
+    }
+}
+
 impl<H: NoteListener> RequestHandler for RemoteHandler<H> {
     fn answer(&self, to: u32, request: Request) -> Option<Answer> {
         let server = self.offers.lock().get(&to).cloned()?;
         // Both processes run the same program, so an unknown request is a bug.
-        server.answer(request).unwrap_or_else(|problem| panic!("{problem}"))
+        server.handle_request(request).unwrap_or_else(|problem| panic!("{problem}")).map(pack)
     }
 
     fn take_note(&self, name: &str, body: Vec<u8>) {

@@ -34,7 +34,7 @@ pub(crate) fn find(evidence: &Evidence<'_>) -> Vec<Finding> {
         return Vec::new();
     }
     let mut findings = Vec::new();
-    match step_rules::judge(&trace.header, &trace.events, &trace.states) {
+    match step_rules::judge(&trace.header, &trace.events, &trace.denials, &trace.states) {
         Judgement::Departs { view, departures, until } => {
             let solution = Solution::read(evidence.sources, &view);
             findings = of_departures(&departures, until, trace, evidence.run, &solution);
@@ -54,7 +54,7 @@ pub(crate) fn find(evidence: &Evidence<'_>) -> Vec<Finding> {
 
 /// Returns the first step of a run that is unsafe, even if it has done no harm.
 pub fn unsafe_step(trace: &AnnotatedTrace, sources: &Path) -> Option<Finding> {
-    let judgement = step_rules::judge(&trace.header, &trace.events, &trace.states);
+    let judgement = step_rules::judge(&trace.header, &trace.events, &trace.denials, &trace.states);
     let Judgement::Departs { view, departures, .. } = judgement else { return None };
     let departure = departures.iter().find(|departure| departure.is_unsafe())?;
     Some(wrong_step(departure, trace, &Solution::read(sources, &view)))

@@ -10,7 +10,7 @@ use course::settings::ExportFormat;
 use rules::{Groups, Violation};
 use std::fmt::Write;
 use std::path::Path;
-use trace::file::{self, Trace};
+use trace::file::{self, AnnotatedTrace, Trace};
 use trace::{Event, EventKind};
 use viewer::{perfetto, shiviz};
 
@@ -28,7 +28,7 @@ pub fn events(path: &Path) -> Result<Exit, CommandError> {
 
 /// Writes the events for another viewer next to the file, and explains how to open them there.
 pub fn export(path: &Path, viewer: ExportFormat) -> Result<String, CommandError> {
-    let trace = read(path)?;
+    let trace = read(path)?.trace;
     let (text, name, mark, address) = match viewer {
         ExportFormat::Perfetto => {
             let mark = r#"{"displayTimeUnit":"ms","traceEvents":"#;
@@ -45,13 +45,17 @@ pub fn export(path: &Path, viewer: ExportFormat) -> Result<String, CommandError>
     Ok(format!("{}: open it at {address}\n{cut_off}", short(&written).display()))
 }
 
-fn read(path: &Path) -> Result<Trace, CommandError> {
+fn read(path: &Path) -> Result<AnnotatedTrace, CommandError> {
     user_files::refuse_compressed(path)?;
-    let read = if path == Path::new("-") { file::read_standard_input() } else { file::read(path) };
+    let read = if path == Path::new("-") {
+        file::read_standard_input()
+    } else {
+        file::read_annotated(path)
+    };
     Ok(read.map_err(|error| format!("{}: {error}", path.display()))?)
 }
 
-fn find_violation(trace: &Trace) -> FirstViolation<'_> {
+fn find_violation(trace: &AnnotatedTrace) -> FirstViolation<'_> {
     let first = trace.events.first().map_or(1, |event| event.number);
     if first > 1 {
         let why = format!("the first {} events are missing (EVENTS=1 writes all)", trace.missing());
@@ -61,7 +65,9 @@ fn find_violation(trace: &Trace) -> FirstViolation<'_> {
         return Err(format!("events are missing before event {}", event.number));
     }
     let mut rules = Groups::new(&trace.header);
-    Ok(trace.events.iter().find_map(|event| Some((event, rules.see(event)?))))
+    Ok(trace.events.iter().find_map(|event| {
+        Some((event, rules.see_with(event, trace.denials.contains(&event.number))?))
+    }))
 }
 
 fn describe(trace: &Trace, violation: &FirstViolation<'_>) -> String {

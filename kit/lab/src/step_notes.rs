@@ -61,7 +61,7 @@ fn wrong_step(trace: &mut AnnotatedTrace, folder: &Path) -> Option<Step> {
     if trace.states.is_empty() {
         return None;
     }
-    match judge(&trace.header, &trace.events, &trace.states) {
+    match judge(&trace.header, &trace.events, &trace.denials, &trace.states) {
         Judgement::Departs { departures, until, .. } => {
             let run = run_in(folder)?;
             let (step, ..) =

@@ -51,12 +51,17 @@ impl Groups {
 
     /// Handles the next event of the stream. Returns a violation if the event breaks a rule.
     pub fn see(&mut self, event: &Event) -> Option<Violation> {
+        self.see_with(event, false)
+    }
+
+    /// See [`Rules::see_with`].
+    pub fn see_with(&mut self, event: &Event, denies: bool) -> Option<Violation> {
         if let [only] = &mut self.groups[..] {
-            return only.see(event);
+            return only.see(event, denies);
         }
         let mut concerned =
             self.groups.iter_mut().filter(|group| group.concerns_group(&event.what));
-        let violation = concerned.find_map(|group| group.see(event));
+        let violation = concerned.find_map(|group| group.see(event, denies));
         violation.or_else(|| self.shards.as_mut()?.see(event))
     }
 
@@ -125,7 +130,7 @@ impl GroupRules {
         }
     }
 
-    fn see(&mut self, event: &Event) -> Option<Violation> {
+    fn see(&mut self, event: &Event, denies: bool) -> Option<Violation> {
         let Event { number, at, ref what, .. } = *event;
         let event = match self.numbers.start {
             0 => Cow::Borrowed(event),
@@ -134,7 +139,7 @@ impl GroupRules {
             }
         };
         self.situations.see(&event);
-        let mut violation = self.rules.see(&event)?;
+        let mut violation = self.rules.see_with(&event, denies)?;
         violation.what = self.group.with_names(&violation.what);
         Some(violation)
     }

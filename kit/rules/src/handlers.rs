@@ -30,6 +30,14 @@ impl<'a, T> Answer<'a, T> {
         Some(Answer { now, call, request: call.fact.as_ref()?, reply, start })
     }
 
+    /// Whether the server has granted its vote, or has acknowledged all entries.
+    pub(crate) fn says_yes(&self) -> bool {
+        matches!(
+            self.reply,
+            Fact::Vote { granted: true, .. } | Fact::Appended { matched: true, .. }
+        )
+    }
+
     /// Names the request: `S0's RequestVote`.
     pub(crate) fn request_name(&self) -> String {
         let kind = self.request.kind();

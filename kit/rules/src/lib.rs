@@ -15,6 +15,11 @@
 //! - Everything that a server does in one term precedes everything that it does in a later term,
 //!   because a server's term never goes back (which is a rule itself).
 //!
+//! A rule rests only on what a server has claimed, saved or applied. A refusal claims nothing: the
+//! server may have taken a part of the request, may keep it for later, and need not have saved
+//! anything. `silence.txt` lists what the rules conclude from a refusal, a silence or a missing
+//! fact, and tests the nearest legal behavior for each.
+//!
 //! A rule does not prescribe how a server learns something. A message may have more fields than its
 //! fact, so any message may tell which entries its sender has, and what it knows to be committed.
 //!
@@ -56,7 +61,7 @@ pub use shards::ShardRules;
 pub use situations::Situations;
 
 use liveness::Liveness;
-use logs::LogRules;
+use logs::{Claims, LogRules};
 use missing_facts::MissingFacts;
 use saved::PersistenceRules;
 use terms::TermRules;
@@ -96,6 +101,12 @@ impl Rules {
     /// Some rules need every entry, commit index, snapshot and vote that passes between servers.
     /// They stop as soon as a message between servers has no fact.
     pub fn see(&mut self, event: &Event) -> Option<Violation> {
+        self.see_with(event, false)
+    }
+
+    /// Like [`see`](Rules::see). `denies` says whether the event is a reply that denies the
+    /// previous entry of its request.
+    pub fn see_with(&mut self, event: &Event, denies: bool) -> Option<Violation> {
         self.missing_facts.see(event);
         if self.is_broken {
             return None;
@@ -107,11 +118,12 @@ impl Rules {
             self.logs.pass_on_knowledge(what, now);
             return None;
         }
+        let claims = Claims { denies, term: self.terms.shown(now.by.server) };
         let violation = facts::see(what, now)
             .or_else(|| self.votes.see(what, now, &self.logs))
             .or_else(|| self.terms.see(what, now))
             .or_else(|| self.saved.see(what, now))
-            .or_else(|| self.logs.see(what, now))
+            .or_else(|| self.logs.see(what, now, claims))
             .filter(|it| {
                 self.missing_facts.is_complete() || !it.rule.is_some_and(Rule::needs_all_facts)
             })?;

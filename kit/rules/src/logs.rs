@@ -12,6 +12,7 @@ mod leader_commits;
 mod leader_logs;
 mod log_matching;
 mod own_entries;
+mod refusals;
 mod snapshots;
 #[cfg(test)]
 mod tests;
@@ -31,6 +32,7 @@ use leader_commits::{LastAcknowledged, LeaderCommits};
 use leader_logs::LeaderLogs;
 use log_matching::LogMatching;
 use own_entries::OwnEntries;
+use refusals::KeptRequests;
 use snapshots::Snapshots;
 use std::sync::Arc;
 use trace::{Append, Call, Entries as _, EventKind, Fact, TermRun};
@@ -53,6 +55,15 @@ pub(crate) struct LogRules {
     snapshots_taken: SortedSet<u64>,
 }
 
+/// What the server of an event has claimed, apart from the event's fact.
+#[derive(Debug, Default, Clone, Copy)]
+pub(crate) struct Claims {
+    /// Whether the event is a reply that denies the previous entry of its request.
+    pub denies: bool,
+    /// A term that the server had reached before the event.
+    pub term: u64,
+}
+
 /// What the rules remember about one server.
 #[derive(Debug, Default, Clone)]
 struct ServerLogState {
@@ -60,6 +71,7 @@ struct ServerLogState {
     acknowledged: AckHistory,
     last_acknowledged: LastAcknowledged,
     has: ReceivedRanges,
+    kept: KeptRequests,
     leader_commits: LeaderCommits,
     follower_commits: FollowerCommits,
     own_entries: OwnEntries,
@@ -99,7 +111,12 @@ impl LogRules {
         is_unmet.then_some((cause, index))
     }
 
-    pub(crate) fn see(&mut self, what: &EventKind, now: Actor) -> Option<Violation> {
+    pub(crate) fn see(
+        &mut self,
+        what: &EventKind,
+        now: Actor,
+        claims: Claims,
+    ) -> Option<Violation> {
         if self.is_disabled {
             return None;
         }
@@ -107,10 +124,12 @@ impl LogRules {
         let server = &mut self.servers[now.by.server];
         match *what {
             EventKind::Sent { ref call } => return self.on_sent(call.fact.as_ref()?, now),
-            EventKind::Arrived { ref call, arrival, .. } => server.on_arrived(call, arrival, now),
+            EventKind::Arrived { ref call, arrival, .. } => {
+                server.on_arrived(call, arrival, claims.term, now)
+            }
             EventKind::Answered { arrival, ref fact, .. } => {
                 let handler = server.acknowledged.on_handler_returned(arrival)?;
-                return self.on_answered(&handler, fact.as_ref(), now);
+                return self.on_answered(&handler, fact.as_ref(), claims.denies, now);
             }
             EventKind::Delivered { ref call, ref fact } => {
                 self.on_delivered(call, fact.as_ref(), now)
@@ -202,6 +221,7 @@ impl LogRules {
         &mut self,
         handler: &Handler,
         reply: Option<&Fact>,
+        denies: bool,
         now: Actor,
     ) -> Option<Violation> {
         let server = &mut self.servers[now.by.server];
@@ -215,16 +235,12 @@ impl LogRules {
                 server.has.on_acknowledged(handler, &self.leaders, server.known.snapshot, now)
             }
             (Fact::AppendEntries { term, .. }, Some(Fact::Appended { term: own, .. }))
-                if own == term =>
+                if denies && own == term =>
             {
-                let denied = handler.claim?;
-                let may_refuse = server.may_refuse(denied.index, self.sees_applied_commands);
-                (!may_refuse).then(|| acked_entries_kept::on_refused(denied, &server.has, now))
+                server.on_denied(handler, self.sees_applied_commands, now)
             }
             (Fact::AppendEntries { .. }, _) => {
-                // The server may have accepted the request, and read a later term only for its
-                // reply.
-                server.follower_commits.on_accepted(&handler.call);
+                server.on_refused(handler, &self.leaders, now);
                 None
             }
             _ => None,
@@ -263,21 +279,23 @@ impl LogRules {
 }
 
 impl ServerLogState {
-    fn on_arrived(&mut self, call: &Arc<Call>, arrival: u64, now: Actor) {
+    fn on_arrived(&mut self, call: &Arc<Call>, arrival: u64, own_term: u64, now: Actor) {
         let Some(fact) = &call.fact else { return };
         if let Some(append) = Append::of(fact) {
             self.known.heard = self.known.heard.max(append.commit);
             self.has.add(&append);
             self.follower_commits.on_arrived(&append, now.at);
         }
-        if let Fact::InstallSnapshot { last_index, last_term, .. } = *fact {
+        if let Fact::InstallSnapshot { term, last_index, last_term, .. } = *fact {
             self.snapshots.from_leaders.insert((last_index, last_term));
             self.on_snapshot_received(last_index);
+            self.on_log_reaches(term, last_index);
         }
         let trusted_up_to = self.acknowledged.on_arrived(fact);
         if now.is_up {
             let claim = claim(fact, &self.acknowledged);
-            let handler = Handler { arrival, call: call.clone(), trusted_up_to, claim };
+            let is_stale = fact.term() < own_term;
+            let handler = Handler { arrival, call: call.clone(), is_stale, trusted_up_to, claim };
             self.acknowledged.open.push(handler);
         } else {
             self.on_request_accepted(call);
@@ -295,6 +313,14 @@ impl ServerLogState {
         self.follower_commits.on_accepted(call);
         self.last_acknowledged.add(call);
         self.known.on_accepted(call);
+        if let Some(append) = Append::of_call(call) {
+            self.on_log_reaches(append.term, append.last());
+        }
+    }
+
+    /// Returns the requests that the server's running handlers may have accepted.
+    fn open_requests(&self) -> impl Iterator<Item = &Call> {
+        self.acknowledged.open.iter().map(|handler| self.kept.furthest(&handler.call))
     }
 
     /// Forgets the handlers that were running when the server crashed. They may have accepted their
@@ -307,25 +333,12 @@ impl ServerLogState {
 
     /// Returns the last entry that the server may report to the leader of this term.
     fn reportable_entry(&self, term: u64) -> (u64, u64) {
-        self.last_acknowledged.reportable_entry(term, &self.acknowledged.open)
+        self.last_acknowledged.reportable_entry(term, self.open_requests())
     }
 
     /// Whether the server may apply this index as a follower.
     fn may_apply(&self, index: u64) -> bool {
-        self.follower_commits.allows(index, &self.acknowledged.open, &self.known)
-    }
-
-    /// Whether the server may refuse an entry that it has, because the entry is below its commit
-    /// index.
-    fn may_refuse(&self, index: u64, sees_applied_commands: bool) -> bool {
-        let committed = index + u64::from(sees_applied_commands);
-        index <= self.known.snapshot
-            || committed <= self.snapshots.latest.0
-            || self.may_apply(committed)
-            // An unseen snapshot may cover whatever the server could know to be committed.
-            || !sees_applied_commands && index <= self.known_by_now().committed()
-            // A leader's log contains everything that it knew to be committed in earlier terms.
-            || self.leader_commits.has_led() && committed <= self.known.told_or_counted()
+        self.follower_commits.allows(index, self.open_requests(), &self.known)
     }
 
     /// `is_known` says whether the server may know the entry to be committed, whatever its role.

@@ -7,6 +7,9 @@
 //! ends when the candidate asks for a vote, which is after the timer has expired. So it is never
 //! too short, no matter how long the threads are delayed.
 //!
+//! A refusal in the request's term counts as a message from the leader, whatever its reason. The
+//! server has heard from its leader all the same, which is all that this check concludes.
+//!
 //! A leader may ask a follower to start an election, to transfer its leadership (dissertation,
 //! 3.10). So no election is needless once the leader has sent the follower a request that is not in
 //! the paper.

@@ -1,13 +1,13 @@
 //! What a reply promises is saved first (figure 2: updated on stable storage before responding to
-//! RPCs). The rule applies from part 2C on.
+//! RPCs). The rule applies from part 2C on. It judges only answers that grant or acknowledge a
+//! request, because a refusal promises nothing.
 //!
 //! The rule counts the saves to each server's disk. An answer breaks the rule if the server has
 //! saved nothing since a moment at which it cannot have had the promised state yet:
 //!
 //! - *term*: the answer is in the request's term. An earlier request, which the server granted or
 //!   acknowledged in a lower term, reached the same incarnation. So the server entered the term
-//!   after that arrival. (A refusal proves nothing, because some refusals repeat the request's
-//!   term.)
+//!   after that arrival.
 //! - *entries*: the answer acknowledges entries from the request's own term, and no earlier message
 //!   had brought the last of them. Only the leader of that term could create them. A snapshot that
 //!   covers entries counts as having brought them.
@@ -102,7 +102,7 @@ impl PersistenceRules {
             }
             EventKind::Answered { .. } => {
                 let answer = Answer::of(what, now, &mut self.handlers)?;
-                if answer.request.term() == answer.reply.term() {
+                if answer.says_yes() && answer.request.term() == answer.reply.term() {
                     return disk.on_answered(&answer);
                 }
             }
@@ -148,15 +148,11 @@ impl Disk {
         }
     }
 
-    /// Called when the server has answered in the request's term. Returns a violation if it
+    /// Called when the server has said yes in the request's term. Returns a violation if it
     /// promised something without saving it.
     fn on_answered(&mut self, answer: &Answer<'_, HandlerStart>) -> Option<Violation> {
         let problem = self.check_term_saved(answer).or_else(|| self.check_promise_saved(answer));
-        if let Fact::Vote { granted: true, term } | Fact::Appended { matched: true, term } =
-            *answer.reply
-        {
-            self.current = self.current.max(Some((term, answer.start.moment)));
-        }
+        self.current = self.current.max(Some((answer.reply.term(), answer.start.moment)));
         let (what, since) = problem?;
         Some(Violation::of(Rule::SavedFirst, what, [since]))
     }

@@ -14,12 +14,12 @@
 //!   read the term for its reply after it released the lock. But if the server had shown a later
 //!   term before the request arrived, its handler should have refused, whatever term it read
 //!   afterwards.
-//! - A refusal in a term below the request's proves nothing, whatever it contains.
+//! - Any other reply shows the server's term only if that is above the request's. Otherwise, it may
+//!   repeat the request's term, or contain none.
 //! - The next incarnation starts from the disk, which must contain what the previous one promised.
-//!   An incarnation promises the terms of the requests that it sends as a leader, and the terms of
-//!   its answers to requests from the same term. It need not save any other term that it shows. In
-//!   particular, a candidate may ask for votes while it saves: figure 2 requires the save only
-//!   before a reply, and nobody relies on a candidacy until the candidate leads.
+//!   An incarnation promises the terms of the requests that it sends as a leader, and of those that
+//!   it grants or acknowledges. It need not save any other term that it shows, because nobody
+//!   relies on a refusal, or on a candidacy until the candidate leads.
 
 use crate::handlers::{Answer, Handlers};
 use crate::liveness::{Actor, Options};
@@ -72,6 +72,11 @@ impl TermRules {
         server.map_or(0, |server| server.promised.term)
     }
 
+    /// Returns a term that the server has certainly reached.
+    pub(crate) fn shown(&self, server: usize) -> u64 {
+        self.servers[server].shown.term
+    }
+
     pub(crate) fn see(&mut self, what: &EventKind, now: Actor) -> Option<Violation> {
         let server = &mut self.servers[now.by.server];
         match what {
@@ -118,11 +123,8 @@ impl ServerTerms {
     fn on_answered(&mut self, answer: &Answer<'_, ObservedTerm>) -> Option<Violation> {
         let Answer { now, request, reply, start: before, .. } = *answer;
         let Actor { by, at, .. } = now;
-        let says_yes = matches!(
-            reply,
-            Fact::Vote { granted: true, .. } | Fact::Appended { matched: true, .. }
-        );
-        if reply.term() < request.term() && !says_yes {
+        let says_yes = answer.says_yes();
+        if reply.term() <= request.term() && !says_yes {
             return None;
         }
         self.shown.raise(reply.term(), at);

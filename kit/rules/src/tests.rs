@@ -2,6 +2,7 @@
 //! random numbers are small, so that the events refer to each other, and a few are absurd.
 
 use crate::liveness::Liveness;
+use crate::logs::Claims;
 use crate::logs::LogRules;
 use crate::testing::{Rng, check, options};
 use crate::{Groups, Options, Rules, Situations};
@@ -17,13 +18,14 @@ fn a_rule_is_broken_or_all_is_legal() {
         ("members.txt", include_str!("members.txt")),
         ("unusual_messages.txt", include_str!("unusual_messages.txt")),
         ("saved.txt", include_str!("saved.txt")),
+        ("silence.txt", include_str!("silence.txt")),
         ("terms.txt", include_str!("terms.txt")),
         ("missing_facts.txt", include_str!("missing_facts.txt")),
         ("votes.txt", include_str!("votes.txt")),
     ];
-    let see = |rules: &mut Rules, event: &Event| {
+    let see = |rules: &mut Rules, event: &Event, denies| {
         let was_broken = rules.is_broken;
-        let violation = rules.see(event);
+        let violation = rules.see_with(event, denies);
         assert!(violation.is_none() || !was_broken, "a second violation was reported");
         violation
     };
@@ -167,14 +169,16 @@ fn no_events_make_a_rule_panic() {
             let at = Duration::from_millis(draw.number());
             let event = Event { number, at, thread: None, what: draw.what() };
             situations.see(&event);
-            let violation = rules.see(&event);
+            let claims = Claims { denies: draw.dice.one_in(2), term: draw.number() };
+            let violation = rules.see_with(&event, claims.denies);
             // Continue, even if a rule was broken.
             rules.is_broken = false;
             broken += usize::from(violation.is_some_and(|broken| !broken.to_string().is_empty()));
             // `Rules` reports only the first violation of an event, so the rules on logs find more
             // on their own.
             let now = view.see(&event);
-            of_logs += usize::from(now.and_then(|now| logs.see(&event.what, now)).is_some());
+            of_logs +=
+                usize::from(now.and_then(|now| logs.see(&event.what, now, claims)).is_some());
             assert!(rules.missing_facts.missing().len() <= 3);
         }
         all = all.and(situations.reached());

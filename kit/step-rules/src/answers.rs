@@ -55,7 +55,10 @@ pub(crate) fn check<'r>(
         Fact::Vote { granted: true, .. } => exchange.granted(server, truth, agreement),
         Fact::Vote { granted: false, .. } => exchange.refused_vote(truth),
         Fact::Appended { matched: true, .. } => exchange.matched(truth),
-        Fact::Appended { matched: false, .. } => exchange.refused_entries(server, truth),
+        Fact::Appended { .. } if truth.denials.contains(&answered) => {
+            exchange.denied(server, truth)
+        }
+        Fact::Appended { .. } => None,
         _ => exchange.follows(truth),
     };
     let blame_step = |fault: Fault| {
@@ -157,7 +160,7 @@ impl<'r> Exchange<'r> {
         self.follows(truth)
     }
 
-    fn refused_entries(&self, server: &mut Server, truth: &Truth) -> Option<Fault> {
+    fn denied(&self, server: &mut Server, truth: &Truth) -> Option<Fault> {
         let append = Append::of(self.request.fact)?;
         let index = append.previous_index;
         let has_previous = |state: &&State| state.log.term_at(index) == Some(append.previous_term);
@@ -169,7 +172,7 @@ impl<'r> Exchange<'r> {
         server.needless_refusals += usize::from(is_needless);
         let fault = Fault::new("matching-entries-refused", Blame::Reply(Variable::Log));
         let fault = fault.number("index", index).number("term", append.previous_term);
-        // A refusal says that the entry is missing, which takes back an acknowledgement.
+        // A denial takes back an acknowledgement.
         let is_promised =
             server.promises.entry.is_some_and(|(last, ..)| (1..=last).contains(&index));
         let is_wrong = is_promised || server.needless_refusals > MAX_NEEDLESS_REFUSALS;

@@ -6,6 +6,7 @@ use crate::members::Members;
 use crate::server::{Found, Reply, Request, Server, has_entry};
 use crate::{Departure, answers, commits, duties, elections, logs, outputs, restarts, waits};
 use course::{SortedMap, sorted};
+use std::collections::BTreeSet;
 use std::ops::Range;
 use trace::states::{Record, State};
 use trace::{Call, Entries as _, Event, EventKind, Fact, Incarnation, Role};
@@ -15,6 +16,7 @@ pub(crate) struct Group<'r> {
     numbers: Range<usize>,
     persistence: bool,
     events: &'r [Event],
+    denials: &'r BTreeSet<u64>,
     records: &'r [Record],
 }
 
@@ -28,6 +30,8 @@ pub(crate) struct Truth<'r> {
     /// the indexes in the log.
     pub(crate) may_renumber: bool,
     pub(crate) members: Members,
+    /// The events in which a server denies a previous entry.
+    pub(crate) denials: &'r BTreeSet<u64>,
     /// The latest state of each server.
     states: Vec<Option<&'r State>>,
     /// For each term and server: the server's last state in that term.
@@ -55,9 +59,10 @@ impl<'r> Group<'r> {
         numbers: Range<usize>,
         persistence: bool,
         events: &'r [Event],
+        denials: &'r BTreeSet<u64>,
         records: &'r [Record],
     ) -> Group<'r> {
-        Group { numbers, persistence, events, records }
+        Group { numbers, persistence, events, denials, records }
     }
 
     /// Whether a message between its servers does not say what it means.
@@ -121,6 +126,7 @@ impl<'r> Group<'r> {
             persistence: self.persistence,
             shows_candidates: steps.iter().any(|change| change.after.role == Role::Candidate),
             members: Members::of(self.events, &self.numbers),
+            denials: self.denials,
             states: vec![None; self.numbers.len()],
             states_by_term: SortedMap::new(),
             committed: SortedMap::new(),

@@ -9,6 +9,7 @@
 //! - A message is accepted if *any* state that the server had in the meantime fits it.
 //! - A value that no message justifies is accepted if it is true, such as a matchIndex that the
 //!   peer's log really has. Correct designs know more than figure 2 uses.
+//! - A refusal of entries may have any reason, unless it denies the previous entry.
 //! - Something that is left undone counts only after several chances to do it (`duties`).
 //! - If the view never agrees with the messages about a variable, it is the view that is doubted.
 //!
@@ -18,6 +19,7 @@
 
 use course::sorted;
 use group::Group;
+use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 use trace::file::Header;
 use trace::states::{Record, State, StateLog, Step, Variable, ViewProblem};
@@ -206,7 +208,13 @@ impl Judgement {
 }
 
 /// Judges a run. Either list may be incomplete; then only the part that both have is judged.
-pub fn judge(header: &Header, events: &[Event], records: &[Record]) -> Judgement {
+/// `denials` has the numbers of the events in which a server denies a previous entry.
+pub fn judge(
+    header: &Header,
+    events: &[Event],
+    denials: &BTreeSet<u64>,
+    records: &[Record],
+) -> Judgement {
     if let Some(Record::Problem { place, problem }) = records.last() {
         return Judgement::BadView { place: place.clone(), problem: problem.clone() };
     }
@@ -218,7 +226,7 @@ pub fn judge(header: &Header, events: &[Event], records: &[Record]) -> Judgement
     let (events, is_early) = recorded_part(events, records);
     let groups = header.all_groups().into_iter();
     let groups: Vec<Group> = groups
-        .map(|(_, numbers)| Group::new(numbers, header.persistence, events, records))
+        .map(|(_, numbers)| Group::new(numbers, header.persistence, events, denials, records))
         .collect();
     if groups.iter().any(Group::lacks_facts) {
         return Judgement::MissingFacts;

@@ -2,7 +2,7 @@
 
 use crate::facts::{OUTCOMES, fact, shard_fact};
 use crate::words::{Words, entry, number};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 use trace::file::{Group, Header, name_parts};
@@ -13,6 +13,8 @@ pub(crate) struct EventBuilder {
     pub header: Header,
     /// The events of the last step.
     pub events: Vec<Event>,
+    /// The numbers of the events in which a server denies a previous entry.
+    pub denials: BTreeSet<u64>,
     /// Whether the servers start only when a line says so.
     starts_manually: bool,
     number: u64,
@@ -206,8 +208,7 @@ impl EventBuilder {
             message.arrived = self.arrive(&message.call);
         }
         if !["", "arrived"].contains(&outcome.first()) {
-            let reply = self.reply(&message, outcome)?;
-            self.answer(&message, reply.clone(), is_saved);
+            let reply = self.answer(&message, outcome, is_saved)?;
             self.see(EventKind::Delivered { call: message.call.clone(), fact: reply });
         }
         if !name.is_empty() {
@@ -232,8 +233,7 @@ impl EventBuilder {
                 self.named.insert(name, Message { call, arrived });
             }
             "answered" => {
-                let reply = self.reply(&message, words)?;
-                self.answer(&message, reply, is_saved);
+                self.answer(&message, words, is_saved)?;
                 return Ok(());
             }
             "delivered" => {
@@ -275,12 +275,27 @@ impl EventBuilder {
         (arrival, at_server)
     }
 
-    fn answer(&mut self, message: &Message, fact: Option<Fact>, is_saved: bool) {
+    /// Returns the fact of the reply.
+    fn answer(
+        &mut self,
+        message: &Message,
+        words: Words<'_>,
+        is_saved: bool,
+    ) -> Result<Option<Fact>, String> {
+        let denies = words.first() == "denied";
+        let fact = self.reply(message, words)?;
         let (arrival, by) = message.arrived;
         if is_saved {
             self.save(by);
         }
-        self.see(EventKind::Answered { call: message.call.clone(), arrival, by, fact });
+        self.see(EventKind::Answered {
+            call: message.call.clone(),
+            arrival,
+            by,
+            fact: fact.clone(),
+        });
+        self.denials.extend(denies.then_some(self.number));
+        Ok(fact)
     }
 
     fn start(&mut self, server: usize) {

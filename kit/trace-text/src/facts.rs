@@ -4,8 +4,8 @@ use crate::words::{Words, entry, number};
 use trace::{Fact, ShardFact};
 
 /// The outcomes that can end the line of a request: the request arrives, or gets this answer.
-pub(crate) const OUTCOMES: [&str; 7] =
-    ["arrived", "granted", "refused", "matched", "installed", "other", "silent"];
+pub(crate) const OUTCOMES: [&str; 8] =
+    ["arrived", "granted", "refused", "denied", "matched", "installed", "other", "silent"];
 
 /// Returns the fact of a request by the server with the number `by` in its group, or of the reply
 /// to `request`. Returns `None` for a message without a fact.
@@ -43,7 +43,7 @@ pub(crate) fn fact(
         "refused" if matches!(request, Some(Fact::RequestVote { .. })) => {
             Fact::Vote { term, granted: false }
         }
-        "matched" | "refused" => Fact::Appended { term, matched: kind == "matched" },
+        "matched" | "refused" | "denied" => Fact::Appended { term, matched: kind == "matched" },
         "installed" => Fact::Installed { term },
         _ => return Err(format!("unknown message {kind:?}")),
     };

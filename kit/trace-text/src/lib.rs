@@ -19,6 +19,7 @@
 //! | `S0 -> S1 AppendEntries t3 after 2(t1) [3,3] commit 2` | a request is sent |
 //! | `.. arrived` at its end | it also arrives |
 //! | `.. matched`, `.. refused t4` at its end | the reply is delivered, too |
+//! | `.. denied` at its end | the reply is a refusal that denies the previous entry |
 //! | `a: S0 -> S1 ..` | the request has the name `a`, for lines such as these: |
 //! | `a arrived`, `a answered granted`, `a delivered granted` | the same, step by step |
 //! | `a arrived as b`, `a lost reply` | it arrives a second time; the network loses the reply |
@@ -64,7 +65,8 @@ struct Case {
 }
 
 enum Step {
-    Event(Event),
+    /// An event, and whether it is a denial.
+    Event(Event, bool),
     /// The number of a line, and the result that it expects after the events so far.
     Holds(usize, String),
 }
@@ -81,6 +83,19 @@ pub fn check<W>(
     see: impl Fn(&mut W, &Event),
     found: impl Fn(&W, &str) -> String,
 ) {
+    check_with_denials(files, begin, |watcher, event, _| see(watcher, event), found);
+}
+
+/// Like [`check`], but `see` also learns whether the event denies a previous entry.
+///
+/// # Panics
+/// As [`check`] does.
+pub fn check_with_denials<W>(
+    files: &[(&str, &str)],
+    begin: impl Fn(&Header) -> W,
+    see: impl Fn(&mut W, &Event, bool),
+    found: impl Fn(&W, &str) -> String,
+) {
     let mut wrong = String::new();
     for (file, text) in files {
         let cases = cases(text);
@@ -88,7 +103,7 @@ pub fn check<W>(
             let mut watcher = begin(&case.header);
             for step in case.steps {
                 match step {
-                    Step::Event(event) => see(&mut watcher, &event),
+                    Step::Event(event, denies) => see(&mut watcher, &event, denies),
                     Step::Holds(line, expected) => {
                         let found = found(&watcher, &expected);
                         if !matches_pattern(&found, &expected) {
@@ -112,7 +127,7 @@ pub fn trace(steps: &str) -> Trace {
     let lines: Vec<Line> = (1..).zip(steps.lines().map(|line| line.trim().to_owned())).collect();
     let (header, steps) = run(&lines).unwrap_or_else(|(line, problem)| panic!("{line}: {problem}"));
     let event = |step| match step {
-        Step::Event(event) => Some(event),
+        Step::Event(event, _) => Some(event),
         Step::Holds(..) => None,
     };
     Trace { header, events: steps.into_iter().filter_map(event).collect(), cut_off: None }
@@ -179,7 +194,7 @@ fn run(lines: &[Line]) -> Result<(Header, Vec<Step>), Line> {
         }
     }
     maker.begin();
-    let mut steps: Vec<Step> = maker.events.drain(..).map(Step::Event).collect();
+    let mut steps: Vec<Step> = take_events(&mut maker).collect();
     for (number, line) in rest {
         if let Some(holds) = line.strip_prefix("=> ") {
             steps.push(Step::Holds(number, holds.to_owned()));
@@ -187,10 +202,17 @@ fn run(lines: &[Line]) -> Result<(Header, Vec<Step>), Line> {
             steps.clear();
         } else if !line.is_empty() {
             maker.step(line).map_err(|problem| (number, problem))?;
-            steps.extend(maker.events.drain(..).map(Step::Event));
+            steps.extend(take_events(&mut maker));
         }
     }
     Ok((maker.header, steps))
+}
+
+fn take_events(maker: &mut EventBuilder) -> impl Iterator<Item = Step> {
+    maker.events.drain(..).map(|event| {
+        let denies = maker.denials.contains(&event.number);
+        Step::Event(event, denies)
+    })
 }
 
 /// Whether a string matches the expected one, in which `..` stands for anything.

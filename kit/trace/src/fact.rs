@@ -29,7 +29,9 @@ pub enum Fact {
         commit: u64,
     },
     /// The reply to AppendEntries. `matched` is `success` of figure 2: the follower has the
-    /// previous entry, and now all those sent.
+    /// previous entry, and now all those sent. `false` claims nothing: the follower may have taken
+    /// some of the entries, or may be busy. Only `Rpc::denies_previous_entry` says that it lacks
+    /// the previous entry.
     Appended { term: u64, matched: bool },
     /// The InstallSnapshot request (section 7, figure 13), or any piece of it: the number of the
     /// leader, which is the sender, and the last entry that the whole snapshot covers.

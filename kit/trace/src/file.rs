@@ -7,18 +7,16 @@
 //! The functions that read are `#[inline]`, so that only a crate that calls them compiles the
 //! parser. The tests never do, and their optimized build would take much longer.
 
-use crate::about::{About, JournalStep};
+pub use crate::annotated::{AnnotatedTrace, Extras};
 #[allow(deprecated)]
 pub use crate::earlier::{ReadError, is_meant};
-use crate::event::{Call, Event, EventKind};
-use crate::fact::Fact;
+use crate::event::Event;
 pub use crate::group::{Group, Header, name_parts, selects_server};
 use crate::states;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::fs::File;
 use std::io::{self, BufRead, BufReader, Write};
-use std::ops::Deref;
 use std::path::Path;
 
 /// The name of the file in the directory of a test's run.
@@ -66,95 +64,6 @@ pub struct StepLabel {
     /// The name of the server that the step starts, crashes, connects or disconnects.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub server: Option<String>,
-}
-
-/// The fields of a line for which an [`Event`] has no place.
-#[doc(hidden)]
-#[derive(Debug, Clone, Default, Serialize)]
-pub struct Extras {
-    #[serde(flatten)]
-    pub label: Option<StepLabel>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub contents: Option<String>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub about: Option<About>,
-}
-
-/// A trace, with the fields of its file for which an [`Event`] has no place.
-#[derive(Debug, Clone, PartialEq)]
-#[non_exhaustive]
-pub struct AnnotatedTrace {
-    pub trace: Trace,
-    /// The label of each step that has one, by the number of its event.
-    pub step_labels: BTreeMap<u64, StepLabel>,
-    /// The shortened contents of each request that no fact describes, by the number of its call.
-    pub requests: BTreeMap<u64, String>,
-    /// The same for replies, by the number of the event in which one is sent or delivered.
-    pub replies: BTreeMap<u64, String>,
-    /// The values behind operations, results and steps, by the numbers of their events.
-    #[doc(hidden)]
-    pub about: BTreeMap<u64, About>,
-    /// The records of the file of states that belongs to the events, if there is one.
-    #[doc(hidden)]
-    pub states: Vec<states::Record>,
-}
-
-impl AnnotatedTrace {
-    /// Adds an event, with the other fields of its line. `answers` contains the reply to each call
-    /// that has not ended, or `None` if a duplicate of its request got another reply.
-    #[inline]
-    fn add(&mut self, event: Event, line: &[u8], answers: &mut BTreeMap<u64, Option<String>>) {
-        match &event.what {
-            EventKind::Step { .. } => {
-                let label = serde_json::from_slice(line).ok();
-                self.step_labels.extend(label.map(|label| (event.number, label)));
-                self.about.extend(read_about(line).map(|about| (event.number, about)));
-            }
-            EventKind::Called { .. } | EventKind::Returned { .. } => {
-                self.about.extend(read_about(line).map(|about| (event.number, about)));
-            }
-            EventKind::Logged { topic, .. } if topic == JournalStep::TOPIC => {
-                self.about.extend(read_about(line).map(|about| (event.number, about)));
-            }
-            EventKind::Sent { call } => {
-                self.requests.extend(read_contents(call, line).map(|text| (call.number, text)));
-            }
-            EventKind::Answered { call, .. } => {
-                if let Some(text) = read_contents(call, line) {
-                    let answer = answers.entry(call.number).or_insert_with(|| Some(text.clone()));
-                    answer.take_if(|first| *first != text);
-                    self.replies.insert(event.number, text);
-                }
-            }
-            EventKind::Delivered { call, .. } => {
-                let answer = answers.remove(&call.number).flatten();
-                self.replies.extend(answer.map(|text| (event.number, text)));
-            }
-            _ => {}
-        }
-        self.trace.events.push(event);
-    }
-}
-
-impl From<Trace> for AnnotatedTrace {
-    fn from(trace: Trace) -> AnnotatedTrace {
-        AnnotatedTrace {
-            trace,
-            step_labels: BTreeMap::new(),
-            requests: BTreeMap::new(),
-            replies: BTreeMap::new(),
-            about: BTreeMap::new(),
-            states: Vec::new(),
-        }
-    }
-}
-
-impl Deref for AnnotatedTrace {
-    type Target = Trace;
-
-    fn deref(&self) -> &Trace {
-        &self.trace
-    }
 }
 
 impl Trace {
@@ -229,11 +138,11 @@ pub fn read(path: &Path) -> io::Result<Trace> {
     Ok(read_from(BufReader::new(File::open(path)?))?.trace)
 }
 
-/// Like [`read`], for a trace that another program prints.
+/// Like [`read_annotated`], for a trace that another program prints.
 #[doc(hidden)]
 #[inline]
-pub fn read_standard_input() -> io::Result<Trace> {
-    Ok(read_from(io::stdin().lock())?.trace)
+pub fn read_standard_input() -> io::Result<AnnotatedTrace> {
+    read_from(io::stdin().lock())
 }
 
 /// Reads a trace with the labels of its steps and the contents of its messages.
@@ -259,28 +168,6 @@ pub fn read_chosen(
     is_wanted: &mut dyn FnMut(&[u8]) -> bool,
 ) -> io::Result<AnnotatedTrace> {
     read_lines(BufReader::new(File::open(path)?), is_wanted)
-}
-
-#[inline]
-fn read_about(line: &[u8]) -> Option<About> {
-    #[derive(Deserialize)]
-    struct Line {
-        about: Option<About>,
-    }
-    serde_json::from_slice::<Line>(line).ok()?.about
-}
-
-/// Returns the contents in the line of a message, if no fact describes the call.
-#[inline]
-fn read_contents(call: &Call, line: &[u8]) -> Option<String> {
-    #[derive(Deserialize)]
-    struct Line {
-        contents: String,
-    }
-    if !matches!(call.fact, None | Some(Fact::Other)) {
-        return None;
-    }
-    serde_json::from_slice(line).ok().map(|line: Line| line.contents)
 }
 
 /// Returns the lines of a file that are not blank, with their numbers from 1. A line longer than

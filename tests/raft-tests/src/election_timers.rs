@@ -14,7 +14,7 @@ use trace::{Call, Event, EventKind, Fact, Reaction, Watcher};
 /// The message with which a wait began.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Since {
-    /// A message from the leader of the server's term, which the server did not refuse as stale.
+    /// A message from the leader of the server's term, which the server acknowledged.
     Heartbeat,
     /// A vote that the server granted.
     Vote,
@@ -140,9 +140,9 @@ impl TimersWatcher {
         self.gaps.iter().cloned().chain(open).collect()
     }
 
-    /// Ends the sender's wait if the request shows a candidacy. That is either a RequestVote for a
-    /// later term (one for an earlier term was sent late), or a request without facts, which asks
-    /// in advance whether the server would be elected (PreVote).
+    /// Ends the sender's wait if it asks for votes in a later term. A request for an earlier term
+    /// was sent late. A request without a fact may or may not be a candidacy, so the wait does not
+    /// count.
     fn sent(&mut self, server: usize, call: &Call, at: Duration) {
         let Timer { term, waits } = &mut self.servers[server];
         let stands = match &call.fact {
@@ -151,7 +151,7 @@ impl TimersWatcher {
                 waits.as_ref().is_some_and(|wait| *asked > wait.term)
             }
             Some(_) => false,
-            None => true,
+            None => return *waits = None,
         };
         if stands && let Some(wait) = mem::take(waits) {
             self.gaps.push(wait.gap(server, at, true));
@@ -171,8 +171,14 @@ impl Timer {
             (Fact::RequestVote { .. }, _) => {
                 self.waits.iter_mut().for_each(|wait| wait.refused_votes += 1);
             }
-            _ if stale => self.waits.iter_mut().for_each(|wait| wait.stale_heartbeats += 1),
-            _ => self.waits = Some(Wait::new(Since::Heartbeat, asked, at)),
+            (Fact::AppendEntries { .. } | Fact::InstallSnapshot { .. }, _) if stale => {
+                self.waits.iter_mut().for_each(|wait| wait.stale_heartbeats += 1);
+            }
+            (_, Fact::Appended { matched: true, .. }) => {
+                self.waits = Some(Wait::new(Since::Heartbeat, asked, at));
+            }
+            // Any other message may or may not have reset the timer.
+            _ => self.waits = None,
         }
     }
 }

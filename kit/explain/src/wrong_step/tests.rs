@@ -31,10 +31,23 @@ pub(crate) fn fault_ids() -> impl Iterator<Item = &'static str> {
     faults.lines().filter_map(|line| Some(line.split_once(".en =")?.0))
 }
 
+fn empty_trace(header: &trace::file::Header) -> AnnotatedTrace {
+    trace::file::Trace { header: header.clone(), events: Vec::new(), cut_off: None }.into()
+}
+
+fn add_event(trace: &mut AnnotatedTrace, event: &Event, denies: bool) {
+    trace.trace.events.push(event.clone());
+    trace.denials.extend(denies.then_some(event.number));
+}
+
 fn finding(steps: &str) -> Finding {
     let trace = AnnotatedTrace::from(trace_text::trace(steps));
-    let judgement =
-        step_rules::judge(&trace.header, &trace.events, &trace_text::states(&trace.events));
+    let judgement = step_rules::judge(
+        &trace.header,
+        &trace.events,
+        &trace.denials,
+        &trace_text::states(&trace.events),
+    );
     match judgement {
         Judgement::Departs { departures, .. } => {
             wrong_step(&departures[0], &trace, &Solution::default())
@@ -53,8 +66,9 @@ fn rows(finding: &Finding) -> Vec<String> {
 #[test]
 fn each_fault_has_a_sentence_whose_gaps_it_fills() {
     let checked = RefCell::new(BTreeSet::new());
-    let judged = |(header, events): &(_, Vec<Event>), _: &str| {
-        let judgement = step_rules::judge(header, events, &trace_text::states(events));
+    let judged = |trace: &AnnotatedTrace, _: &str| {
+        let states = trace_text::states(&trace.events);
+        let judgement = step_rules::judge(&trace.header, &trace.events, &trace.denials, &states);
         if let Judgement::Departs { departures, .. } = &judgement {
             let departure = &departures[0];
             let id = departure.fault.id;
@@ -67,8 +81,7 @@ fn each_fault_has_a_sentence_whose_gaps_it_fills() {
         }
         judgement.name().to_owned()
     };
-    let see = |(_, events): &mut (_, Vec<Event>), event: &Event| events.push(event.clone());
-    trace_text::check(&CASES, |header| (header.clone(), Vec::new()), see, judged);
+    trace_text::check_with_denials(&CASES, empty_trace, add_event, judged);
     let ids: BTreeSet<&str> = fault_ids().collect();
     assert_eq!(ids, checked.into_inner());
 }
@@ -117,7 +130,7 @@ fn a_panic_in_a_step_has_the_state_before_it_and_its_message() {
 
 /// Returns the findings of a run that fails after these events. A broken rule names the last one.
 fn findings_with(
-    mut trace: trace::file::Trace,
+    mut trace: AnnotatedTrace,
     id: CauseId,
     disorder: Option<Disorder>,
 ) -> Vec<Finding> {
@@ -130,8 +143,7 @@ fn findings_with(
     let last = trace.events.last().expect("an event").clone();
     let what =
         EventKind::Violated { text: String::new(), evidence: vec![last.number], index: None };
-    trace.events.push(Event { number: last.number + 1, what, ..last });
-    let mut trace = AnnotatedTrace::from(trace);
+    trace.trace.events.push(Event { number: last.number + 1, what, ..last });
     trace.states = trace_text::states(&trace.events);
     if let Some(Record::End { disorders, .. }) = trace.states.last_mut() {
         disorders.extend(disorder);
@@ -142,7 +154,7 @@ fn findings_with(
     find(&Evidence { run: &run, trace: Some(&trace), folder: None, sources: "".as_ref() })
 }
 
-fn findings_after(trace: trace::file::Trace, id: CauseId) -> String {
+fn findings_after(trace: AnnotatedTrace, id: CauseId) -> String {
     let findings = findings_with(trace, id, None);
     let texts: Vec<String> = findings.iter().map(|it| it.seen.text(Language::English)).collect();
     format!("{} [{}]", id.as_str(), texts.join(" | "))
@@ -150,10 +162,10 @@ fn findings_after(trace: trace::file::Trace, id: CauseId) -> String {
 
 #[test]
 fn only_a_step_that_leads_to_the_failure_is_wrong() {
-    trace_text::check(
+    trace_text::check_with_denials(
         &[("tie.txt", include_str!("tie.txt")), ("restart.txt", include_str!("restart.txt"))],
-        |header| trace::file::Trace { header: header.clone(), events: Vec::new(), cut_off: None },
-        |trace, event| trace.events.push(event.clone()),
+        empty_trace,
+        add_event,
         |trace, expected| {
             let id = expected.split(' ').next().and_then(CauseId::from_id).expect("an id");
             findings_after(trace.clone(), id)
@@ -170,7 +182,10 @@ fn rows_of_gap(relation: Option<Relation>) -> Vec<String> {
     let sender = Sender { thread: "S0/applier".into(), place: Some("a.rs:7".into()) };
     let other = relation.map(|relation| (relation, sender.clone()));
     let disorder = Disorder { event, index: 2, last: 0, sender, other };
-    findings_with(trace, CauseId::AppliedOrder, Some(disorder)).iter().flat_map(rows).collect()
+    findings_with(trace.into(), CauseId::AppliedOrder, Some(disorder))
+        .iter()
+        .flat_map(rows)
+        .collect()
 }
 
 #[test]

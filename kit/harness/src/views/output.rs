@@ -1,5 +1,6 @@
 //! Where the records of the views go: into a file, or into memory together with the events.
 
+use std::collections::BTreeSet;
 use std::fs::File;
 use std::io::{BufWriter, Write};
 use std::path::Path;
@@ -12,8 +13,16 @@ const FILE_BYTES: usize = 32 << 20;
 pub(super) struct Output {
     file: Option<BufWriter<File>>,
     written: usize,
-    kept: Option<(Vec<Event>, Vec<Record>)>,
+    kept: Option<Kept>,
     is_open: bool,
+}
+
+/// What the rules on steps need to judge a run.
+#[derive(Default)]
+pub(super) struct Kept {
+    pub(super) events: Vec<Event>,
+    pub(super) denials: BTreeSet<u64>,
+    pub(super) records: Vec<Record>,
 }
 
 impl Output {
@@ -35,8 +44,14 @@ impl Output {
     }
 
     pub(super) fn keep(&mut self, event: &Event) {
-        if let Some((events, _)) = &mut self.kept {
+        if let Some(Kept { events, .. }) = &mut self.kept {
             events.push(event.clone());
+        }
+    }
+
+    pub(super) fn keep_denial(&mut self, event: u64) {
+        if let Some(Kept { denials, .. }) = &mut self.kept {
+            denials.insert(event);
         }
     }
 
@@ -51,7 +66,7 @@ impl Output {
         if let (Record::View { .. }, Some(file)) = (&record, &mut self.file) {
             let _ = file.flush();
         }
-        if let Some((_, records)) = &mut self.kept {
+        if let Some(Kept { records, .. }) = &mut self.kept {
             records.push(record);
         }
     }
@@ -63,7 +78,7 @@ impl Output {
         self.file = None;
     }
 
-    pub(super) fn take_kept(&mut self) -> Option<(Vec<Event>, Vec<Record>)> {
+    pub(super) fn take_kept(&mut self) -> Option<Kept> {
         self.kept.take()
     }
 

@@ -40,22 +40,34 @@ impl ReceivedRanges {
         self.0.range(..term).rev().find(|(_, seen)| seen.contains(&index)).map(|(term, _)| *term)
     }
 
-    /// Called when a server has acknowledged entries. `leaders` contains the leader of each term,
-    /// and `snapshot` is the last index that a snapshot of the server covers.
+    /// If the previous entry of a request cannot be in the server's log, returns the leader that
+    /// created it. `leaders` contains the leader of each term, and `snapshot` is the last index
+    /// that a snapshot of the server covers.
+    pub(crate) fn creator_if_missing(
+        &self,
+        append: &Append,
+        leaders: &SortedMap<u64, usize>,
+        snapshot: u64,
+        now: Actor,
+    ) -> Option<usize> {
+        let index = append.previous_index;
+        let was_brought = self.0.get(&append.previous_term).is_some_and(|it| it.contains(&index));
+        let creator = *leaders.get(&append.previous_term)?;
+        (index > snapshot && !was_brought && creator != now.by.server).then_some(creator)
+    }
+
+    /// Called when a server has acknowledged entries.
     pub(crate) fn on_acknowledged(
         &self,
         handler: &Handler,
         leaders: &SortedMap<u64, usize>,
         snapshot: u64,
-        Actor { by, at, .. }: Actor,
+        now: Actor,
     ) -> Option<Violation> {
+        let Actor { by, at, .. } = now;
         let append = Append::of_call(&handler.call)?;
         let (index, term) = (append.previous_index, append.previous_term);
-        let was_brought = self.0.get(&term).is_some_and(|seen| seen.contains(&index));
-        if index <= snapshot || was_brought {
-            return None;
-        }
-        let leader = leaders.get(&term).filter(|leader| **leader != by.server)?;
+        let leader = self.creator_if_missing(&append, leaders, snapshot, now)?;
         let Some(Fact::AppendEntries { leader: to, .. }) = handler.call.fact else { return None };
         let what = format!(
             "{by} acknowledged entry {index} of term {term} at {at} to S{to}, the leader of term \

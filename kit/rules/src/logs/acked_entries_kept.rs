@@ -1,19 +1,19 @@
 //! A server keeps what it acknowledged (5.3; figure 2, AppendEntries 3 and 4): it deletes an entry
 //! only if a request brings a different one at that index.
 //!
-//! A refusal breaks this rule if it is in the request's own term, and the server had the previous
-//! entry the whole time. That is, the server held the entry when the request arrived (so it had
-//! acknowledged it before), and the entry was not truncated before the answer (module
-//! [`acknowledged`](super::acknowledged)). In the request's own term, a missing entry is the only
-//! reason to refuse.
+//! A follower breaks this rule if it denies the previous entry of a request, in the request's own
+//! term, although it had that entry the whole time. That is, the server held the entry when the
+//! request arrived (so it had acknowledged it before), and the entry was not truncated before the
+//! answer (module [`acknowledged`](super::acknowledged)). Only `Rpc::denies_previous_entry` makes a
+//! reply a denial. Any other refusal may have a reason of its own.
 //!
-//! There is one exception: a server may refuse entries below its own commit index, because it may
+//! There is one exception: a server may deny entries below its own commit index, because it may
 //! have compacted them, or because it knows that no leader changes them. It is not enough that a
 //! leader sent it a higher commit index, because a follower commits only entries that it accepted
 //! ([`follower_commits`](super::follower_commits)). The exception does not cover the last committed
-//! entry, because a server that refused it could never accept the next one. But if the rules do not
+//! entry, because a server that denied it could never accept the next one. But if the rules do not
 //! see the service, a snapshot may cover any entry that the server [could know](super::knowledge)
-//! to be committed, so it may refuse all of these.
+//! to be committed, so it may deny all of these.
 //!
 //! A candidate breaks this rule if its log is less up to date than what it acknowledged, and all
 //! its acknowledgements were in earlier terms. A server's term never goes back, so it acknowledged
@@ -40,9 +40,8 @@ pub(crate) fn claim(append: &Append, logs: &AckHistory) -> Option<AckedEntry> {
     (claim.index > 0 && claim.term == append.previous_term).then_some(claim)
 }
 
-/// Reports that a server refused a request in the request's own term, although it must still have
-/// the previous entry.
-pub(crate) fn on_refused(claim: AckedEntry, has: &ReceivedRanges, now: Actor) -> Violation {
+/// Reports that a server denied the previous entry of a request, although it must still have it.
+pub(crate) fn on_denied(claim: AckedEntry, has: &ReceivedRanges, now: Actor) -> Violation {
     let other = has.before(claim.index, claim.term);
     violation(claim, " it denied having this entry", other, now)
 }

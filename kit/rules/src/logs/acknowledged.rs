@@ -55,6 +55,8 @@ pub(crate) struct AckedEntry {
 pub(crate) struct Handler {
     pub arrival: u64,
     pub call: Arc<Call>,
+    /// Whether the server had shown a later term before the request arrived.
+    pub is_stale: bool,
     /// AppendEntries: the index up to which an acknowledgement will count.
     pub trusted_up_to: u64,
     /// AppendEntries: the previous entry. RequestVote: the last entry. `None` if the entry was not

@@ -4,9 +4,9 @@
 //!
 //! A server may apply an entry in four cases:
 //!
-//! - A request that the server did not refuse reaches the entry, and so does a commit index that
-//!   arrived in the same term or an earlier one. (A leader's log contains everything that was
-//!   committed before its term, 5.4.3.)
+//! - A request that the server [may have accepted](super::refusals) reaches the entry, and so does
+//!   a commit index that arrived in the same term or an earlier one. (A leader's log contains
+//!   everything that was committed before its term, 5.4.3.)
 //! - A snapshot covers the entry.
 //! - The server committed the entry itself as a leader, by counting.
 //! - The server may have learned in [another way](super::knowledge) that the index is committed,
@@ -15,9 +15,8 @@
 //! A request is recorded before its handler starts, and an applied command after the server decided
 //! to apply it. So everything that led to the decision has already been recorded. A request whose
 //! handler is running may already have been accepted. So may a request whose handler was running at
-//! a crash, because the log survived. A refusal in a term below the request's proves nothing.
+//! a crash, because the log survived.
 
-use super::acknowledged::Handler;
 use super::commit_knowledge::CommitKnowledge;
 use crate::liveness::Actor;
 use crate::rule::{EventStamp, Rule, Violation};
@@ -29,7 +28,7 @@ use trace::{Append, Call, Entries};
 struct TermReceipts {
     /// The highest commit index that arrived in this term or an earlier one.
     commit: u64,
-    /// The last entry of the requests that were not refused.
+    /// The last entry of the requests that the server may have accepted.
     matched: u64,
     /// When the server last heard from a leader in this term.
     at: EventStamp,
@@ -74,16 +73,21 @@ impl FollowerCommits {
     }
 
     /// Whether the server may apply this index.
-    pub(crate) fn allows(&self, index: u64, open: &[Handler], known: &CommitKnowledge) -> bool {
-        let allows = |handler: &Handler| {
-            let Some(append) = Append::of_call(&handler.call) else { return false };
+    pub(crate) fn allows<'c>(
+        &self,
+        index: u64,
+        mut open: impl Iterator<Item = &'c Call>,
+        known: &CommitKnowledge,
+    ) -> bool {
+        let allows = |call: &Call| {
+            let Some(append) = Append::of_call(call) else { return false };
             let commit = self.terms.get(&append.term).map_or(0, |heard| heard.commit);
             commit.min(append.last()) >= index
         };
         // The server may also have committed the index as a leader, or through a snapshot.
         known.is_alone
             || index <= self.max_applicable.max(known.snapshot).max(known.counted)
-            || open.iter().any(allows)
+            || open.any(allows)
     }
 
     /// Reports that the server applied an entry that it may not apply yet.

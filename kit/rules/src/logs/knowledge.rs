@@ -9,8 +9,8 @@
 //!
 //! The rules take what the sender may know when the message is received. That only grows, so it
 //! includes whatever the message says. It never includes an entry that has not reached the sender,
-//! or one of the leader's term that it has only refused. So a leader that trusts an unchecked hint
-//! still fails.
+//! or one of the leader's term that it [cannot have taken](super::refusals). So a leader that
+//! trusts an unchecked hint still fails.
 
 use super::{CommitKnowledge, LogRules, ServerLogState};
 use crate::liveness::Actor;
@@ -81,7 +81,7 @@ impl ServerLogState {
     /// Returns what the server knows if its running handlers have accepted their requests.
     pub(super) fn known_by_now(&self) -> CommitKnowledge {
         let mut known = self.known.clone();
-        self.acknowledged.open.iter().for_each(|handler| known.on_accepted(&handler.call));
+        self.open_requests().for_each(|call| known.on_accepted(call));
         known
     }
 }

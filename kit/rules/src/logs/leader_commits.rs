@@ -6,7 +6,8 @@
 //! that a majority has, according to the messages that the leader received in its term, and
 //! counting the leader itself. A message is recorded before the leader can see it, so a correct
 //! leader has counted no further than Q. [Any message](super::knowledge) may report everything that
-//! the peer has accepted in this term, also if the replies were lost or are not recorded yet.
+//! the peer [may have accepted](super::refusals) in this term, also if the replies were lost or
+//! are not recorded yet.
 //!
 //! If the members change, Q is the highest value that it ever had, under any configuration that was
 //! possible at the time ([`configurations`](super::configurations)). The rule counts again at each
@@ -26,7 +27,6 @@
 //! it must have committed an entry of its own term that no majority has, and all earlier entries
 //! with it.
 
-use super::acknowledged::Handler;
 use super::commit_knowledge::CommitKnowledge;
 use super::configurations::{Members, members_suffix};
 use crate::liveness::{Actor, quorum};
@@ -75,9 +75,13 @@ impl LastAcknowledged {
     }
 
     /// Returns the last entry that the server may report to the leader of this term. `open`
-    /// contains the server's running handlers.
-    pub(crate) fn reportable_entry(&self, term: u64, open: &[Handler]) -> (u64, u64) {
-        let open = open.iter().filter_map(|handler| Append::of_call(&handler.call));
+    /// contains the requests that the server's running handlers may have accepted.
+    pub(crate) fn reportable_entry<'c>(
+        &self,
+        term: u64,
+        open: impl Iterator<Item = &'c Call>,
+    ) -> (u64, u64) {
+        let open = open.filter_map(Append::of_call);
         let open = open.filter(|it| it.term == term).map(|it| last(&it));
         open.fold(self.0.get(&term).copied().unwrap_or_default(), Ord::max)
     }

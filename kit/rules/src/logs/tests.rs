@@ -2,8 +2,8 @@
 
 mod model;
 
-use super::LogRules;
-use crate::liveness::Liveness;
+use super::Claims;
+use crate::Rules;
 use crate::testing::{check, options};
 use trace::Event;
 use trace::file::Header;
@@ -22,9 +22,12 @@ fn a_rule_is_broken_or_all_is_legal() {
         ("up_to_date.txt", include_str!("up_to_date.txt")),
     ];
     // Only the rules on logs, because these cases may break others.
-    let begin = |header: &Header| (Liveness::new(header.servers), LogRules::new(options(header)));
-    let see = |(view, logs): &mut (Liveness, LogRules), event: &Event| {
-        logs.see(&event.what, view.see(event)?)
+    let begin = |header: &Header| Rules::new(options(header));
+    let see = |rules: &mut Rules, event: &Event, denies| {
+        let now = rules.view.see(event)?;
+        let claims = Claims { denies, term: rules.terms.shown(now.by.server) };
+        rules.terms.see(&event.what, now);
+        rules.logs.see(&event.what, now, claims)
     };
     check(&files, begin, see, |_, _| None);
 }

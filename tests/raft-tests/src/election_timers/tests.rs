@@ -57,14 +57,10 @@ fn a_wait_is_from_the_last_heartbeat_or_granted_vote_to_the_candidacy() {
         (vec![accepts(3), accepts(3), stands(4)], waits(1, 0, 0)),
         // A granted vote begins one, too.
         (vec![accepts(3), votes(4, true), stands(5)], gap(Since::Vote, HEARTBEAT)),
-        // A question before the election ends it.
-        (vec![accepts(3), sends(None), stands(4)], waits(1, 0, 0)),
         // Refused messages are counted and begin nothing.
         (vec![accepts(3), votes(3, false), refuses(2, 3), stands(4)], waits(3, 1, 1)),
         // So are those whose refusal says no term.
         (vec![accepts(3), refuses(2, 0), stands(4)], waits(2, 0, 1)),
-        // A conflict is a message of the leader all the same.
-        (vec![accepts(3), refuses(3, 3), stands(4)], waits(1, 0, 0)),
         // A request that was late ends nothing.
         (
             vec![accepts(3), stands(3), sends(Some(append(2)))],
@@ -80,7 +76,10 @@ fn a_wait_is_from_the_last_heartbeat_or_granted_vote_to_the_candidacy() {
 #[test]
 fn a_crash_and_an_answer_that_is_unclear_end_a_wait_that_does_not_count() {
     let crash = EventKind::Crashed { server: first(1) };
-    for end in [answers_told(None, None), answers_told(Some(append(3)), None), crash] {
+    let refusal = answers(append(3), Fact::Appended { term: 3, matched: false });
+    let own_message = answers(Fact::Other, Fact::Other);
+    let unclear = [answers_told(None, None), answers_told(Some(append(3)), None), sends(None)];
+    for end in unclear.into_iter().chain([refusal, own_message, crash]) {
         assert_eq!(gaps([accepts(3), end, sends(Some(request_vote(4)))]), []);
     }
 }

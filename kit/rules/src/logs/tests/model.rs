@@ -18,6 +18,7 @@ struct Handler {
     arrival: u64,
     at: Incarnation,
     reply: Option<Fact>,
+    denies: bool,
 }
 
 #[derive(Default)]
@@ -135,8 +136,12 @@ impl World {
     }
 
     fn see(&mut self, what: EventKind) {
+        self.see_with(what, false);
+    }
+
+    fn see_with(&mut self, what: EventKind, denies: bool) {
         self.events += 1;
-        self.broken = self.broken.take().or(self.rules.see(&event(self.events, what)));
+        self.broken = self.broken.take().or(self.rules.see_with(&event(self.events, what), denies));
     }
 
     fn save(&mut self, server: usize, it_sends: bool) {
@@ -188,7 +193,7 @@ impl World {
         let at = Incarnation { server, number: self.servers[server].number };
         self.see(EventKind::Arrived { call: call.clone(), arrival, at_server: at });
         self.tell(call.sender().map_or(0, |it| it.server), server);
-        self.handlers.push(Handler { call, arrival, at, reply: None });
+        self.handlers.push(Handler { call, arrival, at, reply: None, denies: false });
     }
 
     fn tell(&mut self, from: usize, to: usize) {
@@ -209,20 +214,31 @@ impl World {
             && server.number == handler.at.number
             && let Some(fact) = &handler.call.fact
         {
-            handler.reply = Some(server.handle(fact, &mut self.dice));
+            let mut taken = fact.clone();
+            if let Fact::AppendEntries { entry_terms, .. } = &mut taken
+                && server.is(Kind::TakesAPart)
+            {
+                *entry_terms = entry_terms.runs().map(|(term, _)| term).take(1).collect();
+            }
+            let mut reply = server.handle(&taken, &mut self.dice);
+            if let Fact::Appended { matched, .. } = &mut reply {
+                handler.denies = !*matched && !server.is(Kind::DeniesNothing);
+                *matched &= taken == *fact;
+            }
+            handler.reply = Some(reply);
         }
     }
 
     fn answer(&mut self) {
         let decided = |handler: &Handler| handler.reply.is_some();
         let Some(place) = self.handlers.iter().position(decided) else { return };
-        let Handler { call, arrival, at: by, reply } = self.handlers.remove(place);
+        let Handler { call, arrival, at: by, reply, denies } = self.handlers.remove(place);
         let fact = reply.clone();
         // A leader saves nothing before it answers, because it keeps its term and its vote.
         if !self.servers[by.server].leads() {
             self.saved(by.server);
         }
-        self.see(EventKind::Answered { call: call.clone(), arrival, by, fact });
+        self.see_with(EventKind::Answered { call: call.clone(), arrival, by, fact }, denies);
         self.replies.extend(reply.map(|reply| (call, reply)));
     }
 
@@ -294,6 +310,8 @@ fn a_correct_raft_is_never_accused() {
         Kind::SavesAfterAsking,
         Kind::TellsAll,
         Kind::TellsAllUnseen,
+        Kind::TakesAPart,
+        Kind::DeniesNothing,
     ] {
         for seed in 1..=200 {
             let violation = run(seed, kind).map(|it| it.to_string());

@@ -26,6 +26,10 @@ pub(crate) enum Kind {
     TellsAll,
     /// Both `TellsAll` and `UnseenService`.
     TellsAllUnseen,
+    /// Like `TellsAll`, but a follower takes one entry per request, and refuses it if it has more.
+    TakesAPart,
+    /// Like `TakesAPart`, but no refusal is a denial.
+    DeniesNothing,
     /// Each AppendEntries truncates the log after the entries that it carries.
     CutsAlways,
     /// An entry stays in the log even if a request carries a different one for its index.
@@ -61,6 +65,8 @@ impl Kind {
                 Kind::TellsAllUnseen => {
                     other == Kind::UnseenService || Kind::TellsAll.includes(other)
                 }
+                Kind::TakesAPart => Kind::TellsAll.includes(other),
+                Kind::DeniesNothing => Kind::TakesAPart.includes(other),
                 _ => false,
             }
     }
