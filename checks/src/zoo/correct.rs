@@ -1,5 +1,5 @@
 //! Correct variations of the reference: every test of the labs that they can affect must pass,
-//! and their views must show no step that departs from the paper.
+//! and so must the step tests. Their views must show no step that departs from the paper.
 
 use super::alarms;
 use super::run::{Specimen, ZooRunner, run};
@@ -8,6 +8,7 @@ use crate::gate_sample;
 use crate::problem::Problem;
 use crate::reached::shares;
 use course::{CauseId, Course};
+use staff::work_tree::WorkTree;
 use staff::zoo::patch::Kind;
 use std::ffi::OsString;
 use std::num::NonZeroU32;
@@ -107,14 +108,48 @@ fn passes(runner: &ZooRunner, specimen: &Specimen, arguments: &Arguments) -> Res
             }
         }
     }
+    if !arguments.sample && patch.solution().is_none() {
+        failed += failed_step_tests(&work_tree, specimen)?;
+    }
     let seconds = began.elapsed().as_secs_f64();
     println!("{name}: {failed} of {runs} runs count as failed, {seconds:.1} s");
     Ok(runs > 0 && failed == 0)
 }
 
+/// Prints and counts the step tests that fail. They call only what was given, so they may not
+/// compile with a variation that has changed that.
+fn failed_step_tests(work_tree: &WorkTree, specimen: &Specimen) -> Result<usize, Problem> {
+    let name = &specimen.patch.name;
+    let mut failed = 0;
+    for package in &specimen.patch.crates {
+        let (_, output) = work_tree.cargo(&["test", "--lib", "-p", package, "steps::"])?;
+        if !output.contains("test result:") {
+            println!("{name}: the step tests of {package} do not compile");
+        }
+        for failure in failures_in(&output) {
+            println!("{name}: {failure}");
+            failed += 1;
+        }
+    }
+    Ok(failed)
+}
+
+/// Returns the output of each test that has failed, unless it has given up on a legal design.
+fn failures_in(output: &str) -> impl Iterator<Item = &str> {
+    let sections = output.split("\n---- ").skip(1);
+    sections.filter(|section| !section.contains("does not apply to this design"))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_step_test_that_gives_up_has_not_failed() {
+        let output = "failures:\n\n---- a stdout ----\ndoes not apply to this design: a no-op\n\n\
+                      ---- b stdout ----\nwrong";
+        assert_eq!(Vec::from_iter(failures_in(output)), ["b stdout ----\nwrong"]);
+    }
 
     #[test]
     fn a_change_concerns_the_labs_above_its_crate() {
