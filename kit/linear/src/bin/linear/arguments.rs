@@ -25,6 +25,8 @@ pub struct Arguments {
     pub failed_cas: FailedCas,
     /// Whether a read of `nil` found the register empty. Otherwise its value is unknown.
     pub nil_is_empty: bool,
+    /// Whether the fields that get a warning are meant as they are.
+    pub accepts_warnings: bool,
     /// Print the history in this format instead of checking it.
     pub output_format: Option<Format>,
     /// Write the history to this file, in the format of the viewer.
@@ -70,6 +72,7 @@ pub fn parse() -> Result<Arguments, lexopt::Error> {
         match argument {
             Value(file) => arguments.files.push(PathBuf::from(file)),
             Short('h') | Long("help") => print_and_exit(HELP),
+            Long("accept-warnings") => arguments.accepts_warnings = true,
             Short('V') | Long("version") => {
                 let version = env!("CARGO_PKG_VERSION").rsplit_once('.').unwrap_or_default().0;
                 print_and_exit(&format!("linear {version}\n"))

@@ -24,9 +24,10 @@ use std::time::{Duration, Instant};
 const NO_OPERATIONS: &str = "it contains no operations, so there is nothing to check";
 const NO_ANSWERS: &str = "no operation succeeded with a known result, so there is nothing to check";
 const OVER_LIMITS: &str = "WARNING: no verdict within the limits; --steps N allows more steps";
-const SUSPECT_FIELD: &str =
-    "WARNING: no verdict, because a field is suspect; correct what the warning names";
-const SUSPECT_CONVERSION: &str = "converting it would hide a suspect field: correct that first";
+const SUSPECT_FIELD: &str = "WARNING: no verdict, because a field is suspect; correct what the \
+    warning names\nif the file is meant as it is, run: cargo lab linear --accept-warnings FILE";
+const SUSPECT_CONVERSION: &str =
+    "converting it would hide a suspect field: correct that first, or add --accept-warnings";
 
 /// The result of checking some histories. For several histories, the worst result counts. The exit
 /// codes are the same as those of `lab`.
@@ -103,7 +104,7 @@ fn check_or_print(file: &Path, files: &[PathBuf], arguments: &Arguments) -> Exit
     with_progress_notices(&file.display().to_string(), || {
         let bytes = read_bytes(file).map_err(|error| error.to_string());
         let warnings = bytes.as_deref().map(format::warnings).unwrap_or_default();
-        let is_suspect = !warnings.is_empty();
+        let is_suspect = !warnings.is_empty() && !arguments.accepts_warnings;
         for warning in warnings {
             eprintln!("warning: {}: {warning}", file.display());
         }
