@@ -3,7 +3,7 @@
 //! scenario in a report of the hunt can be read too.
 
 pub(crate) mod comments;
-mod lines;
+pub(crate) mod lines;
 mod pasted;
 
 use crate::check::Totals;

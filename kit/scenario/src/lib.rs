@@ -37,6 +37,8 @@ pub use argument::{
 };
 pub use edition::Edition;
 pub use file::comments::comments;
+#[doc(hidden)]
+pub use file::lines::decode;
 pub use file::{FILE_NAME, LineError};
 pub use part::{Feature, Part};
 pub use script::Script;

@@ -35,17 +35,18 @@ impl Tracked {
     /// Returns `None` if there is no file.
     pub fn read(folder: &Path) -> Option<Tracked> {
         let bytes = fs::read(file(folder)).ok()?;
-        Some(Tracked::parse(&String::from_utf8_lossy(&bytes)))
+        Some(Tracked::parse(&scenario::decode(&bytes)))
     }
 
-    /// Other lines are skipped. So a file with a merge conflict has the parts of both sides.
+    /// Case does not matter. Other lines are skipped, so a file with a merge conflict has the parts
+    /// of both sides.
     fn parse(text: &str) -> Tracked {
         let mut tracked = Tracked::default();
-        for line in text.lines() {
+        for line in text.trim_start_matches('\u{feff}').to_uppercase().lines() {
             match line.split_whitespace().collect::<Vec<_>>()[..] {
-                ["done", part] => _ = tracked.done.insert(part.to_owned()),
-                ["at", part] => tracked.at = Some(part.to_owned()),
-                ["detour", part] => tracked.detour = Some(part.to_owned()),
+                ["DONE", part] => _ = tracked.done.insert(part.to_owned()),
+                ["AT", part] => tracked.at = Some(part.to_owned()),
+                ["DETOUR", part] => tracked.detour = Some(part.to_owned()),
                 _ => {}
             }
         }
@@ -76,7 +77,7 @@ impl Tracked {
             Err(error) if error.kind() == ErrorKind::NotFound => Vec::new(),
             before => before?,
         };
-        let before = String::from_utf8_lossy(&before);
+        let before = scenario::decode(&before).to_lowercase();
         let is_ours = before.lines().any(|line| line.trim_end().ends_with(FORMAT));
         if !is_ours && !before.trim().is_empty() {
             return Err(io::Error::other("it is your own file, or that of a newer kit"));
@@ -131,6 +132,28 @@ mod tests {
             let merged = Tracked::parse(&text.replace('\n', &end));
             prop_assert_eq!(merged.done, &ours.done | &theirs.done);
             prop_assert_eq!(merged.at, theirs.at.or(ours.at));
+        }
+    }
+
+    #[test]
+    fn a_file_is_read_and_updated_in_any_case_and_in_utf_16() {
+        let folder = tempfile::tempdir().unwrap();
+        let expected = Tracked { done: ["2A".into()].into(), at: Some("3R".into()), detour: None };
+        let text = expected.to_text().replace('\n', "\r\n");
+        let marked = format!("\u{feff}{text}");
+        for bytes in [
+            text.to_lowercase().into_bytes(),
+            text.to_uppercase().into_bytes(),
+            marked.encode_utf16().flat_map(u16::to_le_bytes).collect(),
+            marked.encode_utf16().flat_map(u16::to_be_bytes).collect(),
+            text.encode_utf16().flat_map(u16::to_le_bytes).collect(),
+        ] {
+            fs::write(file(folder.path()), bytes).unwrap();
+            let mut tracked = Tracked::read(folder.path()).unwrap();
+            assert_eq!(tracked, expected);
+            tracked.set_done("2B", true);
+            tracked.write(folder.path());
+            assert_eq!(fs::read_to_string(file(folder.path())).unwrap(), tracked.to_text());
         }
     }
 

@@ -64,7 +64,7 @@ fn plain_character(character: char) -> Option<char> {
 
 /// Decodes UTF-8 or UTF-16. In another encoding, characters outside ASCII become U+FFFD, which does
 /// no harm in a comment.
-pub(super) fn decode(bytes: &[u8]) -> Cow<'_, str> {
+pub fn decode(bytes: &[u8]) -> Cow<'_, str> {
     let utf_16 = |unit: fn([u8; 2]) -> u16| {
         let pairs = bytes.chunks_exact(2);
         let units: Vec<u16> = pairs.map(|pair| unit([pair[0], pair[1]])).collect();
