@@ -17,7 +17,7 @@ mod service_moves;
 mod surprises;
 mod workloads;
 
-pub(crate) use surprises::with_late_copies;
+pub(crate) use surprises::{with_coarse_clock, with_late_copies};
 
 use labrt::rand::{Rng, RngExt, mix, seeded};
 use moves::{MOVES, Move};

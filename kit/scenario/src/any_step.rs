@@ -18,6 +18,8 @@ steps! {
     /// From now on, this share of the servers' requests arrives a second time, except during a
     /// step that settles.
     Repeat { share: Percent, span: Span } "repeat {share} of the requests within {span}";
+    /// For the whole run, the clients' wall clock advances only in ticks.
+    CoarseClock {} "give the clients a coarse wall clock";
 }
 
 impl AnyStep {
@@ -31,7 +33,7 @@ impl AnyStep {
         match self {
             AnyStep::Step(step) => step.entry_count(),
             AnyStep::KillController {} => 1,
-            AnyStep::Repeat { .. } => 0,
+            AnyStep::Repeat { .. } | AnyStep::CoarseClock {} => 0,
         }
     }
 
@@ -60,7 +62,7 @@ impl AnyStep {
             AnyStep::Step(KILL_IN_VERSION_1) if part.has_deaths() => None,
             AnyStep::Step(step) => Some(step.clone()),
             AnyStep::KillController {} => Some(KILL_IN_VERSION_1),
-            AnyStep::Repeat { .. } => None,
+            AnyStep::Repeat { .. } | AnyStep::CoarseClock {} => None,
         }
     }
 }

@@ -39,6 +39,7 @@ impl Totals {
             AnyStep::Step(step) => scenario.opening().check_step(step)?,
             AnyStep::KillController {} if scenario.part.has_deaths() => {}
             AnyStep::Repeat { .. } if scenario.part.servers != Some(1) => {}
+            AnyStep::CoarseClock {} if scenario.part.has_clients() => {}
             _ => return Err(format!("part {} cannot play the step `{step}`", scenario.part.name)),
         }
         // Changes count as several commands only if groups have to follow them.

@@ -65,7 +65,7 @@ pub fn hunt(part: &str) -> ScenarioResult {
 fn generate(part: Part) -> Script {
     let mut scenario = hunt::usual_scenario(part);
     scenario.steps.iter_mut().for_each(hold_instead_of_copying);
-    hunt::with_late_copies(scenario.into())
+    hunt::with_later_steps(scenario.into())
 }
 
 impl Deref for Cluster {

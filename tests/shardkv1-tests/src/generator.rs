@@ -43,7 +43,7 @@ pub(crate) fn generate(part: Part) -> Script {
     if !has_rivals && !hunt::is_part(part, &hunt::PartKey::MOVING_SHARDS) {
         add_deaths(&mut scenario, &mut random);
     }
-    hunt::with_late_copies(scenario)
+    hunt::with_later_steps(scenario)
 }
 
 /// Kills the controllers of some changes, and sometimes their successors too.

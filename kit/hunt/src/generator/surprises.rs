@@ -14,6 +14,11 @@ use scenario::{
 /// The share of the scenarios with such faults. A fault may also spoil what a move has prepared.
 const SURPRISE_CHANCE: f64 = 0.3;
 
+/// The share of the scenarios with a coarse wall clock, and what keeps that choice apart from
+/// others.
+const CLOCK_CHANCE: f64 = 0.25;
+const CLOCK_SALT: u64 = 0x63_6c_6f_63_6b;
+
 /// The share of the scenarios with shards that end with several changes and a restart.
 const BACKLOG_CHANCE: f64 = 0.3;
 
@@ -125,6 +130,15 @@ pub(crate) fn with_late_copies(mut script: Script, seed: u64) -> Script {
             first_move + usize::from(waits),
             AnyStep::Repeat { share, span: Span::Timeouts(800) },
         );
+    }
+    script
+}
+
+/// In some scenarios, two clients can read the same time.
+pub(crate) fn with_coarse_clock(mut script: Script, seed: u64) -> Script {
+    let mut random = seeded(mix(seed, CLOCK_SALT));
+    if seed >= FIRST_CROSSING && script.part.has_clients() && random.random_bool(CLOCK_CHANCE) {
+        script.steps.insert(1, AnyStep::CoarseClock {});
     }
     script
 }

@@ -32,6 +32,21 @@ fn few_scenarios_require_a_steady_leader_and_about_half_have_late_copies() {
     }
 }
 
+#[test]
+fn a_quarter_of_the_later_scenarios_with_clients_have_a_coarse_clock() {
+    for (name, first, expected) in [("3A", 101, 15..35), ("3A", 0, 0..1), ("2B", 101, 0..1)] {
+        let part = crate::parts::part_named(name);
+        let script = |seed| with_coarse_clock(generate(part, seed).into(), seed);
+        let coarse =
+            Vec::from_iter((first..first + 100).map(script).filter(|it| it.version() == 2));
+        assert!(expected.contains(&coarse.len()), "{name}: {}", coarse.len());
+        for script in coarse {
+            let read = crate::parts::scenario_edition().read_script(script.to_string().as_bytes());
+            assert_eq!(read, Ok(script));
+        }
+    }
+}
+
 /// Returns the scenarios of a part from the first crossing on.
 fn later_scenarios(name: &str) -> Vec<Scenario> {
     let part = crate::parts::part_named(name);
