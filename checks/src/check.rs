@@ -35,6 +35,7 @@ mod summary;
 mod sweep;
 mod systems;
 mod test_programs;
+mod tree_layouts;
 mod trees;
 mod upgrades;
 mod valgrind;

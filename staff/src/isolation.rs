@@ -4,6 +4,7 @@
 //! isolated.
 
 use crate::toolchain;
+use handout::Vendor;
 use std::env;
 use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
@@ -24,7 +25,7 @@ const INHERITED_VARIABLES: [&str; 7] =
 pub struct Isolation {
     /// The folders that the program may write to.
     writable_folders: Vec<PathBuf>,
-    /// The folders of the compiler, which the program may read.
+    /// The folders of the compiler and of vendored crates, which the program may read.
     toolchain: Vec<PathBuf>,
     has_bubblewrap: bool,
 }
@@ -33,7 +34,8 @@ impl Isolation {
     /// Isolates programs that write to these folders. If only their environment can be isolated,
     /// also returns the reason.
     pub fn new(writable_folders: Vec<PathBuf>) -> (Isolation, Option<String>) {
-        let toolchain = toolchain::sysroot().map_or_else(Vec::new, toolchain_folders);
+        let mut toolchain = toolchain::sysroot().map_or_else(Vec::new, toolchain_folders);
+        toolchain.extend(Vendor::of(course::root()).folders);
         let mut isolation = Isolation { writable_folders, toolchain, has_bubblewrap: true };
         // A sandbox in which the compiler cannot start would fail every submission.
         let mut attempt = isolation.command("rustc");

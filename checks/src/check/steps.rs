@@ -1,6 +1,6 @@
 //! The table of all steps, and the choice of those that a command runs.
 
-use super::{CheckRun, logs_folder, real_files};
+use super::{CheckRun, logs_folder, real_files, tree_layouts};
 use super::{
     answers, failure_path, learner_loop, learners, systems, test_programs, upgrades, valgrind,
 };
@@ -110,6 +110,7 @@ pub const STEPS: &[Step] = &[
     sweep("stored-runs", Copied, compatibility::replay_on_moved_sources).each(|_| words("moved")),
     sweep("edition-grading", Grading, editions::check_grading).each(|_| words("optimized")),
     sweep("upgrade", Handout, upgrades::upgrade_handouts),
+    sweep("tree-layouts", Handout, tree_layouts::check_all_layouts),
     sweep("several", Handout, samples::check_several),
     sweep("editor", Alone, test_programs::run_editor_tests),
     sweep("no-data-limit", Alone, platforms::test_without_data_limit),

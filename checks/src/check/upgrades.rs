@@ -82,7 +82,7 @@ fn upgrade_from_clone(release: &Path, edition: &str) -> Result<(), Problem> {
     }
     let upgrade = || make(root(), &["upgrade"], edition, &handout);
     expect(&mut upgrade(), true, "you had changed kit/course/src/lib.rs")?;
-    expect(&mut upgrade(), true, "is up to date")?;
+    expect(&mut upgrade(), true, "has version")?;
     for (path, place) in CHANGED {
         if !read_text(&handout.join(place).join(path))?.contains(&own_line(path)) {
             return Err(Problem::Found(format!("the change of {path} is lost")));

@@ -11,10 +11,10 @@
 //! own vote and the votes that were delivered to this incarnation for that term must be a majority
 //! of the members, as its log names them ([`configurations`](crate::logs::configurations)).
 //! This relies on the order in which events are recorded: a vote is recorded before the server's
-//! code can count it, and the sign after the server decided to lead. Only `granted: false` says that
-//! a reply is not a vote, so votes without a fact count as granted. A server learns of a vote only
-//! from a message, and the rule is off once a message has no fact.
-//! It also does not apply until some server has sent a RequestVote with a fact.
+//! code can count it, and the sign after the server decided to lead. Only `granted: false` says
+//! that a reply is not a vote, so votes without a fact count as granted. A server learns of a vote
+//! only from a message, and the rule is off once a message has no fact. It also does not apply
+//! until some server has sent a RequestVote with a fact.
 //!
 //! A PreVote is not binding, but its fact may wrongly say that it is a vote. Two signs give it
 //! away: it is sent in term 0, which has no election, or the same server is asked again in the same

@@ -1,26 +1,30 @@
-//! Replaces the students' crates that were not begun. In any doubt, a crate stays.
+//! Replaces the students' crates that were not begun. In any doubt, a crate counts as begun.
 
 use crate::files::{is_code_of, is_step_test_of, link_before, steps_root};
+use crate::given_code::{GivenCode, leave_difference};
+use crate::journal::DIFFERENCES;
 use crate::old_tree::parts;
 use crate::plan::{Change, Changes, Outcome, Plan};
 use crate::trial::Trial;
-use crate::{Style, Tree, earlier, step_tests};
-use course::{GIVEN_PARTS_FILE, edition, student_crates};
+use crate::{Error, Style, Tree, earlier, step_tests};
+use course::{GIVEN_PARTS_FILE, Part, edition, student_crates};
 use restrictions::{tasks_in, tokens};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
-/// Why a crate keeps its code.
+const OTHER_PARTS: &str = "you have begun it, and this version has other parts filled in";
+
+/// Why a crate is not replaced.
 enum Stay {
-    /// The owner works in it, and this version has the same skeleton.
-    Current,
-    /// The owner may work in it, or it has a given part. Its step tests can be upgraded.
+    /// The owner works in it. The kit's changes are merged into it.
+    Begun,
+    /// Its code stays as it is, but its step tests can be upgraded.
     Old(&'static str),
     /// Nothing in it may change.
     Whole(String),
 }
 
-pub fn plan(plan: &mut Plan, trial: &mut Trial) -> Result<(), String> {
+pub fn plan(plan: &mut Plan, trial: &mut Trial) -> Result<(), Error> {
     let mut replaced = BTreeMap::new();
     let mut staying = BTreeMap::new();
     let is_handed_out = |name: &&str| plan.new.files.keys().any(|path| path.starts_with(name));
@@ -28,26 +32,46 @@ pub fn plan(plan: &mut Plan, trial: &mut Trial) -> Result<(), String> {
     for name in &names {
         match reason_to_stay(plan, name) {
             Some(stay) => _ = staying.insert(*name, stay),
+            // Cargo cannot load the workspace without it.
+            None if !plan.old.root.join(name).exists() => {
+                plan.changes.extend(replacement(plan, name));
+                plan.note(Outcome::Upgraded, format!("{name}: your tree lacked it"));
+            }
             None => _ = replaced.insert(*name, replacement(plan, name)),
         }
     }
-    while let Some((name, why)) = first_misfit(plan, trial, &replaced, &staying)? {
+    let is_begun = |name: &&str| matches!(staying.get(name), Some(Stay::Begun));
+    let begun: Vec<&str> = names.iter().copied().filter(is_begun).collect();
+    let compare = |name: &&'static str| GivenCode::compare(plan, trial, name, &begun);
+    let mut given: Vec<GivenCode> = begun.iter().map(compare).collect();
+    // A newer skeleton may need the newer given code of a begun crate, and the other way round.
+    given.iter_mut().try_for_each(|code| code.take_what_compiles(plan, trial))?;
+    while let Some((name, why)) = first_misfit(plan, trial, &names, &replaced, &staying)? {
         replaced.remove(name);
         staying.insert(name, Stay::Whole(why));
     }
-    plan_given_parts(plan, &staying);
-    for name in &names {
-        if let Some(changes) = replaced.remove(name).filter(|changes| !changes.is_empty()) {
-            plan.changes.extend(changes);
-            let is_added = !plan.old.root.join(name).exists();
-            let why = if is_added { "your tree lacked it" } else { "you had not begun it" };
-            plan.note(Outcome::Upgraded, format!("{name}: {why}"));
-        }
+    replaced.retain(|_, changes| !changes.is_empty());
+    for name in names.iter().filter(|name| replaced.contains_key(*name)) {
+        plan.changes.extend(replaced[name].clone());
+        plan.note(Outcome::Upgraded, format!("{name}: you had not begun it"));
     }
+    if !replaced.is_empty() {
+        given.iter_mut().try_for_each(|code| code.take_what_compiles(plan, trial))?;
+    }
+    plan_given_parts(plan, &staying);
+    let mut given = given.into_iter();
     for name in names {
-        if let Some(stay) = staying.remove(name) {
-            keep(plan, trial, name, stay)?;
+        let Some(stay) = staying.remove(name) else { continue };
+        paths_of(plan, name).iter().for_each(|path| plan.record_as_old(path));
+        match stay {
+            Stay::Begun => given.next().expect("each begun crate was compared").finish(plan, trial),
+            Stay::Old(why) => keep_code(plan, trial, name, why),
+            Stay::Whole(why) => {
+                plan.note(Outcome::StaysOld, format!("{name}: {why}"));
+                continue;
+            }
         }
+        step_tests::plan(plan, trial, name)?;
     }
     Ok(())
 }
@@ -71,12 +95,12 @@ fn reason_to_stay(plan: &Plan, name: &str) -> Option<Stay> {
     let is_released = present.as_ref().is_some_and(|own| earlier::is_known(Path::new(name), own));
     let is_original = present.is_some() && [&newest, &recorded, &committed].contains(&&present);
     let handed_out = recorded.or(committed);
-    let has_own_step_tests = has_own_step_tests(plan, name);
-    if (!is_released && !is_original) || has_own_step_tests {
+    if (!is_released && !is_original) || has_own_step_tests(plan, name) {
         return Some(match handed_out {
-            _ if present == newest || handed_out == newest => Stay::Current,
-            _ if is_released || is_original => Stay::Old("you have changed its step tests"),
-            Some(_) => Stay::Old("you have begun it"),
+            _ if present == newest || handed_out == newest => Stay::Begun,
+            _ if has_other_given_parts(plan, name) => Stay::Old(OTHER_PARTS),
+            Some(_) => Stay::Begun,
+            None if is_released => Stay::Old("you have changed its step tests"),
             None => Stay::Old("it differs from each known skeleton, so you may have begun it"),
         });
     }
@@ -86,8 +110,16 @@ fn reason_to_stay(plan: &Plan, name: &str) -> Option<Stay> {
     None
 }
 
+/// A merge would mix the owner's solution of such a part with the kit's.
+fn has_other_given_parts(plan: &Plan, name: &str) -> bool {
+    let before = plan.old.text(GIVEN_PARTS_FILE);
+    let is_in = |list: &str, part: &Part| list.lines().any(|given| given == part.name);
+    let mut parts = parts().filter(|part| part.student_crate() == name);
+    parts.any(|part| is_in(&before, part) != is_in(&plan.new.given_parts, part))
+}
+
 /// Returns the paths that a crate has or had in either tree.
-fn paths_of(plan: &Plan, name: &str) -> BTreeSet<PathBuf> {
+pub fn paths_of(plan: &Plan, name: &str) -> BTreeSet<PathBuf> {
     let old = plan.old;
     let known = old.record.hashes.keys().chain(old.first_commit.keys());
     let paths = known.chain(old.files.keys()).chain(plan.new.files.keys());
@@ -140,21 +172,20 @@ fn replacement(plan: &Plan, name: &str) -> Changes {
 fn first_misfit<'n>(
     plan: &Plan,
     trial: &mut Trial,
+    handed_out: &[&'static str],
     replaced: &BTreeMap<&'n str, Changes>,
     staying: &BTreeMap<&str, Stay>,
-) -> Result<Option<(&'n str, String)>, String> {
+) -> Result<Option<(&'n str, String)>, Error> {
     let changes: Changes = replaced.values().flat_map(Changes::clone).collect();
-    // The workspace cannot do without a crate that the old tree lacks.
-    let can_stay = |name: &str| !replaced[name].is_empty() && plan.old.root.join(name).exists();
-    for name in student_crates() {
+    let can_stay = |name: &str| !replaced[name].is_empty();
+    for name in handed_out {
         let group = with_dependencies(name);
         let mut suspects = replaced.keys().filter(|name| group.contains(*name) && can_stay(name));
         let Some(suspect) = suspects.clone().find(|own| *own == name).or_else(|| suspects.next())
         else {
             continue;
         };
-        let is_present = replaced.contains_key(name) || staying.contains_key(name);
-        if !is_present || !group.iter().any(|name| staying.contains_key(name)) {
+        if !group.iter().any(|name| staying.contains_key(name)) {
             continue;
         }
         if let Some(errors) = trial.check_library(plan, &changes, name)? {
@@ -165,7 +196,7 @@ fn first_misfit<'n>(
     Ok(None)
 }
 
-fn with_dependencies(name: &'static str) -> BTreeSet<&'static str> {
+pub fn with_dependencies(name: &'static str) -> BTreeSet<&'static str> {
     let mut group = BTreeSet::from([name]);
     // No crate uses a later one.
     for row in edition().outline.crates.iter().rev() {
@@ -193,20 +224,13 @@ fn plan_given_parts(plan: &mut Plan, staying: &BTreeMap<&str, Stay>) {
     }
 }
 
-fn keep(plan: &mut Plan, trial: &mut Trial, name: &str, stay: Stay) -> Result<(), String> {
-    for path in paths_of(plan, name) {
-        let is_current = matches!(stay, Stay::Current) && is_code_of(name, &path);
-        if !is_current {
-            plan.record_as_old(&path);
+/// Leaves the newer text of each file beside a crate's code, which stays old.
+fn keep_code(plan: &mut Plan, trial: &Trial, name: &str, why: &str) {
+    for path in paths_of(plan, name).iter().filter(|path| !is_step_test_of(name, path)) {
+        let hash = plan.new.record.hashes.get(path);
+        if plan.old.hashes.get(path) != hash && plan.old.original(path) != hash {
+            leave_difference(plan, trial, path);
         }
     }
-    match stay {
-        Stay::Current => {}
-        Stay::Old(why) => plan.note(Outcome::StaysOld, format!("the code of {name}: {why}")),
-        Stay::Whole(why) => {
-            plan.note(Outcome::StaysOld, format!("{name}: {why}"));
-            return Ok(());
-        }
-    }
-    step_tests::plan(plan, trial, name)
+    plan.note(Outcome::StaysOld, format!("the code of {name}: {why}; see {DIFFERENCES}/{name}"));
 }

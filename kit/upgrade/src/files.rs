@@ -1,6 +1,6 @@
 //! Reads and writes the files of trees, and says what a path in a tree is for.
 
-use crate::Tree;
+use crate::{Tree, Vendor};
 use course::student_crates;
 use labos::files::{canonical, remove_folder, with_slashes};
 use std::fmt::Display;
@@ -10,6 +10,7 @@ use std::path::{Path, PathBuf};
 /// Contains the kit's text of each merged file, named by its hash. The next merge starts from it.
 pub const ORIGINALS: &str = "kit/upgrade/originals";
 pub const LOCK_FILE: &str = "Cargo.lock";
+pub const MANIFEST: &str = "Cargo.toml";
 pub const TABLE: &str = "tests/course.toml";
 
 /// Up to 2026.6, an interrupted upgrade left files whose names begin like this.
@@ -18,8 +19,11 @@ const LITTER: &str = ".staff-unfinished-";
 /// No handout has a larger file, and no build needs one.
 const MAX_FILE_BYTES: u64 = 16 << 20;
 
-/// Reads the guide, and what Cargo needs. Builds, Git's files and folders with data are left out.
+/// Reads the guide, and what Cargo needs. Builds, Git's files, vendored crates and folders with
+/// data are left out.
 pub fn read_tree(root: &Path) -> Result<Tree, String> {
+    let vendored = Vendor::of(root).folders;
+    let is_vendored = |folder: &Path| canonical(folder).is_ok_and(|it| vendored.contains(&it));
     let mut tree = Tree::new();
     let mut folders = vec![PathBuf::new()];
     while let Some(folder) = folders.pop() {
@@ -29,7 +33,7 @@ pub fn read_tree(root: &Path) -> Result<Tree, String> {
             let file = root.join(&path);
             // A link may lead nowhere.
             let Ok(metadata) = fs::metadata(&file) else { continue };
-            if metadata.is_dir() && is_read(root, &path) {
+            if metadata.is_dir() && is_read(root, &path) && !is_vendored(&file) {
                 folders.push(path);
             } else if metadata.is_file() && metadata.len() <= MAX_FILE_BYTES {
                 tree.insert(path, fs::read(&file).map_err(about(&file))?);

@@ -47,12 +47,12 @@ fn is_clone(folder: &Path) -> bool {
     folder.join("staff/Cargo.toml").exists()
 }
 
-fn version_in(manifest: &str) -> String {
+pub fn version_in(manifest: &str) -> String {
     let manifest = parse(manifest.as_bytes()).unwrap_or_default();
     manifest["workspace"]["package"]["version"].as_str().unwrap_or_default().to_owned()
 }
 
-fn release_of(version: &str) -> Vec<u32> {
+pub fn release_of(version: &str) -> Vec<u32> {
     version.split('.').take(2).flat_map(str::parse).collect()
 }
 
@@ -77,8 +77,7 @@ pub fn check_kind(old: &OldTree, new: &Handout) -> Result<(), Error> {
 
 /// Refuses an earlier commit of the tree's own version.
 pub fn check_age(plan: &mut Plan, is_forced: bool) -> Result<(), Error> {
-    let is_same_release =
-        release_of(&version_in(&plan.old.text("Cargo.toml"))) == release_of(RELEASE);
+    let is_same_release = plan.old.release() == release_of(RELEASE);
     // A tree that records no origin is older than this program.
     if !is_same_release || plan.changes.is_empty() || plan.old.record.origin.is_none() {
         return Ok(());

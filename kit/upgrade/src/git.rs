@@ -27,17 +27,19 @@ fn answer(git: &mut Command) -> Option<Vec<u8>> {
 }
 
 /// Returns `None` unless the tree is the root of a repository.
+fn ask_own(tree: &Path, arguments: &[&str]) -> Option<String> {
+    tree.join(".git").exists().then(|| ask(tree, arguments))?
+}
+
+/// Asks the repository that contains the tree. Paths are relative to the tree.
 fn ask(tree: &Path, arguments: &[&str]) -> Option<String> {
-    if !tree.join(".git").exists() {
-        return None;
-    }
     let mut git = git(tree);
     git.args(["-c", "log.showSignature=false"]).args(arguments);
     String::from_utf8(answer(&mut git)?).ok()
 }
 
 pub fn commit_time(tree: &Path) -> Option<u64> {
-    ask(tree, &["log", "-1", "--format=%ct"])?.trim().parse().ok()
+    ask_own(tree, &["log", "-1", "--format=%ct"])?.trim().parse().ok()
 }
 
 /// Whether a commit of all changes would contain this file, once it exists.
@@ -49,7 +51,7 @@ pub fn would_commit(tree: &Path, file: &str) -> bool {
 
 /// Returns the files of the commit with which the tree was handed out.
 pub fn first_commit(tree: &Path) -> Option<Tree> {
-    let roots = ask(tree, &["log", "--max-parents=0", "--format=%H %ce %s"])?;
+    let roots = ask_own(tree, &["log", "--max-parents=0", "--format=%H %ce %s"])?;
     let mut roots = roots.lines().filter_map(|line| line.split_once(' '));
     let (commit, _) = roots.find(|(_, description)| *description == FIRST_COMMIT)?;
     let paths = ask(tree, &["ls-tree", "-r", "-z", "--name-only", commit])?;
@@ -62,8 +64,8 @@ pub fn first_commit(tree: &Path) -> Option<Tree> {
 /// Returns the committed version of a file that has this hash.
 pub fn version_with_hash(tree: &Path, path: &Path, wanted: &str) -> Option<Vec<u8>> {
     let path = path.to_str()?;
-    let commits = ask(tree, &["log", "--format=%H", "--", path])?;
-    let names: Vec<String> = commits.lines().map(|commit| format!("{commit}:{path}")).collect();
+    let commits = ask(tree, &["log", "--all", "--full-history", "--format=%H", "--", path])?;
+    let names: Vec<String> = commits.lines().map(|commit| format!("{commit}:./{path}")).collect();
     read_objects(tree, &names)?.into_iter().flatten().find(|text| hash(text) == wanted)
 }
 
@@ -102,4 +104,19 @@ pub fn merge(scratch: &Scratch, own: &[u8], base: &[u8], new: &[u8]) -> Option<V
         git.arg(name);
     }
     answer(&mut git)
+}
+
+/// Returns a change of a file in the form that `git apply` and `patch -p1` read.
+pub fn difference(scratch: &Scratch, path: &Path, base: &[u8], new: &[u8]) -> Option<Vec<u8>> {
+    let folder = scratch.path().join(".difference");
+    let mut git = git(&folder);
+    git.args(["diff", "--no-index", "--no-prefix", "--no-color", "--no-ext-diff", "--"]);
+    for (side, text) in [("a", base), ("b", new)] {
+        let file = format!("{side}/{}", path.display());
+        let text = str::from_utf8(text).ok()?.replace("\r\n", "\n");
+        write_file(&folder.join(&file), text.as_bytes()).ok()?;
+        git.arg(file);
+    }
+    // Git's exit code is 1 if the files differ.
+    Some(git.output().ok()?.stdout).filter(|difference| !difference.is_empty())
 }

@@ -2,7 +2,7 @@
 
 use crate::files::{LOCK_FILE, has_extension, in_student_crate, is_hidden, read_tree};
 use crate::record::hashes_of;
-use crate::{Error, Record, Tree};
+use crate::{Error, Record, Tree, Vendor};
 use course::GIVEN_PARTS_FILE;
 use labos::files::is_executable;
 use std::collections::BTreeSet;
@@ -36,6 +36,7 @@ impl Handout {
             let is_source = has_extension(path, "rs") && path.starts_with("tests");
             record.hashes.contains_key(path) || ((is_page || is_source) && !is_hidden(path))
         });
+        files.entry(Vendor::CONFIGURATION.into()).and_modify(Vendor::remove_from);
         let hashes = hashes_of(&files);
         for (path, recorded) in &record.hashes {
             let problem = match hashes.get(path) {

@@ -2,9 +2,10 @@
 //! handed out stays where it is.
 
 use crate::files::{LOCK_FILE, Scratch, has_extension, in_student_crate, is_litter};
-use crate::git;
+use crate::manifest_merge::Merged;
 use crate::old_tree::parse;
 use crate::plan::{Change, Outcome, Plan};
+use crate::{git, manifest_merge};
 use course::Solutions;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -56,8 +57,18 @@ fn plan_file(plan: &mut Plan, scratch: &Scratch, path: &Path) {
     } else if old.original(path) == new_hash {
         plan.note(Outcome::Kept, format!("{name}: only you have changed it"));
     } else if let Some(merged) = merge(plan, scratch, path) {
-        plan.set(path, Change { text: Some(merged), is_copied: true });
-        plan.note(Outcome::Merged, format!("{name}: it has your changes and the kit's"));
+        plan.set(path, Change { text: Some(merged.text), is_copied: true });
+        let has = match old.original_text(path) {
+            Some(_) => "your changes and the kit's",
+            None => "your additions, but the kit's values, because Git lacks its original",
+        };
+        plan.note(Outcome::Merged, format!("{name}: it has {has}"));
+        for key in merged.conflicts {
+            plan.note(
+                Outcome::Replaced,
+                format!("you had changed {key} in {name}, and so had the kit"),
+            );
+        }
     } else {
         let kits = if text.is_some() { "so had the kit" } else { "the kit has removed it" };
         plan.set(path, Change { text, is_copied: true });
@@ -66,10 +77,13 @@ fn plan_file(plan: &mut Plan, scratch: &Scratch, path: &Path) {
 }
 
 /// Merged sources of the kit might not compile, and grading uses the originals anyway.
-fn merge(plan: &Plan, scratch: &Scratch, path: &Path) -> Option<Vec<u8>> {
-    if has_extension(path, "rs") {
-        return None;
+fn merge(plan: &Plan, scratch: &Scratch, path: &Path) -> Option<Merged> {
+    let old = plan.old;
+    let new = plan.new.files.get(path).filter(|_| !has_extension(path, "rs"))?;
+    if manifest_merge::is_of_cargo(path) {
+        return manifest_merge::merge(&old.files[path], old.original_text(path).as_deref(), new);
     }
-    let merged = plan.old.merge(scratch, path, plan.new.files.get(path)?)?;
-    (!has_extension(path, "toml") || parse(&merged).is_some()).then_some(merged)
+    let text = old.merge(scratch, path, new)?;
+    let is_valid = !has_extension(path, "toml") || parse(&text).is_some();
+    is_valid.then_some(Merged { text, conflicts: Vec::new() })
 }

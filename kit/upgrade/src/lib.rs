@@ -2,10 +2,11 @@
 //! such a handout first.
 //!
 //! An upgrade reads the [`OldTree`] and the [`Handout`], and `fit` refuses a pair that does not
-//! belong together. `kit_files`, `crates` and `step_tests` then decide what becomes of each file,
-//! and write that into a `plan`. They ask a [`Record`], `git` and `earlier` what the owner has
-//! changed, and ask a `trial` in a copy of the tree what compiles. Only the `journal` changes the
-//! tree, in such a way that the next run can finish an interrupted one.
+//! belong together. `kit_files`, `crates`, `given_code`, `step_tests` and `own_packages` then
+//! decide what becomes of each file, and write that into a `plan`. They ask a [`Record`], `git` and
+//! `earlier` what the owner has changed, and ask a `trial` in a copy of the tree what compiles.
+//! Only the `journal` changes the tree, in such a way that the next run can finish an interrupted
+//! one.
 
 #![forbid(unsafe_code)]
 
@@ -14,21 +15,27 @@ mod earlier;
 mod files;
 mod fit;
 mod git;
+mod given_code;
 mod handout;
 mod journal;
 mod kit_files;
+mod manifest;
+mod manifest_merge;
 mod old_tree;
+mod own_packages;
 mod plan;
 mod record;
 mod step_tests;
 mod trial;
+mod vendor;
 
 pub use handout::Handout;
 pub use old_tree::OldTree;
 pub use record::{Record, Style};
+pub use vendor::Vendor;
 
 use files::LOCK_FILE;
-use plan::{Change, Plan};
+use plan::{Change, Changes, Plan};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use trial::Trial;
@@ -62,6 +69,7 @@ pub fn upgrade(
     let old = OldTree::read(directory).map_err(|why| unchanged(Error::Failed(why)))?;
     let new = handout(&old).map_err(unchanged)?;
     let plan = plan_upgrade(&old, &new, is_forced).map_err(unchanged)?;
+    journal::leave_differences(&plan).map_err(|why| unchanged(Error::Failed(why)))?;
     if plan.changes.is_empty() {
         return Ok(plan.report());
     }
@@ -77,13 +85,15 @@ fn plan_upgrade<'t>(
     fit::check_kind(old, new)?;
     let mut plan = Plan::new(old, new);
     kit_files::plan(&mut plan)?;
+    own_packages::remove_former_members(&mut plan);
     fit::check_age(&mut plan, is_forced)?;
     fit::check_origin(&mut plan, is_forced)?;
     plan.refuse_links()?;
     let mut trial = Trial::new(old)?;
     crates::plan(&mut plan, &mut trial)?;
+    own_packages::restore(&mut plan, &mut trial)?;
     plan.keep_originals_of_merged_files();
-    let lock = trial.load(&plan)?;
+    let lock = trial.load(&plan, &Changes::new())?;
     if plan.changes.is_empty() {
         plan.record_as_old(Path::new(LOCK_FILE));
     } else {

@@ -1,8 +1,8 @@
 //! The tree that is upgraded, and what is known about its files as they were handed out.
 
-use crate::files::{ORIGINALS, Scratch, TABLE, is_step_test_of, read_tree};
+use crate::files::{MANIFEST, ORIGINALS, Scratch, TABLE, is_step_test_of, read_tree};
 use crate::record::{Hashes, hashes_of};
-use crate::{Error, Record, Style, Tree, earlier, git};
+use crate::{Error, Record, Style, Tree, earlier, fit, git};
 use course::{GIVEN_PARTS_FILE, Part, Solutions, edition, student_crates};
 use serde_json::Value;
 use std::path::{Path, PathBuf};
@@ -106,13 +106,22 @@ impl OldTree {
         Some(self.original(path)? == hash)
     }
 
-    /// Merges the owner's changes of a file into a newer text, if the tree or Git has the file as
-    /// it was handed out.
-    pub(crate) fn merge(&self, scratch: &Scratch, path: &Path, new: &[u8]) -> Option<Vec<u8>> {
+    /// Returns a file as it was last handed out, if the tree or Git has that text.
+    pub(crate) fn original_text(&self, path: &Path) -> Option<Vec<u8>> {
         let hash = self.original(path)?;
-        let kept = self.files.get(&Path::new(ORIGINALS).join(hash)).cloned();
-        let base = kept.or_else(|| git::version_with_hash(&self.root, path, hash))?;
-        git::merge(scratch, &self.files[path], &base, new)
+        let present = self.files.get(path).filter(|_| self.hashes.get(path) == Some(hash));
+        let kept = present.or_else(|| self.files.get(&Path::new(ORIGINALS).join(hash)));
+        kept.cloned().or_else(|| git::version_with_hash(&self.root, path, hash))
+    }
+
+    /// Merges the owner's changes of a file into a newer text, line by line.
+    pub(crate) fn merge(&self, scratch: &Scratch, path: &Path, new: &[u8]) -> Option<Vec<u8>> {
+        git::merge(scratch, &self.files[path], &self.original_text(path)?, new)
+    }
+
+    /// Returns the year and the number of the tree's release.
+    pub(crate) fn release(&self) -> Vec<u32> {
+        fit::release_of(&fit::version_in(&self.text(MANIFEST)))
     }
 
     /// Calls `work` with an empty folder, which is removed afterwards.

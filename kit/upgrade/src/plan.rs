@@ -1,7 +1,8 @@
 //! The changes that an upgrade will make, and its report.
 
 use crate::files::{LOCK_FILE, ORIGINALS, link_before};
-use crate::{Error, Handout, OldTree, Record, Style};
+use crate::journal::DIFFERENCES;
+use crate::{Error, Handout, OldTree, Record, Style, Tree};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
@@ -12,6 +13,8 @@ pub struct Plan<'t> {
     pub changes: Changes,
     /// The record afterwards. For a file that stays old, it keeps the old hash.
     pub record: Record,
+    /// The kit's changes that the owner must make by hand, by their paths in [`DIFFERENCES`].
+    pub differences: Tree,
     /// Sentences for the end of the report.
     pub remarks: Vec<String>,
     notes: Vec<(Outcome, String)>,
@@ -57,7 +60,15 @@ impl<'t> Plan<'t> {
         if old.style() == Style::Exercise {
             record.style = Some(Style::Exercise);
         }
-        Plan { old, new, changes: Changes::new(), record, remarks: Vec::new(), notes: Vec::new() }
+        Plan {
+            old,
+            new,
+            changes: Changes::new(),
+            record,
+            differences: Tree::new(),
+            remarks: Vec::new(),
+            notes: Vec::new(),
+        }
     }
 
     pub fn set(&mut self, path: &Path, change: Change) {
@@ -80,6 +91,19 @@ impl<'t> Plan<'t> {
         self.notes.push((outcome, text));
     }
 
+    /// Leaves a file for the owner, and returns its place in the tree.
+    pub fn leave(&mut self, path: &Path, text: Vec<u8>) -> PathBuf {
+        self.differences.insert(path.to_owned(), text);
+        Path::new(DIFFERENCES).join(path)
+    }
+
+    pub fn record_as_new(&mut self, path: &Path) {
+        match self.new.record.hashes.get(path) {
+            Some(hash) => self.record.hashes.insert(path.to_owned(), hash.clone()),
+            None => self.record.hashes.remove(path),
+        };
+    }
+
     /// Makes the record describe a file of the old tree, instead of the handout's.
     pub fn record_as_old(&mut self, path: &Path) {
         let is_untouched = self.old.is_untouched(path) == Some(true);
@@ -96,18 +120,23 @@ impl<'t> Plan<'t> {
         let new = self.new;
         for (path, text) in new.files.iter().filter(|(path, _)| *path != Path::new(LOCK_FILE)) {
             let planned = self.changes.get(path).and_then(|change| change.text.as_ref());
-            let hash = new.record.hashes.get(path);
-            if planned.is_some_and(|planned| planned != text)
-                && let Some(hash) = hash.filter(|_| hash == self.record.hashes.get(path))
-            {
-                let change = Change { text: Some(text.clone()), is_copied: false };
-                self.set(&Path::new(ORIGINALS).join(hash), change);
+            let is_newer = new.record.hashes.get(path) == self.record.hashes.get(path);
+            if is_newer && planned.is_some_and(|planned| planned != text) {
+                self.keep_original(path);
             }
         }
         for path in old.files.keys().filter(|path| path.starts_with(ORIGINALS)) {
             if !self.record.hashes.values().any(|hash| path.ends_with(hash)) {
                 self.set(path, Change { text: None, is_copied: false });
             }
+        }
+    }
+
+    /// Keeps the kit's newer text of a file, from which the next merge starts.
+    pub fn keep_original(&mut self, path: &Path) {
+        if let Some(hash) = self.new.record.hashes.get(path) {
+            let change = Change { text: self.new.files.get(path).cloned(), is_copied: false };
+            self.set(&Path::new(ORIGINALS).join(hash), change);
         }
     }
 
@@ -128,10 +157,14 @@ impl<'t> Plan<'t> {
     pub fn report(&self) -> String {
         let name = self.old.root.display();
         let version = course::version();
-        let mut report = if self.changes.keys().all(|path| path == Path::new(Record::FILE)) {
-            format!("{name} is up to date, at version {version}")
-        } else {
-            format!("{name} is now at version {version}, with your code, scenarios and progress.")
+        let is_unchanged = self.changes.keys().all(|path| path == Path::new(Record::FILE));
+        let is_whole = self.notes.iter().all(|(outcome, _)| *outcome != Outcome::StaysOld);
+        let mut report = match (is_unchanged, is_whole) {
+            (true, true) => format!("{name} is up to date, at version {version}"),
+            (true, false) => format!("{name} has version {version}, but some of it stays old"),
+            (false, _) => format!(
+                "{name} is now at version {version}, with your code, scenarios and progress."
+            ),
         };
         let mut notes: Vec<_> = self.notes.iter().collect();
         notes.sort_by_key(|(outcome, _)| *outcome);

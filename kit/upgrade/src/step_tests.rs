@@ -1,15 +1,16 @@
 //! Brings this version's step tests to a crate that keeps its code, as far as they compile with it.
 
 use crate::files::{is_step_test_of, steps_root};
+use crate::given_code::leave_difference;
 use crate::plan::{Change, Changes, Outcome, Plan};
 use crate::trial::Trial;
-use crate::{OldTree, earlier};
+use crate::{Error, OldTree, earlier};
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 const DECLARATION: &str = "\n#[cfg(test)]\nmod steps;\n";
 
-pub fn plan(plan: &mut Plan, trial: &mut Trial, name: &str) -> Result<(), String> {
+pub fn plan(plan: &mut Plan, trial: &mut Trial, name: &str) -> Result<(), Error> {
     let old = plan.old;
     let root = steps_root(name);
     if !plan.new.files.contains_key(&root) || old.is_bare(name) {
@@ -38,7 +39,7 @@ pub fn plan(plan: &mut Plan, trial: &mut Trial, name: &str) -> Result<(), String
     let tests = changes.keys().filter(|path| is_step_test_of(name, path));
     let tests: Vec<PathBuf> = tests.cloned().collect();
     for path in &tests {
-        record_as_new(plan, path);
+        plan.record_as_new(path);
         if old.is_untouched(path) == Some(false) {
             let note = format!("{}: it has your changes and the kit's", path.display());
             plan.note(Outcome::Merged, note);
@@ -78,7 +79,7 @@ fn change_of(plan: &mut Plan, trial: &Trial, path: &Path) -> Option<Change> {
         return (!is_deleted).then_some(Change { text, is_copied: false });
     };
     if Some(own_hash) == new_hash {
-        record_as_new(plan, path);
+        plan.record_as_new(path);
         return None;
     }
     let is_untouched = old.is_untouched(path);
@@ -91,15 +92,9 @@ fn change_of(plan: &mut Plan, trial: &Trial, path: &Path) -> Option<Change> {
         return Some(Change { text: Some(merged), is_copied: true });
     }
     let have = if is_untouched.is_some() { "have" } else { "may have" };
-    plan.note(Outcome::StaysOld, format!("{}: you {have} changed it", path.display()));
+    let place = leave_difference(plan, trial, path);
+    plan.note(Outcome::StaysOld, format!("{}: you {have} changed it{place}", path.display()));
     None
-}
-
-fn record_as_new(plan: &mut Plan, path: &Path) {
-    match plan.new.record.hashes.get(path) {
-        Some(hash) => plan.record.hashes.insert(path.to_owned(), hash.clone()),
-        None => plan.record.hashes.remove(path),
-    };
 }
 
 /// Drops changes until the crate's tests compile, and notes each file that stays old.
@@ -108,7 +103,7 @@ fn drop_what_fails(
     trial: &mut Trial,
     name: &str,
     changes: &mut Changes,
-) -> Result<(), String> {
+) -> Result<(), Error> {
     let root = steps_root(name);
     let is_root_old = plan.record.hashes.get(&root) != plan.new.record.hashes.get(&root);
     loop {

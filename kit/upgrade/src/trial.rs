@@ -2,7 +2,7 @@
 
 use crate::files::{LOCK_FILE, Scratch, about, remove_file, write_file};
 use crate::plan::{Changes, Plan};
-use crate::{Error, OldTree, Tree};
+use crate::{Error, OldTree, Tree, Vendor};
 use course::{cargo, cargo_messages};
 use labos::files::{canonical, with_slashes};
 use serde_json::Value;
@@ -17,6 +17,7 @@ pub struct Trial {
     written: Tree,
     /// The tree's own target directory, if it has one, because some dependencies are built there.
     target: PathBuf,
+    vendor: Vendor,
     has_compiled: bool,
 }
 
@@ -38,7 +39,8 @@ impl Trial {
         let scratch = Scratch::beside(&old.root)?;
         let target = canonical(&old.root.join("target"));
         let target = target.unwrap_or_else(|_| scratch.path().join("target"));
-        Ok(Trial { scratch, written: Tree::new(), target, has_compiled: false })
+        let vendor = Vendor::of(&old.root);
+        Ok(Trial { scratch, written: Tree::new(), target, vendor, has_compiled: false })
     }
 
     pub fn scratch(&self) -> &Scratch {
@@ -46,8 +48,8 @@ impl Trial {
     }
 
     /// Refuses a plan after which Cargo cannot load the tree. Returns the lock file for that tree.
-    pub fn load(&mut self, plan: &Plan) -> Result<Vec<u8>, Error> {
-        self.write(plan, &Changes::new())?;
+    pub fn load(&mut self, plan: &Plan, further: &Changes) -> Result<Vec<u8>, Error> {
+        self.write(plan, further)?;
         let output = self.run(&["update", "--workspace", "--quiet"])?;
         if output.status.success() {
             let lock = self.scratch.path().join(LOCK_FILE);
@@ -62,6 +64,10 @@ impl Trial {
                 why += &format!("Both you and the kit have changed {}.\n", path.display());
             }
         }
+        if !self.vendor.folders.is_empty() {
+            why += "If a crate is missing, add it to your vendored ones: run `cargo vendor` in the \
+                    newer tree.\n";
+        }
         let advice = "Fix or undo what Cargo names, and upgrade again.";
         Err(Error::Refused(why + advice))
     }
@@ -72,9 +78,8 @@ impl Trial {
         plan: &Plan,
         further: &Changes,
         name: &str,
-    ) -> Result<Option<Errors>, String> {
-        self.write(plan, further)?;
-        self.check(name, "--profile=dev")
+    ) -> Result<Option<Errors>, Error> {
+        self.check(plan, further, name, "--profile=dev")
     }
 
     /// Like [`Trial::check_library`], with the crate's unit tests.
@@ -83,12 +88,18 @@ impl Trial {
         plan: &Plan,
         further: &Changes,
         name: &str,
-    ) -> Result<Option<Errors>, String> {
-        self.write(plan, further)?;
-        self.check(name, "--profile=test")
+    ) -> Result<Option<Errors>, Error> {
+        self.check(plan, further, name, "--profile=test")
     }
 
-    fn check(&mut self, name: &str, profile: &str) -> Result<Option<Errors>, String> {
+    fn check(
+        &mut self,
+        plan: &Plan,
+        further: &Changes,
+        name: &str,
+        profile: &str,
+    ) -> Result<Option<Errors>, Error> {
+        self.write(plan, further)?;
         if !self.has_compiled {
             eprintln!("Compiling a copy of your crates, to see what fits. This takes a while.");
             self.has_compiled = true;
@@ -96,11 +107,22 @@ impl Trial {
         let target = format!("--target-dir={}", self.target.display());
         let options = ["check", "--lib", "--message-format=json", "--package", name];
         let output = self.run(&[&options[..], &[profile, &target]].concat())?;
-        Ok((!output.status.success()).then(|| errors_in(&output)))
+        if output.status.success() {
+            return Ok(None);
+        }
+        if let Some(errors) = errors_in(&output) {
+            return Ok(Some(errors));
+        }
+        // Without an error in a source, the failure says nothing about the owner's code.
+        self.load(plan, further)?;
+        let said = String::from_utf8_lossy(&output.stderr);
+        let said = said.find("error").map_or(&*said, |start| &said[start..]).trim_end();
+        Err(Error::Failed(format!("Cargo has failed, but not because of your code:\n{said}")))
     }
 
     fn run(&self, arguments: &[&str]) -> Result<Output, String> {
         let mut cargo = cargo();
+        cargo.args(self.vendor.cargo_options());
         cargo.args(arguments).arg("--color=never").current_dir(self.scratch.path());
         cargo.output().map_err(|error| format!("Cargo cannot be started: {error}"))
     }
@@ -128,23 +150,22 @@ impl Trial {
     }
 }
 
-fn errors_in(output: &Output) -> Errors {
+fn errors_in(output: &Output) -> Option<Errors> {
     let mut files = BTreeSet::new();
     let mut first = None;
     for message in cargo_messages(&output.stdout) {
         let diagnostic = &message["message"];
         if diagnostic["level"] == "error"
             && let Some(file) = file_of(diagnostic)
+            // A dependency outside the tree has an absolute path.
+            && file.is_relative()
         {
             let what = diagnostic["message"].as_str().unwrap_or_default();
             first.get_or_insert_with(|| format!("{what} ({})", file.display()));
             files.insert(file);
         }
     }
-    // Without an error of the compiler, Cargo has failed by itself.
-    let said = String::from_utf8_lossy(&output.stderr);
-    let of_cargo = said.lines().find_map(|line| line.strip_prefix("error: ")).map(String::from);
-    Errors { files, first: first.or(of_cargo).unwrap_or_default() }
+    Some(Errors { files, first: first? })
 }
 
 fn file_of(diagnostic: &Value) -> Option<PathBuf> {

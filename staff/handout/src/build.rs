@@ -2,7 +2,7 @@
 
 use super::tree::{Tree, notice_of_unknown};
 use crate::capture;
-use crate::files::{about, root};
+use crate::files::{about, read_text, root, write_file};
 use course::{cargo, student_crates};
 use labos::files::{is_executable, make_executable, move_file, move_folder, set_modified};
 use std::fs;
@@ -10,9 +10,19 @@ use std::io;
 use std::path::Path;
 use std::process::{self, Command, Output};
 use std::time::SystemTime;
+use upgrade::Vendor;
 
 /// The name of the hidden directory contains this.
 const UNFINISHED: &str = ".unfinished-";
+
+/// What `cargo vendor` asks to add to the configuration.
+const VENDORED_SOURCES: &str = "
+[source.crates-io]
+replace-with = \"vendored-sources\"
+
+[source.vendored-sources]
+directory = \"vendor\"
+";
 
 /// Whether a directory with this entry still counts as empty.
 pub fn can_stay(entry: &fs::DirEntry) -> bool {
@@ -52,7 +62,26 @@ pub fn build(directory: &Path, tree: &Tree, git: bool) -> Result<(), String> {
     if git && let Some(notice) = crate::git::start(directory) {
         eprintln!("NOTICE: {notice}");
     }
+    if !Vendor::of(&root()).folders.is_empty() {
+        vendor(directory)?;
+        eprintln!("NOTICE: this clone is vendored, so the tree is too; do not hand `vendor` in");
+    }
     Ok(())
+}
+
+/// Returns Cargo with the vendored crates of this clone, if it has any.
+fn cargo_with_our_sources() -> Command {
+    let mut cargo = cargo();
+    cargo.args(Vendor::of(&root()).cargo_options());
+    cargo
+}
+
+/// Copies the crates that a tree needs from this clone's, as its owner would by the guide. So the
+/// tree's record and its first commit know nothing of them.
+fn vendor(tree: &Path) -> Result<(), String> {
+    run(tree, cargo_with_our_sources(), ["vendor", "--quiet", "--respect-source-config"])?;
+    let file = tree.join(Vendor::CONFIGURATION);
+    write_file(&file, read_text(&file)? + VENDORED_SOURCES)
 }
 
 fn move_entries(from: &Path, to: &Path) -> io::Result<()> {
@@ -86,7 +115,7 @@ fn copy_executable_bit(source: &Path, file: &Path) -> io::Result<()> {
 /// The record of the originals, if the tree has one, gets the hashes of the results.
 pub fn finish(directory: &Path) -> Result<(), String> {
     format(directory)?;
-    run(directory, cargo(), ["metadata", "--format-version", "1"])?;
+    run(directory, cargo_with_our_sources(), ["metadata", "--format-version", "1"])?;
     crate::upgrade::refresh_record(directory)
 }
 

@@ -33,6 +33,8 @@ pub mod through;
 pub mod tree;
 pub mod upgrade;
 
+pub use ::upgrade::Vendor;
+
 use course::{Call, Course, MAKE, Solutions, settings};
 use files::root;
 use labos::files::canonical;
@@ -82,6 +84,9 @@ pub fn make(course: &Course, order: &Order) -> Result<String, Problem> {
     };
     let through = if order.is_bare { through.in_style(Style::Bare) } else { through };
     let directory = &order.directory;
+    if order.has_git && !order.has_solutions && git::is_handed_out(directory) {
+        return upgrade::add_release(course, order);
+    }
     refuse_if_taken(directory).map_err(Problem::Usage)?;
     let mut tree = checked_tree(course, &through, order.has_solutions)?;
     upgrade::add_record(&mut tree, &through);

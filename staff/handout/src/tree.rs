@@ -16,6 +16,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::mem;
 use std::path::{Path, PathBuf};
+use upgrade::Vendor;
 
 /// The paths that are not handed out. Marked code, the kit's own tests and hidden files are
 /// left out as well.
@@ -185,7 +186,9 @@ fn refuse_marks_elsewhere(tree: &Tree) -> Result<(), String> {
 
 /// Returns the files of a workspace that may be handed out.
 pub fn files(workspace: &Path) -> Result<Tree, String> {
-    read_without_crlf(workspace, list_known_and_unknown(workspace)?.0)
+    let mut files = read_without_crlf(workspace, list_known_and_unknown(workspace)?.0)?;
+    files.entry(Vendor::CONFIGURATION.into()).and_modify(Vendor::remove_from);
+    Ok(files)
 }
 
 /// A handout is the same, however Git or an editor has ended the lines of the clone.
@@ -216,7 +219,11 @@ fn list_known_and_unknown(workspace: &Path) -> Result<(Vec<PathBuf>, Vec<PathBuf
     };
     let foreign = editions::foreign_paths()?;
     let is_foreign = |path: &Path| foreign.iter().any(|folder| path == Path::new(folder));
-    let is_skipped = |path: &Path| is_left_out(path) || is_foreign(path) || is_unknown(path);
+    let vendored = Vendor::of(workspace).folders;
+    let is_vendored = |path: &Path| vendored.contains(&workspace.join(path));
+    let is_skipped = |path: &Path| {
+        is_left_out(path) || is_foreign(path) || is_vendored(path) || is_unknown(path)
+    };
     let files = files_below(workspace, Path::is_dir, is_skipped)?;
     Ok((files, unknown.into_inner().into_iter().collect()))
 }

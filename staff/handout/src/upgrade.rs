@@ -1,33 +1,61 @@
 //! `make upgrade DIR=...` in a clone: makes a handout of the tree's kind, from which the package
-//! `upgrade` takes its files. Also writes the record that a later upgrade reads.
+//! `upgrade` takes its files. `make handout GIT=1` does the same to an earlier handout. Also writes
+//! the record that a later upgrade reads.
 
-use crate::build;
 use crate::files::{about, root, write_file};
 use crate::problem::Problem;
 use crate::through::{self, Through};
 use crate::tree::{Tree, in_student_crate};
+use crate::{Order, build, git};
 use course::{Course, GIVEN_PARTS_FILE};
 use std::fs;
 use std::path::Path;
 use upgrade::{Error, Handout, OldTree, Record, Style};
 
 pub fn upgrade(course: &Course, directory: &Path, is_forced: bool) -> Result<String, Problem> {
-    let report = upgrade::upgrade(directory, is_forced, |old| handout_for(course, old));
-    report.map_err(|error| match error {
-        Error::Refused(why) => Problem::Usage(why),
-        Error::Failed(why) => Problem::NotChecked(why),
-    })
+    let report = upgrade::upgrade(directory, is_forced, |old| handout_for(course, old, None));
+    report.map_err(problem_of)
 }
 
-fn handout_for(course: &Course, old: &OldTree) -> Result<Handout, Error> {
-    let mut through = match old.last_given_part() {
-        Some(part) => Through::part(course, &part.name)?,
+/// Upgrades the staff's own handout, and commits that, so that a class can pull it.
+pub(crate) fn add_release(course: &Course, order: &Order) -> Result<String, Problem> {
+    let directory = &order.directory;
+    let name = directory.display();
+    let uncommitted = git::uncommitted(directory)?;
+    if !uncommitted.is_empty() {
+        return Err(Problem::Usage(format!(
+            "{name} has files that a release would publish, and nothing was written: commit or \
+             remove them\n{uncommitted}"
+        )));
+    }
+    let report = upgrade::upgrade(directory, false, |old| handout_for(course, old, Some(order)));
+    let report = report.map_err(problem_of)?;
+    if git::uncommitted(directory)?.is_empty() {
+        return Ok(report);
+    }
+    git::commit_release(directory, &format!("Release {}", course::version()))?;
+    Ok(format!("{report}\nThe release is a new commit there. Push it, and let the class pull it."))
+}
+
+fn problem_of(error: Error) -> Problem {
+    match error {
+        Error::Refused(why) => Problem::Usage(why),
+        Error::Failed(why) => Problem::NotChecked(why),
+    }
+}
+
+/// Returns a handout of the tree's own kind, unless an order asks for more.
+fn handout_for(course: &Course, old: &OldTree, order: Option<&Order>) -> Result<Handout, Error> {
+    let ordered = order.and_then(|order| order.through.as_deref());
+    let mut through = match ordered.or(old.last_given_part().map(|part| &*part.name)) {
+        Some(part) => Through::part(course, part)?,
         None => Through::nothing(course),
     };
-    if old.style() == Style::Bare {
+    if old.style() == Style::Bare || order.is_some_and(|order| order.is_bare) {
         through = through.in_style(through::Style::Bare);
     }
-    let mut tree = crate::checked_tree(course, &through, old.has_solutions())?;
+    let has_solutions = old.has_solutions() && order.is_none();
+    let mut tree = crate::checked_tree(course, &through, has_solutions)?;
     add_record(&mut tree, &through);
     old.with_scratch(|folder| {
         build::write(folder, &tree)?;

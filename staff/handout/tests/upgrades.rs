@@ -9,6 +9,7 @@ use handout::files::read_text;
 use handout::tree::Tree;
 use std::fs;
 use std::path::{Path, PathBuf};
+use std::process::Command;
 use upgrade::Record;
 
 fn text(bench: &Bench, path: &str) -> String {
@@ -82,4 +83,37 @@ fn an_older_tree_gets_the_optional_part_open_and_outside_plain_cargo_test() {
         let default = manifest.lines().find(|line| line.starts_with("default-members"));
         assert!(default.is_some_and(|line| line.contains("raft-tests") && !line.contains("mr")));
     }
+}
+
+fn git(folder: &Path, arguments: &[&str]) -> String {
+    let mut git = Command::new("git");
+    git.args(["-c", "user.name=ada", "-c", "user.email=ada@example.org"]).args(arguments);
+    let output = git.env("GIT_CONFIG_GLOBAL", "/dev/null").current_dir(folder).output();
+    let output = output.expect("Git starts");
+    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+    String::from_utf8_lossy(&output.stdout).into_owned()
+}
+
+#[test]
+fn a_release_is_a_commit_of_the_first_handout_that_a_student_can_pull() {
+    const TYPES: &str = "raft/src/types.rs";
+    let with_git = [("GIT", "1")];
+    let bench = Bench::with_tree("handout", &with_git);
+    let fixed = text(&bench, TYPES);
+    hand_out(&bench, TYPES, &(fixed.clone() + "// A mistake.\n"));
+    bench.write("RULES.md", "ours");
+    bench.refuses("handout", &with_git, "?? RULES.md");
+    git(&bench.at(""), &["add", "--all"]);
+    git(&bench.at(""), &["commit", "--message", "Add our rules"]);
+    git(&bench.at(""), &["clone", ".", "../student"]);
+    bench.write("../student/raft/src/timing.rs", "// mine");
+    git(&bench.at("../student"), &["commit", "--all", "--message", "Begin 2A"]);
+
+    bench.refuses("handout", &[], "is not empty");
+    let said = bench.make("handout", &with_git).expect("the release can be added");
+    assert!(said.contains("The release is a new commit"), "{said}");
+    assert_eq!(git(&bench.at(""), &["status", "--porcelain"]), "");
+    git(&bench.at("../student"), &["pull", "--no-rebase", "--no-edit"]);
+    assert_eq!(text(&bench, &format!("../student/{TYPES}")), fixed);
+    assert_eq!(text(&bench, "../student/RULES.md"), "ours");
 }

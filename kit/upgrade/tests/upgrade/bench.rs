@@ -99,6 +99,7 @@ impl Folder {
     pub fn record(&self, change: impl FnOnce(&mut Record)) {
         let mut files = self.files();
         files.remove(Path::new(Record::FILE));
+        files.remove(Path::new(course::GIVEN_PARTS_FILE));
         let hashes = Record::of_clone(&self.0, Style::Guided, &files).hashes;
         let origin = Some("ours".into());
         let mut record =

@@ -17,10 +17,10 @@ fn only_the_crate_that_was_not_begun_is_replaced() {
     let bench = with_newer_skeletons();
     bench.tree.replace(RAFT, OPEN_TASK, "1");
     let own = bench.tree.text(RAFT);
-    bench.upgrade(&["rsm: you had not begun it", "the code of raft: you have begun it"]);
+    bench.upgrade(&["rsm: you had not begun it", "stays old  raft/src/lib.rs"]);
     bench.assert_upgraded(RSM);
     assert_eq!(bench.tree.text(RAFT), own);
-    bench.upgrade(&["is up to date", "the code of raft: you have begun it"]);
+    bench.upgrade(&["but some of it stays old", "stays old  raft/src/lib.rs"]);
 }
 
 #[test]
@@ -28,7 +28,7 @@ fn a_file_of_ones_own_begins_a_crate_but_an_edited_manifest_does_not() {
     let bench = with_newer_skeletons();
     bench.tree.append("raft/Cargo.toml", "# mine\n");
     bench.tree.write("rsm/src/mine.rs", "// mine\n");
-    bench.upgrade(&["raft: you had not begun it", "the code of rsm: you have begun it"]);
+    bench.upgrade(&["raft: you had not begun it", "rsm/src/lib.rs: only the kit has changed it"]);
     assert!(bench.tree.text("raft/Cargo.toml").ends_with("# mine\n"));
     assert!(bench.tree.has("rsm/src/mine.rs"));
 }

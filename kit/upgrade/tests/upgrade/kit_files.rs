@@ -54,7 +54,7 @@ fn with_git_both_changes_are_merged_unless_they_conflict_or_are_code() {
 fn an_upgrade_after_which_cargo_could_not_load_the_tree_is_refused() {
     let bench = Bench::new();
     add_dependency(&bench);
-    bench.handout.replace("Cargo.toml", "'3'", "'2'");
+    bench.handout.append("Cargo.toml", "extra = { path = 'elsewhere' }\n");
     bench.refuses(&["Cargo could not load", "`extra`", "you and the kit have changed Cargo.toml"]);
 }
 

@@ -4,7 +4,10 @@
 
 mod bench;
 mod crates;
+mod given_code;
 mod interruptions;
 mod kit_files;
+mod layouts;
+mod own_packages;
 mod refusals;
 mod step_tests;

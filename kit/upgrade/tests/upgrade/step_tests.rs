@@ -78,8 +78,10 @@ fn first_step_tests_that_do_not_compile_leave_the_crate_as_it_was() {
     let bench = with_tests_for_rsm("mod part_3r;\n");
     bench.handout.write("rsm/src/steps/part_3r.rs", "use crate::given;\n");
     let before = bench.tree.files();
-    bench.upgrade(&["is up to date", "stays old  the step tests of rsm"]);
-    assert!(bench.tree.files() == before, "a file has changed");
+    bench.upgrade(&["but some of it stays old", "stays old  the step tests of rsm"]);
+    let mut after = bench.tree.files();
+    after.retain(|path, _| !path.starts_with(".before-upgrade"));
+    assert!(after == before, "a file has changed");
 }
 
 #[test]

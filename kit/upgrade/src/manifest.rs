@@ -1,0 +1,148 @@
+//! A manifest or a configuration of Cargo, as a list of statements that keep their text. `toml`
+//! parses each statement. toml_edit would be a further crate, which a vendored tree lacks.
+
+use crate::old_tree::parse;
+use serde_json::Value;
+use std::fmt;
+
+#[derive(Clone)]
+pub struct Manifest(pub Vec<Section>);
+
+/// A header with the entries below it. The first section of a file has no header.
+#[derive(Clone)]
+pub struct Section {
+    pub name: Name,
+    /// The header's line, with the comments above it.
+    pub header: String,
+    pub entries: Vec<Entry>,
+}
+
+/// A key with its value. The comments at the end of a file are an entry without a key.
+#[derive(Clone, PartialEq)]
+pub struct Entry {
+    pub name: Name,
+    pub comments: String,
+    pub statement: String,
+    pub value: Value,
+}
+
+/// A dotted name, and how often it has occurred before, as `[[bin]]` may.
+pub type Name = (String, usize);
+
+impl Manifest {
+    /// Returns `None` if the text is not TOML.
+    pub fn parse(text: &[u8]) -> Option<Manifest> {
+        parse(text)?;
+        let text = str::from_utf8(text).ok()?.trim_start_matches('\u{feff}');
+        let first = Section { name: Name::default(), header: String::new(), entries: Vec::new() };
+        let mut manifest = Manifest(vec![first]);
+        let mut comments = String::new();
+        let mut statement = String::new();
+        for line in text.lines() {
+            let is_comment = line.trim().is_empty() || line.trim().starts_with('#');
+            if statement.is_empty() && is_comment {
+                comments += &format!("{line}\n");
+                continue;
+            }
+            statement += &format!("{line}\n");
+            if let Some(value) = parse(statement.as_bytes()) {
+                manifest.push(std::mem::take(&mut comments), std::mem::take(&mut statement), value);
+            }
+        }
+        if !comments.is_empty() {
+            manifest.push(comments, statement, Value::Null);
+        }
+        Some(manifest)
+    }
+
+    fn push(&mut self, comments: String, statement: String, value: Value) {
+        if statement.trim_start().starts_with('[') {
+            let keys = std::iter::successors(first_key(&value), |(_, inner)| first_key(inner));
+            let path = keys.map(|(key, _)| key).collect::<Vec<_>>().join(".");
+            let before = self.0.iter().filter(|section| section.name.0 == path).count();
+            let header = comments + &statement;
+            self.0.push(Section { name: (path, before), header, entries: Vec::new() });
+            return;
+        }
+        let entries = &mut self.0.last_mut().expect("the first section has no header").entries;
+        let (key, value) = first_key(&value).unwrap_or(("", &Value::Null));
+        let before = entries.iter().filter(|entry| entry.name.0 == key).count();
+        let name = (key.to_owned(), before);
+        entries.push(Entry { name, comments, statement, value: value.clone() });
+    }
+
+    pub fn section(&self, name: &Name) -> Option<&Section> {
+        self.0.iter().find(|section| section.name == *name)
+    }
+
+    pub fn entry(&self, section: &str, key: &str) -> Option<&Entry> {
+        self.section(&(section.into(), 0))?.entry(&(key.into(), 0))
+    }
+
+    /// Returns the strings of a list in `[workspace]`.
+    pub fn list(&self, key: &str) -> Option<Vec<String>> {
+        self.entry("workspace", key)?.strings()
+    }
+
+    /// Changes a list in `[workspace]`, if it is there.
+    pub fn edit_list(&mut self, key: &str, edit: impl FnOnce(&mut Vec<String>)) {
+        let Some(mut strings) = self.list(key) else { return };
+        edit(&mut strings);
+        let entry = self.entry("workspace", key).map(|entry| entry.with_strings(&strings));
+        entry.into_iter().for_each(|entry| self.set("workspace", entry));
+    }
+
+    /// Replaces or adds an entry, if its section is there.
+    pub fn set(&mut self, section: &str, entry: Entry) {
+        let Some(section) = self.0.iter_mut().find(|own| own.name.0 == section) else { return };
+        match section.entries.iter_mut().find(|own| own.name == entry.name) {
+            Some(own) => *own = entry,
+            None => section.entries.push(entry),
+        }
+    }
+}
+
+fn first_key(table: &Value) -> Option<(&str, &Value)> {
+    table.as_object()?.iter().next().map(|(key, value)| (key.as_str(), value))
+}
+
+impl Section {
+    pub fn entry(&self, name: &Name) -> Option<&Entry> {
+        self.entries.iter().find(|entry| entry.name == *name)
+    }
+}
+
+impl Entry {
+    /// Returns `None` unless the value is a list of strings.
+    pub fn strings(&self) -> Option<Vec<String>> {
+        self.value.as_array()?.iter().map(|item| item.as_str().map(String::from)).collect()
+    }
+
+    /// Returns the entry with this list as its value. It stays on one line if it was on one.
+    pub fn with_strings(&self, strings: &[String]) -> Entry {
+        let value = Value::from(strings);
+        if value == self.value {
+            return self.clone();
+        }
+        let key = self.statement.split('=').next().unwrap_or_default();
+        // A string of JSON is a string of TOML.
+        let items = strings.iter().map(|string| Value::from(string.as_str()).to_string());
+        let list = match self.statement.lines().count() {
+            1 => items.collect::<Vec<_>>().join(", "),
+            _ => items.map(|item| format!("\n    {item},")).collect::<String>() + "\n",
+        };
+        Entry { statement: format!("{key}= [{list}]\n"), value, ..self.clone() }
+    }
+}
+
+impl fmt::Display for Manifest {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        for section in &self.0 {
+            formatter.write_str(&section.header)?;
+            for entry in &section.entries {
+                write!(formatter, "{}{}", entry.comments, entry.statement)?;
+            }
+        }
+        Ok(())
+    }
+}
