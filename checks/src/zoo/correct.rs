@@ -7,8 +7,9 @@ use crate::cli::Arguments;
 use crate::gate_sample;
 use crate::problem::Problem;
 use crate::reached::shares;
-use course::{CauseId, Course};
-use staff::work_tree::WorkTree;
+use course::{CauseId, Course, root};
+use handout::through::Through;
+use handout::tree;
 use staff::zoo::patch::Kind;
 use std::ffi::OsString;
 use std::num::NonZeroU32;
@@ -108,22 +109,31 @@ fn passes(runner: &ZooRunner, specimen: &Specimen, arguments: &Arguments) -> Res
             }
         }
     }
-    if !arguments.sample && patch.solution().is_none() {
-        failed += failed_step_tests(&work_tree, specimen)?;
+    drop(work_tree);
+    let stack = runner.zoo.stack(patch, specimen.base);
+    if !arguments.sample && stack.iter().all(|patch| patch.solution().is_none()) {
+        failed += failed_step_tests(runner, specimen)?;
     }
     let seconds = began.elapsed().as_secs_f64();
     println!("{name}: {failed} of {runs} runs count as failed, {seconds:.1} s");
     Ok(runs > 0 && failed == 0)
 }
 
-/// Prints and counts the step tests that fail. They call only what was given, so they may not
-/// compile with a variation that has changed that.
-fn failed_step_tests(work_tree: &WorkTree, specimen: &Specimen) -> Result<usize, Problem> {
+/// Prints and counts the step tests that fail in a handout with the variation. They call only what
+/// was given, so they may not compile with a variation that has changed that.
+fn failed_step_tests(runner: &ZooRunner, specimen: &Specimen) -> Result<usize, Problem> {
     let name = &specimen.patch.name;
+    let mut files = tree::files(root())?;
+    files.extend(runner.planter.sources(&runner.zoo.stack(specimen.patch, specimen.base))?);
+    let through = Through::nothing(runner.course).everything();
+    let work_tree = runner.planter.make(&tree::handed_out(root(), files, &through)?)?;
     let mut failed = 0;
     for package in &specimen.patch.crates {
         let (_, output) = work_tree.cargo(&["test", "--lib", "-p", package, "steps::"])?;
         if !output.contains("test result:") {
+            if !output.contains("/src/steps") {
+                return Err(Problem::Found(format!("its handout does not compile:\n{output}")));
+            }
             println!("{name}: the step tests of {package} do not compile");
         }
         for failure in failures_in(&output) {

@@ -5,7 +5,7 @@ use crate::elections::{is_up_to_date, vote_for_short_log};
 use crate::group::{Truth, candidates_end};
 use crate::life::Life;
 use crate::logs::wrong_entries;
-use crate::server::{Found, Request, Server, has_all, has_entry};
+use crate::server::{Found, Reply, Request, Server, has_all, has_entry};
 use crate::{Blame, Fault, Value};
 use trace::states::{State, Variable};
 use trace::{Append, Entries as _, Event, Fact, Role};
@@ -53,7 +53,7 @@ pub(crate) fn check<'r>(
     }
     let fault = match *reply {
         Fact::Vote { granted: true, .. } => exchange.granted(server, truth, agreement),
-        Fact::Vote { granted: false, .. } => exchange.refused_vote(truth),
+        Fact::Vote { granted: false, .. } => exchange.refused_vote(server, truth),
         Fact::Appended { matched: true, .. } => exchange.matched(truth),
         Fact::Appended { .. } if truth.denials.contains(&answered) => {
             exchange.denied(server, truth)
@@ -73,6 +73,21 @@ pub(crate) fn check<'r>(
     let found = fault.map(blame_step);
     let unsaved = is_true.then(|| exchange.promise(server, truth, reply)).flatten();
     found.into_iter().chain(unsaved).collect()
+}
+
+/// Whether a state's log ends as a candidate's does.
+fn has_end(state: &State, end: (u64, u64)) -> bool {
+    (state.log.last_term(), state.log.last()) == end
+}
+
+/// Whether a peer with an equal log has refused this server a vote that it gave to nobody.
+fn was_refused_by(server: &Server, peer: usize, truth: &Truth) -> bool {
+    let is_current = |reply: &&Reply| reply.fact.term() == reply.request.term();
+    server.replies.values().filter(is_current).filter(|reply| reply.from == peer).any(|reply| {
+        let voter = truth.last_state_in(reply.request.term(), peer);
+        let request = voter.zip(candidates_end(reply.request));
+        request.is_some_and(|(voter, end)| voter.vote.is_none() && has_end(voter, end))
+    })
 }
 
 impl<'r> Exchange<'r> {
@@ -121,8 +136,9 @@ impl<'r> Exchange<'r> {
         self.timer("vote-keeps-timer", truth)
     }
 
-    /// A server that has a leader may ignore a candidate (6), but then it keeps its own term.
-    fn refused_vote(&self, truth: &Truth) -> Option<Fault> {
+    /// A server that has a leader may ignore a candidate (6), but then it keeps its own term. Of
+    /// two servers with equal logs, one may have priority, but not each over the other.
+    fn refused_vote(&self, server: &Server, truth: &Truth) -> Option<Fault> {
         let end = candidates_end(self.request.fact)?;
         // Another message may have brought the term, after this request was ignored.
         let step = self.life.step_handling(self.request.arrived, self.answered)?;
@@ -131,7 +147,8 @@ impl<'r> Exchange<'r> {
         let is_needless = has_adopted
             && self.states.len() == 2
             && self.current.iter().all(is_free)
-            && !truth.members.may_change();
+            && !truth.members.may_change()
+            && (!has_end(self.last(), end) || was_refused_by(server, self.request.from, truth));
         let fault = Fault::new("vote-refused", Blame::Reply(Variable::Vote));
         is_needless.then(|| {
             let (index, term) = (self.last().log.last(), self.last().log.last_term());

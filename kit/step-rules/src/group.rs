@@ -289,6 +289,10 @@ fn note_sender<'r>(server: &mut Server<'r>, event: &Event, first: usize, truth: 
 }
 
 impl Truth<'_> {
+    pub(crate) fn last_state_in(&self, term: u64, server: usize) -> Option<&State> {
+        self.states_by_term.get(&(term, server)).copied()
+    }
+
     /// Whether a server's log really has this entry.
     pub(crate) fn has(&self, server: usize, index: u64, term: u64) -> bool {
         let state = self.states.get(server).copied().flatten();

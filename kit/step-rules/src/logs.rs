@@ -5,6 +5,7 @@ use crate::group::Truth;
 use crate::life::Change;
 use crate::server::{Server, has_entry};
 use crate::{Blame, Fault};
+use std::iter::successors;
 use trace::states::{State, StateLog, Variable};
 use trace::{Append, Entries as _, EntryTerms, Role};
 
@@ -92,13 +93,12 @@ fn added(server: &Server, change: Change) -> Option<Fault> {
         return None;
     }
     let appends = server.appends_during(change);
-    let brings_them = |append: &Append| {
-        append.term == after.term
-            && append.first() < first
-            && append.last() >= after.log.last()
-            && after.log.first_difference(append).is_none()
-    };
-    if appends.iter().any(brings_them) {
+    // A server may keep a request that came too early, and append it after the one before it.
+    let all = server.requests.iter().filter_map(|request| Append::of(request.fact));
+    let all: Vec<Append> = all.collect();
+    let ends =
+        successors(last_brought(&appends, first - 1, after), |end| last_brought(&all, *end, after));
+    if ends.last().is_some_and(|end| end >= after.log.last()) {
         return None;
     }
     Some(
@@ -113,6 +113,16 @@ fn added(server: &Server, change: Change) -> Option<Fault> {
             }
         },
     )
+}
+
+/// Returns the last entry that one of these requests brings to a state's log after an index.
+fn last_brought(appends: &[Append], index: u64, state: &State) -> Option<u64> {
+    let brings = |append: &&Append| {
+        append.term == state.term
+            && (append.first()..append.last()).contains(&index)
+            && state.log.first_difference(*append).is_none()
+    };
+    appends.iter().filter(brings).map(Append::last).max()
 }
 
 fn stale(append: &Append, state: &State) -> Fault {

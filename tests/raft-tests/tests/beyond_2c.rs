@@ -16,6 +16,7 @@ use raft_tests::beyond::{
     agree, agree_all, everything_at_once, figure_8, silent, start_some, wait_until,
 };
 use raft_tests::{Cluster, ELECTION_TIMEOUT, Promise, Service, Value};
+use std::cell::Cell;
 use std::ops::Range;
 
 /// Two candidates that cannot hear each other ask the same voter. The voter crashes after it has
@@ -293,8 +294,18 @@ fn crash_at_a_reply(cluster: Cluster) -> Figures {
         }
         cluster.servers().for_each(|server| cluster.crash_at_reply(server, promise));
         let crashed = || cluster.servers().any(|server| cluster.has_crashed(server));
+        // No server crashes if it acknowledges entries only in its reply to a later heartbeat. The
+        // log must stay short enough to be applied again after the last restart.
+        let commands_left = Cell::new(30);
         wait_until(ELECTION_TIMEOUT, || {
-            cluster.servers().for_each(|server| start_some(&cluster, server, 0..2));
+            for server in cluster.servers() {
+                if random_range(0..2_usize) == 1
+                    && commands_left.get() > 0
+                    && cluster.start_command(server, &Value::random()).is_some()
+                {
+                    commands_left.set(commands_left.get() - 1);
+                }
+            }
             crashed()
         });
         if random_bool(0.5) {
