@@ -15,10 +15,10 @@
 //! - Everything that a server does in one term precedes everything that it does in a later term,
 //!   because a server's term never goes back (which is a rule itself).
 //!
-//! A rule rests only on what a server has claimed, saved or applied. A refusal claims nothing: the
-//! server may have taken a part of the request, may keep it for later, and need not have saved
-//! anything. `silence.txt` lists what the rules conclude from a refusal, a silence or a missing
-//! fact, and tests the nearest legal behavior for each.
+//! A rule rests only on what a server has claimed, saved or applied. A refusal promises nothing:
+//! the server may have taken a part of the request, may keep it for later, and need not have saved
+//! anything. In the project's clone, `silence.txt` lists what the rules conclude from a refusal, a
+//! silence or a missing fact, and tests the nearest legal behavior for each.
 //!
 //! A rule does not prescribe how a server learns something. A message may have more fields than its
 //! fact, so any message may tell which entries its sender has, and what it knows to be committed.

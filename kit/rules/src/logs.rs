@@ -72,6 +72,8 @@ struct ServerLogState {
     last_acknowledged: LastAcknowledged,
     has: ReceivedRanges,
     kept: KeptRequests,
+    /// The entries of the requests that it has refused for a reason of its own.
+    may_append_later: ReceivedRanges,
     leader_commits: LeaderCommits,
     follower_commits: FollowerCommits,
     own_entries: OwnEntries,

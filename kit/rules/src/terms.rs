@@ -1,9 +1,9 @@
 //! A server's term (5.1).
 //!
 //! *Stale requests are refused*: a server that showed a later term before a request arrived neither
-//! grants nor acknowledges the request. *Terms do not go back in messages*: a reply's term is not
-//! below a term that the server showed before the request arrived, and a request's term is not
-//! below a term that an earlier incarnation of its sender promised.
+//! grants nor acknowledges the request. *Terms do not go back in messages*: the term of a reply
+//! that says yes is not below a term that the server showed before the request arrived, and a
+//! request's term is not below a term that an earlier incarnation of its sender promised.
 //!
 //! Both rely on the order in which events are recorded. A server decides on a message before the
 //! message is recorded. If a request arrives after that, its handler starts in the same term or a
@@ -14,8 +14,9 @@
 //!   read the term for its reply after it released the lock. But if the server had shown a later
 //!   term before the request arrived, its handler should have refused, whatever term it read
 //!   afterwards.
-//! - Any other reply shows the server's term only if that is above the request's. Otherwise, it may
-//!   repeat the request's term, or contain none.
+//! - Any other reply only shows that the server has reached its term, and only if that is above the
+//!   request's. It may repeat the request's term, contain none, or have the last one that was
+//!   saved.
 //! - The next incarnation starts from the disk, which must contain what the previous one promised.
 //!   An incarnation promises the terms of the requests that it sends as a leader, and of those that
 //!   it grants or acknowledges. It need not save any other term that it shows, because nobody
@@ -123,15 +124,17 @@ impl ServerTerms {
     fn on_answered(&mut self, answer: &Answer<'_, ObservedTerm>) -> Option<Violation> {
         let Answer { now, request, reply, start: before, .. } = *answer;
         let Actor { by, at, .. } = now;
-        let says_yes = answer.says_yes();
-        if reply.term() <= request.term() && !says_yes {
+        if !answer.says_yes() {
+            if reply.term() > request.term() {
+                self.shown.raise(reply.term(), at);
+            }
             return None;
         }
         self.shown.raise(reply.term(), at);
         if reply.term() == request.term() {
             self.promised.raise(reply.term(), at);
         }
-        let is_stale = says_yes && request.term() < before.term;
+        let is_stale = request.term() < before.term;
         if !is_stale && reply.term() >= before.term {
             return None;
         }

@@ -40,6 +40,10 @@ impl ReceivedRanges {
         self.0.range(..term).rev().find(|(_, seen)| seen.contains(&index)).map(|(term, _)| *term)
     }
 
+    pub(crate) fn has_previous_entry(&self, append: &Append) -> bool {
+        self.0.get(&append.previous_term).is_some_and(|it| it.contains(&append.previous_index))
+    }
+
     /// If the previous entry of a request cannot be in the server's log, returns the leader that
     /// created it. `leaders` contains the leader of each term, and `snapshot` is the last index
     /// that a snapshot of the server covers.
@@ -51,7 +55,7 @@ impl ReceivedRanges {
         now: Actor,
     ) -> Option<usize> {
         let index = append.previous_index;
-        let was_brought = self.0.get(&append.previous_term).is_some_and(|it| it.contains(&index));
+        let was_brought = self.has_previous_entry(append);
         let creator = *leaders.get(&append.previous_term)?;
         (index > snapshot && !was_brought && creator != now.by.server).then_some(creator)
     }

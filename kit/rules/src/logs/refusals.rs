@@ -86,20 +86,23 @@ impl ServerLogState {
         let Some(append) = Append::of_call(&handler.call).filter(|_| !handler.is_stale) else {
             return;
         };
-        match self.has.creator_if_missing(&append, leaders, self.known.snapshot, now) {
-            Some(_) => self.on_gap(&handler.call),
-            None => self.on_request_accepted(&handler.call),
+        if self.has.creator_if_missing(&append, leaders, self.known.snapshot, now).is_some() {
+            return self.on_gap(&handler.call);
         }
+        self.may_append_later.add(&append);
+        self.on_request_accepted(&handler.call);
     }
 
-    /// Called when the server has lacked the previous entry of a request. Another handler may have
-    /// filled the gap since then.
+    /// Called when the server has lacked the previous entry of a request. Another handler, or a
+    /// request that was refused earlier, may have filled the gap since then.
     fn on_gap(&mut self, call: &Arc<Call>) {
         let Some(append) = Append::of_call(call) else { return };
         if append.last() > append.previous_index {
             self.kept.keep(&append, call);
             let accepted = self.last_acknowledged.reportable_entry(append.term, std::iter::empty());
-            self.on_log_reaches(append.term, accepted.0.max(self.known.snapshot));
+            let is_queued = self.may_append_later.has_previous_entry(&append);
+            let queued = if is_queued { append.previous_index } else { 0 };
+            self.on_log_reaches(append.term, accepted.0.max(self.known.snapshot).max(queued));
         }
     }
 
