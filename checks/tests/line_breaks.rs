@@ -27,6 +27,7 @@ fn a_clone_with_autocrlf_has_lf_in_makefiles_scripts_and_patches() {
         is_bare: false,
         has_git: true,
         has_solutions: false,
+        is_forced: false,
     };
     handout::make(&Course::load(), &order).expect("the handout can be made");
     // The tree may come from an archive, and its last commit may lack the changes under test.

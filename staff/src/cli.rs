@@ -68,6 +68,7 @@ fn handout_order(call: &mut Call) -> Result<Order, String> {
         is_bare: call.is_on(settings::BARE),
         has_git: call.is_on(settings::GIT),
         has_solutions: false,
+        is_forced: call.is_on(settings::FORCE),
     })
 }
 

@@ -123,7 +123,7 @@ table! { OF_OTHER_COMMANDS:
 table! { OF_STAFF:
     DIR: PathBuf = path_from_home, row("DIR", "", "learn handout exercise").inherited();
     UPGRADED_DIR: PathBuf = path_from_home, row("DIR", "", "upgrade");
-    FORCE: bool = switch, row("FORCE", "", "upgrade");
+    FORCE: bool = switch, row("FORCE", "", "upgrade handout");
     THROUGH: String = text, row("THROUGH", "through=", "learn handout check-course").inherited();
     BARE: bool = switch, row("BARE", "bare", "learn handout check-course").inherited();
     GIT: bool = switch, row("GIT", "git", "learn handout").inherited();

@@ -1,12 +1,11 @@
 //! Replaces the students' crates that were not begun. In any doubt, a crate counts as begun.
 
 use crate::files::{is_code_of, is_step_test_of, link_before, steps_root};
-use crate::given_code::{GivenCode, leave_difference};
-use crate::journal::DIFFERENCES;
+use crate::given_code::{GivenCode, is_outdated};
 use crate::old_tree::parts;
 use crate::plan::{Change, Changes, Outcome, Plan};
 use crate::trial::Trial;
-use crate::{Error, Style, Tree, earlier, step_tests};
+use crate::{Error, Style, Tree, differences, earlier, step_tests};
 use course::{GIVEN_PARTS_FILE, Part, edition, student_crates};
 use restrictions::{tasks_in, tokens};
 use std::collections::{BTreeMap, BTreeSet};
@@ -50,10 +49,17 @@ pub fn plan(plan: &mut Plan, trial: &mut Trial) -> Result<(), Error> {
         replaced.remove(name);
         staying.insert(name, Stay::Whole(why));
     }
+    for name in replaced.keys() {
+        for path in unreplaceable(plan, name) {
+            plan.record_as_old(&path);
+            differences::name(plan, trial, &path, "you may have changed it");
+        }
+    }
     replaced.retain(|_, changes| !changes.is_empty());
     for name in names.iter().filter(|name| replaced.contains_key(*name)) {
         plan.changes.extend(replaced[name].clone());
-        plan.note(Outcome::Upgraded, format!("{name}: you had not begun it"));
+        let why = if plan.new.is_release { "the newer skeleton" } else { "you had not begun it" };
+        plan.note(Outcome::Upgraded, format!("{name}: {why}"));
     }
     if !replaced.is_empty() {
         given.iter_mut().try_for_each(|code| code.take_what_compiles(plan, trial))?;
@@ -95,7 +101,8 @@ fn reason_to_stay(plan: &Plan, name: &str) -> Option<Stay> {
     let is_released = present.as_ref().is_some_and(|own| earlier::is_known(Path::new(name), own));
     let is_original = present.is_some() && [&newest, &recorded, &committed].contains(&&present);
     let handed_out = recorded.or(committed);
-    if (!is_released && !is_original) || has_own_step_tests(plan, name) {
+    let needs_merge = unreplaceable(plan, name).iter().any(|path| old.original(path).is_some());
+    if (!is_released && !is_original) || needs_merge || has_own_step_tests(plan, name) {
         return Some(match handed_out {
             _ if present == newest || handed_out == newest => Stay::Begun,
             _ if has_other_given_parts(plan, name) => Stay::Old(OTHER_PARTS),
@@ -156,10 +163,7 @@ fn replacement(plan: &Plan, name: &str) -> Changes {
     let mut changes = Changes::new();
     for path in paths_of(plan, name) {
         let text = plan.new.files.get(&path);
-        let is_free = is_code_of(name, &path)
-            || is_step_test_of(name, &path)
-            || !plan.old.files.contains_key(&path)
-            || plan.old.is_untouched(&path) == Some(true);
+        let is_free = is_replaceable(plan, name, &path);
         if is_free && plan.old.hashes.get(&path) != plan.new.record.hashes.get(&path) {
             changes.insert(path, Change { text: text.cloned(), is_copied: true });
         }
@@ -226,11 +230,27 @@ fn plan_given_parts(plan: &mut Plan, staying: &BTreeMap<&str, Stay>) {
 
 /// Leaves the newer text of each file beside a crate's code, which stays old.
 fn keep_code(plan: &mut Plan, trial: &Trial, name: &str, why: &str) {
-    for path in paths_of(plan, name).iter().filter(|path| !is_step_test_of(name, path)) {
-        let hash = plan.new.record.hashes.get(path);
-        if plan.old.hashes.get(path) != hash && plan.old.original(path) != hash {
-            leave_difference(plan, trial, path);
+    for path in paths_of(plan, name) {
+        if is_outdated(plan, name, &path) {
+            let (place, text) = differences::difference(plan, trial, &path);
+            plan.differences.insert(place, text);
         }
     }
-    plan.note(Outcome::StaysOld, format!("the code of {name}: {why}; see {DIFFERENCES}/{name}"));
+    let place = differences::FOLDER;
+    plan.note(Outcome::StaysOld, format!("the code of {name}: {why}; see {place}/{name}"));
+}
+
+/// Returns the files of a crate that [`replacement`] would leave old, such as an edited manifest.
+fn unreplaceable(plan: &Plan, name: &str) -> Vec<PathBuf> {
+    let paths = paths_of(plan, name).into_iter();
+    paths
+        .filter(|path| !is_replaceable(plan, name, path) && is_outdated(plan, name, path))
+        .collect()
+}
+
+fn is_replaceable(plan: &Plan, name: &str, path: &Path) -> bool {
+    is_code_of(name, path)
+        || is_step_test_of(name, path)
+        || !plan.old.files.contains_key(path)
+        || plan.old.is_untouched(path) == Some(true)
 }

@@ -129,6 +129,19 @@ pub fn check_origin(plan: &mut Plan, is_forced: bool) -> Result<(), Error> {
     Ok(())
 }
 
+/// Refuses a release that would undo changes which the staff have made in their handout.
+pub fn check_release(plan: &Plan, is_forced: bool) -> Result<(), Error> {
+    let losses: Vec<&str> = plan.notes_of(Outcome::Replaced).collect();
+    if !plan.new.is_release || is_forced || losses.is_empty() {
+        return Ok(());
+    }
+    Err(Error::Refused(format!(
+        "the release would undo changes in {}:\n  {}\nMake them in this clone, and add FORCE=1.",
+        plan.old.root.display(),
+        losses.join("\n  ")
+    )))
+}
+
 /// A tree without an origin does not show whether a page is the kit's or the course's.
 fn name_replaced_pages(plan: &mut Plan) {
     let is_replaced = |path: &&PathBuf| is_page(path) && plan.old.files.contains_key(*path);

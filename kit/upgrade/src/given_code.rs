@@ -6,7 +6,7 @@ use crate::crates::{paths_of, with_dependencies};
 use crate::files::{has_extension, is_code_of, is_step_test_of};
 use crate::plan::{Change, Changes, Outcome, Plan};
 use crate::trial::{Errors, Trial};
-use crate::{Error, git, manifest_merge};
+use crate::{Error, differences, git, manifest_merge};
 use restrictions::{hash, tasks_in, tokens};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -147,14 +147,13 @@ impl GivenCode {
             }
         }
         for (path, why) in self.reasons {
-            let place = leave_difference(plan, trial, &path);
-            plan.note(Outcome::StaysOld, format!("{}: {why}{place}", path.display()));
+            differences::name(plan, trial, &path, &why);
         }
     }
 }
 
 /// Whether the kit may have changed a file since it was handed out, and the tree lacks that change.
-fn is_outdated(plan: &Plan, name: &str, path: &Path) -> bool {
+pub fn is_outdated(plan: &Plan, name: &str, path: &Path) -> bool {
     let new_hash = plan.new.record.hashes.get(path);
     !is_step_test_of(name, path)
         && plan.old.hashes.get(path) != new_hash
@@ -183,13 +182,13 @@ fn merged(
     let text = match (old.files.get(path), old.is_untouched(path), new) {
         (None, ..) if old.original(path).is_some() => Err("you have removed it"),
         (None, ..) | (_, Some(true), _) => Ok(new.cloned()),
-        (Some(_), None, _) => Err("it may be your own, and the kit has such a file"),
+        (Some(_), None, _) => Err("it differs from the kit's, and may be your own"),
         (Some(_), Some(false), None) => Err("you have changed it, and the kit has removed it"),
         (Some(own), Some(false), Some(new)) => merged_text(plan, trial, path, own, new).map(Some),
     }?;
     let mut parts = text.iter().flat_map(|text| open_parts(path, text));
     match parts.find(|part| !open.contains(part)) {
-        Some(part) => Err(format!("it would open a task of {part}, which has none left")),
+        Some(part) => Err(format!("the kit's change has a task of {part}, which is finished")),
         None => Ok(text),
     }
 }
@@ -211,15 +210,4 @@ fn merged_text(
     let merged = git::merge(trial.scratch(), own, &base, new).ok_or(conflict)?;
     // The owner may have made the kit's change by hand, in a file with other line breaks.
     Ok(if hash(&merged) == hash(own) { own.to_vec() } else { merged })
-}
-
-/// Leaves the kit's change of a file, or else its newer text. Returns the words that say where.
-pub fn leave_difference(plan: &mut Plan, trial: &Trial, path: &Path) -> String {
-    let Some(new) = plan.new.files.get(path) else { return String::new() };
-    let base = plan.old.original_text(path);
-    let place = match base.and_then(|base| git::difference(trial.scratch(), path, &base, new)) {
-        Some(difference) => plan.leave(format!("{}.diff", path.display()).as_ref(), difference),
-        None => plan.leave(path, new.clone()),
-    };
-    format!("; see {}", place.display())
 }

@@ -11,6 +11,8 @@ use std::path::{Path, PathBuf};
 pub struct Handout {
     /// Whether a clone has just made it. Otherwise, the student has received it from a course.
     pub is_from_clone: bool,
+    /// Whether the tree is the staff's own handout, whose changes a class will pull.
+    pub is_release: bool,
     /// All files but the record and the list of given parts.
     pub(crate) files: Tree,
     pub(crate) executables: BTreeSet<PathBuf>,
@@ -51,6 +53,7 @@ impl Handout {
         let executables = files.keys().filter(|path| is_executable(&root.join(path)));
         Ok(Handout {
             is_from_clone: false,
+            is_release: false,
             executables: executables.cloned().collect(),
             files,
             record,

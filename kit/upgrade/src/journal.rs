@@ -15,9 +15,6 @@ use std::time::SystemTime;
 /// It has a numbered folder for the copies of each upgrade.
 pub const COPIES: &str = ".before-upgrade";
 
-/// It has the kit's changes that the last upgrade could not make.
-pub const DIFFERENCES: &str = ".before-upgrade/differences";
-
 const STAGE: &str = ".before-upgrade/unfinished";
 
 // The names in the stage.
@@ -39,21 +36,6 @@ struct Entry {
     /// The hash of the file that the plan has seen.
     old_hash: Option<String>,
     is_removed: bool,
-}
-
-/// Replaces the differences of the last upgrade. Each upgrade computes them again.
-pub fn leave_differences(plan: &Plan) -> Result<(), String> {
-    let root = &plan.old.root;
-    let folder = root.join(DIFFERENCES);
-    if folder.exists() {
-        remove_folder(&folder).map_err(about(&folder))?;
-        clean_up(root);
-    }
-    for (path, text) in &plan.differences {
-        write_file(&root.join(COPIES).join(".gitignore"), b"*\n")?;
-        write_file(&folder.join(path), text)?;
-    }
-    Ok(())
 }
 
 /// Prepares the changes. After an error, the tree is as it was.
@@ -149,7 +131,7 @@ fn carry_out(root: &Path, journal: Journal) -> Result<String, String> {
 }
 
 /// Removes the stage, and the folder for copies if it has none.
-fn clean_up(root: &Path) {
+pub fn clean_up(root: &Path) {
     let _ = remove_folder(&root.join(STAGE));
     let mut entries = fs::read_dir(root.join(COPIES)).into_iter().flatten().flatten();
     if entries.all(|entry| entry.file_name() == ".gitignore") {

@@ -11,6 +11,7 @@
 #![forbid(unsafe_code)]
 
 mod crates;
+mod differences;
 mod earlier;
 mod files;
 mod fit;
@@ -69,7 +70,8 @@ pub fn upgrade(
     let old = OldTree::read(directory).map_err(|why| unchanged(Error::Failed(why)))?;
     let new = handout(&old).map_err(unchanged)?;
     let plan = plan_upgrade(&old, &new, is_forced).map_err(unchanged)?;
-    journal::leave_differences(&plan).map_err(|why| unchanged(Error::Failed(why)))?;
+    differences::write(directory, &plan.differences)
+        .map_err(|why| unchanged(Error::Failed(why)))?;
     if plan.changes.is_empty() {
         return Ok(plan.report());
     }
@@ -100,6 +102,7 @@ fn plan_upgrade<'t>(
         let is_copied = old.is_untouched(Path::new(LOCK_FILE)) != Some(true);
         plan.set(Path::new(LOCK_FILE), Change { text: Some(lock), is_copied });
     }
+    fit::check_release(&plan, is_forced)?;
     plan.add_record();
     plan.refuse_links()?;
     Ok(plan)

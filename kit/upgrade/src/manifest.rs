@@ -118,7 +118,8 @@ impl Entry {
         self.value.as_array()?.iter().map(|item| item.as_str().map(String::from)).collect()
     }
 
-    /// Returns the entry with this list as its value. It stays on one line if it was on one.
+    /// Returns the entry with this list as its value. It stays on one line if it was on one, and
+    /// otherwise keeps the comments inside the list.
     pub fn with_strings(&self, strings: &[String]) -> Entry {
         let value = Value::from(strings);
         if value == self.value {
@@ -126,11 +127,32 @@ impl Entry {
         }
         let key = self.statement.split('=').next().unwrap_or_default();
         // A string of JSON is a string of TOML.
-        let items = strings.iter().map(|string| Value::from(string.as_str()).to_string());
-        let list = match self.statement.lines().count() {
-            1 => items.collect::<Vec<_>>().join(", "),
-            _ => items.map(|item| format!("\n    {item},")).collect::<String>() + "\n",
+        let item = |string: &String| Value::from(string.as_str()).to_string();
+        let lines: Vec<&str> = self.statement.lines().collect();
+        let [_, inner @ .., _] = &lines[..] else {
+            let list = strings.iter().map(item).collect::<Vec<_>>().join(", ");
+            return Entry { statement: format!("{key}= [{list}]\n"), value, ..self.clone() };
         };
+        let mut list = String::from("\n");
+        let mut comments = Vec::new();
+        let mut kept = Vec::new();
+        for line in inner {
+            let items = parse(format!("list = [{line}\n]").as_bytes()).unwrap_or_default();
+            match items["list"].as_array().map(Vec::as_slice) {
+                Some([]) => comments.push(*line),
+                Some([only]) if line.split('#').next().is_some_and(|it| it.contains(',')) => {
+                    kept.push((only.clone(), *line))
+                }
+                _ => {}
+            }
+        }
+        for string in strings {
+            match kept.iter().find(|(only, _)| only == string) {
+                Some((_, line)) => list += &format!("{line}\n"),
+                None => list += &format!("    {},\n", item(string)),
+            }
+        }
+        list.extend(comments.iter().map(|line| format!("{line}\n")));
         Entry { statement: format!("{key}= [{list}]\n"), value, ..self.clone() }
     }
 }

@@ -43,14 +43,10 @@ pub fn merge(own: &[u8], base: Option<&[u8]>, new: &[u8]) -> Option<Merged> {
     parse(&text).map(|_| Merged { text, conflicts })
 }
 
-/// Returns the owner's text without its additions. Cargo warns of a profile for a package that is
-/// gone, so such a profile counts as the kit's.
+/// Returns the owner's text without its additions.
 fn guessed_base(own: &Manifest, new: &Manifest) -> Manifest {
     let mut base = own.clone();
     base.0.retain_mut(|section| {
-        if section.name.0.starts_with("profile.") && section.name.0.contains(".package") {
-            return true;
-        }
         let Some(newer) = new.section(&section.name) else { return false };
         section.entries.retain_mut(|entry| {
             let Some(newer) = newer.entry(&entry.name) else { return false };
@@ -100,21 +96,26 @@ fn merge_entry(versions: Versions<Entry>) -> Result<Option<Entry>, Conflict> {
     if new == base {
         return Ok(own.cloned());
     }
-    if own_value == base_value {
+    let has_own_comments = own.zip(base).is_some_and(|(own, base)| {
+        own.strings().is_some() && own.statement.contains('#') && own.statement != base.statement
+    });
+    if own_value == base_value && !(has_own_comments && new.and_then(Entry::strings).is_some()) {
         return Ok(new.cloned());
     }
     if new_value == base_value || new_value == own_value {
         return Ok(own.cloned());
     }
     let new = new.ok_or(Conflict)?;
-    let own = own.and_then(Entry::strings).ok_or(Conflict)?;
+    let own = own.ok_or(Conflict)?;
+    let added = own.strings().ok_or(Conflict)?;
     let base = base.and_then(Entry::strings).unwrap_or_default();
     let mut strings = new.strings().ok_or(Conflict)?;
-    strings.retain(|string| own.contains(string) || !base.contains(string));
-    for string in own {
+    strings.retain(|string| added.contains(string) || !base.contains(string));
+    for string in added {
         if !base.contains(&string) && !strings.contains(&string) {
             strings.push(string);
         }
     }
-    Ok(Some(new.with_strings(&strings)))
+    // The owner's text has their comments.
+    Ok(Some(own.with_strings(&strings)))
 }

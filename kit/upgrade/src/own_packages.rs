@@ -33,6 +33,24 @@ pub fn remove_former_members(plan: &mut Plan) {
     manifest.edit_list(DEFAULT_MEMBERS, |all| {
         all.retain(|it| !is_removed(it) && !is_former_default(it));
     });
+    // Cargo warns of a profile for a package that is gone.
+    let gone =
+        plan.changes.iter().filter(|(path, it)| path.ends_with(MANIFEST) && it.text.is_none());
+    let gone = gone.filter_map(|(path, _)| parse(plan.old.files.get(path)?));
+    let gone: Vec<_> = gone.map(|manifest| manifest["package"]["name"].clone()).collect();
+    let is_gone = |name: &str| {
+        let is_named = |text: &Vec<u8>| parse(text).is_some_and(|it| it["package"]["name"] == name);
+        let mut manifests = plan.new.files.iter().filter(|(path, _)| path.ends_with(MANIFEST));
+        gone.iter().any(|it| it == name) && !manifests.any(|(_, text)| is_named(text))
+    };
+    manifest.0.retain_mut(|section| match section.name.0.split('.').collect::<Vec<_>>()[..] {
+        ["profile", _, "package", name] => !is_gone(name),
+        ["profile", _, "package"] => {
+            section.entries.retain(|entry| !is_gone(&entry.name.0));
+            true
+        }
+        _ => true,
+    });
     if manifest.to_string() != before {
         plan.set(Path::new(MANIFEST), change_to(&manifest));
     }
@@ -53,7 +71,7 @@ pub fn restore(plan: &mut Plan, trial: &mut Trial) -> Result<(), Error> {
         match trial.load(plan, &changes) {
             Ok(_) => {
                 plan.set(Path::new(MANIFEST), change_to(&after));
-                plan.note(Outcome::Kept, format!("your package {folder}: Cargo.toml lists it"));
+                plan.note(Outcome::Changed, format!("Cargo.toml: added your package {folder}"));
             }
             Err(Error::Refused(_)) => {
                 let why = "`cargo test` does not run it, because Cargo cannot load it as a member";

@@ -1,7 +1,6 @@
 //! The changes that an upgrade will make, and its report.
 
 use crate::files::{LOCK_FILE, ORIGINALS, link_before};
-use crate::journal::DIFFERENCES;
 use crate::{Error, Handout, OldTree, Record, Style, Tree};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -13,7 +12,7 @@ pub struct Plan<'t> {
     pub changes: Changes,
     /// The record afterwards. For a file that stays old, it keeps the old hash.
     pub record: Record,
-    /// The kit's changes that the owner must make by hand, by their paths in [`DIFFERENCES`].
+    /// The kit's changes that the owner must make by hand, as the files that show them.
     pub differences: Tree,
     /// Sentences for the end of the report.
     pub remarks: Vec<String>,
@@ -91,10 +90,8 @@ impl<'t> Plan<'t> {
         self.notes.push((outcome, text));
     }
 
-    /// Leaves a file for the owner, and returns its place in the tree.
-    pub fn leave(&mut self, path: &Path, text: Vec<u8>) -> PathBuf {
-        self.differences.insert(path.to_owned(), text);
-        Path::new(DIFFERENCES).join(path)
+    pub fn notes_of(&self, outcome: Outcome) -> impl Iterator<Item = &str> {
+        self.notes.iter().filter(move |(own, _)| *own == outcome).map(|(_, text)| text.as_str())
     }
 
     pub fn record_as_new(&mut self, path: &Path) {
@@ -158,10 +155,11 @@ impl<'t> Plan<'t> {
         let name = self.old.root.display();
         let version = course::version();
         let is_unchanged = self.changes.keys().all(|path| path == Path::new(Record::FILE));
-        let is_whole = self.notes.iter().all(|(outcome, _)| *outcome != Outcome::StaysOld);
+        let is_whole = self.notes_of(Outcome::StaysOld).next().is_none();
         let mut report = match (is_unchanged, is_whole) {
             (true, true) => format!("{name} is up to date, at version {version}"),
             (true, false) => format!("{name} has version {version}, but some of it stays old"),
+            (false, _) if self.new.is_release => format!("{name} is now at version {version}."),
             (false, _) => format!(
                 "{name} is now at version {version}, with your code, scenarios and progress."
             ),

@@ -1,10 +1,9 @@
 //! Brings this version's step tests to a crate that keeps its code, as far as they compile with it.
 
 use crate::files::{is_step_test_of, steps_root};
-use crate::given_code::leave_difference;
 use crate::plan::{Change, Changes, Outcome, Plan};
 use crate::trial::Trial;
-use crate::{Error, OldTree, earlier};
+use crate::{Error, OldTree, differences, earlier};
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
@@ -92,8 +91,7 @@ fn change_of(plan: &mut Plan, trial: &Trial, path: &Path) -> Option<Change> {
         return Some(Change { text: Some(merged), is_copied: true });
     }
     let have = if is_untouched.is_some() { "have" } else { "may have" };
-    let place = leave_difference(plan, trial, path);
-    plan.note(Outcome::StaysOld, format!("{}: you {have} changed it{place}", path.display()));
+    differences::name(plan, trial, path, &format!("you {have} changed it"));
     None
 }
 

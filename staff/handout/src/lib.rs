@@ -56,6 +56,8 @@ pub struct Order {
     pub has_git: bool,
     /// Whether `make solution` works in the tree.
     pub has_solutions: bool,
+    /// Whether an upgrade or a release may undo changes of the tree.
+    pub is_forced: bool,
 }
 
 impl Order {
@@ -72,6 +74,7 @@ impl Order {
             is_bare: call.is_on(settings::BARE),
             has_git: call.get(settings::GIT).unwrap_or(is_for_learner),
             has_solutions: is_for_learner,
+            is_forced: call.is_on(settings::FORCE),
         })
     }
 }

@@ -2,7 +2,7 @@
 
 #![forbid(unsafe_code)]
 
-use course::{Call, Course, MAKE, settings};
+use course::{Call, Course, MAKE};
 use handout::problem::{KIT_FAULT, Problem, print_outcome};
 use handout::{Order, learn, upgrade};
 use std::env;
@@ -27,7 +27,7 @@ fn run() -> Result<String, Problem> {
     match call.command.name {
         "handout" => handout::make(&course, &order),
         "learn" => learn::learn(&course, order),
-        "upgrade" => upgrade::upgrade(&course, &order.directory, call.is_on(settings::FORCE)),
+        "upgrade" => upgrade::upgrade(&course, &order.directory, order.is_forced),
         _ => Err(usage()),
     }
 }

@@ -7,7 +7,7 @@ use crate::problem::Problem;
 use crate::through::{self, Through};
 use crate::tree::{Tree, in_student_crate};
 use crate::{Order, build, git};
-use course::{Course, GIVEN_PARTS_FILE};
+use course::{Course, GIVEN_PARTS_FILE, MAKE};
 use std::fs;
 use std::path::Path;
 use upgrade::{Error, Handout, OldTree, Record, Style};
@@ -28,13 +28,31 @@ pub(crate) fn add_release(course: &Course, order: &Order) -> Result<String, Prob
              remove them\n{uncommitted}"
         )));
     }
-    let report = upgrade::upgrade(directory, false, |old| handout_for(course, old, Some(order)));
+    let release = |old: &OldTree| {
+        if old.has_solutions() {
+            return Err(Error::Refused(format!("{name} is a learner's tree: use {MAKE} upgrade")));
+        }
+        if order.is_bare && old.style() != Style::Bare {
+            return Err(Error::Refused(format!("{name} is not a bare handout: leave BARE out")));
+        }
+        let mut handout = handout_for(course, old, order.through.as_deref())?;
+        handout.is_release = true;
+        Ok(handout)
+    };
+    let report = upgrade::upgrade(directory, order.is_forced, release);
     let report = report.map_err(problem_of)?;
     if git::uncommitted(directory)?.is_empty() {
         return Ok(report);
     }
     git::commit_release(directory, &format!("Release {}", course::version()))?;
-    Ok(format!("{report}\nThe release is a new commit there. Push it, and let the class pull it."))
+    let given = fs::read_to_string(directory.join(GIVEN_PARTS_FILE)).unwrap_or_default();
+    let solutions = match given.lines().collect::<Vec<_>>().join(", ") {
+        parts if parts.is_empty() => String::from("no solutions"),
+        parts => format!("the solutions of {parts}"),
+    };
+    Ok(format!(
+        "{report}\nThe release is a new commit there, with {solutions}. Push it to the class."
+    ))
 }
 
 fn problem_of(error: Error) -> Problem {
@@ -44,18 +62,17 @@ fn problem_of(error: Error) -> Problem {
     }
 }
 
-/// Returns a handout of the tree's own kind, unless an order asks for more.
-fn handout_for(course: &Course, old: &OldTree, order: Option<&Order>) -> Result<Handout, Error> {
-    let ordered = order.and_then(|order| order.through.as_deref());
+/// Returns a handout of the tree's own kind. `ordered` is the last part to fill in, if that
+/// changes.
+fn handout_for(course: &Course, old: &OldTree, ordered: Option<&str>) -> Result<Handout, Error> {
     let mut through = match ordered.or(old.last_given_part().map(|part| &*part.name)) {
         Some(part) => Through::part(course, part)?,
         None => Through::nothing(course),
     };
-    if old.style() == Style::Bare || order.is_some_and(|order| order.is_bare) {
+    if old.style() == Style::Bare {
         through = through.in_style(through::Style::Bare);
     }
-    let has_solutions = old.has_solutions() && order.is_none();
-    let mut tree = crate::checked_tree(course, &through, has_solutions)?;
+    let mut tree = crate::checked_tree(course, &through, old.has_solutions())?;
     add_record(&mut tree, &through);
     old.with_scratch(|folder| {
         build::write(folder, &tree)?;

@@ -110,8 +110,12 @@ fn a_release_is_a_commit_of_the_first_handout_that_a_student_can_pull() {
     git(&bench.at("../student"), &["commit", "--all", "--message", "Begin 2A"]);
 
     bench.refuses("handout", &[], "is not empty");
-    let said = bench.make("handout", &with_git).expect("the release can be added");
-    assert!(said.contains("The release is a new commit"), "{said}");
+    hand_out(&bench, "labgob/src/lib.rs", "// earlier");
+    bench.write("labgob/src/lib.rs", "// ours");
+    git(&bench.at(""), &["commit", "--all", "--message", "Change the kit"]);
+    bench.refuses("handout", &with_git, "you had changed labgob/src/lib.rs");
+    let said = bench.make("handout", &[("GIT", "1"), ("FORCE", "1")]).expect("it is forced");
+    assert!(said.contains("The release is a new commit there, with no solutions"), "{said}");
     assert_eq!(git(&bench.at(""), &["status", "--porcelain"]), "");
     git(&bench.at("../student"), &["pull", "--no-rebase", "--no-edit"]);
     assert_eq!(text(&bench, &format!("../student/{TYPES}")), fixed);

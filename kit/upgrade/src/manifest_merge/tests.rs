@@ -16,7 +16,8 @@ fn value(text: &str) -> Value {
 
 #[test]
 fn additions_at_the_same_place_are_both_kept_with_or_without_a_base() {
-    let own = BASE.replace("'a',", "'a',\n    'mine',") + "# Why.\nmine = '2'\n[net]\nretry = 5";
+    let own = BASE.replace("'a',", "'a',\n    'mine', # fuzzes\n    # 'slow',")
+        + "# Why.\nmine = '2'\n[net]\nretry = 5";
     let new = BASE.replace("'a',", "'a',\n    'b',").replace("'1'", "'1.1'") + "two = '2'\n";
     for base in [Some(BASE), None] {
         let (text, conflicts) = merged(&own.replace('\n', "\r\n"), base, &new);
@@ -27,6 +28,7 @@ fn additions_at_the_same_place_are_both_kept_with_or_without_a_base() {
         });
         assert_eq!(value(&text), expected);
         assert!(text.contains("# Why.\nmine") && conflicts.is_empty(), "{text}");
+        assert!(text.contains("'mine', # fuzzes\n") && text.contains("# 'slow',"), "{text}");
     }
 }
 

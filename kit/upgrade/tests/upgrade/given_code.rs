@@ -55,6 +55,22 @@ fn a_conflict_is_named_with_its_difference_until_the_owner_has_the_change() {
 }
 
 #[test]
+fn a_difference_that_the_owner_has_deleted_is_not_named_again() {
+    let bench = begun();
+    bench.handout.replace(TIMING, "one", "newer");
+    bench.upgrade(&["Then delete the file that shows it"]);
+    // Another clone of the owner's repository has no differences at all.
+    std::fs::remove_dir_all(bench.tree.0.join(".before-upgrade")).expect("it exists");
+    bench.upgrade(&["stays old  raft/src/timing.rs"]);
+    bench.tree.remove(&format!("{DIFFERENCES}/{TIMING}.diff"));
+    bench.upgrade(&["kept       raft/src/timing.rs: you have dealt with"]);
+    bench.upgrade(&["is up to date"]);
+    bench.handout.replace(TIMING, "three", "newest");
+    bench.upgrade(&["merged     raft/src/timing.rs"]);
+    assert_eq!(bench.tree.text(TIMING), "// mine\n// two\n// newest\n");
+}
+
+#[test]
 fn only_the_change_that_breaks_the_owners_code_stays_out() {
     for user in [TIMING, RSM, PART_2A] {
         let bench = begun();
@@ -103,7 +119,7 @@ fn a_finished_part_gets_no_task_and_no_solution() {
     let bench = begun();
     bench.tree.replace(RAFT, "todo!(\"2A: count\")", "1");
     bench.handout.append(TYPES, "pub fn helper() { todo!(\"2A: help\") }\n");
-    bench.upgrade(&["raft/src/types.rs: it would open a task of 2A"]);
+    bench.upgrade(&["raft/src/types.rs: the kit's change has a task of 2A"]);
     bench.handout.replace(TYPES, "todo!(\"2A: help\")", "");
     bench.handout.write(GIVEN_PARTS_FILE, "2A\n");
     bench.upgrade(&["the code of raft: you have begun it, and this version has other parts"]);
@@ -111,8 +127,9 @@ fn a_finished_part_gets_no_task_and_no_solution() {
 }
 
 #[test]
-fn the_manifest_of_a_begun_crate_keeps_the_dependencies_of_both() {
+fn the_manifest_of_a_crate_keeps_the_dependencies_of_both() {
     let bench = begun();
+    bench.tree.replace(TIMING, "mine", "one");
     for (folder, name) in [(&bench.tree, "mine"), (&bench.handout, "newer")] {
         folder.write(&format!("../{name}s/Cargo.toml"), &format!("[package]\nname = '{name}'\n"));
         folder.write(&format!("../{name}s/src/lib.rs"), "");

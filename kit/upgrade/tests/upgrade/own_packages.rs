@@ -68,7 +68,7 @@ fn a_member_that_2026_7_dropped_comes_back_with_its_dependencies() {
     bench.tree.append("tests/mine/Cargo.toml", "[dependencies]\nrsm.workspace = true\n");
     let copy = bench.tree.text(MANIFEST).replace(MEMBERS, WITH_OWN) + "rsm.path = 'rsm'\n";
     bench.tree.write(".before-upgrade/1/Cargo.toml", &copy);
-    bench.upgrade(&["kept       your package tests/mine"]);
+    bench.upgrade(&["added your package tests/mine"]);
     assert_eq!(tested(&bench), ["tests/mine"]);
 }
 
@@ -82,4 +82,17 @@ fn in_a_later_tree_the_owner_decides_what_is_tested() {
         bench.upgrade(&["merged     Cargo.toml"]);
         assert_eq!(tested(&bench), expected);
     }
+}
+
+#[test]
+fn without_git_the_owners_profile_stays_and_the_kits_former_member_goes() {
+    let bench = Bench::new();
+    bench.tree.replace(MANIFEST, MEMBERS, "members = ['raft', 'rsm', 'kit/gone'");
+    bench.tree.append(MANIFEST, "[profile.dev.package]\ngone.opt-level = 1\n");
+    bench.tree.write("kit/gone/Cargo.toml", "[package]\nname = 'gone'\n");
+    bench.tree.record(|_| {});
+    bench.tree.append(MANIFEST, "rsm.opt-level = 3\n");
+    bench.upgrade(&["Cargo.toml: it has your additions"]);
+    let manifest = bench.tree.text(MANIFEST);
+    assert!(manifest.contains("rsm.opt-level") && !manifest.contains("gone"), "{manifest}");
 }
