@@ -76,13 +76,14 @@ impl RealMessages {
 
     fn lines(&self, sighting: &Sighting) -> String {
         let Sighting { call, reply, denies, .. } = sighting;
-        let (sender, message, functions) = match (reply, denies) {
+        let (sender, message, function) = match (reply, denies) {
             (None, _) => (call.sender().map(|it| it.server), "request", "`fact`"),
             (Some(_), false) => (call.to, "reply", "`reply_fact`"),
             (Some(_), true) => (call.to, "reply", "`denies_previous_entry`"),
         };
         let sender = sender.map_or(String::from("a client"), |it| self.header.server_name(it));
-        let source = format!("\n{sender}'s {message}, read by {functions} of {}", call.rpc);
+        let source =
+            format!("\nthe rule saw {sender}'s {message} through {function} of {}", call.rpc);
         let earlier = self.recent.iter().filter(|it| it.event <= sighting.event);
         let mut same = earlier.filter(|it| it.is_of_same_message(sighting)).rev();
         match same.find_map(|it| it.contents.as_ref()) {
@@ -90,4 +91,28 @@ impl RealMessages {
             None => source,
         }
     }
+}
+
+#[test]
+fn the_last_messages_of_the_evidence_are_shown_with_their_functions() {
+    let trace = trace_text::trace(
+        "not started\nS0 -> S1 AppendEntries t1 [1] matched unsaved\n\
+         S0 -> S1 AppendEntries t1 after 1(t1) denied unsaved",
+    );
+    let mut messages = RealMessages::new(trace.header.clone());
+    for event in &trace.events {
+        let is_sent = matches!(event.what, EventKind::Sent { .. } | EventKind::Answered { .. });
+        let contents = is_sent.then(|| format!("contents {}", event.number));
+        messages.see(event, &Extras { contents, denies: event.number == 7, ..Extras::default() });
+    }
+    let expected = [
+        "",
+        "the rule saw S1's reply through `reply_fact` of Raft.AppendEntries:",
+        "  contents 3",
+        "the rule saw S1's reply through `denies_previous_entry` of Raft.AppendEntries:",
+        "  contents 7",
+    ];
+    assert_eq!(messages.behind(&[1, 4, 7]), expected.join("\n"));
+    let request = "\nthe rule saw S0's request through `fact` of Raft.AppendEntries:\n  contents 5";
+    assert_eq!(messages.behind(&[6]), request);
 }

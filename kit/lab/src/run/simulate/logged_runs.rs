@@ -6,7 +6,8 @@ use crate::run::artifacts::{CHOICES_FILE, LOG_FILE, MAX_KEPT_RUNS, RunFiles, Run
 use crate::run::runner::Runner;
 use crate::select::SelectedTest;
 use course::{
-    CauseId, ChoicesFile, LogFilter, Note, NoteId, Run, RunVerdict, Seeds, TestRequest, Views,
+    CauseId, CauseKind, ChoicesFile, LogFilter, Note, NoteId, Run, RunVerdict, Seeds, TestRequest,
+    Views,
 };
 use std::fs;
 use std::io;
@@ -251,6 +252,11 @@ impl Runner<'_> {
         again.files.set_report(&result.report)?;
         if !same_behavior(result, &again.result) {
             again.files.remove_outcome()?;
+        } else if result.failure_cause().kind == CauseKind::BrokenRule
+            && let Some((first, logged)) = result.failed_at.as_mut().zip(again.result.failed_at)
+        {
+            // Only a run with a log has the real messages behind the rule's facts.
+            first.shown_by = logged.shown_by;
         }
         let id = RunId::simulated(&selected.test.name, result.seed);
         self.artifacts.remove_outdated(id.test)?;
