@@ -5,7 +5,7 @@ use crate::elections::{is_up_to_date, vote_for_short_log};
 use crate::group::{Truth, candidates_end};
 use crate::life::Life;
 use crate::logs::wrong_entries;
-use crate::server::{Found, Reply, Request, Server, has_all, has_entry};
+use crate::server::{Found, Request, Server, has_all, has_entry};
 use crate::{Blame, Fault, Value};
 use trace::states::{State, Variable};
 use trace::{Append, Entries as _, Event, Fact, Role};
@@ -80,16 +80,6 @@ fn has_end(state: &State, end: (u64, u64)) -> bool {
     (state.log.last_term(), state.log.last()) == end
 }
 
-/// Whether a peer with an equal log has refused this server a vote that it gave to nobody.
-fn was_refused_by(server: &Server, peer: usize, truth: &Truth) -> bool {
-    let is_current = |reply: &&Reply| reply.fact.term() == reply.request.term();
-    server.replies.values().filter(is_current).filter(|reply| reply.from == peer).any(|reply| {
-        let voter = truth.last_state_in(reply.request.term(), peer);
-        let request = voter.zip(candidates_end(reply.request));
-        request.is_some_and(|(voter, end)| voter.vote.is_none() && has_end(voter, end))
-    })
-}
-
 impl<'r> Exchange<'r> {
     fn first(&self) -> &'r State {
         self.states[0]
@@ -148,7 +138,8 @@ impl<'r> Exchange<'r> {
             && self.states.len() == 2
             && self.current.iter().all(is_free)
             && !truth.members.may_change()
-            && (!has_end(self.last(), end) || was_refused_by(server, self.request.from, truth));
+            && (!has_end(self.last(), end)
+                || truth.is_refusal_mutual(server.me, self.request.from));
         let fault = Fault::new("vote-refused", Blame::Reply(Variable::Vote));
         is_needless.then(|| {
             let (index, term) = (self.last().log.last(), self.last().log.last_term());

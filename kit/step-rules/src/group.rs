@@ -6,6 +6,7 @@ use crate::members::Members;
 use crate::server::{Found, Reply, Request, Server, has_entry};
 use crate::{Departure, answers, commits, duties, elections, logs, outputs, restarts, waits};
 use course::{SortedMap, sorted};
+use std::cell::RefCell;
 use std::collections::BTreeSet;
 use std::ops::Range;
 use trace::states::{Record, State};
@@ -38,6 +39,9 @@ pub(crate) struct Truth<'r> {
     states_by_term: SortedMap<(u64, usize), &'r State>,
     /// The term of each entry that is committed.
     committed: SortedMap<u64, u64>,
+    /// The voter and the candidate of each refusal between equal logs
+    /// ([`Truth::is_refusal_mutual`]).
+    refusals_of_equals: RefCell<BTreeSet<(usize, usize)>>,
     /// When each stall of the test begins and ends.
     stalls: Vec<(f64, f64)>,
 }
@@ -130,6 +134,7 @@ impl<'r> Group<'r> {
             states: vec![None; self.numbers.len()],
             states_by_term: SortedMap::new(),
             committed: SortedMap::new(),
+            refusals_of_equals: RefCell::default(),
             stalls: stalls.collect(),
         }
     }
@@ -289,8 +294,12 @@ fn note_sender<'r>(server: &mut Server<'r>, event: &Event, first: usize, truth: 
 }
 
 impl Truth<'_> {
-    pub(crate) fn last_state_in(&self, term: u64, server: usize) -> Option<&State> {
-        self.states_by_term.get(&(term, server)).copied()
+    /// Records that a server has refused a free vote to a peer with an equal log. Returns whether
+    /// the peer has done the same to it.
+    pub(crate) fn is_refusal_mutual(&self, voter: usize, candidate: usize) -> bool {
+        let mut refusals = self.refusals_of_equals.borrow_mut();
+        refusals.insert((voter, candidate));
+        refusals.contains(&(candidate, voter))
     }
 
     /// Whether a server's log really has this entry.
