@@ -109,7 +109,7 @@ pub const STEPS: &[Step] = &[
     sweep("keep", Handout, failure_path::follow_in_learners_tree).each(|_| words("learner")),
     sweep("stored-runs", Copied, compatibility::replay_on_moved_sources).each(|_| words("moved")),
     sweep("edition-grading", Grading, editions::check_grading).each(|_| words("optimized")),
-    sweep("upgrade", Handout, upgrades::upgrade_handouts),
+    sweep("upgrade", Handout, upgrades::upgrade_handouts).each(upgrades::all_releases),
     sweep("tree-layouts", Handout, tree_layouts::check_all_layouts),
     sweep("several", Handout, samples::check_several),
     sweep("editor", Alone, test_programs::run_editor_tests),

@@ -6,7 +6,7 @@ use super::programs::{empty_folder, expect, run};
 use crate::places;
 use crate::problem::Problem;
 use checks::tree::{files_below, read_text, write_file};
-use course::{Make, root};
+use course::{Course, Make, root};
 use handout::tree::{self, Tree};
 use staff::work_tree::target_directory;
 use std::path::{Path, PathBuf};
@@ -31,10 +31,17 @@ const CHANGED: [(&str, &str); 4] = [
     ("tests/course.toml", ".before-upgrade/1"),
 ];
 
-pub fn upgrade_handouts(_: &CheckRun) -> Result<(), Problem> {
+pub fn all_releases(_: &Course) -> Result<Vec<String>, Problem> {
+    Ok(RELEASES.iter().map(|(commit, edition)| format!("{commit}-{edition}")).collect())
+}
+
+pub fn upgrade_handouts(check: &CheckRun) -> Result<(), Problem> {
     let release = empty_folder("tmp/upgrade/release")?;
     run(Command::new("git").args(["clone", "--quiet"]).arg(root()).arg(&release))?;
-    for (commit, edition) in RELEASES {
+    let is_meant = |(commit, edition): &(&str, &str)| {
+        check.case.is_empty() || check.case == format!("{commit}-{edition}")
+    };
+    for (commit, edition) in RELEASES.into_iter().filter(is_meant) {
         run(Command::new("git").args(["checkout", "--quiet", commit]).current_dir(&release))?;
         let checked = upgrade_from_clone(&release, edition)
             .and_then(|()| upgrade_from_handout(&release, edition));
@@ -57,6 +64,12 @@ fn make(place: &Path, words: &[&str], edition: &str, directory: &Path) -> Comman
 fn hand_out(place: &Path, name: &str, edition: &str, words: &[&str]) -> Result<PathBuf, Problem> {
     let handout = empty_folder(&format!("tmp/upgrade/{name}"))?;
     run(make(place, &["handout"], edition, &handout).args(words))?;
+    // A course makes all its handouts in one clone, which a handout knows by the hash of its path.
+    let origin = |clone: &Path| restrictions::hash(clone.to_string_lossy().as_bytes());
+    let record = handout.join(restrictions::Originals::FILE);
+    if let Ok(text) = read_text(&record) {
+        write_file(&record, text.replace(&origin(place), &origin(root())))?;
+    }
     Ok(handout)
 }
 

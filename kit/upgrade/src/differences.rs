@@ -17,8 +17,8 @@ pub const FOLDER: &str = ".before-upgrade/differences";
 /// that is missing in another clone does not count as deleted.
 const LIST: &str = ".before-upgrade/differences.txt";
 
-pub const ADVICE: &str = "Make each change that you want by hand. Then delete the file that shows it, \
-    so that no later upgrade names it.";
+pub const ADVICE: &str = "Make each change that you want by hand. Then delete the file that shows \
+    it, so that no later upgrade names it.";
 
 /// Notes that a file stays old, and leaves its difference, unless the owner has dealt with that.
 pub fn name(plan: &mut Plan, trial: &Trial, path: &Path, why: &str) {
