@@ -23,7 +23,8 @@ const RELEASES: [(&str, &str); 7] = [
     ("eb60174", "2026"),
 ];
 
-/// The files that the student changes, each with the folder in which the change must be afterwards.
+/// The files that the student changes, each with the folder that has the change if the kit has
+/// replaced the file.
 const CHANGED: [(&str, &str); 4] = [
     ("raft/src/lib.rs", ""),
     ("notes.md", ""),
@@ -94,10 +95,14 @@ fn upgrade_from_clone(release: &Path, edition: &str) -> Result<(), Problem> {
         edit(&handout, path)?;
     }
     let upgrade = || make(root(), &["upgrade"], edition, &handout);
-    expect(&mut upgrade(), true, "you had changed kit/course/src/lib.rs")?;
-    expect(&mut upgrade(), true, "has version")?;
+    expect(&mut upgrade(), true, "kit/course/src/lib.rs")?;
+    if expect(&mut upgrade(), true, "version")?.contains("is now at") {
+        return Err(Problem::Found(String::from("a second upgrade has changed the tree")));
+    }
     for (path, place) in CHANGED {
-        if !read_text(&handout.join(place).join(path))?.contains(&own_line(path)) {
+        let has_change =
+            |file: PathBuf| read_text(&file).is_ok_and(|it| it.contains(&own_line(path)));
+        if !has_change(handout.join(path)) && !has_change(handout.join(place).join(path)) {
             return Err(Problem::Found(format!("the change of {path} is lost")));
         }
     }
