@@ -91,18 +91,23 @@ fn read(folder: &Path) -> Result<Tree, String> {
 /// A student has begun Raft in a handout with a given part, and has changed files of the kit.
 fn upgrade_from_clone(release: &Path, edition: &str) -> Result<(), Problem> {
     let handout = hand_out(release, "handout", edition, &["THROUGH=2A"])?;
+    let source = |tree: &Path| read_text(&tree.join("kit/course/src/lib.rs"));
+    let expected = match source(release)? == source(root())? {
+        true => "kit/course/src/lib.rs: only you have changed it",
+        false => "you had changed kit/course/src/lib.rs",
+    };
     for (path, _) in CHANGED {
         edit(&handout, path)?;
     }
     let upgrade = || make(root(), &["upgrade"], edition, &handout);
-    expect(&mut upgrade(), true, "kit/course/src/lib.rs")?;
+    let report = expect(&mut upgrade(), true, expected)?;
     if expect(&mut upgrade(), true, "version")?.contains("is now at") {
         return Err(Problem::Found(String::from("a second upgrade has changed the tree")));
     }
     for (path, place) in CHANGED {
-        let has_change =
-            |file: PathBuf| read_text(&file).is_ok_and(|it| it.contains(&own_line(path)));
-        if !has_change(handout.join(path)) && !has_change(handout.join(place).join(path)) {
+        let is_kept = report.contains(&format!("{path}: only you have changed it"));
+        let place = if is_kept { "" } else { place };
+        if !read_text(&handout.join(place).join(path))?.contains(&own_line(path)) {
             return Err(Problem::Found(format!("the change of {path} is lost")));
         }
     }
