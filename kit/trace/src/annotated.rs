@@ -43,7 +43,7 @@ pub struct AnnotatedTrace {
     pub step_labels: BTreeMap<u64, StepLabel>,
     /// The shortened contents of each request that no fact describes, by the number of its call.
     pub requests: BTreeMap<u64, String>,
-    /// The same for replies, by the number of the event in which one is sent or delivered.
+    /// The shortened contents of each such reply, by the event that sends or delivers it.
     pub replies: BTreeMap<u64, String>,
     /// The numbers of the `Answered` events whose replies deny the request's previous entry.
     pub denials: BTreeSet<u64>,
