@@ -225,9 +225,13 @@ pub fn select(course: &Course, arguments: &Arguments) -> Result<Vec<Job>, Proble
             jobs.extend(jobs_of(course, |step| step.tier() == Some(name))?);
             continue;
         }
-        let of_sweep = || jobs_of(course, |step| step.name == name && step.is_in_sweep());
-        let cases = if full || command == Command::Sweep { of_sweep()? } else { Vec::new() };
-        if cases.is_empty() || (full && !cases[0].case.is_empty()) {
+        let is_only_in_sweep = STEPS.iter().all(|step| step.name != name || step.is_in_sweep());
+        let cases = if full || command == Command::Sweep || is_only_in_sweep {
+            jobs_of(course, |step| step.name == name && step.is_in_sweep())?
+        } else {
+            Vec::new()
+        };
+        if cases.is_empty() || (full && !is_only_in_sweep) {
             jobs.push(job_named(course, name)?);
         }
         jobs.extend(cases);

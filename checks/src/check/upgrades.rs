@@ -39,16 +39,10 @@ pub fn all_releases(_: &Course) -> Result<Vec<String>, Problem> {
 pub fn upgrade_handouts(check: &CheckRun) -> Result<(), Problem> {
     let release = empty_folder("tmp/upgrade/release")?;
     run(Command::new("git").args(["clone", "--quiet"]).arg(root()).arg(&release))?;
-    let is_meant = |(commit, edition): &(&str, &str)| {
-        check.case.is_empty() || check.case == format!("{commit}-{edition}")
-    };
-    for (commit, edition) in RELEASES.into_iter().filter(is_meant) {
-        run(Command::new("git").args(["checkout", "--quiet", commit]).current_dir(&release))?;
-        let checked = upgrade_from_clone(&release, edition)
-            .and_then(|()| upgrade_from_handout(&release, edition));
-        checked.map_err(|problem| problem.at(commit))?;
-    }
-    Ok(())
+    let (commit, edition) = check.case.split_once('-').expect("a case of `all_releases`");
+    run(Command::new("git").args(["checkout", "--quiet", commit]).current_dir(&release))?;
+    upgrade_from_clone(&release, edition)?;
+    upgrade_from_handout(&release, edition)
 }
 
 /// Returns a command for make in one tree, about another one.

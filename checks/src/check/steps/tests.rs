@@ -28,9 +28,6 @@ fn a_full_check_is_check_all_and_the_sweep_and_no_job_is_in_both() {
     assert_eq!(full, [names("check-all"), names("sweep")].concat());
     assert_eq!(BTreeSet::from_iter(&full).len(), full.len());
     assert!(full.iter().any(|name| name == "bugs:refused-request-sent-again"));
-    for job in full.iter().filter_map(|name| name.split_once(':')) {
-        assert!(full.iter().any(|name| name == job.0), "{job:?} needs a row without cases");
-    }
 }
 
 #[test]
@@ -40,6 +37,9 @@ fn a_name_means_the_row_without_cases_or_the_cases_of_the_sweep() {
     assert_eq!(names("sweep records"), cases);
     assert_eq!(names("check --full records"), [&["records"][..], &cases].concat());
     assert_eq!(names("check --full valgrind format"), ["valgrind", "format"]);
+    assert!(names("sweep upgrade").contains(&"upgrade:eb60174-2026".to_string()));
+    assert_eq!(names("check upgrade"), names("sweep upgrade"));
+    assert_eq!(names("check --full upgrade"), names("sweep upgrade"));
     for wrong in ["check record", "sweep record", "check records:9", "check format:a"] {
         assert!(matches!(selected(wrong), Err(Problem::Usage(_))), "{wrong}");
     }
