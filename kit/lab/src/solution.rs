@@ -12,9 +12,15 @@ use crate::report::terminal;
 use crate::steps::check_number;
 use crate::text::wrapped;
 use course::{Answer, Course, MAKE, Part, Piece, Solutions, root};
-use restrictions::{Item, Originals, imports, items, with_lines_at_task};
+use labos::files::with_slashes;
+use restrictions::{Declared, Originals, Scope, Source};
+use restrictions::{imports, items, library, with_lines_at_task};
+use std::collections::BTreeMap;
 use std::fs;
-use std::path::Path;
+use std::path::{Path, PathBuf};
+
+/// The files of the learner's crate, by their paths in the tree.
+type Sources = BTreeMap<PathBuf, Source>;
 
 pub fn solution(course: &Course, place: &Place) -> Result<String, CommandError> {
     let solutions = read()?;
@@ -39,8 +45,8 @@ pub fn solution(course: &Course, place: &Place) -> Result<String, CommandError> 
     if answers.is_empty() {
         return Ok(format!("// This tree has no answer for that step of {}.\n", part.name));
     }
-    let source_of = |file: &str| fs::read_to_string(root().join(file)).unwrap_or_default();
-    let mut text: String = answers.iter().map(|answer| describe(answer, &source_of)).collect();
+    let sources = library(root(), part.student_crate(), Scope::All);
+    let mut text: String = answers.iter().map(|answer| describe(answer, &sources)).collect();
     if part.steps().is_empty() {
         text += &comment(
             "These answers assume the guided skeleton, which this tree lacks. To see it, make a \
@@ -91,9 +97,8 @@ fn read() -> Result<Solutions, String> {
     })
 }
 
-/// Everything below a `// ---- FILE` line can be pasted into that file. `source_of` reads the
-/// learner's files.
-fn describe(answer: &Answer, source_of: &dyn Fn(&str) -> String) -> String {
+/// Everything below a `// ---- FILE` line can be pasted into that file.
+fn describe(answer: &Answer, sources: &Sources) -> String {
     let mut text = format!("// ==== {}, step {}\n", answer.part, answer.step);
     text += &comment(&answer.why);
     let mut whole_items = Vec::new();
@@ -102,21 +107,23 @@ fn describe(answer: &Answer, source_of: &dyn Fn(&str) -> String) -> String {
             whole_items.push(piece.clone());
             continue;
         };
-        match in_own_item(&source_of(&piece.file), &answer.part, name, piece) {
+        match in_own_item(sources, &answer.part, name, piece) {
             Some(own) => whole_items.push(own),
             None => text += &lines_to_add(name, piece),
         }
     }
+    let declared = Declared::in_sources(sources.values());
     let mut missing = Vec::new();
     for given in &answer.assumes {
-        let source = source_of(&given.file);
         if let [import] = &imports(&given.code)[..] {
-            let is_missing = items(&source).is_ok() && !import.is_known_in(&source);
+            let is_missing = sources
+                .get(Path::new(&given.file))
+                .is_none_or(|source| source.tokens.is_ok() && !import.is_known_in(&source.text));
             let first = whole_items.iter().position(|piece| piece.file == given.file);
             if let Some(first) = first.filter(|_| is_missing) {
                 whole_items.insert(first, given.clone());
             }
-        } else if !is_declared(given, &source) {
+        } else if items(&given.in_block()).iter().flatten().any(|item| declared.lacks(item)) {
             missing.push(given.clone());
         }
     }
@@ -137,19 +144,12 @@ fn lines_to_add(item: &str, piece: &Piece) -> String {
 
 /// Returns the learner's own item, with the lines of the piece in place of its TODO comment. So
 /// the answer keeps whatever the learner has added there.
-fn in_own_item(source: &str, part: &str, name: &str, piece: &Piece) -> Option<Piece> {
-    let solved = with_lines_at_task(source, part, name, &piece.code)?;
-    let is_meant = |item: &Item| item.full_name() == name;
-    let own = items(&solved).ok()?.into_iter().find(is_meant)?;
-    Some(Piece { file: piece.file.clone(), block: own.block, code: own.code, ..Piece::default() })
-}
-
-/// Whether a source has a given item. A type must also have the given fields or variants.
-fn is_declared(given: &Piece, source: &str) -> bool {
-    let present = items(source).unwrap_or_default();
-    items(&given.in_block()).unwrap_or_default().iter().all(|wanted| {
-        let own = present.iter().find(|item| item.is_version_of(wanted));
-        own.is_some_and(|own| wanted.members.iter().all(|name| own.members.contains(name)))
+fn in_own_item(sources: &Sources, part: &str, name: &str, piece: &Piece) -> Option<Piece> {
+    sources.iter().find_map(|(file, source)| {
+        let solved = with_lines_at_task(&source.text, part, name, &piece.code)?;
+        let own = items(&solved).ok()?.into_iter().find(|item| item.full_name() == name)?;
+        let file = with_slashes(file).display().to_string();
+        Some(Piece { file, block: own.block, code: own.code, ..Piece::default() })
     })
 }
 

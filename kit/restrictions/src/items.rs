@@ -1,32 +1,38 @@
 //! Splits a source into its functions, types, constants and imports.
 
-use proc_macro2::{Delimiter, TokenStream, TokenTree};
+use crate::head::{Head, MACRO, outside_angles};
+use crate::tokens::{is_punctuation, is_word};
+use proc_macro2::{Delimiter, Group, TokenStream, TokenTree};
 use std::ops::Range;
-
-const KINDS: [&str; 10] =
-    ["fn", "impl", "use", "mod", "struct", "enum", "trait", "type", "static", "const"];
 
 #[derive(Debug, Clone, PartialEq)]
 pub struct Item {
-    /// The head of the block around it, such as `impl State`, or nothing.
+    /// The text of the block's head around it, such as `impl State`, or nothing.
     pub block: String,
+    block_head: Head,
     /// Its keyword, such as `fn`.
     pub kind: &'static str,
     /// The name of an import is its whole text.
     pub name: String,
     /// Its lines with its documentation, counted from 0.
     pub lines: Range<usize>,
+    /// These lines, without any other code on them.
     pub code: String,
     /// The fields of a struct, or the variants of an enum.
     pub members: Vec<String>,
+    /// For a module or a trait, a source with its items.
+    pub(crate) inside: Option<String>,
 }
 
 impl Item {
     /// Whether two items of a file are versions of the same one.
     pub fn is_version_of(&self, other: &Item) -> bool {
-        self.full_name() == other.full_name()
-            && self.kind == other.kind
-            && self.trait_name() == other.trait_name()
+        self.name == other.name && self.kind == other.kind && self.shares_block_with(other)
+    }
+
+    /// Whether the blocks around two items implement the same thing, or both have none.
+    pub fn shares_block_with(&self, other: &Item) -> bool {
+        self.owner() == other.owner() && self.block_head.trait_name == other.block_head.trait_name
     }
 
     /// The name that a step uses for it: `State::tick`, or `Progress`.
@@ -37,87 +43,110 @@ impl Item {
         }
     }
 
-    fn trait_name(&self) -> Option<&str> {
-        let (before, _) = self.block.split_once(" for ")?;
-        before.rsplit([' ', ':']).next()
-    }
-
     /// The type that the block around it implements, or nothing.
-    fn owner(&self) -> &str {
-        let last = self.block.rsplit(' ').next().unwrap_or_default();
-        last.split('<').next().unwrap_or_default()
+    pub(crate) fn owner(&self) -> &str {
+        &self.block_head.name
     }
 }
 
 pub fn items(source: &str) -> Result<Vec<Item>, String> {
+    let source = source.trim_start_matches('\u{feff}');
     let tokens = crate::tokens(source.as_bytes()).map_err(|_| "the source is not Rust")?;
-    Ok(items_in(tokens, "", &source.lines().collect::<Vec<_>>()))
+    Ok(items_in(tokens, "", &Head::default(), source))
 }
 
-fn items_in(tokens: TokenStream, block: &str, source: &[&str]) -> Vec<Item> {
+fn items_in(tokens: TokenStream, block: &str, block_head: &Head, source: &str) -> Vec<Item> {
     let tokens: Vec<TokenTree> = tokens.into_iter().collect();
     let mut rest = &tokens[..];
     // The module's own attributes and documentation.
     while let [first, second, _, after @ ..] = rest
-        && is_sign(first, '#')
-        && is_sign(second, '!')
+        && is_punctuation(first, '#')
+        && is_punctuation(second, '!')
     {
         rest = after;
     }
-    let goes_on = |token: &TokenTree, next: &TokenTree| {
-        !is_sign(token, ';') && (body(token).is_none() || is_sign(next, ';'))
-    };
     let mut items = Vec::new();
-    for tokens in rest.chunk_by(goes_on) {
+    while !rest.is_empty() {
+        let head = Head::of(rest);
+        let (tokens, after) = rest.split_at(length_of_item(rest, head.kind));
+        rest = after;
         let last = &tokens[tokens.len() - 1];
-        let lines = tokens[0].span().start().line - 1..last.span().end().line;
-        let code = source[lines.clone()].join("\n");
-        let place =
-            |kind| tokens.iter().position(|it| matches!(it, TokenTree::Ident(it) if it == kind));
-        let keyword = KINDS.into_iter().find_map(|kind| Some((kind, place(kind)?)));
-        let (kind, at) = keyword.unwrap_or(("macro", 0));
-        let name = match (kind, body(last)) {
-            ("impl", Some(body)) => {
-                let head = source[tokens[at].span().start().line - 1].trim_end_matches([' ', '{']);
-                items.extend(items_in(body, head, source));
-                continue;
-            }
-            ("use" | "macro", _) => code.clone(),
-            _ => tokens.get(at + 1).map(ToString::to_string).unwrap_or_default(),
-        };
-        let members = body(last).filter(|_| ["struct", "enum"].contains(&kind)).map(members_in);
-        let members = members.unwrap_or_default();
-        items.push(Item { block: block.to_owned(), kind, name, lines, code, members });
+        let body = body(last);
+        if let ("impl", Some(body)) = (head.kind, body) {
+            let text = &source[bytes_of(&tokens[head.keyword_at..tokens.len() - 1])];
+            items.extend(items_in(body.stream(), &text.replace('\r', ""), &head, source));
+            continue;
+        }
+        let code = code_at(bytes_of(tokens), source);
+        let members = body.filter(|_| ["struct", "enum"].contains(&head.kind)).map(members_in);
+        items.push(Item {
+            block: block.to_owned(),
+            block_head: block_head.clone(),
+            kind: head.kind,
+            lines: tokens[0].span().start().line - 1..last.span().end().line,
+            members: members.unwrap_or_default(),
+            inside: body.and_then(|body| inside(&head, &source[body.span().byte_range()])),
+            name: if ["use", MACRO].contains(&head.kind) { code.clone() } else { head.name },
+            code,
+        });
     }
     items
 }
 
-fn members_in(body: TokenStream) -> Vec<String> {
+/// Returns the number of tokens in the item that begins here.
+fn length_of_item(tokens: &[TokenTree], kind: &str) -> usize {
+    let is_semicolon = |token: &TokenTree| is_punctuation(token, ';');
+    // In these items, braces belong to an expression or to a list of names.
+    let end = if ["const", "static", "type", "use"].contains(&kind) {
+        tokens.iter().find(|token| is_semicolon(token))
+    } else {
+        outside_angles(tokens).find(|token| is_semicolon(token) || body(token).is_some())
+    };
+    let length = end.and_then(|end| tokens.iter().position(|token| std::ptr::eq(token, end)));
+    length.map_or(tokens.len(), |before| before + 1)
+}
+
+fn bytes_of(tokens: &[TokenTree]) -> Range<usize> {
+    tokens[0].span().byte_range().start..tokens[tokens.len() - 1].span().byte_range().end
+}
+
+/// Returns these bytes with their indentation, and with a comment that follows on the last line.
+fn code_at(bytes: Range<usize>, source: &str) -> String {
+    let before = source[..bytes.start].rsplit('\n').next().unwrap_or_default();
+    let after = source[bytes.end..].lines().next().unwrap_or_default();
+    let indent = if before.trim().is_empty() { before } else { "" };
+    let comment = if after.trim_start().starts_with("//") { after } else { "" };
+    format!("{indent}{}{comment}", &source[bytes]).replace("\r\n", "\n")
+}
+
+fn inside(head: &Head, body: &str) -> Option<String> {
+    match head.kind {
+        "mod" => Some(body[1..body.len() - 1].to_owned()),
+        "trait" => Some(format!("impl {} {body}", head.name)),
+        _ => None,
+    }
+}
+
+fn members_in(body: &Group) -> Vec<String> {
+    let tokens: Vec<TokenTree> = body.stream().into_iter().collect();
     let mut members = Vec::new();
     let mut is_at_start = true;
-    let mut open_angles = 0_usize;
-    for token in body {
-        match &token {
-            TokenTree::Ident(name) if is_at_start && name != "pub" => {
+    for token in outside_angles(&tokens) {
+        match token {
+            TokenTree::Ident(name) if is_at_start && !is_word(token, &["pub"]) => {
                 members.push(name.to_string());
                 is_at_start = false;
             }
-            sign if is_sign(sign, '<') => open_angles += 1,
-            sign if is_sign(sign, '>') => open_angles = open_angles.saturating_sub(1),
-            sign if is_sign(sign, ',') => is_at_start = open_angles == 0,
+            sign if is_punctuation(sign, ',') => is_at_start = true,
             _ => {}
         }
     }
     members
 }
 
-fn is_sign(token: &TokenTree, sign: char) -> bool {
-    matches!(token, TokenTree::Punct(it) if it.as_char() == sign)
-}
-
-fn body(token: &TokenTree) -> Option<TokenStream> {
+fn body(token: &TokenTree) -> Option<&Group> {
     match token {
-        TokenTree::Group(group) if group.delimiter() == Delimiter::Brace => Some(group.stream()),
+        TokenTree::Group(group) if group.delimiter() == Delimiter::Brace => Some(group),
         _ => None,
     }
 }
@@ -129,10 +158,13 @@ mod tests {
     use proptest::test_runner::RngSeed;
 
     /// Sources, each with the name and the owner of its item.
-    const SAMPLES: [(&str, &str, &str); 5] = [
+    const SAMPLES: [(&str, &str, &str); 8] = [
         ("use a::{b, c};", "use a::{b, c};", ""),
         ("/// Not a fn.\nconst A: B = B { c: \"}\" };", "A", ""),
         ("#[derive(Debug)]\npub(crate) struct B(u8);", "B", ""),
+        ("const G: fn() = if H { i } else { j }; // Not an impl.", "G", ""),
+        ("impl K { // given\n    fn l() {}\n}", "l", "K"),
+        ("impl<T>\n    a::N<T>\nwhere T: Fn() -> O\n{ fn p() {} }", "p", "N"),
         ("const fn c() -> impl D {\n    // }\n}", "c", ""),
         ("impl<M: A> D for E<M> {\n    fn f(&self) {}\n}", "f", "E"),
     ];
@@ -144,6 +176,12 @@ mod tests {
         let found = items(source).expect("the source is Rust");
         assert_eq!(found[0].members, ["c", "f", "j"]);
         assert_eq!(found[1].members, ["M", "N", "Q"]);
+    }
+
+    #[test]
+    fn the_code_and_the_block_of_an_item_contain_no_other_code() {
+        let found = items("struct É; impl A { fn b() {} fn c() {} } // D.").expect("it is Rust");
+        assert_eq!((found[1].block.as_str(), found[1].code.as_str()), ("impl A", "fn b() {}"));
     }
 
     proptest! {

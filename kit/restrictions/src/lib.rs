@@ -11,7 +11,9 @@
 
 #![forbid(unsafe_code)]
 
+mod declared;
 mod files;
+mod head;
 mod imports;
 mod items;
 mod library;
@@ -23,7 +25,9 @@ mod statics;
 mod tasks;
 mod tokens;
 
+pub use declared::Declared;
 pub use files::{MAX_SOURCE_BYTES, MAX_SOURCE_FILES, is_source};
+pub use head::Head;
 pub use imports::{Import, imports};
 pub use items::{Item, items};
 pub use library::{Source, library};

@@ -1,10 +1,11 @@
 //! Finds the open tasks in a source: `todo!("2A: ...")` in code, and comments that begin with
 //! `TODO 2A: `. Strings and other comments contain no tasks.
 
+use crate::head::Head;
 use crate::scan::{Scope, skipped_length};
 use crate::tokens::{is_group, is_punctuation, is_word, string_value};
 use crate::{Unreadable, tokens};
-use proc_macro2::TokenTree::{Group, Ident, Literal};
+use proc_macro2::TokenTree::{Group, Literal};
 use proc_macro2::{Delimiter, TokenStream, TokenTree};
 use std::ops::Range;
 use std::path::{Path, PathBuf};
@@ -152,38 +153,16 @@ fn surroundings(mut stream: TokenStream, at: usize) -> Option<Surroundings> {
         };
         let ends_item = |it: &TokenTree| is_punctuation(it, ';') || is_group(it, Delimiter::Brace);
         let header = before.rsplit(ends_item).next().unwrap_or_default();
-        if let Some(name) = declared_name(header) {
-            let in_full = owner.take().map(|owner| format!("{owner}::{name}"));
-            found.names.splice(..0, in_full.into_iter().chain([name]));
+        let head = Head::of(header);
+        if ["fn", "struct", "enum"].contains(&head.kind) {
+            let in_full = owner.take().map(|owner| format!("{owner}::{}", head.name));
+            found.names.splice(..0, in_full.into_iter().chain([head.name]));
         } else {
-            owner = implemented_type(header);
+            owner = (head.kind == "impl").then_some(head.name);
         }
         found.gap = group.span().byte_range().start + 1;
         stream = group.stream();
     }
-}
-
-fn declared_name(header: &[TokenTree]) -> Option<String> {
-    header.windows(2).find_map(|pair| match pair {
-        [word, Ident(name)] if is_word(word, &["fn", "struct", "enum"]) => Some(name.to_string()),
-        _ => None,
-    })
-}
-
-/// Returns `Shared` for `impl<M> Drop for Shared<M> where M: Send`.
-fn implemented_type(header: &[TokenTree]) -> Option<String> {
-    let start = header.iter().position(|token| is_word(token, &["impl"]))?;
-    let mut depth = 0;
-    let mut name = None;
-    for pair in header[start..].windows(2).take_while(|pair| !is_word(&pair[1], &["where"])) {
-        match &pair[1] {
-            Ident(word) if depth == 0 => name = Some(word.to_string()),
-            sign if is_punctuation(sign, '<') => depth += 1,
-            sign if is_punctuation(sign, '>') && !is_punctuation(&pair[0], '-') => depth -= 1,
-            _ => {}
-        }
-    }
-    name
 }
 
 /// Whether a comment is open at the end of some text between two tokens.

@@ -41,7 +41,7 @@ pub fn with_items(source: &str, code: &str) -> Result<String, String> {
 fn with_item(source: &str, item: &Item) -> Result<String, String> {
     let present = items(source)?;
     let mut lines: Vec<&str> = source.lines().collect();
-    let last_in_block = present.iter().rfind(|other| other.block == item.block);
+    let last_in_block = present.iter().rfind(|other| other.shares_block_with(item));
     if let Some(old) = present.iter().find(|other| other.is_version_of(item)) {
         lines.splice(old.lines.clone(), [item.code.as_str()]);
     } else if item.block.is_empty() {

@@ -128,11 +128,9 @@ impl Names {
             ("Appended", FactKind::Appended),
             ("Installed", FactKind::Installed),
         ];
-        if function.name == "fact"
-            && let Some(name) = function.owner.last()
-        {
+        if function.name == "fact" && !function.owner.is_empty() {
             let kinds = requests.into_iter().filter(|(fact, _)| mentions(fact));
-            self.requests.extend(kinds.map(|(_, kind)| (kind, name.clone())));
+            self.requests.extend(kinds.map(|(_, kind)| (kind, function.owner.clone())));
         } else if function.name.starts_with("reply_fact") {
             let is_type = |name: &&String| {
                 name.starts_with(char::is_uppercase)

@@ -3,6 +3,7 @@
 //! directly inside braces. The arms of a `match` and the fields of a literal are statements too.
 
 use proc_macro2::{Delimiter, Spacing, TokenStream, TokenTree};
+use restrictions::Head;
 
 /// Deeper groups are skipped, so that no source can exhaust the stack.
 const MAX_DEPTH: usize = 48;
@@ -28,8 +29,8 @@ const OUTPUT_MACROS: [&str; 13] = [
 pub(super) struct Function {
     pub(super) file: String,
     pub(super) name: String,
-    /// The tokens between `impl` and its brace, if it is in such a block.
-    pub(super) owner: Vec<String>,
+    /// The type that the block around it implements, or nothing.
+    pub(super) owner: String,
     /// The tokens between its name and its body.
     pub(super) signature: Vec<String>,
     pub(super) statements: Vec<Statement>,
@@ -52,7 +53,7 @@ pub(super) fn functions(file: &str, text: &str) -> Vec<Function> {
     let text = text.trim_start_matches('\u{feff}');
     let mut parser = Parser { file, lines: text.lines().collect(), functions: Vec::new() };
     if let Ok(stream) = text.parse() {
-        parser.items(stream, &[], 0);
+        parser.items(stream, "", 0);
     }
     parser.functions
 }
@@ -64,31 +65,37 @@ struct Parser<'p> {
 }
 
 impl Parser<'_> {
-    fn items(&mut self, stream: TokenStream, owner: &[String], depth: usize) {
-        let mut head = Splitter::default();
+    fn items(&mut self, stream: TokenStream, owner: &str, depth: usize) {
+        let mut before_body = Vec::new();
         for token in stream {
             let body = match &token {
                 TokenTree::Group(group) if group.delimiter() == Delimiter::Brace => group.stream(),
                 TokenTree::Punct(mark) if mark.as_char() == ';' => TokenStream::new(),
                 _ => {
-                    head.add(token, None, 1, depth);
+                    before_body.push(token);
                     continue;
                 }
             };
-            let words = std::mem::take(&mut head).open.tokens;
-            let after = |word: &str| Some(&words[words.iter().position(|own| own == word)? + 1..]);
+            let head = Head::of(&before_body);
+            let mut splitter = Splitter::default();
+            before_body.drain(..).for_each(|token| splitter.add(token, None, 1, depth));
+            let words = splitter.open.tokens;
             if body.is_empty() || depth > MAX_DEPTH || is_for_tests(&words) {
                 continue;
             }
-            if let Some([name, signature @ ..]) = after("fn") {
-                self.function(name, owner, signature, body);
-            } else if after("struct").or(after("enum")).is_none() {
-                self.items(body, after("impl").unwrap_or_default(), depth + 1);
+            match head.kind {
+                "fn" => {
+                    let signature = words.iter().skip_while(|word| *word != "fn").skip(2);
+                    self.function(&head.name, owner, signature.cloned().collect(), body);
+                }
+                "impl" => self.items(body, &head.name, depth + 1),
+                "struct" | "enum" => {}
+                _ => self.items(body, "", depth + 1),
             }
         }
     }
 
-    fn function(&mut self, name: &str, owner: &[String], signature: &[String], body: TokenStream) {
+    fn function(&mut self, name: &str, owner: &str, signature: Vec<String>, body: TokenStream) {
         let mut splitter = Splitter::default();
         splitter.block(body, None, 0);
         let mut statements = splitter.statements;
@@ -101,8 +108,8 @@ impl Parser<'_> {
         self.functions.push(Function {
             file: self.file.to_owned(),
             name: name.to_owned(),
-            owner: owner.to_vec(),
-            signature: signature.to_vec(),
+            owner: owner.to_owned(),
+            signature,
             statements,
         });
     }

@@ -272,7 +272,7 @@ impl Solution {
             let is_method = |own: &usize| {
                 self.functions[*own].signature.iter().take(5).any(|token| token == "self")
             };
-            let owner = |own: &usize| self.functions[*own].owner.last().map_or("", String::as_str);
+            let owner = |own: &usize| self.functions[*own].owner.as_str();
             let fits = |own: &usize| match (statement.before(position), receiver) {
                 (".", "self") | ("::", "Self") => owner(own) == owner(&at.0),
                 (".", _) => is_method(own) && (named.len() == 1 || owner(own) != owner(&at.0)),

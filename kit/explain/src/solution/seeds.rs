@@ -218,9 +218,8 @@ impl Solution {
     }
 
     fn search_call(&self, name: &str) -> Search {
-        let is_it = |own: &usize| {
-            self.functions[*own].name == name && self.functions[*own].owner == ["Raft"]
-        };
+        let is_it =
+            |own: &usize| self.functions[*own].name == name && self.functions[*own].owner == "Raft";
         let reach =
             self.reach((0..self.functions.len()).filter(is_it).flat_map(|own| self.body(own)));
         let seeds = reach.statements.iter().map(|at| (*at, 6 * reach.depth(*at))).collect();

@@ -83,7 +83,7 @@ impl Solution {
             let is_message =
                 ["Reply", "Args", "Request", "View"].iter().any(|end| name.ends_with(end));
             let builds_own_type =
-                name == "Self" || self.functions[at.0].owner.last().is_some_and(|own| own == name);
+                name == "Self" || self.functions[at.0].owner == name && !name.is_empty();
             !is_message
                 && (builds_own_type
                     || ["Progress", "Peer", "Follower"].iter().any(|end| name.contains(end)))
