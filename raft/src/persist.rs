@@ -19,8 +19,8 @@ impl State {
     /// that it is saved before any message mentions the change (figure 2: "updated on stable
     /// storage before responding to RPCs").
     pub(crate) fn persist(&mut self, persister: &Persister) {
-        // TASK 2C: if currentTerm, votedFor or log[] has changed, encode all three (`labgob`) and
-        //   save them with `Persister::save` (figure 2, persistent state; 5.1, 5.2)
+        // TASK 2C: if currentTerm, votedFor or log[] has changed, encode all three (`labgob`,
+        //   `Log::encode_entries`) and save them with `Persister::save` (figure 2; 5.1, 5.2)
         let header = self.header();
         if self.saved.header.as_ref() == Some(&header) && self.log.changed_from().is_none() {
             return;

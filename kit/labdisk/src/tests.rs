@@ -80,3 +80,16 @@ fn a_disk_can_be_cut_off_right_after_a_save() {
     next.save(b"next life".to_vec(), Bytes::new());
     assert_eq!(next.state(), b"next life", "a copy is another life's");
 }
+
+#[test]
+fn the_start_of_a_state_is_compared_across_its_pieces() {
+    let disk = Persister::new();
+    assert!(disk.state_starts_with(b"") && !disk.state_starts_with(b"a"));
+    disk.save(RaftState::from_iter(["ab", "", "cd"].map(Bytes::from)), Bytes::from("e"));
+    for start in ["", "a", "ab", "abc", "abcd"] {
+        assert!(disk.state_starts_with(start.as_bytes()), "{start}");
+    }
+    for other in ["b", "abd", "abcde"] {
+        assert!(!disk.state_starts_with(other.as_bytes()), "{other}");
+    }
+}

@@ -6,7 +6,9 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 fn shape<T: Serialize + ?Sized>(value: &T) -> super::Shape {
-    value.serialize(Serializer::new(&mut vec![], &mut 0)).expect("the value can be encoded")
+    value
+        .serialize(Serializer::new(&mut vec![], &mut Default::default()))
+        .expect("the value can be encoded")
 }
 
 #[derive(Serialize)]

@@ -76,3 +76,22 @@ fn a_merge_keeps_what_matches_and_replaces_from_the_first_difference() {
         assert_eq!(log.changed_from(), changed.map(Index), "{terms:?}");
     }
 }
+
+#[test]
+fn the_encoded_entries_follow_each_change_of_the_log() {
+    let check = |log: &mut Log| {
+        let mut encoder = labgob::Encoder::new();
+        log.encode_entries(&mut encoder);
+        let entries = log.entries_from(log.snapshot_index().next(), usize::MAX);
+        assert_eq!(encoder.into_bytes(), labgob::encode(&entries));
+    };
+    let mut log = log_of(&[1, 1, 2, 2]);
+    check(&mut log);
+    log.merge(Index(3), vec![entry(4, 3), entry(5, 3)]);
+    check(&mut log);
+    log.compact(Index(2));
+    check(&mut log);
+    // Only faulty code replaces a command within a term.
+    *log.command_mut(Index(3)) = Bytes::from("other");
+    check(&mut log);
+}
