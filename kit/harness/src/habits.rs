@@ -1,4 +1,5 @@
-//! Wasteful habits of a solution: too many RPCs, threads that spin, and waits with a lock held.
+//! Wasteful habits of a solution: too many RPCs, threads that spin, slow saves, and waits with a
+//! lock held.
 //!
 //! They break no rule of the paper, so they only add a note to a run, whether it passes or not. A
 //! simulated run also has a budget of RPCs and of scheduling points. It fails when it has used up
@@ -14,10 +15,12 @@
 //! separate and far larger budget.
 
 mod delays;
+mod encoding;
 mod locked_waits;
 mod spinning;
 mod traffic;
 
+pub(crate) use encoding::sample_encoding;
 pub(crate) use traffic::TrafficWatcher;
 
 use crate::run_context::RunContext;
@@ -36,6 +39,7 @@ pub(crate) struct Habits {
     traffic: traffic::Traffic,
     points: spinning::Points,
     delays: delays::Delays,
+    encoding: encoding::Encoding,
     locked_waits: SortedSet<LockedWait>,
     /// Whether clients have worked as fast as the machine allows, so that no count is usual.
     pub(crate) has_unpaced_clients: bool,
@@ -81,6 +85,7 @@ impl RunContext {
         if !habits.is_over_budget {
             notes.extend(habits.traffic.note(usual).filter(|_| !habits.has_unpaced_clients));
             notes.extend(habits.points.note(usual, habits.traffic.calls()));
+            notes.extend(habits.encoding.note(habits.points.count));
         }
         notes
     }

@@ -9,6 +9,11 @@ use std::panic::Location;
 
 pub type Site = &'static Location<'static>;
 
+/// Returns `file:line`.
+pub(crate) fn place_of(site: Site) -> String {
+    format!("{}:{}", site.file().replace('\\', "/"), site.line())
+}
+
 /// A machine of a job.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Who {
@@ -152,8 +157,7 @@ impl Entry {
 
     /// The student's line after two blanks, if it is known.
     pub fn place(&self) -> String {
-        let place = |site: Site| format!("  {}:{}", site.file().replace('\\', "/"), site.line());
-        self.site.map(place).unwrap_or_default()
+        self.site.map(|site| format!("  {}", place_of(site))).unwrap_or_default()
     }
 }
 

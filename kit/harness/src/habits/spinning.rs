@@ -23,7 +23,7 @@ const ADVICE: &str = "Does it poll without a pause?";
 
 #[derive(Default)]
 pub(super) struct Points {
-    count: u64,
+    pub(super) count: u64,
     /// The time of the last sample.
     elapsed: Duration,
     /// The number of samples per line, and the thread of the latest one.

@@ -181,3 +181,26 @@ fn a_server_without_kill_may_keep_its_threads() {
     let [note] = &left.ended[0].notes[..] else { panic!("{}", left.output) };
     assert!(note.starts_with("still running after kill: 1 thread "), "{note}");
 }
+
+#[test]
+fn encoding_the_whole_log_at_each_save_is_noted_but_encoding_each_entry_once_is_not() {
+    let left = simulate("0..3", || {
+        let mut list = labgob::EncodedList::default();
+        let mut log = Vec::new();
+        for term in 0..3300_u64 {
+            log.push((term,));
+            let mut encoder = labgob::Encoder::new();
+            match world::seed() {
+                0 => encoder.encode(&log),
+                1 => list.encode(&mut encoder, 1, &log, |old, new| old == new),
+                _ => encoder.encode(&[0_u8; 1600][..]),
+            }
+        }
+        FIGURES
+    });
+    assert_eq!(left.seeds(RunVerdict::Pass), [0, 1, 2], "{}", left.output);
+    let [note] = &left.ended[0].notes[..] else { panic!("{:?}", left.ended[0].notes) };
+    assert!(note.starts_with("slow saves: kit/harness/tests/runs/habits.rs:"), "{note}");
+    assert!(note.contains("encoded 5 million values"), "{note}");
+    assert!(left.ended[1..].iter().all(|run| run.notes.is_empty()));
+}
