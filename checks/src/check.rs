@@ -14,6 +14,7 @@ mod layouts;
 mod learner_loop;
 mod learner_tree;
 mod learners;
+mod new_tree;
 mod originals;
 mod packages;
 mod platforms;

@@ -1,6 +1,6 @@
 //! The table of all steps, and the choice of those that a command runs.
 
-use super::{CheckRun, logs_folder, real_files, tree_layouts};
+use super::{CheckRun, logs_folder, new_tree, real_files, tree_layouts};
 use super::{
     answers, failure_path, learner_loop, learners, systems, test_programs, upgrades, valgrind,
 };
@@ -105,6 +105,7 @@ pub const STEPS: &[Step] = &[
     sweep("variations", Handout, samples::check_variations).each(samples::all_variations),
     sweep("loop", Handout, learner_loop::follow).each(learner_loop::all_parts),
     sweep("answers", Alone, learner_loop::follow_and_finish).each(learner_loop::all_parts),
+    sweep("new-tree", Alone, new_tree::follow_watch).each(new_tree::all_editions),
     sweep("learners", Handout, learners::try_answers).each(learners::all_crates),
     sweep("keep", Handout, failure_path::follow_in_learners_tree).each(|_| words("learner")),
     sweep("stored-runs", Copied, compatibility::replay_on_moved_sources).each(|_| words("moved")),

@@ -3,7 +3,7 @@
 
 pub mod arm;
 pub mod macos;
-mod terminal;
+pub mod terminal;
 pub mod wine;
 
 use super::programs::{expect, run};

@@ -43,6 +43,21 @@ pub struct TestArguments {
     pub optimized: Option<bool>,
     /// Whether this is a stage of `lab finish`, which says little unless it fails.
     pub is_stage: bool,
+    /// With this, the bar shows the progress of the whole finish.
+    pub outlook: Option<Outlook>,
+}
+
+/// The place of a stage in its finish.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub struct Outlook {
+    /// The number of the stage, from 1.
+    pub stage: usize,
+    pub stages: usize,
+    /// The time that the earlier stages have taken.
+    pub before: Duration,
+    /// The estimates for this stage, and for the later ones.
+    pub expected: Duration,
+    pub after: Duration,
 }
 
 impl TestArguments {
@@ -55,7 +70,7 @@ impl TestArguments {
     }
 }
 
-#[derive(Debug, PartialEq)]
+#[derive(Debug, Clone, PartialEq)]
 pub struct StressArguments {
     pub tests: TestArguments,
     /// The modes, which take turns.

@@ -1,5 +1,7 @@
 //! `lab finish`: runs everything that the guide asks of a part, and says whether the part is done.
 
+mod estimate;
+mod play;
 mod stages;
 
 use crate::arguments::TestArguments;
@@ -7,16 +9,16 @@ use crate::exit::{CommandError, Exit};
 use crate::position::{Need, Position, current_part};
 use crate::progress::{Finish, Last, Progress, tracked};
 use crate::report::console::Console;
-use crate::run::interrupt::Interrupt;
 use crate::run::reproduce::command_to_simulate;
 use crate::scenario_files::InvalidFile;
 use crate::select::{SelectedTest, part_named, played_for};
 use crate::sources::code_of;
 use crate::tasks::open;
 use crate::text::counted;
-use crate::{grading, hunt, kept_runs, next, solution, test};
+use crate::{grading, kept_runs, next, solution};
 use course::{Course, Part, RunVerdict, root};
-use stages::{Stage, Work};
+use play::{Play, Stop};
+use stages::Stage;
 
 pub fn finish(
     course: &Course,
@@ -59,26 +61,13 @@ fn finish_part(
     }
     let stages = stages::of(course, part, arguments)?;
     let reminders = failures_out_of_reach(course, part, &stages);
-    // A stage overlooks a signal that comes after its last run.
-    let interrupt = Interrupt::watch()?;
-    for (stage, number) in stages.iter().zip(1..) {
-        print(&format!("[{number}/{}] {}\n", stages.len(), stage.command));
-        let exit = run(course, stage, invalid).unwrap_or_else(|error| {
-            eprintln!("error: {}", error.message);
-            error.exit
-        });
-        let exit = match (exit, interrupt.signal()) {
-            (Exit::Passed, Some(signal)) => Exit::Interrupted(signal),
-            _ => exit,
-        };
-        if exit != Exit::Passed {
-            let why = why_not_done(stage, exit);
-            print_verdict(part, Some(&why));
-            if exit == Exit::Failed {
-                Progress::set_finish(&kept_runs::folder()?, part, Finish::new(code, Some(why)));
-            }
-            return Ok(exit);
+    if let Some(stop) = (Play { course, part, code: &code, stages: &stages, invalid }).run()? {
+        let why = why_not_done(&stop);
+        print_verdict(part, Some(&why));
+        if stop.exit == Exit::Failed {
+            Progress::set_finish(&kept_runs::folder()?, part, Finish::new(code, Some(why)));
         }
+        return Ok(stop.exit);
     }
     if code_of(part) != code {
         print_verdict(part, Some("all passed, but the code has changed meanwhile; run this again"));
@@ -151,21 +140,13 @@ fn failures_out_of_reach(course: &Course, part: &Part, stages: &[Stage]) -> Stri
     text
 }
 
-fn run(course: &Course, stage: &Stage, invalid: &[InvalidFile]) -> Result<Exit, CommandError> {
-    match &stage.work {
-        Work::Test(arguments) => test::test(course, arguments, invalid),
-        Work::Hunt(arguments) => hunt::hunt(course, arguments),
-    }
-}
-
-fn why_not_done(stage: &Stage, exit: Exit) -> String {
-    let command = &stage.command;
+fn why_not_done(Stop { exit, during }: &Stop) -> String {
     match exit {
-        Exit::Passed | Exit::Failed => format!("{command} failed"),
+        Exit::Passed | Exit::Failed => format!("{during} failed"),
         Exit::NotBuilt => String::from("the code does not compile"),
-        Exit::Undecided => format!("{command} was undecided"),
-        Exit::Interrupted(_) => format!("{command} was stopped"),
-        Exit::KitFault | Exit::Usage => format!("{command} could not run"),
+        Exit::Undecided => format!("{during} was undecided"),
+        Exit::Interrupted(_) => format!("{during} was stopped"),
+        Exit::KitFault | Exit::Usage => format!("{during} could not run"),
     }
 }
 

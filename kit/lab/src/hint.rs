@@ -9,13 +9,13 @@ use crate::guide::{Page, words_of_step};
 use crate::kept_runs;
 use crate::language::language_of_user;
 use crate::next::describe_failure;
-use crate::position::{Position, current_part, failed_test};
+use crate::position::{current_part, current_step, failed_test};
 use crate::progress::Progress;
 use crate::report::terminal;
 use crate::run::artifacts::OUTCOME_FILE;
-use crate::select::{SelectedTest, parts_of, select};
+use crate::select::{SelectedTest, part_named, parts_of, select};
 use crate::sources::save_times;
-use crate::steps::{Verdict, check_number, is_reached, with_tasks};
+use crate::steps::{check_number, is_reached, with_tasks};
 use crate::tasks::{Task, open};
 use crate::text::{printable, wrapped};
 use course::{Cause, CauseKind, Course, MAKE, Part, Run, RunVerdict, Test, root};
@@ -47,18 +47,17 @@ pub fn of(
     if let Some(test) = failure_since_last_save().filter(is_meant) {
         return of_tests(course, &[test], level);
     }
-    let position = Position::find(course, part)?;
+    let current = current_step(course, part)?;
     let progress = Progress::kept();
-    if let Some(test) = position.graded_test().filter(|test| progress.failure_of(test).is_some()) {
-        return of_tests(course, &[test.to_owned()], level);
-    }
-    if let Some(step) = position.step() {
-        let failure = match position.steps.verdicts.last() {
-            Some(Verdict::Fails(failure)) if level == 1 => describe_failure(failure) + "\n",
-            _ => String::new(),
-        };
-        let hint = step::hint(position.steps.part, step.row.number, level, language_of_user());
-        return Ok(failure + &hint);
+    if let Some(current) = current {
+        if let Some(test) = current.graded_test.filter(|it| progress.failure_of(it).is_some()) {
+            return of_tests(course, &[test], level);
+        }
+        let failure = current.failure.filter(|_| level == 1);
+        let failure = failure.map(|it| describe_failure(&it) + "\n").unwrap_or_default();
+        let part = part_named(course, &current.part)?;
+        check_number(part, current.number)?;
+        return Ok(failure + &step::hint(part, current.number, level, language_of_user()));
     }
     let latest = kept_runs::latest_test_and_run().map(|(test, _)| test);
     let latest = latest.filter(|test| is_meant(test) && progress.failure_of(test).is_some());

@@ -143,7 +143,7 @@ fn search(
     time: Option<Duration>,
     end: u64,
 ) {
-    let mut console = Console::open();
+    let mut console = Console::open().within(session.arguments.outlook);
     let used = Duration::from_secs_f64(results.wall_seconds);
     let deadline = time.map(|time| Instant::now() + time.saturating_sub(used));
     let run_loop = RunLoop::new(session, built, deadline).before(end);

@@ -8,6 +8,7 @@ use crate::report::failures;
 use crate::report::json_file::JsonFile;
 use crate::run::reproduce::command_to_reproduce;
 use crate::run::results::Results;
+use crate::run::unit_tests::UnitFailure;
 use crate::select::SelectedTest;
 use crate::sources::code_of;
 use course::{Cause, MAKE, Mode, Part, Run, RunVerdict, edition, legacy, root};
@@ -49,11 +50,42 @@ pub struct Progress {
     /// The step at which each part was when its code last compiled, or `None` after its last step.
     #[serde(default)]
     steps: BTreeMap<String, Option<usize>>,
+    /// What the watch or `lab next` has found last in each part.
+    #[serde(default)]
+    sightings: BTreeMap<String, Sighting>,
+    /// The stages that have passed in each part's last finish, unless it came to its end.
+    #[serde(default)]
+    passed_stages: BTreeMap<String, PassedStages>,
     /// A test and its seed, from the last simulation that passed, unless one has failed since.
     #[serde(default)]
     pub last_pass: Option<(String, u64)>,
     #[serde(skip)]
     pub tracked: Tracked,
+}
+
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+pub struct Sighting {
+    /// See [`code_of`]. `None` if graded tests have run since, whose results may move the step.
+    pub code: Option<String>,
+    /// `None` after the last step.
+    pub step: Option<CurrentStep>,
+}
+
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+pub struct CurrentStep {
+    /// The learner's part, or an earlier one in which a step is broken.
+    pub part: String,
+    pub number: usize,
+    pub failure: Option<UnitFailure>,
+    /// The graded test that the step waits for.
+    pub graded_test: Option<String>,
+}
+
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+pub struct PassedStages {
+    /// Identifies everything on which the result of a stage depends.
+    pub inputs: String,
+    pub commands: Vec<String>,
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
@@ -146,6 +178,7 @@ impl Progress {
     /// earlier result.
     pub fn note(folder: &Path, results: &Results) {
         let mut progress = Progress::read(folder);
+        progress.outdate_sightings();
         for test in &results.tests {
             let last = match test.verdict(results.runs_per_test()) {
                 RunVerdict::Pass => Last::Passed,
@@ -205,6 +238,8 @@ impl Progress {
             progress.tracked.detour = None;
         }
         progress.finishes.insert(part.name.clone(), finish);
+        progress.passed_stages.remove(&part.name);
+        progress.outdate_sightings();
         progress.write(folder);
     }
 
@@ -243,6 +278,32 @@ impl Progress {
         self.steps.get(&part.name).copied()
     }
 
+    pub fn set_sighting(folder: &Path, part: &Part, sighting: Sighting) {
+        let mut progress = Progress::read(folder);
+        if progress.sighting_of(part) != Some(&sighting) {
+            progress.sightings.insert(part.name.clone(), sighting);
+            progress.write(folder);
+        }
+    }
+
+    pub fn sighting_of(&self, part: &Part) -> Option<&Sighting> {
+        self.sightings.get(&part.name)
+    }
+
+    fn outdate_sightings(&mut self) {
+        self.sightings.values_mut().for_each(|sighting| sighting.code = None);
+    }
+
+    pub fn set_passed_stages(folder: &Path, part: &Part, stages: PassedStages) {
+        let mut progress = Progress::read(folder);
+        progress.passed_stages.insert(part.name.clone(), stages);
+        progress.write(folder);
+    }
+
+    pub fn passed_stages_of(&self, part: &Part) -> Option<&PassedStages> {
+        self.passed_stages.get(&part.name)
+    }
+
     pub fn finish_of(&self, part: &Part) -> Option<&Finish> {
         self.finishes.get(&part.name)
     }
@@ -251,6 +312,7 @@ impl Progress {
     /// the whole test passes is not known yet.
     pub fn forget(folder: &Path, selected: &SelectedTest, run: &Run) {
         let mut progress = Progress::read(folder);
+        progress.outdate_sightings();
         let fixed = command_to_reproduce(selected, run);
         progress.tests.retain(|test, last| match last {
             Last::Failed { again, .. } => *test != selected.test.name || *again != fixed,

@@ -113,7 +113,8 @@ impl<'s> Session<'s> {
         if let Some(filter) = &self.arguments.request.log_filter {
             log_topics::check(filter, root())?;
         }
-        let cargo = Cargo::new(&self.interrupt);
+        // A finish has compiled the tests before its first stage.
+        let cargo = Cargo::new(&self.interrupt).quiet_if(self.arguments.outlook.is_some());
         let mut artifacts = cargo.open_artifacts()?;
         artifacts.origins = origin::texts(&self.tests);
         let executables = cargo.build_tests(&self.tests, profile, &artifacts)?;

@@ -6,7 +6,7 @@ pub use take::take_crate;
 
 use crate::arguments::Place;
 use crate::exit::CommandError;
-use crate::position::{Position, current_part};
+use crate::position::{current_part, current_step};
 use crate::progress::Progress;
 use crate::report::terminal;
 use crate::steps::check_number;
@@ -29,15 +29,11 @@ pub fn solution(course: &Course, place: &Place) -> Result<String, CommandError> 
     let step = match place.step {
         Some(number) => check_number(part, number).map(|()| Some(number))?,
         None if place.is_whole_part => None,
-        None => {
-            let position = Position::find(course, part)?;
-            if position.steps.part.name == part.name {
-                position.step().map(|step| step.row.number)
-            } else {
-                // The code of an earlier part's step would undo the work on this part.
-                Progress::kept().step_in(part).flatten()
-            }
-        }
+        None => match current_step(course, part)? {
+            // The code of an earlier part's step would undo the work on this part.
+            Some(step) if step.part != part.name => Progress::kept().step_in(part).flatten(),
+            step => step.map(|step| step.number),
+        },
     };
     let mut answers = solutions.answers;
     answers.retain(|answer| answer.part == part.name);

@@ -19,11 +19,13 @@ impl Terminal {
         Ok(Terminal(script.spawn().map_err(cannot_start(&script))?))
     }
 
-    /// Reads until a word appears. Between words, a terminal may move its cursor in any way.
-    pub fn wait_for(&mut self, word: &str) -> Result<(), Problem> {
+    /// Reads until a word appears, and returns what it has read. Between words, a terminal may move
+    /// its cursor in any way.
+    pub fn wait_for(&mut self, word: &str) -> Result<String, Problem> {
         println!("waiting for {word}");
         let screen = self.0.stdout.as_mut().expect("the output is a pipe");
         let mut seen = Vec::new();
+        let mut start_of_line = 0;
         while !seen.ends_with(word.as_bytes()) {
             let mut byte = [0];
             if screen.read_exact(&mut byte).is_err() {
@@ -31,11 +33,12 @@ impl Terminal {
             }
             seen.extend(byte);
             if byte == *b"\n" {
-                println!("{}", String::from_utf8_lossy(&seen).trim_end().escape_debug());
-                seen.clear();
+                let line = String::from_utf8_lossy(&seen[start_of_line..]);
+                println!("{}", line.trim_end().escape_debug());
+                start_of_line = seen.len();
             }
         }
-        Ok(())
+        Ok(String::from_utf8_lossy(&seen).into_owned())
     }
 
     pub fn press(&mut self, keys: &str) -> Result<(), Problem> {

@@ -91,6 +91,7 @@ pub fn common(call: &Call) -> Result<TestArguments, String> {
         with_scenarios: call.is_on(settings::SCENARIOS),
         optimized: call.get(settings::OPTIMIZED),
         is_stage: false,
+        outlook: None,
     })
 }
 

@@ -1,5 +1,6 @@
 //! The commands that finish a part, and their order.
 
+use super::estimate::{Cost, cost_of};
 use crate::arguments::{StressArguments, TestArguments};
 use crate::exit::CommandError;
 use crate::run::profile::{Profile, first_scenarios};
@@ -8,8 +9,8 @@ use crate::session::selected;
 use course::{Course, MAKE, Mode, Part, Simulation, sorted};
 use std::num::NonZeroU32;
 
-/// The scheduling points of a first look at some tests. Unless one seed is long, it needs no
-/// optimizer. It is short, because a later stage plays the same seeds much faster.
+/// The scheduling points of a first look at some tests. It finds a common bug before any long
+/// stage begins, and shows how fast the code is.
 const POINTS_OF_FIRST_LOOK: u64 = 400_000;
 
 /// The scheduling points for the graded tests, and as many for those beyond. Nearly all bugs that
@@ -28,29 +29,31 @@ const POINTS_OF_LIGHT_SCENARIO: u64 = 30_000;
 const SCENARIOS: u32 = 6000;
 const HEAVY_SCENARIOS: u32 = 4000;
 
-/// About how many points the two builds simulate in a second.
-const UNOPTIMIZED_SPEED: u64 = 300_000;
-const OPTIMIZED_SPEED: u64 = 3_000_000;
-
-pub struct Stage {
+pub struct Stage<'c> {
     /// The command of make that does the same.
     pub command: String,
     pub work: Work,
+    pub tests: Vec<SelectedTest<'c>>,
+    pub cost: Cost,
 }
 
+#[derive(Clone)]
 pub enum Work {
     Test(TestArguments),
     Hunt(StressArguments),
 }
 
-/// Returns the stages, the cheapest first. Those that need the optimized build come last. `common`
-/// has the settings of all stages.
-pub fn of(
-    course: &Course,
+/// Returns the stages, the cheapest first. `common` has the settings of all stages.
+///
+/// All simulations use the optimized build. The long ones need it, so the short ones get it for
+/// free. The stage on real threads uses the build that `make test` uses.
+pub fn of<'c>(
+    course: &'c Course,
     part: &Part,
     common: &TestArguments,
-) -> Result<Vec<Stage>, CommandError> {
+) -> Result<Vec<Stage<'c>>, CommandError> {
     let mut stages = vec![on_real_threads(course, part, common)];
+    let common = &TestArguments { optimized: common.optimized.or(Some(true)), ..common.clone() };
     stages.extend(simulations(part, MANY_SEEDS, common));
     let seeds = if course.hunt(part).is_some() { SEEDS } else { SEEDS_WITHOUT_HUNT };
     for extra in [course.examples(part), course.beyond(part)].into_iter().flatten() {
@@ -61,18 +64,46 @@ pub fn of(
         stages.push(hunting(hunt, 0, first, common));
         let is_light = points_of(hunt) <= POINTS_OF_LIGHT_SCENARIO;
         let count = if is_light { SCENARIOS } else { HEAVY_SCENARIOS };
-        let optimized = common.optimized.or(Some(true));
-        stages.push(hunting(hunt, first, count, &TestArguments { optimized, ..common.clone() }));
+        stages.push(hunting(hunt, first, count, common));
     }
     let mut costed = Vec::new();
-    for stage in stages {
-        costed.push((stage.cost(course)?, stage));
+    for (command, work) in stages {
+        let tests = selected(course, work.arguments())?;
+        let cost = cost_of(&tests, work.arguments(), work.runs());
+        costed.push(Stage { command, work, tests, cost });
     }
-    sorted::sort_by_key(&mut costed, |(cost, _)| *cost);
-    Ok(costed.into_iter().map(|(_, stage)| stage).collect())
+    sorted::sort_by_key(&mut costed, |stage| stage.cost.time);
+    Ok(costed)
 }
 
-impl Stage {
+impl Work {
+    pub fn arguments(&self) -> &TestArguments {
+        match self {
+            Work::Test(arguments) => arguments,
+            Work::Hunt(hunt) => &hunt.tests,
+        }
+    }
+
+    pub fn arguments_mut(&mut self) -> &mut TestArguments {
+        match self {
+            Work::Test(arguments) => arguments,
+            Work::Hunt(hunt) => &mut hunt.tests,
+        }
+    }
+
+    fn runs(&self) -> u32 {
+        match self {
+            Work::Test(arguments) => arguments.runs(),
+            Work::Hunt(hunt) => hunt.runs.map_or(0, u32::from),
+        }
+    }
+}
+
+impl Stage<'_> {
+    pub fn profile(&self) -> Profile {
+        Profile::of(self.work.arguments(), &self.tests)
+    }
+
     /// Whether the stage simulates this seed of the part's tests.
     pub fn plays(&self, part: &Part, seed: u64) -> bool {
         match &self.work {
@@ -91,25 +122,6 @@ impl Stage {
             }
         }
     }
-
-    /// Whether the stage needs the optimized build, and about how many milliseconds it takes.
-    fn cost(&self, course: &Course) -> Result<(bool, u64), CommandError> {
-        let (arguments, runs) = match &self.work {
-            Work::Test(arguments) => (arguments, arguments.runs()),
-            Work::Hunt(hunt) => (&hunt.tests, hunt.runs.map_or(0, u32::from)),
-        };
-        let tests = selected(course, arguments)?;
-        let is_optimized = match &self.work {
-            Work::Test(_) => Profile::of(arguments, &tests) == Profile::Optimized,
-            Work::Hunt(_) => arguments.optimized == Some(true),
-        };
-        let speed = if is_optimized { OPTIMIZED_SPEED } else { UNOPTIMIZED_SPEED };
-        let milliseconds = |it: &SelectedTest| match arguments.request.mode {
-            Mode::Sim => it.test.scheduling_points * u64::from(runs) * 1000 / speed,
-            Mode::Os | Mode::Process => it.test.seconds * 1000 / it.part.tests_per_core as u64,
-        };
-        Ok((is_optimized, tests.iter().map(milliseconds).sum()))
-    }
 }
 
 fn points_of(part: &Part) -> u64 {
@@ -117,7 +129,7 @@ fn points_of(part: &Part) -> u64 {
 }
 
 /// A first look at the part's tests, and then all seeds, unless the first look covers them.
-fn simulations(part: &Part, most_seeds: u64, common: &TestArguments) -> Vec<Stage> {
+fn simulations(part: &Part, most_seeds: u64, common: &TestArguments) -> Vec<(String, Work)> {
     let seeds = (POINTS_OF_TESTS / points_of(part).max(1)).clamp(FEWEST_SEEDS, most_seeds);
     let first = (POINTS_OF_FIRST_LOOK / points_of(part).max(1)).clamp(1, FEWEST_SEEDS);
     let mut counts = vec![first, seeds];
@@ -129,10 +141,8 @@ fn simulations(part: &Part, most_seeds: u64, common: &TestArguments) -> Vec<Stag
         arguments.request.mode = Mode::Sim;
         arguments.request.seeds = count.to_string().parse().ok();
         arguments.with_scenarios = true;
-        // The last stage needs the optimized build anyway.
-        arguments.optimized = common.optimized.or((count > first).then_some(true));
         let command = format!("{MAKE} {prefix}{} SEEDS={count}", part.name);
-        Stage { command, work: Work::Test(arguments) }
+        (command, Work::Test(arguments))
     };
     counts.into_iter().map(stage).collect()
 }
@@ -148,7 +158,7 @@ pub fn further_search(stages: &[Stage]) -> Option<String> {
     Some(format!("{MAKE} {} SEED={end} FOR=10m", last.tests.selectors.first()?))
 }
 
-fn on_real_threads(course: &Course, part: &Part, common: &TestArguments) -> Stage {
+fn on_real_threads(course: &Course, part: &Part, common: &TestArguments) -> (String, Work) {
     let parts = with_earlier_parts(course, part);
     let names: Vec<String> = parts.iter().map(|it| it.name.clone()).collect();
     let command = match &names[..] {
@@ -158,19 +168,15 @@ fn on_real_threads(course: &Course, part: &Part, common: &TestArguments) -> Stag
     let mut arguments = selecting(names, common);
     arguments.request.mode = Mode::Os;
     arguments.request.simulation = Simulation::default();
-    Stage { command, work: Work::Test(arguments) }
+    (command, Work::Test(arguments))
 }
 
-fn hunting(hunt: &Part, from: u32, count: u32, common: &TestArguments) -> Stage {
+fn hunting(hunt: &Part, from: u32, count: u32, common: &TestArguments) -> (String, Work) {
     let seed = if from == 0 { String::new() } else { format!(" SEED={from}") };
-    let build = if common.optimized == Some(true) { " OPTIMIZED=1" } else { "" };
-    let command = format!("{MAKE} {} N={count}{seed}{build}", hunt.name);
+    let command = format!("{MAKE} {} N={count}{seed}", hunt.name);
     let tests = selecting(vec![hunt.name.clone()], common);
     let runs = NonZeroU32::new(count);
-    Stage {
-        command,
-        work: Work::Hunt(StressArguments { runs, ..StressArguments::hunt(tests, from) }),
-    }
+    (command, Work::Hunt(StressArguments { runs, ..StressArguments::hunt(tests, from) }))
 }
 
 fn selecting(selectors: Vec<String>, common: &TestArguments) -> TestArguments {
@@ -181,24 +187,50 @@ fn selecting(selectors: Vec<String>, common: &TestArguments) -> TestArguments {
 mod tests {
     use super::*;
 
+    fn stages<'c>(course: &'c Course, name: &str, optimized: Option<bool>) -> Vec<Stage<'c>> {
+        let jobs = NonZeroU32::new(2);
+        let common = TestArguments { optimized, jobs, ..TestArguments::default() };
+        of(course, course.parts_named(name)[0], &common).expect("the part exists")
+    }
+
     fn commands(name: &str) -> Vec<String> {
-        let course = Course::load();
-        let stages = of(&course, course.parts_named(name)[0], &TestArguments::default());
-        stages.expect("the part exists").into_iter().map(|stage| stage.command).collect()
+        stages(&Course::load(), name, None).into_iter().map(|stage| stage.command).collect()
     }
 
     #[test]
-    fn the_cheapest_stages_come_first_and_the_optimizer_last() {
+    fn the_cheapest_stages_come_first() {
         let expected = [
             "make beyond-2B SEEDS=1",
             "make sim-2B SEEDS=9",
             "make hunt-2B N=100",
-            "make test TEST=\"2A 2B\"",
             "make beyond-2B SEEDS=100",
-            "make hunt-2B N=6000 SEED=100 OPTIMIZED=1",
+            "make hunt-2B N=6000 SEED=100",
             "make sim-2B SEEDS=1000",
+            "make test TEST=\"2A 2B\"",
         ];
         assert_eq!(commands("2B"), expected);
+    }
+
+    #[test]
+    fn every_simulation_is_optimized_and_the_build_changes_no_stage() {
+        let course = Course::load();
+        for part in crate::select::parts_of(&course) {
+            for stage in stages(&course, &part.name, None) {
+                let is_simulated = stage.work.arguments().request.mode == Mode::Sim;
+                assert!(
+                    !is_simulated || stage.profile() == Profile::Optimized,
+                    "{}",
+                    stage.command
+                );
+            }
+            let [mut slow, mut fast] = [false, true].map(|optimized| {
+                let stages = stages(&course, &part.name, Some(optimized));
+                Vec::from_iter(stages.into_iter().map(|stage| stage.command))
+            });
+            slow.sort();
+            fast.sort();
+            assert_eq!(slow, fast);
+        }
     }
 
     #[test]

@@ -1,9 +1,10 @@
 //! Prints plain lines on standard output. On a terminal, a live display below them shows the
 //! running tests.
 
+use crate::arguments::Outlook;
 use crate::report::color::Colors;
 use crate::report::notes::PrintedNotes;
-use crate::report::one_run;
+use crate::report::{one_run, outlook};
 use crate::run::event::RunEvent;
 use crate::run::results::{Results, TestResults};
 use crate::run::schedule::Job;
@@ -28,6 +29,8 @@ pub struct Console {
     notes: PrintedNotes,
     /// The test and the number of each run that has had its line before it ended.
     announced: Vec<(usize, u32)>,
+    /// In a finish, the place of the stage, and when it began.
+    stage: Option<(Outlook, Instant)>,
 }
 
 #[derive(Debug)]
@@ -48,6 +51,11 @@ impl Console {
         Console { live: live.then(LiveDisplay::new), ..Console::open_plain() }
     }
 
+    /// With an outlook, the progress is that of the whole finish.
+    pub fn within(self, outlook: Option<Outlook>) -> Console {
+        Console { stage: outlook.map(|outlook| (outlook, Instant::now())), ..self }
+    }
+
     /// Opens a console without a live display.
     pub fn open_plain() -> Console {
         Console {
@@ -55,6 +63,7 @@ impl Console {
             live: None,
             last_progress: Instant::now(),
             announced: Vec::new(),
+            stage: None,
             notes: PrintedNotes::default(),
         }
     }
@@ -112,6 +121,7 @@ impl Console {
             && !results.has_many_seeds()
         {
             live.add_job(job, results.tests[job.test].selected(), results);
+            self.tick(results);
         }
     }
 
@@ -142,16 +152,26 @@ impl Console {
 
     /// Redraws the live display. Without one, prints the progress of many runs from time to time.
     fn tick(&mut self, results: &Results) {
-        match &self.live {
-            Some(live) => live.draw(results),
-            None if results.runs_per_test() > 1 => self.progress(0, None, || progress(results)),
-            None => {}
+        self.live.iter().for_each(LiveDisplay::draw_jobs);
+        if self.live.is_some() || self.stage.is_some() || results.runs_per_test() > 1 {
+            let done = results.sum(TestResults::ended_runs) as u64;
+            self.progress(done, Some(results.expected_runs() as u64), || progress(results));
         }
     }
 
     /// Shows progress on the live line, or else prints a line from time to time. `of` is the total,
     /// if it is known.
     pub fn progress(&mut self, done: u64, of: Option<u64>, text: impl FnOnce() -> String) {
+        if let (Some((outlook, began)), Some(of)) = (self.stage, of) {
+            let share = (done as f64 / of.max(1) as f64).min(1.0);
+            let (done, of, text) = outlook::progress(&outlook, began.elapsed(), share);
+            self.show_progress(done, Some(of), || text);
+        } else {
+            self.show_progress(done, of, text);
+        }
+    }
+
+    fn show_progress(&mut self, done: u64, of: Option<u64>, text: impl FnOnce() -> String) {
         if let Some(live) = &self.live {
             live.set_progress(done, of, text());
         } else if self.last_progress.elapsed() > PROGRESS_INTERVAL {
@@ -205,7 +225,6 @@ impl LiveDisplay {
         };
         bar.set_prefix(format!("{}{run}", selected.part.full_title(selected.test)));
         self.running.insert((job.first, job.test), (Instant::now(), bar));
-        self.draw(results);
     }
 
     fn remove_job(&mut self, job: Job) {
@@ -214,15 +233,10 @@ impl LiveDisplay {
         }
     }
 
-    fn draw(&self, results: &Results) {
+    fn draw_jobs(&self) {
         for (began, bar) in self.running.values() {
             bar.set_message(format!("... {} s", began.elapsed().as_secs()));
         }
-        self.set_progress(
-            results.sum(TestResults::ended_runs) as u64,
-            Some(results.expected_runs() as u64),
-            progress(results),
-        );
     }
 
     fn set_progress(&self, done: u64, of: Option<u64>, text: String) {

@@ -10,8 +10,8 @@ use course::{Mode, OPTIMIZED_BUILD};
 /// about a quarter of the CPU time that the optimized build takes to compile.
 const MAX_UNOPTIMIZED_POINTS: u64 = 2_000_000;
 
-/// The most points of one such run. An ordinary `persist` encodes the whole log, so a longer run
-/// takes far longer, and may come close to the limit on CPU time.
+/// The most points of one such run. A `persist` may encode the whole log, so that a longer run
+/// takes far longer, and comes close to the limit on CPU time.
 const MAX_POINTS_OF_ONE_RUN: u64 = 250_000;
 
 /// A hunt plays this many scenarios before it needs the optimizer, if they have at most this many
@@ -63,7 +63,10 @@ impl Profile {
     pub fn cargo_options(self) -> &'static [&'static str] {
         match self {
             Profile::Unoptimized => &["--profile", "test"],
-            Profile::Optimized => &OPTIMIZED_BUILD,
+            Profile::Optimized if is_grading() => &OPTIMIZED_BUILD,
+            // This build has its own folder, and thus its own lock. So the watch can compile it in
+            // the background, while a save is compiled without optimization.
+            Profile::Optimized => &["--profile", "optimized"],
             Profile::Debugger => &["--profile", "debugger"],
             Profile::Film => &[
                 "--profile",
@@ -73,6 +76,11 @@ impl Profile {
             ],
         }
     }
+}
+
+/// Whether the grader has started this program.
+pub fn is_grading() -> bool {
+    std::env::var_os("LAB_GRADING").is_some_and(|value| value == "1")
 }
 
 /// How many scenarios of each of these hunts are played in the unoptimized build.

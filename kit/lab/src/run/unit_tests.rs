@@ -7,6 +7,7 @@ use crate::run::cargo::{Cargo, Executable};
 use crate::run::interrupt::Interrupt;
 use crate::sources::sources;
 use course::limit_resources;
+use serde::{Deserialize, Serialize};
 use std::fs;
 use std::process::Command;
 use std::time::Duration;
@@ -25,7 +26,7 @@ const FILE_MIB: u64 = 64;
 const PRINTED_LINES: usize = 5;
 const PRINTED_CHARACTERS: usize = 200;
 
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct UnitFailure {
     pub package: String,
     pub test: String,

@@ -7,15 +7,11 @@ use crate::run::results::{Results, TestResults};
 use crate::session::{BuildOutput, Session};
 use course::Run;
 use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::slice;
 use std::time::{Duration, Instant};
-use std::{env, slice};
 
 /// A submission may fail every test. After this time, the remaining reports do without the events.
 const TIME_FOR_EVENTS: Duration = Duration::from_secs(60);
-
-pub fn is_asked() -> bool {
-    env::var_os("LAB_GRADING").is_some_and(|value| value == "1")
-}
 
 /// Returns the report of each test, if it has failed.
 pub fn reports(session: &Session, built: &BuildOutput, results: &Results) -> Vec<Option<String>> {

@@ -1,13 +1,14 @@
-//! Compiles a part's graded tests while the learner thinks: first unoptimized, then optimized.
+//! Compiles the kit's crates below a part's tests while the learner thinks: first unoptimized, then
+//! optimized. It does so once, because each save makes the rest of a build useless.
 //!
-//! The two builds have separate locks. So the optimized one goes on during a round, at low
-//! priority, and even a crate that takes longer than the time between two saves gets done.
+//! The optimized build has its own folder, and thus its own lock. So it goes on during a round, at
+//! low priority, and even a crate that takes longer than the time between two saves gets done.
 
-use crate::run::cargo::{Cargo, mark_as_built, was_built};
+use crate::run::cargo::Cargo;
 use crate::run::interrupt::Interrupt;
+use crate::run::marks::{announce_background_build, is_kit_compiled, mark_as_built};
 use crate::run::profile::Profile;
-use crate::select::played_for;
-use course::{Course, Part, Supervisor, cargo, root};
+use course::{Part, Supervisor, cargo, root};
 use labos::files::canonical;
 use labos::process::lower_priority;
 use std::num::NonZeroU32;
@@ -16,13 +17,17 @@ use std::process::{Command, Stdio};
 use std::sync::Arc;
 use std::thread::{self, JoinHandle};
 
+/// Each round stops the unoptimized build. After this many stops, the optimized one goes first.
+const MOST_STOPS: u32 = 3;
+
 pub struct BuildAhead {
     /// `None` if other trees may share the target directory. A build would replace their programs.
     target: Option<PathBuf>,
     jobs: Option<NonZeroU32>,
-    /// The builds that have ended by themselves, by their parts. One that has failed has still
+    /// The builds that have ended by themselves, by their packages. One that has failed has still
     /// compiled the kit, which takes most of the time.
     ended: Vec<(String, Profile)>,
+    stops: u32,
     running: Option<Running>,
 }
 
@@ -36,22 +41,30 @@ impl BuildAhead {
     pub fn new(jobs: Option<NonZeroU32>) -> BuildAhead {
         let target = Cargo::new(&Interrupt::default()).target_directory().ok();
         let target = target.filter(|it| canonical(it).is_ok_and(|it| it.starts_with(root())));
-        BuildAhead { target, jobs, ended: Vec::new(), running: None }
+        BuildAhead { target, jobs, ended: Vec::new(), stops: 0, running: None }
     }
 
-    /// Whether a first build of the part's tests is still ahead, which takes minutes.
+    /// Whether the first optimized build of the part's tests is still ahead, which takes minutes.
     pub fn has_much_to_do(&self, part: &Part) -> bool {
-        let is_first = |target: &PathBuf| !was_built(&part.package, Profile::Optimized, target);
-        self.target.as_ref().is_some_and(is_first) && self.next_build(part).is_some()
+        self.is_open(&(part.package.clone(), Profile::Optimized))
+    }
+
+    fn is_open(&self, build: &(String, Profile)) -> bool {
+        let lacks_it = |target: &PathBuf| !is_kit_compiled(&build.0, build.1, target);
+        !self.ended.contains(build) && self.target.as_ref().is_some_and(lacks_it)
     }
 
     fn next_build(&self, part: &Part) -> Option<(String, Profile)> {
-        let builds = [Profile::Unoptimized, Profile::Optimized].map(|it| (part.name.clone(), it));
-        builds.into_iter().find(|build| !self.ended.contains(build))
+        let mut profiles = [Profile::Unoptimized, Profile::Optimized];
+        if self.stops >= MOST_STOPS {
+            profiles.reverse();
+        }
+        let mut builds = profiles.into_iter().map(|profile| (part.package.clone(), profile));
+        builds.find(|build| self.is_open(build))
     }
 
     /// Starts the next build, unless one is running.
-    pub fn go_on(&mut self, course: &Course, part: &Part) {
+    pub fn go_on(&mut self, part: &Part) {
         if let Some(running) = self.running.take_if(|running| running.thread.is_finished()) {
             self.ended.push(running.build);
         }
@@ -60,29 +73,29 @@ impl BuildAhead {
         else {
             return;
         };
-        let mut command = self.command(course, part, build.1);
+        let mut command = self.command(part, build.1);
         let profile = build.1;
         let package = part.package.clone();
         let target = target.clone();
         // With its watchdog, the build ends even if the watch is killed.
         let supervisor = Arc::new(Supervisor::with_watchdog());
         let of_thread = Arc::clone(&supervisor);
+        let announcement = announce_background_build(profile, &target);
         let thread = thread::spawn(move || {
             labos::signal::shield_children_from_ctrl_z();
             if let Ok(Some(_)) = of_thread.output(&mut command) {
                 mark_as_built(&package, profile, &target);
             }
+            drop(announcement);
         });
         self.running = Some(Running { build, supervisor, thread });
     }
 
-    fn command(&self, course: &Course, part: &Part, profile: Profile) -> Command {
+    fn command(&self, part: &Part, profile: Profile) -> Command {
         let mut command = cargo();
         command.args(["build", "--keep-going", "--package", &part.package]);
         command.args(profile.cargo_options());
-        for played in played_for(course, part).filter(|played| played.package == part.package) {
-            command.args(["--test", &played.binary]);
-        }
+        command.args(["--test", &part.binary]);
         command.args(self.jobs.map(|jobs| format!("--jobs={jobs}")));
         command.current_dir(root()).stdout(Stdio::null()).stderr(Stdio::null());
         lower_priority(&mut command);
@@ -92,6 +105,7 @@ impl BuildAhead {
     /// Stops the build that would make a round wait for Cargo's lock.
     pub fn stop_unoptimized(&mut self) {
         if self.running.as_ref().is_some_and(|running| running.build.1 == Profile::Unoptimized) {
+            self.stops += 1;
             self.stop();
         }
     }

@@ -67,7 +67,7 @@ fn trees_that_share_a_target_directory_run_their_own_code() {
     lab(&bench, &other, &[]).says("<other>");
     plain_cargo(&bench, &one).says("<one>");
     lab(&bench, &other, &[]).says("<other>");
-    let built = || fs::metadata(bench.file("shared/debug/linear")).unwrap().modified().unwrap();
+    let built = || fs::metadata(bench.file("shared/optimized/linear")).unwrap().modified().unwrap();
     let before = built();
     lab(&bench, &other, &[]).says("<other>");
     plain_cargo(&bench, &other).says("<other>");

@@ -1,0 +1,55 @@
+//! The step that a hint or an answer is about.
+
+use super::Position;
+use crate::exit::CommandError;
+use crate::progress::{CurrentStep, Progress, Sighting};
+use crate::sources::code_of;
+use crate::steps::Verdict;
+use crate::tasks::open;
+use course::{Course, Part, root};
+use std::env;
+
+/// The watch sets this variable for the program behind a key. A key means the step that the watch
+/// has shown last, so it never waits for a compiler.
+pub const KEY_OF_WATCH: &str = "LAB_KEY_OF_WATCH";
+
+/// Returns `None` after the last step. This compiles only outside the watch, and only if the code
+/// or a test's result has changed since the step was last found.
+pub fn current_step(course: &Course, part: &Part) -> Result<Option<CurrentStep>, CommandError> {
+    let progress = Progress::kept();
+    let is_key = env::var_os(KEY_OF_WATCH).is_some();
+    match progress.sighting_of(part).cloned() {
+        Some(seen) if seen.code == Some(code_of(part)) => return Ok(seen.step),
+        Some(seen) if is_key => {
+            return Ok(seen.step.map(|step| CurrentStep { failure: None, ..step }));
+        }
+        _ => {}
+    }
+    let by_tasks = Position::stored(course, part, &progress, &open(root())).steps.current();
+    let last_known = progress.step_in(part);
+    if is_key || (last_known.is_none() && by_tasks == Some(1)) {
+        let step = |number| CurrentStep { part: part.name.clone(), number, ..Default::default() };
+        return Ok(last_known.unwrap_or(by_tasks).map(step));
+    }
+    Ok(Position::find(course, part)?.current_step())
+}
+
+impl Position<'_> {
+    /// `code` identifies the code in which this position was found.
+    pub(super) fn sighting(&self, code: String) -> Sighting {
+        Sighting { code: Some(code), step: self.current_step() }
+    }
+
+    fn current_step(&self) -> Option<CurrentStep> {
+        let failure = match self.steps.verdicts.last() {
+            Some(Verdict::Fails(failure)) => Some(failure.clone()),
+            _ => None,
+        };
+        Some(CurrentStep {
+            part: self.steps.part.name.clone(),
+            number: self.step()?.row.number,
+            failure,
+            graded_test: self.graded_test().map(String::from),
+        })
+    }
+}

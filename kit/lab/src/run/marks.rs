@@ -1,0 +1,55 @@
+//! What the runner knows about its builds. It keeps files of its own for that, because Cargo does
+//! not document where it puts libraries, or how it locks them.
+
+use crate::run::profile::Profile;
+use labos::lock::{self, Access};
+use std::env;
+use std::fs::{self, File};
+use std::path::{Path, PathBuf};
+
+/// The name of the mark that every build leaves, because each one includes the kit's libraries.
+pub const ANY_PACKAGE: &str = "kit";
+
+/// Returns the empty file that says that the runner has built something before.
+fn mark_of_build(name: &str, profile: Profile, target: &Path) -> PathBuf {
+    let (folder, extension) = match profile {
+        Profile::Unoptimized | Profile::Film => ("debug", "unoptimized"),
+        Profile::Optimized => ("optimized", "optimized"),
+        Profile::Debugger => ("debug", "debugger"),
+    };
+    target.join(folder).join(format!("{name}.{extension}"))
+}
+
+pub fn was_built(name: &str, profile: Profile, target: &Path) -> bool {
+    mark_of_build(name, profile, target).exists()
+}
+
+/// Whether the kit's crates below a package need no compiler. After an upgrade of the kit or of
+/// Rust, the runner is newer than the mark.
+pub fn is_kit_compiled(package: &str, profile: Profile, target: &Path) -> bool {
+    let time = |file: PathBuf| file.metadata().and_then(|it| it.modified()).ok();
+    let marked = time(mark_of_build(package, profile, target));
+    marked.is_some() && marked >= env::current_exe().ok().and_then(time)
+}
+
+pub fn mark_as_built(package: &str, profile: Profile, target: &Path) {
+    for name in [package, ANY_PACKAGE] {
+        // Without the mark, the next build is only announced as a first one.
+        let _ = fs::write(mark_of_build(name, profile, target), "");
+    }
+}
+
+fn open_lock(profile: Profile, target: &Path) -> Option<File> {
+    File::create(mark_of_build("background", profile, target).with_extension("lock")).ok()
+}
+
+/// Announces a build in the background, until the result is dropped.
+pub fn announce_background_build(profile: Profile, target: &Path) -> Option<File> {
+    let _ = fs::create_dir_all(mark_of_build(ANY_PACKAGE, profile, target).parent()?);
+    open_lock(profile, target).filter(|file| lock::try_lock(file, Access::Shared).is_ok())
+}
+
+pub fn is_built_in_background(profile: Profile, target: &Path) -> bool {
+    let is_taken = |file: File| matches!(lock::try_lock(&file, Access::Exclusive), Ok(false));
+    open_lock(profile, target).is_some_and(is_taken)
+}

@@ -1,0 +1,30 @@
+//! The line that explains the keys, below each result.
+
+use super::films;
+use crate::language::say;
+use crate::solution;
+use course::{Course, LabKind};
+
+/// `hint_level` is the level of the hint on the screen, or 0.
+pub fn explain(course: &Course, part: &str, hint_level: u32, has_failed: bool) -> String {
+    let mut keys = match hint_level {
+        1 | 2 => say!("h more  ", "h 更多  "),
+        _ => say!("h hint  ", "h 提示  "),
+    };
+    if solution::is_available() {
+        keys += &say!("a answer  ", "a 解答  ");
+    }
+    let picture = match LabKind::of(part) {
+        Some(LabKind::Batch) => String::new(),
+        _ => say!("p picture  ", "p 图  "),
+    };
+    if has_failed {
+        keys += &say!("l log  {picture}n next  s stress  ", "l 日志  {picture}n 下一个  s 压测  ");
+    } else {
+        keys += &say!("t test  f finish  {picture}", "t 测试  f 完成  {picture}");
+        if !films::of(course, part).is_empty() {
+            keys += &say!("v film  ", "v 影片  ");
+        }
+    }
+    keys + &say!("g part  r again  q quit ", "g 换部分  r 重来  q 退出 ")
+}
