@@ -14,7 +14,6 @@ use course::{Course, Part, Solutions};
 use handout::editions;
 use handout::paste::paste_answer;
 use handout::solutions::Sources;
-use staff::work_tree::remove;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::thread::sleep;
@@ -64,7 +63,7 @@ pub fn follow_watch(check: &CheckRun) -> Result<(), Problem> {
     if turns_during_build == 0 {
         return Err(Problem::Found("no save got its verdict during the optimized build".into()));
     }
-    Ok(remove(&learner.tree)?)
+    Ok(())
 }
 
 fn time_until_keys(watch: &mut Terminal) -> Result<Duration, Problem> {

@@ -6,8 +6,9 @@ use crate::run_context::RunContext;
 use course::{Note, NoteId, SortedMap};
 use labgob::sampling::VALUES_PER_SAMPLE;
 
-/// Encoding this many values takes longer than simulating a scheduling point, in both builds.
-const VALUES_PER_POINT: u64 = 25;
+/// Encoding this many values takes longer than simulating a scheduling point. In the optimized
+/// build, 13 values take as long as a point. Without optimization, fewer do.
+const VALUES_PER_POINT: u64 = 15;
 
 /// Fewer values take too little time to be worth a note.
 const FEWEST_VALUES: u64 = 5_000_000;

@@ -14,13 +14,13 @@ use std::thread::available_parallelism;
 use std::time::{Duration, Instant};
 
 // These figures are from the answers, on the machine on which `time_of_sample` is SAMPLE_TIME.
-const SAMPLE_TIME: Duration = Duration::from_millis(20);
-const OPTIMIZED_POINTS_PER_SECOND: f64 = 2_000_000.0;
-const UNOPTIMIZED_POINTS_PER_SECOND: f64 = 200_000.0;
-const CPU_TO_COMPILE_KIT: Duration = Duration::from_secs(200);
+const SAMPLE_TIME: Duration = Duration::from_millis(15);
+const OPTIMIZED_POINTS_PER_SECOND: f64 = 1_300_000.0;
+const UNOPTIMIZED_POINTS_PER_SECOND: f64 = 120_000.0;
+const CPU_TO_COMPILE_KIT: Duration = Duration::from_secs(260);
 const CPU_TO_COMPILE_PACKAGE: Duration = Duration::from_secs(70);
-const CPU_TO_COMPILE_EDIT: Duration = Duration::from_secs(15);
-const START_OF_STAGE: Duration = Duration::from_millis(400);
+const CPU_TO_COMPILE_EDIT: Duration = Duration::from_secs(25);
+const START_OF_STAGE: Duration = Duration::from_millis(300);
 
 /// The compiler finds no work for further cores.
 const CORES_OF_COMPILER: usize = 4;
@@ -108,7 +108,7 @@ impl Estimate {
 
 /// Times a fixed piece of work, which allocates and branches about as much as a test does.
 fn time_of_sample() -> Duration {
-    let source = "fn vote(&mut self, term: u64) -> bool { self.terms[0] < term }".repeat(200);
+    let source = "fn vote(&mut self, term: u64) -> bool { self.terms[0] < term }".repeat(600);
     let began = Instant::now();
     drop(restrictions::tokens(source.as_bytes()));
     began.elapsed()

@@ -12,6 +12,7 @@ use crate::select::SelectedTest;
 use course::{Run, RunVerdict, SortedMap};
 use indicatif::{MultiProgress, ProgressBar, ProgressDrawTarget, ProgressStyle};
 use labos::terminal::{ChangedMode, enable_escape_codes, hide_control_characters};
+use std::cell::RefCell;
 use std::io::{IsTerminal, Write, stderr, stdout};
 use std::time::{Duration, Instant};
 
@@ -21,12 +22,16 @@ const MAX_SHOWN_FAILURES: usize = 3;
 /// The time between two lines of progress when the output is not a terminal.
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(10);
 
+thread_local! {
+    /// The stages of a finish have a console each, but print a note only once.
+    static PRINTED_NOTES: RefCell<PrintedNotes> = RefCell::default();
+}
+
 #[derive(Debug)]
 pub struct Console {
     pub colors: Colors,
     live: Option<LiveDisplay>,
     last_progress: Instant,
-    notes: PrintedNotes,
     /// The test and the number of each run that has had its line before it ended.
     announced: Vec<(usize, u32)>,
     /// In a finish, the place of the stage, and when it began.
@@ -64,7 +69,6 @@ impl Console {
             last_progress: Instant::now(),
             announced: Vec::new(),
             stage: None,
-            notes: PrintedNotes::default(),
         }
     }
 
@@ -135,7 +139,7 @@ impl Console {
         let test = &results.tests[job.test];
         let is_shown = match run.verdict {
             RunVerdict::Pass if is_only => {
-                let run = self.notes.omit_from(run);
+                let run = PRINTED_NOTES.with_borrow_mut(|notes| notes.omit_from(run));
                 return self.print(&one_run::passed_lines(&run));
             }
             RunVerdict::Pass => false,

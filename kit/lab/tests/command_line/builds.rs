@@ -4,9 +4,10 @@
 use crate::bench::{Bench, Ran};
 use course::root;
 use std::fs::{self, File};
+use std::io::{BufRead, BufReader};
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
-use std::process::Command;
+use std::process::{Child, Command};
 use std::time::SystemTime;
 
 const WORKSPACE: &str = r#"workspace = { resolver = "3", members = ["kit/linear"] }
@@ -45,9 +46,13 @@ fn tree(bench: &Bench, name: &str, word: &str) -> PathBuf {
 }
 
 /// Runs a program in a tree. All trees of a bench share one target directory.
-fn run_in(bench: &Bench, tree: &Path, mut command: Command) -> Ran {
+fn run_in(bench: &Bench, tree: &Path, command: Command) -> Ran {
+    Ran::from(start_in(bench, tree, command).wait_with_output().expect("it is our child"))
+}
+
+fn start_in(bench: &Bench, tree: &Path, mut command: Command) -> Child {
     command.current_dir(tree).env("CARGO", env!("CARGO")).env("CARGO_MANIFEST_DIR", tree);
-    Ran::from(command.env("CARGO_TARGET_DIR", bench.file("shared")).output().expect("it starts"))
+    command.env("CARGO_TARGET_DIR", bench.file("shared")).spawn().expect("it starts")
 }
 
 fn lab(bench: &Bench, tree: &Path, settings: &[(&str, &str)]) -> Ran {
@@ -72,6 +77,41 @@ fn trees_that_share_a_target_directory_run_their_own_code() {
     lab(&bench, &other, &[]).says("<other>");
     plain_cargo(&bench, &other).says("<other>");
     assert_eq!(built(), before, "an unchanged tree was built again");
+}
+
+/// With `HOLD`, this build script keeps Cargo busy for as long as that file exists.
+const HOLDS_CARGO: &str = r#"fn main() {
+    let Ok(file) = std::env::var("HOLD") else { return };
+    std::fs::write(&file, "held\n").unwrap();
+    while std::fs::exists(&file).unwrap() {
+        std::thread::sleep(std::time::Duration::from_millis(10));
+    }
+}"#;
+
+#[test]
+fn each_build_has_its_own_lock_and_a_wait_for_it_is_named() {
+    let bench = Bench::new("separate-locks");
+    let tree = tree(&bench, "tree", "word");
+    let hold = bench.file("hold");
+    for (profile, is_in_the_way) in [("--profile=dev", false), ("--profile=optimized", true)] {
+        write(&tree.join("raft/build.rs"), &format!("// {profile}\n{HOLDS_CARGO}"));
+        let settings = [("HOLD", hold.to_str().unwrap())];
+        let other = bench.program(env!("CARGO"), &["build", profile], &settings);
+        let mut other = start_in(&bench, &tree, other);
+        while !hold.exists() && other.try_wait().unwrap().is_none() {
+            std::thread::sleep(std::time::Duration::from_millis(10));
+        }
+        let mut lab = start_in(&bench, &tree, bench.lab(&["linear"], &[]));
+        let mut lines = BufReader::new(lab.stderr.take().unwrap()).lines().map(Result::unwrap);
+        if is_in_the_way {
+            assert!(lines.any(|line| line.contains("Another Cargo may have its lock")));
+        } else {
+            assert!(lab.wait().unwrap().success());
+        }
+        fs::remove_file(&hold).unwrap();
+        Ran::from(lab.wait_with_output().unwrap()).says("<word>");
+        assert!(other.wait().unwrap().success());
+    }
 }
 
 #[test]

@@ -105,6 +105,17 @@ fn ctrl_c_stops_the_run_and_then_the_watch_with_its_build() {
 }
 
 #[test]
+fn a_key_is_answered_during_a_round_and_the_round_runs_again_below() {
+    let bench = Bench::new("watch-key-in-round");
+    let mut terminal = Terminal::with_watch(&bench, &[("FAKE_re_election_2a", "hang-7")]);
+    await_file(&bench.file("hanging-re_election_2a"));
+    terminal.answer("h", "shows the hints of this part");
+    let below = terminal.answer("", "leader election: testing");
+    assert!(!below.contains("\x1b[2J") && !below.contains(KEYS), "{below}");
+    terminal.answer("q", "ready> ");
+}
+
+#[test]
 fn the_keys_and_the_list_of_parts_are_translated() {
     let bench = Bench::new("watch-chinese");
     let mut terminal = Terminal::with_watch(&bench, &[("LC_ALL", "zh_CN.UTF-8")]);
