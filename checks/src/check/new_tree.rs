@@ -33,7 +33,7 @@ pub fn all_editions(_: &Course) -> Result<Vec<String>, Problem> {
 }
 
 pub fn follow_watch(check: &CheckRun) -> Result<(), Problem> {
-    let edition = edition_named(&check.case)?;
+    let edition = edition_named(check.case)?;
     let part = parts_of(edition).find(|part| !part.on_request).expect("an edition has a part");
     let mut learner = Learner::new(edition.name(), part)?;
     let began = Instant::now();

@@ -41,7 +41,7 @@ impl Encoding {
             let text = format!(
                 "slow saves: {line} encoded {millions} million values, which is most of this \
                  run's work. Does it encode the whole log at each save? `Log::encode_entries` \
-                 encodes each entry once (2C, hint 9)"
+                 and `labgob::EncodedList` encode each entry only once"
             );
             Note::new(NoteId::HighCpu, text).at(Some(line.clone()))
         })

@@ -1,0 +1,55 @@
+//! The program that the watch starts for each save and key, which is the runner itself.
+
+use crate::language::say;
+use course::{MAKE, root};
+use restrictions::Originals;
+use std::path::PathBuf;
+use std::process::Command;
+use std::{env, io};
+
+/// What a program that the watch has started is for.
+#[derive(Clone, Copy, PartialEq)]
+pub enum Purpose {
+    Test,
+    Finish,
+    /// Plays a scenario, which is then drawn.
+    Play,
+    /// Shows a run, which it may have to repeat first.
+    Show,
+    /// Prints a hint or an answer. It needs no compiler.
+    Advise,
+}
+
+impl Purpose {
+    pub fn runs_tests(self) -> bool {
+        matches!(self, Purpose::Test | Purpose::Finish | Purpose::Play)
+    }
+}
+
+pub struct Program {
+    /// It is looked up once, because another build may replace the file.
+    file: PathBuf,
+    /// The kit's files when the watch began. An upgrade changes them.
+    kit: Vec<(PathBuf, String)>,
+}
+
+impl Program {
+    pub fn current() -> io::Result<Program> {
+        Ok(Program { file: env::current_exe()?, kit: Originals::read(root()).hashes })
+    }
+
+    /// Returns an error if the program is gone, or no longer fits the tree.
+    pub fn command(&self) -> Result<Command, String> {
+        let what = if !self.file.exists() {
+            say!("the build was deleted", "构建结果被删除了")
+        } else if Originals::read(root()).hashes != self.kit {
+            say!("the kit was upgraded", "工具包被升级了")
+        } else {
+            return Ok(Command::new(&self.file));
+        };
+        Err(say!(
+            "{what} while the watch was running: start {MAKE} watch again",
+            "watch 运行期间，{what}：请重新运行 {MAKE} watch"
+        ))
+    }
+}
