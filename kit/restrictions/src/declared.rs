@@ -4,53 +4,53 @@ use crate::head::MACRO;
 use crate::imports::imports;
 use crate::items::{Item, items};
 use crate::library::Source;
+use crate::tokens::is_word;
 use proc_macro2::{TokenStream, TokenTree};
 
 pub struct Declared {
     /// The items of all files and modules.
     items: Vec<Item>,
-    /// Whether every file could be read.
-    is_whole: bool,
+    /// The tokens of each file. `None` if some file cannot be read.
+    tokens: Option<Vec<TokenStream>>,
 }
 
 impl Declared {
     pub fn in_sources<'s>(sources: impl IntoIterator<Item = &'s Source>) -> Declared {
-        let mut declared = Declared { items: Vec::new(), is_whole: true };
-        for source in sources {
-            declared.is_whole &= source.is_whole;
-            declared.add(&source.text);
-        }
-        declared
-    }
-
-    fn add(&mut self, source: &str) {
-        let mut open = vec![source.to_owned()];
+        let sources: Vec<&Source> = sources.into_iter().collect();
+        let tokens_of = |source: &&Source| source.tokens.clone().ok().filter(|_| source.is_whole);
+        let mut found = Vec::new();
+        let mut open: Vec<String> = sources.iter().map(|source| source.text.clone()).collect();
         while let Some(source) = open.pop() {
             for item in items(&source).unwrap_or_default() {
-                // A helper of the unit tests is of no use to an answer.
-                if item.kind != "mod" || !item.code.contains("#[cfg(test)]") {
-                    open.extend(item.inside.clone());
-                    self.items.push(item);
-                }
+                open.extend(item.inside.clone());
+                found.push(item);
             }
         }
+        Declared { items: found, tokens: sources.iter().map(tokens_of).collect() }
     }
 
-    /// Whether the crate certainly lacks an item, or one of its fields or variants. A file in the
-    /// middle of an edit may contain anything.
+    /// Whether the crate certainly lacks an item, or one of its fields or variants.
     pub fn lacks(&self, wanted: &Item) -> bool {
-        self.is_whole && !self.items.iter().any(|own| self.may_provide(own, wanted))
+        // A file in the middle of an edit may contain anything.
+        let Some(files) = &self.tokens else { return false };
+        // A half-written item may also hide the next one. Then more are written than were read.
+        let written: usize = files.iter().map(|file| declarations(file.clone(), wanted)).sum();
+        let read = self.items.iter().filter(|it| it.kind == wanted.kind && it.name == wanted.name);
+        written <= read.count() && !self.items.iter().any(|own| self.may_provide(own, wanted))
     }
 
     fn may_provide(&self, own: &Item, wanted: &Item) -> bool {
+        let mentions = |name: &String| {
+            crate::tokens(own.code.as_bytes()).is_ok_and(|tokens| names(tokens, name))
+        };
         match own.kind {
-            MACRO => crate::tokens(own.code.as_bytes()).is_ok_and(|it| names(it, &wanted.name)),
+            MACRO => mentions(&wanted.name),
             "use" => wanted.owner().is_empty() && is_alias_in(&own.code, &wanted.name),
             _ if own.name != wanted.name => false,
             "type" => true,
             _ => {
                 self.may_be_same_type(own.owner(), wanted.owner())
-                    && wanted.members.iter().all(|name| own.members.contains(name))
+                    && wanted.members.iter().all(mentions)
             }
         }
     }
@@ -70,6 +70,20 @@ impl Declared {
 
 fn is_alias_in(import: &str, name: &str) -> bool {
     imports(import).iter().any(|it| it.name == name && it.line.contains(" as "))
+}
+
+/// Counts how often the item's name follows its keyword, at any depth.
+fn declarations(tokens: TokenStream, item: &Item) -> usize {
+    let mut count = 0;
+    let mut follows_keyword = false;
+    for token in tokens {
+        count += match &token {
+            TokenTree::Group(group) => declarations(group.stream(), item),
+            name => usize::from(follows_keyword && is_word(name, &[&item.name])),
+        };
+        follows_keyword = is_word(&token, &[item.kind]);
+    }
+    count
 }
 
 fn names(tokens: TokenStream, name: &str) -> bool {
@@ -111,6 +125,11 @@ mod tests {
             "impl Log { forward!(truncate); }",
             "fn half() { if true {",
             "mod not_yet_written;",
+            "impl Log { fn half() -> Vec<Index { todo!() } fn truncate() {} }",
+            "impl Log { fn half(&self) -> bool fn truncate() {} }",
+            "impl<T Half {} impl Log { fn truncate() {} } impl State {}",
+            "const HALF: u8 = impl Log { fn truncate() {} }",
+            "mod a { impl Log { fn truncate() {} } #[cfg(test)] mod tests {} }",
         ] {
             assert!(!lacks(other, wanted), "{other}");
         }
@@ -119,7 +138,6 @@ mod tests {
             "fn truncate() {}",
             "impl State { fn truncate() {} }",
             "impl Log { fn merge() { self.entries.truncate(0) } }",
-            "#[cfg(test)]\nmod tests { impl Log { fn truncate() {} } }",
         ] {
             assert!(lacks(other, wanted), "{other}");
         }
@@ -128,7 +146,13 @@ mod tests {
     #[test]
     fn a_type_needs_the_given_fields() {
         let wanted = "struct Sent { last: Index }";
-        for other in ["struct Sent { a: A, last: B }", "type Sent = A;", "use a::Mine as Sent;"] {
+        for other in [
+            "struct Sent { a: A, last: B }",
+            "struct Sent { a: Half<A, last: B }",
+            "impl Half struct Sent { last: B }",
+            "type Sent = A;",
+            "use a::Mine as Sent;",
+        ] {
             assert!(!lacks(other, wanted), "{other}");
         }
         for other in ["", "struct Sent { upto: Index }", "use a::Sent; struct Mine { last: B }"] {

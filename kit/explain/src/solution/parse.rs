@@ -79,7 +79,9 @@ impl Parser<'_> {
             let head = Head::of(&before_body);
             let mut splitter = Splitter::default();
             before_body.drain(..).for_each(|token| splitter.add(token, None, 1, depth));
-            let words = splitter.open.tokens;
+            // A parameter may be a pattern with braces, at which the splitter ends a statement.
+            splitter.end(None);
+            let words = Vec::from_iter(splitter.statements.into_iter().flat_map(|it| it.tokens));
             if body.is_empty() || depth > MAX_DEPTH || is_for_tests(&words) {
                 continue;
             }
