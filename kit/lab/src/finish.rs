@@ -97,6 +97,7 @@ fn stop_at_unfinished_step(
     code: &str,
 ) -> Result<Option<Exit>, CommandError> {
     let position = Position::in_own_crate(course, part)?;
+    position.remember(code.to_owned())?;
     if position.lacks_unit_tests {
         print(&next::without_unit_tests());
     }

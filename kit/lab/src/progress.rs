@@ -53,7 +53,8 @@ pub struct Progress {
     /// What the watch or `lab next` has found last in each part.
     #[serde(default)]
     sightings: BTreeMap<String, Sighting>,
-    /// The stages that have passed in each part's last finish, unless it came to its end.
+    /// The stages that have passed in each part's last finish, if it was stopped. Any failure of
+    /// a test casts doubt on them.
     #[serde(default)]
     passed_stages: BTreeMap<String, PassedStages>,
     /// A test and its seed, from the last simulation that passed, unless one has failed since.
@@ -203,6 +204,9 @@ impl Progress {
             Some((test.selected().test.name.clone(), test.runs.iter().find(is_pass)?.seed))
         });
         let has_failure = failures::first(&results.tests).is_some();
+        if has_failure {
+            progress.passed_stages.clear();
+        }
         progress.last_pass = first_pass.or(progress.last_pass).filter(|_| !has_failure);
         progress.write(folder);
     }
@@ -226,6 +230,9 @@ impl Progress {
     /// Stores the result of one test.
     pub fn set(folder: &Path, test: &str, last: Last) {
         let mut progress = Progress::read(folder);
+        if last != Last::Passed {
+            progress.passed_stages.clear();
+        }
         progress.tests.insert(test.to_owned(), last);
         progress.write(folder);
     }

@@ -4,7 +4,7 @@
 use super::estimate::Estimate;
 use super::print;
 use super::stages::{Stage, Work};
-use crate::arguments::Outlook;
+use crate::arguments::{Outlook, TestArguments};
 use crate::exit::{CommandError, Exit};
 use crate::progress::{PassedStages, Progress};
 use crate::report::outlook::roughly;
@@ -17,6 +17,7 @@ use crate::select::SelectedTest;
 use crate::sources::{code_of, code_version};
 use crate::{hunt, test};
 use course::{Course, Part, root};
+use std::fs;
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::time::{Duration, Instant};
 
@@ -49,8 +50,10 @@ impl Play<'_> {
         let artifacts = cargo.open_artifacts()?;
         let mut passed = self.passed_earlier()?;
         let mut estimate = Estimate::for_this_machine();
-        let mut announced =
-            self.time_to_compile(&estimate, &artifacts) + self.time_left(&estimate, &passed);
+        let mut announced = self.time_left(&estimate, &passed);
+        if passed.commands.is_empty() {
+            announced += self.time_to_compile(&estimate, &artifacts);
+        }
         print(&format!("time  {} on this machine\n", roughly(announced)));
         if let Err(error) = self.compile(&cargo, &artifacts) {
             return Ok(Some(Stop { exit: reported(error), during: String::from("the build") }));
@@ -102,8 +105,11 @@ impl Play<'_> {
         let mut hasher = DefaultHasher::new();
         (self.code, code_version::hash(root())?, self.invalid.len()).hash(&mut hasher);
         for stage in self.stages {
-            format!("{:?}", stage.work.arguments().request).hash(&mut hasher);
-            stage.tests.iter().for_each(|it| it.test.scenario.hash(&mut hasher));
+            let TestArguments { request, jobs, optimized, .. } = stage.work.arguments();
+            (format!("{request:?}"), jobs, optimized).hash(&mut hasher);
+            for file in stage.tests.iter().flat_map(|it| &it.test.scenario) {
+                (file, fs::read(root().join(file)).ok()).hash(&mut hasher);
+            }
         }
         let inputs = format!("{:016x}", hasher.finish());
         let earlier = Progress::kept().passed_stages_of(self.part).cloned();

@@ -2,6 +2,7 @@
 
 use super::Position;
 use crate::exit::CommandError;
+use crate::kept_runs;
 use crate::progress::{CurrentStep, Progress, Sighting};
 use crate::sources::code_of;
 use crate::steps::Verdict;
@@ -35,9 +36,11 @@ pub fn current_step(course: &Course, part: &Part) -> Result<Option<CurrentStep>,
 }
 
 impl Position<'_> {
-    /// `code` identifies the code in which this position was found.
-    pub(super) fn sighting(&self, code: String) -> Sighting {
-        Sighting { code: Some(code), step: self.current_step() }
+    /// Stores the step for hints and answers. `code` identifies the code in which it was found.
+    pub fn remember(&self, code: String) -> Result<(), CommandError> {
+        let sighting = Sighting { code: Some(code), step: self.current_step() };
+        Progress::set_sighting(&kept_runs::folder()?, self.part, sighting);
+        Ok(())
     }
 
     fn current_step(&self) -> Option<CurrentStep> {

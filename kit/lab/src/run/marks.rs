@@ -39,17 +39,18 @@ pub fn mark_as_built(package: &str, profile: Profile, target: &Path) {
     }
 }
 
-fn open_lock(profile: Profile, target: &Path) -> Option<File> {
-    File::create(mark_of_build("background", profile, target).with_extension("lock")).ok()
+fn open_lock(target: &Path) -> Option<File> {
+    File::create(target.join("optimized/background.lock")).ok()
 }
 
-/// Announces a build in the background, until the result is dropped.
-pub fn announce_background_build(profile: Profile, target: &Path) -> Option<File> {
-    let _ = fs::create_dir_all(mark_of_build(ANY_PACKAGE, profile, target).parent()?);
-    open_lock(profile, target).filter(|file| lock::try_lock(file, Access::Shared).is_ok())
+/// Announces an optimized build in the background, until the result is dropped. This only explains
+/// a wait. Nothing waits for it, because a watch may be suspended long after its Cargo has ended.
+pub fn announce_background_build(target: &Path) -> Option<File> {
+    let _ = fs::create_dir_all(target.join("optimized"));
+    open_lock(target).filter(|file| matches!(lock::try_lock(file, Access::Shared), Ok(true)))
 }
 
-pub fn is_built_in_background(profile: Profile, target: &Path) -> bool {
+pub fn is_built_in_background(target: &Path) -> bool {
     let is_taken = |file: File| matches!(lock::try_lock(&file, Access::Exclusive), Ok(false));
-    open_lock(profile, target).is_some_and(is_taken)
+    open_lock(target).is_some_and(is_taken)
 }

@@ -1,8 +1,9 @@
 //! Compiles the kit's crates below a part's tests while the learner thinks: first unoptimized, then
 //! optimized. It does so once, because each save makes the rest of a build useless.
 //!
-//! The optimized build has its own folder, and thus its own lock. So it goes on during a round, at
-//! low priority, and even a crate that takes longer than the time between two saves gets done.
+//! The optimized build has its own folder, and thus its own lock. So it goes on during a round, and
+//! even a crate that takes longer than the time between two saves gets done. On Linux and macOS, it
+//! has a low priority.
 
 use crate::run::cargo::Cargo;
 use crate::run::interrupt::Interrupt;
@@ -24,8 +25,8 @@ pub struct BuildAhead {
     /// `None` if other trees may share the target directory. A build would replace their programs.
     target: Option<PathBuf>,
     jobs: Option<NonZeroU32>,
-    /// The builds that have ended by themselves, by their packages. One that has failed has still
-    /// compiled the kit, which takes most of the time.
+    /// The builds that have ended by themselves, by their packages. One that has failed has
+    /// probably compiled the kit, so only the next watch tries it again.
     ended: Vec<(String, Profile)>,
     stops: u32,
     running: Option<Running>,
@@ -80,10 +81,11 @@ impl BuildAhead {
         // With its watchdog, the build ends even if the watch is killed.
         let supervisor = Arc::new(Supervisor::with_watchdog());
         let of_thread = Arc::clone(&supervisor);
-        let announcement = announce_background_build(profile, &target);
+        let announcement =
+            (profile == Profile::Optimized).then(|| announce_background_build(&target));
         let thread = thread::spawn(move || {
             labos::signal::shield_children_from_ctrl_z();
-            if let Ok(Some(_)) = of_thread.output(&mut command) {
+            if of_thread.output(&mut command).ok().flatten().is_some_and(|it| it.status.success()) {
                 mark_as_built(&package, profile, &target);
             }
             drop(announcement);
@@ -102,10 +104,14 @@ impl BuildAhead {
         command
     }
 
-    /// Stops the build that would make a round wait for Cargo's lock.
-    pub fn stop_unoptimized(&mut self) {
-        if self.running.as_ref().is_some_and(|running| running.build.1 == Profile::Unoptimized) {
+    /// Stops a build that could make the part's tests wait for Cargo's lock. The optimized build of
+    /// these tests goes on: if they need it, starting again would only take longer.
+    pub fn make_way_for(&mut self, part: Option<&Part>) {
+        let Some(Running { build: (package, profile), .. }) = &self.running else { return };
+        if *profile == Profile::Unoptimized {
             self.stops += 1;
+            self.stop();
+        } else if part.is_none_or(|part| part.package != *package) {
             self.stop();
         }
     }

@@ -8,6 +8,7 @@ mod builds;
 mod cases;
 mod documented;
 mod editions;
+mod finish;
 mod makefile;
 mod processes;
 mod shares;
