@@ -108,7 +108,7 @@ fn a_line_is_found_inside_a_longer_one_and_when_it_is_cut_off() {
 fn a_line_that_only_an_answer_has_is_a_leak_while_its_part_is_open() {
     let through = Through::nothing(&edition().course);
     let lines = SolutionLines::read(&through).expect("the reference is readable");
-    let line = "let mut bytes = labgob::encode(&summary);";
+    let line = "if persister.state_starts_with(&labgob::encode(&summary)) {";
     let copy = Tree::from([(PathBuf::from("docs/notes.md"), line.into())]);
     assert_eq!(lines.leaks_in(&copy, through.open()), [format!("docs/notes.md:1: {line}")]);
     assert!(lines.leaks_in(&copy, &[]).is_empty());
